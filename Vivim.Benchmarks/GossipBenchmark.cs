@@ -16,7 +16,9 @@ internal sealed record GossipFigures(
     long MedianSpreadMs,
     long MaxSpreadMs);
 
-/// <summary>Gossip's router alone: whether every subscriber gets each message once, and what a node pays as the network grows.</summary>
+/// <summary>
+/// Gossip's router alone: whether every subscriber gets each message once, and what a node pays as the network grows.
+/// </summary>
 internal static class GossipBenchmark
 {
     private const double Loss = 0.05;

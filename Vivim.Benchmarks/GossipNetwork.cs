@@ -32,7 +32,11 @@ internal sealed class GossipNetwork
         this.loss = loss;
         random = new Random(seed);
         cores = [.. Enumerable.Range(0, nodes).Select(_ => new GossipCore(new Random(random.Next()).NextDouble))];
-        ids = [.. Enumerable.Range(0, nodes).Select(number => PeerId.OfEncodedKey([.. BitConverter.GetBytes(number), .. new byte[32]]))];
+        ids =
+        [
+            .. Enumerable.Range(0, nodes)
+                .Select(number => PeerId.OfEncodedKey([.. BitConverter.GetBytes(number), .. new byte[32]])),
+        ];
         numbers = ids.Index().ToDictionary(one => one.Item, one => one.Index);
         foreach (var core in cores) core.Join(new GossipTopic(Topic));
         for (var node = 0; node < nodes; node++)
@@ -68,7 +72,10 @@ internal sealed class GossipNetwork
         };
         publications.Add(new Publication(author, nowMs, new byte[cores.Count]));
         publications[^1].Deliveries[author] = 1;
-        foreach (var peer in cores[author].Publish(message)) Send(author, numbers[peer], new Wire.Rpc { Publish = { message } });
+        foreach (var peer in cores[author].Publish(message))
+        {
+            Send(author, numbers[peer], new Wire.Rpc { Publish = { message } });
+        }
     }
 
     public void Run(TimeSpan time)
@@ -86,7 +93,8 @@ internal sealed class GossipNetwork
 
     private void Dial(int node)
     {
-        var others = Enumerable.Range(0, cores.Count).Where(other => other != node && !delaysMs.ContainsKey((node, other))).ToArray();
+        var others = Enumerable.Range(0, cores.Count)
+            .Where(other => other != node && !delaysMs.ContainsKey((node, other))).ToArray();
         random.Shuffle(others);
         foreach (var other in others.Take(DialledPeers))
         {
@@ -111,7 +119,10 @@ internal sealed class GossipNetwork
     {
         var bytes = rpc.ToByteArray();
         BytesSent += bytes.Length;
-        if (random.NextDouble() >= loss) Schedule(delaysMs[(from, to)], () => Receive(from, to, Wire.Rpc.Parser.ParseFrom(bytes)));
+        if (random.NextDouble() >= loss)
+        {
+            Schedule(delaysMs[(from, to)], () => Receive(from, to, Wire.Rpc.Parser.ParseFrom(bytes)));
+        }
     }
 
     private void Receive(int from, int node, Wire.Rpc rpc)

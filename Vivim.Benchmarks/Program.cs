@@ -64,7 +64,8 @@ if (report is null)
 {
     await Console.Error.WriteLineAsync(
         "usage: dotnet run -c Release --project Vivim.Benchmarks -- chain [PER-SECOND]|consensus|cluster [PER-SECOND]|operators|web-streams|"
-        + "agents|chat|gossip|mcp|messages|sync|upgrade RELEASE-FOLDER GRAPH-FILE|rings GRAPH-FILE [RANDOM-SEED]|graph-file GRAPH-FILE|"
+        + "agents|chat|gossip|mcp|messages|sync|upgrade RELEASE-FOLDER GRAPH-FILE|"
+        + "rings GRAPH-FILE [RANDOM-SEED]|graph-file GRAPH-FILE|"
         + "governance [GRAPH-FILE]|ai PORTKEY-FILE|content|transport [websocket|http3]|"
         + "feed GRAPH-FILE [POSTS]|state-sync GRAPH-FILE|cluster-state-sync GRAPH-FILE [FOLDER-TO-KEEP]");
     return 2;

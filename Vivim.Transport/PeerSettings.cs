@@ -41,12 +41,16 @@ internal sealed record PeerSettings(
             "IP addresses with a port, such as /ip4/0.0.0.0/tcp/4001, alone or followed by /ws, /wss or /http, "
             + "or such as /ip4/0.0.0.0/udp/443/quic-v1/http",
             TransportSettings.CanListenOn);
-        var announce = reader.Addresses("peers.announce", "addresses such as /dns4/example.org/tcp/4001", address => address.Peer is null);
+        var announce = reader.Addresses(
+            "peers.announce", "addresses such as /dns4/example.org/tcp/4001", address => address.Peer is null);
         var transports = TransportSettings.From(reader, listen, announce);
         return new PeerSettings(
             listen,
             announce,
-            reader.Addresses("peers.connect", "addresses that end in /p2p/ID", address => address is { Peer: not null, Parts.Count: > 1 }),
+            reader.Addresses(
+                "peers.connect",
+                "addresses that end in /p2p/ID",
+                address => address is { Peer: not null, Parts.Count: > 1 }),
             transports,
             reader.Number("peers.high-water", 0, 100_000) is > 0 and var highWater ? limits with { HighWater = (int)highWater } : limits,
             reader.Flag("peers.perf"),

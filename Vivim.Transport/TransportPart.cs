@@ -68,7 +68,12 @@ public sealed class TransportPart : INodePart
             node.Offers.Require<PeerGreeting>(), new BridgeContext(node.Peers, book, node.System.Materializer(), StallLimit, node.Clock));
         if (settings.ServesPerf) transport.Handle(Perf.ProtocolId, maxPerConnection: 4, Perf.Answer);
         overlay.Serve();
-        await Listen(overlay, settings, onion, new KnownPeersFile(Path.Combine(node.Folder.FullPath, KnownPeersFile.Name), log), log);
+        await Listen(
+            overlay,
+            settings,
+            onion,
+            new KnownPeersFile(Path.Combine(node.Folder.FullPath, KnownPeersFile.Name), log),
+            log);
         var wanted = node.Own(new WantedPeers(transport, book, settings.Worker.RetryPolicy, node.Clock, log));
         node.Own(node.Stopping.Register(wanted.Dispose));
         foreach (var addresses in configured.GroupBy(address => address.Peer.GetValueOrDefault()).Where(one => one.Key != transport.Self))
@@ -114,7 +119,8 @@ public sealed class TransportPart : INodePart
         }
     }
 
-    private static async Task Listen(Overlay overlay, PeerSettings settings, OnionKey? onion, KnownPeersFile known, ILogger log)
+    private static async Task Listen(
+        Overlay overlay, PeerSettings settings, OnionKey? onion, KnownPeersFile known, ILogger log)
     {
         var transport = overlay.Transport;
         Multiaddr[] hidden = onion is null ? [] : [onion.Address];

@@ -8,7 +8,9 @@ public enum GossipVerdict
     /// <summary>The message is valid, and the node forwards it.</summary>
     Accept,
 
-    /// <summary>The message is stale, or cannot be validated here. It goes no further, and costs its sender nothing.</summary>
+    /// <summary>
+    /// The message is stale, or cannot be validated here. It goes no further, and costs its sender nothing.
+    /// </summary>
     Ignore,
 
     /// <summary>No honest peer forwards this message. It goes no further, and lowers its sender's gossip score.</summary>
@@ -30,7 +32,9 @@ public sealed record GossipMessage(PeerId Author, PeerId From, ReadOnlyMemory<by
     public const int MaxPayloadBytes = 256 << 10;
 }
 
-/// <summary>Spreads messages to a topic's subscribers, however many hops away (docs/spec/discovery.md). Thread-safe.</summary>
+/// <summary>
+/// Spreads messages to a topic's subscribers, however many hops away (docs/spec/discovery.md). Thread-safe.
+/// </summary>
 public interface IGossip
 {
     /// <summary>Joins a topic, or replaces its handler.</summary>
@@ -46,6 +50,8 @@ public interface IGossip
     int CountSubscribers(string topic);
 
     /// <summary>Signs a message, and sends it to every connected subscriber of a topic that this node has joined.</summary>
-    /// <returns>The number of peers whose streams have taken it within five seconds. With 0, it has most likely gone nowhere.</returns>
+    /// <returns>
+    /// The number of peers whose streams have taken it within five seconds. With 0, it has most likely gone nowhere.
+    /// </returns>
     Task<int> Publish(string topic, ReadOnlyMemory<byte> payload, CancellationToken cancellation);
 }

@@ -101,7 +101,8 @@ internal sealed class ForeignValidators(
     public bool ReachesQuorum()
     {
         var all = tip().Validators;
-        var reached = Routes(Validators()).SelectMany(route => route).Union(ownKeys).Select(all.IndexOf).Where(index => index >= 0);
+        var reached = Routes(Validators()).SelectMany(route => route).Union(ownKeys)
+            .Select(all.IndexOf).Where(index => index >= 0);
         return all.IsQuorum(reached.Aggregate(0UL, (power, index) => power + all[index].Power));
     }
 

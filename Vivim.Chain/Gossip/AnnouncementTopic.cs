@@ -13,7 +13,9 @@ internal sealed class AnnouncementTopic(IGossip gossip, string chainId, TimeProv
 {
     private const int MaxRemembered = 131_072;
 
-    /// <summary>Every pool repeats its stuck transactions, so without this pause each node would flood the network with them.</summary>
+    /// <summary>
+    /// Every pool repeats its stuck transactions, so without this pause each node would flood the network with them.
+    /// </summary>
     private static readonly TimeSpan RepeatPause = TimeSpan.FromSeconds(5);
 
     /// <summary>How long peers may pull an announced transaction.</summary>
@@ -56,7 +58,9 @@ internal sealed class AnnouncementTopic(IGossip gossip, string chainId, TimeProv
         }
     }
 
-    /// <summary>Most refusals depend on the height, so a transaction that this pool refuses is no fault of the sender.</summary>
+    /// <summary>
+    /// Most refusals depend on the height, so a transaction that this pool refuses is no fault of the sender.
+    /// </summary>
     private async Task<GossipVerdict> Validate(
         GossipMessage message, Func<PeerId, IReadOnlyList<PoolEntry>, Task<List<PoolEntry>>> fetch)
     {
@@ -88,7 +92,8 @@ internal sealed class AnnouncementTopic(IGossip gossip, string chainId, TimeProv
                 order.Enqueue((entry, now));
             }
 
-            while (order.TryPeek(out var oldest) && (order.Count > MaxRemembered || clock.GetElapsedTime(oldest.At) >= PullTime))
+            while (order.TryPeek(out var oldest)
+                && (order.Count > MaxRemembered || clock.GetElapsedTime(oldest.At) >= PullTime))
             {
                 order.Dequeue();
                 if (announcedAt[oldest.Entry] == oldest.At) announcedAt.Remove(oldest.Entry);

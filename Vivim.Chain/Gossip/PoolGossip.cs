@@ -129,7 +129,8 @@ internal sealed class PoolGossip : IDisposable
     }
 
     /// <summary>Asks the partitions for a peer, and returns the entries whose state fits.</summary>
-    private async Task<List<PoolEntry>> Select(PeerId from, IReadOnlyList<PoolEntry> entries, Func<PoolTransactionState, bool> fits)
+    private async Task<List<PoolEntry>> Select(
+        PeerId from, IReadOnlyList<PoolEntry> entries, Func<PoolTransactionState, bool> fits)
     {
         using var turn = peers.IsStranger(from) ? await strangers.Next(from.Value, CancellationToken.None) : null;
         var selected = await ByPartition(entries, async (partition, ids) =>
@@ -152,7 +153,10 @@ internal sealed class PoolGossip : IDisposable
         var found = await ByPartition(entries, (partition, ids) => pool.Region.Ask<Reaped>(new ReadTransactions(partition, ids), AskLimit));
         var bodies = found.SelectMany(some => some.Transactions).ToList();
         // A pull for gossip is waited for, so it is answered even if a block has taken all its transactions.
-        if (bodies.Count > 0 || (topic is not null && entries.Any(topic.WasAnnounced))) peers.Send(to, new PoolMessage.Bodies(bodies));
+        if (bodies.Count > 0 || (topic is not null && entries.Any(topic.WasAnnounced)))
+        {
+            peers.Send(to, new PoolMessage.Bodies(bodies));
+        }
     }
 
     /// <summary>Strangers count as one caller. Most refusals depend on the height, so only a wrong signature shows a lie.</summary>

@@ -46,7 +46,10 @@ internal sealed class TipTopic : IDisposable
         if (Decode(payload) is not { Path.IsEmpty: true } proof) return GossipVerdict.Reject;
         var own = tip();
         var height = proof.Certificate.Height;
-        if (height <= Volatile.Read(ref highest) || height < own.Height - Math.Min(own.Height, StaleHeights)) return GossipVerdict.Ignore;
+        if (height <= Volatile.Read(ref highest) || height < own.Height - Math.Min(own.Height, StaleHeights))
+        {
+            return GossipVerdict.Ignore;
+        }
         if (proofs.IsVouchedFor(proof, own) is not { } isProven) return GossipVerdict.Reject;
         lock (gate)
         {

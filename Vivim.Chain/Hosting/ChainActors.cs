@@ -57,7 +57,10 @@ internal sealed class ChainActors
         Foreign = new ForeignValidators(
             node.Peers, [.. stores.Network.Validators.Values], settings.DelegationSequence, () => tip, clock, system.Log);
         Gossip = hasPeers ? node.Own(new PoolGossip(node.Peers, Foreign, Pool, genesis.ChainId, clock)) : null;
-        if (node.Peers.Gossip is { } topics) node.Own(new TipTopic(topics, () => tip, height => Sync.Tell(new TipHeard(height)), clock));
+        if (node.Peers.Gossip is { } topics)
+        {
+            node.Own(new TipTopic(topics, () => tip, height => Sync.Tell(new TipHeard(height)), clock));
+        }
 
         node.DependOn("actors", Ledger, Verifiers, StateSync, Sync);
         node.Own(node.Stopping.Register(EndWaits));

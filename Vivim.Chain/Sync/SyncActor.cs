@@ -123,7 +123,9 @@ public sealed class SyncActor : ReceiveActor, IWithTimers
     private SyncProgress ReadProgress()
     {
         var progress = core.Progress;
-        return heard > Math.Max(progress.NetworkHeight, progress.Height + 1) ? progress with { NetworkHeight = heard } : progress;
+        return heard > Math.Max(progress.NetworkHeight, progress.Height + 1)
+            ? progress with { NetworkHeight = heard }
+            : progress;
     }
 
     private void OnReceived(SyncReceived received)

@@ -81,7 +81,8 @@ internal static class TransportOutput
         public IReadOnlyList<string> CircuitAddresses => check.CircuitAddresses;
 
         public IEnumerable<RelayedPeerView> RelayedPeers =>
-            check.RelayedPeers.Select(peer => new RelayedPeerView(peer.PeerId, peer.IsDirect ? "direct" : "relayed", peer.Detail));
+            check.RelayedPeers.Select(peer =>
+                new RelayedPeerView(peer.PeerId, peer.IsDirect ? "direct" : "relayed", peer.Detail));
 
         private static FindingView Describe(V1.NetworkFinding? finding) =>
             new(finding?.IsDegraded == true ? "degraded" : "ok", finding?.Detail ?? "");

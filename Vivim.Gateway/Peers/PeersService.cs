@@ -54,7 +54,8 @@ internal sealed class PeersService(Offers offers, ILogger<PeersService> log) : V
         }
         catch (DialException e)
         {
-            throw ErrorReason.PeerUnreachable.Because(e.Failures.Count > 0 ? e.Message : $"{e.Message}; give one, because a lookup has found none");
+            throw ErrorReason.PeerUnreachable.Because(
+                e.Failures.Count > 0 ? e.Message : $"{e.Message}; give one, because a lookup has found none");
         }
     }
 

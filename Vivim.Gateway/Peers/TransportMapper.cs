@@ -34,11 +34,13 @@ internal static class TransportMapper
         CircuitAddresses = { report.CircuitAddresses.Select(address => address.ToString()) },
         RelayedPeers =
         {
-            report.Punches.Select(one => new V1.RelayedPeer { PeerId = one.Peer.Value, IsDirect = one.IsDirect, Detail = one.Detail }),
+            report.Punches.Select(one =>
+                new V1.RelayedPeer { PeerId = one.Peer.Value, IsDirect = one.IsDirect, Detail = one.Detail }),
         },
     };
 
-    private static V1.NetworkFinding Map(Finding finding) => new() { Detail = finding.Detail, IsDegraded = finding.IsDegraded };
+    private static V1.NetworkFinding Map(Finding finding) =>
+        new() { Detail = finding.Detail, IsDegraded = finding.IsDegraded };
 
     private static V1.PeerRoute Map(RankedRoute route, bool isInUse)
     {

@@ -82,7 +82,9 @@ public sealed class DiscoveryNodeTests : IAsyncLifetime
         });
         await observer.Transport.Connect(addresses[^1].Peer!.Value, [addresses[^1]], default);
         await Eventually.Async(() => Task.FromResult(heard.Task.IsCompleted));
-        Assert.Equal(1, await observer.Transport.Gossip.Publish(tips, HeightProofCoreTests.ProofOf(5_000, 0).ToBytes(), default));
+        Assert.Equal(
+            1,
+            await observer.Transport.Gossip.Publish(tips, HeightProofCoreTests.ProofOf(5_000, 0).ToBytes(), default));
         var sync = nodes[0].Node.Actor("sync");
         await Eventually.Async(async () => (await sync.Ask<SyncProgress>(new ReadSyncProgress())).NetworkHeight == 5_000);
     }

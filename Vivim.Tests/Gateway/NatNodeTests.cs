@@ -61,7 +61,8 @@ public sealed class NatNodeTests : IAsyncLifetime
 
         var doctor = await Run(other, "net", "doctor");
         Assert.Matches("nat +private +1 of 1 peers could not dial /ip4/11.0.0.12/tcp/4001", doctor);
-        Assert.Matches($"relays +ok +reserved at 1 relay;.*\n +/ip4/11.0.0.1/tcp/4001/p2p/{nodes[0].Id}/p2p-circuit\n", doctor);
+        Assert.Matches(
+            $"relays +ok +reserved at 1 relay;.*\n +/ip4/11.0.0.1/tcp/4001/p2p/{nodes[0].Id}/p2p-circuit\n", doctor);
         var before = CountReceived(await Await(one, ["peers", "show", $"{other.Id}"], _ => true));
         var peer = await Await(one, ["peers", "show", $"{other.Id}"], later => CountReceived(later) > before);
         Assert.All(ListTransports(peer), transport => Assert.Equal("relay", transport));
@@ -90,10 +91,13 @@ public sealed class NatNodeTests : IAsyncLifetime
         var relay = Start("public1", "relay.serve = true");
         var relayAddress = $"/ip4/11.0.0.1/tcp/4001/p2p/{relay.Id}";
         var home = Start("home1", $"relay.use = \"{relayAddress}\"");
-        await Await(home, ["net", "doctor"], doctor => doctor.GetProperty("network").GetProperty("circuitAddresses").GetArrayLength() > 0);
+        await Await(
+            home, ["net", "doctor"],
+            doctor => doctor.GetProperty("network").GetProperty("circuitAddresses").GetArrayLength() > 0);
 
         string[] listen = ["/ip4/11.0.0.2/tcp/4002", $"{relayAddress}/p2p-circuit"];
-        var target = Multiaddr.Parse($"{await js.Ask("start", new { name = "target", listen, with = new[] { "dcutr" } })}").Peer;
+        var target = Multiaddr.Parse(
+            $"{await js.Ask("start", new { name = "target", listen, with = new[] { "dcutr" } })}").Peer;
         await Await(home, ["peers", "connect", $"{relayAddress}/p2p-circuit/p2p/{target}"], _ => true);
 
         var relayed = await AwaitRelayedPeer(home, "direct");
@@ -121,10 +125,13 @@ public sealed class NatNodeTests : IAsyncLifetime
         {
             Validators = [new($"{Did.OfKey(validator.PublicKey)}", 1)],
         };
-        var prepared = OperatorNode.Prepare(nodes.Count, folder, network: null, genesis, nodes.Count == 0 ? [validator] : []);
+        var prepared = OperatorNode.Prepare(
+            nodes.Count, folder, network: null, genesis, nodes.Count == 0 ? [validator] : []);
         var id = prepared.Listen().Peer!.Value;
         var file = Path.Combine(folder.FullName, $"{host}.conf");
-        File.WriteAllText(file, $"vivim.data = \"{prepared.Folder}\"\nvivim.peers {{ listen = \"/ip4/0.0.0.0/tcp/4001\", {settings} }}\n");
+        File.WriteAllText(
+            file,
+            $"vivim.data = \"{prepared.Folder}\"\nvivim.peers {{ listen = \"/ip4/0.0.0.0/tcp/4001\", {settings} }}\n");
         var process = LoggedProcess.Start(At(host, [.. BuiltProgram.Gateway(), "--config", file]), $"{file}.log");
         nodes.Add(new Node(host, id, prepared.Folder, process));
         return nodes[^1];
@@ -133,7 +140,8 @@ public sealed class NatNodeTests : IAsyncLifetime
     private PeerProcess StartJs(string host) =>
         new("ip", At(host, [Interop.Node, Repository.PathOf("tests", "interop", "discovery.mjs")]).Skip(1));
 
-    private List<string> At(string host, IEnumerable<string> command) => ["ip", "netns", "exec", $"{network}-{host}", .. command];
+    private List<string> At(string host, IEnumerable<string> command) =>
+        ["ip", "netns", "exec", $"{network}-{host}", .. command];
 
     private Task<string> Run(Node node, params string[] command) => SystemProgram.RunAsync(
         At(node.Host, [.. BuiltProgram.Cli(), .. command, "--key", Path.Combine(node.Folder, "keys", "operator.key")]));
@@ -142,8 +150,10 @@ public sealed class NatNodeTests : IAsyncLifetime
     {
         return List(await Await(node, ["net", "doctor"], doctor => List(doctor).Any())).Single();
 
-        IEnumerable<JsonElement> List(JsonElement doctor) => doctor.GetProperty("network").GetProperty("relayedPeers").EnumerateArray()
-            .Where(peer => peer.GetProperty("state").GetString() == state && peer.GetProperty("detail").GetString()!.Contains(detail));
+        IEnumerable<JsonElement> List(JsonElement doctor) => doctor.GetProperty("network")
+            .GetProperty("relayedPeers").EnumerateArray()
+            .Where(peer => peer.GetProperty("state").GetString() == state
+                && peer.GetProperty("detail").GetString()!.Contains(detail));
     }
 
     /// <summary>Repeats a command until its answer fits. It fails while the node starts.</summary>

@@ -32,7 +32,8 @@ internal sealed record OverlayPeer(TestPeer Peer, Overlay Overlay)
         return connection;
     }
 
-    public async Task<RelayStanding> Reserve(Multiaddr relay) => await Overlay.Reservations.Reserve(await Connect(relay), default);
+    public async Task<RelayStanding> Reserve(Multiaddr relay) =>
+        await Overlay.Reservations.Reserve(await Connect(relay), default);
 }
 
 /// <summary>Starts overlays that share one clock, and stops them all.</summary>
@@ -62,7 +63,8 @@ internal sealed class OverlayLab(TimeProvider clock) : IAsyncDisposable
         return started;
     }
 
-    public Task<OverlayPeer> StartRelay(RelayLimits? limits = null) => Start(new OverlaySettings { RelayLimits = limits ?? new() });
+    public Task<OverlayPeer> StartRelay(RelayLimits? limits = null) =>
+        Start(new OverlaySettings { RelayLimits = limits ?? new() });
 
     /// <summary>Moves the clock only while all connections are idle, so that a busy machine causes no timeout.</summary>
     public Task AdvanceUntil(Func<bool> condition, [CallerArgumentExpression(nameof(condition))] string what = "")
@@ -86,7 +88,10 @@ internal sealed class OverlayLab(TimeProvider clock) : IAsyncDisposable
         peers.Remove(peer);
         var stopped = peer.Peer.DisposeAsync().AsTask();
         // A goodbye that nobody answers ends only by its timeout.
-        while (await Task.WhenAny(stopped, Task.Delay(200)) != stopped) (clock as VirtualTime)?.Advance(TimeSpan.FromSeconds(1));
+        while (await Task.WhenAny(stopped, Task.Delay(200)) != stopped)
+        {
+            (clock as VirtualTime)?.Advance(TimeSpan.FromSeconds(1));
+        }
         await stopped;
         peer.Overlay.Dispose();
     }

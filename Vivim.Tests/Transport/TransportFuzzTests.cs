@@ -209,7 +209,8 @@ public sealed partial class TransportFuzzTests(ITestOutputHelper output)
         var core = new GossipCore(() => 0);
         core.Join(new Vivim.Actors.Peers.GossipTopic("t"));
         core.SetPeer(Peer, new PeerTraits(IsOutbound: false, IsGreeted: true));
-        var signed = core.Receive(Peer, Wire.Rpc.Parser.Read(bytes)).FindAll(message => MessageSigner.Verify(message) is not null);
+        var signed = core.Receive(Peer, Wire.Rpc.Parser.Read(bytes))
+            .FindAll(message => MessageSigner.Verify(message) is not null);
         core.Beat();
         Assert.All(signed, message => Assert.Equal(ByteString.CopyFrom(1), message.Data));
         return $"{signed.Count} {core.TakeOutputs().Count}";
@@ -220,7 +221,8 @@ public sealed partial class TransportFuzzTests(ITestOutputHelper output)
         if (!Multiaddr.TryFromBytes(bytes, out var address)) return "refused";
         Same(bytes, Multiaddr.Parse($"{address}").ToBytes());
         new SelectionCore([new Route(address, null), new Route(address.WithoutPeer(), null)], TransportPreferences.Default).Rank();
-        AddressPolicy.Select(new PeerHint(Peer, [address], Subnet.Own), _ => true).ForEach(allowed => CircuitAddress.Parse(allowed));
+        AddressPolicy.Select(new PeerHint(Peer, [address], Subnet.Own), _ => true)
+            .ForEach(allowed => CircuitAddress.Parse(allowed));
         return $"{address.Parts[0].Protocol} {TransportSettings.CanListenOn(address)}";
     }
 

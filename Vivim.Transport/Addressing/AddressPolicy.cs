@@ -10,14 +10,18 @@ internal sealed record PeerHint(PeerId Peer, IReadOnlyList<Multiaddr> Addresses,
     public bool IsFirstHand { get; init; }
 }
 
-/// <summary>Decides which of the addresses that other peers have told may be dialled. A pure function of the addresses.</summary>
+/// <summary>
+/// Decides which of the addresses that other peers have told may be dialled. A pure function of the addresses.
+/// </summary>
 internal static class AddressPolicy
 {
     private const int MaxDirect = 3;
     private const int MaxRelayed = 2;
     private const int FirstUnprivilegedPort = 1_024;
 
-    /// <summary>Whether a source may name an address: nothing nearer to this node than itself, and no system service.</summary>
+    /// <summary>
+    /// Whether a source may name an address: nothing nearer to this node than itself, and no system service.
+    /// </summary>
     public static bool Allows(Subnet source, Multiaddr address)
     {
         if (IsOnion(address)) return true;
@@ -28,7 +32,8 @@ internal static class AddressPolicy
     /// <param name="canDial">Whether this node has a transport for an address.</param>
     public static List<Multiaddr> Select(PeerHint hint, Func<Multiaddr, bool> canDial)
     {
-        var scopes = hint.Addresses.Where(address => Allows(hint.Source, address)).Select(address => address.WithoutPeer()).Distinct()
+        var scopes = hint.Addresses.Where(address => Allows(hint.Source, address))
+            .Select(address => address.WithoutPeer()).Distinct()
             .GroupBy(address => Subnet.Of(address).Scope).OrderByDescending(scope => scope.Key);
         // A neighbour passes a stranger's signed record on unchanged, and that must not lead into the neighbours' network.
         var trusted = hint.IsFirstHand ? scopes : scopes.Take(1);

@@ -8,7 +8,8 @@ internal static class AddressSettings
 {
     /// <param name="allowed">Describes the addresses that fit, for the error.</param>
     /// <exception cref="SettingsException">An address is malformed, or does not fit.</exception>
-    public static List<Multiaddr> Addresses(this SettingsReader reader, string key, string allowed, Predicate<Multiaddr> fits)
+    public static List<Multiaddr> Addresses(
+        this SettingsReader reader, string key, string allowed, Predicate<Multiaddr> fits)
     {
         try
         {

@@ -34,7 +34,9 @@ internal sealed class PeerBridge(ITransport transport, PeerBook book, Action<Pee
                 maxPerConnection: 2,
                 (stream, cancellation) => SessionOf(stream.Connection, context).Receive(stream, lane, cancellation));
         transport.Handle(
-            ProtocolIds.Hello, maxPerConnection: 1, (stream, cancellation) => Exchange(stream, greeting, context, cancellation));
+            ProtocolIds.Hello,
+            maxPerConnection: 1,
+            (stream, cancellation) => Exchange(stream, greeting, context, cancellation));
         transport.OnConnection(connection =>
         {
             if (!connection.IsInbound) _ = SayHello(connection, greeting, context);

@@ -54,7 +54,8 @@ public interface ITransport : IAsyncDisposable
 
     /// <summary>
     /// Publishes by <see cref="Gossip"/> if this node subscribes to the topic, so that the message reaches every subscriber.
-    /// Any other topic has no validator, so the message goes to each connected peer as by <see cref="Send"/>, and no further.
+    /// Any other topic has no validator, so the message goes to each connected peer as by <see cref="Send"/>,
+    /// and no further.
     /// </summary>
     /// <returns>What has become of the message at each peer that this node has sent it to.</returns>
     Task<IReadOnlyDictionary<PeerId, SendResult>> Broadcast(string topic, ReadOnlyMemory<byte> payload, CancellationToken cancellation);

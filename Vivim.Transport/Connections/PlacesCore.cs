@@ -8,13 +8,16 @@ namespace Vivim.Transport.Connections;
 /// <param name="Origin">See <see cref="PlacesCore.OriginOf"/>.</param>
 internal sealed record Place(PeerId Peer, string Origin, TimeSpan Age, bool IsProtected, bool IsActive)
 {
-    /// <summary>Whether this node has dialled. Such a connection outlasts inbound ones, which anybody can make in any number.</summary>
+    /// <summary>
+    /// Whether this node has dialled. Such a connection outlasts inbound ones, which anybody can make in any number.
+    /// </summary>
     public bool IsOutbound { get; init; }
 }
 
 /// <summary>
 /// Decides which connections must go. A newcomer always gets in, because it may be a validator's peer that has yet to prove that.
-/// Passive strangers go first, then inbound ones, then those of the most crowded address, then the oldest. A deterministic core.
+/// Passive strangers go first, then inbound ones, then those of the most crowded address, then the oldest.
+/// A deterministic core.
 /// </summary>
 internal static class PlacesCore
 {

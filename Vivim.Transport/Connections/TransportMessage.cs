@@ -25,7 +25,9 @@ public abstract record SendResult
     {
     }
 
-    /// <summary>The peer has acknowledged the message. Gossip has no acknowledgements: there, the peer's stream has taken it.</summary>
+    /// <summary>
+    /// The peer has acknowledged the message. Gossip has no acknowledgements: there, the peer's stream has taken it.
+    /// </summary>
     public sealed record Delivered : SendResult;
 
     /// <summary>The peer is not connected, or has not acknowledged. The transport tries again for a minute.</summary>

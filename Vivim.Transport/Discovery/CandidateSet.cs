@@ -16,7 +16,8 @@ internal sealed class CandidateSet(Func<double> chance)
     private const int MaxPerSharedSource = 256;
     private const int MaxFailures = 8;
 
-    private static readonly RetryPolicy Backoff = new(MaxFailures, TimeSpan.FromSeconds(2), TimeSpan.FromMinutes(2), JitterPercent: 50);
+    private static readonly RetryPolicy Backoff =
+        new(MaxFailures, TimeSpan.FromSeconds(2), TimeSpan.FromMinutes(2), JitterPercent: 50);
 
     private readonly Dictionary<PeerId, Entry> entries = [];
 
@@ -27,7 +28,9 @@ internal sealed class CandidateSet(Func<double> chance)
     /// <summary>Adds a peer that the operator has named. It is never dropped, and keeps these addresses.</summary>
     public void Pin(PeerHint hint) => entries[hint.Peer] = new Entry(hint, sequence: 0) { IsPinned = true };
 
-    /// <summary>Adds a peer, or takes its newer addresses. Its backoff stays, so that nobody can hurry the next dial.</summary>
+    /// <summary>
+    /// Adds a peer, or takes its newer addresses. Its backoff stays, so that nobody can hurry the next dial.
+    /// </summary>
     /// <param name="sequence">That of its signed record, or 0.</param>
     public void Add(PeerHint hint, ulong sequence)
     {
@@ -43,7 +46,9 @@ internal sealed class CandidateSet(Func<double> chance)
     }
 
     /// <summary>Picks peers to dial. Each counts as failed until <see cref="NoteSuccess"/>.</summary>
-    /// <param name="isOnline">Whether the node has any peer. Without one, failures may be its own, so nobody is dropped.</param>
+    /// <param name="isOnline">
+    /// Whether the node has any peer. Without one, failures may be its own, so nobody is dropped.
+    /// </param>
     public List<PeerHint> Take(int count, Func<PeerHint, bool> fits, bool isOnline, TimeSpan now)
     {
         var due = entries.Values.Where(entry => entry.DueAt <= now && fits(entry.Hint)).OrderBy(_ => chance());

@@ -14,7 +14,9 @@ internal sealed class DegreeKeeper(
 {
     private const int MaxDials = 4;
 
-    /// <summary>A shorter connection counts as a failure, so that a peer that hangs up is not dialled in a tight loop.</summary>
+    /// <summary>
+    /// A shorter connection counts as a failure, so that a peer that hangs up is not dialled in a tight loop.
+    /// </summary>
     private static readonly TimeSpan Stable = TimeSpan.FromSeconds(10);
 
     private readonly ConcurrentDictionary<PeerId, bool> dialling = new();
@@ -28,7 +30,8 @@ internal sealed class DegreeKeeper(
     /// <summary>Why the last dial has failed, or null.</summary>
     public string? LastFailure => lastFailure;
 
-    public void Start() => _ = Repeater.Run("the degree", TimeSpan.FromSeconds(1), Maintain, transport.Context, transport.Stopping);
+    public void Start() =>
+        _ = Repeater.Run("the degree", TimeSpan.FromSeconds(1), Maintain, transport.Context, transport.Stopping);
 
     private Task Maintain(CancellationToken stopping)
     {
@@ -43,7 +46,8 @@ internal sealed class DegreeKeeper(
         var connected = open.Select(connection => connection.Peer).ToHashSet();
         var isOnline = open.Exists(connection => connection.IsActive);
         var missing = Math.Min(degree - plan.Kept.Count, MaxDials) - dialling.Count;
-        var hints = directory.TakeCandidates(missing, hint => IsFree(hint) && plan.HasRoomIn(Subnet.Of(hint.Addresses[0])), isOnline);
+        var hints = directory.TakeCandidates(
+            missing, hint => IsFree(hint) && plan.HasRoomIn(Subnet.Of(hint.Addresses[0])), isOnline);
         if (reservations.NeedsRelay && dialling.IsEmpty && hints.Count == 0)
         {
             var relays = directory.Contacts.Where(contact => contact.IsRelay).Select(contact => contact.Peer).ToHashSet();

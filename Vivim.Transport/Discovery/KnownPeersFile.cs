@@ -45,9 +45,15 @@ internal sealed class KnownPeersFile(string path, ILogger log)
     public void Write(PeerDirectory directory)
     {
         var contacts = directory.Contacts.OrderByDescending(contact => contact.SeenAt).Select(contact => contact.ToHint());
-        earlier = [.. contacts.Concat(earlier.Where(one => directory.IsCandidate(one.Peer))).DistinctBy(one => one.Peer).Take(MaxPeers)];
+        earlier =
+        [
+            .. contacts.Concat(earlier.Where(one => directory.IsCandidate(one.Peer)))
+                .DistinctBy(one => one.Peer).Take(MaxPeers),
+        ];
         var lines = earlier
-            .SelectMany(hint => AddressPolicy.Select(hint with { IsFirstHand = false }, _ => true), (hint, one) => $"{one}/p2p/{hint.Peer}\n")
+            .SelectMany(
+                hint => AddressPolicy.Select(hint with { IsFirstHand = false }, _ => true),
+                (hint, one) => $"{one}/p2p/{hint.Peer}\n")
             .Where(line => line.Length <= Multiaddr.MaxLength);
         var text = string.Concat(lines.Order(StringComparer.Ordinal));
         if (text.Length == 0 || text == written) return;

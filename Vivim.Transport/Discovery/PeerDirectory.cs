@@ -54,7 +54,8 @@ internal sealed class PeerDirectory(MultiTransport transport)
     /// <summary>Makes contacts of the connected peers that take part in discovery. To be called every second.</summary>
     public void Observe()
     {
-        var connected = transport.ListPreferred().FindAll(one => one.Introduced.IsCompleted && one.Speaks(KademliaService.ProtocolId));
+        var connected = transport.ListPreferred()
+            .FindAll(one => one.Introduced.IsCompleted && one.Speaks(KademliaService.ProtocolId));
         lock (gate)
         {
             var before = observed;
@@ -63,22 +64,33 @@ internal sealed class PeerDirectory(MultiTransport transport)
             {
                 if (connection.Description is not { } description) continue;
                 observed[connection.Peer] = description;
-                if (ReferenceEquals(before.GetValueOrDefault(connection.Peer), description)) table.Touch(connection.Peer, Now);
-                else AddContact(connection, description);
+                if (ReferenceEquals(before.GetValueOrDefault(connection.Peer), description))
+                {
+                    table.Touch(connection.Peer, Now);
+                }
+                else
+                {
+                    AddContact(connection, description);
+                }
             }
 
             table.RemoveUnseen(Now - ContactLifetime);
         }
     }
 
-    /// <summary>Drops a contact that has not answered at its own addresses. Another peer's wrong hint drops nobody.</summary>
+    /// <summary>
+    /// Drops a contact that has not answered at its own addresses. Another peer's wrong hint drops nobody.
+    /// </summary>
     public void NoteFailure(PeerHint hint, DialException failure)
     {
         // Without any connection, the node itself may be offline.
         if (failure.Failures.All(one => one.Cause == DialCause.Forbidden) || transport.Connections.Count == 0) return;
         lock (gate)
         {
-            if (table.Contacts.Any(one => one.Peer == hint.Peer && one.Addresses.SequenceEqual(hint.Addresses))) table.Remove(hint.Peer);
+            if (table.Contacts.Any(one => one.Peer == hint.Peer && one.Addresses.SequenceEqual(hint.Addresses)))
+            {
+                table.Remove(hint.Peer);
+            }
         }
     }
 
@@ -113,7 +125,8 @@ internal sealed class PeerDirectory(MultiTransport transport)
     {
         try
         {
-            foreach (var record in envelopes.Where(one => PeerRecord.IsIn(one.Span)).Select(one => PeerRecord.Open(one.Span)))
+            foreach (var record in envelopes.Where(one => PeerRecord.IsIn(one.Span))
+                .Select(one => PeerRecord.Open(one.Span)))
             {
                 AddCandidate(new PeerHint(record.Peer, record.Addresses, from.Subnet), record.Sequence);
             }
@@ -139,9 +152,11 @@ internal sealed class PeerDirectory(MultiTransport transport)
     private void AddContact(Libp2pConnection connection, PeerDescription description)
     {
         // A dialled address works even if the peer does not know it as its own. A punched one works for nobody else.
-        Multiaddr[] dialled = connection is { IsInbound: false, IsPunched: false, IsRelayed: false } ? [connection.Address] : [];
+        Multiaddr[] dialled =
+            connection is { IsInbound: false, IsPunched: false, IsRelayed: false } ? [connection.Address] : [];
         var told = description.Addresses.Select(address => address.WithoutPeer());
-        List<Multiaddr> addresses = [.. told.Union(dialled).Where(address => AddressPolicy.Allows(connection.Subnet, address))];
+        List<Multiaddr> addresses =
+            [.. told.Union(dialled).Where(address => AddressPolicy.Allows(connection.Subnet, address))];
         if (addresses.Count == 0)
         {
             table.Remove(connection.Peer);

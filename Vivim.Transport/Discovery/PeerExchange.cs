@@ -38,12 +38,14 @@ internal sealed class PeerExchange(MultiTransport transport, PeerDirectory direc
         try
         {
             await using var stream = await peer.OpenStream(ProtocolId, deadline.Token);
-            while (records.Count < MaxRecords && await stream.ReadLength(PeerRecord.MaxSharedBytes, deadline.Token) is { } length)
+            while (records.Count < MaxRecords
+                && await stream.ReadLength(PeerRecord.MaxSharedBytes, deadline.Token) is { } length)
             {
                 records.Add(UnsafeByteOperations.UnsafeWrap(await stream.ReadBody(length, deadline.Token)));
             }
         }
-        catch (Exception e) when (e is IOException or MalformedException || (e is OperationCanceledException && deadline.HasPassed))
+        catch (Exception e) when (e is IOException or MalformedException
+            || (e is OperationCanceledException && deadline.HasPassed))
         {
             return;
         }

@@ -7,8 +7,11 @@ using Vivim.Transport.Streams;
 
 namespace Vivim.Transport.Discovery;
 
-/// <summary>Looks for peers by exchange and lookups: often while the node is new or has lost peers, then rarely. Thread-safe.</summary>
-internal sealed class PeerFinder(MultiTransport transport, PeerDirectory directory, KademliaService kademlia, PeerExchange exchange)
+/// <summary>
+/// Looks for peers by exchange and lookups: often while the node is new or has lost peers, then rarely. Thread-safe.
+/// </summary>
+internal sealed class PeerFinder(
+    MultiTransport transport, PeerDirectory directory, KademliaService kademlia, PeerExchange exchange)
 {
     private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan LongestPause = TimeSpan.FromMinutes(10);
@@ -21,7 +24,12 @@ internal sealed class PeerFinder(MultiTransport transport, PeerDirectory directo
 
     /// <param name="keeper">Tells when the node has lost peers.</param>
     public void Start(DegreeKeeper keeper) =>
-        _ = Repeater.Run("discovery", TimeSpan.FromSeconds(1), token => RefreshIfDue(keeper, token), transport.Context, transport.Stopping);
+        _ = Repeater.Run(
+            "discovery",
+            TimeSpan.FromSeconds(1),
+            token => RefreshIfDue(keeper, token),
+            transport.Context,
+            transport.Stopping);
 
     /// <summary>Asks a peer for records, and looks up the node's own id and a random key.</summary>
     /// <returns>The number of answers to the lookups.</returns>
@@ -67,7 +75,8 @@ internal sealed class PeerFinder(MultiTransport transport, PeerDirectory directo
         var kept = keeper.Kept;
         if (kept < mostKept) pause = FirstPause;
         mostKept = Math.Max(mostKept, kept);
-        var canAsk = transport.ListOpen().Exists(one => one.Introduced.IsCompleted && one.Speaks(KademliaService.ProtocolId));
+        var canAsk = transport.ListOpen()
+            .Exists(one => one.Introduced.IsCompleted && one.Speaks(KademliaService.ProtocolId));
         if (!canAsk || clock.GetUtcNow() - refreshedAt < pause) return;
         mostKept = kept;
         await Refresh(stopping);

@@ -18,7 +18,8 @@ internal sealed partial class GossipCore
     private long heartbeats;
 
     /// <summary>The peers to which the node forwards a topic's messages.</summary>
-    public List<PeerId> ListMesh(string topic) => [.. meshes.GetValueOrDefault(topic)?.Members.Select(peer => peer.Id) ?? []];
+    public List<PeerId> ListMesh(string topic) =>
+        [.. meshes.GetValueOrDefault(topic)?.Members.Select(peer => peer.Id) ?? []];
 
     public void Join(GossipTopic topic)
     {
@@ -66,7 +67,8 @@ internal sealed partial class GossipCore
 
     private void UpdateScores()
     {
-        var crowds = peers.Values.Select(peer => peer.Traits.Origin).OfType<string>().CountBy(origin => origin).ToDictionary();
+        var crowds = peers.Values.Select(peer => peer.Traits.Origin).OfType<string>()
+            .CountBy(origin => origin).ToDictionary();
         foreach (var peer in peers.Values)
         {
             peer.Counts = new HeartbeatCounts();
@@ -97,7 +99,9 @@ internal sealed partial class GossipCore
         if (median < OpportunisticGraftThreshold) Graft(mesh, OpportunisticGraftPeers, peer => peer.Score.Value > median);
     }
 
-    /// <summary>Keeps the best peers and some at random. Dialled ones come first, so inbound peers cannot take the mesh over.</summary>
+    /// <summary>
+    /// Keeps the best peers and some at random. Dialled ones come first, so inbound peers cannot take the mesh over.
+    /// </summary>
     private void CutDown(Mesh mesh)
     {
         var byScore = Shuffle(mesh.Members).OrderByDescending(peer => peer.Score.Value).ToList();
@@ -124,7 +128,8 @@ internal sealed partial class GossipCore
         var prune = new V1.Control.Types.Prune { Topic = mesh.Topic.Name, BackoffSeconds = (ulong)backoff.TotalSeconds };
         if (suggestsPeers)
         {
-            var others = ListSubscribers(mesh).Where(one => one != peer && one.Score.Value >= 0 && !one.Traits.Record.IsEmpty);
+            var others = ListSubscribers(mesh)
+                .Where(one => one != peer && one.Score.Value >= 0 && !one.Traits.Record.IsEmpty);
             prune.Peers.AddRange(Shuffle(others).Take(ExchangedPeers).Select(one => new V1.Control.Types.PeerInfo
             {
                 PeerId = ByteString.CopyFrom(one.Id.ToBytes()),
@@ -171,7 +176,8 @@ internal sealed partial class GossipCore
         BackOff(mesh, peer, prune.BackoffSeconds > 0 ? backoff : PruneBackoff);
         // Each record costs a signature check, so a peer cannot suggest more by repeating its PRUNE.
         if (!wasMember || peer.Score.Value < 0) return;
-        List<ByteString> records = [.. prune.Peers.Take(ExchangedPeers).Select(one => one.SignedPeerRecord).Where(one => !one.IsEmpty)];
+        List<ByteString> records =
+            [.. prune.Peers.Take(ExchangedPeers).Select(one => one.SignedPeerRecord).Where(one => !one.IsEmpty)];
         if (records.Count > 0) outputs.Add(new GossipOutput.Suggest(peer.Id, records));
     }
 

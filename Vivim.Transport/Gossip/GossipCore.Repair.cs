@@ -15,7 +15,8 @@ internal sealed partial class GossipCore
         var others = Shuffle(
             ListSubscribers(mesh).Where(peer => peer.Score.Value >= GossipThreshold && !mesh.Members.Contains(peer)));
         // A mesh loses nothing while its queues have room, but a node with few peers has no others to repair it.
-        var recipients = others.Concat(Shuffle(mesh.Members)).Take(Math.Max(LazyDegree, (int)(GossipFactor * others.Length)));
+        var recipients = others.Concat(Shuffle(mesh.Members))
+            .Take(Math.Max(LazyDegree, (int)(GossipFactor * others.Length)));
         var have = new V1.Control.Types.Have
         {
             Topic = mesh.Topic.Name,
@@ -32,7 +33,8 @@ internal sealed partial class GossipCore
         {
             peer.Counts.Haves++;
             if (peer.Counts.Haves > MaxHaves || FindMesh(peer, have.Topic) is null) continue;
-            var ids = have.MessageIds.Take(MaxIds).Where(id => id.Length <= MessageId.MaxBytes).Select(id => new MessageId(id));
+            var ids = have.MessageIds.Take(MaxIds).Where(id => id.Length <= MessageId.MaxBytes)
+                .Select(id => new MessageId(id));
             missing.UnionWith(ids.Where(id => !seen.Contains(id)));
         }
 

@@ -162,7 +162,8 @@ internal sealed partial class GossipCore(Func<double> chance)
         if (counts.HasFlooded) return false;
         counts.HasFlooded = true;
         peer.Score.NoteMisbehaviour();
-        outputs.Add(new GossipOutput.Blame(peer.Id, $"sent more than {MaxControlEntries} control messages of gossip in a second"));
+        outputs.Add(new GossipOutput.Blame(
+            peer.Id, $"sent more than {MaxControlEntries} control messages of gossip in a second"));
         return false;
     }
 

@@ -1,6 +1,8 @@
 namespace Vivim.Transport.Gossip;
 
-/// <summary>The numbers of gossipsub 1.1, with the specification's names where it has them (docs/spec/discovery.md).</summary>
+/// <summary>
+/// The numbers of gossipsub 1.1, with the specification's names where it has them (docs/spec/discovery.md).
+/// </summary>
 internal static class GossipParameters
 {
     /// <summary>D: the mesh peers that a node aims for in each topic.</summary>

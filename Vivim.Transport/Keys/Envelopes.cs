@@ -7,7 +7,8 @@ namespace Vivim.Transport.Keys;
 /// <summary>Signed envelopes (libp2p/specs, RFC 0002).</summary>
 internal static class Envelopes
 {
-    public static byte[] Seal(SigningKey key, ReadOnlySpan<byte> domain, ReadOnlySpan<byte> payloadType, ByteString payload) =>
+    public static byte[] Seal(
+        SigningKey key, ReadOnlySpan<byte> domain, ReadOnlySpan<byte> payloadType, ByteString payload) =>
         new V1.SignedEnvelope
         {
             PublicKey = PeerKey.Of(key.PublicKey).Bytes,

@@ -46,7 +46,10 @@ internal sealed class DialGate(MultiTransport transport, TimeProvider clock)
         if (transport.Privacy == Privacy.PreferTor && selected.Exists(AddressPolicy.IsOnion)) selected.RemoveAll(IsNamed);
         if (selected.Count == 0) throw Refuse(hint, "the node dials no such address on another peer's word");
         var targets = await Pay(hint, selected, cancellation);
-        if (targets.Count == 0) throw Refuse(hint, "the address does not resolve, or too many such dials have failed lately");
+        if (targets.Count == 0)
+        {
+            throw Refuse(hint, "the address does not resolve, or too many such dials have failed lately");
+        }
 
         var connection = await dial([.. targets.Select(target => target.Address)]);
         if (targets.Find(target => target.Address == connection.Address) is { } winner)
@@ -86,7 +89,9 @@ internal sealed class DialGate(MultiTransport transport, TimeProvider clock)
         return paid;
     }
 
-    /// <summary>Puts a name's IP address in its place, so that the name cannot change between the check and the dial.</summary>
+    /// <summary>
+    /// Puts a name's IP address in its place, so that the name cannot change between the check and the dial.
+    /// </summary>
     /// <returns>Null if the name leads nowhere, or to a host that its source may not name.</returns>
     private async Task<Target?> Resolve(PeerHint hint, Multiaddr address, CancellationToken cancellation)
     {

@@ -15,8 +15,11 @@ namespace Vivim.Transport.Libp2p;
 /// <summary>What gossip has done since the node's start.</summary>
 internal sealed record GossipTotals(long Accepted, long Ignored, long Rejected);
 
-/// <summary>The shell of a <see cref="GossipCore"/>. It speaks gossipsub from its first subscription on. Thread-safe.</summary>
-internal sealed class GossipRouter(MultiTransport transport, SigningKey key, ConnectionContext context, CancellationToken stopping)
+/// <summary>
+/// The shell of a <see cref="GossipCore"/>. It speaks gossipsub from its first subscription on. Thread-safe.
+/// </summary>
+internal sealed class GossipRouter(
+    MultiTransport transport, SigningKey key, ConnectionContext context, CancellationToken stopping)
     : IGossip
 {
     public const string ProtocolId = "/meshsub/1.1.0";
@@ -35,7 +38,8 @@ internal sealed class GossipRouter(MultiTransport transport, SigningKey key, Con
     private readonly TokenBuckets checksPerAddress = new(burst: 500, TimeSpan.FromMilliseconds(4), context.Clock);
     private readonly TokenBuckets checksOfStrangers = new(burst: 2_000, TimeSpan.FromMilliseconds(1), context.Clock);
     private readonly Dictionary<PeerId, GossipWriter> writers = [];
-    private readonly ConcurrentDictionary<string, Func<GossipMessage, Task<GossipVerdict>>> handlers = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, Func<GossipMessage, Task<GossipVerdict>>> handlers =
+        new(StringComparer.Ordinal);
     private GossipTotals totals = new(0, 0, 0);
     private int isStarted;
 
@@ -86,7 +90,8 @@ internal sealed class GossipRouter(MultiTransport transport, SigningKey key, Con
             return written.Task;
         }));
         var all = (Task)Task.WhenAll(writes.Values);
-        await all.WaitAsync(PublishTimeout, context.Clock, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await all.WaitAsync(PublishTimeout, context.Clock, cancellation)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         cancellation.ThrowIfCancellationRequested();
         return writes.ToDictionary(write => write.Key, write => GetResult(write.Value));
     }
@@ -160,7 +165,9 @@ internal sealed class GossipRouter(MultiTransport transport, SigningKey key, Con
         }
     }
 
-    /// <returns>False if the rest of the RPC gets no signature check: this message is forged, or its sender has no checks left.</returns>
+    /// <returns>
+    /// False if the rest of the RPC gets no signature check: this message is forged, or its sender has no checks left.
+    /// </returns>
     private bool Take(Libp2pConnection connection, V1.PubsubMessage message)
     {
         var from = connection.Peer;
@@ -176,7 +183,8 @@ internal sealed class GossipRouter(MultiTransport transport, SigningKey key, Con
 
         if (author != transport.Self && Apply(() => core.BeginValidation(from, message)))
         {
-            _ = Task.Run(() => Validate(message, new GossipMessage(author, from, message.Data.Memory)), CancellationToken.None);
+            _ = Task.Run(
+                () => Validate(message, new GossipMessage(author, from, message.Data.Memory)), CancellationToken.None);
         }
 
         return true;
@@ -231,7 +239,10 @@ internal sealed class GossipRouter(MultiTransport transport, SigningKey key, Con
             }
         }
 
-        foreach (var (peer, reason) in outputs.OfType<GossipOutput.Blame>()) context.Book.Penalize(peer, Penalty.Major, reason);
+        foreach (var (peer, reason) in outputs.OfType<GossipOutput.Blame>())
+        {
+            context.Book.Penalize(peer, Penalty.Major, reason);
+        }
         foreach (var (from, records) in outputs.OfType<GossipOutput.Suggest>())
         {
             if (transport.FindConnection(from) is { } connection) OnSuggestion?.Invoke(connection, records);

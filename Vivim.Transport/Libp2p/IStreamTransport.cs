@@ -15,7 +15,9 @@ internal sealed record RawConnection(Stream Stream, TransportType Transport, Mul
     /// <summary>The IP address at the other end of a plain TCP socket. Null for every other transport.</summary>
     public IPAddress? RemoteIp { get; init; }
 
-    /// <summary>Whether the socket is bound to the <see cref="PunchPort"/>, so that the peer sees that port's mapping.</summary>
+    /// <summary>
+    /// Whether the socket is bound to the <see cref="PunchPort"/>, so that the peer sees that port's mapping.
+    /// </summary>
     public bool IsFromPunchPort { get; init; }
 }
 

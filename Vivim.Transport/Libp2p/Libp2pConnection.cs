@@ -134,7 +134,9 @@ internal sealed class Libp2pConnection : IConnection, IDisposable
     /// <summary>Ends when the peer has answered identify and, if both sides speak it, the hello. It may never end.</summary>
     public Task Introduced => introduced.Task;
 
-    /// <summary>The peer's signed record, if it takes part in discovery and so agrees to be passed on. Otherwise empty.</summary>
+    /// <summary>
+    /// The peer's signed record, if it takes part in discovery and so agrees to be passed on. Otherwise empty.
+    /// </summary>
     public ByteString SharedRecord => Speaks(ProtocolIds.Kademlia)
         && Description?.SignedRecord is { Length: <= PeerRecord.MaxSharedBytes } record
             ? UnsafeByteOperations.UnsafeWrap(record)

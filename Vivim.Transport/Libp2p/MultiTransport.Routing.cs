@@ -66,17 +66,23 @@ public sealed partial class MultiTransport
         return Task.CompletedTask;
     }
 
-    /// <summary>Secures and admits a connection that both sides have dialled at once. After a failure, it is closed.</summary>
+    /// <summary>
+    /// Secures and admits a connection that both sides have dialled at once. After a failure, it is closed.
+    /// </summary>
     /// <param name="isClient">The role that the two sides have agreed on for this one.</param>
     /// <exception cref="IOException">The handshake has failed, or has proven another peer.</exception>
-    internal async Task<Libp2pConnection> Adopt(RawConnection raw, PeerId peer, bool isClient, CancellationToken cancellation)
+    internal async Task<Libp2pConnection> Adopt(
+        RawConnection raw, PeerId peer, bool isClient, CancellationToken cancellation)
     {
         try
         {
             var secured = isClient
                 ? await upgrader.Outbound(raw.Stream, peer, cancellation)
                 : await upgrader.Inbound(raw.Stream, cancellation);
-            if (secured.Peer != peer) throw new AttemptException(DialCause.OtherPeer, $"another peer answers there: {secured.Peer}");
+            if (secured.Peer != peer)
+            {
+                throw new AttemptException(DialCause.OtherPeer, $"another peer answers there: {secured.Peer}");
+            }
             var connection = new Libp2pConnection(secured, raw, isInbound: !isClient, context) { IsPunched = true };
             Admit(connection);
             return connection;

@@ -250,7 +250,8 @@ public sealed partial class MultiTransport : ITransport
                 throw new OperationCanceledException(stopping);
             }
 
-            var replaced = Open().FindAll(other => other.Peer == connection.Peer && other.IsRelayed && !connection.IsRelayed);
+            var replaced = Open().FindAll(other =>
+                other.Peer == connection.Peer && other.IsRelayed && !connection.IsRelayed);
             connection.IsChosen = replaced.Count > 0 ? replaced.Exists(other => other.IsChosen) : !connection.IsInbound;
             var (ban, limits) = (context.Book.StandingOf(connection.Peer).Ban, context.Limits);
             var refusal = ban is not null ? $"banned: {ban.Reason}" : connection.Peer == Self ? "the node has dialled itself" : null;
@@ -267,7 +268,12 @@ public sealed partial class MultiTransport : ITransport
     }
 
     private Place PlaceOf(Libp2pConnection connection) =>
-        new(connection.Peer, connection.Origin, connection.Age, context.Book.IsProtected(connection.Peer), connection.IsActive)
+        new(
+            connection.Peer,
+            connection.Origin,
+            connection.Age,
+            context.Book.IsProtected(connection.Peer),
+            connection.IsActive)
         {
             IsOutbound = connection.IsChosen,
         };

@@ -23,7 +23,9 @@ internal sealed class PunchPort : IDisposable
     }
 
     /// <summary>Dials from this port.</summary>
-    /// <returns>Null if the caller must dial from any port: the host is local, or this port has a connection to it already.</returns>
+    /// <returns>
+    /// Null if the caller must dial from any port: the host is local, or this port has a connection to it already.
+    /// </returns>
     /// <exception cref="AttemptException">The connection has failed.</exception>
     public async Task<RawConnection?> TryConnect(Multiaddr address, CancellationToken cancellation)
     {
@@ -54,7 +56,8 @@ internal sealed class PunchPort : IDisposable
         try
         {
             socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.ReuseAddress, true);
-            socket.Bind(new IPEndPoint(socket.AddressFamily == AddressFamily.InterNetwork ? IPAddress.Any : IPAddress.IPv6Any, port));
+            socket.Bind(new IPEndPoint(
+                socket.AddressFamily == AddressFamily.InterNetwork ? IPAddress.Any : IPAddress.IPv6Any, port));
             return socket;
         }
         catch

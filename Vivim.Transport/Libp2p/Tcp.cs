@@ -75,9 +75,11 @@ internal static class Tcp
     }
 
     /// <summary>Names the cause of a failed connect.</summary>
-    public static AttemptException Explain(SocketException failure) => failure.SocketErrorCode == SocketError.ConnectionRefused
-        ? new AttemptException(DialCause.Refused, "connection refused")
-        : new AttemptException(DialCause.Unreachable, $"unreachable: {new SocketException((int)failure.SocketErrorCode).Message}");
+    public static AttemptException Explain(SocketException failure) =>
+        failure.SocketErrorCode == SocketError.ConnectionRefused
+            ? new AttemptException(DialCause.Refused, "connection refused")
+            : new AttemptException(
+                DialCause.Unreachable, $"unreachable: {new SocketException((int)failure.SocketErrorCode).Message}");
 
     /// <summary>Tunes a connected socket for low latency. The stream owns the socket.</summary>
     public static NetworkStream StreamOf(Socket socket)

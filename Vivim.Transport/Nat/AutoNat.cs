@@ -14,7 +14,9 @@ namespace Vivim.Transport.Nat;
 /// <param name="Reached">The address at which it has reached this node, or null.</param>
 internal sealed record DialBack(Status Status, Multiaddr? Reached, string Detail);
 
-/// <summary>Dials peers back, so that they learn whether they can be reached (libp2p/specs, autonat v1). Thread-safe.</summary>
+/// <summary>
+/// Dials peers back, so that they learn whether they can be reached (libp2p/specs, autonat v1). Thread-safe.
+/// </summary>
 internal sealed class AutoNat(MultiTransport transport)
 {
     public const string ProtocolId = "/libp2p/autonat/1.0.0";
@@ -49,10 +51,13 @@ internal sealed class AutoNat(MultiTransport transport)
                 ?? throw new MalformedException("the answer has no response");
             var detail = PrintableText.Of(answer.StatusText, MaxDetailLength);
             if (answer.Status != Status.Ok) return new DialBack(answer.Status, Reached: null, detail);
-            var reached = PeerRecord.KnownAddresses([answer.Addr]).Select(one => one.WithoutPeer()).FirstOrDefault(addresses.Contains);
-            return new DialBack(Status.Ok, reached ?? throw new MalformedException("the answer names another address"), detail);
+            var reached = PeerRecord.KnownAddresses([answer.Addr]).Select(one => one.WithoutPeer())
+                .FirstOrDefault(addresses.Contains);
+            return new DialBack(
+                Status.Ok, reached ?? throw new MalformedException("the answer names another address"), detail);
         }
-        catch (Exception e) when (e is IOException or MalformedException || (e is OperationCanceledException && deadline.HasPassed))
+        catch (Exception e) when (e is IOException or MalformedException
+            || (e is OperationCanceledException && deadline.HasPassed))
         {
             return new DialBack(Status.DialRefused, Reached: null, $"no answer: {e.Message}");
         }

@@ -53,7 +53,10 @@ internal sealed class HolePuncher(MultiTransport transport, PunchPort port, NatM
         transport.Handle(ProtocolId, maxPerConnection: 2, Follow);
         transport.OnConnection(connection =>
         {
-            if (connection is Libp2pConnection { IsRelayed: true, IsInbound: true } relayed) _ = Task.Run(() => Upgrade(relayed));
+            if (connection is Libp2pConnection { IsRelayed: true, IsInbound: true } relayed)
+            {
+                _ = Task.Run(() => Upgrade(relayed));
+            }
             return Task.CompletedTask;
         });
         transport.OnDisconnection(ended =>
@@ -90,7 +93,10 @@ internal sealed class HolePuncher(MultiTransport transport, PunchPort port, NatM
         }
         catch (Exception e)
         {
-            if (e is not OperationCanceledException) transport.Context.Log.LogWarning(e, "a hole punch has failed unexpectedly");
+            if (e is not OperationCanceledException)
+            {
+                transport.Context.Log.LogWarning(e, "a hole punch has failed unexpectedly");
+            }
         }
     }
 
@@ -172,7 +178,8 @@ internal sealed class HolePuncher(MultiTransport transport, PunchPort port, NatM
             {
                 try
                 {
-                    return await port.TryConnect(address, deadline.Token) ?? throw new IOException($"no hole can be punched to {address}");
+                    return await port.TryConnect(address, deadline.Token)
+                        ?? throw new IOException($"no hole can be punched to {address}");
                 }
                 catch (AttemptException e) when (e.Cause == DialCause.Refused && tries < Attempts)
                 {
@@ -195,7 +202,8 @@ internal sealed class HolePuncher(MultiTransport transport, PunchPort port, NatM
             var direct = await attempt(deadline.Token);
             Note(new PunchOutcome(relayed.Peer, IsDirect: true, $"a hole punch has opened {direct.Address}"));
         }
-        catch (Exception e) when (e is IOException or MalformedException || (e is OperationCanceledException && deadline.HasPassed))
+        catch (Exception e) when (e is IOException or MalformedException
+            || (e is OperationCanceledException && deadline.HasPassed))
         {
             var cause = deadline.HasPassed ? "the peer has not answered in time" : e.Message;
             Note(new PunchOutcome(relayed.Peer, IsDirect: false, $"the hole punch has failed: {cause}"));
@@ -210,5 +218,6 @@ internal sealed class HolePuncher(MultiTransport transport, PunchPort port, NatM
         if (transport.FindConnection(outcome.Peer) is not null) outcomes[outcome.Peer] = outcome;
     }
 
-    private Libp2pConnection? FindDirect(PeerId peer) => transport.FindConnection(peer) is { IsRelayed: false } direct ? direct : null;
+    private Libp2pConnection? FindDirect(PeerId peer) =>
+        transport.FindConnection(peer) is { IsRelayed: false } direct ? direct : null;
 }

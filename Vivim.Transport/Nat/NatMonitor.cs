@@ -7,7 +7,9 @@ using Vivim.Transport.Streams;
 
 namespace Vivim.Transport.Nat;
 
-/// <summary>Finds out whether other nodes can dial this one, and announces the address at which they can. Thread-safe.</summary>
+/// <summary>
+/// Finds out whether other nodes can dial this one, and announces the address at which they can. Thread-safe.
+/// </summary>
 internal sealed class NatMonitor(MultiTransport transport, AutoNat autoNat)
 {
     private const int MaxAsked = 3;
@@ -32,7 +34,8 @@ internal sealed class NatMonitor(MultiTransport transport, AutoNat autoNat)
             .CountBy(address => address).OrderByDescending(address => address.Value).Select(address => address.Key),
     ];
 
-    public void Start() => _ = Repeater.Run("AutoNAT", TimeSpan.FromSeconds(1), CheckIfDue, transport.Context, transport.Stopping);
+    public void Start() =>
+        _ = Repeater.Run("AutoNAT", TimeSpan.FromSeconds(1), CheckIfDue, transport.Context, transport.Stopping);
 
     /// <summary>Asks a few peers now. If none dials back, an earlier verdict stands.</summary>
     public async Task<NatVerdict> Check(CancellationToken cancellation)
@@ -49,7 +52,8 @@ internal sealed class NatMonitor(MultiTransport transport, AutoNat autoNat)
     }
 
     private static IPAddress? GetObservedIp(Libp2pConnection connection) =>
-        connection.Description?.Observed is { } observed && HostAddress.Parse(observed) is { Network: "tcp", Suffix: "" } parsed
+        connection.Description?.Observed is { } observed
+        && HostAddress.Parse(observed) is { Network: "tcp", Suffix: "" } parsed
             ? parsed.EndPoint?.Address
             : null;
 
@@ -64,27 +68,34 @@ internal sealed class NatMonitor(MultiTransport transport, AutoNat autoNat)
         await Check(cancellation);
     }
 
-    /// <summary>Dialled peers only, because anybody can connect and lie. Those furthest away see the outermost router.</summary>
+    /// <summary>
+    /// Dialled peers only, because anybody can connect and lie. Those furthest away see the outermost router.
+    /// </summary>
     private List<Libp2pConnection> ListObservers() => transport.ListOpen()
         .Where(connection => connection is { IsChosen: true, IsInbound: false, IsPunched: false, RemoteIp: not null })
         .Where(connection => GetObservedIp(connection) is not null)
         .GroupBy(connection => connection.Subnet.Scope).MaxBy(scope => scope.Key)?.ToList() ?? [];
 
-    /// <summary>Only nodes of this network. js-libp2p takes the asking connection for its dial, and then closes it.</summary>
+    /// <summary>
+    /// Only nodes of this network. js-libp2p takes the asking connection for its dial, and then closes it.
+    /// </summary>
     private List<Libp2pConnection> ListAsked() =>
     [
         .. ListObservers().Where(peer => peer.IsActive && peer.Speaks(AutoNat.ProtocolId) && ListCandidates(peer).Count > 0)
             .DistinctBy(peer => peer.Subnet.IsShared ? peer.Peer.Value : peer.Subnet.Name).Take(MaxAsked),
     ];
 
-    /// <summary>The listeners' ports at the IP address that a peer sees, as a router with port forwarding would have them.</summary>
+    /// <summary>
+    /// The listeners' ports at the IP address that a peer sees, as a router with port forwarding would have them.
+    /// </summary>
     private List<Multiaddr> ListCandidates(Libp2pConnection peer)
     {
         if (GetObservedIp(peer) is not { } ip) return [];
         var listeners = transport.BoundAddresses.Where(peer.Subnet.Scope == AddressScope.Loopback ? _ => true : IsExposed);
         return
         [
-            .. listeners.Select(HostAddress.Parse).OfType<HostAddress>().Where(one => one is { Network: "tcp", Suffix: "" or "/ws" })
+            .. listeners.Select(HostAddress.Parse).OfType<HostAddress>()
+                .Where(one => one is { Network: "tcp", Suffix: "" or "/ws" })
                 .Select(one => one.At(ip, one.Port)).Distinct(),
         ];
 

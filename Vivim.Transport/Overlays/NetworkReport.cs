@@ -38,9 +38,11 @@ public sealed record NetworkReport(
             return new Finding($"{contacts}; the node dials only the peers that you name, until you set peers.bootstrap");
         }
 
-        var summary = $"{contacts}, {Count(overlay.Directory.Candidates, "candidate")}; dialled {keeper.Kept} of {keeper.Degree}";
+        var summary = $"{contacts}, {Count(overlay.Directory.Candidates, "candidate")}; "
+            + $"dialled {keeper.Kept} of {keeper.Degree}";
         if (overlay.Transport.Connections.Any(connection => connection.IsActive)) return new Finding(summary);
-        return new Finding($"{summary}; no peer is connected: {keeper.LastFailure ?? "none has been found yet"}", IsDegraded: true);
+        return new Finding(
+            $"{summary}; no peer is connected: {keeper.LastFailure ?? "none has been found yet"}", IsDegraded: true);
     }
 
     private static Finding DescribeNat(Overlay overlay)
@@ -63,7 +65,8 @@ public sealed record NetworkReport(
         if (overlay.Relay is { Totals: var totals, Limits: var limits })
         {
             parts.Add(
-                $"serves {totals.Reservations} of {limits.MaxReservations} reservations and {totals.Circuits} of {limits.MaxCircuits} "
+                $"serves {totals.Reservations} of {limits.MaxReservations} reservations "
+                + $"and {totals.Circuits} of {limits.MaxCircuits} "
                 + $"circuits, and has refused {Count(totals.Refusals, "request")}");
         }
         else
@@ -87,7 +90,9 @@ public sealed record NetworkReport(
             }
             else if (connection.IsRelayed)
             {
-                var detail = overlay.TraversalObstacle is { } obstacle ? $"no hole punch: {obstacle}" : "no hole punch has ended yet";
+                var detail = overlay.TraversalObstacle is { } obstacle
+                    ? $"no hole punch: {obstacle}"
+                    : "no hole punch has ended yet";
                 punches.Add(new PunchOutcome(connection.Peer, IsDirect: false, detail));
             }
         }

@@ -38,7 +38,8 @@ internal sealed class Overlay : IDisposable
         Finder = new PeerFinder(transport, Directory, kademlia, exchange);
         autoNat = new AutoNat(transport);
         Monitor = new NatMonitor(transport, autoNat);
-        Reservations = new RelayReservations(transport, settings.Relays, () => Monitor.Verdict.Reachability == Reachability.Private);
+        Reservations = new RelayReservations(
+            transport, settings.Relays, () => Monitor.Verdict.Reachability == Reachability.Private);
         Keeper = settings.Discovers ? new DegreeKeeper(transport, Directory, Gate, Reservations, settings.Degree) : null;
         Relay = settings.RelayLimits is { } limits ? new RelayService(transport, key, limits) : null;
         if (TraversalObstacle is not null) return;
@@ -83,9 +84,12 @@ internal sealed class Overlay : IDisposable
         ?? (Settings.IsAnnounced ? "the node relies on peers.announce" : null)
         ?? (Transport.BoundAddresses.Count == 0 ? "the node does not listen; to be reachable, set peers.listen" : null);
 
-    private bool MayDialTcp => Transport.Privacy == Privacy.Any && Transport.Transports.Preferences.Forbid(TransportType.Tcp) is null;
+    private bool MayDialTcp =>
+        Transport.Privacy == Privacy.Any && Transport.Transports.Preferences.Forbid(TransportType.Tcp) is null;
 
-    /// <summary>Adds the protocols. Call it before the transport listens, so that no peer meets the node without them.</summary>
+    /// <summary>
+    /// Adds the protocols. Call it before the transport listens, so that no peer meets the node without them.
+    /// </summary>
     public void Serve()
     {
         if (Settings.Serves)
@@ -113,7 +117,10 @@ internal sealed class Overlay : IDisposable
 
         foreach (var hint in file?.Read() ?? []) Directory.AddCandidate(hint);
         var bootstrap = Settings.Bootstrap.GroupBy(one => one.Peer.GetValueOrDefault(), one => one.WithoutPeer());
-        foreach (var peer in bootstrap.Where(peer => peer.Key != Transport.Self)) Directory.Pin(new PeerHint(peer.Key, [.. peer], Subnet.Own));
+        foreach (var peer in bootstrap.Where(peer => peer.Key != Transport.Self))
+        {
+            Directory.Pin(new PeerHint(peer.Key, [.. peer], Subnet.Own));
+        }
         if (file is not null) Repeat(KnownPeersFile.Name, SaveInterval, () => file.Write(Directory));
         if (Settings.UsesMdns) StartMdns();
         Keeper.Start();

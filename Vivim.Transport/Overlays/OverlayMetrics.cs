@@ -10,17 +10,31 @@ internal static class OverlayMetrics
     {
         var router = overlay.Transport.Router;
         Gauge("discovery.contacts", () => overlay.Directory.Contacts.Count, "Peers in the routing table");
-        Gauge("discovery.degree", () => overlay.Keeper?.Kept ?? 0, "Dialled connections that count towards peers.discovery.degree");
+        Gauge(
+            "discovery.degree",
+            () => overlay.Keeper?.Kept ?? 0,
+            "Dialled connections that count towards peers.discovery.degree");
         Gauge("gossip.mesh_peers", () => router.MeshPeers, "Peers in the mesh of any topic");
-        Gauge("relay.held_reservations", () => overlay.Reservations.Standings.Count(one => one.IsHeld), "This node's reservations");
+        Gauge(
+            "relay.held_reservations",
+            () => overlay.Reservations.Standings.Count(one => one.IsHeld),
+            "This node's reservations");
         Gauge("relay.reservations", () => overlay.Relay?.Totals.Reservations ?? 0, "Reservations that this node serves");
         Gauge("relay.circuits", () => overlay.Relay?.Totals.Circuits ?? 0, "Circuits that this node carries");
-        Gauge("nat.private", () => overlay.Monitor.Verdict.Reachability == Reachability.Private ? 1 : 0, "1 if peers cannot dial the node");
-        meter.CreateObservableCounter("vivim.relay.carried", () => overlay.Relay?.Totals.Bytes ?? 0, "By", "Bytes relayed for others");
+        Gauge(
+            "nat.private",
+            () => overlay.Monitor.Verdict.Reachability == Reachability.Private ? 1 : 0,
+            "1 if peers cannot dial the node");
         meter.CreateObservableCounter(
-            "vivim.relay.refusals", () => overlay.Relay?.Totals.Refusals ?? 0, description: "Refused reservations and circuits");
-        meter.CreateObservableCounter("vivim.gossip.messages", CountMessages, description: "Validated messages of others, by verdict");
-        meter.CreateObservableCounter("vivim.nat.punches", CountPunches, description: "Attempts to replace a relayed connection");
+            "vivim.relay.carried", () => overlay.Relay?.Totals.Bytes ?? 0, "By", "Bytes relayed for others");
+        meter.CreateObservableCounter(
+            "vivim.relay.refusals",
+            () => overlay.Relay?.Totals.Refusals ?? 0,
+            description: "Refused reservations and circuits");
+        meter.CreateObservableCounter(
+            "vivim.gossip.messages", CountMessages, description: "Validated messages of others, by verdict");
+        meter.CreateObservableCounter(
+            "vivim.nat.punches", CountPunches, description: "Attempts to replace a relayed connection");
 
         void Gauge(string name, Func<int> read, string description) =>
             meter.CreateObservableGauge($"vivim.{name}", read, description: description);

@@ -76,7 +76,9 @@ public sealed class TransportDoctor
         }));
     }
 
-    /// <summary>Has peers dial back now, and reports how the node finds peers and is reached. Null if the transport is off.</summary>
+    /// <summary>
+    /// Has peers dial back now, and reports how the node finds peers and is reached. Null if the transport is off.
+    /// </summary>
     public async Task<NetworkReport?> CheckNetwork(CancellationToken cancellation)
     {
         if (overlay is null) return null;

@@ -3,7 +3,9 @@ using Vivim.Transport.Streams;
 
 namespace Vivim.Transport.Relay;
 
-/// <summary>One end of a circuit. A relay ends a circuit without a word, so this stream works out which quota it was.</summary>
+/// <summary>
+/// One end of a circuit. A relay ends a circuit without a word, so this stream works out which quota it was.
+/// </summary>
 /// <param name="limit">What the relay has announced. Null means no limit.</param>
 internal sealed class CircuitStream(PeerStream inner, V1.CircuitLimit? limit, TimeProvider clock) : AsyncStream
 {
@@ -64,12 +66,14 @@ internal sealed class CircuitStream(PeerStream inner, V1.CircuitLimit? limit, Ti
         var carried = (ulong)Math.Max(Interlocked.Read(ref read), Interlocked.Read(ref written));
         if (limit is { Data: > 0 } && carried >= limit.Data)
         {
-            return RelayProtocol.Fail(relay, $"has ended the circuit at its quota of {limit.Data} bytes (peers.relay.circuit-bytes)");
+            return RelayProtocol.Fail(
+                relay, $"has ended the circuit at its quota of {limit.Data} bytes (peers.relay.circuit-bytes)");
         }
 
         if (limit is { Seconds: > 0 } && clock.GetElapsedTime(begun) + Tolerance >= TimeSpan.FromSeconds(limit.Seconds))
         {
-            return RelayProtocol.Fail(relay, $"has ended the circuit at its quota of {limit.Seconds} s (peers.relay.circuit-time)");
+            return RelayProtocol.Fail(
+                relay, $"has ended the circuit at its quota of {limit.Seconds} s (peers.relay.circuit-time)");
         }
 
         // A reset drops the bytes under way, so the count may have stopped short of the quota.

@@ -56,7 +56,10 @@ internal sealed class RelayCore(RelayLimits limits)
             return new RelayRefusal(V1.RelayStatus.NoReservation, "the peer has no reservation there");
         }
 
-        if (circuits.Count >= limits.MaxCircuits) return RefuseCircuit($"{limits.MaxCircuits} circuits (peers.relay.max-circuits)");
+        if (circuits.Count >= limits.MaxCircuits)
+        {
+            return RefuseCircuit($"{limits.MaxCircuits} circuits (peers.relay.max-circuits)");
+        }
         if (circuits.Count(other => other.Target == circuit.Target) >= RelayLimits.MaxCircuitsPerPeer)
         {
             return RefuseCircuit($"{RelayLimits.MaxCircuitsPerPeer} circuits to one peer");

@@ -24,7 +24,9 @@ internal static class RelayProtocol
 
     /// <summary>Sends a request to a relay.</summary>
     /// <returns>The relay's consent.</returns>
-    /// <exception cref="AttemptException">The relay has refused or failed. The message names the relay and the cause.</exception>
+    /// <exception cref="AttemptException">
+    /// The relay has refused or failed. The message names the relay and the cause.
+    /// </exception>
     public static async Task<V1.HopMessage> Ask(PeerStream stream, V1.HopMessage request, CancellationToken cancellation)
     {
         var relay = stream.Connection.Peer;

@@ -77,7 +77,8 @@ internal sealed class RelayReservations(MultiTransport transport, IReadOnlyList<
         var kept = due.FindAll(connection => named.Contains(connection.Peer) || Holds(connection.Peer));
         // A dialled address is known to work, and an inbound peer could have picked this node to become its only relay.
         var found = due.Except(kept).Where(connection =>
-            NeedsRelay && connection is { IsChosen: true, IsInbound: false, IsPunched: false } && connection.Speaks(RelayProtocol.HopId));
+            NeedsRelay && connection is { IsChosen: true, IsInbound: false, IsPunched: false }
+            && connection.Speaks(RelayProtocol.HopId));
         await Task.WhenAll(kept.Concat(found.Take(1)).Select(relay => Reserve(relay, cancellation)));
     }
 
@@ -87,7 +88,8 @@ internal sealed class RelayReservations(MultiTransport transport, IReadOnlyList<
         try
         {
             await using var stream = await relay.OpenStream(RelayProtocol.HopId, deadline.Token);
-            var consent = await RelayProtocol.Ask(stream, new V1.HopMessage { Kind = V1.HopMessage.Types.Kind.Reserve }, deadline.Token);
+            var consent = await RelayProtocol.Ask(
+                stream, new V1.HopMessage { Kind = V1.HopMessage.Types.Kind.Reserve }, deadline.Token);
             // Renewing at half time tolerates a relay whose clock differs.
             var now = clock.GetUtcNow();
             var seconds = ((double)(consent.Reservation?.Expire ?? 0) - now.ToUnixTimeSeconds()) / 2;
@@ -101,7 +103,9 @@ internal sealed class RelayReservations(MultiTransport transport, IReadOnlyList<
         }
     }
 
-    /// <summary>The node signs only addresses that it has dialled or been configured with, and none that a relay has told it.</summary>
+    /// <summary>
+    /// The node signs only addresses that it has dialled or been configured with, and none that a relay has told it.
+    /// </summary>
     private void Announce()
     {
         var addresses =
@@ -122,7 +126,8 @@ internal sealed class RelayReservations(MultiTransport transport, IReadOnlyList<
         var offer = await stream.ReadMessage(V1.StopMessage.Parser, RelayProtocol.MaxMessageBytes, deadline.Token);
         var isWelcome = Holds(relay.Peer) && !relay.IsRelayed && offer.Kind == V1.StopMessage.Types.Kind.Connect;
         var status = isWelcome ? V1.RelayStatus.Ok : V1.RelayStatus.PermissionDenied;
-        await stream.WriteMessage(new V1.StopMessage { Kind = V1.StopMessage.Types.Kind.Status, Status = status }, deadline.Token);
+        await stream.WriteMessage(
+            new V1.StopMessage { Kind = V1.StopMessage.Types.Kind.Status, Status = status }, deadline.Token);
         if (!isWelcome) return;
 
         var circuit = new CircuitStream(stream, offer.Limit, clock);

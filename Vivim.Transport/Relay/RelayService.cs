@@ -31,11 +31,13 @@ internal sealed class RelayService(MultiTransport transport, SigningKey key, Rel
     public RelayLimits Limits => limits;
 
     public RelayTotals Totals => Apply(() =>
-        new RelayTotals(core.Reservations, core.Circuits, Interlocked.Read(ref relayedBytes), Interlocked.Read(ref refusals)));
+        new RelayTotals(
+            core.Reservations, core.Circuits, Interlocked.Read(ref relayedBytes), Interlocked.Read(ref refusals)));
 
     private static ReadOnlySpan<byte> VoucherType => [0x03, 0x02];
 
-    private V1.CircuitLimit CircuitLimit => new() { Seconds = (uint)limits.CircuitTime.TotalSeconds, Data = (ulong)limits.CircuitBytes };
+    private V1.CircuitLimit CircuitLimit =>
+        new() { Seconds = (uint)limits.CircuitTime.TotalSeconds, Data = (ulong)limits.CircuitBytes };
 
     public void Start() => transport.Handle(RelayProtocol.HopId, 2 * RelayLimits.MaxCircuitsPerAddress, Serve);
 
@@ -52,15 +54,20 @@ internal sealed class RelayService(MultiTransport transport, SigningKey key, Rel
         };
         if (refusal is null) return;
         Interlocked.Increment(ref refusals);
-        await stream.WriteMessage(new V1.HopMessage { Kind = Kind.Status, Status = refusal.Status, Reason = refusal.Reason }, ended);
+        await stream.WriteMessage(
+            new V1.HopMessage { Kind = Kind.Status, Status = refusal.Status, Reason = refusal.Reason }, ended);
     }
 
     private RelayRefusal? Screen(Libp2pConnection connection)
     {
-        if (connection.IsRelayed) return new RelayRefusal(V1.RelayStatus.PermissionDenied, "it does not relay a relayed connection");
+        if (connection.IsRelayed)
+        {
+            return new RelayRefusal(V1.RelayStatus.PermissionDenied, "it does not relay a relayed connection");
+        }
         if (requests.TryTake(connection.Origin)) return null;
         transport.Context.Book.Penalize(connection.Peer, Penalty.Minor, "asked the relay more than once a second");
-        return new RelayRefusal(V1.RelayStatus.ResourceLimitExceeded, "its quota of one request a second for an address is used up");
+        return new RelayRefusal(
+            V1.RelayStatus.ResourceLimitExceeded, "its quota of one request a second for an address is used up");
     }
 
     private async Task<RelayRefusal?> Reserve(PeerStream stream, Libp2pConnection connection, CancellationToken cancellation)
@@ -92,7 +99,10 @@ internal sealed class RelayService(MultiTransport transport, SigningKey key, Rel
         try
         {
             await using var destination = await Offer(source.Connection.Peer, target, ended);
-            if (destination is null) return new RelayRefusal(V1.RelayStatus.ConnectionFailed, "the peer has not accepted it");
+            if (destination is null)
+            {
+                return new RelayRefusal(V1.RelayStatus.ConnectionFailed, "the peer has not accepted it");
+            }
             await source.WriteMessage(Consent(reservation: null), ended);
             using var deadline = new Deadline(limits.CircuitTime, clock, ended);
             await Splice(source, destination, deadline.Token);
@@ -163,11 +173,14 @@ internal sealed class RelayService(MultiTransport transport, SigningKey key, Rel
 
     private T Apply<T>(Func<T> use)
     {
-        var direct = transport.ListOpen().Where(connection => !connection.IsRelayed).Select(connection => connection.Peer).ToHashSet();
+        var direct = transport.ListOpen().Where(connection => !connection.IsRelayed)
+            .Select(connection => connection.Peer).ToHashSet();
         lock (gate)
         {
             // A peer that has connected since the list was made must keep its new reservation.
-            core.Expire(clock.GetUtcNow(), peer => direct.Contains(peer) || transport.FindConnection(peer) is { IsRelayed: false });
+            core.Expire(
+                clock.GetUtcNow(),
+                peer => direct.Contains(peer) || transport.FindConnection(peer) is { IsRelayed: false });
             return use();
         }
     }

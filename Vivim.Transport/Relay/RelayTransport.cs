@@ -42,7 +42,8 @@ internal sealed class RelayTransport : IStreamTransport
         {
             var request = new V1.HopMessage { Kind = V1.HopMessage.Types.Kind.Connect, Peer = Protobufs.Describe(peer, []) };
             var consent = await RelayProtocol.Ask(stream, request, cancellation);
-            return new RawConnection(new CircuitStream(stream, consent.Limit, host.Context.Clock), Type, address, relay.Origin);
+            return new RawConnection(
+                new CircuitStream(stream, consent.Limit, host.Context.Clock), Type, address, relay.Origin);
         }
         catch
         {
@@ -56,7 +57,8 @@ internal sealed class RelayTransport : IStreamTransport
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
-    private static async Task<Libp2pConnection> Reach(MultiTransport host, CircuitAddress circuit, CancellationToken cancellation)
+    private static async Task<Libp2pConnection> Reach(
+        MultiTransport host, CircuitAddress circuit, CancellationToken cancellation)
     {
         if (host.FindConnection(circuit.Relay) is { IsRelayed: false } open) return open;
         try
@@ -65,7 +67,8 @@ internal sealed class RelayTransport : IStreamTransport
         }
         catch (DialException e)
         {
-            throw RelayProtocol.Fail(circuit.Relay, $"cannot be reached: {string.Join("; ", e.Failures.Select(one => one.Detail))}");
+            throw RelayProtocol.Fail(
+                circuit.Relay, $"cannot be reached: {string.Join("; ", e.Failures.Select(one => one.Detail))}");
         }
     }
 }

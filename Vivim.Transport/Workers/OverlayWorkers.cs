@@ -6,7 +6,9 @@ using Vivim.Transport.Overlays;
 
 namespace Vivim.Transport.Workers;
 
-/// <summary>A worker that represents one part of a node's <see cref="Overlay"/>. Each node with a transport has its own.</summary>
+/// <summary>
+/// A worker that represents one part of a node's <see cref="Overlay"/>. Each node with a transport has its own.
+/// </summary>
 internal abstract class OverlayWorker(Overlay overlay) : ServiceWorker
 {
     protected Overlay Overlay => overlay;
@@ -14,13 +16,16 @@ internal abstract class OverlayWorker(Overlay overlay) : ServiceWorker
     public sealed override Task<WorkerHealth> CheckHealth(CancellationToken cancellationToken)
     {
         var finding = Select(NetworkReport.Of(overlay));
-        return Task.FromResult(new WorkerHealth(finding.IsDegraded ? HealthStatus.Degraded : HealthStatus.Healthy, finding.Detail));
+        return Task.FromResult(
+            new WorkerHealth(finding.IsDegraded ? HealthStatus.Degraded : HealthStatus.Healthy, finding.Detail));
     }
 
     protected abstract Finding Select(NetworkReport report);
 }
 
-/// <summary>Represents discovery. Its job <c>lookup</c> looks for the peer in its argument, or else for any new peers.</summary>
+/// <summary>
+/// Represents discovery. Its job <c>lookup</c> looks for the peer in its argument, or else for any new peers.
+/// </summary>
 internal sealed class DiscoveryWorker(Overlay overlay) : OverlayWorker(overlay)
 {
     /// <summary>The name of its type.</summary>
@@ -85,6 +90,7 @@ internal sealed class NatTraversalWorker(Overlay overlay) : OverlayWorker(overla
     {
         if (report.Punches.Count == 0) return report.Nat;
         var direct = report.Punches.Count(punch => punch.IsDirect);
-        return new Finding($"{report.Nat.Detail}; {direct} of {report.Punches.Count} relayed peers are now connected directly");
+        return new Finding(
+            $"{report.Nat.Detail}; {direct} of {report.Punches.Count} relayed peers are now connected directly");
     }
 }

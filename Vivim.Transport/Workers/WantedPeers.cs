@@ -97,7 +97,10 @@ internal sealed class WantedPeers(ITransport transport, PeerBook book, RetryPoli
                 failures = lasted < Stable ? failures + 1 : 1;
                 // A peer that stays away would fill the log with one sentence.
                 var isReplaced = transport.StateOf(peer) == ConnectionState.Connected;
-                if (lasted < Stable && reason != logged && !isReplaced) log.LogWarning("{Failure}; the node keeps trying", reason);
+                if (lasted < Stable && reason != logged && !isReplaced)
+                {
+                    log.LogWarning("{Failure}; the node keeps trying", reason);
+                }
                 logged = reason;
                 await Task.Delay(retry.DelayAfter(failures, Random.Shared.NextDouble()), clock, stop);
             }

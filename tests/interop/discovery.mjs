@@ -1,4 +1,5 @@
-// js-libp2p nodes with gossipsub, Kademlia, circuit relay, NAT traversal and mDNS, for the tests (docs/internals/interop.md).
+// js-libp2p nodes with gossipsub, Kademlia, circuit relay, NAT traversal and mDNS, for the tests
+// (docs/internals/interop.md).
 // It speaks the line protocol of libp2p.mjs. `start` names each node, and the other commands take that name as `node`.
 import { createInterface } from "node:readline";
 import { autoNAT } from "@libp2p/autonat";
@@ -48,7 +49,10 @@ const commands = {
     const libp2p = await createLibp2p({
       start: false,
       // It would keep a public address to itself until several peers have dialled it back.
-      addresses: { listen: addresses, appendAnnounce: addresses.filter(address => /^\/ip4\/11\.[\d.]+\/tcp\/\d+$/.test(address)) },
+      addresses: {
+        listen: addresses,
+        appendAnnounce: addresses.filter(address => /^\/ip4\/11\.[\d.]+\/tcp\/\d+$/.test(address)),
+      },
       transports: [tcp(), circuitRelayTransport()],
       connectionEncrypters: [noise()],
       streamMuxers: [yamux()],
@@ -94,7 +98,8 @@ const commands = {
 
   mesh: ({ libp2p }, { topic }) => libp2p.services.pubsub.getMeshPeers(topic),
 
-  publish: async ({ libp2p }, { topic, text }) => (await libp2p.services.pubsub.publish(topic, Buffer.from(text))).recipients.length,
+  publish: async ({ libp2p }, { topic, text }) =>
+    (await libp2p.services.pubsub.publish(topic, Buffer.from(text))).recipients.length,
 
   messages: ({ messages }) => messages,
 
@@ -102,7 +107,8 @@ const commands = {
 
   contacts: ({ libp2p }) => libp2p.services.dht.routingTable.size,
 
-  findPeer: async ({ libp2p }, { peer }) => (await libp2p.peerRouting.findPeer(peerIdFromString(peer))).multiaddrs.map(String),
+  findPeer: async ({ libp2p }, { peer }) =>
+    (await libp2p.peerRouting.findPeer(peerIdFromString(peer))).multiaddrs.map(String),
 };
 
 async function answer({ id, command, arguments: given }) {

@@ -53,7 +53,9 @@ public sealed class AnnouncementTopicTests
         Assert.Equal(GossipVerdict.Reject, await gossip.Hear([0xff]));
         Assert.Equal(GossipVerdict.Reject, await gossip.Hear(Announce()));
         Assert.Equal(GossipVerdict.Reject, await gossip.Hear(new PoolMessage.Pull([Entry(1)]).ToBytes()));
-        Assert.Equal(GossipVerdict.Reject, await gossip.Hear(new PoolMessage.Announce([Entry(1) with { Partition = 200 }]).ToBytes()));
+        Assert.Equal(
+            GossipVerdict.Reject,
+            await gossip.Hear(new PoolMessage.Announce([Entry(1) with { Partition = 200 }]).ToBytes()));
     }
 
     private static PoolEntry Entry(int number) => new(0, Hash256.Of([(byte)number]));

@@ -10,7 +10,8 @@ internal sealed class FakeGossip : IGossip
 
     public List<byte[]> Published { get; } = [];
 
-    public Task<GossipVerdict> Hear(byte[] payload) => handler!(new GossipMessage(new PeerId("author"), new PeerId("sender"), payload));
+    public Task<GossipVerdict> Hear(byte[] payload) =>
+        handler!(new GossipMessage(new PeerId("author"), new PeerId("sender"), payload));
 
     public void Subscribe(GossipTopic topic, Func<GossipMessage, Task<GossipVerdict>> handle) => handler = handle;
 

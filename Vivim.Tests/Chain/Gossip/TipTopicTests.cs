@@ -34,7 +34,8 @@ public sealed class TipTopicTests : IDisposable
 
         Assert.Equal(GossipVerdict.Reject, await gossip.Hear([0xff]));
         Assert.Equal(GossipVerdict.Reject, await gossip.Hear(new SyncMessage.Tip(9).ToBytes()));
-        Assert.Equal(GossipVerdict.Reject, await Hear(genuine with { Certificate = genuine.Certificate with { Height = 9 } }));
+        Assert.Equal(
+            GossipVerdict.Reject, await Hear(genuine with { Certificate = genuine.Certificate with { Height = 9 } }));
         Assert.Equal(GossipVerdict.Ignore, await Hear(ProofOf(9, 7, 8, 9)));
         Assert.Equal(GossipVerdict.Accept, await Hear(genuine));
         Assert.Equal(GossipVerdict.Ignore, await Hear(ProofOf(7, 0, 1)));
@@ -57,7 +58,8 @@ public sealed class TipTopicTests : IDisposable
         Assert.Equal(ProofOf(21, 0, 1, 2).ToBytes(), Assert.Single(gossip.Published));
     }
 
-    private void Reach(ulong height) => tip = tip with { Height = height, Certificate = ProofOf(height, 0, 1, 2).Certificate };
+    private void Reach(ulong height) =>
+        tip = tip with { Height = height, Certificate = ProofOf(height, 0, 1, 2).Certificate };
 
     private Task<GossipVerdict> Hear(SyncMessage.Proof proof) => gossip.Hear(proof.ToBytes());
 }

@@ -125,7 +125,8 @@ public sealed class SettingsTests : IDisposable
         _ when key.StartsWith("cluster.tls", StringComparison.Ordinal) =>
             $"cluster.tls {{ certificate = \"{Assembly}\", key = \"{Assembly}\", authority = \"{Assembly}\" }}\n ",
         _ when key.StartsWith("database.", StringComparison.Ordinal) && key != "database.provider" => "database.provider = postgresql\n ",
-        "peers.relay.max-reservations" or "peers.relay.max-circuits" or "peers.relay.circuit-bytes" or "peers.relay.circuit-time" =>
+        "peers.relay.max-reservations" or "peers.relay.max-circuits" or "peers.relay.circuit-bytes"
+            or "peers.relay.circuit-time" =>
             "peers.relay.serve = true\n ",
         "peers.privacy" => "peers.tor.socks = \"127.0.0.1:9050\"\n ",
         "peers.tls.certificate" or "peers.tls.key" => "peers.tls { certificate = a, key = b }\n ",

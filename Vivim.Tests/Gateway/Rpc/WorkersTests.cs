@@ -33,7 +33,8 @@ public sealed class WorkersTests : IDisposable
 
         // Each worker type has a section in the settings. Some run only with a backup folder or with peers.
         var types = ConfigurationFactory.ParseString(await File.ReadAllTextAsync(TestSettings.ReferenceFile))
-            .GetValue("vivim.workers").GetObject().Items.Keys.Except(["defaults", "backup", "p2pconnect", "discovery", "relaymgr", "nattraversal"]);
+            .GetValue("vivim.workers").GetObject().Items.Keys
+            .Except(["defaults", "backup", "p2pconnect", "discovery", "relaymgr", "nattraversal"]);
         await Eventually.Async(async () =>
         {
             var workers = (await JsonAsync(node, "list")).GetProperty("workers").EnumerateArray().ToList();

@@ -31,7 +31,8 @@ public sealed class AddressPolicyTests
     public void A_strangers_record_from_a_neighbour_leads_only_to_a_few_public_addresses()
     {
         var circuit = $"/ip4/203.0.113.1/tcp/4001/p2p/{Ids.Of(1)}/p2p-circuit";
-        string[] named = ["/ip4/10.0.0.5/tcp/5432", circuit, .. Enumerable.Range(1, 9).Select(i => $"/ip4/198.51.100.{i}/tcp/4001")];
+        string[] named =
+            ["/ip4/10.0.0.5/tcp/5432", circuit, .. Enumerable.Range(1, 9).Select(i => $"/ip4/198.51.100.{i}/tcp/4001")];
 
         var hint = new PeerHint(Ids.Of(2), [.. named.Select(Multiaddr.Parse)], Subnet.Of(IPAddress.Parse("10.0.0.9")));
 

@@ -29,7 +29,8 @@ public sealed class DialGateTests : LoopbackTests
         Assert.Equal(64, await CountDials(gate, 200, i => Hint(i, PublicSubnet(1))));
         Assert.Equal(1, await CountDials(gate, 1, _ => Hint(201, PublicSubnet(2))));
 
-        static PeerHint Hint(int i, Subnet source) => new(Ids.Of(i), [Multiaddr.Parse($"/ip4/203.0.113.{i}/tcp/4001")], source);
+        static PeerHint Hint(int i, Subnet source) =>
+            new(Ids.Of(i), [Multiaddr.Parse($"/ip4/203.0.113.{i}/tcp/4001")], source);
     }
 
     [Fact]
@@ -55,7 +56,8 @@ public sealed class DialGateTests : LoopbackTests
         var gate = new DialGate(NewPeer().Transport, Time);
         var named = Multiaddr.Parse($"/dns4/localhost/tcp/{HostAddress.Parse(peer.Address)!.Port}");
 
-        await Assert.ThrowsAsync<DialException>(() => gate.Connect(new PeerHint(peer.Id, [named], PublicSubnet(1)), default));
+        await Assert.ThrowsAsync<DialException>(
+            () => gate.Connect(new PeerHint(peer.Id, [named], PublicSubnet(1)), default));
         Assert.Equal(0, peer.Transport.Totals.FailedHandshakes + peer.Transport.Connections.Count);
         Assert.Equal(peer.Address, (await gate.Connect(new PeerHint(peer.Id, [named], Neighbour), default)).Address);
     }

@@ -21,7 +21,8 @@ public sealed class DiscoveryCoreTests
         var table = new RoutingTable(Self);
         for (var i = 0; i < 5_000; i++)
         {
-            table.Add(new Contact(Ids.Of(i), [Address], Subnet.Of(IPAddress.Parse(pattern.Replace("{0}", $"{i % 250}"))), default));
+            table.Add(new Contact(
+                Ids.Of(i), [Address], Subnet.Of(IPAddress.Parse(pattern.Replace("{0}", $"{i % 250}"))), default));
         }
 
         Assert.Equal(limit, table.Contacts.Count);
@@ -157,7 +158,10 @@ public sealed class DiscoveryCoreTests
     public void A_flood_of_inbound_strangers_displaces_no_dialled_peer()
     {
         var places = Enumerable.Range(0, 9)
-            .Select(i => new Place(Ids.Of(i), $"origin {i}", TimeSpan.FromMinutes(9 - i), false, IsActive: true) { IsOutbound = i < 2 });
+            .Select(i => new Place(Ids.Of(i), $"origin {i}", TimeSpan.FromMinutes(9 - i), false, IsActive: true)
+            {
+                IsOutbound = i < 2,
+            });
 
         Assert.Equal([2, 3, 4], PlacesCore.Surplus([.. places], maxPerAddress: 4, highWater: 8, lowWater: 6).Keys.Order());
     }

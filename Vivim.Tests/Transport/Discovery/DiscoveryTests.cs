@@ -58,7 +58,8 @@ public sealed class DiscoveryTests : IAsyncLifetime, IAsyncDisposable
         await lab.AdvanceUntil(() => line.Sum(one => one.Overlay.Directory.Contacts.Count) == 8);
 
         Assert.Equal(line[4].Address.WithoutPeer(), (await line[0].Overlay.Finder.Find(line[4].Id, default)).Address);
-        Assert.Empty((await Assert.ThrowsAsync<DialException>(() => line[0].Overlay.Finder.Find(hidden.Id, default))).Failures);
+        Assert.Empty(
+            (await Assert.ThrowsAsync<DialException>(() => line[0].Overlay.Finder.Find(hidden.Id, default))).Failures);
     }
 
     [Fact]
@@ -84,7 +85,8 @@ public sealed class DiscoveryTests : IAsyncLifetime, IAsyncDisposable
         await lab.Stop(gone);
         await File.WriteAllBytesAsync(FilePath, [0xff, 0, 1]);
 
-        var node = await lab.Start(new OverlaySettings { Bootstrap = [address] }, file: new KnownPeersFile(FilePath, NullLogger.Instance));
+        var node = await lab.Start(
+            new OverlaySettings { Bootstrap = [address] }, file: new KnownPeersFile(FilePath, NullLogger.Instance));
 
         await lab.AdvanceUntil(() => node.Overlay.Keeper!.LastFailure is not null);
         var finding = NetworkReport.Of(node.Overlay).Discovery;

@@ -40,12 +40,14 @@ public sealed class JsDiscoveryTests : IAsyncLifetime, IAsyncDisposable
         await first.Peer.Connect(second);
         await js.Ask("dial", new { node = "second", address = $"{third.Peer.Address}" });
         await third.Peer.Connect(fourth);
-        await Eventually.Async(async () => third.MeshSize == 2 && (await Texts("mesh", new { node = "second", topic = Topic })).Count == 2);
+        await Eventually.Async(async () =>
+            third.MeshSize == 2 && (await Texts("mesh", new { node = "second", topic = Topic })).Count == 2);
 
         Assert.Equal(1, await first.Publish("there"));
         Assert.Equal(1, (await js.Ask("publish", new { node = "fourth", topic = Topic, text = "back" })).GetInt32());
 
-        await Eventually.Async(async () => first.Heard.Count > 0 && (await Texts("messages", new { node = "fourth" })).Count > 0);
+        await Eventually.Async(async () =>
+            first.Heard.Count > 0 && (await Texts("messages", new { node = "fourth" })).Count > 0);
         Assert.Equal([$"{fourth.Peer} back"], first.Heard);
         Assert.Equal([$"{first.Peer.Id} there"], await Texts("messages", new { node = "fourth" }));
         Assert.True((await js.Ask("score", new { node = "second", peer = third.Peer.Id.Value })).GetDouble() >= 0);
@@ -76,7 +78,9 @@ public sealed class JsDiscoveryTests : IAsyncLifetime, IAsyncDisposable
         await StartJs("seeker", "dht");
         await js.Ask("dial", new { node = "seeker", address = $"{guide.Address}" });
 
-        Assert.Contains($"{sought.Address.WithoutPeer()}", await Texts("findPeer", new { node = "seeker", peer = sought.Id.Value }));
+        Assert.Contains(
+            $"{sought.Address.WithoutPeer()}",
+            await Texts("findPeer", new { node = "seeker", peer = sought.Id.Value }));
     }
 
     [InteropFact]
@@ -85,34 +89,39 @@ public sealed class JsDiscoveryTests : IAsyncLifetime, IAsyncDisposable
         var relay = await lab.StartRelay(new RelayLimits { MaxReservations = 2 });
         var ours = await lab.Start(new OverlaySettings { Relays = [relay.Address] }, listens: false);
         await ours.Reserve(relay.Address);
-        var hidden = Multiaddr.Parse((await js.Ask("start", new { name = "hidden", listen = $"{relay.Circuit}" })).GetString()!);
+        var hidden = Multiaddr.Parse(
+            (await js.Ask("start", new { name = "hidden", listen = $"{relay.Circuit}" })).GetString()!);
         await StartJs("caller");
 
         Assert.Equal([1, 2, 3], await TestPeer.EchoOver(await ours.Connect(hidden), [1, 2, 3]));
         Assert.Equal("hi", await Echo("caller", relay.Circuit.WithPeer(ours.Id)));
         Assert.Equal("hi", await Echo("caller", hidden));
-        var refusal = await Assert.ThrowsAsync<FaultsException>(() => js.Ask("start", new { name = "late", listen = $"{relay.Circuit}" }));
+        var refusal = await Assert.ThrowsAsync<FaultsException>(
+            () => js.Ask("start", new { name = "late", listen = $"{relay.Circuit}" }));
         Assert.Contains("RESERVATION_REFUSED", refusal.Message);
     }
 
     [InteropFact]
     public async Task A_js_relay_carries_our_circuits_and_our_errors_name_its_quotas()
     {
-        var started = await js.Ask("start", new { name = "relay", with = new[] { "relay" }, reservations = new { maxReservations = 1 } });
+        var started = await js.Ask(
+            "start", new { name = "relay", with = new[] { "relay" }, reservations = new { maxReservations = 1 } });
         var relay = Multiaddr.Parse(started.GetString()!);
         var settings = new OverlaySettings { Relays = [relay] };
         var target = await lab.Start(settings, listens: false);
         var caller = await lab.Start(settings, listens: false);
         Assert.Null((await target.Reserve(relay)).Failure);
         Assert.Equal(
-            $"the relay {relay.Peer} has refused the reservation: its quota of reservations is used up", (await caller.Reserve(relay)).Failure);
+            $"the relay {relay.Peer} has refused the reservation: its quota of reservations is used up",
+            (await caller.Reserve(relay)).Failure);
 
         var connection = await caller.Connect(Assert.Single(target.Transport.Addresses).WithPeer(target.Id));
 
         Assert.Equal(TransportType.Relay, connection.Transport);
         Assert.Equal([1, 2, 3], await TestPeer.EchoOver(connection, [1, 2, 3]));
         await Assert.ThrowsAnyAsync<IOException>(() => TestPeer.EchoOver(connection, new byte[200_000]));
-        Assert.Matches($"^the relay {relay.Peer} has ended the circuit.* its quota of 131072 bytes", await connection.Closed);
+        Assert.Matches(
+            $"^the relay {relay.Peer} has ended the circuit.* its quota of 131072 bytes", await connection.Closed);
     }
 
     /// <summary>js-libp2p dials back only public addresses, so it gets as far as checking ours.</summary>

@@ -110,7 +110,9 @@ public sealed class GossipCoreTests
     {
         var strangers = Enumerable.Range(0, 40).Select(number => Add(number)).ToList();
 
-        Assert.Equal(GossipParameters.MaxValidating, Enumerable.Range(0, 2_000).Count(i => Deliver(strangers[i % 40], Message(i))));
+        Assert.Equal(
+            GossipParameters.MaxValidating,
+            Enumerable.Range(0, 2_000).Count(i => Deliver(strangers[i % 40], Message(i))));
         Assert.True(Deliver(Add(100, isOutbound: true), Message(5_000)));
     }
 
@@ -133,7 +135,12 @@ public sealed class GossipCoreTests
     public void A_pruned_peer_is_left_alone_for_its_backoff_and_its_suggestions_are_passed_up_once()
     {
         var peer = AddMesh(1)[0];
-        var prune = new Prune { Topic = Topic, BackoffSeconds = 20, Peers = { new PeerInfo { SignedPeerRecord = ByteString.CopyFrom(1) } } };
+        var prune = new Prune
+        {
+            Topic = Topic,
+            BackoffSeconds = 20,
+            Peers = { new PeerInfo { SignedPeerRecord = ByteString.CopyFrom(1) } },
+        };
         Control(peer, new Wire.Control { Prunes = { prune, prune } });
         Assert.Single(core.TakeOutputs().OfType<GossipOutput.Suggest>());
 
@@ -172,7 +179,10 @@ public sealed class GossipCoreTests
         var peer = AddMesh(1)[0];
         for (var i = 0; i < 15; i++)
         {
-            Control(peer, new Wire.Control { Haves = { new Have { Topic = Topic, MessageIds = { MessageId.Of(Message(i)).Bytes } } } });
+            Control(peer, new Wire.Control
+            {
+                Haves = { new Have { Topic = Topic, MessageIds = { MessageId.Of(Message(i)).Bytes } } },
+            });
             core.Beat();
         }
 
@@ -202,7 +212,9 @@ public sealed class GossipCoreTests
     {
         var peer = Ids.Of(number);
         core.SetPeer(peer, new PeerTraits(isOutbound, isGreeted));
-        core.Receive(peer, new Wire.Rpc { Subscriptions = { new Wire.Rpc.Types.Subscription { Subscribe = true, Topic = Topic } } });
+        core.Receive(
+            peer,
+            new Wire.Rpc { Subscriptions = { new Wire.Rpc.Types.Subscription { Subscribe = true, Topic = Topic } } });
         return peer;
     }
 

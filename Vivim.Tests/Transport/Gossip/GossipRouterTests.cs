@@ -45,7 +45,8 @@ public sealed class GossipRouterTests
         var altered = signed.Clone();
         altered.Data = ByteString.CopyFromUtf8("altered");
 
-        await using var stream = await (await forger.Connect(node.Peer.Address)).OpenStream(GossipRouter.ProtocolId, default);
+        await using var stream = await (await forger.Connect(node.Peer.Address))
+            .OpenStream(GossipRouter.ProtocolId, default);
         await stream.WriteMessage(new Wire.Rpc { Publish = { altered } }, default);
         await stream.WriteMessage(new Wire.Rpc { Publish = { signed } }, default);
 

@@ -54,7 +54,8 @@ public sealed class AutoNatTests
     {
         var settings = new TransportSettings { Preferences = TransportPreferences.Default with { Privacy = privacy } };
         await using var peer = new TestPeer(settings, TestPeer.Patient, new VirtualTime());
-        using var overlay = new Overlay(peer.Transport, peer.Key, new OverlaySettings { Bootstrap = [Own.WithPeer(Ids.Of(1))] });
+        using var overlay = new Overlay(
+            peer.Transport, peer.Key, new OverlaySettings { Bootstrap = [Own.WithPeer(Ids.Of(1))] });
 
         overlay.Serve();
 

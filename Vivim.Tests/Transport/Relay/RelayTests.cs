@@ -64,7 +64,8 @@ public sealed class RelayTests : IAsyncLifetime, IAsyncDisposable
         var finding = NetworkReport.Of(second.Overlay).Relays;
         Assert.True(finding.IsDegraded);
         Assert.Contains(
-            $"the relay {relay.Id} has refused the reservation: its quota of 1 reservations (peers.relay.max-reservations) is used up",
+            $"the relay {relay.Id} has refused the reservation: "
+            + "its quota of 1 reservations (peers.relay.max-reservations) is used up",
             finding.Detail);
         await lab.Stop(first);
         await lab.AdvanceUntil(() => relay.Overlay.Relay!.Totals.Reservations == 0);
@@ -85,7 +86,9 @@ public sealed class RelayTests : IAsyncLifetime, IAsyncDisposable
             $"the relay {relay.Id} has refused the circuit: its quota of 1 circuits (peers.relay.max-circuits) is used up",
             await Fail(relay.Circuit.WithPeer(target.Id)));
         Assert.EndsWith("the peer has no reservation there", await Fail(relay.Circuit.WithPeer(plain.Id)));
-        Assert.Equal($"the relay {plain.Id} relays for nobody (peers.relay.serve)", await Fail(plain.Circuit.WithPeer(target.Id)));
+        Assert.Equal(
+            $"the relay {plain.Id} relays for nobody (peers.relay.serve)",
+            await Fail(plain.Circuit.WithPeer(target.Id)));
 
         async Task<string> Fail(Multiaddr address) =>
             Assert.Single((await Assert.ThrowsAsync<DialException>(() => caller.Connect(address))).Failures).Detail;
@@ -101,7 +104,8 @@ public sealed class RelayTests : IAsyncLifetime, IAsyncDisposable
         await Assert.ThrowsAnyAsync<IOException>(() => TestPeer.EchoOver(connection, new byte[200_000]));
 
         Assert.Equal(
-            $"the relay {relay.Id} has ended the circuit at its quota of 100000 bytes (peers.relay.circuit-bytes)", await connection.Closed);
+            $"the relay {relay.Id} has ended the circuit at its quota of 100000 bytes (peers.relay.circuit-bytes)",
+            await connection.Closed);
         Assert.InRange(relay.Overlay.Relay!.Totals.Bytes, 100_000, 200_000);
     }
 
@@ -114,7 +118,9 @@ public sealed class RelayTests : IAsyncLifetime, IAsyncDisposable
 
         await lab.AdvanceUntil(() => connection.Closed.IsCompleted);
 
-        Assert.Equal($"the relay {relay.Id} has ended the circuit at its quota of 10 s (peers.relay.circuit-time)", await connection.Closed);
+        Assert.Equal(
+            $"the relay {relay.Id} has ended the circuit at its quota of 10 s (peers.relay.circuit-time)",
+            await connection.Closed);
     }
 
     [Fact]
@@ -125,7 +131,10 @@ public sealed class RelayTests : IAsyncLifetime, IAsyncDisposable
         var connection = await flooder.Connect(relay.Address);
         var standings = new List<RelayStanding>();
 
-        while (connection.IsOpen && standings.Count < 500) standings.Add(await flooder.Overlay.Reservations.Reserve(connection, default));
+        while (connection.IsOpen && standings.Count < 500)
+        {
+            standings.Add(await flooder.Overlay.Reservations.Reserve(connection, default));
+        }
 
         Assert.Equal(64, standings.Count(standing => standing.Failure is null));
         Assert.Contains("one request a second", standings[64].Failure);

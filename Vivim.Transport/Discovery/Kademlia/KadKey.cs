@@ -4,7 +4,9 @@ using Vivim.Protocol.Peers;
 
 namespace Vivim.Transport.Discovery.Kademlia;
 
-/// <summary>A point in Kademlia's key space: the first 128 bits of a key's SHA-256, which order any real set of peers.</summary>
+/// <summary>
+/// A point in Kademlia's key space: the first 128 bits of a key's SHA-256, which order any real set of peers.
+/// </summary>
 internal readonly record struct KadKey(UInt128 Bits)
 {
     public static KadKey Of(ReadOnlySpan<byte> key) => new(BinaryPrimitives.ReadUInt128BigEndian(SHA256.HashData(key)));

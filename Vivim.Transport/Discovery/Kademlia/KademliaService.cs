@@ -15,7 +15,9 @@ namespace Vivim.Transport.Discovery.Kademlia;
 /// <param name="Failure">Why the peer that was looked for could not be dialled, or null if nobody has named it.</param>
 internal sealed record LookupResult(int Answers, DialException? Failure);
 
-/// <summary>Kademlia's peer routing (libp2p/specs, kad-dht). The node stores no values and no providers. Thread-safe.</summary>
+/// <summary>
+/// Kademlia's peer routing (libp2p/specs, kad-dht). The node stores no values and no providers. Thread-safe.
+/// </summary>
 internal sealed class KademliaService(MultiTransport transport, PeerDirectory directory, DialGate gate)
 {
     public const string ProtocolId = ProtocolIds.Kademlia;
@@ -84,7 +86,8 @@ internal sealed class KademliaService(MultiTransport transport, PeerDirectory di
 
     private IEnumerable<V1.PeerAddresses> ListCloser(Libp2pConnection asker, KadKey key) => directory.SortContacts(key)
         .Where(contact => contact.Peer != asker.Peer)
-        .Select(contact => Protobufs.Describe(contact.Peer, contact.Addresses.Where(asker.Subnet.CanReach).Take(MaxToldAddresses)))
+        .Select(contact =>
+            Protobufs.Describe(contact.Peer, contact.Addresses.Where(asker.Subnet.CanReach).Take(MaxToldAddresses)))
         .Where(peer => peer.Addrs.Count > 0)
         .Take(RoutingTable.BucketSize);
 
@@ -105,7 +108,8 @@ internal sealed class KademliaService(MultiTransport transport, PeerDirectory di
         // A node of another chain fails its hello, and must not lead this one into its network.
         await Task.WhenAny(connection.Introduced, connection.Closed).WaitAsync(deadline.Token);
         await using var stream = await connection.OpenStream(ProtocolId, deadline.Token);
-        await stream.WriteMessage(new V1.KadMessage { Kind = Kind.FindNode, Key = ByteString.CopyFrom(key) }, deadline.Token);
+        await stream.WriteMessage(
+            new V1.KadMessage { Kind = Kind.FindNode, Key = ByteString.CopyFrom(key) }, deadline.Token);
         var answer = await stream.ReadMessage(V1.KadMessage.Parser, MaxAnswerBytes, deadline.Token);
         return
         [

@@ -48,7 +48,8 @@ internal sealed class LookupCore(PeerId self, KadKey target)
     public List<PeerHint> TakeNext()
     {
         var room = Math.Min(Concurrency - entries.Values.Count(entry => entry.State == State.Asked), MaxQueries - queries);
-        var next = entries.Values.Where(entry => !entry.HasFailed).OrderBy(entry => entry.Distance).Take(RoutingTable.BucketSize)
+        var next = entries.Values.Where(entry => !entry.HasFailed).OrderBy(entry => entry.Distance)
+            .Take(RoutingTable.BucketSize)
             .Where(entry => entry.State == State.Waiting).Take(room).ToList();
         queries += next.Count;
         foreach (var entry in next) entry.State = State.Asked;

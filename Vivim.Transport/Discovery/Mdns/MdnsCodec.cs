@@ -27,7 +27,8 @@ internal static class MdnsCodec
     private const int MaxNameSteps = 128;
 
     public static byte[] EncodeQuery() =>
-        WriteHeader(flags: 0, questions: 1, answers: 0, additionals: 0).Raw(EncodeName(Service)).U16(PointerType).U16(InternetClass)
+        WriteHeader(flags: 0, questions: 1, answers: 0, additionals: 0)
+            .Raw(EncodeName(Service)).U16(PointerType).U16(InternetClass)
             .ToArray();
 
     /// <param name="instance">A random label that names this node.</param>

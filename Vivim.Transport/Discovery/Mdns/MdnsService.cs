@@ -69,14 +69,17 @@ internal sealed class MdnsService(MultiTransport transport, PeerDirectory direct
     {
         if (joined.Add(own))
         {
-            socket.SetSocketOption(SocketOptionLevel.IP, SocketOptionName.AddMembership, new MulticastOption(Group.Address, own));
+            socket.SetSocketOption(
+                SocketOptionLevel.IP, SocketOptionName.AddMembership, new MulticastOption(Group.Address, own));
         }
 
         socket.SetSocketOption(SocketOptionLevel.IP, SocketOptionName.MulticastInterface, own.GetAddressBytes());
         if (isQueryDue) await socket.SendToAsync(MdnsCodec.EncodeQuery(), Group, stopping);
-        var addresses = transport.BoundAddresses.Where(address => own.Equals(HostAddress.Parse(address)?.EndPoint?.Address)).ToList();
+        var addresses = transport.BoundAddresses
+            .Where(address => own.Equals(HostAddress.Parse(address)?.EndPoint?.Address)).ToList();
         if (!isAnswerDue || addresses.Count == 0) return;
-        await socket.SendToAsync(MdnsCodec.EncodeAnswer(instance, addresses.Select(one => one.WithPeer(transport.Self))), Group, stopping);
+        await socket.SendToAsync(
+            MdnsCodec.EncodeAnswer(instance, addresses.Select(one => one.WithPeer(transport.Self))), Group, stopping);
     }
 
     private async Task Receive(CancellationToken stopping)
@@ -88,8 +91,15 @@ internal sealed class MdnsService(MultiTransport transport, PeerDirectory direct
             {
                 var received = await socket.ReceiveMessageFromAsync(buffer, new IPEndPoint(IPAddress.Any, 0), stopping);
                 // A unicast packet may have come from anywhere, with any sender (RFC 6762 §11).
-                if (!received.PacketInformation.Address.Equals(Group.Address) || received.RemoteEndPoint is not IPEndPoint sender) continue;
-                if (packets.TryTake($"{sender.Address}")) Take(MdnsCodec.Decode(buffer.AsSpan(0, received.ReceivedBytes)), sender.Address);
+                if (!received.PacketInformation.Address.Equals(Group.Address)
+                    || received.RemoteEndPoint is not IPEndPoint sender)
+                {
+                    continue;
+                }
+                if (packets.TryTake($"{sender.Address}"))
+                {
+                    Take(MdnsCodec.Decode(buffer.AsSpan(0, received.ReceivedBytes)), sender.Address);
+                }
             }
             catch (Exception e) when (e is MalformedException or SocketException)
             {
@@ -109,7 +119,8 @@ internal sealed class MdnsService(MultiTransport transport, PeerDirectory direct
         if (packet.Addresses.Count == 0) return;
         var local = ListInterfaces().ToList();
         List<IPAddress> allowed = local.Contains(sender) ? local : [sender];
-        var own = packet.Addresses.Where(address => allowed.Exists(ip => ip.Equals(HostAddress.Parse(address)?.EndPoint?.Address)));
+        var own = packet.Addresses.Where(address =>
+            allowed.Exists(ip => ip.Equals(HostAddress.Parse(address)?.EndPoint?.Address)));
         foreach (var peer in own.GroupBy(address => address.Peer.GetValueOrDefault(), address => address.WithoutPeer()))
         {
             directory.AddCandidate(new PeerHint(peer.Key, [.. peer], Subnet.Of(peer.First())) { IsFirstHand = true });

@@ -1,3 +1,4 @@
+using Vivim.Protocol.Peers;
 using static Vivim.Transport.Gossip.GossipParameters;
 
 namespace Vivim.Transport.Gossip;
@@ -7,6 +8,12 @@ internal sealed partial class GossipCore
 {
     /// <summary>One id of each IWANT, with the peers that owe it. Checking one id at random keeps this small.</summary>
     private readonly Dictionary<MessageId, List<(GossipPeer Peer, TimeSpan Deadline)>> promises = [];
+
+    /// <summary>Excuses a peer whose messages this node drops unread, and which so cannot keep its promises.</summary>
+    public void ReleasePromises(PeerId peer)
+    {
+        foreach (var owed in promises.Values) owed.RemoveAll(promise => promise.Peer.Id == peer);
+    }
 
     private void Advertise(Mesh mesh)
     {

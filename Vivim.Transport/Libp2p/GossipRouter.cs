@@ -173,7 +173,12 @@ internal sealed class GossipRouter(
         var from = connection.Peer;
         if (message.Data.Length > GossipMessage.MaxPayloadBytes || message.CalculateSize() > MaxMessageBytes) return true;
         var isTrusted = connection.IsChosen || context.Book.IsProtected(from);
-        if (!isTrusted && !(checksPerAddress.TryTake(connection.Origin) && checksOfStrangers.TryTake(""))) return false;
+        if (!isTrusted && !(checksPerAddress.TryTake(connection.Origin) && checksOfStrangers.TryTake("")))
+        {
+            Apply(() => core.ReleasePromises(from));
+            return false;
+        }
+
         if (MessageSigner.Verify(message) is not { } author)
         {
             Apply(() => core.NoteForgery(from));

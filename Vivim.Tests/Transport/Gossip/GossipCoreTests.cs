@@ -173,8 +173,10 @@ public sealed class GossipCoreTests
         Assert.Single(outputs.OfType<GossipOutput.Blame>());
     }
 
-    [Fact]
-    public void A_peer_that_advertises_what_it_never_sends_loses_its_place()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_peer_that_advertises_what_never_comes_loses_its_place_unless_it_was_throttled(bool isThrottled)
     {
         var peer = AddMesh(1)[0];
         for (var i = 0; i < 15; i++)
@@ -183,10 +185,11 @@ public sealed class GossipCoreTests
             {
                 Haves = { new Have { Topic = Topic, MessageIds = { MessageId.Of(Message(i)).Bytes } } },
             });
+            if (isThrottled) core.ReleasePromises(peer);
             core.Beat();
         }
 
-        Assert.Empty(core.ListMesh(Topic));
+        Assert.Equal(isThrottled, core.ListMesh(Topic).Contains(peer));
     }
 
     [Fact]

@@ -74,6 +74,7 @@ public sealed class ChainSerializerTests : SerializerTests
         typeof(ConsensusTimer), typeof(PendingState), typeof(Vivim.Actors.Peers.PeerLane), typeof(Vivim.Actors.Peers.PeerGreeting),
         typeof(TracedTransaction), typeof(PoolTransactionState), typeof(NodeQuestions), typeof(RingPage<>), typeof(LogRecord),
         typeof(LogFilter), typeof(Vivim.Actors.Stores.EntityWrite),
+        typeof(Vivim.Actors.Peers.GossipMessage), typeof(Vivim.Actors.Peers.GossipTopic),
         typeof(SupervisionEvent), typeof(SupervisionFilter), typeof(SupervisionPage), typeof(Vivim.Actors.Remoting.InboundRefusal),
     ];
 

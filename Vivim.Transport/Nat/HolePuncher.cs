@@ -37,6 +37,7 @@ internal sealed class HolePuncher(MultiTransport transport, PunchPort port, NatM
     private static readonly TimeSpan DrainTime = TimeSpan.FromSeconds(5);
 
     private readonly ConcurrentDictionary<PeerId, PunchOutcome> outcomes = new();
+    private readonly PunchRoles roles = new(transport.Self);
     private readonly TimeProvider clock = transport.Context.Clock;
     private long succeeded;
     private long failed;
@@ -103,9 +104,11 @@ internal sealed class HolePuncher(MultiTransport transport, PunchPort port, NatM
     private async Task TryRound(Libp2pConnection relayed, CancellationToken stopping)
     {
         if (FindDirect(relayed.Peer) is not null || await TryDial(relayed, stopping)) return;
-        for (var attempt = 0; attempt < Attempts && relayed.IsOpen && FindDirect(relayed.Peer) is null; attempt++)
+        var attempts = 0;
+        while (attempts < Attempts && relayed.IsOpen && FindDirect(relayed.Peer) is null)
         {
-            await Record(relayed, token => Lead(relayed, token), stopping);
+            if (await TryPunch(relayed, isLeader: true, token => Lead(relayed, token), stopping)) attempts++;
+            else await Task.Delay(RefusedPause, clock, stopping);
         }
     }
 
@@ -144,7 +147,7 @@ internal sealed class HolePuncher(MultiTransport transport, PunchPort port, NatM
     private async Task Follow(PeerStream stream, CancellationToken ended)
     {
         if (stream.Connection is not Libp2pConnection { IsRelayed: true, IsInbound: false } relayed) return;
-        await Record(relayed, Run, ended);
+        await TryPunch(relayed, isLeader: false, Run, ended);
 
         async Task<Libp2pConnection> Run(CancellationToken cancellation)
         {
@@ -193,9 +196,15 @@ internal sealed class HolePuncher(MultiTransport transport, PunchPort port, NatM
         }
     }
 
-    private async Task Record(
-        Libp2pConnection relayed, Func<CancellationToken, Task<Libp2pConnection>> attempt, CancellationToken cancellation)
+    /// <summary>Runs one side of a punch, and notes its outcome.</summary>
+    /// <returns>False if another punch with the peer is under way, so that this one has not begun.</returns>
+    private async Task<bool> TryPunch(
+        Libp2pConnection relayed,
+        bool isLeader,
+        Func<CancellationToken, Task<Libp2pConnection>> attempt,
+        CancellationToken cancellation)
     {
+        if (!roles.TryTake(relayed.Peer, isLeader)) return false;
         using var deadline = new Deadline(transport.Context.Limits.HandshakeLimit, clock, cancellation);
         try
         {
@@ -208,6 +217,12 @@ internal sealed class HolePuncher(MultiTransport transport, PunchPort port, NatM
             var cause = deadline.HasPassed ? "the peer has not answered in time" : e.Message;
             Note(new PunchOutcome(relayed.Peer, IsDirect: false, $"the hole punch has failed: {cause}"));
         }
+        finally
+        {
+            roles.Release(relayed.Peer, isLeader);
+        }
+
+        return true;
     }
 
     private void Note(PunchOutcome outcome)

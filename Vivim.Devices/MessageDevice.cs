@@ -268,7 +268,7 @@ public sealed class MessageDevice : IDisposable
         store.Commit();
     }
 
-    private async Task<Sent> SendAsync(string conversation, MessageEvent sent, CancellationToken cancellation)
+    internal async Task<Sent> SendAsync(string conversation, MessageEvent sent, CancellationToken cancellation)
     {
         var id = "";
         var report = await RunAsync(
@@ -323,6 +323,7 @@ public sealed class MessageDevice : IDisposable
         var problem = message switch
         {
             { Type: MessageType.System } => "a system message cannot be changed",
+            { Type: MessageType.Call } => "a call cannot be changed",
             { IsDeleted: true } => "the message is deleted",
             _ when isOwnOnly && message.Sender != options.Person.ToString() =>
                 "only its sender may edit or delete a message",

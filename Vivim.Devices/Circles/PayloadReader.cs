@@ -85,6 +85,9 @@ internal sealed class PayloadReader(DeviceSession session)
             throw new MalformedException("the vote is not signed by its sender's key");
         }
 
+        // Only browsers take part in calls.
+        if (sent.Signal is not null) return;
+
         var roster = circle.State.Roster;
         var record = new ReceivedEvent
         {

@@ -30,6 +30,7 @@ public static class MessageRules
     private const int MaxLabelBytes = 255;
     private const int MaxAltBytes = 2_000;
     private const int MaxPollOptions = 10;
+    private const int CallSessionBytes = 32;
 
     private static readonly long MaxTimeMs = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
 
@@ -82,6 +83,18 @@ public static class MessageRules
                 Require(sent.Vote.Vote is { Person: "" }, "a vote is missing, or names its person");
                 Require(!isByAgent, "an agent's device may not vote");
                 break;
+            case MessageEvent.ActionOneofCase.Signal:
+                RequireId(sent.Signal.Target);
+                Require(sent.ExpiresMs > 0, "a call's signal must expire");
+                Require(sent.Signal.Session.Length == CallSessionBytes, "a call's signal names no session");
+                Require(!isByAgent, "an agent's device may not take part in a call");
+                break;
+            case MessageEvent.ActionOneofCase.Report:
+                RequireId(sent.Report.Target);
+                Require(
+                    sent.Report.Outcome is CallOutcome.Declined or CallOutcome.Answered, "a call's report has no outcome");
+                Require(!isByAgent, "an agent's device may not take part in a call");
+                break;
             default:
                 throw new MalformedException("the message is of a kind that this version does not know");
         }
@@ -117,6 +130,8 @@ public static class MessageRules
         Require(!isOfAi || !string.IsNullOrWhiteSpace(content.Ai), "a message of an AI must name it");
         Require(isOfTool == (content.Tool is not null), "only tool calls and their results name a tool, and they must");
         if (content.Tool is { } tool) Validate(tool);
+        Require((message.Type == MessageType.Call) == (message.Call is not null), "only a call describes one, and it must");
+        Require(!isByAgent || message.Call is null, "an agent's device may not take part in a call");
         ValidateType(message, content);
         if (message.Poll is null && message.Shared.Count == 0) return;
         Require(message is { Type: MessageType.Text, IsPost: false }, "only a text message has a poll, or quotes others");
@@ -162,6 +177,13 @@ public static class MessageRules
                 Require(message.Attachments.Count > 0, "a file message needs an attachment");
                 break;
             case MessageType.ToolCall or MessageType.ToolResult:
+                break;
+            case MessageType.Call:
+                Require(
+                    content.Text.Length == 0 && message is { Attachments.Count: 0, IsPost: false },
+                    "a call has no text or file, and is no post");
+                Require(
+                    message.Call is { Outcome: CallOutcome.Unspecified, DurationS: 0 }, "a call may not state its outcome");
                 break;
             case MessageType.System:
                 throw new MalformedException("nobody may send a system message");

@@ -35,8 +35,14 @@ internal static class MessageView
                 Polls.Count(poll, change.Event.Sender, cast.Vote, change.Record.Sequence);
             }
 
-            // An edit would change what people have voted on.
-            if (message.Poll is not null) continue;
+            if (change.Event.Report is { } report && message.Call is { } call)
+            {
+                if (report.Outcome > call.Outcome) call.Outcome = report.Outcome;
+                call.DurationS = Math.Max(call.DurationS, report.DurationS);
+            }
+
+            // An edit would change what people have voted on, and a call has no text.
+            if (message.Poll is not null || message.Call is not null) continue;
             if (change.Event.Edit is not { } edit || change.Event.Sender != message.Sender) continue;
             message.EarlierTexts.Add(message.Content.Text);
             message.Content.Text = edit.Text;

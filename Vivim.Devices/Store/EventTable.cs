@@ -50,7 +50,7 @@ internal static class EventTable
     /// <summary>The id of the message that an event is, or changes.</summary>
     public static string TargetOf(EventRow row) =>
         row.Event.Edit?.Target ?? row.Event.Delete?.Target ?? row.Event.React?.Target ?? row.Event.Vote?.Target
-            ?? row.Record.Id;
+            ?? row.Event.Report?.Target ?? row.Record.Id;
 
     /// <summary>
     /// Adds an event, or moves a known one on to a later stage. A deleted message loses its texts at once.

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Google.Protobuf;
 using Vivim.Cli;
 using Vivim.Cli.Keys;
 using Vivim.Client;
@@ -69,6 +70,32 @@ public sealed class MessageCommandTests : IAsyncLifetime, IDisposable
 
         Assert.Contains("tool-call c1: search", shown, StringComparison.Ordinal);
         Assert.Contains("| \"query\": \"a\\u{202E}b\"", shown, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_call_shows_as_one_line_and_its_signals_do_not()
+    {
+        using var client = VivimClient.Connect(gateway.Grpc);
+        using var caller = await TestDevice.Register(client, folder);
+        var bob = $"{(await RunAsync("id show bob"))["did"]}";
+        var draft = new SocialMessage { Type = MessageType.Call, Call = new() { HasVideo = true } };
+        var call = await caller.Device.SendAsync(bob, draft, null, default);
+        var join = new CallSignal
+        {
+            Target = call.Id,
+            Session = ByteString.CopyFrom(new byte[32]),
+            Counter = 1,
+            Kind = CallSignalKind.Join,
+        };
+        var expiresMs = DateTimeOffset.UtcNow.AddMinutes(1).ToUnixTimeMilliseconds();
+        var report = new CallReport { Target = call.Id, Outcome = CallOutcome.Answered, DurationS = 65 };
+        await caller.Device.SendAsync(bob, new MessageEvent { Signal = join, ExpiresMs = expiresMs }, default);
+        await caller.Device.SendAsync(bob, new MessageEvent { Report = report }, default);
+
+        var shown = await ShowAsync($"messages {caller.Did} --key bob");
+
+        Assert.Contains("* video call, 1 min 5 s", shown, StringComparison.Ordinal);
+        Assert.Single(await TextsAsync($"messages {caller.Did} --key bob"));
     }
 
     [Fact]

@@ -34,7 +34,8 @@ public sealed class MessageFormatTests
     [InlineData(MessageType.ToolCall, "", "", "must name it")]
     [InlineData(MessageType.Image, "text/html", "", "not of the message's type")]
     [InlineData(MessageType.File, "", "", "needs an attachment")]
-    [InlineData((MessageType)10, "", "", "does not know")]
+    [InlineData(MessageType.Call, "", "", "only a call describes one")]
+    [InlineData((MessageType)11, "", "", "does not know")]
     public void Each_type_has_its_rule(MessageType type, string mediaType, string ai, string? problem)
     {
         var refusal = Record.Exception(() => MessageRules.Validate(Sample(type, mediaType, ai), isByAgent: false));

@@ -3,6 +3,7 @@ import { createRoot } from "react-dom/client";
 import { App, preloadOnInput } from "./app/App.tsx";
 import { watchNavigation } from "./app/navigation.ts";
 import { refreshAfter, startRefreshing } from "./app/refresh.ts";
+import { CallSlot } from "./calls/slot.tsx";
 import { device, getViewer, loadDevice } from "./device/device.ts";
 import { subscribe } from "./device/tabs.ts";
 import { startMessages } from "./messages/summary.ts";
@@ -46,6 +47,7 @@ async function start(): Promise<void> {
   preloadOnInput();
   root.render(
     <QueryClientProvider client={queryClient}>
+      <CallSlot />
       <App />
       <Toaster />
     </QueryClientProvider>,

@@ -107,11 +107,24 @@ internal sealed class MessageOutput
         return marks;
     }
 
+    private static string DescribeCall(V1.CallInfo call)
+    {
+        var outcome = call switch
+        {
+            { Outcome: V1.CallOutcome.Answered, DurationS: 0 } => "answered",
+            { Outcome: V1.CallOutcome.Answered } => $"{call.DurationS / 60} min {call.DurationS % 60} s",
+            { Outcome: V1.CallOutcome.Declined } => "declined",
+            _ => "not answered",
+        };
+        return $"{(call.HasVideo ? "video" : "audio")} call, {outcome}";
+    }
+
     private void WriteContent(Page page, V1.SocialMessage message)
     {
         var content = message.Content;
         // Only this program's own words stand outside the bars, so no text can pass for a change of the members.
         if (message.Type == V1.MessageType.System) page.Line($"* {content.Text}");
+        else if (message.Call is { } call) page.Line($"* {DescribeCall(call)}");
         else if (content.Text.Length > 0) page.Quote(content.Text);
         if (content.Tool is { } tool)
         {

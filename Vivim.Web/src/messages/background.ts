@@ -1,9 +1,11 @@
 // Keeps the device level with the mailbox while the app is open. One tab holds the stream for all.
+import { RING_MS } from "../calls/ringing.ts";
 import { runAsLeader, subscribe } from "../device/tabs.ts";
-import { isRetryable } from "../node/errors.ts";
+import { toNodeTime } from "../node/clock.ts";
+import { isRetryable, throwLoadError } from "../node/errors.ts";
 import { queryClient } from "../node/query-client.ts";
 import { backOff } from "../node/retry.ts";
-import { listConversations, listPosts } from "./history.ts";
+import { type Conversation, listCalls, listConversations, listPosts } from "./history.ts";
 import { sync } from "./operations.ts";
 import { messaging } from "./service.ts";
 import { privatePosts, unreadChats } from "./summary.ts";
@@ -62,8 +64,16 @@ async function refresh(): Promise<void> {
         text: content.text,
       })),
     );
+    await loadCallsIfNeeded(conversations);
   } catch (error) {
     // The user has signed out in another tab.
     console.warn(error);
   }
+}
+
+/** The code of calls loads when the first one may ring. */
+async function loadCallsIfNeeded(conversations: Conversation[]): Promise<void> {
+  const afterMs = toNodeTime(Date.now()) - RING_MS;
+  const calls = await Promise.all(conversations.map((conversation) => listCalls(conversation, afterMs)));
+  if (calls.flat().length > 0) (await import("../calls/CallLayer.tsx").catch(throwLoadError)).showCalls();
 }

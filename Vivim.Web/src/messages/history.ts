@@ -2,11 +2,11 @@
 import { requireSession } from "../device/device.ts";
 import { publish } from "../device/tabs.ts";
 import { CircleRole, type Roster } from "../gen/vivim/v1/circle_pb.js";
-import { MessageType } from "../gen/vivim/v1/message_pb.js";
+import { MessageType, type ReceivedEvent } from "../gen/vivim/v1/message_pb.js";
 import { MailboxStatus } from "../gen/vivim/v1/messaging_pb.js";
 import { isAudience } from "./circles/entry.ts";
-import { roleOf } from "./circles/roster.ts";
-import type { ConversationState, Database, EventRow } from "./database.ts";
+import { listJoined, roleOf } from "./circles/roster.ts";
+import { type CircleState, type ConversationState, type Database, type EventRow, Stage } from "./database.ts";
 import { type Message, viewMessage } from "./events/view.ts";
 import { commit, getDatabase } from "./store.ts";
 
@@ -22,6 +22,9 @@ export type Conversation = ConversationState & {
 
 /** The feed and the search look at this many private posts. */
 const MAX_POSTS = 500;
+
+/** A call is looked for among this many of a conversation's last messages. */
+const CALL_SEARCH_DEPTH = 50;
 
 /** Lists a conversation's last messages, oldest first. Its cost does not depend on how many there are before. */
 export async function listMessages(conversation: string, limit: number, before?: bigint): Promise<Message[]> {
@@ -39,6 +42,26 @@ export async function findMessage(id: string): Promise<Message | undefined> {
   const database = await getDatabase();
   const row = await database.get("events", id);
   return row && !isExpired(row) ? (await view(database, [row]))[0] : undefined;
+}
+
+/** Lists the calls among a conversation's last messages that have begun after a time, oldest first. */
+export async function listCalls({ id, last }: Conversation, afterMs = 0): Promise<Message[]> {
+  const isRecent = ({ sequence }: Message) => sequence / 1_000n > afterMs;
+  if (!last || !isRecent(last)) return [];
+  return (await listMessages(id, CALL_SEARCH_DEPTH)).filter((message) => message.call && isRecent(message));
+}
+
+/** Lists the changes of a message that this device has read in its conversation's log, in the log's order. */
+export async function listLoggedChanges({ id, conversation }: Message): Promise<ReceivedEvent[]> {
+  const rows = await (await getDatabase()).getAllFromIndex("events", "target", id);
+  if (rows.length === 0) return [];
+  // This device stores its own entry when the home has taken it, and reads what has come before only then.
+  const cursor = Math.max(...(await listCircles(conversation)).map((circle) => Number(circle.cursor)));
+  return rows
+    .filter(({ record, stage }) => stage === Stage.delivered && record.conversation === conversation)
+    .map(({ record }) => record)
+    .filter(({ sequence }) => sequence <= cursor)
+    .sort((a, b) => Number(a.sequence - b.sequence));
 }
 
 /** Lists the latest posts for friends and circles, newest first. */
@@ -75,6 +98,13 @@ export async function listConversations(): Promise<Conversation[]> {
   return conversations.sort((a, b) => Number((b.last?.sequence ?? 0n) - (a.last?.sequence ?? 0n)));
 }
 
+/** Lists the members of a conversation, or nobody if the user has hidden it. */
+export async function listMembers(conversation: string): Promise<string[]> {
+  const circles = await listCircles(conversation);
+  const roster = circles[0]?.roster;
+  return roster && circles.every(({ status }) => status !== MailboxStatus.HIDDEN) ? listJoined(roster) : [];
+}
+
 /** Changes what this browser remembers of a conversation. */
 export async function updateConversation(id: string, change: ConversationState): Promise<void> {
   await commit(async (transaction) => {
@@ -82,6 +112,10 @@ export async function updateConversation(id: string, change: ConversationState):
     await store.put({ ...(await store.get(id)), ...change }, id);
   });
   publish("messagesChanged", null);
+}
+
+async function listCircles(conversation: string): Promise<CircleState[]> {
+  return (await (await getDatabase()).getAll("circles")).filter((circle) => circle.conversation === conversation);
 }
 
 function isExpired({ expiry }: EventRow): boolean {

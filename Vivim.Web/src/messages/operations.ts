@@ -137,8 +137,8 @@ export async function answerContact(person: string, isAccepted: boolean): Promis
   await sync();
 }
 
-/** A caller who gets an error sends again, so only an event that can never arrive causes one. */
-async function send(conversation: string, draft: EventDraft): Promise<Sent> {
+/** Sends any event. A caller who gets an error sends again, so only an event that can never arrive causes one. */
+export async function send(conversation: string, draft: EventDraft): Promise<Sent> {
   const id = await enqueueEvent(conversation, draft);
   publish("messagesChanged", null);
   try {

@@ -81,7 +81,8 @@ export const test = base.extend<Fixtures, WorkerFixtures>({
   },
 });
 
-async function recordViolations(context: BrowserContext, origin: string, violations: string[]): Promise<void> {
+/** Adds a context's uncaught errors, policy violations and requests to other origins to a list. */
+export async function recordViolations(context: BrowserContext, origin: string, violations: string[]): Promise<void> {
   context.on("weberror", (event) => violations.push(`uncaught: ${event.error().stack || event.error()}`));
   context.on("request", (request) => {
     if (new URL(request.url()).origin !== origin) violations.push(`request to ${request.url()}`);

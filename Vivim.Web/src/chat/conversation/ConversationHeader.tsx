@@ -14,6 +14,7 @@ import { PollDialog } from "../PollDialog.tsx";
 import { useAgents } from "../queries.ts";
 import { ShareDialog } from "../ShareDialog.tsx";
 import { shareOrAsk } from "../sharing.ts";
+import { CallButtons } from "./CallButtons.tsx";
 import { HandOverDialog } from "./HandOverDialog.tsx";
 import { MembersDialog } from "./MembersDialog.tsx";
 
@@ -65,6 +66,7 @@ export function ConversationHeader({ id, roster, canWrite }: Props): ReactNode {
           <AiBadge name={pluralize(agents.length, "member")} />
         </button>
       )}
+      {canWrite && joined.length > 1 && <CallButtons conversation={id} />}
       <DropdownMenu trigger={trigger}>
         {ITEMS.filter(({ needsMembership }) => canWrite || !needsMembership).map(
           ({ dialog: name, label, icon: Icon }) => (

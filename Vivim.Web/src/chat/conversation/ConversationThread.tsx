@@ -139,7 +139,7 @@ function convertMessage(source: Message): ThreadMessageLike {
   const side = source.sender === requireSession().did ? "user" : "assistant";
   return {
     id: source.id,
-    role: source.type === MessageType.SYSTEM ? "system" : side,
+    role: source.type === MessageType.SYSTEM || source.call ? "system" : side,
     content: [{ type: "text", text: source.content.text }],
     metadata: { custom: { source } },
   };

@@ -14,6 +14,7 @@ import { cn } from "../../ui/cn.ts";
 import { EarlierTexts } from "../EarlierTexts.tsx";
 import { useMessage } from "../queries.ts";
 import { AiBadge } from "../ChatIdentity.tsx";
+import { CallLine } from "./CallLine.tsx";
 import { describeMessage } from "./describe.ts";
 import { MessageBody } from "./MessageBody.tsx";
 import { MessageMenu } from "./MessageMenu.tsx";
@@ -37,6 +38,7 @@ const VERBS: Record<string, string> = {
 /** One message of an encrypted conversation. */
 export function MessageRow({ message, translation, options, onReply }: Props): ReactNode {
   if (message.type === MessageType.SYSTEM) return <SystemLine message={message} />;
+  if (message.call) return <CallLine message={message} call={message.call} canJoin={options !== undefined} />;
   const { sender, reactions, earlierTexts } = message;
   const isOwn = sender === requireSession().did;
   const notes = [

@@ -9,6 +9,7 @@ const NOUNS: Partial<Record<MessageType, string>> = {
   [MessageType.FILE]: "File",
   [MessageType.TOOL_CALL]: "Tool call",
   [MessageType.TOOL_RESULT]: "Tool result",
+  [MessageType.CALL]: "Call",
   [MessageType.SYSTEM]: "The members have changed",
 };
 

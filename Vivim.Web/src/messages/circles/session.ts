@@ -61,10 +61,10 @@ export class Session {
     this.hasChanged = true;
   }
 
-  /** Stages an event, unless it has expired. */
+  /** Stages an event, unless it has expired. A call judges its signals itself, by the node's clock. */
   add(record: ReceivedEvent, stage: Stage): void {
-    const { expiresMs } = decodeEvent(record);
-    if (expiresMs === 0n || expiresMs > Date.now())
+    const { expiresMs, action } = decodeEvent(record);
+    if (expiresMs === 0n || expiresMs > Date.now() || action.case === "signal")
       this.staging.add((transaction) => addEvent(transaction, record, stage));
   }
 }

@@ -2,6 +2,7 @@
 import { create, fromJson, type JsonValue, toBinary } from "@bufbuild/protobuf";
 import { StructSchema } from "@bufbuild/protobuf/wkt";
 import {
+  CallOutcome,
   type MessageAttachment,
   MessageContentSchema,
   type MessageEvent,
@@ -38,6 +39,7 @@ const MAX_ATTACHMENTS = 16;
 const MAX_METADATA_BYTES = 8 * 1024;
 const MAX_METADATA_DEPTH = 16;
 const MAX_TOOL_DEPTH = 64;
+const CALL_SESSION_BYTES = 32;
 
 /** A CIDv1 of a raw or dag-pb block with SHA-256, in its one spelling. */
 const CID = /^baf(kr|yb)ei[a-h][a-z2-7]{50}[aeimquy4]$/;
@@ -71,6 +73,16 @@ export function validateEvent({ action, timestampMs, expiresMs }: MessageEvent, 
     case "vote":
       ensure(action.value.vote?.person === "", "a vote is missing, or names its person");
       return ensure(!isByAgent, "an agent's device may not vote");
+    case "signal":
+      ensure(expiresMs > 0n, "a call's signal must expire");
+      ensure(action.value.session.length === CALL_SESSION_BYTES, "a call's signal names no session");
+      return ensure(!isByAgent, "an agent's device may not take part in a call");
+    case "report":
+      ensure(
+        [CallOutcome.DECLINED, CallOutcome.ANSWERED].includes(action.value.outcome),
+        "a call's report has no outcome",
+      );
+      return ensure(!isByAgent, "an agent's device may not take part in a call");
   }
 }
 
@@ -93,6 +105,11 @@ function validateMessage(message: SocialMessage, isByAgent: boolean): void {
   ensure(!isOfAi || !isBlank(ai), "a message of an AI must name it");
   ensure(isOfTool === (tool !== undefined), "only tool calls and their results name a tool, and they must");
   if (tool) validateTool(tool);
+  ensure(
+    (message.type === MessageType.CALL) === (message.call !== undefined),
+    "only a call describes one, and it must",
+  );
+  ensure(!isByAgent || !message.call, "an agent's device may not take part in a call");
   validateType(message, text);
 
   if (!message.poll && message.shared.length === 0) return;
@@ -106,7 +123,7 @@ function validateMessage(message: SocialMessage, isByAgent: boolean): void {
   }
 }
 
-function validateType({ type, attachments: [first] }: SocialMessage, text: string): void {
+function validateType({ type, attachments: [first], isPost, call }: SocialMessage, text: string): void {
   switch (type) {
     case MessageType.TEXT:
     case MessageType.AI_RESPONSE:
@@ -120,6 +137,9 @@ function validateType({ type, attachments: [first] }: SocialMessage, text: strin
     case MessageType.TOOL_CALL:
     case MessageType.TOOL_RESULT:
       return;
+    case MessageType.CALL:
+      ensure(!text && !first && !isPost, "a call has no text or file, and is no post");
+      return ensure(!call?.outcome && !call?.durationS, "a call may not state its outcome");
     case MessageType.SYSTEM:
       throw new Invalid("nobody may send a system message");
     default:

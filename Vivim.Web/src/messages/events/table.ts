@@ -9,6 +9,12 @@ import {
 } from "../../gen/vivim/v1/message_pb.js";
 import { type Database, type EventRow, Stage, type Transaction } from "../database.ts";
 
+/** A call's signal is erased after this time, whatever its sender's clock or this device's says. */
+const KEEP_SIGNAL_MS = 90_000;
+
+/** Further signals of one person to one call are dropped until earlier ones are erased. */
+const MAX_SIGNALS = 64;
+
 /** Decodes a stored event. */
 export function decodeEvent({ event }: ReceivedEvent): MessageEvent {
   return fromBinary(MessageEventSchema, event);
@@ -20,13 +26,15 @@ export async function addEvent(transaction: Transaction, record: ReceivedEvent, 
   const known = await events.get(record.id);
   if (known && (known.stage >= stage || known.record.conversation !== record.conversation)) return;
   const row = createRow(known?.stage === Stage.delivered ? known.record : record, stage);
-  await events.put(row);
-
   const target = row.target ?? record.id;
-  const { sender } = decodeEvent(record);
+  const { sender, action } = decodeEvent(record);
   const isOwn = (one: EventRow) =>
     one.record.conversation === record.conversation && decodeEvent(one.record).sender === sender;
-  const changes = (await events.index("target").getAll(target)).filter(isOwn);
+  const listOwnChanges = async () => (await events.index("target").getAll(target)).filter(isOwn);
+  if (action.case === "signal" && !known && (await listOwnChanges()).filter(isSignal).length >= MAX_SIGNALS) return;
+  await events.put(row);
+
+  const changes = await listOwnChanges();
   if (!changes.some((one) => decodeEvent(one.record).action.case === "delete")) return;
   for (const one of changes) {
     if (decodeEvent(one.record).action.case === "edit") await events.delete(one.record.id);
@@ -61,6 +69,10 @@ export async function listOutbox(database: Database): Promise<ReceivedEvent[]> {
   return (await database.getAllFromIndex("events", "open", getStageRange(Stage.outbox))).map(({ record }) => record);
 }
 
+function isSignal({ record }: EventRow): boolean {
+  return decodeEvent(record).action.case === "signal";
+}
+
 function createRow(record: ReceivedEvent, stage: Stage): EventRow {
   const { action, expiresMs } = decodeEvent(record);
   const order = Number(record.sequence);
@@ -70,7 +82,7 @@ function createRow(record: ReceivedEvent, stage: Stage): EventRow {
   if (action.case === "message" && action.value.isPost) row.post = order;
   // What expires is never archived.
   if (stage === Stage.outbox || (stage === Stage.delivered && expiresMs === 0n)) row.open = [stage, order];
-  if (expiresMs > 0n) row.expiry = Number(expiresMs);
+  if (expiresMs > 0n) row.expiry = action.case === "signal" ? Date.now() + KEEP_SIGNAL_MS : Number(expiresMs);
   return row;
 }
 

@@ -38,7 +38,10 @@ export function viewMessage({ record, stage }: EventRow, changes: EventRow[]): M
       // A vote that expired before its poll would make room for a second one.
       if (event.expiresMs !== expiresMs) continue;
       countVote(message.poll, { ...event.action.value.vote, person: event.sender }, change.sequence);
-    } else if (event.action.case === "edit" && event.sender === sender && !message.poll) {
+    } else if (event.action.case === "report" && message.call) {
+      message.call.outcome = Math.max(message.call.outcome, event.action.value.outcome);
+      message.call.durationS = Math.max(message.call.durationS, event.action.value.durationS);
+    } else if (event.action.case === "edit" && event.sender === sender && !message.poll && !message.call) {
       message.earlierTexts.push(message.content.text);
       message.content.text = event.action.value.text;
       message.isByFormerKey ||= change.isByFormerKey;

@@ -22,6 +22,7 @@ const TRANSPORT_NAMES: Partial<Record<TransportType, string>> = {
   [TransportType.HTTP3]: "HTTP/3",
   [TransportType.TOR]: "Tor",
   [TransportType.RELAY]: "Relay",
+  [TransportType.WEBRTC]: "WebRTC",
 };
 
 /** This node's connections to the nodes of other operators. */

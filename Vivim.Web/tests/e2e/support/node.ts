@@ -18,24 +18,31 @@ const DEFAULT_SETTINGS = `genesis.block-interval = 250ms, names = "insecure.test
 /** The node reads every VIVIM_ variable as a setting. */
 const environment = Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith("VIVIM_")));
 
-/** A real node on loopback, with its files in a temporary folder. */
+/** Where a node runs. `prefix` is the command that enters its network namespace. */
+export type Site = { host: string; prefix: string[]; variables: Record<string, string> };
+
+const LOOPBACK: Site = { host: "127.0.0.1", prefix: [], variables: {} };
+
+/** A real node, by default on loopback, with its files in a temporary folder. */
 export class TestNode {
   /** The working folder of the node and of the CLI. */
   readonly folder = mkdtempSync(join(tmpdir(), "vivim-web-"));
   /** What the node has printed since it last started. */
   log = "";
+  readonly #site: Site;
   #httpPort = 0;
   #grpcUrl = "";
   #process: ChildProcess | undefined;
 
   /** `settings` is HOCON within `vivim { }`. */
-  constructor(settings = "") {
+  constructor(settings = "", site = LOOPBACK) {
+    this.#site = site;
     writeFileSync(join(this.folder, "node.conf"), `vivim {${DEFAULT_SETTINGS}\n${settings}\n}\n`);
   }
 
   /** The origin of the app. It stays the same across restarts. */
   get url(): string {
-    return `http://127.0.0.1:${this.#httpPort}`;
+    return `http://${this.#site.host}:${this.#httpPort}`;
   }
 
   /** Starts the node unless it is running, and waits until it is ready. */
@@ -46,9 +53,9 @@ export class TestNode {
     }
     this.#httpPort ||= await findFreePort();
     const ports = ["--http-port", `${this.#httpPort}`, "--grpc-port", "0"];
-    const child = spawn("dotnet", [GATEWAY, "--data", "data", "--config", "node.conf", ...ports], {
+    const child = spawn(...this.#place("dotnet", GATEWAY, "--data", "data", "--config", "node.conf", ...ports), {
       cwd: this.folder,
-      env: environment,
+      env: { ...environment, ...this.#site.variables },
     });
     const kill = () => child.kill("SIGKILL");
     process.once("exit", kill);
@@ -70,8 +77,7 @@ export class TestNode {
         reject(new Error(`The node exited with code ${code}:\n${this.log}`));
       });
     });
-    const isReady = async () => (await fetch(`${this.url}/readyz`)).ok;
-    await expect.poll(isReady, { timeout: TIMEOUT_MS, intervals: [100] }).toBe(true);
+    await expect.poll(() => this.#isReady(), { timeout: TIMEOUT_MS, intervals: [100] }).toBe(true);
   }
 
   /** Ends the node, by default as a crash would. Its files stay. */
@@ -84,7 +90,7 @@ export class TestNode {
 
   /** Runs `vivim ARGS` against this node, and returns its output. Throws if the command fails. */
   async cli(...args: string[]): Promise<string> {
-    const { stdout } = await promisify(execFile)("dotnet", [CLI, ...args], {
+    const { stdout } = await promisify(execFile)(...this.#place("dotnet", CLI, ...args), {
       cwd: this.folder,
       env: { ...environment, XDG_CONFIG_HOME: this.folder, VIVIM_NODE: this.#grpcUrl, no_proxy: "127.0.0.1" },
       timeout: TIMEOUT_MS,
@@ -96,6 +102,18 @@ export class TestNode {
   async dispose(): Promise<void> {
     await this.stop();
     rmSync(this.folder, { recursive: true, force: true });
+  }
+
+  #place(...command: string[]): [program: string, args: string[]] {
+    const [program = "", ...args] = [...this.#site.prefix, ...command];
+    return [program, args];
+  }
+
+  async #isReady(): Promise<boolean> {
+    const url = `${this.url}/readyz`;
+    if (this.#site === LOOPBACK) return (await fetch(url)).ok;
+    const curl = this.#place("curl", "--silent", "--noproxy", "*", "--output", "/dev/null", "-w", "%{http_code}", url);
+    return (await promisify(execFile)(...curl)).stdout === "200";
   }
 }
 

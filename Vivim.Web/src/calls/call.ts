@@ -1,0 +1,218 @@
+// Runs a stay in a call: it feeds the machine with signals and time, and carries out its effects.
+import { requireSession } from "../device/device.ts";
+import { createStore } from "../device/store.ts";
+import { subscribe } from "../device/tabs.ts";
+import { CallSignalKind } from "../gen/vivim/v1/message_pb.js";
+import type { GetIceServersResponse } from "../gen/vivim/v1/messaging_pb.js";
+import type { Opener } from "../messages/database.ts";
+import type { Message } from "../messages/events/view.ts";
+import { listMembers } from "../messages/history.ts";
+import { send } from "../messages/operations.ts";
+import { messaging } from "../messages/service.ts";
+import { describeError } from "../node/errors.ts";
+import { toHex } from "../protocol/encoding.ts";
+import { Link } from "./link.ts";
+import { CallMachine, type Effect, type Peer } from "./machine.ts";
+import { openCamera, stopTracks, type Tracks } from "./media.ts";
+import { type NegotiationDraft, openNegotiation, sealNegotiation } from "./negotiation.ts";
+import type { Party, Signal } from "./seats.ts";
+import { listSignals, readClock, sendSignal } from "./signals.ts";
+import { describeEnding, type Notice } from "./words.ts";
+
+/** What a person in the call sends. `video` is missing while their camera is off. */
+export type Feed = { person: string; audio?: MediaStreamTrack; video?: MediaStreamTrack; isMuted: boolean };
+
+/** What the views show of a call. */
+export type CallView = { own: Feed; peers: (Peer & Feed)[]; connectedMs: number | undefined };
+
+/** What a stay begins with. `message` is the call's line in its conversation. */
+export type CallOptions = {
+  message: Message;
+  isCaller: boolean;
+  key: Opener;
+  tracks: Tracks;
+  ice: GetIceServersResponse;
+  onEnd: (notice: Notice) => void;
+};
+
+const TICK_MS = 1_000;
+
+/** A TURN credential is replaced this long before it expires, for those who join later. */
+const CREDENTIAL_MARGIN_MS = 60_000;
+
+/** This tab's stay in a call. It begins at once. */
+export class Call {
+  readonly message: Message;
+  readonly view = createStore<CallView | undefined>(undefined);
+  readonly #key: Opener;
+  readonly #self: Party;
+  readonly #machine: CallMachine;
+  readonly #onEnd: (notice: Notice) => void;
+  readonly #links = new Map<string, Link>();
+  readonly #stopped = new AbortController();
+  #tracks: Tracks;
+  #ice: GetIceServersResponse;
+  #counter = 0;
+  #seen = new Set<string>();
+  #reading: Promise<unknown> = Promise.resolve();
+  #isReadDue = false;
+  #sending: Promise<unknown> = Promise.resolve();
+  #isJoinDue = false;
+  #failure: Notice | undefined;
+
+  constructor({ message, isCaller, key, tracks, ice, onEnd }: CallOptions) {
+    this.message = message;
+    this.#key = key;
+    this.#tracks = tracks;
+    this.#ice = ice;
+    this.#onEnd = onEnd;
+    this.#self = { person: requireSession().did, session: toHex(key.publicKey) };
+    this.#machine = new CallMachine({ call: message.id, self: this.#self, isCaller, startMs: readClock() });
+
+    const { signal } = this.#stopped;
+    const tick = () => this.#apply(this.#machine.tick(readClock()));
+    const timer = setInterval(tick, TICK_MS);
+    signal.addEventListener("abort", () => clearInterval(timer));
+    signal.addEventListener(
+      "abort",
+      subscribe("messagesChanged", () => this.#scheduleRead()),
+    );
+    addEventListener("pagehide", () => this.leave(), { signal });
+    tick();
+  }
+
+  leave(): void {
+    this.#apply(this.#machine.leave(readClock()));
+  }
+
+  setMuted(isMuted: boolean): void {
+    this.#tracks.microphone.enabled = !isMuted;
+    this.#setTracks(this.#tracks);
+  }
+
+  /** Turns the camera on or off. Throws a sentence for the user if it does not start. */
+  async setCamera(isOn: boolean): Promise<void> {
+    const camera = isOn ? await openCamera() : undefined;
+    if (this.#stopped.signal.aborted) return camera?.stop();
+    this.#tracks.camera?.stop();
+    this.#setTracks({ microphone: this.#tracks.microphone, camera });
+  }
+
+  #setTracks(tracks: Tracks): void {
+    this.#tracks = tracks;
+    for (const link of this.#links.values()) link.setTracks(tracks);
+    this.#show();
+  }
+
+  /** However many changes come, one read runs and at most one waits. */
+  #scheduleRead(): void {
+    if (this.#isReadDue) return;
+    this.#isReadDue = true;
+    this.#reading = this.#reading.then(() => this.#read()).catch(console.warn);
+  }
+
+  async #read(): Promise<void> {
+    this.#isReadDue = false;
+    const [stored, members] = await Promise.all([listSignals(this.message), listMembers(this.message.conversation)]);
+    const added = await Promise.all(stored.filter(({ id }) => !this.#seen.has(id)).map((one) => this.#open(one)));
+    this.#seen = new Set(stored.map(({ id }) => id));
+    // Most negotiations are for the others.
+    const signals = added.filter(({ kind, negotiation }) => kind !== CallSignalKind.NEGOTIATE || negotiation);
+    this.#apply(this.#machine.receive(signals, members, readClock()));
+  }
+
+  async #open(signal: Signal): Promise<Signal> {
+    const route = { call: this.message.id, from: signal, to: this.#self };
+    return { ...signal, negotiation: signal.box && (await openNegotiation(route, signal.box, this.#key)) };
+  }
+
+  #apply(effects: Effect[]): void {
+    for (const effect of effects) this.#carryOut(effect);
+    this.#show();
+  }
+
+  #carryOut(effect: Effect): void {
+    switch (effect.kind) {
+      case "join":
+        return this.#join();
+      case "open":
+        return this.#openLink(effect.peer, effect.isOfferer);
+      case "negotiate":
+        return this.#links.get(effect.person)?.negotiate(effect.negotiation);
+      case "close":
+        this.#links.get(effect.person)?.close();
+        return void this.#links.delete(effect.person);
+      case "report": {
+        const value = { target: this.message.id, outcome: effect.outcome, durationS: effect.durationS };
+        return this.#enqueue(() => send(this.message.conversation, { action: { case: "report", value } }));
+      }
+      case "refuse":
+        return console.debug(`A signal of ${effect.signal.person} is refused: ${effect.reason}.`);
+      case "end":
+        this.#stopped.abort();
+        stopTracks(this.#tracks);
+        this.#enqueue(() => this.#send(CallSignalKind.LEAVE));
+        return this.#onEnd(this.#failure ?? describeEnding(effect.ending, this.#ice.servers.length > 0));
+    }
+  }
+
+  #join(): void {
+    if (this.#isJoinDue) return;
+    this.#isJoinDue = true;
+    this.#enqueue(async () => {
+      this.#isJoinDue = false;
+      await this.#send(CallSignalKind.JOIN);
+      const { expiresMs } = this.#ice;
+      if (expiresMs === 0n || expiresMs > readClock() + CREDENTIAL_MARGIN_MS) return;
+      this.#ice = await messaging.getIceServers({}).catch(() => this.#ice);
+    });
+  }
+
+  #openLink(peer: Party, isOfferer: boolean): void {
+    const { servers, isRelayOnly } = this.#ice;
+    const configuration: RTCConfiguration = { iceServers: servers, iceTransportPolicy: isRelayOnly ? "relay" : "all" };
+    try {
+      const link = new Link(configuration, this.#tracks, isOfferer, {
+        onNegotiation: (draft) => this.#enqueue(() => this.#sendNegotiation(peer, draft)),
+        onPath: (event) => this.#apply(this.#machine.changePath(peer.person, event, readClock())),
+        onMedia: () => this.#show(),
+      });
+      this.#links.set(peer.person, link);
+    } catch (error) {
+      // A browser throws if it cannot use the operator's servers. The other effects must run first.
+      queueMicrotask(() => this.#fail(error));
+    }
+  }
+
+  async #sendNegotiation(to: Party, draft: NegotiationDraft): Promise<void> {
+    if (this.#stopped.signal.aborted) return;
+    const box = await sealNegotiation({ call: this.message.id, from: this.#self, to }, draft);
+    await this.#send(CallSignalKind.NEGOTIATE, box);
+  }
+
+  #send(kind: CallSignalKind, box?: Signal["box"]): Promise<void> {
+    return sendSignal(this.message, { session: this.#key.publicKey, counter: ++this.#counter, kind, box });
+  }
+
+  /** Signals must reach the log in the order of their counters. */
+  #enqueue(step: () => Promise<unknown>): void {
+    this.#sending = this.#sending.then(step).catch((error: unknown) => this.#fail(error));
+  }
+
+  /** A call that works goes on without its node. */
+  #fail(error: unknown): void {
+    if (this.#machine.connectedMs !== undefined) return console.warn(error);
+    this.#failure = { text: describeError(error), isProblem: true };
+    this.leave();
+  }
+
+  #show(): void {
+    const { microphone, camera } = this.#tracks;
+    const peers = this.#machine.peers.map((peer) => {
+      const link = this.#links.get(peer.person);
+      return { ...peer, audio: link?.audio, video: link?.hasCamera ? link.video : undefined, isMuted: !!link?.isMuted };
+    });
+    const own = { person: this.#self.person, video: camera, isMuted: !microphone.enabled };
+    this.view.set({ own, peers, connectedMs: this.#machine.connectedMs });
+  }
+}

@@ -1,0 +1,76 @@
+// Watches the conversations for a call that should ring in this tab.
+import { requireSession } from "../device/device.ts";
+import { createStore } from "../device/store.ts";
+import { subscribe } from "../device/tabs.ts";
+import { CircleKind, CircleRole, type Roster } from "../gen/vivim/v1/circle_pb.js";
+import type { Message } from "../messages/events/view.ts";
+import { type Conversation, listCalls, listConversations } from "../messages/history.ts";
+import { type Invitation, RING_MS, Ringer } from "./ringing.ts";
+import { listSignals, readClock } from "./signals.ts";
+
+/** A call with its message, and the roster of its conversation. */
+export type Incoming = Invitation & { message: Message; roster: Roster | undefined };
+
+/** The call that rings now. */
+export const incomingCall = createStore<Incoming | undefined>(undefined);
+
+const CHECK_MS = 1_000;
+
+let ringer: Ringer | undefined;
+let invitations: Incoming[] = [];
+let timer: number | undefined;
+let reading: Promise<unknown> = Promise.resolve();
+let isReadDue = false;
+
+/** Starts to watch, unless it has started. */
+export function watchCalls(): void {
+  if (ringer) return;
+  ringer = new Ringer(requireSession().did);
+  subscribe("messagesChanged", scheduleRead);
+  scheduleRead();
+}
+
+/** Stops a call's ringing in this tab. */
+export function silence(id: string): void {
+  ringer?.silence(id);
+  ring();
+}
+
+function scheduleRead(): void {
+  if (isReadDue) return;
+  isReadDue = true;
+  reading = reading.then(read).catch(console.warn);
+}
+
+async function read(): Promise<void> {
+  isReadDue = false;
+  const lists = await Promise.all((await listConversations()).map(listInvitations));
+  invitations = lists.flat().sort((a, b) => a.timeMs - b.timeMs);
+  ring();
+}
+
+async function listInvitations(conversation: Conversation): Promise<Incoming[]> {
+  const { id, roster, role, isRequest } = conversation;
+  // Anybody can join a public circle.
+  const isWelcome = !isRequest && role >= CircleRole.MEMBER && roster?.terms?.kind !== CircleKind.PUBLIC;
+  const calls = await listCalls(conversation, readClock() - RING_MS);
+  return Promise.all(
+    calls.map(async (message) => ({
+      id: message.id,
+      caller: message.sender,
+      conversation: id,
+      timeMs: Number(message.sequence / 1_000n),
+      isWelcome,
+      signals: await listSignals(message),
+      message,
+      roster,
+    })),
+  );
+}
+
+function ring(): void {
+  clearTimeout(timer);
+  const chosen = ringer?.choose(invitations, readClock());
+  incomingCall.set(chosen);
+  if (chosen) timer = window.setTimeout(ring, CHECK_MS);
+}

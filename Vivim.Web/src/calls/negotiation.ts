@@ -1,0 +1,75 @@
+// Offers, answers and candidates: docs/spec/calls.md#connections. They hold IP addresses, so they are sealed to one
+// session, and the conversation's other members cannot read them.
+import { create, type MessageInitShape, toBinary } from "@bufbuild/protobuf";
+import { x25519 } from "@noble/curves/ed25519.js";
+import type { SealedBox } from "../gen/vivim/v1/circle_pb.js";
+import { type CallNegotiation, CallNegotiationSchema } from "../gen/vivim/v1/message_pb.js";
+import { parse } from "../messages/bytes.ts";
+import { importOpener, open, seal } from "../messages/crypto/boxes.ts";
+import type { Opener } from "../messages/database.ts";
+import { concat, ensure, fromHex, Invalid, text, utf8 } from "../protocol/encoding.ts";
+import type { Party } from "./seats.ts";
+
+/** A negotiation that is to be sent. */
+export type NegotiationDraft = MessageInitShape<typeof CallNegotiationSchema>;
+
+/** The one place where a box opens. */
+export type Route = { call: string; from: Party; to: Party };
+
+/** The most candidates that one side of a connection may name. */
+export const MAX_CANDIDATES = 48;
+
+const MAX_BOX_BYTES = 64 * 1024;
+const MAX_SDP_BYTES = 32 * 1024;
+
+/** RFC 8839 §5.1, in printable ASCII and at most some 500 bytes. */
+const CANDIDATE = /^candidate:[\w+/]{1,32} \d{1,3} [a-zA-Z]{3} \d{1,10} [\w.:-]{1,255} \d{1,5} typ [ -~]{4,200}$/;
+const FINGERPRINT = /^a=fingerprint:sha-(256|384|512) [0-9a-f]{2}(:[0-9a-f]{2}){31,63}$/i;
+const SECTIONS = ["application UDP/DTLS/SCTP", "audio UDP/TLS/RTP/SAVPF", "video UDP/TLS/RTP/SAVPF"].join();
+
+/** Makes the key of a session. It lives only in the tab's memory. */
+export function createSessionKey(): Promise<Opener> {
+  const { publicKey, secretKey } = x25519.keygen();
+  return importOpener(publicKey, secretKey);
+}
+
+/** Encrypts a negotiation to the session at the route's end. */
+export function sealNegotiation(route: Route, draft: NegotiationDraft): Promise<SealedBox> {
+  const plaintext = toBinary(CallNegotiationSchema, create(CallNegotiationSchema, draft));
+  return seal(encodeRoute(route), plaintext, [fromHex(route.to.session)]);
+}
+
+/** Returns undefined if the box is for another session, has been altered, or was made for another route. */
+export async function openNegotiation(route: Route, box: SealedBox, key: Opener): Promise<CallNegotiation | undefined> {
+  if (box.ciphertext.length > MAX_BOX_BYTES) return undefined;
+  try {
+    const plaintext = await open(encodeRoute(route), box, [key]);
+    return plaintext && parse(CallNegotiationSchema, plaintext);
+  } catch (error) {
+    if (error instanceof Invalid) return undefined;
+    throw error;
+  }
+}
+
+/** Whether a text is an ICE candidate that the other side will take. */
+export const isCandidate = (candidate: string): boolean => CANDIDATE.test(candidate);
+
+/** Throws Invalid unless a negotiation is fit to be handed to the browser. */
+export function validateNegotiation({ description, candidates }: CallNegotiation): void {
+  ensure(description.case || candidates.length > 0, "it is empty");
+  ensure(candidates.length <= MAX_CANDIDATES && candidates.every(isCandidate), "its candidates are malformed");
+  if (!description.case) return;
+  ensure(utf8(description.value).length <= MAX_SDP_BYTES, "its description is too large");
+  const lines = description.value.split(/[\r\n]+/);
+  const select = (prefix: string) => lines.filter((line) => line.toLowerCase().startsWith(prefix));
+  const sections = select("m=").map((line) => line.replace(/^m=(\S+) \d+ (\S+).*$/, "$1 $2"));
+  ensure(sections.sort().join() === SECTIONS, "it needs one section each for audio, video and data, over DTLS");
+  const [fingerprint = "", ...others] = new Set(select("a=fingerprint"));
+  ensure(FINGERPRINT.test(fingerprint) && others.length === 0, "it needs one SHA-2 fingerprint");
+  // These would pass by the bound on candidates.
+  ensure(select("a=candidate").length === 0, "its description has candidates");
+}
+
+function encodeRoute({ call, from, to }: Route): Uint8Array {
+  return concat(...["vivim/call-box/v1", call, from.person, from.session, to.person, to.session].map(text));
+}

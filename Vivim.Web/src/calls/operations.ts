@@ -1,0 +1,124 @@
+// What the user does with calls. A tab is in at most one.
+import { requireSession } from "../device/device.ts";
+import { createStore } from "../device/store.ts";
+import { CallSignalKind, MessageType } from "../gen/vivim/v1/message_pb.js";
+import type { Message } from "../messages/events/view.ts";
+import {
+  type Conversation,
+  findMessage,
+  listCalls,
+  listConversations,
+  updateConversation,
+} from "../messages/history.ts";
+import { deleteMessage, sendMessage } from "../messages/operations.ts";
+import { messaging } from "../messages/service.ts";
+import { describeError } from "../node/errors.ts";
+import { toast } from "../ui/toast.tsx";
+import { Call } from "./call.ts";
+import { silence } from "./incoming.ts";
+import { openTracks, stopTracks } from "./media.ts";
+import { createSessionKey } from "./negotiation.ts";
+import { listPresent, MAX_SEATS } from "./seats.ts";
+import { listSignals, readClock, sendSignal } from "./signals.ts";
+import { describeEnding, type Notice } from "./words.ts";
+
+/** The call that this tab is in. */
+export const currentCall = createStore<Call | undefined>(undefined);
+
+/** Whether a call waits for the microphone or for the node. */
+export const isStarting = createStore(false);
+
+/** What has gone wrong with the last call. */
+export const callProblem = createStore("");
+
+/**
+ * Calls a conversation's members, or joins the call that they are in.
+ * Returns undefined if that fails, and `callProblem` then says why.
+ */
+export function startCall(conversation: string, hasVideo: boolean): Promise<Call | undefined> {
+  return enter(hasVideo, async () => {
+    const ongoing = await findOngoing(conversation);
+    if (ongoing) return { message: await requireSeat(ongoing), isCaller: false };
+    const { id, isDelivered } = await sendMessage(conversation, { type: MessageType.CALL, call: { hasVideo } });
+    const message = await findMessage(id);
+    if (message && isDelivered) return { message, isCaller: true };
+    // It would otherwise arrive later, as a missed call.
+    if (message) deleteMessage(message).catch(console.warn);
+    throw new Error(describeEnding("unsent").text);
+  });
+}
+
+/** Accepts a call that rings, or joins one that goes on. Returns as `startCall`. */
+export function joinCall(message: Message, hasVideo: boolean): Promise<Call | undefined> {
+  silence(message.id);
+  return enter(hasVideo, async () => ({ message: await requireSeat(message), isCaller: false }));
+}
+
+/** Stops a call's ringing on all of the user's devices, and tells the caller. */
+export async function declineCall(message: Message): Promise<void> {
+  silence(message.id);
+  const { publicKey: session } = await createSessionKey();
+  await sendSignal(message, { session, counter: 1, kind: CallSignalKind.DECLINE });
+}
+
+async function enter(
+  hasVideo: boolean,
+  findCall: () => Promise<{ message: Message; isCaller: boolean }>,
+): Promise<Call | undefined> {
+  if (isStarting.get()) return undefined;
+  isStarting.set(true);
+  callProblem.set("");
+  const opening = openTracks(hasVideo);
+  try {
+    const { problem = "", ...tracks } = await opening;
+    const [key, ice] = await Promise.all([createSessionKey(), messaging.getIceServers({})]);
+    const { message, isCaller } = await findCall();
+    currentCall.get()?.leave();
+    const call = new Call({ message, isCaller, key, tracks, ice, onEnd: finish });
+    currentCall.set(call);
+    callProblem.set(problem);
+    markAsRead(message).catch(console.warn);
+    return call;
+  } catch (error) {
+    opening.then(stopTracks, () => undefined);
+    callProblem.set(describeError(error));
+    return undefined;
+  } finally {
+    isStarting.set(false);
+  }
+}
+
+function finish({ text, isProblem }: Notice): void {
+  currentCall.set(undefined);
+  callProblem.set(isProblem ? text : "");
+  if (!isProblem) toast(text);
+}
+
+async function findConversation(id: string): Promise<Conversation | undefined> {
+  return (await listConversations()).find((conversation) => conversation.id === id);
+}
+
+async function listOthers(call: Message): Promise<string[]> {
+  const present = listPresent(await listSignals(call), readClock());
+  return present.map(({ person }) => person).filter((person) => person !== requireSession().did);
+}
+
+async function findOngoing(id: string): Promise<Message | undefined> {
+  const conversation = await findConversation(id);
+  for (const call of conversation ? (await listCalls(conversation)).reverse() : []) {
+    if ((await listOthers(call)).length > 0) return call;
+  }
+  return undefined;
+}
+
+/** The log decides between two who come at once. This only spares the attempt. */
+async function requireSeat(call: Message): Promise<Message> {
+  if ((await listOthers(call)).length >= MAX_SEATS) throw new Error(describeEnding("full").text);
+  return call;
+}
+
+/** An answered call is no news, unless a message has followed it. */
+async function markAsRead({ id, conversation, sequence }: Message): Promise<void> {
+  const { last, isUnread } = (await findConversation(conversation)) ?? {};
+  if (isUnread && last?.id === id) await updateConversation(conversation, { readOrder: Number(sequence) });
+}

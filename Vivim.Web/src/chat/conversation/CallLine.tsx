@@ -1,0 +1,74 @@
+import { MessagePrimitive } from "@assistant-ui/react";
+import { useQuery } from "@tanstack/react-query";
+import { Phone, PhoneMissed, Video } from "lucide-react";
+import type { ReactNode } from "react";
+import { showCalls } from "../../calls/CallLayer.tsx";
+import { currentCall, joinCall } from "../../calls/operations.ts";
+import { listPresent } from "../../calls/seats.ts";
+import { listSignals, readClock } from "../../calls/signals.ts";
+import { describeOutcome } from "../../calls/words.ts";
+import { requireSession } from "../../device/device.ts";
+import { useStore } from "../../device/store.ts";
+import type { CallInfo } from "../../gen/vivim/v1/message_pb.js";
+import type { Message } from "../../messages/events/view.ts";
+import { Mention } from "../../people/Name.tsx";
+import { formatDateTime } from "../../text/format.ts";
+import { Button } from "../../ui/button.tsx";
+import { cn } from "../../ui/cn.ts";
+
+type Props = { message: Message; call: CallInfo; canJoin: boolean };
+
+/** A seat can lapse without a message. */
+const REFRESH_MS = 3_000;
+
+/** A call's first signal follows its message within this time. */
+const STARTING_MS = 10_000;
+
+/** A call in its conversation: who is in it, or what has become of it. */
+export function CallLine({ message, call, canJoin }: Props): ReactNode {
+  const isOwn = message.sender === requireSession().did;
+  const isHere = useStore(currentCall)?.message.id === message.id;
+  const { data: presence } = useQuery({
+    queryKey: ["messages", "presence", message.id],
+    queryFn: () => readPresence(message),
+    refetchInterval: ({ state }) => (state.data?.isOngoing ? REFRESH_MS : false),
+    staleTime: 0,
+  });
+  const isOngoing = isHere || presence?.isOngoing;
+  const isMissed = isOngoing === false && !isOwn && !call.outcome;
+  const Icon = isMissed ? PhoneMissed : call.hasVideo ? Video : Phone;
+
+  function join(): void {
+    showCalls();
+    void joinCall(message, false);
+  }
+
+  return (
+    <MessagePrimitive.Root asChild>
+      <article className="mx-auto flex max-w-full items-center gap-3 rounded-2xl border px-4 py-2 text-sm">
+        <Icon className={cn("size-5 shrink-0", isMissed ? "text-destructive" : "text-primary")} />
+        <div className="min-w-0">
+          <p className="font-semibold">
+            {call.hasVideo ? "Video call" : "Audio call"}
+            {isOngoing !== undefined && ` · ${isOngoing ? "Ongoing" : describeOutcome(call, isOwn)}`}
+          </p>
+          <p className="text-xs text-muted-foreground">
+            {isOwn ? "You" : <Mention did={message.sender} />} · {formatDateTime(message.sequence / 1_000n)}
+          </p>
+        </div>
+        {canJoin && !isHere && !!presence?.count && (
+          <Button size="sm" onClick={join}>
+            Join
+          </Button>
+        )}
+      </article>
+    </MessagePrimitive.Root>
+  );
+}
+
+async function readPresence(message: Message): Promise<{ count: number; isOngoing: boolean }> {
+  const signals = await listSignals(message);
+  const { length: count } = listPresent(signals, readClock());
+  const isStarting = signals.length === 0 && Math.abs(readClock() - Number(message.sequence / 1_000n)) < STARTING_MS;
+  return { count, isOngoing: count > 0 || isStarting };
+}

@@ -1,0 +1,305 @@
+import { test as base, expect, type Page } from "@playwright/test";
+import { expectAccessible, expectNoOverflow, readCopyable, readDid } from "./fixtures.ts";
+import {
+  callAndAccept,
+  expectPicture,
+  expectTone,
+  findCall,
+  findPrompt,
+  findTile,
+  measureTone,
+  meet,
+  moveIn,
+  readRemoteAddress,
+} from "./support/calls.ts";
+import { choose, findMessage, openChat, say } from "./support/chat.ts";
+import { findMissing, Internet, type InternetOptions } from "./support/internet.ts";
+import { findButton, openView } from "./support/social.ts";
+
+const PHONE = { viewport: { width: 360, height: 700 }, colorScheme: "dark" } as const;
+const CONE: InternetOptions = { nat: "cone", servers: "stun" };
+
+const test = base.extend<{ openInternet: (options: InternetOptions) => Promise<Internet> }>({
+  // eslint-disable-next-line no-empty-pattern -- Playwright reads a fixture's dependencies from this pattern.
+  openInternet: async ({}, use, testInfo) => {
+    let internet: Internet | undefined;
+    await use(async (options) => {
+      internet = new Internet(options);
+      await internet.start();
+      return internet;
+    });
+    await internet?.dispose(testInfo);
+    expect(internet?.violations ?? []).toEqual([]);
+  },
+});
+
+const missing = findMissing();
+test.skip(missing !== undefined, missing);
+
+/** Checks the page with axe, and leaves a screenshot in the test's folder. */
+async function inspect(page: Page, name: string): Promise<void> {
+  await page.screenshot({ path: test.info().outputPath(`${name}.png`) });
+  await expectAccessible(page);
+  await expectNoOverflow(page);
+}
+
+async function expectBothTones(ann: Page, ben: Page): Promise<void> {
+  await Promise.all([expectTone(findTile(ann, "Ben"), 2), expectTone(findTile(ben, "Ann"), 1)]);
+}
+
+test("two browsers behind NATs hear each other's tone, from the chat's button", async ({ openInternet }) => {
+  const [ann, ben] = await meet(await openInternet(CONE));
+  // It rings outside the chat too, in a page that has not loaded the code of calls.
+  await ben.goto("/");
+  await callAndAccept(ann, ben);
+  await expectBothTones(ann, ben);
+  expect([await readRemoteAddress(ann), await readRemoteAddress(ben)]).toEqual(["11.0.0.12", "11.0.0.11"]);
+
+  await findButton(ben, "Leave the call").click();
+  await expect(ann.getByText("The call has ended.")).toBeVisible();
+  await expect(findCall(ann)).toBeHidden();
+  await expect(findMessage(ann, "Audio call")).toContainText(/Ended after 0:\d\d/);
+  await expect(ann.getByRole("log").getByRole("article")).toHaveCount(3);
+});
+
+for (const isRelayOnly of [true, false]) {
+  const policy = isRelayOnly ? "when it is the only way allowed" : "when no direct path works";
+  test(`behind symmetric NATs, TURN takes the node's credential ${policy} @soak`, async ({ openInternet }) => {
+    const [ann, ben] = await meet(await openInternet({ nat: "symmetric", servers: "turn", isRelayOnly }));
+    await callAndAccept(ann, ben);
+    await expectBothTones(ann, ben);
+    expect([await readRemoteAddress(ann), await readRemoteAddress(ben)]).toContain("11.0.0.2");
+    const offered = await ann.evaluate(() => window.connections[0]?.remoteDescription?.sdp ?? "");
+    expect(/ typ (host|srflx)/.test(offered)).toBe(!isRelayOnly);
+  });
+}
+
+test("mute and the camera work on a phone, and a call outlasts its node @soak", async ({ openInternet }) => {
+  const internet = await openInternet(CONE);
+  const [ann, ben] = await meet(internet, PHONE);
+  await findButton(ann, "Start a video call").click();
+  await expect(findPrompt(ben)).toContainText("Incoming video call");
+  await inspect(ben, "ringing");
+  await findButton(findPrompt(ben), "Accept").click();
+  await expectPicture(findTile(ben, "Ann"));
+  await expect(findTile(ann, "Ben").locator("video")).toHaveCount(0);
+  await findButton(ben, "Turn the camera on").click();
+  await expectPicture(findTile(ann, "Ben"));
+
+  await findButton(ann, "Mute").click();
+  await expect(findTile(ben, "Ann").getByRole("img", { name: "Muted" })).toBeVisible();
+  await expect.poll(() => measureTone(findTile(ben, "Ann"))).toBeUndefined();
+  await inspect(ben, "phone-small");
+  await findButton(ben, "Enlarge the call").click();
+  await inspect(ben, "phone-large");
+  await findButton(ann, "Turn the camera off").click();
+  await expect(findTile(ben, "Ann").locator("video")).toHaveCount(0);
+  await findButton(ann, "Shrink the call").click();
+  await inspect(ann, "desktop");
+
+  await internet.node.stop();
+  await findButton(ann, "Unmute").click();
+  await expectBothTones(ann, ben);
+  await ann.close();
+  await expect(findCall(ben)).toBeHidden();
+});
+
+test("four people see each other, and a fifth gets in only when one has left @soak", async ({ openInternet }) => {
+  test.setTimeout(300_000);
+  const internet = await openInternet(CONE);
+  const people = [];
+  for (const [i, name] of ["Ann", "Ben", "Cleo", "Dan", "Eve"].entries()) {
+    const home = i % 2 === 0 ? 1 : 2;
+    people.push({ name, home, page: await moveIn(internet, home, name) } as const);
+  }
+  const [ann, ben, cleo, dan, eve] = people.map(({ page }) => page) as [Page, Page, Page, Page, Page];
+  await openView(ann, "Chat");
+  await choose(ann, "New chat", "Create a circle");
+  await ann.getByLabel("Circle name").fill("Band");
+  for (const did of await Promise.all([ben, cleo, dan, eve].map(readDid))) {
+    await ann.getByLabel("Invite people").fill(did);
+    await ann
+      .getByRole("dialog")
+      .getByRole("button", { name: did.slice(10, 27) })
+      .click();
+  }
+  await findButton(ann, "Create circle").click();
+  for (const page of [ben, cleo, dan, eve]) {
+    await openView(page, "Chat");
+    await openChat(page, "Band");
+    await findButton(page, "Join").click();
+  }
+  await expect(ann.getByText("5 members")).toBeVisible();
+
+  await findButton(ann, "Start a video call").click();
+  await findButton(findPrompt(eve), "Decline").click();
+  for (const page of [ben, cleo, dan]) await findButton(findPrompt(page), "Accept with video").click();
+  const seated = people.slice(0, 4);
+  for (const { page } of seated) {
+    for (const { name, home } of seated.filter((other) => other.page !== page)) {
+      await expectPicture(findTile(page, name));
+      await expectTone(findTile(page, name), home);
+    }
+  }
+  await ann.screenshot({ path: test.info().outputPath("four.png") });
+
+  await findButton(findMessage(eve, "Ongoing"), "Join").click();
+  await expect(eve.getByRole("alert")).toContainText("This call is full");
+  await findButton(ann, "Leave the call").click();
+  await expect(findTile(ben, "Ann")).toBeHidden();
+  await expect(findButton(findMessage(ann, "Ongoing"), "Join")).toBeVisible();
+  await say(ann, "Your turn");
+  await expect(findMessage(eve, "Your turn")).toBeVisible();
+  await findButton(findMessage(eve, "Ongoing"), "Join").click();
+  await expectTone(findTile(eve, "Ben"), 2);
+});
+
+test("a declined call says so, and the fourth in a row does not ring @soak", async ({ openInternet }) => {
+  const [ann, ben] = await meet(await openInternet(CONE));
+  for (let count = 1; count <= 3; count++) {
+    await findButton(ann, "Start an audio call").click();
+    await findButton(findPrompt(ben), "Decline").click();
+    for (const page of [ann, ben]) await expect(findMessage(page, "Declined")).toHaveCount(count);
+  }
+  await findButton(ann, "Start an audio call").click();
+  const join = findButton(findMessage(ben, "Ongoing"), "Join");
+  await expect(join).toBeVisible();
+  await inspect(ben, "lines");
+  await expect(findPrompt(ben)).toBeHidden();
+  await join.click();
+  await expectBothTones(ann, ben);
+});
+
+test("a call is missed after 45 s, also if its caller's clock is an hour ahead @soak", async ({ openInternet }) => {
+  const [ann, ben] = await meet(await openInternet(CONE));
+  await ann.addInitScript(() => {
+    const now = Date.now;
+    Date.now = () => now() + 3_600_000;
+  });
+  await ann.reload();
+  await openView(ben, "Home");
+  await findButton(ann, "Start an audio call").click();
+  await expect(findPrompt(ben)).toBeVisible();
+  const startMs = Date.now();
+  await expect(findPrompt(ben)).toBeHidden({ timeout: 47_000 });
+  expect(Date.now() - startMs).toBeGreaterThan(35_000);
+
+  await expect(findMessage(ann, "Audio call")).toContainText("No answer");
+  await openView(ben, "Chat");
+  await expect(ben.getByRole("img", { name: "unread" })).toBeVisible();
+  await openChat(ben, "Ann");
+  await expect(findMessage(ben, "Audio call")).toContainText("Missed");
+});
+
+test("a stranger does not ring, and a blocked person does not either @soak", async ({ openInternet }) => {
+  const internet = await openInternet(CONE);
+  const [ann, ben] = await meet(internet);
+  const eve = await moveIn(internet, 1, "Eve");
+  await eve.goto(`/chat/${await readDid(ben)}`);
+  await findButton(eve, "Start an audio call").click();
+  await openChat(ben, "Eve");
+  await expect(findButton(findMessage(ben, "Ongoing"), "Join")).toBeVisible();
+  await expect(findPrompt(ben)).toBeHidden();
+
+  await ben.goto(`/profile/${await readDid(ann)}`);
+  await choose(ben, "Profile options", "Block account");
+  await expect(ben.getByText(/^Blocked /)).toBeVisible();
+  await findButton(ann, "Start an audio call").click();
+  await expect(findCall(ann)).toContainText("Calling…");
+  // Ben's device has read all that came before these.
+  await say(ann, "Are you there?");
+  await expect(findMessage(ann, "Are you there?")).not.toContainText("Not sent yet");
+  await say(eve, "Sorry to disturb");
+  await openView(ben, "Chat");
+  await expect(ben.getByRole("list", { name: "Requests" })).toContainText("Sorry to disturb");
+  await expect(findPrompt(ben)).toBeHidden();
+});
+
+test("an answer stops the person's other device, which can then take the call over @soak", async ({ openInternet }) => {
+  const internet = await openInternet(CONE);
+  const [ann, ben] = await meet(internet);
+  const phone = await internet.openPage(2);
+  await phone.goto("/sign-in/approval");
+  await phone.getByLabel("Your name or DID").fill(await readDid(ben));
+  await findButton(phone, "Continue with this DID").click();
+  await openView(ben, "Settings");
+  await findButton(ben, "Approve a device").click();
+  await ben.getByLabel("Device name").fill("phone");
+  await ben.getByLabel("Device request").fill(await readCopyable(phone, "Device request"));
+  await findButton(ben.getByRole("dialog"), "Approve").click();
+  await expect(phone).toHaveURL("/");
+  await phone.goto(`/chat/${await readDid(ann)}`);
+  await say(phone, "On my phone too");
+  await expect(findMessage(ann, "On my phone too")).toBeVisible();
+
+  await findButton(ann, "Start an audio call").click();
+  await expect(findPrompt(phone)).toBeVisible();
+  await findButton(findPrompt(ben), "Accept").click();
+  await expect(findPrompt(phone)).toBeHidden({ timeout: 15_000 });
+  await expectBothTones(ann, ben);
+
+  await findButton(findMessage(phone, "Ongoing"), "Join").click();
+  await expect(ben.getByText("The call goes on in your other browser")).toBeVisible();
+  await expectBothTones(ann, phone);
+});
+
+test("a dead path ends the call within 30 s @soak", async ({ openInternet }) => {
+  const internet = await openInternet(CONE);
+  const [ann, ben] = await meet(internet);
+  await callAndAccept(ann, ben);
+  await expectBothTones(ann, ben);
+  await internet.cutMedia(2);
+  const expectLoss = (page: Page) => expect(page.getByRole("alert")).toContainText("was lost", { timeout: 30_000 });
+  await Promise.all([ann, ben].map(expectLoss));
+  await expect(findCall(ann)).toBeHidden();
+});
+
+test("a certificate that does not match the fingerprint gets no media @soak", async ({ openInternet }) => {
+  const [ann, ben] = await meet(await openInternet(CONE));
+  // To Ben's browser, this is the same as somebody on the path who answers with a certificate of their own.
+  await ben.evaluate(() => {
+    window.RTCPeerConnection = class extends RTCPeerConnection {
+      override setRemoteDescription({ type, sdp = "" }: RTCSessionDescriptionInit): Promise<void> {
+        const wrong = `a=fingerprint:sha-256 ${Array(32).fill("AB").join(":")}`;
+        return super.setRemoteDescription({ type, sdp: sdp.replace(/a=fingerprint:.*/g, wrong) });
+      }
+    };
+  });
+  await callAndAccept(ann, ben);
+  await expect(ben.getByRole("alert")).toContainText("did not match its fingerprint");
+  await expect(findCall(ben)).toBeHidden();
+  await expect(findCall(ann)).toBeHidden();
+  await expect(findMessage(ben, "Audio call")).toContainText(/Ended(?! after)/);
+});
+
+test("without servers, a call works within a home, and names the setting between two @soak", async ({
+  openInternet,
+}) => {
+  const internet = await openInternet({ nat: "cone", servers: "none" });
+  const [ann, ben] = await meet(internet);
+  await callAndAccept(ann, ben);
+  await expect(ann.getByRole("alert")).toContainText("has set no ice.servers", { timeout: 40_000 });
+
+  const cleo = await moveIn(internet, 1, "Cleo");
+  await ann.goto(`/chat/${await readDid(cleo)}`);
+  await say(ann, "Call me");
+  await cleo.goto(`/chat/${await readDid(ann)}`);
+  await callAndAccept(cleo, ann);
+  await expectTone(findTile(ann, "Cleo"), 1);
+});
+
+test("a refused microphone stops a call before it rings, and a refused camera does not @soak", async ({
+  openInternet,
+}) => {
+  const [ann, ben] = await meet(await openInternet(CONE), { ...PHONE, permissions: [] });
+  await findButton(ben, "Start an audio call").click();
+  await expect(ben.getByRole("alert")).toContainText("may not use your microphone");
+  await inspect(ben, "refused");
+  await expect(findMessage(ben, "Audio call")).toHaveCount(0);
+
+  await ben.context().grantPermissions(["microphone"]);
+  await findButton(ben, "Start a video call").click();
+  await expect(ben.getByRole("alert")).toContainText("may not use your camera");
+  await findButton(findPrompt(ann), "Accept").click();
+  await expectBothTones(ann, ben);
+});

@@ -1,0 +1,144 @@
+// The namespaces of tests/nat.sh, with a node, coturn, and a Chromium in each of the two homes.
+import { execFile, spawn, spawnSync } from "node:child_process";
+import { randomBytes } from "node:crypto";
+import { once } from "node:events";
+import { writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { type Browser, type BrowserContextOptions, chromium, type Page, type TestInfo } from "@playwright/test";
+import { recordViolations } from "../fixtures.ts";
+import { TestNode } from "./node.ts";
+
+/** `servers` is what the node names: coturn for STUN alone, also for TURN, or nothing. */
+export type InternetOptions = { nat: "cone" | "symmetric"; servers: "stun" | "turn" | "none"; isRelayOnly?: boolean };
+
+/** A home behind a NAT. */
+export type Home = 1 | 2;
+
+/** What the microphones of a home hear, in Hz. Neither is a harmonic of the other. */
+export const TONES: Record<Home, number> = { 1: 440, 2: 1_050 };
+
+const NAT_SCRIPT = join(import.meta.dirname, "../../../../tests/nat.sh");
+const CHROMIUM = process.env.VIVIM_CHROMIUM ?? "/usr/bin/chromium";
+const NODE_HOST = "11.0.0.1";
+const TURN_HOST = "11.0.0.2";
+const SERVERS = { none: "", stun: `stun:${TURN_HOST}:3478`, turn: `stun:${TURN_HOST}:3478,turn:${TURN_HOST}:3478` };
+const SAMPLE_RATE = 48_000;
+
+const run = promisify(execFile);
+
+/** Says what this machine lacks for the namespaces, or returns undefined. */
+export function findMissing(): string | undefined {
+  const programs = ["turnserver", "ip", "iptables", "curl"];
+  const missing = programs.find((program) => spawnSync("sh", ["-c", `command -v ${program}`]).status !== 0);
+  if (missing) return `${missing} is not installed`;
+  const canIsolate = process.getuid?.() === 0 && spawnSync("unshare", ["--net", "true"]).status === 0;
+  return canIsolate ? undefined : "network namespaces need root";
+}
+
+/** One test's own network. No packet leaves it. */
+export class Internet {
+  readonly node: TestNode;
+  /** Uncaught errors, policy violations and requests to other hosts. */
+  readonly violations: string[] = [];
+  readonly #name = `vivimcall${randomBytes(3).toString("hex")}`;
+  readonly #secret = randomBytes(32).toString("hex");
+  readonly #options: InternetOptions;
+  readonly #browsers = new Map<Home, Promise<Browser>>();
+  #stopTurn: (() => Promise<unknown>) | undefined;
+  #turnLog = "";
+
+  constructor(options: InternetOptions) {
+    this.#options = options;
+    const settings = `insecure-bind = true, http.host = "${NODE_HOST}"`;
+    const variables = {
+      VIVIM_ICE_SERVERS: SERVERS[options.servers],
+      VIVIM_ICE_SECRET: this.#secret,
+      VIVIM_ICE_RELAY_ONLY: `${options.isRelayOnly ?? false}`,
+    };
+    this.node = new TestNode(settings, { host: NODE_HOST, prefix: ["ip", ...this.#enter("public1")], variables });
+  }
+
+  async start(): Promise<void> {
+    await run(NAT_SCRIPT, ["up", this.#name, this.#options.nat]);
+    this.#startTurn();
+    await this.node.start();
+  }
+
+  /** Opens a page that shares nothing with the others. It may use the microphone and the camera. */
+  async openPage(home: Home, options?: BrowserContextOptions): Promise<Page> {
+    const browser = this.#browsers.get(home) ?? this.#launch(home);
+    this.#browsers.set(home, browser);
+    const permissions = ["microphone", "camera"];
+    const context = await (await browser).newContext({ baseURL: this.node.url, permissions, ...options });
+    await recordViolations(context, this.node.url, this.violations);
+    return context.newPage();
+  }
+
+  /** Makes a home's router drop all UDP. The node stays reachable. */
+  async cutMedia(home: Home): Promise<void> {
+    await run("ip", [...this.#enter(`router${home}`), "iptables", "-I", "FORWARD", "-p", "udp", "-j", "DROP"]);
+  }
+
+  /** Ends everything, and leaves the logs of a failed test. */
+  async dispose(testInfo: TestInfo): Promise<void> {
+    await Promise.allSettled([...this.#browsers.values()].map(async (browser) => (await browser).close()));
+    await Promise.allSettled([this.#stopTurn?.(), this.node.dispose()]);
+    await run(NAT_SCRIPT, ["down", this.#name]);
+    if (testInfo.status === testInfo.expectedStatus) return;
+    await writeFile(testInfo.outputPath("node.log"), this.node.log);
+    await writeFile(testInfo.outputPath("coturn.log"), this.#turnLog);
+  }
+
+  #enter(host: string): string[] {
+    return ["netns", "exec", `${this.#name}-${host}`];
+  }
+
+  #startTurn(): void {
+    const addresses = [`--listening-ip=${TURN_HOST}`, `--relay-ip=${TURN_HOST}`, "--no-tls", "--no-dtls", "--no-cli"];
+    const access = ["--use-auth-secret", `--static-auth-secret=${this.#secret}`, "--realm=vivim.test"];
+    const { folder } = this.node;
+    const files = [`--userdb=${folder}/turn.db`, `--pidfile=${folder}/turn.pid`, "--log-file=stdout"];
+    const child = spawn("ip", [...this.#enter("public2"), "turnserver", "-n", ...addresses, ...access, ...files]);
+    const kill = () => child.kill("SIGKILL");
+    const closed = once(child, "close").finally(() => process.off("exit", kill));
+    process.once("exit", kill);
+    for (const stream of [child.stdout, child.stderr]) stream.on("data", (output) => (this.#turnLog += output));
+    this.#stopTurn = () => (kill(), closed);
+  }
+
+  async #launch(home: Home): Promise<Browser> {
+    const executablePath = join(this.node.folder, `chromium${home}.sh`);
+    const script = `#!/bin/sh\nexec ip ${this.#enter(`home${home}`).join(" ")} '${CHROMIUM}' "$@"\n`;
+    await writeFile(executablePath, script, { mode: 0o700 });
+    const tone = join(this.node.folder, `tone${home}.wav`);
+    await writeFile(tone, createBeeps(TONES[home]));
+    const args = [
+      "--no-proxy-server",
+      `--unsafely-treat-insecure-origin-as-secure=${this.node.url}`,
+      "--use-fake-device-for-media-stream=fps=5",
+      `--use-file-for-fake-audio-capture=${tone}`,
+    ];
+    return chromium.launch({ executablePath, args });
+  }
+}
+
+/** One second of WAV, which Chromium repeats. It beeps, because noise suppression removes a steady tone. */
+function createBeeps(frequency: number): Buffer {
+  const samples = Int16Array.from({ length: SAMPLE_RATE }, (_, i) => {
+    const envelope = Math.max(0, Math.sin((4 * Math.PI * i) / SAMPLE_RATE));
+    return 16_000 * envelope * Math.sin((2 * Math.PI * frequency * i) / SAMPLE_RATE);
+  });
+  const header = Buffer.from("RIFF....WAVEfmt ....................data....");
+  header.writeUInt32LE(36 + samples.byteLength, 4);
+  header.writeUInt32LE(16, 16);
+  // PCM, one channel, and then the rates and sizes of 16-bit samples.
+  header.writeUInt16LE(1, 20);
+  header.writeUInt16LE(1, 22);
+  header.writeUInt32LE(SAMPLE_RATE, 24);
+  header.writeUInt32LE(2 * SAMPLE_RATE, 28);
+  header.writeUInt16LE(2, 32);
+  header.writeUInt16LE(16, 34);
+  header.writeUInt32LE(samples.byteLength, 40);
+  return Buffer.concat([header, Buffer.from(samples.buffer)]);
+}

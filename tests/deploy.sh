@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # usage: deploy.sh GATEWAY.dll CLI.dll
 # Checks the files in deploy/: systemd reads the unit, and the command line and curl use a real node through nginx over TLS.
-# Compose also renders the overrides for Petabridge.Cmd and Tor.
+# Compose also renders the overrides for Petabridge.Cmd, Tor and coturn.
 set -Eeuo pipefail
 cd "$(dirname "$0")/.."
 gateway=$1 cli=$2
@@ -26,6 +26,15 @@ if "${compose[@]}" version --short 2> /dev/null | grep -qv '^1\.'; then
   VIVIM_PEERS_PRIVACY='' render_tor | python3 tests/tor_override.py prefer-tor
   VIVIM_PEERS_PRIVACY=tor-only render_tor | python3 tests/tor_override.py tor-only
   echo "PASS  the Tor override confines Tor, and gives each node its sockets"
+  # render_turn HOST SECRET
+  render_turn() {
+    VIVIM_TURN_HOST=$1 VIVIM_ICE_SECRET=$2 \
+      "${compose[@]}" -f docker-compose.yml -f docker-compose.turn.yml config --format json
+  }
+  render_turn turn.example.org c0ffee | python3 tests/turn_override.py turn.example.org c0ffee
+  [[ $(render_turn '' c0ffee 2>&1 || true) == *'VIVIM_TURN_HOST is missing'* ]]
+  [[ $(render_turn turn.example.org '' 2>&1 || true) == *'VIVIM_ICE_SECRET is missing'* ]]
+  echo "PASS  the TURN override confines coturn, publishes its ports, and needs a host and a secret"
 else
   echo "SKIPPED: the overrides need Docker Compose 2 or later"
 fi

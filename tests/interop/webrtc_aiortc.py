@@ -7,6 +7,7 @@ Signalling is one POST with a complete offer. Its one data channel carries a byt
 import asyncio
 import json
 import os
+import socket
 import struct
 import sys
 import time
@@ -27,6 +28,7 @@ from aiortc.utils import uint32_gt  # type: ignore[import-not-found]
 
 MESSAGE_BYTES = 16 << 10
 MAX_BUFFERED_BYTES = 1 << 20
+SOCKET_BUFFER_BYTES = 4 << 20
 # Generous, so that a busy machine fails no test.
 TIMEOUT_SECONDS = 60
 CLOSE_SECONDS = 5
@@ -154,6 +156,10 @@ class Link:
         sctp._receive_reconfig_param = receive_in_order
 
     def on_open(self) -> None:
+        # With the default buffer, the kernel drops datagrams of a fast sender, and aiortc recovers slowly.
+        for protocol in self.connection.sctp.transport.transport._connection._protocols:
+            udp = protocol.transport.get_extra_info("socket")
+            udp.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, SOCKET_BUFFER_BYTES)
         stats["channels"] += 1
         self.has_opened = True
         self.changed.set()

@@ -47,6 +47,7 @@ object? report = args switch
     ["upgrade", var release, var graph] => await UpgradeBenchmark.Run(release, graph, CancellationToken.None),
     ["transport"] => await TransportBenchmark.Run(),
     ["transport", "websocket"] => await TransportBenchmark.RunWebSocket(),
+    ["transport", "webrtc"] => await WebRtcBenchmark.Run() ?? throw new FileNotFoundException("install python3-aiortc"),
     ["transport", "http3"] => await Http3Benchmark.Run() ?? throw new FileNotFoundException("put Caddy 2.11 on the PATH"),
     ["governance"] => GovernanceBenchmark.Run(graphFile: null),
     ["governance", var graph] => GovernanceBenchmark.Run(graph),
@@ -66,7 +67,7 @@ if (report is null)
         "usage: dotnet run -c Release --project Vivim.Benchmarks -- chain [PER-SECOND]|consensus|cluster [PER-SECOND]|operators|web-streams|"
         + "agents|chat|gossip|mcp|messages|sync|upgrade RELEASE-FOLDER GRAPH-FILE|"
         + "rings GRAPH-FILE [RANDOM-SEED]|graph-file GRAPH-FILE|"
-        + "governance [GRAPH-FILE]|ai PORTKEY-FILE|content|transport [websocket|http3]|"
+        + "governance [GRAPH-FILE]|ai PORTKEY-FILE|content|transport [websocket|http3|webrtc]|"
         + "feed GRAPH-FILE [POSTS]|state-sync GRAPH-FILE|cluster-state-sync GRAPH-FILE [FOLDER-TO-KEEP]");
     return 2;
 }

@@ -37,6 +37,7 @@ internal sealed record WebSocketReport(
 /// <param name="CpuSecondsPerGb">Of sender and receiver together, in the uploads and downloads.</param>
 /// <param name="RoundTripsToFirstByte">From the dial to the answer of a ping, with TCP's own round trip.</param>
 /// <param name="Http3">Null without Caddy.</param>
+/// <param name="WebRtc">Null without aiortc.</param>
 /// <param name="FarDownloadMbPerSecond">Over a round trip of 60 ms. A window that does not grow allows 4.4.</param>
 internal sealed record TransportReport(
     Compared UploadMbPerSecond,
@@ -50,6 +51,7 @@ internal sealed record TransportReport(
     TransportMemory Memory,
     WebSocketReport WebSocket,
     Http3Report? Http3,
+    WebRtcReport? WebRtc,
     int Cores);
 
 /// <summary>Measures two processes of our transport and two of js-libp2p, which take turns.</summary>
@@ -69,6 +71,7 @@ internal static class TransportBenchmark
     {
         var webSocket = await RunWebSocket();
         var http3 = await Http3Benchmark.Run();
+        var webRtc = await WebRtcBenchmark.Run();
         var memory = await MeasureMemory(Tcp);
         using var rivals = await Rivals.Start(Tcp);
         var rounds = await rivals.MeasureRounds();
@@ -84,6 +87,7 @@ internal static class TransportBenchmark
             memory,
             webSocket,
             http3,
+            webRtc,
             Environment.ProcessorCount);
     }
 
@@ -103,7 +107,7 @@ internal static class TransportBenchmark
     }
 
     /// <summary>The peer runs with the node's settings for the collector and the thread pool.</summary>
-    private static PeerProcess StartOurs() => new(
+    public static PeerProcess StartOurs() => new(
         "dotnet",
         "exec",
         "--runtimeconfig",

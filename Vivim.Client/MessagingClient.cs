@@ -36,6 +36,9 @@ public interface IMessagingClient
     /// <summary>Lists one page of the public circles that the node's operator knows.</summary>
     Task<V1.ListPublicCirclesResponse> ListPublicCirclesAsync(
         string pageToken = "", CancellationToken cancellationToken = default);
+
+    /// <summary>Lists the operator's STUN and TURN servers for a call, with a credential that expires.</summary>
+    Task<V1.GetIceServersResponse> GetIceServersAsync(CancellationToken cancellationToken = default);
 }
 
 /// <inheritdoc/>
@@ -67,6 +70,9 @@ internal sealed class MessagingClient(TokenCalls calls, V1.Messaging.MessagingCl
     public Task<V1.ReadEntriesResponse> ReadEntriesAsync(
         V1.ReadEntriesRequest request, CancellationToken cancellationToken = default) =>
         calls.CallAsync(o => service.ReadEntriesAsync(request, o), cancellationToken);
+
+    public Task<V1.GetIceServersResponse> GetIceServersAsync(CancellationToken cancellationToken = default) =>
+        calls.CallAsync(o => service.GetIceServersAsync(new(), o), cancellationToken);
 
     public Task<V1.PublicCircle> GetPublicCircleAsync(string circle, CancellationToken cancellationToken = default) =>
         calls.CallAsync(o => service.GetPublicCircleAsync(new() { Circle = circle }, o), cancellationToken);

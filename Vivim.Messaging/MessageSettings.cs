@@ -1,3 +1,4 @@
+using Vivim.Actors.Peers;
 using Vivim.Actors.Settings;
 using Vivim.Actors.Tasks;
 using Vivim.Messaging.Calls;
@@ -14,6 +15,9 @@ internal sealed record MessageSettings(TimeSpan Keep, Quotas Quotas, long MaxArc
 
     /// <summary>The section <c>chat.messages</c>.</summary>
     public required ChatMessageOptions Options { get; init; }
+
+    /// <summary>The section <c>ice</c>, for calls.</summary>
+    public required IceSettings Ice { get; init; }
 
     /// <exception cref="SettingsException">A value is invalid.</exception>
     public static MessageSettings From(SettingsReader reader)
@@ -43,6 +47,7 @@ internal sealed record MessageSettings(TimeSpan Keep, Quotas Quotas, long MaxArc
                 AllowThreads = reader.Flag("chat.messages.allow-threads"),
                 MaxAttachments = (uint)reader.Number("chat.messages.max-attachments", 0, 16),
             },
+            Ice = IceSettings.From(reader),
         };
     }
 }

@@ -103,6 +103,7 @@ public sealed class MessagingPart : INodePart
         var messaging = new NodeMessaging(context, entities, intake, mailboxes, operators, home)
         {
             Options = settings.Options,
+            Ice = settings.Ice,
         };
         node.Offers.Add<IMessaging>(node.Offers.Add(messaging));
     }

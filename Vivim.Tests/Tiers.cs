@@ -4,17 +4,17 @@ using Xunit.Sdk;
 namespace Vivim.Tests;
 
 /// <summary>The parts of <c>./test.sh system</c> that have xunit tests.</summary>
-internal enum SystemPart { Node, Ai, Mcp, Messages, Chat, Cluster, Clients, Web, Release, Transports, Discovery }
+internal enum SystemPart { Node, Ai, Mcp, Messages, Chat, Cluster, Clients, Web, Release, Transports, Discovery, WebRtc }
 
 /// <summary>The parts of <c>./test.sh soak</c> that have xunit tests.</summary>
-internal enum SoakPart { Actors, Nodes, Crashes, Clusters, Floods, Tor }
+internal enum SoakPart { Actors, Nodes, Crashes, Clusters, Floods, Tor, WebRtc }
 
 /// <summary>
 /// Moves a test from the quick tier to the system tier, because it needs a node or another program.
 /// On a method, it overrides the <see cref="SoakTestAttribute"/> of the class.
 /// </summary>
 [TraitDiscoverer("Vivim.Tests.TierDiscoverer", "Vivim.Tests")]
-[AttributeUsage(AttributeTargets.Class | AttributeTargets.Method)]
+[AttributeUsage(AttributeTargets.Class | AttributeTargets.Method, AllowMultiple = true)]
 internal sealed class SystemTestAttribute(SystemPart part) : Attribute, ITraitAttribute
 {
     public SystemPart Part => part;

@@ -39,7 +39,7 @@ internal sealed record PeerSettings(
         var listen = reader.Addresses(
             "peers.listen",
             "IP addresses with a port, such as /ip4/0.0.0.0/tcp/4001, alone or followed by /ws, /wss or /http, "
-            + "or such as /ip4/0.0.0.0/udp/443/quic-v1/http",
+            + "or such as /ip4/0.0.0.0/udp/443/quic-v1/http or /ip4/0.0.0.0/tcp/4005/http/webrtc",
             TransportSettings.CanListenOn);
         var announce = reader.Addresses(
             "peers.announce", "addresses such as /dns4/example.org/tcp/4001", address => address.Peer is null);

@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging;
 using Vivim.Actors.Settings;
 using Vivim.Protocol.Peers;
 using Vivim.Transport.Connections;
+using Vivim.Transport.DataChannels;
 using Vivim.Transport.Http;
 using Vivim.Transport.Libp2p;
 using Vivim.Transport.Relay;
@@ -26,11 +27,14 @@ internal sealed record TransportSettings
 
     public TorSettings Tor { get; init; } = TorSettings.Off;
 
+    public WebRtcSettings WebRtc { get; init; } = WebRtcSettings.Default;
+
     /// <summary>Whether some transport can listen on an address.</summary>
     public static bool CanListenOn(Multiaddr address) => address.Peer is null
         && (Tcp.EndPointOf(address) is not null
             || WebSocketTransport.IsListenAddress(address)
-            || Http3Transport.IsListenAddress(address));
+            || Http3Transport.IsListenAddress(address)
+            || WebRtcTransport.IsListenAddress(address));
 
     /// <exception cref="SettingsException">A value is invalid, or contradicts another.</exception>
     public static TransportSettings From(
@@ -48,6 +52,7 @@ internal sealed record TransportSettings
                 ReadDaemon(reader, "peers.tor.control"),
                 reader.Secret("peers.tor.password"),
                 ReadTarget(reader)),
+            WebRtc = WebRtcSettings.From(reader),
         };
         settings.ValidatePrivacy(reader, listen, announce);
         settings.ValidateListeners(reader, listen, announce);
@@ -66,6 +71,7 @@ internal sealed record TransportSettings
             new WebSocketTransport(tls, TrustedProxies),
             new Http3Transport(tls, Http3Proxy, TrustedProxies),
             new TorTransport(Tor, onion, clock, log),
+            new WebRtcTransport(WebRtc, tls, TrustedProxies),
             new RelayTransport(),
         ];
         return new TransportSet(transports, Preferences);
@@ -168,7 +174,7 @@ internal sealed record TransportSettings
             "peers.tls.certificate",
             Tls.Certificate.Length > 0
                 || !listen.Any(one => WebSocketTransport.IsSecure(one) || Http3Transport.IsQuic(one)),
-            "wss and HTTP/3 need a certificate and its key");
+            "wss, /tls and HTTP/3 need a certificate and its key");
         reader.RequireTogether(
             "peers.listen",
             "peers.announce",

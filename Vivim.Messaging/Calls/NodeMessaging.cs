@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Vivim.Actors.Peers;
 using Vivim.Messaging.Entities;
 using Vivim.Messaging.Operators;
 using Vivim.Messaging.Tables;
@@ -51,6 +52,24 @@ public sealed class NodeMessaging : IMessaging
 
     /// <inheritdoc/>
     public required ChatMessageOptions Options { get; init; }
+
+    /// <summary>The STUN and TURN servers for calls.</summary>
+    public required IceSettings Ice { get; init; }
+
+    /// <summary>Lists the servers for a call, with a new TURN credential for the person.</summary>
+    public GetIceServersResponse GetIceServers(Did person)
+    {
+        var response = new GetIceServersResponse { IsRelayOnly = Ice.IsRelayOnly };
+        var urls = Ice.Servers.ToLookup(server => server.IsTurn, server => $"{server}");
+        if (urls.Contains(false)) response.Servers.Add(new IceServer { Urls = { urls[false] } });
+        if (!urls.Contains(true)) return response;
+
+        var credential = Ice.IssueCredential($"{person}", DateTimeOffset.FromUnixTimeMilliseconds(context.NowMs));
+        response.Servers.Add(
+            new IceServer { Urls = { urls[true] }, Username = credential.Username, Credential = credential.Password });
+        response.ExpiresMs = credential.Expires.ToUnixTimeMilliseconds();
+        return response;
+    }
 
     /// <inheritdoc/>
     public Task<string> GetHome(CancellationToken cancellation) => home.GetName(cancellation);

@@ -22,6 +22,7 @@ public sealed record Multiaddr
         ("dns4", 54, ValueForm.Name), ("dns6", 55, ValueForm.Name), ("udp", 273, ValueForm.Port), ("p2p-circuit", 290, ValueForm.None),
         ("p2p", 421, ValueForm.Peer), ("tls", 448, ValueForm.None), ("quic-v1", 461, ValueForm.None), ("ws", 477, ValueForm.None),
         ("wss", 478, ValueForm.None), ("onion3", 445, ValueForm.Onion), ("sni", 449, ValueForm.Name), ("http", 480, ValueForm.None),
+        ("webrtc", 281, ValueForm.None),
     ];
 
     private readonly string text;

@@ -37,6 +37,7 @@ public sealed class ArchitectureTests
             "Vivim.Cli" =>
                 ["Vivim.Protocol", "Vivim.Ledger", "Vivim.Client", "Vivim.Storage", "Vivim.Mls", "Vivim.Sync", "Vivim.Devices"],
             "Vivim.Mls" => [],
+            "Vivim.WebRtc" => ["Vivim.Protocol"],
             "Vivim.Faults" => ["Vivim.Protocol", "Vivim.Ledger", "Vivim.Client"],
             "Vivim.Simulator" => ["Vivim.Protocol", "Vivim.Ledger", "Vivim.Chain"],
             _ => Layers.TakeWhile(name => name != project),
@@ -106,7 +107,8 @@ public sealed class ArchitectureTests
         Assert.Empty(((string[])["ValidatorCore", "SyncCore", "EvidencePool", "FrameScanner"]).Except(cores.Select(type => type.Name)));
 
         string[] forbidden = [.. Clocks, .. Disks, .. ofFiles, .. Chances, "Akka", "System.Net", "Microsoft"];
-        string[] addresses = ["System.Net.IPAddress", "System.Net.IPNetwork", "System.Net.Sockets.AddressFamily"];
+        string[] addresses =
+            ["System.Net.IPAddress", "System.Net.IPEndPoint", "System.Net.IPNetwork", "System.Net.Sockets.AddressFamily"];
         var uses = cores.SelectMany(t => UsesOf(t, forbidden).Except(UsesOf(t, addresses))).ToList();
         Assert.True(uses.Count == 0, string.Join('\n', uses));
 

@@ -53,6 +53,9 @@ internal sealed class MeddlingNode(IMessagingClient node) : IMessagingClient
         return answer;
     }
 
+    public Task<GetIceServersResponse> GetIceServersAsync(CancellationToken cancellationToken = default) =>
+        Honest.GetIceServersAsync(cancellationToken);
+
     public Task<PublicCircle> GetPublicCircleAsync(string circle, CancellationToken cancellationToken = default) =>
         Honest.GetPublicCircleAsync(circle, cancellationToken);
 

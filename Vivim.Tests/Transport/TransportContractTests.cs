@@ -30,11 +30,13 @@ public sealed class TransportContractTests : IAsyncLifetime, IAsyncDisposable
 
     [Theory]
     [SystemTest(SystemPart.Transports)]
+    [SystemTest(SystemPart.WebRtc)]
     [LinkData(Link.Tcp)]
     [LinkData(Link.Ws)]
     [LinkData(Link.Wss)]
     [LinkData(Link.Http3ByCaddy)]
     [LinkData(Link.Http3Native)]
+    [LinkData(Link.WebRtc)]
     public async Task A_transport_keeps_the_contract(Link link)
     {
         dialer = await lab.Start(link);

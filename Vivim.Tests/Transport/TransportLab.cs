@@ -15,6 +15,9 @@ public enum Link
     Http3ByCaddy,
     Http3Native,
     Tor,
+    WebRtc,
+    WebRtcTls,
+    WebRtcOverConnection,
 }
 
 /// <summary>
@@ -49,6 +52,7 @@ internal class TransportLab : IAsyncDisposable
         Link.Tcp => TransportType.Tcp,
         Link.Ws or Link.Wss => TransportType.WebSocket,
         Link.Tor => TransportType.Tor,
+        Link.WebRtc or Link.WebRtcTls => TransportType.WebRtc,
         _ => TransportType.Http3,
     };
 
@@ -93,6 +97,9 @@ internal class TransportLab : IAsyncDisposable
         Link.Ws => $"/ip4/{Host}/tcp/0/ws",
         Link.Wss => $"/ip4/{Host}/tcp/0/tls/ws",
         Link.Http3Native => $"/ip4/{Host}/udp/0/quic-v1/http",
+        Link.WebRtc => $"/ip4/{Host}/tcp/0/http/webrtc",
+        Link.WebRtcTls => $"/ip4/{Host}/tcp/0/tls/http/webrtc",
+        Link.WebRtcOverConnection => "/webrtc",
         _ => throw new ArgumentOutOfRangeException(nameof(link), link, "it needs a program"),
     };
 

@@ -8,4 +8,7 @@ internal static class ProtocolIds
 
     /// <summary>An id of our own keeps these nodes out of the tables of IPFS, and its nodes out of ours.</summary>
     public const string Kademlia = "/vivim/kad/1.0.0";
+
+    /// <summary>Not libp2p's own, which gives each stream a data channel and runs neither Noise nor yamux.</summary>
+    public const string WebRtcSignaling = "/vivim/webrtc/1";
 }

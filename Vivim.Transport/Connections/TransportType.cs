@@ -8,8 +8,11 @@ public enum TransportType
     Http3,
     Tor,
 
-    /// <summary>A stream of another node, which itself is reached over one of the transports above.</summary>
+    /// <summary>A stream of another node, which itself is reached over one of the other transports.</summary>
     Relay,
+
+    /// <summary>A data channel over UDP, directly or through a TURN server.</summary>
+    WebRtc,
 }
 
 /// <summary>How much a node lets peers and the network learn of where it is.</summary>
@@ -33,7 +36,10 @@ public sealed record TransportPreferences(IReadOnlyList<TransportType> Order, Pr
 {
     /// <summary>All transports, the leanest first.</summary>
     public static TransportPreferences Default { get; } = new(
-        [TransportType.Tcp, TransportType.Http3, TransportType.WebSocket, TransportType.Tor, TransportType.Relay],
+        [
+            TransportType.Tcp, TransportType.Http3, TransportType.WebSocket, TransportType.WebRtc, TransportType.Tor,
+            TransportType.Relay,
+        ],
         Privacy.Any);
 
     /// <summary>Names the setting that forbids dials over a transport, or returns null if they are allowed.</summary>
@@ -47,6 +53,6 @@ public sealed record TransportPreferences(IReadOnlyList<TransportType> Order, Pr
 /// <summary>The words for transports in settings and messages.</summary>
 public static class TransportNames
 {
-    /// <summary>Returns <c>tcp</c>, <c>websocket</c>, <c>http3</c>, <c>tor</c> or <c>relay</c>.</summary>
+    /// <summary>Returns <c>tcp</c>, <c>websocket</c>, <c>http3</c>, <c>tor</c>, <c>relay</c> or <c>webrtc</c>.</summary>
     public static string ToName(this TransportType type) => type.ToString().ToLowerInvariant();
 }

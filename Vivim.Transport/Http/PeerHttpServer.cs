@@ -82,6 +82,9 @@ internal sealed class PeerHttpServer(HttpEndpoint endpoint, Listener listener) :
     /// <summary>Whether a request has come from one of the reverse proxies.</summary>
     public bool IsFromProxy(HttpContext context) => IsProxy(context.Connection.RemoteIpAddress);
 
+    /// <summary>Where a request has come from. See <see cref="PlacesCore.OriginOf"/>.</summary>
+    public string FindOrigin(HttpContext context) => PlacesCore.OriginOf(FindClient(context).Address);
+
     /// <summary>Runs a request as a peer's connection, and returns when that has ended.</summary>
     /// <param name="open">Answers the request, and returns the stream that follows.</param>
     public async Task Serve(HttpContext context, TransportType transport, Func<Task<OwnedStream>> open)

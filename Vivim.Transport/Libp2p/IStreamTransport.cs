@@ -19,6 +19,9 @@ internal sealed record RawConnection(Stream Stream, TransportType Transport, Mul
     /// Whether the socket is bound to the <see cref="PunchPort"/>, so that the peer sees that port's mapping.
     /// </summary>
     public bool IsFromPunchPort { get; init; }
+
+    /// <summary>Which way the bytes take, in words, where the address does not say so. Otherwise null.</summary>
+    public string? Path { get; init; }
 }
 
 /// <summary>

@@ -62,6 +62,7 @@ internal sealed class Libp2pConnection : IConnection, IDisposable
         Subnet = Subnet.OfOrigin(raw.Origin);
         RemoteIp = raw.RemoteIp;
         IsFromPunchPort = raw.IsFromPunchPort;
+        Path = raw.Path;
         IsInbound = isInbound;
         opened = context.Clock.GetTimestamp();
         session = new YamuxSession(
@@ -86,6 +87,9 @@ internal sealed class Libp2pConnection : IConnection, IDisposable
 
     /// <inheritdoc cref="RawConnection.IsFromPunchPort"/>
     public bool IsFromPunchPort { get; }
+
+    /// <inheritdoc cref="RawConnection.Path"/>
+    public string? Path { get; }
 
     public bool IsRelayed => Transport == TransportType.Relay;
 

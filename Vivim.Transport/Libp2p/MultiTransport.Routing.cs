@@ -15,6 +15,8 @@ public sealed partial class MultiTransport
 
     internal TransportSet Transports => transports;
 
+    internal Listener Listener => listener;
+
     internal Privacy Privacy => transports.Preferences.Privacy;
 
     /// <summary>Is cancelled when the transport begins to stop.</summary>

@@ -145,10 +145,13 @@ public sealed partial class MultiTransport : ITransport
             { IsRelayed: true } => "no direct connection has opened; `vivim net doctor` says why",
             { IsPunched: true } => "a hole punch has replaced the relayed connection",
             { IsInbound: true } => "the peer has dialled, and has chosen it",
+            { Address.Parts: [("webrtc", _)] } when !routes.Contains(peer, connection.Address) =>
+                "it has replaced the relayed connection",
             _ when RankRoutes(peer).Count == 0 => "the node has learned that address from other peers",
             _ => routes.Select(peer).Explain(connection.Address),
         };
-        return $"connected over {connection.Transport.ToName()}, because {reason}";
+        var path = connection.Path is null ? "" : $"; the path is {connection.Path}";
+        return $"connected over {connection.Transport.ToName()}, because {reason}{path}";
     }
 
     /// <summary>Checks that a peer answers at an address, without connecting. The peer may be this node itself.</summary>

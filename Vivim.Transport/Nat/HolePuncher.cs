@@ -4,6 +4,7 @@ using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Peers;
 using Vivim.Transport.Addressing;
 using Vivim.Transport.Connections;
+using Vivim.Transport.DataChannels;
 using Vivim.Transport.Keys;
 using Vivim.Transport.Libp2p;
 using Vivim.Transport.Streams;
@@ -18,7 +19,7 @@ public sealed record PunchOutcome(PeerId Peer, bool IsDirect, string Detail);
 
 /// <summary>
 /// Replaces relayed connections with direct ones (libp2p/specs, relay/DCUtR.md). The side that was dialled through its
-/// relay leads. A relayed connection is closed only after a direct one works. Thread-safe.
+/// relay leads, and tries WebRTC where TCP has failed. A relayed connection is closed only after another works. Thread-safe.
 /// </summary>
 internal sealed class HolePuncher(MultiTransport transport, PunchPort port, NatMonitor monitor, DialGate gate)
 {
@@ -109,6 +110,26 @@ internal sealed class HolePuncher(MultiTransport transport, PunchPort port, NatM
         {
             if (await TryPunch(relayed, isLeader: true, token => Lead(relayed, token), stopping)) attempts++;
             else await Task.Delay(RefusedPause, clock, stopping);
+        }
+
+        if (relayed.IsOpen && FindDirect(relayed.Peer) is null) await TryWebRtc(relayed, stopping);
+    }
+
+    /// <summary>UDP passes more NATs than TCP does, and a TURN server passes the rest.</summary>
+    private async Task TryWebRtc(Libp2pConnection relayed, CancellationToken stopping)
+    {
+        var isOffered = transport.Transports.All.OfType<WebRtcTransport>().Any(one => one.SignalsOverConnections);
+        if (!isOffered || !relayed.Speaks(ProtocolIds.WebRtcSignaling)) return;
+        try
+        {
+            // The dial may have joined one that was under way.
+            var opened = await transport.Dial(relayed.Peer, [WebRtcTransport.OverConnection], stopping);
+            if (opened.Path is { } path) Note(new PunchOutcome(relayed.Peer, IsDirect: true, $"WebRTC has opened {path}"));
+        }
+        catch (DialException e)
+        {
+            var causes = string.Join("; ", e.Failures.Select(failure => failure.Detail));
+            Note(new PunchOutcome(relayed.Peer, IsDirect: false, $"the hole punch has failed, and so has WebRTC: {causes}"));
         }
     }
 

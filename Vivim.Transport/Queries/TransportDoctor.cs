@@ -2,6 +2,7 @@ using System.Net;
 using Vivim.Protocol.Peers;
 using Vivim.Transport.Addressing;
 using Vivim.Transport.Connections;
+using Vivim.Transport.DataChannels;
 using Vivim.Transport.Libp2p;
 using Vivim.Transport.Overlays;
 using Vivim.Transport.Streams;
@@ -69,7 +70,7 @@ public sealed class TransportDoctor
             {
                 var hint = transport.Type == TransportType.Tor
                     ? "a new onion service may need a minute"
-                    : SuggestFirewall(own);
+                    : SuggestFirewall(transport, own);
                 var detail = $"no answer within {Timeout.TotalSeconds:0} s; {hint}";
                 return new TransportCheck(transport.Type, TransportHealth.Failing, own, detail);
             }
@@ -91,10 +92,11 @@ public sealed class TransportDoctor
         TransportType.Tcp => "to listen, add /ip4/0.0.0.0/tcp/4001 to peers.listen",
         TransportType.WebSocket => "to listen, add /ip4/0.0.0.0/tcp/4002/ws to peers.listen",
         TransportType.Http3 => "to listen, see docs/operations/transports.md#http3",
+        TransportType.WebRtc => "to listen, see docs/operations/webrtc.md",
         _ => "for an onion service, set peers.tor.control",
     };
 
-    private static string SuggestFirewall(IEnumerable<Multiaddr> own)
+    private static string SuggestFirewall(IStreamTransport transport, IEnumerable<Multiaddr> own)
     {
         var hosts = own.Select(HostAddress.Parse).OfType<HostAddress>().ToList();
         if (hosts.Count == 0) return "no port needs to be open";
@@ -104,6 +106,7 @@ public sealed class TransportDoctor
         }
 
         var ports = hosts.Select(host => $"{host.Network.ToUpperInvariant()} {host.Port}").Distinct();
+        if (transport is WebRtcTransport webRtc) ports = ports.Append(webRtc.Ports);
         return $"other machines need {string.Join(" and ", ports)} open in your firewall";
     }
 
@@ -141,19 +144,25 @@ public sealed class TransportDoctor
         {
             return own.Count == 0
                 ? (TransportHealth.Off, obstacle)
-                : (TransportHealth.ListensOnly, $"cannot dial: {obstacle}; {SuggestFirewall(own)}");
+                : (TransportHealth.ListensOnly, $"cannot dial: {obstacle}; {SuggestFirewall(transport, own)}");
         }
 
         if (running is null) return (TransportHealth.Off, $"the node has no peers; {SuggestListener(transport.Type)}");
+        if (own.Count == 0 && transport is WebRtcTransport { SignalsOverConnections: true })
+        {
+            return (TransportHealth.DialsOnly, "the node makes and takes offers over its other connections");
+        }
+
         if (own.Count == 0) return (TransportHealth.DialsOnly, SuggestListener(transport.Type));
         var failures = await Task.WhenAll(own.Select(address => DialSelf(running, address, cancellation)));
         if (failures.All(failure => failure is null))
         {
-            return (TransportHealth.Works, $"the node has reached itself; {SuggestFirewall(own)}");
+            return (TransportHealth.Works, $"the node has reached itself; {SuggestFirewall(transport, own)}");
         }
 
         var isAnnounced = own.Except(running.BoundAddresses).Any();
         var caveat = isAnnounced ? "; some routers keep a node from its own public address, so also try from outside" : "";
-        return (TransportHealth.Failing, $"{string.Join("; ", failures.OfType<string>())}; {SuggestFirewall(own)}{caveat}");
+        var causes = string.Join("; ", failures.OfType<string>());
+        return (TransportHealth.Failing, $"{causes}; {SuggestFirewall(transport, own)}{caveat}");
     }
 }

@@ -2,7 +2,7 @@
 # The soak tier: long runs, in parts of under 30 minutes. The part NAME is the function soak_NAME.
 
 soak_parts=(
-  actors nodes crashes clusters floods tor web properties simulator mutants operations readme compose operators
+  actors nodes crashes clusters floods tor web webrtc properties simulator mutants operations readme compose operators
   packages kubernetes faults-{1..3} alerts-{1..4}
 )
 
@@ -19,7 +19,14 @@ soak_nodes() {
 
 soak_web() {
   install_web || return
-  step "the web app's other tests in Chromium" 29 run_playwright --grep @soak
+  step "the web app's other tests in Chromium" 29 run_playwright --grep @soak --grep-invert "calls\.spec"
+}
+
+soak_webrtc() {
+  install_debian coturn python3-aiortc iproute2 iptables
+  install_web || return
+  run_soak_tests WebRtc
+  step "the other calls in Chromium" 15 run_playwright calls.spec --grep @soak
 }
 
 soak_crashes() {

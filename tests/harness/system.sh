@@ -2,7 +2,7 @@
 # The system tier: one short test per real component. The part NAME is the function system_NAME.
 
 # shellcheck disable=SC2034 # test.sh reads it.
-system_parts=(lint node ai mcp messages chat cluster transports discovery clients web deploy readme release compose)
+system_parts=(lint node ai mcp messages chat cluster transports discovery webrtc clients web deploy readme release compose)
 gateway=artifacts/bin/Vivim.Gateway/release/Vivim.Gateway.dll
 cli=artifacts/bin/Vivim.Cli/release/vivim.dll
 
@@ -60,6 +60,14 @@ system_discovery() {
   run_system_tests Discovery
 }
 
+system_webrtc() {
+  install_debian coturn python3-aiortc iproute2 iptables
+  install_conda caddy=2.11.2
+  install_web || return
+  run_system_tests WebRtc
+  step "a call between two Chromiums behind NATs" 10 run_playwright calls.spec --grep-invert @soak
+}
+
 system_clients() {
   install_debian curl file jq openssl xxd protobuf-compiler{,-grpc} libprotobuf-dev python3-{base58,protobuf,grpcio,nacl}
   install_node
@@ -75,7 +83,7 @@ system_web() {
   install_web || return
   step "the web app's built files are current" 3 run_web_npm run check
   step "the web app's unit tests" 3 run_web_npm test
-  step "the web app in Chromium" 15 run_playwright --grep-invert "@soak|chat\.spec"
+  step "the web app in Chromium" 15 run_playwright --grep-invert "@soak|(chat|calls)\.spec"
 }
 
 system_deploy() {

@@ -103,6 +103,10 @@ public sealed class SettingsTests : IDisposable
         ["peers.tor.control"] = "unix:/run/tor/control",
         ["peers.tor.password-file"] = Secret,
         ["peers.tor.target"] = "unix:/run/vivim/onion",
+        ["peers.webrtc.ports"] = "50000-50255",
+        ["ice.servers"] = "stun:example.org",
+        ["ice.secret-file"] = Secret,
+        ["ice.credential-lifetime"] = "1h",
         ["database.provider"] = "postgresql",
         ["database.password-file"] = Secret,
         ["database.tls.authority"] = Reference,
@@ -128,6 +132,7 @@ public sealed class SettingsTests : IDisposable
         "peers.relay.max-reservations" or "peers.relay.max-circuits" or "peers.relay.circuit-bytes"
             or "peers.relay.circuit-time" =>
             "peers.relay.serve = true\n ",
+        "ice.relay-only" => $"ice {{ servers = \"turn:example.org\", secret-file = \"{Secret}\" }}\n ",
         "peers.privacy" => "peers.tor.socks = \"127.0.0.1:9050\"\n ",
         "peers.tls.certificate" or "peers.tls.key" => "peers.tls { certificate = a, key = b }\n ",
         "ai.proxy.bypass" or "ai.proxy.user" or "ai.proxy.password-file" => "ai.proxy.address = \"http://proxy:3128\"\n ",
@@ -172,6 +177,19 @@ public sealed class SettingsTests : IDisposable
     [InlineData("listen = \"/ip4/127.0.0.1/tcp/1/http\"", "announce the proxy")]
     public void Settings_of_transports_that_contradict_each_other_are_refused(string peers, string remedy) =>
         Assert.Contains(remedy, Assert.Throws<SettingsException>(() => Read($"peers {{ {peers} }}")).Message, StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("ice.servers = \"example.org:3478\"", "URLs such as stun:example.org")]
+    [InlineData("ice.servers = \"stun:example.org:70000\"", "URLs such as stun:example.org")]
+    [InlineData("ice.servers = \"turns:example.org?transport=udp\"", "URLs such as stun:example.org")]
+    [InlineData("ice.servers = \"turn:example.org\"", "needs its static-auth-secret")]
+    [InlineData("ice { servers = \"stun:example.org\", relay-only = true }", "name a turn: server")]
+    [InlineData("peers.webrtc.ports = 50000", "such as 50000-50255")]
+    [InlineData("peers.webrtc.ports = \"50255-50000\"", "such as 50000-50255")]
+    [InlineData("peers.listen = \"/ip4/0.0.0.0/udp/1/webrtc\"", "/ip4/0.0.0.0/tcp/4005/http/webrtc")]
+    [InlineData("peers.listen = \"/ip4/0.0.0.0/tcp/1/tls/http/webrtc\"", "need a certificate")]
+    public void A_wrong_setting_of_WebRTC_says_what_is_right(string setting, string remedy) =>
+        Assert.Contains(remedy, Assert.Throws<SettingsException>(() => Read(setting)).Message, StringComparison.Ordinal);
 
     [Fact]
     public void Petabridge_Cmd_leaves_loopback_only_on_request_and_a_build_without_it_says_so()

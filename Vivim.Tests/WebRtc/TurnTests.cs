@@ -1,0 +1,83 @@
+using Vivim.Actors.Peers;
+using Vivim.Faults.Network;
+using Vivim.WebRtc;
+using Vivim.WebRtc.Ice;
+
+namespace Vivim.Tests.WebRtc;
+
+/// <summary>The TURN client and the node's credentials, against a coturn on loopback whose nonces expire quickly.</summary>
+[SoakTest(SoakPart.WebRtc)]
+public sealed class TurnTests : IAsyncLifetime, IAsyncDisposable
+{
+    private readonly int port = FreePort.Next();
+    private Coturn? coturn;
+
+    public async Task InitializeAsync()
+    {
+        coturn = new Coturn(
+            [],
+            "127.0.0.1",
+            "-n", $"--listening-port={port}", "--use-auth-secret", "--realm=vivim", "--allow-loopback-peers", "--no-cli",
+            "--no-tcp", "--no-tls", "--no-dtls", "--log-file=stdout", "--stale-nonce=5", "--max-allocate-lifetime=10",
+            "--user-quota=2");
+        await Eventually.Async(async () => await Check(new IceServer("127.0.0.1", port)) is []);
+    }
+
+    Task IAsyncLifetime.DisposeAsync() => DisposeAsync().AsTask();
+
+    public ValueTask DisposeAsync() => coturn?.DisposeAsync() ?? ValueTask.CompletedTask;
+
+    [CoturnFact]
+    [SystemTest(SystemPart.WebRtc)]
+    public async Task Only_a_current_credential_of_the_right_secret_relays()
+    {
+        var now = DateTimeOffset.UtcNow;
+        await using var endpoint = CreateEndpoint(Issue(Coturn.Settings, now));
+        var pair = await AssociationPair.Begin(endpoint);
+
+        await pair.Exchange(1 << 20);
+
+        Assert.True((await pair.Offerer.Opened).IsRelayed);
+        Assert.EndsWith("quota is used up", Assert.Single(await Check(Issue(Coturn.Settings, now.AddSeconds(1)))));
+        Assert.Contains("refuses the credential", Assert.Single(await Check(Issue(Coturn.Settings, now.AddHours(-13)))));
+        var wrong = Issue(Coturn.Settings with { Secret = "another" }, now);
+        Assert.Contains("refuses the credential", Assert.Single(await Check(wrong)));
+        Assert.EndsWith("does not answer", Assert.Single(await Check(new IceServer("127.0.0.1", FreePort.Next()))));
+    }
+
+    [CoturnFact]
+    public async Task A_channel_outlasts_its_credential_its_nonces_its_allocations_and_its_permissions()
+    {
+        var brief = Coturn.Settings with { CredentialLifetime = TimeSpan.FromSeconds(20) };
+        await using var endpoint = CreateEndpoint(Issue(brief, DateTimeOffset.UtcNow));
+        var pair = await AssociationPair.Begin(endpoint);
+
+        for (var waited = 0; waited < 330; waited += 10)
+        {
+            await pair.Exchange(1_000);
+            await Task.Delay(TimeSpan.FromSeconds(10));
+        }
+
+        Assert.Equal(2, endpoint.Count);
+    }
+
+    private static WebRtcEndpoint CreateEndpoint(IceServer server) =>
+        new(AssociationPair.Options with { IsRelayOnly = true }, () => [server]);
+
+    private static async Task<List<string>> Check(IceServer server)
+    {
+        await using var endpoint = CreateEndpoint(server);
+        return await endpoint.CheckServers(default);
+    }
+
+    private IceServer Issue(IceSettings settings, DateTimeOffset now)
+    {
+        var credential = settings.IssueCredential("ann", now);
+        return new IceServer("127.0.0.1", port, credential.Username, credential.Password);
+    }
+
+    private sealed class CoturnFactAttribute : FactAttribute
+    {
+        public override string? Skip => Coturn.Missing;
+    }
+}

@@ -1,0 +1,216 @@
+using System.Buffers.Binary;
+using System.Diagnostics;
+using System.Net;
+using System.Security.Cryptography;
+using Vivim.Protocol.Encoding;
+using Vivim.WebRtc.Stun;
+
+namespace Vivim.WebRtc.Ice;
+
+/// <summary>What an agent may use.</summary>
+/// <param name="Servers">By their resolved addresses.</param>
+/// <param name="IsRelayOnly">Whether nothing but the TURN servers may see the socket.</param>
+/// <param name="IsAllowed">Whether an address may be told to the other end, or be checked on its word.</param>
+internal sealed record IcePolicy(
+    IReadOnlyDictionary<IPEndPoint, IceServer> Servers, bool IsRelayOnly, Func<IPEndPoint, bool> IsAllowed);
+
+/// <summary>
+/// Runs ICE on a socket, and then carries datagrams over the path that it has found. Its calls block, and belong to the
+/// association's thread. Only <see cref="Send"/> and <see cref="Close"/> are for any thread.
+/// </summary>
+internal sealed class IceAgent : IDisposable
+{
+    /// <summary>Above any datagram that crosses the Internet whole.</summary>
+    public const int MaxDatagramBytes = 2_048;
+
+    private const int MaxHostCandidates = 8;
+    private const int MaxRemoteCandidates = 16;
+    private const int MaxWaitingDatagrams = 16;
+
+    private static readonly TimeSpan GatherTimeout = TimeSpan.FromSeconds(2);
+
+    private readonly UdpPort port;
+    private readonly IcePolicy policy;
+    private readonly CancellationToken aborted;
+    private readonly Dictionary<IPEndPoint, IceServerCore> servers;
+    private readonly Queue<byte[]> waiting = new();
+    private readonly byte[] buffer = new byte[MaxDatagramBytes];
+    private readonly long started = Stopwatch.GetTimestamp();
+    private IceCore? core;
+    private volatile IcePath? selected;
+    private volatile bool isClosed;
+
+    /// <param name="port">The agent disposes of it.</param>
+    /// <param name="aborted">Makes the blocking calls throw.</param>
+    public IceAgent(UdpPort port, IcePolicy policy, CancellationToken aborted)
+    {
+        this.port = port;
+        this.policy = policy;
+        this.aborted = aborted;
+        servers = policy.Servers.ToDictionary(
+            server => server.Key,
+            server => new IceServerCore(server.Value, CreateId, request => port.Send(server.Key, request)));
+    }
+
+    /// <summary>The path for data, or null while there is none.</summary>
+    public IcePath? Selected => selected;
+
+    /// <inheritdoc cref="IceCore.IsRelayed"/>
+    public bool IsRelayed => core?.IsRelayed ?? false;
+
+    /// <summary>One sentence for each server that has not given what it was asked for.</summary>
+    public List<string> ServerProblems => [.. servers.Values.Select(server => server.Problem).OfType<string>()];
+
+    private TimeSpan Now => Stopwatch.GetElapsedTime(started);
+
+    /// <summary>Finds this end's candidates. A server that is silent for two seconds is left out.</summary>
+    public List<Candidate> Gather()
+    {
+        RunUntil(() => servers.Values.All(server => server.IsSettled), GatherTimeout);
+        var relayed = Rank(CandidateKind.Relayed, servers.Values.Select(server => server.Relayed));
+        if (policy.IsRelayOnly) return [.. relayed];
+
+        var hosts = Rank(CandidateKind.Host, port.ListAddresses().Where(policy.IsAllowed).Take(MaxHostCandidates));
+        var reflexive = Rank(CandidateKind.ServerReflexive, servers.Values.Select(server => server.Mapped));
+        return [.. hosts.Concat(reflexive).Concat(relayed).DistinctBy(candidate => candidate.Address)];
+    }
+
+    /// <summary>Checks paths until both ends have agreed on one.</summary>
+    /// <returns>False if none has worked in time.</returns>
+    public bool Connect(
+        IceCredentials local, IceCredentials remote, IEnumerable<Candidate> candidates, bool isControlling, TimeSpan timeout)
+    {
+        core = new IceCore(local, remote, isControlling, CreateId, (path, message) => SendOver(path, message));
+        foreach (var candidate in candidates.Where(one => policy.IsAllowed(one.Address)).Take(MaxRemoteCandidates))
+        {
+            if (!policy.IsRelayOnly) core.AddPath(new IcePath(candidate.Address), candidate);
+            foreach (var (address, server) in servers)
+            {
+                if (server.Relayed?.AddressFamily != candidate.Address.AddressFamily) continue;
+                server.Permit(candidate.Address.Address);
+                core.AddPath(new IcePath(candidate.Address, address), candidate);
+            }
+        }
+
+        return RunUntil(() => selected is not null, timeout);
+    }
+
+    /// <summary>Runs the timers, and waits for a datagram of any kind.</summary>
+    /// <returns>Whether <see cref="Receive"/> has something to look at.</returns>
+    /// <exception cref="IOException">The path is dead.</exception>
+    public bool Wait(TimeSpan timeout)
+    {
+        Tick();
+        return waiting.Count > 0 || port.Wait(timeout);
+    }
+
+    /// <summary>Reads the other end's next datagram, and handles STUN meanwhile. It may return before its timeout.</summary>
+    /// <returns>The length, or -1 if none has come.</returns>
+    /// <exception cref="IOException">The path is dead.</exception>
+    public int Receive(Span<byte> datagram, TimeSpan timeout)
+    {
+        if (waiting.Count == 0 && Wait(timeout < IceCore.Pace ? timeout : IceCore.Pace)) ReadSocket();
+        return waiting.TryDequeue(out var next) && next.AsSpan().TryCopyTo(datagram) ? next.Length : -1;
+    }
+
+    /// <summary>Sends a datagram over the selected path.</summary>
+    public void Send(ReadOnlySpan<byte> datagram)
+    {
+        if (selected is { } path) SendOver(path, datagram);
+    }
+
+    /// <summary>Notes that DTLS has ended, so that the next wait fails.</summary>
+    public void Close() => isClosed = true;
+
+    public void Dispose()
+    {
+        selected = null;
+        foreach (var server in servers.Values) server.Release();
+        port.Dispose();
+    }
+
+    private static UInt128 CreateId()
+    {
+        Span<byte> bytes = stackalloc byte[16];
+        RandomNumberGenerator.Fill(bytes);
+        return BinaryPrimitives.ReadUInt128BigEndian(bytes);
+    }
+
+    private static IEnumerable<Candidate> Rank(CandidateKind kind, IEnumerable<IPEndPoint?> addresses) =>
+        addresses.OfType<IPEndPoint>()
+            .Select((address, rank) => new Candidate(kind, address, Candidate.ComputePriority(kind, rank)));
+
+    private bool RunUntil(Func<bool> isDone, TimeSpan timeout)
+    {
+        var deadline = Now + timeout;
+        while (!isDone() && Now < deadline)
+        {
+            Tick();
+            if (port.Wait(IceCore.Pace)) ReadSocket();
+        }
+
+        return isDone();
+    }
+
+    private void Tick()
+    {
+        aborted.ThrowIfCancellationRequested();
+        if (isClosed) throw new IOException("the DTLS session is closed");
+        var now = Now;
+        foreach (var server in servers.Values) server.Tick(now);
+        if (core is null) return;
+        core.Tick(now);
+        if (core.HasLostConsent(now))
+        {
+            throw new IOException($"the other end has not answered for {IceCore.ConsentTimeout.TotalSeconds} s");
+        }
+    }
+
+    private void SendOver(IcePath path, ReadOnlySpan<byte> datagram)
+    {
+        if (path.Relay is null) port.Send(path.Remote, datagram);
+        else port.Send(path.Relay, IceServerCore.Wrap(path.Remote, datagram, CreateId()));
+    }
+
+    private void ReadSocket()
+    {
+        if (port.Receive(buffer, out var length) is not { } sender) return;
+        var datagram = buffer.AsSpan(0, length);
+        try
+        {
+            if (servers.TryGetValue(sender, out var server)) ReadServer(server, sender, StunCodec.Decode(datagram));
+            else if (!policy.IsRelayOnly) ReadPeer(new IcePath(sender), datagram);
+        }
+        catch (MalformedException)
+        {
+            // Anybody can send to the port, so a bad datagram says nothing about the other end.
+        }
+    }
+
+    private void ReadServer(IceServerCore server, IPEndPoint address, StunMessage message)
+    {
+        if (message is not { Method: StunMethod.Data, Class: StunClass.Indication })
+        {
+            server.Receive(message, Now);
+        }
+        else if (message.FindAddress(StunAttribute.XorPeerAddress) is { } peer && server.Relayed is not null)
+        {
+            ReadPeer(new IcePath(peer, address), message.Find(StunAttribute.Data));
+        }
+    }
+
+    private void ReadPeer(IcePath path, ReadOnlySpan<byte> datagram)
+    {
+        if (core is null) return;
+        if (StunCodec.IsStun(datagram))
+        {
+            core.Receive(StunCodec.Decode(datagram), path, Now);
+            selected = core.Selected;
+        }
+        else if (core.IsProven(path) && waiting.Count < MaxWaitingDatagrams)
+        {
+            // The other end may begin DTLS before this one has selected a path.
+            waiting.Enqueue(datagram.ToArray());
+        }
+    }
+}

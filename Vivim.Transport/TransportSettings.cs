@@ -177,6 +177,12 @@ internal sealed record TransportSettings
             "wss, /tls and HTTP/3 need a certificate and its key");
         reader.RequireTogether(
             "peers.listen",
+            Preferences.Privacy == Privacy.Any ? "peers.transports" : "peers.privacy",
+            !listen.Contains(WebRtcTransport.OverConnection)
+                || (Preferences.Privacy == Privacy.Any && Preferences.Order.Contains(TransportType.WebRtc)),
+            "/webrtc needs webrtc among the transports, and the privacy any");
+        reader.RequireTogether(
+            "peers.listen",
             "peers.announce",
             !listen.Any(Http3Transport.IsBackend) || announce.Any(Http3Transport.IsQuic),
             "peers cannot dial /http; announce the proxy in front of it, such as /dns4/example.org/udp/443/quic-v1/http");

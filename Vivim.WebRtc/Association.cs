@@ -31,14 +31,17 @@ public sealed class Association : IDisposable
     private readonly TaskCompletionSource<SessionDescription> answered = new();
     private readonly TaskCompletionSource<OpenChannel> opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly ICandidateFilter filter;
     private readonly SessionDescription? offer;
     private readonly TimeSpan pathTimeout;
     private DataChannel? channel;
 
     /// <param name="port">The association disposes of it.</param>
     /// <param name="offer">The other end's, or null if this end offers.</param>
-    internal Association(UdpPort port, IcePolicy policy, SessionDescription? offer, TimeSpan pathTimeout)
+    internal Association(
+        UdpPort port, IcePolicy policy, ICandidateFilter filter, SessionDescription? offer, TimeSpan pathTimeout)
     {
+        this.filter = filter;
         this.offer = offer;
         this.pathTimeout = pathTimeout;
         var agent = new IceAgent(port, policy, abort.Token);
@@ -74,7 +77,7 @@ public sealed class Association : IDisposable
     }
 
     /// <summary>Ends the association without delivering what is queued.</summary>
-    internal void Abort()
+    public void Abort()
     {
         lock (gate)
         {
@@ -108,13 +111,12 @@ public sealed class Association : IDisposable
     private string Connect(IceAgent agent)
     {
         var identity = new DtlsIdentity();
-        var local = Describe(identity, agent.Gather());
+        var local = Describe(identity, agent.Gather(filter));
         described.SetResult(SdpCodec.Encode(local));
         var remote = offer ?? AwaitAnswer();
-        if (!agent.Connect(local.Ice, remote.Ice, remote.Candidates, offer is null || remote.IsIceLite, pathTimeout))
-        {
-            throw new IOException(ExplainNoPath(agent, local));
-        }
+        var isControlling = offer is null || remote.IsIceLite;
+        var usable = agent.BeginChecks(local.Ice, remote.Ice, isControlling, remote.Candidates, filter);
+        if (!agent.Connect(pathTimeout)) throw new IOException(ExplainNoPath(agent, local, usable));
 
         var isClient = local.Setup == DtlsSetup.Active || remote.Setup == DtlsSetup.Passive;
         var dtls = DtlsHandshake.Run(agent, identity, remote.Fingerprint, isClient);
@@ -151,13 +153,16 @@ public sealed class Association : IDisposable
         ? answered.Task.Result
         : throw new IOException($"no answer has come within {AnswerTimeout.TotalSeconds} s");
 
-    private string ExplainNoPath(IceAgent agent, SessionDescription local)
+    private string ExplainNoPath(IceAgent agent, SessionDescription local, int usableCandidates)
     {
         var causes = agent.ServerProblems;
+        if (usableCandidates == 0) causes.Add("the other end names no address that can be reached: it needs a STUN server");
         if (causes.Count == 0)
         {
             var hasRelay = local.Candidates.Any(candidate => candidate.Kind == CandidateKind.Relayed);
-            causes.Add(hasRelay ? "not even through TURN" : "a firewall or a NAT is in the way, and no TURN server is set");
+            causes.Add(hasRelay
+                ? "not even through TURN"
+                : "a firewall or a NAT is in the way, and no TURN server over UDP is set");
         }
 
         return $"no UDP path has answered within {pathTimeout.TotalSeconds} s: {string.Join("; ", causes)}";

@@ -19,12 +19,20 @@ public sealed record WebRtcOptions
     public bool IsRelayOnly { get; init; }
 
     /// <summary>How long ICE looks for a path.</summary>
-    public TimeSpan PathTimeout { get; init; } = TimeSpan.FromSeconds(10);
+    public TimeSpan PathTimeout { get; init; } = TimeSpan.FromSeconds(8);
+}
+
+/// <summary>An offer of a data channel that has been read, and not yet answered.</summary>
+public sealed class RemoteOffer
+{
+    internal RemoteOffer(SessionDescription description) => Description = description;
+
+    internal SessionDescription Description { get; }
 }
 
 /// <summary>Makes and counts associations. The caller carries their offers and answers. Thread-safe.</summary>
-/// <param name="listServers">Returns the STUN and TURN servers, with a fresh credential.</param>
-public sealed class WebRtcEndpoint(WebRtcOptions options, Func<IEnumerable<IceServer>> listServers) : IAsyncDisposable
+/// <param name="listServers">Returns the STUN and TURN servers, with a fresh credential. Takes whether it is for an answer.</param>
+public sealed class WebRtcEndpoint(WebRtcOptions options, Func<bool, IEnumerable<IceServer>> listServers) : IAsyncDisposable
 {
     /// <summary>The longest offer or answer.</summary>
     public const int MaxSdpBytes = SdpCodec.MaxLength;
@@ -50,31 +58,47 @@ public sealed class WebRtcEndpoint(WebRtcOptions options, Func<IEnumerable<IceSe
         }
     }
 
+    /// <summary>The associations that answers may take.</summary>
+    public int MaxAnswers => MaxAssociations - (MaxAssociations / 4);
+
+    private int MaxAssociations => options.Ports == PortRange.Any
+        ? options.MaxAssociations
+        : Math.Min(options.MaxAssociations, options.Ports.Last - options.Ports.First + 1);
+
     /// <summary>Begins an association in which this end offers. The caller disposes of it.</summary>
-    /// <param name="isAllowed">Whether an address may be told to the other end, or be checked on its word.</param>
     /// <exception cref="IOException">No association or no port is free.</exception>
-    public async Task<Association> Offer(Func<IPEndPoint, bool> isAllowed, CancellationToken cancellation) =>
-        Begin(await CreatePolicy(isAllowed, cancellation), offer: null);
+    public async Task<Association> Offer(ICandidateFilter filter, CancellationToken cancellation) =>
+        Begin(await CreatePolicy(isAnswer: false, cancellation), filter, offer: null);
+
+    /// <summary>Reads an offer, which costs neither a port nor a thread.</summary>
+    /// <exception cref="MalformedException">The text is no offer of a data channel, or has been answered before.</exception>
+    public RemoteOffer ReadOffer(string sdp)
+    {
+        var offer = SdpCodec.Decode(sdp);
+        lock (gate) RequireNew(offer);
+        return new RemoteOffer(offer);
+    }
 
     /// <summary>Begins an association that answers an offer. The caller disposes of it.</summary>
     /// <inheritdoc cref="Offer"/>
-    /// <exception cref="MalformedException">The text is no offer of a data channel, or has been answered before.</exception>
-    public async Task<Association> Answer(string sdp, Func<IPEndPoint, bool> isAllowed, CancellationToken cancellation)
-    {
-        var offer = SdpCodec.Decode(sdp);
-        return Begin(await CreatePolicy(isAllowed, cancellation), offer);
-    }
+    /// <exception cref="MalformedException">The offer has been answered since it was read.</exception>
+    public async Task<Association> Answer(RemoteOffer offer, ICandidateFilter filter, CancellationToken cancellation) =>
+        Begin(await CreatePolicy(isAnswer: true, cancellation), filter, offer.Description);
 
     /// <summary>Asks each server for what an association would need.</summary>
     /// <returns>One sentence for each server that has failed.</returns>
     /// <exception cref="IOException">No port is free.</exception>
     public async Task<List<string>> CheckServers(CancellationToken cancellation)
     {
-        var servers = await Resolve(cancellation);
-        using var agent = new IceAgent(new UdpPort(options.Ports), CreatePolicy(servers, _ => true), cancellation);
-        await Task.Factory.StartNew(agent.Gather, cancellation, TaskCreationOptions.LongRunning, TaskScheduler.Default);
-        var unknown = servers.Where(one => one.Address is null).Select(one => $"{one.Server} has a name that does not resolve");
-        return [.. unknown, .. agent.ServerProblems];
+        var policy = await CreatePolicy(isAnswer: false, cancellation);
+        return await Task.Factory.StartNew(Check, cancellation, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+
+        List<string> Check()
+        {
+            using var agent = new IceAgent(new UdpPort(options.Ports), policy, cancellation);
+            agent.AskServers();
+            return agent.ServerProblems;
+        }
     }
 
     /// <summary>Closes all associations, and returns when their ports are free.</summary>
@@ -108,14 +132,9 @@ public sealed class WebRtcEndpoint(WebRtcOptions options, Func<IEnumerable<IceSe
         }
     }
 
-    private Task<ResolvedServer[]> Resolve(CancellationToken cancellation) =>
-        Task.WhenAll(listServers().Select(server => Resolve(server, cancellation)));
-
-    private async Task<IcePolicy> CreatePolicy(Func<IPEndPoint, bool> isAllowed, CancellationToken cancellation) =>
-        CreatePolicy(await Resolve(cancellation), isAllowed);
-
-    private IcePolicy CreatePolicy(ResolvedServer[] resolved, Func<IPEndPoint, bool> isAllowed)
+    private async Task<IcePolicy> CreatePolicy(bool isAnswer, CancellationToken cancellation)
     {
+        var resolved = await Task.WhenAll(listServers(isAnswer).Select(server => Resolve(server, cancellation)));
         // A TURN server also tells the public address, so it stands in for a STUN server at its address.
         var servers = new Dictionary<IPEndPoint, IceServer>();
         foreach (var (server, address) in resolved.OrderBy(one => one.Server.Username is null))
@@ -123,21 +142,17 @@ public sealed class WebRtcEndpoint(WebRtcOptions options, Func<IEnumerable<IceSe
             if (address is not null) servers.TryAdd(address, server);
         }
 
-        return new IcePolicy(servers, options.IsRelayOnly, isAllowed);
+        return new IcePolicy(servers, [.. resolved.Where(one => one.Address is null).Select(one => one.Server)], options.IsRelayOnly);
     }
 
-    private Association Begin(IcePolicy policy, SessionDescription? offer)
+    private Association Begin(IcePolicy policy, ICandidateFilter filter, SessionDescription? offer)
     {
         lock (gate)
         {
             if (isDisposed) throw new IOException("the node stops");
-            if (offer is not null && offers.ContainsKey(offer.Ice))
-            {
-                throw new MalformedException("this offer has been answered before: make a new connection");
-            }
-
+            if (offer is not null) RequireNew(offer);
             RequireRoom(isAnswer: offer is not null);
-            var association = new Association(new UdpPort(options.Ports), policy, offer, options.PathTimeout);
+            var association = new Association(new UdpPort(options.Ports), policy, filter, offer, options.PathTimeout);
             associations.Add((association, offer is not null));
             if (offer is not null) offers.Add(offer.Ice, true);
             if (offers.Count > RememberedOffers) offers.RemoveAt(0);
@@ -145,12 +160,15 @@ public sealed class WebRtcEndpoint(WebRtcOptions options, Func<IEnumerable<IceSe
         }
     }
 
+    private void RequireNew(SessionDescription offer)
+    {
+        if (offers.ContainsKey(offer.Ice)) throw new MalformedException("this offer has been answered before: make a new one");
+    }
+
     private void RequireRoom(bool isAnswer)
     {
         associations.RemoveAll(one => one.Association.Ended.IsCompleted);
-        var ports = options.Ports == PortRange.Any ? int.MaxValue : options.Ports.Last - options.Ports.First + 1;
-        var max = Math.Min(options.MaxAssociations, ports);
-        if (associations.Count >= max || (isAnswer && associations.Count(one => one.IsAnswer) >= max - (max / 4)))
+        if (associations.Count >= MaxAssociations || (isAnswer && associations.Count(one => one.IsAnswer) >= MaxAnswers))
         {
             throw new IOException($"this node has {associations.Count} WebRTC associations, and takes no more");
         }

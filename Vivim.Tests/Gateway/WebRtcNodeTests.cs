@@ -1,9 +1,9 @@
 using System.Diagnostics;
 using System.Security.Cryptography;
 using System.Text.Json;
-using Vivim.Faults.Cluster;
 using Vivim.Faults.Peers;
 using Vivim.Faults.Processes;
+using Vivim.Protocol.Keys;
 using Vivim.Tests.WebRtc;
 using Xunit.Abstractions;
 
@@ -106,7 +106,8 @@ public sealed class WebRtcNodeTests(ITestOutputHelper output) : IAsyncLifetime, 
         var node = lab.Start("public1", "listen = \"/ip4/0.0.0.0/tcp/4005/http/webrtc\"");
         var behind = lab.Start("public2", "listen = \"/ip4/127.0.0.1/tcp/4001\"");
         var person = lab.PathOf("person.key");
-        await SystemProgram.RunAsync([.. BuiltProgram.Cli(), "key", "new", person]);
+        using var key = SigningKey.Generate();
+        key.WriteTo(person);
         await lab.Await(node, ["id", "register", "--key", person], _ => true);
 
         foreach (var one in cases)

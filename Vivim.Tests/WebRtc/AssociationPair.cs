@@ -2,6 +2,7 @@ using System.Net;
 using System.Security.Cryptography;
 using Vivim.WebRtc;
 using Vivim.WebRtc.Channels;
+using Vivim.WebRtc.Ice;
 
 namespace Vivim.Tests.WebRtc;
 
@@ -11,15 +12,15 @@ internal sealed record AssociationPair(Association Offerer, Association Answerer
     /// <summary>Generous, so that a busy machine finds its path.</summary>
     public static readonly WebRtcOptions Options = new() { PathTimeout = TimeSpan.FromSeconds(60) };
 
-    public static bool IsLoopback(IPEndPoint address) => address.Address.Equals(IPAddress.Loopback);
+    public static ICandidateFilter Loopback { get; } = new LoopbackFilter();
 
     /// <param name="changeOffer">What happens to the offer on its way.</param>
     public static async Task<AssociationPair> Begin(
         WebRtcEndpoint endpoint, Func<string, string>? changeOffer = null, Func<string, string>? changeAnswer = null)
     {
-        var offerer = await endpoint.Offer(IsLoopback, default);
+        var offerer = await endpoint.Offer(Loopback, default);
         var offer = await offerer.LocalDescription;
-        var answerer = await endpoint.Answer(changeOffer?.Invoke(offer) ?? offer, IsLoopback, default);
+        var answerer = await endpoint.Answer(endpoint.ReadOffer(changeOffer?.Invoke(offer) ?? offer), Loopback, default);
         var answer = await answerer.LocalDescription;
         offerer.AcceptAnswer(changeAnswer?.Invoke(answer) ?? answer);
         return new AssociationPair(offerer, answerer);
@@ -49,5 +50,14 @@ internal sealed record AssociationPair(Association Offerer, Association Answerer
             var read = await reading;
             Assert.True(bytes.AsSpan().SequenceEqual(read), $"{read.Length} bytes have arrived, and differ");
         }
+    }
+
+    private sealed class LoopbackFilter : ICandidateFilter
+    {
+        public IPAddress Source => IPAddress.Loopback;
+
+        public bool MayTell(IPEndPoint own) => own.Address.Equals(Source);
+
+        public bool MayCheck(IPEndPoint remote) => remote.Address.Equals(Source);
     }
 }

@@ -9,7 +9,7 @@ namespace Vivim.Tests.WebRtc;
 /// <summary>Whole associations over real sockets.</summary>
 public sealed class AssociationTests : IAsyncLifetime, IAsyncDisposable
 {
-    private readonly WebRtcEndpoint endpoint = new(AssociationPair.Options with { MaxAssociations = 8 }, () => []);
+    private readonly WebRtcEndpoint endpoint = new(AssociationPair.Options with { MaxAssociations = 8 }, _ => []);
     private readonly UdpProxy proxy = new();
 
     public Task InitializeAsync() => Task.CompletedTask;
@@ -63,8 +63,7 @@ public sealed class AssociationTests : IAsyncLifetime, IAsyncDisposable
         var pair = await AssociationPair.Begin(endpoint);
         var offer = await pair.Offerer.LocalDescription;
 
-        var failure = await Assert.ThrowsAsync<MalformedException>(
-            () => endpoint.Answer(offer, AssociationPair.IsLoopback, default));
+        var failure = Assert.Throws<MalformedException>(() => endpoint.ReadOffer(offer));
 
         Assert.StartsWith("this offer has been answered before", failure.Message);
         await pair.Exchange(1_000);
@@ -90,29 +89,31 @@ public sealed class AssociationTests : IAsyncLifetime, IAsyncDisposable
         for (var i = 0; i < 6; i++) await Answer(i);
 
         var refusal = await Assert.ThrowsAsync<IOException>(() => Answer(6));
-        var offerer = await endpoint.Offer(AssociationPair.IsLoopback, default);
-        await endpoint.Offer(AssociationPair.IsLoopback, default);
+        var offerer = await endpoint.Offer(AssociationPair.Loopback, default);
+        await endpoint.Offer(AssociationPair.Loopback, default);
 
         Assert.Equal("this node has 6 WebRTC associations, and takes no more", refusal.Message);
-        await Assert.ThrowsAsync<IOException>(() => endpoint.Offer(AssociationPair.IsLoopback, default));
+        await Assert.ThrowsAsync<IOException>(() => endpoint.Offer(AssociationPair.Loopback, default));
         offerer.Dispose();
         await offerer.Ended;
         Assert.Equal(7, endpoint.Count);
 
-        Task Answer(int number) => endpoint.Answer(SdpCodecTests.Offer.Replace("Qx7/", $"user{number}"), _ => false, default);
+        Task Answer(int number) =>
+            endpoint.Answer(endpoint.ReadOffer(SdpCodecTests.CreateIdleOffer($"user{number}")), AssociationPair.Loopback, default);
     }
 
     [Fact]
     public async Task Without_a_path_the_failure_says_what_is_missing()
     {
-        await using var hasty = new WebRtcEndpoint(new WebRtcOptions { PathTimeout = TimeSpan.FromSeconds(0.2) }, () => []);
+        await using var hasty = new WebRtcEndpoint(new WebRtcOptions { PathTimeout = TimeSpan.FromSeconds(0.2) }, _ => []);
         proxy.IsCut = true;
 
         var pair = await AssociationPair.Begin(hasty, proxy.Rewrite, proxy.Rewrite);
 
         var failure = await Assert.ThrowsAsync<IOException>(() => pair.Offerer.Opened);
         Assert.Equal(
-            "no UDP path has answered within 0.2 s: a firewall or a NAT is in the way, and no TURN server is set", failure.Message);
+            "no UDP path has answered within 0.2 s: a firewall or a NAT is in the way, and no TURN server over UDP is set",
+            failure.Message);
     }
 
     [Fact]

@@ -31,6 +31,10 @@ public sealed class SdpCodecTests
 
         """;
 
+    /// <summary>An offer without a candidate, so that its answerer sends nothing anywhere.</summary>
+    internal static string CreateIdleOffer(string fragment) =>
+        SdpCodec.Encode(SdpCodec.Decode(Offer.Replace("Qx7/", fragment)) with { Candidates = [] });
+
     [Theory]
     [InlineData("", "\r\n")]
     [InlineData("", "\n")]
@@ -71,6 +75,7 @@ public sealed class SdpCodecTests
     [InlineData("sha-256", "sha-1", "has no a=fingerprint:sha-256")]
     [InlineData(":1f", "", "must have 32 bytes")]
     [InlineData("actpass", "holdconn", "a=setup must be")]
+    [InlineData("size:262144", "size:1", "at least 1024")]
     [InlineData("port:5000", "port:70000", "no valid SCTP port")]
     public void A_refusal_names_its_cause(string part, string replacement, string cause)
     {

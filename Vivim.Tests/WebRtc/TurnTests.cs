@@ -2,6 +2,7 @@ using Vivim.Actors.Peers;
 using Vivim.Faults.Network;
 using Vivim.WebRtc;
 using Vivim.WebRtc.Ice;
+using Vivim.WebRtc.Sdp;
 
 namespace Vivim.Tests.WebRtc;
 
@@ -46,6 +47,35 @@ public sealed class TurnTests : IAsyncLifetime, IAsyncDisposable
     }
 
     [CoturnFact]
+    [SystemTest(SystemPart.WebRtc)]
+    public async Task An_end_without_candidates_gets_in_by_the_address_of_its_offer()
+    {
+        await using var relayed = CreateEndpoint(Issue(Coturn.Settings, DateTimeOffset.UtcNow));
+        await using var plain = new WebRtcEndpoint(AssociationPair.Options, _ => []);
+        var offerer = await plain.Offer(AssociationPair.Loopback, default);
+        var offer = SdpCodec.Encode(SdpCodec.Decode(await offerer.LocalDescription) with { Candidates = [] });
+
+        var answerer = await relayed.Answer(relayed.ReadOffer(offer), AssociationPair.Loopback, default);
+        offerer.AcceptAnswer(await answerer.LocalDescription);
+
+        await new AssociationPair(offerer, answerer).Exchange(1_000);
+        Assert.True((await answerer.Opened).IsRelayed);
+    }
+
+    [CoturnFact]
+    public async Task A_direct_path_gives_its_allocations_back()
+    {
+        var server = Issue(Coturn.Settings, DateTimeOffset.UtcNow);
+        await using var endpoint = new WebRtcEndpoint(AssociationPair.Options, _ => [server]);
+        var pair = await AssociationPair.Begin(endpoint);
+
+        Assert.False((await pair.Offerer.Opened).IsRelayed);
+        Assert.EndsWith("quota is used up", Assert.Single(await Check(server)));
+        await Eventually.Async(async () => await Check(server) is []);
+        await pair.Exchange(1_000);
+    }
+
+    [CoturnFact]
     public async Task A_channel_outlasts_its_credential_its_nonces_its_allocations_and_its_permissions()
     {
         var brief = Coturn.Settings with { CredentialLifetime = TimeSpan.FromSeconds(20) };
@@ -62,7 +92,7 @@ public sealed class TurnTests : IAsyncLifetime, IAsyncDisposable
     }
 
     private static WebRtcEndpoint CreateEndpoint(IceServer server) =>
-        new(AssociationPair.Options with { IsRelayOnly = true }, () => [server]);
+        new(AssociationPair.Options with { IsRelayOnly = true }, _ => [server]);
 
     private static async Task<List<string>> Check(IceServer server)
     {

@@ -48,12 +48,15 @@ internal static class HttpSignaling
     }
 
     /// <summary>Answers one request.</summary>
-    public static async Task Serve(HttpContext context, string origin, OfferAcceptor acceptor)
+    public static Task Serve(HttpContext context, PeerHttpServer server, OfferAcceptor acceptor)
+    {
+        context.Response.Headers.AccessControlAllowOrigin = "*";
+        return server.Answer(context, origin => Route(context, origin, acceptor));
+    }
+
+    private static async Task Route(HttpContext context, string origin, OfferAcceptor acceptor)
     {
         var response = context.Response;
-        response.Headers.AccessControlAllowOrigin = "*";
-        // The connection holds a handshake slot, whose timeout would cut a later request short.
-        response.Headers.Connection = "close";
         if (HttpMethods.IsPost(context.Request.Method))
         {
             await AnswerOffer(context, origin, acceptor);

@@ -8,6 +8,7 @@ using Vivim.Transport.Addressing;
 using Vivim.Transport.Connections;
 using Vivim.Transport.Http;
 using Vivim.Transport.Libp2p;
+using Vivim.Transport.Tor;
 using Vivim.WebRtc;
 using Vivim.WebRtc.Ice;
 
@@ -40,9 +41,7 @@ internal sealed class WebRtcTransport : IStreamTransport
         this.settings = settings;
         this.tls = tls;
         this.trustedProxies = [.. trustedProxies, .. Loopback];
-        // A TURN server compares the credential's expiry with its own clock.
-        Endpoint = new WebRtcEndpoint(
-            settings.Options, () => settings.ListServers($"{attachment?.Node.Self}", TimeProvider.System.GetUtcNow()));
+        Endpoint = new WebRtcEndpoint(settings.Options, ListServers);
     }
 
     public TransportType Type => TransportType.WebRtc;
@@ -77,7 +76,8 @@ internal sealed class WebRtcTransport : IStreamTransport
 
     public void Attach(MultiTransport node)
     {
-        attachment = new Attachment(node, new OfferAcceptor(Endpoint, node.Listener, node.Context));
+        var thirdParties = OriginFilter.CreateBudget(node.Context.Clock);
+        attachment = new Attachment(node, new OfferAcceptor(Endpoint, node.Listener, node.Context, thirdParties), thirdParties);
         if (settings.Ice.Servers.Any(url => url.IsUdp)) ServeConnections();
     }
 
@@ -120,8 +120,8 @@ internal sealed class WebRtcTransport : IStreamTransport
         var server = new PeerHttpServer(
             new HttpEndpoint(local, HttpProtocols.Http1, local.Suffix == Secure ? tls : null, trustedProxies), listener);
         servers.Add(server);
-        await server.Start(application => application.Run(
-            context => HttpSignaling.Serve(context, server.FindOrigin(context), Attached.Acceptor)));
+        await server.Start(application =>
+            application.Run(context => HttpSignaling.Serve(context, server, Attached.Acceptor)));
         return server.Addresses;
     }
 
@@ -146,9 +146,16 @@ internal sealed class WebRtcTransport : IStreamTransport
         await Endpoint.DisposeAsync();
     }
 
+    /// <summary>
+    /// Answers are another user, so that strangers' offers cannot use up the TURN quota of this node's dials.
+    /// The server compares the expiry with the real time.
+    /// </summary>
+    private IEnumerable<IceServer> ListServers(bool isAnswer) =>
+        settings.ListServers($"{attachment?.Node.Self}{(isAnswer ? "/answers" : "")}", TimeProvider.System.GetUtcNow());
+
     private void ServeConnections()
     {
-        var (node, acceptor) = Attached;
+        var (node, acceptor, _) = Attached;
         if (node.Privacy != Privacy.Any || node.Transports.Preferences.Forbid(Type) is not null) return;
         SignalsOverConnections = true;
         node.Handle(ProtocolIds.WebRtcSignaling, maxPerConnection: 2, (stream, ended) =>
@@ -163,10 +170,12 @@ internal sealed class WebRtcTransport : IStreamTransport
     }
 
     /// <summary>SDP names this node's addresses, which some connections are meant to hide.</summary>
-    private string? FindObstacle(Libp2pConnection connection) => connection.Transport switch
+    private string? FindObstacle(Libp2pConnection connection) => connection switch
     {
-        TransportType.Tor => "WebRTC would reveal the addresses that Tor hides",
-        TransportType.Relay when !settings.TraversesNat => "peers.nat-traversal is off",
+        _ when Attached.Node.Privacy != Privacy.Any => "peers.privacy keeps the node from revealing its addresses",
+        // Also a circuit through a relay that is reached by Tor.
+        { Origin: TorTransport.Origin } => "WebRTC would reveal the addresses that Tor hides",
+        { IsRelayed: true } when !settings.TraversesNat => "peers.nat-traversal is off",
         _ => null,
     };
 
@@ -177,7 +186,7 @@ internal sealed class WebRtcTransport : IStreamTransport
         Association? association = null;
         try
         {
-            association = await Endpoint.Offer(OfferAcceptor.AllowFor(origin), cancellation);
+            association = await Endpoint.Offer(new OriginFilter(origin, Attached.ThirdParties), cancellation);
             association.AcceptAnswer(await signal(await association.LocalDescription.WaitAsync(cancellation)));
             var open = await association.Opened.WaitAsync(cancellation);
             return ChannelStream.Wrap(association, open, address, origin);
@@ -191,5 +200,5 @@ internal sealed class WebRtcTransport : IStreamTransport
         }
     }
 
-    private sealed record Attachment(MultiTransport Node, OfferAcceptor Acceptor);
+    private sealed record Attachment(MultiTransport Node, OfferAcceptor Acceptor, TokenBuckets ThirdParties);
 }

@@ -82,8 +82,23 @@ internal sealed class PeerHttpServer(HttpEndpoint endpoint, Listener listener) :
     /// <summary>Whether a request has come from one of the reverse proxies.</summary>
     public bool IsFromProxy(HttpContext context) => IsProxy(context.Connection.RemoteIpAddress);
 
-    /// <summary>Where a request has come from. See <see cref="PlacesCore.OriginOf"/>.</summary>
-    public string FindOrigin(HttpContext context) => PlacesCore.OriginOf(FindClient(context).Address);
+    /// <summary>Answers a request that opens no stream, within a handshake's limits, and then ends its connection.</summary>
+    /// <param name="answer">Takes the client's <see cref="PlacesCore.OriginOf">origin</see>.</param>
+    public async Task Answer(HttpContext context, Func<string, Task> answer)
+    {
+        using var abort = new ScopedAbort(context.Abort);
+        context.Response.Headers.Connection = "close";
+        if (await TakeSlot(context, abort) is not { } slot) return;
+        try
+        {
+            await answer(slot.Origin);
+        }
+        finally
+        {
+            // An abort would drop the response, which Kestrel sends after this returns.
+            listener.Release(slot);
+        }
+    }
 
     /// <summary>Runs a request as a peer's connection, and returns when that has ended.</summary>
     /// <param name="open">Answers the request, and returns the stream that follows.</param>
@@ -91,14 +106,7 @@ internal sealed class PeerHttpServer(HttpEndpoint endpoint, Listener listener) :
     {
         using var abort = new ScopedAbort(context.Abort);
         var client = FindClient(context);
-        var slot = context.Features.Get<HandshakeSlot>()
-            ?? listener.Reserve(PlacesCore.OriginOf(client.Address), abort.Invoke);
-        if (slot is null)
-        {
-            await Refuse(context, StatusCodes.Status429TooManyRequests, "too many connections from your address");
-            return;
-        }
-
+        if (await TakeSlot(context, abort) is not { } slot) return;
         try
         {
             var stream = await open();
@@ -122,6 +130,15 @@ internal sealed class PeerHttpServer(HttpEndpoint endpoint, Listener listener) :
 
     /// <summary>Kestrel's own socket for :: would take IPv4 too, so a second listener on 0.0.0.0 could not bind.</summary>
     private static Socket Bind(EndPoint local) => Tcp.Listen((IPEndPoint)local);
+
+    /// <returns>Null if the request has been refused.</returns>
+    private async Task<HandshakeSlot?> TakeSlot(HttpContext context, ScopedAbort abort)
+    {
+        var slot = context.Features.Get<HandshakeSlot>()
+            ?? listener.Reserve(PlacesCore.OriginOf(FindClient(context).Address), abort.Invoke);
+        if (slot is null) await Refuse(context, StatusCodes.Status429TooManyRequests, "too many connections from your address");
+        return slot;
+    }
 
     private bool IsProxy(IPAddress? address) =>
         address is not null && endpoint.Proxies.Any(proxy => proxy.Contains(address));

@@ -70,14 +70,21 @@ internal sealed class Listener(
     }
 
     /// <summary>Secures a connection and admits it. After a failure, it disposes of the stream. It never throws.</summary>
-    public async Task Handshake(HandshakeSlot slot, RawConnection raw)
+    /// <returns>Null after a failure.</returns>
+    public async Task<Libp2pConnection?> Handshake(HandshakeSlot slot, RawConnection raw)
     {
         try
         {
             // The slot's timeout aborts the connection, which ends this wait.
             var secured = await upgrader.Inbound(raw.Stream, stopping);
-            if (Release(slot)) admit(new Libp2pConnection(secured, raw, isInbound: true, context));
-            else await secured.Stream.DisposeAsync();
+            if (Release(slot))
+            {
+                var connection = new Libp2pConnection(secured, raw, isInbound: true, context);
+                admit(connection);
+                return connection;
+            }
+
+            await secured.Stream.DisposeAsync();
         }
         catch (Exception e)
         {
@@ -89,10 +96,13 @@ internal sealed class Listener(
             var level = isExpected ? LogLevel.Debug : LogLevel.Warning;
             context.Log.Log(level, "the handshake of {Address} has failed: {Failure}", raw.Address, e.Message);
         }
+
+        return null;
     }
 
+    /// <summary>Frees a slot, and leaves its connection open.</summary>
     /// <returns>False if the slot was released before.</returns>
-    private bool Release(HandshakeSlot slot)
+    public bool Release(HandshakeSlot slot)
     {
         lock (gate)
         {

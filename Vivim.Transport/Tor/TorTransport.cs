@@ -14,7 +14,7 @@ namespace Vivim.Transport.Tor;
 internal sealed class TorTransport(TorSettings settings, OnionKey? key, TimeProvider clock, ILogger log) : IStreamTransport
 {
     /// <summary>Tor hides where peers come from, so all of them count as one address against the limits.</summary>
-    private const string Origin = "tor";
+    public const string Origin = "tor";
 
     private const string NoSocks = "no Tor daemon is named: install tor, and set peers.tor.socks = \"127.0.0.1:9050\"";
 

@@ -21,7 +21,7 @@ public sealed class DataChannel
     /// <summary>What every browser takes.</summary>
     private const int MessageBytes = 16 << 10;
 
-    /// <summary>The packets that the thread reads before it answers them and lets readers and writers in.</summary>
+    /// <summary>The packets that the thread reads before it answers them, and wakes readers and writers.</summary>
     private const int BatchPackets = 16;
 
     /// <summary>A writer may start a timer while the thread sleeps. That timer is late by at most this.</summary>
@@ -144,9 +144,13 @@ public sealed class DataChannel
     private void Step(IceAgent agent, byte[] buffer)
     {
         TimeSpan sleep;
+        for (var i = 0; i < BatchPackets && agent.Wait(TimeSpan.Zero); i++)
+        {
+            lock (gate) ReceiveDatagram(buffer);
+        }
+
         lock (gate)
         {
-            for (var i = 0; i < BatchPackets && agent.Wait(TimeSpan.Zero); i++) ReceiveDatagram(buffer);
             var now = Now;
             sctp.Transmit(now);
             CheckEnd(now);

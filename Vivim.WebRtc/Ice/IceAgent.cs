@@ -10,9 +10,8 @@ namespace Vivim.WebRtc.Ice;
 /// <summary>What an agent may use.</summary>
 /// <param name="Servers">By their resolved addresses.</param>
 /// <param name="IsRelayOnly">Whether nothing but the TURN servers may see the socket.</param>
-/// <param name="IsAllowed">Whether an address may be told to the other end, or be checked on its word.</param>
 internal sealed record IcePolicy(
-    IReadOnlyDictionary<IPEndPoint, IceServer> Servers, bool IsRelayOnly, Func<IPEndPoint, bool> IsAllowed);
+    IReadOnlyDictionary<IPEndPoint, IceServer> Servers, IReadOnlyList<IceServer> Unresolved, bool IsRelayOnly);
 
 /// <summary>
 /// Runs ICE on a socket, and then carries datagrams over the path that it has found. Its calls block, and belong to the
@@ -27,7 +26,14 @@ internal sealed class IceAgent : IDisposable
     private const int MaxRemoteCandidates = 16;
     private const int MaxWaitingDatagrams = 16;
 
+    /// <summary>The datagrams that one wait reads at most, so that a flood does not keep the thread from its timers.</summary>
+    private const int MaxReads = 64;
+
     private static readonly TimeSpan GatherTimeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan ReleaseTimeout = TimeSpan.FromSeconds(0.5);
+
+    /// <summary>How long a direct path must last before the allocations are given back.</summary>
+    private static readonly TimeSpan ReleaseDelay = TimeSpan.FromSeconds(10);
 
     private readonly UdpPort port;
     private readonly IcePolicy policy;
@@ -37,6 +43,7 @@ internal sealed class IceAgent : IDisposable
     private readonly byte[] buffer = new byte[MaxDatagramBytes];
     private readonly long started = Stopwatch.GetTimestamp();
     private IceCore? core;
+    private TimeSpan? directSince;
     private volatile IcePath? selected;
     private volatile bool isClosed;
 
@@ -59,29 +66,43 @@ internal sealed class IceAgent : IDisposable
     public bool IsRelayed => core?.IsRelayed ?? false;
 
     /// <summary>One sentence for each server that has not given what it was asked for.</summary>
-    public List<string> ServerProblems => [.. servers.Values.Select(server => server.Problem).OfType<string>()];
+    public List<string> ServerProblems =>
+    [
+        .. policy.Unresolved.Select(server => $"{server} has a name that does not resolve"),
+        .. servers.Values.Select(server => server.Problem).OfType<string>(),
+    ];
 
     private TimeSpan Now => Stopwatch.GetElapsedTime(started);
 
-    /// <summary>Finds this end's candidates. A server that is silent for two seconds is left out.</summary>
-    public List<Candidate> Gather()
+    /// <summary>Asks the servers for addresses. One that is silent for two seconds is left out.</summary>
+    public void AskServers() => RunUntil(() => servers.Values.All(server => server.IsSettled), GatherTimeout);
+
+    /// <summary>Finds this end's candidates.</summary>
+    public List<Candidate> Gather(ICandidateFilter filter)
     {
-        RunUntil(() => servers.Values.All(server => server.IsSettled), GatherTimeout);
+        AskServers();
         var relayed = Rank(CandidateKind.Relayed, servers.Values.Select(server => server.Relayed));
         if (policy.IsRelayOnly) return [.. relayed];
 
-        var hosts = Rank(CandidateKind.Host, port.ListAddresses().Where(policy.IsAllowed).Take(MaxHostCandidates));
+        var hosts = Rank(CandidateKind.Host, port.ListAddresses().Where(filter.MayTell).Take(MaxHostCandidates));
         var reflexive = Rank(CandidateKind.ServerReflexive, servers.Values.Select(server => server.Mapped));
-        return [.. hosts.Concat(reflexive).Concat(relayed).DistinctBy(candidate => candidate.Address)];
+        var direct = hosts.Concat(reflexive.Where(candidate => filter.MayTell(candidate.Address)));
+        return [.. direct.Concat(relayed).DistinctBy(candidate => candidate.Address)];
     }
 
-    /// <summary>Checks paths until both ends have agreed on one.</summary>
-    /// <returns>False if none has worked in time.</returns>
-    public bool Connect(
-        IceCredentials local, IceCredentials remote, IEnumerable<Candidate> candidates, bool isControlling, TimeSpan timeout)
+    /// <summary>Sets up the checks of the other end's candidates.</summary>
+    /// <returns>The number of candidates that will be checked.</returns>
+    public int BeginChecks(
+        IceCredentials local, IceCredentials remote, bool isControlling, IEnumerable<Candidate> candidates, ICandidateFilter filter)
     {
         core = new IceCore(local, remote, isControlling, CreateId, (path, message) => SendOver(path, message));
-        foreach (var candidate in candidates.Where(one => policy.IsAllowed(one.Address)).Take(MaxRemoteCandidates))
+        var usable = candidates.Where(candidate => filter.MayCheck(candidate.Address)).Take(MaxRemoteCandidates).ToList();
+        foreach (var server in servers.Values)
+        {
+            if (filter.Source is { } source) server.Permit(source);
+        }
+
+        foreach (var candidate in usable)
         {
             if (!policy.IsRelayOnly) core.AddPath(new IcePath(candidate.Address), candidate);
             foreach (var (address, server) in servers)
@@ -92,24 +113,34 @@ internal sealed class IceAgent : IDisposable
             }
         }
 
-        return RunUntil(() => selected is not null, timeout);
+        return usable.Count;
     }
 
-    /// <summary>Runs the timers, and waits for a datagram of any kind.</summary>
-    /// <returns>Whether <see cref="Receive"/> has something to look at.</returns>
+    /// <summary>Checks paths until both ends have agreed on one.</summary>
+    /// <returns>False if none has worked in time.</returns>
+    public bool Connect(TimeSpan timeout) => RunUntil(() => selected is not null, timeout);
+
+    /// <summary>Runs the timers, and waits for the other end's next datagram. It may return before its timeout.</summary>
+    /// <returns>Whether one has come.</returns>
     /// <exception cref="IOException">The path is dead.</exception>
     public bool Wait(TimeSpan timeout)
     {
         Tick();
-        return waiting.Count > 0 || port.Wait(timeout);
+        for (var reads = 0; reads < MaxReads && waiting.Count == 0; reads++)
+        {
+            if (!port.Wait(reads == 0 ? timeout : TimeSpan.Zero)) break;
+            ReadSocket();
+        }
+
+        return waiting.Count > 0;
     }
 
-    /// <summary>Reads the other end's next datagram, and handles STUN meanwhile. It may return before its timeout.</summary>
+    /// <summary>Reads the other end's next datagram. It may return before its timeout.</summary>
     /// <returns>The length, or -1 if none has come.</returns>
     /// <exception cref="IOException">The path is dead.</exception>
     public int Receive(Span<byte> datagram, TimeSpan timeout)
     {
-        if (waiting.Count == 0 && Wait(timeout < IceCore.Pace ? timeout : IceCore.Pace)) ReadSocket();
+        if (waiting.Count == 0) Wait(timeout < IceCore.Pace ? timeout : IceCore.Pace);
         return waiting.TryDequeue(out var next) && next.AsSpan().TryCopyTo(datagram) ? next.Length : -1;
     }
 
@@ -125,7 +156,15 @@ internal sealed class IceAgent : IDisposable
     public void Dispose()
     {
         selected = null;
+        core = null;
         foreach (var server in servers.Values) server.Release();
+        // An allocation that is not given back counts against the quota for ten minutes.
+        for (var deadline = Now + ReleaseTimeout; Now < deadline && servers.Values.Any(server => server.MayHoldAllocation);)
+        {
+            foreach (var server in servers.Values) server.Tick(Now);
+            if (port.Wait(IceCore.Pace)) ReadSocket();
+        }
+
         port.Dispose();
     }
 
@@ -157,7 +196,13 @@ internal sealed class IceAgent : IDisposable
         aborted.ThrowIfCancellationRequested();
         if (isClosed) throw new IOException("the DTLS session is closed");
         var now = Now;
-        foreach (var server in servers.Values) server.Tick(now);
+        directSince = selected is { Relay: null } ? directSince ?? now : null;
+        foreach (var server in servers.Values)
+        {
+            if (now - directSince > ReleaseDelay) server.Release();
+            server.Tick(now);
+        }
+
         if (core is null) return;
         core.Tick(now);
         if (core.HasLostConsent(now))

@@ -39,6 +39,7 @@ internal sealed class IceServerCore(IceServer server, Func<UInt128> createId, Ac
     private TimeSpan nextRetry;
     private TimeSpan refreshDue;
     private string? refusal;
+    private bool isReleased;
 
     /// <summary>The socket's address as the server sees it, or null.</summary>
     public IPEndPoint? Mapped { get; private set; }
@@ -48,6 +49,9 @@ internal sealed class IceServerCore(IceServer server, Func<UInt128> createId, Ac
 
     /// <summary>Whether the server has given all that it will.</summary>
     public bool IsSettled => refusal is not null || (server.Username is null ? Mapped : Relayed) is not null;
+
+    /// <summary>Whether the server has an allocation for the socket, or has been asked for one.</summary>
+    public bool MayHoldAllocation => Relayed is not null || request?.Method == StunMethod.Allocate;
 
     /// <summary>Says why the server has not given what it was asked for, or returns null.</summary>
     public string? Problem => IsSettled ? refusal : $"{server} does not answer";
@@ -59,7 +63,10 @@ internal sealed class IceServerCore(IceServer server, Func<UInt128> createId, Ac
             .Add(StunAttribute.Data, datagram.ToArray()));
 
     /// <summary>Has the server pass on what comes from an address, from now on.</summary>
-    public void Permit(IPAddress peer) => permissionsDue.TryAdd(peer, TimeSpan.Zero);
+    public void Permit(IPAddress peer)
+    {
+        if (peer.AddressFamily == Relayed?.Address.AddressFamily) permissionsDue.TryAdd(peer, TimeSpan.Zero);
+    }
 
     /// <summary>Sends the next request, or repeats the last.</summary>
     public void Tick(TimeSpan now)
@@ -82,16 +89,12 @@ internal sealed class IceServerCore(IceServer server, Func<UInt128> createId, Ac
         Tick(now);
     }
 
-    /// <summary>Gives the allocation back. If the request is lost, the allocation expires.</summary>
-    public void Release()
-    {
-        if (Relayed is null) return;
-        Relayed = null;
-        send(StunCodec.Encode(CreateRequest(StunMethod.Refresh).Add(StunAttribute.Lifetime, 0), challenge?.Key));
-    }
+    /// <summary>Makes the next request the last one, which gives the allocation back.</summary>
+    public void Release() => isReleased = true;
 
     private StunMessage? CreateNextRequest(TimeSpan now)
     {
+        if (isReleased) return Relayed is null ? null : CreateRequest(StunMethod.Refresh).Add(StunAttribute.Lifetime, 0);
         if (refusal is not null) return null;
         if (Mapped is null) return CreateRequest(StunMethod.Binding);
         if (server.Username is null) return null;
@@ -144,6 +147,12 @@ internal sealed class IceServerCore(IceServer server, Func<UInt128> createId, Ac
         {
             // A forbidden peer costs only its own paths.
             permissionsDue[peer.Address] = now + PermissionInterval;
+            return;
+        }
+
+        if (asked.FindNumber(StunAttribute.Lifetime) == 0)
+        {
+            Relayed = null;
             return;
         }
 

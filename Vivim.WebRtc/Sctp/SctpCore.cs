@@ -58,6 +58,8 @@ internal sealed class SctpCore
     {
         if (EndReason is not null || !HasValidTag(packet)) return;
         var hasData = false;
+        // A SACK may cost a walk over all outstanding chunks, and the last one says all.
+        var lastSack = packet.Chunks.LastOrDefault(chunk => chunk is SackChunk);
         foreach (var chunk in packet.Chunks)
         {
             if (chunk is DataChunk data && IsEstablished)
@@ -65,7 +67,7 @@ internal sealed class SctpCore
                 Receiver.Accept(data, now);
                 hasData = true;
             }
-            else
+            else if (chunk is not SackChunk || ReferenceEquals(chunk, lastSack))
             {
                 ReceiveControl(chunk, now);
             }

@@ -15,6 +15,7 @@ internal static class SdpCodec
     private const string ChannelFormat = "webrtc-datachannel";
     private const string Hash = "sha-256 ";
     private const int MaxTokenLength = 256;
+    private const int MinMessageBytes = 1_024;
 
     private static readonly Dictionary<string, CandidateKind> CandidateKinds = new(StringComparer.Ordinal)
     {
@@ -74,9 +75,11 @@ internal static class SdpCodec
             IsIceLite = attributes.Contains("ice-lite"),
             UsesSctpMap = format != ChannelFormat,
         };
-        return ulong.TryParse(attributes["max-message-size"].LastOrDefault(), CultureInfo.InvariantCulture, out var size)
-            ? description with { MaxMessageBytes = (int)Math.Min(size, int.MaxValue) }
-            : description;
+        var limit = attributes["max-message-size"].LastOrDefault();
+        if (!ulong.TryParse(limit, CultureInfo.InvariantCulture, out var size)) return description;
+        return size is > 0 and < MinMessageBytes
+            ? throw new MalformedException($"a=max-message-size must be 0 or at least {MinMessageBytes}")
+            : description with { MaxMessageBytes = (int)Math.Min(size, int.MaxValue) };
     }
 
     private static string EncodeCandidate(Candidate candidate, int index)

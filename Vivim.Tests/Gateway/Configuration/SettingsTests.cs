@@ -184,6 +184,7 @@ public sealed class SettingsTests : IDisposable
     [InlineData("ice.servers = \"turns:example.org?transport=udp\"", "URLs such as stun:example.org")]
     [InlineData("ice.servers = \"turn:example.org\"", "needs its static-auth-secret")]
     [InlineData("ice { servers = \"stun:example.org\", relay-only = true }", "name a turn: server")]
+    [InlineData("peers { listen = \"/webrtc\", transports = tcp }", "needs webrtc among the transports")]
     [InlineData("peers.webrtc.ports = 50000", "such as 50000-50255")]
     [InlineData("peers.webrtc.ports = \"50255-50000\"", "such as 50000-50255")]
     [InlineData("peers.listen = \"/ip4/0.0.0.0/udp/1/webrtc\"", "/ip4/0.0.0.0/tcp/4005/http/webrtc")]

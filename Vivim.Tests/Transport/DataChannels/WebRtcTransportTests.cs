@@ -13,8 +13,7 @@ namespace Vivim.Tests.Transport.DataChannels;
 
 public sealed class WebRtcTransportTests : IAsyncLifetime, IAsyncDisposable
 {
-    /// <summary>An offer without a candidate, so that the node sends nothing anywhere.</summary>
-    private static readonly string Offer = SdpCodec.Encode(SdpCodec.Decode(SdpCodecTests.Offer) with { Candidates = [] });
+    private static readonly string Offer = SdpCodecTests.CreateIdleOffer("user");
 
     private readonly TransportLab lab = new();
     private readonly HttpClient http = new(new SocketsHttpHandler { UseProxy = false });
@@ -127,12 +126,46 @@ public sealed class WebRtcTransportTests : IAsyncLifetime, IAsyncDisposable
         var statuses = new List<int>();
         for (var i = 0; i < 5; i++)
         {
-            var response = await http.PostAsync(GetUrl(peer), new StringContent(Offer.Replace("Qx7/", $"user{i}")));
+            var response = await http.PostAsync(GetUrl(peer), new StringContent(SdpCodecTests.CreateIdleOffer($"user{i}")));
             statuses.Add((int)response.StatusCode);
         }
 
         Assert.Equal([201, 201, 201, 503, 503], statuses);
         Assert.Equal(3, CountAssociations(peer));
+    }
+
+    [Fact]
+    public async Task In_a_full_node_an_offer_displaces_a_stranger_and_never_a_protected_peer()
+    {
+        var few = WebRtcSettings.Default with { Options = AssociationPair.Options with { MaxAssociations = 4 } };
+        var listener = await lab.Start(settings => settings with { WebRtc = few }, Link.WebRtc);
+        var wanted = await lab.Start();
+        listener.Book.SetWanted(wanted.Id, isWanted: true);
+        var kept = await wanted.Connect(listener);
+        await TestPeer.EchoOver(kept, [1]);
+
+        for (var i = 0; i < 5; i++)
+        {
+            var response = await http.PostAsync(GetUrl(listener), new StringContent(SdpCodecTests.CreateIdleOffer($"user{i}")));
+            Assert.Equal(HttpStatusCode.Created, response.StatusCode);
+        }
+
+        var newcomer = await (await lab.Start()).Connect(listener);
+        Assert.Equal([2], await TestPeer.EchoOver(newcomer, [2]));
+        Assert.Equal([3], await TestPeer.EchoOver(kept, [3]));
+        Assert.Equal(3, CountAssociations(listener));
+    }
+
+    [Fact]
+    public void Offers_can_aim_only_so_many_checks_at_a_third_party()
+    {
+        var budget = OriginFilter.CreateBudget(new VirtualTime());
+        var filter = new OriginFilter("203.0.113.9", budget);
+
+        Assert.Equal(256, Enumerable.Range(0, 1_000).Count(_ => filter.MayCheck(IPEndPoint.Parse("198.51.100.1:5000"))));
+        Assert.False(new OriginFilter("203.0.113.10", budget).MayCheck(IPEndPoint.Parse("198.51.100.1:5001")));
+        Assert.True(new OriginFilter("198.51.100.1", budget).MayCheck(IPEndPoint.Parse("198.51.100.1:5001")));
+        Assert.False(filter.MayCheck(IPEndPoint.Parse("203.0.113.9:53")));
     }
 
     private static Uri GetUrl(TestPeer peer) => new($"http://{HostAddress.Parse(peer.Address)!.Authority}/");

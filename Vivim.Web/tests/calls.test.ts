@@ -20,6 +20,7 @@ import {
   MessageEventSchema,
   MessageType,
 } from "../src/gen/vivim/v1/message_pb.js";
+import { coalesce } from "../src/messages/coalesce.ts";
 import { validateEvent } from "../src/messages/events/rules.ts";
 import { Invalid, toHex } from "../src/protocol/encoding.ts";
 
@@ -150,22 +151,27 @@ test("a box opens only for its session, from its sender, in its call", async () 
   const to = { person: "ben", session: toHex(key.publicKey) };
   const route = { call: CALL, from: { person: "ann", session: "ann1" }, to };
   const box = await sealNegotiation(route, OFFER);
-  assert.equal((await openNegotiation(route, box, key))?.description.value, SDP);
-  assert.equal(await openNegotiation(route, box, otherKey), undefined);
+  const otherBox = await sealNegotiation(
+    { ...route, to: { person: "cleo", session: toHex(otherKey.publicKey) } },
+    ANSWER,
+  );
+  assert.equal((await openNegotiation(route, [otherBox, box], key))?.description.value, SDP);
+  assert.equal(await openNegotiation(route, [box], otherKey), undefined);
+  assert.equal(await openNegotiation(route, [box, box, box, box], key), undefined);
   const others = [
     { call: "d".repeat(64) },
     { from: { person: "eve", session: "ann1" } },
     { from: { person: "ann", session: "ann2" } },
     { to: { ...to, person: "eve" } },
   ];
-  for (const other of others) assert.equal(await openNegotiation({ ...route, ...other }, box, key), undefined);
+  for (const other of others) assert.equal(await openNegotiation({ ...route, ...other }, [box], key), undefined);
 
   const random = createRandom(1);
   for (let round = 0; round < 60; round++) {
     const altered = structuredClone(box);
     const bytes = [altered.ciphertext, altered.keys[0]!.kemOutput, altered.keys[0]!.ciphertext][round % 3]!;
     bytes[random(bytes.length)]! ^= 1 + random(255);
-    assert.equal(await openNegotiation(route, altered, key), undefined);
+    assert.equal(await openNegotiation(route, [altered], key), undefined);
   }
 });
 
@@ -202,7 +208,18 @@ test("a caller stops when all have declined, when nobody answers, and when the n
 });
 
 test("a path that never works or goes silent ends the call, and one that recovers does not", () => {
-  assert.ok(seat("ann", "ben").tick(29_000).includes("end unconnectable"));
+  const mute = seat("ann", "ben");
+  assert.deepEqual(mute.receive([signal("ann", JOIN, START_MS + 30_000)], START_MS + 30_000), []);
+  assert.ok(mute.tick(45_000).includes("end unresponsive"));
+  const abandoned = seat("ann", "ben");
+  abandoned.receive([negotiate("ann", OFFER)]);
+  assert.ok(
+    abandoned.receive([signal("ann", LEAVE, START_MS + 25_000)], START_MS + 25_000).includes("end unconnectable"),
+  );
+  const slow = seat("ann", "ben");
+  slow.receive([negotiate("ann", OFFER)], START_MS + 10_000);
+  assert.deepEqual(slow.tick(37_000), []);
+  assert.ok(slow.tick(38_000).includes("end unconnectable"));
   assert.ok(describe(seat("ann", "ben").machine.changePath("ann", "unproven", START_MS)).includes("end unproven"));
 
   const { machine, tick } = seat("ann", "ben");
@@ -342,6 +359,19 @@ test("readers refuse a call's events that break the rules", () => {
   for (const draft of valid) assert.doesNotThrow(() => validate(draft, false));
   for (const draft of valid) assert.throws(() => validate(draft, true), Invalid);
   for (const draft of faulty) assert.throws(() => validate(draft, false), Invalid);
+});
+
+test("a burst of changes during a read causes one more, also if that read fails", async () => {
+  const blocked = Promise.withResolvers<void>();
+  let runs = 0;
+  const read = coalesce(() => (++runs === 1 ? blocked.promise : Promise.resolve()));
+  const first = read();
+  await Promise.resolve();
+  const burst = Array.from({ length: 100 }, read);
+  blocked.reject(new Error("down"));
+  await assert.rejects(first);
+  await Promise.all(burst);
+  assert.equal(runs, 2);
 });
 
 test("a length has minutes, and hours if it needs them", () => {

@@ -26,12 +26,15 @@ export function CallPanel({ call }: { call: Call }): ReactNode {
       ref={panel}
       tabIndex={-1}
       aria-label="Call"
-      className={cn("flex flex-col gap-3 p-3 outline-none", isLarge && "fixed inset-0 rounded-none!")}
+      className={cn(
+        "flex flex-col gap-3 p-3 outline-none",
+        isLarge ? "fixed inset-0 rounded-none!" : "max-h-[calc(100dvh-9rem)]",
+      )}
       onKeyDown={({ key }) => key === "Escape" && setIsLarge(false)}
     >
       <div className="flex items-center gap-2 ps-1 text-sm">
         <p role="status" className="font-semibold">
-          {describeStatus(view)}
+          {describeStatus(view, call.isCaller)}
         </p>
         {connectedMs !== undefined && (
           <p role="timer" className="text-muted-foreground tabular-nums">
@@ -52,7 +55,7 @@ export function CallPanel({ call }: { call: Call }): ReactNode {
         aria-label="People in the call"
         className={cn(
           "grid min-h-0 gap-2",
-          isLarge ? "grow auto-rows-fr" : "auto-rows-[7rem]",
+          isLarge ? "grow auto-rows-fr" : "auto-rows-[minmax(0,7rem)]",
           peers.length === 0 ? "grid-cols-1" : "grid-cols-2",
           isLarge && peers.length === 1 && "portrait:grid-cols-1",
         )}
@@ -87,9 +90,9 @@ export function CallPanel({ call }: { call: Call }): ReactNode {
   );
 }
 
-function describeStatus({ peers, connectedMs }: CallView): string {
+function describeStatus({ peers, connectedMs }: CallView, isCaller: boolean): string {
   if (peers.some(({ state }) => state === "connected")) return "Connected";
   if (peers.some(({ state }) => state === "interrupted")) return "Reconnecting…";
   if (connectedMs !== undefined) return "Waiting…";
-  return peers.length > 0 ? "Connecting…" : "Calling…";
+  return isCaller && peers.length === 0 ? "Calling…" : "Connecting…";
 }

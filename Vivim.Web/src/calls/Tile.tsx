@@ -13,6 +13,7 @@ const NOTES: Partial<Record<Peer["state"], string>> = {
   connecting: "Connecting…",
   interrupted: "Reconnecting…",
   closing: "Leaving…",
+  unresponsive: "Does not respond",
   unconnectable: "Could not connect",
   lost: "Connection lost",
   unproven: "Wrong certificate",
@@ -25,7 +26,7 @@ export function Tile({ feed: { person, audio, video, isMuted }, state, isLarge }
   const audioRef = useTrack(audio);
   const videoRef = useTrack(video);
   return (
-    <li className="relative flex items-center justify-center overflow-hidden rounded-xl bg-muted pb-5">
+    <li className="relative flex items-center justify-center overflow-hidden rounded-xl bg-muted pb-8">
       {audio && <audio ref={audioRef} autoPlay />}
       {video ? (
         <video
@@ -42,10 +43,12 @@ export function Tile({ feed: { person, audio, video, isMuted }, state, isLarge }
       ) : (
         <Avatar did={person} className={isLarge ? "size-24" : "size-12"} />
       )}
-      {note && <p className="absolute top-1 rounded-full bg-card px-2 text-xs">{note}</p>}
-      <div className="absolute start-1 bottom-1 flex max-w-[calc(100%-0.5rem)] items-center gap-1 rounded-lg bg-card px-2 text-xs">
-        {isMuted && <MicOff role="img" aria-label="Muted" className="size-3.5 shrink-0" />}
-        {state ? <Name did={person} /> : <span className="font-semibold">You</span>}
+      {isMuted && (
+        <MicOff role="img" aria-label="Muted" className="absolute end-1 top-1 size-6 rounded-full bg-card p-1" />
+      )}
+      {note && <p className="absolute start-1 top-1 rounded-full bg-card px-2 text-xs">{note}</p>}
+      <div className="absolute start-1 bottom-1 max-w-[calc(100%-0.5rem)] rounded-lg bg-card px-2 text-xs">
+        {state ? <Name did={person} isStacked={!isLarge} /> : <span className="font-semibold">You</span>}
       </div>
     </li>
   );

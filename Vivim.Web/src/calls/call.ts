@@ -4,6 +4,7 @@ import { createStore } from "../device/store.ts";
 import { subscribe } from "../device/tabs.ts";
 import { CallSignalKind } from "../gen/vivim/v1/message_pb.js";
 import type { GetIceServersResponse } from "../gen/vivim/v1/messaging_pb.js";
+import { coalesce } from "../messages/coalesce.ts";
 import type { Opener } from "../messages/database.ts";
 import type { Message } from "../messages/events/view.ts";
 import { listMembers } from "../messages/history.ts";
@@ -43,25 +44,28 @@ const CREDENTIAL_MARGIN_MS = 60_000;
 /** This tab's stay in a call. It begins at once. */
 export class Call {
   readonly message: Message;
+  readonly isCaller: boolean;
   readonly view = createStore<CallView | undefined>(undefined);
   readonly #key: Opener;
   readonly #self: Party;
   readonly #machine: CallMachine;
   readonly #onEnd: (notice: Notice) => void;
   readonly #links = new Map<string, Link>();
+  /** What waits to be sent, by person. */
+  readonly #drafts = new Map<string, { to: Party; draft: NegotiationDraft }>();
   readonly #stopped = new AbortController();
   #tracks: Tracks;
   #ice: GetIceServersResponse;
   #counter = 0;
   #seen = new Set<string>();
-  #reading: Promise<unknown> = Promise.resolve();
-  #isReadDue = false;
   #sending: Promise<unknown> = Promise.resolve();
   #isJoinDue = false;
+  #areDraftsDue = false;
   #failure: Notice | undefined;
 
   constructor({ message, isCaller, key, tracks, ice, onEnd }: CallOptions) {
     this.message = message;
+    this.isCaller = isCaller;
     this.#key = key;
     this.#tracks = tracks;
     this.#ice = ice;
@@ -73,10 +77,8 @@ export class Call {
     const tick = () => this.#apply(this.#machine.tick(readClock()));
     const timer = setInterval(tick, TICK_MS);
     signal.addEventListener("abort", () => clearInterval(timer));
-    signal.addEventListener(
-      "abort",
-      subscribe("messagesChanged", () => this.#scheduleRead()),
-    );
+    const read = coalesce(() => this.#read().catch(console.warn));
+    signal.addEventListener("abort", subscribe("messagesChanged", read));
     addEventListener("pagehide", () => this.leave(), { signal });
     tick();
   }
@@ -104,15 +106,7 @@ export class Call {
     this.#show();
   }
 
-  /** However many changes come, one read runs and at most one waits. */
-  #scheduleRead(): void {
-    if (this.#isReadDue) return;
-    this.#isReadDue = true;
-    this.#reading = this.#reading.then(() => this.#read()).catch(console.warn);
-  }
-
   async #read(): Promise<void> {
-    this.#isReadDue = false;
     const [stored, members] = await Promise.all([listSignals(this.message), listMembers(this.message.conversation)]);
     const added = await Promise.all(stored.filter(({ id }) => !this.#seen.has(id)).map((one) => this.#open(one)));
     this.#seen = new Set(stored.map(({ id }) => id));
@@ -123,7 +117,7 @@ export class Call {
 
   async #open(signal: Signal): Promise<Signal> {
     const route = { call: this.message.id, from: signal, to: this.#self };
-    return { ...signal, negotiation: signal.box && (await openNegotiation(route, signal.box, this.#key)) };
+    return { ...signal, negotiation: await openNegotiation(route, signal.boxes ?? [], this.#key) };
   }
 
   #apply(effects: Effect[]): void {
@@ -141,6 +135,7 @@ export class Call {
         return this.#links.get(effect.person)?.negotiate(effect.negotiation);
       case "close":
         this.#links.get(effect.person)?.close();
+        this.#drafts.delete(effect.person);
         return void this.#links.delete(effect.person);
       case "report": {
         const value = { target: this.message.id, outcome: effect.outcome, durationS: effect.durationS };
@@ -173,7 +168,7 @@ export class Call {
     const configuration: RTCConfiguration = { iceServers: servers, iceTransportPolicy: isRelayOnly ? "relay" : "all" };
     try {
       const link = new Link(configuration, this.#tracks, isOfferer, {
-        onNegotiation: (draft) => this.#enqueue(() => this.#sendNegotiation(peer, draft)),
+        onNegotiation: (draft) => this.#addDraft(peer, draft),
         onPath: (event) => this.#apply(this.#machine.changePath(peer.person, event, readClock())),
         onMedia: () => this.#show(),
       });
@@ -184,14 +179,29 @@ export class Call {
     }
   }
 
-  async #sendNegotiation(to: Party, draft: NegotiationDraft): Promise<void> {
-    if (this.#stopped.signal.aborted) return;
-    const box = await sealNegotiation({ call: this.message.id, from: this.#self, to }, draft);
-    await this.#send(CallSignalKind.NEGOTIATE, box);
+  /** Every member reads every signal, so all that has gathered during one leaves as the next. */
+  #addDraft(to: Party, { description, candidates = [] }: NegotiationDraft): void {
+    const earlier = this.#drafts.get(to.person)?.draft;
+    const draft = {
+      description: earlier?.description ?? description,
+      candidates: [...(earlier?.candidates ?? []), ...candidates],
+    };
+    this.#drafts.set(to.person, { to, draft });
+    if (this.#areDraftsDue) return;
+    this.#areDraftsDue = true;
+    this.#enqueue(() => this.#sendDrafts());
   }
 
-  #send(kind: CallSignalKind, box?: Signal["box"]): Promise<void> {
-    return sendSignal(this.message, { session: this.#key.publicKey, counter: ++this.#counter, kind, box });
+  async #sendDrafts(): Promise<void> {
+    const route = { call: this.message.id, from: this.#self };
+    const boxes = [...this.#drafts.values()].map(({ to, draft }) => sealNegotiation({ ...route, to }, draft));
+    this.#drafts.clear();
+    this.#areDraftsDue = false;
+    if (boxes.length > 0) await this.#send(CallSignalKind.NEGOTIATE, await Promise.all(boxes));
+  }
+
+  #send(kind: CallSignalKind, boxes?: Signal["boxes"]): Promise<void> {
+    return sendSignal(this.message, { session: this.#key.publicKey, counter: ++this.#counter, kind, boxes });
   }
 
   /** Signals must reach the log in the order of their counters. */

@@ -3,6 +3,7 @@ import { requireSession } from "../device/device.ts";
 import { createStore } from "../device/store.ts";
 import { subscribe } from "../device/tabs.ts";
 import { CircleKind, CircleRole, type Roster } from "../gen/vivim/v1/circle_pb.js";
+import { coalesce } from "../messages/coalesce.ts";
 import type { Message } from "../messages/events/view.ts";
 import { type Conversation, listCalls, listConversations } from "../messages/history.ts";
 import { type Invitation, RING_MS, Ringer } from "./ringing.ts";
@@ -19,15 +20,14 @@ const CHECK_MS = 1_000;
 let ringer: Ringer | undefined;
 let invitations: Incoming[] = [];
 let timer: number | undefined;
-let reading: Promise<unknown> = Promise.resolve();
-let isReadDue = false;
 
 /** Starts to watch, unless it has started. */
 export function watchCalls(): void {
   if (ringer) return;
   ringer = new Ringer(requireSession().did);
-  subscribe("messagesChanged", scheduleRead);
-  scheduleRead();
+  const refresh = coalesce(() => read().catch(console.warn));
+  subscribe("messagesChanged", refresh);
+  void refresh();
 }
 
 /** Stops a call's ringing in this tab. */
@@ -36,14 +36,7 @@ export function silence(id: string): void {
   ring();
 }
 
-function scheduleRead(): void {
-  if (isReadDue) return;
-  isReadDue = true;
-  reading = reading.then(read).catch(console.warn);
-}
-
 async function read(): Promise<void> {
-  isReadDue = false;
   const lists = await Promise.all((await listConversations()).map(listInvitations));
   invitations = lists.flat().sort((a, b) => a.timeMs - b.timeMs);
   ring();

@@ -5,8 +5,11 @@ import { MAX_CANDIDATES, validateNegotiation } from "./negotiation.ts";
 import { RING_MS } from "./ringing.ts";
 import { isFresh, type Party, Seats, type Signal } from "./seats.ts";
 
-/** Why a connection has ended: the other side has left, was never reached, went silent, or has a wrong certificate. */
-export type Loss = "over" | "unconnectable" | "lost" | "unproven";
+/**
+ * Why a connection has ended: the other side has left, has sent no description, was never reached, can no longer be
+ * reached, or has a wrong certificate.
+ */
+export type Loss = "over" | "unresponsive" | "unconnectable" | "lost" | "unproven";
 
 /** Why a stay has ended. "unsent" means that its join has not reached the conversation. */
 export type Ending = Loss | "left" | "unanswered" | "declined" | "full" | "moved" | "removed" | "unsent";
@@ -41,6 +44,9 @@ export type Stay = { call: string; self: Party; isCaller: boolean; startMs: numb
 
 const RENEW_MS = 15_000;
 const CONNECT_MS = 28_000;
+
+/** A description passes through two outboxes and the log, which takes a busy device a while. */
+const DESCRIPTION_MS = 45_000;
 
 /** A browser notices silence after 5 to 7 s, so a dead path ends well within 30 s. */
 const INTERRUPTED_MS = 15_000;
@@ -99,7 +105,7 @@ export class CallMachine {
       for (const signal of admitted) this.#check(signal, this.#seat(signal, nowMs));
       this.#matchPeersToSeats(nowMs);
       for (const signal of admitted.filter(({ kind }) => kind === CallSignalKind.NEGOTIATE)) {
-        this.#check(signal, this.#negotiate(signal));
+        this.#check(signal, this.#negotiate(signal, nowMs));
       }
     });
   }
@@ -140,7 +146,10 @@ export class CallMachine {
     change();
     this.#seats.expire(nowMs);
     this.#matchPeersToSeats(nowMs);
-    for (const peer of this.#peers.values()) if (isOpen(peer) && nowMs >= peer.deadlineMs) this.#drop(peer);
+    for (const peer of this.#peers.values()) {
+      if (!isOpen(peer) || nowMs < peer.deadlineMs) continue;
+      this.#drop(peer, peer.state === "connecting" && peer.counter === 0 ? "unresponsive" : undefined);
+    }
     const ending = this.#findEnding(nowMs);
     if (ending) this.#end(ending, nowMs);
     return this.#effects.splice(0);
@@ -175,13 +184,13 @@ export class CallMachine {
     for (const peer of this.#peers.values()) {
       if (this.#seats.holds(peer)) continue;
       // Somebody who leaves after a long wait has given up on the same path as this side.
-      const hasWaited = peer.state !== "connected" && nowMs >= peer.deadlineMs - CONNECT_MS / 2;
+      const hasWaited = peer.counter > 0 && nowMs >= peer.deadlineMs - CONNECT_MS / 2;
       if (isOpen(peer)) this.#drop(peer, hasWaited ? undefined : "over");
       this.#peers.delete(peer.person);
     }
     for (const party of this.#seats.list()) {
       if (party.person === self.person || this.#peers.has(party.person)) continue;
-      const deadlineMs = nowMs + CONNECT_MS;
+      const deadlineMs = nowMs + DESCRIPTION_MS;
       this.#peers.set(party.person, { ...party, state: "connecting", deadlineMs, counter: 0, candidates: 0 });
       this.#effects.push({ kind: "open", peer: party, isOfferer: this.#isOfferer(party) });
     }
@@ -192,7 +201,7 @@ export class CallMachine {
   }
 
   /** A connection takes one description, so its fingerprint can never be replaced. */
-  #negotiate({ person, session, counter, negotiation }: Signal): Refusal | undefined {
+  #negotiate({ person, session, counter, negotiation }: Signal, nowMs: number): Refusal | undefined {
     const peer = this.#peers.get(person);
     if (this.#hasEnded || !negotiation || peer?.session !== session || !isOpen(peer)) return "other-session";
     const { description, candidates } = negotiation;
@@ -205,6 +214,8 @@ export class CallMachine {
       if (error instanceof Invalid) return "malformed";
       throw error;
     }
+    // The path can be tried only from now on.
+    if (description.case && peer.state === "connecting") peer.deadlineMs = nowMs + CONNECT_MS;
     peer.counter = counter;
     peer.candidates += candidates.length;
     this.#effects.push({ kind: "negotiate", person, negotiation });

@@ -5,10 +5,10 @@ import { x25519 } from "@noble/curves/ed25519.js";
 import type { SealedBox } from "../gen/vivim/v1/circle_pb.js";
 import { type CallNegotiation, CallNegotiationSchema } from "../gen/vivim/v1/message_pb.js";
 import { parse } from "../messages/bytes.ts";
-import { importOpener, open, seal } from "../messages/crypto/boxes.ts";
+import { identify, importOpener, open, seal } from "../messages/crypto/boxes.ts";
 import type { Opener } from "../messages/database.ts";
-import { concat, ensure, fromHex, Invalid, text, utf8 } from "../protocol/encoding.ts";
-import type { Party } from "./seats.ts";
+import { concat, ensure, equal, fromHex, Invalid, text, utf8 } from "../protocol/encoding.ts";
+import { MAX_SEATS, type Party } from "./seats.ts";
 
 /** A negotiation that is to be sent. */
 export type NegotiationDraft = MessageInitShape<typeof CallNegotiationSchema>;
@@ -19,7 +19,7 @@ export type Route = { call: string; from: Party; to: Party };
 /** The most candidates that one side of a connection may name. */
 export const MAX_CANDIDATES = 48;
 
-const MAX_BOX_BYTES = 64 * 1024;
+const MAX_BOX_BYTES = 60 * 1024;
 const MAX_SDP_BYTES = 32 * 1024;
 
 /** RFC 8839 §5.1, in printable ASCII and at most some 500 bytes. */
@@ -39,9 +39,15 @@ export function sealNegotiation(route: Route, draft: NegotiationDraft): Promise<
   return seal(encodeRoute(route), plaintext, [fromHex(route.to.session)]);
 }
 
-/** Returns undefined if the box is for another session, has been altered, or was made for another route. */
-export async function openNegotiation(route: Route, box: SealedBox, key: Opener): Promise<CallNegotiation | undefined> {
-  if (box.ciphertext.length > MAX_BOX_BYTES) return undefined;
+/** Opens the box for a session. Returns undefined if there is none, or it is altered or made for another route. */
+export async function openNegotiation(
+  route: Route,
+  boxes: SealedBox[],
+  key: Opener,
+): Promise<CallNegotiation | undefined> {
+  const id = identify(key.publicKey);
+  const box = boxes.find(({ keys: [first] }) => first && equal(first.recipient, id));
+  if (!box || boxes.length >= MAX_SEATS || box.ciphertext.length > MAX_BOX_BYTES) return undefined;
   try {
     const plaintext = await open(encodeRoute(route), box, [key]);
     return plaintext && parse(CallNegotiationSchema, plaintext);

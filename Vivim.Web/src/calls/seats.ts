@@ -13,8 +13,8 @@ export type Signal = Party & {
   kind: CallSignalKind;
   timeMs: number;
   expiresMs: number;
-  box?: SealedBox;
-  /** What the box holds, if it is for this session. */
+  boxes?: SealedBox[];
+  /** What the box for this session holds. */
   negotiation?: CallNegotiation;
 };
 

@@ -10,7 +10,7 @@ import { toHex } from "../protocol/encoding.ts";
 import { type Signal, SIGNAL_LIFETIME_MS } from "./seats.ts";
 
 /** A signal that is to be sent. */
-export type SignalDraft = { session: Uint8Array; counter: number; kind: CallSignalKind; box?: SealedBox };
+export type SignalDraft = { session: Uint8Array; counter: number; kind: CallSignalKind; boxes?: SealedBox[] };
 
 /** The node's time. Calls use no other, since devices' clocks are often minutes off. */
 export const readClock = (): number => toNodeTime(Date.now());
@@ -20,9 +20,9 @@ export async function listSignals(call: Message): Promise<Signal[]> {
   return (await listLoggedChanges(call)).flatMap((record) => {
     const { action, sender: person, expiresMs } = decodeEvent(record);
     if (action.case !== "signal" || record.isByFormerKey) return [];
-    const { target, session, counter, kind, box } = action.value;
+    const { target, session, counter, kind, boxes } = action.value;
     const times = { timeMs: Number(record.sequence / 1_000n), expiresMs: Number(expiresMs) };
-    return { id: record.id, call: target, person, session: toHex(session), counter, kind, box, ...times };
+    return { id: record.id, call: target, person, session: toHex(session), counter, kind, boxes, ...times };
   });
 }
 

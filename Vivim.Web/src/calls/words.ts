@@ -15,6 +15,7 @@ const NOTICES: Record<Ending, Notice> = {
   full: { text: `This call is full. It takes at most ${MAX_SEATS} people.`, isProblem: true },
   removed: { text: "The call has ended, because you are no longer in its conversation.", isProblem: true },
   unsent: { text: "The call could not begin, because the conversation's node does not answer.", isProblem: true },
+  unresponsive: { text: "The call could not connect, because the other side does not respond.", isProblem: true },
   unconnectable: { text: "The call could not connect. A firewall may be in its way.", isProblem: true },
   lost: { text: "The call has ended, because the connection was lost.", isProblem: true },
   unproven: {

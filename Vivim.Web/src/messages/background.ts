@@ -5,6 +5,7 @@ import { toNodeTime } from "../node/clock.ts";
 import { isRetryable, throwLoadError } from "../node/errors.ts";
 import { queryClient } from "../node/query-client.ts";
 import { backOff } from "../node/retry.ts";
+import { coalesce } from "./coalesce.ts";
 import { type Conversation, listCalls, listConversations, listPosts } from "./history.ts";
 import { sync } from "./operations.ts";
 import { messaging } from "./service.ts";
@@ -32,20 +33,25 @@ export function watchMailbox(): void {
   });
 }
 
+/** A call makes many signals, so those that come during one synchronisation share the next. */
 async function follow(onSynchronized: () => void): Promise<void> {
-  const idle = new AbortController();
-  let timer = setTimeout(() => idle.abort(), IDLE_TIMEOUT_MS);
+  const stop = new AbortController();
+  const synchronize = coalesce(() => sync().then(onSynchronized));
+  let last: Promise<void> | undefined;
+  let timer = setTimeout(() => stop.abort(), IDLE_TIMEOUT_MS);
   try {
-    const signals = messaging.watchMailbox({}, { signal: idle.signal, timeoutMs: 0 })[Symbol.asyncIterator]();
+    const signals = messaging.watchMailbox({}, { signal: stop.signal, timeoutMs: 0 })[Symbol.asyncIterator]();
     while (!(await signals.next()).done) {
       clearTimeout(timer);
-      await sync();
-      onSynchronized();
-      timer = setTimeout(() => idle.abort(), IDLE_TIMEOUT_MS);
+      timer = setTimeout(() => stop.abort(), IDLE_TIMEOUT_MS);
+      last = synchronize();
+      last.catch(() => stop.abort());
     }
   } finally {
     clearTimeout(timer);
-    idle.abort();
+    stop.abort();
+    // If its failure has ended the stream, that is the one to report.
+    await last;
   }
 }
 

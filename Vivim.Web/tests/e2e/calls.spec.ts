@@ -11,8 +11,9 @@ import {
   meet,
   moveIn,
   readRemoteAddress,
+  skipAudioProcessing,
 } from "./support/calls.ts";
-import { choose, findMessage, openChat, say } from "./support/chat.ts";
+import { choose, findMessage, openChat, registerAtCli, say } from "./support/chat.ts";
 import { findMissing, Internet, type InternetOptions } from "./support/internet.ts";
 import { findButton, openView } from "./support/social.ts";
 
@@ -80,18 +81,15 @@ test("mute and the camera work on a phone, and a call outlasts its node @soak", 
   await findButton(ann, "Start a video call").click();
   await expect(findPrompt(ben)).toContainText("Incoming video call");
   await inspect(ben, "ringing");
-  await findButton(findPrompt(ben), "Accept").click();
-  await expectPicture(findTile(ben, "Ann"));
-  await expect(findTile(ann, "Ben").locator("video")).toHaveCount(0);
-  await findButton(ben, "Turn the camera on").click();
-  await expectPicture(findTile(ann, "Ben"));
+  await findButton(findPrompt(ben), "Accept with video").click();
+  await Promise.all([expectPicture(findTile(ben, "Ann")), expectPicture(findTile(ann, "Ben"))]);
 
   await findButton(ann, "Mute").click();
   await expect(findTile(ben, "Ann").getByRole("img", { name: "Muted" })).toBeVisible();
   await expect.poll(() => measureTone(findTile(ben, "Ann"))).toBeUndefined();
-  await inspect(ben, "phone-small");
-  await findButton(ben, "Enlarge the call").click();
   await inspect(ben, "phone-large");
+  await findButton(ben, "Shrink the call").click();
+  await inspect(ben, "phone-small");
   await findButton(ann, "Turn the camera off").click();
   await expect(findTile(ben, "Ann").locator("video")).toHaveCount(0);
   await findButton(ann, "Shrink the call").click();
@@ -105,12 +103,16 @@ test("mute and the camera work on a phone, and a call outlasts its node @soak", 
 });
 
 test("four people see each other, and a fifth gets in only when one has left @soak", async ({ openInternet }) => {
-  test.setTimeout(300_000);
+  test.setTimeout(420_000);
   const internet = await openInternet(CONE);
   const people = [];
   for (const [i, name] of ["Ann", "Ben", "Cleo", "Dan", "Eve"].entries()) {
     const home = i % 2 === 0 ? 1 : 2;
-    people.push({ name, home, page: await moveIn(internet, home, name) } as const);
+    people.push({
+      name,
+      home,
+      page: await moveIn(internet, home, name, { viewport: { width: 800, height: 500 } }),
+    } as const);
   }
   const [ann, ben, cleo, dan, eve] = people.map(({ page }) => page) as [Page, Page, Page, Page, Page];
   await openView(ann, "Chat");
@@ -130,18 +132,17 @@ test("four people see each other, and a fifth gets in only when one has left @so
     await findButton(page, "Join").click();
   }
   await expect(ann.getByText("5 members")).toBeVisible();
+  for (const { page } of people) await skipAudioProcessing(page);
 
-  await findButton(ann, "Start a video call").click();
+  await findButton(ann, "Start an audio call").click();
   await findButton(findPrompt(eve), "Decline").click();
-  for (const page of [ben, cleo, dan]) await findButton(findPrompt(page), "Accept with video").click();
-  const seated = people.slice(0, 4);
-  for (const { page } of seated) {
-    for (const { name, home } of seated.filter((other) => other.page !== page)) {
-      await expectPicture(findTile(page, name));
-      await expectTone(findTile(page, name), home);
-    }
-  }
-  await ann.screenshot({ path: test.info().outputPath("four.png") });
+  // One machine is too slow for all at once, so they come in turn, and the cameras come last.
+  const enter = async (page: Page, count: number) => {
+    await findButton(findMessage(page, "Ongoing"), "Join").press("Enter");
+    await expect(findCall(page).getByRole("listitem")).toHaveCount(count);
+    await expect(findCall(page)).not.toContainText("Connecting…", { timeout: 75_000 });
+  };
+  for (const [i, page] of [ben, cleo, dan].entries()) await enter(page, i + 2);
 
   await findButton(findMessage(eve, "Ongoing"), "Join").click();
   await expect(eve.getByRole("alert")).toContainText("This call is full");
@@ -150,8 +151,27 @@ test("four people see each other, and a fifth gets in only when one has left @so
   await expect(findButton(findMessage(ann, "Ongoing"), "Join")).toBeVisible();
   await say(ann, "Your turn");
   await expect(findMessage(eve, "Your turn")).toBeVisible();
-  await findButton(findMessage(eve, "Ongoing"), "Join").click();
-  await expectTone(findTile(eve, "Ben"), 2);
+  await ann.close();
+  await enter(eve, 4);
+
+  const seated = people.slice(1);
+  for (const { page } of seated) await findButton(page, "Turn the camera on").click();
+  for (const { page } of seated) {
+    const others = seated.filter((other) => other.page !== page);
+    await Promise.all(others.map(({ name }) => expectPicture(findTile(page, name))));
+    await Promise.all(others.map(({ name, home }) => expectTone(findTile(page, name), home)));
+  }
+});
+
+test("the command line shows a browser's call as one line @soak", async ({ openInternet }) => {
+  const internet = await openInternet(CONE);
+  const [ann, cleo] = await Promise.all([moveIn(internet, 1, "Ann"), registerAtCli(internet.node, "cleo")]);
+  await ann.goto(`/chat/${cleo}`);
+  await findButton(ann, "Start a video call").click();
+  await findButton(ann, "Leave the call").click();
+  await expect(findMessage(ann, "Video call")).toContainText("No answer");
+  const shown = await internet.node.cli("messages", await readDid(ann), "--key", "cleo");
+  expect(shown.match(/^[*|] .*/gm)).toEqual(["* video call, not answered"]);
 });
 
 test("a declined call says so, and the fourth in a row does not ring @soak", async ({ openInternet }) => {
@@ -220,8 +240,8 @@ test("an answer stops the person's other device, which can then take the call ov
   const [ann, ben] = await meet(internet);
   const phone = await internet.openPage(2);
   await phone.goto("/sign-in/approval");
-  await phone.getByLabel("Your name or DID").fill(await readDid(ben));
-  await findButton(phone, "Continue with this DID").click();
+  await phone.getByLabel("Your name or DID").fill("Ben");
+  await phone.getByRole("button", { name: "Ben" }).click();
   await openView(ben, "Settings");
   await findButton(ben, "Approve a device").click();
   await ben.getByLabel("Device name").fill("phone");

@@ -51,7 +51,10 @@ export function ConversationHeader({ id, roster, canWrite }: Props): ReactNode {
   );
   return (
     <>
-      <ConversationIcon id={id} />
+      {/* A phone needs the room for the name. */}
+      <div className="shrink-0 max-sm:hidden">
+        <ConversationIcon id={id} />
+      </div>
       <div className="min-w-0 grow">
         <h2>
           <ConversationName id={id} roster={roster} />

@@ -56,6 +56,15 @@ export async function meet(internet: Internet, bensOptions?: BrowserContextOptio
   return [ann, ben];
 }
 
+/** Turns off a page's echo cancellation and noise suppression, which one machine cannot do for four people. */
+export function skipAudioProcessing(page: Page): Promise<void> {
+  return page.evaluate(() => {
+    const open = navigator.mediaDevices.getUserMedia.bind(navigator.mediaDevices);
+    const raw = { echoCancellation: false, noiseSuppression: false, autoGainControl: false };
+    navigator.mediaDevices.getUserMedia = (wanted) => open({ ...wanted, audio: wanted?.audio && raw });
+  });
+}
+
 /** Calls from the open chat, and accepts on the other page. */
 export async function callAndAccept(caller: Page, callee: Page): Promise<void> {
   await findButton(caller, "Start an audio call").click();

@@ -29,7 +29,7 @@ const run = promisify(execFile);
 
 /** Says what this machine lacks for the namespaces, or returns undefined. */
 export function findMissing(): string | undefined {
-  const programs = ["turnserver", "ip", "iptables", "curl"];
+  const programs = ["turnserver", "ip", "iptables", "setpriv", "curl"];
   const missing = programs.find((program) => spawnSync("sh", ["-c", `command -v ${program}`]).status !== 0);
   if (missing) return `${missing} is not installed`;
   const canIsolate = process.getuid?.() === 0 && spawnSync("unshare", ["--net", "true"]).status === 0;
@@ -97,6 +97,8 @@ export class Internet {
   #startTurn(): void {
     const addresses = [`--listening-ip=${TURN_HOST}`, `--relay-ip=${TURN_HOST}`, "--no-tls", "--no-dtls", "--no-cli"];
     const access = ["--use-auth-secret", `--static-auth-secret=${this.#secret}`, "--realm=vivim.test"];
+    // A send to a home's own address would fail for want of a route, and coturn then stops relaying for that client.
+    access.push("--denied-peer-ip=192.168.0.0-192.168.255.255");
     const { folder } = this.node;
     const files = [`--userdb=${folder}/turn.db`, `--pidfile=${folder}/turn.pid`, "--log-file=stdout"];
     const child = spawn("ip", [...this.#enter("public2"), "turnserver", "-n", ...addresses, ...access, ...files]);
@@ -109,18 +111,35 @@ export class Internet {
 
   async #launch(home: Home): Promise<Browser> {
     const executablePath = join(this.node.folder, `chromium${home}.sh`);
-    const script = `#!/bin/sh\nexec ip ${this.#enter(`home${home}`).join(" ")} '${CHROMIUM}' "$@"\n`;
+    // As root, Chromium raises the priority of its media threads, which then starve the pages and the node.
+    const prefix = ["ip", ...this.#enter(`home${home}`), "setpriv", "--bounding-set=-sys_nice"];
+    const script = `#!/bin/sh\nexec ${prefix.join(" ")} '${CHROMIUM}' "$@"\n`;
     await writeFile(executablePath, script, { mode: 0o700 });
     const tone = join(this.node.folder, `tone${home}.wav`);
     await writeFile(tone, createBeeps(TONES[home]));
+    const film = join(this.node.folder, `film${home}.y4m`);
+    await writeFile(film, createFilm());
     const args = [
       "--no-proxy-server",
+      "--disable-gpu",
       `--unsafely-treat-insecure-origin-as-secure=${this.node.url}`,
-      "--use-fake-device-for-media-stream=fps=5",
+      "--use-fake-device-for-media-stream",
+      `--use-file-for-fake-video-capture=${film}`,
       `--use-file-for-fake-audio-capture=${tone}`,
     ];
     return chromium.launch({ executablePath, args });
   }
+}
+
+/** One second of moving stripes. It is tiny, because one machine encodes and decodes for all who are in a call. */
+function createFilm(): Buffer {
+  const [width, height, rate] = [128, 96, 4];
+  const frames = Array.from({ length: rate }, (_, frame) => [
+    Buffer.from("FRAME\n"),
+    Uint8Array.from({ length: width * height }, (_, i) => (2 * i + 64 * frame) % 256),
+    Buffer.alloc((width * height) / 2, 112),
+  ]);
+  return Buffer.concat([Buffer.from(`YUV4MPEG2 W${width} H${height} F${rate}:1 Ip A1:1 C420jpeg\n`), ...frames.flat()]);
 }
 
 /** One second of WAV, which Chromium repeats. It beeps, because noise suppression removes a steady tone. */

@@ -7,7 +7,9 @@ namespace Vivim.Benchmarks;
 /// <param name="VivimMbPerSecond">An upload under Noise and yamux: the median of the rounds.</param>
 /// <param name="AiortcMbPerSecond">An upload of bare messages.</param>
 /// <param name="Ratio">Ours divided by aiortc's, within each round.</param>
-/// <param name="IdleResidentMb">What one idle association adds to a listener, with its thread and its libp2p connection.</param>
+/// <param name="IdleResidentMb">
+/// What one idle association adds to a listener, with its thread and its libp2p connection.
+/// </param>
 /// <param name="IdleHeapMb">The managed part of that.</param>
 /// <param name="IdleCpuPercent">Of one core, for all <paramref name="IdleAssociations"/>.</param>
 internal sealed record WebRtcReport(

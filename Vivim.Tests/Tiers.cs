@@ -4,7 +4,10 @@ using Xunit.Sdk;
 namespace Vivim.Tests;
 
 /// <summary>The parts of <c>./test.sh system</c> that have xunit tests.</summary>
-internal enum SystemPart { Node, Ai, Mcp, Messages, Chat, Cluster, Clients, Web, Release, Transports, Discovery, WebRtc }
+internal enum SystemPart
+{
+    Node, Ai, Mcp, Messages, Chat, Cluster, Clients, Web, Release, Transports, Discovery, WebRtc,
+}
 
 /// <summary>The parts of <c>./test.sh soak</c> that have xunit tests.</summary>
 internal enum SoakPart { Actors, Nodes, Crashes, Clusters, Floods, Tor, WebRtc }

@@ -62,7 +62,11 @@ public sealed class Association : IDisposable
     public void AcceptAnswer(string sdp)
     {
         var answer = SdpCodec.Decode(sdp);
-        if (answer.Setup == DtlsSetup.ActPass) throw new MalformedException("an answer's a=setup must be active or passive");
+        if (answer.Setup == DtlsSetup.ActPass)
+        {
+            throw new MalformedException("an answer's a=setup must be active or passive");
+        }
+
         answered.TrySetResult(answer);
     }
 
@@ -94,7 +98,9 @@ public sealed class Association : IDisposable
         catch (Exception e)
         {
             // An exception that left this thread would end the process.
-            Fail(abort.IsCancellationRequested ? new IOException("the association is closed") : new IOException(e.Message, e));
+            Fail(abort.IsCancellationRequested
+                ? new IOException("the association is closed")
+                : new IOException(e.Message, e));
         }
         finally
         {
@@ -134,7 +140,8 @@ public sealed class Association : IDisposable
 
     private SessionDescription Describe(DtlsIdentity identity, List<Candidate> candidates)
     {
-        var credentials = new IceCredentials(RandomNumberGenerator.GetHexString(16), RandomNumberGenerator.GetHexString(32));
+        var credentials = new IceCredentials(
+            RandomNumberGenerator.GetHexString(16), RandomNumberGenerator.GetHexString(32));
         var setup = offer?.Setup switch
         {
             null => DtlsSetup.ActPass,
@@ -156,7 +163,11 @@ public sealed class Association : IDisposable
     private string ExplainNoPath(IceAgent agent, SessionDescription local, int usableCandidates)
     {
         var causes = agent.ServerProblems;
-        if (usableCandidates == 0) causes.Add("the other end names no address that can be reached: it needs a STUN server");
+        if (usableCandidates == 0)
+        {
+            causes.Add("the other end names no address that can be reached: it needs a STUN server");
+        }
+
         if (causes.Count == 0)
         {
             var hasRelay = local.Candidates.Any(candidate => candidate.Kind == CandidateKind.Relayed);

@@ -12,7 +12,9 @@ public sealed record WebRtcOptions
     /// <summary>The ports to bind, one for each association.</summary>
     public PortRange Ports { get; init; } = PortRange.Any;
 
-    /// <summary>Each has a thread. Answers get three quarters, so that strangers cannot keep this end from dialling.</summary>
+    /// <summary>
+    /// Each has a thread. Answers get three quarters, so that strangers cannot keep this end from dialling.
+    /// </summary>
     public int MaxAssociations { get; init; } = 256;
 
     /// <summary>Whether only paths through a TURN server are used.</summary>
@@ -31,8 +33,11 @@ public sealed class RemoteOffer
 }
 
 /// <summary>Makes and counts associations. The caller carries their offers and answers. Thread-safe.</summary>
-/// <param name="listServers">Returns the STUN and TURN servers, with a fresh credential. Takes whether it is for an answer.</param>
-public sealed class WebRtcEndpoint(WebRtcOptions options, Func<bool, IEnumerable<IceServer>> listServers) : IAsyncDisposable
+/// <param name="listServers">
+/// Returns the STUN and TURN servers, with a fresh credential. Takes whether it is for an answer.
+/// </param>
+public sealed class WebRtcEndpoint(WebRtcOptions options, Func<bool, IEnumerable<IceServer>> listServers)
+    : IAsyncDisposable
 {
     /// <summary>The longest offer or answer.</summary>
     public const int MaxSdpBytes = SdpCodec.MaxLength;
@@ -71,7 +76,9 @@ public sealed class WebRtcEndpoint(WebRtcOptions options, Func<bool, IEnumerable
         Begin(await CreatePolicy(isAnswer: false, cancellation), filter, offer: null);
 
     /// <summary>Reads an offer, which costs neither a port nor a thread.</summary>
-    /// <exception cref="MalformedException">The text is no offer of a data channel, or has been answered before.</exception>
+    /// <exception cref="MalformedException">
+    /// The text is no offer of a data channel, or has been answered before.
+    /// </exception>
     public RemoteOffer ReadOffer(string sdp)
     {
         var offer = SdpCodec.Decode(sdp);
@@ -122,7 +129,8 @@ public sealed class WebRtcEndpoint(WebRtcOptions options, Func<bool, IEnumerable
     {
         try
         {
-            var addresses = await Dns.GetHostAddressesAsync(server.Host, cancellation).WaitAsync(ResolveTimeout, cancellation);
+            var addresses = await Dns.GetHostAddressesAsync(server.Host, cancellation)
+                .WaitAsync(ResolveTimeout, cancellation);
             var best = addresses.MinBy(address => address.AddressFamily);
             return new ResolvedServer(server, best is null ? null : new IPEndPoint(best, server.Port));
         }
@@ -142,7 +150,8 @@ public sealed class WebRtcEndpoint(WebRtcOptions options, Func<bool, IEnumerable
             if (address is not null) servers.TryAdd(address, server);
         }
 
-        return new IcePolicy(servers, [.. resolved.Where(one => one.Address is null).Select(one => one.Server)], options.IsRelayOnly);
+        return new IcePolicy(
+            servers, [.. resolved.Where(one => one.Address is null).Select(one => one.Server)], options.IsRelayOnly);
     }
 
     private Association Begin(IcePolicy policy, ICandidateFilter filter, SessionDescription? offer)
@@ -162,13 +171,18 @@ public sealed class WebRtcEndpoint(WebRtcOptions options, Func<bool, IEnumerable
 
     private void RequireNew(SessionDescription offer)
     {
-        if (offers.ContainsKey(offer.Ice)) throw new MalformedException("this offer has been answered before: make a new one");
+        if (offers.ContainsKey(offer.Ice))
+        {
+            throw new MalformedException("this offer has been answered before: make a new one");
+        }
     }
 
     private void RequireRoom(bool isAnswer)
     {
         associations.RemoveAll(one => one.Association.Ended.IsCompleted);
-        if (associations.Count >= MaxAssociations || (isAnswer && associations.Count(one => one.IsAnswer) >= MaxAnswers))
+        var isFull = associations.Count >= MaxAssociations
+            || (isAnswer && associations.Count(one => one.IsAnswer) >= MaxAnswers);
+        if (isFull)
         {
             throw new IOException($"this node has {associations.Count} WebRTC associations, and takes no more");
         }

@@ -41,7 +41,8 @@ public sealed record IceSettings(
             "ice.secret-file",
             !hasTurn || settings.Secret.Length > 0,
             "a TURN server needs its static-auth-secret, in that file or in VIVIM_ICE_SECRET");
-        reader.RequireTogether("ice.relay-only", "ice.servers", hasTurn || !settings.IsRelayOnly, "name a turn: server");
+        reader.RequireTogether(
+            "ice.relay-only", "ice.servers", hasTurn || !settings.IsRelayOnly, "name a turn: server");
         return settings;
 
         IceUrl ReadUrl(string text) => IceUrl.Parse(text) ?? throw reader.Wrong(

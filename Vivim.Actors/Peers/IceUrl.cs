@@ -32,7 +32,11 @@ public sealed partial record IceUrl(string Scheme, string Host, int Port, bool I
         if ((scheme, transport) is ("stun", not "") or ("turns", "udp")) return null;
 
         var port = scheme == "turns" ? TlsPort : PlainPort;
-        if (match.Groups["port"] is { Success: true } given) port = int.Parse(given.Value, CultureInfo.InvariantCulture);
+        if (match.Groups["port"] is { Success: true } given)
+        {
+            port = int.Parse(given.Value, CultureInfo.InvariantCulture);
+        }
+
         var isUdp = scheme != "turns" && transport != "tcp";
         return port is > 0 and <= ushort.MaxValue ? new IceUrl(scheme, host, port, isUdp) : null;
     }

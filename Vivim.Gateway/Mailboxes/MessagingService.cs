@@ -87,7 +87,8 @@ internal sealed class MessagingService(Offered<NodeMessaging> messaging, IHostAp
         return await messaging.Value.ListPublicCircles(request, context.CancellationToken);
     }
 
-    public override Task<GetIceServersResponse> GetIceServers(GetIceServersRequest request, ServerCallContext context) =>
+    public override Task<GetIceServersResponse> GetIceServers(
+        GetIceServersRequest request, ServerCallContext context) =>
         Task.FromResult(messaging.Value.GetIceServers(Admit(context).Person));
 
     /// <summary>A token alone must not reveal whom a person talks to.</summary>

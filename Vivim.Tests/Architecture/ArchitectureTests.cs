@@ -108,7 +108,10 @@ public sealed class ArchitectureTests
 
         string[] forbidden = [.. Clocks, .. Disks, .. ofFiles, .. Chances, "Akka", "System.Net", "Microsoft"];
         string[] addresses =
-            ["System.Net.IPAddress", "System.Net.IPEndPoint", "System.Net.IPNetwork", "System.Net.Sockets.AddressFamily"];
+        [
+            "System.Net.IPAddress", "System.Net.IPEndPoint", "System.Net.IPNetwork",
+            "System.Net.Sockets.AddressFamily",
+        ];
         var uses = cores.SelectMany(t => UsesOf(t, forbidden).Except(UsesOf(t, addresses))).ToList();
         Assert.True(uses.Count == 0, string.Join('\n', uses));
 

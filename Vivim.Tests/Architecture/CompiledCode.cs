@@ -11,9 +11,9 @@ internal static class CompiledCode
     public static readonly string[] Layers =
     [
         "Vivim.Protocol", "Vivim.Ledger", "Vivim.Client", "Vivim.Storage", "Vivim.Mls", "Vivim.Sync", "Vivim.Devices",
-        "Vivim.WebRtc", "Vivim.Actors", "Vivim.Transport", "Vivim.Chain", "Vivim.Governance", "Vivim.Trust", "Vivim.Social",
-        "Vivim.Messaging", "Vivim.Replicas", "Vivim.Agents", "Vivim.Chats", "Vivim.Mcp", "Vivim.Gateway", "Vivim.Cli",
-        "Vivim.Simulator", "Vivim.Faults",
+        "Vivim.WebRtc", "Vivim.Actors", "Vivim.Transport", "Vivim.Chain", "Vivim.Governance", "Vivim.Trust",
+        "Vivim.Social", "Vivim.Messaging", "Vivim.Replicas", "Vivim.Agents", "Vivim.Chats", "Vivim.Mcp",
+        "Vivim.Gateway", "Vivim.Cli", "Vivim.Simulator", "Vivim.Faults",
     ];
 
     private static readonly Dictionary<string, string> Assemblies = Layers.Append("Vivim.Tests")

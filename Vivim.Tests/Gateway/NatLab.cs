@@ -20,7 +20,9 @@ internal class NamespaceFactAttribute : FactAttribute
     public override string? Skip => NamespaceNetwork.Missing ?? (NeedsNode ? Interop.Missing : null);
 }
 
-/// <summary>Node processes in the namespaces of tests/nat.sh, which a test sees only through the command line.</summary>
+/// <summary>
+/// Node processes in the namespaces of tests/nat.sh, which a test sees only through the command line.
+/// </summary>
 internal sealed class NatLab : IAsyncDisposable
 {
     private static readonly string Script = Repository.PathOf("tests", "nat.sh");
@@ -57,12 +59,15 @@ internal sealed class NatLab : IAsyncDisposable
     /// <inheritdoc cref="Start(NatNode, string, IReadOnlyDictionary{string, string})"/>
     public NatNode Start(string host, string settings) => Start(Prepare(host), settings);
 
-    /// <param name="settings">Of the section peers. The node listens on TCP port 4001 unless they say otherwise.</param>
+    /// <param name="settings">
+    /// Of the section peers. The node listens on TCP port 4001 unless they say otherwise.
+    /// </param>
     public NatNode Start(NatNode node, string settings, IReadOnlyDictionary<string, string>? environment = null)
     {
         var file = PathOf($"{node.Host}.conf");
         File.WriteAllText(
-            file, $"vivim.data = \"{node.Folder}\"\nvivim.peers {{ listen = \"/ip4/0.0.0.0/tcp/4001\", {settings} }}\n");
+            file,
+            $"vivim.data = \"{node.Folder}\"\nvivim.peers {{ listen = \"/ip4/0.0.0.0/tcp/4001\", {settings} }}\n");
         processes[node] = LoggedProcess.Start(
             At(node.Host, [.. BuiltProgram.Gateway(), "--config", file]), $"{file}.log", environment);
         return node;

@@ -29,7 +29,8 @@ public sealed class NatNodeTests : IAsyncLifetime, IAsyncDisposable
         Assert.StartsWith("a hole punch has opened /ip4/11.0.0.12/tcp/", relayed.GetProperty("detail").GetString());
         await lab.Await(one, ["peers", "show", $"{other.Id}"], peer => NatLab.ListTransports(peer) is ["tcp"]);
         await lab.Kill(relay);
-        Assert.StartsWith("connected over tcp, because a hole punch", await lab.Run(other, "peers", "why", $"{one.Id}"));
+        Assert.StartsWith(
+            "connected over tcp, because a hole punch", await lab.Run(other, "peers", "why", $"{one.Id}"));
     }
 
     [NamespaceFact]

@@ -62,7 +62,8 @@ public sealed class TransportNodeTests : IDisposable
         var checks = (await Json(node, ann, "net", "doctor")).GetProperty("transports").EnumerateArray().ToList();
 
         Assert.Equal(
-            ["tcp", "websocket", "http3", "tor", "webrtc"], checks.Select(check => check.GetProperty("transport").GetString()));
+            ["tcp", "websocket", "http3", "tor", "webrtc"],
+            checks.Select(check => check.GetProperty("transport").GetString()));
         Assert.All(checks, check => Assert.Equal("off", check.GetProperty("health").GetString()));
         Assert.EndsWith("add /ip4/0.0.0.0/tcp/4002/ws to peers.listen", checks[1].GetProperty("detail").GetString());
     }

@@ -63,14 +63,21 @@ public sealed class WebRtcNodeTests(ITestOutputHelper output) : IAsyncLifetime, 
 
     private static ulong GetHeight(JsonElement status) => status.GetProperty("height").GetUInt64();
 
-    private static bool IsOnly(string transport, JsonElement peer) => NatLab.ListTransports(peer).SequenceEqual([transport]);
+    private static bool IsOnly(string transport, JsonElement peer) =>
+        NatLab.ListTransports(peer).SequenceEqual([transport]);
 
-    /// <summary>Each of the two has a validator, so no block is committed without both. They meet at a relay, which dies.</summary>
+    /// <summary>
+    /// Each of the two has a validator, so no block is committed without both. They meet at a relay, which dies.
+    /// </summary>
     private async Task KeepAChain(string servers, string path)
     {
         await using var coturn = new Coturn(
             lab.At("public2"), "11.0.0.2", "-c", Repository.PathOf("deploy", "coturn", "turnserver.conf"));
-        var ice = new Dictionary<string, string> { ["VIVIM_ICE_SERVERS"] = servers, ["VIVIM_ICE_SECRET"] = Coturn.Secret };
+        var ice = new Dictionary<string, string>
+        {
+            ["VIVIM_ICE_SERVERS"] = servers,
+            ["VIVIM_ICE_SECRET"] = Coturn.Secret,
+        };
         lab.Validators = 2;
         var one = lab.Prepare("home1");
         var other = lab.Prepare("home2");
@@ -78,7 +85,8 @@ public sealed class WebRtcNodeTests(ITestOutputHelper output) : IAsyncLifetime, 
         var relayAddress = $"/ip4/11.0.0.1/tcp/4001/p2p/{relay.Id}";
         foreach (var (node, peer) in ((NatNode, NatNode)[])[(one, other), (other, one)])
         {
-            lab.Start(node, $"relay.use = \"{relayAddress}\", connect = \"{relayAddress}/p2p-circuit/p2p/{peer.Id}\"", ice);
+            var circuit = $"{relayAddress}/p2p-circuit/p2p/{peer.Id}";
+            lab.Start(node, $"relay.use = \"{relayAddress}\", connect = \"{circuit}\"", ice);
         }
 
         await lab.Await(one, ["peers", "show", $"{other.Id}"], peer => NatLab.ListTransports(peer).Contains("webrtc"));
@@ -115,9 +123,10 @@ public sealed class WebRtcNodeTests(ITestOutputHelper output) : IAsyncLifetime, 
             await SetLoss(one.Loss);
             using var peer = Start(one.Stack);
             var (dialer, listener) = one.NodeOffers ? (node, behind) : (behind, node);
-            var address = one.NodeOffers
-                ? $"/ip4/11.0.0.2/tcp/{await peer.Ask("answer", new { host = "11.0.0.2", target = "127.0.0.1:4001" })}/http/webrtc"
-                : $"/ip4/127.0.0.1/tcp/{await peer.Ask("offer", new { url = "http://11.0.0.1:4005/", host = "127.0.0.1" })}";
+            var port = one.NodeOffers
+                ? await peer.Ask("answer", new { host = "11.0.0.2", target = "127.0.0.1:4001" })
+                : await peer.Ask("offer", new { url = "http://11.0.0.1:4005/", host = "127.0.0.1" });
+            var address = one.NodeOffers ? $"/ip4/11.0.0.2/tcp/{port}/http/webrtc" : $"/ip4/127.0.0.1/tcp/{port}";
             await lab.Await(dialer, ["peers", "connect", $"{address}/p2p/{listener.Id}"], _ => true);
             await lab.Await(node, ["peers", "show", $"{behind.Id}"], shown => IsOnly("webrtc", shown));
 

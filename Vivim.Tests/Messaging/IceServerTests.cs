@@ -35,7 +35,8 @@ public sealed class IceServerTests
         Assert.Matches($"^{response.ExpiresMs / 1_000}:[0-9a-f]{{16}}$", turn.Username);
         var left = DateTimeOffset.FromUnixTimeMilliseconds(response.ExpiresMs) - DateTimeOffset.UtcNow;
         Assert.InRange(left.TotalMinutes, 55, 60);
-        var mac = CryptographicOperations.HmacData(HashAlgorithmName.SHA1, "hidden"u8, Encoding.UTF8.GetBytes(turn.Username));
+        var mac = CryptographicOperations.HmacData(
+            HashAlgorithmName.SHA1, "hidden"u8, Encoding.UTF8.GetBytes(turn.Username));
         Assert.Equal(Convert.ToBase64String(mac), turn.Credential);
         Assert.DoesNotContain(turn.Username.Split(':')[1], (await bob.Node.GetIceServersAsync()).Servers[1].Username);
         await Assert.ThrowsAnyAsync<VivimException>(() => client.Messaging(nobody).GetIceServersAsync());

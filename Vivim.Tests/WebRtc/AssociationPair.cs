@@ -20,7 +20,8 @@ internal sealed record AssociationPair(Association Offerer, Association Answerer
     {
         var offerer = await endpoint.Offer(Loopback, default);
         var offer = await offerer.LocalDescription;
-        var answerer = await endpoint.Answer(endpoint.ReadOffer(changeOffer?.Invoke(offer) ?? offer), Loopback, default);
+        var received = endpoint.ReadOffer(changeOffer?.Invoke(offer) ?? offer);
+        var answerer = await endpoint.Answer(received, Loopback, default);
         var answer = await answerer.LocalDescription;
         offerer.AcceptAnswer(changeAnswer?.Invoke(answer) ?? answer);
         return new AssociationPair(offerer, answerer);
@@ -31,7 +32,11 @@ internal sealed record AssociationPair(Association Offerer, Association Answerer
     {
         var bytes = new byte[maxBytes];
         var total = 0;
-        while (total < maxBytes && await channel.Read(bytes.AsMemory(total), default) is > 0 and var count) total += count;
+        while (total < maxBytes && await channel.Read(bytes.AsMemory(total), default) is > 0 and var count)
+        {
+            total += count;
+        }
+
         return bytes[..total];
     }
 

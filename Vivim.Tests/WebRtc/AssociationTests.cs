@@ -52,7 +52,8 @@ public sealed class AssociationTests : IAsyncLifetime, IAsyncDisposable
         var failure = await Assert.ThrowsAsync<IOException>(() => deceived.Opened);
 
         Assert.EndsWith("certificate does not have the fingerprint of its SDP", failure.Message);
-        Assert.EndsWith("refused it with bad_certificate", (await Assert.ThrowsAsync<IOException>(() => other.Opened)).Message);
+        var refusal = await Assert.ThrowsAsync<IOException>(() => other.Opened);
+        Assert.EndsWith("refused it with bad_certificate", refusal.Message);
 
         static string Forge(string sdp) => SdpCodec.Encode(SdpCodec.Decode(sdp) with { Fingerprint = new byte[32] });
     }
@@ -78,7 +79,8 @@ public sealed class AssociationTests : IAsyncLifetime, IAsyncDisposable
         byte[] shortRecord = [23, 254, 253, 0, 1, 0, 0, 0, 1, 0, 0, 0, 1, 9];
         byte[] plainAlert = [21, 254, 253, 0, 0, 0, 0, 0, 1, 0, 0, 0, 2, 2, 40];
 
-        proxy.Inject = genuine => [Mutation.Of(genuine, random), Mutation.Of(genuine, random), genuine, shortRecord, plainAlert, []];
+        proxy.Inject = genuine =>
+            [Mutation.Of(genuine, random), Mutation.Of(genuine, random), genuine, shortRecord, plainAlert, []];
 
         await pair.Exchange(200_000);
     }
@@ -98,21 +100,23 @@ public sealed class AssociationTests : IAsyncLifetime, IAsyncDisposable
         await offerer.Ended;
         Assert.Equal(7, endpoint.Count);
 
-        Task Answer(int number) =>
-            endpoint.Answer(endpoint.ReadOffer(SdpCodecTests.CreateIdleOffer($"user{number}")), AssociationPair.Loopback, default);
+        Task Answer(int number) => endpoint.Answer(
+            endpoint.ReadOffer(SdpCodecTests.CreateIdleOffer($"user{number}")), AssociationPair.Loopback, default);
     }
 
     [Fact]
     public async Task Without_a_path_the_failure_says_what_is_missing()
     {
-        await using var hasty = new WebRtcEndpoint(new WebRtcOptions { PathTimeout = TimeSpan.FromSeconds(0.2) }, _ => []);
+        await using var hasty = new WebRtcEndpoint(
+            new WebRtcOptions { PathTimeout = TimeSpan.FromSeconds(0.2) }, _ => []);
         proxy.IsCut = true;
 
         var pair = await AssociationPair.Begin(hasty, proxy.Rewrite, proxy.Rewrite);
 
         var failure = await Assert.ThrowsAsync<IOException>(() => pair.Offerer.Opened);
         Assert.Equal(
-            "no UDP path has answered within 0.2 s: a firewall or a NAT is in the way, and no TURN server over UDP is set",
+            "no UDP path has answered within 0.2 s: "
+            + "a firewall or a NAT is in the way, and no TURN server over UDP is set",
             failure.Message);
     }
 

@@ -12,12 +12,14 @@ internal sealed class Coturn : IAsyncDisposable
     private readonly LoggedProcess process;
 
     /// <param name="under">The command that puts it into a namespace, or none.</param>
-    public Coturn(IEnumerable<string> under, string address, params IEnumerable<string> options) => process = LoggedProcess.Start(
-        [
-            .. under, Program!, .. options, $"--listening-ip={address}", $"--relay-ip={address}",
-            $"--static-auth-secret={Secret}", $"--userdb={folder.PathOf("users")}", $"--pidfile={folder.PathOf("pid")}",
-        ],
-        folder.PathOf("log"));
+    public Coturn(IEnumerable<string> under, string address, params IEnumerable<string> options) =>
+        process = LoggedProcess.Start(
+            [
+                .. under, Program!, .. options, $"--listening-ip={address}", $"--relay-ip={address}",
+                $"--static-auth-secret={Secret}",
+                $"--userdb={folder.PathOf("users")}", $"--pidfile={folder.PathOf("pid")}",
+            ],
+            folder.PathOf("log"));
 
     public static string? Missing => Program is null ? "it needs coturn" : null;
 

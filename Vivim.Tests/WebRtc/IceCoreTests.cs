@@ -22,8 +22,10 @@ public sealed class IceCoreTests
 
     public IceCoreTests()
     {
-        ann = new IceCore(Ann, Bob, isControlling: true, () => ++ids, (path, bytes) => sent.Enqueue((false, path, bytes)));
-        bob = new IceCore(Bob, Ann, isControlling: false, () => ++ids, (path, bytes) => sent.Enqueue((true, path, bytes)));
+        ann = new IceCore(
+            Ann, Bob, isControlling: true, () => ++ids, (path, bytes) => sent.Enqueue((false, path, bytes)));
+        bob = new IceCore(
+            Bob, Ann, isControlling: false, () => ++ids, (path, bytes) => sent.Enqueue((true, path, bytes)));
         ann.AddPath(Direct, new Candidate(CandidateKind.Host, Direct.Remote, 2));
         ann.AddPath(Relayed, new Candidate(CandidateKind.Relayed, Relayed.Remote, 1));
     }
@@ -76,7 +78,8 @@ public sealed class IceCoreTests
     [Fact]
     public void A_wrong_password_gets_no_path_and_a_silent_address_gets_few_checks()
     {
-        bob = new IceCore(Bob with { Password = "another" }, Ann, isControlling: false, () => ++ids, (_, _) => Assert.Fail());
+        bob = new IceCore(
+            Bob with { Password = "another" }, Ann, isControlling: false, () => ++ids, (_, _) => Assert.Fail());
 
         RunUntil(() => now > TimeSpan.FromMinutes(1));
 
@@ -95,7 +98,8 @@ public sealed class IceCoreTests
             bob.Tick(now);
             for (; sent.TryDequeue(out var next); datagrams++)
             {
-                if (passes(next.Path)) (next.IsForAnn ? ann : bob).Receive(StunCodec.Decode(next.Bytes), next.Path, now);
+                if (!passes(next.Path)) continue;
+                (next.IsForAnn ? ann : bob).Receive(StunCodec.Decode(next.Bytes), next.Path, now);
             }
         }
     }

@@ -30,7 +30,8 @@ public sealed class SctpSimulationTests
     public void The_sender_fills_a_bottleneck_without_flooding_it()
     {
         const int Bytes = 20_000_000;
-        var link = new SimulatedLink(seed: 1) { BytesPerSecond = 2_000_000, Delay = TimeSpan.FromMilliseconds(20) }.Open();
+        var delay = TimeSpan.FromMilliseconds(20);
+        var link = new SimulatedLink(seed: 1) { BytesPerSecond = 2_000_000, Delay = delay }.Open();
         var transfer = new Transfer(link.Opener, link.Acceptor, new Random(1), Bytes);
 
         link.RunUntil(transfer.Step);
@@ -65,8 +66,10 @@ public sealed class SctpSimulationTests
             return link.Now > TimeSpan.FromMinutes(2);
         });
 
-        Assert.InRange(link.Acceptor.Sctp.Receiver.HeldBytes, ReceiverCore.WindowBytes, ReceiverCore.WindowBytes + 2_000);
-        Assert.InRange(link.Opener.Sctp.Sender.BufferedBytes, SenderCore.BufferBytes, SenderCore.BufferBytes + (2 * MessageBytes));
+        Assert.InRange(
+            link.Acceptor.Sctp.Receiver.HeldBytes, ReceiverCore.WindowBytes, ReceiverCore.WindowBytes + 2_000);
+        Assert.InRange(
+            link.Opener.Sctp.Sender.BufferedBytes, SenderCore.BufferBytes, SenderCore.BufferBytes + (2 * MessageBytes));
         link.RunUntil(transfer.Step);
         Assert.InRange(link.Now, TimeSpan.FromSeconds(120), TimeSpan.FromSeconds(123));
     }
@@ -155,7 +158,8 @@ public sealed class SctpSimulationTests
         {
             while (written < bytes.Length && from.Channel.HasRoom)
             {
-                var count = Math.Min(bytes.Length - written, random.Next(4) == 0 ? random.Next(1, 3_000) : MessageBytes);
+                var wanted = random.Next(4) == 0 ? random.Next(1, 3_000) : MessageBytes;
+                var count = Math.Min(bytes.Length - written, wanted);
                 from.Channel.Send(bytes.AsSpan(written, count));
                 written += count;
             }

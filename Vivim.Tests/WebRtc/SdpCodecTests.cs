@@ -62,7 +62,8 @@ public sealed class SdpCodecTests
 
         Assert.Equal(description.Candidates, again.Candidates);
         Assert.Equal(description.Fingerprint, again.Fingerprint);
-        Assert.Equal(description, again with { Candidates = description.Candidates, Fingerprint = description.Fingerprint });
+        Assert.Equal(
+            description, again with { Candidates = description.Candidates, Fingerprint = description.Fingerprint });
     }
 
     [Theory]

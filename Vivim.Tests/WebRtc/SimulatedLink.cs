@@ -78,7 +78,8 @@ internal sealed class SimulatedLink
 
     private SimulatedEnd CreateEnd(int index, uint firstTsn, ushort? ownStream)
     {
-        var sctp = new SctpCore((uint)index + 1, firstTsn, new PacketWriter(5_000, 5_000, packet => Send(1 - index, packet)));
+        var writer = new PacketWriter(5_000, 5_000, packet => Send(1 - index, packet));
+        var sctp = new SctpCore((uint)index + 1, firstTsn, writer);
         return new SimulatedEnd(sctp, new ChannelCore(sctp, ownStream));
     }
 

@@ -6,7 +6,9 @@ using Vivim.WebRtc.Sdp;
 
 namespace Vivim.Tests.WebRtc;
 
-/// <summary>The TURN client and the node's credentials, against a coturn on loopback whose nonces expire quickly.</summary>
+/// <summary>
+/// The TURN client and the node's credentials, against a coturn on loopback whose nonces expire quickly.
+/// </summary>
 [SoakTest(SoakPart.WebRtc)]
 public sealed class TurnTests : IAsyncLifetime, IAsyncDisposable
 {
@@ -18,9 +20,9 @@ public sealed class TurnTests : IAsyncLifetime, IAsyncDisposable
         coturn = new Coturn(
             [],
             "127.0.0.1",
-            "-n", $"--listening-port={port}", "--use-auth-secret", "--realm=vivim", "--allow-loopback-peers", "--no-cli",
-            "--no-tcp", "--no-tls", "--no-dtls", "--log-file=stdout", "--stale-nonce=5", "--max-allocate-lifetime=10",
-            "--user-quota=2");
+            "-n", $"--listening-port={port}", "--use-auth-secret", "--realm=vivim", "--allow-loopback-peers",
+            "--no-cli", "--no-tcp", "--no-tls", "--no-dtls", "--log-file=stdout", "--stale-nonce=5",
+            "--max-allocate-lifetime=10", "--user-quota=2");
         await Eventually.Async(async () => await Check(new IceServer("127.0.0.1", port)) is []);
     }
 
@@ -40,7 +42,8 @@ public sealed class TurnTests : IAsyncLifetime, IAsyncDisposable
 
         Assert.True((await pair.Offerer.Opened).IsRelayed);
         Assert.EndsWith("quota is used up", Assert.Single(await Check(Issue(Coturn.Settings, now.AddSeconds(1)))));
-        Assert.Contains("refuses the credential", Assert.Single(await Check(Issue(Coturn.Settings, now.AddHours(-13)))));
+        var expired = Issue(Coturn.Settings, now.AddHours(-13));
+        Assert.Contains("refuses the credential", Assert.Single(await Check(expired)));
         var wrong = Issue(Coturn.Settings with { Secret = "another" }, now);
         Assert.Contains("refuses the credential", Assert.Single(await Check(wrong)));
         Assert.EndsWith("does not answer", Assert.Single(await Check(new IceServer("127.0.0.1", FreePort.Next()))));

@@ -37,7 +37,10 @@ internal sealed class UdpProxy : IDisposable
                 var received = await socket.ReceiveAsync();
                 var to = received.RemoteEndPoint.Equals(ends[0]) ? ends[1] : ends[0];
                 if (IsCut) continue;
-                foreach (var datagram in Inject(received.Buffer).Append(received.Buffer)) await socket.SendAsync(datagram, to);
+                foreach (var datagram in Inject(received.Buffer).Append(received.Buffer))
+                {
+                    await socket.SendAsync(datagram, to);
+                }
             }
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException)

@@ -35,7 +35,8 @@ public sealed partial class WebRtcFuzzTests(ITestOutputHelper output)
     [
         Convert.FromHexString(StunCodecTests.Request),
         Convert.FromHexString(StunCodecTests.Ip6Response),
-        StunCodec.Encode(new StunMessage(StunMethod.Binding, StunClass.Success, 1).Add(StunAttribute.XorMappedAddress, Address)),
+        StunCodec.Encode(new StunMessage(StunMethod.Binding, StunClass.Success, 1)
+            .Add(StunAttribute.XorMappedAddress, Address)),
         StunCodec.Encode(new StunMessage(StunMethod.Binding, StunClass.Error, 1)
             .Add(StunAttribute.ErrorCode, 0x401).Add(StunAttribute.Realm, "realm").Add(StunAttribute.Nonce, "nonce")),
         IceServerCore.Wrap(Address, [22, 1, 2], 1),
@@ -45,7 +46,8 @@ public sealed partial class WebRtcFuzzTests(ITestOutputHelper output)
     {
         var message = StunCodec.Decode(bytes);
         var local = new IceCredentials("evtj", "VOkJxbRl1RmTxUk/WvJxBt");
-        var agent = new IceCore(local, new IceCredentials("h6vY", "other"), isControlling: false, () => 1, (_, _) => { });
+        var agent = new IceCore(
+            local, new IceCredentials("h6vY", "other"), isControlling: false, () => 1, (_, _) => { });
         agent.Receive(message, new IcePath(Address), TimeSpan.Zero);
         var server = new IceServerCore(new IceServer("server", 3_478, "user", "password"), () => 1, _ => { });
         server.Tick(TimeSpan.Zero);
@@ -80,7 +82,10 @@ public sealed partial class WebRtcFuzzTests(ITestOutputHelper output)
         return Array.ConvertAll(packets, chunks =>
         {
             byte[] bytes = [];
-            var writer = new PacketWriter(5_000, 5_000, packet => bytes = packet.ToArray()) { Tag = chunks is [InitChunk] ? 0 : Tag };
+            var writer = new PacketWriter(5_000, 5_000, packet => bytes = packet.ToArray())
+            {
+                Tag = chunks is [InitChunk] ? 0 : Tag,
+            };
             Array.ForEach(chunks, writer.Add);
             writer.Flush();
             return bytes;
@@ -93,7 +98,8 @@ public sealed partial class WebRtcFuzzTests(ITestOutputHelper output)
         byte[] bytes = [.. input];
         if (bytes.Length >= SctpCodec.HeaderBytes)
         {
-            BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(SctpCodec.ChecksumOffset), SctpCodec.ComputeChecksum(bytes));
+            BinaryPrimitives.WriteUInt32LittleEndian(
+                bytes.AsSpan(SctpCodec.ChecksumOffset), SctpCodec.ComputeChecksum(bytes));
         }
 
         var packet = SctpCodec.Decode(bytes);
@@ -107,7 +113,8 @@ public sealed partial class WebRtcFuzzTests(ITestOutputHelper output)
         if (isEstablished)
         {
             sctp.Receive(
-                new SctpPacket(5_000, 5_000, Tag, [new InitAckChunk(PeerInit, [1]), new OpaqueChunk(ChunkType.CookieAck, [])]),
+                new SctpPacket(
+                    5_000, 5_000, Tag, [new InitAckChunk(PeerInit, [1]), new OpaqueChunk(ChunkType.CookieAck, [])]),
                 TimeSpan.Zero);
             channel.Advance();
             channel.Send(new byte[10_000]);

@@ -53,6 +53,8 @@ public sealed record TransportPreferences(IReadOnlyList<TransportType> Order, Pr
 /// <summary>The words for transports in settings and messages.</summary>
 public static class TransportNames
 {
-    /// <summary>Returns <c>tcp</c>, <c>websocket</c>, <c>http3</c>, <c>tor</c>, <c>relay</c> or <c>webrtc</c>.</summary>
+    /// <summary>
+    /// Returns <c>tcp</c>, <c>websocket</c>, <c>http3</c>, <c>tor</c>, <c>relay</c> or <c>webrtc</c>.
+    /// </summary>
     public static string ToName(this TransportType type) => type.ToString().ToLowerInvariant();
 }

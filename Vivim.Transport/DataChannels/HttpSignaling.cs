@@ -23,7 +23,8 @@ internal static class HttpSignaling
     /// <summary>Posts an offer over a connected socket.</summary>
     /// <returns>The answer.</returns>
     /// <exception cref="AttemptException">The server has not answered it.</exception>
-    public static async Task<string> Post(Socket socket, Uri url, string offer, PeerTls tls, CancellationToken cancellation)
+    public static async Task<string> Post(
+        Socket socket, Uri url, string offer, PeerTls tls, CancellationToken cancellation)
     {
         var handler = tls.CreateHandler();
         handler.ConnectCallback = (_, _) => ValueTask.FromResult<Stream>(Tcp.StreamOf(socket));

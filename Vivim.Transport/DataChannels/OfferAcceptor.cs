@@ -21,13 +21,16 @@ internal sealed class OfferAcceptor(
 
     /// <param name="origin">Where the offer has come from. See <see cref="PlacesCore.OriginOf"/>.</param>
     /// <returns>The answer as SDP.</returns>
-    /// <exception cref="MalformedException">The text is no offer of a data channel, or has been answered before.</exception>
+    /// <exception cref="MalformedException">
+    /// The text is no offer of a data channel, or has been answered before.
+    /// </exception>
     /// <exception cref="IOException">The node has no room for it.</exception>
     public async Task<string> Answer(string sdp, string origin, CancellationToken cancellation)
     {
         var offer = endpoint.ReadOffer(sdp);
         var entry = new Inbound(origin);
-        var slot = listener.Reserve(origin, entry.Abort) ?? throw new IOException("too many connections from your address");
+        var slot = listener.Reserve(origin, entry.Abort)
+            ?? throw new IOException("too many connections from your address");
         Association association;
         try
         {

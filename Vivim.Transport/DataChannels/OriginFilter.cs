@@ -18,7 +18,8 @@ internal sealed class OriginFilter(string origin, TokenBuckets thirdParties) : I
 
     public IPAddress? Source { get; } = IPAddress.TryParse(origin, out var address) ? address : null;
 
-    public static TokenBuckets CreateBudget(TimeProvider clock) => new(burst: 256, TimeSpan.FromMilliseconds(250), clock);
+    public static TokenBuckets CreateBudget(TimeProvider clock) =>
+        new(burst: 256, TimeSpan.FromMilliseconds(250), clock);
 
     public static Multiaddr ToMultiaddr(IPEndPoint address) =>
         new HostAddress("ip4", "", "udp", Port: 0, "/webrtc").At(address.Address, address.Port);

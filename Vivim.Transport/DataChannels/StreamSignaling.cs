@@ -33,7 +33,10 @@ internal static class StreamSignaling
 
     /// <param name="answer">Returns the answer to an offer, or throws to refuse it.</param>
     public static async Task Serve(
-        PeerStream stream, Func<string, CancellationToken, Task<string>> answer, TimeProvider clock, CancellationToken ended)
+        PeerStream stream,
+        Func<string, CancellationToken, Task<string>> answer,
+        TimeProvider clock,
+        CancellationToken ended)
     {
         using var deadline = new Deadline(OfferTimeout, clock, ended);
         var offer = Encoding.UTF8.GetString(await stream.ReadFrame(WebRtcEndpoint.MaxSdpBytes, deadline.Token));

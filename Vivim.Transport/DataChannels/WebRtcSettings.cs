@@ -41,7 +41,8 @@ internal sealed record WebRtcSettings(WebRtcOptions Options, IceSettings Ice, bo
         const string Key = "peers.webrtc.ports";
         var text = reader.Text(Key);
         if (text.Length == 0) return PortRange.Any;
-        var ends = text.Split('-').Select(end => ushort.TryParse(end, CultureInfo.InvariantCulture, out var port) ? port : 0);
+        var ends = text.Split('-')
+            .Select(end => ushort.TryParse(end, CultureInfo.InvariantCulture, out var port) ? port : 0);
         return ends.ToList() is [>= FirstUnprivilegedPort and var first, var last] && last - first >= 3
             ? new PortRange(first, last)
             : throw reader.Wrong(Key, text, "a range of at least four ports from 1024 to 65535, such as 50000-50255");

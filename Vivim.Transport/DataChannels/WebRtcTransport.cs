@@ -77,7 +77,8 @@ internal sealed class WebRtcTransport : IStreamTransport
     public void Attach(MultiTransport node)
     {
         var thirdParties = OriginFilter.CreateBudget(node.Context.Clock);
-        attachment = new Attachment(node, new OfferAcceptor(Endpoint, node.Listener, node.Context, thirdParties), thirdParties);
+        var acceptor = new OfferAcceptor(Endpoint, node.Listener, node.Context, thirdParties);
+        attachment = new Attachment(node, acceptor, thirdParties);
         if (settings.Ice.Servers.Any(url => url.IsUdp)) ServeConnections();
     }
 
@@ -92,12 +93,14 @@ internal sealed class WebRtcTransport : IStreamTransport
             throw new AttemptException(DialCause.Unsupported, "the peer takes no WebRTC offers over its connections");
         }
 
-        return Connect(address, connection.Origin, offer => StreamSignaling.Send(connection, offer, cancellation), cancellation);
+        return Connect(
+            address, connection.Origin, offer => StreamSignaling.Send(connection, offer, cancellation), cancellation);
     }
 
     public async Task<RawConnection> Dial(Multiaddr address, CancellationToken cancellation)
     {
-        var target = HostAddress.Parse(address) ?? throw new AttemptException(DialCause.Unsupported, "it names no host");
+        var target = HostAddress.Parse(address)
+            ?? throw new AttemptException(DialCause.Unsupported, "it names no host");
         var scheme = target.Suffix == Secure ? "https" : "http";
         if (!Uri.TryCreate($"{scheme}://{target.Authority}/", UriKind.Absolute, out var url))
         {
@@ -106,7 +109,8 @@ internal sealed class WebRtcTransport : IStreamTransport
 
         using var socket = await Tcp.Connect(target.WithoutSuffix(), cancellation);
         var origin = PlacesCore.OriginOf(Tcp.RemoteOf(socket).Address);
-        return await Connect(address, origin, offer => HttpSignaling.Post(socket, url, offer, tls, cancellation), cancellation);
+        return await Connect(
+            address, origin, offer => HttpSignaling.Post(socket, url, offer, tls, cancellation), cancellation);
     }
 
     public async Task<IReadOnlyList<Multiaddr>> Listen(Multiaddr address, Listener listener)
@@ -117,8 +121,9 @@ internal sealed class WebRtcTransport : IStreamTransport
             return [];
         }
 
+        var serverTls = local.Suffix == Secure ? tls : null;
         var server = new PeerHttpServer(
-            new HttpEndpoint(local, HttpProtocols.Http1, local.Suffix == Secure ? tls : null, trustedProxies), listener);
+            new HttpEndpoint(local, HttpProtocols.Http1, serverTls, trustedProxies), listener);
         servers.Add(server);
         await server.Start(application =>
             application.Run(context => HttpSignaling.Serve(context, server, Attached.Acceptor)));
@@ -163,9 +168,10 @@ internal sealed class WebRtcTransport : IStreamTransport
             var connection = (Libp2pConnection)stream.Connection;
             return StreamSignaling.Serve(stream, Answer, node.Context.Clock, ended);
 
-            Task<string> Answer(string offer, CancellationToken cancellation) => FindObstacle(connection) is { } obstacle
-                ? throw new IOException(obstacle)
-                : acceptor.Answer(offer, connection.Origin, cancellation);
+            Task<string> Answer(string offer, CancellationToken cancellation) =>
+                FindObstacle(connection) is { } obstacle
+                    ? throw new IOException(obstacle)
+                    : acceptor.Answer(offer, connection.Origin, cancellation);
         });
     }
 
@@ -194,7 +200,11 @@ internal sealed class WebRtcTransport : IStreamTransport
         catch (Exception e)
         {
             association?.Dispose();
-            if (e is MalformedException) throw new AttemptException(DialCause.Handshake, $"its answer is invalid: {e.Message}");
+            if (e is MalformedException)
+            {
+                throw new AttemptException(DialCause.Handshake, $"its answer is invalid: {e.Message}");
+            }
+
             if (e is IOException and not AttemptException) throw new AttemptException(DialCause.Unreachable, e.Message);
             throw;
         }

@@ -82,7 +82,9 @@ internal sealed class PeerHttpServer(HttpEndpoint endpoint, Listener listener) :
     /// <summary>Whether a request has come from one of the reverse proxies.</summary>
     public bool IsFromProxy(HttpContext context) => IsProxy(context.Connection.RemoteIpAddress);
 
-    /// <summary>Answers a request that opens no stream, within a handshake's limits, and then ends its connection.</summary>
+    /// <summary>
+    /// Answers a request that opens no stream, within a handshake's limits, and then ends its connection.
+    /// </summary>
     /// <param name="answer">Takes the client's <see cref="PlacesCore.OriginOf">origin</see>.</param>
     public async Task Answer(HttpContext context, Func<string, Task> answer)
     {
@@ -136,7 +138,11 @@ internal sealed class PeerHttpServer(HttpEndpoint endpoint, Listener listener) :
     {
         var slot = context.Features.Get<HandshakeSlot>()
             ?? listener.Reserve(PlacesCore.OriginOf(FindClient(context).Address), abort.Invoke);
-        if (slot is null) await Refuse(context, StatusCodes.Status429TooManyRequests, "too many connections from your address");
+        if (slot is null)
+        {
+            await Refuse(context, StatusCodes.Status429TooManyRequests, "too many connections from your address");
+        }
+
         return slot;
     }
 

@@ -19,7 +19,8 @@ public sealed record PunchOutcome(PeerId Peer, bool IsDirect, string Detail);
 
 /// <summary>
 /// Replaces relayed connections with direct ones (libp2p/specs, relay/DCUtR.md). The side that was dialled through its
-/// relay leads, and tries WebRTC where TCP has failed. A relayed connection is closed only after another works. Thread-safe.
+/// relay leads, and tries WebRTC where TCP has failed. A relayed connection is closed only after another works.
+/// Thread-safe.
 /// </summary>
 internal sealed class HolePuncher(MultiTransport transport, PunchPort port, NatMonitor monitor, DialGate gate)
 {
@@ -124,12 +125,16 @@ internal sealed class HolePuncher(MultiTransport transport, PunchPort port, NatM
         {
             // The dial may have joined one that was under way.
             var opened = await transport.Dial(relayed.Peer, [WebRtcTransport.OverConnection], stopping);
-            if (opened.Path is { } path) Note(new PunchOutcome(relayed.Peer, IsDirect: true, $"WebRTC has opened {path}"));
+            if (opened.Path is { } path)
+            {
+                Note(new PunchOutcome(relayed.Peer, IsDirect: true, $"WebRTC has opened {path}"));
+            }
         }
         catch (DialException e)
         {
             var causes = string.Join("; ", e.Failures.Select(failure => failure.Detail));
-            Note(new PunchOutcome(relayed.Peer, IsDirect: false, $"the hole punch has failed, and so has WebRTC: {causes}"));
+            var detail = $"the hole punch has failed, and so has WebRTC: {causes}";
+            Note(new PunchOutcome(relayed.Peer, IsDirect: false, detail));
         }
     }
 

@@ -97,7 +97,8 @@ internal sealed class ChannelCore(SctpCore sctp, ushort? ownStream)
         }
 
         sctp.Receiver.Release(chunk);
-        var isOpen = chunk is { Protocol: ControlProtocol, Payload: [OpenType, ..] } && chunk.Flags.HasFlag(DataFlags.Begin);
+        var isOpen = chunk is { Protocol: ControlProtocol, Payload: [OpenType, ..] }
+            && chunk.Flags.HasFlag(DataFlags.Begin);
         if (!isOpen || chunk.Stream == stream) return;
         if (stream is null && chunk.Payload is [_, ReliableOrdered, ..] and { Length: >= OpenBytes })
         {

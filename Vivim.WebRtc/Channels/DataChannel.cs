@@ -215,7 +215,11 @@ public sealed class DataChannel
     /// <returns>The number of bytes that have found room.</returns>
     private int WriteNow(ReadOnlySpan<byte> bytes)
     {
-        if (core.IsClosing || sctp.EndReason is not null) throw new IOException(sctp.EndReason ?? "the channel is closed");
+        if (core.IsClosing || sctp.EndReason is not null)
+        {
+            throw new IOException(sctp.EndReason ?? "the channel is closed");
+        }
+
         var total = 0;
         while (total < bytes.Length && core.HasRoom)
         {

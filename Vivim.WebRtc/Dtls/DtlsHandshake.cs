@@ -46,7 +46,11 @@ internal static class DtlsHandshake
 
     private static void Verify(Certificate chain, byte[] fingerprint)
     {
-        if (!chain.IsEmpty && SHA256.HashData(chain.GetCertificateAt(0).GetEncoded()).SequenceEqual(fingerprint)) return;
+        if (!chain.IsEmpty && SHA256.HashData(chain.GetCertificateAt(0).GetEncoded()).SequenceEqual(fingerprint))
+        {
+            return;
+        }
+
         throw new TlsFatalAlert(AlertDescription.bad_certificate, new WrongCertificateException());
     }
 
@@ -127,7 +131,9 @@ internal static class DtlsHandshake
 
         public int Receive(byte[] buf, int off, int len, int waitMillis) => Receive(buf.AsSpan(off, len), waitMillis);
 
-        /// <summary>BouncyCastle calls again until its own timeout has passed. By 0, it means that it has none.</summary>
+        /// <summary>
+        /// BouncyCastle calls again until its own timeout has passed. By 0, it means that it has none.
+        /// </summary>
         public int Receive(Span<byte> buffer, int waitMillis)
         {
             var length = agent.Receive(buffer, waitMillis == 0 ? IceCore.Pace : TimeSpan.FromMilliseconds(waitMillis));
@@ -141,8 +147,8 @@ internal static class DtlsHandshake
         public void Close() => agent.Close();
 
         /// <summary>
-        /// BouncyCastle ends the session at an encrypted record that is too short for its tag. Anybody who can forge the
-        /// other end's address could send one.
+        /// BouncyCastle ends the session at an encrypted record that is too short for its tag. Anybody who can forge
+        /// the other end's address could send one.
         /// </summary>
         private static bool HasWholeRecords(ReadOnlySpan<byte> datagram)
         {
@@ -150,7 +156,8 @@ internal static class DtlsHandshake
             {
                 var isEncrypted = BinaryPrimitives.ReadUInt16BigEndian(datagram[3..]) > 0;
                 var length = BinaryPrimitives.ReadUInt16BigEndian(datagram[(RecordHeaderBytes - 2)..]);
-                if (RecordHeaderBytes + length > datagram.Length || (isEncrypted && length < GcmOverheadBytes)) return false;
+                if (RecordHeaderBytes + length > datagram.Length) return false;
+                if (isEncrypted && length < GcmOverheadBytes) return false;
                 datagram = datagram[(RecordHeaderBytes + length)..];
             }
 

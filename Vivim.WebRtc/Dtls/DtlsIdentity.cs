@@ -8,7 +8,9 @@ using CertificateRequest = System.Security.Cryptography.X509Certificates.Certifi
 
 namespace Vivim.WebRtc.Dtls;
 
-/// <summary>A key and a self-signed certificate for one association. The other end trusts only its fingerprint.</summary>
+/// <summary>
+/// A key and a self-signed certificate for one association. The other end trusts only its fingerprint.
+/// </summary>
 internal sealed class DtlsIdentity
 {
     private readonly AsymmetricKeyParameter key;

@@ -2,7 +2,9 @@ using System.Net;
 
 namespace Vivim.WebRtc.Ice;
 
-/// <summary>How an end has come by an address. The values are the type preferences of RFC 8445, section 5.1.2.2.</summary>
+/// <summary>
+/// How an end has come by an address. The values are the type preferences of RFC 8445, section 5.1.2.2.
+/// </summary>
 internal enum CandidateKind
 {
     Relayed = 0,

@@ -5,7 +5,9 @@ namespace Vivim.WebRtc.Ice;
 /// <summary>Decides which addresses one association may use. The other end may be a stranger.</summary>
 public interface ICandidateFilter
 {
-    /// <summary>Where the other end's SDP comes from, or null. TURN lets it in, in case no candidate names it.</summary>
+    /// <summary>
+    /// Where the other end's SDP comes from, or null. TURN lets it in, in case no candidate names it.
+    /// </summary>
     IPAddress? Source { get; }
 
     /// <summary>Whether the other end may learn an address of this one.</summary>

@@ -26,7 +26,9 @@ internal sealed class IceAgent : IDisposable
     private const int MaxRemoteCandidates = 16;
     private const int MaxWaitingDatagrams = 16;
 
-    /// <summary>The datagrams that one wait reads at most, so that a flood does not keep the thread from its timers.</summary>
+    /// <summary>
+    /// The datagrams that one wait reads at most, so that a flood does not keep the thread from its timers.
+    /// </summary>
     private const int MaxReads = 64;
 
     private static readonly TimeSpan GatherTimeout = TimeSpan.FromSeconds(2);
@@ -93,10 +95,15 @@ internal sealed class IceAgent : IDisposable
     /// <summary>Sets up the checks of the other end's candidates.</summary>
     /// <returns>The number of candidates that will be checked.</returns>
     public int BeginChecks(
-        IceCredentials local, IceCredentials remote, bool isControlling, IEnumerable<Candidate> candidates, ICandidateFilter filter)
+        IceCredentials local,
+        IceCredentials remote,
+        bool isControlling,
+        IEnumerable<Candidate> candidates,
+        ICandidateFilter filter)
     {
         core = new IceCore(local, remote, isControlling, CreateId, (path, message) => SendOver(path, message));
-        var usable = candidates.Where(candidate => filter.MayCheck(candidate.Address)).Take(MaxRemoteCandidates).ToList();
+        var usable = candidates.Where(candidate => filter.MayCheck(candidate.Address))
+            .Take(MaxRemoteCandidates).ToList();
         foreach (var server in servers.Values)
         {
             if (filter.Source is { } source) server.Permit(source);
@@ -120,7 +127,9 @@ internal sealed class IceAgent : IDisposable
     /// <returns>False if none has worked in time.</returns>
     public bool Connect(TimeSpan timeout) => RunUntil(() => selected is not null, timeout);
 
-    /// <summary>Runs the timers, and waits for the other end's next datagram. It may return before its timeout.</summary>
+    /// <summary>
+    /// Runs the timers, and waits for the other end's next datagram. It may return before its timeout.
+    /// </summary>
     /// <returns>Whether one has come.</returns>
     /// <exception cref="IOException">The path is dead.</exception>
     public bool Wait(TimeSpan timeout)
@@ -159,7 +168,8 @@ internal sealed class IceAgent : IDisposable
         core = null;
         foreach (var server in servers.Values) server.Release();
         // An allocation that is not given back counts against the quota for ten minutes.
-        for (var deadline = Now + ReleaseTimeout; Now < deadline && servers.Values.Any(server => server.MayHoldAllocation);)
+        var deadline = Now + ReleaseTimeout;
+        while (Now < deadline && servers.Values.Any(server => server.MayHoldAllocation))
         {
             foreach (var server in servers.Values) server.Tick(Now);
             if (port.Wait(IceCore.Pace)) ReadSocket();

@@ -75,7 +75,9 @@ internal sealed class IceCore(
         checks.RemoveAll(check => now - check.Sent > CheckLifetime);
         if (isControlling && nominee is null) Nominate(now);
         var due = pairs.Values.Where(pair => pair.NextCheck <= now && NeedsCheck(pair))
-            .OrderByDescending(pair => pair.IsProven).ThenBy(pair => pair.NextCheck).ThenByDescending(pair => pair.Rank);
+            .OrderByDescending(pair => pair.IsProven)
+            .ThenBy(pair => pair.NextCheck)
+            .ThenByDescending(pair => pair.Rank);
         if (due.FirstOrDefault() is { } next) SendCheck(next, now);
         nextCheck = now + Pace;
     }

@@ -56,7 +56,9 @@ internal sealed class IceServerCore(IceServer server, Func<UInt128> createId, Ac
     /// <summary>Says why the server has not given what it was asked for, or returns null.</summary>
     public string? Problem => IsSettled ? refusal : $"{server} does not answer";
 
-    /// <summary>Wraps a datagram for the server to pass on. It needs no signature, since the permission had one.</summary>
+    /// <summary>
+    /// Wraps a datagram for the server to pass on. It needs no signature, since the permission had one.
+    /// </summary>
     public static byte[] Wrap(IPEndPoint peer, ReadOnlySpan<byte> datagram, UInt128 id) => StunCodec.Encode(
         new StunMessage(StunMethod.Send, StunClass.Indication, id)
             .Add(StunAttribute.XorPeerAddress, peer)
@@ -94,7 +96,11 @@ internal sealed class IceServerCore(IceServer server, Func<UInt128> createId, Ac
 
     private StunMessage? CreateNextRequest(TimeSpan now)
     {
-        if (isReleased) return Relayed is null ? null : CreateRequest(StunMethod.Refresh).Add(StunAttribute.Lifetime, 0);
+        if (isReleased)
+        {
+            return Relayed is null ? null : CreateRequest(StunMethod.Refresh).Add(StunAttribute.Lifetime, 0);
+        }
+
         if (refusal is not null) return null;
         if (Mapped is null) return CreateRequest(StunMethod.Binding);
         if (server.Username is null) return null;
@@ -111,7 +117,8 @@ internal sealed class IceServerCore(IceServer server, Func<UInt128> createId, Ac
         foreach (var (peer, due) in permissionsDue)
         {
             if (now < due) continue;
-            return CreateRequest(StunMethod.CreatePermission).Add(StunAttribute.XorPeerAddress, new IPEndPoint(peer, 0));
+            return CreateRequest(StunMethod.CreatePermission)
+                .Add(StunAttribute.XorPeerAddress, new IPEndPoint(peer, 0));
         }
 
         return null;

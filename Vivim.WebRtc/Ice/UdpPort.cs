@@ -14,7 +14,9 @@ public sealed record PortRange(int First, int Last)
     public override string ToString() => $"{First}-{Last}";
 }
 
-/// <summary>A UDP socket on all addresses of the machine, of both IP versions. Any thread may send; one reads.</summary>
+/// <summary>
+/// A UDP socket on all addresses of the machine, of both IP versions. Any thread may send; one reads.
+/// </summary>
 internal sealed class UdpPort : IDisposable
 {
     private const int BufferBytes = 1 << 20;

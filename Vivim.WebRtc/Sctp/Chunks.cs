@@ -42,10 +42,12 @@ internal abstract record Chunk;
 /// <param name="Tsn">Numbers all DATA chunks of the association, and wraps around.</param>
 /// <param name="Sequence">Numbers the messages of the stream.</param>
 /// <param name="Protocol">The payload protocol identifier.</param>
-internal sealed record DataChunk(uint Tsn, ushort Stream, ushort Sequence, uint Protocol, DataFlags Flags, byte[] Payload)
-    : Chunk
+internal sealed record DataChunk(
+    uint Tsn, ushort Stream, ushort Sequence, uint Protocol, DataFlags Flags, byte[] Payload) : Chunk
 {
-    /// <summary>What the chunk counts for in a buffer. The minimum keeps tiny chunks from outgrowing its bound.</summary>
+    /// <summary>
+    /// What the chunk counts for in a buffer. The minimum keeps tiny chunks from outgrowing its bound.
+    /// </summary>
     public int Cost => Math.Max(Payload.Length, 256);
 }
 
@@ -57,7 +59,9 @@ internal sealed record InitChunk(InitParameters Parameters) : Chunk;
 
 internal sealed record InitAckChunk(InitParameters Parameters, byte[] Cookie) : Chunk;
 
-/// <summary>Chunks that have arrived beyond a missing one, as offsets from the cumulative TSN. Both ends count.</summary>
+/// <summary>
+/// Chunks that have arrived beyond a missing one, as offsets from the cumulative TSN. Both ends count.
+/// </summary>
 internal readonly record struct GapBlock(ushort First, ushort Last);
 
 /// <param name="Cumulative">All chunks up to this TSN have arrived.</param>
@@ -65,7 +69,8 @@ internal sealed record SackChunk(uint Cumulative, uint Window, IReadOnlyList<Gap
 
 /// <summary>Says that the sender writes no more on some streams, or on all if it names none.</summary>
 /// <param name="LastTsn">The reset takes effect once this chunk has arrived.</param>
-internal sealed record ResetRequest(uint Number, uint LastAnswered, uint LastTsn, IReadOnlyList<ushort> Streams) : Chunk;
+internal sealed record ResetRequest(uint Number, uint LastAnswered, uint LastTsn, IReadOnlyList<ushort> Streams)
+    : Chunk;
 
 /// <summary>The results of RFC 6525, section 4.4, that this program sends or must tell apart.</summary>
 internal enum ResetResult : uint

@@ -5,7 +5,9 @@ internal sealed class CongestionCore
 {
     private const int Mtu = PacketWriter.MaxPayloadBytes;
 
-    /// <summary>What the timeout allows beyond the round trip, since the other end may delay a SACK this long.</summary>
+    /// <summary>
+    /// What the timeout allows beyond the round trip, since the other end may delay a SACK this long.
+    /// </summary>
     private static readonly TimeSpan MinMargin = TimeSpan.FromMilliseconds(200);
 
     private static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(3);

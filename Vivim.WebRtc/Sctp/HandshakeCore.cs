@@ -20,7 +20,9 @@ internal sealed class HandshakeCore(InitParameters own, PacketWriter writer)
     /// <summary>When this end's last step is to be repeated, or null.</summary>
     public TimeSpan? Deadline { get; private set; } = TimeSpan.Zero;
 
-    /// <summary>Takes a chunk. A step that comes again is answered again, since the answer may have been lost.</summary>
+    /// <summary>
+    /// Takes a chunk. A step that comes again is answered again, since the answer may have been lost.
+    /// </summary>
     public void Receive(Chunk chunk)
     {
         switch (chunk)
@@ -28,7 +30,8 @@ internal sealed class HandshakeCore(InitParameters own, PacketWriter writer)
             case InitChunk { Parameters: var peer } when IsSameEnd(peer):
                 writer.SendAlone(new InitAckChunk(own, EncodeCookie(peer)), peer.Tag);
                 break;
-            case InitAckChunk { Cookie.Length: <= PacketWriter.MaxValueBytes } ack when Peer is null && accepted is null:
+            case InitAckChunk { Cookie.Length: <= PacketWriter.MaxValueBytes } ack
+                when Peer is null && accepted is null:
                 accepted = ack;
                 Deadline = TimeSpan.Zero;
                 break;

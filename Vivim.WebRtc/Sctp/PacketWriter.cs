@@ -79,7 +79,11 @@ internal sealed class PacketWriter(ushort sourcePort, ushort destinationPort, Ac
         WriteUInt32BigEndian(value, request.Number);
         WriteUInt32BigEndian(value[4..], request.LastAnswered);
         WriteUInt32BigEndian(value[8..], request.LastTsn);
-        foreach (var (i, stream) in request.Streams.Index()) WriteUInt16BigEndian(value[(ResetFieldBytes + (2 * i))..], stream);
+        foreach (var (i, stream) in request.Streams.Index())
+        {
+            WriteUInt16BigEndian(value[(ResetFieldBytes + (2 * i))..], stream);
+        }
+
         return value;
     }
 

@@ -40,7 +40,9 @@ internal sealed class ResetCore(uint firstNumber, uint peerFirstNumber)
         Deadline = null;
     }
 
-    /// <summary>Writes the next request, or repeats the last. Some stacks perform a reset without waiting for data.</summary>
+    /// <summary>
+    /// Writes the next request, or repeats the last. Some stacks perform a reset without waiting for data.
+    /// </summary>
     public void Transmit(PacketWriter writer, SenderCore sender, TimeSpan now)
     {
         if (sent is null && wanted.Count > 0 && sender.BufferedBytes == 0)

@@ -41,7 +41,8 @@ internal static class SctpCodec
             else chunks.Add(DecodeChunk(type, (byte)head, value));
         }
 
-        return new SctpPacket(ReadUInt16BigEndian(bytes), ReadUInt16BigEndian(bytes[2..]), ReadUInt32BigEndian(bytes[4..]), chunks);
+        return new SctpPacket(
+            ReadUInt16BigEndian(bytes), ReadUInt16BigEndian(bytes[2..]), ReadUInt32BigEndian(bytes[4..]), chunks);
     }
 
     /// <summary>CRC32c of a packet, as if its own field were zero.</summary>

@@ -92,7 +92,9 @@ internal sealed class SctpCore
         }
     }
 
-    /// <summary>Ends the association at once, with the cause that browsers give when a page closes a connection.</summary>
+    /// <summary>
+    /// Ends the association at once, with the cause that browsers give when a page closes a connection.
+    /// </summary>
     public void Abort(string reason)
     {
         if (EndReason is not null) return;
@@ -131,7 +133,11 @@ internal sealed class SctpCore
                 break;
             case OpaqueChunk { Type: ChunkType.Shutdown or ChunkType.Abort } end:
                 // An end that shuts down has closed its channel, so what waits here has no reader.
-                if (end.Type == ChunkType.Shutdown) writer.SendAlone(new OpaqueChunk(ChunkType.ShutdownAck, []), writer.Tag);
+                if (end.Type == ChunkType.Shutdown)
+                {
+                    writer.SendAlone(new OpaqueChunk(ChunkType.ShutdownAck, []), writer.Tag);
+                }
+
                 EndReason = "the other end has closed the association";
                 IsEndedByPeer = true;
                 break;

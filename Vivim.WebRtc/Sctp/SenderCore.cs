@@ -104,7 +104,9 @@ internal sealed class SenderCore(uint firstTsn, uint peerWindow)
         }
     }
 
-    /// <summary>Without anything outstanding, one chunk may probe a closed window, whose opening may have been lost.</summary>
+    /// <summary>
+    /// Without anything outstanding, one chunk may probe a closed window, whose opening may have been lost.
+    /// </summary>
     private bool CanSendNew() => unsent.TryPeek(out var next) && lostChunks == 0 && flightBytes < congestion.Window
         && (outstanding.Count == 0 || flightBytes + next.Payload.Length <= window);
 

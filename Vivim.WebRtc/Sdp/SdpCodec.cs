@@ -35,7 +35,9 @@ internal static class SdpCodec
             "s=-",
             "t=0 0",
             $"a=group:BUNDLE {description.MediaId}",
-            description.UsesSctpMap ? $"m=application 9 DTLS/SCTP {port}" : $"m=application 9 UDP/DTLS/SCTP {ChannelFormat}",
+            description.UsesSctpMap
+                ? $"m=application 9 DTLS/SCTP {port}"
+                : $"m=application 9 UDP/DTLS/SCTP {ChannelFormat}",
             "c=IN IP4 0.0.0.0",
             $"a=mid:{description.MediaId}",
             $"a=ice-ufrag:{description.Ice.Fragment}",
@@ -51,7 +53,9 @@ internal static class SdpCodec
     }
 
     /// <summary>Candidates that this program cannot use are left out: those of TCP, and names such as mDNS's.</summary>
-    /// <exception cref="MalformedException">The text is no description of a data channel. The message says why.</exception>
+    /// <exception cref="MalformedException">
+    /// The text is no description of a data channel. The message says why.
+    /// </exception>
     public static SessionDescription Decode(string text)
     {
         if (text.Length > MaxLength) throw new MalformedException($"the SDP is longer than {MaxLength} bytes");
@@ -105,12 +109,14 @@ internal static class SdpCodec
     /// <returns>The last field of the only media section: the format's name, or in the drafts' syntax a port.</returns>
     private static string DecodeFormat(string[] lines)
     {
-        var sections = lines.Where(line => line.StartsWith("m=", StringComparison.Ordinal)).Select(line => line.Split(' '));
+        var sections = lines.Where(line => line.StartsWith("m=", StringComparison.Ordinal))
+            .Select(line => line.Split(' '));
         return sections.ToList() switch
         {
             [] => throw new MalformedException("the SDP has no data channel: create one before the offer"),
             [["m=application", _, "UDP/DTLS/SCTP" or "DTLS/SCTP", var format]] => format,
-            _ => throw new MalformedException("the SDP must describe data channels over UDP alone, and no audio or video"),
+            _ => throw new MalformedException(
+                "the SDP must describe data channels over UDP alone, and no audio or video"),
         };
     }
 
@@ -122,7 +128,8 @@ internal static class SdpCodec
             && !value.AsSpan().ContainsAnyExceptInRange('!', '~');
         return isValid
             ? value
-            : throw new MalformedException($"a={name} must have {minLength} to {MaxTokenLength} visible ASCII characters");
+            : throw new MalformedException(
+                $"a={name} must have {minLength} to {MaxTokenLength} visible ASCII characters");
     }
 
     private static byte[] DecodeFingerprint(IEnumerable<string> values)

@@ -60,8 +60,14 @@ internal static class StunCodec
             else if (message.Integrity is null)
             {
                 // Whatever follows the integrity is not signed, so it is ignored.
-                if (type == StunAttribute.MessageIntegrity) message.Integrity = ReadIntegrity(bytes[..offset], rest[..length]);
-                else message.Add(type, rest[..length].ToArray());
+                if (type == StunAttribute.MessageIntegrity)
+                {
+                    message.Integrity = ReadIntegrity(bytes[..offset], rest[..length]);
+                }
+                else
+                {
+                    message.Add(type, rest[..length].ToArray());
+                }
             }
 
             offset += AttributeHeaderBytes + Pad(length);

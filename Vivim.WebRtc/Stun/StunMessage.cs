@@ -112,7 +112,9 @@ internal sealed class StunMessage(StunMethod method, StunClass kind, UInt128 id)
         return new IPEndPoint(new IPAddress(value[4..]), BinaryPrimitives.ReadUInt16BigEndian(value[2..]));
     }
 
-    /// <summary>Addresses travel XORed with the header, because some NATs rewrite any bytes that look like theirs.</summary>
+    /// <summary>
+    /// Addresses travel XORed with the header, because some NATs rewrite any bytes that look like theirs.
+    /// </summary>
     private byte[] Mask(byte[] address)
     {
         Span<byte> mask = stackalloc byte[16];

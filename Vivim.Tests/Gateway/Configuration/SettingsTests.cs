@@ -190,7 +190,8 @@ public sealed class SettingsTests : IDisposable
     [InlineData("peers.listen = \"/ip4/0.0.0.0/udp/1/webrtc\"", "/ip4/0.0.0.0/tcp/4005/http/webrtc")]
     [InlineData("peers.listen = \"/ip4/0.0.0.0/tcp/1/tls/http/webrtc\"", "need a certificate")]
     public void A_wrong_setting_of_WebRTC_says_what_is_right(string setting, string remedy) =>
-        Assert.Contains(remedy, Assert.Throws<SettingsException>(() => Read(setting)).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            remedy, Assert.Throws<SettingsException>(() => Read(setting)).Message, StringComparison.Ordinal);
 
     [Fact]
     public void Petabridge_Cmd_leaves_loopback_only_on_request_and_a_build_without_it_says_so()

@@ -62,7 +62,8 @@ public sealed class WebRtcTransportTests : IAsyncLifetime, IAsyncDisposable
     [Theory]
     [InlineData(Privacy.Any, Link.Tcp)]
     [InlineData(Privacy.PreferTor, Link.Tcp, Link.WebRtcOverConnection)]
-    public async Task A_node_takes_no_offers_unless_it_is_set_up_and_may_reveal_its_address(Privacy privacy, params Link[] links)
+    public async Task A_node_takes_no_offers_unless_it_is_set_up_and_may_reveal_its_address(
+        Privacy privacy, params Link[] links)
     {
         var dialer = await lab.Start();
         var preferences = TransportPreferences.Default with { Privacy = privacy };
@@ -80,9 +81,12 @@ public sealed class WebRtcTransportTests : IAsyncLifetime, IAsyncDisposable
 
         await Expect(HttpStatusCode.Created, "a=setup:active", await http.PostAsync(url, new StringContent(Offer)));
         await Expect(HttpStatusCode.BadRequest, "answered before", await http.PostAsync(url, new StringContent(Offer)));
-        await Expect(HttpStatusCode.BadRequest, "is no SDP", await http.PostAsync(url, new ByteArrayContent([0xff, 0])));
         await Expect(
-            HttpStatusCode.RequestEntityTooLarge, "16384 bytes", await http.PostAsync(url, new ByteArrayContent(new byte[20_000])));
+            HttpStatusCode.BadRequest, "is no SDP", await http.PostAsync(url, new ByteArrayContent([0xff, 0])));
+        await Expect(
+            HttpStatusCode.RequestEntityTooLarge,
+            "16384 bytes",
+            await http.PostAsync(url, new ByteArrayContent(new byte[20_000])));
         await Expect(HttpStatusCode.MethodNotAllowed, "POST a WebRTC offer", await http.GetAsync(url));
 
         static async Task Expect(HttpStatusCode status, string text, HttpResponseMessage response)
@@ -118,7 +122,8 @@ public sealed class WebRtcTransportTests : IAsyncLifetime, IAsyncDisposable
     public async Task One_address_cannot_fill_the_node_with_offers_that_never_connect()
     {
         var limits = TestPeer.Patient with { MaxPerAddress = 3 };
-        var settings = new TransportSettings { WebRtc = WebRtcSettings.Default with { Options = AssociationPair.Options } };
+        var webRtc = WebRtcSettings.Default with { Options = AssociationPair.Options };
+        var settings = new TransportSettings { WebRtc = webRtc };
         await using var peer = new TestPeer(settings, limits, TimeProvider.System);
         await peer.Transport.Listen([Multiaddr.Parse("/ip4/127.0.0.1/tcp/0/http/webrtc")], []);
         peer.Addresses = peer.Transport.Addresses;
@@ -126,7 +131,8 @@ public sealed class WebRtcTransportTests : IAsyncLifetime, IAsyncDisposable
         var statuses = new List<int>();
         for (var i = 0; i < 5; i++)
         {
-            var response = await http.PostAsync(GetUrl(peer), new StringContent(SdpCodecTests.CreateIdleOffer($"user{i}")));
+            var idleOffer = SdpCodecTests.CreateIdleOffer($"user{i}");
+            var response = await http.PostAsync(GetUrl(peer), new StringContent(idleOffer));
             statuses.Add((int)response.StatusCode);
         }
 
@@ -146,7 +152,8 @@ public sealed class WebRtcTransportTests : IAsyncLifetime, IAsyncDisposable
 
         for (var i = 0; i < 5; i++)
         {
-            var response = await http.PostAsync(GetUrl(listener), new StringContent(SdpCodecTests.CreateIdleOffer($"user{i}")));
+            var idleOffer = SdpCodecTests.CreateIdleOffer($"user{i}");
+            var response = await http.PostAsync(GetUrl(listener), new StringContent(idleOffer));
             Assert.Equal(HttpStatusCode.Created, response.StatusCode);
         }
 
@@ -162,7 +169,8 @@ public sealed class WebRtcTransportTests : IAsyncLifetime, IAsyncDisposable
         var budget = OriginFilter.CreateBudget(new VirtualTime());
         var filter = new OriginFilter("203.0.113.9", budget);
 
-        Assert.Equal(256, Enumerable.Range(0, 1_000).Count(_ => filter.MayCheck(IPEndPoint.Parse("198.51.100.1:5000"))));
+        var bystander = IPEndPoint.Parse("198.51.100.1:5000");
+        Assert.Equal(256, Enumerable.Range(0, 1_000).Count(_ => filter.MayCheck(bystander)));
         Assert.False(new OriginFilter("203.0.113.10", budget).MayCheck(IPEndPoint.Parse("198.51.100.1:5001")));
         Assert.True(new OriginFilter("198.51.100.1", budget).MayCheck(IPEndPoint.Parse("198.51.100.1:5001")));
         Assert.False(filter.MayCheck(IPEndPoint.Parse("203.0.113.9:53")));
@@ -170,7 +178,8 @@ public sealed class WebRtcTransportTests : IAsyncLifetime, IAsyncDisposable
 
     private static Uri GetUrl(TestPeer peer) => new($"http://{HostAddress.Parse(peer.Address)!.Authority}/");
 
-    private static int CountAssociations(TestPeer peer) => peer.Transports.All.OfType<WebRtcTransport>().Single().Endpoint.Count;
+    private static int CountAssociations(TestPeer peer) =>
+        peer.Transports.All.OfType<WebRtcTransport>().Single().Endpoint.Count;
 
     private static async Task<string> FailToUpgrade(TestPeer dialer, TestPeer listener) =>
         (await Assert.ThrowsAsync<DialException>(

@@ -136,8 +136,8 @@ export class Link {
     const { connectionState, sctp } = this.#connection;
     // A handshake fails over a working path if a certificate is not the one that its description has named.
     if (sctp?.transport.state === "failed") this.#handlers.onPath("unproven");
-    else if (connectionState === "failed") this.#handlers.onPath("failed");
-    else if (connectionState === "disconnected") this.#handlers.onPath("interrupted");
+    // Checks also fail while the other side, behind its NAT, still waits for the answer. Its own then revive the path.
+    else if (connectionState === "failed" || connectionState === "disconnected") this.#handlers.onPath("interrupted");
     else if (this.#channel.readyState === "closed") this.#handlers.onPath("closed");
     else if (connectionState === "connected") this.#handlers.onPath("connected");
   }

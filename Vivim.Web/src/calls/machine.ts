@@ -17,7 +17,7 @@ export type Ending = Loss | "left" | "unanswered" | "declined" | "full" | "moved
 /** Why a signal has no effect. */
 export type Refusal = "other-call" | "stranger" | "stale" | "replayed" | "full" | "other-session" | "malformed";
 
-/** What the browser says of a connection. */
+/** What the browser says of a connection. "failed" means that it has refused a description. */
 export type PathEvent = "connected" | "interrupted" | "closed" | "failed" | "unproven";
 
 /** Another person in the call. `deadlineMs` is when a connection that does not work is given up. */

@@ -141,6 +141,7 @@ test("four people see each other, and a fifth gets in only when one has left @so
     await findButton(findMessage(page, "Ongoing"), "Join").press("Enter");
     await expect(findCall(page).getByRole("listitem")).toHaveCount(count);
     await expect(findCall(page)).not.toContainText("Connecting…", { timeout: 75_000 });
+    await expect(findCall(page)).not.toContainText(/Could not connect|Does not respond/, { timeout: 1_000 });
   };
   for (const [i, page] of [ben, cleo, dan].entries()) await enter(page, i + 2);
 
@@ -170,6 +171,7 @@ test("the command line shows a browser's call as one line @soak", async ({ openI
   await findButton(ann, "Start a video call").click();
   await findButton(ann, "Leave the call").click();
   await expect(findMessage(ann, "Video call")).toContainText("No answer");
+  await internet.node.cli("messages", "accept", await readDid(ann), "--key", "cleo");
   const shown = await internet.node.cli("messages", await readDid(ann), "--key", "cleo");
   expect(shown.match(/^[*|] .*/gm)).toEqual(["* video call, not answered"]);
 });

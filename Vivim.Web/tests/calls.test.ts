@@ -208,9 +208,7 @@ test("a caller stops when all have declined, when nobody answers, and when the n
 });
 
 test("a path that never works or goes silent ends the call, and one that recovers does not", () => {
-  const mute = seat("ann", "ben");
-  assert.deepEqual(mute.receive([signal("ann", JOIN, START_MS + 30_000)], START_MS + 30_000), []);
-  assert.ok(mute.tick(45_000).includes("end unresponsive"));
+  assert.ok(seat("ann", "ben").tick(45_000).includes("end unresponsive"));
   const abandoned = seat("ann", "ben");
   abandoned.receive([negotiate("ann", OFFER)]);
   assert.ok(

@@ -18,8 +18,7 @@ export function CallPanel({ call }: { call: Call }): ReactNode {
   // The button that has begun the call is gone or disabled by now.
   useEffect(() => panel.current?.focus(), []);
   if (!view) return null;
-  const { own, connectedMs } = view;
-  const peers = view.peers.filter(({ state }) => state !== "over");
+  const { own, peers, connectedMs } = view;
   const setCamera = (isOn: boolean) => call.setCamera(isOn).catch((error) => callProblem.set(describeError(error)));
   return (
     <section

@@ -13,6 +13,7 @@ const NOTES: Partial<Record<Peer["state"], string>> = {
   connecting: "Connecting…",
   interrupted: "Reconnecting…",
   closing: "Leaving…",
+  over: "Disconnected",
   unresponsive: "Does not respond",
   unconnectable: "Could not connect",
   lost: "Connection lost",

@@ -140,9 +140,9 @@ export class CallMachine {
 
   #step(nowMs: number, change: () => void): Effect[] {
     if (this.#hasEnded) return [];
-    // Media needs no node, so a seat stays while its connection works.
+    // Media needs no node, so a seat stays while its connection works, or still may.
     this.#seats.renew(this.#stay.self.person, nowMs);
-    for (const { person, state } of this.#peers.values()) if (state === "connected") this.#seats.renew(person, nowMs);
+    for (const peer of this.#peers.values()) if (isOpen(peer)) this.#seats.renew(peer.person, nowMs);
     change();
     this.#seats.expire(nowMs);
     this.#matchPeersToSeats(nowMs);

@@ -141,7 +141,9 @@ test("four people see each other, and a fifth gets in only when one has left @so
     await findButton(findMessage(page, "Ongoing"), "Join").press("Enter");
     await expect(findCall(page).getByRole("listitem")).toHaveCount(count);
     await expect(findCall(page)).not.toContainText("Connecting…", { timeout: 75_000 });
-    await expect(findCall(page)).not.toContainText(/Could not connect|Does not respond/, { timeout: 1_000 });
+    await expect(findCall(page)).not.toContainText(/Could not connect|Does not respond|Disconnected/, {
+      timeout: 1_000,
+    });
   };
   for (const [i, page] of [ben, cleo, dan].entries()) await enter(page, i + 2);
 

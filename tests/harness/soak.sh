@@ -23,7 +23,7 @@ soak_web() {
 }
 
 soak_webrtc() {
-  install_debian coturn python3-aiortc iproute2 iptables
+  install_debian coturn python3-aiortc iproute2 iptables curl
   install_web || return
   run_soak_tests WebRtc
   step "the other calls in Chromium" 15 run_playwright calls.spec --grep @soak

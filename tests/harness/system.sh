@@ -61,7 +61,7 @@ system_discovery() {
 }
 
 system_webrtc() {
-  install_debian coturn python3-aiortc iproute2 iptables
+  install_debian coturn python3-aiortc iproute2 iptables curl
   install_conda caddy=2.11.2
   install_web || return
   run_system_tests WebRtc

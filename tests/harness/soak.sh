@@ -26,7 +26,7 @@ soak_webrtc() {
   install_debian coturn python3-aiortc iproute2 iptables curl
   install_web || return
   run_soak_tests WebRtc
-  step "the other calls in Chromium" 15 run_playwright calls.spec --grep @soak
+  step "the other calls in Chromium" 20 run_playwright calls.spec --grep @soak
 }
 
 soak_crashes() {

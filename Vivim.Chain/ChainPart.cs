@@ -26,7 +26,7 @@ public sealed class ChainPart : INodePart
     {
         Serializer = (typeof(ChainSerializer), ChainSerializer.Forms),
         Journals = ChainStores.Journals,
-        Files = [ChainFiles.Blocks, ChainFiles.State, ChainFiles.Signer, .. ChainFiles.Journals],
+        Files = [ChainFiles.Blocks, ChainFiles.State, ChainFiles.Signer, ChainFiles.Branches, .. ChainFiles.Journals],
         SharedSchemas = [PostgresSignerStore.Schema],
         Regions = ChainEntities.Regions,
         // What may block does so on threads of its own.
@@ -35,6 +35,8 @@ public sealed class ChainPart : INodePart
               ledger { type = Dispatcher, executor = "{{OwnThreads.Name}}", threads = 1, throughput = 100 }
               consensus { type = Dispatcher, executor = "{{OwnThreads.Name}}", threads = 2, throughput = 10 }
               verification { type = Dispatcher, executor = "{{OwnThreads.Name}}", threads = 2, throughput = 1 }
+              branches { type = Dispatcher, executor = "{{OwnThreads.Name}}", threads = 1, throughput = 100 }
+              miner { type = Dispatcher, executor = "{{OwnThreads.Name}}", threads = 1, throughput = 100 }
             }
             """,
     };
@@ -48,7 +50,7 @@ public sealed class ChainPart : INodePart
         var settings = ChainSettings.From(node.Settings);
 
         yield return NodeStage.Stores;
-        var stores = ChainStores.Open(node, settings);
+        var stores = ChainStores.Open(node, settings, cancellation);
         node.Offers.Add(new NetworkIdentity(stores.Network.Genesis, stores.Network.Operator));
         var hello = new Hello(Hello.CurrentVersion, stores.Network.Genesis.ChainId, stores.Network.Genesis.Hash);
         node.Offers.Add(new PeerGreeting(hello.ToBytes(), other => hello.RefusalOf(other.Span)));
@@ -61,13 +63,13 @@ public sealed class ChainPart : INodePart
 
         yield return NodeStage.Sync;
         var entities = new ChainEntities(node, settings, new EntityNeeds(
-            stores.Network.Validators, stores.Signers, stores.Reader, actors.Ledger, actors.Verifiers, actors.Pool, actors.Known,
-            actors.Foreign, actors.Gossip, () => actors.IdleGrowth));
+            stores.Network.Proposers, stores.Signers, stores.Reader, actors.Ledger, actors.Verifiers, actors.Pool, actors.Known,
+            actors.Foreign, actors.Gossip, () => actors.IdleGrowth, actors.Mining?.Heads));
         actors.StateSync.Tell(new BeginStateSync());
         await entities.ReachPool();
         var chain = node.Offers.Add<IChain>(new OfferedChain(node, stores, actors));
         var keys = node.Offers.Add<IValidatorKeys>(new OfferedValidatorKeys([.. stores.Network.Validators.Values]));
-        node.Offers.Add<IEvidenceRelay>(new EvidenceRelay(node.System, keys.All));
+        node.Offers.Add<IEvidenceRelay>(new EvidenceRelay(node.System, actors.Mining is null ? keys.All : []));
         await new CatchUp(node.System, actors, hasPeers: node.Peers.Outsiders is not null)
             .Wait(missing => node.Health.WaitingFor = missing, cancellation);
 
@@ -75,6 +77,7 @@ public sealed class ChainPart : INodePart
         await entities.HostPool(cancellation);
         actors.Gossip?.Listen(chain.Submissions);
         await entities.HostValidators();
+        actors.Mining?.Start(actors.Pool, chain.Submissions);
 
         yield return NodeStage.Workers;
         node.WorkerTypes.Add(new WorkerType(settings.Gc.Config, 0, _ => new GcWorker(node.Databases, settings.Gc, node.GcJobs)));
@@ -89,7 +92,7 @@ public sealed class ChainPart : INodePart
     private static NodeBackups? BackupsOf(PartContext node, ChainSettings settings, ChainStores stores, ChainActors actors)
     {
         if (settings.Backup is not { } backup) return null;
-        var source = BackupSource.Of(settings.Network, node);
+        var source = BackupSource.Of(settings.Network, node, isMined: stores.Branches is not null);
         return new NodeBackups(backup, source, node.Cluster.NodeName, stores.Network, actors.Ledger, node.Clock);
     }
 }

@@ -42,8 +42,8 @@ public sealed class ChainSerializer(ExtendedActorSystem system) : ManifestSerial
         Form<Reap, V1.Reap>(
             "reap/1",
             V1.Reap.Parser,
-            m => new V1.Reap { Partition = m.Partition, MaxTransactions = m.MaxTransactions, MaxBytes = m.MaxBytes },
-            m => new Reap(m.Partition, m.MaxTransactions, m.MaxBytes)),
+            Write,
+            m => new Reap(m.Partition, m.MaxTransactions, m.MaxBytes) { Head = m.Head.IsEmpty ? null : Hash(m.Head) }),
         Form<FindTransactions, V1.FindTransactions>(
             "find/2", V1.FindTransactions.Parser, Write, m => new FindTransactions(m.Partition, [.. m.TransactionIds.Select(Hash)])),
         Form<ReadTransactions, V1.FindTransactions>(
@@ -144,6 +144,14 @@ public sealed class ChainSerializer(ExtendedActorSystem system) : ManifestSerial
         message.Origin = submission.Origin;
         return message;
     }
+
+    private static V1.Reap Write(Reap reap) => new()
+    {
+        Partition = reap.Partition,
+        MaxTransactions = reap.MaxTransactions,
+        MaxBytes = reap.MaxBytes,
+        Head = reap.Head is { } head ? Bytes(head) : ByteString.Empty,
+    };
 
     private static V1.Envelopes Write(Reaped reaped)
     {

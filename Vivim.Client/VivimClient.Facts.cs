@@ -18,7 +18,7 @@ public sealed partial class VivimClient
         var request = new V1.ReadFactsRequest { Keys = { keys.Select(ByteString.CopyFrom) }, MinHeight = MinHeight };
         var answer = await CallAsync(o => new V1.Social.SocialClient(channel).ReadFactsAsync(request, o), cancellationToken)
             .ConfigureAwait(false);
-        return Verify(answer.Proof, genesis, request.MinHeight);
+        return await VerifyAsync(answer.Proof, genesis, request.MinHeight, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>
@@ -46,7 +46,7 @@ public sealed partial class VivimClient
                 entries.Add(new ProofEntry.Said(id, number, document.ToBytes()));
         }
 
-        return (facts.File with { Entries = entries }).Verify(genesis);
+        return (facts.File with { Entries = entries }).Verify(genesis, facts.Checkpoint);
     }
 
     /// <summary>
@@ -56,10 +56,10 @@ public sealed partial class VivimClient
     public async Task<ProvenFacts> ProveAnchoredAsync(
         Hash256 anchor, IReadOnlyList<Hash256> items, int index, GenesisFile genesis, CancellationToken cancellationToken = default)
     {
-        var file = (await ProveFactsAsync([SocialKey.Anchor(anchor)], genesis, cancellationToken)
-            .ConfigureAwait(false)).File;
+        var facts = await ProveFactsAsync([SocialKey.Anchor(anchor)], genesis, cancellationToken).ConfigureAwait(false);
+        var file = facts.File;
         var path = MerkleTree.InclusionProof([.. items.Select(item => MerkleTree.LeafHash(item.Bytes))], index);
         return (file with { Entries = [.. file.Entries, new ProofEntry.Anchored(anchor, items[index], (uint)index, path)] })
-            .Verify(genesis);
+            .Verify(genesis, facts.Checkpoint);
     }
 }

@@ -32,7 +32,7 @@ public sealed partial class VivimClient
     {
         var request = new V1.GetBalanceRequest { Did = $"{did}", Prove = true, MinHeight = MinHeight };
         var answer = await CallAsync(o => Governance.GetBalanceAsync(request, o), cancellationToken).ConfigureAwait(false);
-        var state = Verify(answer.Proof, genesis, request.MinHeight);
+        var state = await VerifyAsync(answer.Proof, genesis, request.MinHeight, cancellationToken).ConfigureAwait(false);
         return new ProvenBalance(did, state.BalanceOf(did), state.Height, answer.Proof.Memory);
     }
 

@@ -58,7 +58,9 @@ public sealed partial class VivimClient
             };
             var page = await CallAsync(o => identity.ListKeyOperationsAsync(request, o), cancellationToken)
                 .ConfigureAwait(false);
-            var proven = genesis is null ? null : Verify(page.Proof, genesis, request.MinHeight);
+            var proven = genesis is null
+                ? null
+                : await VerifyAsync(page.Proof, genesis, request.MinHeight, cancellationToken).ConfigureAwait(false);
             foreach (var listed in page.Operations)
             {
                 var entry = proven is null ? KeyLogEntry.FromMessage(listed) : NextProven(proven);

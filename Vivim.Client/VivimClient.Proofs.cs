@@ -41,7 +41,7 @@ public sealed record ProvenIdentity(
 /// <param name="Proof">The proof file, which third parties can verify too.</param>
 public sealed record ProvenReceipt(Receipt Receipt, ReadOnlyMemory<byte> Proof);
 
-// The queries that trust only a genesis.
+// The queries that trust only a genesis. On a mined chain, a third party needs what ExportProofAsync makes of a proof.
 public sealed partial class VivimClient
 {
     /// <summary>How often a list of followees may come incomplete. An honest node misses only follows of its very last blocks.</summary>
@@ -54,6 +54,7 @@ public sealed partial class VivimClient
 
     /// <summary>
     /// Waits until everything committed so far can be proven. That takes one more block, unless the last block changed nothing.
+    /// On a mined chain, it takes the finality depth on top of that.
     /// </summary>
     public async Task<V1.GetStatusResponse> AwaitCertifiedAsync(CancellationToken cancellationToken = default)
     {
@@ -75,7 +76,7 @@ public sealed partial class VivimClient
     {
         var request = new V1.GetEdgeRequest { Follower = $"{follower}", Followee = $"{followee}", Prove = true, MinHeight = MinHeight };
         var answer = await CallAsync(o => graph.GetEdgeAsync(request, o), cancellationToken).ConfigureAwait(false);
-        var state = Verify(answer.Proof, genesis, request.MinHeight);
+        var state = await VerifyAsync(answer.Proof, genesis, request.MinHeight, cancellationToken).ConfigureAwait(false);
         EventCursor? since = state.ValueOf(StateKey.Edge(follower, followee)) is { } value ? EdgeRecord.FromBytes(value.Span).Since : null;
         return new ProvenEdge(follower, followee, since, state.Height, answer.Proof.Memory);
     }
@@ -86,7 +87,7 @@ public sealed partial class VivimClient
     {
         var request = new V1.GetAccountRequest { Did = $"{did}", Prove = true, MinHeight = MinHeight };
         var answer = await CallAsync(o => identity.GetAccountAsync(request, o), cancellationToken).ConfigureAwait(false);
-        var state = Verify(answer.Proof, genesis, request.MinHeight);
+        var state = await VerifyAsync(answer.Proof, genesis, request.MinHeight, cancellationToken).ConfigureAwait(false);
         return new ProvenAccount(did, Account(state, did), state.Height, answer.Proof.Memory);
     }
 
@@ -96,7 +97,8 @@ public sealed partial class VivimClient
     {
         var request = new V1.GetIdentityRequest { Did = $"{did}", Prove = true, MinHeight = MinHeight };
         var answer = await CallAsync(o => identity.GetIdentityAsync(request, o), cancellationToken).ConfigureAwait(false);
-        return ReadIdentity(Verify(answer.Proof, genesis, request.MinHeight), did, answer.Proof);
+        var state = await VerifyAsync(answer.Proof, genesis, request.MinHeight, cancellationToken).ConfigureAwait(false);
+        return ReadIdentity(state, did, answer.Proof);
     }
 
     /// <summary>As <see cref="ProveIdentityAsync"/>, for 1 to 50 did:vivims at one height, in order.</summary>
@@ -107,7 +109,7 @@ public sealed partial class VivimClient
         var request = new V1.BatchGetIdentitiesRequest { Dids = { TextsOf(dids) }, Prove = true, MinHeight = MinHeight };
         var answer = await CallAsync(o => identity.BatchGetIdentitiesAsync(request, o), cancellationToken)
             .ConfigureAwait(false);
-        var state = Verify(answer.Proof, genesis, request.MinHeight);
+        var state = await VerifyAsync(answer.Proof, genesis, request.MinHeight, cancellationToken).ConfigureAwait(false);
         return [.. dids.Select(did => ReadIdentity(state, did, answer.Proof))];
     }
 
@@ -120,7 +122,8 @@ public sealed partial class VivimClient
         var request = new V1.GetTransactionRequest { Id = $"{id}", Prove = true, Wait = true };
         var answer = await CallAsync(o => chain.GetTransactionAsync(request, o), Backoff.DefaultLimit, cancellationToken)
             .ConfigureAwait(false);
-        return new ProvenReceipt(Verify(answer.Proof, genesis, minHeight: 0).ReceiptOf(id), answer.Proof.Memory);
+        var facts = await VerifyAsync(answer.Proof, genesis, minHeight: 0, cancellationToken).ConfigureAwait(false);
+        return new ProvenReceipt(facts.ReceiptOf(id), answer.Proof.Memory);
     }
 
     /// <summary>
@@ -130,7 +133,7 @@ public sealed partial class VivimClient
     /// <exception cref="ProofException">The node's proof is invalid, or older than <see cref="MinHeight"/>.</exception>
     public async Task<ProvenNeighbors> ProveFollowersAsync(Did did, GenesisFile genesis, CancellationToken cancellationToken = default)
     {
-        var (followers, state) = await ProvePagesAsync(PageAsync, follower => StateKey.Edge(follower, did), genesis)
+        var (followers, state) = await ProvePagesAsync(PageAsync, follower => StateKey.Edge(follower, did), genesis, cancellationToken)
             .ConfigureAwait(false);
         var total = Account(state, did).Followers;
         return followers.Count == total
@@ -152,7 +155,7 @@ public sealed partial class VivimClient
     {
         for (var attempt = 1; ; attempt++)
         {
-            var (followees, state) = await ProvePagesAsync(PageAsync, followee => StateKey.Edge(did, followee), genesis)
+            var (followees, state) = await ProvePagesAsync(PageAsync, followee => StateKey.Edge(did, followee), genesis, cancellationToken)
                 .ConfigureAwait(false);
             var total = Account(state, did).Following;
             if (followees.Count == total) return new ProvenNeighbors(did, [.. followees], state.Height);
@@ -170,9 +173,9 @@ public sealed partial class VivimClient
         }
     }
 
-    private static ProvenFacts Verify(ByteString proof, GenesisFile genesis, ulong minHeight)
+    private async Task<ProvenFacts> VerifyAsync(ByteString proof, GenesisFile genesis, ulong minHeight, CancellationToken cancellationToken)
     {
-        var facts = ProofFile.FromBytes(proof.Span).Verify(genesis);
+        var facts = await VerifyProofAsync(proof.Memory, genesis, cancellationToken).ConfigureAwait(false);
         return facts.Height >= minHeight ? facts : throw new ProofException($"the proof is of height {facts.Height}, below {minHeight}");
     }
 
@@ -198,13 +201,15 @@ public sealed partial class VivimClient
     private async Task<(HashSet<Did> Persons, ProvenFacts State)> ProvePagesAsync(
         Func<string, ulong, Task<(IEnumerable<V1.Neighbor> Listed, string Next, ByteString Proof)>> read,
         Func<Did, byte[]> edgeOf,
-        GenesisFile genesis)
+        GenesisFile genesis,
+        CancellationToken cancellationToken)
     {
         var (persons, token, height) = (new HashSet<Did>(), "", MinHeight);
         for (var wasted = 0; wasted < MaxWastedPages;)
         {
             var (listed, next, proof) = await read(token, height).ConfigureAwait(false);
-            var (state, before) = (Verify(proof, genesis, height), persons.Count);
+            var state = await VerifyAsync(proof, genesis, height, cancellationToken).ConfigureAwait(false);
+            var before = persons.Count;
             var hasMoved = token.Length > 0 && state.Height != height;
             (token, height) = (hasMoved ? "" : next, state.Height);
             if (hasMoved) persons.Clear();

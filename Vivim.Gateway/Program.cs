@@ -25,6 +25,11 @@ var validators = new Option<string?>("--validators")
     Description = "validators of the chain that a first start makes, all run by this node or cluster",
     Recursive = true,
 };
+var engine = new Option<string?>("--engine")
+{
+    Description = "how the chain that a first start makes agrees: bft (validators vote) or work (nodes mine)",
+    Recursive = true,
+};
 var network = new Option<string?>("--network")
 {
     Description = "folder of the genesis and the keys that the nodes of a cluster share",
@@ -33,7 +38,7 @@ var network = new Option<string?>("--network")
 
 var command = new RootCommand("Runs a VIVIM node. With no options: a whole network of one node, in ./data.")
 {
-    data, config, httpPort, grpcPort, validators, network,
+    data, config, httpPort, grpcPort, validators, engine, network,
 };
 command.SetAction((arguments, _) => Run(arguments, GatewayHost.Run));
 
@@ -108,6 +113,7 @@ async Task<int> Run(ParseResult arguments, Func<NodeSettings, Task<int>> run)
     Override("http.port", httpPort);
     Override("grpc.port", grpcPort);
     Override("genesis.validators", validators);
+    Override("genesis.engine", engine);
     Override("network", network);
     try
     {

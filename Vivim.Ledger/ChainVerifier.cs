@@ -1,3 +1,4 @@
+using Vivim.Ledger.Engines;
 using Vivim.Ledger.Events;
 using Vivim.Ledger.Execution;
 using Vivim.Ledger.Execution.Tokens;
@@ -9,23 +10,26 @@ using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Keys;
+using Vivim.Protocol.Mining;
 using Vivim.Protocol.Transactions;
 
 namespace Vivim.Ledger;
 
 /// <summary>
-/// Re-executes a chain from its genesis without trusting any node. It checks every certificate, header, signature and rule, and computes
-/// every state. It holds the whole state in memory.
+/// Re-executes a chain from its genesis without trusting any node. It checks every certificate or proof of work, every
+/// header, signature and rule, and computes every state. It holds the whole state in memory.
 /// </summary>
 public sealed class ChainVerifier
 {
     private readonly LedgerState state = new(historyBudget: 0);
+    private readonly IConsensusEngine engine;
     private ChainTip tip;
 
     public ChainVerifier(GenesisFile genesis)
     {
         var root = state.Apply(0, GenesisState.Of(genesis));
-        tip = ChainTip.Of(genesis, root, state);
+        engine = IConsensusEngine.For(genesis, Ed25519Scheme.Instance);
+        tip = engine.Start(ChainTip.Of(genesis, root, state));
     }
 
     /// <summary>The last height verified; 0 at first.</summary>
@@ -36,6 +40,9 @@ public sealed class ChainVerifier
 
     /// <summary>The id of the last block verified; the genesis hash at first.</summary>
     public Hash256 BlockId => tip.BlockId;
+
+    /// <summary>The checkpoint of the last block verified, with the total work. Null unless the chain is mined.</summary>
+    public Checkpoint? Checkpoint => tip.Mined?.Checkpoint;
 
     /// <summary>Keys in the state.</summary>
     public long KeyCount => state.KeyCount;
@@ -58,8 +65,7 @@ public sealed class ChainVerifier
     /// </exception>
     /// <exception cref="MalformedException">The record does not hold a block and a certificate.</exception>
     /// <exception cref="RulesVersionUnknownException">This program lacks the rules of its height.</exception>
-    public ExecutionResult Add(
-        BlockRecord record) => Add(Block.FromBytes(record.Block), CommitCertificate.FromBytes(record.Certificate), result =>
+    public ExecutionResult Add(BlockRecord record) => Add(Block.FromBytes(record.Block), record.Certificate, result =>
     {
         if (!record.Receipts.AsSpan().SequenceEqual(StoredReceipts.Encode(result.Receipts)))
             throw new InvalidBlockException($"the receipts of block {record.Height} are not those of its execution");
@@ -73,19 +79,16 @@ public sealed class ChainVerifier
     /// The block does not extend the chain, or its certificate is invalid. Nothing has changed.
     /// </exception>
     /// <exception cref="RulesVersionUnknownException">This program lacks the rules of its height.</exception>
-    public ExecutionResult Add(Block block, CommitCertificate certificate) => Add(block, certificate, static _ => { });
+    public ExecutionResult Add(Block block, CommitCertificate certificate) => Add(block, certificate.ToBytes(), static _ => { });
 
-    private ExecutionResult Add(Block block, CommitCertificate certificate, Action<ExecutionResult> compare)
+    private ExecutionResult Add(Block block, byte[] seal, Action<ExecutionResult> compare)
     {
-        if (certificate.Height != block.Header.Height || certificate.BlockId != block.Id)
-            throw new InvalidBlockException($"the certificate given with height {block.Header.Height} is for another block");
-        if (certificate.Verify(tip.ChainId, tip.Validators, Ed25519Scheme.Instance) is { } problem)
-            throw new InvalidBlockException(problem);
-        var transactions = BlockValidity.Check(block, tip, state, Ed25519Scheme.Instance, isKnownValid: static _ => false);
+        var finality = engine.VerifySeal(block.Header, seal, tip);
+        var transactions = engine.Validate(block, tip, state, isKnownValid: static _ => false);
         var result = BlockExecution.Execute(state, tip, block, transactions);
         compare(result);
         var root = state.Apply(block.Header.Height, result.Changes);
-        tip = tip.After(block, certificate, result, root, state);
+        tip = engine.Advance(tip.After(block, certificate: null, result, root, state), tip, block.Header, finality);
         return result;
     }
 }

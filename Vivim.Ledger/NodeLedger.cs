@@ -1,3 +1,4 @@
+using Vivim.Ledger.Engines;
 using Vivim.Ledger.Events;
 using Vivim.Ledger.Execution;
 using Vivim.Ledger.Snapshots;
@@ -56,6 +57,7 @@ public sealed class NodeLedger
         this.values = values;
         this.scheme = scheme;
         this.historyBudget = historyBudget;
+        Engine = IConsensusEngine.For(genesis, scheme);
         if (chain.IsBeingReplaced) ForgetHalfInstalled();
         if (chain.Genesis is null) chain.Initialize(genesis.Hash);
         if (chain.Genesis != genesis.Hash)
@@ -73,12 +75,12 @@ public sealed class NodeLedger
         head = last is null ? null : Block.FromBytes(last.Block).Header;
         genesisValidators = genesis.ValidatorSet;
         ReadPaths(newest);
-        state = new LedgerState(values, historyBudget);
+        state = new LedgerState(values, historyBudget, Engine.RootDelay);
         if (state.IsEmpty) state.Apply(0, GenesisState.Of(genesis));
         foreach (var (height, changes) in chain.ChangesAfter(state.Height))
         {
             if (height != state.Height + 1) break;
-            if (height == newest && state.Root != head!.StateRoot)
+            if (height == newest && state.Root != chain.ReadParentRoots(newest)?.StateRoot)
                 throw new LedgerMismatchException(
                     "the state database does not belong to the chain database: "
                     + "remove it and the chain database and let the node catch up from its peers");
@@ -89,9 +91,12 @@ public sealed class NodeLedger
             throw new LedgerMismatchException(
                 $"the state can be rebuilt up to height {state.Height}, the chain database ends at {newest}: "
                 + "remove the state and chain databases and let the node catch up from its peers");
-        Tip = last is null ? ChainTip.Of(genesis, state.Root, state) with { NewestRules = newestRules } : RestoreTip(last);
+        Tip = last is null ? Engine.Start(ChainTip.Of(genesis, state.Root, state) with { NewestRules = newestRules }) : RestoreTip(last);
         RequireRules();
     }
+
+    /// <summary>What makes this chain's blocks final.</summary>
+    public IConsensusEngine Engine { get; }
 
     /// <summary>What the next block is made from.</summary>
     public ChainTip Tip { get; private set; }
@@ -105,13 +110,15 @@ public sealed class NodeLedger
     public uint RegistrationsLeft => RegistrationCount.Read(state).LeftAt(Tip.Height + 1, Tip.System.Parameters);
 
     /// <summary>The height whose state the last header certifies, so that it can be proven; null before the first block.</summary>
-    public ulong? CertifiedHeight => head is null ? null : head.Height - 1;
+    public ulong? CertifiedHeight => head is null ? null : LastCertified;
 
     /// <summary>The root of the certified state; null before the first block.</summary>
     public Hash256? CertifiedRoot => head?.StateRoot;
 
     /// <summary>A height that is kept and has the certified state: the latest, where the last block changed nothing.</summary>
-    private ulong ProvableHeight => HasUncertifiedState ? Tip.Height - 1 : Tip.Height;
+    private ulong ProvableHeight => HasUncertifiedState ? LastCertified : Tip.Height;
+
+    private ulong LastCertified => Tip.Height - Math.Min(Tip.Height, Engine.RootDelay);
 
     /// <summary>Whether the last block changed the state, so that a next one is needed to certify it.</summary>
     public bool HasUncertifiedState => head is not null && Tip.StateRoot != head.StateRoot;
@@ -204,25 +211,28 @@ public sealed class NodeLedger
 
     /// <summary>Executes and stores a decided block; durable when it returns.</summary>
     /// <exception cref="InvalidBlockException">The certificate is invalid, or the block does not extend the tip.</exception>
-    public ExecutionResult Commit(Block block, CommitCertificate certificate, Func<TransactionEnvelope, bool> isKnownValid)
+    public ExecutionResult Commit(Block block, CommitCertificate certificate, Func<TransactionEnvelope, bool> isKnownValid) =>
+        Commit(block, new Finality.Certified(certificate), isKnownValid);
+
+    /// <summary>Executes and stores a final block; durable when it returns.</summary>
+    /// <exception cref="InvalidBlockException">The block is not final, or does not extend the tip.</exception>
+    public ExecutionResult Commit(Block block, Finality finality, Func<TransactionEnvelope, bool> isKnownValid)
     {
-        if (certificate.Height != block.Header.Height || certificate.BlockId != block.Id)
-            throw new InvalidBlockException("the certificate is for another block");
-        if (certificate.Verify(Tip.ChainId, Tip.Validators, scheme) is { } problem) throw new InvalidBlockException(problem);
+        var seal = Engine.Seal(block.Header, finality, Tip);
         var transactions = RequireValid(block, isKnownValid);
         var result = BlockExecution.Execute(state, Tip, block, transactions);
         var record = new BlockRecord(
             block.Header.Height,
             block.ToBytes(),
-            certificate.ToBytes(),
+            seal,
             StoredReceipts.Encode(result.Receipts),
             StoredEvents.Encode(result.Events));
-        var setChange = FindSetChange(block.Header, certificate);
+        var setChange = finality is Finality.Certified { Certificate: var certificate } ? FindSetChange(block.Header, certificate) : null;
         chain.Append(record, [.. transactions.Select(t => t.Id)], WriteSet.Encode(result.Changes), setChange);
         headPath = nextPath;
         if (setChange is not null) nextPath = SetChangePath.Extend(nextPath, setChange);
         var root = state.Apply(block.Header.Height, result.Changes);
-        Tip = Tip.After(block, certificate, result, root, state);
+        Tip = Engine.Advance(Tip.After(block, certificate: null, result, root, state), Tip, block.Header, finality);
         head = block.Header;
         judged.Clear();
         return result;
@@ -232,13 +242,15 @@ public sealed class NodeLedger
     /// <exception cref="ProofPrunedException">
     /// The node has just started on a state that no header certifies yet. The next block will certify it.
     /// </exception>
-    public ProofFile? Prove(IEnumerable<byte[]> keys) => head is null
-        ? null
-        : new ProofFile(
-            head,
-            Tip.Certificate!,
-            headPath,
-            [.. keys.Select(key => new ProofEntry.State(state.Prove(ProvableHeight, key)))]);
+    public ProofFile? Prove(IEnumerable<byte[]> keys)
+    {
+        if (head is null) return null;
+        // The certificate and the set changes of the last block are in memory.
+        var file = Tip.Certificate is { } certificate
+            ? new ProofFile(head, certificate, headPath, [])
+            : Engine.Prove(head, Tip, chain) ?? throw new ProofPrunedException(LastCertified, Tip.Height);
+        return file with { Entries = [.. keys.Select(key => new ProofEntry.State(state.Prove(ProvableHeight, key)))] };
+    }
 
     /// <summary>A key's value in the certified state, or null.</summary>
     /// <exception cref="ProofPrunedException">As for <see cref="Prove"/>.</exception>
@@ -297,7 +309,7 @@ public sealed class NodeLedger
     private IReadOnlyList<Transaction> RequireValid(Block block, Func<TransactionEnvelope, bool> isKnownValid)
     {
         if (judged.Find(block) is { } known) return known;
-        var transactions = BlockValidity.Check(block, RequireRules(), state, scheme, isKnownValid);
+        var transactions = Engine.Validate(block, RequireRules(), state, isKnownValid);
         judged.Add(block, transactions);
         return transactions;
     }
@@ -331,7 +343,7 @@ public sealed class NodeLedger
         var receipts = StoredReceipts.Decode(record.Receipts);
         var events = StoredEvents.Decode(record.Events);
         var result = new ExecutionResult(new Dictionary<byte[], byte[]?>(), receipts, events);
-        var tip = ChainTip.Ending(block, CommitCertificate.FromBytes(record.Certificate), result, state.Root, state);
-        return tip with { NewestRules = newestRules };
+        var tip = ChainTip.Ending(block, certificate: null, result, state.Root, state);
+        return Engine.Restore(tip with { NewestRules = newestRules }, chain);
     }
 }

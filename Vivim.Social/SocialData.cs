@@ -18,6 +18,7 @@ internal static class SocialData
     public static readonly DatabaseFile Feeds = new(FeedDatabase.FileName, FeedDatabase.Schema)
     {
         Remedy = "remove it with its -wal and -shm files: the node builds it again",
+        IsDerived = true,
     };
 
     /// <summary>

@@ -15,10 +15,12 @@ public sealed class NodeFolder : IDisposable
 
     private readonly string path;
     private readonly FileStream heldLock;
+    private readonly IReadOnlyList<DatabaseFile> databases;
 
-    private NodeFolder(string path, FileStream heldLock)
+    private NodeFolder(string path, FileStream heldLock, IReadOnlyList<DatabaseFile> databases)
     {
         this.path = path;
+        this.databases = databases;
         this.heldLock = heldLock;
     }
 
@@ -43,6 +45,12 @@ public sealed class NodeFolder : IDisposable
 
     /// <summary>Returns the path of a part's database.</summary>
     public string PathOf(DatabaseFile file) => PathOf(file.Name);
+
+    /// <summary>Deletes all parts' databases that are computed from the blocks. None of them may be open.</summary>
+    public void DeleteDerived()
+    {
+        foreach (var file in databases.Where(file => file.IsDerived)) SqliteDatabase.Delete(PathOf(file));
+    }
 
     /// <summary>Creates the folder if needed, locks it, and checks any write-ahead logs that a killed process left behind.</summary>
     /// <param name="databases">The files that the parts have declared.</param>
@@ -101,8 +109,10 @@ public sealed class NodeFolder : IDisposable
         try
         {
             var opened = new NodeFolder(
-                full, new FileStream(Path.Combine(full, LockName), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None));
-            opened.KeepToOwner(databases);
+                full,
+                new FileStream(Path.Combine(full, LockName), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None),
+                databases);
+            opened.KeepToOwner();
             return opened;
         }
         catch (IOException e) when (IsHeld(e))
@@ -122,7 +132,7 @@ public sealed class NodeFolder : IDisposable
     /// Revokes other users' access to the node's files, which copying may have granted.
     /// A user who can open a database can lock it and so stop the node.
     /// </summary>
-    private void KeepToOwner(IReadOnlyList<DatabaseFile> databases)
+    private void KeepToOwner()
     {
         if (OperatingSystem.IsWindows()) return;
         foreach (var file in databases.SelectMany(database => Directory.EnumerateFiles(path, $"{database.Name}*")).Append(Lock))

@@ -47,4 +47,19 @@ public enum DropReason
 
     /// <summary>The delegation has expired, or one with a higher sequence number has revoked it.</summary>
     Expired,
+
+    /// <summary>A mined header does not meet its target.</summary>
+    NoWork,
+
+    /// <summary>A mined header's time is too far ahead of the receiver's clock.</summary>
+    FutureTime,
+
+    /// <summary>The receiver lacks a mined header's parent, or has made a later block final.</summary>
+    UnknownParent,
+
+    /// <summary>The headers have less work than the receiver's branch.</summary>
+    LighterBranch,
+
+    /// <summary>The receiver's operator has chosen against the branch of these headers.</summary>
+    RejectedBranch,
 }

@@ -42,7 +42,8 @@ internal sealed class ChainActors
 
         var verified = new VerifiedSignatures();
         var hasPeers = !node.Cluster.IsAlone || node.Peers.Outsiders is not null;
-        var snapshots = settings.StateSync.Of(genesis, node.Folder, hasPeers);
+        // A snapshot is trusted for its certificate, so a mined chain has none.
+        var snapshots = settings.StateSync.Of(genesis, node.Folder, hasPeers && stores.Branches is null);
         var ledger = Props.Create(() => new LedgerActor(stores.Ledger, verified, settings.KeepBlocks, snapshots.EveryHeights));
         Ledger = system.ActorOf(ledger.WithDispatcher(LedgerActor.Dispatcher), "ledger");
         var verifier = Props.Create(() => new SignatureVerifier(genesis.ChainId, verified)).WithDispatcher(SignatureVerifier.Dispatcher);
@@ -52,19 +53,22 @@ internal sealed class ChainActors
         var peers = SyncActor.ChannelOn(node.Peers);
         var stateSync = Props.Create(() => new StateSyncActor(snapshots, Ledger, stores.Reader, peers, clock));
         StateSync = system.ActorOf(stateSync.WithDispatcher(SignatureVerifier.Dispatcher), "state-sync");
-        Sync = system.ActorOf(Props.Create(() => new SyncActor(Ledger, stores.Reader, peers, StateSync, Known)), "sync");
+        Mining = stores.Branches is { } branches ? new MiningNode(node, settings, stores, branches, Ledger, Known) : null;
+        Sync = Mining?.Branches
+            ?? system.ActorOf(Props.Create(() => new SyncActor(Ledger, stores.Reader, peers, StateSync, Known)), "sync");
 
         Foreign = new ForeignValidators(
-            node.Peers, [.. stores.Network.Validators.Values], settings.DelegationSequence, () => tip, clock, system.Log);
+            node.Peers, [.. stores.Network.Proposers.Values], settings.DelegationSequence, () => tip, clock, system.Log);
         Gossip = hasPeers ? node.Own(new PoolGossip(node.Peers, Foreign, Pool, genesis.ChainId, clock)) : null;
-        if (node.Peers.Gossip is { } topics)
+        if (node.Peers.Gossip is { } topics && Mining is null)
         {
             node.Own(new TipTopic(topics, () => tip, height => Sync.Tell(new TipHeard(height)), clock));
         }
 
         node.DependOn("actors", Ledger, Verifiers, StateSync, Sync);
         node.Own(node.Stopping.Register(EndWaits));
-        _ = node.Health.Watch(LedgerProbe(Ledger), new ChainProbe(Sync, StateSync, Heights, () => Parameters, clock).Probe);
+        _ = node.Health.Watch(LedgerProbe(Ledger), new ChainProbe(Sync, StateSync, Heights, () => LongestPause, clock).Probe);
+        if (Mining is not null) _ = node.Health.Watch(Mining.Probe);
     }
 
     /// <summary>The last commit, or else the genesis.</summary>
@@ -82,7 +86,11 @@ internal sealed class ChainActors
 
     public IActorRef StateSync { get; }
 
+    /// <summary>Answers <see cref="ReadSyncProgress"/>, whichever the engine is.</summary>
     public IActorRef Sync { get; }
+
+    /// <summary>Null unless the chain is mined.</summary>
+    public MiningNode? Mining { get; }
 
     public ForeignValidators Foreign { get; }
 
@@ -98,6 +106,10 @@ internal sealed class ChainActors
     public TransactionWaits Waits { get; } = new();
 
     public AcceptedTransactions Accepted { get; }
+
+    /// <summary>Blocks are mined at random. A pause of twenty intervals has a chance of two in a billion.</summary>
+    private TimeSpan LongestPause =>
+        TimeSpan.FromMilliseconds(tip.Mined is { } mined ? 20L * mined.Rules.Parameters.IntervalMs : Parameters.EmptyBlockIntervalMs);
 
     /// <summary>The ledger executes blocks and answers reads.</summary>
     private static Probe LedgerProbe(IActorRef ledger) => new("ledger", "the ledger does not answer", async cancellation =>

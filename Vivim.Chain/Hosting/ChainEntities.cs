@@ -7,6 +7,7 @@ using Vivim.Actors.Parts;
 using Vivim.Actors.Sharding;
 using Vivim.Actors.Workers;
 using Vivim.Chain.BlockMakers;
+using Vivim.Chain.Branches;
 using Vivim.Chain.Consensus;
 using Vivim.Chain.Gossip;
 using Vivim.Chain.Pool;
@@ -21,6 +22,7 @@ namespace Vivim.Chain.Hosting;
 
 /// <summary>What the chain's entities need of their node.</summary>
 /// <param name="Validators">The consensus keys, by number.</param>
+/// <param name="Heads">Null unless the chain is mined.</param>
 internal sealed record EntityNeeds(
     IReadOnlyDictionary<int, SigningKey> Validators,
     ISignerStore Signers,
@@ -31,7 +33,8 @@ internal sealed record EntityNeeds(
     KnownHeights Known,
     ForeignValidators Foreign,
     PoolGossip? Gossip,
-    Func<TimeSpan> IdleGrowth);
+    Func<TimeSpan> IdleGrowth,
+    HeadSignal? Heads = null);
 
 /// <summary>The sharded entities of the chain, of which each node of a cluster hosts its part, and their keepers.</summary>
 internal sealed class ChainEntities(PartContext node, ChainSettings settings, EntityNeeds needs)
@@ -70,6 +73,7 @@ internal sealed class ChainEntities(PartContext node, ChainSettings settings, En
         var pool = new PoolSettings(needs.Ledger, needs.Verifiers, needs.Reader, settings.PartitionLimits, settings.BatchDelay)
         {
             Announce = needs.Gossip is { } gossip ? gossip.Announce : null,
+            Heads = needs.Heads,
         };
         var evenly = ShardAllocationStrategy.LeastShardAllocationStrategy(absoluteLimit: 2, relativeLimit: 0.5);
         var region = await Sharding.StartAsync(

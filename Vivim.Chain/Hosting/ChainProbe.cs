@@ -3,14 +3,13 @@ using Vivim.Actors.Health;
 using Vivim.Chain.Ledger;
 using Vivim.Chain.StateSync;
 using Vivim.Chain.Sync;
-using Vivim.Protocol.Genesis;
 
 namespace Vivim.Chain.Hosting;
 
 /// <summary>Asks whether the node's chain is as long as the others', and whether it grows.</summary>
-/// <param name="parameters">The chain's present ones.</param>
+/// <param name="longestPause">The time within which a block is due.</param>
 internal sealed class ChainProbe(
-    IActorRef sync, IActorRef stateSync, HeightSignal heights, Func<ChainParameters> parameters, TimeProvider clock)
+    IActorRef sync, IActorRef stateSync, HeightSignal heights, Func<TimeSpan> longestPause, TimeProvider clock)
 {
     /// <summary>Heights by which a node may be behind that executes blocks as they come.</summary>
     private const ulong LagHeights = 10;
@@ -30,7 +29,7 @@ internal sealed class ChainProbe(
         var progress = await sync.Ask<SyncProgress>(new ReadSyncProgress(), cancellation);
         if (progress.IsCutOff || progress.NetworkHeight > progress.Height + LagHeights)
             return CatchUp.Describe(progress, await stateSync.Ask<StateSyncStatus>(new ReadStateSync(), cancellation));
-        var due = TimeSpan.FromMilliseconds(parameters().EmptyBlockIntervalMs);
+        var due = longestPause();
         var stands = clock.GetElapsedTime(since);
         return stands > due + Patience
             ? $"the chain stands at height {height}: "

@@ -1,5 +1,6 @@
 using Vivim.Actors.Settings;
 using Vivim.Chain.Consensus;
+using Vivim.Chain.Mining;
 using Vivim.Chain.Networks;
 using Vivim.Chain.Pool;
 using Vivim.Chain.Workers;
@@ -50,6 +51,9 @@ internal sealed record ChainSettings
 
     public required GenesisSettings Genesis { get; init; }
 
+    /// <summary>Used only on a mined chain.</summary>
+    public required MiningSettings Mining { get; init; }
+
     /// <summary>The node acts as a program that has no later rules: for tests of an activation.</summary>
     public required uint NewestRules { get; init; }
 
@@ -78,6 +82,7 @@ internal sealed record ChainSettings
             StateSync = StateSyncNodeSettings.From(reader),
             Backup = BackupSettings.From(reader),
             Genesis = ReadGenesis(reader),
+            Mining = MiningSettings.From(reader),
             NewestRules = (reader.Flag("testing.trial-rules") ? ExecutionRules.Trial : ExecutionRules.Newest)
                 - (uint)reader.Number("testing.missing-rules-versions", 0, ExecutionRules.Newest - 1),
         };

@@ -1,6 +1,8 @@
 using Microsoft.Extensions.Logging;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
+using Vivim.Chain.Branches;
+using Vivim.Chain.Mining;
 using Vivim.Chain.Networks;
 using Vivim.Chain.Stores;
 using Vivim.Ledger;
@@ -20,9 +22,12 @@ internal sealed record ChainStores(Network Network, ISignerStore Signers, NodeLe
     /// <summary>The chain's groups of persistent actors.</summary>
     public static readonly IReadOnlyList<string> Journals = ["consensus", "pool"];
 
+    /// <summary>Null unless the chain is mined.</summary>
+    public SqliteBranchStore? Branches { get; private init; }
+
     /// <summary>Opens all of them. At the first start of a node on its own it makes a network.</summary>
     /// <exception cref="StartException">Something is missing, or does not belong to the rest.</exception>
-    public static ChainStores Open(PartContext node, ChainSettings settings)
+    public static ChainStores Open(PartContext node, ChainSettings settings, CancellationToken cancellation)
     {
         var folder = node.Folder;
         var shared = node.Database as DatabaseSettings.PostgreSql;
@@ -31,10 +36,16 @@ internal sealed record ChainStores(Network Network, ISignerStore Signers, NodeLe
             : node.Own(PostgresSignerStore.Open(shared.ConnectionString));
         var network = node.Own(ReadNetwork(node, settings, signers, shared?.SignerPlace ?? folder.PathOf(ChainFiles.Signer)));
         var place = $"the interval of empty blocks in {Path.GetFullPath(settings.Network)}/genesis";
-        SettingsRules.Check(settings, network.Genesis.Parameters, place);
+        if (network.Genesis.Work is null) SettingsRules.Check(settings, network.Genesis.Parameters, place);
+        var branches = network.Genesis.Work is null ? null : OpenBranches(node, settings);
         var chain = node.Own(new SqliteChainStore(folder.PathOf(ChainFiles.Blocks)));
         var state = node.Own(new SqliteStateStore(folder.PathOf(ChainFiles.State)));
         var ledger = new NodeLedger(network.Genesis, chain, state, Ed25519Scheme.Instance, settings.HistoryBytes, settings.NewestRules);
+        if (branches is not null)
+        {
+            new AbandonedChain(folder).ReplayCommon(ledger, BranchChoices.FromBytes(branches.ReadChoices()), cancellation);
+        }
+
         // A validator that the authorities added later is not in the genesis.
         var files = new NetworkFolder(settings.Network);
         if (!folder.IsRestored) files.RequireKeys(signers, ledger.Tip.Validators);
@@ -44,7 +55,7 @@ internal sealed record ChainStores(Network Network, ISignerStore Signers, NodeLe
         if (shared is null && ledger.Tip.Height > 0 && !folder.IsRestored) ChainFiles.RequireJournals(folder);
         node.Databases.AddRange([folder.PathOf(ChainFiles.Blocks), folder.PathOf(ChainFiles.State)]);
         if (shared is null) node.CriticalDatabases.Add(folder.PathOf(ChainFiles.Signer));
-        return new ChainStores(network, signers, ledger, OpenReader(), OpenReader());
+        return new ChainStores(network, signers, ledger, OpenReader(), OpenReader()) { Branches = branches };
 
         SqliteChainReader OpenReader() => node.Own(new SqliteChainReader(folder.PathOf(ChainFiles.Blocks)));
     }
@@ -53,8 +64,19 @@ internal sealed record ChainStores(Network Network, ISignerStore Signers, NodeLe
     /// <exception cref="StartException">The settings do not go with that genesis.</exception>
     public static void CreateNetwork(ChainSettings settings, ISignerStore signers, TimeProvider clock)
     {
-        SettingsRules.Check(settings, settings.Genesis.Parameters, "vivim.genesis.empty-block-interval");
+        if (settings.Genesis.Work is null) SettingsRules.Check(settings, settings.Genesis.Parameters, "vivim.genesis.empty-block-interval");
+        else SettingsRules.CheckMined(settings);
         new NetworkFolder(settings.Network).Create(settings.Genesis, signers, clock);
+    }
+
+    private static SqliteBranchStore OpenBranches(PartContext node, ChainSettings settings)
+    {
+        SettingsRules.CheckMined(settings);
+        var path = node.Folder.PathOf(ChainFiles.Branches);
+        var branches = node.Own(new SqliteBranchStore(path));
+        new AbandonedChain(node.Folder).SetAsideIfChosen(branches);
+        node.Databases.Add(path);
+        return branches;
     }
 
     private static Network ReadNetwork(PartContext node, ChainSettings settings, ISignerStore signers, string signerPlace)

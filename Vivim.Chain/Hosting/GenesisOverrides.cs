@@ -2,6 +2,7 @@ using System.Globalization;
 using Vivim.Actors.Settings;
 using Vivim.Chain.Networks;
 using Vivim.Protocol.Genesis;
+using Vivim.Protocol.Mining;
 
 namespace Vivim.Chain.Hosting;
 
@@ -9,6 +10,7 @@ namespace Vivim.Chain.Hosting;
 internal static class GenesisOverrides
 {
     private const string TokensKey = "genesis.tokens";
+    private const string EngineKey = "genesis.engine";
     private const string PowerKey = "genesis.voting-power";
     private const string ParametersKey = "genesis.parameters";
 
@@ -18,14 +20,28 @@ internal static class GenesisOverrides
         var power = reader.OneOf(PowerKey, "authority", "stake", "reputation");
         reader.RequireTogether(
             PowerKey, TokensKey, power == "authority" || settings.Governance is not null, $"{power} needs tokens");
+        var work = ReadWork(reader);
+        reader.RequireTogether(EngineKey, TokensKey, work is null || settings.Governance is not null, "miners are paid in tokens");
+        reader.RequireTogether(
+            EngineKey, PowerKey, work is null || power != "reputation", "the validators of a mined chain vote by their stake");
         var assignments = reader.List(ParametersKey);
         var changed = assignments.Aggregate(settings, (before, assignment) => Assign(before, assignment, reader)) with
         {
-            VotingPower = GenesisFile.FindVotingPower(power) ?? GenesisFile.ProofOfAuthority,
+            VotingPower = GenesisFile.FindVotingPower(work is null ? power : "stake") ?? GenesisFile.ProofOfAuthority,
+            Work = work,
         };
         return assignments.Count > 0 && changed.Validate() is { } problem
             ? throw reader.Wrong(ParametersKey, reader.Text(ParametersKey), $"values that fit: {problem}")
             : changed;
+    }
+
+    private static WorkSettings? ReadWork(SettingsReader reader)
+    {
+        var work = new WorkSettings(
+            (uint)reader.Number("genesis.finality-depth", 1, WorkParameters.MaxFinalityDepth),
+            (ulong)reader.Number("genesis.subsidy", 0, (long)WorkParameters.MaxSubsidy),
+            Math.Max(1, reader.Number("mining.duty-percent", 0, 100)) / 100.0);
+        return reader.OneOf(EngineKey, GenesisFile.BftEngine, GenesisFile.WorkEngine) == GenesisFile.WorkEngine ? work : null;
     }
 
     private static GenesisSettings Assign(GenesisSettings settings, string assignment, SettingsReader reader)

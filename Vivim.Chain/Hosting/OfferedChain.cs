@@ -23,8 +23,13 @@ internal sealed class OfferedChain : IChain
         Graph = new GraphQueries(state);
         State = new StateQuery(state, actors.Heights, node.Clock);
         Validators = new ValidatorQueries(node.System, actors.Ledger, stores.Reader, node.Clock);
-        Blocks = new BlockQueries(stores.Reader, reads, scans, actors.Heights, actors.Known, node.Clock);
-        Transactions = new TransactionQuery(stores.Reader, pool, actors.Waits, actors.Heights, node.Clock);
+        Blocks = new BlockQueries(stores.Reader, reads, scans, actors.Heights, actors.Known, node.Clock)
+        {
+            Engine = stores.Ledger.Engine,
+            GetTip = () => actors.Tip,
+        };
+        Heads = actors.Mining is { } mining ? new HeadQueries(mining.Heads, mining.Branches, stores.Scanned, scans) : null;
+        Transactions = new TransactionQuery(stores.Reader, pool, actors.Waits, actors.Heights, node.Clock) { Heads = actors.Mining?.Heads };
         Events = new EventQuery(stores.Scanned, scans, actors.Heights, actors.Known, node.Clock);
         Status = new StatusQuery(actors.Ledger, actors.Sync, actors.Pool, stores.Reader, node.Clock);
         Sending = new SenderQueries(state, Blocks, actors.Pool, node.Clock);
@@ -43,6 +48,8 @@ internal sealed class OfferedChain : IChain
     public ValidatorQueries Validators { get; }
 
     public BlockQueries Blocks { get; }
+
+    public HeadQueries? Heads { get; }
 
     public TransactionQuery Transactions { get; }
 

@@ -82,6 +82,16 @@ internal static class SettingsRules
             + $"set the first to at least {Math.Ceiling(least.TotalSeconds)}s"));
     }
 
+    /// <summary>Checks settings against a mined chain.</summary>
+    /// <exception cref="StartException">They do not fit one.</exception>
+    public static void CheckMined(ChainSettings settings)
+    {
+        if (settings.KeepBlocks == 0) return;
+        throw new StartException(
+            $"vivim.ledger.keep-blocks = {settings.KeepBlocks} does not fit a mined chain, whose proofs and new nodes "
+            + "need every block: set it to 0");
+    }
+
     private static TimeSpan LengthOf(ConsensusTimeouts timeouts, uint round) =>
         timeouts.Of(Step.Propose, round) + timeouts.Of(Step.Prevote, round) + timeouts.Of(Step.Precommit, round);
 

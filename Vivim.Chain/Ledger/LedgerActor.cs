@@ -79,7 +79,7 @@ public sealed class LedgerActor : ReceiveActor
         IReadOnlyList<LedgerEvent> events;
         try
         {
-            (_, receipts, events) = ledger.Commit(message.Block, message.Certificate, IsSigned);
+            (_, receipts, events) = ledger.Commit(message.Block, message.Finality, IsSigned);
         }
         catch (Exception e)
         {
@@ -88,21 +88,26 @@ public sealed class LedgerActor : ReceiveActor
         }
 
         if (!HasNextRules()) return;
+        var nonces = NextNonces(message.Block, receipts);
         var committed = new BlockCommitted(
-            ledger.Tip, ledger.HasUncertifiedState, receipts, NextNonces(message.Block), ledger.RegistrationsLeft, message.Block.Evidence)
+            ledger.Tip, ledger.HasUncertifiedState, receipts, nonces, ledger.RegistrationsLeft, message.Block.Evidence)
         {
             Revokers = events.Where(happened => happened.RevokesKey).Select(happened => happened.Actor).ToHashSet(),
         };
         Sender.Tell(committed);
         Context.System.EventStream.Publish(committed);
-        log.Info(
-            "committed height {Height}: {Transactions} transactions, state root {StateRoot}",
-            ledger.Tip.Height,
-            receipts.Count,
-            ledger.Tip.StateRoot);
+        LogCommit(receipts.Count);
         if (keepBlocks > 0 && ledger.Tip.Height % RetentionIntervalHeights == 0 && ledger.Tip.Height > keepBlocks)
             ledger.DropBlocksBelow(ledger.Tip.Height - keepBlocks + 1);
         if (ledger.FlushIsDue || (snapshotEvery > 0 && ledger.Tip.Height % snapshotEvery == 0)) StartFlush();
+    }
+
+    /// <summary>An idle mined chain makes a block every second, which is no news.</summary>
+    private void LogCommit(int transactions)
+    {
+        const string text = "committed height {Height}: {Transactions} transactions, state root {StateRoot}";
+        if (ledger.Tip.Mined is not null && transactions == 0) log.Debug(text, ledger.Tip.Height, transactions, ledger.Tip.StateRoot);
+        else log.Info(text, ledger.Tip.Height, transactions, ledger.Tip.StateRoot);
     }
 
     /// <summary>Remembers the signature too: after a failed round, the next proposal brings the same transactions.</summary>
@@ -133,7 +138,7 @@ public sealed class LedgerActor : ReceiveActor
         var block = Block.FromBytes(message.Manifest.Base.Block);
         var receipts = StoredReceipts.Decode(message.Manifest.Base.Receipts);
         Context.System.EventStream.Publish(new BlockCommitted(
-            ledger.Tip, ledger.HasUncertifiedState, receipts, NextNonces(block), ledger.RegistrationsLeft, block.Evidence));
+            ledger.Tip, ledger.HasUncertifiedState, receipts, NextNonces(block, receipts), ledger.RegistrationsLeft, block.Evidence));
         log.Info(
             "installed the state of height {0} from a snapshot: {1} keys, state root {2}",
             ledger.Tip.Height,
@@ -186,10 +191,17 @@ public sealed class LedgerActor : ReceiveActor
 
     private static void Fail(string reason) => Context.System.EventStream.Publish(new NodeFault(reason));
 
-    private static Dictionary<Did, ulong> NextNonces(Block block)
+    private static Dictionary<Did, ulong> NextNonces(Block block, IReadOnlyList<Receipt> receipts)
     {
+        IEnumerable<TransactionEnvelope> executed = block.Transactions;
+        if (receipts.Count < block.Transactions.Count)
+        {
+            // A mined block may have transactions that were skipped, and those use no nonce.
+            executed = executed.IntersectBy(receipts.Select(one => one.TransactionId), envelope => envelope.IdOn(block.Header.ChainId));
+        }
+
         var next = new Dictionary<Did, ulong>();
-        foreach (var envelope in block.Transactions)
+        foreach (var envelope in executed)
         {
             if (Transaction.TryDecode(envelope, out var transaction, out _)) next[transaction.Sender] = transaction.Nonce + 1;
         }

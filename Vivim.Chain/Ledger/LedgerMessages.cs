@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Vivim.Ledger;
+using Vivim.Ledger.Engines;
 using Vivim.Ledger.Execution;
 using Vivim.Ledger.Snapshots;
 using Vivim.Protocol.Blocks;
@@ -22,7 +23,14 @@ public sealed record BlockJudged(string? Problem) : INoSerializationVerification
 /// Executes and stores a decided block. The ledger replies with <see cref="BlockCommitted"/> once the block is durable. There is no reply
 /// if the height is already committed.
 /// </summary>
-public sealed record CommitBlock(Block Block, CommitCertificate Certificate) : INoSerializationVerificationNeeded;
+public sealed record CommitBlock(Block Block, Finality Finality) : INoSerializationVerificationNeeded
+{
+    /// <summary>Commits a block that validators have certified.</summary>
+    public CommitBlock(Block block, CommitCertificate certificate)
+        : this(block, new Finality.Certified(certificate))
+    {
+    }
+}
 
 /// <summary>A block is final, executed and durable on this node. Also published on the node's event stream.</summary>
 /// <param name="HasUncertifiedState">The block changed the state, so a next one is needed to certify it.</param>

@@ -1,8 +1,18 @@
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Governance;
 using Vivim.Protocol.Keys;
+using Vivim.Protocol.Mining;
+using Vivim.Storage.Networks;
 
 namespace Vivim.Chain.Networks;
+
+/// <summary>What the genesis of a mined chain takes from the settings.</summary>
+/// <param name="Duty">The share of one core for which the first target is measured.</param>
+internal sealed record WorkSettings(uint FinalityDepth, ulong Subsidy, double Duty)
+{
+    public WorkParameters Calibrate(uint intervalMs, TimeProvider clock) =>
+        HashRate.Calibrate(intervalMs, Duty, clock) with { FinalityDepth = FinalityDepth, Subsidy = Subsidy };
+}
 
 /// <summary>How a genesis is written at the first start.</summary>
 internal sealed record GenesisSettings(string ChainId, int Validators, ChainParameters Parameters)
@@ -15,6 +25,9 @@ internal sealed record GenesisSettings(string ChainId, int Validators, ChainPara
 
     /// <summary>As a genesis names it.</summary>
     public string VotingPower { get; init; } = GenesisFile.ProofOfAuthority;
+
+    /// <summary>Null unless the chain is to be mined.</summary>
+    public WorkSettings? Work { get; init; }
 
     /// <summary>Returns null if the parameters give a valid genesis, otherwise a message.</summary>
     public string? Validate()

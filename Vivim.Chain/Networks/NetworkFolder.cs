@@ -17,6 +17,9 @@ namespace Vivim.Chain.Networks;
 /// <param name="Operator">The did:key of the operator key.</param>
 internal sealed record Network(GenesisFile Genesis, ImmutableSortedDictionary<int, SigningKey> Validators, Did Operator) : IDisposable
 {
+    /// <summary>The validators that make blocks. Those of a mined chain only vote on proposals.</summary>
+    public ImmutableSortedDictionary<int, SigningKey> Proposers => Genesis.Work is null ? Validators : Validators.Clear();
+
     /// <param name="place">For people: where the signer rows are.</param>
     /// <exception cref="StartException">A validator has no row there.</exception>
     public void RequireSignerRows(ISignerStore signers, string place)
@@ -175,6 +178,10 @@ internal sealed class NetworkFolder(string folder)
             throw new StartException(
                 $"{GenesisFilePath} names {genesis.Validators.Count} validators, not {settings.Validators}: "
                 + "--validators counts at a first start only; leave it out, or start with another --data");
+        if (settings.Work is not null && genesis.Work is null)
+            throw new StartException(
+                $"{GenesisFilePath} has the engine '{genesis.Engine}', which no chain can change: "
+                + "--engine counts at a first start only; leave it out, or start with another --data");
         if (isRestored || (mayWrite && numbers.Count == 0)) EnsureOperatorKey();
         if (!File.Exists(files.OperatorKey))
             throw new StartException(
@@ -292,5 +299,7 @@ internal sealed class NetworkFolder(string folder)
         VotingPower = settings.VotingPower,
         Parameters = settings.Parameters,
         Tokens = settings.Allocate(validators),
+        Engine = settings.Work is null ? GenesisFile.BftEngine : GenesisFile.WorkEngine,
+        Work = settings.Work?.Calibrate(settings.Parameters.BlockIntervalMs, clock),
     };
 }

@@ -1,3 +1,4 @@
+using Vivim.Chain.Branches;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
 using Vivim.Protocol.Transactions.Actions;
@@ -14,15 +15,18 @@ public sealed partial class PoolCore
     /// What the next block could include: durable, and nonces without gaps. The highest fees get up to half of it, and
     /// then senders take turns.
     /// </summary>
-    public IReadOnlyList<TransactionEnvelope> Reap(int maxTransactions, long maxBytes)
+    /// <param name="branch">On a mined chain, the blocks before that one. Their transactions wait here until they are final.</param>
+    public IReadOnlyList<TransactionEnvelope> Reap(int maxTransactions, long maxBytes, BranchView? branch = null)
     {
         var reaped = new List<TransactionEnvelope>();
-        var registrationsLeft = tip.RegistrationsLeft;
+        var working = turns.Where(queue => queue.HasWork).Select(queue => new Turn(queue, CountMined(queue, branch))).ToList();
+        var registrationsLeft = tip.RegistrationsLeft - working.Sum(CountMinedRegistrations);
+        var height = branch is null ? tip.NextHeight : branch.Head.Height + 1;
         var blocked = new HashSet<Did>();
-        foreach (var transaction in ListCandidates(maxTransactions, maxBytes))
+        foreach (var transaction in ListCandidates(working, maxTransactions, maxBytes))
         {
             var isRegistration = transaction.Action is RegisterIdentityAction;
-            if (isRegistration && registrationsLeft == 0) blocked.Add(transaction.Sender);
+            if ((isRegistration && registrationsLeft <= 0) || transaction.ExpiryHeight < height) blocked.Add(transaction.Sender);
             if (blocked.Contains(transaction.Sender)) continue;
 
             var envelope = transaction.Envelope;
@@ -35,15 +39,22 @@ public sealed partial class PoolCore
         return reaped;
     }
 
-    private IEnumerable<Transaction> ListCandidates(int maxTransactions, long maxBytes)
+    /// <summary>Counts only a sender's first transactions. One that a block has behind a gap will be skipped there.</summary>
+    private static int CountMined(SenderQueue queue, BranchView? branch) => branch is null
+        ? 0
+        : queue.Transactions.TakeWhile(transaction => branch.Holds(transaction.Id, transaction.Envelope)).Count();
+
+    private static int CountMinedRegistrations(Turn turn) =>
+        turn.Sender.Transactions.Take(turn.From).Count(transaction => transaction.Action is RegisterIdentityAction);
+
+    private static IEnumerable<Transaction> ListCandidates(List<Turn> working, int maxTransactions, long maxBytes)
     {
-        var working = turns.Where(queue => queue.HasWork).ToList();
         var first = FeeOrder.Select([.. working.SelectMany(ListPaying)], maxTransactions, maxBytes);
         foreach (var transaction in first) yield return transaction;
 
         var taken = first.CountBy(transaction => transaction.Sender).ToDictionary();
-        var inTurn = new Queue<(SenderQueue Sender, int From)>(
-            working.Select(queue => (queue, taken.GetValueOrDefault(queue.Sender))));
+        var inTurn = new Queue<Turn>(
+            working.Select(turn => turn with { From = turn.From + taken.GetValueOrDefault(turn.Sender.Sender) }));
         while (inTurn.TryDequeue(out var turn))
         {
             var index = turn.From;
@@ -52,15 +63,19 @@ public sealed partial class PoolCore
                 yield return turn.Sender[index].Transaction;
             }
 
-            if (index == turn.From + TurnLength) inTurn.Enqueue((turn.Sender, index));
+            if (index == turn.From + TurnLength) inTurn.Enqueue(turn with { From = index });
         }
     }
 
-    private static IEnumerable<Transaction> ListPaying(SenderQueue queue)
+    private static IEnumerable<Transaction> ListPaying(Turn turn)
     {
-        for (var index = 0; queue.IsReapable(index) && queue[index].Transaction.Fee > 0; index++)
+        var queue = turn.Sender;
+        for (var index = turn.From; queue.IsReapable(index) && queue[index].Transaction.Fee > 0; index++)
         {
             yield return queue[index].Transaction;
         }
     }
+
+    /// <summary>A sender, and the index of its next transaction to take.</summary>
+    private readonly record struct Turn(SenderQueue Sender, int From);
 }

@@ -3,6 +3,7 @@ using Akka.Cluster.Tools.PublishSubscribe;
 using Akka.Event;
 using Akka.Persistence;
 using Vivim.Actors.Sharding;
+using Vivim.Chain.Branches;
 using Vivim.Chain.Ledger;
 using Vivim.Chain.Turns;
 using Vivim.Ledger;
@@ -25,6 +26,9 @@ public sealed record PoolSettings(IActorRef Ledger, IActorRef Verifiers, IChainR
 
     /// <summary>Tells other operators of a partition's durable transactions, without blocking. Null without peers.</summary>
     public Action<int, IEnumerable<Hash256>>? Announce { get; init; }
+
+    /// <summary>The branch of the partition's node. Null unless the chain is mined.</summary>
+    public HeadSignal? Heads { get; init; }
 }
 
 /// <summary>
@@ -191,7 +195,7 @@ public sealed partial class PoolPartition : JournaledActor, IWithTimers
         Command<AccountsRead>(read => core.Refresh(read.Accounts));
         Command<SignersReviewed>(OnSignersReviewed);
         Command<ReadFailed>(failed => throw failed.Cause);
-        Command<Reap>(reap => Sender.Tell(new Reaped(core.Reap(reap.MaxTransactions, reap.MaxBytes)) { Traced = traced.Waiting(core) }));
+        Command<Reap>(reap => Sender.Tell(new Reaped(Select(reap)) { Traced = traced.Waiting(core) }));
         Command<FindTransactions>(find => Sender.Tell(new TransactionsFound([.. find.TransactionIds.Select(id => core.Find(id))])));
         Command<ReadTransactions>(read => Sender.Tell(new Reaped(core.Read(read.TransactionIds))));
         Command<AnnounceAgain>(_ => AnnounceStuck());
@@ -204,10 +208,18 @@ public sealed partial class PoolPartition : JournaledActor, IWithTimers
         Command<WakePartition>(_ => AnnounceWork());
     }
 
+    /// <summary>A partition that lags behind the branch still holds final transactions, which the branch no longer lists.</summary>
+    private IReadOnlyList<TransactionEnvelope> Select(Reap reap)
+    {
+        var branch = settings.Heads?.Current;
+        var isOnBranch = branch is null || (branch.Head.BlockId == reap.Head && core.Height >= branch.Tip.Height);
+        return isOnBranch ? core.Reap(reap.MaxTransactions, reap.MaxBytes, branch) : [];
+    }
+
     /// <summary>Repeats only what has been next in line for a whole interval. While blocks take transactions, little has.</summary>
     private void AnnounceStuck()
     {
-        List<Hash256> next = [.. core.Reap(MaxBatch, long.MaxValue).Select(envelope => envelope.IdOn(chainId))];
+        List<Hash256> next = [.. core.Reap(MaxBatch, long.MaxValue, settings.Heads?.Current).Select(envelope => envelope.IdOn(chainId))];
         settings.Announce?.Invoke(partition, next.Intersect(nextBefore));
         nextBefore = next;
     }

@@ -3,10 +3,11 @@ using Grpc.Core;
 using Vivim.Chain.Ledger;
 using Vivim.Chain.Sync;
 using Vivim.Chain.Turns;
+using Vivim.Ledger.Engines;
+using Vivim.Ledger.Execution;
 using Vivim.Ledger.Storage;
 using Vivim.Protocol;
 using Vivim.Protocol.Blocks;
-using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Merkle;
 using Vivim.Protocol.Peers;
@@ -22,6 +23,12 @@ public sealed class BlockQueries(
     IChainReader chain, CallerTurns reads, CallerTurns scans, HeightSignal heights, KnownHeights known, TimeProvider clock)
 {
     private const int TimesPerTurn = 64;
+
+    /// <summary>Proves blocks final, and tells which header carries a height's roots.</summary>
+    public required IConsensusEngine Engine { get; init; }
+
+    /// <summary>Returns the ledger's last announced tip.</summary>
+    public required Func<ChainTip> GetTip { private get; init; }
 
     /// <summary>The last height of this node.</summary>
     public ulong Newest => chain.Heights().Newest;
@@ -78,8 +85,7 @@ public sealed class BlockQueries(
     /// <exception cref="CallRefusedException">NOT_YET_CERTIFIED after the limit.</exception>
     public async Task AwaitCertified(ulong height, TimeSpan limit, CancellationToken cancellation)
     {
-        if (!await heights.Passes(height, limit, clock, cancellation))
-            throw ErrorReason.NotYetCertified.Because($"a proof at height {height} needs block {height + 1}: try again after that block");
+        if (!await heights.Passes(height + Engine.RootDelay - 1, limit, clock, cancellation)) throw NotYetCertified(height);
     }
 
     /// <summary>Waits a few seconds for a height that the caller may have from another node.</summary>
@@ -113,9 +119,10 @@ public sealed class BlockQueries(
     /// <summary>A committed block as it is stored, and where asked the proof that it is final.</summary>
     public async Task<(BlockRecord Block, ProofFile? Proof)> Read(string caller, ulong height, bool prove, CancellationToken cancellation)
     {
+        if (prove) await Require(height, cancellation);
         using var turn = await reads.Next(caller, cancellation);
         var record = Stored(height);
-        return (record, prove ? ProofBy(record, []) : null);
+        return (record, prove ? ProofBy(BlockHeader.OfBlock(record.Block), []) : null);
     }
 
     /// <summary>A committed block as one of many, so that it delays no single read.</summary>
@@ -125,7 +132,7 @@ public sealed class BlockQueries(
         return Stored(height);
     }
 
-    /// <summary>The receipt at a position. Its proof needs the next block too.</summary>
+    /// <summary>The receipt at a position. Its proof needs the block that carries its roots too.</summary>
     /// <exception cref="CallRefusedException">NOT_YET_CERTIFIED.</exception>
     public async Task<(Receipt Receipt, ProofFile? Proof)> ReadReceipt(
         string caller, TransactionPosition position, bool prove, CancellationToken cancellation)
@@ -134,7 +141,7 @@ public sealed class BlockQueries(
         var stored = Stored(position.Height).Receipts;
         var receipt = StoredReceipts.At(stored, position.Index);
         if (!prove) return (receipt, null);
-        var next = chain.Read(position.Height + 1) ?? throw ErrorReason.NotYetCertified.Because();
+        var next = chain.ReadHeader(position.Height + Engine.RootDelay) ?? throw NotYetCertified(position.Height);
         var path = MerkleTree.InclusionProof(MerkleTree.LeafHashes(stored, Receipt.Size), (int)position.Index);
         return (receipt, ProofBy(next, [new ProofEntry.Included(receipt, (uint)(stored.Length / Receipt.Size), path)]));
     }
@@ -147,11 +154,11 @@ public sealed class BlockQueries(
             $"block {height} is no longer kept here, the oldest is {oldest}: ask a node that keeps all", new() { OldestHeight = oldest });
     }
 
-    private ProofFile ProofBy(BlockRecord record, IReadOnlyList<ProofEntry> entries) => new(
-        Block.FromBytes(record.Block).Header,
-        CommitCertificate.FromBytes(record.Certificate),
-        chain.SetChangesBelow(record.Height),
-        entries);
+    private ProofFile ProofBy(BlockHeader header, IReadOnlyList<ProofEntry> entries) =>
+        (Engine.Prove(header, GetTip(), chain) ?? throw ErrorReason.NotYetCertified.Because()) with { Entries = entries };
+
+    private CallRefusedException NotYetCertified(ulong height) => ErrorReason.NotYetCertified.Because(
+        $"a proof at height {height} needs block {height + Engine.RootDelay}: try again after that block");
 
     private static CallRefusedException NoBlockYet(ErrorReason reason, ulong height, ulong newest) =>
         reason.Because($"there is no block {height} yet; the chain is at height {newest}", new() { Height = newest });

@@ -26,6 +26,9 @@ public interface IChain
     /// <summary>Committed blocks and receipts.</summary>
     BlockQueries Blocks { get; }
 
+    /// <summary>The blocks that are not final yet. Null unless the chain is mined.</summary>
+    HeadQueries? Heads { get; }
+
     /// <summary>What became of a transaction.</summary>
     TransactionQuery Transactions { get; }
 

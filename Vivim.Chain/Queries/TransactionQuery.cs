@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Vivim.Chain.Branches;
 using Vivim.Chain.Ledger;
 using Vivim.Chain.Pool;
 using Vivim.Ledger.Storage;
@@ -22,6 +23,9 @@ public sealed class TransactionQuery(IChainReader chain, PoolLookup pool, Transa
     /// <summary>After this long a wait asks the pool again: a transaction that has expired or was dropped is in no block.</summary>
     public static readonly TimeSpan LookPause = TimeSpan.FromSeconds(5);
 
+    /// <summary>A mined chain's branch. A transaction on it is pending, even if it has reached this node only in a block.</summary>
+    public HeadSignal? Heads { get; init; }
+
     /// <summary>Where the transaction is.</summary>
     /// <param name="wait">Whether to wait while the transaction is pending. Nobody waits for an unknown one.</param>
     /// <param name="limit">When to stop waiting. The outcome is then still pending.</param>
@@ -34,8 +38,10 @@ public sealed class TransactionQuery(IChainReader chain, PoolLookup pool, Transa
             // Before the look, so that nothing is missed between it and the wait.
             using var watch = waits.Begin(id);
             var known = heights.Current;
+            var mined = Heads?.Current.FindBlockOf(id);
             if (chain.Find(id) is { } position) return new TransactionOutcome(position, null, null);
             var found = await FindInPool(id, cancellation);
+            if (mined is not null) found = new PoolTransactionState(PoolState.Pending, found.Height) { Pending = new(mined.Checkpoint.Height) };
             var left = limit - clock.GetElapsedTime(begun);
             if (found.State == PoolState.Unknown && found.Height > known)
             {

@@ -15,6 +15,9 @@ public static class ChainFiles
     /// <summary>The folder of the snapshot that the node is downloading.</summary>
     public const string Staging = "state-sync";
 
+    /// <summary>The chain that a node had before it adopted another branch, until its transactions are returned.</summary>
+    public const string Abandoned = "abandoned-chain.db";
+
     private const string FromPeers =
         "stop the node, remove chain.db and state.db, and start it: it gets the chain from its peers. "
         + "Without peers restore a backup";
@@ -26,7 +29,14 @@ public static class ChainFiles
         new(BackupFolder.Chain, SqliteChainStore.Schema) { Remedy = FromPeers, IsDamageFatal = false };
 
     /// <summary>The state.</summary>
-    public static readonly DatabaseFile State = new(BackupFolder.State, SqliteStateStore.Schema) { Remedy = FromPeers };
+    public static readonly DatabaseFile State =
+        new(BackupFolder.State, SqliteStateStore.Schema) { Remedy = FromPeers, IsDerived = true };
+
+    /// <summary>A mined chain's blocks that are not final yet, and its operator's choices.</summary>
+    public static readonly DatabaseFile Branches = new(BackupFolder.Branches, SqliteBranchStore.Schema)
+    {
+        Remedy = "remove it with its -wal and -shm files: the node gets the newest blocks again, and forgets your choices in conflicts",
+    };
 
     /// <summary>The signer rows of a node without PostgreSQL.</summary>
     public static readonly DatabaseFile Signer = new("signer.db", SqliteSignerStore.Schema)

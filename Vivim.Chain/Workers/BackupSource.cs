@@ -7,7 +7,9 @@ using Vivim.Storage.Backups;
 namespace Vivim.Chain.Workers;
 
 /// <summary>The paths of what goes into a node's backups.</summary>
-/// <param name="Journals">By their names in a backup. Empty if the journals are in PostgreSQL.</param>
+/// <param name="Journals">
+/// By their names in a backup: the journals, unless they are in PostgreSQL, and a mined chain's branches.
+/// </param>
 /// <param name="Parts">What the other parts add.</param>
 /// <param name="NotIncluded">Everything that stays out, for people.</param>
 internal sealed record BackupSource(
@@ -15,9 +17,10 @@ internal sealed record BackupSource(
 {
     /// <summary>Describes a node whose parts have opened their stores.</summary>
     /// <param name="network">The folder of the genesis and the keys.</param>
-    public static BackupSource Of(string network, PartContext node)
+    public static BackupSource Of(string network, PartContext node, bool isMined)
     {
         var journals = node.Database is DatabaseSettings.PostgreSql ? [] : ChainFiles.Journals;
+        if (isMined) journals = [.. journals, ChainFiles.Branches];
         return new BackupSource(
             new NetworkFolder(network).GenesisFilePath,
             node.Folder.PathOf(ChainFiles.Blocks),

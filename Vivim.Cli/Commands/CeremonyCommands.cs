@@ -46,8 +46,9 @@ internal static class CeremonyCommands
             HelpName = "SOURCE",
             CustomParser = GovernanceArguments.ParseVotingPower,
         };
+        var engine = new EngineOptions();
         var command = new Command("init", "Step 1, one party: write the draft of a genesis") { chainId, parameters, power };
-        return Run(vivim, tokens.AddTo(command), (context, shared) =>
+        return Run(vivim, engine.AddTo(tokens.AddTo(command)), (context, shared) =>
         {
             var changes = (context.Arguments.GetValue(parameters) ?? []).ToLookup(AllocationOptions.IsOfGovernance);
             var draft = NewDraft(context.Arguments.GetRequiredValue(chainId), changes[false]) with
@@ -55,6 +56,7 @@ internal static class CeremonyCommands
                 Tokens = tokens.Read(context, [.. changes[true]]),
                 VotingPower = context.Arguments.GetValue(power) ?? GenesisFile.ProofOfAuthority,
             };
+            draft = engine.Apply(draft, context.Arguments);
             if (draft is { VotingPower: not GenesisFile.ProofOfAuthority, Tokens: null }) throw AllocationOptions.NeedsAccount();
             var file = shared.WriteDraft(draft);
             context.Terminal.ShowLine(
@@ -201,10 +203,11 @@ internal static class CeremonyCommands
             page.Line($"{file}: {content}, chain {genesis.ChainId}, hash {hash}");
             foreach (var one in operators)
             {
-                var warning = 3 * one.power >= total ? ", can stop the chain alone" : "";
+                var warning = 3 * one.power >= total && genesis.Work is null ? ", can stop the chain alone" : "";
                 page.Line($"  {one.name}: validators {one.validators}, power {one.power} of {total}{warning}");
             }
 
+            if (genesis.Work is { } work) page.Line($"  blocks are mined, and final at a depth of {work.FinalityDepth}");
             if (genesis.Tokens is not { } tokens) return;
             if (genesis.VotingPower != GenesisFile.ProofOfAuthority) page.Line($"  the voting power is by {genesis.VotingPower}");
             page.Line($"  the treasury gets {TokenAmount.Format(tokens.Treasury)}");

@@ -4,6 +4,7 @@ using Vivim.Client;
 using Vivim.Protocol;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Keys;
+using Vivim.Protocol.Mining;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands;
@@ -42,6 +43,7 @@ internal static class ChainCommands
             nodeVersion = status.NodeVersion,
             problems = status.Problems,
             warnings = status.Warnings,
+            mining = MiningCommands.View(status.Mining),
         };
         context.Terminal.Show(
             view,
@@ -51,6 +53,8 @@ internal static class ChainCommands
             ("chain", status.ChainId),
             ("genesis", status.GenesisHash),
             ("height", $"{status.Height} ({UtcTime.Of(status.BlockTimeMs)}){CatchUp(status)}"),
+            ("head", MiningCommands.Describe(status.Mining)),
+            ("conflict", MiningCommands.Describe(status.Mining?.Conflict)),
             ("clock", Clock(status)),
             ("block", status.BlockId),
             ("state root", status.StateRoot),
@@ -101,12 +105,14 @@ internal static class ChainCommands
                     receipt = receipt is null ? null : View(receipt),
                     dropped = dropped is null ? null : new { reason = dropped.Reason, message = dropped.Message },
                     pending = pending is null ? null : new { pending.Reason, pending.EarliestHeight, pending.MissingNonce },
+                    inclusion = MiningCommands.View(answer.Inclusion),
                 },
                 ("transaction", wanted),
                 ("state", state),
                 ("dropped", dropped is null ? null : $"{dropped.Reason}: {dropped.Message}"),
                 ("parked", pending is { Reason.Length: > 0 } ? pending.Reason : null),
-                ("earliest block", pending?.EarliestHeight),
+                ("mined", MiningCommands.Describe(answer.Inclusion)),
+                ("earliest block", answer.Inclusion is null ? pending?.EarliestHeight : null),
                 ("result", receipt?.Code),
                 ("block", receipt?.Height),
                 ("index", receipt?.Index),
@@ -130,7 +136,9 @@ internal static class ChainCommands
     {
         var block = Protocol.Blocks.Block.FromBytes(answer.Block.Span);
         var header = block.Header;
-        var certificate = CommitCertificate.FromBytes(answer.Certificate.Span);
+        var certificate = header.IsMined ? null : CommitCertificate.FromBytes(answer.Certificate.Span);
+        var seal = header.IsMined ? WorkSeal.FromBytes(answer.Certificate.Span) : null;
+        var parentStateRoot = seal?.ParentRoots.StateRoot ?? header.StateRoot;
         var proposer = Did.OfKey(header.Proposer).ToString();
         var receipts = answer.DecodeReceipts();
         var view = new
@@ -138,13 +146,14 @@ internal static class ChainCommands
             height = header.Height,
             blockId = block.Id.ToString(),
             timeMs = header.TimeMs,
-            round = certificate.Round,
+            round = certificate?.Round,
             proposer,
             parent = header.Parent.ToString(),
-            parentStateRoot = header.StateRoot.ToString(),
+            parentStateRoot = parentStateRoot.ToString(),
             transactions = block.Transactions.Count,
             bytes = answer.Block.Length,
-            signatures = certificate.Signatures.Count,
+            signatures = certificate?.Signatures.Count,
+            totalWork = seal?.Checkpoint.TotalWork.ToString(),
             receipts = receipts.Select(View).ToList(),
         };
         var results = string.Join(", ", receipts.CountBy(r => r.CodeName).Select(c => $"{c.Value} {c.Key}"));
@@ -153,13 +162,15 @@ internal static class ChainCommands
             ("height", header.Height),
             ("block", block.Id),
             ("time", UtcTime.Of(header.TimeMs)),
-            ("round", certificate.Round),
-            ("proposer", proposer),
+            ("round", certificate?.Round),
+            (header.IsMined ? "miner" : "proposer", proposer),
             ("parent", header.Parent),
-            ("parent's state root", header.StateRoot),
+            ("parent's state root", parentStateRoot),
             ("transactions", $"{block.Transactions.Count} in {answer.Block.Length} bytes"),
             ("results", results),
-            ("signatures", certificate.Signatures.Count));
+            ("skipped", receipts.Count < block.Transactions.Count ? block.Transactions.Count - receipts.Count : null),
+            ("total work", view.totalWork),
+            ("signatures", certificate?.Signatures.Count));
     }
 
     private static object View(Protocol.Transactions.Receipt receipt) => new

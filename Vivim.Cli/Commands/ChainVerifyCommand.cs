@@ -37,7 +37,9 @@ internal static class ChainVerifyCommand
                 throw new CommandFailedException("RULES_UNKNOWN", $"{e.Message}; install a newer vivim", e);
             }
         });
-        return new Command("chain", "The whole chain") { verify };
+        var group = new Command("chain", "The whole chain") { verify };
+        foreach (var mining in MiningCommands.All(vivim)) group.Subcommands.Add(mining);
+        return group;
     }
 
     /// <summary>Verifies up to a height whose state root the node states too.</summary>
@@ -107,6 +109,7 @@ internal static class ChainVerifyCommand
             transactions = verified.Transactions,
             stateKeys = chain.KeyCount,
             supply = supply?.ToString(),
+            totalWork = chain.Checkpoint?.TotalWork.ToString(),
             seconds,
         };
         terminal.Show(
@@ -115,6 +118,7 @@ internal static class ChainVerifyCommand
             ("genesis", $"{genesis.Hash} (from the {genesisFrom})"),
             ("height", chain.Height),
             ("block", chain.BlockId),
+            ("total work", view.totalWork),
             ("state root", chain.StateRoot),
             ("node's root", $"{verified.NodeStateRoot} ({(matches ? "the same" : "NOT the same")})"),
             ("transactions", verified.Transactions),

@@ -34,7 +34,12 @@ internal sealed class CommandContext : IDisposable
         this.readerGone = readerGone;
         People = new People(keys);
         Node = arguments.GetValue(GlobalOptions.Node)!;
-        client = new Lazy<VivimClient>(() => VivimClient.Connect(Node));
+        client = new Lazy<VivimClient>(() =>
+        {
+            var connected = VivimClient.Connect(Node);
+            connected.CheckpointFolder = keys.Folder;
+            return connected;
+        });
     }
 
     public ParseResult Arguments { get; }

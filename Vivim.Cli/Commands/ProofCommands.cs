@@ -32,7 +32,8 @@ internal static class ProofCommands
         {
             var a = await context.ResolveForReadingAsync(context.Arguments.GetRequiredValue(follower), cancellationToken);
             var b = await context.ResolveForReadingAsync(context.Arguments.GetRequiredValue(followee), cancellationToken);
-            return ProofFile.FromBytes((await context.Client.ProveEdgeAsync(a, b, genesis, cancellationToken)).Proof.Span).Verify(genesis);
+            var proven = await context.Client.ProveEdgeAsync(a, b, genesis, cancellationToken);
+            return await context.Client.VerifyProofAsync(proven.Proof, genesis, cancellationToken);
         });
     }
 
@@ -71,7 +72,7 @@ internal static class ProofCommands
         {
             var did = await context.FindHolderAsync(context.Arguments.GetValue(who), cancellationToken);
             var proven = await context.Client.ProveBalanceAsync(did, genesis, cancellationToken);
-            return ProofFile.FromBytes(proven.Proof.Span).Verify(genesis);
+            return await context.Client.VerifyProofAsync(proven.Proof, genesis, cancellationToken);
         });
     }
 
@@ -79,20 +80,41 @@ internal static class ProofCommands
     {
         var target = new Option<FileInfo?>("--output", "-o") { Description = "Write the proof to this file", HelpName = "FILE" };
         var trusted = GenesisCommand.Trusted();
+        var checkpoint = new Option<FileInfo?>("--checkpoint")
+        {
+            Description = "On a mined chain, a proof that the reader of the file trusts. The file then has only the headers since",
+            HelpName = "FILE",
+        };
         command.Add(target);
         command.Add(trusted);
+        command.Add(checkpoint);
         return vivim.Run(command, async (context, cancellationToken) =>
         {
             var file = context.Arguments.GetValue(target);
             OutputFile.RequireNew(file);
             var genesis = await GenesisCommand.TrustedOrNodesAsync(context, context.Arguments.GetValue(trusted), cancellationToken);
+            var known = await ReadTrustedAsync(context.Arguments.GetValue(checkpoint), genesis);
             await context.Client.AwaitCertifiedAsync(cancellationToken);
             var facts = await RefuseMalformedAsync(() => prove(context, genesis, cancellationToken));
-            if (file is not null) OutputFile.Write(file, facts.File.ToBytes());
+            if (file is not null) OutputFile.Write(file, await ExportAsync(context, facts, genesis, known, cancellationToken));
             ShowProven(context.Terminal, facts, genesis, file);
             return ExitCodes.Success;
         });
     }
+
+    /// <summary>A proof with too many headers before it is written without them, so its reader needs a checkpoint.</summary>
+    private static async Task<byte[]> ExportAsync(
+        CommandContext context, ProvenFacts facts, GenesisFile genesis, ProvenFacts? known, CancellationToken cancellationToken)
+    {
+        var exported = await RefuseMalformedAsync(
+            () => context.Client.ExportProofAsync(facts, genesis, known?.Checkpoint, cancellationToken));
+        if (exported is not null) return exported.ToBytes();
+        context.Terminal.Warn(
+            $"the headers before this proof do not fit a file, so its reader needs a --checkpoint: {SuggestCheckpoint(facts.File)}");
+        return facts.File.ToBytes();
+    }
+
+    private static string SuggestCheckpoint(ProofFile file) => $"vivim chain checkpoint --height {file.Header.Height} -o FILE";
 
     private static Command Verify(CommandRunner vivim)
     {
@@ -101,7 +123,8 @@ internal static class ProofCommands
         trusted.Required = true;
         var checkpoint = new Option<FileInfo?>("--checkpoint")
         {
-            Description = "A proof that you trust. More than a third of its validators' power must have signed this one",
+            Description = "A proof that you trust. More than a third of its validators' power must have signed this one. "
+                + "On a mined chain, this one's headers must pass its block",
             HelpName = "FILE",
         };
         var command = new Command("verify", "Check a proof without a node; exit code 1 when it is refused")
@@ -112,13 +135,12 @@ internal static class ProofCommands
         {
             var file = context.Arguments.GetRequiredValue(proof);
             var genesis = GenesisCommand.Read(context.Arguments.GetRequiredValue(trusted)!);
-            var facts = await VerifyAsync(file, genesis);
-            var known = context.Arguments.GetValue(checkpoint);
-            if (known is not null) facts.RequireSignersOf(await VerifyAsync(known, genesis));
+            var known = await ReadTrustedAsync(context.Arguments.GetValue(checkpoint), genesis);
+            var facts = await VerifyAsync(file, genesis, known);
             ShowProven(context.Terminal, facts, genesis, file: null);
             var hasElections = genesis.VotingPower == GenesisFile.ProofOfStake
                 || facts.File.SetChanges.Any(change => change.Skip is not null);
-            if (known is null && hasElections)
+            if (known is null && hasElections && genesis.Work is null)
             {
                 context.Terminal.Warn(
                     "this chain elects its validators, and former ones could sign another history: "
@@ -129,10 +151,34 @@ internal static class ProofCommands
         });
     }
 
-    private static Task<ProvenFacts> VerifyAsync(FileInfo file, GenesisFile genesis)
+    private static async Task<ProvenFacts> VerifyAsync(FileInfo path, GenesisFile genesis, ProvenFacts? known)
+    {
+        var file = await DecodeAsync(path);
+        var trustedHeight = known?.Header.Height ?? 0;
+        if (genesis.Work is not null && file.Work is { } work && (trustedHeight < work.Base.Height || trustedHeight > file.Header.Height))
+        {
+            throw new ProofException(
+                $"its headers begin after height {work.Base.Height} and end at {file.Header.Height}, so it needs a --checkpoint "
+                + $"between them; get one from a node that you trust: {SuggestCheckpoint(file)}");
+        }
+
+        var facts = file.Verify(genesis, known?.Checkpoint);
+        if (known is not null && genesis.Work is null) facts.RequireSignersOf(known);
+        return facts;
+    }
+
+    /// <summary>Whoever trusts a mined proof trusts the block that its headers begin with.</summary>
+    private static async Task<ProvenFacts?> ReadTrustedAsync(FileInfo? path, GenesisFile genesis)
+    {
+        if (path is null) return null;
+        var file = await DecodeAsync(path);
+        return file.Verify(genesis, file.Work?.Base);
+    }
+
+    private static Task<ProofFile> DecodeAsync(FileInfo file)
     {
         var bytes = Read(file);
-        return RefuseMalformedAsync(() => Task.FromResult(ProofFile.FromBytes(bytes).Verify(genesis)));
+        return RefuseMalformedAsync(() => Task.FromResult(ProofFile.FromBytes(bytes)));
     }
 
     private static byte[] Read(FileInfo file)
@@ -148,7 +194,8 @@ internal static class ProofCommands
         }
     }
 
-    private static async Task<ProvenFacts> RefuseMalformedAsync(Func<Task<ProvenFacts>> verify)
+    /// <summary>Reports bytes that are no proof as a refused proof.</summary>
+    public static async Task<T> RefuseMalformedAsync<T>(Func<Task<T>> verify)
     {
         try
         {
@@ -172,6 +219,7 @@ internal static class ProofCommands
             height,
             timeMs = header.TimeMs,
             stateRoot = header.StateRoot.ToString(),
+            totalWork = facts.Checkpoint?.TotalWork.ToString(),
             claims,
             leftOut = Claim.Gaps(facts).ToList(),
             file = file?.FullName,
@@ -185,7 +233,10 @@ internal static class ProofCommands
             }
 
             foreach (var gap in view.leftOut) text.Line($"Not in this proof: {gap}");
-            text.Line($"As of height {height} of {genesis.ChainId}, state root {header.StateRoot}, certified by its validators.");
+            var basis = facts.Checkpoint is { } mined
+                ? $"in a final block with a total work of {mined.TotalWork}"
+                : "certified by its validators";
+            text.Line($"As of height {height} of {genesis.ChainId}, state root {header.StateRoot}, {basis}.");
             if (file is not null) text.Line($"Written to {file.FullName}; check it with: vivim proof verify {file} --genesis FILE");
         });
     }

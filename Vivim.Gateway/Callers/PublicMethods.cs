@@ -22,6 +22,8 @@ internal static class PublicMethods
         "/vivim.v1.Chain/ListValidators",
         "/vivim.v1.Chain/SubscribeEvents",
         "/vivim.v1.Chain/ListHistory",
+        "/vivim.v1.Mining/WatchHeads",
+        "/vivim.v1.Mining/ListHeaders",
         "/vivim.v1.Identity/GetIdentity",
         "/vivim.v1.Identity/BatchGetIdentities",
         "/vivim.v1.Identity/ResolveDid",

@@ -86,7 +86,7 @@ internal sealed class ChainService(Offered<IChain> chain, Offered<IMaterializer>
         if (outcome.Receipt is { } told && !request.Prove) return Committed(told, null);
         if (request.Prove && request.Wait) await blocks.AwaitCertified(position.Height, context.WaitLeft(), cancellation);
         // The records that are read for it are larger than the answer.
-        var forProof = request.Prove ? AnswerBytes.ProofBytes + blocks.SizeOf(position.Height + 1) : 0;
+        var forProof = request.Prove ? AnswerBytes.ProofBytes : 0;
         using var held = await context.TakeBytes(blocks.SizeOf(position.Height) + forProof);
         var (receipt, proof) = await blocks.ReadReceipt(context.Caller().Origin, position, request.Prove, cancellation);
         return Committed(receipt, proof);
@@ -178,5 +178,6 @@ internal sealed class ChainService(Offered<IChain> chain, Offered<IMaterializer>
         },
         Dropped = known?.Dropped is { } why ? chain.Value.Submissions.Explain(why).ToMessage(id.ToString()) : null,
         Pending = known?.Pending?.ToMessage(),
+        Inclusion = chain.Value.Heads?.View.FindInclusion(id),
     };
 }

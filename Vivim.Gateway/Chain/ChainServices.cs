@@ -8,6 +8,7 @@ internal static class ChainServices
         app.MapGrpcService<ChainService>();
         app.MapGrpcService<IdentityService>();
         app.MapGrpcService<GraphService>();
+        app.MapGrpcService<MiningService>();
         app.MapGrpcService<PoolService>();
     }
 }

@@ -36,6 +36,7 @@ internal sealed class StatusAnswers(Offered<IChain> chain, IReadiness readiness,
         answer.PoolSilent = (uint)status.PoolSilent;
         answer.NetworkHeight = Math.Max(answer.Height, status.Sync?.NetworkHeight ?? 0);
         answer.CatchUpMs = status.Sync?.Remaining is { } remaining ? (long)remaining.TotalMilliseconds : -1;
+        answer.Mining = chain.Value.Heads?.View.ToMessage();
         answer.NodeVersion = ProgramVersion.Full;
         var health = readiness.Health;
         answer.Problems.AddRange(health.Problems);

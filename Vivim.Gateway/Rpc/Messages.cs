@@ -3,7 +3,6 @@ using Vivim.Chain.Pool;
 using Vivim.Gateway.Errors;
 using Vivim.Ledger.Storage;
 using Vivim.Protocol.Blocks;
-using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Proofs;
@@ -45,7 +44,7 @@ internal static class Messages
     {
         Height = record.Height,
         TimeMs = BlockHeader.OfBlock(record.Block).TimeMs,
-        BlockId = CommitCertificate.FromBytes(record.Certificate).BlockId.ToString(),
+        BlockId = BlockHeader.OfBlock(record.Block).Id.ToString(),
         Block = UnsafeByteOperations.UnsafeWrap(record.Block),
         Certificate = UnsafeByteOperations.UnsafeWrap(record.Certificate),
         Receipts = UnsafeByteOperations.UnsafeWrap(record.Receipts),

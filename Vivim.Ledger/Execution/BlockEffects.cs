@@ -61,6 +61,11 @@ public sealed class BlockEffects
     /// <summary>The source of the voting power when this block began.</summary>
     internal VotingPower Policy => tip.System.Policy.Current;
 
+    /// <summary>Who gets the block's subsidy and fees. Null unless the chain is mined.</summary>
+    internal Did? Miner => tip.Mined is null ? null : Did.OfKey(block.Header.Proposer);
+
+    internal ulong Subsidy => tip.Mined?.Rules.Parameters.Subsidy ?? 0;
+
     internal bool HasTransactions => block.Transactions.Count > 0;
 
     /// <summary>The validators of the parent's height.</summary>
@@ -145,6 +150,7 @@ public sealed class BlockEffects
         WorkBook.Finish(this, tip.BlockId);
         if (HasTokens)
         {
+            MinerReward.PaySubsidy(this);
             Election.Finish(this);
             ParameterSchedule.Finish(this, tip.BlockId);
             UpgradePlan.Finish(this);

@@ -5,6 +5,7 @@ using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Merkle;
+using Vivim.Protocol.Mining;
 using Vivim.Protocol.Transactions;
 
 namespace Vivim.Ledger.Execution;
@@ -14,7 +15,7 @@ namespace Vivim.Ledger.Execution;
 /// </summary>
 /// <param name="Height">0 before the first block.</param>
 /// <param name="BlockId">The genesis hash before the first block.</param>
-/// <param name="Certificate">Null before the first block.</param>
+/// <param name="Certificate">Null before the first block, and on a mined chain.</param>
 /// <param name="System">Rules, parameters and validators.</param>
 /// <param name="Proposers">Whose turn it is at the next height.</param>
 public sealed record ChainTip(
@@ -44,6 +45,12 @@ public sealed record ChainTip(
     /// <summary>The newest rules-version that this node acts as having. Only tests change it.</summary>
     public uint NewestRules { get; init; } = ExecutionRules.Newest;
 
+    /// <summary>Null unless the chain is mined.</summary>
+    public MinedTip? Mined { get; init; }
+
+    /// <summary>What a later header carries of this height.</summary>
+    public ExecutedRoots Roots => new(System.RulesVersion, StateRoot, ReceiptRoot, EventRoot);
+
     /// <summary>The rules of the next height.</summary>
     /// <exception cref="RulesVersionUnknownException">This program lacks them.</exception>
     public ExecutionRules Rules() => ExecutionRules.For(System.RulesVersion, Height + 1, NewestRules);
@@ -58,7 +65,7 @@ public sealed record ChainTip(
     }
 
     /// <summary>The tip after <paramref name="block"/>, the next one, has been executed with <paramref name="result"/>.</summary>
-    public ChainTip After(Block block, CommitCertificate certificate, ExecutionResult result, Hash256 stateRoot, IStateReader state)
+    public ChainTip After(Block block, CommitCertificate? certificate, ExecutionResult result, Hash256 stateRoot, IStateReader state)
     {
         var system = System.After(result.Changes, state);
         var proposers = system.Schedule.ProposersAfter(block.Header.Height, Proposers);
@@ -69,7 +76,8 @@ public sealed record ChainTip(
     /// Rebuilds the tip of a stored chain that ends with <paramref name="block"/>. This costs one proposer election for every height since
     /// the validators last changed.
     /// </summary>
-    public static ChainTip Ending(Block block, CommitCertificate certificate, ExecutionResult result, Hash256 stateRoot, IStateReader state)
+    public static ChainTip Ending(
+        Block block, CommitCertificate? certificate, ExecutionResult result, Hash256 stateRoot, IStateReader state)
     {
         var system = SystemState.Read(state);
         return With(block, certificate, result, stateRoot, system, system.Schedule.Proposers(block.Header.Height + 1));
@@ -109,7 +117,7 @@ public sealed record ChainTip(
 
     private static ChainTip With(
         Block block,
-        CommitCertificate certificate,
+        CommitCertificate? certificate,
         ExecutionResult result,
         Hash256 stateRoot,
         SystemState system,

@@ -141,7 +141,7 @@ public sealed record ExecutionRules
         if (transaction.Fee > 0)
         {
             block.State.Debit(transaction.Sender, transaction.Fee);
-            block.State.CreditTreasury(transaction.Fee);
+            MinerReward.PayFee(block, transaction.Fee);
         }
 
         var code = block.Attempt(() => rule.Execute(transaction, block));

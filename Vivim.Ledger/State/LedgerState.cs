@@ -17,6 +17,7 @@ public sealed class LedgerState : IStateReader
     private readonly StateTree tree = new();
     private readonly IStateStore? store;
     private readonly long historyBudget;
+    private readonly uint minHistory;
     private readonly ValueCache cache = new(capacity: 50_000);
     private readonly Queue<Undo> history = new();
     private Dictionary<byte[], byte[]?> unflushed = new(KeyComparer.Instance);
@@ -27,8 +28,10 @@ public sealed class LedgerState : IStateReader
 
     /// <param name="store">Where flushed values are; null keeps everything in memory.</param>
     /// <param name="historyBudget">Bytes of memory for the recent past.</param>
-    public LedgerState(IStateStore? store = null, long historyBudget = 64 << 20)
+    /// <param name="minHistory">Past heights that are kept whatever they cost: back to the one that the last header certifies.</param>
+    public LedgerState(IStateStore? store = null, long historyBudget = 64 << 20, uint minHistory = 1)
     {
+        this.minHistory = minHistory;
         this.store = store;
         this.historyBudget = historyBudget;
         if (store?.Height is not { } height) return;
@@ -228,8 +231,7 @@ public sealed class LedgerState : IStateReader
 
     private void ForgetOldHeights()
     {
-        // The height before the last is always kept: it is the one that the last header certifies.
-        while (history.Count > MaxHistory || (history.Count > 1 && historyBytes + tree.RetainedBytes > historyBudget))
+        while (history.Count > MaxHistory || (history.Count > minHistory && historyBytes + tree.RetainedBytes > historyBudget))
         {
             var undo = history.Dequeue();
             historyBytes -= undo.Bytes;

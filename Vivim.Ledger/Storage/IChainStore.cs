@@ -1,12 +1,14 @@
 using Vivim.Ledger.Events;
 using Vivim.Protocol;
 using Vivim.Protocol.Blocks;
+using Vivim.Protocol.Mining;
 using Vivim.Protocol.Proofs;
 using Vivim.Protocol.Transactions;
 
 namespace Vivim.Ledger.Storage;
 
 /// <summary>A committed block as kept: canonical encodings.</summary>
+/// <param name="Certificate">The block's seal: its certificate, or a <see cref="WorkSeal"/> if it is mined.</param>
 /// <param name="Receipts">One after another, each of <see cref="Protocol.Transactions.Receipt.Size"/> bytes.</param>
 /// <param name="Events">One after another, each of <see cref="Protocol.Transactions.LedgerEvent.SizeAt"/> bytes.</param>
 public sealed record BlockRecord(ulong Height, byte[] Block, byte[] Certificate, byte[] Receipts, byte[] Events)
@@ -35,6 +37,26 @@ public interface IChainReader
 
     /// <summary>A block's time in milliseconds since 1970 (UTC), or null. A file-based reader reads only the header.</summary>
     long? TimeOf(ulong height) => Read(height) is { } record ? BlockHeader.OfBlock(record.Block).TimeMs : null;
+
+    /// <summary>A block's header, or null. A file-based reader reads nothing else of the block.</summary>
+    BlockHeader? ReadHeader(ulong height) => Read(height) is { } record ? BlockHeader.OfBlock(record.Block) : null;
+
+    /// <summary>The headers from one height to another, inclusive, as far as they are held. They are read one by one.</summary>
+    IEnumerable<BlockHeader> ReadHeaders(ulong from, ulong to)
+    {
+        for (var height = from; height <= to && ReadHeader(height) is { } header; height++) yield return header;
+    }
+
+    /// <summary>A block's <see cref="BlockRecord.Certificate"/> alone, or null.</summary>
+    byte[]? ReadSeal(ulong height) => Read(height)?.Certificate;
+
+    /// <summary>The roots after a block's parent, as its header or its seal has them. Null if the block is not held.</summary>
+    ExecutedRoots? ReadParentRoots(ulong height) => ReadHeader(height) switch
+    {
+        null => null,
+        { IsMined: true } => WorkSeal.FromBytes(ReadSeal(height)).ParentRoots,
+        var header => ExecutedRoots.Of(header),
+    };
 
     /// <summary>The events of a block alone, or null.</summary>
     byte[]? ReadEvents(ulong height);

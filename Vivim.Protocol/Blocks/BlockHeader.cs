@@ -1,5 +1,6 @@
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Keys;
+using Vivim.Protocol.Merkle;
 using Vivim.Protocol.Transactions;
 
 namespace Vivim.Protocol.Blocks;
@@ -7,10 +8,19 @@ namespace Vivim.Protocol.Blocks;
 /// <summary>The part of a block that validators' signatures cover (docs/spec/encoding.md). Its hash is the block's id.</summary>
 public sealed record BlockHeader
 {
-    /// <summary>The version of the header format. Only one exists so far.</summary>
+    /// <summary>The version of a header that validators certify.</summary>
     public const ushort CurrentVersion = 1;
 
-    /// <summary>The version of the header format. A decoder accepts only <see cref="CurrentVersion"/>.</summary>
+    /// <summary>
+    /// The version of a mined header (docs/spec/work.md). It has no round, validators, evidence or certificate. Its
+    /// proposer is the miner, and its roots and rules-version are those after the last block that was final.
+    /// </summary>
+    public const ushort MinedVersion = 2;
+
+    /// <summary>No header's encoding is shorter.</summary>
+    private const int MinSize = 256;
+
+    /// <summary><see cref="CurrentVersion"/> or <see cref="MinedVersion"/>.</summary>
     public required ushort Version { get; init; }
 
     /// <summary>The execution rules of this height.</summary>
@@ -58,6 +68,15 @@ public sealed record BlockHeader
     /// <summary>RFC 6962 root over the parent's events.</summary>
     public required Hash256 EventRoot { get; init; }
 
+    /// <summary>The number that a mined header's id must not exceed. Zero in any other header.</summary>
+    public Hash256 Target { get; init; }
+
+    /// <summary>What the miner has varied. It ends the encoding of a mined header.</summary>
+    public ulong Nonce { get; init; }
+
+    /// <summary>Whether work makes this block final, and no certificate.</summary>
+    public bool IsMined => Version == MinedVersion;
+
     /// <summary>SHA-256 of the canonical encoding.</summary>
     public Hash256 Id
     {
@@ -70,17 +89,48 @@ public sealed record BlockHeader
     }
 
     /// <summary>Writes the canonical encoding, whose SHA-256 is <see cref="Id"/>.</summary>
-    public void Encode(CanonicalWriter writer) => writer
-        .U16(Version).U32(RulesVersion).Text(ChainId).U64(Height).U32(Round).I64(TimeMs)
-        .Hash(Parent).Hash(TransactionRoot).Hash(ValidatorSetHash).Hash(NextValidatorSetHash).Raw(Proposer.Bytes)
-        .Hash(EvidenceRoot).Hash(ParentCertificateHash).Hash(StateRoot).Hash(ReceiptRoot).Hash(EventRoot);
+    public void Encode(CanonicalWriter writer)
+    {
+        writer.U16(Version).U32(RulesVersion).Text(ChainId).U64(Height);
+        if (IsMined)
+        {
+            writer.I64(TimeMs).Hash(Parent).Hash(TransactionRoot).Raw(Proposer.Bytes).Hash(Target)
+                .Hash(StateRoot).Hash(ReceiptRoot).Hash(EventRoot).U64(Nonce);
+            return;
+        }
+
+        writer.U32(Round).I64(TimeMs)
+            .Hash(Parent).Hash(TransactionRoot).Hash(ValidatorSetHash).Hash(NextValidatorSetHash).Raw(Proposer.Bytes)
+            .Hash(EvidenceRoot).Hash(ParentCertificateHash).Hash(StateRoot).Hash(ReceiptRoot).Hash(EventRoot);
+    }
+
+    /// <summary>Writes a count, and then the headers.</summary>
+    public static void EncodeList(IReadOnlyList<BlockHeader> headers, CanonicalWriter writer)
+    {
+        writer.U32((uint)headers.Count);
+        foreach (var header in headers) header.Encode(writer);
+    }
+
+    /// <summary>Reads what <see cref="EncodeList"/> wrote.</summary>
+    /// <exception cref="MalformedException">The input is truncated, or has more headers than the limit.</exception>
+    public static BlockHeader[] DecodeList(ref CanonicalReader reader, int limit)
+    {
+        var headers = new BlockHeader[reader.Count(limit, MinSize)];
+        for (var i = 0; i < headers.Length; i++) headers[i] = Decode(ref reader);
+        return headers;
+    }
 
     /// <summary>Reads a header without checking it against a chain.</summary>
     /// <exception cref="MalformedException">The input is truncated or has an unsupported version.</exception>
     public static BlockHeader Decode(ref CanonicalReader reader)
     {
         var version = reader.U16();
-        if (version != CurrentVersion) throw new MalformedException($"header version {version}, this program reads {CurrentVersion}");
+        if (version == MinedVersion) return DecodeMined(ref reader);
+        if (version != CurrentVersion)
+        {
+            throw new MalformedException($"header version {version}, this program reads {CurrentVersion} and {MinedVersion}");
+        }
+
         return new BlockHeader
         {
             Version = version,
@@ -109,4 +159,26 @@ public sealed record BlockHeader
         var reader = new CanonicalReader(block);
         return Decode(ref reader);
     }
+
+    private static BlockHeader DecodeMined(ref CanonicalReader reader) => new()
+    {
+        Version = MinedVersion,
+        RulesVersion = reader.U32(),
+        ChainId = reader.Text(Transaction.MaxChainIdLength),
+        Height = reader.U64(),
+        TimeMs = reader.I64(),
+        Parent = reader.Hash(),
+        TransactionRoot = reader.Hash(),
+        Proposer = new PublicKey(reader.Raw(PublicKey.Size)),
+        Target = reader.Hash(),
+        StateRoot = reader.Hash(),
+        ReceiptRoot = reader.Hash(),
+        EventRoot = reader.Hash(),
+        Nonce = reader.U64(),
+        Round = 0,
+        ValidatorSetHash = Hash256.Zero,
+        NextValidatorSetHash = Hash256.Zero,
+        EvidenceRoot = MerkleTree.EmptyRoot,
+        ParentCertificateHash = Hash256.Zero,
+    };
 }

@@ -89,6 +89,10 @@ public sealed record ErrorReason(string Name, StatusCode Code, string Remedy)
         Temporary(StatusCode.Unavailable, "a partition of the pool did not answer in time: try again shortly");
     public static readonly ErrorReason NotYetCertified =
         Temporary(StatusCode.Unavailable, "a proof at height H needs block H+1: try again after the next block");
+    public static readonly ErrorReason NotMined =
+        Row(StatusCode.FailedPrecondition, "validators make this chain's blocks, and each is final at once");
+    public static readonly ErrorReason NoConflict =
+        Row(StatusCode.FailedPrecondition, "this node has no finality conflict that is open to this choice");
     public static readonly ErrorReason NodeBehind =
         Temporary(StatusCode.Unavailable, "the node has not reached min_height: try again shortly, or ask another node", "height");
     public static readonly ErrorReason DidUnknown =

@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Governance;
+using Vivim.Protocol.Mining;
 
 namespace Vivim.Protocol.Genesis;
 
@@ -35,6 +36,10 @@ public sealed record GenesisDraft
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public TokenAllocation? Tokens { get; init; }
 
+    /// <inheritdoc cref="GenesisFile.Work"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public WorkParameters? Work { get; init; }
+
     /// <summary>SHA-256 of the encoding of a genesis, without the validator set.</summary>
     [JsonIgnore]
     public Hash256 Hash
@@ -44,6 +49,7 @@ public sealed record GenesisDraft
             var writer = new CanonicalWriter().Text(ChainId).I64(Time).U32(RulesVersion).Text(Engine).Text(VotingPower);
             Parameters.Encode(writer);
             Tokens?.Encode(writer.Text(GenesisFile.TokensLabel));
+            Work?.Encode(writer.Text(GenesisFile.WorkEngine));
             return Hash256.Of(writer.Written);
         }
     }
@@ -65,6 +71,7 @@ public sealed record GenesisDraft
         VotingPower = genesis.VotingPower,
         Parameters = genesis.Parameters,
         Tokens = genesis.Tokens,
+        Work = genesis.Work,
     };
 
     internal GenesisFile With(IEnumerable<GenesisValidator> validators) => new()
@@ -77,6 +84,7 @@ public sealed record GenesisDraft
         Validators = [.. validators],
         Parameters = Parameters,
         Tokens = Tokens,
+        Work = Work,
     };
 
     /// <summary>Under stake, each unit of a validator's power takes minSelfStake from the treasury.</summary>
@@ -93,7 +101,7 @@ public sealed record GenesisDraft
     internal string? Problem()
     {
         if (!GenesisFile.IsChainId(ChainId)) return $"chainId must have {GenesisFile.ChainIdForm}";
-        if (Engine != GenesisFile.BftEngine) return $"engine must be '{GenesisFile.BftEngine}'";
+        if (ValidateEngine() is { } wrongEngine) return wrongEngine;
         if (VotingPower is not (GenesisFile.ProofOfAuthority or GenesisFile.ProofOfStake or GenesisFile.Reputation))
         {
             return $"votingPower must be '{GenesisFile.ProofOfAuthority}', '{GenesisFile.ProofOfStake}' "
@@ -105,5 +113,16 @@ public sealed record GenesisDraft
         if (RulesVersion < 3 && Tokens is not null) return "tokens needs rulesVersion 3";
         if (Tokens is not null && ParameterRegistry.Validate(Tokens) is { } problem) return problem;
         return Time is < 0 or > MaxTimeMs ? $"time must be 0 to {MaxTimeMs} milliseconds since 1970" : Parameters.Problem();
+    }
+
+    private string? ValidateEngine()
+    {
+        const string work = GenesisFile.WorkEngine;
+        if (Engine == GenesisFile.BftEngine) return Work is null ? null : $"work needs the engine '{work}'";
+        if (Engine != work) return $"engine must be '{GenesisFile.BftEngine}' or '{work}'";
+        if (Work is null) return $"the engine '{work}' needs work, with a target";
+        return VotingPower == GenesisFile.ProofOfStake
+            ? Work.Validate()
+            : $"the engine '{work}' needs the votingPower '{GenesisFile.ProofOfStake}'";
     }
 }

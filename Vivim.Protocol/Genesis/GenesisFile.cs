@@ -3,6 +3,7 @@ using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Governance;
 using Vivim.Protocol.Keys;
+using Vivim.Protocol.Mining;
 using Vivim.Protocol.Transactions;
 
 namespace Vivim.Protocol.Genesis;
@@ -18,6 +19,9 @@ public sealed record GenesisFile
 {
     /// <summary>The Tendermint engine.</summary>
     public const string BftEngine = "bft";
+
+    /// <summary>Proof of Work. The validators make no blocks then, and only vote on proposals, by their stake.</summary>
+    public const string WorkEngine = "work";
 
     /// <summary>Voting power given by the genesis and changed by the authorities.</summary>
     public const string ProofOfAuthority = "proof-of-authority";
@@ -48,7 +52,7 @@ public sealed record GenesisFile
     /// <summary>The rules of height 1 (docs/spec/rules.md).</summary>
     public required uint RulesVersion { get; init; }
 
-    /// <summary>The consensus engine. Only <see cref="BftEngine"/> exists.</summary>
+    /// <summary>The consensus engine: <see cref="BftEngine"/> or <see cref="WorkEngine"/>.</summary>
     public string Engine { get; init; } = BftEngine;
 
     /// <summary>How validators get their power at first. All but <see cref="ProofOfAuthority"/> need tokens.</summary>
@@ -64,6 +68,10 @@ public sealed record GenesisFile
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public TokenAllocation? Tokens { get; init; }
 
+    /// <summary>The parameters of <see cref="WorkEngine"/>. Null with any other engine.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public WorkParameters? Work { get; init; }
+
     /// <summary>The validators of height 1.</summary>
     [JsonIgnore]
     public ValidatorSet ValidatorSet => SetOf(Validators);
@@ -78,6 +86,7 @@ public sealed record GenesisFile
             ValidatorSet.Encode(writer);
             Parameters.Encode(writer);
             Tokens?.Encode(writer.Text(TokensLabel));
+            Work?.Encode(writer.Text(WorkEngine));
             return Hash256.Of(writer.Written);
         }
     }
@@ -93,6 +102,13 @@ public sealed record GenesisFile
         Reputation => Reputation,
         _ => null,
     };
+
+    /// <summary>The rules for this chain's headers, with the genesis as the first checkpoint.</summary>
+    /// <exception cref="InvalidOperationException">The chain is not mined.</exception>
+    public WorkRules GetWorkRules() => new(
+        ChainId,
+        Work ?? throw new InvalidOperationException($"the chain {ChainId} is not mined"),
+        new Checkpoint(Height: 0, Hash, Time, EffectiveTimeMs: 0, TotalWork: 0));
 
     /// <summary>The file's content: indented JSON in UTF-8 with a final line feed (docs/spec/files.md).</summary>
     public byte[] ToJson() => StrictJson.Write(this);

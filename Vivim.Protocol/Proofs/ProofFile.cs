@@ -5,6 +5,7 @@ using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Merkle;
+using Vivim.Protocol.Mining;
 using Vivim.Protocol.Transactions;
 
 namespace Vivim.Protocol.Proofs;
@@ -31,7 +32,7 @@ public abstract record ProofEntry
 
 /// <summary>
 /// A proof that verifies offline and trusts only the genesis (docs/spec/encoding.md). It holds a header, its certificate, the validator-set
-/// changes since the genesis, and the entries proven against the header.
+/// changes since the genesis, and the entries proven against the header. A mined header has <see cref="Work"/> instead.
 /// Signatures and hashes bind every proven fact. They do not bind which absent key was requested, or a receipt's count, which only shapes
 /// its path. A digest at the end of the file detects damage to these two values.
 /// </summary>
@@ -52,11 +53,54 @@ public sealed record ProofFile(
 
     private static ReadOnlySpan<byte> Magic => "VIVIMPRF"u8;
 
-    /// <summary>Checks everything against a genesis.</summary>
+    /// <summary>What makes a mined header final. Its certificate then has no signatures. Null for any other header.</summary>
+    public WorkProof? Work { get; init; }
+
+    /// <summary>Creates the proof of a mined header.</summary>
+    public static ProofFile OfMined(BlockHeader header, WorkProof work, IReadOnlyList<ProofEntry> entries) =>
+        new(header, new CommitCertificate(header.Height, 0, header.Id, []), [], entries) { Work = work };
+
+    /// <summary>Checks everything against a genesis. On a mined chain, the file must hold all headers since the genesis.</summary>
     /// <returns>The proven facts, which the caller looks up by key.</returns>
     /// <exception cref="ProofException">The proof is invalid. The message says why.</exception>
-    public ProvenFacts Verify(GenesisFile genesis)
+    public ProvenFacts Verify(GenesisFile genesis) => Verify(genesis, checkpoint: null);
+
+    /// <summary>Checks everything against a genesis and, on a mined chain, a checkpoint that the caller trusts.</summary>
+    /// <param name="checkpoint">The file's headers must pass it. Null stands for the genesis.</param>
+    /// <inheritdoc cref="Verify(GenesisFile)"/>
+    public ProvenFacts Verify(GenesisFile genesis, Checkpoint? checkpoint)
     {
+        var facts = genesis.Work is null ? VerifyCertificates(genesis) : VerifyWork(genesis, checkpoint);
+        foreach (var entry in Entries)
+        {
+            switch (entry)
+            {
+                case ProofEntry.State state:
+                    state.Proof.Verify(Header.StateRoot);
+                    break;
+                case ProofEntry.Included included:
+                    VerifyReceipt(included, facts.Height);
+                    break;
+            }
+        }
+
+        // These entries rest on the state entries, which are all verified by now.
+        foreach (var said in Entries.OfType<ProofEntry.Said>()) facts.DocumentOf(said);
+        foreach (var anchored in Entries.OfType<ProofEntry.Anchored>()) facts.AnchorOf(anchored);
+        return facts;
+    }
+
+    private ProvenFacts VerifyWork(GenesisFile genesis, Checkpoint? trusted)
+    {
+        if (Work is null) throw new ProofException($"the header is not mined, and the chain '{genesis.ChainId}' is");
+        var rules = genesis.GetWorkRules();
+        var checkpoint = Work.Verify(Header, rules, trusted ?? rules.Genesis);
+        return new ProvenFacts(this, genesis.ValidatorSet, rules.GetRootHeight(Header.Height)) { Checkpoint = checkpoint };
+    }
+
+    private ProvenFacts VerifyCertificates(GenesisFile genesis)
+    {
+        if (Header.IsMined) throw new ProofException($"the header is mined, and the chain '{genesis.ChainId}' is not");
         var validators = genesis.ValidatorSet;
         var height = 0UL;
         foreach (var change in SetChanges)
@@ -72,24 +116,7 @@ public sealed record ProofFile(
         if (Header.Height <= height)
             throw new ProofException($"the header of height {Header.Height} does not come after the validator-set change of {height}");
         VerifyHeader(Header, Certificate, genesis.ChainId, validators);
-        foreach (var entry in Entries)
-        {
-            switch (entry)
-            {
-                case ProofEntry.State state:
-                    state.Proof.Verify(Header.StateRoot);
-                    break;
-                case ProofEntry.Included included:
-                    VerifyReceipt(included);
-                    break;
-            }
-        }
-
-        // These entries rest on the state entries, which are all verified by now.
-        var facts = new ProvenFacts(this, validators);
-        foreach (var said in Entries.OfType<ProofEntry.Said>()) facts.DocumentOf(said);
-        foreach (var anchored in Entries.OfType<ProofEntry.Anchored>()) facts.AnchorOf(anchored);
-        return facts;
+        return new ProvenFacts(this, validators, Header.Height - 1);
     }
 
     /// <summary>The file's bytes, with the magic and the digest. This method does not check <see cref="MaxSize"/>.</summary>
@@ -97,9 +124,16 @@ public sealed record ProofFile(
     {
         var writer = new CanonicalWriter(2048).Raw(Magic);
         Header.Encode(writer);
-        Certificate.Encode(writer);
-        writer.U32((uint)SetChanges.Count);
-        foreach (var change in SetChanges) change.Encode(writer);
+        if (Work is not null)
+        {
+            Work.Encode(writer);
+        }
+        else
+        {
+            Certificate.Encode(writer);
+            writer.U32((uint)SetChanges.Count);
+            foreach (var change in SetChanges) change.Encode(writer);
+        }
 
         writer.U32((uint)Entries.Count);
         foreach (var entry in Entries) Encode(entry, writer);
@@ -116,14 +150,20 @@ public sealed record ProofFile(
         if (reader.Remaining < Hash256.Size || Hash256.Of(bytes[..^Hash256.Size]) != new Hash256(bytes[^Hash256.Size..]))
             throw new MalformedException("the proof file is damaged: the digest at its end is another");
         var header = BlockHeader.Decode(ref reader);
-        var certificate = CommitCertificate.Decode(ref reader);
-        var changes = new ValidatorSetChange[reader.Count(MaxSetChanges, ValidatorSetChange.MinSize)];
-        for (var i = 0; i < changes.Length; i++) changes[i] = ValidatorSetChange.Decode(ref reader);
+        var file = header.IsMined ? OfMined(header, WorkProof.Decode(ref reader), []) : DecodeCertified(header, ref reader);
         var entries = new ProofEntry[reader.Count(MaxEntries, 1)];
         for (var i = 0; i < entries.Length; i++) entries[i] = DecodeEntry(ref reader);
         reader.Hash();
         reader.End();
-        return new ProofFile(header, certificate, changes, entries);
+        return file with { Entries = entries };
+    }
+
+    private static ProofFile DecodeCertified(BlockHeader header, ref CanonicalReader reader)
+    {
+        var certificate = CommitCertificate.Decode(ref reader);
+        var changes = new ValidatorSetChange[reader.Count(MaxSetChanges, ValidatorSetChange.MinSize)];
+        for (var i = 0; i < changes.Length; i++) changes[i] = ValidatorSetChange.Decode(ref reader);
+        return new ProofFile(header, certificate, changes, []);
     }
 
     private static void VerifyChange(ValidatorSetChange change, string chainId, ulong trustedHeight, ValidatorSet trusted)
@@ -151,10 +191,10 @@ public sealed record ProofFile(
         if (certificate.Verify(chainId, validators, Ed25519Scheme.Instance) is { } problem) throw new ProofException(problem);
     }
 
-    private void VerifyReceipt(ProofEntry.Included included)
+    private void VerifyReceipt(ProofEntry.Included included, ulong height)
     {
-        if (included.Receipt.Height != Header.Height - 1)
-            throw new ProofException($"the receipt is of height {included.Receipt.Height}, the header certifies {Header.Height - 1}");
+        if (included.Receipt.Height != height)
+            throw new ProofException($"the receipt is of height {included.Receipt.Height}, the header certifies {height}");
         var writer = new CanonicalWriter(Receipt.Size);
         included.Receipt.Encode(writer);
         if (!MerkleTree.VerifyInclusion(

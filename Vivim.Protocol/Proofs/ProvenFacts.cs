@@ -5,6 +5,7 @@ using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Governance;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Merkle;
+using Vivim.Protocol.Mining;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
 
@@ -18,9 +19,10 @@ public sealed class ProvenFacts
 {
     private readonly ValidatorSet validators;
 
-    internal ProvenFacts(ProofFile file, ValidatorSet validators)
+    internal ProvenFacts(ProofFile file, ValidatorSet validators, ulong height)
     {
         File = file;
+        Height = height;
         this.validators = validators;
     }
 
@@ -31,9 +33,13 @@ public sealed class ProvenFacts
     public BlockHeader Header => File.Header;
 
     /// <summary>
-    /// The height of the header's parent. The proven receipts belong to that block, and the proven state is the state after it.
+    /// The height whose roots the header carries: its parent's, or on a mined chain one that lies the finality depth below.
+    /// The proven receipts belong to that block, and the proven state is the state after it.
     /// </summary>
-    public ulong Height => File.Header.Height - 1;
+    public ulong Height { get; }
+
+    /// <summary>The verified checkpoint of a mined header, with the chain's total work up to it. Null for any other header.</summary>
+    public Checkpoint? Checkpoint { get; internal init; }
 
     /// <summary>
     /// Checks this proof against one that the caller trusts and knows to be recent. Under stake, old validators have

@@ -17,7 +17,9 @@ internal sealed class FollowReader(IFollowProjection projection, IChain chain)
 
     /// <summary>The last height that the projection has reached and a later block certifies, or null.</summary>
     public ulong? CertifiedHeight =>
-        projection.Height is { } height && chain.State.Height is var tip and > 0 ? Math.Min(height, tip - 1) : null;
+        projection.Height is { } height && chain.State.Height is var tip && tip >= chain.Blocks.Engine.RootDelay
+            ? Math.Min(height, tip - chain.Blocks.Engine.RootDelay)
+            : null;
 
     /// <param name="height">At most the projection's.</param>
     /// <exception cref="CallRefusedException">SYNC_EXPIRED: the node lacks the events since then.</exception>

@@ -2,6 +2,7 @@ using Vivim.Chain.Queries;
 using Vivim.Protocol;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Errors;
+using Vivim.Protocol.Mining;
 using Vivim.Protocol.Proofs;
 using Vivim.Protocol.State;
 using Vivim.Protocol.V1;
@@ -51,7 +52,7 @@ internal sealed class GraphRound(FollowReader reader, IFollowProjection projecti
         foreach (var ids in found.Need.Take(MaxDifferences).Chunk(GraphServer.MaxProvenFollows))
         {
             var answer = await peer.AskAsync(SyncMessages.Get(ids), cancellation);
-            repaired.AddRange(await Repair(ListProven(answer.Object, ids), cancellation));
+            repaired.AddRange(await Repair(await ListProven(answer.Object, ids, cancellation), cancellation));
         }
 
         var surplus = found.Have.Take(MaxDifferences).Select(item => own.Find(item.Id)).OfType<FollowEdge>();
@@ -83,12 +84,13 @@ internal sealed class GraphRound(FollowReader reader, IFollowProjection projecti
     }
 
     /// <summary>Returns the state keys of those asked-for follows that the peer proves to exist.</summary>
-    private List<byte[]> ListProven(SyncObject answer, Hash256[] asked)
+    private async Task<List<byte[]>> ListProven(SyncObject answer, Hash256[] asked, CancellationToken cancellation)
     {
         if (answer.Proof.IsEmpty) return [];
         try
         {
-            var facts = ProofFile.FromBytes(answer.Proof.Span).Verify(chain.Genesis);
+            var file = ProofFile.FromBytes(answer.Proof.Span);
+            var facts = file.Verify(chain.Genesis, await FindCheckpoint(file, cancellation));
             return
             [
                 .. facts.File.Entries.OfType<ProofEntry.State>()
@@ -101,6 +103,14 @@ internal sealed class GraphRound(FollowReader reader, IFollowProjection projecti
         {
             throw new MalformedException($"its proof of follows is invalid: {e.Message}");
         }
+    }
+
+    /// <summary>On a mined chain, this node's own block vouches for a proof's header.</summary>
+    private async Task<Checkpoint?> FindCheckpoint(ProofFile file, CancellationToken cancellation)
+    {
+        if (chain.Heads is not { } heads) return null;
+        await chain.Blocks.Require(file.Header.Height, cancellation);
+        return heads.FindFinal(file.Header.Height);
     }
 
     /// <summary>A proof may be older than the projection, so the value to write comes from the latest state.</summary>

@@ -28,6 +28,7 @@ public sealed class BackupFolder
     public const string Genesis = "genesis";
     public const string Chain = "chain.db";
     public const string State = "state.db";
+    public const string Branches = "branches.db";
 
     private const int MaxManifest = 1 << 20;
 
@@ -36,6 +37,7 @@ public sealed class BackupFolder
     {
         [Chain] = SqliteChainStore.Schema,
         [State] = SqliteStateStore.Schema,
+        [Branches] = SqliteBranchStore.Schema,
         ["journal-pool.db"] = SqliteJournal.Schema,
         ["journal-consensus.db"] = SqliteJournal.Schema,
         [ContentFolder.DatabaseName] = ContentDatabase.Schema,

@@ -11,6 +11,9 @@ public sealed record DatabaseFile(string Name, Schema Schema)
     /// <summary>What the operator should do if the file is damaged or missing, without a final period.</summary>
     public string Remedy { get; init; } = DefaultRemedy;
 
+    /// <summary>Whether the node computes all of it from the blocks, so that it must go when the chain is replaced.</summary>
+    public bool IsDerived { get; init; }
+
     /// <summary>Whether a running node stops when it finds the file damaged.</summary>
     public bool IsDamageFatal { get; init; } = true;
 }

@@ -4,6 +4,7 @@ using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Merkle;
+using Vivim.Protocol.Mining;
 using Vivim.Protocol.Transactions;
 
 namespace Vivim.Storage.Sqlite;
@@ -34,8 +35,13 @@ internal static class CommittedParts
         {
             var block = Block.FromBytes(record.Block);
             if (block.BodyProblem() is { } problem) return problem;
-            var certificate = CommitCertificate.FromBytes(record.Certificate);
             if (block.Header.Height != record.Height) return $"it is the block of height {block.Header.Height}";
+            if (block.Header.IsMined)
+            {
+                return WorkSeal.FromBytes(record.Certificate).Checkpoint.BlockId == block.Id ? null : "its seal is for another block";
+            }
+
+            var certificate = CommitCertificate.FromBytes(record.Certificate);
             return certificate.Height == record.Height && certificate.BlockId == block.Id ? null : "its certificate is for another block";
         }
         catch (MalformedException e)
@@ -45,10 +51,10 @@ internal static class CommittedParts
     }
 
     /// <summary>Whether kept receipts are those that the next block commits to.</summary>
-    public static bool HoldsReceipts(ReadOnlySpan<byte> receipts, BlockHeader next) => Root(receipts, Receipt.Size) == next.ReceiptRoot;
+    public static bool HoldsReceipts(ReadOnlySpan<byte> receipts, ExecutedRoots next) => Root(receipts, Receipt.Size) == next.ReceiptRoot;
 
     /// <summary>Whether kept events are those that the next block commits to.</summary>
-    public static bool HoldsEvents(ReadOnlySpan<byte> events, BlockHeader next) =>
+    public static bool HoldsEvents(ReadOnlySpan<byte> events, ExecutedRoots next) =>
         Root(events, LedgerEvent.SizeAt(events)) == next.EventRoot;
 
     private static Hash256? Root(ReadOnlySpan<byte> encodings, int size) =>

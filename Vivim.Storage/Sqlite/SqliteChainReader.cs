@@ -5,6 +5,7 @@ using Vivim.Ledger.Storage;
 using Vivim.Protocol;
 using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Encoding;
+using Vivim.Protocol.Mining;
 using Vivim.Protocol.Proofs;
 using Vivim.Protocol.Transactions;
 
@@ -27,6 +28,7 @@ public sealed class SqliteChainReader : IChainReader, IDisposable
     private readonly SqliteCommand read;
     private readonly SqliteCommand sizeOf;
     private readonly SqliteCommand readEvents;
+    private readonly SqliteCommand readSeal;
     private readonly SqliteCommand find;
     private readonly SqliteCommand setChanges;
     private readonly SqliteCommand blockSummaries;
@@ -48,6 +50,7 @@ public sealed class SqliteChainReader : IChainReader, IDisposable
         sizeOf = connection.Statement(
             "SELECT length(block) + length(certificate) + length(receipts) + length(events) FROM blocks WHERE height = $0", 1);
         readEvents = connection.Statement("SELECT events FROM blocks WHERE height = $0", 1);
+        readSeal = connection.Statement("SELECT certificate FROM blocks WHERE height = $0", 1);
         find = connection.Statement("SELECT height, position FROM transactions WHERE id = $0", 1);
         setChanges = connection.Statement("SELECT change FROM set_changes WHERE height < $0 ORDER BY height DESC LIMIT 1", 1);
         blockSummaries =
@@ -94,6 +97,16 @@ public sealed class SqliteChainReader : IChainReader, IDisposable
             if (lastTime.Height != height || lastTime.TimeMs is null) lastTime = (height, ReadHeader(height)?.TimeMs);
             return lastTime.TimeMs;
         }
+    }
+
+    public BlockHeader? ReadHeader(ulong height)
+    {
+        lock (gate) return ReadBlockStart(height);
+    }
+
+    public byte[]? ReadSeal(ulong height)
+    {
+        lock (gate) return readSeal.With((long)height).ReadBlob();
     }
 
     public byte[]? ReadEvents(ulong height)
@@ -172,6 +185,7 @@ public sealed class SqliteChainReader : IChainReader, IDisposable
         read.Dispose();
         sizeOf.Dispose();
         readEvents.Dispose();
+        readSeal.Dispose();
         find.Dispose();
         setChanges.Dispose();
         blockSummaries.Dispose();
@@ -208,7 +222,7 @@ public sealed class SqliteChainReader : IChainReader, IDisposable
     private void RequireCommitted(ulong height, byte[]? receipts, byte[] events)
     {
         var missing = verified.Missing(height, receipts is null ? BlockParts.Events : BlockParts.Receipts | BlockParts.Events);
-        if (missing == BlockParts.None || ReadHeader(height + 1) is not { } next) return;
+        if (missing == BlockParts.None || ReadRootsAfter(height) is not { } next) return;
         const string problem = "they are not those that the next block commits to";
         if (missing.HasFlag(BlockParts.Receipts) && !CommittedParts.HoldsReceipts(receipts, next))
             throw Damaged("receipts", height, problem);
@@ -216,8 +230,20 @@ public sealed class SqliteChainReader : IChainReader, IDisposable
         verified.Add(height, missing);
     }
 
+    private ExecutedRoots? ReadRootsAfter(ulong height)
+    {
+        try
+        {
+            return ((IChainReader)this).ReadParentRoots(height + 1);
+        }
+        catch (MalformedException e)
+        {
+            throw Damaged("seal", height + 1, e.Message);
+        }
+    }
+
     /// <summary>The header of a block alone; null where the block is not held.</summary>
-    private BlockHeader? ReadHeader(ulong height)
+    private BlockHeader? ReadBlockStart(ulong height)
     {
         // The open row keeps a read transaction, so the block cannot be pruned in between.
         using var row = sizeOf.With((long)height).ExecuteReader();

@@ -2,6 +2,7 @@ using Microsoft.Data.Sqlite;
 using Vivim.Ledger.Events;
 using Vivim.Ledger.Storage;
 using Vivim.Protocol;
+using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Proofs;
 using Vivim.Protocol.Transactions;
@@ -67,6 +68,10 @@ public sealed class SqliteChainStore : IChainStore, IDisposable
     public long? SizeOf(ulong height) => reader.SizeOf(height);
 
     public long? TimeOf(ulong height) => reader.TimeOf(height);
+
+    public BlockHeader? ReadHeader(ulong height) => reader.ReadHeader(height);
+
+    public byte[]? ReadSeal(ulong height) => reader.ReadSeal(height);
 
     public byte[]? ReadEvents(ulong height) => reader.ReadEvents(height);
 

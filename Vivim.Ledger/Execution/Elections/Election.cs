@@ -18,6 +18,7 @@ internal static class Election
     /// <summary>Runs a proposal's switch. A later one replaces it while it is pending.</summary>
     public static ReceiptCode Plan(GovernanceAction.SwitchVotingPower change, ulong proposalId, BlockEffects block)
     {
+        if (block.Miner is not null) return ReceiptCode.ChangeImpossible;
         var record = PolicyRecord.Read(block.State);
         if (change.Policy == record.Current && record.Next is null) return ReceiptCode.ChangeImpossible;
         if (!HasEnough(change.Policy, block)) return ReceiptCode.TooFewCandidates;
@@ -29,7 +30,8 @@ internal static class Election
     /// <summary>Does what is due at the end of a block, on a chain with tokens.</summary>
     public static void Finish(BlockEffects block)
     {
-        if (block.Policy != VotingPower.Authority) Participation.Count(block);
+        // The validators of a mined chain sign no blocks, so none counts as absent.
+        if (block.Policy != VotingPower.Authority && block.Miner is null) Participation.Count(block);
         if (block.Height != block.AllParameters.Governance.GetLastHeight(block.Epoch)) return;
 
         if (block.Policy == VotingPower.Stake)

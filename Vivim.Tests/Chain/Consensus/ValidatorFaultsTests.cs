@@ -1,5 +1,6 @@
 using Vivim.Actors.Health;
 using Vivim.Chain.Ledger;
+using Vivim.Ledger.Engines;
 using Vivim.Protocol;
 using Vivim.Protocol.Consensus;
 using Vivim.Storage.Sqlite;
@@ -79,7 +80,8 @@ public sealed class ValidatorFaultsTests : ActorTests
             Assert.InRange(CommitCertificate.FromBytes(record.Certificate).Signatures.Count, Quorum, Validators);
             var decided = fleet.Decided.Where(commit => commit.Block.Header.Height == height).ToList();
             Assert.All(decided, commit => Assert.Equal(Hash256.Of(record.Block), Hash256.Of(commit.Block.ToBytes())));
-            Assert.All(decided, commit => Assert.InRange(commit.Certificate.Signatures.Count, Quorum, Validators));
+            var certificates = decided.Select(commit => Assert.IsType<Finality.Certified>(commit.Finality).Certificate);
+            Assert.All(certificates, certificate => Assert.InRange(certificate.Signatures.Count, Quorum, Validators));
             Assert.NotEmpty(decided);
         }
     }

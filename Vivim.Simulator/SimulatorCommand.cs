@@ -49,6 +49,10 @@ internal sealed class SimulatorCommand
     {
         Description = "The validators trade tokens, propose, vote and upgrade. The set then stays as it is.",
     };
+    private readonly Option<bool> work = new("--work")
+    {
+        Description = "A mined chain: --validators counts the miners, and --byzantine adds a peer that mines wrong blocks.",
+    };
     private readonly Option<bool> realSignatures = new("--real-signatures") { Description = "Ed25519 instead of a keyed hash." };
     private readonly Option<string?> plan = new("--plan")
     {
@@ -79,7 +83,7 @@ internal sealed class SimulatorCommand
         root = new RootCommand(
             "Runs the chain's validators on virtual time, network and disks, with everything going wrong that a seed draws.")
         {
-            validators, seeds, seed, heights, byzantine, setChanges, governance, stake, realSignatures, plan, mutants, mutant,
+            validators, seeds, seed, heights, byzantine, setChanges, governance, stake, work, realSignatures, plan, mutants, mutant,
             untilViolation, trace, shrinkSeconds, json,
         };
         root.SetAction(Run);
@@ -136,6 +140,9 @@ internal sealed class SimulatorCommand
         var written = parsed.GetValue(plan) is { } text ? FaultPlan.Parse(text) : null;
         var count = parsed.GetValue(validators);
         if (count is < 1 or > 100) throw new FormatException($"--validators must be 1 to 100, not {count}");
+        var isForValidators = written is not null || parsed.GetValue(setChanges) || parsed.GetValue(governance) || parsed.GetValue(stake);
+        if (parsed.GetValue(work) && isForValidators)
+            throw new FormatException("--work does not go with --plan, --set-changes, --governance or --stake");
         return new RunSettings(
             count,
             parsed.GetValue(seeds) ?? (isOne ? 1 : 100),
@@ -150,6 +157,7 @@ internal sealed class SimulatorCommand
         {
             Governance = parsed.GetValue(governance),
             Stake = parsed.GetValue(stake),
+            Work = parsed.GetValue(work),
         };
     }
 

@@ -40,13 +40,13 @@ public enum ConflictStage : byte
     /// <summary>The node gets the other branch from its peers.</summary>
     Rebuilding = 4,
 
-    /// <summary>The node has the other branch.</summary>
+    /// <summary>The node has the other branch, or its operator has ended the wait for it.</summary>
     Adopted = 5,
 }
 
 /// <summary>What an operator has chosen in conflicts. A node stores it before it acts on it.</summary>
 /// <param name="Conflict">The last one, or null.</param>
-/// <param name="Rejected">The first blocks of the branches that were chosen against, whatever work they gain.</param>
+/// <param name="Rejected">The first blocks of the branches that the node must not follow, whatever work they gain.</param>
 public sealed record BranchChoices(ConflictStage Stage, FinalityConflict? Conflict, ImmutableList<Hash256> Rejected)
 {
     /// <summary>Those of a node that has never had a conflict.</summary>
@@ -55,10 +55,20 @@ public sealed record BranchChoices(ConflictStage Stage, FinalityConflict? Confli
     /// <summary>Whether the node neither extends nor executes its chain.</summary>
     public bool IsStopped => Stage is ConflictStage.Open or ConflictStage.Adopting;
 
-    /// <summary>Chooses the node's own branch. Returns null if no conflict is open or kept.</summary>
-    public BranchChoices? Keep() => Stage is ConflictStage.Open or ConflictStage.Kept && Conflict is { } conflict
-        ? Choose(ConflictStage.Kept, conflict.OwnFirst, conflict.RivalFirst)
-        : null;
+    /// <summary>
+    /// Chooses the node's own branch. A node that waits in vain for an adopted one goes on with what it has.
+    /// Returns null if there is nothing to choose.
+    /// </summary>
+    public BranchChoices? Keep() => (Stage, Conflict) switch
+    {
+        (ConflictStage.Open or ConflictStage.Kept, { } conflict) => Choose(ConflictStage.Kept, conflict.OwnFirst, conflict.RivalFirst),
+        (ConflictStage.Rebuilding, _) => EndAdoption(),
+        _ => null,
+    };
+
+    /// <summary>Lifts the rejection of the former branch, so that the operator is asked again if it becomes the heavier.</summary>
+    public BranchChoices EndAdoption() =>
+        this with { Stage = ConflictStage.Adopted, Rejected = Rejected.RemoveAll(id => id == Conflict?.OwnFirst) };
 
     /// <summary>Chooses the other branch, also after <see cref="Keep"/>. Returns null if there is none to choose.</summary>
     public BranchChoices? Adopt() => (IsStopped || Stage == ConflictStage.Kept) && Conflict is { } conflict

@@ -120,7 +120,7 @@ public sealed partial class BranchCore
         if (choices is { Stage: ConflictStage.Rebuilding, Conflict.Rival: var rival }
             && head.Checkpoint.TotalWork >= rival.TotalWork)
         {
-            Save(choices with { Stage = ConflictStage.Adopted });
+            Save(choices.EndAdoption());
         }
 
         foreach (var peer in peers.All) Ask(peer);

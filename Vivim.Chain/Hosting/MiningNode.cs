@@ -60,7 +60,8 @@ internal sealed class MiningNode
     {
         { Stage: ConflictStage.Open, Conflict: { } conflict } => conflict.Describe(),
         { Stage: ConflictStage.Adopting or ConflictStage.Rebuilding, Conflict.Rival: var rival } =>
-            $"this node waits for the adopted branch, up to height {rival.Height}: it needs a peer that has it",
+            $"this node waits for the adopted branch, up to height {rival.Height}: it needs a peer that has it. "
+            + "If none is left, run `vivim chain keep`",
         _ => null,
     }));
 

@@ -120,8 +120,9 @@ internal static class MiningCommands
         return vivim.Operate(command, (client, key) => client.OperateMining(key), async (mining, context, cancellationToken) =>
         {
             var conflict = (await mining.KeepAsync(cancellationToken)).Conflict;
+            var verb = conflict?.Stage == "KEPT" ? "never follows" : "no longer waits for";
             context.Terminal.ShowLine(
-                new { conflict = View(conflict) }, $"the node goes on, and never follows the branch of {conflict?.Rival?.BlockId}");
+                new { conflict = View(conflict) }, $"the node goes on, and {verb} the branch of {conflict?.Rival?.BlockId}");
         });
     }
 

@@ -24,6 +24,9 @@ internal sealed record RunSettings(
 
     /// <summary>Whether they also bond, slash and switch the voting power.</summary>
     public bool Stake { get; init; }
+
+    /// <summary>Whether the chain is mined. The nodes are then miners, and a plan does not apply.</summary>
+    public bool Work { get; init; }
 }
 
 /// <summary>Runs many seeds, each on one thread, as many at once as there are processors.</summary>
@@ -56,7 +59,7 @@ internal sealed class SeedRunner(RunSettings settings)
             {
                 cancellation.ThrowIfCancellationRequested();
                 var seed = settings.Seed + (ulong)i;
-                Count(seed, new Simulation(seed, PlanOf(seed), settings.RealSignatures).Run());
+                Count(seed, Simulate(seed, keepsText: false));
                 progress(done);
             }
         });
@@ -70,8 +73,11 @@ internal sealed class SeedRunner(RunSettings settings)
     }
 
     /// <summary>Runs the first seed alone.</summary>
-    public SimulationResult RunFirst(bool keepsText) =>
-        new Simulation(settings.Seed, PlanOf(settings.Seed), settings.RealSignatures, keepsText).Run();
+    public SimulationResult RunFirst(bool keepsText) => Simulate(settings.Seed, keepsText);
+
+    private SimulationResult Simulate(ulong seed, bool keepsText) => settings.Work
+        ? new MiningSimulation(seed, settings.Validators, settings.Heights, settings.Byzantine, keepsText).Run()
+        : new Simulation(seed, PlanOf(seed), settings.RealSignatures, keepsText).Run();
 
     private FaultPlan PlanOf(ulong seed)
     {
@@ -97,8 +103,20 @@ internal sealed class SeedRunner(RunSettings settings)
         }
     }
 
+    /// <summary>A mined run has no plan to shrink.</summary>
+    private ViolationReport ExplainMined(ulong seed)
+    {
+        var run = Simulate(seed, keepsText: true);
+        var options = $"--work --validators {settings.Validators} --heights {settings.Heights}{(settings.Byzantine ? " --byzantine" : "")}";
+        var replay = $"dotnet run -c Release --project Vivim.Simulator -- --seed {seed} {options}";
+        return new ViolationReport(
+            seed, run.Violation!.Check, run.Violation.Message, run.Faults, run.Faults, run.TraceLength, run.TraceLength, replay,
+            [.. run.Trace.TakeLast(TraceShown)]);
+    }
+
     private ViolationReport Explain(ulong seed)
     {
+        if (settings.Work) return ExplainMined(seed);
         var plan = PlanOf(seed);
         var before = new Simulation(seed, plan, settings.RealSignatures).Run();
         var shrunk = new Shrinker(seed, settings.RealSignatures, settings.ShrinkTime).Shrink(plan, before.Violation!);

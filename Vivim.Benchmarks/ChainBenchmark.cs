@@ -72,7 +72,7 @@ internal static class ChainBenchmark
     }
 
     /// <summary>Submits as fast as the node takes them; the rate is counted from the first block of them to the last.</summary>
-    private static async Task<double> Saturate(
+    internal static async Task<double> Saturate(
         VivimClient client, Crowd crowd, CommitWatch watch, int count, int alreadySeen, CancellationToken cancellation)
     {
         var follows = crowd.NextFollows(count);

@@ -6,11 +6,11 @@ namespace Vivim.Tests;
 /// <summary>The parts of <c>./test.sh system</c> that have xunit tests.</summary>
 internal enum SystemPart
 {
-    Node, Ai, Mcp, Messages, Chat, Cluster, Clients, Web, Release, Transports, Discovery, WebRtc,
+    Node, Ai, Mcp, Messages, Chat, Cluster, Clients, Web, Release, Transports, Discovery, WebRtc, Work,
 }
 
 /// <summary>The parts of <c>./test.sh soak</c> that have xunit tests.</summary>
-internal enum SoakPart { Actors, Nodes, Crashes, Clusters, Floods, Tor, WebRtc }
+internal enum SoakPart { Actors, Nodes, Crashes, Clusters, Floods, Tor, WebRtc, Work }
 
 /// <summary>
 /// Moves a test from the quick tier to the system tier, because it needs a node or another program.

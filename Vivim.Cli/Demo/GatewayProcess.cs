@@ -35,6 +35,9 @@ internal sealed class GatewayProcess : IDisposable
     /// <summary>Its gRPC address.</summary>
     public Uri Node => new($"http://127.0.0.1:{grpcPort}");
 
+    /// <summary>Its HTTP address.</summary>
+    public Uri Http => new($"http://127.0.0.1:{httpPort}");
+
     public int ProcessId => process?.Id ?? throw new InvalidOperationException("the node is not running");
 
     /// <summary>What it is started with.</summary>

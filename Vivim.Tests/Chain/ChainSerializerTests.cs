@@ -10,6 +10,7 @@ using Vivim.Actors.Sharding;
 using Vivim.Actors.Supervision;
 using Vivim.Chain;
 using Vivim.Chain.BlockMakers;
+using Vivim.Chain.Branches;
 using Vivim.Chain.Consensus;
 using Vivim.Chain.Pool;
 using Vivim.Chain.StateSync;
@@ -77,6 +78,7 @@ public sealed class ChainSerializerTests : SerializerTests
         typeof(Vivim.Actors.Peers.GossipMessage), typeof(Vivim.Actors.Peers.GossipTopic),
         typeof(Vivim.Actors.Peers.IceSettings), typeof(Vivim.Actors.Peers.IceUrl), typeof(Vivim.Actors.Peers.TurnCredential),
         typeof(SupervisionEvent), typeof(SupervisionFilter), typeof(SupervisionPage), typeof(Vivim.Actors.Remoting.InboundRefusal),
+        typeof(BranchSettings), typeof(BranchView), typeof(BranchChoices), typeof(FinalityConflict),
     ];
 
     [Fact]

@@ -15,6 +15,7 @@ public sealed class HostileNodeTests : IDisposable
     private const string Address = "akka.tcp://vivim@127.0.0.1:4053";
     private const string Cid = "bafkreifzjut3te2nhyekklss27nh3k72ysco7y32koao5eei66wof36n5e";
     private const string CodeFile = "CODE-FILE";
+    private const string CheckpointFile = "CHECKPOINT-FILE";
     private const string ExportFolder = "EXPORT-FOLDER";
     private const string Id = "0101010101010101010101010101010101010101010101010101010101010101";
     private const string Peer = "12D3KooWD3eckifWpRn9wQpMG9R9hX3sD158z7EqHWmweQAJU5SA";
@@ -252,6 +253,10 @@ public sealed class HostileNodeTests : IDisposable
         ["backup create"] = [],
         ["proof follow"] = [Examples.Bob.Did.ToString(), Examples.Alice.Did.ToString()],
         ["chain verify"] = [],
+        ["chain watch"] = ["--count", "1"],
+        ["chain adopt"] = ["0123456789abcdef"],
+        ["chain keep"] = [],
+        ["chain checkpoint"] = ["--output", CheckpointFile],
         ["genesis show"] = [],
         ["load graph"] = ["--generate", "people=3,edges=3,seed=1"],
     };
@@ -312,6 +317,7 @@ public sealed class HostileNodeTests : IDisposable
         string Expand(string word) => word switch
         {
             CodeFile => code.FullName,
+            CheckpointFile => folder.PathOf("checkpoint"),
             ExportFolder => folder.PathOf("export"),
             _ => word,
         };

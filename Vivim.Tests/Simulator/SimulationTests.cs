@@ -31,6 +31,20 @@ public sealed class SimulationTests
         Run(new RunSettings(
             4, 20, 1, Heights, Byzantine: false, SetChanges: true, RealSignatures: false, null, StopsAtFirst: false, TimeSpan.Zero));
 
+    [Theory]
+    [InlineData(false, "adoptions")]
+    [InlineData(true, "rogues ignored")]
+    public void Miners_end_on_one_chain_whatever_goes_wrong(bool hasRogue, string outcome)
+    {
+        var settings = new RunSettings(
+            4, 8, 1, Heights, hasRogue, SetChanges: false, RealSignatures: false, null, StopsAtFirst: false, TimeSpan.Zero);
+
+        var report = Run(settings with { Work = true });
+
+        Assert.Contains("reorganisations", report.Outcomes.Keys);
+        Assert.Contains(outcome, report.Outcomes.Keys);
+    }
+
     [Fact]
     public void Proposals_end_as_the_model_says_whatever_goes_wrong()
     {

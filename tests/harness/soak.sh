@@ -2,8 +2,8 @@
 # The soak tier: long runs, in parts of under 30 minutes. The part NAME is the function soak_NAME.
 
 soak_parts=(
-  actors nodes crashes clusters floods tor web webrtc properties simulator mutants operations readme compose operators
-  packages kubernetes faults-{1..3} alerts-{1..4}
+  actors nodes crashes clusters floods tor web webrtc work properties simulator mutants operations readme compose
+  operators packages kubernetes faults-{1..3} alerts-{1..4}
 )
 
 # run_soak_tests PART: runs the tests marked [SoakTest(SoakPart.PART)], except those that the system tier runs.
@@ -60,6 +60,13 @@ soak_simulator() {
   step "1,000 seeds with stake and liars" 10 simulate --seeds 1000 --stake --byzantine
   step "200 seeds with stake and six validators" 10 simulate --seeds 200 --stake --validators 6
   step "200 seeds with validator changes" 9 simulate --seeds 200 --set-changes
+}
+
+soak_work() {
+  install_debian postgresql
+  step "1,000 seeds with miners and partitions" 10 simulate --seeds 1000 --work
+  step "500 seeds with a rogue miner" 8 simulate --seeds 500 --work --byzantine
+  run_soak_tests Work
 }
 
 soak_mutants() { step "the simulator catches each mutant" 29 simulate --mutants; }

@@ -2,7 +2,7 @@
 # The system tier: one short test per real component. The part NAME is the function system_NAME.
 
 # shellcheck disable=SC2034 # test.sh reads it.
-system_parts=(lint node ai mcp messages chat cluster transports discovery webrtc clients web deploy readme release compose)
+system_parts=(lint node ai mcp messages chat cluster work transports discovery webrtc clients web deploy readme release compose)
 gateway=artifacts/bin/Vivim.Gateway/release/Vivim.Gateway.dll
 cli=artifacts/bin/Vivim.Cli/release/vivim.dll
 
@@ -46,6 +46,8 @@ system_cluster() {
   install_debian postgresql prometheus
   run_system_tests Cluster
 }
+
+system_work() { run_system_tests Work; }
 
 system_transports() {
   install_debian tor ngtcp2-client iproute2 iptables python3

@@ -42,6 +42,8 @@ public sealed class SettingsTests : IDisposable
         ["genesis.voting-time"] = "90s",
         ["genesis.timelock"] = "90s",
         ["genesis.voting-power"] = "stake",
+        ["genesis.engine"] = "work",
+        ["mining.reward-key"] = $"{Examples.Bob.KeyDid}",
         ["genesis.parameters"] = "maxEvidenceAge=40",
         ["domains.resolvers"] = "127.0.0.1:5353",
         ["domains.recheck-interval"] = "90s",

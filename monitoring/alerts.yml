@@ -64,8 +64,9 @@ groups:
         for: 1m
         annotations:
           summary: "{{ $value }} transactions wait for a block"
+      # A mined chain commits at its finality depth, and only such a chain has the last metric.
       - alert: CommitSlow
-        expr: histogram_quantile(0.99, sum by (le) (rate(vivim_commit_latency_seconds_bucket[2m]))) > 15
+        expr: histogram_quantile(0.99, sum by (le) (rate(vivim_commit_latency_seconds_bucket[2m]))) > 15 unless on () vivim_mining_stopped
         for: 5m
         annotations:
           summary: "One in a hundred transactions takes {{ $value | humanizeDuration }} to its commit, or longer"

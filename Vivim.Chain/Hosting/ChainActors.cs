@@ -22,6 +22,9 @@ namespace Vivim.Chain.Hosting;
 /// <summary>The chain's actors that run on every node, and the signals that notify queries of commits.</summary>
 internal sealed class ChainActors
 {
+    /// <summary>Every mined block changes the same two keys. Without these flushes, a start would replay all of them.</summary>
+    private const ulong MinedFlushHeights = 1_000;
+
     private readonly UpgradeWatch upgrades;
     private readonly uint firstIdleMs;
     private volatile ChainTip tip;
@@ -44,7 +47,8 @@ internal sealed class ChainActors
         var hasPeers = !node.Cluster.IsAlone || node.Peers.Outsiders is not null;
         // A snapshot is trusted for its certificate, so a mined chain has none.
         var snapshots = settings.StateSync.Of(genesis, node.Folder, hasPeers && stores.Branches is null);
-        var ledger = Props.Create(() => new LedgerActor(stores.Ledger, verified, settings.KeepBlocks, snapshots.EveryHeights));
+        var flushHeights = stores.Branches is null ? snapshots.EveryHeights : MinedFlushHeights;
+        var ledger = Props.Create(() => new LedgerActor(stores.Ledger, verified, settings.KeepBlocks, flushHeights));
         Ledger = system.ActorOf(ledger.WithDispatcher(LedgerActor.Dispatcher), "ledger");
         var verifier = Props.Create(() => new SignatureVerifier(genesis.ChainId, verified)).WithDispatcher(SignatureVerifier.Dispatcher);
         var router = new RoundRobinPool(Environment.ProcessorCount).WithSupervisorStrategy(new ObservedStrategy());

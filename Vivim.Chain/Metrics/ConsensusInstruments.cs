@@ -57,7 +57,9 @@ internal sealed class ConsensusInstruments
     /// </summary>
     private TimeSpan AgeOf(SeenTip seen)
     {
-        var (dated, held) = (clock.GetUtcNow() - DateTimeOffset.FromUnixTimeMilliseconds(seen.Tip.TimeMs), clock.GetElapsedTime(seen.At));
+        // A mined block is as old as the finality depth when it is committed.
+        var timeMs = seen.Tip.Mined?.Successors is [.., var head] ? head.TimeMs : seen.Tip.TimeMs;
+        var (dated, held) = (clock.GetUtcNow() - DateTimeOffset.FromUnixTimeMilliseconds(timeMs), clock.GetElapsedTime(seen.At));
         return dated > held ? dated : held;
     }
 

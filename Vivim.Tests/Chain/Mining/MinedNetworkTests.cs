@@ -62,7 +62,9 @@ public sealed class MinedNetworkTests : IAsyncLifetime
             foreach (var transaction in sent) await node.Commits(transaction);
         }
 
-        Assert.Equal(sent.Select(IdOf).Order(), (await VerifyCommonChain()).Select(IdOf).Order());
+        var (executed, skipped) = await VerifyCommonChain();
+        Assert.Equal(sent.Select(IdOf).Order(), executed.Order());
+        Assert.Equal(0, skipped);
         Assert.Empty(network.Penalties);
         await stop.CancelAsync();
     }
@@ -83,7 +85,8 @@ public sealed class MinedNetworkTests : IAsyncLifetime
 
         foreach (var transaction in sent) await nodes[1].Commits(transaction);
         await nodes[0].Commits(sent[^1]);
-        Assert.Equal(sent.Select(IdOf).Order(), (await VerifyCommonChain()).Select(IdOf).Order());
+        // The follow may share a block with its sender's registration. It is skipped there, and comes again.
+        Assert.Equal(sent.Select(IdOf).Order(), (await VerifyCommonChain()).Executed.Order());
         Assert.Equal(ConflictStage.Adopted, View(0).Choices.Stage);
         await Eventually.Async(() => Task.FromResult(!File.Exists(Path.Combine(nodes[0].Folder, "abandoned-chain.db"))));
     }
@@ -162,21 +165,22 @@ public sealed class MinedNetworkTests : IAsyncLifetime
         return View(0).Choices.Conflict!;
     }
 
-    /// <summary>Checks that both nodes have one valid chain, and returns the transactions in its blocks.</summary>
-    private async Task<List<TransactionEnvelope>> VerifyCommonChain()
+    /// <summary>Checks that both nodes have one valid chain, and tells what became of the transactions in its blocks.</summary>
+    private async Task<(List<Hash256> Executed, int Skipped)> VerifyCommonChain()
     {
         var height = (await nodes[0].Tip()).Height;
         await nodes[1].Reaches(height);
         var verifier = new ChainVerifier(genesis);
-        var transactions = new List<TransactionEnvelope>();
+        var executed = new List<Hash256>();
+        var included = 0;
         while (verifier.Height < height)
         {
             var record = nodes[0].Chain.Read(verifier.Height + 1)!;
-            verifier.Add(record);
-            transactions.AddRange(Block.FromBytes(record.Block).Transactions);
+            executed.AddRange(verifier.Add(record).Receipts.Select(receipt => receipt.TransactionId));
+            included += Block.FromBytes(record.Block).Transactions.Count;
         }
 
         Assert.Equal(verifier.BlockId, nodes[1].Chain.ReadHeader(height)!.Id);
-        return transactions;
+        return (executed, included - executed.Count);
     }
 }

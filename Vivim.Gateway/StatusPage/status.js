@@ -25,6 +25,8 @@ const ofNodes = ["member-up", "reachable", "unreachable", "down", "member-remove
 const byId = id => document.getElementById(id);
 // Milliseconds since the page was opened: a clock that is set has no part in it.
 let changedAt = 0;
+// Undefined until the node has said whether miners make its blocks.
+let isMined;
 
 function row(...cells) {
   const line = document.createElement("tr");
@@ -52,7 +54,7 @@ function showStatus(status) {
   byId("validators").replaceChildren(...status.validators.map(validator => row(
     [`${validator.did.slice("did:key:".length, 16)}…${validator.did.slice(-6)}`, "key"],
     [validator.power, "right"],
-    validator.isJailed ? ["in jail", "bad"] : [validator.isNextProposer ? "proposes next" : "", "faint"])));
+    validator.isJailed ? ["in jail", "bad"] : [validator.isNextProposer && isMined === false ? "proposes next" : "", "faint"])));
   if (status.content) showContent(status.content);
   if (status.feedLag) showFeeds(status.feedLag);
   if (status.ai) showAi(status.ai);
@@ -107,9 +109,18 @@ function showEvent(event) {
   while (byId("events").rows.length > shownEvents) byId("events").deleteRow(-1);
 }
 
+// The stream does not name the engine.
+async function showEngine() {
+  const response = await fetch("/v1/status").catch(() => undefined);
+  isMined = response?.ok ? Boolean((await response.json()).mining) : isMined ?? false;
+  byId("height-name").textContent = isMined ? "final height" : "height";
+  byId("validators-title").textContent = isMined ? "Validators, who only vote on proposals" : "Validators";
+}
+
 function connect() {
   const source = new EventSource("/events/status");
   source.addEventListener("open", () => {
+    showEngine();
     byId("events").replaceChildren();
     byId("connection").textContent = "live";
     byId("connection").className = "good";

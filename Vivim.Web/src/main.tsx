@@ -8,6 +8,7 @@ import { device, getViewer, loadDevice } from "./device/device.ts";
 import { subscribe } from "./device/tabs.ts";
 import { startMessages } from "./messages/summary.ts";
 import { fetchGenesis, watchChain } from "./node/chain.ts";
+import { loadMining } from "./node/facts.ts";
 import { queryClient } from "./node/query-client.ts";
 import { retry } from "./node/retry.ts";
 import { trackOutbox } from "./outbox/pending.ts";
@@ -32,6 +33,8 @@ async function start(): Promise<void> {
   await loadDevice(() =>
     retry(fetchGenesis, { onRetry: (error) => showError("Waiting for the node", "This page keeps trying.", error) }),
   );
+  // The outbox needs this part, which could not load once the node is down.
+  if (device.genesis.work) loadMining().catch(console.warn);
   subscribe("deviceChanged", () => location.reload());
   // Only the tab that has begun the session has it in memory.
   subscribe("sessionBegun", () => (device.session ? startSender() : location.reload()));

@@ -6,9 +6,12 @@ import { create, toBinary } from "@bufbuild/protobuf";
 import type { Client } from "./client.ts";
 import { didKey, didOf } from "./gen/protocol/did.ts";
 import { ensure } from "./gen/protocol/encoding.ts";
+import { parseGenesis } from "./gen/protocol/genesis.ts";
+import { HeaderChain } from "./gen/protocol/header-chain.ts";
 import { type Key, newKey, type Signed, signTransaction } from "./gen/protocol/signing.ts";
 import { Chain, TransactionState } from "./gen/vivim/v1/chain_pb.js";
 import { Graph } from "./gen/vivim/v1/graph_pb.js";
+import { Mining } from "./gen/vivim/v1/mining_pb.js";
 import { FollowSchema, RegisterIdentitySchema, type TransactionBody, TransactionBodySchema } from "./gen/vivim/v1/transaction_pb.js";
 
 const EXPIRY_HEIGHTS = 1_000n;
@@ -39,9 +42,22 @@ export async function follow(client: Client, count: number, folder: string, paus
   const { proof } = await client.call(Graph.method.getEdge, { ...edge, prove: true, minHeight });
   const { genesis, fullGenesis } = await client.call(Chain.method.getGenesis, {});
   await mkdir(folder, { recursive: true });
-  await writeFile(join(folder, "genesis.json"), fullGenesis.length > 0 ? fullGenesis : genesis);
-  await writeFile(join(folder, "follow.proof"), proof);
+  const genesisFile = fullGenesis.length > 0 ? fullGenesis : genesis;
+  await writeFile(join(folder, "genesis.json"), genesisFile);
+  await writeFile(join(folder, "follow.proof"), await exportProof(client, genesisFile, proof));
   console.log(`proof ${edge.follower} ${edge.followee}`);
+}
+
+/** A mined chain's proof lacks the headers before it, which an offline verifier needs: docs/spec/work.md#proofs. */
+async function exportProof(client: Client, genesisFile: Uint8Array, proof: Uint8Array): Promise<Uint8Array> {
+  const genesis = parseGenesis(new TextDecoder().decode(genesisFile));
+  if (!genesis.work) return proof;
+  const headers = new HeaderChain(genesis, async (request) => (await client.call(Mining.method.listHeaders, request)).headers);
+  const whole = await headers.export(proof);
+  if (whole) return whole;
+  const { height } = (await headers.verify(proof)).basis;
+  console.error(`the headers do not fit a proof file, so verify needs a --checkpoint: vivim chain checkpoint --height ${height} -o FILE`);
+  return proof;
 }
 
 /** A real client would store both keys, and keep the rotation key in a safer place. A new did:key begins at nonce 0. */

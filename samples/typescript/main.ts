@@ -7,7 +7,7 @@ import { watch } from "./watch.ts";
 
 const USAGE = `usage: node main.ts follow --node URL --count N --out DIR [--pause-ms M]
        node main.ts watch --node URL --cursor FILE
-       node main.ts verify --genesis FILE PROOF [--follows FOLLOWER FOLLOWEE]
+       node main.ts verify --genesis FILE PROOF [--checkpoint FILE] [--follows FOLLOWER FOLLOWEE]
        node main.ts vectors FILE`;
 
 const string = { type: "string" } as const;
@@ -38,9 +38,9 @@ async function run([command, ...args]: string[]): Promise<void> {
       const at = args.indexOf("--follows");
       const [option, follower, followee] = at < 0 ? [] : args.splice(at, 3);
       const follows = option ? { follower: required(follower), followee: required(followee) } : undefined;
-      const { values, positionals } = parseArgs({ args, options: { genesis: string }, allowPositionals: true });
+      const { values, positionals } = parseArgs({ args, options: { genesis: string, checkpoint: string }, allowPositionals: true });
       ensure(positionals.length === 1, USAGE);
-      return verify(required(values.genesis), required(positionals[0]), follows);
+      return verify(required(values.genesis), required(positionals[0]), { follows, checkpointFile: values.checkpoint });
     }
     case "vectors":
       return vectors(required(args[0]));

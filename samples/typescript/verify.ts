@@ -2,15 +2,17 @@
 import { readFileSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
 import { ensure, equal, fromHex, toHex } from "./gen/protocol/encoding.ts";
-import { parseGenesis } from "./gen/protocol/genesis.ts";
+import { type Genesis, parseGenesis } from "./gen/protocol/genesis.ts";
+import { readClaim, verifyMinedProof } from "./gen/protocol/mined-proof.ts";
 import { type Facts, verifyProof } from "./gen/protocol/proof.ts";
 import { stateKey } from "./gen/protocol/records.ts";
 
 type Vector = { name: string; file: string; valid: boolean; facts?: unknown };
+type Options = { follows?: { follower: string; followee: string }; checkpointFile?: string };
 
-export function verify(genesisFile: string, proofFile: string, follows?: { follower: string; followee: string }): void {
+export function verify(genesisFile: string, proofFile: string, { follows, checkpointFile }: Options): void {
   const genesis = parseGenesis(readFileSync(genesisFile, "utf8"));
-  const facts = verifyProof(genesis, readFileSync(proofFile));
+  const facts = verifyFile(genesis, readFileSync(proofFile), checkpointFile);
   const claim = follows && `${follows.follower} follows ${follows.followee}`;
   ensure(!follows || provesFollow(facts, follows.follower, follows.followee), `the file is valid, but does not prove that ${claim}`);
 
@@ -19,6 +21,12 @@ export function verify(genesisFile: string, proofFile: string, follows?: { follo
   for (const { key, value } of state) console.log(`key ${key} ${value === null ? "is absent" : `has the value ${value}`}`);
   for (const { transactionId, code } of receipts) console.log(`transaction ${transactionId} has the code ${code}`);
   if (claim) console.log(claim);
+}
+
+/** A checkpoint is a proof file that the user trusts. Only a mined chain needs one. */
+function verifyFile(genesis: Genesis, file: Uint8Array, checkpointFile?: string): Facts {
+  if (checkpointFile) return verifyMinedProof(genesis, file, readClaim(genesis, readFileSync(checkpointFile)).last);
+  return genesis.work ? verifyMinedProof(genesis, file) : verifyProof(genesis, file);
 }
 
 /** Compares the verifier with docs/spec/vectors/proofs.json. */

@@ -2,7 +2,7 @@ import { lazy, type ReactNode, Suspense } from "react";
 import { Route, Switch, useLocation } from "wouter";
 import { getViewer } from "../device/device.ts";
 import { useStore } from "../device/store.ts";
-import { connection } from "../node/chain.ts";
+import { connection, lostCheckpoint } from "../node/chain.ts";
 import { throwLoadError } from "../node/errors.ts";
 import { OutboxPage } from "../outbox/OutboxPage.tsx";
 import { HomePage, PublicPage } from "../posts/FeedPages.tsx";
@@ -18,6 +18,7 @@ const SecondaryRoutes = lazy(loadSecondaryRoutes);
 const JoinPage = lazy(() => import("../identity/JoinPage.tsx").catch(throwLoadError));
 const SignInPage = lazy(() => import("../identity/SignInPage.tsx").catch(throwLoadError));
 const OperatePage = lazy(() => import("../operate/OperatePage.tsx").catch(throwLoadError));
+const OtherBranchScreen = lazy(() => import("./OtherBranchScreen.tsx").catch(throwLoadError));
 
 /** Fetches the other social views and the menus at the user's first input, so that they are there before they open. */
 export function preloadOnInput(): void {
@@ -34,11 +35,17 @@ function preload(): void {
 /** Chooses the page for the address. */
 export function App(): ReactNode {
   const [path] = useLocation();
+  const lost = useStore(lostCheckpoint);
   if (useStore(connection) === "other-chain") return <OtherChainScreen />;
   return (
     <ErrorBoundary resetKey={path}>
       <Suspense>
         <Switch>
+          {lost && (
+            <Route>
+              <OtherBranchScreen lost={lost} />
+            </Route>
+          )}
           <Route path="/join">
             <JoinPage />
           </Route>

@@ -1,17 +1,18 @@
 import { Clock, CloudOff, TriangleAlert } from "lucide-react";
 import type { ReactNode } from "react";
 import { Link } from "wouter";
+import { device } from "../device/device.ts";
 import { useStore } from "../device/store.ts";
 import { connection } from "../node/chain.ts";
 import { useOutbox } from "../outbox/pending.ts";
 import { Badge } from "../ui/badge.tsx";
 
-/** Tells when the node is unreachable, or when actions are stuck in the outbox. */
+/** Tells when the node is unreachable, or when actions are stuck in the outbox or wait for a mined chain. */
 export function StatusBadge(): ReactNode {
   const isDown = useStore(connection) === "down";
   const entries = useOutbox();
   const failed = entries.filter(({ entry }) => entry.failure !== undefined).length;
-  const isWaiting = entries.some(({ delay }) => isDown || delay);
+  const isWaiting = entries.some(({ delay }) => isDown || delay || device.genesis.work);
   return (
     <div role="status" className="flex items-center gap-1.5">
       {isDown && (

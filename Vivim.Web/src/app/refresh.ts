@@ -1,8 +1,9 @@
 // Decides which cached answers each event makes stale.
 import type { QueryKey } from "@tanstack/react-query";
-import { getViewer } from "../device/device.ts";
+import { device, getViewer } from "../device/device.ts";
 import { subscribe } from "../device/tabs.ts";
 import { FeedKind } from "../gen/vivim/v1/social_pb.js";
+import { awaitProvable } from "../node/facts.ts";
 import { queryClient } from "../node/query-client.ts";
 import type { PendingEntry } from "../outbox/pending.ts";
 import { toHex } from "../protocol/encoding.ts";
@@ -42,6 +43,10 @@ export function refreshAfter(action: PendingEntry["action"]): Promise<unknown> {
 /** Keeps this tab's views current with the stream, and with what other tabs do. */
 export function startRefreshing(): void {
   subscribe("notified", () => invalidate(["notifications"], ["graph"], ["thread"]));
+  if (device.genesis.work) {
+    // Follows and friendships come from proofs, which show the event only later.
+    subscribe("notified", (height) => awaitProvable(height).then(() => invalidate(["graph"]), console.warn));
+  }
   subscribe("notificationsRead", () => invalidate(["notifications", "unread"]));
   subscribe("preferencesChanged", () => queryClient.invalidateQueries());
   subscribe("streamOpened", () => {

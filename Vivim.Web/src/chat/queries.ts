@@ -55,8 +55,8 @@ export function useAgents(persons: string[]): UseQueryResult<Agent[]> {
 }
 
 async function proveAgents(person: string): Promise<Agent[]> {
-  const { value, basis } = await prove(stateKey.devices(person));
+  const { value, height } = await prove(stateKey.devices(person));
   return parseDevices(value)
-    .filter((one) => one.purpose === AGENT_MESSAGES_PURPOSE && usesMessages(one, basis.height - 1n))
+    .filter((one) => one.purpose === AGENT_MESSAGES_PURPOSE && usesMessages(one, height))
     .map(({ name }) => ({ person, name }));
 }

@@ -46,6 +46,9 @@ export const getMessagesName = (publicKey: Uint8Array): string => `vivim-message
 /** Each key also keeps its replica of drafts and bookmarks apart. */
 export const getReplicaName = (publicKey: Uint8Array): string => `vivim-replica/${toHex(publicKey)}`;
 
+/** The verified checkpoints of a mined chain hold only for its genesis. */
+export const getCheckpointsName = (genesisHash: string): string => `vivim-checkpoints/${genesisHash}`;
+
 let connection: Promise<IDBPDatabase<Schema>> | undefined;
 
 /** Returns the tab's one connection. */

@@ -2,7 +2,15 @@
 import { deleteDB } from "idb";
 import { type Genesis, parseGenesis } from "../protocol/genesis.ts";
 import { newKey } from "../protocol/signing.ts";
-import { DURABLE, type Entry, getMessagesName, getReplicaName, openDatabase, type Session } from "./database.ts";
+import {
+  DURABLE,
+  type Entry,
+  getCheckpointsName,
+  getMessagesName,
+  getReplicaName,
+  openDatabase,
+  type Session,
+} from "./database.ts";
 import { publish } from "./tabs.ts";
 
 /** Set by `loadDevice` before the first view. Signing in or out reloads every tab. */
@@ -59,10 +67,11 @@ export async function confirmSession(): Promise<void> {
   publish("deviceChanged", null);
 }
 
-/** Deletes the key, the pinned genesis, the messages, the replica, the outbox and the drafts, and reloads every tab. */
+/** Deletes the key, the pinned chain, the messages, the replica, the outbox and the drafts, and reloads every tab. */
 export async function eraseDevice(): Promise<void> {
   const key = device.session?.key.publicKey;
   if (key) await Promise.all([deleteDB(getMessagesName(key)), deleteDB(getReplicaName(key))]);
+  if (device.genesis.work) await deleteDB(getCheckpointsName(device.genesis.hash));
   const database = await openDatabase();
   const names = [...database.objectStoreNames];
   const transaction = database.transaction(names, "readwrite", DURABLE);

@@ -4,6 +4,9 @@ import type { Entry } from "./database.ts";
 /** Whether the node answers, and whether it runs the pinned chain. */
 export type Connection = "up" | "down" | "other-chain";
 
+/** Where a mined chain has an outbox entry, such as "in block 31, 4 of 12 deep". Empty while no block has it. */
+export type EntryProgress = { id: number; summary: string; text: string };
+
 type Messages = {
   /** A tab has stored a key that the chain has yet to confirm. */
   sessionBegun: null;
@@ -14,6 +17,7 @@ type Messages = {
   outboxChanged: null;
   /** Why an outbox entry has to wait. */
   delayed: { id: number; reason: string };
+  progressed: EntryProgress;
   /** How much of a file the node has, from 0 to 1. */
   uploadProgress: { cid: string; fraction: number };
   /** An outbox entry has succeeded at this height. */

@@ -4,6 +4,7 @@ import { CandidateStatus, type DelegationEntry, type UnbondingEntry } from "../g
 import { RequireSigningKey } from "../identity/RequireSigningKey.tsx";
 import { formatNumber, formatTime, shortenId } from "../operate/format.ts";
 import { usePendingEntries } from "../outbox/pending.ts";
+import { Depth } from "../outbox/Depth.tsx";
 import { enqueue } from "../outbox/outbox.ts";
 import { ErrorAlert } from "../ui/alert.tsx";
 import { Badge } from "../ui/badge.tsx";
@@ -100,8 +101,11 @@ function WithdrawButton({ amount }: { amount: bigint }): ReactNode {
   }
 
   return (
-    <Button className="self-start" aria-disabled={isSending} onClick={withdraw}>
-      {isSending ? "Withdrawing…" : `Withdraw ${formatTokens(amount)}`}
-    </Button>
+    <>
+      <Button className="self-start" aria-disabled={isSending} onClick={withdraw}>
+        {isSending ? "Withdrawing…" : `Withdraw ${formatTokens(amount)}`}
+      </Button>
+      {isSending && <Depth />}
+    </>
   );
 }

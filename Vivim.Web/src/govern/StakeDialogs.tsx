@@ -4,6 +4,7 @@ import type { GetGovernanceResponse } from "../gen/vivim/v1/governance_pb.js";
 import { type CandidateEntry, CandidateStatus, type DelegationEntry } from "../gen/vivim/v1/stake_pb.js";
 import { RequireSigningKey } from "../identity/RequireSigningKey.tsx";
 import { shortenId } from "../operate/format.ts";
+import { Depth } from "../outbox/Depth.tsx";
 import { type Order, useOrder } from "../outbox/waiting.ts";
 import { Alert, ErrorAlert } from "../ui/alert.tsx";
 import { Button } from "../ui/button.tsx";
@@ -163,6 +164,7 @@ function AmountForm({ verb, hint, limit, offersAll, createOrder, onClose }: Form
         </label>
       )}
       <ErrorAlert error={order.error} />
+      {order.isPending && <Depth />}
       <DialogFooter>
         {!order.isPending && (
           <Button variant="secondary" onClick={onClose}>

@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
 import { AccountLinks } from "../app/SignInPrompt.tsx";
-import { getViewer } from "../device/device.ts";
+import { device, getViewer } from "../device/device.ts";
 import type { GetGovernanceResponse } from "../gen/vivim/v1/governance_pb.js";
 import type { ListCandidatesResponse } from "../gen/vivim/v1/stake_pb.js";
 import { formatNumber } from "../operate/format.ts";
@@ -50,7 +50,8 @@ function Election({ list }: { list: ListCandidatesResponse }): ReactNode {
         <Figure label="Minimum own stake">{formatTokens(minSelfStake)}</Figure>
       </dl>
       <p className="text-sm text-muted-foreground">
-        {meaning} {sinceHeight > 1n && `This has held since height ${formatNumber(sinceHeight)}.`}
+        {meaning} {device.genesis.work && "Miners make the blocks, so validators only vote on proposals. "}
+        {sinceHeight > 1n && `This has held since height ${formatNumber(sinceHeight)}.`}
       </p>
       {nextPolicy && (
         <Alert variant="warning">

@@ -1,6 +1,7 @@
 import { useMutation } from "@tanstack/react-query";
 import { type ComponentProps, type ReactNode, type SubmitEvent, useEffect, useRef, useState } from "react";
 import { AutonomyLevel } from "../gen/vivim/v1/agents_pb.js";
+import { Depth } from "../outbox/Depth.tsx";
 import { Alert, ErrorAlert } from "../ui/alert.tsx";
 import { Button } from "../ui/button.tsx";
 import { Copyable } from "../ui/copyable.tsx";
@@ -128,6 +129,7 @@ function TermsForm({ isPending, error, onSubmit, onClose }: FormProps): ReactNod
       </Alert>
       <ErrorAlert error={error} />
       {isPending && <Waiting>Adding its device…</Waiting>}
+      {isPending && <Depth />}
       <DialogFooter>
         <Button variant="secondary" onClick={onClose}>
           Cancel

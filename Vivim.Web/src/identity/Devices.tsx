@@ -1,6 +1,7 @@
 import { MonitorSmartphone, Plus } from "lucide-react";
 import { type ReactNode, useState } from "react";
 import { enqueue } from "../outbox/outbox.ts";
+import { Depth } from "../outbox/Depth.tsx";
 import { usePendingEntries } from "../outbox/pending.ts";
 import { Badge } from "../ui/badge.tsx";
 import { Button } from "../ui/button.tsx";
@@ -33,6 +34,7 @@ export function Devices({ access }: { access: Access }): ReactNode {
         ))}
       </ul>
       {isChanging && <Waiting>Updating your devices…</Waiting>}
+      {isChanging && <Depth />}
       {canChange && (
         <Button variant="secondary" className="self-start" onClick={() => setApproving(true)}>
           <Plus />

@@ -1,6 +1,7 @@
 import { useMutation } from "@tanstack/react-query";
 import { type ReactNode, useEffect } from "react";
 import { confirmSession } from "../device/device.ts";
+import { Depth } from "../outbox/Depth.tsx";
 import { retryEntry } from "../outbox/outbox.ts";
 import { useOutbox } from "../outbox/pending.ts";
 import { Alert, ErrorAlert } from "../ui/alert.tsx";
@@ -48,6 +49,7 @@ export function PendingSession(): ReactNode {
       ) : (
         <Waiting>Waiting for the chain to confirm your account…</Waiting>
       )}
+      <Depth />
       {sending?.delay ? (
         <Alert variant="warning">{sending.delay} Retrying.</Alert>
       ) : (

@@ -13,9 +13,20 @@ import { recoverAccount } from "./account.ts";
 export function Recover(): ReactNode {
   const [code, setCode] = useState("");
   const [delay, setDelay] = useState("");
+  const [progress, setProgress] = useState("");
   const recover = useMutation({
-    mutationFn: () => recoverAccount(code, (error) => setDelay(describeError(error))),
-    onSettled: () => setDelay(""),
+    mutationFn: () =>
+      recoverAccount(code, {
+        onRetry: (error) => setDelay(describeError(error)),
+        onProgress(text) {
+          setDelay("");
+          setProgress(text);
+        },
+      }),
+    onSettled() {
+      setDelay("");
+      setProgress("");
+    },
   });
 
   function submit(event: SubmitEvent): void {
@@ -64,6 +75,7 @@ export function Recover(): ReactNode {
         </div>
       </form>
       {recover.isPending && <Waiting>{delay ? `${delay} Retrying…` : "Replacing your key…"}</Waiting>}
+      {progress && <p className="text-sm text-muted-foreground tabular-nums">Keep this page open: {progress}</p>}
     </Screen>
   );
 }

@@ -6,7 +6,7 @@ import { type RegisterIdentity, RegisterIdentitySchema } from "../gen/vivim/v1/t
 import { keepOpeners } from "../messages/openers.ts";
 import { proveKeys } from "../node/facts.ts";
 import { identities } from "../node/identities.ts";
-import { deliver } from "../outbox/delivery.ts";
+import { deliver, type DeliveryOptions } from "../outbox/delivery.ts";
 import { createEntry } from "../outbox/entry.ts";
 import { didKey, didOf, identifierOf, keyOf } from "../protocol/did.ts";
 import { ensure, equal, sha256, toHex, u8 } from "../protocol/encoding.ts";
@@ -59,7 +59,10 @@ export async function requestApproval(did: string): Promise<void> {
 }
 
 /** Makes a new key the signing key, which removes all devices. The code's key signs once and is not stored. */
-export async function recoverAccount(typedCode: string, onRetry: (error: unknown) => void): Promise<void> {
+export async function recoverAccount(
+  typedCode: string,
+  listeners: Pick<DeliveryOptions, "onRetry" | "onProgress">,
+): Promise<void> {
   const code = parseCode(typedCode);
   if (!code) {
     throw new Error("This code has a typing error. Check all 12 groups of 4 letters and digits.");
@@ -89,7 +92,7 @@ export async function recoverAccount(typedCode: string, onRetry: (error: unknown
   // If the tab closes meanwhile, the new key is lost, and the same code recovers the account again.
   await deliver(createEntry("Recover your account", sender, { case: "keyOperation", value }), {
     key: recoveryKey,
-    onRetry,
+    ...listeners,
   });
   await keepOpeners(seed, rotationSeed(code.secret));
   await beginSession({ did, key, isConfirmed: false });

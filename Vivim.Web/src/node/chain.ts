@@ -2,6 +2,7 @@
 import { device, getViewer } from "../device/device.ts";
 import { createStore } from "../device/store.ts";
 import { type Connection, publish, runAsLeader, subscribe } from "../device/tabs.ts";
+import type { Checkpoint } from "../protocol/mining.ts";
 import { chain } from "./clients.ts";
 import { parseCursor } from "./cursor.ts";
 import { backOff } from "./retry.ts";
@@ -23,6 +24,9 @@ const PERSONAL_EVENTS = [
 
 /** The state of the connection, as any tab has last seen it. */
 export const connection = createStore<Connection>("up");
+
+/** On a mined chain, a block that this browser has verified as final, and that the node's branch lacks. */
+export const lostCheckpoint = createStore<Checkpoint | undefined>(undefined);
 
 /** Returns the node's genesis file. On a chain that began with tokens, only the full file has the chain's hash. */
 export async function fetchGenesis(): Promise<string> {

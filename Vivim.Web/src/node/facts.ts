@@ -8,10 +8,10 @@ import { parseDevices, parseSigningKey, stateKey } from "../protocol/records.ts"
 import { batchCalls } from "./batch.ts";
 import { anonymousTransport } from "./clients.ts";
 import { throwLoadError } from "./errors.ts";
-import { getMinHeight } from "./height.ts";
+import { getMinProofHeight } from "./height.ts";
 
-/** A proven value, which is null if its key is absent. */
-export type Fact = { value: Uint8Array | null; basis: Basis };
+/** A proven value after `height`, which is null if its key is absent. */
+export type Fact = { value: Uint8Array | null; height: bigint; basis: Basis };
 
 /** The keys that sign for a DID. The signing key is undefined if the DID is not registered. */
 export type IdentityKeys = { signingKey: string | undefined; devices: ReturnType<typeof parseDevices> };
@@ -22,24 +22,35 @@ const social = createClient(Social, anonymousTransport);
 
 const readFacts = batchCalls(MAX_KEYS, async (requests: { key: Uint8Array; minHeight: bigint }[]) => {
   const keys = new Map(requests.map(({ key }) => [toHex(key), key]));
-  const minHeight = requests.reduce((max, one) => (one.minHeight > max ? one.minHeight : max), getMinHeight());
+  const minHeight = requests.reduce((max, one) => (one.minHeight > max ? one.minHeight : max), getMinProofHeight());
   const { proof } = await social.readFacts({ keys: [...keys.values()], minHeight });
   return verify(proof);
 });
 
+/** Loads what only a mined chain needs. */
+export const loadMining = () => import("./mining.ts").catch(throwLoadError);
+
+/** On a mined chain, waits until a height can be proven. On any other, the node waits for the next block itself. */
+export async function awaitProvable(height: bigint): Promise<void> {
+  if (device.genesis.work) await (await loadMining()).awaitProvable(height);
+}
+
 /** Verifies a proof file. The curve arithmetic loads on first use, so it does not delay the first feed. */
 export async function verify(proof: Uint8Array): Promise<Facts> {
+  if (device.genesis.work) return (await loadMining()).verifyMined(proof);
   const { verifyProof } = await import("../protocol/proof.ts").catch(throwLoadError);
   return verifyProof(device.genesis, proof);
 }
 
 /** Proves one key. Keys that are asked for together share a proof. Throws Invalid if the node's answer is wrong. */
 export async function prove(key: Uint8Array, minHeight = 0n): Promise<Fact> {
+  // It waits before it joins a batch, so that a new post holds up no other proof.
+  await awaitProvable(minHeight);
   const { state, basis, height } = await readFacts({ key, minHeight });
   const fact = state.find((one) => equal(one.key, key));
   ensure(fact, "the proof lacks a requested key");
   ensure(height >= minHeight, "the proof is older than requested");
-  return { value: fact.value?.slice() ?? null, basis };
+  return { value: fact.value?.slice() ?? null, height, basis };
 }
 
 /** Proves which keys sign for a DID. */

@@ -2,8 +2,10 @@
 import { useQuery, type UseQueryResult } from "@tanstack/react-query";
 import type { GetOwnAdmissionResponse, OperatorRight } from "../gen/vivim/v1/admissions_pb.js";
 import type { ListAgentsResponse } from "../gen/vivim/v1/agents_pb.js";
+import type { GetStatusResponse } from "../gen/vivim/v1/chain_pb.js";
 import type { ListNodesResponse } from "../gen/vivim/v1/cluster_pb.js";
 import type { ListWorkersResponse } from "../gen/vivim/v1/workers_pb.js";
+import { chain } from "../node/clients.ts";
 import { queryClient } from "../node/query-client.ts";
 import { admissions, agents, cluster, workers } from "./clients.ts";
 
@@ -33,6 +35,11 @@ export function useAdmission(): UseQueryResult<GetOwnAdmissionResponse> {
 /** Whether to offer an action. The node enforces the right. */
 export function useRight(right: OperatorRight): boolean {
   return useAdmission().data?.admission?.rights.includes(right) ?? false;
+}
+
+/** The status of the node that the browser calls. */
+export function useStatus(): UseQueryResult<GetStatusResponse> {
+  return usePoll("status", () => chain.getStatus({}));
 }
 
 /** The nodes of the cluster. */

@@ -6,6 +6,7 @@ import { BudgetsPanel } from "./panels/BudgetsPanel.tsx";
 import { CostsPanel } from "./panels/CostsPanel.tsx";
 import { EmergencyStopPanel } from "./panels/EmergencyStopPanel.tsx";
 import { EventsPanel } from "./panels/EventsPanel.tsx";
+import { MiningPanel } from "./panels/MiningPanel.tsx";
 import { NodesPanel } from "./panels/NodesPanel.tsx";
 import { OpenDecisionsPanel } from "./panels/OpenDecisionsPanel.tsx";
 import { PeersPanel } from "./panels/PeersPanel.tsx";
@@ -23,7 +24,7 @@ export const SECTIONS: Section[] = [
     path: "/operate",
     title: "Overview",
     icon: Gauge,
-    panels: [SummaryPanel, BlocksPanel, NodesPanel, ValidatorsPanel, PeersPanel],
+    panels: [SummaryPanel, MiningPanel, BlocksPanel, NodesPanel, ValidatorsPanel, PeersPanel],
   },
   { path: "/operate/workers", title: "Workers", icon: Cog, panels: [WorkersPanel] },
   { path: "/operate/supervision", title: "Supervision", icon: ListTree, panels: [TreePanel, EventsPanel] },

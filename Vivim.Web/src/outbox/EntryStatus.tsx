@@ -10,6 +10,7 @@ import { copyText } from "../ui/clipboard.ts";
 import { ConfirmDialog } from "../ui/confirm-dialog.tsx";
 import { Progress } from "../ui/progress.tsx";
 import { toastError } from "../ui/toast.tsx";
+import { Depth } from "./Depth.tsx";
 import { canDiscard, discardEntry, retryEntry } from "./outbox.ts";
 import type { PendingEntry } from "./pending.ts";
 
@@ -27,7 +28,7 @@ export function EntryStatus({ pending }: { pending: PendingEntry }): ReactNode {
         <LoaderCircle className="size-4 shrink-0 motion-safe:animate-spin" />
       )}
       <span role="status" className="grow">
-        {isWaiting ? `Waiting to send. ${delay ?? ""}` : "Sending…"}
+        {isWaiting ? `Waiting to send. ${delay ?? ""}` : "Sending…"} {!isWaiting && <Depth id={pending.id} />}
       </span>
       {uploads.length > 0 && !entry.signed && <UploadProgress uploads={uploads} />}
       {(isWaiting || uploads.length > 0) && canDiscard(entry) && <DiscardButton id={pending.id} />}

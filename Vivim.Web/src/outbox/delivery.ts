@@ -1,8 +1,9 @@
 // Brings one action into the chain, at most once: docs/spec/api.md#sending-a-transaction.
 import type { Entry, Signed } from "../device/database.ts";
+import { device } from "../device/device.ts";
 import { chain, content } from "../node/clients.ts";
 import { describeCode, getReason } from "../node/errors.ts";
-import { prove, verify } from "../node/facts.ts";
+import { loadMining, prove, verify } from "../node/facts.ts";
 import { backOff, retry, type RetryOptions } from "../node/retry.ts";
 import { upload } from "../node/upload.ts";
 import { cidOf } from "../protocol/cid.ts";
@@ -13,7 +14,10 @@ import { decodeBody } from "./entry.ts";
 import { proveNonce, signEntry } from "./sign.ts";
 
 /** `save` stores the entry before its signature leaves the browser. `signal` cancels only an unsigned entry. */
-export type DeliveryOptions = RetryOptions & { key: Key; save?: () => Promise<void> };
+export type DeliveryOptions = RetryOptions & { key: Key; save?: () => Promise<void>; onProgress?: OnProgress };
+
+/** Learns where a mined chain has the transaction. */
+type OnProgress = (progress: string) => void;
 
 /** `expired` means that no block can include the signed bytes any more, so the action may be signed again. */
 type Outcome = { state: "done"; height: bigint } | { state: "failed"; code: string } | { state: "pending" | "expired" };
@@ -22,7 +26,8 @@ type Outcome = { state: "done"; height: bigint } | { state: "failed"; code: stri
  * Returns the height of the action, once a proof shows that it has succeeded. It keeps `entry.signed` up to date.
  * It outlasts any outage, and throws if the node or the chain refuses the action.
  */
-export async function deliver(entry: Entry, { key, save, onRetry, signal }: DeliveryOptions): Promise<bigint> {
+export async function deliver(entry: Entry, options: DeliveryOptions): Promise<bigint> {
+  const { key, save, onRetry, onProgress, signal } = options;
   // Large files go up before the signature, while the user can still discard the entry.
   if (!entry.signed) await retry(() => uploadAttachments(entry, signal), { onRetry, signal });
   for (let attempt = 0; ; attempt++) {
@@ -30,7 +35,7 @@ export async function deliver(entry: Entry, { key, save, onRetry, signal }: Deli
     entry.signed ??= await retry(() => signEntry(entry, key), { onRetry, signal });
     const { signed } = entry;
     await save?.();
-    const outcome = await retry(() => submit(entry, signed), { onRetry });
+    const outcome = await retry(() => submit(entry, signed, onProgress), { onRetry });
     if (outcome.state === "done") return outcome.height;
     if (outcome.state === "pending") continue;
     entry.signed = undefined;
@@ -40,7 +45,7 @@ export async function deliver(entry: Entry, { key, save, onRetry, signal }: Deli
 }
 
 /** Each attempt may reach another node, which may lack the files. So each attempt offers them again. */
-async function submit(entry: Entry, signed: Signed): Promise<Outcome> {
+async function submit(entry: Entry, signed: Signed, onProgress?: OnProgress): Promise<Outcome> {
   await uploadAttachments(entry);
   if (signed.document) {
     const file = new Blob([signed.document]);
@@ -56,6 +61,10 @@ async function submit(entry: Entry, signed: Signed): Promise<Outcome> {
       return { state: "expired" };
     }
     throw error;
+  }
+  if (device.genesis.work) {
+    const { followTransaction } = await loadMining();
+    if (!(await followTransaction(signed.id, onProgress))) return { state: "pending" };
   }
   return awaitReceipt(signed.id);
 }

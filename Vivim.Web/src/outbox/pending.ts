@@ -1,7 +1,7 @@
 // The outbox as views see it. They lay its actions over the node's answers, so an action shows at once in every tab,
 // survives a reload, and is rolled back if it fails.
 import { createStore, useStore } from "../device/store.ts";
-import { subscribe } from "../device/tabs.ts";
+import { type EntryProgress, subscribe } from "../device/tabs.ts";
 import type { TransactionBody } from "../gen/vivim/v1/transaction_pb.js";
 import { decodeBody } from "./entry.ts";
 import { listEntries, type StoredEntry } from "./outbox.ts";
@@ -10,6 +10,9 @@ import { listEntries, type StoredEntry } from "./outbox.ts";
 export type PendingEntry = StoredEntry & { action: TransactionBody["action"]; delay?: string };
 
 const pending = createStore<PendingEntry[]>([]);
+
+/** How deep the entry under way is. It stands apart from the entries, so that a new block does not render every post. */
+export const progress = createStore<EntryProgress | undefined>(undefined);
 
 /** Follows the outbox. A sent entry stays until `refresh` has fetched its effect, so that no view flickers. */
 export async function trackOutbox(refresh: (action: PendingEntry["action"]) => Promise<unknown>): Promise<void> {
@@ -25,12 +28,21 @@ export async function trackOutbox(refresh: (action: PendingEntry["action"]) => P
       delay: delayed?.id === id ? delayed.reason : undefined,
     }));
     pending.set(entries);
+    if (!entries.some(({ id, entry }) => id === progress.get()?.id && entry.failure === undefined))
+      progress.set(undefined);
   }
 
   subscribe("outboxChanged", reload);
   subscribe("delayed", (message) => {
     delayed = message;
+    progress.set(undefined);
     return reload();
+  });
+  subscribe("progressed", async (message) => {
+    progress.set(message);
+    if (delayed?.id !== message.id) return;
+    delayed = undefined;
+    await reload();
   });
   subscribe("sent", async ({ id, entry }) => {
     delayed = undefined;

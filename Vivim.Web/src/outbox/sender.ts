@@ -37,6 +37,7 @@ async function send({ id, entry }: StoredEntry): Promise<void> {
       key: requireSession().key,
       signal: discarded.signal,
       onRetry: (error) => publish("delayed", { id, reason: describeError(error) }),
+      onProgress: (text) => publish("progressed", { id, summary: entry.summary, text }),
       async save() {
         if (!(await updateEntry(id, () => entry))) throw new Error("The entry has been discarded.");
       },

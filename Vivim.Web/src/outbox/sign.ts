@@ -26,8 +26,8 @@ const EXPIRY_HEIGHTS = 1_000n;
 
 /** Proves a sender's next nonce, and returns the height of that state. */
 export async function proveNonce(sender: string): Promise<{ nonce: bigint; height: bigint }> {
-  const { value, basis } = await prove(stateKey.account(sender));
-  return { nonce: parseAccount(value).nonce, height: basis.height - 1n };
+  const { value, height } = await prove(stateKey.account(sender));
+  return { nonce: parseAccount(value).nonce, height };
 }
 
 /** The nonce and the height come from a proof, so no node gets a signature that becomes valid only later. */

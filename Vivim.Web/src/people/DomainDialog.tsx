@@ -1,6 +1,7 @@
 import { type ReactNode, type SubmitEvent, useState } from "react";
 import { type DomainEntry, DomainStatus } from "../gen/vivim/v1/trust_pb.js";
 import { RequireSigningKey } from "../identity/RequireSigningKey.tsx";
+import { Depth } from "../outbox/Depth.tsx";
 import { usePendingEntries } from "../outbox/pending.ts";
 import { type Order, useOrder } from "../outbox/waiting.ts";
 import { formatDateTime } from "../text/format.ts";
@@ -28,6 +29,7 @@ export function DomainDialog({ claim, onClose }: { claim: DomainEntry | null; on
     >
       {claim && <Claim claim={claim} />}
       <ErrorAlert error={order.error} />
+      {isSending && <Depth />}
       <RequireSigningKey deed="claim or withdraw a domain">
         {claim ? (
           <DialogFooter>

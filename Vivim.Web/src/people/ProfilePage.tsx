@@ -4,12 +4,13 @@ import { type ReactNode, useState } from "react";
 import { Link } from "wouter";
 import { Page } from "../app/Page.tsx";
 import { getChatHref } from "../chat/address.ts";
-import { getViewer } from "../device/device.ts";
+import { device, getViewer } from "../device/device.ts";
 import type { PersonProfile } from "../gen/vivim/v1/people_pb.js";
 import { FeedKind } from "../gen/vivim/v1/social_pb.js";
 import { ModerationItems } from "../moderation/ModerationItems.tsx";
 import { useHiddenPeople } from "../moderation/preferences.ts";
 import { ReportDialog } from "../moderation/ReportDialog.tsx";
+import { chain } from "../node/clients.ts";
 import { prove } from "../node/facts.ts";
 import { usePendingEntries } from "../outbox/pending.ts";
 import { Feed } from "../posts/Feed.tsx";
@@ -69,7 +70,14 @@ async function proveAccount(did: string): Promise<AccountFacts> {
     proveFollow(did, getViewer()),
   ]);
   const { followers, following } = parseAccount(account.value);
-  return { isRegistered: identity.value !== null, followers, following, followsViewer };
+  return { isRegistered: identity.value !== null || (await isNewcomer(did)), followers, following, followsViewer };
+}
+
+/** A mined chain shows a registration many blocks before it proves it. */
+async function isNewcomer(did: string): Promise<boolean> {
+  if (!device.genesis.work) return false;
+  const { height } = await chain.getStatus({});
+  return (await prove(stateKey.identity(did), height)).value !== null;
 }
 
 function Header({ profile, account }: { profile: PersonProfile; account: AccountFacts | undefined }): ReactNode {

@@ -1,8 +1,9 @@
 // Follows and friendships, from proofs, with the user's pending actions laid over them.
 import { useQuery } from "@tanstack/react-query";
-import { getViewer } from "../device/device.ts";
+import { device, getViewer } from "../device/device.ts";
 import { FriendshipStep } from "../gen/vivim/v1/transaction_pb.js";
 import { prove } from "../node/facts.ts";
+import { getMinHeight } from "../node/height.ts";
 import { usePendingEntries } from "../outbox/pending.ts";
 import { parseFriendship, stateKey } from "../protocol/records.ts";
 
@@ -47,7 +48,8 @@ export function useFriendStatus(did: string): FriendStatus | undefined {
 export async function proveFriendStatus(did: string): Promise<FriendStatus> {
   const viewer = getViewer();
   if (!viewer) return "none";
-  const { value } = await prove(stateKey.friendship(viewer, did));
+  // The next step depends on a request that the user has just been notified of, so a mined chain must prove that too.
+  const { value } = await prove(stateKey.friendship(viewer, did), device.genesis.work ? getMinHeight() : 0n);
   if (!value) return "none";
   const { requester, isAccepted } = parseFriendship(value);
   if (isAccepted) return "friends";

@@ -51,6 +51,7 @@ const STATES: Record<Verification["state"], { icon: LucideIcon; label: string; m
 export function ProofBadge({ verification }: { verification: Verification }): ReactNode {
   const [isOpen, setOpen] = useState(false);
   const { icon: Icon, label, meaning, color } = STATES[verification.state];
+  const { work } = device.genesis;
   const isRoutine = verification.state === "verified" || verification.state === "checking";
   return (
     <>
@@ -68,6 +69,9 @@ export function ProofBadge({ verification }: { verification: Verification }): Re
       </button>
       {isOpen && (
         <Dialog title={label} description={meaning} className="max-w-lg" onClose={() => setOpen(false)}>
+          {work && verification.state === "checking" && (
+            <Alert>A new post can be proven {work.finalityDepth + 1} blocks after it appears.</Alert>
+          )}
           {"reason" in verification && <Alert variant="warning">{verification.reason}</Alert>}
           {"basis" in verification && <ProofSteps record={verification.record} basis={verification.basis} />}
         </Dialog>
@@ -78,26 +82,37 @@ export function ProofBadge({ verification }: { verification: Verification }): Re
 
 function ProofSteps({ record, basis }: { record: PostRecord; basis: Basis }): ReactNode {
   const { chainId, hash } = device.genesis;
-  const percent = (100n * basis.signedPower) / basis.totalPower;
+  const isMined = "totalWork" in basis;
   return (
     <>
       <ol className="grid grid-cols-1 gap-4 text-sm">
         <Step code={record.revision.document}>The text hashes to this document.</Step>
         <Step code={record.author}>The chain's state names that document, the attachments and this author.</Step>
-        <Step code={basis.blockId}>
-          {pluralize(basis.signers.length, "validator")} with {percent}% of the voting power signed that state in block{" "}
-          {basis.height}, on {formatDateTime(basis.timeMs)}.
-        </Step>
+        <Step code={basis.blockId}>{describeBasis(basis)}</Step>
         <Step code={hash}>
-          The validators trace back to the genesis of {chainId}, which this browser pinned on its first visit.
+          The {isMined ? "headers" : "validators"} trace back to the genesis of {chainId}, which this browser pinned on
+          its first visit.
         </Step>
       </ol>
       <Alert>
         The proof does not say who is behind the account. Names, profile pictures, counts and the order of posts are the
-        node's word.
+        node's word.{isMined && " A heavier branch could exist, so compare the total work with another node's."}
       </Alert>
     </>
   );
+}
+
+function describeBasis(basis: Basis): string {
+  const block = `block ${basis.height}, on ${formatDateTime(basis.timeMs)}`;
+  if ("totalWork" in basis) {
+    return (
+      `That state was mined into ${block}. The block is final, with ${pluralize(basis.depth, "block")} on top. ` +
+      `The total work up to it is ${basis.totalWork.toLocaleString("en")} hashes.`
+    );
+  }
+  const percent = (100n * basis.signedPower) / basis.totalPower;
+  const signers = pluralize(basis.signers.length, "validator");
+  return `${signers} with ${percent}% of the voting power signed that state in ${block}.`;
 }
 
 function Step({ code, children }: { code: string; children: ReactNode }): ReactNode {

@@ -1,5 +1,6 @@
 // Compares a post, which is the node's claim, with what the chain proves.
 import { useQuery } from "@tanstack/react-query";
+import { device } from "../device/device.ts";
 import type { FeedPost } from "../gen/vivim/v1/social_pb.js";
 import { parseCursor } from "../node/cursor.ts";
 import { describeError } from "../node/errors.ts";
@@ -90,7 +91,13 @@ async function verifyPost(post: FeedPost): Promise<Verification> {
   ensure(areEqual(record.mentions.toSorted(), post.mentions.toSorted()), "the post mentions other people");
   if (post.missing) return { state: "no-text" };
   await verifyContent(post, record);
-  return { state: Date.now() - Number(basis.timeMs) > MAX_PROOF_AGE_MS ? "stale" : "verified", record, basis };
+  return { state: isStale(basis) ? "stale" : "verified", record, basis };
+}
+
+/** A mined block is already old when it becomes final. The gaps are random, so this allows thrice the mean. */
+function isStale({ timeMs }: Basis): boolean {
+  const { finalityDepth = 0, intervalMs = 0 } = device.genesis.work ?? {};
+  return Date.now() - Number(timeMs) > MAX_PROOF_AGE_MS + 3 * (finalityDepth + 1) * intervalMs;
 }
 
 /** Rebuilds the document from the feed. Fetching it could tell the author's operator who is reading. */

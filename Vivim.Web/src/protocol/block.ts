@@ -4,9 +4,13 @@ import { isSignedBy } from "./signature.ts";
 import { sumPower, type Validator, type ValidatorSet } from "./validators.ts";
 
 const PRECOMMIT = 2;
+const MINED_VERSION = 2;
 
 /** A block's header. Its roots describe the chain after the previous block. */
 export type Header = ReturnType<typeof readHeader>;
+
+/** A mined block's header. Its roots describe the last height that was final when its parent was the head. */
+export type MinedHeader = ReturnType<typeof readMinedHeader>;
 
 /** A header with its certificate, whose signatures are not verified yet. */
 export type CertifiedHeader = {
@@ -34,6 +38,25 @@ function readHeader(reader: Reader) {
     stateRoot: reader.hash(),
     receiptRoot: reader.hash(),
     eventRoot: reader.hash(),
+  };
+}
+
+/** Reads a header of version 2: docs/spec/work.md#headers. */
+export function readMinedHeader(reader: Reader) {
+  ensure(reader.u16() === MINED_VERSION, "a header is not mined");
+  return {
+    rulesVersion: reader.u32(),
+    chainId: reader.text(50),
+    height: reader.u64(),
+    timeMs: BigInt.asIntN(64, reader.u64()),
+    parent: reader.hash(),
+    transactionRoot: reader.hash(),
+    miner: reader.raw(32),
+    target: reader.raw(32),
+    stateRoot: reader.hash(),
+    receiptRoot: reader.hash(),
+    eventRoot: reader.hash(),
+    nonce: reader.u64(),
   };
 }
 
@@ -77,7 +100,8 @@ export function findTransaction(
   id: Uint8Array,
 ): { body: Uint8Array; signer: Uint8Array } {
   const reader = new Reader(block);
-  readHeader(reader);
+  if (new Reader(block).u16() === MINED_VERSION) readMinedHeader(reader);
+  else readHeader(reader);
   const count = reader.u32();
   for (let i = 0; i < count; i++) {
     const body = reader.bytes(4096);

@@ -1,10 +1,13 @@
 // The genesis file: docs/spec/files.md#the-genesis-file.
 import { encodeDid, keyOf } from "./did.ts";
-import { compare, concat, ensure, sha256, text, toHex, u32, u64 } from "./encoding.ts";
+import { compare, concat, ensure, fromHex, sha256, text, toHex, u32, u64 } from "./encoding.ts";
 import { createSet, type ValidatorSet } from "./validators.ts";
 
-/** The root of trust for all proofs. `hash` is in hexadecimal. */
-export type Genesis = { chainId: string; set: ValidatorSet; hash: string };
+/** The root of trust for all proofs. `hash` is in hexadecimal. Only a mined chain has `work`. */
+export type Genesis = { chainId: string; set: ValidatorSet; hash: string; work?: WorkParameters };
+
+/** The parameters of docs/spec/work.md#genesis, and the genesis' time. `target` is in hexadecimal. */
+export type WorkParameters = typeof DEFAULT_WORK & { target: string; startMs: bigint };
 
 type GenesisFile = {
   chainId: string;
@@ -15,6 +18,7 @@ type GenesisFile = {
   validators: { key: string; power: bigint }[];
   parameters?: Record<string, number>;
   tokens?: Tokens | null;
+  work?: (Partial<typeof DEFAULT_WORK> & { target: string }) | null;
 };
 
 type Tokens = { treasury?: bigint; accounts: { did: string; amount: bigint }[]; parameters?: Record<string, number> };
@@ -63,13 +67,16 @@ const DEFAULT_GOVERNANCE_PARAMETERS = {
   attestationMs: 2 * DAY_MS,
 };
 
+const DEFAULT_WORK = { intervalMs: 1_000, halfLifeMs: 288_000, finalityDepth: 12, subsidy: 1_000_000 };
+
 /** Reads what proofs depend on. It validates no parameter, so compare the hash with a source that you trust. */
 export function parseGenesis(json: string): Genesis {
   const file = JSON.parse(json, reviveBigInt) as GenesisFile;
   ensure(file.chainId && file.validators, "the genesis lacks chainId or validators");
   const validators = file.validators.map(({ key, power }) => ({ key: keyOf(key), power }));
   const set = createSet(validators.toSorted((a, b) => compare(a.key, b.key)));
-  return { chainId: file.chainId, set, hash: toHex(hashGenesis(file, set)) };
+  const work = file.work ? { ...DEFAULT_WORK, ...file.work, startMs: BigInt(file.time) } : undefined;
+  return { chainId: file.chainId, set, hash: toHex(hashGenesis(file, set, work)), work };
 }
 
 /** Powers and amounts can exceed 2^53, so they come from the source text and not from the rounded number. */
@@ -77,7 +84,7 @@ function reviveBigInt(name: string, value: unknown, context?: { source?: string 
   return ["power", "treasury", "amount"].includes(name) ? BigInt(context?.source ?? String(value)) : value;
 }
 
-function hashGenesis(file: GenesisFile, set: ValidatorSet): Uint8Array {
+function hashGenesis(file: GenesisFile, set: ValidatorSet, work: WorkParameters | undefined): Uint8Array {
   const parameters = listValues(DEFAULT_PARAMETERS, file.parameters);
   if (file.parameters?.registrationWorkBits) {
     parameters.push(file.parameters.registrationWorkBits);
@@ -91,6 +98,7 @@ function hashGenesis(file: GenesisFile, set: ValidatorSet): Uint8Array {
     set.bytes,
     ...parameters.map(u32),
     ...(file.tokens ? encodeTokens(file.tokens) : []),
+    ...(work ? encodeWork(work) : []),
   );
 }
 
@@ -102,6 +110,10 @@ function encodeTokens({ treasury = 0n, accounts, parameters }: Tokens): Uint8Arr
     ...accounts.map(({ did, amount }) => concat(encodeDid(did), u64(amount))).sort(compare),
     ...listValues(DEFAULT_GOVERNANCE_PARAMETERS, parameters).map((value) => u64(BigInt(value))),
   ];
+}
+
+function encodeWork({ target, intervalMs, halfLifeMs, finalityDepth, subsidy }: WorkParameters): Uint8Array[] {
+  return [text("work"), fromHex(target), u32(intervalMs), u32(halfLifeMs), u32(finalityDepth), u64(BigInt(subsidy))];
 }
 
 function listValues(defaults: Record<string, number>, given?: Record<string, number>): number[] {

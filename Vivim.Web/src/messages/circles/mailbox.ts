@@ -1,8 +1,10 @@
 // Brings this device level with its person's mailbox. A circle that fails does not hold up the others.
+import { device } from "../../device/device.ts";
 import { ConnectError } from "@connectrpc/connect";
 import { type MailboxItem, MailboxStatus } from "../../gen/vivim/v1/messaging_pb.js";
 import { prove } from "../../node/facts.ts";
-import { enqueue } from "../../outbox/outbox.ts";
+import { decodeBody } from "../../outbox/entry.ts";
+import { enqueue, listEntries, type StoredEntry } from "../../outbox/outbox.ts";
 import { isId } from "../events/conversation.ts";
 import { listOutbox } from "../events/table.ts";
 import { causeOf, isOfCircle, reasonOf, Refusal } from "../failures.ts";
@@ -54,6 +56,10 @@ export async function connect(session: Session, claim: Claim): Promise<void> {
     const value = {
       endpoints: [...endpoints.filter(({ type }) => type !== ENDPOINT_TYPE), { type: ENDPOINT_TYPE, uri: home }],
     };
+    // On a mined chain, a claim from before a reload stays under way for many blocks.
+    const isClaim = ({ entry }: StoredEntry) =>
+      entry.failure === undefined && decodeBody(entry).action.case === "setEndpoints";
+    if (device.genesis.work && claim !== "move" && (await listEntries()).some(isClaim)) return;
     await enqueue("Name this operator as your mailbox", { case: "setEndpoints", value });
   } else {
     session.warnings.push("People at other operators cannot reach you until you open the chat with your signing key.");

@@ -124,7 +124,7 @@ async function provePerson(person: string, minHeight: bigint): Promise<Omit<Pers
     prove(stateKey.identity(person), minHeight),
     prove(stateKey.devices(person), minHeight),
   ]);
-  const height = (identity.basis.height < devices.basis.height ? identity : devices).basis.height - 1n;
+  const height = identity.height < devices.height ? identity.height : devices.height;
   const signingKey = identity.value ? parseSigningKey(identity.value) : undefined;
   const rotationKeys = identity.value ? parseRotationKeys(identity.value) : [];
   return { signingKey, rotationKeys, keys: listMessageKeys(signingKey, parseDevices(devices.value), height), height };

@@ -5,7 +5,7 @@ import { ErrorInfoSchema } from "../../gen/google/rpc/error_details_pb.js";
 import { TransactionBodySchema } from "../../gen/vivim/v1/transaction_pb.js";
 import { chain } from "../../node/clients.ts";
 import { parseCursor } from "../../node/cursor.ts";
-import { prove, verify } from "../../node/facts.ts";
+import { awaitProvable, prove, verify } from "../../node/facts.ts";
 import { identities } from "../../node/identities.ts";
 import { findTransaction } from "../../protocol/block.ts";
 import { equal, fromHex } from "../../protocol/encoding.ts";
@@ -46,13 +46,15 @@ async function proveDevice(person: string, key: string, from: string): Promise<{
   for await (const { item } of chain.subscribeEvents({ from, types: ["DEVICE_ADDED"], subjects: [key] })) {
     if (item.case !== "event" || item.value.actor !== person) continue;
     const id = item.value.transactionId;
-    const { block } = await chain.getBlock({ height: parseCursor(item.value.cursor).height, omitLegacyReceipts: true });
+    const { height } = parseCursor(item.value.cursor);
+    const { block } = await chain.getBlock({ height, omitLegacyReceipts: true });
     const { sender, action } = parse(
       TransactionBodySchema,
       findTransaction(block, device.genesis.chainId, fromHex(id)).body,
     );
     const added = action.case === "addDevice" ? action.value.device : undefined;
     if (sender !== person || added?.key !== key || !usesMessages(added, 0n)) continue;
+    await awaitProvable(height);
     const { receipts } = await verify((await chain.getTransaction({ id, wait: true, prove: true })).proof);
     if (receipts.some(({ transactionId, code }) => equal(transactionId, fromHex(id)) && code === 0)) {
       return { isAgent: added.purpose === AGENT_MESSAGES_PURPOSE };

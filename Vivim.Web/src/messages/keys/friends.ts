@@ -23,7 +23,7 @@ export async function proveFriends(person: string): Promise<string[]> {
   } while (pageToken && listed.size < MAX_FRIENDS);
   for (const { kind, name } of preferences) if (kind === PreferenceKind.BLOCK) listed.delete(name);
 
-  // The proof waits for the next block only if a listed friendship is newer than the certified one.
+  // The proof waits for later blocks only if a listed friendship is newer than the certified one.
   const friends: string[] = [];
   for (const batch of chunk([...listed], PROOF_BATCH_SIZE)) {
     const isProven = await Promise.all(

@@ -1,4 +1,5 @@
 import { type ReactNode, useState } from "react";
+import { device } from "../../device/device.ts";
 import { cn } from "../../ui/cn.ts";
 import { type BlockSummary, CHART_HEIGHTS, fetchLatestBlocks } from "../blocks.ts";
 import { formatNumber, formatTime } from "../format.ts";
@@ -19,7 +20,7 @@ function Chart({ blocks }: { blocks: BlockSummary[] }): ReactNode {
   const [hoveredHeight, setHoveredHeight] = useState<bigint>();
   const first = blocks[0];
   const last = blocks.at(-1);
-  if (!first || !last) return <PanelNote>The chain has no block yet.</PanelNote>;
+  if (!first || !last) return <PanelNote>The chain has no {device.genesis.work && "final "}block yet.</PanelNote>;
 
   const counts = blocks.map(({ transactions }) => transactions);
   // An even maximum gives the middle line a whole number.

@@ -1,15 +1,14 @@
 import type { ReactNode } from "react";
 import { type ClusterNode, MemberStatus } from "../../gen/vivim/v1/cluster_pb.js";
 import { WorkerState } from "../../gen/vivim/v1/workers_pb.js";
-import { chain } from "../../node/clients.ts";
 import { Alert } from "../../ui/alert.tsx";
 import { cn } from "../../ui/cn.ts";
 import { formatNumber } from "../format.ts";
-import { useNodes, usePoll, useWorkers } from "../queries.ts";
+import { useNodes, useStatus, useWorkers } from "../queries.ts";
 
 /** The headline figures, and what keeps the node from being ready. A figure that cannot be refreshed is left blank. */
 export function SummaryPanel(): ReactNode {
-  const status = usePoll("status", () => chain.getStatus({}));
+  const status = useStatus();
   const nodes = useNodes();
   const workers = useWorkers();
   return (
@@ -20,7 +19,9 @@ export function SummaryPanel(): ReactNode {
         </Alert>
       ))}
       <dl className="grid grid-cols-2 gap-4 lg:grid-cols-4">
-        <Figure label="Height">{status.isSuccess && formatNumber(status.data.height)}</Figure>
+        <Figure label={status.data?.mining ? "Final height" : "Height"}>
+          {status.isSuccess && formatNumber(status.data.height)}
+        </Figure>
         <Figure label="In the pool">{status.isSuccess && formatNumber(status.data.poolPending)}</Figure>
         <Figure label="Nodes up">
           {nodes.isSuccess && (

@@ -1,4 +1,5 @@
 import type { ReactNode } from "react";
+import { device } from "../../device/device.ts";
 import type { ValidatorEntry } from "../../gen/vivim/v1/chain_pb.js";
 import { chain } from "../../node/clients.ts";
 import { Badge } from "../../ui/badge.tsx";
@@ -12,7 +13,11 @@ export function ValidatorsPanel(): ReactNode {
   const query = usePoll("validators", () => chain.listValidators({}));
   const nodes = useNodes().data?.nodes;
   return (
-    <Panel title="Validators" query={query}>
+    <Panel
+      title="Validators"
+      description={device.genesis.work && "They vote on proposals, and make no blocks."}
+      query={query}
+    >
       {({ validators }) => (
         <Table label="Validators" columns={["Key", "Power", "Node", "Status"]}>
           {validators.map((entry) => (
@@ -38,6 +43,6 @@ export function ValidatorsPanel(): ReactNode {
 
 function ValidatorBadge({ entry }: { entry: ValidatorEntry }): ReactNode {
   if (entry.jailHeight > 0n) return <Badge variant="destructive">jailed at {formatNumber(entry.jailHeight)}</Badge>;
-  if (entry.isNextProposer) return <Badge variant="success">proposes next</Badge>;
+  if (entry.isNextProposer && !device.genesis.work) return <Badge variant="success">proposes next</Badge>;
   return <Badge variant="secondary">{entry.power > 0n ? "in the set" : "incoming"}</Badge>;
 }

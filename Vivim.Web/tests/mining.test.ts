@@ -3,7 +3,7 @@ import { deepEqual, equal, ok, rejects, throws } from "node:assert/strict";
 import { hash } from "node:crypto";
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { test } from "node:test";
+import { mock, test } from "node:test";
 import { gunzipSync } from "node:zlib";
 import { findTransaction } from "../src/protocol/block.ts";
 import { concat, fromHex, Invalid, Reader, sha256, text, toHex, u16, u32, u64 } from "../src/protocol/encoding.ts";
@@ -29,6 +29,9 @@ const decode = (base64: string) => new Uint8Array(Buffer.from(base64, "base64"))
 const u256 = (value: bigint) => fromHex(value.toString(16).padStart(64, "0"));
 const list = (items: Uint8Array[]) => concat(u32(items.length), ...items);
 const seal = (body: Uint8Array) => concat(body, sha256(body));
+
+// A client compares the headers' times with its clock.
+mock.timers.enable({ apis: ["Date"], now: fixture.genesis.time });
 
 const genesis = parseGenesis(JSON.stringify(fixture.genesis));
 const proof = decode(fixture.proof);
@@ -146,6 +149,11 @@ test("a header with one fault is refused for that fault", () => {
 
 test("a long pause counts as twenty intervals", () => {
   equal(mine(first, 1, 3_600_000n)[0]!.checkpoint.effectiveTimeMs, 20_000n);
+});
+
+test("a header more than two hours ahead of the clock is refused", async () => {
+  await connect(easy, bytesOf(mine(first, 2, 3_600_000n))).client.reach(2n);
+  await rejects(connect(easy, bytesOf(mine(first, 2, 3_600_001n))).client.reach(2n), /two hours ahead/);
 });
 
 test("a proof needs all its successors, and the first ones speak of the genesis", () => {

@@ -96,7 +96,7 @@ function ProofSteps({ record, basis }: { record: PostRecord; basis: Basis }): Re
       </ol>
       <Alert>
         The proof does not say who is behind the account. Names, profile pictures, counts and the order of posts are the
-        node's word.{isMined && " A heavier branch could exist, so compare the total work with another node's."}
+        node's word.{isMined && " A heavier branch could exist, so compare the block's id with another node's."}
       </Alert>
     </>
   );

@@ -23,6 +23,9 @@ export const CHECKPOINT_SPACING = 1_000n;
 
 const MAX_HEADERS = 2_000;
 
+/** False times ease a forger's target. A client's clock may be further off than a node's. */
+const MAX_DRIFT_MS = 2 * 3_600_000;
+
 /** The node is on another branch than the headers that were verified before. */
 export class Diverged extends Invalid {
   readonly checkpoint: Checkpoint;
@@ -89,6 +92,11 @@ export class HeaderChain {
       if (isOnOtherParent && reached.height > 0n) throw new Diverged(reached);
       const checkpoints = extendAll(this.#genesis, reached, page);
       reached = checkpoints.at(-1) ?? reached;
+      // Times ascend, so the last header stands for its page.
+      ensure(
+        reached.timeMs <= Date.now() + MAX_DRIFT_MS,
+        `header ${reached.height} is over two hours ahead of this device's clock`,
+      );
       wanted = checkpoints.find((one) => one.height === height) ?? wanted;
       if (!above) await this.#remember(checkpoints, reached.height);
     }

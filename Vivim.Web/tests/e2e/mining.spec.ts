@@ -29,6 +29,8 @@ test("a person joins a mined chain, and a post sinks until it is proven", async 
     await expect.poll(() => included, { timeout: 5_000 }).toBeDefined();
   }).toPass();
   const post = findPost(page, `Mined ${count}`);
+  // The feed shows the post itself once it is final, but the outbox keeps the entry.
+  await page.getByRole("link", { name: "waiting" }).click();
   await expect(page.getByText(/in block \d+, [0-3] of 3 deep/)).toBeVisible();
   await page.unrouteAll({ behavior: "wait" });
 

@@ -12,10 +12,16 @@ namespace Vivim.Client;
 /// <param name="read">Gets the headers from one height to another, inclusive.</param>
 /// <param name="file">Keeps the checkpoints between runs, or null.</param>
 internal sealed class HeaderChain(
-    WorkRules rules, Func<ulong, ulong, CancellationToken, IAsyncEnumerable<BlockHeader>> read, CheckpointFile? file)
+    WorkRules rules,
+    Func<ulong, ulong, CancellationToken, IAsyncEnumerable<BlockHeader>> read,
+    CheckpointFile? file,
+    TimeProvider clock)
 {
     /// <summary>The heights from one remembered checkpoint to the next.</summary>
     public const ulong Spacing = 1_000;
+
+    /// <summary>False times ease a forger's target. A client's clock may be further off than a node's.</summary>
+    private static readonly TimeSpan MaxDrift = TimeSpan.FromHours(2);
 
     private readonly Lock gate = new();
     private ImmutableList<Checkpoint> spaced = [rules.Genesis, .. file?.Read() ?? []];
@@ -37,6 +43,7 @@ internal sealed class HeaderChain(
             {
                 if (header.Parent != reached.BlockId && reached.Height > 0) throw Diverged(reached);
                 if (!rules.TryExtend(reached, header, out var next, out var problem)) throw new ProofException(problem);
+                ValidateTime(header);
                 reached = next;
                 if (reached.Height == height) wanted = reached;
                 if (above is null) Remember(reached);
@@ -48,6 +55,13 @@ internal sealed class HeaderChain(
         }
 
         return above is null || reached == above ? wanted : throw Diverged(above);
+    }
+
+    private void ValidateTime(BlockHeader header)
+    {
+        if (header.TimeMs <= (clock.GetUtcNow() + MaxDrift).ToUnixTimeMilliseconds()) return;
+        throw new ProofException(
+            $"the header of height {header.Height} is more than {MaxDrift.TotalHours} hours ahead: check this device's clock");
     }
 
     private (Checkpoint Below, Checkpoint? Above) FindNeighbours(ulong height)

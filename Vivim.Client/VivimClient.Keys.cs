@@ -71,9 +71,10 @@ public sealed partial class VivimClient
 
             if (page.HasMore && page.Operations.Count > 0) continue;
             if (proven is not null && NextProven(proven) is not null) throw new ProofException("the node leaves out a key operation");
-            return entries.Count == 0
-                ? null
-                : new KeyHistory(did, entries, proven?.Height ?? page.Height, proven?.Header.TimeMs ?? page.BlockTimeMs);
+            if (entries.Count == 0) return null;
+            if (proven is null || genesis is null) return new KeyHistory(did, entries, page.Height, page.BlockTimeMs);
+            var timeMs = await GetProvenTimeAsync(proven, genesis, cancellationToken).ConfigureAwait(false);
+            return new KeyHistory(did, entries, proven.Height, timeMs);
         }
 
         throw new ProofException($"the node lists more than {MaxKeyOperations} key operations");

@@ -49,9 +49,8 @@ public sealed partial class VivimClient
     {
         var file = ProofFile.FromBytes(proof.Span);
         if (genesis.Work is null || file.Work is null) return file.Verify(genesis);
-        var headers = headerChains.GetOrAdd(genesis.Hash, hash => new HeaderChain(
-            genesis.GetWorkRules(), ReadHeadersAsync, CheckpointFolder is { } folder ? new CheckpointFile(folder, hash) : null));
-        return file.Verify(genesis, await headers.ReachAsync(file.Header.Height, cancellationToken).ConfigureAwait(false));
+        var checkpoint = await GetHeaderChain(genesis).ReachAsync(file.Header.Height, cancellationToken).ConfigureAwait(false);
+        return file.Verify(genesis, checkpoint);
     }
 
     /// <summary>Proves that a block is final. The proof's file can serve as a checkpoint for other proofs.</summary>
@@ -93,6 +92,20 @@ public sealed partial class VivimClient
 
         return file.Verify(genesis, start).File;
     }
+
+    /// <summary>The time at which proven state holds. A mined header is younger than that by the finality depth.</summary>
+    private async Task<long> GetProvenTimeAsync(ProvenFacts facts, GenesisFile genesis, CancellationToken cancellationToken)
+    {
+        if (facts.Checkpoint is null) return facts.Header.TimeMs;
+        var next = await GetHeaderChain(genesis).ReachAsync(facts.Height + 1, cancellationToken).ConfigureAwait(false);
+        return next.TimeMs;
+    }
+
+    private HeaderChain GetHeaderChain(GenesisFile genesis) => headerChains.GetOrAdd(genesis.Hash, hash =>
+    {
+        var file = CheckpointFolder is { } folder ? new CheckpointFile(folder, hash) : null;
+        return new HeaderChain(genesis.GetWorkRules(), ReadHeadersAsync, file, time);
+    });
 
     /// <summary>Yields exactly as many headers as the range has, unverified.</summary>
     private async IAsyncEnumerable<BlockHeader> ReadHeadersAsync(

@@ -174,12 +174,13 @@ internal static class GatewayHost
         }
 
         var validators = genesis.Validators.Count == 1 ? "one validator" : $"{genesis.Validators.Count} validators";
+        var makers = genesis.Work is null ? validators : "Proof of Work";
         // A checkout's launcher sets the variable.
         var vivim = Environment.GetEnvironmentVariable("_VIVIM_COMMAND") ?? "vivim";
         var export = settings.Grpc.Port == DefaultGrpcPort ? "" : $"\n  export VIVIM_NODE={addresses[1]}";
         NodeConsole.Write($"""
 
-            VIVIM node of the chain {genesis.ChainId} with {validators} is ready.
+            VIVIM node of the chain {genesis.ChainId} with {makers} is ready.
               HTTP  {addresses[0]}   the web app; health at /readyz, the API as JSON at /v1/status
               gRPC  {addresses[1]}
               data  {Path.GetFullPath(settings.Data)}

@@ -15,11 +15,11 @@ namespace Vivim.Agents.Accounts;
 /// <summary>Reads and writes one agent's labels on the chain. Repeating a write changes nothing.</summary>
 internal sealed class AgentLabeler(IChain chain, AgentContext agent, TimeProvider clock)
 {
-    /// <summary>How long a tool should allow for a write, which may include the agent's registration.</summary>
-    public static readonly TimeSpan WriteTimeout = TimeSpan.FromMinutes(1);
-
     private const string Caller = "agents";
     private const int MaxReasonBytes = 200;
+
+    /// <summary>How long a tool should allow for a write, which may include the agent's registration.</summary>
+    public TimeSpan WriteTimeout => TimeSpan.FromMinutes(1) + (2 * chain.FinalityTimeout);
 
     /// <summary>Fits a reason to the chain's rule: one line of at most 200 bytes, cut between characters.</summary>
     public static string FitReason(string reason)

@@ -22,8 +22,6 @@ internal sealed class ChainAccount(IChain chain, SigningKey key, TimeProvider cl
     private const uint ExpiryHeights = 1_000;
     private const int MaxAttempts = 10;
 
-    private static readonly TimeSpan BlockTimeout = TimeSpan.FromMinutes(1);
-
     /// <summary>How long to search for a proof of work before reading its anchor and price again.</summary>
     private static readonly TimeSpan WorkSlice = TimeSpan.FromSeconds(10);
 
@@ -34,6 +32,8 @@ internal sealed class ChainAccount(IChain chain, SigningKey key, TimeProvider cl
     public SigningKey Key => key;
 
     private ulong Lifetime => Math.Min(ExpiryHeights, chain.Genesis.Parameters.MaxExpiryAhead);
+
+    private TimeSpan BlockTimeout => TimeSpan.FromMinutes(1) + chain.FinalityTimeout;
 
     /// <summary>Derives the did:vivim whose signing key and only rotation key is this key.</summary>
     public static Did DeriveDid(PublicKey key) => Did.OfRegistration(CreateRegistration(key).ToByteArray());
@@ -59,7 +59,7 @@ internal sealed class ChainAccount(IChain chain, SigningKey key, TimeProvider cl
             }
             catch (CallRefusedException e) when (HasLostRace(e) && attempts < MaxAttempts)
             {
-                await WaitAbove(position.Height, cancellation);
+                await WaitForRival(position, cancellation);
             }
         }
     }
@@ -119,7 +119,7 @@ internal sealed class ChainAccount(IChain chain, SigningKey key, TimeProvider cl
             }
             catch (CallRefusedException e) when (HasLostRace(e) && attempt < MaxAttempts)
             {
-                await WaitAbove(position.Height, cancellation);
+                await WaitForRival(position, cancellation);
             }
         }
     }
@@ -210,6 +210,10 @@ internal sealed class ChainAccount(IChain chain, SigningKey key, TimeProvider cl
         return TransactionEnvelope.Sign(body, key);
     }
 
+    /// <summary>Waits for the first height at which the transaction that has won a race can be final.</summary>
+    private Task WaitForRival(AccountPosition position, CancellationToken cancellation) =>
+        WaitAbove(position.Height + (chain.Genesis.Work?.FinalityDepth ?? 0), cancellation);
+
     private async Task WaitAbove(ulong height, CancellationToken cancellation)
     {
         try
@@ -218,7 +222,8 @@ internal sealed class ChainAccount(IChain chain, SigningKey key, TimeProvider cl
         }
         catch (TimeoutException)
         {
-            throw ErrorReason.NotAnswered.Because($"this node has committed no block after {height} for a minute");
+            throw ErrorReason.NotAnswered.Because(
+                $"this node has committed no block after {height} for {BlockTimeout.TotalSeconds:0} s");
         }
     }
 }

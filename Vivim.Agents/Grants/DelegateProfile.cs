@@ -61,7 +61,7 @@ internal sealed class DelegateProfile(GrantRuntime runtime, GrantRecord record)
 
     /// <summary>An undo would put arguments into the log, and only the owner may order an act.</summary>
     private Tool Bind(SocialTool tool) =>
-        tool.Bind((logged, digest, cancellation) => Run(tool, logged, digest, cancellation)) with
+        runtime.Tools.Bind(tool, (logged, digest, cancellation) => Run(tool, logged, digest, cancellation)) with
         {
             Arguments = LoggedArguments,
             Undo = null,

@@ -28,6 +28,7 @@ internal sealed class NodeEndpoint(IChain chain, NodeHealth health, NodePeers? p
     /// <summary>With <see cref="MaxCutLinks"/>, this keeps an answer within the bus's payload limit.</summary>
     public const int MaxCauseLength = 256;
 
+    private const uint LongGapIntervals = 10;
     private const int MaxCutLinks = 32;
 
     /// <summary>Returns the id under which a node's endpoint listens.</summary>
@@ -47,13 +48,17 @@ internal sealed class NodeEndpoint(IChain chain, NodeHealth health, NodePeers? p
         // Strangers come and go, and anybody can make any number of them.
         var links = (peers?.List() ?? []).Where(peer => peer.Standing.IsProtected).ToLookup(IsLinked);
         var nowMs = clock.GetUtcNow().ToUnixTimeMilliseconds();
+        var newestMs = chain.Heads?.View.Head.TimeMs ?? status.Ledger?.Tip.TimeMs ?? nowMs;
+
+        // Mined blocks come at random, and a gap of a few intervals is no stall.
+        var minIntervalMs = LongGapIntervals * (chain.Genesis.Work?.IntervalMs ?? 0);
         return new NodeMetrics
         {
             Height = status.Newest,
             NetworkHeight = status.Sync?.NetworkHeight ?? status.Newest,
-            BlockAge = TimeSpan.FromMilliseconds(nowMs - (status.Ledger?.Tip.TimeMs ?? nowMs)),
+            BlockAge = TimeSpan.FromMilliseconds(nowMs - newestMs),
             EmptyBlockInterval = status.Ledger is { } ledger
-                ? TimeSpan.FromMilliseconds(ledger.Tip.System.Parameters.EmptyBlockIntervalMs)
+                ? TimeSpan.FromMilliseconds(Math.Max(minIntervalMs, ledger.Tip.System.Parameters.EmptyBlockIntervalMs))
                 : null,
             PendingTransactions = status.PoolPending,
             LinkedPeers = links[true].Count(),

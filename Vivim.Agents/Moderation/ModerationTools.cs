@@ -47,7 +47,7 @@ internal sealed class ModerationTools(AgentLabeler labeler, IPostIndex posts, Mo
         {
             Effect = ToolEffect.Reversible,
             IsIdempotent = true,
-            Timeout = AgentLabeler.WriteTimeout,
+            Timeout = labeler.WriteTimeout,
             TargetArgument = "post",
             CommentArgument = "reason",
             Opposite = UnlabelPost,
@@ -57,7 +57,7 @@ internal sealed class ModerationTools(AgentLabeler labeler, IPostIndex posts, Mo
         {
             Effect = ToolEffect.Reversible,
             IsIdempotent = true,
-            Timeout = AgentLabeler.WriteTimeout,
+            Timeout = labeler.WriteTimeout,
             TargetArgument = "post",
             Undo = (arguments, _) =>
                 CreateLabelCall($"{GetPost(arguments)}", GetValue(arguments), "restored by an operator"),

@@ -53,7 +53,7 @@ internal sealed class ReputationTools(AgentLabeler labeler, ReputationQueries re
         {
             Effect = ToolEffect.Reversible,
             IsIdempotent = true,
-            Timeout = AgentLabeler.WriteTimeout,
+            Timeout = labeler.WriteTimeout,
             Opposite = UnlabelAccounts,
             Undo = (arguments, _) => Proposal.CreateCall(UnlabelAccounts, arguments),
         };
@@ -61,7 +61,7 @@ internal sealed class ReputationTools(AgentLabeler labeler, ReputationQueries re
         {
             Effect = ToolEffect.Reversible,
             IsIdempotent = true,
-            Timeout = AgentLabeler.WriteTimeout,
+            Timeout = labeler.WriteTimeout,
             Undo = (arguments, _) => Proposal.CreateCall(LabelAccounts, arguments),
         };
     }

@@ -3,6 +3,7 @@ using Json.Schema;
 using Vivim.Actors.Workers;
 using Vivim.Agents.Accounts;
 using Vivim.Agents.Tools;
+using Vivim.Chain.Queries;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
@@ -82,12 +83,12 @@ internal sealed class SocialTool(
     }
 
     /// <summary>Describes this tool to the agents' runtime, which then runs it by a given function.</summary>
-    public Tool Bind(Func<JsonElement, string, CancellationToken, Task<string>> runAs) =>
+    public Tool Bind(IChain chain, Func<JsonElement, string, CancellationToken, Task<string>> runAs) =>
         new(name, description, arguments, runAs)
         {
             Effect = Effect,
             IsIdempotent = true,
-            Timeout = ActTimeout,
+            Timeout = Effect == ToolEffect.None ? ActTimeout : ActTimeout + (2 * chain.FinalityTimeout),
             MaxJsonBytes = MaxJsonBytes,
             Undo = Undo,
         };

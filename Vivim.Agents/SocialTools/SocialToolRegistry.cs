@@ -47,7 +47,11 @@ internal sealed class SocialToolRegistry
 
     /// <summary>Creates the tools with which an agent reads and acts under its own DID.</summary>
     public IEnumerable<Tool> Bind(AgentContext agent) =>
-        All.Select(tool => tool.Bind((arguments, key, cancellation) => RunAs(agent, tool, arguments, key, cancellation)));
+        All.Select(tool => Bind(tool, (arguments, key, cancellation) => RunAs(agent, tool, arguments, key, cancellation)));
+
+    /// <inheritdoc cref="SocialTool.Bind"/>
+    public Tool Bind(SocialTool tool, Func<JsonElement, string, CancellationToken, Task<string>> runAs) =>
+        tool.Bind(chain, runAs);
 
     private async Task<string> RunAs(
         AgentContext agent, SocialTool tool, JsonElement json, string key, CancellationToken cancellation)

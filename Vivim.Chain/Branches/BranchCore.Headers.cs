@@ -37,7 +37,7 @@ public sealed partial class BranchCore
         }
 
         peer.Request = null;
-        var shownBefore = (peer.Scan?.Reached ?? peer.Best?.Checkpoint)?.TotalWork ?? 0;
+        var shownBefore = peer.ShownWork;
         var reason = Walk(peer, start, headers, out var reached);
         if (peer.IgnoredUntilTick > ticks) return reason;
 
@@ -92,8 +92,13 @@ public sealed partial class BranchCore
         }
 
         peer.Scan = fork is not null || reached.Height < tree.Root.Height ? new HeaderScan(reached, fork) : null;
-        if (fork is not null && reached.TotalWork > tree.Best.Checkpoint.TotalWork) OpenConflict(fork, reached);
         if (aboveRoot.Count == 0) return reason;
+        if (tree.Find(reached.BlockId) is { } known)
+        {
+            peer.Best = known;
+            return reason;
+        }
+
         if (reached.TotalWork < tree.Best.Checkpoint.TotalWork) return reason ?? DropReason.LighterBranch;
 
         foreach (var (checkpoint, header) in aboveRoot) peer.Best = AddHeader(checkpoint, header);
@@ -114,8 +119,14 @@ public sealed partial class BranchCore
         return WorkRules.HasWork(header) ? DropReason.WrongBlock : DropReason.NoWork;
     }
 
-    private void OpenConflict(DeepFork fork, Checkpoint rival)
+    /// <summary>A node that is behind on its own branch catches up first, because that may be the heavier one.</summary>
+    private void OpenConflictIfOutweighed()
     {
+        if (head != tree.Best || peers.All.Any(peer => peer.Best?.Outweighs(tree.Best) is true)) return;
+        var heaviest = peers.All.Select(peer => peer.Scan).OfType<HeaderScan>().Where(scan => scan.Fork is not null)
+            .MaxBy(scan => scan.Reached.TotalWork);
+        if (heaviest is not (var rival, { } fork) || rival.TotalWork <= tree.Best.Checkpoint.TotalWork) return;
+
         var conflict = new FinalityConflict(fork.Common, fork.OwnFirst, fork.RivalFirst, tree.Best.Checkpoint, rival);
         Save(choices with { Stage = ConflictStage.Open, Conflict = conflict });
     }

@@ -97,9 +97,10 @@ public sealed partial class BranchCore
         if (peer.Served >= MaxServed) return DropReason.NoRoom;
         peer.Served++;
         // A block that this node has announced may have left the best branch since.
-        outputs.Add(request is WorkMessage.GetBodies { Wanted: [var first, ..] wanted } && FindBody(first) is not null
-            ? new BranchOutput.Send(peer.Id, BranchServer.Collect(wanted, FindBody))
-            : new BranchOutput.Serve(peer.Id, request));
+        var answer = request is WorkMessage.GetBodies { Wanted: [var first, ..] wanted } && FindBody(first) is not null
+            ? BranchServer.Collect(wanted, FindBody)
+            : null;
+        outputs.Add(new BranchOutput.Serve(peer.Id, request, answer));
         return null;
 
         Block? FindBody(BlockLocation location) => tree.Find(location.BlockId)?.Body?.Block;
@@ -110,6 +111,7 @@ public sealed partial class BranchCore
         var wanted = ((WorkMessage.GetBodies)request.Message).Wanted;
         if (blocks.Count == 0)
         {
+            Release(wanted);
             Miss(peer, request);
             return null;
         }
@@ -119,7 +121,7 @@ public sealed partial class BranchCore
         {
             peer.Request = null;
             peer.Misses = 0;
-            foreach (var location in wanted) tree.Find(location.BlockId)?.AskedUntilTick = 0;
+            Release(wanted);
         }
 
         foreach (var block in blocks)
@@ -141,6 +143,12 @@ public sealed partial class BranchCore
         return null;
     }
 
+    /// <summary>Lets other peers be asked for these bodies at once.</summary>
+    private void Release(IEnumerable<BlockLocation> wanted)
+    {
+        foreach (var location in wanted) tree.Find(location.BlockId)?.AskedUntilTick = 0;
+    }
+
     /// <summary>Bodies come before further headers, which keeps the tree small.</summary>
     private void Ask(BranchPeer peer)
     {
@@ -155,7 +163,8 @@ public sealed partial class BranchCore
     private WorkMessage.GetBodies? RequestBodies(BranchPeer peer)
     {
         if (peer.Best is not { } best || !best.Outweighs(tree.Best)) return null;
-        if (tree.Branch.Count(node => GetBody(node).Block.Transactions.Count > 0) > rules.Depth + MaxBodiesAhead) return null;
+        var waiting = tree.Branch.Count(node => GetBody(node).Block.Transactions.Count > 0);
+        if (waiting > rules.Depth + MaxBodiesAhead && !ShowsHeavierRival(peer)) return null;
         var missing = best.ListPath().SkipWhile(node => node.IsComplete).Take(WorkMessage.MaxBlocks)
             .Where(node => node.Body is null && node.AskedUntilTick <= ticks)
             .ToList();
@@ -170,7 +179,7 @@ public sealed partial class BranchCore
     }
 
     private bool ClaimsMore(BranchPeer peer) =>
-        peer.ClaimedWork > tree.Best.Checkpoint.TotalWork && peer.ClaimedWork > (peer.Best?.Checkpoint.TotalWork ?? 0);
+        peer.ClaimedWork > tree.Best.Checkpoint.TotalWork && peer.ClaimedWork > peer.ShownWork;
 
     /// <summary>The peer's last known headers, and then this node's blocks in growing steps, down to the genesis.</summary>
     private List<BlockLocation> BuildLocator(BranchPeer peer)

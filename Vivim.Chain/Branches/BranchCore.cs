@@ -24,6 +24,8 @@ public sealed partial class BranchCore
     /// <summary>How often <see cref="BranchInput.Tick"/> is to be fed.</summary>
     public static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(500);
 
+    private const int StartTicks = 60;
+
     private readonly BranchSettings settings;
     private readonly IChainReader chain;
     private readonly WorkRules rules;
@@ -91,6 +93,8 @@ public sealed partial class BranchCore
                 break;
             case BranchInput.Chosen chosen:
                 Save(chosen.Choices);
+                // A scan that has passed a newly rejected block would open the conflict again.
+                foreach (var peer in peers.All) peer.Scan = null;
                 break;
             case BranchInput.Tick:
                 OnTick();
@@ -115,6 +119,7 @@ public sealed partial class BranchCore
         }
 
         MoveHead();
+        if (!choices.IsStopped) OpenConflictIfOutweighed();
         if (choices.IsStopped) return;
         FinalizeNext();
         if (choices is { Stage: ConflictStage.Rebuilding, Conflict.Rival: var rival }
@@ -123,7 +128,7 @@ public sealed partial class BranchCore
             Save(choices.EndAdoption());
         }
 
-        foreach (var peer in peers.All) Ask(peer);
+        foreach (var peer in peers.ListByTrust()) Ask(peer);
     }
 
     /// <summary>The head never passes the headers whose roots can be verified, so the node passes on no wrong block.</summary>
@@ -152,10 +157,20 @@ public sealed partial class BranchCore
     {
         var isExecuting = tree.Root.Height > tip.Height;
         if (isExecuting || tree.Branch.Count <= rules.Depth) return;
+        // A node that catches up must not make a lighter branch final only because that has come first.
+        if (peers.All.Any(peer => ShowsHeavierRival(peer) || IsAwaitedAtStart(peer))) return;
         tree.Advance();
         var proof = new Finality.Buried([.. tree.Branch.Take(rules.Depth).Select(GetHeader)]);
         outputs.Add(new BranchOutput.Finalized(GetBody(tree.Root).Block, proof));
     }
+
+    /// <summary>Whether a peer's headers outweigh the best branch, and lack its first block.</summary>
+    private bool ShowsHeavierRival(BranchPeer peer) =>
+        peer.Best is { } best && best.Outweighs(tree.Best) && tree.Branch.Count > 0 && best.ListPath()[0] != tree.Branch[0];
+
+    /// <summary>A claim costs nothing, so it holds finality up only in the node's first half minute.</summary>
+    private bool IsAwaitedAtStart(BranchPeer peer) =>
+        ticks < StartTicks && peer is { Best: null, Misses: 0, Request: not null } && ClaimsMore(peer);
 
     private void OnTip(ChainTip reached)
     {

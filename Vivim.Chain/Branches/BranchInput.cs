@@ -50,8 +50,9 @@ public abstract record BranchOutput
     /// <summary>Send to one peer, or to <see cref="PeerId.Everybody"/>.</summary>
     public sealed record Send(PeerId To, WorkMessage Message) : BranchOutput;
 
-    /// <summary>Answer a request with <see cref="BranchServer.Answer"/>, which reads stored blocks.</summary>
-    public sealed record Serve(PeerId To, WorkMessage Request) : BranchOutput;
+    /// <summary>Answer a request, which may take long.</summary>
+    /// <param name="Answer">Null if <see cref="BranchServer.Answer"/> must read it from the stored blocks.</param>
+    public sealed record Serve(PeerId To, WorkMessage Request, WorkMessage? Answer) : BranchOutput;
 
     /// <summary>The head is a descendant of the last one.</summary>
     public sealed record Extended(Checkpoint Head) : BranchOutput;

@@ -25,6 +25,9 @@ internal sealed class BranchPeer(PeerId id)
     /// <summary>How far its headers below the tree's root are verified, or null.</summary>
     public HeaderScan? Scan { get; set; }
 
+    /// <summary>The total work that its headers have shown.</summary>
+    public BigInteger ShownWork => (Scan?.Reached ?? Best?.Checkpoint)?.TotalWork ?? 0;
+
     /// <summary>Its one open request, or null.</summary>
     public BranchRequest? Request { get; set; }
 
@@ -32,6 +35,9 @@ internal sealed class BranchPeer(PeerId id)
     public int Misses { get; set; }
 
     public int HeardAtTick { get; set; }
+
+    /// <summary>Since this tick, it has been known and not ignored.</summary>
+    public int TrustedSinceTick { get; set; }
 
     /// <summary>It is asked nothing before this tick.</summary>
     public int RestsUntilTick { get; set; }
@@ -47,6 +53,7 @@ internal sealed class BranchPeer(PeerId id)
     {
         IgnoredUntilTick = untilTick;
         RestsUntilTick = untilTick;
+        TrustedSinceTick = untilTick;
         Best = null;
         Scan = null;
         Request = null;
@@ -73,6 +80,10 @@ internal sealed class BranchPeers
 
     public static bool IsSilent(BranchPeer peer, int tick) => tick - peer.HeardAtTick >= SilentTicks;
 
+    /// <summary>The order in which peers are asked, so that a crowd of new strangers cannot take every request.</summary>
+    public List<BranchPeer> ListByTrust() =>
+        [.. All.OrderBy(peer => peer.IsStranger).ThenBy(peer => peer.Misses).ThenBy(peer => peer.TrustedSinceTick)];
+
     public BranchPeer GetOrAdd(PeerId id, bool isStranger, int tick)
     {
         if (!peers.TryGetValue(id.Value, out var peer))
@@ -82,7 +93,7 @@ internal sealed class BranchPeers
                 peers.Remove(oldest.Id.Value);
             }
 
-            peer = new BranchPeer(id) { HeardAtTick = tick };
+            peer = new BranchPeer(id) { HeardAtTick = tick, TrustedSinceTick = tick };
             peers[id.Value] = peer;
         }
 

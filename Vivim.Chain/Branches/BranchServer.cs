@@ -30,7 +30,7 @@ public static class BranchServer
     {
         var blocks = new List<Block>();
         var size = 0L;
-        foreach (var location in wanted)
+        foreach (var location in wanted.Distinct())
         {
             if (find(location) is not { } block) break;
             size += block.Transactions.Sum(envelope => (long)envelope.Size);

@@ -70,6 +70,15 @@ internal sealed class AbandonedChain(NodeFolder folder)
 
     public void Delete() => SqliteDatabase.Delete(path);
 
+    /// <summary>Leaves the file to the operator, under a name that the node never reads. Returns its path.</summary>
+    public string Archive()
+    {
+        var archive = folder.PathOf($"abandoned-chain-{File.GetLastWriteTimeUtc(path):yyyyMMdd-HHmmss}.db");
+        File.Move(path, archive, overwrite: true);
+        DurableFile.SyncFolder(folder.FullPath);
+        return archive;
+    }
+
     private Block ReadBlock(SqliteChainStore former, ulong height) =>
         Block.FromBytes((former.Read(height) ?? throw new InvalidDataException($"{path} lacks block {height}")).Block);
 }

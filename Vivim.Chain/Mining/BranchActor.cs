@@ -44,6 +44,9 @@ internal sealed class BranchActor : ReceiveActor, IWithTimers, IWithUnboundedSta
     /// <summary>A node that lacks no more final blocks than this counts as level with its peers.</summary>
     private const ulong LevelHeights = 3;
 
+    /// <summary>A correct peer has one open request, but its next may come before the last is noted as served.</summary>
+    private const int MaxServedAtOnce = 2;
+
     private static readonly TimeSpan HandleTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan ClockWarningInterval = TimeSpan.FromMinutes(1);
 
@@ -56,7 +59,7 @@ internal sealed class BranchActor : ReceiveActor, IWithTimers, IWithUnboundedSta
     /// <summary>Outsiders take turns at reading blocks, so that together they use one processor at most.</summary>
     private readonly CallerTurns reads = new(atOnce: 1);
 
-    private readonly HashSet<PeerId> beingServed = [];
+    private readonly List<PeerId> beingServed = [];
     private BranchCore core = null!;
     private long? clockWarnedAt;
 
@@ -173,10 +176,10 @@ internal sealed class BranchActor : ReceiveActor, IWithTimers, IWithUnboundedSta
                 settings.Peers.Send(send.To, send.Message);
                 break;
             case BranchOutput.Serve serve:
-                Serve(serve.To, serve.Request);
+                Serve(serve);
                 break;
             case BranchOutput.Finalized finalized:
-                settings.Ledger.Tell(new CommitBlock(finalized.Block, finalized.Proof), ActorRefs.NoSender);
+                settings.Ledger.Tell(new CommitBlock(finalized.Block, finalized.Proof), ActorRefs.Nobody);
                 break;
             case BranchOutput.Reorged reorged:
                 log.Info(
@@ -209,28 +212,33 @@ internal sealed class BranchActor : ReceiveActor, IWithTimers, IWithUnboundedSta
             Context.System.NameOf(peer));
     }
 
-    /// <summary>A peer has one request under way at a time, and all strangers share one turn.</summary>
-    private void Serve(PeerId to, WorkMessage request)
+    /// <summary>Reads and encodes the answer on another thread. All strangers share one turn.</summary>
+    private void Serve(BranchOutput.Serve serve)
     {
-        if (!beingServed.Add(to)) return;
+        var to = serve.To;
+        if (beingServed.Count(peer => peer == to) >= MaxServedAtOnce) return;
+        beingServed.Add(to);
         var view = settings.Heads.Current;
         var caller = settings.Peers.IsStranger(to) ? "" : to.Value;
-        var served = to.IsMember ? Load() : reads.Run(caller, Load, CancellationToken.None);
-        served.PipeTo(Self, failure: e => new Served(to, Answer: null, e));
+        var served = to.IsMember ? Send() : reads.Run(caller, Send, CancellationToken.None);
+        served.PipeTo(Self, failure: e => new Served(to, e));
 
-        Task<Served> Load() => Task.Run(() => new Served(to, BranchServer.Answer(request, view, settings.Chain), Failure: null));
+        Task<Served> Send() => Task.Run(() =>
+        {
+            settings.Peers.Send(to, serve.Answer ?? BranchServer.Answer(serve.Request, view, settings.Chain));
+            return new Served(to, Failure: null);
+        });
     }
 
     private void OnServed(Served served)
     {
         beingServed.Remove(served.Peer);
-        if (served.Answer is { } answer) settings.Peers.Send(served.Peer, answer);
-        else log.Warning(served.Failure, "blocks cannot be read for a peer");
+        if (served.Failure is { } failure) log.Warning(failure, "blocks cannot be read for a peer");
     }
 
     private sealed record Tick : INoSerializationVerificationNeeded;
 
     private sealed record Received(PeerId From, WorkMessage Message) : INoSerializationVerificationNeeded;
 
-    private sealed record Served(PeerId Peer, WorkMessage? Answer, Exception? Failure) : INoSerializationVerificationNeeded;
+    private sealed record Served(PeerId Peer, Exception? Failure) : INoSerializationVerificationNeeded;
 }

@@ -25,7 +25,7 @@ internal sealed class TransactionReturn(Submissions submissions, HeadSignal head
 
     /// <summary>
     /// Returns those of an abandoned chain in rounds, because a follow is refused until its sender's registration is
-    /// final again. Deletes that chain when no round can bring any more. It never fails.
+    /// final again. Deletes that chain only if all of them have returned. It never fails.
     /// </summary>
     public Task AfterAdoption(AbandonedChain abandoned, IChainReader present) => Run(async () =>
     {
@@ -39,7 +39,8 @@ internal sealed class TransactionReturn(Submissions submissions, HeadSignal head
                     "of the abandoned branch's transactions, {Committed} are on the chain, and {Refused} no longer fit it",
                     round.Committed,
                     round.Refused);
-                abandoned.Delete();
+                if (round.Refused == 0) abandoned.Delete();
+                else log.LogWarning("the abandoned blocks stay in {Path}, until you delete it", abandoned.Archive());
                 return;
             }
 

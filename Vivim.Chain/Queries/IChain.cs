@@ -11,6 +11,9 @@ public interface IChain
     /// <summary>What the chain has started from.</summary>
     GenesisFile Genesis { get; }
 
+    /// <summary>What a wait for a commit must allow in addition on a mined chain. Zero on any other.</summary>
+    TimeSpan FinalityTimeout => Genesis.Work?.FinalityTimeout ?? TimeSpan.Zero;
+
     /// <summary>Identities and their accounts.</summary>
     IdentityQueries Identities { get; }
 

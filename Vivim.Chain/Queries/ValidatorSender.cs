@@ -41,12 +41,13 @@ public sealed class ValidatorSender(string caller, IChain chain, IValidatorKeys 
         var nonces = await chain.Sending.Nonces(caller, sender, cancellation);
         if (nonces.Height != tip.Height || nonces.NextFreeNonce != nonces.NextNonce) return false;
 
+        var lifetime = ExpiryHeights + (chain.Genesis.Work?.FinalityDepth ?? 0);
         var body = new Protocol.V1.TransactionBody(action)
         {
             ChainId = tip.ChainId,
             Sender = sender.ToString(),
             Nonce = nonces.NextNonce,
-            ExpiryHeight = tip.Height + Math.Min(ExpiryHeights, tip.System.Parameters.MaxExpiryAhead),
+            ExpiryHeight = tip.Height + Math.Min(lifetime, tip.System.Parameters.MaxExpiryAhead),
         };
         var outcomes = await chain.Submissions.Submit(
             caller, [keys.Sign(validator, body)], trace: "", cancellation);

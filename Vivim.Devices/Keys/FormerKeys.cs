@@ -39,7 +39,11 @@ internal static class FormerKeys
             await foreach (var added in events)
             {
                 var block = await client.GetBlockAsync(EventCursor.Parse(added.Cursor).Height, cancellation);
-                foreach (var transaction in Decode(Block.FromBytes(block.Block.Span)).Where(one => one.Sender == person))
+
+                // A mined block may hold transactions that were skipped, and have no receipt to prove.
+                var named = Decode(Block.FromBytes(block.Block.Span))
+                    .Where(one => one.Sender == person && one.Id.ToString() == added.TransactionId);
+                foreach (var transaction in named)
                 {
                     if (await ProveAdditionAsync(transaction) is { } standing) return standing;
                 }

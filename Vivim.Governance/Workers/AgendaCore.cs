@@ -40,7 +40,8 @@ internal static class AgendaCore
         var validators = tip.Validators;
         var active = ownKeys.Where(key => validators.IndexOf(key) >= 0).OrderBy(validators.IndexOf).ToList();
         var place = active.Count == 0 ? 0 : Math.Min(validators.IndexOf(active[0]), MaxPlaces);
-        var delayMs = place * BlocksPerPlace * (long)tip.System.Parameters.BlockIntervalMs;
+        var blocksPerPlace = BlocksPerPlace + (tip.Mined?.Rules.Depth ?? 0);
+        var delayMs = place * blocksPerPlace * (long)tip.System.Parameters.BlockIntervalMs;
 
         var steps = ProposalIndex.Read(state).Open
             .Select(open => new ProposalStep(open.Id, ProposalRecord.Require(state, open.Id).DueMs + delayMs))

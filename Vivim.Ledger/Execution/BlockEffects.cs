@@ -147,7 +147,7 @@ public sealed class BlockEffects
     public void Finish()
     {
         ActivateRulesRule.Finish(this);
-        WorkBook.Finish(this, tip.BlockId);
+        WorkBook.Finish(this, tip.BlockId, (ulong)(tip.Mined?.Rules.Depth ?? 0));
         if (HasTokens)
         {
             MinerReward.PaySubsidy(this);

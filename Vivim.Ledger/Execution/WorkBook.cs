@@ -62,11 +62,13 @@ public readonly record struct WorkBook(Hash256 Anchor, Hash256 FormerAnchor, uin
         transaction.Action is PaidRegistrationAction { Work: not null } ? this with { Count = Count + 1 } : this;
 
     /// <summary>Renews anchor and price for the next block, where that is due.</summary>
-    internal static void Finish(BlockEffects block, in Hash256 parentId)
+    /// <param name="finalityDepth">On a mined chain, work is so many heights older when it is executed.</param>
+    internal static void Finish(BlockEffects block, in Hash256 parentId, ulong finalityDepth)
     {
         if (block.Parameters.RegistrationWorkBits == 0) return;
         var (before, next) = (Read(block.State), block.Height + 1);
-        var book = next % AnchorHeights == 0 ? before with { Anchor = parentId, FormerAnchor = before.Anchor } : before;
+        var isDue = next % (AnchorHeights + finalityDepth) == 0;
+        var book = isDue ? before with { Anchor = parentId, FormerAnchor = before.Anchor } : before;
         if (next % block.Parameters.QuotaWindowHeights == 0) book = book with { Count = 0 };
         if (book != before) block.State.Set(StateKey.Work, book.ToBytes());
     }

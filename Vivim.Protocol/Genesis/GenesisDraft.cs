@@ -121,8 +121,17 @@ public sealed record GenesisDraft
         if (Engine == GenesisFile.BftEngine) return Work is null ? null : $"work needs the engine '{work}'";
         if (Engine != work) return $"engine must be '{GenesisFile.BftEngine}' or '{work}'";
         if (Work is null) return $"the engine '{work}' needs work, with a target";
-        return VotingPower == GenesisFile.ProofOfStake
-            ? Work.Validate()
-            : $"the engine '{work}' needs the votingPower '{GenesisFile.ProofOfStake}'";
+        if (VotingPower != GenesisFile.ProofOfStake)
+        {
+            return $"the engine '{work}' needs the votingPower '{GenesisFile.ProofOfStake}'";
+        }
+
+        if (Work.Validate() is { } problem) return problem;
+
+        // An expiry counts from the final height, and a new block lies the depth above that.
+        var minExpiry = 2 * (Work.FinalityDepth + 1);
+        return Parameters.MaxExpiryAhead < minExpiry
+            ? $"maxExpiryAhead must be at least {minExpiry} for this work.finalityDepth"
+            : null;
     }
 }

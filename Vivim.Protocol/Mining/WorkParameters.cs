@@ -34,6 +34,10 @@ public sealed record WorkParameters
     [JsonIgnore]
     public long MaxDriftMs => HalfLifeMs / 8;
 
+    /// <summary>How long to wait for a new transaction to become final. Blocks come at random, so it is thrice the mean.</summary>
+    [JsonIgnore]
+    public TimeSpan FinalityTimeout => TimeSpan.FromMilliseconds(3L * (FinalityDepth + 2) * IntervalMs);
+
     /// <summary>Returns null if every value is valid, otherwise a message that names the invalid value.</summary>
     public string? Validate()
     {

@@ -48,6 +48,11 @@ public sealed class ProvenFacts
     /// <exception cref="ProofException">The signers hold at most a third of the checkpoint's voting power.</exception>
     public void RequireSignersOf(ProvenFacts checkpoint)
     {
+        if (Checkpoint is not null || checkpoint.Checkpoint is not null)
+        {
+            throw new ProofException("a mined block has no signers: verify its proof from the checkpoint instead");
+        }
+
         if (SetSkip.IsVouchedFor(File.Certificate, validators, checkpoint.validators)) return;
         throw new ProofException(
             $"its signers hold at most a third of the voting power at the checkpoint's height {checkpoint.Header.Height}");

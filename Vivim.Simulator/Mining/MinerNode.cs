@@ -147,7 +147,8 @@ internal sealed class MinerNode
                 world.Send(index, send.To, send.Message);
                 break;
             case BranchOutput.Serve serve:
-                world.Send(index, serve.To, BranchServer.Answer(serve.Request, process.Core.View, Disk.Chain));
+                var answer = serve.Answer ?? BranchServer.Answer(serve.Request, process.Core.View, Disk.Chain);
+                world.Send(index, serve.To, answer);
                 break;
             case BranchOutput.Extended extended:
                 MoveHead(process, extended.Head, []);

@@ -46,9 +46,20 @@ public sealed class HeaderChainTests : IDisposable
         }
     }
 
+    [Fact]
+    public async Task Headers_from_the_future_are_refused()
+    {
+        var clock = new SetTime(DateTimeOffset.FromUnixTimeMilliseconds(Long.Blocks[4].Header.TimeMs).AddHours(-2));
+
+        var refusal = await Assert.ThrowsAsync<ProofException>(() => Open(clock).ReachAsync(10, default));
+
+        Assert.Equal("the header of height 6 is more than 2 hours ahead: check this device's clock", refusal.Message);
+    }
+
     public void Dispose() => folder.Delete(recursive: true);
 
-    private HeaderChain Open() => new(MinedChain.Rules, Read, new CheckpointFile(folder.FullName, MinedChain.Genesis.Hash));
+    private HeaderChain Open(TimeProvider? clock = null) => new(
+        MinedChain.Rules, Read, new CheckpointFile(folder.FullName, MinedChain.Genesis.Hash), clock ?? TimeProvider.System);
 
     private IAsyncEnumerable<BlockHeader> Read(ulong from, ulong to, CancellationToken cancellation)
     {

@@ -244,12 +244,50 @@ public sealed class BranchCoreTests
         node.Feed(new BranchInput.Chosen(BranchChoices.FromBytes(open.Keep()!.ToBytes())));
         rival.MineEmpty(5);
         node.SyncWith(own, peer: 1);
-        node.SyncWith(rival, peer: 3);
+        node.Receive(new WorkMessage.Headers([.. rival.Blocks.Select(block => block.Header)]), peer: 2);
 
         Assert.Equal(own.Head.BlockId, node.Head);
         Assert.Null(node.Core.View.Pause);
         Assert.Contains(node.Outputs, output => output is BranchOutput.Drop { Reason: DropReason.RejectedBranch });
         Assert.Empty(node.Blames);
+    }
+
+    [Fact]
+    public void A_node_that_catches_up_makes_nothing_final_while_headers_show_a_heavier_branch()
+    {
+        var lighter = MinedChain.Fork(0, "lighter", Depth + 2);
+        var heavier = new MinedChain();
+        heavier.Mine(Registration);
+        heavier.MineEmpty(Depth + 4);
+        node.Receive(heavier.Announcement, peer: 1);
+
+        node.SyncWith(lighter, peer: 2);
+        Assert.Equal(0UL, node.Chain.Ledger.Tip.Height);
+        node.Receive(new WorkMessage.Headers([.. heavier.Blocks.Select(block => block.Header)]), peer: 1);
+        Assert.Equal(0UL, node.Chain.Ledger.Tip.Height);
+        node.Receive(new WorkMessage.Bodies([heavier.Blocks[0]]), peer: 1);
+
+        Assert.Equal(heavier.Ledger.Tip.BlockId, node.Chain.Ledger.Tip.BlockId);
+        Assert.Equal(BranchChoices.None, node.Core.View.Choices);
+    }
+
+    [Fact]
+    public void A_node_that_is_behind_on_the_heaviest_branch_reports_no_conflict_with_a_lighter_one()
+    {
+        var own = MinedChain.Fork(2, "own", Depth + 1);
+        var rival = MinedChain.Fork(2, "rival", Depth + 2);
+        node.SyncWith(own, peer: 1);
+        var known = own.Blocks.Count;
+        var block = own.Mine(Registration);
+        own.MineEmpty(3);
+        node.Receive(own.Announcement, peer: 1);
+        node.Receive(new WorkMessage.Headers([.. own.Blocks.Skip(known).Select(one => one.Header)]), peer: 1);
+
+        node.SyncWith(rival, peer: 2);
+        node.Receive(new WorkMessage.Bodies([block]), peer: 1);
+
+        Assert.Equal(own.Head.BlockId, node.Head);
+        Assert.Equal(BranchChoices.None, node.Core.View.Choices);
     }
 
     [Fact]

@@ -41,7 +41,7 @@ public sealed class WorkFuzzTests(ITestOutputHelper output)
         Assert.Equal(bytes, message.ToBytes());
         var node = new BranchRig();
         node.Receive(claimed.Announcement);
-        foreach (var serve in node.Receive(message).OfType<BranchOutput.Serve>())
+        foreach (var serve in node.Receive(message).OfType<BranchOutput.Serve>().Where(serve => serve.Answer is null))
         {
             BranchServer.Answer(serve.Request, node.Core.View, node.Chain.Store);
         }

@@ -28,7 +28,9 @@ internal static class WorkBenchmark
     private const int People = 1_000;
     private const int WarmUpTransactions = 10_000;
 
-    /// <summary>Several times what the blocks within the finality depth hold, so that admission and execution overlap.</summary>
+    /// <summary>
+    /// Several times what the blocks within the finality depth hold, so that admission and execution overlap.
+    /// </summary>
     private const int Transactions = 200_000;
 
     private const int HeaderBytes = 270;

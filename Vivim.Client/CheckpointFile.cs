@@ -20,11 +20,17 @@ internal sealed class CheckpointFile(string folder, Hash256 genesis)
         try
         {
             var bytes = RegularFile.Read(Path, MaxBytes).AsSpan();
-            if (bytes.Length < Hash256.Size || Hash256.Of(bytes[..^Hash256.Size]) != new Hash256(bytes[^Hash256.Size..])) return [];
+            if (bytes.Length < Hash256.Size || Hash256.Of(bytes[..^Hash256.Size]) != new Hash256(bytes[^Hash256.Size..]))
+            {
+                return [];
+            }
+
             var reader = new CanonicalReader(bytes[..^Hash256.Size]);
             var checkpoints = new List<Checkpoint>();
             while (reader.Remaining > 0) checkpoints.Add(Checkpoint.Decode(ref reader));
-            return checkpoints.Index().All(one => one.Item.Height == (ulong)(one.Index + 1) * HeaderChain.Spacing) ? checkpoints : [];
+            return checkpoints.Index().All(one => one.Item.Height == (ulong)(one.Index + 1) * HeaderChain.Spacing)
+                ? checkpoints
+                : [];
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException or MalformedException)
         {

@@ -39,7 +39,8 @@ internal sealed class HeaderChain(
         var known = spaced.Count;
         try
         {
-            await foreach (var header in read(reached.Height + 1, above?.Height ?? height, cancellationToken).ConfigureAwait(false))
+            var headers = read(reached.Height + 1, above?.Height ?? height, cancellationToken);
+            await foreach (var header in headers.ConfigureAwait(false))
             {
                 if (header.Parent != reached.BlockId && reached.Height > 0) throw Diverged(reached);
                 if (!rules.TryExtend(reached, header, out var next, out var problem)) throw new ProofException(problem);
@@ -87,5 +88,6 @@ internal sealed class HeaderChain(
 
     private ProofException Diverged(Checkpoint known) => new(
         $"the node's chain lacks block {known.BlockId} of height {known.Height}, which this client has verified: "
-        + $"ask another node. If the operators have adopted another branch, {(file is null ? "connect again" : $"delete {file.Path}")}");
+        + "ask another node. If the operators have adopted another branch, "
+        + (file is null ? "connect again" : $"delete {file.Path}"));
 }

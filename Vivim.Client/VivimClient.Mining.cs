@@ -24,7 +24,8 @@ public sealed partial class VivimClient
     public string? CheckpointFolder { get; set; }
 
     /// <summary>Resolves a node's finality conflict with an operator's key.</summary>
-    public MiningOperator OperateMining(SigningKey key) => new(new TokenCalls(this, key, time), new V1.Mining.MiningClient(channel));
+    public MiningOperator OperateMining(SigningKey key) =>
+        new(new TokenCalls(this, key, time), new V1.Mining.MiningClient(channel));
 
     /// <summary>
     /// Streams a mined chain's present head, and then each new head and final block. It goes on after a broken connection,
@@ -37,11 +38,17 @@ public sealed partial class VivimClient
         await GetStatusAsync(cancellationToken).ConfigureAwait(false);
         var mining = new V1.Mining.MiningClient(channel);
         var stream = ResumableStream.ReadAsync(
-            ct => ValueTask.FromResult(mining.WatchHeads(new(), cancellationToken: ct)), endless: true, Node, time, cancellationToken);
+            ct => ValueTask.FromResult(mining.WatchHeads(new(), cancellationToken: ct)),
+            endless: true,
+            Node,
+            time,
+            cancellationToken);
         await foreach (var move in stream.ConfigureAwait(false)) yield return move;
     }
 
-    /// <summary>Verifies a proof of this client's node. On a mined chain, it first verifies the headers up to the proof's.</summary>
+    /// <summary>
+    /// Verifies a proof of this client's node. On a mined chain, it first verifies the headers up to the proof's.
+    /// </summary>
     /// <exception cref="ProofException">The proof or a header is invalid.</exception>
     /// <exception cref="MalformedException">The bytes are not a proof file.</exception>
     public async Task<ProvenFacts> VerifyProofAsync(
@@ -49,16 +56,24 @@ public sealed partial class VivimClient
     {
         var file = ProofFile.FromBytes(proof.Span);
         if (genesis.Work is null || file.Work is null) return file.Verify(genesis);
-        var checkpoint = await GetHeaderChain(genesis).ReachAsync(file.Header.Height, cancellationToken).ConfigureAwait(false);
+        var checkpoint =
+            await GetHeaderChain(genesis).ReachAsync(file.Header.Height, cancellationToken).ConfigureAwait(false);
         return file.Verify(genesis, checkpoint);
     }
 
     /// <summary>Proves that a block is final. The proof's file can serve as a checkpoint for other proofs.</summary>
     /// <param name="height">0 for the last final block.</param>
     /// <exception cref="ProofException">The node's proof is invalid, or of another height.</exception>
-    public async Task<ProvenFacts> ProveBlockAsync(ulong height, GenesisFile genesis, CancellationToken cancellationToken = default)
+    public async Task<ProvenFacts> ProveBlockAsync(
+        ulong height, GenesisFile genesis, CancellationToken cancellationToken = default)
     {
-        var request = new V1.GetBlockRequest { Height = height, Prove = true, OmitLegacyReceipts = true, MinHeight = MinHeight };
+        var request = new V1.GetBlockRequest
+        {
+            Height = height,
+            Prove = true,
+            OmitLegacyReceipts = true,
+            MinHeight = MinHeight,
+        };
         var answer = await CallAsync(o => chain.GetBlockAsync(request, o), cancellationToken).ConfigureAwait(false);
         var facts = await VerifyProofAsync(answer.Proof.Memory, genesis, cancellationToken).ConfigureAwait(false);
         return height == 0 || facts.Header.Height == height

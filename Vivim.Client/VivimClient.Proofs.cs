@@ -133,7 +133,8 @@ public sealed partial class VivimClient
     /// <exception cref="ProofException">The node's proof is invalid, or older than <see cref="MinHeight"/>.</exception>
     public async Task<ProvenNeighbors> ProveFollowersAsync(Did did, GenesisFile genesis, CancellationToken cancellationToken = default)
     {
-        var (followers, state) = await ProvePagesAsync(PageAsync, follower => StateKey.Edge(follower, did), genesis, cancellationToken)
+        var (followers, state) = await ProvePagesAsync(
+            PageAsync, follower => StateKey.Edge(follower, did), genesis, cancellationToken)
             .ConfigureAwait(false);
         var total = Account(state, did).Followers;
         return followers.Count == total
@@ -155,7 +156,8 @@ public sealed partial class VivimClient
     {
         for (var attempt = 1; ; attempt++)
         {
-            var (followees, state) = await ProvePagesAsync(PageAsync, followee => StateKey.Edge(did, followee), genesis, cancellationToken)
+            var (followees, state) = await ProvePagesAsync(
+                PageAsync, followee => StateKey.Edge(did, followee), genesis, cancellationToken)
                 .ConfigureAwait(false);
             var total = Account(state, did).Following;
             if (followees.Count == total) return new ProvenNeighbors(did, [.. followees], state.Height);
@@ -173,7 +175,8 @@ public sealed partial class VivimClient
         }
     }
 
-    private async Task<ProvenFacts> VerifyAsync(ByteString proof, GenesisFile genesis, ulong minHeight, CancellationToken cancellationToken)
+    private async Task<ProvenFacts> VerifyAsync(
+        ByteString proof, GenesisFile genesis, ulong minHeight, CancellationToken cancellationToken)
     {
         var facts = await VerifyProofAsync(proof.Memory, genesis, cancellationToken).ConfigureAwait(false);
         return facts.Height >= minHeight ? facts : throw new ProofException($"the proof is of height {facts.Height}, below {minHeight}");

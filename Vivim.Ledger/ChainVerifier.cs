@@ -79,7 +79,8 @@ public sealed class ChainVerifier
     /// The block does not extend the chain, or its certificate is invalid. Nothing has changed.
     /// </exception>
     /// <exception cref="RulesVersionUnknownException">This program lacks the rules of its height.</exception>
-    public ExecutionResult Add(Block block, CommitCertificate certificate) => Add(block, certificate.ToBytes(), static _ => { });
+    public ExecutionResult Add(Block block, CommitCertificate certificate) =>
+        Add(block, certificate.ToBytes(), static _ => { });
 
     private ExecutionResult Add(Block block, byte[] seal, Action<ExecutionResult> compare)
     {

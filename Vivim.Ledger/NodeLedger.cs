@@ -91,7 +91,9 @@ public sealed class NodeLedger
             throw new LedgerMismatchException(
                 $"the state can be rebuilt up to height {state.Height}, the chain database ends at {newest}: "
                 + "remove the state and chain databases and let the node catch up from its peers");
-        Tip = last is null ? Engine.Start(ChainTip.Of(genesis, state.Root, state) with { NewestRules = newestRules }) : RestoreTip(last);
+        Tip = last is null
+            ? Engine.Start(ChainTip.Of(genesis, state.Root, state) with { NewestRules = newestRules })
+            : RestoreTip(last);
         RequireRules();
     }
 
@@ -227,7 +229,9 @@ public sealed class NodeLedger
             seal,
             StoredReceipts.Encode(result.Receipts),
             StoredEvents.Encode(result.Events));
-        var setChange = finality is Finality.Certified { Certificate: var certificate } ? FindSetChange(block.Header, certificate) : null;
+        var setChange = finality is Finality.Certified { Certificate: var certificate }
+            ? FindSetChange(block.Header, certificate)
+            : null;
         chain.Append(record, [.. transactions.Select(t => t.Id)], WriteSet.Encode(result.Changes), setChange);
         headPath = nextPath;
         if (setChange is not null) nextPath = SetChangePath.Extend(nextPath, setChange);

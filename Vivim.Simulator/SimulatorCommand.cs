@@ -140,7 +140,8 @@ internal sealed class SimulatorCommand
         var written = parsed.GetValue(plan) is { } text ? FaultPlan.Parse(text) : null;
         var count = parsed.GetValue(validators);
         if (count is < 1 or > 100) throw new FormatException($"--validators must be 1 to 100, not {count}");
-        var isForValidators = written is not null || parsed.GetValue(setChanges) || parsed.GetValue(governance) || parsed.GetValue(stake);
+        var isForValidators =
+            written is not null || parsed.GetValue(setChanges) || parsed.GetValue(governance) || parsed.GetValue(stake);
         if (parsed.GetValue(work) && isForValidators)
             throw new FormatException("--work does not go with --plan, --set-changes, --governance or --stake");
         return new RunSettings(

@@ -61,12 +61,15 @@ public sealed record BranchChoices(ConflictStage Stage, FinalityConflict? Confli
     /// </summary>
     public BranchChoices? Keep() => (Stage, Conflict) switch
     {
-        (ConflictStage.Open or ConflictStage.Kept, { } conflict) => Choose(ConflictStage.Kept, conflict.OwnFirst, conflict.RivalFirst),
+        (ConflictStage.Open or ConflictStage.Kept, { } conflict) =>
+            Choose(ConflictStage.Kept, conflict.OwnFirst, conflict.RivalFirst),
         (ConflictStage.Rebuilding, _) => EndAdoption(),
         _ => null,
     };
 
-    /// <summary>Lifts the rejection of the former branch, so that the operator is asked again if it becomes the heavier.</summary>
+    /// <summary>
+    /// Lifts the rejection of the former branch, so that the operator is asked again if it becomes the heavier.
+    /// </summary>
     public BranchChoices EndAdoption() =>
         this with { Stage = ConflictStage.Adopted, Rejected = Rejected.RemoveAll(id => id == Conflict?.OwnFirst) };
 

@@ -48,7 +48,9 @@ public sealed partial class BranchCore
         return reason;
     }
 
-    /// <summary>Finds the parent of an answer's first header: in the tree, in the peer's scan, or among the final blocks.</summary>
+    /// <summary>
+    /// Finds the parent of an answer's first header: in the tree, in the peer's scan, or among the final blocks.
+    /// </summary>
     private HeaderScan? FindStart(BranchPeer peer, BlockHeader first)
     {
         if (tree.Find(first.Parent) is { } node) return new HeaderScan(node.Checkpoint);
@@ -58,7 +60,9 @@ public sealed partial class BranchCore
         return parent.BlockId == first.Parent ? new HeaderScan(parent) : null;
     }
 
-    /// <summary>Verifies headers up to the first whose time is too far ahead. The peer's next announcement retries it.</summary>
+    /// <summary>
+    /// Verifies headers up to the first whose time is too far ahead. The peer's next announcement retries it.
+    /// </summary>
     /// <param name="reached">The last verified header.</param>
     private DropReason? Walk(BranchPeer peer, HeaderScan scan, IReadOnlyList<BlockHeader> headers, out Checkpoint reached)
     {

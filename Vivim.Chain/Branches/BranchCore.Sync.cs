@@ -37,7 +37,8 @@ public sealed partial class BranchCore
             .Max(best => Math.Max(tip.Height, GetFinalHeight(best.Height)));
 
     /// <summary>Whether a peer claims more work than it has shown so far.</summary>
-    public bool HasOpenClaim => !choices.IsStopped && peers.All.Any(peer => peer.IgnoredUntilTick <= ticks && ClaimsMore(peer));
+    public bool HasOpenClaim =>
+        !choices.IsStopped && peers.All.Any(peer => peer.IgnoredUntilTick <= ticks && ClaimsMore(peer));
 
     /// <summary>The final heights of the peers. An outsider's counts as far as its headers have shown it.</summary>
     public IEnumerable<KeyValuePair<PeerId, ulong>> PeerHeights => peers.All.Select(peer => KeyValuePair.Create(

@@ -131,7 +131,9 @@ public sealed partial class BranchCore
         foreach (var peer in peers.ListByTrust()) Ask(peer);
     }
 
-    /// <summary>The head never passes the headers whose roots can be verified, so the node passes on no wrong block.</summary>
+    /// <summary>
+    /// The head never passes the headers whose roots can be verified, so the node passes on no wrong block.
+    /// </summary>
     private void MoveHead()
     {
         var former = head;

@@ -52,7 +52,8 @@ public static class BranchServer
     private static Block? ReadBlock(BlockLocation wanted, BranchView view, IChainReader chain)
     {
         if (!IsOnChain(wanted, view, chain)) return null;
-        return view.At(wanted.Height)?.Block ?? (chain.Read(wanted.Height) is { } record ? Block.FromBytes(record.Block) : null);
+        if (view.At(wanted.Height) is { } unfinalised) return unfinalised.Block;
+        return chain.Read(wanted.Height) is { } record ? Block.FromBytes(record.Block) : null;
     }
 
     private static bool IsOnChain(BlockLocation location, BranchView view, IChainReader chain) =>

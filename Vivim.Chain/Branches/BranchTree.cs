@@ -4,7 +4,9 @@ using Vivim.Protocol.Mining;
 
 namespace Vivim.Chain.Branches;
 
-/// <summary>The blocks that are not final yet, as a tree on the last final one. It is bounded, and knows the heaviest.</summary>
+/// <summary>
+/// The blocks that are not final yet, as a tree on the last final one. It is bounded, and knows the heaviest.
+/// </summary>
 internal sealed class BranchTree
 {
     public const int MaxBranches = 64;

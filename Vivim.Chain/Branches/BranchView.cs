@@ -46,7 +46,9 @@ public sealed record BranchView(ChainTip Tip, IReadOnlyList<BranchBlock> Blocks)
     /// <summary>The first block that has a transaction, or null.</summary>
     public BranchBlock? FindBlockOf(Hash256 id) => Blocks.FirstOrDefault(block => block.Find(id) is not null);
 
-    /// <summary>Whether a block has this very envelope. A copy with a wrong signature must not keep the real one out.</summary>
+    /// <summary>
+    /// Whether a block has this very envelope. A copy with a wrong signature must not keep the real one out.
+    /// </summary>
     public bool Holds(in Hash256 id, TransactionEnvelope envelope)
     {
         for (var i = 0; i < Blocks.Count; i++)

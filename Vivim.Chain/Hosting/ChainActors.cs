@@ -22,7 +22,9 @@ namespace Vivim.Chain.Hosting;
 /// <summary>The chain's actors that run on every node, and the signals that notify queries of commits.</summary>
 internal sealed class ChainActors
 {
-    /// <summary>Every mined block changes the same two keys. Without these flushes, a start would replay all of them.</summary>
+    /// <summary>
+    /// Every mined block changes the same two keys. Without these flushes, a start would replay all of them.
+    /// </summary>
     private const ulong MinedFlushHeights = 1_000;
 
     private readonly UpgradeWatch upgrades;
@@ -113,7 +115,8 @@ internal sealed class ChainActors
 
     /// <summary>Blocks are mined at random. A pause of twenty intervals has a chance of two in a billion.</summary>
     private TimeSpan LongestPause =>
-        TimeSpan.FromMilliseconds(tip.Mined is { } mined ? 20L * mined.Rules.Parameters.IntervalMs : Parameters.EmptyBlockIntervalMs);
+        TimeSpan.FromMilliseconds(
+            tip.Mined is { } mined ? 20L * mined.Rules.Parameters.IntervalMs : Parameters.EmptyBlockIntervalMs);
 
     /// <summary>The ledger executes blocks and answers reads.</summary>
     private static Probe LedgerProbe(IActorRef ledger) => new("ledger", "the ledger does not answer", async cancellation =>

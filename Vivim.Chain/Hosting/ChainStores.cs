@@ -64,7 +64,11 @@ internal sealed record ChainStores(Network Network, ISignerStore Signers, NodeLe
     /// <exception cref="StartException">The settings do not go with that genesis.</exception>
     public static void CreateNetwork(ChainSettings settings, ISignerStore signers, TimeProvider clock)
     {
-        if (settings.Genesis.Work is null) SettingsRules.Check(settings, settings.Genesis.Parameters, "vivim.genesis.empty-block-interval");
+        if (settings.Genesis.Work is null)
+        {
+            SettingsRules.Check(settings, settings.Genesis.Parameters, "vivim.genesis.empty-block-interval");
+        }
+
         else SettingsRules.CheckMined(settings);
         new NetworkFolder(settings.Network).Create(settings.Genesis, signers, clock);
     }

@@ -21,7 +21,8 @@ internal static class GenesisOverrides
         reader.RequireTogether(
             PowerKey, TokensKey, power == "authority" || settings.Governance is not null, $"{power} needs tokens");
         var work = ReadWork(reader);
-        reader.RequireTogether(EngineKey, TokensKey, work is null || settings.Governance is not null, "miners are paid in tokens");
+        reader.RequireTogether(
+            EngineKey, TokensKey, work is null || settings.Governance is not null, "miners are paid in tokens");
         reader.RequireTogether(
             EngineKey, PowerKey, work is null || power != "reputation", "the validators of a mined chain vote by their stake");
         var assignments = reader.List(ParametersKey);

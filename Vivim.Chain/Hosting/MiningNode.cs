@@ -26,7 +26,12 @@ internal sealed class MiningNode
 
     /// <summary>Starts to follow the heaviest branch.</summary>
     public MiningNode(
-        PartContext node, ChainSettings settings, ChainStores stores, SqliteBranchStore store, IActorRef ledger, KnownHeights known)
+        PartContext node,
+        ChainSettings settings,
+        ChainStores stores,
+        SqliteBranchStore store,
+        IActorRef ledger,
+        KnownHeights known)
     {
         this.node = node;
         this.settings = settings;
@@ -75,7 +80,8 @@ internal sealed class MiningNode
         if (settings.Mining.Duty == 0) return;
 
         var network = stores.Network;
-        var rewardKey = settings.Mining.RewardKey ?? network.Validators.Values.FirstOrDefault()?.PublicKey ?? network.Operator.Key;
+        var rewardKey =
+            settings.Mining.RewardKey ?? network.Validators.Values.FirstOrDefault()?.PublicKey ?? network.Operator.Key;
         var mining = new MinerSettings(Heads, Branches, pool, network.Genesis.Parameters, rewardKey, settings.Mining.Duty)
         {
             ReapDeadline = settings.ReapDeadline,

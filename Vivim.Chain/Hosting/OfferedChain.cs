@@ -29,7 +29,10 @@ internal sealed class OfferedChain : IChain
             GetTip = () => actors.Tip,
         };
         Heads = actors.Mining is { } mining ? new HeadQueries(mining.Heads, mining.Branches, stores.Scanned, scans) : null;
-        Transactions = new TransactionQuery(stores.Reader, pool, actors.Waits, actors.Heights, node.Clock) { Heads = actors.Mining?.Heads };
+        Transactions = new TransactionQuery(stores.Reader, pool, actors.Waits, actors.Heights, node.Clock)
+        {
+            Heads = actors.Mining?.Heads,
+        };
         Events = new EventQuery(stores.Scanned, scans, actors.Heights, actors.Known, node.Clock);
         Status = new StatusQuery(actors.Ledger, actors.Sync, actors.Pool, stores.Reader, node.Clock);
         Sending = new SenderQueries(state, Blocks, actors.Pool, node.Clock);

@@ -106,7 +106,8 @@ public sealed class LedgerActor : ReceiveActor
     private void LogCommit(int transactions)
     {
         const string text = "committed height {Height}: {Transactions} transactions, state root {StateRoot}";
-        if (ledger.Tip.Mined is not null && transactions == 0) log.Debug(text, ledger.Tip.Height, transactions, ledger.Tip.StateRoot);
+        var isRoutine = ledger.Tip.Mined is not null && transactions == 0;
+        if (isRoutine) log.Debug(text, ledger.Tip.Height, transactions, ledger.Tip.StateRoot);
         else log.Info(text, ledger.Tip.Height, transactions, ledger.Tip.StateRoot);
     }
 
@@ -197,7 +198,8 @@ public sealed class LedgerActor : ReceiveActor
         if (receipts.Count < block.Transactions.Count)
         {
             // A mined block may have transactions that were skipped, and those use no nonce.
-            executed = executed.IntersectBy(receipts.Select(one => one.TransactionId), envelope => envelope.IdOn(block.Header.ChainId));
+            executed = executed.IntersectBy(
+                receipts.Select(one => one.TransactionId), envelope => envelope.IdOn(block.Header.ChainId));
         }
 
         var next = new Dictionary<Did, ulong>();

@@ -59,7 +59,8 @@ internal sealed class ConsensusInstruments
     {
         // A mined block is as old as the finality depth when it is committed.
         var timeMs = seen.Tip.Mined?.Successors is [.., var head] ? head.TimeMs : seen.Tip.TimeMs;
-        var (dated, held) = (clock.GetUtcNow() - DateTimeOffset.FromUnixTimeMilliseconds(timeMs), clock.GetElapsedTime(seen.At));
+        var dated = clock.GetUtcNow() - DateTimeOffset.FromUnixTimeMilliseconds(timeMs);
+        var held = clock.GetElapsedTime(seen.At);
         return dated > held ? dated : held;
     }
 

@@ -17,7 +17,8 @@ internal sealed record BlockTemplate(Hash256 Parent, IReadOnlyList<TransactionEn
 
     /// <summary>Asks all partitions for what the branch lacks. One that does not answer in time is left out.</summary>
     /// <param name="genesis">Its limits bound a block, whatever proposals have made of them since.</param>
-    public static async Task<BlockTemplate> Collect(IActorRef pool, BranchView view, ChainParameters genesis, TimeSpan timeout)
+    public static async Task<BlockTemplate> Collect(
+        IActorRef pool, BranchView view, ChainParameters genesis, TimeSpan timeout)
     {
         var current = view.Tip.System.Parameters;
         var maxCount = (int)Math.Min(current.MaxBlockTransactions, genesis.MaxBlockTransactions);

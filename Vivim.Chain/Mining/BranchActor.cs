@@ -125,7 +125,10 @@ internal sealed class BranchActor : ReceiveActor, IWithTimers, IWithUnboundedSta
         var height = settings.Heads.Current.Tip.Height;
         var network = core.NetworkHeight;
         TimeSpan? remaining = network <= height + LevelHeights ? TimeSpan.Zero : null;
-        return new SyncProgress(height, network, core.CountPeers(), remaining, IsCutOff: false) { HasOpenClaim = core.HasOpenClaim };
+        return new SyncProgress(height, network, core.CountPeers(), remaining, IsCutOff: false)
+        {
+            HasOpenClaim = core.HasOpenClaim,
+        };
     }
 
     private void Resolve(ResolveConflict request)

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Event;
 using Vivim.Chain.Branches;
 using Vivim.Chain.Pool;
+using Vivim.Protocol;
 using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Keys;
@@ -37,6 +38,7 @@ internal sealed class Miner : ReceiveActor, IWithTimers
     private static readonly TimeSpan StepInterval = TimeSpan.FromMilliseconds(40);
     private static readonly TimeSpan MaxSlice = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan RefreshInterval = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan StoreTimeout = TimeSpan.FromSeconds(2);
 
     /// <summary>The miner makes up for a pause of this length, such as the execution of a block.</summary>
     private static readonly TimeSpan MaxPause = TimeSpan.FromMilliseconds(500);
@@ -49,6 +51,8 @@ internal sealed class Miner : ReceiveActor, IWithTimers
     private bool isCollecting;
     private TimeSpan credit;
     private long creditedAt;
+    private Hash256? solvedParent;
+    private long solvedAt;
 
     public Miner(MinerSettings settings)
     {
@@ -87,6 +91,9 @@ internal sealed class Miner : ReceiveActor, IWithTimers
     private bool TryMine(BranchView view)
     {
         if (view.Pause is not null || view.Mined.FindRoots(view.Head.Height + 1) is not { } roots) return false;
+
+        // Until its last block is stored, the miner could only compete with itself.
+        if (solvedParent == view.Head.BlockId && clock.GetElapsedTime(solvedAt) < StoreTimeout) return false;
         var current = template?.Parent == view.Head.BlockId ? template : null;
         if (!isCollecting && (current is null || clock.GetElapsedTime(collectedAt) >= RefreshInterval))
         {
@@ -121,6 +128,8 @@ internal sealed class Miner : ReceiveActor, IWithTimers
     private void Submit(Block block)
     {
         template = null;
+        solvedParent = block.Header.Parent;
+        solvedAt = clock.GetTimestamp();
         settings.Instruments.Blocks.Add(1);
         log.Debug("mined block {Height} with {Transactions} transactions", block.Header.Height, block.Transactions.Count);
         settings.Branches.Tell(new BlockMined(block));

@@ -90,7 +90,9 @@ internal sealed class TransactionReturn(Submissions submissions, HeadSignal head
     {
         public int Committed { get; private set; }
 
-        /// <summary>Those that are pending, or that the pool has no room for yet. Each ends when it expires, at the latest.</summary>
+        /// <summary>
+        /// Those that are pending, or that the pool has no room for yet. Each ends when it expires, at the latest.
+        /// </summary>
         public int Waiting { get; private set; }
 
         public int Refused { get; private set; }

@@ -15,18 +15,25 @@ public sealed partial class PoolCore
     /// What the next block could include: durable, and nonces without gaps. The highest fees get up to half of it, and
     /// then senders take turns.
     /// </summary>
-    /// <param name="branch">On a mined chain, the blocks before that one. Their transactions wait here until they are final.</param>
+    /// <param name="branch">
+    /// On a mined chain, the blocks before that one. Their transactions wait here until they are final.
+    /// </param>
     public IReadOnlyList<TransactionEnvelope> Reap(int maxTransactions, long maxBytes, BranchView? branch = null)
     {
         var reaped = new List<TransactionEnvelope>();
-        var working = turns.Where(queue => queue.HasWork).Select(queue => new Turn(queue, CountMined(queue, branch))).ToList();
+        var working =
+            turns.Where(queue => queue.HasWork).Select(queue => new Turn(queue, CountMined(queue, branch))).ToList();
         var registrationsLeft = tip.RegistrationsLeft - working.Sum(CountMinedRegistrations);
         var height = branch is null ? tip.NextHeight : branch.Head.Height + 1;
         var blocked = new HashSet<Did>();
         foreach (var transaction in ListCandidates(working, maxTransactions, maxBytes))
         {
             var isRegistration = transaction.Action is RegisterIdentityAction;
-            if ((isRegistration && registrationsLeft <= 0) || transaction.ExpiryHeight < height) blocked.Add(transaction.Sender);
+            if ((isRegistration && registrationsLeft <= 0) || transaction.ExpiryHeight < height)
+            {
+                blocked.Add(transaction.Sender);
+            }
+
             if (blocked.Contains(transaction.Sender)) continue;
 
             var envelope = transaction.Envelope;

@@ -60,7 +60,9 @@ public sealed record SubmitOutcomes(IReadOnlyList<SubmitOutcome> Outcomes);
 /// <summary>Give what a next block could include; answered by <see cref="Reaped"/>. Nothing is removed by it.</summary>
 public sealed record Reap(int Partition, int MaxTransactions, long MaxBytes) : IPoolMessage
 {
-    /// <summary>For a miner, the block that it builds on. A partition whose node has another head answers with nothing.</summary>
+    /// <summary>
+    /// For a miner, the block that it builds on. A partition whose node has another head answers with nothing.
+    /// </summary>
     public Hash256? Head { get; init; }
 }
 

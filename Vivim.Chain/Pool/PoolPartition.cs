@@ -208,7 +208,9 @@ public sealed partial class PoolPartition : JournaledActor, IWithTimers
         Command<WakePartition>(_ => AnnounceWork());
     }
 
-    /// <summary>A partition that lags behind the branch still holds final transactions, which the branch no longer lists.</summary>
+    /// <summary>
+    /// A partition that lags behind the branch still holds final transactions, which the branch no longer lists.
+    /// </summary>
     private IReadOnlyList<TransactionEnvelope> Select(Reap reap)
     {
         var branch = settings.Heads?.Current;
@@ -219,7 +221,8 @@ public sealed partial class PoolPartition : JournaledActor, IWithTimers
     /// <summary>Repeats only what has been next in line for a whole interval. While blocks take transactions, little has.</summary>
     private void AnnounceStuck()
     {
-        List<Hash256> next = [.. core.Reap(MaxBatch, long.MaxValue, settings.Heads?.Current).Select(envelope => envelope.IdOn(chainId))];
+        List<Hash256> next =
+            [.. core.Reap(MaxBatch, long.MaxValue, settings.Heads?.Current).Select(envelope => envelope.IdOn(chainId))];
         settings.Announce?.Invoke(partition, next.Intersect(nextBefore));
         nextBefore = next;
     }

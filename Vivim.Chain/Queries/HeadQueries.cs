@@ -17,7 +17,9 @@ public readonly record struct HeadMove(Checkpoint Head, ulong FinalHeight, Reorg
 /// <summary>A head that has left the chain, and its last ancestor that has not.</summary>
 public readonly record struct Reorg(Checkpoint From, Checkpoint Common);
 
-/// <summary>The blocks of a mined chain that are not final yet, its headers, and the operator's choice in a conflict.</summary>
+/// <summary>
+/// The blocks of a mined chain that are not final yet, its headers, and the operator's choice in a conflict.
+/// </summary>
 /// <param name="branches">Takes <see cref="ResolveConflict"/>.</param>
 /// <param name="scans">The turns of long reads.</param>
 public sealed class HeadQueries(HeadSignal heads, IActorRef branches, IChainReader chain, CallerTurns scans)
@@ -34,13 +36,16 @@ public sealed class HeadQueries(HeadSignal heads, IActorRef branches, IChainRead
     public Checkpoint? FindFinal(ulong height) => BranchServer.FindFinal(View.Mined.Rules, height, chain);
 
     /// <summary>Consecutive final headers. There are none beyond the last final block.</summary>
-    public async Task<IReadOnlyList<BlockHeader>> ListHeaders(string caller, ulong from, int limit, CancellationToken cancellation)
+    public async Task<IReadOnlyList<BlockHeader>> ListHeaders(
+        string caller, ulong from, int limit, CancellationToken cancellation)
     {
         using var turn = await scans.Next(caller, cancellation);
         return [.. chain.ReadHeaders(from, chain.Heights().Newest).Take(limit)];
     }
 
-    /// <summary>The present head, and then every move. A slow watcher gets several moves as one, so nothing queues up.</summary>
+    /// <summary>
+    /// The present head, and then every move. A slow watcher gets several moves as one, so nothing queues up.
+    /// </summary>
     public async IAsyncEnumerable<HeadMove> Watch([EnumeratorCancellation] CancellationToken cancellation)
     {
         IReadOnlyList<Checkpoint> told = [];
@@ -69,7 +74,8 @@ public sealed class HeadQueries(HeadSignal heads, IActorRef branches, IChainRead
                 $"the other branch's head is {conflict.Rival.BlockId}: give at least {MinPrefixLength} digits of that id");
         }
 
-        return Resolve(new ResolveConflict(choices => IsRival(choices.Conflict, rivalId) ? choices.Adopt() : null, by), cancellation);
+        return Resolve(
+            new ResolveConflict(choices => IsRival(choices.Conflict, rivalId) ? choices.Adopt() : null, by), cancellation);
     }
 
     private static bool IsRival(FinalityConflict? conflict, string prefix) =>

@@ -23,7 +23,9 @@ public sealed class TransactionQuery(IChainReader chain, PoolLookup pool, Transa
     /// <summary>After this long a wait asks the pool again: a transaction that has expired or was dropped is in no block.</summary>
     public static readonly TimeSpan LookPause = TimeSpan.FromSeconds(5);
 
-    /// <summary>A mined chain's branch. A transaction on it is pending, even if it has reached this node only in a block.</summary>
+    /// <summary>
+    /// A mined chain's branch. A transaction on it is pending, even if it has reached this node only in a block.
+    /// </summary>
     public HeadSignal? Heads { get; init; }
 
     /// <summary>Where the transaction is.</summary>
@@ -41,7 +43,14 @@ public sealed class TransactionQuery(IChainReader chain, PoolLookup pool, Transa
             var mined = Heads?.Current.FindBlockOf(id);
             if (chain.Find(id) is { } position) return new TransactionOutcome(position, null, null);
             var found = await FindInPool(id, cancellation);
-            if (mined is not null) found = new PoolTransactionState(PoolState.Pending, found.Height) { Pending = new(mined.Checkpoint.Height) };
+            if (mined is not null)
+            {
+                found = new PoolTransactionState(PoolState.Pending, found.Height)
+                {
+                    Pending = new(mined.Checkpoint.Height),
+                };
+            }
+
             var left = limit - clock.GetElapsedTime(begun);
             if (found.State == PoolState.Unknown && found.Height > known)
             {

@@ -49,7 +49,7 @@ public sealed class ValidatorQueries(ActorSystem system, IActorRef ledger, IChai
     private static ValidatorList ReadList(NodeLedger ledger)
     {
         var (height, now, next) = (ledger.Tip.Height + 1, ledger.Tip.Validators, ledger.Tip.NextValidators);
-        var proposer = ledger.Tip.Proposers.Proposer(0);
+        PublicKey? proposer = ledger.Tip.Mined is null ? ledger.Tip.Proposers.Proposer(0) : null;
         var jailed = All(StateKey.JailsPrefix).ToDictionary(row => row.Key, row => new CanonicalReader(row.Value).U64());
         var validators = KeysOf(now).Union(KeysOf(next)).Union(jailed.Keys).Order()
             .Select(key => new ListedValidator(key, PowerOf(now, key), PowerOf(next, key), key == proposer, jailed.GetValueOrDefault(key)));

@@ -35,7 +35,8 @@ public static class ChainFiles
     /// <summary>A mined chain's blocks that are not final yet, and its operator's choices.</summary>
     public static readonly DatabaseFile Branches = new(BackupFolder.Branches, SqliteBranchStore.Schema)
     {
-        Remedy = "remove it with its -wal and -shm files: the node gets the newest blocks again, and forgets your choices in conflicts",
+        Remedy = "remove it with its -wal and -shm files: "
+            + "the node gets the newest blocks again, and forgets your choices in conflicts",
     };
 
     /// <summary>The signer rows of a node without PostgreSQL.</summary>

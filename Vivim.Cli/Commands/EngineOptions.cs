@@ -14,14 +14,16 @@ internal sealed class EngineOptions
 
     private readonly Option<string> engine = new Option<string>("--engine")
     {
-        Description = "bft: validators vote on each block. work: nodes mine, and the validators vote on proposals by their stake",
+        Description =
+            "bft: validators vote on each block. work: nodes mine, and the validators vote on proposals by their stake",
         HelpName = "ENGINE",
         DefaultValueFactory = _ => GenesisFile.BftEngine,
     }.AcceptOnlyFromAmong(GenesisFile.BftEngine, GenesisFile.WorkEngine);
 
     private readonly Option<uint?> depth = new("--finality-depth")
     {
-        Description = $"With --engine work: the blocks on top of a block that make it final, 1 to {WorkParameters.MaxFinalityDepth}",
+        Description =
+            $"With --engine work: the blocks on top of a block that make it final, 1 to {WorkParameters.MaxFinalityDepth}",
         HelpName = "N",
     };
 

@@ -7,7 +7,8 @@ namespace Vivim.Cli.Commands;
 /// <summary><c>vivim chain watch|checkpoint|adopt|keep</c>: what only a mined chain has.</summary>
 internal static class MiningCommands
 {
-    public static IEnumerable<Command> All(CommandRunner vivim) => [Watch(vivim), Checkpoint(vivim), Adopt(vivim), Keep(vivim)];
+    public static IEnumerable<Command> All(CommandRunner vivim) =>
+        [Watch(vivim), Checkpoint(vivim), Adopt(vivim), Keep(vivim)];
 
     /// <summary>The mining part of a status, for <c>--json</c>.</summary>
     public static object? View(V1.MiningStatus? mining) => mining is null ? null : new
@@ -40,7 +41,11 @@ internal static class MiningCommands
 
     private static Command Watch(CommandRunner vivim)
     {
-        var count = new Option<ulong>("--count") { Description = "Stop after this many lines; 0 never stops", HelpName = "N" };
+        var count = new Option<ulong>("--count")
+        {
+            Description = "Stop after this many lines; 0 never stops",
+            HelpName = "N",
+        };
         var command = new Command("watch", "Follow a mined chain's head and its reorganisations") { count };
         return vivim.Run(command, async (context, cancellationToken) =>
         {
@@ -74,8 +79,17 @@ internal static class MiningCommands
 
     private static Command Checkpoint(CommandRunner vivim)
     {
-        var height = new Option<ulong>("--height") { Description = "The block's height; 0 is the last final one", HelpName = "N" };
-        var target = new Option<FileInfo>("--output", "-o") { Description = "The file to write", HelpName = "FILE", Required = true };
+        var height = new Option<ulong>("--height")
+        {
+            Description = "The block's height; 0 is the last final one",
+            HelpName = "N",
+        };
+        var target = new Option<FileInfo>("--output", "-o")
+        {
+            Description = "The file to write",
+            HelpName = "FILE",
+            Required = true,
+        };
         var trusted = GenesisCommand.Trusted();
         var command = new Command("checkpoint", "Verify that a block is final, and save it for checking proofs offline")
         {
@@ -85,7 +99,8 @@ internal static class MiningCommands
         {
             var file = context.Arguments.GetRequiredValue(target);
             OutputFile.RequireNew(file);
-            var genesis = await GenesisCommand.TrustedOrNodesAsync(context, context.Arguments.GetValue(trusted), cancellationToken);
+            var genesis = await GenesisCommand.TrustedOrNodesAsync(
+                context, context.Arguments.GetValue(trusted), cancellationToken);
             var facts = await ProofCommands.RefuseMalformedAsync(
                 () => context.Client.ProveBlockAsync(context.Arguments.GetValue(height), genesis, cancellationToken));
             OutputFile.Write(file, facts.File.ToBytes());
@@ -103,14 +118,18 @@ internal static class MiningCommands
 
     private static Command Adopt(CommandRunner vivim)
     {
-        var id = new Argument<string>("ID") { Description = "The other branch's head, as 'vivim status' prints it; 8 digits will do" };
+        var id = new Argument<string>("ID")
+        {
+            Description = "The other branch's head, as 'vivim status' prints it; 8 digits will do",
+        };
         var command = new Command("adopt", "In a finality conflict, give up this node's branch for the heavier one") { id };
         return vivim.Operate(command, (client, key) => client.OperateMining(key), async (mining, context, cancellationToken) =>
         {
             var conflict = (await mining.AdoptAsync(context.Arguments.GetRequiredValue(id), cancellationToken)).Conflict;
             context.Terminal.ShowLine(
-                new { conflict = View(conflict) }, $"the node gives up its blocks after height {conflict?.Common?.Height}, and stops");
-            context.Terminal.Remark($"Start it again, unless a supervisor does. It then gets the other branch from its peers.");
+                new { conflict = View(conflict) },
+                $"the node gives up its blocks after height {conflict?.Common?.Height}, and stops");
+            context.Terminal.Remark("Start it again, unless a supervisor does. It then gets the other branch from its peers.");
         });
     }
 

@@ -82,7 +82,8 @@ internal static class ProofCommands
         var trusted = GenesisCommand.Trusted();
         var checkpoint = new Option<FileInfo?>("--checkpoint")
         {
-            Description = "On a mined chain, a proof that the reader of the file trusts. The file then has only the headers since",
+            Description =
+                "On a mined chain, a proof that the reader of the file trusts. The file then has only the headers since",
             HelpName = "FILE",
         };
         command.Add(target);
@@ -96,7 +97,11 @@ internal static class ProofCommands
             var known = await ReadTrustedAsync(context.Arguments.GetValue(checkpoint), genesis);
             await context.Client.AwaitCertifiedAsync(cancellationToken);
             var facts = await RefuseMalformedAsync(() => prove(context, genesis, cancellationToken));
-            if (file is not null) OutputFile.Write(file, await ExportAsync(context, facts, genesis, known, cancellationToken));
+            if (file is not null)
+            {
+                OutputFile.Write(file, await ExportAsync(context, facts, genesis, known, cancellationToken));
+            }
+
             ShowProven(context.Terminal, facts, genesis, file);
             return ExitCodes.Success;
         });
@@ -114,7 +119,8 @@ internal static class ProofCommands
         return facts.File.ToBytes();
     }
 
-    private static string SuggestCheckpoint(ProofFile file) => $"vivim chain checkpoint --height {file.Header.Height} -o FILE";
+    private static string SuggestCheckpoint(ProofFile file) =>
+        $"vivim chain checkpoint --height {file.Header.Height} -o FILE";
 
     private static Command Verify(CommandRunner vivim)
     {
@@ -155,7 +161,9 @@ internal static class ProofCommands
     {
         var file = await DecodeAsync(path);
         var trustedHeight = known?.Header.Height ?? 0;
-        if (genesis.Work is not null && file.Work is { } work && (trustedHeight < work.Base.Height || trustedHeight > file.Header.Height))
+        if (genesis.Work is not null
+            && file.Work is { } work
+            && (trustedHeight < work.Base.Height || trustedHeight > file.Header.Height))
         {
             throw new ProofException(
                 $"its headers begin after height {work.Base.Height} and end at {file.Header.Height}, so it needs a --checkpoint "

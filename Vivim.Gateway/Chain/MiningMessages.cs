@@ -22,7 +22,9 @@ internal static class MiningMessages
     {
         Head = move.Head.ToMessage(),
         FinalHeight = move.FinalHeight,
-        Reorganisation = move.Reorg is { } reorg ? new() { From = reorg.From.ToMessage(), Common = reorg.Common.ToMessage() } : null,
+        Reorganisation = move.Reorg is { } reorg
+            ? new() { From = reorg.From.ToMessage(), Common = reorg.Common.ToMessage() }
+            : null,
     };
 
     /// <returns>Null if there has been no conflict.</returns>

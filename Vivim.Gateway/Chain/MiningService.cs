@@ -37,7 +37,8 @@ internal sealed class MiningService(Offered<IChain> chain, IHostApplicationLifet
         await context.TakeBytes(limit * HeaderBytes);
         var from = Math.Max(1, request.FromHeight);
         var writer = new CanonicalWriter();
-        BlockHeader.EncodeList(await heads.ListHeaders(context.Caller().Origin, from, limit, context.CancellationToken), writer);
+        BlockHeader.EncodeList(
+            await heads.ListHeaders(context.Caller().Origin, from, limit, context.CancellationToken), writer);
         return new V1.ListHeadersResponse { Headers = ByteString.CopyFrom(writer.Written) };
     }
 

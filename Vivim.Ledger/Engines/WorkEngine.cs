@@ -48,7 +48,8 @@ internal sealed class WorkEngine(GenesisFile genesis) : IConsensusEngine
     public ChainTip Advance(ChainTip executed, ChainTip parent, BlockHeader header, Finality finality)
     {
         var roots = GetMined(parent).Roots.Add(executed.Roots);
-        var mined = new MinedTip(rules, CreateSeal(header, parent).Checkpoint, roots.Count > RootDelay ? roots.RemoveAt(0) : roots);
+        var mined = new MinedTip(
+            rules, CreateSeal(header, parent).Checkpoint, roots.Count > RootDelay ? roots.RemoveAt(0) : roots);
         return executed with { Mined = mined with { Successors = GetSuccessors(finality) } };
     }
 
@@ -89,7 +90,8 @@ internal sealed class WorkEngine(GenesisFile genesis) : IConsensusEngine
     private Checkpoint Extend(Checkpoint parent, BlockHeader header, ChainTip tip)
     {
         if (!rules.TryExtend(parent, header, out var next, out var problem)) throw new InvalidBlockException(problem);
-        var roots = Invariant.Present(GetMined(tip).FindRoots(header.Height), "the tip has the roots of the next final block");
+        var roots = Invariant.Present(
+            GetMined(tip).FindRoots(header.Height), "the tip has the roots of the next final block");
         return roots.Validate(header) is { } wrong ? throw new InvalidBlockException(wrong) : next;
     }
 }

@@ -65,7 +65,8 @@ public sealed record ChainTip(
     }
 
     /// <summary>The tip after <paramref name="block"/>, the next one, has been executed with <paramref name="result"/>.</summary>
-    public ChainTip After(Block block, CommitCertificate? certificate, ExecutionResult result, Hash256 stateRoot, IStateReader state)
+    public ChainTip After(
+        Block block, CommitCertificate? certificate, ExecutionResult result, Hash256 stateRoot, IStateReader state)
     {
         var system = System.After(result.Changes, state);
         var proposers = system.Schedule.ProposersAfter(block.Header.Height, Proposers);

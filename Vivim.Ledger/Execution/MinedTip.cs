@@ -8,10 +8,14 @@ namespace Vivim.Ledger.Execution;
 /// <param name="Roots">The roots after the last heights, oldest first. The blocks above the tip must carry them.</param>
 public sealed record MinedTip(WorkRules Rules, Checkpoint Checkpoint, ImmutableList<ExecutedRoots> Roots)
 {
-    /// <summary>The headers that made the block final. They are not stored, so a node that has just started has none.</summary>
+    /// <summary>
+    /// The headers that made the block final. They are not stored, so a node that has just started has none.
+    /// </summary>
     public IReadOnlyList<BlockHeader> Successors { get; init; } = [];
 
-    /// <summary>The roots that a header above the tip must carry, or null until the ledger has executed their height.</summary>
+    /// <summary>
+    /// The roots that a header above the tip must carry, or null until the ledger has executed their height.
+    /// </summary>
     public ExecutedRoots? FindRoots(ulong headerHeight)
     {
         var height = Rules.GetRootHeight(headerHeight);

@@ -28,7 +28,9 @@ public sealed class LedgerState : IStateReader
 
     /// <param name="store">Where flushed values are; null keeps everything in memory.</param>
     /// <param name="historyBudget">Bytes of memory for the recent past.</param>
-    /// <param name="minHistory">Past heights that are kept whatever they cost: back to the one that the last header certifies.</param>
+    /// <param name="minHistory">
+    /// Past heights that are kept whatever they cost: back to the one that the last header certifies.
+    /// </param>
     public LedgerState(IStateStore? store = null, long historyBudget = 64 << 20, uint minHistory = 1)
     {
         this.minHistory = minHistory;

@@ -41,7 +41,9 @@ public interface IChainReader
     /// <summary>A block's header, or null. A file-based reader reads nothing else of the block.</summary>
     BlockHeader? ReadHeader(ulong height) => Read(height) is { } record ? BlockHeader.OfBlock(record.Block) : null;
 
-    /// <summary>The headers from one height to another, inclusive, as far as they are held. They are read one by one.</summary>
+    /// <summary>
+    /// The headers from one height to another, inclusive, as far as they are held. They are read one by one.
+    /// </summary>
     IEnumerable<BlockHeader> ReadHeaders(ulong from, ulong to)
     {
         for (var height = from; height <= to && ReadHeader(height) is { } header; height++) yield return header;
@@ -50,7 +52,9 @@ public interface IChainReader
     /// <summary>A block's <see cref="BlockRecord.Certificate"/> alone, or null.</summary>
     byte[]? ReadSeal(ulong height) => Read(height)?.Certificate;
 
-    /// <summary>The roots after a block's parent, as its header or its seal has them. Null if the block is not held.</summary>
+    /// <summary>
+    /// The roots after a block's parent, as its header or its seal has them. Null if the block is not held.
+    /// </summary>
     ExecutedRoots? ReadParentRoots(ulong height) => ReadHeader(height) switch
     {
         null => null,

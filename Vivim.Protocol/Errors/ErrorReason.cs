@@ -88,7 +88,7 @@ public sealed record ErrorReason(string Name, StatusCode Code, string Remedy)
     public static readonly ErrorReason PoolSilent =
         Temporary(StatusCode.Unavailable, "a partition of the pool did not answer in time: try again shortly");
     public static readonly ErrorReason NotYetCertified =
-        Temporary(StatusCode.Unavailable, "a proof at height H needs block H+1: try again after the next block");
+        Temporary(StatusCode.Unavailable, "a proof at height H needs block H+1, or a later one if mined: try again shortly");
     public static readonly ErrorReason NotMined =
         Row(StatusCode.FailedPrecondition, "validators make this chain's blocks, and each is final at once");
     public static readonly ErrorReason NoConflict =

@@ -3,7 +3,9 @@ using Vivim.Protocol.Encoding;
 
 namespace Vivim.Protocol.Mining;
 
-/// <summary>The parameters of a mined chain (docs/spec/work.md). The genesis fixes them, and no proposal changes them.</summary>
+/// <summary>
+/// The parameters of a mined chain (docs/spec/work.md). The genesis fixes them, and no proposal changes them.
+/// </summary>
 public sealed record WorkParameters
 {
     /// <summary>The greatest finality depth. A node keeps the states of that many heights, to prove the oldest.</summary>
@@ -30,11 +32,15 @@ public sealed record WorkParameters
     /// <summary>The new units that the miner of a block gets, besides its fees.</summary>
     public ulong Subsidy { get; init; } = 1_000_000;
 
-    /// <summary>How far a block's time may be ahead of the receiver's clock. A false time then eases the target by 9 %.</summary>
+    /// <summary>
+    /// How far a block's time may be ahead of the receiver's clock. A false time then eases the target by 9 %.
+    /// </summary>
     [JsonIgnore]
     public long MaxDriftMs => HalfLifeMs / 8;
 
-    /// <summary>How long to wait for a new transaction to become final. Blocks come at random, so it is thrice the mean.</summary>
+    /// <summary>
+    /// How long to wait for a new transaction to become final. Blocks come at random, so it is thrice the mean.
+    /// </summary>
     [JsonIgnore]
     public TimeSpan FinalityTimeout => TimeSpan.FromMilliseconds(3L * (FinalityDepth + 2) * IntervalMs);
 

@@ -11,7 +11,9 @@ namespace Vivim.Protocol.Mining;
 /// <param name="genesis">The checkpoint of height 0.</param>
 public sealed class WorkRules(string chainId, WorkParameters parameters, Checkpoint genesis)
 {
-    /// <summary>A longer pause counts as this many intervals. Otherwise a chain would race after its miners had slept.</summary>
+    /// <summary>
+    /// A longer pause counts as this many intervals. Otherwise a chain would race after its miners had slept.
+    /// </summary>
     private const long MaxPauseIntervals = 20;
 
     /// <summary>The last millisecond of the year 9999.</summary>
@@ -33,7 +35,9 @@ public sealed class WorkRules(string chainId, WorkParameters parameters, Checkpo
     /// <summary>The number of blocks on top of a block that make it final.</summary>
     public int Depth => (int)parameters.FinalityDepth;
 
-    /// <summary>Whether a header meets the target that it claims. Only its parent tells whether that target is right.</summary>
+    /// <summary>
+    /// Whether a header meets the target that it claims. Only its parent tells whether that target is right.
+    /// </summary>
     public static bool HasWork(BlockHeader header) =>
         header.IsMined && header.Target <= EasiestTarget && header.Id <= header.Target;
 

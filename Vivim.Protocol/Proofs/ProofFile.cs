@@ -60,7 +60,9 @@ public sealed record ProofFile(
     public static ProofFile OfMined(BlockHeader header, WorkProof work, IReadOnlyList<ProofEntry> entries) =>
         new(header, new CommitCertificate(header.Height, 0, header.Id, []), [], entries) { Work = work };
 
-    /// <summary>Checks everything against a genesis. On a mined chain, the file must hold all headers since the genesis.</summary>
+    /// <summary>
+    /// Checks everything against a genesis. On a mined chain, the file must hold all headers since the genesis.
+    /// </summary>
     /// <returns>The proven facts, which the caller looks up by key.</returns>
     /// <exception cref="ProofException">The proof is invalid. The message says why.</exception>
     public ProvenFacts Verify(GenesisFile genesis) => Verify(genesis, checkpoint: null);
@@ -114,7 +116,8 @@ public sealed record ProofFile(
         }
 
         if (Header.Height <= height)
-            throw new ProofException($"the header of height {Header.Height} does not come after the validator-set change of {height}");
+            throw new ProofException(
+                $"the header of height {Header.Height} does not come after the validator-set change of {height}");
         VerifyHeader(Header, Certificate, genesis.ChainId, validators);
         return new ProvenFacts(this, validators, Header.Height - 1);
     }

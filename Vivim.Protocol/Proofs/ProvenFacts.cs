@@ -38,7 +38,9 @@ public sealed class ProvenFacts
     /// </summary>
     public ulong Height { get; }
 
-    /// <summary>The verified checkpoint of a mined header, with the chain's total work up to it. Null for any other header.</summary>
+    /// <summary>
+    /// The verified checkpoint of a mined header, with the chain's total work up to it. Null for any other header.
+    /// </summary>
     public Checkpoint? Checkpoint { get; internal init; }
 
     /// <summary>

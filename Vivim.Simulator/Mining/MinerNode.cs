@@ -180,7 +180,8 @@ internal sealed class MinerNode
         world.Oracle.CheckMove(index, process.Head, head.BlockId, disconnected);
         MiningOracle.Require(world.Oracle.GetWork(head.BlockId) == head.TotalWork, "work", $"n{index} miscounts its work");
         process.Head = head.BlockId;
-        var returned = disconnected.SelectMany(block => block.Transactions).Select(Traffic.Instance.Find).OfType<Transaction>();
+        var returned =
+            disconnected.SelectMany(block => block.Transactions).Select(Traffic.Instance.Find).OfType<Transaction>();
         foreach (var transaction in returned) process.Submit(transaction);
     }
 

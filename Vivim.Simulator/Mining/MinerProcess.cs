@@ -32,7 +32,8 @@ internal sealed class MinerDisk
         if (Choices is not { Stage: ConflictStage.Adopting, Conflict.Common.Height: var common }) return;
         for (var height = common + 1; Chain.Read(height) is { } record; height++)
         {
-            Abandoned.AddRange(Block.FromBytes(record.Block).Transactions.Select(Traffic.Instance.Find).OfType<Transaction>());
+            Abandoned.AddRange(
+                Block.FromBytes(record.Block).Transactions.Select(Traffic.Instance.Find).OfType<Transaction>());
         }
 
         Chain.Restore(Math.Min(common, Chain.Height));
@@ -56,7 +57,8 @@ internal sealed class MinerProcess
         pool = new PoolCore(world.Genesis.ChainId, new PoolLimits(1_000, 1 << 20), PoolTip.Of(Ledger));
         foreach (var (sequenceNr, transaction) in disk.Pool.Entries)
         {
-            pool.Recover(transaction, AccountRecord.FromState(Ledger.State.Get(StateKey.Account(transaction.Sender))), sequenceNr);
+            pool.Recover(
+                transaction, AccountRecord.FromState(Ledger.State.Get(StateKey.Account(transaction.Sender))), sequenceNr);
         }
 
         pool.SkipTo(disk.Pool.Last);

@@ -9,7 +9,9 @@ using Vivim.Simulator.Transactions;
 
 namespace Vivim.Simulator.Mining;
 
-/// <summary>A peer with a small share of the work, which spends it on wrong blocks. It sees a correct node's branch.</summary>
+/// <summary>
+/// A peer with a small share of the work, which spends it on wrong blocks. It sees a correct node's branch.
+/// </summary>
 internal sealed class RogueMiner
 {
     public const int Index = 200;
@@ -55,7 +57,8 @@ internal sealed class RogueMiner
     {
         if (!IsActive) return;
         world.Agenda.After(random.Between(3_000, 9_000), Act);
-        if (random.Pick(nodes).Process?.Core.View is not { } view || view.Mined.FindRoots(view.Head.Height + 1) is not { } roots) return;
+        if (random.Pick(nodes).Process?.Core.View is not { } view) return;
+        if (view.Mined.FindRoots(view.Head.Height + 1) is not { } roots) return;
 
         var trick = random.Pick(Enum.GetValues<Trick>());
         world.Trace.Add(world.Agenda.Now, Index, $"tries {trick}");
@@ -72,7 +75,8 @@ internal sealed class RogueMiner
             ? [deeds[0], deeds[0]]
             : [deeds[0] with { Signature = deeds[1].Signature }, .. random.Shuffled(deeds.Skip(1))];
         var timeMs = MiningWorld.GenesisTime + world.Agenda.Now;
-        var header = world.Rules.CreateHeader(view.Head, roots, Block.TransactionRootOf(transactions), MiningWorld.CreateKey(Index), timeMs);
+        var header = world.Rules.CreateHeader(
+            view.Head, roots, Block.TransactionRootOf(transactions), MiningWorld.CreateKey(Index), timeMs);
         header = trick switch
         {
             Trick.NoWork => header with { Target = WorkTarget.ToBytes(1) },
@@ -87,7 +91,9 @@ internal sealed class RogueMiner
 
     private void Answer(PeerId from, WorkMessage message)
     {
-        if (IsActive && message is WorkMessage.GetBodies { Wanted: [.., var last] } && bodies.TryGetValue(last.BlockId, out var block))
+        if (IsActive
+            && message is WorkMessage.GetBodies { Wanted: [.., var last] }
+            && bodies.TryGetValue(last.BlockId, out var block))
         {
             world.Send(Index, from, new WorkMessage.Bodies([block]));
         }

@@ -40,7 +40,10 @@ internal sealed class MiningSimulation
         var hashRate = MiningWorld.FirstWork * random.Between(7, 20) / 10.0;
         foreach (var share in shares) nodes.Add(new MinerNode(world, nodes.Count, hashRate * share / shares.Sum()));
         rogue = hasRogue ? new RogueMiner(world, nodes) : null;
-        foreach (var deeds in Traffic.Instance.People) Send(new Queue<Transaction>(deeds.Select(deed => deed.Instead ?? deed.Transaction)));
+        foreach (var deeds in Traffic.Instance.People)
+        {
+            Send(new Queue<Transaction>(deeds.Select(deed => deed.Instead ?? deed.Transaction)));
+        }
     }
 
     public SimulationResult Run()
@@ -64,7 +67,8 @@ internal sealed class MiningSimulation
         var trace = world.Trace;
         var height = nodes.Min(node => node.Disk.Chain.Height);
         var mostHeld = nodes.Max(node => node.MostHeld);
-        return new SimulationResult(height, faults, violation, Disagreed: false, Culprits: 0, mostHeld, trace.Hash, trace.Count, trace.Lines)
+        return new SimulationResult(
+            height, faults, violation, Disagreed: false, Culprits: 0, mostHeld, trace.Hash, trace.Count, trace.Lines)
         {
             Outcomes = world.Outcomes,
         };
@@ -138,13 +142,16 @@ internal sealed class MiningSimulation
 
         if (nodes.DistinctBy(node => node.Process?.Head).Count() > 1) return "the nodes have different heads";
         var lost = acknowledged.Count(transaction => nodes.Exists(node => node.Disk.Chain.Find(transaction.Id) is null));
-        return lost + unsent > 0 ? $"{lost} acknowledged transactions are not final everywhere, and {unsent} are refused" : null;
+        return lost + unsent > 0
+            ? $"{lost} acknowledged transactions are not final everywhere, and {unsent} are refused"
+            : null;
     }
 
     /// <summary>Executes each node's chain again from the genesis.</summary>
     private void CheckChain()
     {
-        var longest = nodes.MaxBy(node => node.Disk.Chain.Height)?.Disk.Chain ?? throw new InvalidOperationException("no node");
+        var longest =
+            nodes.MaxBy(node => node.Disk.Chain.Height)?.Disk.Chain ?? throw new InvalidOperationException("no node");
         var verifier = new ChainVerifier(world.Genesis);
         var executed = new List<Hash256>();
         var included = 0;
@@ -152,15 +159,18 @@ internal sealed class MiningSimulation
         {
             executed.AddRange(verifier.Add(record).Receipts.Select(receipt => receipt.TransactionId));
             included += Block.FromBytes(record.Block).Transactions.Count;
-            var isShared = nodes.TrueForAll(node => node.Disk.Chain.Read(height)?.Certificate.SequenceEqual(record.Certificate) != false);
+            var isShared = nodes.TrueForAll(
+                node => node.Disk.Chain.Read(height)?.Certificate.SequenceEqual(record.Certificate) != false);
             MiningOracle.Require(isShared, "agreement", $"the nodes end with different final blocks at height {height}");
         }
 
         verifier.AuditSupply();
         var expected = acknowledged.Select(transaction => transaction.Id).Order();
-        MiningOracle.Require(executed.Order().SequenceEqual(expected), "once", "the receipts are not one for each transaction");
+        MiningOracle.Require(
+            executed.Order().SequenceEqual(expected), "once", "the receipts are not one for each transaction");
         // After an adoption, a pool may hold a follow whose sender is not registered again yet. A block then skips it.
         var maySkip = rogue is not null || world.Outcomes.Contains("adoptions");
-        MiningOracle.Require(maySkip || included == executed.Count, "once", "correct miners have included a transaction twice");
+        MiningOracle.Require(
+            maySkip || included == executed.Count, "once", "correct miners have included a transaction twice");
     }
 }

@@ -107,7 +107,8 @@ internal sealed class SeedRunner(RunSettings settings)
     private ViolationReport ExplainMined(ulong seed)
     {
         var run = Simulate(seed, keepsText: true);
-        var options = $"--work --validators {settings.Validators} --heights {settings.Heights}{(settings.Byzantine ? " --byzantine" : "")}";
+        var options = $"--work --validators {settings.Validators} --heights {settings.Heights}"
+            + (settings.Byzantine ? " --byzantine" : "");
         var replay = $"dotnet run -c Release --project Vivim.Simulator -- --seed {seed} {options}";
         return new ViolationReport(
             seed, run.Violation!.Check, run.Violation.Message, run.Faults, run.Faults, run.TraceLength, run.TraceLength, replay,

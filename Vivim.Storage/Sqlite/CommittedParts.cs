@@ -38,7 +38,9 @@ internal static class CommittedParts
             if (block.Header.Height != record.Height) return $"it is the block of height {block.Header.Height}";
             if (block.Header.IsMined)
             {
-                return WorkSeal.FromBytes(record.Certificate).Checkpoint.BlockId == block.Id ? null : "its seal is for another block";
+                return WorkSeal.FromBytes(record.Certificate).Checkpoint.BlockId == block.Id
+                    ? null
+                    : "its seal is for another block";
             }
 
             var certificate = CommitCertificate.FromBytes(record.Certificate);
@@ -51,7 +53,8 @@ internal static class CommittedParts
     }
 
     /// <summary>Whether kept receipts are those that the next block commits to.</summary>
-    public static bool HoldsReceipts(ReadOnlySpan<byte> receipts, ExecutedRoots next) => Root(receipts, Receipt.Size) == next.ReceiptRoot;
+    public static bool HoldsReceipts(ReadOnlySpan<byte> receipts, ExecutedRoots next) =>
+        Root(receipts, Receipt.Size) == next.ReceiptRoot;
 
     /// <summary>Whether kept events are those that the next block commits to.</summary>
     public static bool HoldsEvents(ReadOnlySpan<byte> events, ExecutedRoots next) =>

@@ -212,9 +212,9 @@ test("the target doubles with each half-life, and stays in its range", () => {
   equal(retarget(1_000n, -(2n ** 70n), 600n, 1n << 248n), 1n);
 });
 
-const runs = globSync(join(import.meta.dirname, "../../tests/vectors/asert/run*"));
+const runs = globSync(join(import.meta.dirname, "../../../shared/vectors/asert/run*"));
 
-test("ASERT agrees with the vectors of Bitcoin Cash", { skip: runs.length === 0 && "no vectors" }, () => {
+test("ASERT agrees with the vectors of Bitcoin Cash", { skip: runs.length === 0 && "needs ../shared" }, () => {
   const expand = (compact: bigint) => (compact & 0x7fffffn) << (8n * ((compact >> 24n) - 3n));
   for (const path of runs) {
     const run = String(path.endsWith(".gz") ? gunzipSync(readFileSync(path)) : readFileSync(path));

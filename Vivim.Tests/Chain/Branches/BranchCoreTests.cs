@@ -111,7 +111,9 @@ public sealed class BranchCoreTests
 
         Assert.Equal(["the header of height 7 has a wrong state root"], node.Blames);
         Assert.Equal(other.Head.BlockId, node.Head);
-        Assert.DoesNotContain(node.Outputs, output => output is BranchOutput.Send { Message: WorkMessage.Head head } && head.Header == wrong.Header);
+        Assert.DoesNotContain(
+            node.Outputs,
+            output => output is BranchOutput.Send { Message: WorkMessage.Head head } && head.Header == wrong.Header);
     }
 
     [Fact]
@@ -234,7 +236,8 @@ public sealed class BranchCoreTests
         node.SyncWith(rival, peer: 2);
 
         var open = node.Core.View.Choices;
-        Assert.Equal(new FinalityConflict(MinedChain.Fork(2, "", 0).Head, own.Blocks[2].Id, rival.Blocks[2].Id, own.Head, rival.Head), open.Conflict);
+        var common = MinedChain.Fork(2, "", 0).Head;
+        Assert.Equal(new FinalityConflict(common, own.Blocks[2].Id, rival.Blocks[2].Id, own.Head, rival.Head), open.Conflict);
         Assert.Equal(MiningPause.FinalityConflict, node.Core.View.Pause);
         var stoppedAt = node.Head;
         node.Feed(new BranchInput.Mined(own.Mine()));

@@ -61,7 +61,8 @@ public sealed class MinedLoadTests
         var shape = new ClusterShape(Nodes: 3, Settings: "genesis.engine = work, mining { duty-percent = 3, min-peers = 1 }");
         await using var folder = await WorkFolder.CreateAsync();
         await using var network = new LoopbackNetwork(shape.Nodes);
-        await using var database = await PostgresServer.CreateAsync(folder.Folder("postgres"), [network.HostAddress], default);
+        await using var database = await PostgresServer.CreateAsync(
+            folder.Folder("postgres"), [network.HostAddress], default);
         await using var cluster = await GatewayCluster.CreateAsync(shape, folder, network, database, default);
         await cluster.StartAsync(default);
         var client = cluster[1].Client;
@@ -73,7 +74,11 @@ public sealed class MinedLoadTests
 
         Assert.All(answers, answer => Assert.Null(answer.Refused));
         var height = 0UL;
-        foreach (var follow in follows) height = Math.Max(height, (await client.AwaitReceiptAsync(crowd.IdOf(follow))).Height);
+        foreach (var follow in follows)
+        {
+            height = Math.Max(height, (await client.AwaitReceiptAsync(crowd.IdOf(follow))).Height);
+        }
+
         await cluster.ReadyAsync(default);
         var blocks = await client.BlocksAsync(1).TakeWhile(block => block.Height <= height).ToListAsync();
         Assert.Equal(crowd.Count + follows.Count, blocks.Sum(block => Block.FromBytes(block.Block.Span).Transactions.Count));

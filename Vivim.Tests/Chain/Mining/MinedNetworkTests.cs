@@ -46,8 +46,13 @@ public sealed class MinedNetworkTests : IAsyncLifetime
         using var stop = new CancellationTokenSource(TimeSpan.FromMinutes(2));
         await Eventually.Async(() => Task.FromResult(View(0).Head.Height > 1));
         Split();
-        TransactionEnvelope[] sent = [ann.Register(expiry: Never), bob.Register(expiry: Never), new Person("cy").Register(expiry: Never)];
-        foreach (var (node, transaction) in new[] { (0, sent[0]), (1, sent[1]), (0, sent[2]), (1, sent[2]) }) await nodes[node].Submit(transaction);
+        TransactionEnvelope[] sent =
+            [ann.Register(expiry: Never), bob.Register(expiry: Never), new Person("cy").Register(expiry: Never)];
+        foreach (var (node, transaction) in new[] { (0, sent[0]), (1, sent[1]), (0, sent[2]), (1, sent[2]) })
+        {
+            await nodes[node].Submit(transaction);
+        }
+
         await Eventually.Async(() => Task.FromResult(IsMined(0, sent[0]) && IsMined(0, sent[2]) && IsMined(1, sent[2])));
         var reorgs = Task.WhenAny(Enumerable.Range(0, 2).Select(node =>
             Heads(node).Watch(stop.Token).FirstAsync(move => move.Reorg is not null).AsTask()));
@@ -72,9 +77,11 @@ public sealed class MinedNetworkTests : IAsyncLifetime
     [Fact]
     public async Task After_a_split_deeper_than_the_finality_depth_the_operator_adopts_and_nothing_is_lost()
     {
-        TransactionEnvelope[] sent = [ann.Register(expiry: Never), bob.Register(expiry: Never), ann.Follow(bob.Did, 0, expiry: Never)];
+        TransactionEnvelope[] sent =
+            [ann.Register(expiry: Never), bob.Register(expiry: Never), ann.Follow(bob.Did, 0, expiry: Never)];
         var conflict = await ProvokeConflict(sent);
-        var wrongId = await Assert.ThrowsAsync<CallRefusedException>(() => Heads(0).Adopt($"{conflict.Own.BlockId}", "test", default));
+        var wrongId = await Assert.ThrowsAsync<CallRefusedException>(
+            () => Heads(0).Adopt($"{conflict.Own.BlockId}", "test", default));
         Assert.Equal(ErrorReason.InvalidArgument, wrongId.Reason);
 
         await Heads(0).Adopt($"{conflict.Rival.BlockId}"[..12], "test", default);
@@ -165,7 +172,9 @@ public sealed class MinedNetworkTests : IAsyncLifetime
         return View(0).Choices.Conflict!;
     }
 
-    /// <summary>Checks that both nodes have one valid chain, and tells what became of the transactions in its blocks.</summary>
+    /// <summary>
+    /// Checks that both nodes have one valid chain, and tells what became of the transactions in its blocks.
+    /// </summary>
     private async Task<(List<Hash256> Executed, int Skipped)> VerifyCommonChain()
     {
         var height = (await nodes[0].Tip()).Height;

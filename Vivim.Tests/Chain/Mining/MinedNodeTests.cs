@@ -43,14 +43,16 @@ public sealed class MinedNodeTests : IDisposable
         var since = await cli.RunAsync(null, "proof verify @since --genesis @data/genesis --checkpoint @first");
         Assert.All([whole, since], proven => Assert.Contains($"follows {people[1].Did}", $"{proven["claims"]}", StringComparison.Ordinal));
         Assert.True(long.Parse($"{since["totalWork"]}") > long.Parse($"{checkpoint["totalWork"]}"));
-        var refusal = await Assert.ThrowsAsync<FaultsException>(() => cli.RunAsync(null, "proof verify @since --genesis @data/genesis"));
+        var refusal = await Assert.ThrowsAsync<FaultsException>(
+            () => cli.RunAsync(null, "proof verify @since --genesis @data/genesis"));
         Assert.Contains("vivim chain checkpoint --height", refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task A_client_sees_the_heads_and_a_transactions_depth_and_then_its_proven_receipt()
     {
-        await using var node = await NodeProcess.StartAsync(files, Quick.Replace("depth = 4", "depth = 16", StringComparison.Ordinal));
+        await using var node = await NodeProcess.StartAsync(
+            files, Quick.Replace("depth = 4", "depth = 16", StringComparison.Ordinal));
         var genesis = await node.Client.GetGenesisAsync();
         var registration = Person.Generate(genesis.ChainId).Register(expiry: 5_000);
         var id = registration.IdOn(genesis.ChainId);
@@ -105,7 +107,8 @@ public sealed class MinedNodeTests : IDisposable
             Assert.Null((await node.Client.GetStatusAsync()).Mining);
         }
 
-        var exit = await NodeProcess.RunAsync(new NodeStart(files) { Arguments = ["--http-port", "0", "--grpc-port", "0", "--engine", "work"] });
+        var exit = await NodeProcess.RunAsync(
+            new NodeStart(files) { Arguments = ["--http-port", "0", "--grpc-port", "0", "--engine", "work"] });
 
         Assert.Contains("--engine counts at a first start only", exit.Error, StringComparison.Ordinal);
     }

@@ -18,10 +18,12 @@ public sealed class MinedPoolTests
     {
         chain.Execute(ann.Register());
         pool = new PoolCore(TestChain.ChainId, new PoolLimits(100, 1 << 20), PoolTip.Of(chain.Ledger));
-        follows = [.. Enumerable.Range(0, 3).Select(nonce => ann.Follow(new Person($"{nonce}").Did, (ulong)nonce, expiry: 5))];
+        follows =
+            [.. Enumerable.Range(0, 3).Select(nonce => ann.Follow(new Person($"{nonce}").Did, (ulong)nonce, expiry: 5))];
         foreach (var transaction in follows.Select(TestChain.Decode))
         {
-            Assert.True(pool.Admit(transaction, new SenderStates(chain.Ledger.State, chain.Ledger.Tip).Of(transaction)).Admit);
+            Assert.True(
+                pool.Admit(transaction, new SenderStates(chain.Ledger.State, chain.Ledger.Tip).Of(transaction)).Admit);
             pool.MarkDurable([transaction.Id], sequenceNr: 1);
         }
     }

@@ -64,7 +64,8 @@ public sealed class WorkEngineTests
     {
         chain.MineEmpty(Depth);
         var next = chain.Prepare();
-        var top = MinedChain.Solve(fault == "wrong root" ? next with { Header = next.Header with { StateRoot = next.Id } } : next);
+        var top = MinedChain.Solve(
+            fault == "wrong root" ? next with { Header = next.Header with { StateRoot = next.Id } } : next);
         List<BlockHeader> successors = [chain.Blocks[1].Header, chain.Blocks[2].Header, top.Header];
         Finality finality = fault switch
         {
@@ -85,7 +86,8 @@ public sealed class WorkEngineTests
     {
         var certified = new TestChain();
 
-        Assert.Throws<InvalidBlockException>(() => certified.Ledger.Commit(certified.Make(), new Finality.Buried([]), _ => false));
+        Assert.Throws<InvalidBlockException>(
+            () => certified.Ledger.Commit(certified.Make(), new Finality.Buried([]), _ => false));
     }
 
     [Fact]
@@ -120,7 +122,8 @@ public sealed class WorkEngineTests
         var seal = WorkSeal.FromBytes(record.Certificate);
         var forged = seal with { Checkpoint = seal.Checkpoint with { TotalWork = 1_000_000 } };
 
-        Assert.Throws<InvalidBlockException>(() => new ChainVerifier(MinedChain.Genesis).Add(record with { Certificate = forged.ToBytes() }));
+        Assert.Throws<InvalidBlockException>(
+            () => new ChainVerifier(MinedChain.Genesis).Add(record with { Certificate = forged.ToBytes() }));
     }
 
     [Fact]
@@ -168,9 +171,12 @@ public sealed class WorkEngineTests
         {
             "no ancestors" => file.Verify(MinedChain.Genesis),
             "other branch" => Link(file).Verify(MinedChain.Genesis, MinedChain.Fork(2, "other", 2).Head),
-            "false base" => (file with { Work = work with { Base = work.Base with { TotalWork = 1 } } }).Verify(MinedChain.Genesis, work.Base),
-            "shallow" => (file with { Work = work with { Successors = [work.Successors[0]] } }).Verify(MinedChain.Genesis, work.Base),
-            "other root" => (file with { Header = file.Header with { StateRoot = Hash256.Zero } }).Verify(MinedChain.Genesis, work.Base),
+            "false base" => (file with { Work = work with { Base = work.Base with { TotalWork = 1 } } }).Verify(
+                MinedChain.Genesis, work.Base),
+            "shallow" => (file with { Work = work with { Successors = [work.Successors[0]] } }).Verify(
+                MinedChain.Genesis, work.Base),
+            "other root" => (file with { Header = file.Header with { StateRoot = Hash256.Zero } }).Verify(
+                MinedChain.Genesis, work.Base),
             _ => file.Verify(new TestChain().Genesis),
         });
 

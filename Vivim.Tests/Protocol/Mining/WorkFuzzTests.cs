@@ -11,7 +11,7 @@ using Xunit.Abstractions;
 
 namespace Vivim.Tests.Protocol.Mining;
 
-public sealed class WorkFuzzTests(ITestOutputHelper output)
+public sealed partial class WorkFuzzTests(ITestOutputHelper output)
 {
     [Fact]
     public Task No_message_or_proof_fails_in_another_way_than_is_documented()
@@ -57,5 +57,8 @@ public sealed class WorkFuzzTests(ITestOutputHelper output)
     }
 
     private static string? RefusalOf(Exception e) =>
-        e is MalformedException or ProofException ? Regex.Replace(e.Message, "[0-9a-f]{64}|[0-9]+|'.*'", "#") : null;
+        e is MalformedException or ProofException ? Variable().Replace(e.Message, "#") : null;
+
+    [GeneratedRegex("[0-9a-f]{64}|[0-9]+|'.*'", RegexOptions.None, 10_000)]
+    private static partial Regex Variable();
 }

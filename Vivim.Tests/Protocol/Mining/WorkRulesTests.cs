@@ -103,7 +103,8 @@ public sealed class WorkRulesTests
         Assert.Null(read.BodyProblem());
         var length = 256 + TestChain.ChainId.Length;
         Assert.Equal(block.Id, Hash256.Of(bytes.AsSpan(0, length)));
-        Assert.Equal(block.Header.Nonce, (ulong)new BigInteger(bytes.AsSpan(length - 8, 8), isUnsigned: true, isBigEndian: true));
+        Assert.Equal(
+            block.Header.Nonce, (ulong)new BigInteger(bytes.AsSpan(length - 8, 8), isUnsigned: true, isBigEndian: true));
     }
 
     [Theory]

@@ -129,7 +129,7 @@ internal static class MiningCommands
             context.Terminal.ShowLine(
                 new { conflict = View(conflict) },
                 $"the node gives up its blocks after height {conflict?.Common?.Height}, and stops");
-            context.Terminal.Remark("Start it again, unless a supervisor does. It then gets the other branch from its peers.");
+            context.Terminal.Remark($"Start it again, unless a supervisor does. It then gets the other branch from its peers.");
         });
     }
 

@@ -7,16 +7,11 @@ using Vivim.Protocol.Transactions;
 namespace Vivim.Chain.Branches;
 
 /// <summary>A whole block that is not final yet. Thread-safe.</summary>
-public sealed class BranchBlock(Checkpoint checkpoint, Block block)
+/// <param name="Block">Its body is valid.</param>
+public sealed record BranchBlock(Checkpoint Checkpoint, Block Block)
 {
     private readonly Lazy<Dictionary<Hash256, TransactionEnvelope>> transactions =
-        new(() => block.Transactions.ToDictionary(envelope => envelope.IdOn(block.Header.ChainId)));
-
-    /// <summary>The block's own.</summary>
-    public Checkpoint Checkpoint => checkpoint;
-
-    /// <summary>Its body is valid.</summary>
-    public Block Block => block;
+        new(() => Block.Transactions.ToDictionary(envelope => envelope.IdOn(Block.Header.ChainId)));
 
     /// <summary>The envelope with which the block has a transaction, or null.</summary>
     public TransactionEnvelope? Find(in Hash256 id) => transactions.Value.GetValueOrDefault(id);

@@ -116,8 +116,11 @@ public sealed record ProofFile(
         }
 
         if (Header.Height <= height)
+        {
             throw new ProofException(
                 $"the header of height {Header.Height} does not come after the validator-set change of {height}");
+        }
+
         VerifyHeader(Header, Certificate, genesis.ChainId, validators);
         return new ProvenFacts(this, validators, Header.Height - 1);
     }

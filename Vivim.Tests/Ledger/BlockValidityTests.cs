@@ -54,10 +54,14 @@ public sealed class BlockValidityTests
     }
 
     [Fact]
-    public void The_changes_leave_no_field_out() =>
+    public void The_changes_leave_no_field_out()
+    {
+        string[] unencoded =
+            [nameof(BlockHeader.Id), nameof(BlockHeader.IsMined), nameof(BlockHeader.Target), nameof(BlockHeader.Nonce)];
         Assert.Equal(
-            typeof(BlockHeader).GetProperties().Select(p => p.Name).Except([nameof(BlockHeader.Id)]).Order(StringComparer.Ordinal),
+            typeof(BlockHeader).GetProperties().Select(p => p.Name).Except(unencoded).Order(StringComparer.Ordinal),
             Changes.Select(row => (string)row[0]).Order(StringComparer.Ordinal));
+    }
 
     [Fact]
     public void A_header_may_name_any_round_of_first_proposal()

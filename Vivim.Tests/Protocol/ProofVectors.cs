@@ -201,7 +201,7 @@ internal static class ProofVectors
             new("trailing-byte", Sealed([.. body, 0]), "", "A byte lies between the entries and the digest, which covers it."),
             new("truncated", Sealed(BodyOf(With(Edge))[..^1]), "", "The last sibling lacks a byte. The digest covers the rest."),
             new("empty", [], "", "The file has no bytes."),
-            new("header-version", Chain.Certified(Bare.Header with { Version = 2 }), "header version 2", "The header has the version 2."),
+            new("header-version", Chain.Certified(Bare.Header with { Version = 3 }), "header version 3", "The header has the version 3."),
             new("entry-count-too-high", Sealed([.. body[..^4], 0xFF, 0xFF, 0xFF, 0xFF]), "", "The file claims 4294967295 entries."),
         ];
     }

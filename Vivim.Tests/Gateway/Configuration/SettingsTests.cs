@@ -134,6 +134,7 @@ public sealed class SettingsTests : IDisposable
         "peers.relay.max-reservations" or "peers.relay.max-circuits" or "peers.relay.circuit-bytes"
             or "peers.relay.circuit-time" =>
             "peers.relay.serve = true\n ",
+        "genesis.finality-depth" or "genesis.subsidy" => "genesis.engine = work\n ",
         "ice.relay-only" => $"ice {{ servers = \"turn:example.org\", secret-file = \"{Secret}\" }}\n ",
         "peers.privacy" => "peers.tor.socks = \"127.0.0.1:9050\"\n ",
         "peers.tls.certificate" or "peers.tls.key" => "peers.tls { certificate = a, key = b }\n ",

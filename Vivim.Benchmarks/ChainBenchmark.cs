@@ -31,6 +31,7 @@ internal sealed record ChainReport(
 /// </summary>
 internal static class ChainBenchmark
 {
+    private const int MaxUncommitted = 75;
     private const int People = 1_000;
     private const int SaturatingTransactions = 60_000;
     private const int WarmUpTransactions = 10_000;
@@ -77,12 +78,24 @@ internal static class ChainBenchmark
     {
         var follows = crowd.NextFollows(count);
         var blocksBefore = watch.Blocks.Count;
-        await Submit(client, follows.ToAsyncEnumerable(), cancellation);
+        await Submit(client, KeepWithinPool(follows, crowd, watch), cancellation);
         await watch.WaitFor(alreadySeen + count, Limit);
         var blocks = watch.Blocks.Skip(blocksBefore).Where(b => b.Transactions > 0).ToList();
         return blocks.Count < 2
             ? 0
             : blocks.Skip(1).Sum(b => b.Transactions) / Stopwatch.GetElapsedTime(blocks[0].At, blocks[^1].At).TotalSeconds;
+    }
+
+    /// <summary>Bounds each person's uncommitted transactions, so that no partition of the pool fills up.</summary>
+    private static async IAsyncEnumerable<TransactionEnvelope> KeepWithinPool(
+        List<TransactionEnvelope> follows, Crowd crowd, CommitWatch watch)
+    {
+        var window = MaxUncommitted * crowd.Count;
+        foreach (var (i, follow) in follows.Index())
+        {
+            if (i >= window) await watch.WaitFor(crowd.IdOf(follows[i - window]).ToString(), Limit);
+            yield return follow;
+        }
     }
 
     /// <summary>Submits at a steady rate and measures from handing a transaction over to seeing its block.</summary>

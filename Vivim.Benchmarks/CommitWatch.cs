@@ -39,6 +39,22 @@ internal sealed class CommitWatch : IAsyncDisposable
         }
     }
 
+    /// <summary>Waits until one transaction has been seen.</summary>
+    public async Task WaitFor(string transactionId, TimeSpan limit)
+    {
+        var begun = Stopwatch.GetTimestamp();
+        while (true)
+        {
+            lock (gate)
+            {
+                if (seen.ContainsKey(transactionId)) return;
+            }
+
+            if (Stopwatch.GetElapsedTime(begun) > limit) throw new TimeoutException($"{transactionId} was not committed");
+            await Task.Delay(10);
+        }
+    }
+
     /// <summary>The <see cref="Stopwatch"/> timestamp at which a transaction was seen committed.</summary>
     public long SeenAt(string transactionId)
     {

@@ -53,6 +53,23 @@ public sealed record BranchView(ChainTip Tip, IReadOnlyList<BranchBlock> Blocks)
 
         return false;
     }
+
+    /// <summary>
+    /// Counts a sender's first transactions that the blocks hold in their order. One behind a gap will be skipped there.
+    /// </summary>
+    public int CountInOrder(IEnumerable<Transaction> transactions)
+    {
+        var count = 0;
+        var index = 0;
+        foreach (var transaction in transactions)
+        {
+            while (index < Blocks.Count && !transaction.Envelope.Equals(Blocks[index].Find(transaction.Id))) index++;
+            if (index == Blocks.Count) break;
+            count++;
+        }
+
+        return count;
+    }
 }
 
 /// <summary>Why a node must not mine.</summary>

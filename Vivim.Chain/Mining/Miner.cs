@@ -35,6 +35,9 @@ internal sealed class Miner : ReceiveActor, IWithTimers
 
     private const int HashesPerCheck = 256;
 
+    /// <summary>A full pool is slow to ask, so the miner rests this many times as long before it asks again.</summary>
+    private const int RestPerCollection = 5;
+
     private static readonly TimeSpan StepInterval = TimeSpan.FromMilliseconds(40);
     private static readonly TimeSpan MaxSlice = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan RefreshInterval = TimeSpan.FromMilliseconds(250);
@@ -47,7 +50,8 @@ internal sealed class Miner : ReceiveActor, IWithTimers
     private readonly MinerSettings settings;
     private readonly TimeProvider clock;
     private BlockTemplate? template;
-    private long collectedAt;
+    private long askedAt;
+    private TimeSpan refreshAfter;
     private bool isCollecting;
     private TimeSpan credit;
     private long creditedAt;
@@ -71,7 +75,7 @@ internal sealed class Miner : ReceiveActor, IWithTimers
     private void OnCollected(BlockTemplate collected)
     {
         template = collected;
-        collectedAt = clock.GetTimestamp();
+        refreshAfter = RefreshInterval + (clock.GetElapsedTime(askedAt) * RestPerCollection);
         isCollecting = false;
     }
 
@@ -95,9 +99,10 @@ internal sealed class Miner : ReceiveActor, IWithTimers
         // Until its last block is stored, the miner could only compete with itself.
         if (solvedParent == view.Head.BlockId && clock.GetElapsedTime(solvedAt) < StoreTimeout) return false;
         var current = template?.Parent == view.Head.BlockId ? template : null;
-        if (!isCollecting && (current is null || clock.GetElapsedTime(collectedAt) >= RefreshInterval))
+        if (!isCollecting && (current is null || clock.GetElapsedTime(askedAt) >= refreshAfter))
         {
             isCollecting = true;
+            askedAt = clock.GetTimestamp();
             BlockTemplate.Collect(settings.Pool.Region, view, settings.Limits, settings.ReapDeadline).PipeTo(Self);
         }
 

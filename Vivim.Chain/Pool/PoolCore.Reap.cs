@@ -21,8 +21,11 @@ public sealed partial class PoolCore
     public IReadOnlyList<TransactionEnvelope> Reap(int maxTransactions, long maxBytes, BranchView? branch = null)
     {
         var reaped = new List<TransactionEnvelope>();
-        var working =
-            turns.Where(queue => queue.HasWork).Select(queue => new Turn(queue, CountMined(queue, branch))).ToList();
+        // A sender goes to the back only when its block is final. Until then, those with less on the branch come first.
+        var working = turns.Where(queue => queue.HasWork)
+            .Select(queue => new Turn(queue, branch?.CountInOrder(queue.Transactions) ?? 0))
+            .OrderBy(turn => turn.From)
+            .ToList();
         var registrationsLeft = tip.RegistrationsLeft - working.Sum(CountMinedRegistrations);
         var height = branch is null ? tip.NextHeight : branch.Head.Height + 1;
         var blocked = new HashSet<Did>();
@@ -45,11 +48,6 @@ public sealed partial class PoolCore
 
         return reaped;
     }
-
-    /// <summary>Counts only a sender's first transactions. One that a block has behind a gap will be skipped there.</summary>
-    private static int CountMined(SenderQueue queue, BranchView? branch) => branch is null
-        ? 0
-        : queue.Transactions.TakeWhile(transaction => branch.Holds(transaction.Id, transaction.Envelope)).Count();
 
     private static int CountMinedRegistrations(Turn turn) =>
         turn.Sender.Transactions.Take(turn.From).Count(transaction => transaction.Action is RegisterIdentityAction);

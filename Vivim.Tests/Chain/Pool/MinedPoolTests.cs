@@ -20,12 +20,7 @@ public sealed class MinedPoolTests
         pool = new PoolCore(TestChain.ChainId, new PoolLimits(100, 1 << 20), PoolTip.Of(chain.Ledger));
         follows =
             [.. Enumerable.Range(0, 3).Select(nonce => ann.Follow(new Person($"{nonce}").Did, (ulong)nonce, expiry: 5))];
-        foreach (var transaction in follows.Select(TestChain.Decode))
-        {
-            Assert.True(
-                pool.Admit(transaction, new SenderStates(chain.Ledger.State, chain.Ledger.Tip).Of(transaction)).Admit);
-            pool.MarkDurable([transaction.Id], sequenceNr: 1);
-        }
+        foreach (var transaction in follows.Select(TestChain.Decode)) Admit(transaction);
     }
 
     [Fact]
@@ -40,6 +35,17 @@ public sealed class MinedPoolTests
     {
         Assert.Equal(follows, Reap([follows[0] with { Signature = follows[1].Signature }]));
         Assert.Equal(follows, Reap([follows[1], follows[2]]));
+        Assert.Equal(follows[1..], Reap([follows[1]], [follows[0]]));
+    }
+
+    [Fact]
+    public void A_sender_that_has_had_its_turn_on_the_branch_comes_after_the_others()
+    {
+        var registration = new Person("bob").Register(expiry: 5);
+        Admit(TestChain.Decode(registration));
+
+        Assert.Equal([.. follows, registration], Reap());
+        Assert.Equal([registration, follows[1], follows[2]], Reap([follows[0]]));
     }
 
     [Fact]
@@ -47,6 +53,13 @@ public sealed class MinedPoolTests
     {
         Assert.Equal(follows, Reap([], [], []));
         Assert.Empty(Reap([], [], [], []));
+    }
+
+    private void Admit(Transaction transaction)
+    {
+        var sender = new SenderStates(chain.Ledger.State, chain.Ledger.Tip).Of(transaction);
+        Assert.True(pool.Admit(transaction, sender).Admit);
+        pool.MarkDurable([transaction.Id], sequenceNr: 1);
     }
 
     private IReadOnlyList<TransactionEnvelope> Reap(params TransactionEnvelope[][] blocks)

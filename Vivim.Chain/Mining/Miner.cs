@@ -49,6 +49,7 @@ internal sealed class Miner : ReceiveActor, IWithTimers
     private readonly ILoggingAdapter log = Context.GetLogger();
     private readonly MinerSettings settings;
     private readonly TimeProvider clock;
+    private HeadMoved? awaitedMove;
     private BlockTemplate? template;
     private long askedAt;
     private TimeSpan refreshAfter;
@@ -65,18 +66,47 @@ internal sealed class Miner : ReceiveActor, IWithTimers
         creditedAt = clock.GetTimestamp();
         Receive<Step>(_ => OnStep());
         Receive<BlockTemplate>(OnCollected);
+        Receive<HeadMoved>(OnHeadMoved);
         Receive<Status.Failure>(failure => throw new InvalidOperationException("the pool cannot be asked", failure.Cause));
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    protected override void PreStart() => Timers.StartSingleTimer(nameof(Step), new Step(), StepInterval);
+    protected override void PreStart()
+    {
+        Timers.StartSingleTimer(nameof(Step), new Step(), StepInterval);
+        WatchHead();
+    }
+
+    private void WatchHead()
+    {
+        var moved = new HeadMoved();
+        awaitedMove = moved;
+        settings.Heads.WaitForMove(settings.Heads.Current, CancellationToken.None).PipeTo(Self, success: () => moved);
+    }
+
+    private void OnHeadMoved(HeadMoved moved)
+    {
+        // A former incarnation may have asked for it.
+        if (!ReferenceEquals(moved, awaitedMove)) return;
+        WatchHead();
+        Wake();
+    }
+
+    /// <summary>Ends a rest early. A miner with a whole core cannot make up for the wait after each block.</summary>
+    private void Wake()
+    {
+        if (!Timers.IsTimerActive(nameof(Step))) return;
+        Timers.Cancel(nameof(Step));
+        OnStep();
+    }
 
     private void OnCollected(BlockTemplate collected)
     {
         template = collected;
         refreshAfter = RefreshInterval + (clock.GetElapsedTime(askedAt) * RestPerCollection);
         isCollecting = false;
+        Wake();
     }
 
     private void OnStep()
@@ -141,6 +171,8 @@ internal sealed class Miner : ReceiveActor, IWithTimers
     }
 
     private static TimeSpan Min(TimeSpan one, TimeSpan other) => one < other ? one : other;
+
+    private sealed record HeadMoved : INoSerializationVerificationNeeded;
 
     private sealed record Step : INoSerializationVerificationNeeded;
 }

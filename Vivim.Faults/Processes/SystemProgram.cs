@@ -19,7 +19,14 @@ internal static class SystemProgram
     /// <param name="command">The program and its arguments.</param>
     /// <returns>What it wrote on standard output.</returns>
     /// <exception cref="FaultsException">It is not there, took over 2 minutes or failed; with what it wrote on standard error.</exception>
-    public static async Task<string> RunAsync(
+    public static Task<string> RunAsync(
+        IReadOnlyList<string> command,
+        IReadOnlyDictionary<string, string>? environment = null,
+        CancellationToken cancellationToken = default) => RunWithinAsync(Limit, command, environment, cancellationToken);
+
+    /// <summary>As <see cref="RunAsync"/>, for a program that needs another timeout.</summary>
+    public static async Task<string> RunWithinAsync(
+        TimeSpan timeout,
         IReadOnlyList<string> command,
         IReadOnlyDictionary<string, string>? environment = null,
         CancellationToken cancellationToken = default)
@@ -32,7 +39,7 @@ internal static class SystemProgram
         };
         foreach (var (name, value) in environment ?? new Dictionary<string, string>()) info.Environment[name] = value;
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(Limit);
+        limit.CancelAfter(timeout);
         using var process = Start(info);
         try
         {
@@ -45,7 +52,7 @@ internal static class SystemProgram
         catch (OperationCanceledException e) when (!cancellationToken.IsCancellationRequested)
         {
             process.Kill(entireProcessTree: true);
-            throw new FaultsException($"{string.Join(' ', command)} has not ended after {Limit.TotalMinutes:N0} minutes", e);
+            throw new FaultsException($"{string.Join(' ', command)} has not ended after {timeout.TotalMinutes:N0} minutes", e);
         }
     }
 

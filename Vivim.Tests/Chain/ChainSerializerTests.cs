@@ -78,7 +78,7 @@ public sealed class ChainSerializerTests : SerializerTests
         typeof(Vivim.Actors.Peers.GossipMessage), typeof(Vivim.Actors.Peers.GossipTopic),
         typeof(Vivim.Actors.Peers.IceSettings), typeof(Vivim.Actors.Peers.IceUrl), typeof(Vivim.Actors.Peers.TurnCredential),
         typeof(SupervisionEvent), typeof(SupervisionFilter), typeof(SupervisionPage), typeof(Vivim.Actors.Remoting.InboundRefusal),
-        typeof(BranchSettings), typeof(BranchView), typeof(BranchChoices), typeof(FinalityConflict),
+        typeof(BranchSettings), typeof(BranchBlock), typeof(BranchView), typeof(BranchChoices), typeof(FinalityConflict),
     ];
 
     [Fact]

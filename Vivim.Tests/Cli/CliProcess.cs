@@ -9,6 +9,8 @@ namespace Vivim.Tests.Cli;
 /// <param name="assembly">The vivim.dll of another build, or null for this build's.</param>
 internal sealed class CliProcess(NodeFiles files, string? assembly = null)
 {
+    public TimeSpan Timeout { get; init; } = TimeSpan.FromMinutes(2);
+
     /// <summary>Runs a command that must succeed, and returns its JSON. Several lines become an array.</summary>
     /// <param name="node">Null for a command that needs none.</param>
     /// <param name="command">Its words, of which <c>@NAME</c> is a path beside the node's data folder.</param>
@@ -23,7 +25,7 @@ internal sealed class CliProcess(NodeFiles files, string? assembly = null)
         };
         if (node is not null) environment["VIVIM_NODE"] = node.Grpc.OriginalString;
 
-        var output = await SystemProgram.RunAsync([.. program, .. words, "--json"], environment);
+        var output = await SystemProgram.RunWithinAsync(Timeout, [.. program, .. words, "--json"], environment);
         var lines = output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => JsonNode.Parse(line)!).ToArray();
         return lines is [var only] ? only : new JsonArray(lines);
     }

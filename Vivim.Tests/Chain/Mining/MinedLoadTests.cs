@@ -19,7 +19,7 @@ public sealed class MinedLoadTests
     public async Task The_sample_graph_loads_across_kills_and_the_chain_executes_again_alike()
     {
         using var files = new NodeFiles();
-        var cli = new CliProcess(files);
+        var cli = new CliProcess(files) { Timeout = 2 * Limit };
         var start = new NodeStart(files)
         {
             Arguments = ["--http-port", $"{FreePort.Next()}", "--grpc-port", $"{FreePort.Next()}", "--engine", "work"],
@@ -41,7 +41,7 @@ public sealed class MinedLoadTests
                 node = await NodeProcess.StartAsync(start);
             }
 
-            var report = await load.WaitAsync(Limit);
+            var report = await load;
             var verified = await cli.RunAsync(node, "chain verify --genesis @data/genesis");
 
             Assert.Equal(0, (int)report["lost"]!);

@@ -75,7 +75,7 @@ public sealed partial class MetricsTests
             (match, value) => (Name: match.Groups["name"].Value, Label: value == "" ? "" : $"{match.Groups["label"]}=\"{value}\""))
             // Only a node of a cluster has a certificate, so ClusterFormationTests reads that figure.
             .Where(figure => figure.Name != "vivim_certificate_remaining_seconds")
-            // Only a mined chain has this one.
+            // Only a mined chain has this one, so MinedNodeTests reads it.
             .Where(figure => figure.Name != "vivim_mining_stopped")
             .ToHashSet();
         using var files = new NodeFiles();

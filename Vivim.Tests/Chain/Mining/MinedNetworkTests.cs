@@ -1,13 +1,17 @@
+using System.Diagnostics.Metrics;
 using Akka.Actor;
+using Vivim.Actors.Telemetry;
 using Vivim.Chain.Branches;
 using Vivim.Chain.Queries;
 using Vivim.Ledger;
+using Vivim.Ledger.Storage;
 using Vivim.Protocol;
 using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Transactions;
 using Vivim.Storage.Networks;
+using Vivim.Storage.Sqlite;
 using Vivim.Tests.Gateway;
 using Vivim.Tests.Ledger;
 
@@ -99,11 +103,36 @@ public sealed class MinedNetworkTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task An_abandoned_chain_stays_on_disk_if_a_transaction_no_longer_fits()
+    {
+        TransactionEnvelope[] shared = [ann.Register(expiry: Never), bob.Register(expiry: Never)];
+        var conflict = await ProvokeConflict([.. shared, ann.Follow(bob.Did, nonce: 0, expiry: Never)]);
+        // The adopted branch uses the follow's nonce for another transaction.
+        foreach (var transaction in shared.Append(ann.Follow(bob.Did, nonce: 0, expiry: Never - 1)))
+        {
+            await nodes[1].Submit(transaction);
+            await nodes[1].Commits(transaction);
+        }
+
+        await Heads(0).Adopt($"{conflict.Rival.BlockId}", "test", default);
+        await Eventually.Async(() => Task.FromResult(nodes[0].Fault is not null));
+        await nodes[0].Stop();
+        await nodes[0].Start(Weak);
+
+        string[] FindArchives() => Directory.GetFiles(nodes[0].Folder, "abandoned-chain-*.db");
+        await Eventually.Async(() => Task.FromResult(FindArchives().Length > 0));
+        using var archive = new SqliteChainReader(Assert.Single(FindArchives()));
+        Assert.Equal(conflict.OwnFirst, ((IChainReader)archive).ReadHeader(conflict.Common.Height + 1)!.Id);
+    }
+
+    [Fact]
     public async Task An_operator_who_keeps_its_branch_is_not_asked_again_after_a_restart()
     {
         var conflict = await ProvokeConflict([ann.Register(expiry: Never)]);
         var refusal = await Assert.ThrowsAsync<CallRefusedException>(() => Heads(1).Keep("test", default));
         Assert.Equal(ErrorReason.NoConflict, refusal.Reason);
+        Assert.Equal(1, ReadStoppedGauge(0));
+        Assert.Equal(0, ReadStoppedGauge(1));
 
         await Heads(0).Keep("test", default);
         await nodes[0].Stop();
@@ -137,6 +166,24 @@ public sealed class MinedNetworkTests : IAsyncLifetime
     private BranchView View(int node) => Heads(node).View;
 
     private bool IsMined(int node, TransactionEnvelope envelope) => View(node).FindBlockOf(IdOf(envelope)) is not null;
+
+    private long? ReadStoppedGauge(int node)
+    {
+        var meter = nodes[node].Node.Offers.Require<NodeMeter>();
+        long? value = null;
+        using var listener = new MeterListener();
+        listener.InstrumentPublished = (instrument, _) =>
+        {
+            if (instrument.Meter == meter && instrument.Name == "vivim.mining.stopped")
+            {
+                listener.EnableMeasurementEvents(instrument);
+            }
+        };
+        listener.SetMeasurementEventCallback<long>((_, measured, _, _) => value = measured);
+        listener.Start();
+        listener.RecordObservableInstruments();
+        return value;
+    }
 
     private void Prepare(uint depth)
     {

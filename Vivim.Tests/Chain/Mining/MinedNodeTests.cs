@@ -74,6 +74,7 @@ public sealed class MinedNodeTests : IDisposable
         using var http = new HttpClient { BaseAddress = node.Http };
         using var keep = await http.PostAsync(new Uri("/v1/conflict/keep", UriKind.Relative), content: null);
         Assert.Equal(HttpStatusCode.Unauthorized, keep.StatusCode);
+        Assert.Equal(0, (await MetricsTests.ScrapeAsync(node))["vivim_mining_stopped"]);
     }
 
     [Fact]

@@ -1,5 +1,4 @@
 using Vivim.Protocol;
-using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Transactions;
 
 namespace Vivim.Chain.Ledger;
@@ -18,7 +17,7 @@ public sealed class VerifiedSignatures(int capacity = 200_000)
     /// <param name="chainId">The node's chain, the same in every call.</param>
     public bool Verify(TransactionEnvelope envelope, string chainId)
     {
-        var hash = HashOf(envelope);
+        var hash = envelope.GetLeafHash();
         lock (gate)
         {
             if (young.Contains(hash) || old.Contains(hash)) return true;
@@ -32,12 +31,5 @@ public sealed class VerifiedSignatures(int capacity = 200_000)
         }
 
         return true;
-    }
-
-    private static Hash256 HashOf(TransactionEnvelope envelope)
-    {
-        var writer = new CanonicalWriter(envelope.Size);
-        envelope.Encode(writer);
-        return Hash256.Of(writer.Written);
     }
 }

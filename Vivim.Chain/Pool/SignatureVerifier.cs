@@ -28,13 +28,11 @@ public sealed class SignatureVerifier : ReceiveActor
 
     private static CheckedTransaction Check(TransactionEnvelope envelope, string chainId, VerifiedSignatures verified)
     {
-        var id = envelope.IdOn(chainId);
-        if (!Transaction.TryDecode(envelope, out var transaction, out var refusal)) return new CheckedTransaction(id, null, refusal);
+        if (!Transaction.TryDecode(envelope, out var transaction, out var refusal))
+            return new CheckedTransaction(envelope.IdOn(chainId), null, refusal);
         if (transaction.ChainId != chainId)
-            return new CheckedTransaction(
-                id,
-                null,
-                Refusal.WrongChain(transaction.ChainId, chainId));
+            return new CheckedTransaction(envelope.IdOn(chainId), null, Refusal.WrongChain(transaction.ChainId, chainId));
+        var id = transaction.Id;
         return verified.Verify(envelope, chainId)
             ? new CheckedTransaction(id, transaction, null)
             : new CheckedTransaction(

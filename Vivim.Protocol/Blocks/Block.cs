@@ -28,7 +28,7 @@ public sealed record Block(
 
     /// <summary>RFC 6962 root over the envelopes' encodings.</summary>
     public static Hash256 TransactionRootOf(IReadOnlyList<TransactionEnvelope> transactions) =>
-        MerkleTree.Root(MerkleTree.LeafHashes(transactions, 512, static (t, w) => t.Encode(w)));
+        MerkleTree.Root(transactions.Select(envelope => envelope.GetLeafHash()).ToArray());
 
     /// <summary>RFC 6962 root over the evidence's encodings.</summary>
     public static Hash256 EvidenceRootOf(IReadOnlyList<Evidence> evidence) =>

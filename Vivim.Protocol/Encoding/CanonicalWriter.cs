@@ -21,6 +21,9 @@ public sealed class CanonicalWriter
     /// <summary>A copy of <see cref="Written"/>, which stays valid after further writes.</summary>
     public byte[] ToArray() => buffer.WrittenSpan.ToArray();
 
+    /// <summary>Forgets what was written, and keeps the buffer.</summary>
+    public void Clear() => buffer.ResetWrittenCount();
+
     /// <summary>One byte.</summary>
     public CanonicalWriter U8(byte value)
     {

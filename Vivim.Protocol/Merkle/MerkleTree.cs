@@ -1,5 +1,4 @@
 using System.Numerics;
-using System.Security.Cryptography;
 using Vivim.Protocol.Encoding;
 
 namespace Vivim.Protocol.Merkle;
@@ -16,12 +15,10 @@ public static class MerkleTree
     /// <summary>SHA-256(0x00 || <paramref name="leaf"/>) (RFC 6962 §2.1).</summary>
     public static Hash256 LeafHash(ReadOnlySpan<byte> leaf)
     {
-        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        hash.AppendData([0x00]);
-        hash.AppendData(leaf);
-        Span<byte> digest = stackalloc byte[Hash256.Size];
-        hash.GetHashAndReset(digest);
-        return new Hash256(digest);
+        var preimage = leaf.Length < 512 ? stackalloc byte[1 + leaf.Length] : new byte[1 + leaf.Length];
+        preimage[0] = 0x00;
+        leaf.CopyTo(preimage[1..]);
+        return Hash256.Of(preimage);
     }
 
     /// <summary>The leaf hashes of a list of encodings.</summary>
@@ -29,9 +26,10 @@ public static class MerkleTree
     public static Hash256[] LeafHashes<T>(IReadOnlyList<T> items, int size, Action<T, CanonicalWriter> encode)
     {
         var leaves = new Hash256[items.Count];
+        var writer = new CanonicalWriter(size);
         for (var i = 0; i < leaves.Length; i++)
         {
-            var writer = new CanonicalWriter(size);
+            writer.Clear();
             encode(items[i], writer);
             leaves[i] = LeafHash(writer.Written);
         }

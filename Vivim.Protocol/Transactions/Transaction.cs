@@ -33,8 +33,9 @@ public sealed record Transaction(
     public static bool TryDecode(
         TransactionEnvelope envelope, [NotNullWhen(true)] out Transaction? transaction, [NotNullWhen(false)] out Refusal? refusal)
     {
-        transaction = null;
+        transaction = envelope.Decoded;
         refusal = null;
+        if (transaction is not null) return true;
         if (envelope.Body.Length > TransactionEnvelope.MaxBodySize)
         {
             refusal = Refusal.TooLarge(envelope.Body.Length, TransactionEnvelope.MaxBodySize);
@@ -66,6 +67,7 @@ public sealed record Transaction(
         if (refusal is not null) return false;
         transaction = new Transaction(
             envelope, envelope.IdOn(body.ChainId), body.ChainId, sender, body.Nonce, body.ExpiryHeight, body.Fee, action!);
+        envelope.Decoded = transaction;
         return true;
     }
 

@@ -1,11 +1,13 @@
 using Google.Protobuf;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Keys;
+using Vivim.Protocol.Merkle;
 
 namespace Vivim.Protocol.Transactions;
 
 /// <summary>
 /// A signed transaction as received: the body is never re-encoded. Its canonical encoding is a leaf of the block's transaction root.
+/// An envelope remembers what it decodes and hashes to, so the memory of its body must not change.
 /// </summary>
 public sealed record TransactionEnvelope(ReadOnlyMemory<byte> Body, PublicKey Signer, Signature Signature)
 {
@@ -14,6 +16,20 @@ public sealed record TransactionEnvelope(ReadOnlyMemory<byte> Body, PublicKey Si
 
     /// <summary>The bytes that the canonical encoding adds to the body.</summary>
     public const int Overhead = 4 + PublicKey.Size + Signature.Size;
+
+    private Hash256 leafHash;
+    private volatile bool hasLeafHash;
+
+    /// <summary>A copy made by <c>with</c> may get other fields, so it remembers nothing.</summary>
+    private TransactionEnvelope(TransactionEnvelope original)
+    {
+        Body = original.Body;
+        Signer = original.Signer;
+        Signature = original.Signature;
+    }
+
+    /// <summary>What <see cref="Transaction.TryDecode"/> has returned. A node would otherwise decode an envelope five times.</summary>
+    internal Transaction? Decoded { get; set; }
 
     /// <summary>Size of the canonical encoding in bytes.</summary>
     public int Size => Body.Length + Overhead;
@@ -46,6 +62,17 @@ public sealed record TransactionEnvelope(ReadOnlyMemory<byte> Body, PublicKey Si
     /// Whether <see cref="Signer"/> signed the body for the chain. It does not check that the key may sign for the sender.
     /// </summary>
     public bool SignatureVerifies(string chainId) => Signer.Verifies(SigningDomain.Transaction.Frame(chainId, Body.Span), Signature);
+
+    /// <summary>The envelope's leaf in the transaction root. Unlike the id, it covers the signer and the signature.</summary>
+    public Hash256 GetLeafHash()
+    {
+        if (hasLeafHash) return leafHash;
+        var writer = new CanonicalWriter(Size);
+        Encode(writer);
+        leafHash = MerkleTree.LeafHash(writer.Written);
+        hasLeafHash = true;
+        return leafHash;
+    }
 
     /// <summary>Writes the form that a block holds, which is also a leaf of the transaction root.</summary>
     public void Encode(CanonicalWriter writer) => writer.Bytes(Body.Span).Raw(Signer.Bytes).Raw(Signature.Bytes);

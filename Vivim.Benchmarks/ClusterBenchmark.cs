@@ -28,6 +28,11 @@ internal sealed record ClusterReport(
     double RssPerNodeMb,
     int Cores)
 {
+    /// <summary>Durable puts of a three-member etcd in the same run. Null without etcd.</summary>
+    public double? EtcdPutsPerSecond { get; init; }
+
+    public double? RatioToEtcd => EtcdPutsPerSecond is { } puts ? Math.Round(CommittedPerSecond / puts, 2) : null;
+
     public ClusterLimits Limits { get; } = new();
 
     public bool WithinLimits =>
@@ -55,6 +60,7 @@ internal static class ClusterBenchmark
     /// <param name="pacedPerSecond">The rate at which latency is measured; null for half of saturation.</param>
     public static async Task<ClusterReport> Run(double? pacedPerSecond, CancellationToken cancellation)
     {
+        var etcd = await EtcdLimit.Measure();
         await WorkFolder.RemoveStaleAsync();
         await using var folder = await WorkFolder.CreateAsync();
         var shape = new ClusterShape();
@@ -73,7 +79,10 @@ internal static class ClusterBenchmark
         var (pause, failover) = await Kill(cluster, watch, genesis, cancellation);
         return new ClusterReport(
             Math.Round(perSecond), p50, p99, coldP50, pause, failover, Math.Round(formation.TotalMilliseconds), Math.Round(rss),
-            Environment.ProcessorCount);
+            Environment.ProcessorCount)
+        {
+            EtcdPutsPerSecond = etcd,
+        };
     }
 
     private static async Task<(double Pause, double? Failover)> Kill(

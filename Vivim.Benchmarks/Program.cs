@@ -36,6 +36,10 @@ object? report = args switch
     ["content"] => await ContentBenchmark.Run(CancellationToken.None),
     ["chain"] => await ChainBenchmark.Run(null, CancellationToken.None),
     ["chain", var rate] when int.TryParse(rate, out var paced) && paced > 0 => await ChainBenchmark.Run(paced, CancellationToken.None),
+    ["state"] => await StateBenchmark.Run(keys: 10_000_000),
+    ["state", var keys] when int.TryParse(keys, out var count) && count >= 100_000 => await StateBenchmark.Run(count),
+    ["state-once", var file, var keys, var budget, var rounds] =>
+        StateLoad.Run(file, int.Parse(keys), long.Parse(budget), int.Parse(rounds)),
     ["work"] => await WorkBenchmark.Run(CancellationToken.None),
     ["feed", var graph] => await FeedBenchmark.Run(graph, posts: 200_000, CancellationToken.None),
     ["feed", var graph, var posts] when int.TryParse(posts, out var count) && count >= 10_000 =>
@@ -66,7 +70,7 @@ if (report is null)
 {
     await Console.Error.WriteLineAsync(
         "usage: dotnet run -c Release --project Vivim.Benchmarks -- chain [PER-SECOND]|consensus|cluster [PER-SECOND]|operators|web-streams|"
-        + "agents|chat|gossip|mcp|messages|sync|work|upgrade RELEASE-FOLDER GRAPH-FILE|"
+        + "agents|chat|gossip|mcp|messages|sync|work|state [KEYS]|upgrade RELEASE-FOLDER GRAPH-FILE|"
         + "rings GRAPH-FILE [RANDOM-SEED]|graph-file GRAPH-FILE|"
         + "governance [GRAPH-FILE]|ai PORTKEY-FILE|content|transport [websocket|http3|webrtc]|"
         + "feed GRAPH-FILE [POSTS]|state-sync GRAPH-FILE|cluster-state-sync GRAPH-FILE [FOLDER-TO-KEEP]");

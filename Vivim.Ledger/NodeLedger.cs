@@ -22,13 +22,11 @@ public sealed class LedgerMismatchException(string message) : Exception(message)
 /// </summary>
 public sealed class NodeLedger
 {
-    /// <summary>Values not in the state store before a flush is due.</summary>
-    private const int FlushThreshold = 50_000;
-
     private readonly IChainStore chain;
     private readonly IStateStore values;
     private readonly ISignatureScheme scheme;
     private readonly long historyBudget;
+    private readonly long treeBudget;
     private readonly uint newestRules;
     private readonly JudgedBlocks judged = new();
     private readonly ValidatorSet genesisValidators;
@@ -42,6 +40,7 @@ public sealed class NodeLedger
     /// <param name="scheme">Judges certificates; transactions are always signed with Ed25519.</param>
     /// <param name="historyBudget">Bytes of memory for undoing recent heights, so that they can be proven.</param>
     /// <param name="newestRules">Lower to act as an older program, or <see cref="ExecutionRules.Trial"/>.</param>
+    /// <param name="treeBudget">Bytes of memory for the state's hash tree.</param>
     /// <exception cref="LedgerMismatchException">The stores belong to another genesis, or not together.</exception>
     /// <exception cref="RulesVersionUnknownException">The chain needs newer rules than this program has.</exception>
     public NodeLedger(
@@ -50,8 +49,10 @@ public sealed class NodeLedger
         IStateStore values,
         ISignatureScheme scheme,
         long historyBudget = 64 << 20,
-        uint newestRules = ExecutionRules.Newest)
+        uint newestRules = ExecutionRules.Newest,
+        long treeBudget = LedgerState.DefaultTreeBudget)
     {
+        this.treeBudget = treeBudget;
         this.newestRules = newestRules;
         this.chain = chain;
         this.values = values;
@@ -75,7 +76,7 @@ public sealed class NodeLedger
         head = last is null ? null : Block.FromBytes(last.Block).Header;
         genesisValidators = genesis.ValidatorSet;
         ReadPaths(newest);
-        state = new LedgerState(values, historyBudget, Engine.RootDelay);
+        state = new LedgerState(values, historyBudget, Engine.RootDelay, treeBudget);
         if (state.IsEmpty) state.Apply(0, GenesisState.Of(genesis));
         foreach (var (height, changes) in chain.ChangesAfter(state.Height))
         {
@@ -126,7 +127,7 @@ public sealed class NodeLedger
     public bool HasUncertifiedState => head is not null && Tip.StateRoot != head.StateRoot;
 
     /// <summary>True when a flush of the state's values is due.</summary>
-    public bool FlushIsDue => state.Unflushed > FlushThreshold;
+    public bool FlushIsDue => state.FlushIsDue;
 
     /// <summary>The tip, for those who are to work on the next block.</summary>
     /// <exception cref="RulesVersionUnknownException">
@@ -269,7 +270,7 @@ public sealed class NodeLedger
     public LedgerState.Flush? BeginFlush() => state.BeginFlush();
 
     /// <summary>Writes a flush to the state store; may run on another thread.</summary>
-    public void WriteFlush(LedgerState.Flush flush) => values.Write(flush.Height, flush.Changes);
+    public void WriteFlush(LedgerState.Flush flush) => values.Write(flush.Height, flush.Changes, flush.Pages);
 
     /// <summary>A flush has been written: its change sets are no longer needed.</summary>
     public void CompleteFlush(LedgerState.Flush flush)
@@ -292,7 +293,7 @@ public sealed class NodeLedger
         chain.BeginReplacing();
         values.Replace(manifest.Height, rows);
         // From what is stored, so that it is also the proof that the store can be read again.
-        var rebuilt = new LedgerState(values, historyBudget);
+        var rebuilt = new LedgerState(values, historyBudget, Engine.RootDelay, treeBudget);
         if (rebuilt.Root != manifest.StateRoot)
             throw new SnapshotException($"the state of the snapshot has the root {rebuilt.Root}, certified is {manifest.StateRoot}");
         var block = Block.FromBytes(manifest.Base.Block);

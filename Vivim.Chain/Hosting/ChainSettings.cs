@@ -35,6 +35,9 @@ internal sealed record ChainSettings
 
     public required long HistoryBytes { get; init; }
 
+    /// <summary>Memory for the state's hash tree.</summary>
+    public required long TreeBytes { get; init; }
+
     public required ulong KeepBlocks { get; init; }
 
     /// <summary>The node's garbage collector.</summary>
@@ -76,6 +79,7 @@ internal sealed record ChainSettings
             SignerCheckHeights = (uint)reader.Number("consensus.signer-check-heights", 0, 100),
             DelegationSequence = (ulong)reader.Number("consensus.delegation-sequence", 0, long.MaxValue),
             HistoryBytes = reader.Bytes("ledger.history-bytes", 0, 8L << 30),
+            TreeBytes = reader.Bytes("ledger.tree-bytes", 64 << 10, 64L << 30),
             KeepBlocks = (ulong)reader.Number("ledger.keep-blocks", 0, long.MaxValue),
             Gc = GcSettings.From(reader),
             ChainWorkers = ChainWorkerSettings.From(reader),

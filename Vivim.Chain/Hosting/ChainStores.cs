@@ -40,7 +40,8 @@ internal sealed record ChainStores(Network Network, ISignerStore Signers, NodeLe
         var branches = network.Genesis.Work is null ? null : OpenBranches(node, settings);
         var chain = node.Own(new SqliteChainStore(folder.PathOf(ChainFiles.Blocks)));
         var state = node.Own(new SqliteStateStore(folder.PathOf(ChainFiles.State)));
-        var ledger = new NodeLedger(network.Genesis, chain, state, Ed25519Scheme.Instance, settings.HistoryBytes, settings.NewestRules);
+        var ledger = new NodeLedger(
+            network.Genesis, chain, state, Ed25519Scheme.Instance, settings.HistoryBytes, settings.NewestRules, settings.TreeBytes);
         if (branches is not null)
         {
             new AbandonedChain(folder).ReplayCommon(ledger, BranchChoices.FromBytes(branches.ReadChoices()), cancellation);

@@ -29,7 +29,7 @@ public sealed class LedgerActor : ReceiveActor
     private readonly VerifiedSignatures verified;
     private readonly ulong keepBlocks;
     private readonly ulong snapshotEvery;
-    private bool isFlushing;
+    private Task<LedgerState.Flush>? flushing;
 
     /// <param name="keepBlocks">Heights to keep; 0 keeps all.</param>
     /// <param name="snapshotEvery">
@@ -48,14 +48,14 @@ public sealed class LedgerActor : ReceiveActor
         });
         Receive<CommitBlock>(Commit);
         Receive<FlushState>(_ => StartFlush());
-        Receive<FlushWritten>(OnFlushed);
+        Receive<FlushEnded>(_ =>
+        {
+            if (flushing is { IsCompleted: true }) FinishFlush();
+        });
         Receive<InstallSnapshot>(Install);
-        Receive<FlushFailed>(failed => Fail($"the state database cannot be written: {Cause(failed.Cause)}"));
     }
 
-    private sealed record FlushWritten(LedgerState.Flush Flush) : INoSerializationVerificationNeeded;
-
-    private sealed record FlushFailed(Exception Cause) : INoSerializationVerificationNeeded;
+    private sealed record FlushEnded : INoSerializationVerificationNeeded;
 
     private void Answer(ReadLedger message)
     {
@@ -116,6 +116,7 @@ public sealed class LedgerActor : ReceiveActor
 
     private void Install(InstallSnapshot message)
     {
+        var isFlushing = flushing is not null;
         if (isFlushing || message.Manifest.Height <= ledger.Tip.Height)
         {
             Sender.Tell(new SnapshotInstalled(
@@ -165,26 +166,41 @@ public sealed class LedgerActor : ReceiveActor
         }
     }
 
-    private void OnFlushed(FlushWritten message)
+    /// <summary>Waits for the flush under way, if there is one.</summary>
+    private void FinishFlush()
     {
-        isFlushing = false;
-        ledger.CompleteFlush(message.Flush);
-        Context.System.EventStream.Publish(new StateFlushed(message.Flush.Height));
+        if (flushing is null) return;
+        LedgerState.Flush flush;
+        try
+        {
+            flush = flushing.GetAwaiter().GetResult();
+        }
+        catch (Exception e)
+        {
+            Fail($"the state database cannot be written: {Cause(e)}");
+            return;
+        }
+
+        flushing = null;
+        ledger.CompleteFlush(flush);
+        Context.System.EventStream.Publish(new StateFlushed(flush.Height));
     }
 
+    /// <summary>Waits for the previous flush, so that a slow disk holds up the blocks instead of filling the memory.</summary>
     private void StartFlush()
     {
+        FinishFlush();
         if (ledger.BeginFlush() is not { } flush) return;
-        isFlushing = true;
-        Task.Factory.StartNew(
+        flushing = Task.Factory.StartNew(
             () =>
             {
                 ledger.WriteFlush(flush);
-                return new FlushWritten(flush);
+                return flush;
             },
             CancellationToken.None,
             TaskCreationOptions.LongRunning,
-            TaskScheduler.Default).PipeTo(Self, failure: e => new FlushFailed(e));
+            TaskScheduler.Default);
+        flushing.PipeTo(Self, success: _ => new FlushEnded(), failure: _ => new FlushEnded());
     }
 
     /// <summary>SQLite's own error does not name the file that is damaged.</summary>

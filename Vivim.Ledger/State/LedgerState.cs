@@ -7,15 +7,25 @@ namespace Vivim.Ledger.State;
 /// <summary>
 /// The state: the tree of hashes, the values, and enough of the recent past to prove at recent heights. Values newer than the state store
 /// are held here until a flush has written them; without a store all of them are. Used by one thread, except that
-/// the store may be writing a <see cref="Flush"/> meanwhile.
+/// the store may be writing a <see cref="Flush"/> meanwhile. A tree that outgrows its budget is paged from the store.
 /// </summary>
 public sealed class LedgerState : IStateReader
 {
     /// <summary>States of at most this many past heights can be proven.</summary>
     public const int MaxHistory = 256;
 
-    private readonly StateTree tree = new();
+    /// <summary>The memory for the tree unless another budget is given. It holds about 900,000 keys without paging.</summary>
+    public const long DefaultTreeBudget = 128 << 20;
+
+    /// <summary>Values not in the state store before a flush is due.</summary>
+    private const int FlushThreshold = 50_000;
+
+    /// <summary>About what a loaded page takes in memory.</summary>
+    private const int PageBytes = 3 << 10;
+
+    private readonly StateTree tree;
     private readonly IStateStore? store;
+    private readonly long treeBudget;
     private readonly long historyBudget;
     private readonly uint minHistory;
     private readonly ValueCache cache = new(capacity: 50_000);
@@ -31,13 +41,20 @@ public sealed class LedgerState : IStateReader
     /// <param name="minHistory">
     /// Past heights that are kept whatever they cost: back to the one that the last header certifies.
     /// </param>
-    public LedgerState(IStateStore? store = null, long historyBudget = 64 << 20, uint minHistory = 1)
+    /// <param name="treeBudget">
+    /// Bytes of memory for the tree. Pages that are not flushed yet, or that a kept height has changed, may exceed it.
+    /// </param>
+    public LedgerState(
+        IStateStore? store = null, long historyBudget = 64 << 20, uint minHistory = 1, long treeBudget = DefaultTreeBudget)
     {
         this.minHistory = minHistory;
         this.store = store;
         this.historyBudget = historyBudget;
+        this.treeBudget = treeBudget;
+        tree = new StateTree(ReadPage);
         if (store?.Height is not { } height) return;
-        tree.Commit(height, [.. store.All().Select(row => Leaf(row.Key, row.Value))]);
+        if (store.ReadPage(StateTree.RootPage) is null) TreeRebuild.Run(tree, store, height, treeBudget);
+        else tree.Open(height);
         Height = height;
         IsEmpty = false;
     }
@@ -46,8 +63,9 @@ public sealed class LedgerState : IStateReader
     /// <param name="GoneKeys">The keys that were deleted, by hash.</param>
     private sealed record Undo(ulong Height, Dictionary<byte[], byte[]?> Previous, Dictionary<Hash256, byte[]> GoneKeys, long Bytes);
 
-    /// <summary>Values to be written to the state store as of a height.</summary>
-    public sealed record Flush(ulong Height, IReadOnlyDictionary<byte[], byte[]?> Changes);
+    /// <summary>Values and pages of the tree to be written to the state store as of a height.</summary>
+    public sealed record Flush(
+        ulong Height, IReadOnlyDictionary<byte[], byte[]?> Changes, IReadOnlyDictionary<long, byte[]?> Pages);
 
     /// <summary>True until the first <see cref="Apply"/>, unless the store held a state.</summary>
     public bool IsEmpty { get; private set; } = true;
@@ -63,6 +81,16 @@ public sealed class LedgerState : IStateReader
     /// <summary>Values not in the state store yet, not counting those on their way.</summary>
     public int Unflushed => unflushed.Count;
 
+    /// <summary>True when so much waits in memory that it should be flushed.</summary>
+    public bool FlushIsDue =>
+        unflushed.Count > FlushThreshold
+        || (tree.IsPaged ? (long)tree.StalePages * PageBytes > treeBudget / 3 : HasOutgrownBudget);
+
+    /// <summary>The bytes of the tree's nodes in memory.</summary>
+    public long TreeBytes => tree.ResidentBytes;
+
+    private bool HasOutgrownBudget => tree.ResidentBytes - tree.RetainedBytes > treeBudget;
+
     /// <summary>The oldest height that <see cref="Prove"/>, <see cref="GetAt"/> and <see cref="RangeAt"/> answer for.</summary>
     public ulong OldestHeight => tree.OldestVersion;
 
@@ -70,9 +98,13 @@ public sealed class LedgerState : IStateReader
     {
         if (unflushed.TryGetValue(key, out var value)) return value;
         if (flushing is not null && flushing.Changes.TryGetValue(key, out value)) return value;
-        // The tree knows which keys exist, so the store is asked only for those that do.
-        if (store is null || !tree.Contains(Hash256.Of(key))) return null;
-        return cache.GetOrAdd(key, store.Get);
+        if (store is null) return null;
+        if (cache.TryGet(key, out value)) return value;
+        // The tree knows which keys exist, so the store is asked only for those that may.
+        if (tree.Contains(Hash256.Of(key)) == false) return null;
+        value = store.Get(key);
+        cache.Add(key, value);
+        return value;
     }
 
     /// <summary>A key's value at a recent height.</summary>
@@ -100,7 +132,7 @@ public sealed class LedgerState : IStateReader
         {
             var old = Get(key);
             previous[key] = old;
-            leaves.Add(Leaf(key, value));
+            leaves.Add(LeafChange.Of(key, value));
             if (old is null && value is not null) unflushedNewKeys[leaves[^1].KeyHash] = key;
             if (old is not null && value is null) goneKeys[leaves[^1].KeyHash] = key;
             bytes += 64 + key.Length + (old?.Length ?? 0);
@@ -122,6 +154,7 @@ public sealed class LedgerState : IStateReader
         IsEmpty = false;
         Height = height;
         ForgetOldHeights();
+        tree.Shrink(treeBudget);
         return tree.Root;
     }
 
@@ -130,6 +163,8 @@ public sealed class LedgerState : IStateReader
     public StateProof Prove(ulong height, byte[] key)
     {
         RequireKept(height);
+        // Proofs load pages too, also while no block comes.
+        tree.Shrink(treeBudget);
         var keyHash = Hash256.Of(key);
         if (tree.Find(height, keyHash) is { } path) return new StateProof.Existence(Proven(height, path, key));
         var (left, right) = tree.Neighbours(height, keyHash);
@@ -171,7 +206,7 @@ public sealed class LedgerState : IStateReader
     public Flush? BeginFlush()
     {
         if (flushing is not null || store is null) return null;
-        flushing = new Flush(Height, unflushed);
+        flushing = new Flush(Height, unflushed, tree.IsPaged || HasOutgrownBudget ? tree.TakePages() : []);
         flushingNewKeys = unflushedNewKeys;
         unflushed = new Dictionary<byte[], byte[]?>(KeyComparer.Instance);
         unflushedNewKeys = [];
@@ -185,7 +220,8 @@ public sealed class LedgerState : IStateReader
         flushingNewKeys = [];
     }
 
-    private static LeafChange Leaf(byte[] key, byte[]? value) => new(Hash256.Of(key), value is null ? null : Hash256.Of(value));
+    private byte[]? ReadPage(long id) =>
+        flushing is not null && flushing.Pages.TryGetValue(id, out var page) ? page : store?.ReadPage(id);
 
     private static IEnumerable<KeyValuePair<byte[], byte[]>> Merge(
         IEnumerable<KeyValuePair<byte[], byte[]>> left, IEnumerable<KeyValuePair<byte[], byte[]>> right)
@@ -233,7 +269,9 @@ public sealed class LedgerState : IStateReader
 
     private void ForgetOldHeights()
     {
-        while (history.Count > MaxHistory || (history.Count > minHistory && historyBytes + tree.RetainedBytes > historyBudget))
+        // A kept height holds all pages that it has changed in memory.
+        var budget = tree.IsPaged ? -1 : historyBudget;
+        while (history.Count > MaxHistory || (history.Count > minHistory && historyBytes + tree.RetainedBytes > budget))
         {
             var undo = history.Dequeue();
             historyBytes -= undo.Bytes;

@@ -4,10 +4,17 @@ namespace Vivim.Ledger.State;
 
 public sealed partial class StateTree
 {
-    /// <summary>Whether the latest version has the key.</summary>
-    public bool Contains(in Hash256 keyHash)
+    /// <summary>Whether the latest version has the key. Null if only a page that is not in memory can tell.</summary>
+    public bool? Contains(in Hash256 keyHash)
     {
-        var (node, _) = Descend(LatestRoot, keyHash, siblings: null);
+        var node = LatestRoot;
+        for (var depth = 0; node.IsInner; depth++)
+        {
+            ref readonly var inner = ref inners[node.Index];
+            if (inner.IsStub) return null;
+            node = keyHash.Bit(depth) ? inner.Right : inner.Left;
+        }
+
         return node.IsLeaf && leaves[node.Index].KeyHash == keyHash;
     }
 
@@ -28,17 +35,16 @@ public sealed partial class StateTree
     public (TreePath? Left, TreePath? Right) Neighbours(ulong version, in Hash256 keyHash)
     {
         var root = RootNodeAt(version);
-        var (node, beside) = Descend(root, keyHash, siblings: null);
-        var (left, right) = beside;
+        var (node, left, right) = Descend(root, keyHash, siblings: null);
         if (node.IsLeaf)
         {
             var order = leaves[node.Index].KeyHash.CompareTo(keyHash);
             if (order == 0) throw new ArgumentException($"the key {keyHash} is present at {version}", nameof(keyHash));
-            if (order < 0) left = node;
-            else right = node;
+            if (order < 0) left = new Branch(node, default);
+            else right = new Branch(node, default);
         }
 
-        return (PathTo(root, LastLeaf(left)), PathTo(root, FirstLeaf(right)));
+        return (PathTo(root, FindOutermost(left, isRight: true)), PathTo(root, FindOutermost(right, isRight: false)));
     }
 
     private TreePath? PathTo(NodeRef root, NodeRef leaf) => leaf.IsEmpty ? null : Find(root, leaves[leaf.Index].KeyHash);
@@ -46,42 +52,49 @@ public sealed partial class StateTree
     private TreePath? Find(NodeRef root, in Hash256 keyHash)
     {
         var siblings = new List<Hash256>();
-        var (node, _) = Descend(root, keyHash, siblings);
+        var (node, _, _) = Descend(root, keyHash, siblings);
         if (!node.IsLeaf || leaves[node.Index].KeyHash != keyHash) return null;
         siblings.Reverse();
-        return new TreePath(keyHash, leaves[node.Index].ValueHash, siblings);
+        return new TreePath(keyHash, siblings);
     }
 
     /// <summary>
     /// Descends along the key's bits to a leaf or an empty node. Reports the nearest subtrees left and right of the path, and the siblings
     /// from the top down.
     /// </summary>
-    private (NodeRef Node, (NodeRef Left, NodeRef Right) Beside) Descend(NodeRef root, in Hash256 keyHash, List<Hash256>? siblings)
+    private (NodeRef Node, Branch Left, Branch Right) Descend(NodeRef root, in Hash256 keyHash, List<Hash256>? siblings)
     {
-        var (node, left, right) = (root, NodeRef.Empty, NodeRef.Empty);
-        for (var depth = 0; node.IsInner; depth++)
+        var node = root;
+        var position = NodePosition.Root;
+        var left = default(Branch);
+        var right = default(Branch);
+        while (node.IsInner)
         {
-            ref readonly var inner = ref inners[node.Index];
-            var goesRight = keyHash.Bit(depth);
+            ref readonly var inner = ref Load(node, position);
+            var goesRight = keyHash.Bit(position.Depth);
             var sibling = goesRight ? inner.Left : inner.Right;
             siblings?.Add(HashOf(sibling));
-            if (goesRight && !sibling.IsEmpty) left = sibling;
-            if (!goesRight && !sibling.IsEmpty) right = sibling;
+            if (goesRight && !sibling.IsEmpty) left = new Branch(sibling, position.Left);
+            if (!goesRight && !sibling.IsEmpty) right = new Branch(sibling, position.Right);
             node = goesRight ? inner.Right : inner.Left;
+            position = position.Child(goesRight);
         }
 
-        return (node, (left, right));
+        return (node, left, right);
     }
 
-    private NodeRef FirstLeaf(NodeRef node)
+    /// <summary>The rightmost or the leftmost leaf of a branch.</summary>
+    private NodeRef FindOutermost(Branch branch, bool isRight)
     {
-        while (node.IsInner) node = inners[node.Index] is { Left.IsEmpty: false } inner ? inner.Left : inners[node.Index].Right;
-        return node;
-    }
+        var (node, position) = branch;
+        while (node.IsInner)
+        {
+            ref readonly var inner = ref Load(node, position);
+            var goesRight = isRight ? !inner.Right.IsEmpty : inner.Left.IsEmpty;
+            node = goesRight ? inner.Right : inner.Left;
+            position = position.Child(goesRight);
+        }
 
-    private NodeRef LastLeaf(NodeRef node)
-    {
-        while (node.IsInner) node = inners[node.Index] is { Right.IsEmpty: false } inner ? inner.Right : inners[node.Index].Left;
         return node;
     }
 
@@ -99,4 +112,6 @@ public sealed partial class StateTree
 
         throw new ArgumentOutOfRangeException(nameof(version), version, "no such version was committed");
     }
+
+    private readonly record struct Branch(NodeRef Node, NodePosition Position);
 }

@@ -5,12 +5,17 @@ using Vivim.Protocol.Proofs;
 namespace Vivim.Ledger.State;
 
 /// <summary>What happens to one key of the state: it gets a value, or with null it goes.</summary>
-public readonly record struct LeafChange(Hash256 KeyHash, Hash256? ValueHash);
+public readonly record struct LeafChange(Hash256 KeyHash, Hash256? ValueHash)
+{
+    /// <summary>Hashes a key and its value.</summary>
+    public static LeafChange Of(byte[] key, byte[]? value) => new(Hash256.Of(key), value is null ? null : Hash256.Of(value));
+}
 
 /// <summary>
-/// The Jellyfish Merkle tree over the state, versioned by height, in memory (constants: <see cref="Jellyfish"/>). It knows the
-/// hashes of keys and values only. A commit copies the nodes it touches, so the versions kept are all readable, until
-/// <see cref="Prune"/> frees what only older ones use. Not thread-safe: writes and reads come from one thread.
+/// The Jellyfish Merkle tree over the state, versioned by height (constants: <see cref="Jellyfish"/>). It knows
+/// hashes only. A commit copies the nodes it touches, so the versions kept are all readable, until <see cref="Prune"/>
+/// frees what only older ones use. It lives in memory until its pages are first stored (<see cref="TakePages"/>).
+/// Not thread-safe: writes and reads come from one thread.
 /// </summary>
 public sealed partial class StateTree
 {
@@ -29,7 +34,7 @@ public sealed partial class StateTree
     public ulong OldestVersion => snapshots.Count == 0 ? 0 : snapshots[0].Version;
 
     /// <summary>Keys in the latest version.</summary>
-    public long Count { get; private set; }
+    public long Count => LeavesOf(LatestRoot);
 
     /// <summary>Nodes held, of the latest version and of older ones kept.</summary>
     public long NodeCount => (long)inners.Count + leaves.Count;
@@ -49,16 +54,19 @@ public sealed partial class StateTree
     public Hash256 Commit(ulong version, IReadOnlyCollection<LeafChange> changes)
     {
         if (snapshots.Count > 0) ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(version, Version);
-        var sorted = changes.ToArray();
-        Array.Sort(sorted, static (left, right) => left.KeyHash.CompareTo(right.KeyHash));
-        for (var i = 1; i < sorted.Length; i++)
-            if (sorted[i].KeyHash == sorted[i - 1].KeyHash)
-                throw new ArgumentException($"the key {sorted[i].KeyHash} is changed twice", nameof(changes));
-
-        var root = Apply(LatestRoot, sorted, depth: 0);
+        var root = Apply(LatestRoot, Sort(changes), NodePosition.Root);
         snapshots.Add(new Snapshot(version, root, [.. retired]));
         retired = [];
         return HashOf(root);
+    }
+
+    /// <summary>Changes a tree's only version in place.</summary>
+    internal void Amend(IReadOnlyCollection<LeafChange> changes)
+    {
+        var only = snapshots.Single();
+        snapshots[0] = only with { Root = Apply(only.Root, Sort(changes), NodePosition.Root) };
+        retired.ForEach(Free);
+        retired.Clear();
     }
 
     /// <summary>Forgets all versions below <paramref name="oldest"/>; those at and above it stay readable.</summary>
@@ -77,45 +85,56 @@ public sealed partial class StateTree
         snapshots[0] = snapshots[0] with { Retired = [] };
     }
 
-    /// <summary>The subtree at <paramref name="depth"/> with the changes, all of which belong below it, applied.</summary>
-    private NodeRef Apply(NodeRef node, ReadOnlySpan<LeafChange> changes, int depth)
+    private static LeafChange[] Sort(IReadOnlyCollection<LeafChange> changes)
+    {
+        var sorted = changes.ToArray();
+        Array.Sort(sorted, static (left, right) => left.KeyHash.CompareTo(right.KeyHash));
+        for (var i = 1; i < sorted.Length; i++)
+        {
+            if (sorted[i].KeyHash == sorted[i - 1].KeyHash)
+                throw new ArgumentException($"the key {sorted[i].KeyHash} is changed twice", nameof(changes));
+        }
+
+        return sorted;
+    }
+
+    /// <summary>The subtree at a position with the changes, all of which belong below it, applied.</summary>
+    private NodeRef Apply(NodeRef node, ReadOnlySpan<LeafChange> changes, NodePosition position)
     {
         if (changes.IsEmpty) return node;
         if (node.IsInner)
         {
-            var (_, oldLeft, oldRight) = inners[node.Index];
-            var split = CountLeft(changes, depth);
-            var left = Apply(oldLeft, changes[..split], depth + 1);
-            var right = Apply(oldRight, changes[split..], depth + 1);
-            if (left == oldLeft && right == oldRight) return node;
+            ref readonly var old = ref Load(node, position);
+            var split = CountLeft(changes, position.Depth);
+            var left = Apply(old.Left, changes[..split], position.Left);
+            var right = Apply(old.Right, changes[split..], position.Right);
+            if (left == old.Left && right == old.Right) return node;
+            if (old.IsStored) stalePages.Add(position.Id);
             Retire(node);
             return Join(left, right);
         }
 
         if (changes.Length == 1 && (node.IsEmpty || leaves[node.Index].KeyHash == changes[0].KeyHash)) return Replace(node, changes[0]);
-        return Grow(node, changes, depth);
+        return Grow(node, changes, position);
     }
 
     /// <summary>Makes a subtree where there was a leaf or nothing.</summary>
-    private NodeRef Grow(NodeRef node, ReadOnlySpan<LeafChange> changes, int depth)
+    private NodeRef Grow(NodeRef node, ReadOnlySpan<LeafChange> changes, NodePosition position)
     {
-        var split = CountLeft(changes, depth);
-        var isRight = node.IsLeaf && leaves[node.Index].KeyHash.Bit(depth);
-        var left = Apply(isRight ? NodeRef.Empty : node, changes[..split], depth + 1);
-        var right = Apply(isRight ? node : NodeRef.Empty, changes[split..], depth + 1);
+        var split = CountLeft(changes, position.Depth);
+        var isRight = node.IsLeaf && leaves[node.Index].KeyHash.Bit(position.Depth);
+        var left = Apply(isRight ? NodeRef.Empty : node, changes[..split], position.Left);
+        var right = Apply(isRight ? node : NodeRef.Empty, changes[split..], position.Right);
         return Join(left, right);
     }
 
     /// <summary>Puts a change where its own leaf is, or nothing.</summary>
     private NodeRef Replace(NodeRef node, in LeafChange change)
     {
-        if (node.IsLeaf && leaves[node.Index].ValueHash == change.ValueHash) return node;
+        Hash256? hash = change.ValueHash is { } value ? HashPair(Jellyfish.LeafPrefix, change.KeyHash, value) : null;
+        if (node.IsLeaf && leaves[node.Index].Hash == hash) return node;
         if (node.IsLeaf) Retire(node);
-        if (change.ValueHash is not { } valueHash) return NodeRef.Empty;
-
-        Count++;
-        var hash = HashPair(Jellyfish.LeafPrefix, change.KeyHash, valueHash);
-        return NodeRef.ToLeaf(leaves.Add(new LeafNode(hash, change.KeyHash, valueHash)));
+        return hash is null ? NodeRef.Empty : NodeRef.ToLeaf(leaves.Add(new LeafNode(hash.Value, change.KeyHash)));
     }
 
     /// <summary>The node above two subtrees. A lone leaf needs none: it moves up to where its key shares no prefix with another.</summary>
@@ -124,13 +143,13 @@ public sealed partial class StateTree
         if (left.IsEmpty && !right.IsInner) return right;
         if (right.IsEmpty && !left.IsInner) return left;
         var hash = HashPair(Jellyfish.InnerPrefix, HashOf(left), HashOf(right));
-        return NodeRef.ToInner(inners.Add(new InnerNode(hash, left, right)));
+        var joined = new InnerNode(hash, left, right, LeavesOf(left) + LeavesOf(right), InnerNode.Unstored);
+        return NodeRef.ToInner(inners.Add(joined));
     }
 
     /// <summary>Takes a node out of the latest version; older ones still use it.</summary>
     private void Retire(NodeRef node)
     {
-        if (node.IsLeaf) Count--;
         retired.Add(node);
         RetainedBytes += SizeOf(node);
     }
@@ -147,6 +166,8 @@ public sealed partial class StateTree
 
     private Hash256 HashOf(NodeRef node) =>
         node.IsInner ? inners[node.Index].Hash : node.IsLeaf ? leaves[node.Index].Hash : Jellyfish.Placeholder;
+
+    private long LeavesOf(NodeRef node) => node.IsInner ? inners[node.Index].Leaves : node.IsLeaf ? 1 : 0;
 
     /// <summary>How many of the sorted changes, equal in the bits before <paramref name="depth"/>, have a 0 there.</summary>
     internal static int CountLeft(ReadOnlySpan<LeafChange> changes, int depth)

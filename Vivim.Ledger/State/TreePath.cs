@@ -5,7 +5,7 @@ namespace Vivim.Ledger.State;
 /// <summary>
 /// A leaf of the state tree and the sibling hashes on its path to the root, bottom to top. The placeholder stands for a missing sibling.
 /// </summary>
-public sealed record TreePath(Hash256 KeyHash, Hash256 ValueHash, IReadOnlyList<Hash256> Siblings);
+public sealed record TreePath(Hash256 KeyHash, IReadOnlyList<Hash256> Siblings);
 
 /// <summary>The version is older than what the tree still keeps.</summary>
 public sealed class ProofPrunedException(ulong version, ulong oldest)

@@ -6,13 +6,18 @@ internal sealed class ValueCache(int capacity)
     private Dictionary<byte[], byte[]?> young = new(KeyComparer.Instance);
     private Dictionary<byte[], byte[]?> old = new(KeyComparer.Instance);
 
-    public byte[]? GetOrAdd(byte[] key, Func<byte[], byte[]?> load)
+    public bool TryGet(byte[] key, out byte[]? value)
     {
-        if (young.TryGetValue(key, out var value)) return value;
-        if (!old.Remove(key, out value)) value = load(key);
+        if (young.TryGetValue(key, out value)) return true;
+        if (!old.Remove(key, out value)) return false;
+        Add(key, value);
+        return true;
+    }
+
+    public void Add(byte[] key, byte[]? value)
+    {
         if (young.Count >= capacity / 2) (old, young) = (young, new Dictionary<byte[], byte[]?>(KeyComparer.Instance));
         young[key] = value;
-        return value;
     }
 
     public void Remove(byte[] key)

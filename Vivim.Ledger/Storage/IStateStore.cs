@@ -2,7 +2,7 @@ namespace Vivim.Ledger.Storage;
 
 /// <summary>
 /// Holds the state's latest values as of one height. It may lag behind the chain. Newer values are kept in memory and in the chain store's
-/// change sets.
+/// change sets. Once the hash tree has outgrown its memory budget, the store also holds its pages, as of the same height.
 /// </summary>
 public interface IStateStore
 {
@@ -18,17 +18,21 @@ public interface IStateStore
     /// <summary>Keys and values with a prefix after a key (exclusive), ascending.</summary>
     IEnumerable<KeyValuePair<byte[], byte[]>> Range(byte[] prefix, byte[] after);
 
-    /// <summary>All keys and values, in no order: for rebuilding the tree.</summary>
-    IEnumerable<KeyValuePair<byte[], byte[]>> All();
+    /// <summary>Keys and values whose key hashes are above a given one, ascending by hash: for rebuilding the tree.</summary>
+    IReadOnlyList<KeyValuePair<byte[], byte[]>> ListByHash(byte[] afterHash, int limit);
+
+    /// <summary>A page of the tree at <see cref="Height"/>, or null.</summary>
+    byte[]? ReadPage(long id);
 
     /// <summary>
-    /// Replaces values and advances to <paramref name="height"/> in one synced transaction. It may run on a different thread from the
-    /// reads.
+    /// Replaces values and pages, and advances to <paramref name="height"/>, in one synced transaction. Null deletes.
+    /// It may run on a different thread from the reads.
     /// </summary>
-    void Write(ulong height, IReadOnlyDictionary<byte[], byte[]?> changes);
+    void Write(ulong height, IReadOnlyDictionary<byte[], byte[]?> changes, IReadOnlyDictionary<long, byte[]?> pages);
 
     /// <summary>
     /// Replaces all values with the state at <paramref name="height"/> in one synced transaction. It reads the new rows one at a time.
+    /// No pages remain.
     /// </summary>
     void Replace(ulong height, IEnumerable<KeyValuePair<byte[], byte[]>> rows);
 

@@ -87,9 +87,11 @@ internal sealed class StateFile : IStateStore
 
     public IEnumerable<KeyValuePair<byte[], byte[]>> Range(byte[] prefix, byte[] after) => [];
 
-    public IEnumerable<KeyValuePair<byte[], byte[]>> All() => [];
+    public IReadOnlyList<KeyValuePair<byte[], byte[]>> ListByHash(byte[] afterHash, int limit) => [];
 
-    public void Write(ulong height, IReadOnlyDictionary<byte[], byte[]?> changes) =>
+    public byte[]? ReadPage(long id) => null;
+
+    public void Write(ulong height, IReadOnlyDictionary<byte[], byte[]?> changes, IReadOnlyDictionary<long, byte[]?> pages) =>
         throw new NotSupportedException("no simulated state is large enough to be flushed");
 
     public void Replace(ulong height, IEnumerable<KeyValuePair<byte[], byte[]>> rows) =>

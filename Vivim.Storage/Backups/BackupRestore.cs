@@ -188,6 +188,8 @@ public sealed class BackupRestore(BackupCheck check, GenesisFile? trusted = null
         Require("chain", genesis.ChainId, stated.ChainId);
         using var chain = new SqliteChainStore(Path.Combine(target, BackupFolder.Chain));
         using var values = new SqliteStateStore(Path.Combine(target, BackupFolder.State));
+        // Stored pages would vouch for the root whatever the values are.
+        values.DeletePages();
         var ledger = new NodeLedger(genesis, chain, values, Ed25519Scheme.Instance, historyBudget: 0);
         Require("height", $"{ledger.Tip.Height}", $"{stated.Height}");
         Require("block", ledger.Tip.BlockId.ToString(), stated.BlockId);

@@ -6,17 +6,22 @@ using Vivim.Storage.Schemas;
 
 namespace Vivim.Storage.Sqlite;
 
-/// <summary>The state's values in <c>state.db</c>, by key and by the hash of the key (absence proofs name neighbours by hash).</summary>
+/// <summary>
+/// The state's values in <c>state.db</c>, by key and by the hash of the key (absence proofs name neighbours by hash), and the
+/// pages of a tree that does not fit into memory.
+/// </summary>
 public sealed class SqliteStateStore : IStateStore, IDisposable
 {
     /// <summary>The tables.</summary>
-    public static readonly Schema Schema = new(new Migration(1, """
-        CREATE TABLE IF NOT EXISTS state (key BLOB PRIMARY KEY, hash BLOB NOT NULL, value BLOB NOT NULL) WITHOUT ROWID;
-        CREATE INDEX IF NOT EXISTS state_by_hash ON state (hash);
-        CREATE TABLE IF NOT EXISTS head (id INTEGER PRIMARY KEY CHECK (id = 0), height INTEGER NOT NULL);
-        """));
+    public static readonly Schema Schema = new(
+        new Migration(1, """
+            CREATE TABLE IF NOT EXISTS state (key BLOB PRIMARY KEY, hash BLOB NOT NULL, value BLOB NOT NULL) WITHOUT ROWID;
+            CREATE INDEX IF NOT EXISTS state_by_hash ON state (hash);
+            CREATE TABLE IF NOT EXISTS head (id INTEGER PRIMARY KEY CHECK (id = 0), height INTEGER NOT NULL);
+            """),
+        new Migration(2, "CREATE TABLE tree (id INTEGER PRIMARY KEY, page BLOB NOT NULL);"));
 
-    private const string Forget = "DELETE FROM state; DELETE FROM head;";
+    private const string Forget = "DELETE FROM state; DELETE FROM tree; DELETE FROM head;";
 
     // Lets Dispose wait for a flush, which runs on its own thread and may outlast the actors.
     private readonly Lock gate = new();
@@ -24,6 +29,7 @@ public sealed class SqliteStateStore : IStateStore, IDisposable
     private readonly SqliteConnection reader;
     private readonly SqliteCommand get;
     private readonly SqliteCommand findKey;
+    private readonly SqliteCommand readPage;
 
     /// <exception cref="InvalidDataException">The file is not such a database.</exception>
     /// <exception cref="DataDamagedException">It is damaged.</exception>
@@ -33,6 +39,7 @@ public sealed class SqliteStateStore : IStateStore, IDisposable
         reader = SqliteDatabase.OpenReader(path);
         get = reader.Statement("SELECT value FROM state WHERE key = $0", 1);
         findKey = reader.Statement("SELECT key FROM state WHERE hash = $0", 1);
+        readPage = reader.Statement("SELECT page FROM tree WHERE id = $0", 1);
     }
 
     public ulong? Height
@@ -61,14 +68,25 @@ public sealed class SqliteStateStore : IStateStore, IDisposable
         }
     }
 
-    public IEnumerable<KeyValuePair<byte[], byte[]>> All()
+    public IReadOnlyList<KeyValuePair<byte[], byte[]>> ListByHash(byte[] afterHash, int limit)
     {
-        using var command = reader.Statement("SELECT key, value FROM state", 0);
-        using var rows = command.ExecuteReader();
-        while (rows.Read()) yield return new(rows.GetFieldValue<byte[]>(0), rows.GetFieldValue<byte[]>(1));
+        using var command = reader.Statement("SELECT key, value FROM state WHERE hash > $0 ORDER BY hash LIMIT $1", 2);
+        using var rows = command.With(afterHash, limit).ExecuteReader();
+        var listed = new List<KeyValuePair<byte[], byte[]>>();
+        while (rows.Read()) listed.Add(new(rows.GetFieldValue<byte[]>(0), rows.GetFieldValue<byte[]>(1)));
+        return listed;
     }
 
-    public void Write(ulong height, IReadOnlyDictionary<byte[], byte[]?> changes)
+    public byte[]? ReadPage(long id) => readPage.With(id).ReadBlob();
+
+    /// <summary>Deletes the tree's pages, so that the next ledger computes the tree from the values.</summary>
+    public void DeletePages()
+    {
+        using var writing = gate.EnterScope();
+        writer.Execute("DELETE FROM tree");
+    }
+
+    public void Write(ulong height, IReadOnlyDictionary<byte[], byte[]?> changes, IReadOnlyDictionary<long, byte[]?> pages)
     {
         using var writing = gate.EnterScope();
         using var transaction = writer.BeginTransaction();
@@ -81,6 +99,7 @@ public sealed class SqliteStateStore : IStateStore, IDisposable
             else put.With(key, SHA256.HashData(key), value).ExecuteNonQuery();
         }
 
+        WritePages(pages);
         WriteHeight(height);
         transaction.Commit();
     }
@@ -109,8 +128,21 @@ public sealed class SqliteStateStore : IStateStore, IDisposable
         using var closing = gate.EnterScope();
         get.Dispose();
         findKey.Dispose();
+        readPage.Dispose();
         reader.Dispose();
         writer.Dispose();
+    }
+
+    private void WritePages(IReadOnlyDictionary<long, byte[]?> pages)
+    {
+        using var put = writer.Statement(
+            "INSERT INTO tree (id, page) VALUES ($0, $1) ON CONFLICT (id) DO UPDATE SET page = excluded.page", 2);
+        using var delete = writer.Statement("DELETE FROM tree WHERE id = $0", 1);
+        foreach (var (id, page) in pages.OrderBy(entry => entry.Key))
+        {
+            if (page is null) delete.With(id).ExecuteNonQuery();
+            else put.With(id, page).ExecuteNonQuery();
+        }
     }
 
     private void WriteHeight(ulong height)

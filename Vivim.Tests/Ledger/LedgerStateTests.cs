@@ -70,7 +70,7 @@ public sealed class LedgerStateTests
         state.Apply(1, Change(1, 2));
         Assert.Equal(1, state.Unflushed);
         Assert.Equal([2], state.Get([1]));
-        store.Write(flush.Height, flush.Changes);
+        store.Write(flush.Height, flush.Changes, flush.Pages);
         state.CompleteFlush();
         Assert.Equal([2], state.Get([1]));
         Assert.Equal([1], state.GetAt(0, [1]));
@@ -98,7 +98,7 @@ public sealed class LedgerStateTests
                     (flush, isWritten) = (state.BeginFlush(), false);
                     break;
                 case 0 or 1 or 2 when flush is not null && !isWritten:
-                    store!.Write(flush.Height, flush.Changes);
+                    store!.Write(flush.Height, flush.Changes, flush.Pages);
                     isWritten = true;
                     break;
                 case 0 or 1 or 2 when flush is not null && isWritten:
@@ -179,7 +179,7 @@ public sealed class LedgerStateTests
     private static void Flush(LedgerState state, MemoryStateStore store)
     {
         var flush = state.BeginFlush()!;
-        store.Write(flush.Height, flush.Changes);
+        store.Write(flush.Height, flush.Changes, flush.Pages);
         state.CompleteFlush();
     }
 }

@@ -85,6 +85,10 @@ internal sealed class MemoryStateStore : IStateStore
 
     public ulong? Height { get; private set; }
 
+    public Dictionary<long, byte[]> Pages { get; } = [];
+
+    public Action? BeforeWrite { get; set; }
+
     public byte[]? Get(byte[] key) => rows.GetValueOrDefault(key);
 
     public byte[]? FindKey(byte[] keyHash) => rows.Keys.FirstOrDefault(key => Hash256.Of(key) == new Hash256(keyHash));
@@ -92,10 +96,23 @@ internal sealed class MemoryStateStore : IStateStore
     public IEnumerable<KeyValuePair<byte[], byte[]>> Range(byte[] prefix, byte[] after) =>
         rows.Where(row => row.Key.AsSpan().StartsWith(prefix) && KeyComparer.Instance.Compare(row.Key, after) > 0);
 
-    public IEnumerable<KeyValuePair<byte[], byte[]>> All() => rows;
+    public IReadOnlyList<KeyValuePair<byte[], byte[]>> ListByHash(byte[] afterHash, int limit) =>
+    [
+        .. rows.Where(row => Hash256.Of(row.Key).Bytes.SequenceCompareTo(afterHash) > 0)
+            .OrderBy(row => Hash256.Of(row.Key)).Take(limit),
+    ];
 
-    public void Write(ulong height, IReadOnlyDictionary<byte[], byte[]?> changes)
+    public byte[]? ReadPage(long id) => Pages.GetValueOrDefault(id);
+
+    public void Write(ulong height, IReadOnlyDictionary<byte[], byte[]?> changes, IReadOnlyDictionary<long, byte[]?> pages)
     {
+        BeforeWrite?.Invoke();
+        foreach (var (id, page) in pages)
+        {
+            if (page is null) Pages.Remove(id);
+            else Pages[id] = page;
+        }
+
         foreach (var (key, value) in changes)
         {
             if (value is null) rows.Remove(key);
@@ -107,7 +124,7 @@ internal sealed class MemoryStateStore : IStateStore
 
     public void Replace(ulong height, IEnumerable<KeyValuePair<byte[], byte[]>> rows)
     {
-        this.rows.Clear();
+        Clear();
         foreach (var (key, value) in rows) this.rows.Add(key, value);
         Height = height;
     }
@@ -115,6 +132,7 @@ internal sealed class MemoryStateStore : IStateStore
     public void Clear()
     {
         rows.Clear();
+        Pages.Clear();
         Height = null;
     }
 }

@@ -124,7 +124,7 @@ public sealed class SetChangePathTests
         manifest.Verify(chain.Chain.Genesis);
 
         var joined = Open(chain);
-        joined.Install(manifest, values.All());
+        joined.Install(manifest, values.Range([], []));
 
         Assert.NotNull(chain.Chain.Chain.SetChangesBelow(26).Single(change => change.Header.Height == 25).Skip);
         joined.Prove([])!.Verify(chain.Chain.Genesis);

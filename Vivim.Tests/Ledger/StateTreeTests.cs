@@ -74,7 +74,7 @@ public sealed class StateTreeTests
             {
                 var path = tree.Find(version, key);
                 Assert.NotNull(path);
-                Assert.Equal((key, expected[i][key]), (path.KeyHash, path.ValueHash));
+                Assert.Equal(key, path.KeyHash);
                 Assert.Equal(expected[i].SiblingsOf(key), path.Siblings);
             }
         }
@@ -123,8 +123,8 @@ public sealed class StateTreeTests
         {
             if (tree.Find(tree.Version, key) is { } path)
             {
-                var proof = ToIcs23(path);
-                Ics23Verifier.VerifyMembership(HashedSpec, root, proof, key.Bytes, path.ValueHash.Bytes);
+                var proof = ToIcs23(path, expected[^1]);
+                Ics23Verifier.VerifyMembership(HashedSpec, root, proof, key.Bytes, expected[^1][key].Bytes);
                 var changed = Tamper(proof, random);
                 Assert.Throws<ProofException>(() =>
                     Ics23Verifier.VerifyMembership(HashedSpec, root, changed, changed.Key.Span, changed.Value.Span));
@@ -132,7 +132,8 @@ public sealed class StateTreeTests
             else
             {
                 var (left, right) = tree.Neighbours(tree.Version, key);
-                var proof = new NonExistenceProof(left is null ? null : ToIcs23(left), right is null ? null : ToIcs23(right));
+                var proof = new NonExistenceProof(
+                    left is null ? null : ToIcs23(left, expected[^1]), right is null ? null : ToIcs23(right, expected[^1]));
                 Ics23Verifier.VerifyNonMembership(HashedSpec, root, proof, key.Bytes);
                 var changed = proof.Left is null
                     ? proof with { Right = Tamper(proof.Right!, random) }
@@ -151,8 +152,8 @@ public sealed class StateTreeTests
         for (var i = 0; i < keys.Length; i++)
         {
             var key = keys[i];
-            var left = i == 0 ? null : ToIcs23(tree.Find(tree.Version, keys[i - 1])!);
-            var right = i == keys.Length - 1 ? null : ToIcs23(tree.Find(tree.Version, keys[i + 1])!);
+            var left = i == 0 ? null : ToIcs23(tree.Find(tree.Version, keys[i - 1])!, expected[^1]);
+            var right = i == keys.Length - 1 ? null : ToIcs23(tree.Find(tree.Version, keys[i + 1])!, expected[^1]);
             Assert.Throws<ProofException>(() =>
                 Ics23Verifier.VerifyNonMembership(HashedSpec, root, new NonExistenceProof(left, right), key.Bytes));
         }
@@ -290,9 +291,9 @@ public sealed class StateTreeTests
         return new Hash256(bytes);
     }
 
-    private static ExistenceProof ToIcs23(TreePath path) => new(
+    private static ExistenceProof ToIcs23(TreePath path, NaiveStateTree values) => new(
         path.KeyHash.ToArray(),
-        path.ValueHash.ToArray(),
+        values[path.KeyHash].ToArray(),
         HashedSpec.LeafSpec,
         [.. path.Siblings.Select((sibling, level) => path.KeyHash.Bit(path.Siblings.Count - 1 - level)
             ? new InnerOp(HashOp.Sha256, (byte[])[.. "JMT::IntrnalNode"u8, .. sibling.Bytes], ReadOnlyMemory<byte>.Empty)

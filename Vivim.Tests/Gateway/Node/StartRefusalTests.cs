@@ -68,7 +68,10 @@ public sealed class StartRefusalTests(UsedDataFolder used) : IClassFixture<UsedD
     {
         using var files = used.Copy();
         using (var state =
-            new SqliteStateStore(Path.Combine(files.Data, "state.db"))) state.Write(1_000, new Dictionary<byte[], byte[]?>());
+            new SqliteStateStore(Path.Combine(files.Data, "state.db")))
+        {
+            state.Write(1_000, new Dictionary<byte[], byte[]?>(), new Dictionary<long, byte[]?>());
+        }
 
         await RefusesAsync(CannotRun, new NodeStart(files), "state database is at height 1000");
     }

@@ -1,0 +1,36 @@
+using Vivim.Ledger.Storage;
+using Vivim.Protocol;
+
+namespace Vivim.Ledger.State;
+
+/// <summary>Computes the tree from a store's values within a memory budget, and stores its pages if it does not fit.</summary>
+internal static class TreeRebuild
+{
+    private const int BatchKeys = 20_000;
+
+    private static readonly Dictionary<byte[], byte[]?> NoChanges = [];
+
+    /// <summary>Fills a new tree, which then has the single version <paramref name="height"/>.</summary>
+    public static void Run(StateTree tree, IStateStore store, ulong height, long budget)
+    {
+        tree.Commit(height, []);
+        // In the order of the hashes, each batch touches only pages at the tree's right edge.
+        var rows = store.ListByHash([], BatchKeys);
+        while (rows.Count > 0)
+        {
+            tree.Amend([.. rows.Select(row => LeafChange.Of(row.Key, row.Value))]);
+            if (tree.ResidentBytes > budget)
+            {
+                var pages = tree.TakePages();
+                // The root page is written last, so that the start after a crash begins again.
+                pages.Remove(StateTree.RootPage);
+                store.Write(height, NoChanges, pages);
+                tree.Shrink(budget);
+            }
+
+            rows = store.ListByHash(Hash256.Of(rows[^1].Key).ToArray(), BatchKeys);
+        }
+
+        if (tree.IsPaged) store.Write(height, NoChanges, tree.TakePages());
+    }
+}

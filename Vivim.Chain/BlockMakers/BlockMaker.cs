@@ -16,10 +16,13 @@ namespace Vivim.Chain.BlockMakers;
 /// <param name="ReapDeadline">Partitions that have not answered by then are left out of the block.</param>
 public sealed record BlockMakerSettings(IActorRef Ledger, IActorRef Pool, TimeSpan ReapDeadline)
 {
+    /// <summary>The most that <see cref="ReapDeadline"/> grows to while partitions answer late.</summary>
+    public TimeSpan LongestReapDeadline { get; init; }
+
     /// <summary>The time for decoding the candidates, and again for choosing among them. The rest waits for a later block.</summary>
     public TimeSpan StepDeadline { get; init; } = TimeSpan.MaxValue;
 
-    /// <summary>Measures <see cref="StepDeadline"/>.</summary>
+    /// <summary>Measures <see cref="StepDeadline"/> and the partitions' answers.</summary>
     public TimeProvider Clock { get; init; } = TimeProvider.System;
 }
 
@@ -33,11 +36,15 @@ public sealed class BlockMaker : JournaledActor
     /// <summary>A block gets this many candidates however slow the node is.</summary>
     internal const int MinCandidates = 512;
 
+    /// <summary>An answer that is too late for its block is still timed, for this long.</summary>
+    private static readonly TimeSpan LateAnswerLimit = TimeSpan.FromSeconds(2);
+
     private readonly ILoggingAdapter log = Context.GetLogger();
     private readonly BlockMakerSettings settings;
     private readonly PublicKey validator;
     private readonly Dictionary<Hash256, Block> blocks = [];
     private readonly ProposedTransactions proposed;
+    private readonly ReapTimeout reapTimeout;
     private ulong height;
     private bool hearsOfCommits;
 
@@ -50,6 +57,7 @@ public sealed class BlockMaker : JournaledActor
         this.validator = validator;
         this.settings = settings;
         proposed = new ProposedTransactions(log);
+        reapTimeout = new ReapTimeout(settings.ReapDeadline, settings.LongestReapDeadline);
         Recover<BlockStored>(e => Remember(e.Block));
         Command<BuildBlock>(Build);
         Command<Assembled>(OnAssembled);
@@ -110,8 +118,9 @@ public sealed class BlockMaker : JournaledActor
         var tip = await settings.Ledger.Read(ledger => ledger.Tip);
         // A lone validator has no round to lose.
         var (parameters, deadline) = (tip.System.Parameters, tip.Validators.Count == 1 ? TimeSpan.MaxValue : settings.StepDeadline);
+        var timeout = reapTimeout.Next();
         var reaped = await Task.WhenAll(Enumerable.Range(0, PoolPartitions.Count).Select(partition =>
-            Reap(new Reap(partition, (int)parameters.MaxBlockTransactions, parameters.MaxBlockBytes))));
+            Reap(new Reap(partition, (int)parameters.MaxBlockTransactions, parameters.MaxBlockBytes), timeout)));
         var candidates = new List<Transaction>();
         foreach (var envelope in InTime(InTurns(reaped), deadline))
         {
@@ -161,18 +170,33 @@ public sealed class BlockMaker : JournaledActor
         return traced.FindAll(one => included.Contains(one.TransactionId));
     }
 
-    private async Task<Reaped> Reap(Reap reap)
+    private async Task<Reaped> Reap(Reap reap, TimeSpan timeout)
     {
         try
         {
-            return await settings.Pool.Ask<Reaped>(reap, settings.ReapDeadline);
+            return await AskTimed(reap, timeout + LateAnswerLimit).WaitAsync(timeout);
         }
-        catch (AskTimeoutException)
+        catch (TimeoutException)
         {
             log.Info(
                 "pool partition {0} did not answer within {1} ms: its transactions wait for the next block",
                 reap.Partition,
-                settings.ReapDeadline.TotalMilliseconds);
+                Math.Round(timeout.TotalMilliseconds));
+            return new Reaped([]);
+        }
+    }
+
+    private async Task<Reaped> AskTimed(Reap reap, TimeSpan limit)
+    {
+        var begun = settings.Clock.GetTimestamp();
+        try
+        {
+            var reaped = await settings.Pool.Ask<Reaped>(reap, limit);
+            reapTimeout.Observe(settings.Clock.GetElapsedTime(begun));
+            return reaped;
+        }
+        catch (AskTimeoutException)
+        {
             return new Reaped([]);
         }
     }

@@ -106,7 +106,8 @@ internal sealed class ChainEntities(PartContext node, ChainSettings settings, En
         var homes = new AbleAllocation(new HomeAllocation(Cluster.Get(system), shard => roles.GetValueOrDefault(shard)), KeepsUp);
         var making = new BlockMakerSettings(needs.Ledger, needs.Pool.Region, settings.ReapDeadline)
         {
-            // The rest of the timeout is for reaping, storing and sending the block.
+            // The rest of the timeout is for storing and sending the block.
+            LongestReapDeadline = settings.Timeouts.Propose * 3 / 8,
             StepDeadline = settings.Timeouts.Propose / 8,
             Clock = node.Clock,
         };

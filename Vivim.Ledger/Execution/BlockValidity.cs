@@ -95,7 +95,9 @@ public static class BlockValidity
         IReadOnlyList<TransactionEnvelope> transactions, string chainId, Func<TransactionEnvelope, bool> isKnownValid)
     {
         var wrong = -1;
-        Parallel.For(0, transactions.Count, (i, loop) =>
+        // The calling thread takes part, so a thread of the pool stays free for votes and admissions.
+        var options = new ParallelOptions { MaxDegreeOfParallelism = Environment.ProcessorCount };
+        Parallel.For(0, transactions.Count, options, (i, loop) =>
         {
             if (isKnownValid(transactions[i]) || transactions[i].SignatureVerifies(chainId)) return;
             wrong = i;

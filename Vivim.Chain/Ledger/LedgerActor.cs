@@ -24,9 +24,13 @@ public sealed class LedgerActor : ReceiveActor
     /// <summary>How often old blocks are dropped, in heights, where the node does not keep all.</summary>
     private const ulong RetentionIntervalHeights = 100;
 
+    /// <summary>Fewer signatures are not worth another thread.</summary>
+    private const int MinPreverified = 32;
+
     private readonly ILoggingAdapter log = Context.GetLogger();
     private readonly NodeLedger ledger;
     private readonly VerifiedSignatures verified;
+    private readonly BlockPreverifier preverifier;
     private readonly ulong keepBlocks;
     private readonly ulong snapshotEvery;
     private Task<LedgerState.Flush>? flushing;
@@ -42,10 +46,9 @@ public sealed class LedgerActor : ReceiveActor
         this.keepBlocks = keepBlocks;
         this.snapshotEvery = snapshotEvery;
         Receive<ReadLedger>(Answer);
-        Receive<JudgeBlock>(message =>
-        {
-            if (HasNextRules()) Sender.Tell(new BlockJudged(ledger.Judge(message.Block, IsSigned)));
-        });
+        preverifier = new BlockPreverifier(verified, ledger.Tip.ChainId);
+        Receive<JudgeBlock>(Preverify);
+        Receive<Preverified>(message => Judge(message.Block));
         Receive<CommitBlock>(Commit);
         Receive<FlushState>(_ => StartFlush());
         Receive<FlushEnded>(_ =>
@@ -56,6 +59,22 @@ public sealed class LedgerActor : ReceiveActor
     }
 
     private sealed record FlushEnded : INoSerializationVerificationNeeded;
+
+    private sealed record Preverified(Block Block) : INoSerializationVerificationNeeded;
+
+    private void Preverify(JudgeBlock message)
+    {
+        var block = message.Block;
+        var count = block.Transactions.Count;
+        // An oversized block is refused without a look at its signatures.
+        if (count < MinPreverified || count > ledger.Tip.System.Parameters.MaxBlockTransactions) Judge(block);
+        else preverifier.Verify(block).PipeTo(Self, Sender, () => new Preverified(block), _ => new Preverified(block));
+    }
+
+    private void Judge(Block block)
+    {
+        if (HasNextRules()) Sender.Tell(new BlockJudged(ledger.Judge(block, IsSigned)));
+    }
 
     private void Answer(ReadLedger message)
     {

@@ -26,20 +26,20 @@ internal sealed class OriginShares
     /// <param name="taken">What it would take over from other addresses beside the one more.</param>
     public bool HasHadItsShare(string origin, long free, long taken = 0) => held.GetValueOrDefault(CountedAs(origin)) + taken >= free;
 
-    /// <summary>An address has one more.</summary>
-    public void Add(string origin)
+    /// <summary>An address has more.</summary>
+    public void Add(string origin, int amount = 1)
     {
         var counted = CountedAs(origin);
-        if (held.Count < MaxOrigins || held.ContainsKey(counted)) held[counted] = held.GetValueOrDefault(counted) + 1;
+        if (held.Count < MaxOrigins || held.ContainsKey(counted)) held[counted] = held.GetValueOrDefault(counted) + amount;
     }
 
-    /// <summary>An address gives one back.</summary>
-    public void GiveBack(string origin)
+    /// <summary>An address gives some back.</summary>
+    public void GiveBack(string origin, int amount = 1)
     {
         var counted = CountedAs(origin);
         if (!held.TryGetValue(counted, out var count)) return;
-        if (count == 1) held.Remove(counted);
-        else held[counted] = count - 1;
+        if (count <= amount) held.Remove(counted);
+        else held[counted] = count - amount;
     }
 
     /// <summary>Nobody has anything.</summary>

@@ -14,8 +14,13 @@ namespace Vivim.Chain.Pool;
 // From a submission to its acknowledgement: verified beside others, admitted in the order of arrival, journalled in batches.
 public sealed partial class PoolPartition
 {
-    /// <summary>Requests that wait for verification or are in it; one address has at most half of them.</summary>
-    private const int MaxChecking = 96;
+    /// <summary>
+    /// Slots for requests that wait for verification or are in it: 96 full requests, or 864 single transactions. One address has at
+    /// most half of them.
+    /// </summary>
+    private const int MaxChecking = 96 * (1 + (SubmitTransactions.MaxTransactions / TransactionsPerSlot));
+
+    private const int TransactionsPerSlot = 32;
 
     /// <summary>Requests that are with the verifiers at once. The others wait here, where addresses take turns.</summary>
     private const int MaxVerifying = 2;
@@ -94,15 +99,18 @@ public sealed partial class PoolPartition
     private void TakePlace(SubmitTransactions request)
     {
         unanswered.Add(request.Id);
-        checking++;
-        checkingByOrigin.Add(request.Origin);
+        checking += SlotsOf(request);
+        checkingByOrigin.Add(request.Origin, SlotsOf(request));
     }
 
     private void GivePlace(SubmitTransactions request)
     {
-        checking--;
-        checkingByOrigin.GiveBack(request.Origin);
+        checking -= SlotsOf(request);
+        checkingByOrigin.GiveBack(request.Origin, SlotsOf(request));
     }
+
+    /// <summary>By size, so that single calls can wait out a commit. Their refusals and retries would cost more than their admission.</summary>
+    private static int SlotsOf(SubmitTransactions request) => 1 + (request.Transactions.Count / TransactionsPerSlot);
 
     private void BeginCheck(long number, SubmitTransactions request, IActorRef replyTo, DateTimeOffset begun) =>
         TellSelf(number, request, replyTo, Verify(number, request, replyTo, begun));

@@ -1,6 +1,7 @@
 using System.Runtime.Versioning;
 using System.Security.Cryptography;
 using System.Text;
+using Vivim.Ledger.State;
 using Vivim.Storage.Backups;
 using Vivim.Storage.Sqlite;
 
@@ -132,12 +133,20 @@ public sealed class BackupFolderTests
         Assert.Equal(3UL, chain.Verify(backup).Executed);
     }
 
-    [Fact]
-    public void A_state_that_no_execution_gives_is_found_though_its_hashes_are_right()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_state_that_no_execution_gives_is_found_though_its_hashes_are_right(bool isPaged)
     {
         using var chain = new BackedUpChain(1);
         chain.Commit(3);
         chain.Flush(toEnd: true);
+        if (isPaged)
+        {
+            using var store = new SqliteStateStore(chain.PathOf("state.db"));
+            _ = new LedgerState(store, treeBudget: 0);
+        }
+
         // What a node whose disk or memory has gone wrong would back up: one value of its state is not what the blocks make.
         using (var state = new Microsoft.Data.Sqlite.SqliteConnection(SqliteDatabase.ConnectionString(chain.PathOf("state.db"))))
         {

@@ -109,7 +109,7 @@ public sealed partial class PoolPartitionTests
         for (var i = 0; i < Requests; i++) partition.Tell(Submission(forged) with { Origin = "192.0.2.1" });
         partition.Tell(Submission(Registration(person, 0)) with { Origin = "192.0.2.2" });
 
-        const int Places = 48;
+        const int Places = 432;
         for (var i = Places; i < Requests; i++) Assert.Equal(RefusalReason.PoolFull, await Outcome());
         await partition.Ask<PendingCount>(new CountPending(0), Patience);
 
@@ -136,6 +136,17 @@ public sealed partial class PoolPartitionTests
             settings.Verifiers.Tell(check, slow.Sender);
             return check.Transactions[0];
         }
+    }
+
+    [Fact]
+    public async Task A_full_request_takes_the_slots_of_nine_single_ones()
+    {
+        var partition = await Start(settings with { Verifiers = CreateTestProbe() });
+        TransactionEnvelope[] full = [.. Enumerable.Repeat(Registration(person, 0), SubmitTransactions.MaxTransactions)];
+        for (var i = 0; i < 49; i++) partition.Tell(Submission(full) with { Origin = "192.0.2.1" });
+        partition.Tell(new CountPending(0));
+        Assert.Equal(RefusalReason.PoolFull, (await ExpectMsgAsync<SubmitOutcomes>(Patience)).Outcomes[0].Refusal?.Reason);
+        await ExpectMsgAsync<PendingCount>(Patience);
     }
 
     [Fact]

@@ -1,5 +1,7 @@
+using Vivim.Ledger.State;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Transactions;
+using Vivim.Storage.Sqlite;
 
 namespace Vivim.Tests.Gateway.Node;
 
@@ -28,6 +30,19 @@ public sealed class CrashTests
         var disk = await PowerLoss.PrepareAsync(files);
 
         await LoadAcrossCrashesAsync(files, () => NodeProcess.StartAsync(disk.Start(Quick)), disk.CutAsync);
+    }
+
+    [PowerLossFact]
+    public async Task Nothing_acknowledged_is_lost_when_the_power_fails_while_the_tree_is_paged()
+    {
+        using var files = new NodeFiles();
+        var disk = await PowerLoss.PrepareAsync(files);
+        const string paged = $"{Quick}\nledger.tree-bytes = 65536";
+
+        await LoadAcrossCrashesAsync(files, () => NodeProcess.StartAsync(disk.Start(paged)), disk.CutAsync);
+
+        using var state = new SqliteStateStore(Path.Combine(files.Data, "state.db"));
+        Assert.NotNull(state.ReadPage(StateTree.RootPage));
     }
 
     /// <summary>The power fails as soon as the first start creates a given file. The next start must succeed.</summary>

@@ -4,40 +4,72 @@ namespace Vivim.Ledger.Snapshots;
 
 /// <summary>
 /// Splits a state into chunks. A prefix whose leaves fit in a chunk becomes a chunk, and any other prefix is halved. The split depends only
-/// on the state, so all nodes produce the same chunks.
+/// on the state, so all nodes produce the same chunks. It reads the state once, and holds one chunk's leaves at a time.
 /// </summary>
-public static class ChunkPlan
+public sealed class ChunkPlan
 {
-    /// <summary>A leaf's place and what it takes of a body.</summary>
-    public readonly record struct LeafSize(Hash256 KeyHash, int Bytes);
+    private readonly IEnumerator<KeyValuePair<byte[], byte[]>> rows;
+    private readonly int limit;
+    private readonly List<(Hash256 KeyHash, KeyValuePair<byte[], byte[]> Row)> ahead = [];
 
-    /// <summary>A chunk to be.</summary>
-    public readonly record struct Piece(int Depth, int Leaves, int Bytes);
-
-    /// <summary>The pieces in order.</summary>
-    /// <param name="sorted">Strictly ascending by key hash.</param>
-    /// <param name="limit">Bytes of a chunk, at least those of the largest leaf.</param>
-    public static IReadOnlyList<Piece> Of(ReadOnlySpan<LeafSize> sorted, int limit = ChunkMap.MaxChunkBytes)
+    private ChunkPlan(IEnumerator<KeyValuePair<byte[], byte[]>> rows, int limit)
     {
-        var pieces = new List<Piece>();
-        Cut(sorted, 0, limit, pieces);
-        return pieces;
+        this.rows = rows;
+        this.limit = limit;
     }
 
-    private static void Cut(ReadOnlySpan<LeafSize> leaves, int depth, int limit, List<Piece> pieces)
+    /// <summary>A chunk to be.</summary>
+    public sealed record Piece(int Depth, IReadOnlyList<KeyValuePair<byte[], byte[]>> Leaves);
+
+    /// <summary>The pieces in order.</summary>
+    /// <param name="sorted">Keys and values, strictly ascending by key hash.</param>
+    /// <param name="limit">Bytes of a chunk, at least those of the largest leaf.</param>
+    public static IEnumerable<Piece> Of(IEnumerable<KeyValuePair<byte[], byte[]>> sorted, int limit = ChunkMap.MaxChunkBytes)
     {
-        var bytes = 0L;
-        foreach (ref readonly var leaf in leaves) bytes += leaf.Bytes;
-        if (bytes <= limit)
+        using var rows = sorted.GetEnumerator();
+        foreach (var piece in new ChunkPlan(rows, limit).Cut(Hash256.Zero, depth: 0)) yield return piece;
+    }
+
+    private static Hash256 WithBit(in Hash256 prefix, int index)
+    {
+        var bytes = prefix.ToArray();
+        bytes[index >> 3] |= (byte)(0x80 >> (index & 7));
+        return new Hash256(bytes);
+    }
+
+    private IEnumerable<Piece> Cut(Hash256 prefix, int depth)
+    {
+        if (TryTake(prefix, depth) is { } piece)
         {
-            pieces.Add(new Piece(depth, leaves.Length, (int)bytes));
-            return;
+            yield return piece;
+            yield break;
         }
 
-        if (leaves.Length == 1) throw new ArgumentException($"a leaf of {bytes} bytes is larger than a chunk of {limit}", nameof(limit));
-        var split = 0;
-        while (split < leaves.Length && !leaves[split].KeyHash.Bit(depth)) split++;
-        Cut(leaves[..split], depth + 1, limit, pieces);
-        Cut(leaves[split..], depth + 1, limit, pieces);
+        foreach (var left in Cut(prefix, depth + 1)) yield return left;
+        foreach (var right in Cut(WithBit(prefix, depth), depth + 1)) yield return right;
+    }
+
+    /// <summary>Takes all leaves of a prefix, or none if they do not fit in a chunk.</summary>
+    private Piece? TryTake(in Hash256 prefix, int depth)
+    {
+        var count = 0;
+        var bytes = 0L;
+        for (; HasRow(count) && ahead[count].KeyHash.CommonPrefixLength(prefix) >= depth; count++)
+        {
+            bytes += ChunkBody.SizeOf(ahead[count].Row.Key, ahead[count].Row.Value);
+            if (bytes <= limit) continue;
+            if (count > 0) return null;
+            throw new InvalidOperationException($"a leaf of {bytes} bytes is larger than a chunk of {limit}");
+        }
+
+        var piece = new Piece(depth, [.. ahead.Take(count).Select(leaf => leaf.Row)]);
+        ahead.RemoveRange(0, count);
+        return piece;
+    }
+
+    private bool HasRow(int index)
+    {
+        if (index == ahead.Count && rows.MoveNext()) ahead.Add((Hash256.Of(rows.Current.Key), rows.Current));
+        return index < ahead.Count;
     }
 }

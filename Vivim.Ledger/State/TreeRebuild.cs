@@ -8,10 +8,20 @@ internal static class TreeRebuild
 {
     private const int BatchKeys = 20_000;
 
+    /// <summary>A leaf, and the 1.44 inner nodes that a tree of random hashes has per leaf.</summary>
+    private const int BytesPerKey = 145;
+
     private static readonly Dictionary<byte[], byte[]?> NoChanges = [];
 
     /// <summary>Fills a new tree, which then has the single version <paramref name="height"/>.</summary>
     public static void Run(StateTree tree, IStateStore store, ulong height, long budget)
+    {
+        // Reading in the store's own order is several times faster than by hash.
+        if (store.CountKeys() > budget / BytesPerKey) BuildPaged(tree, store, height, budget);
+        else tree.Commit(height, [.. store.Range([], []).Select(row => LeafChange.Of(row.Key, row.Value))]);
+    }
+
+    private static void BuildPaged(StateTree tree, IStateStore store, ulong height, long budget)
     {
         tree.Commit(height, []);
         // In the order of the hashes, each batch touches only pages at the tree's right edge.
@@ -31,6 +41,6 @@ internal static class TreeRebuild
             rows = store.ListByHash(Hash256.Of(rows[^1].Key).ToArray(), BatchKeys);
         }
 
-        if (tree.IsPaged) store.Write(height, NoChanges, tree.TakePages());
+        store.Write(height, NoChanges, tree.TakePages());
     }
 }

@@ -9,6 +9,9 @@ public interface IStateStore
     /// <summary>The height whose values are held; null for a new store.</summary>
     ulong? Height { get; }
 
+    /// <summary>Counts the keys, which reads a whole index.</summary>
+    long CountKeys();
+
     /// <summary>A key's value at <see cref="Height"/>, or null.</summary>
     byte[]? Get(byte[] key);
 

@@ -81,6 +81,8 @@ internal sealed class StateFile : IStateStore
 {
     public ulong? Height => null;
 
+    public long CountKeys() => 0;
+
     public byte[]? Get(byte[] key) => null;
 
     public byte[]? FindKey(byte[] keyHash) => null;

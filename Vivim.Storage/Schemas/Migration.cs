@@ -7,4 +7,10 @@ public sealed record Migration(int Version, string Sql)
 {
     /// <summary>The statements for PostgreSQL. Set them if the dialects differ.</summary>
     public string PostgresSql { get; init; } = Sql;
+
+    /// <summary>
+    /// Whether opening a SQLite file skips this step and all later ones. Its store applies it when it first needs it, and until then an
+    /// older release can still open the file.
+    /// </summary>
+    public bool IsDeferred { get; init; }
 }

@@ -69,20 +69,13 @@ public sealed class SnapshotFolder
     {
         using var view = new SqliteStateView(stateDatabase);
         if (view.Height != height) return null;
-        var sizes = view.ByHash().Select(row => new ChunkPlan.LeafSize(Hash256.Of(row.Key), ChunkBody.SizeOf(row.Key, row.Value)))
-            .ToArray();
-        var pieces = ChunkPlan.Of(sizes, chunkLimit);
-        var entries = new List<ChunkEntry>(pieces.Count);
+        var entries = new List<ChunkEntry>();
         using var file = new FileStream(PathOf(height, ChunksSuffix), FileMode.Create, FileAccess.Write);
-        using var rows = view.ByHash().GetEnumerator();
-        foreach (var piece in pieces)
+        foreach (var (depth, leaves) in ChunkPlan.Of(view.ByHash(), chunkLimit))
         {
-            var leaves = new KeyValuePair<byte[], byte[]>[piece.Leaves];
-            for (var i = 0; i < leaves.Length; i++)
-                leaves[i] = rows.MoveNext() ? rows.Current : throw new InvalidDataException($"{stateDatabase} has fewer rows than counted");
-            var (body, subtree) = ChunkBody.Make(leaves, piece.Depth);
+            var (body, subtree) = ChunkBody.Make(leaves, depth);
             file.Write(body);
-            entries.Add(new ChunkEntry(piece.Depth, (uint)leaves.Length, (uint)body.Length, subtree.Hash));
+            entries.Add(new ChunkEntry(depth, (uint)leaves.Count, (uint)body.Length, subtree.Hash));
         }
 
         file.Flush(flushToDisk: true);

@@ -31,17 +31,19 @@ public static class SqliteSchema
     /// <exception cref="InvalidDataException">The file has other tables than the schema. It is unchanged.</exception>
     internal static void Migrate(SqliteConnection connection, string path, Schema schema)
     {
-        var pending = schema.ListPending(ReadVersion(connection), path);
+        var pending = schema.ListPending(ReadVersion(connection), path).TakeWhile(migration => !migration.IsDeferred).ToList();
         using var transaction = connection.BeginTransaction(deferred: pending.Count == 0);
-        foreach (var migration in pending)
-        {
-            connection.Execute(migration.Sql);
-            connection.Execute($"PRAGMA user_version = {migration.Version}");
-        }
-
-        if (FindDifference(connection, schema.Migrations) is { } difference)
+        foreach (var migration in pending) Apply(connection, migration);
+        if (FindDifference(connection, schema.Migrations.Take(ReadVersion(connection))) is { } difference)
             throw new InvalidDataException($"{path} cannot be used: {difference}; put back the file as it was before");
         transaction.Commit();
+    }
+
+    /// <summary>Applies one migration, within the caller's transaction.</summary>
+    internal static void Apply(SqliteConnection connection, Migration migration)
+    {
+        connection.Execute(migration.Sql);
+        connection.Execute($"PRAGMA user_version = {migration.Version}");
     }
 
     internal static int ReadVersion(SqliteConnection connection)

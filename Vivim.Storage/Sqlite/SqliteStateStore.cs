@@ -12,6 +12,9 @@ namespace Vivim.Storage.Sqlite;
 /// </summary>
 public sealed class SqliteStateStore : IStateStore, IDisposable
 {
+    private static readonly Migration AddTree =
+        new(2, "CREATE TABLE tree (id INTEGER PRIMARY KEY, page BLOB NOT NULL);") { IsDeferred = true };
+
     /// <summary>The tables.</summary>
     public static readonly Schema Schema = new(
         new Migration(1, """
@@ -19,9 +22,7 @@ public sealed class SqliteStateStore : IStateStore, IDisposable
             CREATE INDEX IF NOT EXISTS state_by_hash ON state (hash);
             CREATE TABLE IF NOT EXISTS head (id INTEGER PRIMARY KEY CHECK (id = 0), height INTEGER NOT NULL);
             """),
-        new Migration(2, "CREATE TABLE tree (id INTEGER PRIMARY KEY, page BLOB NOT NULL);"));
-
-    private const string Forget = "DELETE FROM state; DELETE FROM tree; DELETE FROM head;";
+        AddTree);
 
     // Lets Dispose wait for a flush, which runs on its own thread and may outlast the actors.
     private readonly Lock gate = new();
@@ -29,7 +30,8 @@ public sealed class SqliteStateStore : IStateStore, IDisposable
     private readonly SqliteConnection reader;
     private readonly SqliteCommand get;
     private readonly SqliteCommand findKey;
-    private readonly SqliteCommand readPage;
+    private SqliteCommand? readPage;
+    private volatile bool hasTree;
 
     /// <exception cref="InvalidDataException">The file is not such a database.</exception>
     /// <exception cref="DataDamagedException">It is damaged.</exception>
@@ -39,7 +41,7 @@ public sealed class SqliteStateStore : IStateStore, IDisposable
         reader = SqliteDatabase.OpenReader(path);
         get = reader.Statement("SELECT value FROM state WHERE key = $0", 1);
         findKey = reader.Statement("SELECT key FROM state WHERE hash = $0", 1);
-        readPage = reader.Statement("SELECT page FROM tree WHERE id = $0", 1);
+        hasTree = SqliteSchema.ReadVersion(writer) >= AddTree.Version;
     }
 
     public ulong? Height
@@ -49,6 +51,12 @@ public sealed class SqliteStateStore : IStateStore, IDisposable
             using var command = reader.Statement("SELECT height FROM head", 0);
             return command.ExecuteScalar() is long height ? (ulong)height : null;
         }
+    }
+
+    public long CountKeys()
+    {
+        using var command = reader.Statement("SELECT count(*) FROM state", 0);
+        return (long)command.ExecuteScalar()!;
     }
 
     public byte[]? Get(byte[] key) => get.With(key).ReadBlob();
@@ -77,13 +85,18 @@ public sealed class SqliteStateStore : IStateStore, IDisposable
         return listed;
     }
 
-    public byte[]? ReadPage(long id) => readPage.With(id).ReadBlob();
+    public byte[]? ReadPage(long id)
+    {
+        if (!hasTree) return null;
+        readPage ??= reader.Statement("SELECT page FROM tree WHERE id = $0", 1);
+        return readPage.With(id).ReadBlob();
+    }
 
     /// <summary>Deletes the tree's pages, so that the next ledger computes the tree from the values.</summary>
     public void DeletePages()
     {
         using var writing = gate.EnterScope();
-        writer.Execute("DELETE FROM tree");
+        if (hasTree) writer.Execute("DELETE FROM tree");
     }
 
     public void Write(ulong height, IReadOnlyDictionary<byte[], byte[]?> changes, IReadOnlyDictionary<long, byte[]?> pages)
@@ -99,16 +112,17 @@ public sealed class SqliteStateStore : IStateStore, IDisposable
             else put.With(key, SHA256.HashData(key), value).ExecuteNonQuery();
         }
 
-        WritePages(pages);
+        if (pages.Count > 0) WritePages(pages);
         WriteHeight(height);
         transaction.Commit();
+        if (pages.Count > 0) hasTree = true;
     }
 
     public void Replace(ulong height, IEnumerable<KeyValuePair<byte[], byte[]>> rows)
     {
         using var writing = gate.EnterScope();
         using var transaction = writer.BeginTransaction();
-        writer.Execute(Forget);
+        DeleteAll();
         using var put = writer.Statement("INSERT INTO state (key, hash, value) VALUES ($0, $1, $2)", 3);
         foreach (var (key, value) in rows) put.With(key, SHA256.HashData(key), value).ExecuteNonQuery();
         WriteHeight(height);
@@ -119,7 +133,7 @@ public sealed class SqliteStateStore : IStateStore, IDisposable
     {
         using var writing = gate.EnterScope();
         using var transaction = writer.BeginTransaction();
-        writer.Execute(Forget);
+        DeleteAll();
         transaction.Commit();
     }
 
@@ -128,13 +142,20 @@ public sealed class SqliteStateStore : IStateStore, IDisposable
         using var closing = gate.EnterScope();
         get.Dispose();
         findKey.Dispose();
-        readPage.Dispose();
+        readPage?.Dispose();
         reader.Dispose();
         writer.Dispose();
     }
 
+    private void DeleteAll()
+    {
+        writer.Execute("DELETE FROM state; DELETE FROM head;");
+        DeletePages();
+    }
+
     private void WritePages(IReadOnlyDictionary<long, byte[]?> pages)
     {
+        if (!hasTree) SqliteSchema.Apply(writer, AddTree);
         using var put = writer.Statement(
             "INSERT INTO tree (id, page) VALUES ($0, $1) ON CONFLICT (id) DO UPDATE SET page = excluded.page", 2);
         using var delete = writer.Statement("DELETE FROM tree WHERE id = $0", 1);

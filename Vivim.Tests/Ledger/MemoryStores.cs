@@ -89,6 +89,8 @@ internal sealed class MemoryStateStore : IStateStore
 
     public Action? BeforeWrite { get; set; }
 
+    public long CountKeys() => rows.Count;
+
     public byte[]? Get(byte[] key) => rows.GetValueOrDefault(key);
 
     public byte[]? FindKey(byte[] keyHash) => rows.Keys.FirstOrDefault(key => Hash256.Of(key) == new Hash256(keyHash));

@@ -1,7 +1,9 @@
 using Vivim.Ledger.State;
 using Vivim.Ledger.Storage;
 using Vivim.Protocol;
+using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Proofs;
+using Vivim.Storage.Schemas;
 using Vivim.Storage.Sqlite;
 
 namespace Vivim.Tests.Ledger;
@@ -55,6 +57,30 @@ public sealed class PagedStateTests
         Flush(state, store);
         Assert.Equal(root, state.Root);
         Assert.Empty(store.Pages);
+    }
+
+    [Fact]
+    public void A_file_keeps_the_released_tables_until_its_tree_is_paged_and_loses_its_pages_with_its_values()
+    {
+        using var folder = new TemporaryFolder();
+        var path = folder.PathOf("state.db");
+        var released = new Schema(SqliteStateStore.Schema.Migrations[0]);
+        Hash256 root;
+        using (var store = new SqliteStateStore(path))
+        {
+            var state = new LedgerState(store);
+            root = state.Apply(0, Create(Enumerable.Range(0, 2_000)));
+            Flush(state, store);
+        }
+
+        SqliteDatabase.OpenWriter(path, released).Dispose();
+        using (var store = new SqliteStateStore(path)) Assert.Equal(root, new LedgerState(store, treeBudget: Budget).Root);
+        Assert.Throws<NewerSchemaException>(() => SqliteDatabase.OpenWriter(path, released));
+
+        using var paged = new SqliteStateStore(path);
+        Assert.InRange(new LedgerState(paged).TreeBytes, 1, 4_096);
+        paged.Replace(7, [new([1], [1])]);
+        Assert.Equal(1, new LedgerState(paged).KeyCount);
     }
 
     [Fact]
@@ -163,7 +189,7 @@ public sealed class PagedStateTests
 
     private static byte[] Encode(StateProof proof)
     {
-        var writer = new Vivim.Protocol.Encoding.CanonicalWriter();
+        var writer = new CanonicalWriter();
         proof.Encode(writer);
         return writer.ToArray();
     }

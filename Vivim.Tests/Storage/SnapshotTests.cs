@@ -50,16 +50,22 @@ public sealed class SnapshotTests
             .OrderBy(leaf => Hash256.Of(leaf.Key)).ToArray();
         var tree = new StateTree();
         tree.Commit(1, [.. leaves.Select(leaf => new LeafChange(Hash256.Of(leaf.Key), Hash256.Of(leaf.Value)))]);
-        var pieces = ChunkPlan.Of(
-            [.. leaves.Select(leaf => new ChunkPlan.LeafSize(Hash256.Of(leaf.Key), ChunkBody.SizeOf(leaf.Key, leaf.Value)))],
-            random.Next(150, 5_000));
-        var (entries, bodies, at) = (new List<ChunkEntry>(), new List<byte[]>(), 0);
+        var limit = random.Next(150, 5_000);
+        var pieces = ChunkPlan.Of(leaves, limit).ToList();
+        Assert.Equal(Halve(leaves, 0), pieces.Select(piece => (piece.Depth, piece.Leaves.Count)));
+        var (entries, bodies) = (new List<ChunkEntry>(), new List<byte[]>());
         foreach (var piece in pieces)
         {
-            var (body, subtree) = ChunkBody.Make(leaves[at..(at + piece.Leaves)], piece.Depth);
-            at += piece.Leaves;
-            entries.Add(new ChunkEntry(piece.Depth, (uint)piece.Leaves, (uint)body.Length, subtree.Hash));
+            var (body, subtree) = ChunkBody.Make(piece.Leaves, piece.Depth);
+            entries.Add(new ChunkEntry(piece.Depth, (uint)piece.Leaves.Count, (uint)body.Length, subtree.Hash));
             bodies.Add(body);
+        }
+
+        IEnumerable<(int Depth, int Leaves)> Halve(KeyValuePair<byte[], byte[]>[] part, int depth)
+        {
+            if (part.Sum(leaf => ChunkBody.SizeOf(leaf.Key, leaf.Value)) <= limit) return [(depth, part.Length)];
+            var halves = part.ToLookup(leaf => Hash256.Of(leaf.Key).Bit(depth));
+            return [.. Halve([.. halves[false]], depth + 1), .. Halve([.. halves[true]], depth + 1)];
         }
 
         var map = new ChunkMap(entries);

@@ -62,7 +62,8 @@ internal static class StateBenchmark
             "exec", "--runtimeconfig", node, typeof(StateBenchmark).Assembly.Location,
             "state-once", file, $"{keys}", $"{budget}", $"{rounds}",
         ];
-        using var child = Process.Start(new ProcessStartInfo("dotnet", arguments) { RedirectStandardOutput = true })!;
+        var start = new ProcessStartInfo("dotnet", arguments) { RedirectStandardOutput = true, UseShellExecute = false };
+        using var child = Process.Start(start)!;
         var run = await JsonSerializer.DeserializeAsync<StateRun>(child.StandardOutput.BaseStream, JsonSerializerOptions.Web);
         await child.WaitForExitAsync();
         return run!;

@@ -6,6 +6,7 @@ using Vivim.Chain.Mining;
 using Vivim.Chain.Networks;
 using Vivim.Chain.Stores;
 using Vivim.Ledger;
+using Vivim.Ledger.State;
 using Vivim.Ledger.Storage;
 using Vivim.Protocol.Keys;
 using Vivim.Storage.Postgres;
@@ -40,6 +41,12 @@ internal sealed record ChainStores(Network Network, ISignerStore Signers, NodeLe
         var branches = network.Genesis.Work is null ? null : OpenBranches(node, settings);
         var chain = node.Own(new SqliteChainStore(folder.PathOf(ChainFiles.Blocks)));
         var state = node.Own(new SqliteStateStore(folder.PathOf(ChainFiles.State)));
+        if (TreeRebuild.MustComputePages(state, settings.TreeBytes))
+        {
+            node.Loggers.CreateLogger<ChainStores>().LogInformation(
+                "the state's tree exceeds vivim.ledger.tree-bytes: computing its pages, for about half a minute per million keys");
+        }
+
         var ledger = new NodeLedger(
             network.Genesis, chain, state, Ed25519Scheme.Instance, settings.HistoryBytes, settings.NewestRules, settings.TreeBytes);
         if (branches is not null)

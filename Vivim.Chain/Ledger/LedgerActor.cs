@@ -50,7 +50,10 @@ public sealed class LedgerActor : ReceiveActor
         Receive<JudgeBlock>(Preverify);
         Receive<Preverified>(message => Judge(message.Block));
         Receive<CommitBlock>(Commit);
-        Receive<FlushState>(_ => StartFlush());
+        Receive<FlushState>(_ =>
+        {
+            if (flushing is null) StartFlush();
+        });
         Receive<FlushEnded>(_ =>
         {
             if (flushing is { IsCompleted: true }) FinishFlush();
@@ -65,9 +68,12 @@ public sealed class LedgerActor : ReceiveActor
     private void Preverify(JudgeBlock message)
     {
         var block = message.Block;
-        var count = block.Transactions.Count;
-        // An oversized block is refused without a look at its signatures.
-        if (count < MinPreverified || count > ledger.Tip.System.Parameters.MaxBlockTransactions) Judge(block);
+        var parameters = ledger.Tip.System.Parameters;
+        // Any other block is refused without a look at its signatures.
+        var isPlausible = block.Header.Height == ledger.Tip.Height + 1
+            && block.Transactions.Count <= parameters.MaxBlockTransactions
+            && block.Transactions.Sum(envelope => (long)envelope.Size) <= parameters.MaxBlockBytes;
+        if (!isPlausible || block.Transactions.Count < MinPreverified) Judge(block);
         else preverifier.Verify(block).PipeTo(Self, Sender, () => new Preverified(block), _ => new Preverified(block));
     }
 

@@ -26,8 +26,8 @@ public sealed class ChunkPlan
     /// <param name="limit">Bytes of a chunk, at least those of the largest leaf.</param>
     public static IEnumerable<Piece> Of(IEnumerable<KeyValuePair<byte[], byte[]>> sorted, int limit = ChunkMap.MaxChunkBytes)
     {
-        using var rows = sorted.GetEnumerator();
-        foreach (var piece in new ChunkPlan(rows, limit).Cut(Hash256.Zero, depth: 0)) yield return piece;
+        using var enumerator = sorted.GetEnumerator();
+        foreach (var piece in new ChunkPlan(enumerator, limit).Cut(Hash256.Zero, depth: 0)) yield return piece;
     }
 
     private static Hash256 WithBit(in Hash256 prefix, int index)

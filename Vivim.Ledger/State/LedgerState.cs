@@ -53,8 +53,14 @@ public sealed class LedgerState : IStateReader
         this.treeBudget = treeBudget;
         tree = new StateTree(ReadPage);
         if (store?.Height is not { } height) return;
-        if (store.ReadPage(StateTree.RootPage) is null) TreeRebuild.Run(tree, store, height, treeBudget);
-        else tree.Open(height);
+        if (store.ReadPage(StateTree.RootPage) is not null) tree.Open(height);
+        if (tree.IsPaged && TreeRebuild.FitsEasily(tree.Count, treeBudget))
+        {
+            store.DeletePages();
+            tree = new StateTree(ReadPage);
+        }
+
+        if (!tree.IsPaged) TreeRebuild.Run(tree, store, height, treeBudget);
         Height = height;
         IsEmpty = false;
     }

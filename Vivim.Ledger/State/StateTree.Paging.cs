@@ -109,7 +109,12 @@ public sealed partial class StateTree
         ref var inner = ref inners[node.Index];
         if (!inner.IsStub) return ref inner;
         var top = ReadPage(position);
-        if (HashOf(top) != inner.Hash) throw Damaged(position, "it does not have the hash that its parent states");
+        if (HashOf(top) != inner.Hash)
+        {
+            Release(top);
+            throw Damaged(position, "it does not have the hash that its parent states");
+        }
+
         inner = inners[top.Index] with { StoredAt = inner.StoredAt };
         inners.Remove(top.Index);
         return ref inner;

@@ -4,7 +4,7 @@ using Vivim.Protocol;
 namespace Vivim.Ledger.State;
 
 /// <summary>Computes the tree from a store's values within a memory budget, and stores its pages if it does not fit.</summary>
-internal static class TreeRebuild
+public static class TreeRebuild
 {
     private const int BatchKeys = 20_000;
 
@@ -13,11 +13,18 @@ internal static class TreeRebuild
 
     private static readonly Dictionary<byte[], byte[]?> NoChanges = [];
 
-    /// <summary>Fills a new tree, which then has the single version <paramref name="height"/>.</summary>
-    public static void Run(StateTree tree, IStateStore store, ulong height, long budget)
+    /// <summary>Whether opening a store will first compute the pages of its tree, which may take minutes.</summary>
+    public static bool MustComputePages(IStateStore store, long budget) =>
+        store.ReadPage(StateTree.RootPage) is null && store.CountKeys() > budget / BytesPerKey;
+
+    /// <summary>Whether a paged tree can return to memory. The margin keeps a tree near its budget from going back and forth.</summary>
+    internal static bool FitsEasily(long keys, long budget) => keys < budget / BytesPerKey / 4 * 3;
+
+    /// <summary>Fills a new tree from a store without one. The tree then has the single version <paramref name="height"/>.</summary>
+    internal static void Run(StateTree tree, IStateStore store, ulong height, long budget)
     {
         // Reading in the store's own order is several times faster than by hash.
-        if (store.CountKeys() > budget / BytesPerKey) BuildPaged(tree, store, height, budget);
+        if (MustComputePages(store, budget)) BuildPaged(tree, store, height, budget);
         else tree.Commit(height, [.. store.Range([], []).Select(row => LeafChange.Of(row.Key, row.Value))]);
     }
 

@@ -27,6 +27,9 @@ public interface IStateStore
     /// <summary>A page of the tree at <see cref="Height"/>, or null.</summary>
     byte[]? ReadPage(long id);
 
+    /// <summary>Deletes all pages in one synced transaction, so that the tree is computed from the values again.</summary>
+    void DeletePages();
+
     /// <summary>
     /// Replaces values and pages, and advances to <paramref name="height"/>, in one synced transaction. Null deletes.
     /// It may run on a different thread from the reads.

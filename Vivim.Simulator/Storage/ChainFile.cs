@@ -93,6 +93,8 @@ internal sealed class StateFile : IStateStore
 
     public byte[]? ReadPage(long id) => null;
 
+    public void DeletePages() => throw new NotSupportedException("no simulated state is large enough to be paged");
+
     public void Write(ulong height, IReadOnlyDictionary<byte[], byte[]?> changes, IReadOnlyDictionary<long, byte[]?> pages) =>
         throw new NotSupportedException("no simulated state is large enough to be flushed");
 

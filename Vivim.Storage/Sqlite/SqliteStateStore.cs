@@ -92,11 +92,15 @@ public sealed class SqliteStateStore : IStateStore, IDisposable
         return readPage.With(id).ReadBlob();
     }
 
-    /// <summary>Deletes the tree's pages, so that the next ledger computes the tree from the values.</summary>
+    /// <summary>Also undoes the table's migration, so that an older release can open the file again.</summary>
     public void DeletePages()
     {
         using var writing = gate.EnterScope();
-        if (hasTree) writer.Execute("DELETE FROM tree");
+        if (!hasTree) return;
+        using var transaction = writer.BeginTransaction();
+        writer.Execute($"DROP TABLE tree; PRAGMA user_version = {AddTree.Version - 1};");
+        transaction.Commit();
+        hasTree = false;
     }
 
     public void Write(ulong height, IReadOnlyDictionary<byte[], byte[]?> changes, IReadOnlyDictionary<long, byte[]?> pages)
@@ -150,7 +154,7 @@ public sealed class SqliteStateStore : IStateStore, IDisposable
     private void DeleteAll()
     {
         writer.Execute("DELETE FROM state; DELETE FROM head;");
-        DeletePages();
+        if (hasTree) writer.Execute("DELETE FROM tree");
     }
 
     private void WritePages(IReadOnlyDictionary<long, byte[]?> pages)

@@ -106,6 +106,8 @@ internal sealed class MemoryStateStore : IStateStore
 
     public byte[]? ReadPage(long id) => Pages.GetValueOrDefault(id);
 
+    public void DeletePages() => Pages.Clear();
+
     public void Write(ulong height, IReadOnlyDictionary<byte[], byte[]?> changes, IReadOnlyDictionary<long, byte[]?> pages)
     {
         BeforeWrite?.Invoke();

@@ -24,6 +24,7 @@ public sealed class PagedStateTests
         var paged = new LedgerState(store, minHistory: depth, treeBudget: budget);
         var blocks = new List<Dictionary<byte[], byte[]?>>();
         LedgerState.Flush? flush = null;
+        var wasPaged = false;
         for (var height = 0UL; height < 60; height++)
         {
             // The state grows beyond 1,024 keys and shrinks again, so pages split and merge on two levels.
@@ -36,6 +37,7 @@ public sealed class PagedStateTests
                 AssertSame(expected, paged, random);
                 paged.CompleteFlush();
                 flush = null;
+                wasPaged |= store.ReadPage(StateTree.RootPage) is not null;
             }
 
             if (random.Next(2) == 0) flush ??= paged.BeginFlush();
@@ -45,7 +47,7 @@ public sealed class PagedStateTests
             for (var lost = stored + 1; lost <= height; lost++) paged.Apply(lost, blocks[(int)lost]);
         }
 
-        Assert.NotNull(store.ReadPage(StateTree.RootPage));
+        Assert.True(wasPaged);
     }
 
     [Fact]
@@ -60,7 +62,7 @@ public sealed class PagedStateTests
     }
 
     [Fact]
-    public void A_file_keeps_the_released_tables_until_its_tree_is_paged_and_loses_its_pages_with_its_values()
+    public void A_file_has_the_released_tables_while_its_tree_fits_and_loses_its_pages_with_its_values()
     {
         using var folder = new TemporaryFolder();
         var path = folder.PathOf("state.db");
@@ -78,7 +80,10 @@ public sealed class PagedStateTests
         Assert.Throws<NewerSchemaException>(() => SqliteDatabase.OpenWriter(path, released));
 
         using var paged = new SqliteStateStore(path);
-        Assert.InRange(new LedgerState(paged).TreeBytes, 1, 4_096);
+        Assert.InRange(new LedgerState(paged, treeBudget: Budget).TreeBytes, 1, 4_096);
+        Assert.Equal(root, new LedgerState(paged).Root);
+        SqliteDatabase.OpenWriter(path, released).Dispose();
+        new LedgerState(paged, treeBudget: Budget).Prove(0, KeyOf(1)).Verify(root);
         paged.Replace(7, [new([1], [1])]);
         Assert.Equal(1, new LedgerState(paged).KeyCount);
     }
@@ -107,7 +112,7 @@ public sealed class PagedStateTests
     {
         var store = Fill(5_000, out var root);
         Assert.Equal(root, new LedgerState(store, treeBudget: Budget).Root);
-        var restarted = new LedgerState(store, treeBudget: long.MaxValue);
+        var restarted = new LedgerState(store, treeBudget: 10 * Budget);
         Assert.Equal((root, 5_000), (restarted.Root, restarted.KeyCount));
         Assert.InRange(restarted.TreeBytes, 1, 4_096);
     }

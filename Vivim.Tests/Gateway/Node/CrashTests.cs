@@ -10,8 +10,7 @@ namespace Vivim.Tests.Gateway.Node;
 public sealed class CrashTests
 {
     private const string Quick = "genesis.block-interval = 250ms";
-    private const int People = 8;
-    private const int Each = 500;
+    private const int Transactions = 4_000;
     private const int Crashes = 3;
 
     [Fact]
@@ -39,7 +38,7 @@ public sealed class CrashTests
         var disk = await PowerLoss.PrepareAsync(files);
         const string paged = $"{Quick}\nledger.tree-bytes = 65536";
 
-        await LoadAcrossCrashesAsync(files, () => NodeProcess.StartAsync(disk.Start(paged)), disk.CutAsync);
+        await LoadAcrossCrashesAsync(files, () => NodeProcess.StartAsync(disk.Start(paged)), disk.CutAsync, people: 400);
 
         using var state = new SqliteStateStore(Path.Combine(files.Data, "state.db"));
         Assert.NotNull(state.ReadPage(StateTree.RootPage));
@@ -70,14 +69,15 @@ public sealed class CrashTests
         await second.StopAsync();
     }
 
-    private static async Task LoadAcrossCrashesAsync(NodeFiles files, Func<Task<NodeProcess>> start, Func<NodeProcess, Task> crash)
+    private static async Task LoadAcrossCrashesAsync(
+        NodeFiles files, Func<Task<NodeProcess>> start, Func<NodeProcess, Task> crash, int people = 8)
     {
         var random = new Random(5);
         var node = await start();
         try
         {
             var genesis = GenesisFile.FromJson(await File.ReadAllBytesAsync(files.Genesis));
-            using var load = await FollowLoad.PrepareAsync(node, People, Each);
+            using var load = await FollowLoad.PrepareAsync(node, people, Transactions / people);
             var interrupted = 0;
             for (var i = 1; i <= Crashes; i++)
             {
@@ -101,7 +101,7 @@ public sealed class CrashTests
             var chain = await DownloadedChain.VerifyAsync(node, genesis);
             Assert.Equal(load.Transactions.Count, load.Acknowledged.Count);
             Assert.All(load.Acknowledged, id => Assert.Equal(ReceiptCode.Ok, Assert.Single(chain.Receipts[id]).Code));
-            Assert.Equal(load.Transactions.Count + People, chain.Receipts.Count);
+            Assert.Equal(load.Transactions.Count + people, chain.Receipts.Count);
         }
         finally
         {

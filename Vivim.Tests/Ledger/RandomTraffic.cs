@@ -1,3 +1,4 @@
+using Vivim.Ledger.State;
 using Vivim.Ledger.Storage;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Genesis;
@@ -23,8 +24,9 @@ internal sealed class RandomTraffic(int seed)
         new() { QuotaActions = 6, QuotaWindowHeights = 4, MaxRegistrations = 5, MaxExpiryAhead = 50, MaxEvidenceAge = 3 };
 
     /// <summary>A chain with those limits and five validators.</summary>
-    public static TestChain NewChain(IChainStore? chain = null, IStateStore? values = null) =>
-        new(TightParameters, chain, values, validators: TestChain.Validators(5));
+    public static TestChain NewChain(
+        IChainStore? chain = null, IStateStore? values = null, long treeBudget = LedgerState.DefaultTreeBudget) =>
+        new(TightParameters, chain, values, validators: TestChain.Validators(5), treeBudget: treeBudget);
 
     /// <summary>Candidates for one block at a height.</summary>
     public List<TransactionEnvelope> Next(ulong height, int most = 16)

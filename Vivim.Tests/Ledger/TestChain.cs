@@ -1,5 +1,6 @@
 using Vivim.Ledger;
 using Vivim.Ledger.Execution;
+using Vivim.Ledger.State;
 using Vivim.Ledger.Storage;
 using Vivim.Protocol;
 using Vivim.Protocol.Blocks;
@@ -31,7 +32,8 @@ internal sealed class TestChain
         string chainId = ChainId,
         TokenAllocation? tokens = null,
         uint newestRules = ExecutionRules.Newest,
-        string votingPower = GenesisFile.ProofOfAuthority)
+        string votingPower = GenesisFile.ProofOfAuthority,
+        long treeBudget = LedgerState.DefaultTreeBudget)
     {
         Genesis = GenesisWith(parameters ?? Parameters, rulesVersion) with
         {
@@ -42,7 +44,8 @@ internal sealed class TestChain
         if (validators is not null) Genesis = Genesis with { Validators = validators };
         for (var i = 0; i < 10; i++) keys[ValidatorOf(i).Key.PublicKey] = ValidatorOf(i).Key;
         Chain = chain ?? new MemoryChainStore();
-        Ledger = new NodeLedger(Genesis, Chain, values ?? new MemoryStateStore(), Ed25519Scheme.Instance, newestRules: newestRules);
+        values ??= new MemoryStateStore();
+        Ledger = new NodeLedger(Genesis, Chain, values, Ed25519Scheme.Instance, newestRules: newestRules, treeBudget: treeBudget);
         Remember();
     }
 

@@ -22,13 +22,13 @@ internal sealed class BackedUpChain : IDisposable
     private LedgerState.Flush? flush;
     private long made;
 
-    public BackedUpChain(int seed, Func<string, long>? spaceLeft = null)
+    public BackedUpChain(int seed, Func<string, long>? spaceLeft = null, long treeBudget = LedgerState.DefaultTreeBudget)
     {
         traffic = new RandomTraffic(seed);
         chain = new SqliteChainStore(PathOf("chain.db"));
         values = new SqliteStateStore(PathOf("state.db"));
         journal = SqliteDatabase.OpenWriter(PathOf("journal-pool.db"), SqliteJournal.Schema);
-        Chain = RandomTraffic.NewChain(chain, values);
+        Chain = RandomTraffic.NewChain(chain, values, treeBudget);
         File.WriteAllBytes(PathOf("genesis"), Chain.Genesis.ToJson());
         Directory = new BackupDirectory(PathOf("backups"), TestChain.ChainId, Node, spaceLeft);
     }

@@ -18,7 +18,8 @@ public sealed class BackupFolderTests
     public void Taken_at_any_moment_of_flushes_and_commits_it_restores_to_that_height_and_root(int seed)
     {
         var random = new System.Random(seed);
-        using var chain = new BackedUpChain(seed);
+        var isPaged = random.Next(2) == 0;
+        using var chain = new BackedUpChain(seed, treeBudget: isPaged ? 0 : LedgerState.DefaultTreeBudget);
         for (var i = 0; i < 4; i++)
         {
             chain.Commit(random.Next(1, 4));
@@ -37,6 +38,9 @@ public sealed class BackupFolderTests
                 (tip.Height, tip.StateRoot.ToString(), tip.Height),
                 (restored.Manifest.Height, restored.Manifest.StateRoot, restored.Executed));
         }
+
+        using var store = new SqliteStateStore(chain.PathOf("state.db"));
+        Assert.Equal(isPaged, store.ReadPage(StateTree.RootPage) is not null);
     }
 
     [Theory]

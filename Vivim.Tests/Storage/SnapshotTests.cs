@@ -40,6 +40,33 @@ public sealed class SnapshotTests
         ledger.Prove([source.Rows().First().Key])!.Verify(source.Genesis);
     }
 
+    [Fact]
+    public void A_snapshot_replaces_a_paged_tree_with_another()
+    {
+        using var source = new SnapshotSource(seed: 8, height: 20);
+        using var folder = new TemporaryFolder();
+        using var chain = new SqliteChainStore(folder.PathOf("chain.db"));
+        using var values = new SqliteStateStore(folder.PathOf("state.db"));
+        var blocks = source.Chain.Stored().ToList();
+        var ledger = Open();
+        foreach (var (block, certificate) in blocks.Take(10)) ledger.Commit(block, certificate, static _ => false);
+        var flush = ledger.BeginFlush()!;
+        ledger.WriteFlush(flush);
+        ledger.CompleteFlush(flush);
+        Assert.NotEmpty(flush.Pages);
+
+        ledger.Install(source.Manifest, source.Rows());
+        ledger.Commit(blocks[20].Block, blocks[20].Certificate, static _ => false);
+        ledger = Open();
+        foreach (var (block, certificate) in blocks.Skip(21)) ledger.Commit(block, certificate, static _ => false);
+
+        Assert.NotNull(values.ReadPage(StateTree.RootPage));
+        Assert.Equal(source.Chain.Ledger.Tip.StateRoot, ledger.Tip.StateRoot);
+        Assert.All(source.Rows(), row => ledger.Prove([row.Key])!.Verify(source.Genesis));
+
+        NodeLedger Open() => new(source.Genesis, chain, values, Ed25519Scheme.Instance, treeBudget: 0);
+    }
+
     [SeededProperty(cases: 100)]
     public void Chunks_of_any_size_fold_to_the_root_of_the_tree(int seed)
     {

@@ -33,4 +33,27 @@ public sealed class BlockDeadlineTests() : ActorTests(validators: 2)
 
         Assert.Equal(waiting.Take(included), (await built).Block.Transactions);
     }
+
+    [Fact]
+    public async Task A_partition_that_always_answers_late_gets_into_a_later_block()
+    {
+        using var key = SigningKey.Generate();
+        var late = Registration(key, nonce: 0);
+        var settings = new BlockMakerSettings(Ledger, TestActor, TimeSpan.FromMilliseconds(1)) { LongestReapDeadline = Patience };
+        var maker = Sys.ActorOf(Props.Create(() => new BlockMaker(ValidatorKey.PublicKey, settings)));
+        var round = 0U;
+
+        await Eventually.Async(async () =>
+        {
+            var built = maker.Ask<BlockBuilt>(new BuildBlock(ValidatorKey.PublicKey, 1, round++, 5_000, []), Patience);
+            for (var i = 0; i < PoolPartitions.Count; i++)
+            {
+                var reap = await ExpectMsgAsync<Reap>(Patience);
+                var answer = new Reaped(reap.Partition == 0 ? [late] : []);
+                Sys.Scheduler.ScheduleTellOnce(TimeSpan.FromMilliseconds(200), LastSender, answer, TestActor);
+            }
+
+            return (await built).Block.Transactions.Contains(late);
+        });
+    }
 }

@@ -3,7 +3,9 @@ using Vivim.Faults.Network;
 using Vivim.Faults.Postgres;
 using Vivim.Faults.Processes;
 using Vivim.Faults.Traffic;
+using Vivim.Ledger.State;
 using Vivim.Protocol.Blocks;
+using Vivim.Storage.Sqlite;
 using Vivim.Tests.Cli;
 using Vivim.Tests.Gateway;
 
@@ -14,7 +16,10 @@ public sealed class MinedLoadTests
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(5);
 
-    /// <summary>The chain has the default depth and interval, so each kill finds many blocks that are not final.</summary>
+    /// <summary>
+    /// The chain has the default depth and interval, so each kill finds many blocks that are not final.
+    /// The tree outgrows its budget between the kills.
+    /// </summary>
     [SharedFact]
     public async Task The_sample_graph_loads_across_kills_and_the_chain_executes_again_alike()
     {
@@ -23,6 +28,7 @@ public sealed class MinedLoadTests
         var start = new NodeStart(files)
         {
             Arguments = ["--http-port", $"{FreePort.Next()}", "--grpc-port", $"{FreePort.Next()}", "--engine", "work"],
+            Settings = "ledger.tree-bytes = 2097152",
         };
         var node = await NodeProcess.StartAsync(start);
         try
@@ -48,6 +54,9 @@ public sealed class MinedLoadTests
             Assert.Equal(88_234, (int)report["committed"]!);
             Assert.True((bool)verified["matches"]!);
             Assert.Equal(4_039 + 88_234, (int)verified["transactions"]!);
+            await node.KillAsync();
+            using var state = new SqliteStateStore(Path.Combine(files.Data, "state.db"));
+            Assert.NotNull(state.ReadPage(StateTree.RootPage));
         }
         finally
         {

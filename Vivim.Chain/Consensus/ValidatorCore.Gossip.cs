@@ -192,8 +192,12 @@ public sealed partial class ValidatorCore
             || !judgedProposals.TryGetValue((round, blockId), out var proposal))
             return;
         if (status.Proposal != blockId && (status.Proposal is null || settled is not null) && BlockOf(blockId) is { } block
-            && SendsBlocksTo(to, proposal))
+            && SendsBlocksTo(to, proposal) && resends.IsDue(to, blockId, ticks))
+        {
+            resends.Record([to], block, ticks);
             outputs.Add(new ValidatorOutput.Send(to, new ConsensusMessage.Proposed(proposal, block)));
+        }
+
         if (status.Step == (byte)Step.Propose && proposal.ValidRound >= 0)
             SendVotes(to, Engine.Votes.For(VoteType.Prevote, (uint)proposal.ValidRound, blockId));
     }

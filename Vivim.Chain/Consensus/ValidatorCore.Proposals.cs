@@ -24,10 +24,15 @@ public sealed partial class ValidatorCore
     /// <summary>How long a height's timeouts may wait for judgements. A judgement can be lost when a block maker moves.</summary>
     private const int MaxJudgementTicks = 10;
 
+    /// <summary>For how many heights a late proposal extends the timeout of propose.</summary>
+    private const ulong ExtendedHeights = 20;
+
     private readonly Dictionary<Hash256, KnownBlock> blocks = [];
     private readonly Dictionary<(uint Round, Hash256 BlockId), WaitingProposal> waiting = [];
     private readonly Dictionary<(uint Round, Hash256 BlockId), Proposal> judgedProposals = [];
+    private readonly BlockResends resends = new();
     private int judgementTicks;
+    private ulong extendedUntilHeight;
 
     /// <param name="Block">Null where it is invalid: only the verdict is kept.</param>
     /// <param name="IsValid">Null while it is being judged.</param>
@@ -40,6 +45,7 @@ public sealed partial class ValidatorCore
         var block = Invariant.Present(BlockOf(send.Value), "a validator proposes only a block that it holds");
         var proposal = signer.SignProposal(Height, send.Round, send.ValidRound, send.Value, Engine.Standing);
         Say(new ConsensusMessage.Proposed(proposal, block));
+        resends.Record(Enumerable.Range(0, Tip.Validators.Count).Select(i => Tip.Validators[i].Key), block, ticks);
         // Without the polka nobody could prevote an old value (L28).
         if (send.ValidRound >= 0) BroadcastVotes(Engine.Votes.For(VoteType.Prevote, (uint)send.ValidRound, send.Value));
         Await(proposal);
@@ -54,12 +60,28 @@ public sealed partial class ValidatorCore
             if (proposal.Proposer != Tip.Proposers.Proposer(proposal.Round)) return DropReason.NotTheProposer;
             if (!MayWait(proposal)) return DropReason.Duplicate;
             if (!proposal.SignatureVerifies(chainId, scheme)) return DropReason.BadSignature;
+            ExtendTimeoutIfLate(proposal.Round);
             Await(proposal);
         }
 
         var reason = block is null ? null : OnBlock(block, proposal.BlockId);
         Drain();
         return reason;
+    }
+
+    /// <summary>
+    /// Each height starts with the shortest timeout again, so a busy network would lose every first round, and grow
+    /// busier from the repeated work. A proposer that stays silent extends nothing.
+    /// </summary>
+    private void ExtendTimeoutIfLate(uint round)
+    {
+        if (round < Round || (round == Round && Step != Step.Propose)) extendedUntilHeight = Height + ExtendedHeights;
+    }
+
+    private TimeSpan GetTimeout(Step step, uint round)
+    {
+        var isExtended = step == Step.Propose && Height <= extendedUntilHeight;
+        return timeouts.Of(step, round) + (isExtended ? timeouts.Propose : TimeSpan.Zero);
     }
 
     private DropReason? OnBlock(Block block, Hash256 proposedId)
@@ -159,6 +181,7 @@ public sealed partial class ValidatorCore
         blocks.Clear();
         waiting.Clear();
         judgedProposals.Clear();
+        resends.Clear();
         judgementTicks = 0;
     }
 }

@@ -84,6 +84,7 @@ public sealed partial class ValidatorCore
                 OnElapsed(elapsed.Timer);
                 break;
             case ValidatorInput.Built built when built.Block.Header.Height == Height && TakesPart:
+                ExtendTimeoutIfLate(built.Round);
                 Keep(built.Block);
                 Feed(new ConsensusInput.ValueBuilt(built.Round, built.Block.Id));
                 break;
@@ -266,7 +267,7 @@ public sealed partial class ValidatorCore
                 break;
             case ConsensusOutput.ScheduleTimeout timeout:
                 outputs.Add(new ValidatorOutput.Schedule(
-                    new ConsensusTimer.StepTimeout(Height, timeout.Round, timeout.Step), timeouts.Of(timeout.Step, timeout.Round)));
+                    new ConsensusTimer.StepTimeout(Height, timeout.Round, timeout.Step), GetTimeout(timeout.Step, timeout.Round)));
                 break;
             case ConsensusOutput.Decided { Certificate: var certificate }:
                 // Where the block was given up for others, it comes by synchronisation.

@@ -29,6 +29,8 @@ public sealed partial class PoolPartition
 
     private static readonly TimeSpan VerifyLimit = TimeSpan.FromSeconds(20);
 
+    private static readonly TimeSpan LoneBatchDelay = TimeSpan.FromMilliseconds(5);
+
     private readonly List<Transaction> batch = [];
 
     /// <summary>The part of the batch that clients have submitted. The operator that had the rest first has announced it.</summary>
@@ -42,6 +44,7 @@ public sealed partial class PoolPartition
     private readonly CallerTurns verifying = new(MaxVerifying);
     private readonly HashSet<Guid> unanswered = [];
     private int checking;
+    private bool wasBatchShared;
 
     /// <param name="Incarnation">The incarnation that has begun it: after a restart in place its answer comes to the next.</param>
     /// <param name="Number">Its place in the order of arrival.</param>
@@ -211,8 +214,15 @@ public sealed partial class PoolPartition
         answers.Add(new Answer(request.Id, message.ReplyTo, new SubmitOutcomes(outcomes), request.TraceParent, message.Begun));
         if (batch.Count >= MaxBatch) Flush();
         else if (!Timers.IsTimerActive(nameof(FlushBatch)))
-            Timers.StartSingleTimer(nameof(FlushBatch), new FlushBatch(), settings.BatchDelay);
+            Timers.StartSingleTimer(nameof(FlushBatch), new FlushBatch(), GetBatchDelay());
     }
+
+    /// <summary>
+    /// A journal write costs far more than an admission, so concurrent requests wait for each other.
+    /// A caller that sends one request at a time would wait for nobody.
+    /// </summary>
+    private TimeSpan GetBatchDelay() =>
+        wasBatchShared || settings.BatchDelay < LoneBatchDelay ? settings.BatchDelay : LoneBatchDelay;
 
     private SubmitOutcome Admit(CheckedTransaction checkedOne, Checked message)
     {
@@ -247,6 +257,7 @@ public sealed partial class PoolPartition
         Timers.Cancel(nameof(FlushBatch));
         var waiting = answers.ToList();
         answers.Clear();
+        wasBatchShared = waiting.Count > 1;
         if (batch.Count > 0)
         {
             var (ids, news) = (batch.Select(t => t.Id).ToList(), unannounced.ToList());

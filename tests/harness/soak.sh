@@ -36,7 +36,7 @@ soak_crashes() {
 }
 
 soak_clusters() {
-  install_debian postgresql prometheus
+  install_debian postgresql prometheus bubblewrap curl
   run_soak_tests Clusters
 }
 

@@ -86,7 +86,7 @@ internal sealed record ChainStores(Network Network, ISignerStore Signers, NodeLe
         SettingsRules.CheckMined(settings);
         var path = node.Folder.PathOf(ChainFiles.Branches);
         var branches = node.Own(new SqliteBranchStore(path));
-        new AbandonedChain(node.Folder).SetAsideIfChosen(branches);
+        new AbandonedChain(node.Folder).SetAsideIfChosen(branches, node.Loggers.CreateLogger<AbandonedChain>());
         node.Databases.Add(path);
         return branches;
     }

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using Vivim.Actors.Parts;
 using Vivim.Chain.Branches;
 using Vivim.Chain.Stores;
@@ -21,7 +22,7 @@ internal sealed class AbandonedChain(NodeFolder folder)
     public bool Exists => File.Exists(path);
 
     /// <summary>Carries out an <c>adopt</c>, before the chain's files are opened.</summary>
-    public void SetAsideIfChosen(SqliteBranchStore store)
+    public void SetAsideIfChosen(SqliteBranchStore store, ILogger log)
     {
         var choices = BranchChoices.FromBytes(store.ReadChoices());
         if (choices.Stage != ConflictStage.Adopting) return;
@@ -31,6 +32,12 @@ internal sealed class AbandonedChain(NodeFolder folder)
         {
             // Closing the last connection moves the write-ahead log into the file.
             new SqliteChainStore(chain).Dispose();
+            if (Exists)
+            {
+                var archive = Archive();
+                log.LogWarning("an earlier adoption has not returned all its transactions: its blocks stay in {Path}", archive);
+            }
+
             SqliteDatabase.Delete(path);
             File.Move(chain, path);
         }

@@ -92,8 +92,11 @@ public sealed class MinedNetworkTests : IAsyncLifetime
         await Eventually.Async(() => Task.FromResult(nodes[0].Fault is not null));
         Assert.Contains("start the node again", nodes[0].Fault, StringComparison.Ordinal);
         await nodes[0].Stop();
+        await File.WriteAllTextAsync(Path.Combine(nodes[0].Folder, "abandoned-chain.db"), "of an earlier adoption");
         await nodes[0].Start(Weak);
 
+        var earlier = Assert.Single(Directory.GetFiles(nodes[0].Folder, "abandoned-chain-*.db"));
+        Assert.Equal("of an earlier adoption", await File.ReadAllTextAsync(earlier));
         foreach (var transaction in sent) await nodes[1].Commits(transaction);
         await nodes[0].Commits(sent[^1]);
         // The follow may share a block with its sender's registration. It is skipped there, and comes again.

@@ -118,6 +118,7 @@ public sealed class LedgerActor : ReceiveActor
             ledger.Tip, ledger.HasUncertifiedState, receipts, nonces, ledger.RegistrationsLeft, message.Block.Evidence)
         {
             Revokers = events.Where(happened => happened.RevokesKey).Select(happened => happened.Actor).ToHashSet(),
+            Skipped = BlockCommitted.ListSkipped(message.Block, receipts),
         };
         Sender.Tell(committed);
         Context.System.EventStream.Publish(committed);

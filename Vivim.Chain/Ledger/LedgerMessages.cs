@@ -3,6 +3,7 @@ using Vivim.Ledger;
 using Vivim.Ledger.Engines;
 using Vivim.Ledger.Execution;
 using Vivim.Ledger.Snapshots;
+using Vivim.Protocol;
 using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Keys;
@@ -48,6 +49,17 @@ public sealed record BlockCommitted(
 {
     /// <summary>The identities that lost a key in this block. Null after a snapshot, when any identity may have lost one.</summary>
     public IReadOnlyCollection<Did>? Revokers { get; init; }
+
+    /// <summary>The ids of the block's transactions that have no receipt. Only a mined block has any.</summary>
+    public IReadOnlyList<Hash256> Skipped { get; init; } = [];
+
+    /// <summary>Computes <see cref="Skipped"/>.</summary>
+    public static IReadOnlyList<Hash256> ListSkipped(Block block, IReadOnlyList<Receipt> receipts)
+    {
+        if (receipts.Count == block.Transactions.Count) return [];
+        var included = block.Transactions.Select(envelope => envelope.IdOn(block.Header.ChainId));
+        return [.. included.Except(receipts.Select(receipt => receipt.TransactionId))];
+    }
 }
 
 /// <summary>Put a verified snapshot in the place of the chain; answered by <see cref="SnapshotInstalled"/>.</summary>

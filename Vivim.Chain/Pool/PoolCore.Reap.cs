@@ -1,4 +1,5 @@
 using Vivim.Chain.Branches;
+using Vivim.Protocol;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
 using Vivim.Protocol.Transactions.Actions;
@@ -47,6 +48,24 @@ public sealed partial class PoolCore
         }
 
         return reaped;
+    }
+
+    /// <summary>
+    /// Ends the turns of the senders whose transactions a mined block has skipped. They would otherwise fill every
+    /// block, and keep out the registrations that they wait for.
+    /// </summary>
+    public void OnSkipped(IEnumerable<Hash256> ids)
+    {
+        foreach (var id in ids)
+        {
+            if (byId.TryGetValue(id, out var waiting)) EndTurn(waiting.Queue);
+        }
+    }
+
+    private void EndTurn(SenderQueue queue)
+    {
+        turns.Remove(queue.Turn);
+        turns.AddLast(queue.Turn);
     }
 
     private static int CountMinedRegistrations(Turn turn) =>

@@ -132,8 +132,7 @@ public sealed partial class PoolCore(string chainId, PoolLimits limits, PoolTip 
         foreach (var (sender, nonce) in nextNonces)
         {
             if (!senders.TryGetValue(sender, out var queue)) continue;
-            turns.Remove(queue.Turn);
-            turns.AddLast(queue.Turn);
+            EndTurn(queue);
             Advance(queue, queue.AccountAfter(committed.Height, nonce, before.Terms.Parameters));
         }
 

@@ -254,6 +254,7 @@ public sealed partial class PoolPartition : JournaledActor, IWithTimers
     {
         var isNext = block.Tip.Height <= core.Height + 1;
         core.OnCommitted(new PoolTip(BlockTerms.After(block.Tip), block.RegistrationsLeft, block.Tip.Validators), block.NextNonces);
+        core.OnSkipped(block.Skipped);
         dropped.AddRange(core.DropRuledOut());
         if (dropped.Count > 0) Flush();
         if (!isNext) ReadAccountsAgain();

@@ -1,4 +1,5 @@
 using Vivim.Chain.Branches;
+using Vivim.Chain.Ledger;
 using Vivim.Chain.Pool;
 using Vivim.Ledger;
 using Vivim.Ledger.Execution;
@@ -92,6 +93,7 @@ internal sealed class MinerProcess
         var nonces = new Dictionary<Did, ulong>();
         foreach (var transaction in executed) nonces[transaction.Sender] = transaction.Nonce + 1;
         pool.OnCommitted(PoolTip.Of(Ledger), nonces);
+        pool.OnSkipped(BlockCommitted.ListSkipped(finalized.Block, result.Receipts));
         disk.Pool.TrimTo(pool.SettledUpTo);
     }
 }

@@ -45,6 +45,11 @@ public sealed class SimulationTests
         Assert.Contains(outcome, report.Outcomes.Keys);
     }
 
+    /// <summary>After this seed's last adoption, one pool holds several blocks of follows from unregistered senders.</summary>
+    [Fact]
+    public void Skipped_follows_do_not_keep_their_senders_registrations_out_of_mined_blocks() =>
+        Assert.Null(new MiningSimulation(seed: 423, miners: 4, heights: 20, hasRogue: true).Run().Violation);
+
     [Fact]
     public void Proposals_end_as_the_model_says_whatever_goes_wrong()
     {

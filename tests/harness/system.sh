@@ -12,6 +12,8 @@ run_system_tests() { run_xunit "$1 tests" 15 "System=$1"; }
 system_lint() {
   local check
   install_conda shellcheck=0.11.0 ruff=0.16.9 mypy=2.3.0
+  # The TypeScript sample is checked against types that protoc generates.
+  install_debian protobuf-compiler libprotobuf-dev
   install_node
   for check in shellcheck ruff mypy eslint tsc; do step "$check" 5 tests/lint/run.sh $check; done
   step "the step runner" 2 tests/harness/selftest.sh

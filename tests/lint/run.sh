@@ -49,9 +49,10 @@ find_project() {
   echo "$folder"
 }
 
-# Each project brings its own compiler and typings.
+# Each project brings its own compiler and typings. The sample's generated types also need protoc.
 check_typescript() {
   local file project projects
+  run protoc --version
   projects=$(for file in "${files[@]}"; do find_project "$file" || exit; done | sort -u)
   while read -r project; do
     install_packages "$project"

@@ -72,6 +72,7 @@ export class Link {
       if (description.case)
         await this.#connection.setRemoteDescription({ type: description.case, sdp: description.value });
       if (description.case === "offer") await this.#describe("answer");
+      if (description.case) this.#watchHandshake();
       for (const candidate of candidates) {
         // One useless address does not spoil the others.
         await this.#connection.addIceCandidate({ candidate, sdpMLineIndex: 0 }).catch(console.warn);
@@ -129,6 +130,12 @@ export class Link {
       this.#handlers.onNegotiation({ description: this.#description, candidates: this.#candidates.splice(0) });
       this.#batchTimer = this.#description = undefined;
     }, BATCH_MS);
+  }
+
+  /** Chromium may report the connection as failed before its transport shows the cause. */
+  #watchHandshake(): void {
+    this.#connection.sctp?.transport.addEventListener("statechange", () => this.#reportPath());
+    this.#reportPath();
   }
 
   #reportPath(): void {

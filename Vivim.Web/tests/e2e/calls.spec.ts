@@ -283,6 +283,12 @@ test("a certificate that does not match the fingerprint gets no media @soak", as
   // To Ben's browser, this is the same as somebody on the path who answers with a certificate of their own.
   await ben.evaluate(() => {
     window.RTCPeerConnection = class extends RTCPeerConnection {
+      constructor(configuration?: RTCConfiguration) {
+        super(configuration);
+        // This event sometimes comes before the transport has failed, so the warning must not depend on it.
+        this.addEventListener("connectionstatechange", (event) => event.stopImmediatePropagation());
+      }
+
       override setRemoteDescription({ type, sdp = "" }: RTCSessionDescriptionInit): Promise<void> {
         const wrong = `a=fingerprint:sha-256 ${Array(32).fill("AB").join(":")}`;
         return super.setRemoteDescription({ type, sdp: sdp.replace(/a=fingerprint:.*/g, wrong) });

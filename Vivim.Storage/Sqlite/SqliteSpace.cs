@@ -56,13 +56,21 @@ public static class SqliteSpace
             }
 
             // Also what the steps have written; a log that a reader needs stays, and goes the next time.
-            if (Log(path) > LogLimit || space.FreePages > Reserve) connection.Execute("PRAGMA wal_checkpoint(TRUNCATE)");
+            if (Log(path) > LogLimit || space.FreePages > Reserve) TruncateLog(connection);
             return Math.Max(0, before - LengthWithLog(path));
         }
         catch (SqliteException e)
         {
             throw new InvalidDataException($"{path} cannot be used as a database: {e.Message}", e);
         }
+    }
+
+    /// <summary>A truncation blocks writers while it copies and while it waits for readers, so both are kept short.</summary>
+    private static void TruncateLog(SqliteConnection connection)
+    {
+        connection.Execute("PRAGMA wal_checkpoint(PASSIVE)");
+        connection.Execute("PRAGMA busy_timeout = 250");
+        connection.Execute("PRAGMA wal_checkpoint(TRUNCATE)");
     }
 
     private static SqliteFreeSpace Measure(SqliteConnection connection, string path) =>

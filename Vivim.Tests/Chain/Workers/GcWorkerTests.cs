@@ -58,6 +58,30 @@ public sealed class GcWorkerTests : IDisposable
     }
 
     [Fact]
+    public async Task A_log_that_a_reader_needs_locks_no_writer_out_and_goes_the_next_time()
+    {
+        using var writer = TestDatabase.Open(Database, "CREATE TABLE IF NOT EXISTS t (data BLOB)");
+        Run(writer, "PRAGMA busy_timeout = 5000");
+        writer.DefaultTimeout = 5;
+        using (var backup = new SqliteSnapshot(Database))
+        {
+            backup.Begin();
+            Run(writer, $"INSERT INTO t VALUES (zeroblob({SqliteSpace.LogLimit}))");
+            var freeing = Task.Run(() => SqliteSpace.Free(Database, CancellationToken.None));
+            while (!freeing.IsCompleted)
+            {
+                await Task.Delay(50);
+                Run(writer, "INSERT INTO t VALUES (1)");
+            }
+
+            Assert.Equal(0, await freeing);
+        }
+
+        await SqliteSpace.Free(Database, CancellationToken.None);
+        Assert.Equal(0, SqliteSpace.Measure(Database).LogBytes);
+    }
+
+    [Fact]
     public async Task Its_health_tells_of_a_file_that_cannot_be_read()
     {
         TestDatabase.Open(Database, "CREATE TABLE IF NOT EXISTS t (data BLOB)").Dispose();

@@ -41,6 +41,7 @@ public sealed class NodeLedger
     /// <param name="historyBudget">Bytes of memory for undoing recent heights, so that they can be proven.</param>
     /// <param name="newestRules">Lower to act as an older program, or <see cref="ExecutionRules.Trial"/>.</param>
     /// <param name="treeBudget">Bytes of memory for the state's hash tree.</param>
+    /// <param name="cancellationToken">Interrupts the computing of a large tree's pages.</param>
     /// <exception cref="LedgerMismatchException">The stores belong to another genesis, or not together.</exception>
     /// <exception cref="RulesVersionUnknownException">The chain needs newer rules than this program has.</exception>
     public NodeLedger(
@@ -50,7 +51,8 @@ public sealed class NodeLedger
         ISignatureScheme scheme,
         long historyBudget = 64 << 20,
         uint newestRules = ExecutionRules.Newest,
-        long treeBudget = LedgerState.DefaultTreeBudget)
+        long treeBudget = LedgerState.DefaultTreeBudget,
+        CancellationToken cancellationToken = default)
     {
         this.treeBudget = treeBudget;
         this.newestRules = newestRules;
@@ -76,7 +78,7 @@ public sealed class NodeLedger
         head = last is null ? null : Block.FromBytes(last.Block).Header;
         genesisValidators = genesis.ValidatorSet;
         ReadPaths(newest);
-        state = new LedgerState(values, historyBudget, Engine.RootDelay, treeBudget);
+        state = new LedgerState(values, historyBudget, Engine.RootDelay, treeBudget, cancellationToken);
         if (state.IsEmpty) state.Apply(0, GenesisState.Of(genesis));
         foreach (var (height, changes) in chain.ChangesAfter(state.Height))
         {

@@ -44,8 +44,13 @@ public sealed class LedgerState : IStateReader
     /// <param name="treeBudget">
     /// Bytes of memory for the tree. Pages that are not flushed yet, or that a kept height has changed, may exceed it.
     /// </param>
+    /// <param name="cancellationToken">Interrupts the computing of a large tree's pages.</param>
     public LedgerState(
-        IStateStore? store = null, long historyBudget = 64 << 20, uint minHistory = 1, long treeBudget = DefaultTreeBudget)
+        IStateStore? store = null,
+        long historyBudget = 64 << 20,
+        uint minHistory = 1,
+        long treeBudget = DefaultTreeBudget,
+        CancellationToken cancellationToken = default)
     {
         this.minHistory = minHistory;
         this.store = store;
@@ -54,13 +59,14 @@ public sealed class LedgerState : IStateReader
         tree = new StateTree(ReadPage);
         if (store?.Height is not { } height) return;
         if (store.ReadPage(StateTree.RootPage) is not null) tree.Open(height);
-        if (tree.IsPaged && TreeRebuild.FitsEasily(tree.Count, treeBudget))
+        if (!tree.IsPaged || TreeRebuild.FitsEasily(tree.Count, treeBudget))
         {
+            // An interrupted rebuild leaves pages too, but no root page.
             store.DeletePages();
             tree = new StateTree(ReadPage);
+            TreeRebuild.Run(tree, store, height, treeBudget, cancellationToken);
         }
 
-        if (!tree.IsPaged) TreeRebuild.Run(tree, store, height, treeBudget);
         Height = height;
         IsEmpty = false;
     }

@@ -21,20 +21,23 @@ public static class TreeRebuild
     internal static bool FitsEasily(long keys, long budget) => keys < budget / BytesPerKey / 4 * 3;
 
     /// <summary>Fills a new tree from a store without one. The tree then has the single version <paramref name="height"/>.</summary>
-    internal static void Run(StateTree tree, IStateStore store, ulong height, long budget)
+    internal static void Run(
+        StateTree tree, IStateStore store, ulong height, long budget, CancellationToken cancellationToken)
     {
         // Reading in the store's own order is several times faster than by hash.
-        if (MustComputePages(store, budget)) BuildPaged(tree, store, height, budget);
+        if (MustComputePages(store, budget)) BuildPaged(tree, store, height, budget, cancellationToken);
         else tree.Commit(height, [.. store.Range([], []).Select(row => LeafChange.Of(row.Key, row.Value))]);
     }
 
-    private static void BuildPaged(StateTree tree, IStateStore store, ulong height, long budget)
+    private static void BuildPaged(
+        StateTree tree, IStateStore store, ulong height, long budget, CancellationToken cancellationToken)
     {
         tree.Commit(height, []);
         // In the order of the hashes, each batch touches only pages at the tree's right edge.
         var rows = store.ListByHash([], BatchKeys);
         while (rows.Count > 0)
         {
+            cancellationToken.ThrowIfCancellationRequested();
             tree.Amend([.. rows.Select(row => LeafChange.Of(row.Key, row.Value))]);
             if (tree.ResidentBytes > budget)
             {

@@ -190,7 +190,8 @@ public sealed class BackupRestore(BackupCheck check, GenesisFile? trusted = null
         using var values = new SqliteStateStore(Path.Combine(target, BackupFolder.State));
         // Stored pages would vouch for the root whatever the values are.
         values.DeletePages();
-        var ledger = new NodeLedger(genesis, chain, values, Ed25519Scheme.Instance, historyBudget: 0);
+        var ledger = new NodeLedger(
+            genesis, chain, values, Ed25519Scheme.Instance, historyBudget: 0, cancellationToken: cancellationToken);
         Require("height", $"{ledger.Tip.Height}", $"{stated.Height}");
         Require("block", ledger.Tip.BlockId.ToString(), stated.BlockId);
         Require("state root", ledger.Tip.StateRoot.ToString(), stated.StateRoot);

@@ -133,6 +133,20 @@ public sealed class PagedStateTests
     }
 
     [Fact]
+    public void A_cancelled_rebuild_leaves_no_pages_after_a_start_with_enough_memory()
+    {
+        var store = Fill(21_000, out var root);
+        using var stop = new CancellationTokenSource();
+        store.BeforeWrite = stop.Cancel;
+        Assert.Throws<OperationCanceledException>(
+            () => new LedgerState(store, treeBudget: Budget, cancellationToken: stop.Token));
+        Assert.NotEmpty(store.Pages);
+
+        Assert.Equal(root, new LedgerState(store).Root);
+        Assert.Empty(store.Pages);
+    }
+
+    [Fact]
     public void Deleting_all_keys_leaves_only_the_root_page()
     {
         var store = Fill(5_000, out _);

@@ -26,6 +26,7 @@ public sealed class StallWatch : ReceiveActor, IWithTimers
         const int ticks = 20;
         interval = limit / ticks;
         Receive<BlockCommitted>(_ => quietTicks = 0);
+        Receive<SnapshotProgress>(_ => quietTicks = 0);
         Receive<ValidatorReport>(report => reports[report.Validator] = report.Text);
         Receive<Tick>(_ =>
         {
@@ -48,6 +49,7 @@ public sealed class StallWatch : ReceiveActor, IWithTimers
     protected override void PreStart()
     {
         Context.System.EventStream.Subscribe<BlockCommitted>(Self);
+        Context.System.EventStream.Subscribe<SnapshotProgress>(Self);
         Context.System.EventStream.Subscribe<ValidatorReport>(Self);
         Timers.StartPeriodicTimer(nameof(Tick), new Tick(), interval);
     }

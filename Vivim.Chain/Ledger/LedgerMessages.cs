@@ -75,3 +75,6 @@ public sealed record FlushState : INoSerializationVerificationNeeded;
 
 /// <summary>The state database holds the state after a height. Published on the node's event stream.</summary>
 public sealed record StateFlushed(ulong Height) : INoSerializationVerificationNeeded;
+
+/// <summary>Published for each verified chunk of a snapshot, and periodically while the ledger installs it.</summary>
+public sealed record SnapshotProgress : INoSerializationVerificationNeeded;

@@ -71,7 +71,9 @@ internal sealed class SnapshotServer : ReceiveActor, IWithTimers
     internal sealed record Served((ulong Height, int Chunks, long Bytes)? Newest, long Chunks, long Bytes, string? Problem)
         : INoSerializationVerificationNeeded;
 
-    private sealed record Made(SnapshotDraft? Draft, string? Problem) : INoSerializationVerificationNeeded;
+    /// <param name="IsOvertaken">A later flush was written before the cut began.</param>
+    private sealed record Made(SnapshotDraft? Draft, string? Problem = null, bool IsOvertaken = false)
+        : INoSerializationVerificationNeeded;
 
     private sealed record Read(PeerId To, SyncMessage.Snapshot? Answer, long ChunkBytes, string? Damage = null)
         : INoSerializationVerificationNeeded
@@ -93,17 +95,21 @@ internal sealed class SnapshotServer : ReceiveActor, IWithTimers
     private void Cut(StateFlushed flushed)
     {
         isWanted = false;
-        Make(() => folder.Cut(settings.StateDatabase, flushed.Height));
+        Make(() =>
+        {
+            var cut = folder.Cut(settings.StateDatabase, flushed.Height);
+            return new Made(cut, IsOvertaken: cut is null);
+        });
     }
 
-    private void Make(Func<SnapshotDraft?> make)
+    private void Make(Func<Made> make)
     {
         isMaking = true;
         Task.Run(() =>
         {
             try
             {
-                return new Made(make(), null);
+                return make();
             }
             catch (Exception e)
             {
@@ -117,7 +123,7 @@ internal sealed class SnapshotServer : ReceiveActor, IWithTimers
     {
         if (draft is not { } ready || isMaking) return;
         draft = null;
-        Make(() => folder.Complete(ready, chain) ? null : ready);
+        Make(() => new Made(folder.Complete(ready, chain) ? null : ready));
     }
 
     private void OnMade(Made made)
@@ -127,6 +133,7 @@ internal sealed class SnapshotServer : ReceiveActor, IWithTimers
         var isNew = draft is null && made.Draft is not null;
         problem = made.Problem;
         draft = made.Draft;
+        if (made.IsOvertaken) RequestSnapshot();
         // The block that certifies it may have come meanwhile.
         if (isNew && chain.Heights().Newest > made.Draft!.Height) Complete();
     }
@@ -160,6 +167,11 @@ internal sealed class SnapshotServer : ReceiveActor, IWithTimers
         List<SnapshotOffer> offers = [.. folder.Offers.Where(offer => offer.Height + 1 >= oldest).Take(SyncMessage.MaxOffers)];
         peers.Send(to, new SyncMessage.Snapshots(offers));
         if (offers.Count > 0 || oldest <= 1 || isWanted || isMaking || draft is not null) return;
+        RequestSnapshot();
+    }
+
+    private void RequestSnapshot()
+    {
         isWanted = true;
         ledger.Tell(new FlushState());
     }

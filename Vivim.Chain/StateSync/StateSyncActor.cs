@@ -73,7 +73,7 @@ public sealed class StateSyncActor : ReceiveActor, IWithTimers
         Receive<TipRead>(Begin);
         Receive<HasStateSyncEnded>(_ => ended is not null, _ => Sender.Tell(new StateSyncEnded(ended!)));
         Receive<HasStateSyncEnded>(_ => { });
-        Receive<StateSyncInput.Tick>(Feed);
+        Receive<StateSyncInput.Tick>(OnTick);
         Receive<SyncReceived>(Route);
         Receive<SnapshotInstalled>(installed => Feed(new StateSyncInput.Installed(installed.Problem)));
         Receive<ReadStateSync>(_ => Answer());
@@ -125,6 +125,12 @@ public sealed class StateSyncActor : ReceiveActor, IWithTimers
         }
     }
 
+    private void OnTick(StateSyncInput.Tick tick)
+    {
+        if (core?.Phase == StateSyncPhase.Installing) Context.System.EventStream.Publish(new SnapshotProgress());
+        Feed(tick);
+    }
+
     private void Feed(StateSyncInput input)
     {
         if (core is null) return;
@@ -147,6 +153,7 @@ public sealed class StateSyncActor : ReceiveActor, IWithTimers
             case StateSyncOutput.Keep { Manifest: var manifest, Index: var index, Body: var body }:
                 bytes += body.Length;
                 staging.Save(manifest.Chunks, index, body);
+                Context.System.EventStream.Publish(new SnapshotProgress());
                 break;
             case StateSyncOutput.Install { Manifest: var manifest }:
                 ledger.Tell(new InstallSnapshot(manifest, staging.Rows(manifest.Chunks)));

@@ -4,11 +4,13 @@ using Vivim.Chain.Ledger;
 using Vivim.Chain.Queries;
 using Vivim.Chain.StateSync;
 using Vivim.Chain.Workers;
+using Vivim.Ledger.State;
 using Vivim.Protocol;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Peers;
 using Vivim.Protocol.State;
+using Vivim.Storage.Sqlite;
 using Vivim.Tests.Ledger;
 
 namespace Vivim.Tests.Gateway;
@@ -103,6 +105,43 @@ public sealed class StateSyncNodesTests : IAsyncLifetime
         await nodes[3].Start(("state-sync.every-heights", "5"), ("state-sync.least-ahead-heights", "1000"));
         Assert.Null((await StatusOf(nodes[3])).Result);
         await nodes[3].Reaches(common + 1);
+    }
+
+    [Fact]
+    public async Task Nodes_with_paged_trees_serve_and_install_a_snapshot_and_agree_with_one_in_memory()
+    {
+        (string, string)[] paged = [.. Settings, ("ledger.tree-bytes", "65536")];
+        foreach (var node in nodes[1..])
+        {
+            await node.Stop();
+            await node.Start(paged);
+        }
+
+        var registrations = Enumerable.Range(0, 600).Select(i => new Person($"person {i}").Register()).ToList();
+        foreach (var batch in registrations.Chunk(50)) await Task.WhenAll(batch.Select(nodes[1].Submit));
+        foreach (var registration in registrations) await nodes[1].Commits(registration);
+        await nodes[3].Stop();
+        nodes[3].ForgetChain();
+        var before = (await nodes[1].Tip()).Height;
+        foreach (var node in nodes[1..3]) await Eventually.Async(async () => (await StatusOf(node)).Newest?.Height > before);
+
+        // Only paged nodes can serve the snapshot now, and the next block needs all three.
+        await nodes[0].Stop();
+        await nodes[3].Start(paged);
+        Assert.True((await StatusOf(nodes[3])).Result?.Height > before);
+        var late = new Person("late").Register();
+        await nodes[3].Submit(late);
+        await nodes[3].Commits(late);
+        await nodes[0].Start(("state-sync.least-ahead-heights", "1000"));
+        await nodes[0].Reaches((await nodes[3].Tip()).Height + 2);
+
+        foreach (var node in nodes)
+        {
+            await node.Stop();
+            Assert.Null(node.Fault);
+            using var state = new SqliteStateStore(Path.Combine(node.Folder, "state.db"));
+            Assert.Equal(node != nodes[0], state.ReadPage(StateTree.RootPage) is not null);
+        }
     }
 
     private static Task<StateSyncStatus> StatusOf(OperatorNode node) =>

@@ -55,14 +55,16 @@ public sealed class StallWatchTests : TestKit
         Assert.Contains("for 110 s", (await ExpectMsgAsync<NodeFault>(Patience)).Reason, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task A_commit_in_time_gives_the_node_its_time_again()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_commit_or_the_progress_of_a_snapshot_gives_the_node_its_time_again(bool isSnapshot)
     {
         var committed = new BlockCommitted(new TestChain().Ledger.Tip, false, [], new Dictionary<Vivim.Protocol.Keys.Did, ulong>(), 0, []);
         for (var i = 0; i < 3; i++)
         {
             Pass(Limit - TimeSpan.FromSeconds(1));
-            Sys.EventStream.Publish(committed);
+            Sys.EventStream.Publish(isSnapshot ? new SnapshotProgress() : committed);
         }
 
         Pass(Limit - TimeSpan.FromSeconds(1));

@@ -1,0 +1,40 @@
+using Akka.Actor;
+using Vivim.Chain.Ledger;
+using Vivim.Chain.StateSync;
+using Vivim.Tests.Actors;
+using Vivim.Tests.Storage;
+
+namespace Vivim.Tests.Chain.StateSync;
+
+[Collection(Collection)]
+public sealed class SnapshotServerTests : ActorTests
+{
+    [Fact]
+    public async Task A_snapshot_that_a_later_flush_overtakes_is_made_at_the_later_height()
+    {
+        using var source = new SnapshotSource(seed: 1, height: 6);
+        using var folder = new TemporaryFolder();
+        var settings = new StateSyncSettings(
+            source.Genesis,
+            Fetches: false,
+            LeastAheadHeights: 1,
+            EveryHeights: 5,
+            Keep: 1,
+            folder.PathOf("snapshots"),
+            folder.PathOf("staging"),
+            source.StateDatabase);
+        var server = Sys.ActorOf(Props.Create(() => new SnapshotServer(settings, TestActor, source.Chain.Chain, null!)));
+
+        server.Tell(new StateFlushed(5));
+        await ExpectMsgAsync<FlushState>(Patience);
+        server.Tell(new StateFlushed(6));
+
+        await AwaitAssertAsync(
+            async () =>
+            {
+                var served = await server.Ask<SnapshotServer.Served>(new SnapshotServer.ReadServed(), Patience);
+                Assert.Equal(6UL, served.Newest?.Height);
+            },
+            Patience);
+    }
+}

@@ -3,6 +3,9 @@ import react from "@vitejs/plugin-react";
 import { defineConfig } from "vite";
 import { patchTsMls } from "./patch-ts-mls.ts";
 
+// Git looks for a file's earlier version by the end of its path, so the hash comes first.
+const FILE_NAME = "assets/[hash]-[name]";
+
 export default defineConfig({
   plugins: [react(), tailwindcss(), patchTsMls()],
   worker: { format: "es" },
@@ -17,7 +20,6 @@ export default defineConfig({
     },
   },
   build: {
-    outDir: "../artifacts/web",
     emptyOutDir: true,
     // The content security policy allows no data: URLs.
     assetsInlineLimit: 0,
@@ -26,8 +28,14 @@ export default defineConfig({
     chunkSizeWarningLimit: 750,
     license: { fileName: "licenses.txt" },
     modulePreload: { polyfill: false },
+    reportCompressedSize: false,
     rolldownOptions: {
       output: {
+        entryFileNames: `${FILE_NAME}.js`,
+        chunkFileNames: `${FILE_NAME}.js`,
+        assetFileNames: `${FILE_NAME}[extname]`,
+        // The default alphabet could start a name with a dash.
+        hashCharacters: "base36",
         // Libraries change less often than the app, so their own file stays cached across releases.
         codeSplitting: {
           groups: [

@@ -55,7 +55,7 @@ test("the composer outlasts a double click and an input method's Escape @soak", 
 });
 
 test("a view whose file is gone after an upgrade asks for a reload @soak", async ({ page }) => {
-  await page.route("**/assets/SecondaryRoutes-*", (route) => route.fulfill({ status: 404 }));
+  await page.route("**/assets/*-SecondaryRoutes.js", (route) => route.fulfill({ status: 404 }));
   await page.goto("/");
   await openView(page, "Search");
   await expect(page.getByText("The node may have been upgraded")).toBeVisible();

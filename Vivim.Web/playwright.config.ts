@@ -3,8 +3,9 @@ import { defineConfig } from "@playwright/test";
 export default defineConfig({
   testDir: "tests/e2e",
   outputDir: "../artifacts/tests/web",
-  reporter: "list",
+  reporter: [["list"], ["./tests/support/e2e-reporter.ts"]],
   workers: 1,
+  forbidOnly: Boolean(process.env.CI),
   retries: 0,
   // These limits only bound a failure, so they leave room for a loaded machine.
   timeout: 120_000,

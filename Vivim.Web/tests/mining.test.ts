@@ -21,6 +21,7 @@ import {
 } from "../src/protocol/mining.ts";
 import { MAGIC, verifyProof } from "../src/protocol/proof.ts";
 import fixture from "./fixtures/mined.json" with { type: "json" };
+import { NEEDS_VECTORS, VECTORS } from "./support/shared.ts";
 
 type Block = { bytes: Uint8Array; checkpoint: Checkpoint };
 type Fields = { chainId: string; height: bigint; timeMs: bigint; parent: string; target: bigint; hasWork: boolean };
@@ -212,9 +213,9 @@ test("the target doubles with each half-life, and stays in its range", () => {
   equal(retarget(1_000n, -(2n ** 70n), 600n, 1n << 248n), 1n);
 });
 
-const runs = globSync(join(import.meta.dirname, "../../../shared/vectors/asert/run*"));
-
-test("ASERT agrees with the vectors of Bitcoin Cash", { skip: runs.length === 0 && "needs ../shared" }, () => {
+test("ASERT agrees with the vectors of Bitcoin Cash", NEEDS_VECTORS, () => {
+  const runs = globSync(join(VECTORS, "asert/run*"));
+  ok(runs.length > 0, `${VECTORS}/asert holds no runs`);
   const expand = (compact: bigint) => (compact & 0x7fffffn) << (8n * ((compact >> 24n) - 3n));
   for (const path of runs) {
     const run = String(path.endsWith(".gz") ? gunzipSync(readFileSync(path)) : readFileSync(path));

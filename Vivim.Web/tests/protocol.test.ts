@@ -1,6 +1,6 @@
 // Compares the protocol code with the vectors of docs/spec, and with independent vectors and implementations.
 import { deepEqual, equal, ok, throws } from "node:assert/strict";
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { create, toBinary } from "@bufbuild/protobuf";
 import { importBytes } from "ipfs-unixfs-importer";
@@ -23,6 +23,7 @@ import {
 import { formatCode, parseCode, rotationKey } from "../src/protocol/recovery.ts";
 import { isSignedBy } from "../src/protocol/signature.ts";
 import { keyFromSeed, signToken, signTransaction } from "../src/protocol/signing.ts";
+import { NEEDS_VECTORS, VECTORS } from "./support/shared.ts";
 
 const CHAIN = "vivim-test";
 
@@ -139,6 +140,7 @@ const vectors: { genesis: unknown; cases: ProofCase[] } = JSON.parse(spec("vecto
 const genesis = parseGenesis(JSON.stringify(vectors.genesis));
 
 test("the verifier accepts exactly the valid proof vectors", () => {
+  ok(vectors.cases.length > 0);
   for (const { name, file, valid, facts } of vectors.cases) {
     if (valid) {
       const { state } = verifyProof(genesis, fromHex(file));
@@ -160,10 +162,8 @@ test("the verifier refuses a proof with a changed byte, even if the checksum mat
   }
 });
 
-const speccheck = new URL("../../../shared/vectors/ed25519-speccheck/cases.json", import.meta.url);
-const skip = !existsSync(speccheck) && "needs the ed25519-speccheck vectors";
-
-test("of the speccheck signatures only number 3 is good, as for libsodium", { skip }, () => {
+test("of the speccheck signatures only number 3 is good, as for libsodium", NEEDS_VECTORS, () => {
+  const speccheck = `${VECTORS}/ed25519-speccheck/cases.json`;
   const cases: Record<"pub_key" | "message" | "signature", string>[] = JSON.parse(readFileSync(speccheck, "utf8"));
   const verdicts = cases.map((one) => isSignedBy(fromHex(one.pub_key), fromHex(one.message), fromHex(one.signature)));
   deepEqual(

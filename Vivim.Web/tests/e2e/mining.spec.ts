@@ -1,16 +1,12 @@
-import { create, type DescMessage, fromBinary, type MessageShape, toBinary } from "@bufbuild/protobuf";
+import { create, toBinary } from "@bufbuild/protobuf";
 import { GetStatusResponseSchema, GetTransactionResponseSchema } from "../../src/gen/vivim/v1/chain_pb.js";
 import { ListHeadersRequestSchema } from "../../src/gen/vivim/v1/mining_pb.js";
 import { createAccount, expect, expectAccessible, test } from "./fixtures.ts";
+import { decode } from "./support/grpc-web.ts";
 import { admit, findPanel } from "./support/operate.ts";
 import { expectVerified, findButton, findPost, publish, submitText } from "./support/social.ts";
 
 test.use({ nodeSettings: "genesis { engine = work, finality-depth = 3 }" });
-
-/** Decodes the first frame of a gRPC-Web body. A refusal has none. */
-function decode<T extends DescMessage>(schema: T, body: Buffer): MessageShape<T> {
-  return fromBinary(schema, body[0] === 0 ? body.subarray(5, 5 + body.readUInt32BE(1)) : new Uint8Array());
-}
 
 test("a person joins a mined chain, and a post sinks until it is proven", async ({ page }) => {
   await createAccount(page, "Mina");

@@ -4,19 +4,33 @@ import { once } from "node:events";
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
-import { join, resolve } from "node:path";
+import { join } from "node:path";
 import { promisify } from "node:util";
 import { expect } from "@playwright/test";
 
 const ROOT = join(import.meta.dirname, "../../../..");
-const GATEWAY = resolve(ROOT, process.env.VIVIM_GATEWAY_DLL ?? "artifacts/bin/Vivim.Gateway/release/Vivim.Gateway.dll");
-const CLI = resolve(ROOT, process.env.VIVIM_CLI_DLL ?? "artifacts/bin/Vivim.Cli/release/vivim.dll");
+const CONFIGURATION = process.env.TEST_CONFIGURATION || "release";
 const TIMEOUT_MS = 90_000;
 
 const DEFAULT_SETTINGS = `genesis.block-interval = 250ms, names = "insecure.test"`;
 
 /** The node reads every VIVIM_ variable as a setting. */
 const environment = Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith("VIVIM_")));
+
+/** The assemblies of one build. */
+export type Programs = { gateway: string; cli: string };
+
+/** The build under test. */
+export const CURRENT: Programs = {
+  gateway: join(ROOT, "artifacts/bin/Vivim.Gateway", CONFIGURATION, "Vivim.Gateway.dll"),
+  cli: join(ROOT, "artifacts/bin/Vivim.Cli", CONFIGURATION, "vivim.dll"),
+};
+
+/** Where `tests/release.sh build` puts a commit's programs. */
+export function locateRelease(commit: string): Programs {
+  const folder = join(ROOT, "artifacts/releases", commit);
+  return { gateway: join(folder, "Vivim.Gateway/Vivim.Gateway.dll"), cli: join(folder, "Vivim.Cli/vivim.dll") };
+}
 
 /** Where a node runs. `prefix` is the command that enters its network namespace. */
 export type Site = { host: string; prefix: string[]; variables: Record<string, string> };
@@ -29,6 +43,8 @@ export class TestNode {
   readonly folder = mkdtempSync(join(tmpdir(), "vivim-web-"));
   /** What the node has printed since it last started. */
   log = "";
+  /** What the next start and the next command run. */
+  programs = CURRENT;
   readonly #site: Site;
   #httpPort = 0;
   #grpcUrl = "";
@@ -48,12 +64,11 @@ export class TestNode {
   /** Starts the node unless it is running, and waits until it is ready. */
   async start(): Promise<void> {
     if (this.#process) return;
-    if (!existsSync(GATEWAY)) {
-      throw new Error(`${GATEWAY} is missing. Build the solution in Release, or set VIVIM_GATEWAY_DLL.`);
-    }
+    const { gateway } = this.programs;
+    if (!existsSync(gateway)) throw new Error(`${gateway} is missing. Build it, or set TEST_CONFIGURATION.`);
     this.#httpPort ||= await findFreePort();
     const ports = ["--http-port", `${this.#httpPort}`, "--grpc-port", "0"];
-    const child = spawn(...this.#place("dotnet", GATEWAY, "--data", "data", "--config", "node.conf", ...ports), {
+    const child = spawn(...this.#place("dotnet", gateway, "--data", "data", "--config", "node.conf", ...ports), {
       cwd: this.folder,
       env: { ...environment, ...this.#site.variables },
     });
@@ -90,7 +105,7 @@ export class TestNode {
 
   /** Runs `vivim ARGS` against this node, and returns its output. Throws if the command fails. */
   async cli(...args: string[]): Promise<string> {
-    const { stdout } = await promisify(execFile)(...this.#place("dotnet", CLI, ...args), {
+    const { stdout } = await promisify(execFile)(...this.#place("dotnet", this.programs.cli, ...args), {
       cwd: this.folder,
       env: { ...environment, XDG_CONFIG_HOME: this.folder, VIVIM_NODE: this.#grpcUrl, no_proxy: "127.0.0.1" },
       timeout: TIMEOUT_MS,

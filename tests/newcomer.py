@@ -4,10 +4,12 @@
     tests/newcomer.py                 all but the blocks that use docker, then the launcher `./vivim` from elsewhere
     tests/newcomer.py --reuse-build   the same, with the programs that this checkout has built
     tests/newcomer.py docker          the blocks that use docker, here, with the engine of the environment
+    tests/newcomer.py guides          the guides for messages, sync and governance, each on a new node; also takes --reuse-build
 
 A command is a line that begins with "$ ". What follows it is its output, and must have the same words in the same layout. These may differ:
 numbers other than 0, times, identities, keys, hashes, the chain's name, the width of columns. "…" stands for anything: within a line for a
 part of it, alone for any number of lines. /home/you is the home, and /home/you/vivim the checkout.
+A page may shorten a message's id or a device's request, as in "e5da402a…". Later commands then get the printed one in its place.
 
 Prints PASS and FAIL lines. Exits with 77 when it had to be skipped, saying why.
 """
@@ -25,6 +27,7 @@ import time
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 PAGES = ("README.md", "docs/tutorial.md")
+GUIDES = ("docs/guides/messages.md", "docs/guides/sync.md", "docs/guides/governance.md")
 PORTS = (8080, 8081)
 SKIPPED = 77
 
@@ -35,8 +38,15 @@ PATIENCE_SECONDS = 900
 NODE = "./vivim node"
 WATCHER = "./vivim supervision watch"
 
+# What a reader copies from one command's output into a later command: as a page shortens it, and as it is printed.
+COPIED = [
+    (r"\b[0-9a-f]{8}…", r"[0-9a-f]{64}"),
+    (r"device:\w+…", r"device:[\w-]+"),
+]
+
 # What may differ between two runs, and what it must look like.
 VARIABLE = [
+    *COPIED,
     (r"https?://\S+|[0-9.]+:[0-9-]+->\S+", None),
     (r"did:vivim:b[a-z2-7]+", r"did:vivim:b[a-z2-7]{52}"),
     (r"did:key:z[A-Za-z0-9]+", r"did:key:z6Mk[A-Za-z0-9]{44}"),
@@ -102,6 +112,7 @@ class Walk:
     def __init__(self, folder, environment, home):
         self.folder, self.environment, self.home = folder, environment, home
         self.node = None
+        self.copied: dict[str, str] = {}
 
     def start(self, command):
         # Ctrl+C reaches a command that was started from a terminal; where this script runs in the background it would be ignored.
@@ -114,12 +125,25 @@ class Walk:
         text = text.replace(str(self.folder), "/home/you/vivim").replace(str(self.home), "/home/you")
         return [line.rstrip() for line in text.splitlines() if line.strip()]
 
+    def copy(self, command: Command, output: str) -> None:
+        """Remembers the printed values that the page has shortened."""
+        for short, whole in COPIED:
+            self.copied.update(zip(re.findall(short, "\n".join(command.output)), re.findall(whole, output)))
+
+    def paste(self, text: str) -> str:
+        """Puts the remembered values into a command: whole where it has "…", and otherwise only their start."""
+        for short, whole in self.copied.items():
+            start = short.removesuffix("…")
+            text = text.replace(short, whole).replace(start, whole[:len(start)])
+        return text
+
     def run(self, command):
         """Runs a command to its end.  Returns what is wrong with it, or None."""
-        process = self.start(command.text)
+        process = self.start(self.paste(command.text))
         output, errors = process.communicate(timeout=PATIENCE_SECONDS)
         if process.returncode != 0:
             return f"exit code {process.returncode}: {output}{errors}"
+        self.copy(command, output)
         difference = first_difference(command.output, self.lines_of(output))
         return difference and f"the page has: {difference}\nit printed:\n{output}"
 
@@ -247,6 +271,12 @@ def check_page(page):
     blocks = list(read_blocks(text))
     if sum(map(len, blocks)) != text.count("\n$ "):
         sys.exit(f"FAIL  {page} has a command outside a code block, which would not be run")
+    if not blocks:
+        sys.exit(f"FAIL  {page} has no commands")
+    is_guide = page in GUIDES
+    if is_guide:
+        # A guide sends its reader to the tutorial's first block, which starts the node.
+        blocks.insert(0, next(read_blocks((ROOT / "docs/tutorial.md").read_text(encoding="utf-8"))))
     of_docker = [block for block in blocks if any(command.text.startswith("docker") for command in block)]
     if sys.argv[1:] == ["docker"]:
         return walk(of_docker, Walk(ROOT, dict(os.environ), pathlib.Path.home()))
@@ -259,12 +289,13 @@ def check_page(page):
             copy_build(checkout)
         steps = Walk(checkout, newcomers_environment(home), home)
         try:
-            passed = walk([block for block in blocks if block not in of_docker], steps) and check_launcher(steps, home)
+            passed = walk([block for block in blocks if block not in of_docker], steps)
+            passed = passed and (is_guide or check_launcher(steps, home))
         finally:
             start = time.monotonic()
             ended = report("Ctrl+C ends the node", start, steps.end())
-        return passed and ended and (not shutil.which("flock") or check_build_lock(checkout, home))
+        return passed and ended and (is_guide or not shutil.which("flock") or check_build_lock(checkout, home))
 
 
 if __name__ == "__main__":
-    sys.exit(0 if all(map(check_page, PAGES)) else 1)
+    sys.exit(0 if all(map(check_page, GUIDES if "guides" in sys.argv else PAGES)) else 1)

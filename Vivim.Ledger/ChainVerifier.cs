@@ -82,7 +82,7 @@ public sealed class ChainVerifier
     public ExecutionResult Add(Block block, CommitCertificate certificate) =>
         Add(block, certificate.ToBytes(), static _ => { });
 
-    private ExecutionResult Add(Block block, byte[] seal, Action<ExecutionResult> compare)
+    internal ExecutionResult Add(Block block, byte[] seal, Action<ExecutionResult> compare)
     {
         var finality = engine.VerifySeal(block.Header, seal, tip);
         var transactions = engine.Validate(block, tip, state, isKnownValid: static _ => false);

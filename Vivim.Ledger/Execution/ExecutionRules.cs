@@ -78,7 +78,7 @@ public sealed record ExecutionRules
         AllowsTokens = true,
     };
 
-    // Versions 1 and 2 are released, and therefore frozen. New actions go into version 3.
+    // Versions 1 to 3 are released, and therefore frozen. New rules go into version 4.
     private static readonly ExecutionRules[] Table = [Version1, Version2, Version3, Version3 with { Version = Trial }];
 
     private ExecutionRules()

@@ -27,6 +27,18 @@ public sealed class ClaimTests
         return new() { AttestDomains = new() { Attestations = { attestation } } };
     }
 
+    internal static V1.TransactionBody Link(SigningKey key, KeyEndorsement purpose, Did person) => new()
+    {
+        LinkKey = new()
+        {
+            Key = $"{Did.OfKey(key.PublicKey)}",
+            Signature = ByteString.CopyFrom(purpose.Sign(key, person, TestChain.ChainId).Bytes),
+        },
+    };
+
+    internal static V1.TransactionBody Unlink(SigningKey key) =>
+        new() { UnlinkKey = new() { Key = $"{Did.OfKey(key.PublicKey)}" } };
+
     [Fact]
     public void A_domain_is_verified_while_more_than_a_third_of_the_power_has_seen_it_recently()
     {
@@ -117,18 +129,6 @@ public sealed class ClaimTests
         chain.Expect("LINK_UNKNOWN", alice, Unlink(keys[0]));
 
         Assert.Equal(keys[1..8].Select(key => key.PublicKey), LinkedKeys.Read(chain.State, alice.Did));
-
-        static V1.TransactionBody Link(SigningKey key, KeyEndorsement purpose, Did person) => new()
-        {
-            LinkKey = new()
-            {
-                Key = $"{Did.OfKey(key.PublicKey)}",
-                Signature = ByteString.CopyFrom(purpose.Sign(key, person, TestChain.ChainId).Bytes),
-            },
-        };
-
-        static V1.TransactionBody Unlink(SigningKey key) =>
-            new() { UnlinkKey = new() { Key = $"{Did.OfKey(key.PublicKey)}" } };
     }
 
     private Person Verify(string name)

@@ -37,7 +37,8 @@ internal class GovernedChain
         bool hasTokens = true,
         uint newestRules = ExecutionRules.Trial,
         string votingPower = GenesisFile.ProofOfAuthority,
-        ChainParameters? parameters = null)
+        ChainParameters? parameters = null,
+        uint rulesVersion = 3)
     {
         Validators = [.. Enumerable.Range(0, validators).Select(TestChain.ValidatorOf)];
         Allocation = new TokenAllocation
@@ -48,7 +49,7 @@ internal class GovernedChain
         };
         Chain = new TestChain(
             parameters,
-            rulesVersion: 3,
+            rulesVersion: rulesVersion,
             validators: TestChain.Validators(validators),
             tokens: hasTokens ? Allocation : null,
             newestRules: newestRules,
@@ -107,6 +108,17 @@ internal class GovernedChain
         Assert.Equal(ReceiptCode.Ok, Chain.Commit(person.Register(expiry: Chain.NextHeight)).Receipts[0].Code);
         return person;
     }
+
+    /// <summary>Registers a person, and gives it tokens from the first validator.</summary>
+    public Person Fund(string name, ulong amount)
+    {
+        var person = Register(name);
+        Expect("OK", Validators[0], Transfer(person.Did, amount));
+        return person;
+    }
+
+    public void Expect(string outcome, Person sender, V1.TransactionBody body) =>
+        Assert.Equal(outcome, Send(sender, body));
 
     /// <summary>Proposes as the first validator, and returns the id.</summary>
     public ulong Propose(V1.SubmitProposal action)

@@ -3,6 +3,12 @@ using System.Security.Cryptography;
 using System.Text;
 using Google.Protobuf.Reflection;
 using Vivim.Ledger.Execution;
+using Vivim.Ledger.Execution.Governance;
+using Vivim.Ledger.Execution.Staking;
+using Vivim.Protocol.Consensus;
+using Vivim.Protocol.Genesis;
+using Vivim.Protocol.Governance;
+using Vivim.Protocol.Transactions.Actions;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Tests.Ledger;
@@ -15,6 +21,10 @@ public sealed class ReleasedRulesTests
 {
     private const string Version1Actions =
         "Follow Unfollow RegisterIdentity ProposeValidatorChange ApproveValidatorChange ActivateRules";
+
+    private const string Version2Actions =
+        $"{Version1Actions} PaidRegistration Invite KeyOperation AddDevice RemoveDevice SetEndpoints Post "
+        + "EditPost DeletePost React Unreact ChangeFriendship SetProfile Anchor Label Unlabel Report Appeal";
 
     [Fact]
     public void Version_1_is_as_released() => Assert.Equal(
@@ -30,8 +40,7 @@ public sealed class ReleasedRulesTests
     [Fact]
     public void Version_2_is_as_released() => Assert.Equal(
         [
-            $"Actions = {Version1Actions} PaidRegistration Invite KeyOperation AddDevice RemoveDevice SetEndpoints Post "
-                + "EditPost DeletePost React Unreact ChangeFriendship SetProfile Anchor Label Unlabel Report Appeal",
+            $"Actions = {Version2Actions}",
             "HasEventDetails = True",
             "HasRegistrationPrice = True",
             "LastReceiptCode = 31",
@@ -42,22 +51,80 @@ public sealed class ReleasedRulesTests
         ],
         DescribeRules(2));
 
-    /// <summary>A new field is compatible for protobuf, but a released node would not execute it.</summary>
     [Fact]
-    public void A_released_action_gains_no_field_and_no_enum_value()
-    {
-        var released = V1.TransactionBody.Descriptor.Fields.InFieldNumberOrder()
-            .Where(field => field.ContainingOneof is null || field.FieldNumber <= V1.TransactionBody.AppealFieldNumber);
+    public void Version_3_is_as_released() => Assert.Equal(
+        [
+            $"Actions = {Version2Actions} ApproveAllocation Transfer AppointVoter SubmitProposal VoteOnProposal "
+                + "ExecuteProposal SignalUpgrade RegisterCandidate SetCommission Delegate Undelegate Withdraw Unjail "
+                + "ClaimDomain AttestDomains LinkKey UnlinkKey",
+            "AllowsTokens = True",
+            "HasEventDetails = True",
+            "HasLongReactions = True",
+            "HasRegistrationPrice = True",
+            "LastReceiptCode = 66",
+            "MaxSetsByAuthorities = 512",
+            "MaxValidatorSets = 1536",
+            "PursuesFormerValidators = True",
+            "Version = 3",
+        ],
+        DescribeRules(3));
 
-        Assert.Equal("9ed602802b47f014c04193c26e4e51ce", Hash(released.SelectMany(DescribeField)));
+    /// <summary>A released node refuses a block that proposes another parameter, or a value beyond its bounds.</summary>
+    [Fact]
+    public void The_parameters_of_version_3_keep_their_bounds()
+    {
+        var bounds = ParameterRegistry.All.Select(
+            one => $"{one.Name} {one.GetMin(new GovernanceParameters())} {one.Max} {one.IsFixed} {one.IsOfGovernance}");
+
+        Assert.Equal("a6973bef83e4cef11c8af0ed30d56cf7", Hash(bounds));
     }
 
-    /// <summary><see cref="GoldenChainTests"/> replays these files, so they pin what the actions do.</summary>
+    /// <summary>These limits are too large for a golden chain to reach.</summary>
+    [Theory]
+    [InlineData(typeof(AttestDomainsAction), "MaxCount", 32)]
+    [InlineData(typeof(Enactment), "MaxEpochsAhead", 1_000)]
+    [InlineData(typeof(Escrow), "MaxCount", 64)]
+    [InlineData(typeof(GovernanceAction), "MaxRecipients", 48)]
+    [InlineData(typeof(Holdings), "MaxClaims", 64)]
+    [InlineData(typeof(OperatorOrders), "MaxCount", 32)]
+    [InlineData(typeof(ParameterSchedule), "MaxChanges", 64)]
+    [InlineData(typeof(ProposalIndex), "MaxOpen", 64)]
+    [InlineData(typeof(Seizure), "MaxEpochs", 2_048)]
+    [InlineData(typeof(SubmitProposalAction), "MaxDescriptionBytes", 2_000)]
+    [InlineData(typeof(SubmitProposalAction), "MaxTitleBytes", 200)]
+    [InlineData(typeof(SystemState), "MaxEvidenceEpochs", 256)]
+    [InlineData(typeof(TokenAllocation), "MaxAccounts", 100)]
+    [InlineData(typeof(ValidatorSet), "MaxValidators", 1_024)]
+    public void A_limit_of_version_3_is_as_released(Type type, string name, int released)
+    {
+        var limit = type.GetField(name, BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic);
+
+        Assert.Equal(released, Convert.ToInt32(limit?.GetValue(null)));
+    }
+
+    /// <summary>A new field is compatible for protobuf, but a released node would not execute it.</summary>
+    [Theory]
+    [InlineData(V1.TransactionBody.AppealFieldNumber, "9ed602802b47f014c04193c26e4e51ce")]
+    [InlineData(V1.TransactionBody.UnlinkKeyFieldNumber, "2f399a12b5f569de0275fce6b1793ff9")]
+    public void A_released_action_gains_no_field_and_no_enum_value(int lastAction, string hash)
+    {
+        var released = V1.TransactionBody.Descriptor.Fields.InFieldNumberOrder()
+            .Where(field => field.ContainingOneof is null || field.FieldNumber <= lastAction);
+
+        Assert.Equal(hash, Hash(released.SelectMany(DescribeField)));
+    }
+
+    /// <summary><see cref="Golden.GoldenChainTests"/> replays these files, so they pin what the actions do.</summary>
     [Theory]
     [InlineData("golden-chain", "b4d7669bc5c672584019266b41af7b28")]
     [InlineData("golden-chain-2", "ae57ba2c13090ce32cf35c0c1915827c")]
-    public void A_released_golden_chain_is_not_rewritten(string folder, string hash) =>
-        Assert.Equal(hash, Hash(File.ReadLines(Repository.PathOf("tests", folder, "roots.json"))));
+    [InlineData("golden-chain-3", "0462f4a44b72d40f2c8f4edcb403ffe3")]
+    public void A_released_golden_chain_is_not_rewritten(string folder, string hash)
+    {
+        var files = Directory.GetFiles(Repository.PathOf("tests", folder), "roots.json", SearchOption.AllDirectories);
+
+        Assert.Equal(hash, Hash(files.Order(StringComparer.Ordinal).SelectMany(File.ReadLines)));
+    }
 
     /// <summary>Leaves out what is off, so that a later version can add a switch.</summary>
     private static IEnumerable<string> DescribeRules(uint version) =>

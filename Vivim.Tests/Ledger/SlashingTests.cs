@@ -152,9 +152,4 @@ public sealed class SlashingTests
         chain.Vote(id, "yy--");
         Assert.Equal(V1.ProposalStage.Rejected, chain.Advance(id));
     }
-
-    private static V1.SubmitProposal Slash(Person validator, ulong ppm) =>
-        new() { Slash = new() { Validator = $"{validator.KeyDid}", Ppm = ppm } };
-
-    private static V1.SubmitProposal Appeal(ulong id) => new() { AppealSlash = new() { ProposalId = id } };
 }

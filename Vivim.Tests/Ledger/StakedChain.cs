@@ -1,8 +1,10 @@
+using Google.Protobuf;
 using Vivim.Ledger.Execution;
 using Vivim.Ledger.Execution.Staking;
 using Vivim.Ledger.State;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Governance;
+using Vivim.Protocol.Identities;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
 using V1 = Vivim.Protocol.V1;
@@ -42,24 +44,27 @@ internal sealed class StakedChain(
         RegisterCandidate = new() { Validator = $"{validator.KeyDid}", Amount = amount, CommissionPpm = commissionPpm },
     };
 
+    /// <summary>Offers a node's key with its consent to a person as its operator.</summary>
+    public static V1.TransactionBody OfferFor(Person person, Person node, ulong amount, ulong commissionPpm = 0)
+    {
+        var body = Offer(node, amount, commissionPpm);
+        var consent = KeyEndorsement.Operator.Sign(node.Key, person.Did, TestChain.ChainId);
+        body.RegisterCandidate.Consent = ByteString.CopyFrom(consent.Bytes);
+        return body;
+    }
+
     public static V1.SubmitProposal Switch(V1.VotingPower policy, ulong height = 0) =>
         new() { SwitchVotingPower = new() { Policy = policy, Height = height } };
+
+    public static V1.SubmitProposal Slash(Person validator, ulong ppm) =>
+        new() { Slash = new() { Validator = $"{validator.KeyDid}", Ppm = ppm } };
+
+    public static V1.SubmitProposal Appeal(ulong id) => new() { AppealSlash = new() { ProposalId = id } };
 
     public ulong GetPower(Person validator) =>
         Chain.Ledger.Tip.NextValidators.SumPower(key => key == validator.Key.PublicKey);
 
     public SharePool GetPool(Person validator) => Candidate.Read(State, validator.Key.PublicKey)?.Pool ?? default;
-
-    /// <summary>Registers a person, and gives it tokens from the first validator.</summary>
-    public Person Fund(string name, ulong amount)
-    {
-        var person = Register(name);
-        Expect("OK", Validators[0], Transfer(person.Did, amount));
-        return person;
-    }
-
-    public void Expect(string outcome, Person sender, V1.TransactionBody body) =>
-        Assert.Equal(outcome, Send(sender, body));
 
     public ExecutionResult Punish(Person offender, ulong height, uint round = 0)
     {

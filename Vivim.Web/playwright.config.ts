@@ -1,4 +1,8 @@
+import { existsSync } from "node:fs";
 import { defineConfig } from "@playwright/test";
+
+// The full browser builds a window with its toolbars for each context, even when it is headless.
+const HEADLESS_SHELL = "/usr/bin/chromium-headless-shell";
 
 export default defineConfig({
   testDir: "tests/e2e",
@@ -8,7 +12,7 @@ export default defineConfig({
   forbidOnly: Boolean(process.env.CI),
   retries: 0,
   // These limits only bound a failure, so they leave room for a loaded machine.
-  timeout: 120_000,
+  timeout: 300_000,
   expect: { timeout: 30_000 },
   use: {
     actionTimeout: 30_000,
@@ -17,7 +21,7 @@ export default defineConfig({
     contextOptions: { reducedMotion: "reduce" },
     screenshot: "only-on-failure",
     launchOptions: {
-      executablePath: process.env.VIVIM_CHROMIUM ?? "/usr/bin/chromium",
+      executablePath: process.env.VIVIM_CHROMIUM ?? (existsSync(HEADLESS_SHELL) ? HEADLESS_SHELL : "/usr/bin/chromium"),
       // insecure.test reaches the test's node without being a secure context. No other name resolves.
       args: [
         "--no-proxy-server",

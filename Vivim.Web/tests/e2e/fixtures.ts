@@ -142,8 +142,10 @@ export function readCopyable(page: Page, label: string): Promise<string> {
 
 /** Fails if axe finds a serious or critical problem in the page as it is now. */
 export async function expectAccessible(page: Page): Promise<void> {
+  // The builder would send and compile axe's megabyte of source again for each check of a document.
+  const axeSource = (await page.evaluate(() => "axe" in window)) ? "/* loaded */" : undefined;
   // The app has no frames, so axe needs no second page to merge their results.
-  const { violations } = await new AxeBuilder({ page })
+  const { violations } = await new AxeBuilder({ page, axeSource })
     .setLegacyMode()
     .options({ preload: false, resultTypes: ["violations"] })
     .analyze();

@@ -132,10 +132,13 @@ export class TestNode {
   }
 }
 
-/** Stays below the ephemeral range, where an outgoing connection could take the port during a restart. */
+/**
+ * Stays above the ports of the other test suites, and below the ephemeral range, where an outgoing connection could
+ * take the port during a restart.
+ */
 async function findFreePort(): Promise<number> {
   for (;;) {
-    const port = randomInt(19_100, 20_000);
+    const port = randomInt(25_000, 30_000);
     const probe = createServer().listen(port, "127.0.0.1");
     try {
       await once(probe, "listening");

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Compares this checkout with a release. Exits with 77 if a check cannot run here.
 #   release.sh build COMMIT    builds the release once, and links it as artifacts/releases/COMMIT
-#   release.sh protos COMMIT   checks that no proto of the API, the journals or the cluster breaks
+#   release.sh protos COMMIT   checks that no proto of the API, the journals or the cluster breaks, and no JSON route
 #   release.sh api COMMIT      checks that the two libraries keep their whole public API
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -47,12 +47,13 @@ link_release() {
 check_protos() {
   command -v buf > /dev/null || skip "buf is not installed"
   copy_protos . "$work/protos"
-  cp -R "$release/protos" "$work/released"
-  # The one exemption: e290383 reserved a field that the clients of 9fd30ea read, and which is now legacy_receipts.
-  sed '/^message GetBlockResponse /,/^}/{/reserved 5;/d;}' "$release/protos/vivim/v1/chain.proto" \
-    > "$work/released/vivim/v1/chain.proto"
-  buf breaking "$work/protos" --against "$work/released"
+  buf breaking "$work/protos" --against "$release/protos"
+  # buf does not look at the options that map the calls to JSON routes.
+  list_routes "$release/protos" > "$work/released-routes"
+  ! list_routes "$work/protos" | comm -13 - "$work/released-routes" | sed 's/^/a route is gone: /' | grep .
 }
+
+list_routes() { grep -rhoE '\b(get|put|post|patch|delete) ?[:=] "/[^"]*"' "$1" | sed -E 's/ ?[:=] / /' | sort -u; }
 
 check_api() {
   local library
@@ -60,7 +61,7 @@ check_api() {
   for library in Vivim.Client Vivim.Protocol; do
     # A caller may name an argument, so a parameter's name is part of the API.
     dotnet apicompat --enable-rule-cannot-change-parameter-name \
-      --left "$release/Vivim.Cli/$library.dll" --right "artifacts/bin/$library/release/$library.dll"
+      --left "$release/Vivim.Cli/$library.dll" --right "artifacts/bin/$library/${TEST_CONFIGURATION:-release}/$library.dll"
   done
 }
 

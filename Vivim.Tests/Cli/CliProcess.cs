@@ -11,6 +11,9 @@ internal sealed class CliProcess(NodeFiles files, string? assembly = null)
 {
     public TimeSpan Timeout { get; init; } = TimeSpan.FromMinutes(2);
 
+    /// <summary>The folder of the node's keys. A cluster has it in its network folder.</summary>
+    public string NodeKeys { get; init; } = Path.Combine(files.Data, "keys");
+
     /// <summary>Runs a command that must succeed, and returns its JSON. Several lines become an array.</summary>
     /// <param name="node">Null for a command that needs none.</param>
     /// <param name="command">Its words, of which <c>@NAME</c> is a path beside the node's data folder.</param>
@@ -21,7 +24,7 @@ internal sealed class CliProcess(NodeFiles files, string? assembly = null)
         var environment = new Dictionary<string, string>
         {
             ["XDG_CONFIG_HOME"] = files.PathOf("config"),
-            ["VIVIM_OPERATOR_KEY"] = Path.Combine(files.Data, "keys", "operator.key"),
+            ["VIVIM_OPERATOR_KEY"] = Path.Combine(NodeKeys, "operator.key"),
         };
         if (node is not null) environment["VIVIM_NODE"] = node.Grpc.OriginalString;
 
@@ -29,4 +32,10 @@ internal sealed class CliProcess(NodeFiles files, string? assembly = null)
         var lines = output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => JsonNode.Parse(line)!).ToArray();
         return lines is [var only] ? only : new JsonArray(lines);
     }
+
+    /// <summary>Repeats a query until its JSON has some text, and returns that JSON.</summary>
+    public Task<JsonNode> AwaitAsync(NodeProcess node, string query, string expected) => Eventually.ValueAsync(
+        () => RunAsync(node, query),
+        json => json.ToJsonString().Contains(expected, StringComparison.Ordinal),
+        json => $"`{query}` does not show {expected}: {json}");
 }

@@ -23,12 +23,13 @@ internal sealed class NodeFiles : IDisposable
     }
 
     /// <summary>Another folder with a copy of the data, to spoil.</summary>
-    public NodeFiles Copy()
+    /// <param name="folder">Another folder beside the data folder, to copy in its place.</param>
+    public NodeFiles Copy(string folder = "data")
     {
         var copy = new NodeFiles();
-        foreach (var file in Directory.EnumerateFiles(Data, "*", SearchOption.AllDirectories))
+        foreach (var file in Directory.EnumerateFiles(PathOf(folder), "*", SearchOption.AllDirectories))
         {
-            var target = Path.Combine(copy.Data, Path.GetRelativePath(Data, file));
+            var target = copy.PathOf(Path.GetRelativePath(root.FullName, file));
             Directory.CreateDirectory(Path.GetDirectoryName(target)!);
             File.Copy(file, target);
         }

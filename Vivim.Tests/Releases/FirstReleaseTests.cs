@@ -6,7 +6,7 @@ using Vivim.Tests.Gateway;
 namespace Vivim.Tests.Releases;
 
 /// <summary>The data, settings and command line of 9fd30ea, whose files have no page checksums.</summary>
-[SystemTest(SystemPart.Release)]
+[SoakTest(SoakPart.Releases)]
 public sealed class FirstReleaseTests : IDisposable
 {
     private static readonly string[] Queries = ["id show ann", "followers ann", "events"];
@@ -20,7 +20,7 @@ public sealed class FirstReleaseTests : IDisposable
 
     public void Dispose() => files.Dispose();
 
-    [ReleaseFact]
+    [OlderReleaseFact]
     public async Task A_killed_nodes_folder_and_its_backup_open_and_its_clients_go_on()
     {
         await StoreAndKillAsync();
@@ -48,11 +48,11 @@ public sealed class FirstReleaseTests : IDisposable
         await AssertReadsAsync(restored);
     }
 
-    [ReleaseFact]
+    [OlderReleaseFact]
     public async Task Every_released_setting_is_accepted()
     {
         Assert.Equal(39, await CountRenamedAsync(Release.First));
-        Assert.Equal(0, await CountRenamedAsync(Release.Latest));
+        Assert.Equal(0, await CountRenamedAsync(Release.Second));
 
         async Task<int> CountRenamedAsync(Release release)
         {

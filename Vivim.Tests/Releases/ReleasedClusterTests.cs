@@ -5,15 +5,15 @@ using Vivim.Tests.Gateway.Clustering;
 
 namespace Vivim.Tests.Releases;
 
-/// <summary>A cluster's node goes on with the PostgreSQL tables and the folders that a release has made.</summary>
-[SystemTest(SystemPart.Release)]
+/// <summary>A cluster's node goes on with the PostgreSQL tables and the folders that an older release has made.</summary>
+[SoakTest(SoakPart.Releases)]
 public sealed class ReleasedClusterTests(PreparedNetwork prepared) : IClassFixture<PreparedNetwork>
 {
-    [ReleaseFact(needsPostgres: true)]
+    [OlderReleaseFact(needsPostgres: true)]
     public Task The_tables_of_the_first_release_open() => UpgradeAsync(Release.First, "first_release");
 
-    [ReleaseFact(needsPostgres: true)]
-    public Task The_tables_of_the_latest_release_open() => UpgradeAsync(Release.Latest, "latest_release");
+    [OlderReleaseFact(needsPostgres: true)]
+    public Task The_tables_of_the_second_release_open() => UpgradeAsync(Release.Second, "second_release");
 
     private async Task UpgradeAsync(Release release, string database)
     {
@@ -23,23 +23,16 @@ public sealed class ReleasedClusterTests(PreparedNetwork prepared) : IClassFixtu
         await prepared.Server.QueryAsync($"CREATE DATABASE {database}", CancellationToken.None);
         var settings = $"database.name = {database}, genesis {{ validators = 2, block-interval = 250ms }}";
         var start = prepared.Node(files, "node1", FreePort.Next(), network: files.PathOf("network"), more: settings);
-        await using (var old = await InitAndStartAsync(start with { Assembly = release.Gateway }))
+        await using (var old = await PreparedNetwork.InitAndStartAsync(start with { Assembly = release.Gateway }))
         {
             string[] commands = ["key new ann", "key new bob", "id register --key ann", "id register --key bob"];
             foreach (var command in commands) await oldCli.RunAsync(old, command);
             await old.KillAsync();
         }
 
-        await using var node = await InitAndStartAsync(start);
+        await using var node = await PreparedNetwork.InitAndStartAsync(start);
 
         await cli.RunAsync(node, "follow ann --key bob");
         Assert.Equal(1, (int?)(await oldCli.RunAsync(node, "followers ann"))["total"]);
-    }
-
-    private static async Task<NodeProcess> InitAndStartAsync(NodeStart start)
-    {
-        var init = await NodeProcess.RunAsync(start with { Arguments = ["init"] });
-        Assert.True(init.Code == 0, init.Error);
-        return await NodeProcess.StartAsync(start);
     }
 }

@@ -5,47 +5,49 @@ using Vivim.Tests.Gateway;
 
 namespace Vivim.Tests.Releases;
 
-/// <summary>A command that reads stored data, and what the release answered.</summary>
-internal sealed record ReleasedAnswer(string Query, JsonNode Json, bool IsInBackup);
-
-/// <summary>A data folder, a backup, key files and a proof, all made by the released programs.</summary>
-public sealed class ReleasedData : IAsyncLifetime, IDisposable
+/// <summary>Has a release store people, posts, files and API keys, and checks later that they read the same.</summary>
+internal sealed class ReleasedData : IAsyncDisposable
 {
-    internal const string ProviderSecret = "sk-sealed-by-the-release";
+    private const string ProviderSecret = "sk-sealed-by-the-release";
 
     /// <summary>Longer than one leaf of a file's tree.</summary>
     internal static readonly byte[] Attachment = [.. Enumerable.Range(0, 1_300_000).Select(i => (byte)(i % 251))];
 
-    internal NodeFiles Files { get; } = new();
+    private readonly FakeProvider provider;
+    private readonly Dictionary<string, JsonNode> answers = [];
 
-    internal CliProcess Cli => new(Files, Release.Latest.Cli);
-
-    internal FakeProvider Provider { get; private set; } = null!;
-
-    internal List<ReleasedAnswer> Answers { get; } = [];
-
-    public async Task InitializeAsync()
+    private ReleasedData(Release release, FakeProvider provider, string nodeKeys)
     {
-        Provider = await FakeProvider.StartAsync();
-        // xunit makes the fixture even if it skips all tests.
-        if (Release.Latest.Missing is not null) return;
-
-        await using var node = await NodeProcess.StartAsync(new NodeStart(Files)
+        this.provider = provider;
+        Cli = new CliProcess(Files) { NodeKeys = Files.PathOf(nodeKeys) };
+        OldCli = new CliProcess(Files, release.Cli) { NodeKeys = Cli.NodeKeys };
+        OldStart = new NodeStart(Files)
         {
-            Assembly = Release.Latest.Gateway,
+            Assembly = release.Gateway,
             Settings = $"genesis.block-interval = 250ms, workers.backup.directory = \"{Files.PathOf("backups")}\"",
-        });
-        await StoreAsync(node);
-        await RecordAnswersAsync(node);
-        await Cli.RunAsync(node, "backup create");
-        await node.StopAsync();
+        };
     }
 
-    public async Task DisposeAsync() => await Provider.DisposeAsync();
+    public NodeFiles Files { get; } = new();
 
-    public void Dispose() => Files.Dispose();
+    public CliProcess Cli { get; }
 
-    private async Task StoreAsync(NodeProcess node)
+    /// <summary>The release's command line. It shares its keys and device folders with <see cref="Cli"/>.</summary>
+    public CliProcess OldCli { get; }
+
+    /// <summary>How to start a lone node of the release.</summary>
+    public NodeStart OldStart { get; }
+
+    public static async Task<ReleasedData> CreateAsync(Release release, string nodeKeys = "data/keys") =>
+        new(release, await FakeProvider.StartAsync(), nodeKeys);
+
+    public async ValueTask DisposeAsync()
+    {
+        await provider.DisposeAsync();
+        Files.Dispose();
+    }
+
+    public async Task StoreAsync(NodeProcess node)
     {
         await File.WriteAllBytesAsync(Files.PathOf("attachment"), Attachment);
         PrivateFile.Write(Files.PathOf("secret"), ProviderSecret);
@@ -59,40 +61,91 @@ public sealed class ReleasedData : IAsyncLifetime, IDisposable
             "profile set Annabel --key ann",
             "post hello --attach @attachment --mention bob --key ann",
             "mute bob --key ann",
-            $"keys add openai --from-file @secret --address {Provider.AddressOf("openai")} --allow-private-address",
+            $"keys add openai --from-file @secret --address {provider.AddressOf("openai")} --allow-private-address",
             "keys create app --budget 1usd/day",
             "ai ask hello --model gpt-4o-mini",
             "ai remember tea --key ann",
             "genesis show -o @genesis",
             "proof follow bob ann -o @proof --genesis @genesis",
         ];
-        foreach (var command in commands) await Cli.RunAsync(node, command);
+        foreach (var command in commands) await OldCli.RunAsync(node, command);
     }
 
-    private async Task RecordAnswersAsync(NodeProcess node)
+    /// <summary>Records how the release shows what <see cref="StoreAsync"/> has stored. Call it after all writes.</summary>
+    public async Task RecordAsync(NodeProcess node)
     {
-        await RecordAsync("genesis show", "vivim-dev");
-        await RecordAsync("id show ann", "did:vivim:");
-        await RecordAsync("followers ann", "\"total\":1");
-        await RecordAsync("events", "FOLLOWED");
-        await RecordAsync("profile show ann --key bob", "Annabel");
-        await RecordAsync("feed --key bob", "hello");
-        await RecordAsync("search hello --key bob", "hello");
-        await RecordAsync("notifications --key bob", "mention");
-        await RecordAsync("content pins --key ann", $"{Attachment.Length}");
-        await RecordAsync("preferences list --key ann", "did:vivim:");
-        await RecordAsync("keys show app", "1000000", isInBackup: false);
-        await RecordAsync("keys report", "gpt-4o-mini", isInBackup: false);
-        await RecordAsync("ai recall --key ann", "tea", isInBackup: false);
+        await RecordAsync(node, "genesis show", "vivim-");
+        await RecordAsync(node, "id show ann", "did:vivim:");
+        await RecordAsync(node, "followers ann", "\"total\":1");
+        await RecordAsync(node, "events", "FOLLOWED");
+        await RecordAsync(node, "profile show ann --key bob", "Annabel");
+        await RecordAsync(node, "feed --key bob", "hello");
+        await RecordAsync(node, "search hello --key bob", "hello");
+        await RecordAsync(node, "notifications --key bob", "mention");
+        await RecordAsync(node, "content pins --key ann", $"{Attachment.Length}");
+        await RecordAsync(node, "preferences list --key ann", "did:vivim:");
+        await RecordAsync(node, "keys show app", "1000000");
+        await RecordAsync(node, "keys report", "gpt-4o-mini");
+        await RecordAsync(node, "ai recall --key ann", "tea");
+    }
 
-        // An empty answer would prove nothing later, and feeds follow the chain with a delay.
-        async Task RecordAsync(string query, string expected, bool isInBackup = true)
+    /// <summary>Records the release's answer once it has some text, because an empty one would prove nothing.</summary>
+    public async Task RecordAsync(NodeProcess node, string query, string expected) =>
+        answers[query] = await OldCli.AwaitAsync(node, query, expected);
+
+    public async Task AssertReadsAsync(CliProcess reader, NodeProcess node, params string[] except)
+    {
+        foreach (var query in answers.Keys.Except(except))
         {
-            var answer = await Eventually.ValueAsync(
-                () => Cli.RunAsync(node, query),
-                json => json.ToJsonString().Contains(expected, StringComparison.Ordinal),
-                json => $"`{query}` does not show {expected}: {json}");
-            Answers.Add(new ReleasedAnswer(query, answer, isInBackup));
+            // A node that has just started may still be rebuilding its feeds.
+            await Eventually.ValueAsync(
+                async () => JsonCompatibility.FindBreaks(answers[query], await reader.RunAsync(node, query)).ToList(),
+                breaks => breaks.Count == 0,
+                breaks => $"`{query}`: {string.Join("; ", breaks)}");
         }
+
+        // e290383 kept no index of names.
+        var found = await Cli.RunAsync(node, "people anna");
+        Assert.Equal("Annabel", (string?)found["people"]?[0]?["name"]);
+
+        var cid = answers["feed --key bob"]["posts"]?[0]?["attachments"]?[0]?["cid"];
+        var copy = Files.PathOf("copy");
+        File.Delete(copy);
+        await reader.RunAsync(node, $"content get {cid} -o @{copy} --key bob");
+        Assert.Equal(Attachment, await File.ReadAllBytesAsync(copy));
+    }
+
+    /// <summary>Restores the newest backup elsewhere, and reads it with a copy of the people's devices.</summary>
+    public async Task AssertBackupRestoresAsync(params string[] except)
+    {
+        using var restored = Files.Copy("config");
+        var backup = Directory.GetDirectories(Files.PathOf("backups"), "vivim-*Z").Max();
+        await Cli.RunAsync(null, $"backup restore @{backup} --to @{restored.Data} --genesis @genesis");
+
+        await using var node = await NodeProcess.StartAsync(restored);
+        await AssertReadsAsync(new CliProcess(restored), node, except);
+        await node.StopAsync();
+    }
+
+    /// <summary>Uses the old keys, recovery code and proof. It changes the recorded answers, so call it last.</summary>
+    public async Task AssertGoesOnAsync(NodeProcess node)
+    {
+        await OldCli.RunAsync(node, "follow bob --key ann");
+        await Cli.RunAsync(node, "id recover ann2 --recovery @recovery");
+        await Cli.RunAsync(node, "post again --key ann2");
+        Assert.Equal(1, (int?)(await Cli.RunAsync(node, "followers bob"))["total"]);
+        foreach (var verifier in new[] { Cli, OldCli })
+        {
+            Assert.True((bool?)(await verifier.RunAsync(node, "chain verify --genesis @genesis"))["matches"]);
+        }
+
+        var proof = await Cli.RunAsync(null, "proof verify @proof --genesis @genesis");
+        Assert.True((bool?)proof["valid"]);
+        Assert.True((bool?)proof["claims"]?[0]?["exists"]);
+
+        // The provider sees the secret only if the sealed key opens.
+        var requests = provider[ProviderSecret].Requests;
+        await Cli.RunAsync(node, "ai ask again --model gpt-4o-mini");
+        Assert.Equal(requests + 1, provider[ProviderSecret].Requests);
     }
 }

@@ -34,6 +34,14 @@ public sealed class PreparedNetwork : IAsyncLifetime, IDisposable
 
     public void Dispose() => files.Dispose();
 
+    /// <summary>Runs <c>init</c> and then the node, as compose does at each start.</summary>
+    internal static async Task<NodeProcess> InitAndStartAsync(NodeStart start)
+    {
+        var init = await NodeProcess.RunAsync(start with { Arguments = ["init"] });
+        Assert.True(init.Code == 0, init.Error);
+        return await NodeProcess.StartAsync(start);
+    }
+
     internal string Database(string? host = null, int? port = null, string? passwordFile = null) => $$"""
         database {
           provider = postgresql

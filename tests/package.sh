@@ -65,8 +65,8 @@ check_program() {
   "$vivim" key new alice > command.log
   "$vivim" id register --key alice > command.log 2>&1
   expect 0 height "$vivim" post "Hello from the $name" --key alice
-  script=$(curl -fsS "$http/" | grep -o '/assets/index-[^"]*\.js')
-  curl -fsS -H 'Accept-Encoding: br' "$http$script" | cmp - "$root/Vivim.Web/dist$script.br"
+  script=$(curl -fsS "$http/" | grep -o -m 1 '/assets/[^"]*\.js')
+  curl -fsS --compressed "$http$script" | cmp - "$root/Vivim.Web/dist$script"
   echo "PASS  the $name starts a node, posts and serves the web app"
 
   stop_node TERM "$node"

@@ -23,12 +23,13 @@ internal static class WebApp
         foreach (var route in WebRoutes.Files) app.MapGet(route, ServeFile).WithMetadata(sameOrigin);
 
         // Monitors may ask for this route under any name, so a foreign request gets the status page, not a refusal.
-        app.MapGet("/", (HttpContext http, OriginGate gate) =>
-            gate.Validate(http.Request) is null ? ServeIndex(http) : StatusEndpoint.ServePage(http.Response));
+        app.MapGet("/", async (HttpContext http, OriginGate gate) =>
+            gate.Validate(http.Request) is null ? await ServeIndex(http.Request) : StatusEndpoint.ServePage(http.Response));
 
-        IResult ServeIndex(HttpContext http) => Serve(http, files.GetValueOrDefault(Index));
+        Task<IResult> ServeIndex(HttpRequest request) => ServeAsync(request.HttpContext, files.GetValueOrDefault(Index));
 
-        IResult ServeFile(HttpContext http) => Serve(http, files.GetValueOrDefault(http.Request.Path.Value ?? ""));
+        Task<IResult> ServeFile(HttpRequest request) =>
+            ServeAsync(request.HttpContext, files.GetValueOrDefault(request.Path.Value ?? ""));
     }
 
     private static Dictionary<string, WebFile> Load(string root, ILogger log)
@@ -40,13 +41,11 @@ internal static class WebApp
         }
 
         return Directory.EnumerateFiles(root, "*", SearchOption.AllDirectories)
-            .Order(StringComparer.Ordinal)
             .Select(file => new WebFile(root, file))
-            .DistinctBy(file => file.UrlPath)
             .ToDictionary(file => file.UrlPath);
     }
 
-    private static IResult Serve(HttpContext http, WebFile? file)
+    private static async Task<IResult> ServeAsync(HttpContext http, WebFile? file)
     {
         if (file is null) return TypedResults.NotFound();
         var headers = http.Response.Headers;
@@ -57,6 +56,6 @@ internal static class WebApp
         headers["Cross-Origin-Resource-Policy"] = "same-origin";
         // A lookup of a link's host would tell its owner that somebody reads the post.
         headers["X-DNS-Prefetch-Control"] = "off";
-        return file.Serve(http);
+        return await file.ServeAsync(http);
     }
 }

@@ -71,7 +71,7 @@ if [ "${2:-}" = --no-build ]; then
   options+=(--no-build)
 else
   # Its own output folder, so that it and ./test.sh do not undo each other's build.
-  options+=(--artifacts-path "$PWD/artifacts/pack" -p:RunAnalyzers=false)
+  options+=(--artifacts-path "$PWD/artifacts/pack" -p:RunAnalyzers=false -p:EnableSourceLink=true)
 fi
 pack_tool
 pack_libraries

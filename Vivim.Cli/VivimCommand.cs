@@ -6,6 +6,7 @@ using Vivim.Cli.Demo;
 using Vivim.Cli.Keys;
 using Vivim.Cli.Output;
 using Vivim.Cli.Usage;
+using Vivim.Protocol;
 
 namespace Vivim.Cli;
 
@@ -63,9 +64,10 @@ public sealed class VivimCommand
             Error = PrintableWriter.Of(error),
             EnableDefaultExceptionHandler = false,
         };
+        var version = root.Options.OfType<VersionOption>().Single();
         var isGroup = parsed.CommandResult.Command.Subcommands.Count > 0 && parsed.UnmatchedTokens.Count == 0
             && parsed.CommandResult.Command is not DefaultCommand
-            && parsed.GetResult(root.Options.OfType<VersionOption>().Single()) is not { Implicit: false }
+            && parsed.GetResult(version) is not { Implicit: false }
             && !parsed.CommandResult.Children.OfType<ArgumentResult>().Any(argument => argument.Tokens.Count > 0);
         if (isGroup && !parsed.GetValue(GlobalOptions.Json)) parsed = root.Parse([.. arguments, "--help"], NoResponseFiles);
         if (UsageErrors.Find(parsed, arguments) is { } mistake)
@@ -76,7 +78,11 @@ public sealed class VivimCommand
 
         try
         {
-            return await parsed.InvokeAsync(configuration, cancellationToken);
+            if (parsed.Action != version.Action) return await parsed.InvokeAsync(configuration, cancellationToken);
+
+            // The parser's own answer would lack the commit.
+            await configuration.Output.WriteLineAsync(ProgramVersion.Full);
+            return ExitCodes.Success;
         }
         catch (IOException e)
         {

@@ -9,6 +9,7 @@ using Vivim.Gateway.Health;
 using Vivim.Gateway.Init;
 using Vivim.Gateway.Logging;
 using Vivim.Gateway.Node;
+using Vivim.Protocol;
 using Vivim.Protocol.Input;
 
 var parts = Wing.All.Select(wing => wing.Part).ToList();
@@ -95,6 +96,13 @@ if (parsed.Action is ParseErrorAction)
 {
     await NodeConsole.Fail($"{parsed.Errors[0].Message} See --help.");
     return 2;
+}
+
+// The parser's own answer would lack the commit.
+if (parsed.Action == command.Options.OfType<VersionOption>().Single().Action)
+{
+    NodeConsole.Write(ProgramVersion.Full);
+    return 0;
 }
 
 // The host hears SIGTERM and SIGINT itself, and may need longer for an orderly stop than the parser would give it.

@@ -1,7 +1,7 @@
 using Akka.Actor;
-using Vivim.Actors.Parts;
 using Vivim.Chain.Ledger;
 using Vivim.Chain.Networks;
+using Vivim.Protocol;
 using Vivim.Protocol.Keys;
 using Vivim.Storage.Backups;
 using Vivim.Storage.Content;

@@ -4,6 +4,7 @@ using Vivim.Actors.Parts;
 using Vivim.Chain.Queries;
 using Vivim.Gateway.Health;
 using Vivim.Gateway.Rpc;
+using Vivim.Protocol;
 using Vivim.Protocol.V1;
 
 namespace Vivim.Gateway.Chain;

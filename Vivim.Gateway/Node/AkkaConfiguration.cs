@@ -5,6 +5,7 @@ using Akka.Configuration;
 using Vivim.Actors;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
+using Vivim.Protocol;
 
 namespace Vivim.Gateway.Node;
 

@@ -4,7 +4,6 @@ using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Threading.Channels;
 using Akka.Actor;
-using Vivim.Actors.Parts;
 using Vivim.Actors.Supervision;
 using Vivim.Agents.Keys;
 using Vivim.Chain.Queries;

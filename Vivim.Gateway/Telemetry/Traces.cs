@@ -3,9 +3,9 @@ using OpenTelemetry.Context.Propagation;
 using OpenTelemetry.Exporter;
 using OpenTelemetry.Resources;
 using OpenTelemetry.Trace;
-using Vivim.Actors.Parts;
 using Vivim.Actors.Telemetry;
 using Vivim.Gateway.Configuration;
+using Vivim.Protocol;
 
 namespace Vivim.Gateway.Telemetry;
 

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
-using Vivim.Actors.Parts;
 using Vivim.Actors.Peers;
+using Vivim.Protocol;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Peers;

@@ -213,17 +213,23 @@ def copy_checkout(to):
 
 def copy_build(to):
     """Gives the copy this checkout's programs, and the stamps by which the launcher takes them for current."""
+    configuration = os.environ.get("TEST_CONFIGURATION", "release")
     for project in ("Vivim.Gateway", "Vivim.Cli"):
-        built = pathlib.Path("artifacts", "bin", project, "release")
+        built = pathlib.Path("artifacts", "bin", project, configuration)
         shutil.copytree(ROOT / built, to / built)
-        (to / "artifacts" / f"{project}.stamp").touch()
+        (to / "artifacts" / f"{project}.{configuration}.stamp").touch()
+    # `dotnet run` of the tutorial's sample looks for a Debug build of the libraries.
+    for library in ("bin/Vivim.Client", "bin/Vivim.Protocol", "obj/Vivim.Client", "obj/Vivim.Protocol"):
+        shutil.copytree(ROOT / "artifacts" / library / configuration, to / "artifacts" / library / "debug")
 
 
 def newcomers_environment(home):
     kept = {name: value for name, value in os.environ.items() if not name.startswith(("VIVIM_", "XDG_"))}
     packages = os.environ.get("NUGET_PACKAGES") or pathlib.Path.home() / ".nuget" / "packages"
-    # The main build has already downloaded the packages, analyzed the source and precompiled it. Repeating that would only take time.
-    return kept | {"HOME": str(home), "NUGET_PACKAGES": str(packages), "RunAnalyzers": "false", "ReadyToRun": "false"}
+    if "--reuse-build" in sys.argv:
+        kept["BuildProjectReferences"] = "false"
+    # The main build has already downloaded the packages and analyzed the source. Repeating that would only take time.
+    return kept | {"HOME": str(home), "NUGET_PACKAGES": str(packages), "RunAnalyzers": "false"}
 
 
 def check_launcher(steps, home):
@@ -239,6 +245,8 @@ def check_launcher(steps, home):
         # Outside an editor there is no compadd: what it would offer is printed.
         script = 'eval "$(./vivim completion zsh)"; compadd() { print -r -- $found }; words=(./vivim supervision w) CURRENT=3; _vivim'
         checks["completion in zsh"] = (f"zsh -c '{script}'", "watch")
+    else:
+        print("SKIPPED: zsh is not installed")
     results = []
     for name, (command, wanted) in checks.items():
         start, process = time.monotonic(), steps.start(command)
@@ -252,7 +260,7 @@ def check_build_lock(checkout, home):
     start, folder = time.monotonic(), home / "lingering"
     folder.mkdir()
     shutil.copy2(checkout / "vivim", folder)
-    (folder / "dotnet").write_text('#!/bin/sh\n[ "$1" != build ] || { sleep 30 & }\n')
+    (folder / "dotnet").write_text('#!/bin/sh\n[ "$1" != build ] || { sleep 30 > /dev/null 2>&1 & }\n')
     (folder / "dotnet").chmod(0o755)
     done = subprocess.run('PATH="$PWD:$PATH" ./vivim && flock -n artifacts/vivim.lock true', shell=True, cwd=folder, capture_output=True)
     return report("a build gives its lock back", start, "the lock is still held" if done.returncode else None)

@@ -16,6 +16,8 @@ usage: ./test.sh                 the quick tier; needs only the .NET SDK
        ./test.sh fast            the quick tier's xunit tests, built without analyzers
        ./test.sh NAME            a folder of Vivim.Tests, or the tests whose name contains NAME
 
+After a PART, --edit takes the build of the last two, which has no analyzers and is not precompiled.
+
 system: ${system_parts[*]}
 soak:   ${soak_parts[*]}
 
@@ -32,10 +34,21 @@ refuse() {
 run_quick_tier() {
   # This is the build that must have analyzers, whatever the caller's environment says.
   unset RunAnalyzers
-  build_release
-  step "format" 5 dotnet format whitespace . --folder --verify-no-changes --exclude artifacts
+  # Precompiling pays only where many nodes start.
+  build -p:ReadyToRun=false || finish
+  start_lane run_quick_scripts
   run_quick_tests
+  join_lane
+}
+
+run_quick_scripts() {
+  step "format" 5 dotnet format whitespace . --folder --verify-no-changes --exclude artifacts
   step "100 simulator seeds" 5 simulate --seeds 100 --byzantine
+}
+
+build_for_editing() {
+  TEST_CONFIGURATION=edit
+  build || finish
 }
 
 # Only one quick test starts a node, so more tests may run at once than xunit.runner.json allows.
@@ -52,20 +65,21 @@ run_named_tests() {
 }
 
 # run_parts TIER NAME PART...: runs the parts that NAME selects, or all if it is empty.
-# The part "faults-2" is the call `TIER_faults 2`, and "faults" selects each of its numbered parts.
+# The name "faults" selects each of its numbered parts.
 run_parts() {
   local tier=$1 name=$2 part selected=()
   for part in "${@:3}"; do
     case $name in "" | "$part" | "${part%-*}") selected+=("$part") ;; esac
   done
   [ ${#selected[@]} -gt 0 ] || refuse "the $tier tier has no part '$name'"
-  [ "$name" = lint ] || build_release
-  for part in "${selected[@]}"; do
-    echo "== $tier $part"
-    "${tier}_${part%-*}" "${part#*-}"
-  done
+  "run_$tier" "${selected[@]}"
 }
 
+if [ $# -eq 3 ] && [ "$3" = --edit ]; then
+  [ "$2" != deploy ] || refuse "the part deploy packs the Release build"
+  TEST_CONFIGURATION=edit
+  set -- "$1" "$2"
+fi
 case ${1:-} in
   -h | --help) print_usage; exit ;;
   -*) refuse "unknown option $1" ;;

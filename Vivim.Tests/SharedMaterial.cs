@@ -31,6 +31,6 @@ internal sealed class SharedFactAttribute : FactAttribute
     public SharedFactAttribute()
     {
         if (SharedMaterial.Root is null)
-            Skip = "needs the folder ../shared (public vectors and sample graph), which is not beside this checkout";
+            Skip = "it needs the folder ../shared (public vectors and the sample graph); see docs/internals/test-data.md";
     }
 }

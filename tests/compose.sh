@@ -2,7 +2,8 @@
 # docker-compose.yml as users run it, in a real Docker engine: up, load, verify, lose a node, stop, start, down.
 #
 #   tests/compose.sh [--faults] [GRAPH]      GRAPH: a file to load, such as ../shared/data/ego-facebook.txt; otherwise a small generated graph
-#   tests/compose.sh --short                 only up, load, verify, confinement, the README's commands, and down
+#   tests/compose.sh --short                 only up, load, verify, confinement, the README's commands, and down;
+#                                            the image gets the programs that this checkout has built
 #   tests/compose.sh --build-only            builds the image, so that a later run finds it in the cache
 #
 # --faults: also kills a node, splits the nodes two and two, and takes PostgreSQL away, each while a graph is loaded.
@@ -22,6 +23,16 @@ graph=${1:-}
 # One worker has something to do while the test runs: otherwise it is once an hour.
 export COMPOSE_FILE=docker-compose.yml:$work/busy.yml
 echo 'services: { node2: { environment: { VIVIM_WORKERS_GC_SCHEDULE: every 5s } } }' > "$work/busy.yml"
+
+# Makes a context whose Dockerfile copies this checkout's programs, in place of the instructions that compile them.
+reuse_build() {
+  local configuration=${TEST_CONFIGURATION:-release}
+  local options=(--no-build -c "${configuration^}" -p:UseAppHost=false -nodeReuse:false)
+  dotnet publish Vivim.Gateway "${options[@]}" -o "$work/image/app"
+  dotnet publish Vivim.Cli "${options[@]}" -o "$work/image/app/cli"
+  sed '/^COPY global.json /,/dotnet publish Vivim.Cli /c COPY app /app' Dockerfile > "$work/image/Dockerfile"
+  echo "services: { init: { build: '$work/image' } }" > "$work/built.yml"
+}
 
 logs() { docker compose logs --tail 40; }
 
@@ -118,7 +129,11 @@ worker_crashes() {
   grep -q '0 failed, 0 in doubt' "$work/worker"
 }
 
-can_cut() { [ "$(id -u)" -eq 0 ] && command -v iptables > /dev/null && command -v nsenter > /dev/null; }
+can_cut() {
+  if [ "$(id -u)" -eq 0 ] && command -v iptables > /dev/null && command -v nsenter > /dev/null; then return; fi
+  echo "SKIPPED: cutting a node off needs root, iptables and nsenter"
+  return 1
+}
 
 restarts_of() { docker inspect --format '{{.RestartCount}}' "$(docker compose ps -q "$1")"; }
 
@@ -213,6 +228,10 @@ finish() {
 }
 
 prepare
+if [ -n "$short" ]; then
+  check "the programs are published" reuse_build
+  COMPOSE_FILE+=:$work/built.yml
+fi
 check "the image builds" docker compose build
 [ -z "$build_only" ] || exit 0
 check "up" up

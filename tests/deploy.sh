@@ -6,7 +6,9 @@ set -Eeuo pipefail
 cd "$(dirname "$0")/.."
 gateway=$1 cli=$2
 PATH=$PATH:/usr/sbin
-for program in systemd-analyze nginx openssl curl python3; do command -v $program > /dev/null || exit 77; done
+for program in systemd-analyze nginx openssl curl python3; do
+  command -v $program > /dev/null || { echo "SKIPPED: $program is not installed"; exit 77; }
+done
 work=$(mktemp -d)
 trap 'kill $(jobs -p) 2> /dev/null || true; wait; rm -rf "$work"' EXIT
 trap 'echo "FAIL  line $LINENO"; tail -n 20 "$work"/*.log' ERR

@@ -10,7 +10,9 @@ export DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=3e8 DOTNET_EnableWriteXor
 # The processors are always busy here, so a thread that spins only takes time from others.
 export DOTNET_gcServer=0 DOTNET_gcConcurrent=0 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0
 
-configuration=release
+# Which build in artifacts/bin the tests run: release or edit.
+export TEST_CONFIGURATION=release
+export ReadyToRunCache=${XDG_CACHE_HOME:-$HOME/.cache}/vivim-tests/ready-to-run
 
 require_sdk() {
   dotnet --version > /dev/null 2>&1 && return
@@ -19,35 +21,44 @@ require_sdk() {
   finish
 }
 
-build_release() {
-  prepare "build" 20 dotnet build Vivim.sln -c Release -v minimal -nodeReuse:false || finish
+# build [OPTION...]
+build() {
+  if [ "$TEST_CONFIGURATION" = release ]; then
+    prepare "build" 20 build_and_stamp Vivim.sln -c Release -nodeReuse:false "$@"
+  else
+    # The compiler server stays, because a warm compiler is much faster on the next edit. It exits when idle.
+    keep_servers=yes prepare "build without analyzers" 15 build_and_stamp Vivim.Tests -c Edit "$@"
+  fi
 }
 
-# The compiler server stays, because a warm compiler is much faster on the next edit. It exits when idle.
-build_for_editing() {
-  configuration=edit
-  keep_servers=yes prepare "build without analyzers" 15 dotnet build Vivim.Tests -c Edit -v minimal || finish
+# The stamps tell ./vivim that it need not build the programs again.
+build_and_stamp() {
+  local project start=$log_folder/build-start
+  touch "$start"
+  dotnet build -v minimal "$@" || return
+  for project in Vivim.Gateway Vivim.Cli; do touch -r "$start" "artifacts/$project.$TEST_CONFIGURATION.stamp"; done
 }
 
-simulate() { dotnet artifacts/bin/Vivim.Simulator/release/Vivim.Simulator.dll "$@"; }
+# built PROJECT [ASSEMBLY]: prints the path of a program.
+built() { echo "artifacts/bin/$1/$TEST_CONFIGURATION/${2:-$1}.dll"; }
 
-# run_xunit NAME MINUTES FILTER [SETTING...]: counts each test.
+simulate() { dotnet "$(built Vivim.Simulator)" "$@"; }
+
+# run_xunit NAME MINUTES FILTER [SETTING...]: counts each test, and names the slowest classes.
 run_xunit() {
-  # Ends the run, and names the test, if no test has finished for this long.
-  local hang_timeout=$((540 + ${FUZZ_SECONDS:-0}))s
-  local status failures
-  run_logged "$1" "$2" dotnet test "artifacts/bin/Vivim.Tests/$configuration/Vivim.Tests.dll" --filter "$3" \
-    --logger 'console;verbosity=normal' --logger "trx;LogFileName=${1//[^A-Za-z0-9]/-}.trx" \
-    --results-directory "$log_folder" --blame-hang-timeout "$hang_timeout" --blame-hang-dump-type none \
-    -- RunConfiguration.TreatNoTestsAsError=true RunConfiguration.ForwardStandardOutput=false "${@:4}"
-  status=$?
-  failures=$(count_tests Failed)
-  # The run broke off, or no test matched.
-  if [ $status -ne 0 ] && [ "$failures" -eq 0 ]; then failures=1; fi
-  passed=$((passed + $(count_tests Passed)))
-  failed=$((failed + failures))
-  skipped=$((skipped + $(count_tests Skipped)))
+  suite "$1" "$2" run_vstest "${1//[^A-Za-z0-9]/-}.trx" "${@:3}"
+  sed -n 's/^SLOW: /      /p' "$step_log" | sort -rn | head -n 5
 }
 
-# count_tests OUTCOME: reads a line such as "     Passed: 60".
-count_tests() { awk -v label="$1:" 'NF == 2 && $1 == label { count = $2 } END { print count + 0 }' "$step_log"; }
+# run_vstest TRX FILTER [SETTING...]
+run_vstest() {
+  # Ends the run, and names the test, if no test has finished for this long.
+  local hang_timeout=$((540 + ${FUZZ_SECONDS:-0}))s status
+  rm -f "$log_folder/$1"
+  dotnet test "$(built Vivim.Tests)" --filter "$2" --logger 'console;verbosity=normal' --logger "trx;LogFileName=$1" \
+    --results-directory "$log_folder" --blame-hang-timeout "$hang_timeout" --blame-hang-dump-type none \
+    -- RunConfiguration.TreatNoTestsAsError=true RunConfiguration.ForwardStandardOutput=false "${@:3}"
+  status=$?
+  awk -f tests/harness/xunit-summary.awk "$log_folder/$1"
+  return $status
+}

@@ -2,7 +2,65 @@
 # Installs what a part of the system or soak tier needs. Where it may not, it says so, and the affected tests skip.
 
 tool_cache=${XDG_CACHE_HOME:-$HOME/.cache}/vivim-tests/tools
+latest_release=b4d60a0c
 has_node=
+has_web=
+has_package_lists=
+
+# install_for PART: installs what a part of the system tier needs.
+install_for() {
+  case $1 in
+    lint)
+      install_conda shellcheck=0.11.0 ruff=0.16.9 mypy=2.3.0
+      # The TypeScript sample is checked against types that protoc generates.
+      install_debian protobuf-compiler libprotobuf-dev
+      install_node
+      ;;
+    node) install_debian gcc libc6-dev strace python3 dnsmasq-base ;;
+    ai)
+      install_debian bubblewrap
+      install_node
+      ;;
+    mcp)
+      install_node
+      prepare "install MCP's clients, Inspector and conformance runner" 10 install_mcp_tools
+      ;;
+    chat | web) install_web ;;
+    cluster) install_debian postgresql prometheus ;;
+    transports)
+      install_debian tor ngtcp2-client iproute2 iptables python3
+      install_conda caddy=2.11.2
+      install_node
+      ;;
+    discovery)
+      install_debian iproute2 iptables
+      install_node
+      ;;
+    webrtc)
+      install_debian coturn python3-aiortc iproute2 iptables curl
+      install_conda caddy=2.11.2
+      install_web
+      ;;
+    clients)
+      install_debian curl file jq openssl xxd protobuf-compiler{,-grpc} libprotobuf-dev python3-{base58,protobuf,grpcio,nacl}
+      install_node
+      ;;
+    deploy)
+      install_conda docker-compose=5.5.1
+      install_debian systemd nginx openssl curl python3
+      ;;
+    readme)
+      install_debian python3 curl zsh
+      install_conda grpcurl=1.9.3
+      ;;
+    release)
+      install_debian postgresql
+      install_conda buf=1.66.0
+      install_release $latest_release
+      ;;
+    compose) install_docker ;;
+  esac
+}
 
 # install_debian PACKAGE...
 install_debian() {
@@ -12,7 +70,7 @@ install_debian() {
   done
   [ ${#missing[@]} -gt 0 ] || return 0
   if [ "$(id -u)" -eq 0 ] && command -v apt-get > /dev/null; then
-    prepare "install ${missing[*]}" 10 run_apt "${missing[@]}"
+    prepare "install ${missing[*]}" 10 run_apt "${missing[@]}" && has_package_lists=yes
   else
     echo "      Some tests skip without these Debian packages or their equivalents: ${missing[*]}"
   fi
@@ -20,7 +78,8 @@ install_debian() {
 
 run_apt() {
   export DEBIAN_FRONTEND=noninteractive
-  apt-get update -qq && apt-get install -y -qq --no-install-recommends "$@" || return
+  [ -n "$has_package_lists" ] || apt-get update -qq || return
+  apt-get install -y -qq --no-install-recommends "$@" || return
   # Debian starts the package's service, which would take the port of the compose file's Prometheus.
   if [[ " $* " == *" prometheus "* ]]; then systemctl disable --now prometheus 2> /dev/null || true; fi
   # The tests run daemons of their own. This one would join the public Tor network.
@@ -62,4 +121,24 @@ install_docker() {
   if [ -d ../shared/tools/docker ] && ! timeout 30 docker info > /dev/null 2>&1; then
     install_debian docker.io mmdebstrap iptables iproute2
   fi
+}
+
+# install_release COMMIT
+install_release() { prepare "build $1" 20 tests/release.sh build "$1"; }
+
+install_mcp_tools() {
+  require tests/interop/node_modules/.bin/node
+  if ! node -e 'process.exit(parseInt(process.versions.node) >= 22 ? 0 : 1)'; then
+    echo "SKIPPED: MCP's tools need Node.js 22"
+    exit "$SKIPPED"
+  fi
+  tests/tools/npm-install.sh tests/interop/mcp --ignore-scripts
+}
+
+install_web() {
+  [ -z "$has_web" ] || return 0
+  has_web=yes
+  install_debian chromium{,-headless-shell} fonts-inter fonts-noto-color-emoji
+  install_node
+  prepare "install the web app's packages" 10 run_web_tool tests/tools/npm-install.sh Vivim.Web
 }

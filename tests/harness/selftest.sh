@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
-# Tests steps.sh. A runner that lost a failure or left a node running would spoil every other result.
+# Tests steps.sh and results.sh. A runner that lost a failure or left a node running would spoil every other result.
 set -u
 cd "$(dirname "$0")/../.." || exit
 . tests/harness/steps.sh
 require setsid flock
 log_folder=artifacts/tests/selftest
 seconds_per_minute=1
+unset CI
 
 # expect CLAIM COMMAND...
 expect() {
@@ -36,6 +37,40 @@ step hangs 2 leave_processes 60 > "$log_folder/output"
 expect "a step fails at its limit" [ $failed -eq 2 ]
 expect "a hanging step's processes end" flock --wait 10 "$log_folder/lock" true
 expect "a long step shows progress" grep -q 'hangs, 1 min' "$log_folder/output"
+
+# expect_result 'VERDICT PASSED FAILED SKIPPED' RUNNER COMMAND...
+expect_result() {
+  reset_results
+  "$2" sample 30 "${@:3}" > "$log_folder/output"
+  expect "${*:2} gives $1" [ "$(head -c 4 "$log_folder/output") $passed $failed $skipped" = "$1" ]
+}
+
+allowed_skips=$log_folder/allowed
+printf 'no moon\n\n' > "$allowed_skips"
+expect_result "PART 1 0 1" step echo "SKIPPED: no sun"
+expect_result "SKIP 0 0 1" suite echo "0 passed, 0 failed, 1 skipped"
+expect_result "FAIL 0 1 0" suite true
+expect_result "FAIL 3 2 0" suite echo "3 passed, 2 failed, 0 skipped"
+CI=true expect_result "FAIL 1 1 1" step echo "SKIPPED: no sun"
+CI=true expect_result "FAIL 0 1 1" step exit "$SKIPPED"
+CI=true expect_result "FAIL 0 1 0" prepare require no-such-program
+CI=true expect_result "FAIL 3 1 2" suite printf 'SKIPPED: a: no moon\n3 passed, 0 failed, 2 skipped\n'
+CI=true expect_result "PART 3 0 2" suite printf 'SKIPPED: a: no moon\nSKIPPED: b: no moon\n3 passed, 0 failed, 2 skipped\n'
+expect "a reason takes one line" [ "$(grep moon "$log_folder/output")" = "      2 skipped: no moon" ]
+
+await_file() { until [ -e "$1" ]; do sleep 0.1; done; }
+
+reset_results
+rm -f "$log_folder/go"
+start_lane step waits 30 await_file "$log_folder/go"
+step passes 30 sleep 0.5
+touch "$log_folder/go"
+expect "a step's end leaves the other lane's processes alone" join_lane
+start_lane step "is interrupted" 30 bash -c 'kill -INT $$'
+join_lane
+start_lane exit
+join_lane
+expect "a lane heeds SIGINT, and its results count" [ "$passed $failed ${#failed_steps[@]}" = "2 2 2" ]
 
 (finish)
 expect "a failure sets the exit code" [ $? -eq 1 ]

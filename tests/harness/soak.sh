@@ -1,10 +1,21 @@
 # shellcheck shell=bash
 # The soak tier: long runs, in parts of under 30 minutes. The part NAME is the function soak_NAME.
+# shellcheck disable=SC2154 # install.sh sets latest_release.
 
 soak_parts=(
-  actors nodes crashes clusters floods tor web webrtc work properties simulator mutants operations readme compose
-  operators packages kubernetes faults-{1..3} alerts-{1..4}
+  actors nodes crashes clusters floods tor web webrtc work properties simulator mutants operations readme guides
+  releases compose operators packages kubernetes faults-{1..3} alerts-{1..4}
 )
+
+# run_soak PART...: the part "faults-2" is the call `soak_faults 2`.
+run_soak() {
+  local part
+  build || finish
+  for part; do
+    echo "== soak $part"
+    "soak_${part%-*}" "${part#*-}"
+  done
+}
 
 # run_soak_tests PART: runs the tests marked [SoakTest(SoakPart.PART)], except those that the system tier runs.
 run_soak_tests() { run_xunit "$1 soak tests" 29 "Soak=$1&Tier!=system"; }
@@ -19,14 +30,14 @@ soak_nodes() {
 
 soak_web() {
   install_web || return
-  step "the web app's other tests in Chromium" 29 run_playwright --grep @soak --grep-invert "calls\.spec"
+  suite "the web app's other tests in Chromium" 29 run_playwright --grep @soak --grep-invert "(calls|release)\.spec"
 }
 
 soak_webrtc() {
   install_debian coturn python3-aiortc iproute2 iptables curl
   install_web || return
   run_soak_tests WebRtc
-  step "the other calls in Chromium" 20 run_playwright calls.spec --grep @soak
+  suite "the other calls in Chromium" 20 run_playwright calls.spec --grep @soak
 }
 
 soak_crashes() {
@@ -76,7 +87,24 @@ soak_operations() {
   step "the operator's sequences" 29 run_operations
 }
 
-soak_readme() { run_newcomer; }
+soak_readme() {
+  install_for readme
+  step "the commands of the README and the tutorial" 20 tests/newcomer.py
+}
+
+soak_guides() {
+  install_debian python3
+  step "the commands of the guides" 15 tests/newcomer.py guides --reuse-build
+}
+
+soak_releases() {
+  local release
+  install_debian postgresql
+  for release in 9fd30ea e290383 "$latest_release"; do install_release "$release" || return; done
+  run_soak_tests Releases
+  install_web || return
+  suite "browser profiles of $latest_release" 10 run_playwright release.spec
+}
 
 soak_compose() {
   install_docker
@@ -97,7 +125,7 @@ soak_packages() {
 soak_kubernetes() {
   install_debian postgresql iproute2 bubblewrap openssl python3
   install_conda etcd=3.4.16 kubernetes-client=1.34.3:kubectl kubernetes-server=1.34.3:kube-{apiserver,controller-manager}
-  step "the Kubernetes manifests" 25 tests/kubernetes/run.sh artifacts/bin/Vivim.{Gateway,Cli}/release
+  step "the Kubernetes manifests" 25 tests/kubernetes/run.sh artifacts/bin/Vivim.{Gateway,Cli}/"$TEST_CONFIGURATION"
 }
 
 soak_faults() {
@@ -114,7 +142,7 @@ count_parts() { printf '%s\n' "${soak_parts[@]}" | grep -c "^$1-"; }
 
 # run_table_part PART PARTS [COMMAND]: deals the rows of a table of Vivim.Faults out to the parts, and runs one part's.
 run_table_part() {
-  local program=(dotnet artifacts/bin/Vivim.Faults/release/Vivim.Faults.dll "${@:3}") rows report
+  local program=(dotnet "$(built Vivim.Faults)" "${@:3}") rows report
   read -ra rows < <("${program[@]}" --list | awk "(NR - 1) % $2 + 1 == $1 { print \$1 }" | xargs)
   [ ${#rows[@]} -gt 0 ] || return
   report=$("${program[@]}" "${rows[@]}") || { echo "$report"; return 1; }

@@ -1,57 +1,98 @@
 # shellcheck shell=bash
-# Runs steps under a time limit, ends the processes that they leave behind, and counts their results.
+# Runs steps under a time limit, in one lane or two, and ends the processes that they leave behind.
+. tests/harness/results.sh
 
-readonly SKIPPED=77 TIMED_OUT=124
+readonly TIMED_OUT=124
 log_folder=artifacts/tests
 seconds_per_minute=60
-passed=0
-failed=0
-skipped=0
-failed_steps=()
+# Marks the processes of this lane's steps.
+lane_id=$$
+# The process of the second lane, while that runs.
+second_lane=
 # The running step's process group, and its log.
 step_group=
 step_log=
 
-trap 'end_step_processes' EXIT
-trap 'exit 129' HUP
-trap 'exit 130' INT
-trap 'exit 143' TERM
+set_traps() {
+  trap '[ -z "$second_lane" ] || kill "$second_lane" 2> /dev/null; end_step_processes; wait' EXIT
+  trap 'exit 129' HUP
+  trap 'exit 130' INT
+  trap 'exit 143' TERM
+}
+set_traps
 
 # step NAME MINUTES COMMAND...: one check that passes or fails as a whole, or says why it cannot run and exits with 77.
-step() {
-  run_logged "$@"
-  case $? in
-    0) passed=$((passed + 1)) ;;
-    "$SKIPPED") skipped=$((skipped + 1)) ;;
-    *) failed=$((failed + 1)) ;;
-  esac
-}
+step() { run_step check "$@"; }
+
+# suite NAME MINUTES COMMAND...: a step of many tests, which prints "N passed, N failed, N skipped".
+suite() { run_step suite "$@"; }
 
 # prepare NAME MINUTES COMMAND...: a step that is no test, so it counts only if it fails.
-prepare() {
-  run_logged "$@"
-  case $? in 0 | "$SKIPPED") return 0 ;; esac
-  failed=$((failed + 1))
-  return 1
-}
+prepare() { run_step preparation "$@"; }
 
-# run_logged NAME MINUTES COMMAND...: returns the command's exit code, and leaves its output in $step_log.
+# run_step KIND NAME MINUTES COMMAND...: leaves the command's output in $step_log.
 # If keep_servers is set, the processes of a command that ends by itself stay.
-run_logged() {
-  local name=$1 minutes=$2 start=$SECONDS status
+run_step() {
+  local name=$2 minutes=$3 start=$SECONDS ticks status
+  ticks=$(read_ticks)
   mkdir -p "$log_folder"
-  step_log=$log_folder/${name//[^A-Za-z0-9]/-}.log
+  step_log=${name//[^A-Za-z0-9]/-}
+  step_log=$log_folder/${step_log:0:200}.log
   # Job control gives the step a process group of its own.
   set -m
-  (export TEST_RUN_ID=$$; "${@:3}") < /dev/null > "$step_log" 2>&1 &
+  (export TEST_RUN_ID=$lane_id; "${@:4}") < /dev/null > "$step_log" 2>&1 &
   step_group=$!
   set +m
   await_step "$name" "$minutes"
   status=$?
   if [ -n "${keep_servers:-}" ] && [ $status -ne $TIMED_OUT ]; then step_group=; fi
   end_step_processes
-  report_step "$name ($((SECONDS - start)) s)" $status
-  return $status
+  record_step "$1" "$name ($((SECONDS - start)) s$(describe_load "$ticks"))" $status "$step_log"
+}
+
+# Prints how long the machine's processors have been busy and idle. Only Linux shows that.
+read_ticks() { awk '{ print $2 + $3 + $4 + $7 + $8, $5 + $6; exit }' /proc/stat 2> /dev/null; }
+
+# describe_load TICKS: a step that leaves the processors idle is worth overlapping with another.
+describe_load() {
+  awk '{ busy = $3 - $1; idle = $4 - $2 } busy + idle > 0 { printf ", CPU %d%%", 100 * busy / (busy + idle) }' \
+    <<< "$1 $(read_ticks)"
+}
+
+# start_lane COMMAND...: runs the command's steps beside the caller's, until join_lane.
+start_lane() {
+  mkdir -p "$log_folder"
+  # Without job control, the lane and all that it starts would ignore SIGINT.
+  set -m
+  run_lane "$@" < /dev/null &
+  second_lane=$!
+  set +m
+}
+
+run_lane() {
+  lane_id=$lane_id-second
+  reset_results
+  set +m
+  set_traps
+  "$@"
+  printf '%s\n' "$passed $failed $skipped" ${failed_steps[@]+"${failed_steps[@]}"} > "$log_folder/lane.$$"
+}
+
+# Waits for the second lane, and counts its results. Fails if one of its steps has failed.
+join_lane() {
+  local results=$log_folder/lane.$$ passes failures skips title
+  wait "$second_lane"
+  second_lane=
+  [ -f "$results" ] || printf '0 1 0\nthe second lane broke off\n' > "$results"
+  {
+    read -r passes failures skips
+    while read -r title; do failed_steps+=("$title"); done
+  } < "$results"
+  rm "$results"
+  passed=$((passed + passes))
+  failed=$((failed + failures))
+  skipped=$((skipped + skips))
+  [ "$failures" -eq 0 ]
 }
 
 # await_step NAME MINUTES: waits for the running step, and prints its latest line each minute.
@@ -66,24 +107,9 @@ await_step() {
       fi
       echo "      $1, $minutes min: $(grep . "$step_log" | tail -n 1 | cut -c 1-120)"
     fi
-    sleep 0.1
+    sleep 0.25
   done
   wait "$step_group"
-}
-
-# report_step TITLE STATUS
-report_step() {
-  case $2 in
-    0) echo "PASS  $1" ;;
-    "$SKIPPED") echo "SKIP  $1" ;;
-    *)
-      echo "FAIL  $1; the whole output is in $step_log"
-      grep -vE '^  Passed |^\[xUnit.net [0-9:.]+\]       ' "$step_log" | tail -n 200 | sed 's/^/      /'
-      failed_steps+=("$1")
-      return
-      ;;
-  esac
-  grep -E '^(SKIPPED|  Skipped) ?' "$step_log" | head -n 10 | sed 's/^ */      /'
 }
 
 end_step_processes() {
@@ -94,7 +120,7 @@ end_step_processes() {
   # A daemon leaves the group, but keeps the environment. Only Linux shows that.
   while read -r escaped; do
     terminate "$escaped"
-  done < <(grep -lzxs "TEST_RUN_ID=$$" /proc/[0-9]*/environ | cut -d / -f 3)
+  done < <(grep -lzxs "TEST_RUN_ID=$lane_id" /proc/[0-9]*/environ | cut -d / -f 3)
   step_group=
 }
 
@@ -115,11 +141,4 @@ require() {
       exit $SKIPPED
     fi
   done
-}
-
-finish() {
-  echo "== done ($SECONDS s)"
-  [ ${#failed_steps[@]} -eq 0 ] || printf 'FAILED: %s\n' "${failed_steps[@]}"
-  echo "$passed passed, $failed failed, $skipped skipped"
-  exit $((failed > 0))
 }

@@ -34,7 +34,10 @@ run() {
   "$@"
 }
 
-install_packages() { run npm ci --prefix "$1" --no-audit --no-fund --loglevel error; }
+install_packages() {
+  run npm --version
+  tests/tools/npm-install.sh "$1"
+}
 
 # find_project FILE: prints the nearest folder above the file that has a tsconfig.json.
 find_project() {

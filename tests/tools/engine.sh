@@ -6,7 +6,7 @@
 
 cache=${XDG_CACHE_HOME:-$HOME/.cache}/vivim-tests
 tools=$(realpath -m ../shared/tools/docker)
-cli=artifacts/bin/Vivim.Cli/release/vivim.dll
+cli=artifacts/bin/Vivim.Cli/${TEST_CONFIGURATION:-release}/vivim.dll
 # Never a cluster that somebody works with.
 export COMPOSE_PROJECT_NAME=vivim-test
 work=$(mktemp -d)
@@ -36,7 +36,7 @@ check() {
   status=$?
   set -e
   if [ $status -eq 0 ]; then
-    echo "PASS  $1 ($((SECONDS - start)) s)"
+    grep '^SKIPPED' "$work/said" || echo "PASS  $1 ($((SECONDS - start)) s)"
   else
     echo "FAIL  $1 ($((SECONDS - start)) s)"
     tail -30 "$work/said"

@@ -138,7 +138,7 @@ export class TestNode {
  */
 async function findFreePort(): Promise<number> {
   for (;;) {
-    const port = randomInt(25_000, 30_000);
+    const port = randomInt(32_000, 32_768);
     const probe = createServer().listen(port, "127.0.0.1");
     try {
       await once(probe, "listening");

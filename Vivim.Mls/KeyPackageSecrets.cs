@@ -15,7 +15,7 @@ public sealed class KeyPackageSecrets
 
     private readonly byte[] initPrivateKey;
 
-    private KeyPackageSecrets(KeyPackage package, byte[] initPrivateKey, byte[] leafPrivateKey, byte[] signatureSeed)
+    internal KeyPackageSecrets(KeyPackage package, byte[] initPrivateKey, byte[] leafPrivateKey, byte[] signatureSeed)
     {
         KeyPackage = package;
         this.initPrivateKey = initPrivateKey;

@@ -17,13 +17,35 @@ public sealed class MessageVectorTests
     {
         string[] tested =
         [
-            "crypto-basics", "deserialization", "key-schedule", "message-protection", "messages", "psk_secret", "secret-tree",
-            "transcript-hashes", "tree-math", "tree-operations", "tree-validation", "treekem", "welcome",
+            "crypto-basics", "deserialization", "key-schedule", "message-protection", "messages", "passive-client-random",
+            "psk_secret", "secret-tree", "transcript-hashes", "tree-math", "tree-operations", "tree-validation", "treekem",
+            "welcome",
         ];
         var files =
             Directory.GetFiles(SharedMaterial.PathOf("vectors/mls"), "*.json").Select(Path.GetFileNameWithoutExtension);
 
         Assert.Equal(tested, files.Order(StringComparer.Ordinal));
+    }
+
+    [SharedFact]
+    public void A_member_follows_every_epoch_of_passive_client_random()
+    {
+        var vector = Assert.Single(Vectors.LoadCases("passive-client-random"));
+        var secrets = new KeyPackageSecrets(
+            KeyPackage.Decode(vector.GetHex("key_package")),
+            vector.GetHex("init_priv"),
+            vector.GetHex("encryption_priv"),
+            vector.GetHex("signature_priv"));
+
+        var group = MlsGroup.Join(vector.GetHex("welcome"), [secrets])!;
+
+        Assert.Equal(vector.GetHex("initial_epoch_authenticator"), group.EpochAuthenticator);
+        foreach (var epoch in vector.GetList("epochs"))
+        {
+            foreach (var proposal in epoch.GetList("proposals")) group.ProcessProposal(proposal.GetHex());
+            group = group.ProcessCommit(epoch.GetHex("commit")).Next!;
+            Assert.Equal(epoch.GetHex("epoch_authenticator"), group.EpochAuthenticator);
+        }
     }
 
     [SharedFact]

@@ -50,10 +50,15 @@ check_protos() {
   buf breaking "$work/protos" --against "$release/protos"
   # buf does not look at the options that map the calls to JSON routes.
   list_routes "$release/protos" > "$work/released-routes"
-  ! list_routes "$work/protos" | comm -13 - "$work/released-routes" | sed 's/^/a route is gone: /' | grep .
+  list_routes "$work/protos" > "$work/routes"
+  comm -23 "$work/released-routes" "$work/routes" | awk '{ print "a route is gone: " $0 } END { exit NR > 0 }'
 }
 
-list_routes() { grep -rhoE '\b(get|put|post|patch|delete) ?[:=] "/[^"]*"' "$1" | sed -E 's/ ?[:=] / /' | sort -u; }
+# list_routes FOLDER: prints lines such as: GetStatus get "/v1/status"
+list_routes() {
+  grep -rhoE '\brpc \w+|\b(get|put|post|patch|delete) ?[:=] "/[^"]*"' "$1/vivim" \
+    | awk '$1 == "rpc" { call = $2; next } { sub(/ ?[:=] /, " "); print call, $0 }' | sort -u
+}
 
 check_api() {
   local library

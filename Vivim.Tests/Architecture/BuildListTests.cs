@@ -15,6 +15,25 @@ public sealed class BuildListTests
         Assert.Empty(copies.Except(File.ReadLines(Repository.PathOf("Dockerfile"))));
     }
 
+    [Fact]
+    public void The_image_gets_every_build_file_and_every_file_that_a_project_takes_from_outside()
+    {
+        var buildFiles = Directory.GetFiles(Repository.Root).Select(file => Path.GetFileName(file))
+            .Where(name => Path.GetExtension(name) is ".props" or ".targets")
+            .ToList();
+        var included =
+            from project in ListProjects("Vivim.Gateway").Union(ListProjects("Vivim.Cli"))
+            from include in XDocument.Load(Repository.PathOf(project, $"{project}.csproj")).Descendants().Attributes("Include")
+            where include.Value.StartsWith("../", StringComparison.Ordinal) && include.Parent!.Name != "ProjectReference"
+            select include.Value["../".Length..];
+        var sent = File.ReadLines(Repository.PathOf(".dockerignore")).Where(line => line.StartsWith('!')).ToList();
+
+        Assert.Empty(buildFiles.Except(File.ReadAllText(Repository.PathOf("Dockerfile")).Split(' ')));
+        Assert.All(
+            buildFiles.Concat(included),
+            path => Assert.Contains(sent, line => path.StartsWith(line[1..], StringComparison.Ordinal)));
+    }
+
     [Theory]
     [InlineData("node", "Vivim.Gateway")]
     [InlineData("cli", "Vivim.Cli")]

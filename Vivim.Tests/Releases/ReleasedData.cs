@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Vivim.Faults.Network;
 using Vivim.Faults.Providers;
 using Vivim.Tests.Cli;
 using Vivim.Tests.Gateway;
@@ -24,7 +25,12 @@ internal sealed class ReleasedData : IAsyncDisposable
         OldStart = new NodeStart(Files)
         {
             Assembly = release.Gateway,
-            Settings = $"genesis.block-interval = 250ms, workers.backup.directory = \"{Files.PathOf("backups")}\"",
+            // Only a node that listens for peers has their files and metrics.
+            Settings = $"""
+                genesis.block-interval = 250ms
+                peers.listen = "/ip4/127.0.0.1/tcp/{FreePort.Next()}"
+                workers.backup.directory = "{Files.PathOf("backups")}"
+                """,
         };
     }
 

@@ -41,6 +41,7 @@ run_quick_tier() {
   join_lane
 }
 
+# shellcheck disable=SC2329 # start_lane calls it.
 run_quick_scripts() {
   step "format" 5 dotnet format whitespace . --folder --verify-no-changes --exclude artifacts
   step "100 simulator seeds" 5 simulate --seeds 100 --byzantine

@@ -4,9 +4,13 @@ using Xunit.Abstractions;
 
 namespace Vivim.Tests;
 
-/// <summary>Starts the collections of many classes first. They take minutes, and single classes run while they wait.</summary>
+/// <summary>Starts the collections that take minutes first, so that none of them runs alone at the end.</summary>
 public sealed class LongestFirst : ITestCollectionOrderer
 {
+    private static readonly string[] LongClasses =
+        [nameof(Releases.LatestReleaseTests), nameof(Simulator.SimulationTests), nameof(Cli.HostileNodeTests)];
+
     public IEnumerable<ITestCollection> OrderTestCollections(IEnumerable<ITestCollection> testCollections) =>
-        testCollections.OrderBy(collection => collection.CollectionDefinition is null);
+        testCollections.OrderByDescending(collection => collection.CollectionDefinition is not null
+            || LongClasses.Any(name => collection.DisplayName.EndsWith(name, StringComparison.Ordinal)));
 }

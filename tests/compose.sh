@@ -228,7 +228,8 @@ finish() {
 }
 
 prepare
-if [ -n "$short" ]; then
+# Programs that are precompiled for another system would not run in the image.
+if [ -n "$short" ] && [ "$(uname)" = Linux ]; then
   check "the programs are published" reuse_build
   COMPOSE_FILE+=:$work/built.yml
 fi

@@ -41,9 +41,10 @@ else
   echo "SKIPPED: the overrides need Docker Compose 2 or later"
 fi
 
+# Below the ephemeral range, where another test's connection could take a port before the node has bound it.
 read -r http grpc https grpcs < <(python3 -c '
 import socket
-print(*[s.getsockname()[1] for s in [socket.create_server(("127.0.0.1", 0)) for _ in range(4)]])')
+print(*[port for port in range(19100, 19200) if socket.socket().connect_ex(("127.0.0.1", port))][:4])')
 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 1 -subj /CN=localhost -addext subjectAltName=DNS:localhost \
   -keyout "$work/public.key" -out "$work/public.crt" 2> /dev/null
 {

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Reflection;
 using Mono.Cecil;
 using Mono.Cecil.Cil;
@@ -19,6 +20,9 @@ internal static class CompiledCode
     private static readonly Dictionary<string, string> Assemblies = Layers.Append("Vivim.Tests")
         .ToDictionary(name => name, name => Path.Combine(AppContext.BaseDirectory, (name == "Vivim.Cli" ? "vivim" : name) + ".dll"));
 
+    /// <summary>What each type names. Most tests ask for every type, and reading all method bodies takes seconds.</summary>
+    private static readonly ConcurrentDictionary<string, string[]> NamesByType = new();
+
     public static AssemblyDefinition Load(string project) => AssemblyDefinition.ReadAssembly(Assemblies[project]);
 
     public static IEnumerable<TypeDefinition> Types(string project) => Load(project).MainModule.Types;
@@ -27,11 +31,14 @@ internal static class CompiledCode
         (projects.Length == 0 ? Layers : projects).SelectMany(project => Assembly.LoadFrom(Assemblies[project]).GetTypes());
 
     public static IEnumerable<string> Named(TypeDefinition type) =>
+        NamesByType.GetOrAdd($"{type.Module.Name} {type.FullName}", static (_, one) => [.. ReadNames(one).Distinct()], type);
+
+    private static IEnumerable<string> ReadNames(TypeDefinition type) =>
     [
         .. type.Interfaces.Select(i => i.InterfaceType).Append(type.BaseType).OfType<TypeReference>().SelectMany(Parts),
         .. type.Fields.SelectMany(f => Parts(f.FieldType)),
         .. type.Methods.SelectMany(Named),
-        .. type.NestedTypes.SelectMany(Named),
+        .. type.NestedTypes.SelectMany(ReadNames),
     ];
 
     private static IEnumerable<string> Named(MethodDefinition method)
@@ -86,7 +93,7 @@ internal static class CompiledCode
     /// Where a type, with all that is nested in it and that the compiler made of it, names one of the types or namespaces.
     /// </summary>
     public static IEnumerable<string> UsesOf(TypeDefinition type, string[] forbidden) =>
-        from name in Named(type).Distinct()
+        from name in Named(type)
         from prefix in forbidden
         where name == prefix || name.StartsWith(prefix + ".", StringComparison.Ordinal)
         select $"{type.FullName} uses {name}";

@@ -28,13 +28,13 @@ public sealed class TestLayoutTests
     }
 
     [Theory]
-    [InlineData("system", typeof(SystemPart))]
-    [InlineData("soak", typeof(SoakPart))]
-    public void A_tier_runs_each_of_its_parts(string tier, Type parts)
+    [InlineData("system", typeof(SystemPart), @"(?i)system_parts=\([^)]*\b")]
+    [InlineData("soak", typeof(SoakPart), "run_soak_tests ")]
+    public void A_tier_runs_each_of_its_parts(string tier, Type parts, string prefix)
     {
         var script = File.ReadAllText(Repository.PathOf("tests", "harness", $"{tier}.sh"));
 
-        Assert.All(Enum.GetNames(parts), part => Assert.Matches($@"run_{tier}_tests {part}\b", script));
+        Assert.All(Enum.GetNames(parts), part => Assert.Matches($@"{prefix}{part}\b", script));
     }
 
     [Fact]

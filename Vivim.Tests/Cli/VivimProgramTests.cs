@@ -8,7 +8,8 @@ namespace Vivim.Tests.Cli;
 /// Runs <c>vivim</c> from a shell against a real node, with pipes, full disks, closed streams and different working folders.
 /// </summary>
 [SystemTest(SystemPart.Node)]
-public sealed class VivimProgramTests(AdministeredNode fixture) : IClassFixture<AdministeredNode>
+[Collection(AdministeredCollection.Name)]
+public sealed class VivimProgramTests(AdministeredNode fixture)
 {
     /// <summary>For a program that ends at once, on a machine that may be busy.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);

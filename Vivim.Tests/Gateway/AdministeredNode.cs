@@ -7,6 +7,13 @@ using Vivim.Protocol.Tokens;
 
 namespace Vivim.Tests.Gateway;
 
+/// <summary>Shares one node among the tests that neither use up its limits nor read its history.</summary>
+[CollectionDefinition(Name)]
+public sealed class AdministeredCollection : ICollectionFixture<AdministeredNode>
+{
+    public const string Name = "administered";
+}
+
 /// <summary>A node of two validators with its operator key, and a key that its settings name as an operator's.</summary>
 public sealed class AdministeredNode : IAsyncLifetime, IDisposable
 {

@@ -10,6 +10,7 @@ namespace Vivim.Tests.Gateway;
 
 /// <summary>Real nodes of different operators over WebSocket and Tor, looked at with the command line.</summary>
 [SoakTest(SoakPart.Tor)]
+[Collection(ClusterCollection.Name)]
 public sealed class TransportNodeTests : IDisposable
 {
     private readonly NodeFiles ann = new();

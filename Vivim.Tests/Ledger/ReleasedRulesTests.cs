@@ -114,7 +114,7 @@ public sealed class ReleasedRulesTests
         Assert.Equal(hash, Hash(released.SelectMany(DescribeField)));
     }
 
-    /// <summary><see cref="Golden.GoldenChainTests"/> replays these files, so they pin what the actions do.</summary>
+    /// <summary><see cref="GoldenChainTests"/> replays these files, so they pin what the actions do.</summary>
     [Theory]
     [InlineData("golden-chain", "b4d7669bc5c672584019266b41af7b28")]
     [InlineData("golden-chain-2", "ae57ba2c13090ce32cf35c0c1915827c")]

@@ -102,5 +102,6 @@ public sealed class PrintableTextTests
         "\\u{1B}", "\u00ad",
     ];
 
-    private static void AssertPrintable(string text) => Assert.Empty(ForbiddenCharacters.In(text));
+    /// <summary>It runs four million times, and Assert.Empty would take most of that time.</summary>
+    private static void AssertPrintable(string text) => Assert.Null(ForbiddenCharacters.In(text).FirstOrDefault());
 }

@@ -17,7 +17,7 @@ export ReadyToRunCache=${XDG_CACHE_HOME:-$HOME/.cache}/vivim-tests/ready-to-run
 require_sdk() {
   dotnet --version > /dev/null 2>&1 && return
   echo "The .NET 10 SDK is missing: see https://dotnet.microsoft.com/download"
-  failed=1
+  failed=$((failed + 1))
   finish
 }
 

@@ -31,7 +31,7 @@ record_step() {
 
   if [ "$failures" -gt 0 ]; then
     echo "FAIL  $title; the whole output is in $log"
-    grep -vE '^  Passed |^\[xUnit.net [0-9:.]+\]       ' "$log" | tail -n 200 | sed 's/^/      /'
+    grep -vE '^  Passed |^SLOW: |^\[xUnit.net [0-9:.]+\]       ' "$log" | tail -n 200 | sed 's/^/      /'
   elif [ "$skips" -eq 0 ]; then
     echo "PASS  $title"
   elif [ "${CI:-}" = true ] && grep -qvFf <(grep . "$allowed_skips") <<< "$reasons"; then

@@ -10,7 +10,9 @@ system_parts=(lint node ai mcp messages chat cluster work transports discovery w
 run_system() {
   local part filter='' scripts=()
   for part; do
-    case $part in lint | deploy | readme | compose) ;; *) filter+="|System=$part" ;; esac
+    if sed -n '/^internal enum SystemPart/,/}/p' Vivim.Tests/Tiers.cs | grep -qiw "$part"; then
+      filter+="|System=$part"
+    fi
     if declare -F "system_$part" > /dev/null && [ "$part" != compose ]; then scripts+=("system_$part"); fi
   done
 

@@ -19,6 +19,7 @@ namespace Vivim.Tests.Chain.Mining;
 
 /// <summary>Whole nodes that really mine, on a network that a test can split.</summary>
 [SystemTest(SystemPart.Work)]
+[Collection(ClusterCollection.Name)]
 public sealed class MinedNetworkTests : IAsyncLifetime
 {
     private const ulong Never = 5_000;

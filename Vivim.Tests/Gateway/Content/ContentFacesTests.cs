@@ -16,7 +16,8 @@ namespace Vivim.Tests.Gateway.Content;
 
 /// <summary>gRPC, JSON, tus, the trustless gateway and plain files, on one real node.</summary>
 [SystemTest(SystemPart.Clients)]
-public sealed class ContentFacesTests(AdministeredNode fixture) : IClassFixture<AdministeredNode>, IDisposable
+[Collection(AdministeredCollection.Name)]
+public sealed class ContentFacesTests(AdministeredNode fixture) : IDisposable
 {
     private static readonly SampleFile Large = new((5 * UnixFs.LeafBytes) + 99);
 

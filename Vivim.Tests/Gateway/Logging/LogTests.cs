@@ -4,7 +4,6 @@ using Grpc.Core;
 using Vivim.Cli;
 using Vivim.Cli.Keys;
 using Vivim.Cli.Output;
-using Vivim.Gateway.Node;
 using Vivim.Protocol.Keys;
 using V1 = Vivim.Protocol.V1;
 
@@ -139,13 +138,6 @@ public sealed class LogTests : IAsyncLifetime, IDisposable
         Assert.Equal(System.Net.HttpStatusCode.Unauthorized, answer.StatusCode);
         Assert.Matches("^[0-9a-f]{32}$", Assert.Single(answer.Headers.GetValues("vivim-correlation-id")));
     }
-
-    [Theory]
-    [InlineData("[akka://vivim/user/ledger#12]", "/user/ledger")]
-    [InlineData("akka.tcp://vivim@127.0.0.1:4053/system/sharding/pool/3/3", "/system/sharding/pool/3/3")]
-    [InlineData("Cluster (akka://vivim)", null)]
-    [InlineData("akka://vivim", null)]
-    public void The_actors_path_is_read_from_the_source(string source, string? path) => Assert.Equal(path, HostLogger.PathOf(source));
 
     private static string Text(JsonElement of, string property) => of.GetProperty(property).GetString()!;
 

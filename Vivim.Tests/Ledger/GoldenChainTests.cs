@@ -1,11 +1,12 @@
 using Vivim.Ledger.Storage;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Transactions;
+using Vivim.Tests.Ledger.Golden;
 using ActionCase = Vivim.Protocol.V1.TransactionBody.ActionOneofCase;
 using ProposalCase = Vivim.Protocol.V1.SubmitProposal.ActionOneofCase;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Tests.Ledger.Golden;
+namespace Vivim.Tests.Ledger;
 
 /// <summary>
 /// Each rules-version has chains that are kept as files. A change of what they replay to changes the rules of every

@@ -23,13 +23,12 @@ internal static class WebApp
         foreach (var route in WebRoutes.Files) app.MapGet(route, ServeFile).WithMetadata(sameOrigin);
 
         // Monitors may ask for this route under any name, so a foreign request gets the status page, not a refusal.
-        app.MapGet("/", async (HttpContext http, OriginGate gate) =>
-            gate.Validate(http.Request) is null ? await ServeIndex(http.Request) : StatusEndpoint.ServePage(http.Response));
+        app.MapGet("/", (HttpContext http, OriginGate gate) =>
+            gate.Validate(http.Request) is null ? ServeIndex(http) : StatusEndpoint.ServePage(http.Response));
 
-        Task<IResult> ServeIndex(HttpRequest request) => ServeAsync(request.HttpContext, files.GetValueOrDefault(Index));
+        IResult ServeIndex(HttpContext http) => Serve(http, files.GetValueOrDefault(Index));
 
-        Task<IResult> ServeFile(HttpRequest request) =>
-            ServeAsync(request.HttpContext, files.GetValueOrDefault(request.Path.Value ?? ""));
+        IResult ServeFile(HttpContext http) => Serve(http, files.GetValueOrDefault(http.Request.Path.Value ?? ""));
     }
 
     private static Dictionary<string, WebFile> Load(string root, ILogger log)
@@ -45,7 +44,7 @@ internal static class WebApp
             .ToDictionary(file => file.UrlPath);
     }
 
-    private static async Task<IResult> ServeAsync(HttpContext http, WebFile? file)
+    private static IResult Serve(HttpContext http, WebFile? file)
     {
         if (file is null) return TypedResults.NotFound();
         var headers = http.Response.Headers;
@@ -56,6 +55,6 @@ internal static class WebApp
         headers["Cross-Origin-Resource-Policy"] = "same-origin";
         // A lookup of a link's host would tell its owner that somebody reads the post.
         headers["X-DNS-Prefetch-Control"] = "off";
-        return await file.ServeAsync(http);
+        return file.Serve(http);
     }
 }

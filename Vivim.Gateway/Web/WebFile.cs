@@ -6,7 +6,7 @@ using Vivim.Protocol;
 
 namespace Vivim.Gateway.Web;
 
-/// <summary>One built file of the web app, in memory. It is compressed once, when a browser first asks for it.</summary>
+/// <summary>One built file of the web app, in memory. It is compressed when a browser first asks for it.</summary>
 internal sealed class WebFile
 {
     private const int MaxBytes = 16 << 20;
@@ -14,7 +14,8 @@ internal sealed class WebFile
     private static readonly FileExtensionContentTypeProvider ContentTypes = new();
 
     private readonly byte[] plain;
-    private readonly Lazy<Task<byte[]>> compressed;
+    private readonly Lazy<byte[]> quick;
+    private readonly Lazy<Task<byte[]>> smallest;
     private readonly string contentType;
     private readonly EntityTagHeaderValue tag;
 
@@ -24,8 +25,12 @@ internal sealed class WebFile
     {
         UrlPath = "/" + Path.GetRelativePath(root, file).Replace(Path.DirectorySeparatorChar, '/');
         plain = RegularFile.Read(file, MaxBytes);
-        // The largest file takes about a second, so requests that come meanwhile must not each block a thread.
-        compressed = new Lazy<Task<byte[]>>(() => Task.Run(Compress));
+        quick = new Lazy<byte[]>(() => Compress(CompressionLevel.Optimal));
+        smallest = new Lazy<Task<byte[]>>(() => Task.Factory.StartNew(
+            () => Compress(CompressionLevel.SmallestSize),
+            CancellationToken.None,
+            TaskCreationOptions.LongRunning,
+            TaskScheduler.Default));
         contentType = ContentTypeOf(UrlPath);
         tag = new EntityTagHeaderValue($"\"{Convert.ToHexStringLower(SHA256.HashData(plain))}\"", isWeak: true);
     }
@@ -34,7 +39,7 @@ internal sealed class WebFile
     public string UrlPath { get; }
 
     /// <summary>Answers with the file, compressed if the caller accepts that.</summary>
-    public async Task<IResult> ServeAsync(HttpContext http)
+    public IResult Serve(HttpContext http)
     {
         var sendsBrotli =
             http.Request.GetTypedHeaders().AcceptEncoding.Any(coding => coding.Value == "br" && coding.Quality is not 0);
@@ -44,7 +49,7 @@ internal sealed class WebFile
         // An asset has a hash of its bytes in its name.
         var isAsset = UrlPath.StartsWith("/assets/", StringComparison.Ordinal);
         headers.CacheControl = isAsset ? "max-age=31536000, immutable" : "no-cache";
-        return TypedResults.Bytes(sendsBrotli ? await compressed.Value : plain, contentType, entityTag: tag);
+        return TypedResults.Bytes(sendsBrotli ? GetCompressed() : plain, contentType, entityTag: tag);
     }
 
     private static string ContentTypeOf(string path)
@@ -53,10 +58,13 @@ internal sealed class WebFile
         return type.StartsWith("text/", StringComparison.Ordinal) ? $"{type}; charset=utf-8" : type;
     }
 
-    private byte[] Compress()
+    /// <summary>The best compression so far. The smallest takes seconds, for which no visitor should wait.</summary>
+    private byte[] GetCompressed() => smallest.Value.IsCompletedSuccessfully ? smallest.Value.Result : quick.Value;
+
+    private byte[] Compress(CompressionLevel level)
     {
         using var bytes = new MemoryStream();
-        using (var brotli = new BrotliStream(bytes, CompressionLevel.SmallestSize))
+        using (var brotli = new BrotliStream(bytes, level))
         {
             brotli.Write(plain);
         }

@@ -28,6 +28,7 @@ public sealed class GoldenChainTests
         ["golden-chain-3/stake"] = StakeStories.MakeStake,
         ["golden-chain-3/pools"] = StakeStories.MakePools,
         ["golden-chain-3/elections"] = StakeStories.MakeElections,
+        ["golden-chain-3/reputation"] = StakeStories.MakeReputation,
         ["golden-chain-3/slashing"] = StakeStories.MakeSlashing,
         ["golden-chain-3/claims"] = ClaimStory.Make,
     };

@@ -70,6 +70,17 @@ internal static class StakeStories
         return chain.Chain;
     }
 
+    /// <summary>Conduct grows and decays over three samples, and a double signature then lowers the cap of all.</summary>
+    public static TestChain MakeReputation()
+    {
+        var chain = new StakedChain(terms: StakeTerms with { EpochHeights = 21 }, votingPower: GenesisFile.Reputation);
+        chain.CommitBusy(50);
+        chain.CommitBusy(13, absent: chain.Validators[1]);
+        chain.Punish(chain.Validators[2], chain.Chain.NextHeight);
+        chain.EndEpoch();
+        return chain.Chain;
+    }
+
     /// <summary>A slash is refunded, another is forfeited, and a double signature ends the validator.</summary>
     public static TestChain MakeSlashing()
     {

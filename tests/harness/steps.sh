@@ -14,7 +14,7 @@ step_group=
 step_log=
 
 set_traps() {
-  trap '[ -z "$second_lane" ] || kill "$second_lane" 2> /dev/null; end_step_processes; wait' EXIT
+  trap 'if is_lane_running; then kill "$second_lane"; fi; end_step_processes; wait' EXIT
   trap 'exit 129' HUP
   trap 'exit 130' INT
   trap 'exit 143' TERM
@@ -78,10 +78,13 @@ run_lane() {
   printf '%s\n' "$passed $failed $skipped" ${failed_steps[@]+"${failed_steps[@]}"} > "$log_folder/lane.$$"
 }
 
+# Asks the shell's jobs, because another process may have got the id of a lane that ended long ago.
+is_lane_running() { [ -n "$second_lane" ] && grep -qx "$second_lane" <<< "$(jobs -pr)"; }
+
 # Waits for the second lane, and counts its results. Fails if one of its steps has failed.
 join_lane() {
   local results=$log_folder/lane.$$ passes failures skips title
-  wait "$second_lane"
+  if is_lane_running; then wait "$second_lane"; fi
   second_lane=
   [ -f "$results" ] || printf '0 1 0\nthe second lane broke off\n' > "$results"
   {

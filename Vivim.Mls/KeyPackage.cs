@@ -41,7 +41,7 @@ public sealed class KeyPackage
     public byte[] Encode() => MlsMessage.Encode(WireFormat.KeyPackage, Write);
 
     /// <summary>Checks the package's signatures, keys, capabilities and lifetime (§10.1).</summary>
-    /// <exception cref="MlsException">The package is not valid at this time.</exception>
+    /// <exception cref="MlsException">The package is not valid at this time, or lasts over 367 days.</exception>
     public void Validate(DateTimeOffset now)
     {
         ValidateExceptLifetime();

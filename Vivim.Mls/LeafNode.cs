@@ -10,6 +10,9 @@ internal enum LeafNodeSource : byte
 /// <summary>The period in which a key package is valid, in Unix seconds, including both ends.</summary>
 internal readonly record struct Lifetime(ulong NotBefore, ulong NotAfter)
 {
+    /// <summary>RFC 9420 §7.2 asks for a maximum. A device's own packages last 366 days.</summary>
+    private const ulong MaxDays = 367;
+
     public static Lifetime Between(DateTimeOffset notBefore, DateTimeOffset notAfter) =>
         new(ToSeconds(notBefore), ToSeconds(notAfter));
 
@@ -25,6 +28,8 @@ internal readonly record struct Lifetime(ulong NotBefore, ulong NotAfter)
     {
         if (ToSeconds(now) < NotBefore) throw new MlsException("the key package's lifetime has not begun");
         if (ToSeconds(now) > NotAfter) throw new MlsException("the key package's lifetime has expired");
+        if (NotAfter - NotBefore > MaxDays * TimeSpan.SecondsPerDay)
+            throw new MlsException($"the key package's lifetime is longer than {MaxDays} days");
     }
 
     private static ulong ToSeconds(DateTimeOffset time) => (ulong)Math.Max(0, time.ToUnixTimeSeconds());

@@ -25,6 +25,22 @@ public sealed class KeyPackageTests
     }
 
     [Fact]
+    public void A_package_lasts_at_most_367_days()
+    {
+        var start = TestGroup.Now.AddDays(-1);
+        var endless = Insider.CreatePackage(leaf => leaf with { Lifetime = new Lifetime(0, ulong.MaxValue) });
+
+        Create(TestGroup.Now.AddDays(365)).Validate(TestGroup.Now);
+        Create(start.AddDays(367)).Validate(TestGroup.Now);
+
+        Refusal.Expect("longer than 367 days", () => Create(start.AddDays(367).AddSeconds(1)).Validate(TestGroup.Now));
+        Refusal.Expect("longer than 367 days", () => endless.Validate(TestGroup.Now));
+
+        KeyPackage Create(DateTimeOffset end) =>
+            KeyPackageSecrets.Create(TestGroup.CreateIdentity(), start, end).KeyPackage;
+    }
+
+    [Fact]
     public void A_package_needs_a_seed_of_32_bytes_and_a_lifetime()
     {
         Refusal.Expect("32 bytes", () => TestGroup.CreatePackage(new LeafIdentity([1], new byte[31])));

@@ -3,6 +3,8 @@
 import { createInterface } from "node:readline";
 import * as mls from "ts-mls";
 
+const DAY_SECONDS = 86_400n;
+
 const suite = await mls.getCiphersuiteImpl(mls.getCiphersuiteFromName("MLS_128_DHKEMX25519_AES128GCM_SHA256_Ed25519"));
 
 /** The clients by name. Each has a key package, and a state once it is in a group. */
@@ -33,7 +35,10 @@ const processMessage = (state, text) => mls.processMessage(decode(text), state, 
 const commands = {
   async createKeyPackage(_, { name }) {
     const credential = { credentialType: "basic", identity: new TextEncoder().encode(name) };
-    const client = await mls.generateKeyPackage(credential, mls.defaultCapabilities(), mls.defaultLifetime, [], suite);
+    // The default lifetime has no end, which Vivim.Mls refuses.
+    const now = BigInt(Math.floor(Date.now() / 1000));
+    const lifetime = { notBefore: now - DAY_SECONDS, notAfter: now + DAY_SECONDS };
+    const client = await mls.generateKeyPackage(credential, mls.defaultCapabilities(), lifetime, [], suite);
     clients.set(name, client);
     return encode({ wireformat: "mls_key_package", keyPackage: client.publicPackage });
   },

@@ -22,22 +22,35 @@ const PATCHES = [
     before: "newPrivateKey] = res.needsUpdatePath",
     after: "newPrivateKey] = true",
   },
+  {
+    // RFC 9420 §12.4.2: the commit secret follows the last node of the filtered path, which a blank root is not on.
+    file: "pathSecrets.js",
+    before: "const nextSecret = await",
+    after: "const nextSecret = tree[nextIndex] === undefined ? pathSecrets[currentIndex] : await",
+  },
 ];
 
-/** The Vite plugin. It also leaves out the libraries of the cipher suites that we do not use. */
+/** Returns the corrected source of a module of ts-mls, and undefined for any other. Throws if a patch does not apply. */
+export function patchSource(source: string, id: string): string | undefined {
+  const file = id.split("?")[0]?.split(FOLDER)[1];
+  if (file === undefined) return undefined;
+  // This leaves out the libraries of the cipher suites that we do not use.
+  let code = source.replaceAll(/import\("@(?:hpke|noble)\/[^"]+"\)/g, "Promise.reject()");
+  for (const { before, after } of PATCHES.filter((patch) => patch.file === file)) {
+    if (!code.includes(before)) throw new Error(`ts-mls has changed: ${file} lacks ${before}`);
+    code = code.replace(before, after);
+  }
+  return code;
+}
+
+/** The Vite plugin. */
 export function patchTsMls(): Plugin {
   return {
     name: "patch-ts-mls",
     config: () => ({ optimizeDeps: { exclude: ["ts-mls"] } }),
     transform(source, id) {
-      const file = id.split("?")[0]?.split(FOLDER)[1];
-      if (file === undefined) return undefined;
-      let code = source.replaceAll(/import\("@(?:hpke|noble)\/[^"]+"\)/g, "Promise.reject()");
-      for (const { before, after } of PATCHES.filter((patch) => patch.file === file)) {
-        if (!code.includes(before)) this.error(`ts-mls has changed: ${file} lacks ${before}`);
-        code = code.replace(before, after);
-      }
-      return { code, map: null };
+      const code = patchSource(source, id);
+      return code === undefined ? undefined : { code, map: null };
     },
   };
 }

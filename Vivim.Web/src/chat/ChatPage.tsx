@@ -7,6 +7,7 @@ import { requireSession } from "../device/device.ts";
 import { subscribe } from "../device/tabs.ts";
 import { isConversation, isOfFriends } from "../messages/events/conversation.ts";
 import { reasonOf } from "../messages/failures.ts";
+import { hasLockedArchive } from "../messages/history.ts";
 import { sync } from "../messages/operations.ts";
 import { Alert, ErrorAlert } from "../ui/alert.tsx";
 import { Button } from "../ui/button.tsx";
@@ -32,6 +33,7 @@ export default function ChatPage({ segment = "" }: { segment?: string }): ReactN
         </Page>
       </div>
       <DeviceNotices />
+      <LockedArchiveNotice />
       <div className="flex min-h-0 grow">
         <nav
           aria-label="Chats"
@@ -60,6 +62,24 @@ function renderTarget(target: string): ReactNode {
     <EmptyState icon={MessageCircle} title={target ? "There is no such chat" : "Choose a chat"} action={action}>
       Messages to people and circles are encrypted in this browser. No operator can read them.
     </EmptyState>
+  );
+}
+
+/** Without it, a history that this browser cannot open would look like none. */
+function LockedArchiveNotice(): ReactNode {
+  const { data: isLocked } = useQuery({ queryKey: ["messages", "lockedArchive"], queryFn: hasLockedArchive });
+  const [isDismissed, setIsDismissed] = useState(false);
+  if (!isLocked || isDismissed) return null;
+  return (
+    <Alert variant="warning" className="m-2">
+      <p>
+        Some of your earlier messages are in an archive that this browser has no key for. They appear once you open your
+        messages on a device that has them. If you have no such device, sign out and use your recovery code.
+      </p>
+      <button type="button" className="link" onClick={() => setIsDismissed(true)}>
+        Dismiss
+      </button>
+    </Alert>
   );
 }
 

@@ -8,6 +8,16 @@ import type { AppendEntryRequest, ChatMessageOptions, MailboxStatus } from "../g
 /** An X25519 key pair that opens sealed boxes. A borrowed one is a recovery key's, and goes once the archive is open. */
 export type Opener = { publicKey: Uint8Array; privateKey: CryptoKey; isBorrowed?: boolean };
 
+/** An opener whose private key is encrypted, as PKCS #8, for a browser that cannot store an X25519 key. */
+export type WrappedOpener = Omit<Opener, "privateKey"> & {
+  wrappingKey: CryptoKey;
+  iv: Uint8Array<ArrayBuffer>;
+  wrapped: ArrayBuffer;
+};
+
+/** An opener in either of its stored forms. */
+export type StoredOpener = Opener | WrappedOpener;
+
 /** A key package with its private keys. */
 export type PackageState = { encoded: Uint8Array; initKey: Uint8Array; leafKey: Uint8Array; createdMs: number };
 
@@ -87,7 +97,7 @@ export type ConversationState = { readOrder?: number; language?: string; summary
 /** The single records, by name. */
 export type Records = {
   installation: InstallationState;
-  openers: Opener[];
+  openers: StoredOpener[];
   options: ChatMessageOptions;
   archiveUsage: ArchiveUsage;
 };

@@ -1,12 +1,19 @@
 // Reads what this browser has decrypted. It calls no node.
 import { requireSession } from "../device/device.ts";
 import { publish } from "../device/tabs.ts";
-import { CircleRole, type Roster } from "../gen/vivim/v1/circle_pb.js";
+import { CircleKind, CircleRole, type Roster } from "../gen/vivim/v1/circle_pb.js";
 import { MessageType, type ReceivedEvent } from "../gen/vivim/v1/message_pb.js";
 import { MailboxStatus } from "../gen/vivim/v1/messaging_pb.js";
 import { isAudience } from "./circles/entry.ts";
 import { listJoined, roleOf } from "./circles/roster.ts";
-import { type CircleState, type ConversationState, type Database, type EventRow, Stage } from "./database.ts";
+import {
+  type CircleState,
+  type ConversationState,
+  type Database,
+  type EventRow,
+  readRecord,
+  Stage,
+} from "./database.ts";
 import { type Message, viewMessage } from "./events/view.ts";
 import { commit, getDatabase } from "./store.ts";
 
@@ -103,6 +110,15 @@ export async function listMembers(conversation: string): Promise<string[]> {
   const circles = await listCircles(conversation);
   const roster = circles[0]?.roster;
   return roster && circles.every(({ status }) => status !== MailboxStatus.HIDDEN) ? listJoined(roster) : [];
+}
+
+/** Whether an archive has segments that none of this browser's keys has opened. */
+export async function hasLockedArchive(): Promise<boolean> {
+  const database = await getDatabase();
+  // A synchronisation has yet to try those.
+  if ((await readRecord(database, "installation"))?.hasNewKeys) return false;
+  const circles = await database.getAll("circles");
+  return circles.some(({ roster, hasLockedEntries }) => roster?.terms?.kind === CircleKind.ARCHIVE && hasLockedEntries);
 }
 
 /** Changes what this browser remembers of a conversation. */

@@ -1,18 +1,62 @@
 // No script can read a browser's signing key, so its X25519 form must be made while the seed is still at hand.
 import { ed25519 } from "@noble/curves/ed25519.js";
 import { concat, fromHex } from "../protocol/encoding.ts";
-import { type Opener, openMessages } from "./database.ts";
+import {
+  type Database,
+  type Opener,
+  openMessages,
+  readRecord,
+  type StoredOpener,
+  type WrappedOpener,
+} from "./database.ts";
 
 /** What PKCS #8 puts before an X25519 key: RFC 8410 §7. */
 const PKCS8_PREFIX = fromHex("302e020100300506032b656e04220420");
 
+const IV_BYTES = 12;
+
+const toPkcs8 = (seed: Uint8Array) => concat(PKCS8_PREFIX, ed25519.utils.toMontgomerySecret(seed));
+const toPublicKey = (seed: Uint8Array) => ed25519.utils.toMontgomery(ed25519.getPublicKey(seed));
+
 /** Derives the non-extractable key that opens what is sealed to an Ed25519 key. */
 export async function deriveOpener(seed: Uint8Array): Promise<Opener> {
-  const pkcs8 = concat(PKCS8_PREFIX, ed25519.utils.toMontgomerySecret(seed));
   return {
-    publicKey: ed25519.utils.toMontgomery(ed25519.getPublicKey(seed)),
-    privateKey: await crypto.subtle.importKey("pkcs8", pkcs8, "X25519", false, ["deriveBits"]),
+    publicKey: toPublicKey(seed),
+    privateKey: await crypto.subtle.importKey("pkcs8", toPkcs8(seed), "X25519", false, ["deriveBits"]),
   };
+}
+
+/** Only a fallback, because a script of this origin could unwrap the key as an extractable one. */
+async function deriveWrappedOpener(seed: Uint8Array): Promise<WrappedOpener> {
+  const usages: KeyUsage[] = ["encrypt", "unwrapKey"];
+  const wrappingKey = await crypto.subtle.generateKey({ name: "AES-GCM", length: 256 }, false, usages);
+  const iv = crypto.getRandomValues(new Uint8Array(IV_BYTES));
+  const wrapped = await crypto.subtle.encrypt({ name: "AES-GCM", iv }, wrappingKey, toPkcs8(seed));
+  return { publicKey: toPublicKey(seed), wrappingKey, iv, wrapped };
+}
+
+/** Makes a stored opener usable. */
+export async function restoreOpener(stored: StoredOpener): Promise<Opener> {
+  if ("privateKey" in stored) return stored;
+  const { wrappingKey, iv, wrapped, ...rest } = stored;
+  const cipher = { name: "AES-GCM", iv };
+  const usages: KeyUsage[] = ["deriveBits"];
+  const privateKey = await crypto.subtle.unwrapKey("pkcs8", wrapped, wrappingKey, cipher, "X25519", false, usages);
+  return { ...rest, privateKey };
+}
+
+/** Stores the opener of a key, and of a recovery key, in the first form that this browser reads back. */
+export async function storeOpeners(database: Database, seed: Uint8Array, recoverySeed?: Uint8Array): Promise<void> {
+  async function store(derive: (seed: Uint8Array) => Promise<StoredOpener>): Promise<boolean> {
+    const openers = [await derive(seed)];
+    if (recoverySeed) openers.push({ ...(await derive(recoverySeed)), isBorrowed: true });
+    await database.put("records", openers, "openers");
+    // Safari stores a value with an X25519 key without an error, and reads the whole value back as null.
+    return Array.isArray(await readRecord(database, "openers"));
+  }
+
+  if (await store(deriveOpener).catch(() => false)) return;
+  if (!(await store(deriveWrappedOpener))) throw new Error("This browser cannot store the keys that open boxes.");
 }
 
 /**
@@ -21,11 +65,8 @@ export async function deriveOpener(seed: Uint8Array): Promise<Opener> {
  */
 export async function keepOpeners(seed: Uint8Array, recoverySeed?: Uint8Array): Promise<void> {
   try {
-    const openers = [await deriveOpener(seed)];
-    if (recoverySeed) openers.push({ ...(await deriveOpener(recoverySeed)), isBorrowed: true });
     const database = await openMessages(ed25519.getPublicKey(seed));
-    await database.put("records", openers, "openers");
-    database.close();
+    await storeOpeners(database, seed, recoverySeed).finally(() => database.close());
   } catch (error) {
     console.warn(error);
   }

@@ -65,10 +65,14 @@ async function build(session: Session, circle: LocalCircle, record: ReceivedEven
   return { body: { content: { case: "packet", value: packet }, expiresMs: event?.expiresMs }, payload, effects };
 }
 
-/** A member can hand out a group that takes no further commit. */
-async function reconcileOrRestart(session: Session, circle: LocalCircle, members: Addressee[]): Promise<Reconciled> {
+/** Brings the group into line, or restarts it: a member can hand out a group that takes no further commit. */
+export async function reconcileOrRestart(
+  session: Session,
+  circle: LocalCircle,
+  members: Addressee[],
+): Promise<Reconciled> {
   const { group } = circle;
-  if (group && equal(mls.getOwnLeaf(group).id, session.installation.id)) {
+  if (group && !circle.state.needsRestart && equal(mls.getOwnLeaf(group).id, session.installation.id)) {
     try {
       return await reconcile(session, group, members, circle.state.committer !== OPENING);
     } catch (error) {

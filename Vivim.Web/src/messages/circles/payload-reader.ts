@@ -65,7 +65,11 @@ async function decryptEvent(
   if (circle.kind === CircleKind.FRIENDS) return keyed && unlock(body, keyed, circle.state.keys);
   const { group } = circle;
   if (group && privateMessage.length > 0 && !isSigner(getOwnLeaf(group), body)) {
-    const { next, sender, data } = await decrypt(group, privateMessage);
+    const { next, sender, data } = await decrypt(group, privateMessage).catch((error: unknown) => {
+      // This device or the sender may have the wrong secrets. Until the restart, the group may open later messages.
+      circle.state.needsRestart = true;
+      throw error;
+    });
     circle.group = next;
     ensure(isSigner(sender, body), "another leaf has written the message");
     return data;

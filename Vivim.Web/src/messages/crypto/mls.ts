@@ -4,7 +4,9 @@ import * as mls from "ts-mls";
 import { defaultClientConfig } from "ts-mls/clientConfig.js";
 import { makeKeyPackageRef, verifyKeyPackage } from "ts-mls/keyPackage.js";
 import { unprotectPrivateMessage } from "ts-mls/messageProtection.js";
-import { ensure, equal, Invalid } from "../../protocol/encoding.ts";
+import { type RatchetTree, removeLeafNode } from "ts-mls/ratchetTree.js";
+import { toLeafIndex } from "ts-mls/treemath.js";
+import { ensure, equal, Invalid, toHex } from "../../protocol/encoding.ts";
 import { EMPTY } from "../bytes.ts";
 import type { PackageState } from "../database.ts";
 
@@ -23,6 +25,21 @@ export type Staged = { next: Group; commit: Uint8Array; welcome: Uint8Array };
 const SUITE = "MLS_128_DHKEMX25519_AES128GCM_SHA256_Ed25519";
 const DAY_SECONDS = 86_400n;
 const PADDING_BYTES = 64;
+const X25519_BYTES = 32;
+
+/** RFC 9420 §7.2 asks for a maximum. A device's own packages last 366 days. */
+const MAX_LIFETIME_SECONDS = 367n * DAY_SECONDS;
+
+/** The u-coordinates of small order: 0, 1, the two of order 8, p - 1, and p and p + 1 for 0 and 1. */
+const SMALL_ORDER_POINTS = new Set([
+  "0000000000000000000000000000000000000000000000000000000000000000",
+  "0100000000000000000000000000000000000000000000000000000000000000",
+  "e0eb7a7c3b41b8ae1656e3faf19fc46ada098deb9c32b1fd866205165f49b800",
+  "5f9c95bca3508c24b1d0b1559c83ef5b04445cc4581c8e86d8224eddd09f1157",
+  "ecffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff7f",
+  "edffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff7f",
+  "eeffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff7f",
+]);
 
 /** A length and a signature, which the padded content holds beside the data. */
 const CONTENT_OVERHEAD_BYTES = 70;
@@ -67,6 +84,39 @@ function decodePackage(bytes: Uint8Array): KeyPackage {
   return message.keyPackage;
 }
 
+/** Refuses a key to which nobody can encrypt. One such key in a tree would make the other members' commits fail. */
+function validateEncryptionKey(key: Uint8Array): void {
+  ensure(key.length === X25519_BYTES, `an X25519 key must have ${X25519_BYTES} bytes`);
+  // X25519 ignores the top bit: RFC 7748 §5.
+  const point = key.map((byte, i) => (i === X25519_BYTES - 1 ? byte & 0x7f : byte));
+  ensure(!SMALL_ORDER_POINTS.has(toHex(point)), "an X25519 key has small order");
+}
+
+/** What ts-mls does not check of a package. It leaves out the clock, so that all members agree on a commit. */
+function validatePackage({ cipherSuite, initKey, leafNode }: KeyPackage): void {
+  const { capabilities, hpkePublicKey } = leafNode;
+  ensure(cipherSuite === SUITE && capabilities.ciphersuites.includes(SUITE), "a package has another suite");
+  ensure(
+    capabilities.versions.includes("mls10") && capabilities.credentials.includes("basic"),
+    "a package lacks a capability",
+  );
+  validateEncryptionKey(initKey);
+  validateEncryptionKey(hpkePublicKey);
+  ensure(!equal(initKey, hpkePublicKey), "a package's init key equals its leaf's key");
+}
+
+/** RFC 9420 §7.3. ts-mls compares the keys of a tree with each other, but not with those that a commit brings. */
+function validateKeys(nodes: RatchetTree): void {
+  const seen = new Set<string>();
+  for (const node of nodes.filter((one) => one !== undefined)) {
+    const { hpkePublicKey } = node.nodeType === "leaf" ? node.leaf : node.parent;
+    validateEncryptionKey(hpkePublicKey);
+    const key = toHex(hpkePublicKey);
+    ensure(!seen.has(key), "two nodes have the same encryption key");
+    seen.add(key);
+  }
+}
+
 function toPrivate({ initKey, leafKey }: PackageState, seed: Uint8Array): mls.PrivateKeyPackage {
   return { initPrivateKey: initKey, hpkePrivateKey: leafKey, signaturePrivateKey: seed };
 }
@@ -94,9 +144,11 @@ export function getOwnLeaf(group: Group): Leaf {
   return getLeaf(group, group.privatePath.leafIndex);
 }
 
-/** Encodes a group with its secrets. */
+/** Encodes a group with its secrets. ts-mls would also keep those of blank nodes, which open earlier commits. */
 export function encodeGroup(group: Group): Uint8Array {
-  return mls.encodeGroupState({ ...group, historicalReceiverData: new Map() });
+  const keys = Object.entries(group.privatePath.privateKeys).filter(([node]) => group.ratchetTree[Number(node)]);
+  const privatePath = { ...group.privatePath, privateKeys: Object.fromEntries(keys) };
+  return mls.encodeGroupState({ ...group, privatePath, historicalReceiverData: new Map() });
 }
 
 /** Restores what `encodeGroup` has returned. */
@@ -131,17 +183,14 @@ export function getInitKey({ encoded }: PackageState): Uint8Array {
   return decodePackage(encoded).initKey;
 }
 
-/** Decodes a key package, and checks its suite, its lifetime and its signature. */
+/** Decodes a key package, and checks its suite, its keys, its lifetime and its signature. */
 export function verifyPackage(bytes: Uint8Array): Promise<KeyPackage> {
   return attempt(async (suite) => {
     const keyPackage = decodePackage(bytes);
-    const { lifetime, capabilities } = keyPackage.leafNode;
-    ensure(keyPackage.cipherSuite === SUITE && capabilities.ciphersuites.includes(SUITE), "it has another suite");
-    ensure(
-      capabilities.versions.includes("mls10") && capabilities.credentials.includes("basic"),
-      "it lacks a capability",
-    );
+    validatePackage(keyPackage);
+    const { lifetime } = keyPackage.leafNode;
     ensure(lifetime.notBefore <= nowSeconds() && nowSeconds() <= lifetime.notAfter, "it is not valid now");
+    ensure(lifetime.notAfter - lifetime.notBefore <= MAX_LIFETIME_SECONDS, "its lifetime is too long");
     ensure(await verifyKeyPackage(keyPackage, suite.signature), "its signature is invalid");
     return keyPackage;
   });
@@ -163,7 +212,7 @@ export function join(bytes: Uint8Array, packages: PackageState[], seed: Uint8Arr
       const reference = await makeKeyPackageRef(keyPackage, suite.hash);
       if (!message.welcome.secrets.some(({ newMember }) => equal(newMember, reference))) continue;
       const secrets = toPrivate(own, seed);
-      return mls.joinGroup(
+      const group = await mls.joinGroup(
         message.welcome,
         keyPackage,
         secrets,
@@ -173,6 +222,8 @@ export function join(bytes: Uint8Array, packages: PackageState[], seed: Uint8Arr
         undefined,
         CONFIG,
       );
+      validateKeys(group.ratchetTree);
+      return group;
     }
     return undefined;
   });
@@ -181,6 +232,9 @@ export function join(bytes: Uint8Array, packages: PackageState[], seed: Uint8Arr
 /** Commits some adds and removes, with a path. */
 export function commit(group: Group, adds: KeyPackage[], removes: number[]): Promise<Staged> {
   return attempt(async (cipherSuite) => {
+    // Readers check the tree before they apply the path, which would hide a clash with this device's own keys.
+    const staying = removes.reduce((tree, removed) => removeLeafNode(tree, toLeafIndex(removed)), group.ratchetTree);
+    validateKeys([...staying, ...adds.map(({ leafNode }) => ({ nodeType: "leaf" as const, leaf: leafNode }))]);
     const extraProposals: mls.Proposal[] = [
       ...removes.map((removed) => ({ proposalType: "remove" as const, remove: { removed } })),
       ...adds.map((keyPackage) => ({ proposalType: "add" as const, add: { keyPackage } })),
@@ -204,7 +258,11 @@ export function processCommit(group: Group, bytes: Uint8Array): Promise<{ sender
     let sender: Leaf | undefined;
     const { newState } = await mls.processMessage(message, group, mls.emptyPskIndex, inspect, suite);
     ensure(sender, "the message is no commit");
-    return { sender, next: newState.groupActiveState.kind === "active" ? newState : undefined };
+    if (newState.groupActiveState.kind !== "active") return { sender, next: undefined };
+    const { id, identity } = getLeaf(newState, sender.index);
+    ensure(equal(id, sender.id) && equal(identity, sender.identity), "the commit changes its sender's identity");
+    validateKeys(newState.ratchetTree);
+    return { sender, next: newState };
 
     function inspect(incoming: Parameters<mls.IncomingMessageCallback>[0]): mls.IncomingMessageAction {
       ensure(incoming.kind === "commit", "the message is no commit");
@@ -212,6 +270,9 @@ export function processCommit(group: Group, bytes: Uint8Array): Promise<{ sender
         ["add", "remove"].includes(`${proposal.proposalType}`),
       );
       ensure(isPlain, "the commit has other proposals than adds and removes");
+      for (const { proposal } of incoming.proposals) {
+        if (proposal.proposalType === "add") validatePackage(proposal.add.keyPackage);
+      }
       sender = getLeaf(group, incoming.senderLeafIndex);
       return "accept";
     }

@@ -5,7 +5,8 @@ import { randomBytes } from "../bytes.ts";
 import { importOpener } from "../crypto/boxes.ts";
 import { createPackage, getInitKey } from "../crypto/mls.ts";
 import { issueCredential } from "../crypto/signatures.ts";
-import { type InstallationState, type Opener, readRecord } from "../database.ts";
+import { type InstallationState, type Opener, readRecord, type StoredOpener } from "../database.ts";
+import { restoreOpener } from "../openers.ts";
 import { messaging } from "../service.ts";
 import { getDatabase, type Staging } from "../store.ts";
 
@@ -21,9 +22,9 @@ export class Installation {
   id: Uint8Array;
   readonly state: InstallationState;
   readonly #staging: Staging;
-  readonly #chainOpeners: Opener[];
+  readonly #chainOpeners: StoredOpener[];
 
-  private constructor(staging: Staging, state: InstallationState, chainOpeners: Opener[]) {
+  private constructor(staging: Staging, state: InstallationState, chainOpeners: StoredOpener[]) {
     this.#staging = staging;
     this.state = state;
     this.#chainOpeners = chainOpeners;
@@ -50,7 +51,7 @@ export class Installation {
   /** The keys of the chain that this browser can open boxes with, and the init keys of its packages. */
   async listOpeners(): Promise<Opener[]> {
     const ofPackages = this.state.packages.map((own) => importOpener(getInitKey(own), own.initKey));
-    return [...this.#chainOpeners, ...(await Promise.all(ofPackages))];
+    return Promise.all([...this.#chainOpeners.map(restoreOpener), ...ofPackages]);
   }
 
   /** Becomes another installation, because a copy of this store has written in its name. */

@@ -9,6 +9,12 @@ public interface IMessagingClient
     /// <summary>Lists one page of the circles that concern the person.</summary>
     Task<V1.GetMailboxResponse> GetMailboxAsync(string pageToken = "", CancellationToken cancellationToken = default);
 
+    /// <summary>As <see cref="GetMailboxAsync"/>, with all options of the request.</summary>
+    /// <remarks>An implementation that does not override it lists no notices.</remarks>
+    Task<V1.GetMailboxResponse> ListMailboxAsync(
+        V1.GetMailboxRequest request, CancellationToken cancellationToken = default) =>
+        GetMailboxAsync(request.PageToken, cancellationToken);
+
     /// <summary>Signals whenever the mailbox may have changed. It retries an unreachable node for 5 minutes.</summary>
     IAsyncEnumerable<V1.MailboxSignal> WatchMailboxAsync(CancellationToken cancellationToken = default);
 
@@ -47,7 +53,11 @@ internal sealed class MessagingClient(TokenCalls calls, V1.Messaging.MessagingCl
 {
     public Task<V1.GetMailboxResponse> GetMailboxAsync(
         string pageToken = "", CancellationToken cancellationToken = default) =>
-        calls.CallAsync(o => service.GetMailboxAsync(new() { PageToken = pageToken }, o), cancellationToken);
+        ListMailboxAsync(new() { PageToken = pageToken }, cancellationToken);
+
+    public Task<V1.GetMailboxResponse> ListMailboxAsync(
+        V1.GetMailboxRequest request, CancellationToken cancellationToken = default) =>
+        calls.CallAsync(o => service.GetMailboxAsync(request, o), cancellationToken);
 
     public IAsyncEnumerable<V1.MailboxSignal> WatchMailboxAsync(CancellationToken cancellationToken = default) =>
         ResumableStream.ReadAsync(OpenSignalsAsync, endless: true, calls.Node, time, cancellationToken);

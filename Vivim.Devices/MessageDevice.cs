@@ -16,8 +16,15 @@ namespace Vivim.Devices;
 
 /// <summary>The outcome of sending.</summary>
 /// <param name="Id">The id of the message, or of the change.</param>
-/// <param name="IsDelivered">False if it waits in the outbox, from where the next synchronisation sends it.</param>
-public sealed record Sent(string Id, bool IsDelivered, SyncReport Report);
+/// <param name="IsDelivered">
+/// Whether the circle's operator has it, which says nothing of its readers. If not, it waits in the outbox, from where the
+/// next synchronisation sends it.
+/// </param>
+public sealed record Sent(string Id, bool IsDelivered, SyncReport Report)
+{
+    /// <summary>How far it has come so far. <see cref="SocialMessage.Delivery"/> tells later.</summary>
+    public DeliveryState State { get; init; } = IsDelivered ? DeliveryState.Sent : DeliveryState.Waiting;
+}
 
 /// <summary>
 /// One device's end of private messages (docs/spec/messages.md). Its operations take turns, also with other processes.
@@ -180,11 +187,12 @@ public sealed class MessageDevice : IDisposable
             new CircleTerms { Kind = kind, Name = name, Description = description, Salt = DeviceSession.GenerateSalt() };
         await RunAsync(
             MailboxClaim.IfMissing,
-            (session, mailbox) =>
+            async (session, mailbox) =>
             {
                 terms.Home = session.Home;
                 CircleFields.Validate(terms, session.Self);
-                return mailbox.Writer.OpenAsync(terms, cancellation);
+                await mailbox.ClaimAsync(cancellation);
+                await mailbox.Writer.OpenAsync(terms, cancellation);
             },
             cancellation);
         return CircleId.Derive(terms, options.Person.ToString());
@@ -193,7 +201,11 @@ public sealed class MessageDevice : IDisposable
     /// <summary>Joins or leaves a circle, or changes its members.</summary>
     public Task ChangeCircleAsync(string id, RosterChange change, CancellationToken cancellation) => RunAsync(
         MailboxClaim.IfMissing,
-        (session, mailbox) => RosterWriter.WriteAsync(session, mailbox.Writer, id, change, cancellation),
+        async (session, mailbox) =>
+        {
+            await mailbox.ClaimAsync(cancellation);
+            await RosterWriter.WriteAsync(session, mailbox.Writer, id, change, cancellation);
+        },
         cancellation);
 
     /// <summary>Accepts or declines a stranger's direct messages, for all of the person's devices.</summary>
@@ -225,7 +237,19 @@ public sealed class MessageDevice : IDisposable
         var after = "";
         while (former.Read(sql => EventTable.ListAll(sql, after)) is [.., var last] rows)
         {
-            store.Stage(sql => rows.ForEach(row => EventTable.Add(sql, row)));
+            // This device finds its own gaps.
+            foreach (var row in rows.Where(row => former.Read(sql => GapTable.ReadState(sql, row.Record.Id)) == default))
+            {
+                var id = row.Record.Id;
+                var confirmers = former.Read(sql => DeliveryTable.ListConfirmers(sql, id));
+                store.Stage(sql => EventTable.Add(sql, row));
+                store.Stage(sql => confirmers.ForEach(one => DeliveryTable.AddReceipt(sql, DeliveryTable.PrefixOf(id), one)));
+                if (former.Read(sql => DeliveryTable.FindFailure(sql, id)) is { } failure)
+                {
+                    store.Stage(sql => DeliveryTable.Fail(sql, id, failure));
+                }
+            }
+
             store.Commit();
             after = last.Record.Id;
         }
@@ -275,11 +299,14 @@ public sealed class MessageDevice : IDisposable
             MailboxClaim.IfMissing,
             async (_, mailbox) =>
             {
+                await mailbox.ClaimAsync(cancellation);
                 id = await mailbox.Outbox.SendAsync(conversation, sent, cancellation);
-                await mailbox.UpdateArchiveAsync(cancellation);
+                await mailbox.CompleteAsync(cancellation);
             },
             cancellation);
-        return new Sent(id, store.Read(sql => EventTable.Find(sql, id)) is not { Stage: EventStage.Outbox }, report);
+        if (store.Read(sql => EventTable.Find(sql, id)) is not { } row) return new Sent(id, IsDelivered: true, report);
+        var delivery = store.Read(sql => MessageView.ReadDelivery(sql, row));
+        return new Sent(id, row.Stage != EventStage.Outbox, report) { State = delivery.State };
     }
 
     private Task<SyncReport> RunAsync(
@@ -313,6 +340,11 @@ public sealed class MessageDevice : IDisposable
         var expired = store.Read(sql => EventTable.ListExpired(sql, session.NowMs));
         store.Stage(sql => expired.ForEach(row => EventTable.Remove(sql, row.Record.Id)));
         store.Commit();
+        if (expired.Exists(row => row is { Stage: EventStage.Outbox, Event.Message: not null }))
+        {
+            session.Report.Warnings.Add("a message has expired in the outbox, and was not sent");
+        }
+
         var own = expired.Where(row => row.Event.Sender == session.Self);
         await Attachments.ReleaseAsync(own.SelectMany(row => row.Event.Message?.Attachments ?? []), cancellation);
         await mailbox.SyncAsync(cancellation);

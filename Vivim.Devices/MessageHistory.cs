@@ -63,7 +63,7 @@ public sealed class MessageHistory
     public IReadOnlyList<KnownCircle> ListCircles() =>
     [
         .. from state in store.ListCircles().Select(store.ReadCircle)
-           where state.Roster is not null && !state.Roster.Terms.Kind.IsAudience()
+           where state.Roster?.Terms.Kind is { } kind && (kind == CircleKind.Direct || kind.IsNamed())
            select new KnownCircle(state.Roster, Conversation.Of(state.Roster, self), state.Status),
     ];
 
@@ -71,6 +71,6 @@ public sealed class MessageHistory
     {
         var nowMs = clock.GetUtcNow().ToUnixTimeMilliseconds();
         var current = rows.Where(row => row.Event.ExpiresMs == 0 || row.Event.ExpiresMs > nowMs);
-        return store.Read(sql => current.Select(row => MessageView.Read(sql, row)).ToList());
+        return store.Read(sql => current.Select(row => MessageView.Read(sql, row, self)).ToList());
     }
 }

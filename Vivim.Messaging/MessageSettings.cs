@@ -13,6 +13,9 @@ internal sealed record MessageSettings(TimeSpan Keep, Quotas Quotas, long MaxArc
 {
     private const long MaxBytes = 1L << 50;
 
+    /// <summary>How long a node keeps an entry without its payload. It is at least <see cref="Keep"/>.</summary>
+    public required TimeSpan KeepHeaders { get; init; }
+
     /// <summary>The section <c>chat.messages</c>.</summary>
     public required ChatMessageOptions Options { get; init; }
 
@@ -34,12 +37,21 @@ internal sealed record MessageSettings(TimeSpan Keep, Quotas Quotas, long MaxArc
             Bytes = reader.Bytes("messages.daily-operator-bytes", 1, MaxBytes),
             Requests = reader.Number("messages.daily-operator-circles", 0, 1_000_000_000),
         };
+        var ofNotices = new Usage
+        {
+            Entries = reader.Number("messages.daily-notices", 1, 1_000_000_000),
+            Bytes = reader.Bytes("messages.daily-notice-bytes", 1, MaxBytes),
+            Requests = reader.Number("messages.daily-notice-circles", 1, 1_000_000),
+        };
+        var keep = reader.Duration("messages.keep", TimeSpan.FromDays(7), TimeSpan.FromDays(3_650));
+        var keepHeaders = reader.Duration("messages.keep-headers", TimeSpan.FromDays(7), TimeSpan.FromDays(3_650));
         return new MessageSettings(
-            reader.Duration("messages.keep", TimeSpan.FromDays(7), TimeSpan.FromDays(3_650)),
-            new Quotas(ofPerson, ofOperator),
+            keep,
+            new Quotas(ofPerson, ofOperator, ofNotices),
             reader.Bytes("messages.max-archive-bytes", 0, MaxBytes),
             new WorkerSection(reader, "gc").ReadSchedule("message-upkeep", "message-schedule"))
         {
+            KeepHeaders = keepHeaders > keep ? keepHeaders : keep,
             Options = new ChatMessageOptions
             {
                 AllowEditing = reader.Flag("chat.messages.allow-editing"),

@@ -57,70 +57,27 @@ public sealed class MessagingPart : INodePart
         var entities = await EntityRegions.Start(node.System, context);
 
         yield return NodeStage.Workers;
-        Serve(node, settings, context, entities, calls);
-        node.GcJobs.Add(new GcJob(settings.Upkeep, stopping => Upkeep(context, settings.Keep, stopping)));
+        var host = new MessageHost(
+            new ChainState(node.Offers.Require<IChain>()),
+            node.Offers.Require<IBlockList>(),
+            node.Peers,
+            HasMembers: !node.Cluster.IsAlone,
+            isShared ? null : node.Offers.Require<IDiskRoom>(),
+            node.Meter,
+            node.Stopping);
+        var server = new MessageServer(host, settings, context, entities, calls);
+        if (server.Relay is { } relay)
+        {
+            Func<CancellationToken, Task> run = relay.Run;
+            node.System.ActorOf(Props.Create(() => new PeriodicDuty(run, Relay.Interval, node.Stopping)), "message-relay");
+        }
+
+        node.Offers.Add<IMessaging>(node.Offers.Add(server.Messaging));
+        node.GcJobs.Add(new GcJob(settings.Upkeep, server.Prune));
     }
 
     private static SqlDatabase Open(PartContext node) => node.Own<SqlDatabase>(
         node.Database is DatabaseSettings.PostgreSql shared
             ? new SharedDatabase(shared.ConnectionString, MessageData.SharedSchema)
             : new MessageFile(node.Folder.PathOf(MessageData.File)));
-
-    private static void Serve(
-        PartContext node, MessageSettings settings, EntityContext context, EntityRegions entities, PeerCalls calls)
-    {
-        var chain = node.Offers.Require<IChain>();
-        var blocks = node.Offers.Require<IBlockList>();
-        var home = new HomeKey(context.Store, chain.Genesis.ChainId);
-        var routes = new Routes(chain, context.Store);
-        var links = new OperatorLinks(node.Peers, calls, home, hasMembers: !node.Cluster.IsAlone, node.Clock);
-        var mailboxes = new MailboxReader(context.Store, chain, blocks, node.Clock);
-        var intake = new EntryIntake(chain, entities, blocks, settings.Quotas, node.Clock)
-        {
-            Disk = node.Database is DatabaseSettings.PostgreSql ? null : node.Offers.Require<IDiskRoom>(),
-            Routes = routes,
-            Stored = node.Meter.CreateCounter<long>("vivim.messages.entries", description: "Entries appended to circles"),
-        };
-        var relay = new Relay(context.Store, home, routes, links, node.Clock);
-        var server = new PeerServer(calls, links, home, intake, mailboxes) { Stopping = node.Stopping };
-        context.Signals.Forward = topics =>
-        {
-            relay.Notice(topics, isWrittenHere: true);
-            if (!node.Cluster.IsAlone) calls.Announce(topics);
-        };
-        calls.Listen(server.Answer, topics =>
-        {
-            context.Signals.Wake(topics);
-            relay.Notice(topics, isWrittenHere: false);
-        });
-        if (links.IsEnabled)
-        {
-            Func<CancellationToken, Task> run = relay.Run;
-            node.System.ActorOf(Props.Create(() => new PeriodicDuty(run, Relay.Interval, node.Stopping)), "message-relay");
-        }
-
-        var operators = new OperatorClient(links, home, routes, mailboxes);
-        var messaging = new NodeMessaging(context, entities, intake, mailboxes, operators, home)
-        {
-            Options = settings.Options,
-            Ice = settings.Ice,
-        };
-        node.Offers.Add<IMessaging>(node.Offers.Add(messaging));
-    }
-
-    private static async Task<string> Upkeep(EntityContext context, TimeSpan keep, CancellationToken cancellation)
-    {
-        var oldest = CircleCore.SequenceAt(context.NowMs - (long)keep.TotalMilliseconds);
-        var expired = await Repeat(sql => EntryTable.DropExpired(sql, context.NowMs));
-        var old = await Repeat(sql => EntryTable.DeleteBefore(sql, oldest));
-        return $"{expired} expired messages and {old} old entries are deleted";
-
-        // Small steps let new messages through in between.
-        async Task<int> Repeat(Func<Sql, int> step)
-        {
-            var total = 0;
-            while (await context.Store.Write(step, cancellation) is var count and > 0) total += count;
-            return total;
-        }
-    }
 }

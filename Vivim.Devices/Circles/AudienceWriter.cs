@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Vivim.Devices.Crypto;
+using Vivim.Devices.Events;
 using Vivim.Devices.Keys;
 using Vivim.Devices.Store;
 using Vivim.Devices.V1;
@@ -21,14 +22,13 @@ internal sealed class AudienceWriter(DeviceSession session, LogWriter writer)
 
     public async Task PostAsync(LocalCircle circle, EventRow sent, CancellationToken cancellation)
     {
-        var options = session.Options;
-        var friends = await Friends.ProveAsync(options.Client, options.Genesis, options.Person, cancellation);
-        var preferences = await options.Client.Feeds(options.Key).PreferencesAsync(cancellation);
-        var blocked = preferences.Where(one => one.Kind == PreferenceKind.Block).Select(one => one.Name);
-        var readers = await session.Directory.LoadAsync([session.Self, .. friends.Except(blocked)], cancellation);
-        await GrantAsync(circle, readers, cancellation);
-        await WriteAsync(
-            circle, sent.Record.Event, new PendingEntry { Event = sent.Record }, sent.Event.ExpiresMs, cancellation);
+        // A friendship of the last block must count, and so must its end.
+        var friends = await session.Node.ProveFriendsAsync(waits: true, cancellation);
+        friends.RemoveAll((await session.ListBlockedAsync(cancellation)).Contains);
+        await GrantAsync(circle, await session.Directory.LoadAsync([session.Self, .. friends], cancellation), cancellation);
+        var record = new ReceivedEvent(sent.Record);
+        Readers.Record(record, friends);
+        await WriteAsync(circle, record.Event, new PendingEntry { Event = record }, sent.Event.ExpiresMs, cancellation);
     }
 
     /// <summary>

@@ -21,6 +21,9 @@ public sealed record DeviceOptions(VivimClient Client, SigningKey Key, Did Perso
 
     /// <summary>The device's clock.</summary>
     public TimeProvider Clock { get; init; } = TimeProvider.System;
+
+    /// <summary>Replaces the client's reads of the chain, or is null.</summary>
+    internal IDeviceChain? Chain { get; init; }
 }
 
 /// <summary>
@@ -30,7 +33,9 @@ public sealed record DeviceOptions(VivimClient Client, SigningKey Key, Did Perso
 internal sealed class DeviceSession
 {
     private readonly Dictionary<string, LocalCircle> circles = new(StringComparer.Ordinal);
-    private readonly HashSet<(string Conversation, ulong Sequence)> unreadable = [];
+    private readonly List<EntrySlot> unreadable = [];
+    private readonly HashSet<string> confirmed = [];
+    private HashSet<string>? blocked;
 
     /// <param name="opening">Random bytes that name this opening of the store.</param>
     public DeviceSession(DeviceOptions options, DeviceStore store, ByteString opening)
@@ -40,7 +45,8 @@ internal sealed class DeviceSession
         Opening = opening;
         Self = options.Person.ToString();
         Installation = new Installation(store, options.Person, options.Key, ChainId, options.Clock);
-        Chain = new ChainKeys(options.Client, options.Genesis, store);
+        Node = options.Chain ?? new DeviceChain(options);
+        Chain = new ChainKeys(Node, store, options.Clock);
         Directory = new KeyDirectory(options.Service, Chain, ChainId, options.Clock);
     }
 
@@ -54,6 +60,8 @@ internal sealed class DeviceSession
 
     public Installation Installation { get; }
 
+    public IDeviceChain Node { get; }
+
     public ChainKeys Chain { get; }
 
     public KeyDirectory Directory { get; }
@@ -63,6 +71,9 @@ internal sealed class DeviceSession
 
     /// <summary>What that operator lets its people send.</summary>
     public ChatMessageOptions? MessageOptions { get; set; }
+
+    /// <summary>Whether that operator carries receipts, requests and resends.</summary>
+    public bool HasNotices { get; set; }
 
     public SyncReport Report { get; } = new();
 
@@ -94,15 +105,53 @@ internal sealed class DeviceSession
     public void Add(ReceivedEvent record, EventStage stage)
     {
         var row = new EventRow(record, stage);
-        unreadable.Remove((record.Conversation, record.Sequence));
         if (row.Event.ExpiresMs > 0 && row.Event.ExpiresMs <= NowMs) return;
         Store.Stage(sql => EventTable.Add(sql, row));
     }
 
-    public void NoteUnreadable(LocalCircle circle, ulong sequence)
+    /// <summary>Stages a gap and its placeholder, unless the entry has expired.</summary>
+    public void NoteUnreadable(LocalCircle circle, CircleEntry entry, ulong sequence, KeyStanding standing)
     {
-        var conversation = Conversation.Of(circle.State.Roster, Self);
-        if (!Store.Read(sql => EventTable.Contains(sql, conversation, sequence))) unreadable.Add((conversation, sequence));
+        if (entry.Body.ExpiresMs > 0 && entry.Body.ExpiresMs <= NowMs) return;
+        var roster = circle.State.Roster;
+        var placeholder = SystemMessages.DescribeGap(entry, sequence, isPost: circle.Kind == CircleKind.Friends);
+        var record = new ReceivedEvent
+        {
+            Id = SystemMessages.DeriveId(entry.Id.Bytes),
+            Event = placeholder.ToByteString(),
+            Conversation = Conversation.Of(roster, Self),
+            Sequence = sequence,
+        };
+        Readers.Record(record, placeholder, roster, Self);
+        var row = new EventRow(record, EventStage.Archived);
+        var gap = new Gap(record.Id, row.Slot, entry.Body.Key, standing.IsAgent, Attempts: 0);
+        unreadable.Add(gap.Slot);
+        Store.Stage(sql => GapTable.Open(sql, gap, row));
+    }
+
+    /// <summary>Stages a person's receipt for the message whose id has a prefix.</summary>
+    public void NoteReceipt(string prefix, string person) => Store.Stage(sql =>
+    {
+        if (DeliveryTable.AddReceipt(sql, prefix, person)) confirmed.Add(prefix);
+    });
+
+    /// <summary>Lists whom the person has blocked. It asks the node once.</summary>
+    public async Task<HashSet<string>> ListBlockedAsync(CancellationToken cancellation) =>
+        blocked ??= await Node.ListBlockedAsync(cancellation);
+
+    /// <summary>Runs a step that may fail alone, with a warning. Only a failure of the called node is thrown.</summary>
+    public async Task<bool> TryAsync(string failure, Func<Task> step)
+    {
+        try
+        {
+            await step();
+            return true;
+        }
+        catch (Exception e) when (Failures.IsOfCircle(e) && e is not VivimException { Reason: VivimException.Unreachable })
+        {
+            Report.Warnings.Add($"{failure}: {e.Message}");
+            return false;
+        }
     }
 
     /// <summary>Commits what is staged, and completes the report.</summary>
@@ -111,9 +160,14 @@ internal sealed class DeviceSession
     {
         Store.Commit();
         Report.LastChange = Store.Read(EventTable.ReadLastChange);
-        Report.Unreadable = unreadable.Count;
+        Report.Unreadable = Store.Read(sql => unreadable.Count(slot => GapTable.Find(sql, slot) is not null));
         Report.Changed.AddRange(
-            Store.Read(sql => EventTable.ListChanged(sql, lastChange).ConvertAll(row => MessageView.Read(sql, row))));
+            Store.Read(sql => EventTable.ListChanged(sql, lastChange).ConvertAll(row => MessageView.Read(sql, row, Self))));
+        Report.Confirmed.AddRange(Store.Read(sql => confirmed.SelectMany(prefix => EventTable.Complete(sql, prefix))
+            .Select(row => MessageView.Read(sql, row, Self))
+            .Where(message => message.Delivery is { DeliveredTo.Count: > 0 })
+            .OrderBy(message => message.Sequence)
+            .ToList()));
         return Report;
     }
 }

@@ -12,9 +12,9 @@ namespace Vivim.Devices.Circles;
 /// </summary>
 internal static class GroupFollower
 {
-    public static void Follow(DeviceSession session, LocalCircle circle, CircleEntry entry, CirclePacket packet)
+    public static void Follow(DeviceSession session, LocalCircle circle, CircleEntry entry, ulong sequence)
     {
-        if (circle.Kind.IsAudience()) return;
+        if (circle.Kind.IsAudience() || entry.Body.Packet is not { } packet) return;
         var state = circle.State;
         if (packet.IsRestart)
         {
@@ -29,7 +29,8 @@ internal static class GroupFollower
         state.Epoch = packet.Epoch;
         try
         {
-            if (!TryJoin(session, circle, packet)) ProcessCommit(session, circle, entry, packet);
+            if (TryJoin(session, circle, packet)) circle.NoteNewLeaf(sequence);
+            else ProcessCommit(session, circle, entry, packet);
         }
         catch (MlsException e)
         {

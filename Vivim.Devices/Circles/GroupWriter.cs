@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Vivim.Client;
 using Vivim.Devices.Crypto;
+using Vivim.Devices.Events;
 using Vivim.Devices.Keys;
 using Vivim.Devices.Store;
 using Vivim.Devices.V1;
@@ -76,8 +77,12 @@ internal sealed class GroupWriter(DeviceSession session, LogWriter writer)
         if (ReferenceEquals(group, circle.Group)) circle.IsGroupChanged = true;
         else effects.NextGroup = ByteString.CopyFrom(group.Serialize());
 
-        var recipients = roster.ListJoined().Where(person => person != session.Self && sent?.Event.Message is not null);
-        if (sent is not null) effects.Event = new ReceivedEvent(sent.Record) { Recipients = { recipients } };
+        if (sent is not null)
+        {
+            effects.Event = new ReceivedEvent(sent.Record);
+            Readers.Record(effects.Event, sent.Event, roster, session.Self);
+        }
+
         return new EntryDraft(new EntryBody { Packet = packet, ExpiresMs = sent?.Event.ExpiresMs ?? 0 }, payload, effects);
     }
 

@@ -38,6 +38,13 @@ internal sealed class LocalCircle(string id, CircleState state)
         IsGroupChanged = false;
     }
 
+    /// <summary>Notes that an entry has given this device's leaf a new key.</summary>
+    public void NoteNewLeaf(ulong sequence)
+    {
+        state.LeafMs = (long)(sequence / 1_000);
+        state.HasUsedLeaf = false;
+    }
+
     /// <summary>Drops a group that this device can no longer follow.</summary>
     public void LoseGroup()
     {

@@ -2,8 +2,8 @@ using Vivim.Client;
 using Vivim.Devices.Events;
 using Vivim.Devices.Keys;
 using Vivim.Devices.Store;
+using Vivim.Devices.V1;
 using Vivim.Mls;
-using Vivim.Protocol;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Errors;
@@ -32,14 +32,14 @@ internal sealed class LogReader(DeviceSession session)
     public async Task<bool> ReadAsync(LocalCircle circle, CancellationToken cancellation)
     {
         var state = circle.State;
-        while (await ReadPageAsync(circle, state.Cursor, cancellation) is { } page)
+        while (await ReadPageAsync(circle, new() { After = state.Cursor }, cancellation) is { } page)
         {
             var before = state.Cursor;
-            foreach (var (sequence, entry) in await DecodePageAsync(circle, page, cancellation))
+            foreach (var (logged, entry) in await DecodePageAsync(circle, page, cancellation))
             {
-                if (sequence <= state.Cursor) Refuse(circle, "it is out of order");
-                else await ApplyAsync(circle, entry, sequence, cancellation);
-                state.Cursor = Math.Max(state.Cursor, sequence);
+                if (logged.Sequence <= state.Cursor) Refuse(circle, "it is out of order");
+                else await ApplyAsync(circle, entry, logged, cancellation);
+                state.Cursor = Math.Max(state.Cursor, logged.Sequence);
             }
 
             state.Cursor = Math.Max(state.Cursor, page.Next);
@@ -58,20 +58,44 @@ internal sealed class LogReader(DeviceSession session)
         return false;
     }
 
+    /// <summary>Notes a gap for each message between the person's invitation and their joining.</summary>
+    public async Task ReadBacklogAsync(LocalCircle circle, CancellationToken cancellation)
+    {
+        while (circle.State.Backlog is [var range, ..])
+        {
+            var request = new ReadEntriesRequest { After = range.After, SinceInvitation = true };
+            var page = await ReadPageAsync(circle, request, cancellation) ?? new ReadEntriesResponse();
+            foreach (var (logged, entry) in await DecodePageAsync(circle, page, cancellation))
+            {
+                if (logged.Sequence > range.After && logged.Sequence < range.Before
+                    && entry.Body.Packet is not null
+                    && (logged.IsPruned || !entry.Message.Payload.IsEmpty)
+                    && await session.Chain.VerifyAsync(entry, cancellation) is { } standing)
+                {
+                    session.NoteUnreadable(circle, entry, logged.Sequence, standing);
+                }
+            }
+
+            if (page.HasMore && page.Next > range.After && page.Next < range.Before) range.After = page.Next;
+            else circle.State.Backlog.RemoveAt(0);
+            session.Save(circle);
+        }
+    }
+
     /// <summary>Opens an archive's earlier entries again, after this device has learned a key.</summary>
     public async Task RereadAsync(LocalCircle circle, CancellationToken cancellation)
     {
         circle.State.HasLockedEntries = false;
         var after = 0UL;
-        while (await ReadPageAsync(circle, after, cancellation) is { } page && page.Next > after)
+        while (await ReadPageAsync(circle, new() { After = after }, cancellation) is { } page && page.Next > after)
         {
             after = page.Next;
-            foreach (var (sequence, entry) in await DecodePageAsync(circle, page, cancellation))
+            foreach (var (logged, entry) in await DecodePageAsync(circle, page, cancellation))
             {
                 if (entry.Body.Sender == session.Self
                     && await session.Chain.VerifyAsync(entry, cancellation) is { } standing)
                 {
-                    ReadPayload(circle, entry, sequence, standing);
+                    ReadPayload(circle, entry, logged, standing);
                 }
             }
 
@@ -81,12 +105,13 @@ internal sealed class LogReader(DeviceSession session)
         session.Save(circle);
     }
 
-    private async Task<ReadEntriesResponse?> ReadPageAsync(LocalCircle circle, ulong after, CancellationToken cancellation)
+    private async Task<ReadEntriesResponse?> ReadPageAsync(
+        LocalCircle circle, ReadEntriesRequest request, CancellationToken cancellation)
     {
+        request.Circle = circle.Id;
         try
         {
-            return await session.Service.ReadEntriesAsync(
-                new ReadEntriesRequest { Circle = circle.Id, After = after }, cancellation);
+            return await session.Service.ReadEntriesAsync(request, cancellation);
         }
         catch (VivimException e) when (e.Reason == ErrorReason.CircleUnknown.Name)
         {
@@ -94,10 +119,10 @@ internal sealed class LogReader(DeviceSession session)
         }
     }
 
-    private async Task<List<(ulong Sequence, CircleEntry Entry)>> DecodePageAsync(
+    private async Task<List<(LoggedEntry Logged, CircleEntry Entry)>> DecodePageAsync(
         LocalCircle circle, ReadEntriesResponse page, CancellationToken cancellation)
     {
-        List<(ulong Sequence, CircleEntry Entry)> entries = [];
+        List<(LoggedEntry Logged, CircleEntry Entry)> entries = [];
         foreach (var logged in page.Entries)
         {
             try
@@ -105,7 +130,7 @@ internal sealed class LogReader(DeviceSession session)
                 var entry = CircleEntry.Verify(logged.Entry, session.ChainId);
                 if (entry.Body.Circle != circle.Id) throw new MalformedException("it belongs to another circle");
                 if (logged.Sequence > MaxSequence) throw new MalformedException("its sequence is no time");
-                entries.Add((logged.Sequence, entry));
+                entries.Add((logged, entry));
             }
             catch (MalformedException e)
             {
@@ -117,9 +142,10 @@ internal sealed class LogReader(DeviceSession session)
         return entries;
     }
 
-    private async Task ApplyAsync(LocalCircle circle, CircleEntry entry, ulong sequence, CancellationToken cancellation)
+    private async Task ApplyAsync(LocalCircle circle, CircleEntry entry, LoggedEntry logged, CancellationToken cancellation)
     {
         var state = circle.State;
+        var sequence = logged.Sequence;
         if (state.Counters.TryGetValue(entry.Source, out var last) && entry.Body.Counter <= last)
         {
             Refuse(circle, "it is replayed, or out of order");
@@ -149,8 +175,8 @@ internal sealed class LogReader(DeviceSession session)
         else
         {
             if (IsOfThisInstallation(entry)) session.Installation.Renew();
-            if (entry.Body.Packet is { } packet) GroupFollower.Follow(session, circle, entry, packet);
-            ReadPayload(circle, entry, sequence, standing);
+            GroupFollower.Follow(session, circle, entry, sequence);
+            ReadPayload(circle, entry, logged, standing);
         }
 
         if (entry.BeginsEpoch) state.Epoch = sequence;
@@ -184,29 +210,54 @@ internal sealed class LogReader(DeviceSession session)
         if (!entry.ChangesRoster || !circle.Kind.IsNamed()) return true;
         var record = new ReceivedEvent
         {
-            // No event begins with a zero byte, so no member can take this id first.
-            Id = Hash256.Of([0, .. entry.Id.Bytes]).ToString(),
+            Id = SystemMessages.DeriveId(entry.Id.Bytes),
             Event = SystemMessages.Describe(entry, sequence, standing.IsAgent),
             Conversation = Conversation.OfCircle(circle.Id),
             Sequence = sequence,
             IsByFormerKey = standing.IsFormer,
         };
         session.Add(record, EventStage.Archived);
-        if (state.Roster.RoleOf(session.Self) >= CircleRole.Member) return true;
+        var role = state.Roster.RoleOf(session.Self);
+        FollowInvitation(state, role, sequence);
+        if (role >= CircleRole.Member) return true;
         circle.Group = null;
         state.NeedsRestart = false;
         return true;
     }
 
-    private void ReadPayload(LocalCircle circle, CircleEntry entry, ulong sequence, KeyStanding standing)
+    private static void FollowInvitation(CircleState state, CircleRole role, ulong sequence)
     {
+        if (role == CircleRole.Invited)
+        {
+            if (state.Invited == 0) state.Invited = sequence;
+            return;
+        }
+
+        if (role >= CircleRole.Member && state.Invited > 0)
+        {
+            state.Backlog.Add(new SequenceRange { After = state.Invited, Before = sequence });
+        }
+
+        state.Invited = 0;
+    }
+
+    private void ReadPayload(LocalCircle circle, CircleEntry entry, LoggedEntry logged, KeyStanding standing)
+    {
+        var isMissing = logged.IsPruned && entry.LacksPayload;
         try
         {
-            if (!entry.Message.Payload.IsEmpty) payloads.Read(circle, entry, sequence, standing);
+            if (!entry.Message.Payload.IsEmpty) payloads.Read(circle, entry, logged.Sequence, standing);
         }
         catch (Exception e) when (e is MalformedException or MlsException)
         {
             Refuse(circle, $"{e.Message} (sent by {entry.Sender})");
+            // The event may be good, and only this device's group out of step.
+            isMissing = e is MlsException;
+        }
+
+        if (isMissing && entry.Body.Packet is not null && circle.Kind != CircleKind.Archive)
+        {
+            session.NoteUnreadable(circle, entry, logged.Sequence, standing);
         }
     }
 

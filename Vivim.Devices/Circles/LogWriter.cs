@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Vivim.Client;
+using Vivim.Devices.Store;
 using Vivim.Devices.V1;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.Errors;
@@ -50,7 +51,8 @@ internal sealed class LogWriter(DeviceSession session, LogReader reader)
 
     /// <summary>Builds an entry on the head of the log and appends it, again if another entry has come first.</summary>
     /// <param name="home">Needed only before this device has the circle's roster.</param>
-    public async Task AppendAsync(
+    /// <returns>The entry's sequence.</returns>
+    public async Task<ulong> AppendAsync(
         LocalCircle circle, Func<Task<EntryDraft>> build, CancellationToken cancellation, string? home = null)
     {
         for (var attempt = 1; ; attempt++)
@@ -66,13 +68,12 @@ internal sealed class LogWriter(DeviceSession session, LogReader reader)
             await SignAsync(circle, draft, home ?? circle.State.Roster.Terms.Home, cancellation);
             try
             {
-                await SubmitAsync(circle, cancellation);
-                return;
+                return await SubmitAsync(circle, cancellation);
             }
             catch (VivimException e) when (IsWorthRebuilding(e) && attempt < MaxAttempts)
             {
                 var pauseMs = RandomNumberGenerator.GetInt32(Math.Min(MaxPauseMs, 20 * attempt));
-                await Task.Delay(TimeSpan.FromMilliseconds(pauseMs), cancellation);
+                await Task.Delay(TimeSpan.FromMilliseconds(pauseMs), session.Options.Clock, cancellation);
             }
         }
     }
@@ -83,6 +84,14 @@ internal sealed class LogWriter(DeviceSession session, LogReader reader)
     {
         var exists = await reader.ReadAsync(circle, cancellation);
         if (circle.State.Pending is null) return exists;
+        if (circle.Kind == CircleKind.Notices)
+        {
+            // A notice is built anew, since a message in it may have been deleted meanwhile.
+            circle.State.Pending = null;
+            session.Save(circle);
+            return exists;
+        }
+
         try
         {
             await SubmitAsync(circle, cancellation);
@@ -118,7 +127,7 @@ internal sealed class LogWriter(DeviceSession session, LogReader reader)
         session.Save(circle);
     }
 
-    private async Task SubmitAsync(LocalCircle circle, CancellationToken cancellation)
+    private async Task<ulong> SubmitAsync(LocalCircle circle, CancellationToken cancellation)
     {
         var state = circle.State;
         if (state.Pending.Sequence == 0)
@@ -138,7 +147,9 @@ internal sealed class LogWriter(DeviceSession session, LogReader reader)
             }
         }
 
+        var sequence = state.Pending.Sequence;
         await AwaitEchoAsync(circle, cancellation);
+        return sequence;
     }
 
     private async Task AwaitEchoAsync(LocalCircle circle, CancellationToken cancellation)
@@ -151,14 +162,15 @@ internal sealed class LogWriter(DeviceSession session, LogReader reader)
             if (state.Pending is null) return;
             if (isLocal || state.Cursor >= state.Pending.Sequence)
             {
+                const string Problem = "the circle's operator has acknowledged an entry that its log lacks";
+                if (state.Pending.Event is { } lost) session.Store.Stage(sql => DeliveryTable.Fail(sql, lost.Id, Problem));
                 // If it had a commit, the reader has noticed.
                 state.Pending = null;
                 session.Save(circle);
-                throw new VivimException(
-                    "ENTRY_LOST", "the circle's operator has acknowledged an entry that its log lacks");
+                throw new VivimException("ENTRY_LOST", Problem);
             }
 
-            await Task.Delay(PollPause, cancellation);
+            await Task.Delay(PollPause, session.Options.Clock, cancellation);
         }
     }
 }

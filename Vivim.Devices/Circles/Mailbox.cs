@@ -1,63 +1,62 @@
 using Vivim.Client;
+using Vivim.Devices.Events;
+using Vivim.Devices.Keys;
+using Vivim.Devices.Notices;
+using Vivim.Devices.V1;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.Errors;
-using Vivim.Protocol.Identities;
 using Vivim.Protocol.V1;
 
 namespace Vivim.Devices.Circles;
 
-/// <summary>What a device may do so that other operators find its person's mailbox at the called one.</summary>
-public enum MailboxClaim
-{
-    /// <summary>Send no transaction.</summary>
-    None,
-
-    /// <summary>Name this operator on the chain, if it has peers and the person has named none.</summary>
-    IfMissing,
-
-    /// <summary>Name this operator, also in place of another.</summary>
-    Move,
-}
-
 /// <summary>Brings a device level with its person's mailbox. A circle that fails does not hold up the others.</summary>
 internal sealed class Mailbox
 {
+    /// <summary>The name of the store's <see cref="MailboxState"/>.</summary>
+    public const string RecordName = "mailbox";
+
     /// <summary>Bounds the listing of a node that never ends it.</summary>
     private const int MaxPages = 200;
 
-    /// <summary>How long other operators usually need to deliver what has waited for a new endpoint.</summary>
-    private static readonly TimeSpan DeliveryPause = TimeSpan.FromSeconds(2);
-
     private readonly DeviceSession session;
+    private readonly LogReader reader;
+    private readonly GroupWriter groups;
+
+    /// <summary>The conversations of which this operation could not read everything.</summary>
+    private readonly HashSet<string> incomplete = [];
+
+    private bool lacksEndpoint;
+    private long keepHeadersMs;
 
     public Mailbox(DeviceSession session)
     {
         this.session = session;
-        var reader = new LogReader(session);
+        reader = new LogReader(session);
         Writer = new LogWriter(session, reader);
-        Groups = new GroupWriter(session, Writer);
+        groups = new GroupWriter(session, Writer);
         var audiences = new AudienceWriter(session, Writer);
-        Outbox = new Outbox(session, Writer, Groups, audiences);
+        Outbox = new Outbox(session, Writer, groups, audiences);
         Archive = new Archive(session, reader, audiences);
     }
 
     public LogWriter Writer { get; }
 
-    public GroupWriter Groups { get; }
-
     public Outbox Outbox { get; }
 
     public Archive Archive { get; }
 
-    /// <summary>Checks this device's key, and makes it reachable.</summary>
+    /// <summary>Checks this device's key, and publishes its package. Only a move waits for a block.</summary>
     public async Task ConnectAsync(MailboxClaim claim, CancellationToken cancellation)
     {
-        var mailbox = await session.Service.GetMailboxAsync("", cancellation);
+        var mailbox = await ListPageAsync("", cancellation);
         session.Home = mailbox.Home;
         session.MessageOptions = mailbox.Options;
-        await session.Chain.LoadAsync([session.Self], cancellation);
+        session.HasNotices = mailbox.HasNotices;
+        keepHeadersMs = mailbox.KeepHeadersMs;
+        var key = session.Options.Key.PublicKey;
+        await session.Chain.LoadSelfAsync(session.Self, key, cancellation);
         var self = session.Chain[session.Self];
-        if (!self.Keys.ContainsKey(session.Options.Key.PublicKey))
+        if (!self.Keys.ContainsKey(key))
         {
             throw new VivimException(
                 ErrorReason.SignerNotAuthorized.Name, $"this key may not use the messages of {session.Self}");
@@ -70,68 +69,113 @@ internal sealed class Mailbox
                 "MAILBOX_ELSEWHERE", "your mailbox is at another operator: call its node, or run: vivim messages move");
         }
 
-        await session.Installation.PublishAsync(session.Service, session.Home, isForced: false, cancellation);
-        var isWanted = claim == MailboxClaim.Move || (claim == MailboxClaim.IfMissing && mailbox.HasPeers);
-        if (isWanted && named != mailbox.Home) await NameEndpointAsync(self.Identity, cancellation);
+        await session.Installation.ShowUseAsync(session.Service, session.Home, session.Opening, cancellation);
+        if (claim == MailboxClaim.Move && named != mailbox.Home) await EndpointClaim.NameAsync(session, cancellation);
+        lacksEndpoint = claim == MailboxClaim.IfMissing && mailbox.HasPeers && named is null;
     }
 
-    /// <summary>Reads all logs, sends what waits, and updates the archive.</summary>
+    /// <summary>Makes the person reachable from other operators, if that is wanted and missing.</summary>
+    /// <returns>Whether they have just become so.</returns>
+    public async Task<bool> ClaimAsync(CancellationToken cancellation)
+    {
+        if (!lacksEndpoint) return false;
+        lacksEndpoint = false;
+        return await EndpointClaim.TryNameAsync(session, cancellation);
+    }
+
+    /// <summary>Reads all logs, sends what waits, updates the archive, and exchanges notices.</summary>
     public async Task SyncAsync(CancellationToken cancellation)
     {
-        var isComplete = true;
-        foreach (var item in await ListAsync(cancellation))
-        {
-            isComplete &= await TryAsync(
-                $"the circle {item.Circle[..12]} cannot be read", () => ReadAsync(item, cancellation));
-        }
-
-        if (session.Installation.HasNewKeys) await Archive.UnlockAsync(cancellation);
-        if (isComplete) session.Installation.Prune();
+        await ReadAllAsync(cancellation);
+        if (await ClaimAsync(cancellation)) await ReadAllAsync(cancellation);
         foreach (var conversation in Outbox.ListConversations())
         {
-            await TryAsync("a message still waits in the outbox", () => Outbox.RetryAsync(conversation, cancellation));
+            await session.TryAsync("a message still waits in the outbox", () => Outbox.RetryAsync(conversation, cancellation));
         }
 
-        var broken = session.ListCircles()
-            .FindAll(circle => circle.State is { NeedsRestart: true, Status: MailboxStatus.Active });
-        await session.Installation.PublishAsync(session.Service, session.Home, isForced: broken.Count > 0, cancellation);
-        foreach (var circle in broken)
-        {
-            var failure = $"the circle {circle.Id[..12]} cannot be joined again";
-            await TryAsync(failure, () => Groups.WriteAsync(circle, null, cancellation));
-        }
-
-        await UpdateArchiveAsync(cancellation);
+        await GroupUpkeep.RunAsync(session, groups, cancellation);
+        // A receipt follows the archive, so that the loss of this device rarely undoes it.
+        await CompleteAsync(cancellation);
+        if (!session.HasNotices || session.IsAgent) return;
+        var notices = new NoticeWriter(session, Writer);
+        await Receipts.SendAsync(session, notices, cancellation);
+        await RepairRequests.SendAsync(session, notices, cancellation);
+        await new Resender(session, notices).AnswerAsync(incomplete, cancellation);
     }
 
-    /// <summary>No failure of the node ends it, since the operation before it has taken effect.</summary>
-    public async Task UpdateArchiveAsync(CancellationToken cancellation)
+    /// <summary>
+    /// Shows changes of keys, and updates the archive. No failure of the node ends it, since the operation before it has
+    /// taken effect.
+    /// </summary>
+    public async Task CompleteAsync(CancellationToken cancellation)
     {
-        try
+        await WarnAsync("a change of key cannot be shown", () => KeyChanges.AnnounceAsync(session, cancellation));
+        await WarnAsync("your archive is not up to date", () => Archive.UpdateAsync(cancellation));
+        session.Store.Commit();
+
+        async Task WarnAsync(string failure, Func<Task> step)
         {
-            await Archive.UpdateAsync(cancellation);
-        }
-        catch (Exception e) when (Failures.IsOfCircle(e))
-        {
-            session.Report.Warnings.Add($"your archive is not up to date: {e.Message}");
+            try
+            {
+                await step();
+            }
+            catch (Exception e) when (Failures.IsOfCircle(e))
+            {
+                session.Report.Warnings.Add($"{failure}: {e.Message}");
+            }
         }
     }
 
-    private async Task NameEndpointAsync(ProvenIdentity identity, CancellationToken cancellation)
+    private async Task ReadAllAsync(CancellationToken cancellation)
     {
-        var options = session.Options;
-        if (identity.Identity?.SigningKey != options.Key.PublicKey)
+        var items = await ListAsync(cancellation);
+        // The archive first, so that few gaps open. Notices last, since they name what the others hold.
+        var isComplete = await ReadEachAsync(items.Where(item => item.Kind == CircleKind.Archive), cancellation);
+        isComplete &= await ReadEachAsync(
+            items.Where(item => item.Kind is not (CircleKind.Archive or CircleKind.Notices)), cancellation);
+        if (session.Installation.HasNewKeys) await Archive.UnlockAsync(cancellation);
+        await ReadEachAsync(items.Where(item => item.Kind == CircleKind.Notices), cancellation);
+        if (!isComplete) return;
+        session.Installation.Prune();
+        NoteSynchronisation();
+    }
+
+    private async Task<bool> ReadEachAsync(IEnumerable<MailboxItem> items, CancellationToken cancellation)
+    {
+        var isComplete = true;
+        foreach (var item in items)
+        {
+            isComplete &= await session.TryAsync(
+                $"the circle {item.Circle[..12]} cannot be read", () => ReadAsync(item, cancellation));
+            if (session.GetCircle(item.Circle).State is { Roster: { } roster } state && state.Cursor < item.Head)
+            {
+                incomplete.Add(Conversation.Of(roster, session.Self));
+            }
+        }
+
+        return isComplete;
+    }
+
+    /// <summary>After a very long absence, not even a placeholder can tell of a message.</summary>
+    private void NoteSynchronisation()
+    {
+        var state = session.Store.ReadRecord(RecordName, MailboxState.Parser);
+        var awayMs = session.NowMs - state.SyncedMs;
+        if (awayMs < TimeSpan.MillisecondsPerDay) return;
+        if (state.SyncedMs > 0 && keepHeadersMs > 0 && awayMs > keepHeadersMs)
         {
             session.Report.Warnings.Add(
-                "people at other operators cannot reach you until you run 'vivim messages' with your signing key");
-            return;
+                $"this device was away for {awayMs / TimeSpan.MillisecondsPerDay} days; messages that are older than "
+                + $"{keepHeadersMs / TimeSpan.MillisecondsPerDay} days may be missing without a trace");
         }
 
-        var others = identity.Endpoints.Where(endpoint => endpoint.Type != MailboxEndpoint.Type);
-        var person = await options.Client.AsAsync(options.Key, options.Person, cancellation);
-        await person.SetEndpointsAsync([.. others, new ServiceEndpoint(MailboxEndpoint.Type, session.Home)], cancellation);
-        await Task.Delay(DeliveryPause, cancellation);
+        state.SyncedMs = session.NowMs;
+        session.Store.StageRecord(RecordName, state);
+        session.Store.Commit();
     }
+
+    private Task<GetMailboxResponse> ListPageAsync(string token, CancellationToken cancellation) =>
+        session.Service.ListMailboxAsync(new GetMailboxRequest { PageToken = token, WithNotices = true }, cancellation);
 
     private async Task<List<MailboxItem>> ListAsync(CancellationToken cancellation)
     {
@@ -139,7 +183,7 @@ internal sealed class Mailbox
         var token = "";
         for (var pages = 0; pages == 0 || (token.Length > 0 && pages < MaxPages); pages++)
         {
-            var page = await session.Service.GetMailboxAsync(token, cancellation);
+            var page = await ListPageAsync(token, cancellation);
             items.AddRange(page.Items.Where(item => CircleFields.IsId(item.Circle)));
             token = page.NextPageToken;
         }
@@ -157,11 +201,10 @@ internal sealed class Mailbox
             session.Save(circle);
         }
 
-        if (item.Status == MailboxStatus.Hidden || (item.Head <= state.Cursor && state.Pending is null)) return;
-        if (session.NowMs < state.RetryAtMs) return;
+        if (item.Status == MailboxStatus.Hidden || session.NowMs < state.RetryAtMs) return;
         try
         {
-            await Writer.SettleAsync(circle, cancellation);
+            if (item.Head > state.Cursor || state.Pending is not null) await Writer.SettleAsync(circle, cancellation);
         }
         catch (VivimException e) when (e.Reason == LogReader.RosterUnproven)
         {
@@ -170,20 +213,12 @@ internal sealed class Mailbox
             session.Save(circle);
             throw;
         }
-    }
+        catch (VivimException e) when (e.Reason == ErrorReason.HomeUnreachable.Name
+            && state.Pending is { Event: null, NextGroup.IsEmpty: false })
+        {
+            // The log is read, and only a renewal of the group waits.
+        }
 
-    /// <summary>Only a failure of the called node ends the whole operation.</summary>
-    private async Task<bool> TryAsync(string failure, Func<Task> step)
-    {
-        try
-        {
-            await step();
-            return true;
-        }
-        catch (Exception e) when (Failures.IsOfCircle(e) && e is not VivimException { Reason: VivimException.Unreachable })
-        {
-            session.Report.Warnings.Add($"{failure}: {e.Message}");
-            return false;
-        }
+        if (session.HasNotices) await reader.ReadBacklogAsync(circle, cancellation);
     }
 }

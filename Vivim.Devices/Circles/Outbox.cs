@@ -67,22 +67,26 @@ internal sealed class Outbox(DeviceSession session, LogWriter writer, GroupWrite
     public List<string> ListConversations() =>
         [.. session.Store.Read(EventTable.ListOutbox).Select(row => row.Record.Conversation).Distinct()];
 
-    /// <summary>Sends what waits. A refused message stays for its author, who cannot see or delete a mere change.</summary>
+    /// <summary>
+    /// Sends what waits. A message that its circle refuses stays as failed. A mere change goes, since its author cannot
+    /// see or delete it.
+    /// </summary>
     public async Task RetryAsync(string conversation, CancellationToken cancellation)
     {
         try
         {
             await FlushAsync(conversation, cancellation);
         }
-        catch (VivimException e) when (e.Reason == ErrorReason.CircleForbidden.Name)
+        catch (VivimException e) when (e.Reason == ErrorReason.CircleForbidden.Name && !Conversation.IsOfFriends(conversation))
         {
-            var waiting = session.Store.Read(EventTable.ListOutbox);
-            foreach (var row in waiting.Where(row => row.Record.Conversation == conversation && row.Event.Message is null))
+            foreach (var row in session.Store.Read(EventTable.ListOutbox).Where(row => row.Record.Conversation == conversation))
             {
-                TryWithdraw(session.Store, row.Record.Id);
+                if (row.Event.Message is null) TryWithdraw(session.Store, row.Record.Id);
+                else session.Store.Stage(sql => DeliveryTable.Fail(sql, row.Record.Id, e.Message));
             }
 
-            throw;
+            session.Store.Commit();
+            session.Report.Warnings.Add($"a message that waited in the outbox has failed: {e.Message}");
         }
     }
 
@@ -94,6 +98,11 @@ internal sealed class Outbox(DeviceSession session, LogWriter writer, GroupWrite
         {
             if (circle.Kind == CircleKind.Friends) await audiences.PostAsync(circle, row, cancellation);
             else await groups.WriteAsync(circle, row, cancellation);
+        }
+
+        if (!session.HasNotices && circle.State.Roster.Members.Any(member => member.Role == CircleRole.Invited))
+        {
+            session.Report.Warnings.Add("invited people who have not joined will not get this: your operator cannot resend");
         }
 
         // The node takes an answer for accepting a request.

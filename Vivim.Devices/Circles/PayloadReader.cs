@@ -2,6 +2,7 @@ using Google.Protobuf;
 using Vivim.Devices.Crypto;
 using Vivim.Devices.Events;
 using Vivim.Devices.Keys;
+using Vivim.Devices.Notices;
 using Vivim.Devices.Store;
 using Vivim.Devices.V1;
 using Vivim.Protocol;
@@ -35,6 +36,10 @@ internal sealed class PayloadReader(DeviceSession session)
         {
             ReadGrant(circle, entry.Body, payload.Sealed);
         }
+        else if (circle.Kind == CircleKind.Notices)
+        {
+            NoticeReader.Read(session, entry, payload.Sealed, standing);
+        }
         else if (circle.Kind == CircleKind.Archive)
         {
             ReadSegment(circle, entry.Body, payload.Keyed, standing);
@@ -45,7 +50,7 @@ internal sealed class PayloadReader(DeviceSession session)
         }
         else
         {
-            session.NoteUnreadable(circle, sequence);
+            session.NoteUnreadable(circle, entry, sequence, standing);
             // The sender should have known this installation, so its welcome has got lost.
             circle.State.NeedsRestart |= circle.Group is null
                 && !circle.Kind.IsAudience()
@@ -65,6 +70,7 @@ internal sealed class PayloadReader(DeviceSession session)
         {
             var (sender, data) = group.Decrypt(payload.PrivateMessage.Span);
             circle.IsGroupChanged = true;
+            circle.State.HasUsedLeaf = true;
             return GroupFollower.IsSigner(sender, entry, session.ChainId)
                 ? data
                 : throw new MalformedException("another leaf has written the message");
@@ -75,30 +81,21 @@ internal sealed class PayloadReader(DeviceSession session)
 
     private void ReadEvent(LocalCircle circle, EntryBody entry, byte[] plaintext, ulong sequence, KeyStanding standing)
     {
-        if (plaintext.Length > MessageRules.MaxEventBytes) throw new MalformedException("the message is too large");
-        var sent = CircleFields.Parse(MessageEvent.Parser, plaintext);
-        if (sent.Sender != entry.Sender) throw new MalformedException("the message names another sender");
-        MessageRules.Validate(sent, standing.IsAgent);
-        if (sent.Vote is { } cast
-            && (cast.Vote.Key != entry.Key || !Polls.Verify(cast.Target, entry.Sender, cast.Vote, session.ChainId)))
-        {
-            throw new MalformedException("the vote is not signed by its sender's key");
-        }
-
+        var sent = MessageRules.Decode(plaintext, entry.Sender, entry.Key, standing.IsAgent, session.ChainId);
         // Only browsers take part in calls.
         if (sent.Signal is not null) return;
 
-        var roster = circle.State.Roster;
         var record = new ReceivedEvent
         {
             Id = Hash256.Of(plaintext).ToString(),
             Event = ByteString.CopyFrom(plaintext),
-            Conversation = Conversation.Of(roster, session.Self),
+            Conversation = Conversation.Of(circle.State.Roster, session.Self),
             Sequence = sequence,
-            Recipients = { sent.Message is null ? [] : roster.ListJoined().Where(person => person != entry.Sender) },
             IsByFormerKey = standing.IsFormer,
         };
+        Readers.Record(record, sent, circle.State.Roster, session.Self);
         session.Add(record, EventStage.Delivered);
+        Receipts.Owe(session, record, sent);
     }
 
     private void ReadGrant(LocalCircle circle, EntryBody entry, SealedBox? box)

@@ -23,6 +23,7 @@ internal static class PendingEntries
         if (!state.Pending.NextGroup.IsEmpty)
         {
             circle.Adopt(state.Pending.NextGroup);
+            circle.NoteNewLeaf(sequence);
             state.Committer = state.Pending.Committer;
             state.NeedsRestart = false;
         }

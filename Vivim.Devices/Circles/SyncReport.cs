@@ -8,11 +8,15 @@ public sealed class SyncReport
     /// <summary>The messages that are new to this device, or that have changed, oldest first.</summary>
     public List<SocialMessage> Changed { get; } = [];
 
+    /// <summary>The person's messages for which a receipt has come. That alone does not put them into <see cref="Changed"/>.</summary>
+    public List<SocialMessage> Confirmed { get; } = [];
+
     /// <summary>Why entries were refused, and what could not be done.</summary>
     public List<string> Warnings { get; } = [];
 
     /// <summary>
-    /// The number of messages that were not encrypted to this device, and that the archive has not brought.
+    /// The number of new entries that this device cannot read, and that neither the archive nor their sender has brought.
+    /// Each has a placeholder, whose <see cref="SocialMessage.Gap"/> is set.
     /// </summary>
     public int Unreadable { get; internal set; }
 

@@ -33,12 +33,12 @@ public static class Conversation
         ? CircleFields.IsId(id)
         : Did.TryParse(IsOfFriends(conversation) ? conversation[FriendsPrefix.Length..] : conversation, out _);
 
-    /// <summary>An archive has no conversation, and gets an empty text.</summary>
+    /// <summary>Archives and notices have no conversation, and get an empty text.</summary>
     internal static string Of(Roster roster, string self) => roster.Terms.Kind switch
     {
         CircleKind.Direct => roster.PeerOf(self),
         CircleKind.Friends => FriendsPrefix + roster.Creator,
-        CircleKind.Archive => "",
+        CircleKind.Archive or CircleKind.Notices => "",
         _ => OfCircle(roster.Circle),
     };
 }

@@ -53,6 +53,21 @@ public static class MessageRules
         foreach (var alt in alts) RequireSize(alt, MaxAltBytes, "an alt text");
     }
 
+    /// <summary>Decodes and checks the event of an entry.</summary>
+    /// <param name="key">The did:key that has signed the entry.</param>
+    /// <exception cref="MalformedException">The message names the rule.</exception>
+    internal static MessageEvent Decode(ReadOnlySpan<byte> bytes, string sender, string key, bool isByAgent, string chainId)
+    {
+        Require(bytes.Length <= MaxEventBytes, "the message is too large");
+        var sent = CircleFields.Parse(MessageEvent.Parser, bytes);
+        Require(sent.Sender == sender, "the message names another sender");
+        Validate(sent, isByAgent);
+        Require(
+            sent.Vote is not { } cast || (cast.Vote.Key == key && Polls.Verify(cast.Target, sender, cast.Vote, chainId)),
+            "the vote is not signed by its sender's key");
+        return sent;
+    }
+
     /// <param name="isByAgent">Whether an AI's device has signed it.</param>
     /// <exception cref="MalformedException">The message names the rule.</exception>
     internal static void Validate(MessageEvent sent, bool isByAgent)
@@ -107,7 +122,7 @@ public static class MessageRules
             {
                 Id: "", Sender: "", Recipients.Count: 0, TimestampMs: 0, Reactions.Count: 0, ExpiresMs: 0,
                 EarlierTexts.Count: 0, IsDeleted: false, Conversation: "", IsByFormerKey: false,
-                IsPending: false, Sequence: 0,
+                IsPending: false, Sequence: 0, Delivery: null, Gap: GapState.Unspecified,
             },
             "a message may not state the fields that its readers derive");
         var content = message.Content ?? new MessageContent();

@@ -7,7 +7,7 @@ namespace Vivim.Devices.Events;
 /// <summary>Derives a message from its event and the later changes.</summary>
 internal static class MessageView
 {
-    public static SocialMessage Read(Sql sql, EventRow row)
+    public static SocialMessage Read(Sql sql, EventRow row, string self)
     {
         var record = row.Record;
         var message = new SocialMessage(row.Event.Message)
@@ -23,6 +23,8 @@ internal static class MessageView
             Sequence = record.Sequence,
         };
         message.Content ??= new MessageContent();
+        message.Gap = row.IsSystem ? GapTable.ReadState(sql, record.Id) : GapState.Unspecified;
+        message.Delivery = row.IsSystem || message.Sender != self ? null : ReadDelivery(sql, row);
         if (message.IsDeleted || message.Type == MessageType.System) return message;
 
         var reactions = new OrderedDictionary<string, string>(StringComparer.Ordinal);
@@ -52,5 +54,30 @@ internal static class MessageView
         message.Reactions.AddRange(reactions.Where(one => one.Value.Length > 0)
             .Select(one => new MessageReaction { Person = one.Key, Emoji = one.Value }));
         return message;
+    }
+
+    public static MessageDelivery ReadDelivery(Sql sql, EventRow row)
+    {
+        var record = row.Record;
+        var delivery = new MessageDelivery
+        {
+            Readers = Conversation.IsOfFriends(record.Conversation) ? 0 : (uint)Readers.Count(record),
+            DeliveredTo = { DeliveryTable.ListConfirmers(sql, record.Id).Where(one => Readers.Include(record, one) == true) },
+        };
+        if (delivery.Readers > 0 && delivery.DeliveredTo.Count >= delivery.Readers)
+        {
+            delivery.State = DeliveryState.Delivered;
+        }
+        else if (DeliveryTable.FindFailure(sql, record.Id) is { } failure)
+        {
+            delivery.State = DeliveryState.Failed;
+            delivery.Failure = failure;
+        }
+        else
+        {
+            delivery.State = row.Stage == EventStage.Outbox ? DeliveryState.Waiting : DeliveryState.Sent;
+        }
+
+        return delivery;
     }
 }

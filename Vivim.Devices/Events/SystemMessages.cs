@@ -6,7 +6,7 @@ using Vivim.Protocol.V1;
 
 namespace Vivim.Devices.Events;
 
-/// <summary>Tells a verified change of a roster as a message.</summary>
+/// <summary>The messages that a device makes itself: of a change of a roster or a key, and of a gap.</summary>
 internal static class SystemMessages
 {
     /// <param name="isByAgent">An AI's device has signed the entry.</param>
@@ -24,20 +24,36 @@ internal static class SystemMessages
             RosterAction.Remove => $"removed {names}",
             _ => $"made {names} {KebabCase.Of($"{change.Role}")}",
         };
-        var metadata = new Struct
-        {
-            Fields =
-            {
-                ["action"] = Value.ForString(change is null ? "create" : KebabCase.Of($"{change.Action}")),
-                ["persons"] = Value.ForList([.. persons.Select(Value.ForString)]),
-            },
-        };
-        var content = new MessageContent { Text = text, Ai = isByAgent ? "agent" : "" };
-        return new MessageEvent
-        {
-            Sender = entry.Body.Sender,
-            TimestampMs = (long)(sequence / 1_000),
-            Message = new SocialMessage { Type = MessageType.System, Content = content, Metadata = metadata },
-        }.ToByteString();
+        var described = Build(entry.Body.Sender, sequence, change is null ? "create" : KebabCase.Of($"{change.Action}"), text);
+        described.Message.Metadata.Fields["persons"] = Value.ForList([.. persons.Select(Value.ForString)]);
+        described.Message.Content.Ai = isByAgent ? "agent" : "";
+        return described.ToByteString();
     }
+
+    /// <summary>Builds the placeholder of an entry that the device cannot read. It expires with the entry.</summary>
+    public static MessageEvent DescribeGap(CircleEntry entry, ulong sequence, bool isPost)
+    {
+        var placeholder = Build(entry.Body.Sender, sequence, "gap", "sent something that this device cannot read");
+        placeholder.ExpiresMs = Math.Min(entry.Body.ExpiresMs, DateTimeOffset.MaxValue.ToUnixTimeMilliseconds());
+        placeholder.Message.IsPost = isPost;
+        return placeholder;
+    }
+
+    public static ByteString DescribeKeyChange(string person, ulong sequence) =>
+        Build(person, sequence, "change-key", "changed to a new key").ToByteString();
+
+    /// <summary>Derives an id from what a message tells of. No event begins with a zero byte, so none can take it.</summary>
+    public static string DeriveId(ReadOnlySpan<byte> subject) => Hash256.Of([0, .. subject]).ToString();
+
+    private static MessageEvent Build(string sender, ulong sequence, string action, string text) => new()
+    {
+        Sender = sender,
+        TimestampMs = (long)(sequence / 1_000),
+        Message = new SocialMessage
+        {
+            Type = MessageType.System,
+            Content = new MessageContent { Text = text },
+            Metadata = new Struct { Fields = { ["action"] = Value.ForString(action), ["persons"] = Value.ForList() } },
+        },
+    };
 }

@@ -4,7 +4,6 @@ using Vivim.Devices.Store;
 using Vivim.Devices.V1;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.Errors;
-using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Identities;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
@@ -18,17 +17,25 @@ internal readonly record struct KeyStanding(bool IsAgent, bool IsFormer);
 /// <summary>A person as the chain proves them now.</summary>
 /// <param name="Keys">The keys that may use messages.</param>
 /// <param name="LatestHeight">The node's own height, which may not be certified yet.</param>
+/// <param name="Unproven">The keys that the node shows only in blocks that are not certified yet.</param>
 internal sealed record PersonKeys(
-    ProvenIdentity Identity, IReadOnlyDictionary<PublicKey, KeyStanding> Keys, ulong LatestHeight);
+    ProvenIdentity Identity,
+    IReadOnlyDictionary<PublicKey, KeyStanding> Keys,
+    ulong LatestHeight,
+    IReadOnlySet<PublicKey> Unproven);
 
 /// <summary>
 /// Says which keys speak for a person, for the length of one operation. A key counts only with a proof against the
 /// genesis. To drop one, the node's word is enough, so a removal holds before its block is certified.
 /// </summary>
-internal sealed class ChainKeys(VivimClient client, GenesisFile genesis, DeviceStore store)
+internal sealed class ChainKeys(IDeviceChain chain, DeviceStore store, TimeProvider clock)
 {
     /// <summary>The most persons in one proof.</summary>
     public const int BatchSize = 50;
+
+    private const int MaxPolls = 20;
+
+    private static readonly TimeSpan PollPause = TimeSpan.FromMilliseconds(250);
 
     private readonly Dictionary<string, PersonKeys> persons = new(StringComparer.Ordinal);
     private readonly Dictionary<string, KnownKeys> known = new(StringComparer.Ordinal);
@@ -37,39 +44,71 @@ internal sealed class ChainKeys(VivimClient client, GenesisFile genesis, DeviceS
     /// <summary>A person who has been loaded.</summary>
     public PersonKeys this[string person] => persons[person];
 
-    /// <summary>Reads the persons anew.</summary>
+    /// <summary>Reads the persons anew, in order to encrypt to them. It waits briefly for the proof of a new key.</summary>
     public async Task LoadAsync(IEnumerable<string> names, CancellationToken cancellation)
     {
-        foreach (var batch in names.Select(Did.Parse).Chunk(BatchSize))
+        foreach (var batch in names.Chunk(BatchSize))
         {
-            var latest = await client.GetIdentitiesAsync(batch, cancellation);
-            var claimed = latest.Identities.Select(ListClaimedKeys).ToList();
-            var proven = await client.ProveIdentitiesAsync(batch, genesis, cancellation);
-            if (proven[0].Height < latest.Height && proven.Zip(claimed).Any(pair => !IsUpToDate(pair.First, pair.Second)))
+            await ReadAsync(batch, minHeight: 0, cancellation);
+            // A device that is left out asks for the message later.
+            for (var poll = 0; poll < MaxPolls && batch.Any(name => persons[name].Unproven.Count > 0); poll++)
             {
-                client.RequireHeight(latest.Height);
-                proven = await client.ProveIdentitiesAsync(batch, genesis, cancellation);
-            }
-
-            foreach (var (i, identity) in proven.Index())
-            {
-                var keys = Remember(identity).Where(key => claimed.ElementAtOrDefault(i)?.Contains(key.Key) == true);
-                persons[identity.Did.ToString()] = new PersonKeys(identity, keys.ToDictionary(), latest.Height);
+                await Task.Delay(PollPause, clock, cancellation);
+                await ReadAsync(batch, minHeight: 0, cancellation);
             }
         }
     }
 
-    /// <summary>Reads the persons that this operation has not read yet.</summary>
-    public Task LoadMissingAsync(IEnumerable<string> names, CancellationToken cancellation) =>
-        LoadAsync([.. names.Distinct().Where(name => !persons.ContainsKey(name))], cancellation);
+    /// <summary>Reads the device's person, and waits only if its own key has no proof yet.</summary>
+    public async Task LoadSelfAsync(string self, PublicKey key, CancellationToken cancellation)
+    {
+        await ReadAsync([self], minHeight: 0, cancellation);
+        if (persons[self].Unproven.Contains(key)) await ReadAsync([self], persons[self].LatestHeight, cancellation);
+    }
+
+    /// <summary>Reads the persons that this operation has not read yet. It waits for no block.</summary>
+    public async Task LoadMissingAsync(IEnumerable<string> names, CancellationToken cancellation)
+    {
+        foreach (var batch in names.Distinct().Where(name => !persons.ContainsKey(name)).ToList().Chunk(BatchSize))
+        {
+            await ReadAsync(batch, minHeight: 0, cancellation);
+        }
+    }
+
+    /// <summary>Lists the loaded persons who have had another key, and whose signing key is not yet announced.</summary>
+    public List<string> ListUnannounced() =>
+    [
+        .. from loaded in persons
+           let record = ReadKnown(loaded.Key)
+           where loaded.Value.Identity.Identity is { } identity
+               && !record.Announced.Span.SequenceEqual(identity.SigningKey.Bytes)
+               && record.Keys.Any(seen => !loaded.Value.Keys.ContainsKey(new PublicKey(seen.Key.Span)))
+           select loaded.Key,
+    ];
+
+    /// <summary>Notes that the conversations show a loaded person's signing key.</summary>
+    public void MarkAnnounced(string person)
+    {
+        known[person].Announced = ByteString.CopyFrom(persons[person].Identity.Identity!.SigningKey.Bytes);
+        store.StageRecord(person, known[person]);
+    }
 
     /// <summary>Returns null if the entry's key has never been allowed to send for its sender.</summary>
-    /// <exception cref="VivimException">NODE_BEHIND: the node cannot know yet.</exception>
+    /// <exception cref="VivimException">NODE_BEHIND or NOT_YET_CERTIFIED: the node cannot show that yet.</exception>
     public async Task<KeyStanding?> VerifyAsync(CircleEntry entry, CancellationToken cancellation)
     {
         var person = entry.Body.Sender;
-        if (!persons.TryGetValue(person, out var loaded) || IsTooOld(loaded)) await LoadAsync([person], cancellation);
+        if (!persons.TryGetValue(person, out var loaded) || IsTooOld(loaded) || loaded.Unproven.Contains(entry.Key))
+        {
+            await LoadAsync([person], cancellation);
+        }
+
         if (persons[person].Keys.TryGetValue(entry.Key, out var standing)) return standing;
+        if (persons[person].Unproven.Contains(entry.Key))
+        {
+            throw new VivimException(ErrorReason.NotYetCertified.Name, $"a new key of {person} has no proof yet");
+        }
+
         if (FindKnown(person, entry.Key) is { } seen) return new KeyStanding(seen.IsAgent, IsFormer: true);
         if (IsTooOld(persons[person]))
         {
@@ -77,7 +116,7 @@ internal sealed class ChainKeys(VivimClient client, GenesisFile genesis, DeviceS
         }
 
         if (disproven.Contains((person, entry.Key))) return null;
-        if (await FormerKeys.ProveAsync(client, genesis, entry.Sender, entry.Key, cancellation) is not { } former)
+        if (await chain.ProveFormerKeyAsync(entry.Sender, entry.Key, cancellation) is not { } former)
         {
             disproven.Add((person, entry.Key));
             return null;
@@ -111,8 +150,18 @@ internal sealed class ChainKeys(VivimClient client, GenesisFile genesis, DeviceS
         return keys;
     }
 
-    private static bool IsUpToDate(ProvenIdentity identity, HashSet<PublicKey> claimed) =>
-        claimed.IsSubsetOf(ListProvenKeys(identity).Keys);
+    private async Task ReadAsync(string[] names, ulong minHeight, CancellationToken cancellation)
+    {
+        var batch = Array.ConvertAll(names, Did.Parse);
+        var latest = await chain.GetIdentitiesAsync(batch, cancellation);
+        foreach (var (i, identity) in (await chain.ProveIdentitiesAsync(batch, minHeight, cancellation)).Index())
+        {
+            var claimed = latest.Identities.ElementAtOrDefault(i) is { } listed ? ListClaimedKeys(listed) : [];
+            var keys = Remember(identity).Where(key => claimed.Contains(key.Key)).ToDictionary();
+            var unproven = identity.Height < latest.Height ? claimed.Except(ListProvenKeys(identity).Keys) : [];
+            persons[names[i]] = new PersonKeys(identity, keys, latest.Height, unproven.ToHashSet());
+        }
+    }
 
     /// <summary>Notes the proven keys, and leaves out those that a later proof has shown to be revoked.</summary>
     private Dictionary<PublicKey, KeyStanding> Remember(ProvenIdentity identity)
@@ -130,6 +179,8 @@ internal sealed class ChainKeys(VivimClient client, GenesisFile genesis, DeviceS
             else if (seen.RevokedHeight == 0) seen.RevokedHeight = identity.Height;
         }
 
+        // A new key cannot open the earlier requests.
+        if (record.Keys.Count > before.Keys.Count) store.Stage(sql => GapTable.MakeDue(sql, person));
         if (!record.Equals(before)) store.StageRecord(person, record);
         return keys;
     }

@@ -14,8 +14,6 @@ internal static class Friends
     public static async Task<List<string>> ProveAsync(
         VivimClient client, GenesisFile genesis, Did person, CancellationToken cancellation)
     {
-        // A friendship of the last block must count, and so must its end.
-        client.RequireHeight((await client.AwaitCertifiedAsync(cancellation)).CertifiedHeight);
         HashSet<Did> listed = [];
         var token = "";
         do

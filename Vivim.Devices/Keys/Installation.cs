@@ -21,6 +21,9 @@ internal sealed class Installation
     /// <summary>How long a replaced package still opens welcomes, which another operator may deliver late.</summary>
     private static readonly TimeSpan KeepReplaced = TimeSpan.FromDays(30);
 
+    /// <summary>An operator keeps the packages of the installations that show that they are in use.</summary>
+    private static readonly TimeSpan RepublishAfter = TimeSpan.FromHours(1);
+
     private readonly DeviceStore store;
     private readonly Did person;
     private readonly SigningKey key;
@@ -110,6 +113,27 @@ internal sealed class Installation
         state.PublishedAt = home;
         Stage();
         store.Commit();
+    }
+
+    /// <summary>Publishes the package again, once for each opening of the store and then hourly.</summary>
+    public async Task ShowUseAsync(
+        IMessagingClient service, string home, ByteString opening, CancellationToken cancellation)
+    {
+        var isDue = state.PublishedBy != opening || Math.Abs(NowMs - state.PublishedMs) > RepublishAfter.TotalMilliseconds;
+        try
+        {
+            await PublishAsync(service, home, isForced: isDue, cancellation);
+        }
+        catch (VivimException e) when (state.PublishedAt == home && e.Reason != VivimException.Unreachable)
+        {
+            // An operator that cannot write has the package already, and may still serve reads.
+            return;
+        }
+
+        if (!isDue) return;
+        state.PublishedBy = opening;
+        state.PublishedMs = NowMs;
+        Stage();
     }
 
     /// <summary>Erases old packages. Call it only after all logs are read.</summary>

@@ -17,8 +17,10 @@ internal sealed class DeviceStore : IDisposable
         CREATE TABLE circle (id TEXT PRIMARY KEY, conversation TEXT NOT NULL, status INTEGER NOT NULL, state BLOB NOT NULL);
         """;
 
-    private static readonly Schema Schema =
-        new(new Migration(1, Tables + EventTable.Schema), new Migration(2, TranslationTable.Schema));
+    private static readonly Schema Schema = new(
+        new Migration(1, Tables + EventTable.Schema),
+        new Migration(2, TranslationTable.Schema),
+        new Migration(3, GapTable.Schema + DeliveryTable.Schema + RequestTable.Schema));
 
     private readonly List<Action<Sql>> staged = [];
     private readonly DeviceFile database;

@@ -19,6 +19,11 @@ internal enum EventStage
 internal sealed record EventRow(ReceivedEvent Record, EventStage Stage)
 {
     public MessageEvent Event { get; } = MessageEvent.Parser.ParseFrom(Record.Event);
+
+    public EntrySlot Slot => new(Record.Conversation, Event.Sender, Record.Sequence);
+
+    /// <summary>Whether this device has made it, so that no entry carries it.</summary>
+    public bool IsSystem => Event.Message?.Type == MessageType.System;
 }
 
 /// <summary>
@@ -40,8 +45,10 @@ internal static class EventTable
         CREATE TABLE change (message TEXT PRIMARY KEY, number INTEGER NOT NULL UNIQUE);
         """;
 
+    /// <summary>The condition that leaves out requests and hidden conversations.</summary>
+    internal const string IsAccepted = "conversation NOT IN (SELECT conversation FROM circle WHERE status > 1)";
+
     private const string Select = "SELECT record, stage FROM event WHERE";
-    private const string IsAccepted = "conversation NOT IN (SELECT conversation FROM circle WHERE status > 1)";
     private const string IsOwnChange = "target = @p0 AND conversation = @p1 AND sender = @p2 AND action = @p3";
     private const int Message = (int)MessageEvent.ActionOneofCase.Message;
     private const int Edit = (int)MessageEvent.ActionOneofCase.Edit;
@@ -57,7 +64,15 @@ internal static class EventTable
     /// </summary>
     public static void Add(Sql sql, EventRow row)
     {
+        if (row is { IsSystem: false, Stage: not EventStage.Outbox }) GapTable.Close(sql, row.Slot);
         var known = Find(sql, row.Record.Id);
+        // Only the writer of a post knows its readers, and passes them on through the archive.
+        if (known is { Record.HasReaders: false } && row.Record.HasReaders && known.Slot == row.Slot)
+        {
+            known.Record.Readers = row.Record.Readers;
+            Write(sql, known);
+        }
+
         if (known is not null && (known.Stage >= row.Stage || known.Record.Conversation != row.Record.Conversation))
         {
             return;
@@ -88,13 +103,20 @@ internal static class EventTable
 
     public static EventRow? Find(Sql sql, string id) => sql.Query($"{Select} id = @p0", ReadRow, id).SingleOrDefault();
 
-    public static bool Contains(Sql sql, string conversation, ulong sequence) =>
-        sql.Query($"{Select} conversation = @p0 AND sequence = @p1", _ => true, conversation, (long)sequence).Count > 0;
+    /// <summary>Finds the event that an entry has carried.</summary>
+    public static EventRow? Find(Sql sql, EntrySlot slot) =>
+        sql.Query($"{Select} {EntrySlot.Condition} AND stage > 0", ReadRow, slot.ToValues()).Find(row => !row.IsSystem);
+
+    /// <summary>Whether a conversation has an event before a sequence.</summary>
+    public static bool HasEarlier(Sql sql, string conversation, ulong sequence) => sql.Query(
+        $"{Select} conversation = @p0 AND sequence < @p1 LIMIT 1", _ => true, conversation, (long)sequence).Count > 0;
 
     public static void Remove(Sql sql, string id)
     {
         sql.Execute("DELETE FROM event WHERE id = @p0 OR target = @p0", id);
         TranslationTable.Remove(sql, id);
+        DeliveryTable.Remove(sql, id);
+        GapTable.Remove(sql, id);
     }
 
     public static void MarkArchived(Sql sql, IEnumerable<string> ids) =>
@@ -124,8 +146,9 @@ internal static class EventTable
         message.Id,
         message.Conversation);
 
-    public static List<EventRow> ListOutbox(Sql sql) =>
-        sql.Query($"{Select} stage < 2 AND stage = 0 ORDER BY sequence", ReadRow);
+    /// <summary>Lists the events that are still to be sent.</summary>
+    public static List<EventRow> ListOutbox(Sql sql) => sql.Query(
+        $"{Select} stage < 2 AND stage = 0 AND id NOT IN (SELECT message FROM failure) ORDER BY sequence", ReadRow);
 
     /// <summary>Events that expire stay out of the archive, and so do strangers' requests.</summary>
     /// <param name="skipped">Senders whose events stay out for now.</param>
@@ -139,10 +162,16 @@ internal static class EventTable
     public static List<EventRow> ListExpired(Sql sql, long nowMs) =>
         sql.Query($"{Select} expires_ms > 0 AND expires_ms <= @p0", ReadRow, nowMs);
 
-    /// <summary>Leaves a marker in the message's place.</summary>
+    /// <summary>Leaves a marker in the place of the message and of each edit, so that their entries count as no gaps.</summary>
     private static void Erase(Sql sql, object[] owner)
     {
-        sql.Execute($"DELETE FROM event WHERE {IsOwnChange}", [.. owner, Edit]);
+        foreach (var row in sql.Query($"{Select} {IsOwnChange}", ReadRow, [.. owner, Edit]))
+        {
+            row.Event.Edit.Text = "";
+            row.Event.Salt = ByteString.Empty;
+            WriteErased(sql, row);
+        }
+
         foreach (var row in sql.Query($"{Select} {IsOwnChange}", ReadRow, [.. owner, Message]))
         {
             var message = row.Event.Message;
@@ -156,10 +185,12 @@ internal static class EventTable
                 IsPost = message.IsPost,
                 IsDeleted = true,
             };
-            Write(
-                sql, new EventRow(new ReceivedEvent(row.Record) { Event = row.Event.ToByteString() }, EventStage.Archived));
+            WriteErased(sql, row);
         }
     }
+
+    private static void WriteErased(Sql sql, EventRow row) =>
+        Write(sql, new EventRow(new ReceivedEvent(row.Record) { Event = row.Event.ToByteString() }, EventStage.Archived));
 
     private static void Write(Sql sql, EventRow row) => sql.ExecuteEach(
         "INSERT OR REPLACE INTO event VALUES (@p0, @p1, @p2, @p3, @p4, @p5, @p6, @p7, @p8, @p9)",

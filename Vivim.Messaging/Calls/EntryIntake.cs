@@ -1,5 +1,4 @@
 using System.Diagnostics.Metrics;
-using Vivim.Chain.Queries;
 using Vivim.Messaging.Entities;
 using Vivim.Messaging.Operators;
 using Vivim.Messaging.V1;
@@ -15,16 +14,20 @@ using Vivim.Social.Feeds;
 namespace Vivim.Messaging.Calls;
 
 /// <summary>What one person, and what one other operator, may store here in a day.</summary>
-internal sealed record Quotas(Usage OfPerson, Usage OfOperator);
+/// <param name="OfNotices">One person's notices, which must not use up the quota of their messages.</param>
+internal sealed record Quotas(Usage OfPerson, Usage OfOperator, Usage OfNotices);
 
 /// <summary>Checks and charges each entry before its circle sees it. Thread-safe.</summary>
 internal sealed class EntryIntake(
-    IChain chain, EntityRegions entities, IBlockList blocks, Quotas quotas, TimeProvider clock)
+    IChainState chain, EntityRegions entities, IBlockList blocks, Quotas quotas, TimeProvider clock)
 {
     /// <summary>
     /// Anybody can make operators, so all strangers share one quota, which is this part of one operator's.
     /// </summary>
     private const int StrangersShare = 16;
+
+    /// <summary>Ends the name under which a person's or an operator's notices are charged.</summary>
+    private const string NoticesSuffix = "#notices";
 
     /// <summary>Retention goes by the sequence, so a later one could keep an entry for ever.</summary>
     private static readonly TimeSpan MaxClockSkew = TimeSpan.FromDays(1);
@@ -36,8 +39,10 @@ internal sealed class EntryIntake(
 
     public required Counter<long> Stored { get; init; }
 
+    public required Counter<long> StoredNotices { get; init; }
+
     /// <inheritdoc cref="CircleEntry.Verify"/>
-    public CircleEntry Verify(SignedEntry? entry) => CircleEntry.Verify(entry, chain.Genesis.ChainId);
+    public CircleEntry Verify(SignedEntry? entry) => CircleEntry.Verify(entry, chain.ChainId);
 
     /// <summary>Builds the command that charges a person with one entry.</summary>
     public MailboxCommand Charge(Did person, int size) =>
@@ -64,13 +69,19 @@ internal sealed class EntryIntake(
 
         var charge = Charge(entry.Sender, size);
         charge.Charge.Requests = CountRequests(body);
+        if (IsOfNotices(entry))
+        {
+            charge.Owner += NoticesSuffix;
+            charge.Quota = quotas.OfNotices;
+        }
+
         // An archive has a limit of its own, and grows with what others send.
         var answer = body.Circle == CircleId.Derive(new CircleTerms { Kind = CircleKind.Archive, Home = home }, body.Sender)
             ? await entities.Send(command, cancellation)
             : await ChargeAndSend(charge, command, cancellation);
         if (answer.IsRepeat) return answer.Sequence;
 
-        Stored.Add(1);
+        (IsOfNotices(entry) ? StoredNotices : Stored).Add(1);
         if (recipient is not null && !body.PayloadHash.IsEmpty) await AcceptRecipient(body, cancellation);
         return answer.Sequence;
     }
@@ -91,7 +102,7 @@ internal sealed class EntryIntake(
         // This node may simply be behind the home's chain.
         if ((await Routes.Find([push.Person], cancellation))[push.Person] != self)
         {
-            await chain.Blocks.Require(push.Height, cancellation);
+            await chain.Require(push.Height, cancellation);
             if ((await Routes.Find([push.Person], cancellation))[push.Person] != self)
             {
                 throw ErrorReason.CircleForbidden.Because($"{person} has no mailbox here");
@@ -102,6 +113,7 @@ internal sealed class EntryIntake(
         Disk?.RequireRoom(size);
         var charge = ChargeOperator(push.Proof.Home, isStranger, size);
         charge.Charge.Requests = entries.Count(entry => entry.Body.Create is not null);
+        if (entries.Count > 0 && entries.TrueForAll(IsOfNotices)) charge.Owner += NoticesSuffix;
         var command = new CircleCommand { Circle = push.Circle, Home = push.Proof.Home, Replicate = push.Slice };
         foreach (var entry in entries.Where(entry => entry.Body.Packet is not null).DistinctBy(entry => entry.Sender))
         {
@@ -113,6 +125,9 @@ internal sealed class EntryIntake(
 
         return (await ChargeAndSend(charge, command, cancellation)).Sequence;
     }
+
+    private static bool IsOfNotices(CircleEntry entry) =>
+        entry.Body is { Notice: not null } or { Create.Kind: CircleKind.Notices };
 
     private static Did? FindRecipient(EntryBody body) =>
         Did.TryParse(body.Packet?.Recipient, out var recipient) ? recipient : null;
@@ -177,7 +192,7 @@ internal sealed class EntryIntake(
     {
         var keys = grant.Persons.Select(Did.Parse).Where(person => person != sender)
             .Select(person => SocialKey.Friendship(sender, person));
-        var friendships = (await chain.State.Get(origin, [.. keys], cancellation)).Value;
+        var friendships = await chain.Read(origin, keys, cancellation);
         if (friendships.TrueForAll(value => value is not null && FriendshipRecord.FromBytes(value).IsAccepted)) return;
         throw ErrorReason.CircleForbidden.Because("a key goes only to friends, and a friendship has ended: try again");
     }
@@ -208,8 +223,9 @@ internal sealed class EntryIntake(
 
     private async Task RequireKey(CircleEntry entry, string origin, CancellationToken cancellation)
     {
-        if (entry.Body.Height > chain.State.Height) await chain.Blocks.Require(entry.Body.Height, cancellation);
-        var (identity, height, _) = await chain.Identities.Find(origin, entry.Sender, prove: false, cancellation);
+        if (entry.Body.Height > chain.Height) await chain.Require(entry.Body.Height, cancellation);
+        var (identities, height) = await chain.FindIdentities(origin, [entry.Sender], cancellation);
+        var identity = identities[0];
         if (identity.Record?.SigningKey == entry.Key) return;
         if (identity.Devices.Any(device => device.Key == entry.Key && device.UsesMessages && device.IsValidAt(height + 1)))
         {

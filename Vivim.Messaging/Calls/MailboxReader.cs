@@ -1,6 +1,5 @@
 using Google.Protobuf;
 using Vivim.Actors.Stores;
-using Vivim.Chain.Queries;
 using Vivim.Messaging.Tables;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.Errors;
@@ -14,15 +13,17 @@ namespace Vivim.Messaging.Calls;
 /// <summary>
 /// Reads the tables for one person, and leaves out what that person may not or will not see. Thread-safe.
 /// </summary>
-internal sealed class MailboxReader(TableStore store, IChain chain, IBlockList blocks, TimeProvider clock)
+internal sealed class MailboxReader(TableStore store, IChainState chain, IBlockList blocks, TimeProvider clock)
 {
     private const int MailboxPageSize = 500;
     private const int PublicPageSize = 50;
 
-    public async Task<GetMailboxResponse> ListMailbox(Reader reader, string after, CancellationToken cancellation)
+    public async Task<GetMailboxResponse> ListMailbox(
+        Reader reader, GetMailboxRequest request, CancellationToken cancellation)
     {
         var person = reader.Person.ToString();
-        var circles = await store.Read(sql => MemberTable.List(sql, person, after, MailboxPageSize), cancellation);
+        var circles = await store.Read(
+            sql => MemberTable.List(sql, person, request.PageToken, request.WithNotices, MailboxPageSize), cancellation);
         var response = new GetMailboxResponse
         {
             NextPageToken = circles.Count == MailboxPageSize ? circles[^1].Circle : "",
@@ -43,8 +44,9 @@ internal sealed class MailboxReader(TableStore store, IChain chain, IBlockList b
     }
 
     public async Task<ReadEntriesResponse> ReadEntries(
-        Reader reader, string circle, ulong after, CancellationToken cancellation)
+        Reader reader, ReadEntriesRequest request, CancellationToken cancellation)
     {
+        var circle = request.Circle;
         var person = reader.Person.ToString();
         var membership = await store.Read(sql => MemberTable.Find(sql, person, circle), cancellation);
         if (membership is null || !await MayRead(reader, membership, cancellation))
@@ -52,8 +54,16 @@ internal sealed class MailboxReader(TableStore store, IChain chain, IBlockList b
             throw ErrorReason.CircleUnknown.Because($"you are in no circle {circle}");
         }
 
-        var since = membership.Member.Since > 0 ? membership.Member.Since : long.MaxValue;
-        var page = await store.Read(sql => EntryTable.Read(sql, circle, after, membership.Head, since), cancellation);
+        List<MemberRow> former = membership.Kind.IsNamed()
+            ? await store.Read(sql => MemberTable.ListFormer(sql, person, circle), cancellation)
+            : [];
+        var stays = former.Append(membership.Member)
+            .Where(stay => stay.Since > 0 && (stay.Until == 0 || stay.Until > request.After))
+            .Select(stay => request.SinceInvitation && stay.Invited > 0 ? stay with { Since = stay.Invited } : stay)
+            .ToList();
+        var since = stays.Count > 0 ? stays.Min(stay => stay.Since) : long.MaxValue;
+        var page = await store.Read(
+            sql => EntryTable.Read(sql, circle, request.After, membership.Head, since), cancellation);
         var hasOthers = page.Rows.Exists(row => row.Sender != person);
         var blocked = hasOthers ? await blocks.ListBlocked(reader.Person, cancellation) : new HashSet<string>();
         var nowMs = clock.GetUtcNow().ToUnixTimeMilliseconds();
@@ -66,10 +76,12 @@ internal sealed class MailboxReader(TableStore store, IChain chain, IBlockList b
         foreach (var row in page.Rows)
         {
             if (row.Audience.Length > 0 && !row.Audience.Contains(person, StringComparison.Ordinal)) continue;
+            if (row.Class != EntryClass.Roster && !stays.Exists(stay => stay.Covers(row.Sequence))) continue;
             // The commit of a blocked sender still comes, or the reader would drop out of the group.
             var isWithheld = row.Sender != person && (row.IsWithheld || blocked.Contains(row.Sender));
+            var isPruned = !isWithheld && row.Entry.Payload.IsEmpty && CircleEntry.Decode(row.Entry).LacksPayload;
             if (isWithheld || (row.ExpiresMs > 0 && row.ExpiresMs <= nowMs)) row.Entry.Payload = ByteString.Empty;
-            response.Entries.Add(new LoggedEntry { Sequence = row.Sequence, Entry = row.Entry });
+            response.Entries.Add(new LoggedEntry { Sequence = row.Sequence, Entry = row.Entry, IsPruned = isPruned });
         }
 
         return response;
@@ -117,6 +129,7 @@ internal sealed class MailboxReader(TableStore store, IChain chain, IBlockList b
         return circle.Kind switch
         {
             CircleKind.Friends => tie == Tie.Friend ? MailboxStatus.Active : MailboxStatus.Hidden,
+            CircleKind.Notices => MailboxStatus.Active,
             CircleKind.Direct when circle.IsAccepted is { } isAccepted =>
                 isAccepted ? MailboxStatus.Active : MailboxStatus.Hidden,
             CircleKind.Direct => tie == Tie.None ? MailboxStatus.Request : MailboxStatus.Active,
@@ -133,7 +146,7 @@ internal sealed class MailboxReader(TableStore store, IChain chain, IBlockList b
     {
         var keys = circles.Select(circle => Did.Parse(circle.Member.Other))
             .SelectMany(other => new[] { SocialKey.Friendship(reader.Person, other), StateKey.Edge(reader.Person, other) });
-        var values = (await chain.State.Get(reader.Origin, [.. keys], cancellation)).Value;
+        var values = await chain.Read(reader.Origin, keys, cancellation);
         return [.. values.Chunk(2).Select(pair => ToTie(pair[0], pair[1]))];
 
         static Tie ToTie(byte[]? friendship, byte[]? edge)

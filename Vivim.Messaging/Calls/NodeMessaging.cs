@@ -56,6 +56,9 @@ public sealed class NodeMessaging : IMessaging
     /// <summary>The STUN and TURN servers for calls.</summary>
     public required IceSettings Ice { get; init; }
 
+    /// <summary>How long the operator keeps an entry without its payload.</summary>
+    public required TimeSpan KeepHeaders { get; init; }
+
     /// <summary>Lists the servers for a call, with a new TURN credential for the person.</summary>
     public GetIceServersResponse GetIceServers(Did person)
     {
@@ -93,7 +96,10 @@ public sealed class NodeMessaging : IMessaging
     public async Task<GetMailboxResponse> GetMailbox(
         Reader reader, GetMailboxRequest request, CancellationToken cancellation)
     {
-        var response = await mailboxes.ListMailbox(reader, ValidatePageToken(request.PageToken), cancellation);
+        ValidatePageToken(request.PageToken);
+        var response = await mailboxes.ListMailbox(reader, request, cancellation);
+        response.HasNotices = request.WithNotices;
+        response.KeepHeadersMs = (long)KeepHeaders.TotalMilliseconds;
         response.Home = await home.GetName(cancellation);
         response.HasPeers = operators.IsEnabled;
         response.Options = Options;
@@ -170,8 +176,11 @@ public sealed class NodeMessaging : IMessaging
 
     /// <summary>Reads one page of a log.</summary>
     public Task<ReadEntriesResponse> ReadEntries(
-        Reader reader, ReadEntriesRequest request, CancellationToken cancellation) =>
-        mailboxes.ReadEntries(reader, ValidateId(request.Circle), request.After, cancellation);
+        Reader reader, ReadEntriesRequest request, CancellationToken cancellation)
+    {
+        ValidateId(request.Circle);
+        return mailboxes.ReadEntries(reader, request, cancellation);
+    }
 
     /// <summary>Finds a public circle here or at a connected operator.</summary>
     public async Task<PublicCircle> GetPublicCircle(GetPublicCircleRequest request, CancellationToken cancellation) =>

@@ -36,6 +36,7 @@ internal sealed class PeerServer(
         {
             { Identify: not null } => new PeerAnswer { Home = await links.ProveSelf(Stopping) },
             { Push: { } push } => new PeerAnswer { Sequence = await Replicate(from, push) },
+            { PushNotices: { } push } => new PeerAnswer { Sequence = await Replicate(from, push) },
             { Append: { } append } => new PeerAnswer { Sequence = await Append(from, append) },
             { KeyPackages: { } asked } => new PeerAnswer { KeyPackages = await ListKeyPackages(asked) },
             { PublicCircle: { } asked } => new PeerAnswer { PublicCircle = await GetPublicCircle(asked.Circle) },

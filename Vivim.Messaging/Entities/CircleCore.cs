@@ -114,7 +114,17 @@ internal sealed class CircleCore(
     {
         var changes = BeginCommit();
         var body = entry.Body;
-        var kept = next.Terms.Kind == CircleKind.Archive ? EntryClass.Archive : EntryClass.Packet;
+        var kept = next.Terms.Kind switch
+        {
+            CircleKind.Archive => EntryClass.Archive,
+            CircleKind.Notices => EntryClass.Notice,
+            _ => EntryClass.Packet,
+        };
+        if (body.Notice is { Replaces: > 0 } notice && notice.Replaces < sequence)
+        {
+            changes.Replaced.Add((notice.Replaces, body.Sender));
+        }
+
         changes.Entries.Add(new EntryRow(
             sequence,
             body.Sender,
@@ -147,8 +157,9 @@ internal sealed class CircleCore(
         {
             var hasJoined = member.Role >= CircleRole.Member;
             if (before.Remove(member.Person, out var role) && hasJoined == (role >= CircleRole.Member)) continue;
-            var other = next.Terms.Kind == CircleKind.Direct ? next.PeerOf(member.Person) : sender;
-            yield return (MemberEffect.Replace, new MemberRow(member.Person, other, hasJoined ? sequence : 0, 0));
+            var other = next.Terms.Kind.IsPair() ? next.PeerOf(member.Person) : sender;
+            var row = new MemberRow(member.Person, other, hasJoined ? sequence : 0, 0) { Invited = hasJoined ? 0 : sequence };
+            yield return (role == CircleRole.Invited ? MemberEffect.Join : MemberEffect.Replace, row);
         }
 
         foreach (var person in before.Keys) yield return (MemberEffect.End, new MemberRow(person, sender, 0, sequence));

@@ -16,7 +16,8 @@ internal sealed record EntityContext(TableStore Store, ChangeSignals Signals, lo
 }
 
 /// <summary>Starts the shard regions of circles and mailboxes, and sends them commands. Thread-safe.</summary>
-internal sealed class EntityRegions(ActorSystem system)
+/// <param name="findRegion">Returns the actor that routes a region's commands to its entities.</param>
+internal sealed class EntityRegions(Func<string, IActorRef> findRegion)
 {
     private const int Shards = 16;
 
@@ -37,7 +38,7 @@ internal sealed class EntityRegions(ActorSystem system)
             owner => EntityProps.Create(() => new MailboxActor(owner, context)),
             settings,
             HashCodeMessageExtractor.Create(Shards, message => (message as MailboxCommand)?.Owner));
-        return new EntityRegions(system);
+        return new EntityRegions(region => ShardRegions.WhileRunning(system, region));
     }
 
     /// <summary>Returns the answer once the outcome is durable.</summary>
@@ -53,8 +54,7 @@ internal sealed class EntityRegions(ActorSystem system)
     {
         try
         {
-            var answer = await ShardRegions.WhileRunning(system, region)
-                .Ask<EntityAnswer>(command, AnswerTimeout, cancellation);
+            var answer = await findRegion(region).Ask<EntityAnswer>(command, AnswerTimeout, cancellation);
             return answer.Refusal is { } refusal ? throw refusal.ToException() : answer;
         }
         catch (AskTimeoutException)

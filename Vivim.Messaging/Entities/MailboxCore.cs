@@ -20,6 +20,9 @@ internal sealed class MailboxCore(string owner, MailboxRow row, IEnumerable<Cont
 
     private const int UnsavedBytes = 1 << 20;
 
+    /// <summary>An installation that has not published for this long is no longer in use.</summary>
+    private const long IdleMs = 30 * DayMs;
+
     private readonly MailboxRecord record = row.Record;
     private readonly Dictionary<string, bool> contacts = contacts.ToDictionary(one => one.Person, one => one.IsAccepted);
     private readonly List<Contact> changedContacts = [];
@@ -38,7 +41,7 @@ internal sealed class MailboxCore(string owner, MailboxRow row, IEnumerable<Cont
         if (command.Charge is { } charge) Charge(charge, command.Quota, nowMs / DayMs);
         if (command.Refund is { } refund) Refund(refund);
         if (command.Contact is { } contact) Decide(contact);
-        if (command.Publish is { } package) Publish(package);
+        if (command.Publish is { } package) Publish(package, nowMs);
     }
 
     /// <summary>Returns the changes that must be durable before the answers leave, or null.</summary>
@@ -98,12 +101,30 @@ internal sealed class MailboxCore(string owner, MailboxRow row, IEnumerable<Cont
         isChanged = true;
     }
 
-    private void Publish(StoredKeyPackage package)
+    /// <summary>
+    /// Makes room by dropping an idle installation, or else the one that has been used for the shortest time. So
+    /// short-lived ones, such as a script's, replace each other and not a device in use.
+    /// </summary>
+    private void Publish(StoredKeyPackage package, long nowMs)
     {
-        var others = record.KeyPackages.Where(one => one.Installation != package.Installation).Take(MaxKeyPackages - 1)
-            .ToList();
-        record.KeyPackages.Clear();
-        record.KeyPackages.AddRange([package, .. others]);
+        var packages = record.KeyPackages;
+        foreach (var undated in packages.Where(one => one.LastMs == 0))
+        {
+            undated.FirstMs = nowMs;
+            undated.LastMs = nowMs;
+        }
+
+        var known = packages.FirstOrDefault(one => one.Installation == package.Installation);
+        if (known is not null)
+        {
+            packages.Remove(known);
+        }
+        else if (packages.Count >= MaxKeyPackages)
+        {
+            packages.Remove(packages.Reverse().MinBy(one => nowMs - one.LastMs > IdleMs ? -1 : one.LastMs - one.FirstMs)!);
+        }
+
+        packages.Insert(0, new StoredKeyPackage(package) { FirstMs = known?.FirstMs ?? nowMs, LastMs = nowMs });
         isChanged = true;
     }
 }

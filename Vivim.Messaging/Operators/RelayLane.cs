@@ -23,6 +23,9 @@ internal sealed class RelayLane(string self, string @operator, TableStore store,
     private Task<bool> pushing = Task.FromResult(true);
     private bool needsScan = true;
 
+    /// <summary>The operator runs a release without notices. Each scan asks it again.</summary>
+    private volatile bool refusesNotices;
+
     public required Routes Routes { get; init; }
 
     public void Add(Delivery delivery) => due[delivery.Circle] = delivery;
@@ -76,6 +79,7 @@ internal sealed class RelayLane(string self, string @operator, TableStore store,
 
     private async Task PushAllDue(CancellationToken cancellation)
     {
+        refusesNotices = false;
         var after = "";
         while (await store.Read(ListPage, cancellation) is [.., var last] page)
         {
@@ -91,6 +95,8 @@ internal sealed class RelayLane(string self, string @operator, TableStore store,
 
     private async ValueTask Push(Delivery delivery, CancellationToken cancellation)
     {
+        var isOfNotices = delivery.Kind == CircleKind.Notices;
+        if (isOfNotices && refusesNotices) return;
         var proof = await links.ProveSelf(cancellation);
         for (var sent = 0; sent < MaxSlices; sent++)
         {
@@ -103,9 +109,11 @@ internal sealed class RelayLane(string self, string @operator, TableStore store,
                 Slice = slice,
                 Height = Routes.Height,
             };
-            var answer = await links.AskDirectly(@operator, new PeerRequest { Push = push }, PushTimeout, cancellation);
+            var request = isOfNotices ? new PeerRequest { PushNotices = push } : new PeerRequest { Push = push };
+            var answer = await links.AskDirectly(@operator, request, PushTimeout, cancellation);
             // A lasting refusal, such as a quota, concerns this circle alone, and waits for the next scan.
             var reason = ErrorReason.All.GetValueOrDefault(answer?.Refusal?.Reason ?? "");
+            if (isOfNotices && reason == ErrorReason.MethodUnknown) refusesNotices = true;
             if (answer?.Refusal is not null && reason is not { IsTemporary: true }) return;
             if (answer is not { HasSequence: true }) throw ErrorReason.HomeUnreachable.Because();
 

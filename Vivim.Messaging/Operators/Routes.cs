@@ -1,7 +1,5 @@
 using Vivim.Actors.Stores;
-using Vivim.Chain.Queries;
-using Vivim.Ledger.Events;
-using Vivim.Ledger.Storage;
+using Vivim.Messaging.Calls;
 using Vivim.Messaging.Tables;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.Keys;
@@ -11,17 +9,15 @@ using Vivim.Storage.Tables;
 namespace Vivim.Messaging.Operators;
 
 /// <summary>Finds on the chain where persons have their mailboxes, and keeps the table of routes current.</summary>
-internal sealed class Routes(IChain chain, TableStore store)
+internal sealed class Routes(IChainState chain, TableStore store)
 {
     private const string Caller = "messages";
-
-    private static readonly EventFilter Moves = new([], [LedgerEventType.EndpointsSet]);
 
     /// <summary>The events from here on are not yet in the table. Null until all routes have been read once.</summary>
     private EventCursor? next;
 
     /// <summary>No route is newer than this height. Thread-safe.</summary>
-    public ulong Height => chain.State.Height;
+    public ulong Height => chain.Height;
 
     /// <summary>Returns each person's operator, or an empty text if the person has named none. Thread-safe.</summary>
     public async Task<Dictionary<string, string>> Find(IReadOnlyList<string> persons, CancellationToken cancellation)
@@ -29,8 +25,8 @@ internal sealed class Routes(IChain chain, TableStore store)
         Dictionary<string, string> routes = new(StringComparer.Ordinal);
         foreach (var batch in persons.Chunk(RouteTable.PageSize))
         {
-            var found = await chain.Identities.Find(Caller, batch.Select(Did.Parse), prove: false, cancellation);
-            foreach (var (person, identity) in batch.Zip(found.Value))
+            var found = await chain.FindIdentities(Caller, batch.Select(Did.Parse), cancellation);
+            foreach (var (person, identity) in batch.Zip(found.Identities))
             {
                 routes[person] = MailboxEndpoint.Find(identity.Endpoints) ?? "";
             }
@@ -43,7 +39,7 @@ internal sealed class Routes(IChain chain, TableStore store)
     /// <returns>Whether a route has changed.</returns>
     public async Task<bool> FollowChain(CancellationToken cancellation)
     {
-        var height = chain.State.Height;
+        var height = chain.Height;
         if (next is not { } from)
         {
             await UpdateAll(onlyUnrouted: false, cancellation);
@@ -52,18 +48,10 @@ internal sealed class Routes(IChain chain, TableStore store)
         }
 
         if (from.Height > height) return false;
-        try
-        {
-            var page = await chain.Events.Page(Caller, Moves, from, RouteTable.PageSize, cancellation);
-            await Update([.. page.Events.Select(item => item.Event!.Actor.ToString()).Distinct()], cancellation);
-            next = page.Next;
-            return page.Events.Count > 0;
-        }
-        catch (Exception e) when (e is EventsPrunedException or CursorInFutureException)
-        {
-            next = null;
-            return false;
-        }
+        var moves = await chain.ListMoves(Caller, from, RouteTable.PageSize, cancellation);
+        await Update(moves?.Persons ?? [], cancellation);
+        next = moves?.Next;
+        return moves is { Persons.Count: > 0 };
     }
 
     /// <summary>Looks up the new members of a circle.</summary>

@@ -16,11 +16,17 @@ internal enum EntryClass
     /// <summary>For ever. Every member reads it, however late they have joined.</summary>
     Roster,
 
-    /// <summary>Until the operator's retention ends.</summary>
+    /// <summary>Until the operator's retention ends. It then becomes a <see cref="Header"/>.</summary>
     Packet,
 
     /// <summary>For ever.</summary>
     Archive,
+
+    /// <summary>An old packet without its payload, or an old grant. Later entries need its commit or its key.</summary>
+    Header,
+
+    /// <summary>Until the operator's retention ends, or a later notice replaces it.</summary>
+    Notice,
 }
 
 /// <summary>An entry of a log.</summary>
@@ -33,13 +39,23 @@ internal sealed record EntryRow(
 /// <param name="Other">The peer, the inviter, or the owner of a circle of friends.</param>
 /// <param name="Since">The sequence at which the person has joined, or 0.</param>
 /// <param name="Until">The sequence at which the person has left, or 0.</param>
-internal sealed record MemberRow(string Person, string Other, ulong Since, ulong Until);
+internal sealed record MemberRow(string Person, string Other, ulong Since, ulong Until)
+{
+    /// <summary>The sequence at which the person was invited, or 0.</summary>
+    public ulong Invited { get; init; }
+
+    /// <summary>Whether the person was a member at a sequence.</summary>
+    public bool Covers(ulong sequence) => sequence >= Since && (Until == 0 || sequence <= Until);
+}
 
 /// <summary>What an entry does to a person's row.</summary>
 internal enum MemberEffect
 {
-    /// <summary>Writes the row anew.</summary>
+    /// <summary>Writes the row anew, and remembers the person's former stay.</summary>
     Replace,
+
+    /// <summary>Makes an invited person a member.</summary>
+    Join,
 
     /// <summary>Adds the row unless there is one.</summary>
     Add,
@@ -58,6 +74,9 @@ internal sealed record CircleCommit(string Circle, ulong Before)
     public Roster? Roster { get; set; }
 
     public List<EntryRow> Entries { get; } = [];
+
+    /// <summary>The notices to delete, if they are of these senders.</summary>
+    public List<(ulong Sequence, string Sender)> Replaced { get; } = [];
 
     public Dictionary<string, SourceRow> Sources { get; } = new(StringComparer.Ordinal);
 

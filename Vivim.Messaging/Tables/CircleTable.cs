@@ -61,6 +61,7 @@ internal static class CircleTable
             commit.Sources.Values.Select(
                 object[] (row) => [commit.Circle, row.Source, (long)row.Counter, row.EntryId, (long)row.Sequence]));
         EntryTable.Add(sql, commit.Circle, commit.Entries);
+        foreach (var (sequence, sender) in commit.Replaced) EntryTable.DeleteNotice(sql, commit.Circle, sequence, sender);
         foreach (var (effect, row) in commit.Members) MemberTable.Write(sql, commit.Circle, effect, row);
         return true;
     }

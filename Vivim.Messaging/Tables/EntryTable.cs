@@ -24,6 +24,11 @@ internal static class EntryTable
         CREATE INDEX IF NOT EXISTS circle_entry_expiry ON circle_entry (expires_ms) WHERE expires_ms > 0;
         """;
 
+    internal const string RetentionSchema = """
+        CREATE INDEX circle_entry_header_age ON circle_entry (sequence) WHERE class = 3;
+        CREATE INDEX circle_entry_notice_age ON circle_entry (sequence) WHERE class = 4;
+        """;
+
     private const int PageSize = 500;
     private const int DeletedAtOnce = 500;
 
@@ -61,13 +66,22 @@ internal static class EntryTable
         return new EntryPage(rows, through);
     }
 
-    /// <summary>Deletes some of the packets before a sequence, and returns their number.</summary>
-    public static int DeleteBefore(Sql sql, ulong sequence) => sql.Execute(
+    /// <summary>Turns some of the packets before a sequence into headers, and returns their number.</summary>
+    public static int PruneBefore(Sql sql, ulong sequence) => sql.Execute(
         $"""
-        DELETE FROM circle_entry WHERE (circle, sequence) IN
-          (SELECT circle, sequence FROM circle_entry WHERE class = 1 AND sequence < @p0 LIMIT {DeletedAtOnce})
+        UPDATE circle_entry SET class = {(int)EntryClass.Header}, payload = CASE WHEN audience = '' THEN @p1 ELSE payload END
+        WHERE (circle, sequence) IN ({SelectOld(EntryClass.Packet)})
         """,
-        (long)sequence);
+        (long)sequence,
+        Array.Empty<byte>());
+
+    /// <summary>Deletes some of a class's entries before a sequence, and returns their number.</summary>
+    public static int DeleteBefore(Sql sql, EntryClass old, ulong sequence) =>
+        sql.Execute($"DELETE FROM circle_entry WHERE (circle, sequence) IN ({SelectOld(old)})", (long)sequence);
+
+    public static void DeleteNotice(Sql sql, string circle, ulong sequence, string sender) => sql.ExecuteEach(
+        $"DELETE FROM circle_entry WHERE circle = @p0 AND sequence = @p1 AND sender = @p2 AND class = {(int)EntryClass.Notice}",
+        [[circle, (long)sequence, sender]]);
 
     /// <summary>Drops some of the expired payloads, and returns their number. The commits beside them stay.</summary>
     public static int DropExpired(Sql sql, long nowMs) => sql.Execute(
@@ -77,6 +91,10 @@ internal static class EntryTable
         """,
         Array.Empty<byte>(),
         nowMs);
+
+    /// <summary>The class is a literal, so that its partial index serves.</summary>
+    private static string SelectOld(EntryClass old) =>
+        $"SELECT circle, sequence FROM circle_entry WHERE class = {(int)old} AND sequence < @p0 LIMIT {DeletedAtOnce}";
 
     private static EntryRow ReadRow(DbDataReader row) => new(
         (ulong)row.GetInt64(0),

@@ -22,29 +22,63 @@ internal static class MemberTable
         CREATE INDEX IF NOT EXISTS circle_member_circle ON circle_member (circle);
         """;
 
-    private const string Insert = "INSERT INTO circle_member VALUES (@p0, @p1, @p2, @p3, @p4) ON CONFLICT (person, circle)";
+    internal const string StaySchema = """
+        ALTER TABLE circle_member ADD COLUMN invited BIGINT NOT NULL DEFAULT 0;
+        CREATE TABLE circle_stay (
+          person TEXT NOT NULL, circle TEXT NOT NULL, since BIGINT NOT NULL, until BIGINT NOT NULL, invited BIGINT NOT NULL,
+          PRIMARY KEY (person, circle, since));
+        """;
+
+    private const string Insert = """
+        INSERT INTO circle_member (person, circle, other, since, until, invited) VALUES (@p0, @p1, @p2, @p3, @p4, @p5)
+        ON CONFLICT (person, circle)
+        """;
+
+    /// <summary>A device may not have read its person's last stay before the next one begins.</summary>
+    private const string RememberStay = """
+        INSERT INTO circle_stay (person, circle, since, until, invited)
+        SELECT person, circle, since, until, invited FROM circle_member
+        WHERE person = @p0 AND circle = @p1 AND since > 0 AND until > 0 ON CONFLICT DO NOTHING
+        """;
 
     private const string SelectOfPerson = """
-        SELECT c.id, c.kind, c.head, c.epoch, c.bytes, m.person, m.other, m.since, m.until, k.is_accepted
+        SELECT c.id, c.kind, c.head, c.epoch, c.bytes, m.person, m.other, m.since, m.until, k.is_accepted, m.invited
         FROM circle_member m JOIN circle c ON c.id = m.circle
         LEFT JOIN mailbox_contact k ON k.owner = m.person AND k.person = m.other
         WHERE m.person = @p0
         """;
 
-    public static void Write(Sql sql, string circle, MemberEffect effect, MemberRow row) => sql.ExecuteEach(
-        effect switch
+    public static void Write(Sql sql, string circle, MemberEffect effect, MemberRow row)
+    {
+        if (effect == MemberEffect.Replace) sql.ExecuteEach(RememberStay, [[row.Person, circle]]);
+        var action = effect switch
         {
-            MemberEffect.Add => $"{Insert} DO NOTHING",
-            MemberEffect.End => $"{Insert} DO UPDATE SET until = excluded.until",
-            _ => $"{Insert} DO UPDATE SET other = excluded.other, since = excluded.since, until = excluded.until",
-        },
-        [[row.Person, circle, row.Other, (long)row.Since, (long)row.Until]]);
+            MemberEffect.Add => "NOTHING",
+            MemberEffect.End => "UPDATE SET until = excluded.until",
+            MemberEffect.Join => "UPDATE SET other = excluded.other, since = excluded.since",
+            _ => "UPDATE SET other = excluded.other, since = excluded.since, until = 0, invited = excluded.invited",
+        };
+        sql.ExecuteEach(
+            $"{Insert} DO {action}",
+            [[row.Person, circle, row.Other, (long)row.Since, (long)row.Until, (long)row.Invited]]);
+    }
+
+    /// <summary>Lists the latest stays of a person that have ended before the present row began.</summary>
+    public static List<MemberRow> ListFormer(Sql sql, string person, string circle) => sql.Query(
+        "SELECT since, until, invited FROM circle_stay WHERE person = @p0 AND circle = @p1 ORDER BY since DESC LIMIT 100",
+        row => new MemberRow(person, "", (ulong)row.GetInt64(0), (ulong)row.GetInt64(1)) { Invited = (ulong)row.GetInt64(2) },
+        person,
+        circle);
 
     public static Membership? Find(Sql sql, string person, string circle) =>
         sql.Query($"{SelectOfPerson} AND m.circle = @p1", ReadRow, person, circle).SingleOrDefault();
 
-    public static List<Membership> List(Sql sql, string person, string after, int limit) =>
-        sql.Query($"{SelectOfPerson} AND m.circle > @p1 ORDER BY m.circle LIMIT @p2", ReadRow, person, after, limit);
+    public static List<Membership> List(Sql sql, string person, string after, bool withNotices, int limit)
+    {
+        var kinds = withNotices ? "" : $"AND c.kind <> {(int)CircleKind.Notices}";
+        return sql.Query(
+            $"{SelectOfPerson} AND m.circle > @p1 {kinds} ORDER BY m.circle LIMIT @p2", ReadRow, person, after, limit);
+    }
 
     /// <summary>Lists some of the circles that a person has not left.</summary>
     public static List<string> ListCircles(Sql sql, string person, int limit) => sql.Query(
@@ -55,6 +89,9 @@ internal static class MemberTable
         row.GetString(0),
         (CircleKind)row.GetInt64(1),
         new LogPosition((ulong)row.GetInt64(2), (ulong)row.GetInt64(3), row.GetInt64(4)),
-        new MemberRow(row.GetString(5), row.GetString(6), (ulong)row.GetInt64(7), (ulong)row.GetInt64(8)),
+        new MemberRow(row.GetString(5), row.GetString(6), (ulong)row.GetInt64(7), (ulong)row.GetInt64(8))
+        {
+            Invited = (ulong)row.GetInt64(10),
+        },
         row.IsDBNull(9) ? null : row.GetInt64(9) != 0);
 }

@@ -8,10 +8,12 @@ namespace Vivim.Messaging.Tables;
 /// <summary>The tables of circles and mailboxes, and where they lie on a lone node, in a cluster and in a backup.</summary>
 internal static class MessageData
 {
-    public static readonly Schema Schema = new(new Migration(
-        1,
-        HomeKeyTable.Schema + CircleTable.Schema + EntryTable.Schema + MemberTable.Schema + MailboxTable.Schema
-            + RouteTable.Schema));
+    public static readonly Schema Schema = new(
+        new Migration(
+            1,
+            HomeKeyTable.Schema + CircleTable.Schema + EntryTable.Schema + MemberTable.Schema + MailboxTable.Schema
+                + RouteTable.Schema),
+        new Migration(2, EntryTable.RetentionSchema + MemberTable.StaySchema));
 
     public static readonly SharedSchema SharedSchema = new("circle", Schema);
 
@@ -21,7 +23,7 @@ internal static class MessageData
         Schema,
         [
             "home_key", "circle", "circle_roster", "circle_source", "circle_entry", "circle_member", "mailbox",
-            "mailbox_contact",
+            "mailbox_contact", "circle_stay",
         ]);
 
     public static readonly DatabaseFile File = new("messages.db", Schema)

@@ -1,4 +1,5 @@
 using System.Data.Common;
+using Vivim.Protocol.V1;
 using Vivim.Storage.Tables;
 
 namespace Vivim.Messaging.Tables;
@@ -6,7 +7,7 @@ namespace Vivim.Messaging.Tables;
 /// <summary>A log of this home that another operator lacks a part of.</summary>
 /// <param name="Person">One of the members at that operator.</param>
 /// <param name="Delivered">The head that the operator has reported last.</param>
-internal sealed record Delivery(string Circle, string Operator, string Person, ulong Delivered);
+internal sealed record Delivery(string Circle, string Operator, string Person, ulong Delivered, CircleKind Kind);
 
 /// <summary>Where the members have their mailboxes, and how far those operators have each log.</summary>
 internal static class RouteTable
@@ -21,7 +22,7 @@ internal static class RouteTable
         """;
 
     private const string SelectDue = """
-        SELECT c.id, r.operator, min(m.person), coalesce(min(d.delivered), 0)
+        SELECT c.id, r.operator, min(m.person), coalesce(min(d.delivered), 0), min(c.kind)
         FROM circle c JOIN circle_member m ON m.circle = c.id JOIN circle_route r ON r.person = m.person
         LEFT JOIN circle_delivery d ON d.circle = c.id AND d.operator = r.operator
         WHERE c.home = @p0 AND r.operator <> @p0 AND r.operator <> ''
@@ -68,5 +69,5 @@ internal static class RouteTable
         [[delivery.Circle, delivery.Operator, (long)delivery.Delivered]]);
 
     private static Delivery ReadRow(DbDataReader row) =>
-        new(row.GetString(0), row.GetString(1), row.GetString(2), (ulong)row.GetInt64(3));
+        new(row.GetString(0), row.GetString(1), row.GetString(2), (ulong)row.GetInt64(3), (CircleKind)row.GetInt64(4));
 }

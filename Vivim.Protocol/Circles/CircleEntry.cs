@@ -92,6 +92,11 @@ public sealed class CircleEntry
         if (signed.CalculateSize() > MaxBytes) throw new MalformedException($"an entry has at most {MaxBytes} bytes");
         var body = CircleFields.Parse(EntryBody.Parser, signed.Body.Span);
         CircleFields.Validate(body);
+        if (body.Notice is not null && signed.Payload.Length > CircleFields.MaxNoticeBytes)
+        {
+            throw new MalformedException($"a notice has at most {CircleFields.MaxNoticeBytes} bytes");
+        }
+
         return new CircleEntry(signed, body);
     }
 

@@ -22,6 +22,9 @@ public static class CircleFields
     /// <summary>The size of a circle's salt, in bytes.</summary>
     public const int SaltSize = 16;
 
+    /// <summary>The largest payload of a notice, in bytes. It holds the largest event.</summary>
+    public const int MaxNoticeBytes = 256 << 10;
+
     private static readonly SearchValues<char> HexDigits = SearchValues.Create("0123456789abcdef");
 
     /// <summary>Whether people join and leave such a circle.</summary>
@@ -30,6 +33,9 @@ public static class CircleFields
 
     /// <summary>Whether only the creator writes to such a circle, under keys that grants hand out.</summary>
     public static bool IsAudience(this CircleKind kind) => kind is CircleKind.Friends or CircleKind.Archive;
+
+    /// <summary>Whether such a circle has two persons, who never change.</summary>
+    public static bool IsPair(this CircleKind kind) => kind is CircleKind.Direct or CircleKind.Notices;
 
     /// <summary>Whether a text is the id of a circle or of a message: 64 hexadecimal digits in lower case.</summary>
     public static bool IsId(string text) =>
@@ -64,7 +70,7 @@ public static class CircleFields
     public static void Validate(CircleTerms terms, string creator)
     {
         ParseKey(terms.Home, "a circle's home");
-        if (terms.Kind == CircleKind.Direct)
+        if (terms.Kind.IsPair())
         {
             ParsePerson(terms.Peer);
             Require(terms.Peer != creator, "a direct message needs another person than its sender");
@@ -111,6 +117,9 @@ public static class CircleFields
             case EntryBody.ContentOneofCase.Grant:
                 ValidatePersons(body.Grant.Persons);
                 Require(body.Grant.ChainKeys.All(key => key.Length == PublicKey.Size), "a grant names a malformed key");
+                return;
+            case EntryBody.ContentOneofCase.Notice:
+                Require(body.CalculateSize() <= 1 << 10, "a notice's body has at most 1 KiB");
                 return;
             default:
                 throw new MalformedException("the entry has no content that this version knows");

@@ -73,9 +73,9 @@ public static class RosterCore
             Creator = body.Sender,
             Hash = ByteString.CopyFrom(Convert.FromHexString(body.Circle)),
         };
-        var isDirect = terms.Kind == CircleKind.Direct;
-        roster.Add(body.Sender, isDirect ? CircleRole.Member : CircleRole.Owner);
-        if (isDirect) roster.Add(terms.Peer, CircleRole.Member);
+        var isPair = terms.Kind.IsPair();
+        roster.Add(body.Sender, isPair ? CircleRole.Member : CircleRole.Owner);
+        if (isPair) roster.Add(terms.Peer, CircleRole.Member);
         return roster;
     }
 
@@ -84,6 +84,8 @@ public static class RosterCore
         var body = entry.Body;
         var kind = roster.Terms.Kind;
         Require(roster.RoleOf(body.Sender) >= CircleRole.Member, "only the circle's members may write to it");
+        Require((kind == CircleKind.Notices) == (body.Notice is not null), "notices have circles of their own");
+        if (body.Notice is not null) return;
         if (body.Grant is { } grant)
         {
             Require(kind.IsAudience(), "this kind of circle has no grants");

@@ -1,0 +1,46 @@
+using Google.Protobuf;
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.V1;
+
+namespace Vivim.Devices.Events;
+
+/// <summary>Records for whom one of the person's events was meant, so that only they can get it again.</summary>
+internal static class Readers
+{
+    private const int IdBytes = 16;
+
+    /// <summary>The archive holds the list with each post, so a longer one is not kept.</summary>
+    private const int MaxListed = 1_000;
+
+    /// <summary>Names the members as a message's recipients, and for an own event all others in the roster too.</summary>
+    public static void Record(ReceivedEvent record, MessageEvent sent, Roster roster, string self)
+    {
+        var others = roster.Members.Where(member => member.Person != sent.Sender).ToList();
+        if (sent.Message is not null)
+        {
+            record.Recipients.AddRange(others.Where(member => member.Role >= CircleRole.Member).Select(one => one.Person));
+        }
+
+        if (sent.Sender != self || roster.Terms.Kind == CircleKind.Friends) return;
+        Record(record, [.. others.Select(member => member.Person).Except(record.Recipients)]);
+    }
+
+    /// <summary>Names the persons who may read an event beside its recipients.</summary>
+    public static void Record(ReceivedEvent record, IReadOnlyList<string> persons)
+    {
+        if (persons.Count <= MaxListed) record.Readers = ByteString.CopyFrom([.. persons.SelectMany(Identify)]);
+    }
+
+    /// <summary>Whether the event was meant for a person, or null if the record does not say.</summary>
+    public static bool? Include(ReceivedEvent record, string person)
+    {
+        if (record.Conversation == person || record.Recipients.Contains(person)) return true;
+        if (!record.HasReaders) return null;
+        var id = Identify(person);
+        return record.Readers.Chunk(IdBytes).Any(listed => listed.AsSpan().SequenceEqual(id));
+    }
+
+    public static int Count(ReceivedEvent record) => record.Recipients.Count + (record.Readers.Length / IdBytes);
+
+    private static byte[] Identify(string person) => Did.Parse(person).Identifier.Bytes[..IdBytes].ToArray();
+}

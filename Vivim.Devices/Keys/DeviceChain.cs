@@ -1,0 +1,81 @@
+using Vivim.Client;
+using Vivim.Devices.Circles;
+using Vivim.Protocol.Identities;
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.V1;
+
+namespace Vivim.Devices.Keys;
+
+/// <summary>What a device asks its node beside the calls for mailboxes. Only a method named Prove verifies.</summary>
+internal interface IDeviceChain
+{
+    /// <summary>Reads up to 50 identities at the node's latest height.</summary>
+    Task<BatchGetIdentitiesResponse> GetIdentitiesAsync(IReadOnlyList<Did> persons, CancellationToken cancellation);
+
+    /// <summary>Reads up to 50 identities in the last certified state.</summary>
+    /// <param name="minHeight">The height to wait for, or 0.</param>
+    Task<IReadOnlyList<ProvenIdentity>> ProveIdentitiesAsync(
+        IReadOnlyList<Did> persons, ulong minHeight, CancellationToken cancellation);
+
+    /// <inheritdoc cref="FormerKeys.ProveAsync"/>
+    Task<KeyStanding?> ProveFormerKeyAsync(Did person, PublicKey key, CancellationToken cancellation);
+
+    /// <summary>Returns when a person's signing key was last replaced, or null if it never was.</summary>
+    Task<long?> FindKeyChangeMsAsync(Did person, CancellationToken cancellation);
+
+    /// <summary>Lists the friends of the device's person.</summary>
+    /// <param name="waits">Whether to wait until a friendship of the last block can be proven.</param>
+    Task<List<string>> ProveFriendsAsync(bool waits, CancellationToken cancellation);
+
+    /// <summary>Lists whom the device's person has blocked.</summary>
+    Task<HashSet<string>> ListBlockedAsync(CancellationToken cancellation);
+
+    /// <summary>Replaces the person's endpoints, and waits for the commit.</summary>
+    Task SetEndpointsAsync(IReadOnlyList<ServiceEndpoint> endpoints, CancellationToken cancellation);
+}
+
+/// <inheritdoc/>
+internal sealed class DeviceChain(DeviceOptions options) : IDeviceChain
+{
+    private VivimClient Client => options.Client;
+
+    public Task<BatchGetIdentitiesResponse> GetIdentitiesAsync(IReadOnlyList<Did> persons, CancellationToken cancellation) =>
+        Client.GetIdentitiesAsync(persons, cancellation);
+
+    public Task<IReadOnlyList<ProvenIdentity>> ProveIdentitiesAsync(
+        IReadOnlyList<Did> persons, ulong minHeight, CancellationToken cancellation)
+    {
+        Client.RequireHeight(minHeight);
+        return Client.ProveIdentitiesAsync(persons, options.Genesis, cancellation);
+    }
+
+    public Task<KeyStanding?> ProveFormerKeyAsync(Did person, PublicKey key, CancellationToken cancellation) =>
+        FormerKeys.ProveAsync(Client, options.Genesis, person, key, cancellation);
+
+    public async Task<long?> FindKeyChangeMsAsync(Did person, CancellationToken cancellation)
+    {
+        var entries = (await Client.GetKeyHistoryAsync(person, genesis: null, cancellation))?.Entries ?? [];
+        return entries.Zip(entries.Skip(1))
+            .Where(pair => pair.First.Keys.SigningKey != pair.Second.Keys.SigningKey)
+            .Select(pair => (long?)pair.Second.TimeMs)
+            .LastOrDefault();
+    }
+
+    public async Task<List<string>> ProveFriendsAsync(bool waits, CancellationToken cancellation)
+    {
+        if (waits) Client.RequireHeight((await Client.AwaitCertifiedAsync(cancellation)).CertifiedHeight);
+        return await Friends.ProveAsync(Client, options.Genesis, options.Person, cancellation);
+    }
+
+    public async Task<HashSet<string>> ListBlockedAsync(CancellationToken cancellation)
+    {
+        var preferences = await Client.Feeds(options.Key).PreferencesAsync(cancellation);
+        return [.. preferences.Where(one => one.Kind == PreferenceKind.Block).Select(one => one.Name)];
+    }
+
+    public async Task SetEndpointsAsync(IReadOnlyList<ServiceEndpoint> endpoints, CancellationToken cancellation)
+    {
+        var person = await Client.AsAsync(options.Key, options.Person, cancellation);
+        await person.SetEndpointsAsync(endpoints, cancellation);
+    }
+}

@@ -1,0 +1,68 @@
+using Vivim.Chain.Queries;
+using Vivim.Ledger.Events;
+using Vivim.Ledger.Storage;
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.Transactions;
+
+namespace Vivim.Messaging.Calls;
+
+/// <summary>Persons who have changed their endpoints.</summary>
+/// <param name="Next">Where the next page begins.</param>
+internal sealed record MovePage(List<string> Persons, EventCursor? Next);
+
+/// <summary>What circles and mailboxes read of the chain. An origin names whose turn a read takes. Thread-safe.</summary>
+internal interface IChainState
+{
+    string ChainId { get; }
+
+    ulong Height { get; }
+
+    /// <summary>Waits briefly for a height.</summary>
+    /// <exception cref="Protocol.Errors.CallRefusedException">NODE_BEHIND.</exception>
+    Task Require(ulong height, CancellationToken cancellation);
+
+    /// <summary>Reads identities, and the height at which they hold.</summary>
+    Task<(IReadOnlyList<FoundIdentity> Identities, ulong Height)> FindIdentities(
+        string origin, IEnumerable<Did> persons, CancellationToken cancellation);
+
+    /// <summary>Reads values of the state, with null for an absent one.</summary>
+    Task<List<byte[]?>> Read(string origin, IEnumerable<byte[]> keys, CancellationToken cancellation);
+
+    /// <summary>Returns null if the node cannot list the events from there on.</summary>
+    Task<MovePage?> ListMoves(string origin, EventCursor from, int limit, CancellationToken cancellation);
+}
+
+/// <inheritdoc/>
+internal sealed class ChainState(IChain chain) : IChainState
+{
+    private static readonly EventFilter Moves = new([], [LedgerEventType.EndpointsSet]);
+
+    public string ChainId => chain.Genesis.ChainId;
+
+    public ulong Height => chain.State.Height;
+
+    public Task Require(ulong height, CancellationToken cancellation) => chain.Blocks.Require(height, cancellation);
+
+    public async Task<(IReadOnlyList<FoundIdentity> Identities, ulong Height)> FindIdentities(
+        string origin, IEnumerable<Did> persons, CancellationToken cancellation)
+    {
+        var (identities, height, _) = await chain.Identities.Find(origin, persons, prove: false, cancellation);
+        return (identities, height);
+    }
+
+    public async Task<List<byte[]?>> Read(string origin, IEnumerable<byte[]> keys, CancellationToken cancellation) =>
+        (await chain.State.Get(origin, [.. keys], cancellation)).Value;
+
+    public async Task<MovePage?> ListMoves(string origin, EventCursor from, int limit, CancellationToken cancellation)
+    {
+        try
+        {
+            var page = await chain.Events.Page(origin, Moves, from, limit, cancellation);
+            return new MovePage([.. page.Events.Select(item => item.Event!.Actor.ToString()).Distinct()], page.Next);
+        }
+        catch (Exception e) when (e is EventsPrunedException or CursorInFutureException)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,94 @@
+using System.Diagnostics.Metrics;
+using Vivim.Actors.Peers;
+using Vivim.Messaging.Calls;
+using Vivim.Messaging.Entities;
+using Vivim.Messaging.Operators;
+using Vivim.Messaging.Tables;
+using Vivim.Social.Content;
+using Vivim.Social.Feeds;
+using Vivim.Storage.Tables;
+
+namespace Vivim.Messaging;
+
+/// <summary>What messaging needs of the rest of its node.</summary>
+/// <param name="HasMembers">Whether the cluster has other nodes.</param>
+/// <param name="Disk">The disk that holds the logs, or null if they are in PostgreSQL.</param>
+internal sealed record MessageHost(
+    IChainState Chain,
+    IBlockList Blocks,
+    PeerRouter Peers,
+    bool HasMembers,
+    IDiskRoom? Disk,
+    Meter Meter,
+    CancellationToken Stopping);
+
+/// <summary>Connects one node's calls, relay and retention to its entities, and begins to answer peers.</summary>
+internal sealed class MessageServer
+{
+    private readonly MessageSettings settings;
+    private readonly EntityContext context;
+
+    public MessageServer(
+        MessageHost host, MessageSettings settings, EntityContext context, EntityRegions entities, PeerCalls calls)
+    {
+        this.settings = settings;
+        this.context = context;
+        var home = new HomeKey(context.Store, host.Chain.ChainId);
+        var routes = new Routes(host.Chain, context.Store);
+        var links = new OperatorLinks(host.Peers, calls, home, host.HasMembers, context.Clock);
+        var mailboxes = new MailboxReader(context.Store, host.Chain, host.Blocks, context.Clock);
+        var intake = new EntryIntake(host.Chain, entities, host.Blocks, settings.Quotas, context.Clock)
+        {
+            Disk = host.Disk,
+            Routes = routes,
+            Stored = host.Meter.CreateCounter<long>("vivim.messages.entries", description: "Entries appended to circles"),
+            StoredNotices = host.Meter.CreateCounter<long>(
+                "vivim.messages.notices", description: "Entries with receipts, requests or resends"),
+        };
+        var relay = new Relay(context.Store, home, routes, links, context.Clock);
+        var server = new PeerServer(calls, links, home, intake, mailboxes) { Stopping = host.Stopping };
+        context.Signals.Forward = topics =>
+        {
+            relay.Notice(topics, isWrittenHere: true);
+            if (host.HasMembers) calls.Announce(topics);
+        };
+        calls.Listen(server.Answer, topics =>
+        {
+            context.Signals.Wake(topics);
+            relay.Notice(topics, isWrittenHere: false);
+        });
+        Relay = links.IsEnabled ? relay : null;
+        var operators = new OperatorClient(links, home, routes, mailboxes);
+        Messaging = new NodeMessaging(context, entities, intake, mailboxes, operators, home)
+        {
+            Options = settings.Options,
+            Ice = settings.Ice,
+            KeepHeaders = settings.KeepHeaders,
+        };
+    }
+
+    public NodeMessaging Messaging { get; }
+
+    /// <summary>Null if the node talks to no other operator.</summary>
+    public Relay? Relay { get; }
+
+    /// <summary>Applies the retention, and says what has gone.</summary>
+    public async Task<string> Prune(CancellationToken cancellation)
+    {
+        var oldest = CircleCore.SequenceAt(context.NowMs - (long)settings.Keep.TotalMilliseconds);
+        var oldestHeader = CircleCore.SequenceAt(context.NowMs - (long)settings.KeepHeaders.TotalMilliseconds);
+        var expired = await Repeat(sql => EntryTable.DropExpired(sql, context.NowMs));
+        var old = await Repeat(sql => EntryTable.PruneBefore(sql, oldest));
+        old += await Repeat(sql => EntryTable.DeleteBefore(sql, EntryClass.Notice, oldest));
+        var headers = await Repeat(sql => EntryTable.DeleteBefore(sql, EntryClass.Header, oldestHeader));
+        return $"{expired} expired messages and {old} old entries are deleted, and {headers} older headers";
+
+        // Small steps let new messages through in between.
+        async Task<int> Repeat(Func<Sql, int> step)
+        {
+            var total = 0;
+            while (await context.Store.Write(step, cancellation) is var count and > 0) total += count;
+            return total;
+        }
+    }
+}

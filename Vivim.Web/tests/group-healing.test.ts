@@ -43,11 +43,14 @@ async function createBrowser() {
   const secrets = await mls.createPackage(await issueCredential(id), seed);
   const installed = { id: toHex(id), key, keyPackage: await mls.verifyPackage(secrets.encoded) };
   const received: ReceivedEvent[] = [];
+  const gaps: bigint[] = [];
   const session = {
     self: signedIn.did,
     installation: { id, state: { seed, packages: [secrets], createdMs: Date.now() } },
     warnings: [],
     add: (record: ReceivedEvent) => received.push(record),
+    noteUnreadable: (_: unknown, { sequence }: { sequence: bigint }) => gaps.push(sequence),
+    getCircle: async () => circle,
   } as unknown as Session;
   const circle = new LocalCircle(CIRCLE, undefined);
   circle.state.roster = create(RosterSchema, { circle: CIRCLE, terms: { kind: CircleKind.PUBLIC } });
@@ -59,7 +62,7 @@ async function createBrowser() {
     isUnknown: false,
   };
   const body = create(EntryBodySchema, { circle: CIRCLE, sender: signedIn.did, key, installation: id });
-  return { signedIn, seed, installed, session, circle, addressee, body, received };
+  return { signedIn, seed, installed, session, circle, addressee, body, received, gaps };
 }
 
 /** Makes the commit or the restart that a send needs, and hands it to the others. */
@@ -77,7 +80,7 @@ async function deliver(writer: Browser, all: Browser[], { next, commit, welcome 
   writer.circle.state.needsRestart = false;
   const packet = create(CirclePacketSchema, { isRestart, commit: isRestart ? EMPTY : commit, welcome });
   for (const { session, circle } of all.filter((one) => one !== writer)) {
-    await followPacket(session, circle, writer.body, packet);
+    await followPacket(session, circle, writer.body, packet, 1n);
   }
 }
 
@@ -127,6 +130,7 @@ test("a browser with the wrong secrets restarts after a message that it cannot o
 
   await rejects((await write(ann))(ben), Invalid);
 
+  deepEqual(ben.gaps, [1n]);
   ok(ben.circle.state.needsRestart);
   ok((await renew(ben, all)).isRestart);
   await assertHealed(all);

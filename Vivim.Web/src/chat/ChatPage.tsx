@@ -7,8 +7,9 @@ import { requireSession } from "../device/device.ts";
 import { subscribe } from "../device/tabs.ts";
 import { isConversation, isOfFriends } from "../messages/events/conversation.ts";
 import { reasonOf } from "../messages/failures.ts";
-import { hasLockedArchive } from "../messages/history.ts";
+import { dismissAbsence, hasLockedArchive } from "../messages/history.ts";
 import { sync } from "../messages/operations.ts";
+import { pluralize } from "../text/format.ts";
 import { Alert, ErrorAlert } from "../ui/alert.tsx";
 import { Button } from "../ui/button.tsx";
 import { cn } from "../ui/cn.ts";
@@ -18,6 +19,7 @@ import { AssistantThread } from "./assistant/AssistantThread.tsx";
 import { ChatList } from "./ChatList.tsx";
 import { ConversationThread } from "./conversation/ConversationThread.tsx";
 import { NewChatMenu } from "./NewChatMenu.tsx";
+import { useRecord } from "./queries.ts";
 
 const MAX_WARNINGS = 3;
 
@@ -34,6 +36,7 @@ export default function ChatPage({ segment = "" }: { segment?: string }): ReactN
       </div>
       <DeviceNotices />
       <LockedArchiveNotice />
+      <AbsenceNotice />
       <div className="flex min-h-0 grow">
         <nav
           aria-label="Chats"
@@ -77,6 +80,23 @@ function LockedArchiveNotice(): ReactNode {
         messages on a device that has them. If you have no such device, sign out and use your recovery code.
       </p>
       <button type="button" className="link" onClick={() => setIsDismissed(true)}>
+        Dismiss
+      </button>
+    </Alert>
+  );
+}
+
+/** Past the operator's memory, not even a placeholder tells of a message. */
+function AbsenceNotice(): ReactNode {
+  const absence = useRecord("absence");
+  if (!absence) return null;
+  return (
+    <Alert variant="warning" className="m-2">
+      <p>
+        This browser was away for {pluralize(absence.awayDays, "day")}. Messages that are older than{" "}
+        {pluralize(absence.keptDays, "day")} may be missing without a trace.
+      </p>
+      <button type="button" className="link" onClick={() => void dismissAbsence().catch(console.warn)}>
         Dismiss
       </button>
     </Alert>

@@ -11,6 +11,8 @@ import { formatAge, formatDateTime } from "../text/format.ts";
 import { Badge } from "../ui/badge.tsx";
 import { getChatHref } from "./address.ts";
 import { formatCircle } from "./ChatIdentity.tsx";
+import { DeliveryNote } from "./conversation/DeliveryNote.tsx";
+import { GapNote } from "./conversation/GapNote.tsx";
 import { MessageBody } from "./conversation/MessageBody.tsx";
 import { MessageMenu } from "./conversation/MessageMenu.tsx";
 import { EarlierTexts } from "./EarlierTexts.tsx";
@@ -24,7 +26,7 @@ export default function PrivatePost({ id }: { id: string }): ReactNode {
   const options = useMessageOptions();
   if (!post || hidden?.mute.includes(post.sender) || hidden?.block.includes(post.sender)) return null;
 
-  const { sender, conversation, earlierTexts } = post;
+  const { sender, conversation, earlierTexts, delivery, gap } = post;
   const isOwn = sender === requireSession().did;
   const isForFriends = isOfFriends(conversation);
   const canWrite = isForFriends ? isOwn : (circle?.role ?? CircleRole.UNSPECIFIED) >= CircleRole.MEMBER;
@@ -36,13 +38,13 @@ export default function PrivatePost({ id }: { id: string }): ReactNode {
         <div className="flex items-center gap-1.5">
           <NameLink did={sender} />
           <span title={formatDateTime(timeMs)} className="grow text-sm whitespace-nowrap text-muted-foreground">
-            · {post.isPending ? "not sent yet" : formatAge(Number(timeMs), Date.now())}
+            · {formatAge(Number(timeMs), Date.now())}
           </span>
-          <MessageMenu message={post} options={canWrite ? options : undefined} />
+          {!gap && <MessageMenu message={post} options={canWrite ? options : undefined} />}
         </div>
-        <MessageBody message={post} />
+        {gap ? <GapNote message={post} /> : <MessageBody message={post} />}
         {earlierTexts.length > 0 && <EarlierTexts texts={earlierTexts} />}
-        <div className="mt-1 flex items-center gap-3 text-sm">
+        <div className="mt-1 flex flex-wrap items-center gap-x-3 gap-y-1 text-sm">
           <Badge variant="success" className="min-w-0">
             <Lock className="shrink-0" />
             <span className="truncate">{isForFriends ? "Friends" : `Circle ${formatCircle(circle?.roster)}`}</span>
@@ -51,6 +53,11 @@ export default function PrivatePost({ id }: { id: string }): ReactNode {
             <Link href={getChatHref(isForFriends ? sender : conversation)} className="link shrink-0">
               {isForFriends ? "Answer by message" : "Open the circle"}
             </Link>
+          )}
+          {delivery && (
+            <p className="text-xs text-muted-foreground">
+              <DeliveryNote delivery={delivery} />
+            </p>
           )}
         </div>
       </div>

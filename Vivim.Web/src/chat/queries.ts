@@ -2,7 +2,7 @@
 import { keepPreviousData, useQuery, type UseQueryResult } from "@tanstack/react-query";
 import { CircleRole } from "../gen/vivim/v1/circle_pb.js";
 import type { ChatMessageOptions } from "../gen/vivim/v1/messaging_pb.js";
-import { readRecord } from "../messages/database.ts";
+import { readRecord, type Records } from "../messages/database.ts";
 import type { Message } from "../messages/events/view.ts";
 import { type Conversation, findMessage, listConversations, listMessages } from "../messages/history.ts";
 import { AGENT_MESSAGES_PURPOSE, usesMessages } from "../messages/keys/records.ts";
@@ -40,8 +40,13 @@ export function useMessage(id: string): UseQueryResult<Message | null> {
 
 /** What the operator lets the user send. Undefined until this browser has first reached its mailbox. */
 export function useMessageOptions(): ChatMessageOptions | undefined {
-  const read = async () => (await readRecord(await getDatabase(), "options")) ?? null;
-  return useQuery({ queryKey: ["messages", "options"], queryFn: read, staleTime: 0 }).data ?? undefined;
+  return useRecord("options");
+}
+
+/** One of the device's single records. Undefined while it loads, and if there is none. */
+export function useRecord<K extends keyof Records>(name: K): Records[K] | undefined {
+  const read = async () => (await readRecord(await getDatabase(), name)) ?? null;
+  return useQuery({ queryKey: ["messages", "record", name], queryFn: read, staleTime: 0 }).data ?? undefined;
 }
 
 /** The AIs among some persons' devices, from proofs. */

@@ -6,6 +6,7 @@ import { isRetryable, throwLoadError } from "../node/errors.ts";
 import { queryClient } from "../node/query-client.ts";
 import { backOff } from "../node/retry.ts";
 import { coalesce } from "./coalesce.ts";
+import { VERSION } from "./database.ts";
 import { type Conversation, listCalls, listConversations, listPosts } from "./history.ts";
 import { sync } from "./operations.ts";
 import { messaging } from "./service.ts";
@@ -21,7 +22,8 @@ const REFUSED_PAUSE_MS = 60_000;
 export function watchMailbox(): void {
   subscribe("messagesChanged", refresh);
   void refresh();
-  runAsLeader("mailbox", async () => {
+  // A tab of an earlier app has lost the database, but still holds its lock.
+  runAsLeader(`mailbox/${VERSION}`, async () => {
     for (let attempt = 0; ; attempt++) {
       try {
         await follow(() => (attempt = 0));
@@ -71,10 +73,16 @@ async function refresh(): Promise<void> {
       })),
     );
     await loadCallsIfNeeded(conversations);
+    if (conversations.length > 0) await loadChat();
   } catch (error) {
-    // The user has signed out in another tab.
+    // The user has signed out in another tab, or a part of the app did not load.
     console.warn(error);
   }
+}
+
+/** The chat's code could not load once the node is down, and the history in this browser must open then too. */
+async function loadChat(): Promise<void> {
+  await Promise.all([import("../app/SecondaryRoutes.tsx"), import("../chat/ChatPage.tsx")]);
 }
 
 /** The code of calls loads when the first one may ring. */

@@ -1,9 +1,9 @@
 // What this browser keeps of its private messages. Texts and keys lie here unencrypted, as in the command line's store.
-import { type DBSchema, type IDBPDatabase, type IDBPTransaction, openDB } from "idb";
+import { type DBSchema, type IDBPDatabase, type IDBPTransaction, openDB, type StoreNames } from "idb";
 import { getMessagesName } from "../device/database.ts";
-import type { Roster } from "../gen/vivim/v1/circle_pb.js";
+import { CircleRole, type Roster } from "../gen/vivim/v1/circle_pb.js";
 import type { ReceivedEvent } from "../gen/vivim/v1/message_pb.js";
-import type { AppendEntryRequest, ChatMessageOptions, MailboxStatus } from "../gen/vivim/v1/messaging_pb.js";
+import { type AppendEntryRequest, type ChatMessageOptions, MailboxStatus } from "../gen/vivim/v1/messaging_pb.js";
 
 /** An X25519 key pair that opens sealed boxes. A borrowed one is a recovery key's, and goes once the archive is open. */
 export type Opener = { publicKey: Uint8Array; privateKey: CryptoKey; isBorrowed?: boolean };
@@ -63,10 +63,51 @@ export type CircleState = {
   audience?: Audience;
   hasLockedEntries: boolean;
   retryAtMs: number;
+  leafMs?: number;
+  hasUsedLeaf?: boolean;
+  invited?: bigint;
+  backlog?: { after: bigint; before: bigint }[];
+  notices?: NoticeState;
 };
 
+/** What this device has told one person: the receipts of its last such notice, and one day's use. */
+export type NoticeState = {
+  receipts: Uint8Array;
+  receiptsSequence: bigint;
+  day: number;
+  requests: number;
+  resentBytes: number;
+};
+
+/** Names an entry in a way that its sender's and its readers' devices share. */
+export type Slot = { conversation: string; sender: string; sequence: bigint };
+
+/** An entry that this device could not read. */
+export type Gap = {
+  /** Of its placeholder among the events. */
+  id: string;
+  slot: Slot;
+  slotKey: [sender: string, conversation: string, order: number];
+  /** The did:key that has signed the entry. */
+  key: string;
+  isByAgent: boolean;
+  expires: boolean;
+  /** How often the device has asked for it. */
+  attempts: number;
+  /** When it asks next, if it does. */
+  dueMs?: number;
+};
+
+/** Somebody's request for an entry of the user. `key` gets the answer, and `conversation` is as this device names it. */
+export type ResendRequest = { person: string; key: string; conversation: string; sequence: bigint; receivedMs: number };
+
 /** A key that a proof has shown for a person. `revokedHeight` is a height at which a proof lacked it, or 0. */
-export type KnownKey = { isAgent: boolean; revokedHeight: bigint };
+export type KnownKey = {
+  isAgent: boolean;
+  revokedHeight: bigint;
+  /** It is a signing key whose arrival the conversations already show. */
+  isAnnounced?: boolean;
+};
 
 /** What this device has put into the archive on one day. */
 export type ArchiveUsage = { day: number; bytesBySender: Map<string, number>; isFull: boolean };
@@ -82,6 +123,7 @@ export type EventRow = {
   record: ReceivedEvent;
   stage: Stage;
   message?: [conversation: string, order: number];
+  change?: [conversation: string, order: number];
   post?: number;
   target?: string;
   open?: [stage: Stage, order: number];
@@ -100,6 +142,14 @@ export type Records = {
   openers: StoredOpener[];
   options: ChatMessageOptions;
   archiveUsage: ArchiveUsage;
+  /** Whether the operator carries receipts, requests and resends. */
+  hasNotices: boolean;
+  /** When this device has last read all logs, to within a day. */
+  syncedMs: number;
+  /** An absence that has outlasted the operator's memory, until the user dismisses it. */
+  absence: { awayDays: number; keptDays: number };
+  /** When this device has last stored a call or one of its signals. */
+  callSeenMs: number;
 };
 
 interface Schema extends DBSchema {
@@ -109,14 +159,43 @@ interface Schema extends DBSchema {
   events: {
     key: string;
     value: EventRow;
-    indexes: { message: [string, number]; post: number; target: string; open: [number, number]; expiry: number };
+    indexes: {
+      message: [string, number];
+      change: [string, number];
+      post: number;
+      target: string;
+      open: [number, number];
+      expiry: number;
+    };
   };
   translations: { key: string; value: Translation };
   conversations: { key: string; value: ConversationState };
+  gaps: { key: string; value: Gap; indexes: { slot: Gap["slotKey"]; due: number } };
+  /** Who has confirmed a message, by the prefix of its id. */
+  receipts: { key: string; value: string[] };
+  owed: { key: string; value: { id: string; conversation: string; sender: string } };
+  failures: { key: string; value: string };
+  /** By the person who asks. */
+  requests: { key: string; value: ResendRequest[] };
 }
 
 /** The names of all stores. */
-export const STORES = ["records", "circles", "persons", "events", "translations", "conversations"] as const;
+export const STORES = [
+  "records",
+  "circles",
+  "persons",
+  "events",
+  "translations",
+  "conversations",
+  "gaps",
+  "receipts",
+  "owed",
+  "failures",
+  "requests",
+] as const;
+
+/** The version of the database. Opening a later one closes it in the tabs of an earlier app. */
+export const VERSION = 2;
 
 /** A connection. */
 export type Database = IDBPDatabase<Schema>;
@@ -124,21 +203,59 @@ export type Database = IDBPDatabase<Schema>;
 /** A transaction that may write to every store. */
 export type Transaction = IDBPTransaction<Schema, typeof STORES, "readwrite">;
 
+/** A transaction that may read every store. */
+export type Reading = IDBPTransaction<Schema, typeof STORES> | Transaction;
+
+type Upgrade = IDBPTransaction<Schema, StoreNames<Schema>[], "versionchange">;
+
 /** Opens the database of a key. It closes for good when the user signs out. */
 export async function openMessages(publicKey: Uint8Array): Promise<Database> {
-  const database: Database = await openDB<Schema>(getMessagesName(publicKey), 1, {
-    upgrade(created) {
-      created.createObjectStore("records");
-      created.createObjectStore("circles", { keyPath: "id" });
-      created.createObjectStore("persons");
-      created.createObjectStore("translations");
-      created.createObjectStore("conversations");
-      const events = created.createObjectStore("events", { keyPath: "record.id" });
-      for (const index of ["message", "post", "target", "open", "expiry"] as const) events.createIndex(index, index);
+  const database: Database = await openDB<Schema>(getMessagesName(publicKey), VERSION, {
+    upgrade(opened, oldVersion, _, transaction) {
+      if (oldVersion < 1) createFirstStores(opened);
+      if (oldVersion < 2) {
+        createDeliveryStores(opened, transaction);
+        // Opening reports the failure, and the earlier version stays whole.
+        migrateFromFirst(transaction).catch(() => transaction.error ?? transaction.abort());
+      }
     },
     blocking: () => database.close(),
   });
   return database;
+}
+
+function createFirstStores(database: Database): void {
+  database.createObjectStore("records");
+  database.createObjectStore("circles", { keyPath: "id" });
+  database.createObjectStore("persons");
+  database.createObjectStore("translations");
+  database.createObjectStore("conversations");
+  const events = database.createObjectStore("events", { keyPath: "record.id" });
+  for (const index of ["message", "post", "target", "open", "expiry"] as const) events.createIndex(index, index);
+}
+
+function createDeliveryStores(database: Database, transaction: Upgrade): void {
+  const gaps = database.createObjectStore("gaps", { keyPath: "id" });
+  gaps.createIndex("slot", "slotKey");
+  gaps.createIndex("due", "dueMs");
+  database.createObjectStore("receipts");
+  database.createObjectStore("owed", { keyPath: "id" });
+  database.createObjectStore("failures");
+  database.createObjectStore("requests");
+  transaction.objectStore("events").createIndex("change", "change");
+}
+
+async function migrateFromFirst(transaction: Upgrade): Promise<void> {
+  const events = transaction.objectStore("events");
+  for (const row of await events.index("target").getAll()) {
+    await events.put({ ...row, change: [row.record.conversation, Number(row.record.sequence)] });
+  }
+  // The first version did not note when an invitation came, so its backlog begins where reading has stopped.
+  const circles = transaction.objectStore("circles");
+  for (const circle of await circles.getAll()) {
+    const hasInvitee = circle.roster?.members.some(({ role }) => role === CircleRole.INVITED);
+    if (hasInvitee && circle.status === MailboxStatus.REQUEST) await circles.put({ ...circle, invited: circle.cursor });
+  }
 }
 
 /** Reads a single record. */

@@ -25,7 +25,7 @@ export function isOfCircle(error: unknown): boolean {
 
 /** Whether the same step may succeed later. */
 export function isPassing(error: unknown): boolean {
-  return isRetryable(error) || reasonOf(error) === "HOME_UNREACHABLE" || reasonOf(error) === "NODE_BEHIND";
+  return isRetryable(error) || ["HOME_UNREACHABLE", "NODE_BEHIND", "NOT_YET_CERTIFIED"].includes(reasonOf(error) ?? "");
 }
 
 /** The plain cause, for a sentence of the caller's. */

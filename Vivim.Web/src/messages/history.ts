@@ -2,20 +2,26 @@
 import { requireSession } from "../device/device.ts";
 import { publish } from "../device/tabs.ts";
 import { CircleKind, CircleRole, type Roster } from "../gen/vivim/v1/circle_pb.js";
-import { MessageType, type ReceivedEvent } from "../gen/vivim/v1/message_pb.js";
+import { GapState, MessageType, type ReceivedEvent } from "../gen/vivim/v1/message_pb.js";
 import { MailboxStatus } from "../gen/vivim/v1/messaging_pb.js";
-import { isAudience } from "./circles/entry.ts";
+import { isChat } from "./circles/entry.ts";
 import { listJoined, roleOf } from "./circles/roster.ts";
 import {
   type CircleState,
   type ConversationState,
   type Database,
   type EventRow,
+  type Reading,
   readRecord,
   Stage,
+  STORES,
 } from "./database.ts";
-import { type Message, viewMessage } from "./events/view.ts";
+import { isKeyChange } from "./events/system-messages.ts";
+import { decodeEvent } from "./events/table.ts";
+import { type Message, viewDelivery, viewMessage } from "./events/view.ts";
 import { commit, getDatabase } from "./store.ts";
+import { listConfirmers } from "./tables/delivery.ts";
+import { getGapState } from "./tables/gaps.ts";
 
 /** A direct conversation or a named circle. A direct one has no roster before its first entry. */
 export type Conversation = ConversationState & {
@@ -87,7 +93,7 @@ export async function listPosts(): Promise<Message[]> {
 export async function listConversations(): Promise<Conversation[]> {
   const database = await getDatabase();
   const self = requireSession().did;
-  const known = (await database.getAll("circles")).filter(({ roster }) => roster && !isAudience(roster.terms?.kind));
+  const known = (await database.getAll("circles")).filter(({ roster }) => isChat(roster?.terms?.kind));
   const conversations: Conversation[] = [];
   // Two people at different operators have two circles.
   for (const [id, circles] of Map.groupBy(known, ({ conversation }) => conversation)) {
@@ -95,9 +101,9 @@ export async function listConversations(): Promise<Conversation[]> {
     if (status === MailboxStatus.HIDDEN) continue;
     const roster = circles[0]?.roster;
     const role = roleOf(roster, self);
-    const [[last], state] = await Promise.all([listMessages(id, 1), database.get("conversations", id)]);
-    const isNews =
-      last !== undefined && last.sender !== self && (last.type !== MessageType.SYSTEM || role === CircleRole.INVITED);
+    const [last, state] = await Promise.all([findLast(database, id), database.get("conversations", id)]);
+    const isWritten = last?.type !== MessageType.SYSTEM || last.gap !== GapState.UNSPECIFIED;
+    const isNews = last !== undefined && last.sender !== self && (isWritten || role === CircleRole.INVITED);
     const isUnread = isNews && last.sequence > (state?.readOrder ?? 0);
     const isRequest = role === CircleRole.INVITED || (status === MailboxStatus.REQUEST && !roster?.terms?.name);
     conversations.push({ ...state, id, roster, role, isRequest, last, isUnread });
@@ -121,6 +127,12 @@ export async function hasLockedArchive(): Promise<boolean> {
   return circles.some(({ roster, hasLockedEntries }) => roster?.terms?.kind === CircleKind.ARCHIVE && hasLockedEntries);
 }
 
+/** Forgets a long absence, of which the user has been told. */
+export async function dismissAbsence(): Promise<void> {
+  await commit((transaction) => transaction.objectStore("records").delete("absence"));
+  publish("messagesChanged", null);
+}
+
 /** Changes what this browser remembers of a conversation. */
 export async function updateConversation(id: string, change: ConversationState): Promise<void> {
   await commit(async (transaction) => {
@@ -128,6 +140,17 @@ export async function updateConversation(id: string, change: ConversationState):
     await store.put({ ...(await store.get(id)), ...change }, id);
   });
   publish("messagesChanged", null);
+}
+
+/** A change of key shows in many conversations at once, and must not hide what was last said in each. */
+async function findLast(database: Database, conversation: string): Promise<Message | undefined> {
+  const range = IDBKeyRange.bound([conversation], [conversation, Infinity]);
+  for await (const { value } of database.transaction("events").store.index("message").iterate(range, "prev")) {
+    const { action } = decodeEvent(value.record);
+    if (isExpired(value) || (action.case === "message" && isKeyChange(action.value))) continue;
+    return (await view(database, [value]))[0];
+  }
+  return undefined;
 }
 
 async function listCircles(conversation: string): Promise<CircleState[]> {
@@ -139,7 +162,19 @@ function isExpired({ expiry }: EventRow): boolean {
 }
 
 async function view(database: Database, rows: EventRow[]): Promise<Message[]> {
-  const changes = database.transaction("events").store.index("target");
-  const messages = await Promise.all(rows.map(async (row) => viewMessage(row, await changes.getAll(row.record.id))));
+  const reading = database.transaction(STORES);
+  const messages = await Promise.all(rows.map((row) => viewOne(reading, row)));
   return messages.filter((message) => message !== undefined);
+}
+
+async function viewOne(reading: Reading, row: EventRow): Promise<Message | undefined> {
+  const { id } = row.record;
+  const message = viewMessage(row, await reading.objectStore("events").index("target").getAll(id));
+  if (message?.type === MessageType.SYSTEM) {
+    message.gap = getGapState(await reading.objectStore("gaps").get(id));
+  } else if (message?.sender === requireSession().did) {
+    const failure = await reading.objectStore("failures").get(id);
+    message.delivery = viewDelivery(row, await listConfirmers(reading, id), failure);
+  }
+  return message;
 }

@@ -21,12 +21,15 @@ import { decodeEvent, removeEvent } from "./events/table.ts";
 import type { Message } from "./events/view.ts";
 import { causeOf, isOfCircle, isPassing, Refusal } from "./failures.ts";
 import { messaging } from "./service.ts";
-import { commit, getDatabase } from "./store.ts";
+import { commit, getDatabase, LOCK } from "./store.ts";
 
 /** A message without the derived fields. Its type follows from its files, or is TEXT. */
 export type MessageDraft = MessageInitShape<typeof SocialMessageSchema>;
 
-/** `isDelivered` is false if the event waits in the outbox, from where the next synchronisation sends it. */
+/**
+ * `isDelivered` says that the circle's operator has the event, and nothing of its readers. If not, it waits in the
+ * outbox, from where the next synchronisation sends it.
+ */
 export type Sent = { id: string; isDelivered: boolean };
 
 /** A named circle that is to be created. */
@@ -42,9 +45,7 @@ export type ArchiveAccess = {
   hasSigningKey: boolean;
 };
 
-const LOCK = "messages";
-
-/** Receives all new messages, sends those that wait, erases the expired ones, and updates the archive. */
+/** Receives all new messages, sends those that wait, erases expired ones, updates the archive, and exchanges notices. */
 export async function sync(claim: Claim = "none"): Promise<void> {
   await eraseExpired();
   await run(claim, synchronize);
@@ -165,7 +166,7 @@ function run<T>(claim: Claim, operation: (session: Session) => Promise<T>): Prom
       await session.staging.commit();
       return result;
     } finally {
-      if (session.hasChanged) publish("messagesChanged", null);
+      session.showChanges();
       if (session.warnings.length > 0) publish("messageWarnings", session.warnings);
     }
   });

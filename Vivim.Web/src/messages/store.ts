@@ -6,6 +6,9 @@ import { type Database, openMessages, STORES, type Transaction } from "./databas
 /** A change may await only its transaction, which would otherwise end early. */
 export type Change = (transaction: Transaction) => Promise<unknown>;
 
+/** The Web Lock under which operations take turns, across tabs. */
+export const LOCK = "messages";
+
 let connection: Promise<Database> | undefined;
 
 /** Returns the tab's one connection. */

@@ -20,12 +20,17 @@ const MAX_KEYS = 100;
 
 const social = createClient(Social, anonymousTransport);
 
-const readFacts = batchCalls(MAX_KEYS, async (requests: { key: Uint8Array; minHeight: bigint }[]) => {
-  const keys = new Map(requests.map(({ key }) => [toHex(key), key]));
-  const minHeight = requests.reduce((max, one) => (one.minHeight > max ? one.minHeight : max), getMinProofHeight());
-  const { proof } = await social.readFacts({ keys: [...keys.values()], minHeight });
-  return verify(proof);
-});
+const readFacts = batchReads(getMinProofHeight);
+const readCertifiedFacts = batchReads(() => 0n);
+
+function batchReads(getLeastHeight: () => bigint) {
+  return batchCalls(MAX_KEYS, async (requests: { key: Uint8Array; minHeight: bigint }[]) => {
+    const keys = new Map(requests.map(({ key }) => [toHex(key), key]));
+    const minHeight = requests.reduce((max, one) => (one.minHeight > max ? one.minHeight : max), getLeastHeight());
+    const { proof } = await social.readFacts({ keys: [...keys.values()], minHeight });
+    return verify(proof);
+  });
+}
 
 /** Loads what only a mined chain needs. */
 export const loadMining = () => import("./mining.ts").catch(throwLoadError);
@@ -46,10 +51,19 @@ export async function verify(proof: Uint8Array): Promise<Facts> {
 export async function prove(key: Uint8Array, minHeight = 0n): Promise<Fact> {
   // It waits before it joins a batch, so that a new post holds up no other proof.
   await awaitProvable(minHeight);
-  const { state, basis, height } = await readFacts({ key, minHeight });
+  const fact = findFact(await readFacts({ key, minHeight }), key);
+  ensure(fact.height >= minHeight, "the proof is older than requested");
+  return fact;
+}
+
+/** As `prove`, in the last certified state. It waits for no block, and so may lack the user's latest action. */
+export async function proveCertified(key: Uint8Array): Promise<Fact> {
+  return findFact(await readCertifiedFacts({ key, minHeight: 0n }), key);
+}
+
+function findFact({ state, basis, height }: Facts, key: Uint8Array): Fact {
   const fact = state.find((one) => equal(one.key, key));
   ensure(fact, "the proof lacks a requested key");
-  ensure(height >= minHeight, "the proof is older than requested");
   return { value: fact.value?.slice() ?? null, height, basis };
 }
 

@@ -5,9 +5,12 @@ import { createAccount, expect, expectAccessible, expectNoOverflow, readDid, tes
 import {
   askAssistant,
   choose,
+  createCircle,
+  expectState,
   findCard,
   findMessage,
   openChat,
+  recover,
   registerAtCli,
   say,
   startProvider,
@@ -87,19 +90,15 @@ test("two browsers and the command line share a circle, and a poll survives a re
   ]);
   const cli = (...command: string[]) => node.cli(...command, "--key", "cleo");
   await openView(ann, "Chat");
-  await choose(ann, "New chat", "Create a circle");
-  await ann.getByLabel("Circle name").fill("Lunch");
-  for (const did of [await readDid(ben), cleo]) {
-    await ann.getByLabel("Invite people").fill(did);
-    await ann
-      .getByRole("dialog")
-      .getByRole("button", { name: did.slice(10, 27) })
-      .click();
-  }
-  await findButton(ann, "Create circle").click();
+  await createCircle(ann, "Lunch", [await readDid(ben), cleo]);
+  await expect(ann.getByText("2 invited people have not joined yet. They get your messages after")).toBeVisible();
+  await say(ann, "First words");
+  await expectState(ann, "First words", "Sent");
   await openView(ben, "Chat");
   await openChat(ben, "Lunch");
   await findButton(ben, "Join").click();
+  await expect(findMessage(ben, "First words")).toContainText("Ann Poll");
+  await expectState(ann, "First words", "Delivered to 1 of 2");
   await cli("circle", "join", "lunch");
 
   await say(ann, "<b>Hungry?</b>");
@@ -119,6 +118,9 @@ test("two browsers and the command line share a circle, and a poll survives a re
   await expect(ann.getByRole("button", { name: "Salad" })).toContainText("1 vote");
   const { messages } = JSON.parse(await cli("messages", "circle:lunch", "--json"));
   const texts = messages.map(({ content }: { content: { text: string } }) => content.text);
+  expect(texts).toContain("First words");
+  await expectState(ann, "First words", "Delivered");
+  await expect(ann.getByText("not joined yet")).toBeHidden();
   expect(texts.slice(-4)).toEqual(["<b>Hungry?</b>", "Look at this", "Very", "Where to?"]);
   expect(messages.at(-1).poll.votes).toMatchObject([{ person: await readDid(ben), option: 1 }]);
   await cli("chat", "vote", messages.at(-1).id, "soup");
@@ -129,6 +131,58 @@ test("two browsers and the command line share a circle, and a poll survives a re
   await expect(ben.getByRole("button", { name: "Soup" })).toBeDisabled();
   await inspect(ben, "phone");
   await inspect(ann, "circle");
+});
+
+test("sent turns to delivered between a browser and the command line, in both directions", async ({ join, node }) => {
+  const [ann, finn] = await Promise.all([join("Ann Receipt"), registerAtCli(node, "finn")]);
+  const did = await readDid(ann);
+  const cli = (...command: string[]) => node.cli(...command, "--key", "finn");
+  const readState = async () => JSON.parse(await cli("messages", did, "--json")).messages[0].delivery.state;
+  await cli("message", did, "Knock knock");
+  await ann.goto(`/chat/${finn}`);
+  await expect(findMessage(ann, "Knock knock")).toBeVisible();
+  // A stranger learns nothing until the request is accepted.
+  expect(await readState()).toMatch(/sent$/i);
+  await findButton(ann, "Accept").click();
+  await say(ann, "Who is there?");
+  await expectState(ann, "Who is there?", "Sent");
+
+  await expect.poll(readState).toMatch(/delivered$/i);
+  await expectState(ann, "Who is there?", "Delivered");
+});
+
+test("a message to a lost phone arrives after the recovery, and both see the new key", async ({
+  join,
+  openBrowser,
+}) => {
+  const phone = { viewport: { width: 390, height: 780 } };
+  const [olaf, lost] = await Promise.all([join("Olaf Loss"), openBrowser(phone)]);
+  const code = await createAccount(lost, "Ines Loss");
+  const [olafsDid, inesDid] = await Promise.all([readDid(olaf), readDid(lost)]);
+  await Promise.all([lost.goto(`/chat/${olafsDid}`), olaf.goto(`/chat/${inesDid}`)]);
+  await say(lost, "Good morning");
+  await findButton(olaf, "Accept").click();
+  await say(olaf, "Hello Ines");
+  await expectState(olaf, "Hello Ines", "Delivered");
+  await lost.context().close();
+  await say(olaf, "The wedding is on Sunday");
+  await expectState(olaf, "The wedding", "Sent");
+  await olaf.goto("about:blank");
+
+  const found = await openBrowser(phone);
+  await recover(found, code);
+  await openView(found, "Chat");
+  await openChat(found, "A message cannot be read yet");
+  await expect(findMessage(found, /Olaf Loss.'s device has been asked to send it again/)).toHaveCount(1);
+  await expect(found.getByRole("log")).toContainText("You changed to a new key");
+  await expect(found.getByRole("log")).not.toContainText("since been removed");
+  await inspect(found, "gap");
+
+  await olaf.goto(`/chat/${inesDid}`);
+  await expect(findMessage(found, /./)).toHaveText([/Good morning/, /Hello Ines/, /The wedding is on Sunday/]);
+  await expectState(olaf, "The wedding", "Delivered");
+  await expect(olaf.getByRole("log").getByText("changed to a new key")).toContainText("Ines Loss");
+  await inspect(olaf, "new-key");
 });
 
 test("an answer streams, survives a reload and a crash, and its output stays inert", async ({ join, node }) => {
@@ -272,20 +326,78 @@ test("a recovered account reads its archive, and a message waits for the node @s
   await expect(findMessage(ben, "Before the loss")).toBeVisible();
   await node.stop();
   await say(ben, "During the outage");
-  await expect(findMessage(ben, "During the outage")).toContainText("Not sent yet");
+  await expectState(ben, "During the outage", "Waiting");
   await node.start();
   await expect(findMessage(lost, "During the outage")).toHaveCount(1);
   await lost.context().close();
 
   const found = await openBrowser();
-  await found.goto("/sign-in/recovery");
-  await found.getByLabel("Recovery code").fill(code);
-  await findButton(found, "Recover account").click();
-  await expect(found).toHaveURL("/");
+  await recover(found, code);
   await found.goto(address);
   await expect(findMessage(found, "Before the loss")).toBeVisible();
   await say(ben, "Welcome back");
   await expect(findMessage(found, "Welcome back")).toBeVisible();
+});
+
+test("history opens without the node, and a waiting message fails after a removal @soak", async ({ join, node }) => {
+  const [ann] = await Promise.all([join("Ann Fail"), registerAtCli(node, "gus")]);
+  const did = await readDid(ann);
+  const cli = (...command: string[]) => node.cli(...command, "--key", "gus");
+  await cli("circle", "create", "Brief");
+  await cli("circle", "invite", "brief", did);
+  await openView(ann, "Chat");
+  await openChat(ann, "Brief");
+  await findButton(ann, "Join").click();
+  await say(ann, "Glad to be here");
+  await expectState(ann, "Glad to be here", "Sent");
+
+  const chatCode = ann.waitForResponse(/-ChatPage\.js$/);
+  await ann.goto("/");
+  await (await chatCode).finished();
+  await ann.waitForFunction(() =>
+    performance.getEntriesByType("resource").some(({ name }) => name.includes("Secondary")),
+  );
+  await ann.context().setOffline(true);
+  await openView(ann, "Chat");
+  await openChat(ann, "Glad to be here");
+  await say(ann, "Too late");
+  await expectState(ann, "Too late", "Waiting");
+  await cli("circle", "remove", "brief", did);
+  await ann.context().setOffline(false);
+
+  await expectState(ann, "Too late", "Failed: Only the circle's members may write to it.");
+  await inspect(ann, "failed");
+  await findButton(findMessage(ann, "Too late"), "Message options").click();
+  await expect(ann.getByRole("menuitem")).toHaveText(["Copy text", "Delete"]);
+  await ann.getByRole("menuitem", { name: "Delete" }).click();
+  await findButton(ann, "Delete").click();
+  await expect(findMessage(ann, /./)).toHaveText([/Glad to be here/]);
+});
+
+test("a post to friends has a placeholder in the feed until its author sends it again @soak", async ({
+  openBrowser,
+  node,
+}) => {
+  const [lost, hana] = await Promise.all([openBrowser(), registerAtCli(node, "hana")]);
+  const code = await createAccount(lost, "Ann Feed");
+  const cli = (...command: string[]) => node.cli(...command, "--key", "hana");
+  await cli("friend", "request", await readDid(lost));
+  await lost.goto(`/profile/${hana}`);
+  await findButton(lost, "Accept request").click();
+  await expect(findButton(lost, "Friends")).toBeVisible();
+  await cli("post", "Early news", "--to", "friends");
+  await openView(lost, "Home");
+  await expect(findPost(lost, "Early news")).toBeVisible();
+  await lost.context().close();
+  await cli("post", "Late news", "--to", "friends");
+
+  const found = await openBrowser();
+  await recover(found, code);
+  await expect(findPost(found, "has been asked to send it again").first()).toContainText("This post cannot be read");
+  await inspect(found, "feed-gap");
+  await cli("messages");
+  await expect(findPost(found, " news")).toHaveText([/Late news/, /Early news/]);
+  await expect(findPost(found, "cannot be read")).toHaveCount(0);
 });
 
 test("a browser joins a circle whose tree has unmerged leaves @soak", async ({ join, node }) => {

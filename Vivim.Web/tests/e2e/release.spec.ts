@@ -1,17 +1,27 @@
 // Browser profiles that the released app has written, opened by this app after the node's upgrade.
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { type BrowserContext, chromium, type Page } from "@playwright/test";
+import { type BrowserContext, chromium, type Page, type Route } from "@playwright/test";
 import { ListHeadersRequestSchema } from "../../src/gen/vivim/v1/mining_pb.js";
 import { createAccount, expect, readDid, recordViolations, test as base } from "./fixtures.ts";
-import { askAssistant, choose, findCard, findMessage, openChat, say } from "./support/chat.ts";
+import {
+  askAssistant,
+  choose,
+  createCircle,
+  expectState,
+  findCard,
+  findMessage,
+  openChat,
+  say,
+} from "./support/chat.ts";
 import { decode } from "./support/grpc-web.ts";
-import { CURRENT, locateRelease, type TestNode } from "./support/node.ts";
+import { CURRENT, locateRelease, TestNode } from "./support/node.ts";
 import { admit } from "./support/operate.ts";
 import { chooseOption, expectVerified, findButton, findPost, openView, publish, submitText } from "./support/social.ts";
 
 const RELEASE = "b4d60a0c";
 const RELEASED = locateRelease(RELEASE);
+const DIST = join(import.meta.dirname, "../../dist");
 const PHOTO = join(import.meta.dirname, "support/gps-photo.jpg");
 
 const test = base.extend<{ openProfile: (name: string) => Promise<Page> }>({
@@ -53,6 +63,13 @@ async function upgrade(node: TestNode, ...pages: Page[]): Promise<void> {
 /** The app's entry, whose name differs between builds. */
 function readEntry(page: Page): Promise<string | null> {
   return page.locator("script[type=module]").getAttribute("src");
+}
+
+/** Answers for pages and their files with this build's, and leaves the calls to the node. */
+function serveThisApp(route: Route): Promise<void> {
+  const { pathname } = new URL(route.request().url());
+  if (route.request().isNavigationRequest()) return route.fulfill({ path: join(DIST, "index.html") });
+  return pathname.startsWith("/assets/") ? route.fulfill({ path: join(DIST, pathname) }) : route.fallback();
 }
 
 /** Sends a message each way in the chat that both have open. */
@@ -149,12 +166,45 @@ test(`a profile of ${RELEASE} opens whole, and goes on posting and messaging @so
       await expect(findMessage(page, "Soup")).toHaveText([/Soup\?/, /Soup!/]);
     }
     await exchange(ann, ben, "Salad");
+    await expectState(ann, "Salad?", "Delivered");
+    await expectState(ann, "Soup?", "Sent");
     await openChat(ann, "post hello");
     await expect(findCard(ann, "New post").getByLabel("Text")).toHaveValue("hello");
   });
 
   await ann.goto("/operate");
   await expect(ann.getByText("Admitted until")).toBeVisible();
+});
+
+test(`this app chats through a node of ${RELEASE}, which has no notices @soak`, async ({ openBrowser }) => {
+  // An earlier test leaves the node upgraded, so this one has its own.
+  const old = new TestNode();
+  old.programs = RELEASED;
+  try {
+    await old.start();
+    const open = async (name: string) => {
+      const page = await openBrowser({ baseURL: old.url });
+      await page.route("**/*", serveThisApp);
+      await createAccount(page, name);
+      return page;
+    };
+    const [ann, ben] = await Promise.all([open("Ann"), open("Ben")]);
+    await openView(ann, "Chat");
+    await createCircle(ann, "Lunch", [await readDid(ben)]);
+    await expect(ann.getByText("They will not get what you write before they join.")).toBeVisible();
+    await say(ann, "Too early");
+    await expectState(ann, "Too early", "Sent");
+    await openView(ben, "Chat");
+    await openChat(ben, "Lunch");
+    await findButton(ben, "Join").click();
+    await expect(ann.getByRole("log")).toContainText("joined");
+    await exchange(ann, ben, "Soup");
+    await expect(findMessage(ben, /./)).toHaveText([/Soup\?/, /Soup!/]);
+    await expectState(ann, "Soup?", "Sent");
+    for (const page of [ann, ben]) await expect(page.getByRole("alert")).toHaveCount(0);
+  } finally {
+    await old.dispose();
+  }
 });
 
 minedTest(`a profile of ${RELEASE} goes on from its mined checkpoints @soak`, async ({ node, openProfile }) => {

@@ -12,6 +12,7 @@ import { requireSession } from "../../device/device.ts";
 import { CircleRole } from "../../gen/vivim/v1/circle_pb.js";
 import { MessageType } from "../../gen/vivim/v1/message_pb.js";
 import { findCircle } from "../../messages/events/conversation.ts";
+import { isKeyChange } from "../../messages/events/system-messages.ts";
 import type { Message } from "../../messages/events/view.ts";
 import { type Conversation, updateConversation } from "../../messages/history.ts";
 import { sendMessage } from "../../messages/operations.ts";
@@ -29,7 +30,7 @@ import { ConversationHeader } from "./ConversationHeader.tsx";
 import { describeMessage } from "./describe.ts";
 import { attachmentAdapter, prepareFile } from "./files.ts";
 import { MessageRow } from "./MessageRow.tsx";
-import { Closable, RequestBar } from "./notices.tsx";
+import { Closable, InviteesNote, RequestBar } from "./notices.tsx";
 
 /** A conversation opens with this many messages, however many it has. */
 const PAGE_SIZE = 50;
@@ -48,6 +49,7 @@ export function ConversationThread({ id }: { id: string }): ReactNode {
   const translating = useTranslations(messages, conversation?.language);
   const canWrite = !findCircle(id) || (conversation?.role ?? CircleRole.UNSPECIFIED) >= CircleRole.MEMBER;
   const hasEarlier = messages.length >= limit;
+  const keyChanges = messages.filter(isKeyChange);
   useMarkAsRead(conversation);
 
   async function send(draft: AppendMessage): Promise<void> {
@@ -86,11 +88,17 @@ export function ConversationThread({ id }: { id: string }): ReactNode {
     if (!message) return null;
     const found = translating.translations?.get(message.id);
     const translation = found?.source === message.content.text ? found.text : undefined;
+    // The user's own key vouches for what comes from their archive.
+    const precedesKeyChange = keyChanges.some(
+      ({ sender, sequence }) => sequence > message.sequence && [message.sender, requireSession().did].includes(sender),
+    );
     return (
       <MessageRow
         message={message}
         translation={translation}
         options={canWrite ? options : undefined}
+        isRequest={conversation?.isRequest}
+        precedesKeyChange={precedesKeyChange}
         onReply={setParent}
       />
     );
@@ -106,6 +114,7 @@ export function ConversationThread({ id }: { id: string }): ReactNode {
         </p>
       )}
       {conversation?.isRequest && <RequestBar id={id} />}
+      {canWrite && conversation?.roster && <InviteesNote roster={conversation.roster} />}
       {parent && (
         <Closable label="Do not reply" onClose={() => setParent(undefined)}>
           Replying to <bdi>{describeMessage(parent)}</bdi>

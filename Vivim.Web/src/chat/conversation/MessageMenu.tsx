@@ -1,6 +1,7 @@
 import { Copy, Ellipsis, Pencil, Reply, Trash2 } from "lucide-react";
 import { type ReactNode, useState } from "react";
 import { requireSession } from "../../device/device.ts";
+import { DeliveryState } from "../../gen/vivim/v1/message_pb.js";
 import type { ChatMessageOptions } from "../../gen/vivim/v1/messaging_pb.js";
 import type { Message } from "../../messages/events/view.ts";
 import { deleteMessage, editMessage, react } from "../../messages/operations.ts";
@@ -22,6 +23,9 @@ export function MessageMenu({ message, options, onReply }: Props): ReactNode {
   const onClose = () => setDialog(undefined);
   const self = requireSession().did;
   const isOwn = message.sender === self;
+  // Nobody has a failed message, so it can only be copied or deleted.
+  const isFailed = message.delivery?.state === DeliveryState.FAILED;
+  const allowed = isFailed ? undefined : options;
   const ownReaction = message.reactions.find(({ person }) => person === self)?.emoji;
   const trigger = (
     <Button variant="ghost" size="icon" aria-label="Message options" className="size-8 [&_svg]:size-4">
@@ -31,7 +35,7 @@ export function MessageMenu({ message, options, onReply }: Props): ReactNode {
   return (
     <>
       <DropdownMenu trigger={trigger}>
-        {options?.allowReactions && (
+        {allowed?.allowReactions && (
           <div role="group" aria-label="React" className="flex">
             {EMOJIS.map((emoji) => (
               <DropdownMenuItem
@@ -46,7 +50,7 @@ export function MessageMenu({ message, options, onReply }: Props): ReactNode {
             ))}
           </div>
         )}
-        {options?.allowThreads && onReply && (
+        {allowed?.allowThreads && onReply && (
           <DropdownMenuItem onSelect={() => onReply(message)}>
             <Reply />
             Reply
@@ -56,7 +60,7 @@ export function MessageMenu({ message, options, onReply }: Props): ReactNode {
           <Copy />
           Copy text
         </DropdownMenuItem>
-        {isOwn && options?.allowEditing && !message.poll && (
+        {isOwn && allowed?.allowEditing && !message.poll && (
           <DropdownMenuItem onSelect={() => setDialog("edit")}>
             <Pencil />
             Edit
@@ -79,8 +83,12 @@ export function MessageMenu({ message, options, onReply }: Props): ReactNode {
       )}
       {dialog === "delete" && (
         <ConfirmDialog
-          title="Delete this for everybody?"
-          description="A reader may have kept a copy."
+          title={isFailed ? "Delete this message?" : "Delete this for everybody?"}
+          description={
+            isFailed
+              ? "It has not arrived. Copy its text first if you want to keep it."
+              : "A reader may have kept a copy."
+          }
           confirmLabel="Delete"
           onConfirm={() => deleteMessage(message)}
           onClose={onClose}

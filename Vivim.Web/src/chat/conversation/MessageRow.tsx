@@ -1,9 +1,10 @@
 import { MessagePrimitive } from "@assistant-ui/react";
-import { Reply } from "lucide-react";
+import { KeyRound, Reply } from "lucide-react";
 import type { ReactNode } from "react";
 import { requireSession } from "../../device/device.ts";
-import { MessageType } from "../../gen/vivim/v1/message_pb.js";
+import { DeliveryState, MessageType } from "../../gen/vivim/v1/message_pb.js";
 import type { ChatMessageOptions } from "../../gen/vivim/v1/messaging_pb.js";
+import { isKeyChange } from "../../messages/events/system-messages.ts";
 import type { Message } from "../../messages/events/view.ts";
 import { AvatarLink } from "../../people/Avatar.tsx";
 import { Mention, NameLink } from "../../people/Name.tsx";
@@ -15,7 +16,9 @@ import { EarlierTexts } from "../EarlierTexts.tsx";
 import { useMessage } from "../queries.ts";
 import { AiBadge } from "../ChatIdentity.tsx";
 import { CallLine } from "./CallLine.tsx";
+import { DeliveryNote } from "./DeliveryNote.tsx";
 import { describeMessage } from "./describe.ts";
+import { GapNote } from "./GapNote.tsx";
 import { MessageBody } from "./MessageBody.tsx";
 import { MessageMenu } from "./MessageMenu.tsx";
 
@@ -24,6 +27,10 @@ type Props = {
   message: Message;
   translation?: string;
   options?: ChatMessageOptions;
+  /** The user has yet to accept the conversation. */
+  isRequest?: boolean;
+  /** A later line tells of a change of key, which explains why a former key vouches for this message. */
+  precedesKeyChange?: boolean;
   onReply: (message: Message) => void;
 };
 
@@ -36,16 +43,18 @@ const VERBS: Record<string, string> = {
 };
 
 /** One message of an encrypted conversation. */
-export function MessageRow({ message, translation, options, onReply }: Props): ReactNode {
-  if (message.type === MessageType.SYSTEM) return <SystemLine message={message} />;
+export function MessageRow({ message, translation, options, isRequest, precedesKeyChange, onReply }: Props): ReactNode {
+  if (isKeyChange(message)) return <KeyLine message={message} />;
+  if (message.type === MessageType.SYSTEM && !message.gap) return <SystemLine message={message} />;
   if (message.call) return <CallLine message={message} call={message.call} canJoin={options !== undefined} />;
-  const { sender, reactions, earlierTexts } = message;
+  const { sender, reactions, earlierTexts, delivery, gap } = message;
+  const isFailed = delivery?.state === DeliveryState.FAILED;
   const isOwn = sender === requireSession().did;
   const notes = [
     message.isPost && "Post",
-    message.isPending ? "Not sent yet" : formatDateTime(message.sequence / 1_000n),
+    message.isPending && !isFailed ? "Not sent yet" : formatDateTime(message.sequence / 1_000n),
     message.expiresMs > 0n && `expires ${formatDateTime(message.expiresMs)}`,
-    message.isByFormerKey && "signed by a key that has since been removed",
+    message.isByFormerKey && !precedesKeyChange && "signed or archived by a key that has since been removed",
   ];
   return (
     <MessagePrimitive.Root asChild>
@@ -55,15 +64,19 @@ export function MessageRow({ message, translation, options, onReply }: Props): R
           <div className={cn("flex max-w-full text-sm", isOwn && "sr-only")}>
             {isOwn ? "You" : <NameLink did={sender} />}
           </div>
-          <div
-            className={cn(
-              "max-w-full rounded-2xl px-3.5 py-2",
-              isOwn ? "rounded-se-md bg-accent" : "rounded-ss-md bg-muted",
-            )}
-          >
-            {message.replyTo && <Parent id={message.replyTo} />}
-            <MessageBody message={message} translation={translation} canVote={options !== undefined} />
-          </div>
+          {gap ? (
+            <GapNote message={message} isRequest={isRequest} />
+          ) : (
+            <div
+              className={cn(
+                "max-w-full rounded-2xl px-3.5 py-2",
+                isOwn ? "rounded-se-md bg-accent" : "rounded-ss-md bg-muted",
+              )}
+            >
+              {message.replyTo && <Parent id={message.replyTo} />}
+              <MessageBody message={message} translation={translation} canVote={options !== undefined} />
+            </div>
+          )}
           {reactions.length > 0 && (
             <ul aria-label="Reactions" className="flex flex-wrap gap-1 text-sm">
               {[...Map.groupBy(reactions, ({ emoji }) => emoji)].map(([emoji, { length }]) => (
@@ -74,9 +87,17 @@ export function MessageRow({ message, translation, options, onReply }: Props): R
             </ul>
           )}
           {earlierTexts.length > 0 && <EarlierTexts texts={earlierTexts} />}
-          <p className="text-xs text-muted-foreground">{notes.filter(Boolean).join(" · ")}</p>
+          <p className={cn("text-xs text-muted-foreground", isOwn && "text-end")}>
+            {notes.filter(Boolean).join(" · ")}
+            {delivery && !message.isDeleted && (
+              <>
+                {" "}
+                · <DeliveryNote delivery={delivery} />
+              </>
+            )}
+          </p>
         </div>
-        {!message.isDeleted && <MessageMenu message={message} options={options} onReply={onReply} />}
+        {!message.isDeleted && !gap && <MessageMenu message={message} options={options} onReply={onReply} />}
       </article>
     </MessagePrimitive.Root>
   );
@@ -89,6 +110,16 @@ function Parent({ id }: { id: string }): ReactNode {
       <Reply role="img" aria-label="In reply to" className="size-3.5 shrink-0" />
       <bdi className="truncate">{parent ? describeMessage(parent) : "An earlier message"}</bdi>
     </p>
+  );
+}
+
+function KeyLine({ message: { sender, sequence } }: { message: Message }): ReactNode {
+  return (
+    <MessagePrimitive.Root className="text-center text-sm text-muted-foreground">
+      <KeyRound aria-hidden className="me-1 inline size-4 align-[-0.2em]" />
+      {sender === requireSession().did ? "You" : <Mention did={sender} />} changed to a new key ·{" "}
+      <span className="whitespace-nowrap">{formatDateTime(sequence / 1_000n)}</span>
+    </MessagePrimitive.Root>
   );
 }
 

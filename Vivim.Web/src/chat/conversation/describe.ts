@@ -1,4 +1,4 @@
-import { MessageType } from "../../gen/vivim/v1/message_pb.js";
+import { DeliveryState, GapState, type MessageDelivery, MessageType } from "../../gen/vivim/v1/message_pb.js";
 import type { Message } from "../../messages/events/view.ts";
 import { excerpt } from "../../text/plain.ts";
 
@@ -14,7 +14,31 @@ const NOUNS: Partial<Record<MessageType, string>> = {
 };
 
 /** A message in one short line. */
-export function describeMessage({ type, content, isDeleted }: Message): string {
+export function describeMessage({ type, content, isDeleted, gap }: Message): string {
+  if (gap) return gap === GapState.LOST ? "A message is missing" : "A message cannot be read yet";
   if (isDeleted) return "Deleted message";
   return `${content.ai && "AI: "}${excerpt(content.text) || (NOUNS[type] ?? "")}`;
+}
+
+/** How far one of the user's messages has come. */
+export function describeDelivery({ state, deliveredTo, readers, failure }: MessageDelivery): string {
+  if (state === DeliveryState.FAILED) return `Failed: ${failure}`;
+  if (state === DeliveryState.DELIVERED) return "Delivered";
+  if (state !== DeliveryState.SENT) return "Waiting";
+  return deliveredTo.length > 0 && readers > 0 ? `Delivered to ${deliveredTo.length} of ${readers}` : "Sent";
+}
+
+/** Why a placeholder stands there, and what happens next. `name` is its sender's. */
+export function describeGap(
+  { gap, isPost }: Pick<Message, "gap" | "isPost">,
+  { name, isOwn, isRequest }: { name: string; isOwn: boolean; isRequest: boolean },
+): string {
+  const subject = isPost ? "This post" : "This message";
+  if (isOwn)
+    return `${subject} cannot be read here yet. It appears if the device that sent it adds it to your archive.`;
+  if (gap === GapState.REQUESTED)
+    return `${subject} cannot be read yet. ${name}'s device has been asked to send it again.`;
+  if (gap === GapState.LOST) return `${subject} cannot be read. ${name}'s device was asked, and has not sent it again.`;
+  if (isRequest) return `${subject} cannot be read yet. If you accept, ${name}'s device is asked to send it again.`;
+  return `${subject} cannot be read in this browser. ${name}'s device has not been asked for it.`;
 }

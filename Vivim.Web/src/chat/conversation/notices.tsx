@@ -3,11 +3,13 @@ import { useMutation } from "@tanstack/react-query";
 import { X } from "lucide-react";
 import type { ReactNode } from "react";
 import { navigate } from "wouter/use-browser-location";
-import { RosterAction } from "../../gen/vivim/v1/circle_pb.js";
+import { CircleRole, type Roster, RosterAction } from "../../gen/vivim/v1/circle_pb.js";
 import { findCircle } from "../../messages/events/conversation.ts";
 import { answerContact, changeCircle } from "../../messages/operations.ts";
+import { pluralize } from "../../text/format.ts";
 import { ErrorAlert } from "../../ui/alert.tsx";
 import { Button } from "../../ui/button.tsx";
+import { useRecord } from "../queries.ts";
 
 /** A line or a box that the user can close. */
 export function Closable({
@@ -26,6 +28,21 @@ export function Closable({
         <X />
       </Button>
     </div>
+  );
+}
+
+/** Tells a circle's writer whether those who are only invited will get the messages. */
+export function InviteesNote({ roster }: { roster: Roster }): ReactNode {
+  const hasNotices = useRecord("hasNotices");
+  const { length } = roster.members.filter(({ role }) => role === CircleRole.INVITED);
+  if (length === 0 || hasNotices === undefined) return null;
+  return (
+    <p className="px-1 text-xs text-muted-foreground">
+      {pluralize(length, "invited person has", "invited people have")} not joined yet.{" "}
+      {hasNotices
+        ? "They get your messages after joining, while one of your devices is online."
+        : "They will not get what you write before they join."}
+    </p>
   );
 }
 

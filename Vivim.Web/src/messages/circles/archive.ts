@@ -2,7 +2,6 @@
 import { create, toBinary } from "@bufbuild/protobuf";
 import { CircleKind } from "../../gen/vivim/v1/circle_pb.js";
 import { ArchiveSegmentSchema, type ReceivedEvent } from "../../gen/vivim/v1/message_pb.js";
-import { MailboxStatus } from "../../gen/vivim/v1/messaging_pb.js";
 import { type ArchiveUsage, readRecord, Stage } from "../database.ts";
 import { decodeEvent, getStageRange } from "../events/table.ts";
 import { reasonOf } from "../failures.ts";
@@ -54,10 +53,7 @@ export async function updateArchive(session: Session): Promise<void> {
 
 /** Takes the next events, and adds them to the usage. Strangers' requests stay out. */
 async function takeSegment(session: Session, { bytesBySender }: ArchiveUsage): Promise<ReceivedEvent[]> {
-  const circles = await session.listCircles();
-  const unaccepted = new Set(
-    circles.filter(({ state }) => state.status > MailboxStatus.ACTIVE).map(({ state }) => state.conversation),
-  );
+  const unaccepted = await session.listUnaccepted();
   const events: ReceivedEvent[] = [];
   let bytes = 0;
   const index = session.database.transaction("events").store.index("open");
@@ -66,7 +62,7 @@ async function takeSegment(session: Session, { bytesBySender }: ArchiveUsage): P
     const { sender } = decodeEvent(record);
     const used = bytesBySender.get(sender) ?? 0;
     if (unaccepted.has(record.conversation) || (used >= DAILY_BYTES_PER_SENDER && sender !== session.self)) continue;
-    const size = record.event.length + record.recipients.join().length;
+    const size = record.event.length + record.recipients.join().length + (record.readers?.length ?? 0);
     events.push(record);
     bytes += size;
     bytesBySender.set(sender, used + size);

@@ -7,6 +7,7 @@ import { equal } from "../../protocol/encoding.ts";
 import { chunk, randomBytes } from "../bytes.ts";
 import { KEY_BYTES, lock, seal } from "../crypto/boxes.ts";
 import type { Audience, Effects } from "../database.ts";
+import { encodeReaders } from "../events/readers.ts";
 import { decodeEvent } from "../events/table.ts";
 import { type Addressee, convertKey, loadAddressees } from "../keys/directory.ts";
 import { proveFriends } from "../keys/friends.ts";
@@ -30,9 +31,10 @@ const FRIENDS_KEY_AGE_MS = 7 * 86_400_000;
 
 /** Sends an event to the person's present friends. */
 export async function postToFriends(session: Session, circle: LocalCircle, record: ReceivedEvent): Promise<void> {
-  const readers = await loadAddressees(session.chain, [session.self, ...(await proveFriends(session.self))]);
+  const friends = await proveFriends(session.self);
+  const readers = await loadAddressees(session.chain, [session.self, ...friends]);
   const { write } = await grant(session, circle, readers);
-  await write(record.event, { event: record }, decodeEvent(record).expiresMs);
+  await write(record.event, { event: { ...record, readers: encodeReaders(friends) } }, decodeEvent(record).expiresMs);
 }
 
 /** Gives the archive's keys to the person's rotation keys, and to all devices but an AI's. */

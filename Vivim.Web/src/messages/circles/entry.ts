@@ -34,8 +34,12 @@ export const MAX_DESCRIPTION_LENGTH = 1_000;
 /** The size of a circle's salt, and of an event's. */
 export const SALT_BYTES = 16;
 
+/** The largest payload of a notice, in bytes. It holds the largest event. */
+export const MAX_NOTICE_BYTES = 256 * 1024;
+
 const DOMAIN = "vivim/circle-entry/v1";
 const MAX_ROSTER_ENTRY_BYTES = 32 * 1024;
+const MAX_NOTICE_BODY_BYTES = 1024;
 const MAX_COUNTER = 2n ** 63n - 1n;
 
 /** Whether people join and leave such a circle. */
@@ -46,6 +50,16 @@ export function isNamed(kind: CircleKind | undefined): boolean {
 /** Whether only the creator writes to such a circle, under keys that grants hand out. */
 export function isAudience(kind: CircleKind | undefined): boolean {
   return kind === CircleKind.FRIENDS || kind === CircleKind.ARCHIVE;
+}
+
+/** Whether such a circle has two persons, who never change. */
+export function isPair(kind: CircleKind | undefined): boolean {
+  return kind === CircleKind.DIRECT || kind === CircleKind.NOTICES;
+}
+
+/** Whether people write to each other in such a circle. */
+export function isChat(kind: CircleKind | undefined): boolean {
+  return kind === CircleKind.DIRECT || isNamed(kind);
 }
 
 /** Whether an entry creates the circle or changes its members. */
@@ -77,6 +91,10 @@ export function verifyEntry(signed: SignedEntry | undefined): Entry {
   const body = parse(EntryBodySchema, signed.body);
   validateBody(body);
   ensure(!changesRoster(body) || signed.body.length <= MAX_ROSTER_ENTRY_BYTES, "a change of the roster is too large");
+  if (body.content.case === "notice") {
+    const isSmall = signed.body.length <= MAX_NOTICE_BODY_BYTES && signed.payload.length <= MAX_NOTICE_BYTES;
+    ensure(isSmall, "the notice is too large");
+  }
   ensure(
     verifySignature(DOMAIN, signed.body, keyOf(body.key), signed.signature),
     "the entry's signature does not verify",
@@ -89,7 +107,7 @@ export function verifyEntry(signed: SignedEntry | undefined): Entry {
 /** Throws Invalid unless a circle may be created with these terms. */
 export function validateTerms({ kind, home, name, description, salt, peer }: CircleTerms, creator: string): void {
   keyOf(home);
-  if (kind === CircleKind.DIRECT) {
+  if (isPair(kind)) {
     ensure(isDid(peer) && peer !== creator, "a direct message needs another person than its sender");
   } else {
     ensure(isNamed(kind) || isAudience(kind), "the kind of circle is unknown");

@@ -19,6 +19,7 @@ export async function followPacket(
   circle: LocalCircle,
   body: EntryBody,
   packet: CirclePacket,
+  sequence: bigint,
 ): Promise<void> {
   if (isAudience(circle.kind)) return;
   const { state } = circle;
@@ -30,7 +31,8 @@ export async function followPacket(
   }
   state.epoch = packet.epoch;
   try {
-    if (!(await tryJoin(session, circle, packet))) await applyCommit(circle, body, packet);
+    if (await tryJoin(session, circle, packet)) circle.noteNewLeaf(sequence);
+    else await applyCommit(circle, body, packet);
   } catch (error) {
     if (!(error instanceof Invalid)) throw error;
     session.warnings.push(`A commit of ${body.sender} is refused: ${error.message}.`);

@@ -8,6 +8,7 @@ import { seal } from "../crypto/boxes.ts";
 import * as mls from "../crypto/mls.ts";
 import { issueCredential, verifyCredential } from "../crypto/signatures.ts";
 import type { Effects } from "../database.ts";
+import { nameReaders } from "../events/readers.ts";
 import { decodeEvent } from "../events/table.ts";
 import { Refusal } from "../failures.ts";
 import { type Addressee, convertKey, loadAddressees } from "../keys/directory.ts";
@@ -22,8 +23,8 @@ type Reconciled = { group: mls.Group; staged?: mls.Staged; isRestart: boolean; l
 const MAX_LEAVES = 1_000;
 
 /** Sends an event. Without one, it only renews the group. */
-export function writeToGroup(session: Session, circle: LocalCircle, record?: ReceivedEvent): Promise<void> {
-  return append(session, circle, () => build(session, circle, record));
+export async function writeToGroup(session: Session, circle: LocalCircle, record?: ReceivedEvent): Promise<void> {
+  await append(session, circle, () => build(session, circle, record));
 }
 
 async function build(session: Session, circle: LocalCircle, record: ReceivedEvent | undefined): Promise<Draft> {
@@ -37,7 +38,7 @@ async function build(session: Session, circle: LocalCircle, record: ReceivedEven
   const effects: Effects = { committer: OPENING };
   let payload: Draft["payload"];
   const event = record && decodeEvent(record);
-  if (record) {
+  if (record && event) {
     const encrypted = await mls.encrypt(group, record.event);
     group = encrypted.next;
     // Somebody who has never opened their messages has no key package, but keys on the chain.
@@ -49,8 +50,7 @@ async function build(session: Session, circle: LocalCircle, record: ReceivedEven
       privateMessage: encrypted.message,
       sealed: leafless.length > 0 ? await seal(context, record.event, keys) : undefined,
     };
-    const others = listJoined(roster).filter((person) => person !== session.self);
-    effects.event = { ...record, recipients: event?.action.case === "message" ? others : [] };
+    effects.event = { ...record, ...nameReaders(event, roster, session.self) };
   }
   if (staged) effects.nextGroup = mls.encodeGroup(group);
   else circle.group = group;

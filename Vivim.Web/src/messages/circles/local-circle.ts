@@ -60,6 +60,12 @@ export class LocalCircle {
     this.#isChanged = false;
   }
 
+  /** Notes that an entry has given this device's leaf a new key. */
+  noteNewLeaf(sequence: bigint): void {
+    this.state.leafMs = Number(sequence / 1_000n);
+    this.state.hasUsedLeaf = false;
+  }
+
   /** Drops a group that this device can no longer follow. */
   loseGroup(): void {
     this.state.needsRestart ||= this.group !== undefined;

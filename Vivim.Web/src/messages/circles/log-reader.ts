@@ -1,22 +1,16 @@
 // Follows a circle's log, and trusts no entry because a node has sent it: docs/spec/messages.md#reading.
-import { create, toBinary } from "@bufbuild/protobuf";
-import { CircleKind, CircleRole, RosterAction } from "../../gen/vivim/v1/circle_pb.js";
-import {
-  MessageEventSchema,
-  MessageType,
-  type ReceivedEvent,
-  ReceivedEventSchema,
-} from "../../gen/vivim/v1/message_pb.js";
+import { CircleKind, CircleRole } from "../../gen/vivim/v1/circle_pb.js";
 import type { ReadEntriesResponse } from "../../gen/vivim/v1/messaging_pb.js";
-import { ensure, equal, Invalid, sha256, toHex, u8 } from "../../protocol/encoding.ts";
-import { Stage } from "../database.ts";
-import { ofCircle } from "../events/conversation.ts";
+import { ensure, equal, Invalid, toHex } from "../../protocol/encoding.ts";
+import { type CircleState, Stage } from "../database.ts";
+import { MAX_SEQUENCE } from "../events/rules.ts";
+import { describeChange } from "../events/system-messages.ts";
 import { reasonOf, Refusal } from "../failures.ts";
 import { messaging } from "../service.ts";
 import { beginsEpoch, changesRoster, type Entry, isNamed, verifyEntry } from "./entry.ts";
 import { followPacket } from "./group-follower.ts";
 import type { LocalCircle } from "./local-circle.ts";
-import { MAX_SEQUENCE, readPayload, type Verified } from "./payload-reader.ts";
+import { readPayload, type Verified } from "./payload-reader.ts";
 import { complete } from "./pending-entries.ts";
 import { applyEntry, roleOf } from "./roster.ts";
 import type { Session } from "./session.ts";
@@ -27,7 +21,7 @@ export const ROSTER_UNPROVEN = "ROSTER_UNPROVEN";
 /** Twice what a node remembers. MLS and the ids of events still stop the replay of a forgotten one. */
 const MAX_COUNTERS = 4_000;
 
-type Logged = Entry & { sequence: bigint };
+type Logged = Entry & { sequence: bigint; isPruned: boolean };
 
 /** Reads up to the head, a page at a time. Returns false if the node has no such circle for this person. */
 export async function readLog(session: Session, circle: LocalCircle): Promise<boolean> {
@@ -57,6 +51,24 @@ export async function readLog(session: Session, circle: LocalCircle): Promise<bo
   }
 }
 
+/** Notes a gap for each message between the person's invitation and their joining. */
+export async function readBacklog(session: Session, circle: LocalCircle): Promise<void> {
+  const { backlog = [] } = circle.state;
+  for (let range = backlog[0]; range; range = backlog[0]) {
+    const page = await readPage(circle, range.after, true);
+    for (const entry of page ? await decodePage(session, circle, page) : []) {
+      const { body, sequence, signed, isPruned } = entry;
+      const isMessage = body.content.case === "packet" && (isPruned || signed.payload.length > 0);
+      if (!isMessage || sequence <= range.after || sequence >= range.before) continue;
+      const standing = await session.chain.verify(body.sender, body.key, body.height);
+      if (standing) session.noteUnreadable(circle, { ...entry, standing });
+    }
+    if (page?.hasMore && page.next > range.after && page.next < range.before) range.after = page.next;
+    else backlog.shift();
+    await session.save(circle);
+  }
+}
+
 /** Opens an archive's earlier entries again, after this device has learned a key. */
 export async function rereadArchive(session: Session, circle: LocalCircle): Promise<void> {
   circle.state.hasLockedEntries = false;
@@ -74,9 +86,13 @@ export async function rereadArchive(session: Session, circle: LocalCircle): Prom
   await session.save(circle);
 }
 
-async function readPage({ id }: LocalCircle, after: bigint): Promise<ReadEntriesResponse | undefined> {
+async function readPage(
+  { id }: LocalCircle,
+  after: bigint,
+  sinceInvitation = false,
+): Promise<ReadEntriesResponse | undefined> {
   try {
-    return await messaging.readEntries({ circle: id, after });
+    return await messaging.readEntries({ circle: id, after, sinceInvitation });
   } catch (error) {
     if (reasonOf(error) === "CIRCLE_UNKNOWN") return undefined;
     throw error;
@@ -85,12 +101,12 @@ async function readPage({ id }: LocalCircle, after: bigint): Promise<ReadEntries
 
 async function decodePage(session: Session, circle: LocalCircle, page: ReadEntriesResponse): Promise<Logged[]> {
   const entries: Logged[] = [];
-  for (const { sequence, entry: signed } of page.entries) {
+  for (const { sequence, entry: signed, isPruned } of page.entries) {
     await tolerate(session, async () => {
       const entry = verifyEntry(signed);
       ensure(entry.body.circle === circle.id, "it belongs to another circle");
       ensure(sequence <= MAX_SEQUENCE, "its sequence is no time");
-      entries.push({ ...entry, sequence });
+      entries.push({ ...entry, sequence, isPruned });
     });
   }
   await session.chain.loadMissing(entries.map(({ body }) => body.sender));
@@ -121,8 +137,12 @@ async function apply(session: Session, circle: LocalCircle, logged: Logged): Pro
     // If this store has not written such an entry, it is a copy, or was restored from a backup.
     if (body.key === session.key && equal(body.installation, session.installation.id))
       await session.installation.renew();
-    if (body.content.case === "packet") await followPacket(session, circle, body, body.content.value);
+    if (body.content.case === "packet") await followPacket(session, circle, body, body.content.value, sequence);
     await tryReadPayload(session, circle, entry);
+    const isMissing = logged.isPruned && logged.signed.payload.length === 0 && body.payloadHash.length > 0;
+    if (isMissing && body.content.case === "packet" && circle.kind !== CircleKind.ARCHIVE) {
+      session.noteUnreadable(circle, entry);
+    }
   }
   if (beginsEpoch(body)) state.epoch = sequence;
 }
@@ -136,35 +156,23 @@ function applyToRoster(session: Session, circle: LocalCircle, entry: Verified): 
   state.roster = next;
   if (!changesRoster(entry.body) || !isNamed(circle.kind)) return;
   session.add(describeChange(entry), Stage.archived);
-  if (roleOf(next, session.self) >= CircleRole.MEMBER) return;
+  const role = roleOf(next, session.self);
+  followInvitation(state, role, entry.sequence);
+  if (role >= CircleRole.MEMBER) return;
   circle.group = undefined;
   state.needsRestart = false;
 }
 
-/** Tells a verified change of a roster as a message. The views put it into words. */
-function describeChange({ id, body, sequence, standing }: Verified): ReceivedEvent {
-  const change = body.content.case === "change" ? body.content.value : undefined;
-  const metadata = {
-    action: change ? RosterAction[change.action].toLowerCase().replace("_", "-") : "create",
-    persons: change?.persons ?? [],
-    role: CircleRole[change?.role ?? CircleRole.UNSPECIFIED]?.toLowerCase() ?? "",
-  };
-  const event = create(MessageEventSchema, {
-    sender: body.sender,
-    timestampMs: sequence / 1_000n,
-    action: {
-      case: "message",
-      value: { type: MessageType.SYSTEM, content: { ai: standing.isAgent ? "agent" : "" }, metadata },
-    },
-  });
-  return create(ReceivedEventSchema, {
-    // No event begins with a zero byte, so no member can take this id first.
-    id: toHex(sha256(u8(0), id)),
-    event: toBinary(MessageEventSchema, event),
-    conversation: ofCircle(body.circle),
-    sequence,
-    isByFormerKey: standing.isFormer,
-  });
+function followInvitation(state: CircleState, role: CircleRole, sequence: bigint): void {
+  if (role === CircleRole.INVITED) {
+    state.invited ??= sequence;
+    return;
+  }
+  if (role >= CircleRole.MEMBER && state.invited !== undefined) {
+    state.backlog ??= [];
+    state.backlog.push({ after: state.invited, before: sequence });
+  }
+  state.invited = undefined;
 }
 
 async function tryReadPayload(session: Session, circle: LocalCircle, entry: Verified): Promise<void> {

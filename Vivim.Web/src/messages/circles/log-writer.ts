@@ -1,12 +1,13 @@
 // Appends entries: docs/spec/messages.md#the-outbox. An entry is durable here before it leaves, and the same bytes are
 // sent until the home has answered.
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
-import { type CircleTerms, EntryBodySchema, EntryPayloadSchema } from "../../gen/vivim/v1/circle_pb.js";
+import { CircleKind, type CircleTerms, EntryBodySchema, EntryPayloadSchema } from "../../gen/vivim/v1/circle_pb.js";
 import { AppendEntryRequestSchema } from "../../gen/vivim/v1/messaging_pb.js";
 import { isRetryable } from "../../node/errors.ts";
 import type { Effects, PendingEntry } from "../database.ts";
 import { causeOf, isOfCircle, reasonOf, Refusal } from "../failures.ts";
 import { messaging } from "../service.ts";
+import { markFailed } from "../tables/delivery.ts";
 import { deriveCircleId, signEntry } from "./entry.ts";
 import type { LocalCircle } from "./local-circle.ts";
 import { readLog } from "./log-reader.ts";
@@ -44,13 +45,13 @@ export async function openCircle(session: Session, terms: CircleTerms): Promise<
   return circle;
 }
 
-/** Builds an entry on the head of the log and appends it, again if another entry has come first. */
+/** Builds an entry on the head of the log and appends it, again if another has come first. Returns its sequence. */
 export async function append(
   session: Session,
   circle: LocalCircle,
   build: () => Draft | Promise<Draft>,
   home?: string,
-): Promise<void> {
+): Promise<bigint> {
   for (let attempt = 1; ; attempt++) {
     await settle(session, circle);
     if (circle.state.pending) {
@@ -71,6 +72,12 @@ export async function settle(session: Session, circle: LocalCircle): Promise<boo
   const exists = await readLog(session, circle);
   const { pending } = circle.state;
   if (!pending) return exists;
+  if (circle.kind === CircleKind.NOTICES) {
+    // A notice is built anew, since a message in it may have been deleted meanwhile.
+    circle.state.pending = undefined;
+    await session.save(circle);
+    return exists;
+  }
   try {
     await submit(session, circle, pending);
   } catch (error) {
@@ -100,20 +107,24 @@ async function sign(session: Session, circle: LocalCircle, draft: Draft, home: s
   return pending;
 }
 
-async function submit(session: Session, circle: LocalCircle, pending: PendingEntry): Promise<void> {
+async function submit(session: Session, circle: LocalCircle, pending: PendingEntry): Promise<bigint> {
   const sequence = pending.sequence ?? (await send(session, circle, pending));
   const { state } = circle;
   for (let poll = 0; poll < MAX_POLLS; poll++) {
     await readLog(session, circle);
-    if (!state.pending) return;
+    if (!state.pending) break;
     if (pending.request.home === session.home || state.cursor >= sequence) {
+      const problem = "The circle's operator has acknowledged an entry that its log lacks.";
+      const lost = pending.event;
+      if (lost) session.staging.add((transaction) => markFailed(transaction, lost.id, problem));
       // If it had a commit, the reader has noticed.
       state.pending = undefined;
       await session.save(circle);
-      throw new Refusal("ENTRY_LOST", "The circle's operator has acknowledged an entry that its log lacks.");
+      throw new Refusal("ENTRY_LOST", problem);
     }
     await pause(POLL_PAUSE_MS);
   }
+  return sequence;
 }
 
 async function send(session: Session, circle: LocalCircle, pending: PendingEntry): Promise<bigint> {

@@ -1,18 +1,23 @@
 // Brings this device level with its person's mailbox. A circle that fails does not hold up the others.
 import { device } from "../../device/device.ts";
-import { ConnectError } from "@connectrpc/connect";
+import { CircleKind } from "../../gen/vivim/v1/circle_pb.js";
 import { type MailboxItem, MailboxStatus } from "../../gen/vivim/v1/messaging_pb.js";
-import { prove } from "../../node/facts.ts";
+import { prove, proveCertified } from "../../node/facts.ts";
 import { decodeBody } from "../../outbox/entry.ts";
 import { enqueue, listEntries, type StoredEntry } from "../../outbox/outbox.ts";
+import { readRecord } from "../database.ts";
 import { isId } from "../events/conversation.ts";
 import { listOutbox } from "../events/table.ts";
-import { causeOf, isOfCircle, reasonOf, Refusal } from "../failures.ts";
+import { reasonOf, Refusal } from "../failures.ts";
+import { announceKeyChanges } from "../keys/key-changes.ts";
 import { getEndpointsKey, parseEndpoints } from "../keys/records.ts";
+import { sendReceipts } from "../notices/receipts.ts";
+import { sendRequests } from "../notices/repair-requests.ts";
+import { answerRequests } from "../notices/resender.ts";
 import { messaging } from "../service.ts";
 import { unlockArchive, updateArchive } from "./archive.ts";
-import { writeToGroup } from "./group-writer.ts";
-import { ROSTER_UNPROVEN } from "./log-reader.ts";
+import { keepGroupsUp } from "./group-upkeep.ts";
+import { readBacklog, ROSTER_UNPROVEN } from "./log-reader.ts";
 import { settle } from "./log-writer.ts";
 import { retry } from "./outbox.ts";
 import type { Session } from "./session.ts";
@@ -31,24 +36,30 @@ const MAX_PAGES = 200;
 
 let hasClaimed = false;
 
-/** Checks this device's key, and makes it reachable. */
+/** Checks this device's key, and makes it reachable. A claim goes through the app's outbox, so it waits for no block. */
 export async function connect(session: Session, claim: Claim): Promise<void> {
-  const [{ home, hasPeers, options }, proven] = await Promise.all([
-    messaging.getMailbox({}),
-    prove(getEndpointsKey(session.self)),
-    session.chain.load([session.self]),
+  const [{ home, hasPeers, options, hasNotices, keepHeadersMs }, certified] = await Promise.all([
+    messaging.getMailbox({ withNotices: true }),
+    proveCertified(getEndpointsKey(session.self)),
+    session.chain.loadSelf(session.self, session.key),
   ]);
   session.home = home;
+  session.hasNotices = hasNotices;
+  session.keepHeadersMs = Number(keepHeadersMs);
   const { keys, signingKey } = session.chain.get(session.self);
   if (!keys.has(session.key)) throw new Refusal("SIGNER_NOT_AUTHORIZED", "This browser's key may not use messages.");
-  const endpoints = parseEndpoints(proven.value);
-  const named = endpoints.find(({ type }) => type === ENDPOINT_TYPE)?.uri;
+  const findHome = () => endpoints.find(({ type }) => type === ENDPOINT_TYPE)?.uri;
+  let endpoints = parseEndpoints(certified.value);
+  // The user's move to this operator may be in the last block.
+  if ((findHome() ?? home) !== home) endpoints = parseEndpoints((await prove(getEndpointsKey(session.self))).value);
+  const named = findHome();
   if (named !== undefined && named !== home && claim !== "move") {
     throw new Refusal("MAILBOX_ELSEWHERE", "Your mailbox is at another operator.");
   }
   if (options) session.staging.add((transaction) => transaction.objectStore("records").put(options, "options"));
+  session.staging.add((transaction) => transaction.objectStore("records").put(hasNotices, "hasNotices"));
   session.hasChanged ||= session.installation.state.publishedAt !== home;
-  await session.installation.publish(home);
+  await session.installation.showUse(home);
 
   if (named === home || !(claim === "move" || (claim === "if-missing" && hasPeers && !hasClaimed))) return;
   hasClaimed = true;
@@ -66,34 +77,72 @@ export async function connect(session: Session, claim: Claim): Promise<void> {
   }
 }
 
-/** Reads all logs, sends what waits, and updates the archive. */
+/** Reads all logs, sends what waits, updates the archive, and exchanges notices. */
 export async function synchronize(session: Session): Promise<void> {
-  const { installation } = session;
-  let isComplete = true;
-  for (const item of await listMailbox()) {
-    if (!(await tolerate(session, "A conversation cannot be read", () => readItem(session, item)))) isComplete = false;
-  }
-  if (installation.state.hasNewKeys) await unlockArchive(session);
-  if (isComplete) installation.prune();
+  const incomplete = await readAll(session);
+  await session.staging.commit();
+  await session.tolerate("A change of key cannot be shown", () => announceKeyChanges(session));
+  session.showChanges();
   for (const conversation of new Set((await listOutbox(session.database)).map((record) => record.conversation))) {
-    await tolerate(session, "A message still waits", () => retry(session, conversation));
+    await session.tolerate("A message still waits", () => retry(session, conversation));
+  }
+  await keepGroupsUp(session);
+  // A receipt follows the archive, so that the loss of this device rarely undoes it.
+  await session.tolerate("Your archive is not up to date", () => updateArchive(session));
+  if (!session.hasNotices || session.chain.get(session.self).keys.get(session.key)?.isAgent) return;
+  await session.staging.commit();
+  await sendReceipts(session);
+  await sendRequests(session);
+  await answerRequests(session, incomplete);
+}
+
+/** Returns the conversations of which it could not read everything. */
+async function readAll(session: Session): Promise<Set<string>> {
+  const items = await listMailbox();
+  const incomplete = new Set<string>();
+
+  async function readEach(isDue: (kind: CircleKind) => boolean): Promise<boolean> {
+    let isComplete = true;
+    for (const item of items.filter(({ kind }) => isDue(kind))) {
+      if (!(await session.tolerate("A conversation cannot be read", () => readItem(session, item)))) isComplete = false;
+      const { state } = await session.getCircle(item.circle);
+      if (state.cursor < item.head) incomplete.add(state.conversation);
+    }
+    return isComplete;
   }
 
-  const broken = (await session.listCircles()).filter(
-    ({ state }) => state.needsRestart && state.status === MailboxStatus.ACTIVE,
-  );
-  await installation.publish(session.home, broken.length > 0);
-  for (const circle of broken) {
-    await tolerate(session, "A conversation cannot be joined again", () => writeToGroup(session, circle));
+  // The archive first, so that few gaps open. Notices last, since they name what the others hold.
+  const hasArchives = await readEach((kind) => kind === CircleKind.ARCHIVE);
+  const hasOthers = await readEach((kind) => kind !== CircleKind.ARCHIVE && kind !== CircleKind.NOTICES);
+  if (session.installation.state.hasNewKeys) await unlockArchive(session);
+  await readEach((kind) => kind === CircleKind.NOTICES);
+  if (hasArchives && hasOthers) {
+    session.installation.prune();
+    await noteSynchronization(session);
   }
-  await tolerate(session, "Your archive is not up to date", () => updateArchive(session));
+  return incomplete;
+}
+
+/** After a very long absence, not even a placeholder can tell of a message. */
+async function noteSynchronization(session: Session): Promise<void> {
+  const { keepHeadersMs, staging } = session;
+  const syncedMs = (await readRecord(session.database, "syncedMs")) ?? 0;
+  const awayMs = Date.now() - syncedMs;
+  if (awayMs < DAY_MS) return;
+  if (syncedMs > 0 && keepHeadersMs > 0 && awayMs > keepHeadersMs) {
+    // It is stored, because the chat may not be open now.
+    const absence = { awayDays: Math.floor(awayMs / DAY_MS), keptDays: Math.floor(keepHeadersMs / DAY_MS) };
+    staging.add((transaction) => transaction.objectStore("records").put(absence, "absence"));
+    session.hasChanged = true;
+  }
+  staging.add((transaction) => transaction.objectStore("records").put(Date.now(), "syncedMs"));
 }
 
 async function listMailbox(): Promise<MailboxItem[]> {
   const items: MailboxItem[] = [];
   let pageToken = "";
   for (let pages = 0; pages === 0 || (pageToken && pages < MAX_PAGES); pages++) {
-    const page = await messaging.getMailbox({ pageToken });
+    const page = await messaging.getMailbox({ pageToken, withNotices: true });
     items.push(...page.items.filter(({ circle }) => isId(circle)));
     pageToken = page.nextPageToken;
   }
@@ -107,28 +156,18 @@ async function readItem(session: Session, { circle: id, status, head }: MailboxI
     state.status = status;
     await session.save(circle);
   }
-  if (status === MailboxStatus.HIDDEN || (head <= state.cursor && !state.pending) || Date.now() < state.retryAtMs)
-    return;
+  if (status === MailboxStatus.HIDDEN || Date.now() < state.retryAtMs) return;
   try {
-    await settle(session, circle);
+    if (head > state.cursor || state.pending) await settle(session, circle);
   } catch (error) {
     if (reasonOf(error) === ROSTER_UNPROVEN) {
       // Another operator can plant such circles, and each attempt searches the chain.
       state.retryAtMs = Date.now() + DAY_MS;
       await session.save(circle);
     }
-    throw error;
+    // Otherwise the log is read, and only a renewal of the group waits.
+    const isRenewal = state.pending?.nextGroup !== undefined && !state.pending.event;
+    if (reasonOf(error) !== "HOME_UNREACHABLE" || !isRenewal) throw error;
   }
-}
-
-/** Only a failure of the called node ends the whole operation. */
-async function tolerate(session: Session, failure: string, step: () => Promise<void>): Promise<boolean> {
-  try {
-    await step();
-    return true;
-  } catch (error) {
-    if (!isOfCircle(error) || (error instanceof ConnectError && reasonOf(error) === undefined)) throw error;
-    session.warnings.push(`${failure}: ${causeOf(error)}`);
-    return false;
-  }
+  if (session.hasNotices) await readBacklog(session, circle);
 }

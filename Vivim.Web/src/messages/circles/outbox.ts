@@ -11,8 +11,9 @@ import { readRecord, Stage } from "../database.ts";
 import { findCircle, isOfFriends } from "../events/conversation.ts";
 import { MAX_EVENT_BYTES, validateEvent } from "../events/rules.ts";
 import { addEvent, decodeEvent, listOutbox, removeEvent } from "../events/table.ts";
-import { reasonOf, Refusal } from "../failures.ts";
+import { causeOf, reasonOf, Refusal } from "../failures.ts";
 import { commit, getDatabase } from "../store.ts";
+import { markFailed } from "../tables/delivery.ts";
 import { postToFriends } from "./audience-writer.ts";
 import { SALT_BYTES } from "./entry.ts";
 import { writeToGroup } from "./group-writer.ts";
@@ -77,16 +78,20 @@ export async function flush(session: Session, conversation: string): Promise<voi
   }
 }
 
-/** As `flush`. A refused message stays for its author, who cannot see or delete a mere change. */
+/** As `flush`. A message that its circle refuses stays as failed. A mere change goes, since its author cannot see it. */
 export async function retry(session: Session, conversation: string): Promise<void> {
   try {
     await flush(session, conversation);
   } catch (error) {
-    for (const record of reasonOf(error) === "CIRCLE_FORBIDDEN" ? await listOutbox(session.database) : []) {
-      if (record.conversation === conversation && decodeEvent(record).action.case !== "message")
-        await tryWithdraw(record.id);
+    if (reasonOf(error) !== "CIRCLE_FORBIDDEN" || isOfFriends(conversation)) throw error;
+    for (const record of await listOutbox(session.database)) {
+      if (record.conversation !== conversation) continue;
+      if (decodeEvent(record).action.case !== "message") await tryWithdraw(record.id);
+      else session.staging.add((transaction) => markFailed(transaction, record.id, causeOf(error)));
     }
-    throw error;
+    await session.staging.commit();
+    session.hasChanged = true;
+    session.warnings.push(`A message that waited has failed: ${causeOf(error)}`);
   }
 }
 
@@ -113,8 +118,8 @@ async function openConversation(session: Session, conversation: string): Promise
   const { home } = session;
   if (isOfFriends(conversation))
     return openCircle(session, create(CircleTermsSchema, { kind: CircleKind.FRIENDS, home }));
-  await session.chain.loadMissing([conversation]);
-  if (!session.chain.get(conversation).signingKey)
+  if (await session.chain.findUnregistered([conversation])) {
     throw new Refusal("DID_UNKNOWN", "Nobody on this chain has that DID.");
+  }
   return openCircle(session, create(CircleTermsSchema, { kind: CircleKind.DIRECT, home, peer: conversation }));
 }

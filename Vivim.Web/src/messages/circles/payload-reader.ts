@@ -18,22 +18,22 @@ import { ensure, Invalid, equal, sha256, toHex } from "../../protocol/encoding.t
 import { parse } from "../bytes.ts";
 import { KEY_BYTES, open, unlock } from "../crypto/boxes.ts";
 import { decrypt, getOwnLeaf } from "../crypto/mls.ts";
-import { verifyVote } from "../crypto/signatures.ts";
 import { Stage } from "../database.ts";
+import { checkEvent } from "../events/check.ts";
 import { isConversation } from "../events/conversation.ts";
-import { MAX_EVENT_BYTES, MAX_TIME_MS, validateEvent } from "../events/rules.ts";
+import { nameReaders } from "../events/readers.ts";
+import { MAX_SEQUENCE, validateEvent } from "../events/rules.ts";
 import type { Standing } from "../keys/chain-keys.ts";
+import { readNotice } from "../notices/notice-reader.ts";
+import { oweReceipt } from "../notices/receipts.ts";
 import { type Entry, isAudience } from "./entry.ts";
 import { isSigner } from "./group-follower.ts";
 import type { LocalCircle } from "./local-circle.ts";
-import { getConversation, listJoined } from "./roster.ts";
+import { getConversation } from "./roster.ts";
 import type { Session } from "./session.ts";
 
 /** An entry with its place in the log, and what the chain says of its key. */
 export type Verified = Entry & { sequence: bigint; standing: Standing };
-
-/** A sequence is a time in microseconds, and must stay a date. */
-export const MAX_SEQUENCE = MAX_TIME_MS * 1_000n;
 
 const MAX_FRIEND_KEYS = 64;
 
@@ -47,10 +47,12 @@ export async function readPayload(session: Session, circle: LocalCircle, entry: 
   const isArchive = circle.kind === CircleKind.ARCHIVE;
   ensure(!isArchive || !standing.isAgent, "an AI's device may not write to the archive");
   if (body.content.case === "grant") return readGrant(session, circle, body, body.content.value, payload);
+  if (circle.kind === CircleKind.NOTICES) return readNotice(session, entry, payload.sealed);
   if (isArchive) return readSegment(session, circle, entry, payload);
 
-  const plaintext = await decryptEvent(session, circle, body, payload);
+  const plaintext = await decryptEvent(session, circle, entry, payload);
   if (plaintext) return readEvent(session, circle, entry, plaintext);
+  session.noteUnreadable(circle, entry);
   // The sender should have known this installation, so its welcome has got lost.
   const isLate = sequence / 1_000n > session.installation.state.createdMs + NOTICE_MS;
   circle.state.needsRestart ||= isLate && !circle.group && !isAudience(circle.kind);
@@ -59,48 +61,52 @@ export async function readPayload(session: Session, circle: LocalCircle, entry: 
 async function decryptEvent(
   session: Session,
   circle: LocalCircle,
-  body: EntryBody,
+  entry: Verified,
   { keyed, privateMessage, sealed }: EntryPayload,
 ): Promise<Uint8Array | undefined> {
-  if (circle.kind === CircleKind.FRIENDS) return keyed && unlock(body, keyed, circle.state.keys);
+  const { body } = entry;
+
+  /** The event may be good, and only this device out of step. */
+  function fail(error: unknown): never {
+    if (error instanceof Invalid) session.noteUnreadable(circle, entry);
+    throw error;
+  }
+
+  if (circle.kind === CircleKind.FRIENDS) return keyed && unlock(body, keyed, circle.state.keys).catch(fail);
   const { group } = circle;
   if (group && privateMessage.length > 0 && !isSigner(getOwnLeaf(group), body)) {
     const { next, sender, data } = await decrypt(group, privateMessage).catch((error: unknown) => {
       // This device or the sender may have the wrong secrets. Until the restart, the group may open later messages.
       circle.state.needsRestart = true;
-      throw error;
+      return fail(error);
     });
     circle.group = next;
+    circle.state.hasUsedLeaf = true;
     ensure(isSigner(sender, body), "another leaf has written the message");
     return data;
   }
-  return sealed && open(body, sealed, await session.installation.listOpeners());
+  return sealed && open(body, sealed, await session.installation.listOpeners()).catch(fail);
 }
 
-function readEvent(session: Session, { roster }: LocalCircle, entry: Verified, plaintext: Uint8Array): void {
+async function readEvent(
+  session: Session,
+  { roster }: LocalCircle,
+  entry: Verified,
+  plaintext: Uint8Array,
+): Promise<void> {
   const { body, sequence, standing } = entry;
-  ensure(plaintext.length <= MAX_EVENT_BYTES, "the message is too large");
-  const event = parse(MessageEventSchema, plaintext);
-  const { action } = event;
-  ensure(event.sender === body.sender, "the message names another sender");
-  validateEvent(event, standing.isAgent);
-  if (action.case === "vote") {
-    const { target, vote } = action.value;
-    ensure(
-      vote?.key === body.key && verifyVote(target, body.sender, vote),
-      "the vote is not signed by its sender's key",
-    );
-  }
+  const event = checkEvent(plaintext, body.sender, body.key, standing.isAgent);
   const record = create(ReceivedEventSchema, {
     id: toHex(sha256(plaintext)),
     // A view would take its whole page into the database.
     event: plaintext.slice(),
     conversation: getConversation(roster, session.self),
     sequence,
-    recipients: action.case === "message" ? listJoined(roster).filter((person) => person !== body.sender) : [],
+    ...nameReaders(event, roster, session.self),
     isByFormerKey: standing.isFormer,
   });
   session.add(record, Stage.delivered);
+  await oweReceipt(session, record, event);
 }
 
 async function readGrant(
@@ -150,6 +156,9 @@ async function readSegment(
       continue;
     }
     const isByFormerKey = record.isByFormerKey || entry.standing.isFormer;
-    session.add({ ...record, event: record.event.slice(), isByFormerKey }, Stage.archived);
+    session.add(
+      { ...record, event: record.event.slice(), readers: record.readers?.slice(), isByFormerKey },
+      Stage.archived,
+    );
   }
 }

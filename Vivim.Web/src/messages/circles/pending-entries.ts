@@ -16,6 +16,7 @@ export function complete(session: Session, circle: LocalCircle, pending: Pending
   acknowledge(session, pending, sequence);
   if (pending.nextGroup) {
     circle.adopt(pending.nextGroup);
+    circle.noteNewLeaf(sequence);
     circle.state.committer = pending.committer;
     circle.state.needsRestart = false;
   }

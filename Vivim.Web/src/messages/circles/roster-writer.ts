@@ -15,8 +15,7 @@ export function isGenuine({ circle, terms, creator }: PublicCircle): boolean {
 
 /** Refuses a person whom the chain does not know. */
 export async function requireRegistered({ chain }: Session, persons: string[]): Promise<void> {
-  await chain.loadMissing(persons);
-  const unknown = persons.find((person) => !chain.get(person).signingKey);
+  const unknown = await chain.findUnregistered(persons);
   if (unknown) throw new Refusal("DID_UNKNOWN", `Nobody on this chain has the DID ${unknown}.`);
 }
 

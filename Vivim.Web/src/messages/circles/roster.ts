@@ -14,7 +14,7 @@ import {
 } from "../../gen/vivim/v1/circle_pb.js";
 import { ensure, equal, fromHex } from "../../protocol/encoding.ts";
 import { ofCircle, ofFriends } from "../events/conversation.ts";
-import { beginsEpoch, deriveCircleId, type Entry, isAudience, isNamed, MAX_PERSONS } from "./entry.ts";
+import { beginsEpoch, deriveCircleId, type Entry, isAudience, isNamed, isPair, MAX_PERSONS } from "./entry.ts";
 
 const MAX_BANNED = 1_024;
 
@@ -36,7 +36,7 @@ export function getPeer({ creator, terms }: Roster, person: string): string {
   return person === creator ? terms.peer : creator;
 }
 
-/** A circle's conversation for a person. An archive has none. */
+/** A circle's conversation for a person. Archives and notices have none. */
 export function getConversation(roster: Roster, person: string): string {
   const kind = roster.terms?.kind;
   if (kind === CircleKind.FRIENDS) return ofFriends(roster.creator);
@@ -64,9 +64,8 @@ export function applyEntry(roster: Roster | undefined, { id, body }: Entry): Ros
 function createRoster({ circle, sender }: EntryBody, terms: CircleTerms): Roster {
   ensure(circle === deriveCircleId(terms, sender), "the circle's id is not that of its terms");
   const roster = create(RosterSchema, { circle, terms, creator: sender, hash: fromHex(circle) });
-  const isDirect = terms.kind === CircleKind.DIRECT;
-  add(roster, sender, isDirect ? CircleRole.MEMBER : CircleRole.OWNER);
-  if (isDirect) add(roster, terms.peer, CircleRole.MEMBER);
+  add(roster, sender, isPair(terms.kind) ? CircleRole.MEMBER : CircleRole.OWNER);
+  if (isPair(terms.kind)) add(roster, terms.peer, CircleRole.MEMBER);
   return roster;
 }
 
@@ -74,6 +73,7 @@ function validateWriter(roster: Roster, body: EntryBody): void {
   const { content, sender } = body;
   const kind = roster.terms?.kind;
   ensure(roleOf(roster, sender) >= CircleRole.MEMBER, "only the circle's members may write to it");
+  ensure((kind === CircleKind.NOTICES) === (content.case === "notice"), "notices have circles of their own");
   if (content.case === "grant") {
     ensure(isAudience(kind), "this kind of circle has no grants");
     ensure(kind === CircleKind.FRIENDS || content.value.persons.join() === sender, "an archive is not shared");

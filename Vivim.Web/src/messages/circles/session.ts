@@ -1,17 +1,29 @@
 // One operation's view of the store, which it has locked. After a failure, its memory may be ahead of the store.
+import { ConnectError } from "@connectrpc/connect";
 import { requireSession } from "../../device/device.ts";
+import { publish } from "../../device/tabs.ts";
 import type { ReceivedEvent } from "../../gen/vivim/v1/message_pb.js";
+import { MailboxStatus } from "../../gen/vivim/v1/messaging_pb.js";
+import { toNodeTime } from "../../node/clock.ts";
 import { didKey } from "../../protocol/did.ts";
-import type { Database, Stage } from "../database.ts";
-import { addEvent, decodeEvent } from "../events/table.ts";
+import { type Database, type Gap, readRecord, Stage } from "../database.ts";
+import { describeGap } from "../events/system-messages.ts";
+import { addEvent, decodeEvent, openGap } from "../events/table.ts";
+import { causeOf, isOfCircle, reasonOf } from "../failures.ts";
 import { ChainKeys } from "../keys/chain-keys.ts";
+import { listBlocked } from "../keys/friends.ts";
 import { Installation } from "../keys/installation.ts";
-import { getDatabase, Staging } from "../store.ts";
+import { getDatabase, LOCK, Staging } from "../store.ts";
+import { toSlotKey } from "../tables/gaps.ts";
 import { LocalCircle } from "./local-circle.ts";
+import type { Verified } from "./payload-reader.ts";
 import { getConversation } from "./roster.ts";
 
 /** Names this tab. Each tab commits before its first message, so a restored profile never repeats a key. */
 export const OPENING = crypto.randomUUID();
+
+/** While a call is being set up, each signal is answered within this time. */
+const CALL_QUIET_MS = 3_000;
 
 /** What the steps of an operation share. */
 export class Session {
@@ -26,9 +38,16 @@ export class Session {
   readonly warnings: string[] = [];
   /** The name of the node's operator. */
   home = "";
+  /** Whether that operator carries receipts, requests and resends. */
+  hasNotices = false;
+  /** For how long it can show that a message has existed, or 0 if it does not say. */
+  keepHeadersMs = 0;
+  /** The gaps that a resend has closed, which the store may not show yet. */
+  readonly answeredGaps = new Set<string>();
   /** Whether anything that the views show may have changed. */
   hasChanged = false;
   readonly #circles = new Map<string, LocalCircle>();
+  #blocked: Set<string> | undefined;
 
   private constructor(database: Database, staging: Staging, installation: Installation) {
     this.database = database;
@@ -52,6 +71,18 @@ export class Session {
     return Promise.all((await this.database.getAllKeys("circles")).map((id) => this.getCircle(id)));
   }
 
+  /** Lists the conversations that are requests, or hidden. */
+  async listUnaccepted(): Promise<Set<string>> {
+    const unaccepted = (await this.listCircles()).filter(({ state }) => state.status > MailboxStatus.ACTIVE);
+    return new Set(unaccepted.map(({ state }) => state.conversation));
+  }
+
+  /** Whether the user has blocked a person. It asks the node once. */
+  async isBlocked(person: string): Promise<boolean> {
+    this.#blocked ??= await listBlocked();
+    return this.#blocked.has(person);
+  }
+
   /** Makes a circle durable, together with all that is staged. */
   async save(circle: LocalCircle): Promise<void> {
     const state = circle.capture();
@@ -64,7 +95,61 @@ export class Session {
   /** Stages an event, unless it has expired. A call judges its signals itself, by the node's clock. */
   add(record: ReceivedEvent, stage: Stage): void {
     const { expiresMs, action } = decodeEvent(record);
-    if (expiresMs === 0n || expiresMs > Date.now() || action.case === "signal")
-      this.staging.add((transaction) => addEvent(transaction, record, stage));
+    if (expiresMs > 0n && expiresMs <= Date.now() && action.case !== "signal") return;
+    this.staging.add((transaction) => addEvent(transaction, record, stage));
+    const isOfCall = action.case === "signal" || (action.case === "message" && action.value.call !== undefined);
+    if (isOfCall && stage === Stage.delivered) {
+      this.staging.add((transaction) => transaction.objectStore("records").put(Date.now(), "callSeenMs"));
+    }
+  }
+
+  /** Stages a gap and its placeholder, unless the entry has expired. */
+  noteUnreadable({ roster }: LocalCircle, entry: Verified): void {
+    const { sender, key, expiresMs } = entry.body;
+    if (expiresMs > 0n && expiresMs <= toNodeTime(Date.now())) return;
+    const placeholder = describeGap(entry, roster, this.self);
+    const slot = { conversation: placeholder.conversation, sender, sequence: entry.sequence };
+    const gap: Gap = {
+      id: placeholder.id,
+      slot,
+      slotKey: toSlotKey(slot),
+      key,
+      isByAgent: entry.standing.isAgent,
+      expires: expiresMs > 0n,
+      attempts: 0,
+      // The user's own events come only from the archive.
+      dueMs: sender === this.self ? undefined : 0,
+    };
+    this.staging.add((transaction) => openGap(transaction, gap, placeholder));
+  }
+
+  /** Lets the views show what has changed so far. */
+  showChanges(): void {
+    if (this.hasChanged) publish("messagesChanged", null);
+    this.hasChanged = false;
+  }
+
+  /**
+   * Whether work that nobody waits for should be left to a later synchronisation. It would hold up another operation,
+   * or the next signal of a call.
+   */
+  async shouldYield(): Promise<boolean> {
+    const [{ pending }, callSeenMs = 0] = await Promise.all([
+      navigator.locks.query(),
+      readRecord(this.database, "callSeenMs"),
+    ]);
+    return Math.abs(Date.now() - callSeenMs) < CALL_QUIET_MS || (pending ?? []).some(({ name }) => name === LOCK);
+  }
+
+  /** Runs a step that may fail alone, with a warning. Only a failure of the called node is thrown. */
+  async tolerate(failure: string, step: () => Promise<void>): Promise<boolean> {
+    try {
+      await step();
+      return true;
+    } catch (error) {
+      if (!isOfCircle(error) || (error instanceof ConnectError && reasonOf(error) === undefined)) throw error;
+      this.warnings.push(`${failure}: ${causeOf(error)}`);
+      return false;
+    }
   }
 }

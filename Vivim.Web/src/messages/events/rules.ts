@@ -31,6 +31,9 @@ export const CONSENT_OPTIONS = ["Allow", "Refuse"];
 /** The end of the year 9999. */
 export const MAX_TIME_MS = 253_402_300_799_999n;
 
+/** A sequence is a time in microseconds, and must stay a date. */
+export const MAX_SEQUENCE = MAX_TIME_MS * 1_000n;
+
 const MAX_TEXT_BYTES = 64 * 1024;
 const MAX_LABEL_BYTES = 255;
 const MAX_ALT_BYTES = 2_000;
@@ -89,7 +92,15 @@ export function validateEvent({ action, timestampMs, expiresMs }: MessageEvent, 
 function validateMessage(message: SocialMessage, isByAgent: boolean): void {
   const { id, sender, recipients, timestampMs, reactions, expiresMs, earlierTexts, conversation, sequence } = message;
   const derived = [id, sender, recipients.length, timestampMs, reactions.length, expiresMs, earlierTexts.length];
-  const flags = [conversation, sequence, message.isDeleted, message.isByFormerKey, message.isPending];
+  const flags = [
+    conversation,
+    sequence,
+    message.isDeleted,
+    message.isByFormerKey,
+    message.isPending,
+    message.delivery,
+    message.gap,
+  ];
   ensure(![...derived, ...flags].some(Boolean), "a message may not state the fields that its readers derive");
   const { text, language, ai, tool } = message.content ?? create(MessageContentSchema);
   ensureSize(text, MAX_TEXT_BYTES, "a text");

@@ -7,7 +7,18 @@ import {
   type ReceivedEvent,
   SocialMessageSchema,
 } from "../../gen/vivim/v1/message_pb.js";
-import { type Database, type EventRow, Stage, type Transaction } from "../database.ts";
+import { EMPTY } from "../bytes.ts";
+import {
+  type Database,
+  type EventRow,
+  type Gap,
+  type Reading,
+  type Slot,
+  Stage,
+  type Transaction,
+} from "../database.ts";
+import { removeDelivery } from "../tables/delivery.ts";
+import { findGap } from "../tables/gaps.ts";
 
 /** A call's signal is erased after this time, whatever its sender's clock or this device's says. */
 const KEEP_SIGNAL_MS = 90_000;
@@ -23,11 +34,22 @@ export function decodeEvent({ event }: ReceivedEvent): MessageEvent {
 /** Adds an event, or moves a known one on to a later stage. A deleted message loses its texts at once. */
 export async function addEvent(transaction: Transaction, record: ReceivedEvent, stage: Stage): Promise<void> {
   const events = transaction.objectStore("events");
+  const event = decodeEvent(record);
+  const { sender, action } = event;
+  if (stage !== Stage.outbox && !isSystem(event)) {
+    const gap = await findGap(transaction, { conversation: record.conversation, sender, sequence: record.sequence });
+    if (gap) await removeEvent(transaction, gap.id);
+  }
   const known = await events.get(record.id);
+  const isSameEntry = known?.record.conversation === record.conversation && known.record.sequence === record.sequence;
+  // Only the writer of a post knows its readers, and passes them on through the archive.
+  if (isSameEntry && !known.record.readers && record.readers) {
+    known.record.readers = record.readers;
+    await events.put(known);
+  }
   if (known && (known.stage >= stage || known.record.conversation !== record.conversation)) return;
   const row = createRow(known?.stage === Stage.delivered ? known.record : record, stage);
   const target = row.target ?? record.id;
-  const { sender, action } = decodeEvent(record);
   const isOwn = (one: EventRow) =>
     one.record.conversation === record.conversation && decodeEvent(one.record).sender === sender;
   const listOwnChanges = async () => (await events.index("target").getAll(target)).filter(isOwn);
@@ -36,18 +58,44 @@ export async function addEvent(transaction: Transaction, record: ReceivedEvent, 
 
   const changes = await listOwnChanges();
   if (!changes.some((one) => decodeEvent(one.record).action.case === "delete")) return;
-  for (const one of changes) {
-    if (decodeEvent(one.record).action.case === "edit") await events.delete(one.record.id);
-  }
+  for (const one of changes) await erase(transaction, one.record);
   const message = await events.get(target);
   if (message && isOwn(message)) await erase(transaction, message.record);
 }
 
-/** Removes an event, with its changes and its translation. */
+/** Adds a gap with its placeholder, unless the device has the entry's event. */
+export async function openGap(transaction: Transaction, gap: Gap, placeholder: ReceivedEvent): Promise<void> {
+  if ((await findCarried(transaction, gap.slot)) || (await findGap(transaction, gap.slot))) return;
+  await addEvent(transaction, placeholder, Stage.archived);
+  await transaction.objectStore("gaps").put(gap);
+}
+
+/** Finds the event that an entry has carried. */
+export async function findCarried(transaction: Reading, slot: Slot): Promise<ReceivedEvent | undefined> {
+  const events = transaction.objectStore("events");
+  const key: [string, number] = [slot.conversation, Number(slot.sequence)];
+  const rows = await Promise.all([events.index("message").getAll(key), events.index("change").getAll(key)]);
+  return rows.flat().find(({ record, stage }) => {
+    const event = decodeEvent(record);
+    return (
+      stage !== Stage.outbox && record.sequence === slot.sequence && event.sender === slot.sender && !isSystem(event)
+    );
+  })?.record;
+}
+
+/** Whether a conversation has a message before a sequence. */
+export async function hasEarlier(transaction: Reading, conversation: string, sequence: bigint): Promise<boolean> {
+  const range = IDBKeyRange.bound([conversation], [conversation, Number(sequence)], false, true);
+  return (await transaction.objectStore("events").index("message").getKey(range)) !== undefined;
+}
+
+/** Removes an event, with its changes and all that is noted of it. */
 export async function removeEvent(transaction: Transaction, id: string): Promise<void> {
   const events = transaction.objectStore("events");
   for (const key of [id, ...(await events.index("target").getAllKeys(id))]) await events.delete(key);
   await transaction.objectStore("translations").delete(id);
+  await transaction.objectStore("gaps").delete(id);
+  await removeDelivery(transaction, id);
 }
 
 /** Notes that the archive has some events. */
@@ -64,9 +112,15 @@ export function getStageRange(stage: Stage): IDBKeyRange {
   return IDBKeyRange.bound([stage], [stage, Infinity]);
 }
 
-/** Lists the events that wait to be sent, oldest first. */
+/** Lists the events that are still to be sent, oldest first. */
 export async function listOutbox(database: Database): Promise<ReceivedEvent[]> {
-  return (await database.getAllFromIndex("events", "open", getStageRange(Stage.outbox))).map(({ record }) => record);
+  const rows = await database.getAllFromIndex("events", "open", getStageRange(Stage.outbox));
+  const failed = new Set(rows.length > 0 ? await database.getAllKeys("failures") : []);
+  return rows.map(({ record }) => record).filter(({ id }) => !failed.has(id));
+}
+
+function isSystem({ action }: MessageEvent): boolean {
+  return action.case === "message" && action.value.type === MessageType.SYSTEM;
 }
 
 function isSignal({ record }: EventRow): boolean {
@@ -77,8 +131,12 @@ function createRow(record: ReceivedEvent, stage: Stage): EventRow {
   const { action, expiresMs } = decodeEvent(record);
   const order = Number(record.sequence);
   const row: EventRow = { record, stage };
-  if (action.case === "message") row.message = [record.conversation, order];
-  else row.target = action.value?.target;
+  if (action.case === "message") {
+    row.message = [record.conversation, order];
+  } else {
+    row.change = [record.conversation, order];
+    row.target = action.value?.target;
+  }
   if (action.case === "message" && action.value.isPost) row.post = order;
   // What expires is never archived.
   if (stage === Stage.outbox || (stage === Stage.delivered && expiresMs === 0n)) row.open = [stage, order];
@@ -86,12 +144,18 @@ function createRow(record: ReceivedEvent, stage: Stage): EventRow {
   return row;
 }
 
-/** Leaves a marker in the message's place. */
+/** Leaves a marker in the place of a message or an edit, so that its entry counts as no gap. */
 async function erase(transaction: Transaction, record: ReceivedEvent): Promise<void> {
   const event = decodeEvent(record);
-  if (event.action.case !== "message" || event.action.value.type === MessageType.SYSTEM) return;
-  const { type, threadId, replyTo, isPost } = event.action.value;
-  event.action.value = create(SocialMessageSchema, { type, threadId, replyTo, isPost, isDeleted: true });
+  if (event.action.case === "edit") {
+    event.action.value.text = "";
+    event.salt = EMPTY;
+  } else if (event.action.case === "message" && !isSystem(event)) {
+    const { type, threadId, replyTo, isPost } = event.action.value;
+    event.action.value = create(SocialMessageSchema, { type, threadId, replyTo, isPost, isDeleted: true });
+  } else {
+    return;
+  }
   const marker = { ...record, event: toBinary(MessageEventSchema, event) };
   await transaction.objectStore("events").put(createRow(marker, Stage.archived));
   await transaction.objectStore("translations").delete(record.id);

@@ -1,8 +1,11 @@
 // Derives a message from its event and the later changes.
 import { create } from "@bufbuild/protobuf";
 import {
+  DeliveryState,
   type MessageContent,
   MessageContentSchema,
+  type MessageDelivery,
+  MessageDeliverySchema,
   MessageReactionSchema,
   MessageType,
   type Poll,
@@ -10,6 +13,8 @@ import {
   type SocialMessage,
 } from "../../gen/vivim/v1/message_pb.js";
 import { type EventRow, Stage } from "../database.ts";
+import { isOfFriends } from "./conversation.ts";
+import { countReaders, isMeantFor } from "./readers.ts";
 import { decodeEvent } from "./table.ts";
 
 /** A message with its derived fields. */
@@ -51,6 +56,16 @@ export function viewMessage({ record, stage }: EventRow, changes: EventRow[]): M
     .filter(([, emoji]) => emoji)
     .map(([person, emoji]) => create(MessageReactionSchema, { person, emoji }));
   return message;
+}
+
+/** How far one of the user's messages has come: docs/spec/delivery.md#states. Only a reader's receipt counts. */
+export function viewDelivery({ record, stage }: EventRow, confirmers: string[], failure?: string): MessageDelivery {
+  const readers = isOfFriends(record.conversation) ? 0 : countReaders(record);
+  const deliveredTo = confirmers.filter((person) => isMeantFor(record, person));
+  const delivery = create(MessageDeliverySchema, { readers, deliveredTo });
+  if (readers > 0 && deliveredTo.length >= readers) return { ...delivery, state: DeliveryState.DELIVERED };
+  if (failure !== undefined) return { ...delivery, state: DeliveryState.FAILED, failure };
+  return { ...delivery, state: stage === Stage.outbox ? DeliveryState.WAITING : DeliveryState.SENT };
 }
 
 /** Adds a vote, unless it is late, names no option, or is not its person's first. */

@@ -2,6 +2,7 @@
 import { ConnectError } from "@connectrpc/connect";
 import { device } from "../../device/device.ts";
 import { ErrorInfoSchema } from "../../gen/google/rpc/error_details_pb.js";
+import type { KeyOperationEntry } from "../../gen/vivim/v1/identity_pb.js";
 import { TransactionBodySchema } from "../../gen/vivim/v1/transaction_pb.js";
 import { chain } from "../../node/clients.ts";
 import { parseCursor } from "../../node/cursor.ts";
@@ -27,16 +28,21 @@ export async function proveFormerKey(person: string, key: string): Promise<{ isA
   }
 }
 
-async function wasSigningKey(person: string, key: string): Promise<boolean> {
+/** Lists a person's key operations, oldest first. They are the node's word. */
+export async function* listKeyOperations(person: string): AsyncGenerator<KeyOperationEntry> {
   for (let from = 0; from < MAX_OPERATIONS;) {
     const { operations, hasMore } = await identities.listKeyOperations({ did: person, from });
-    const found = operations.find(({ signingKey }) => signingKey === key);
-    if (found) {
-      const { value } = await prove(getOperationKey(person, found.number));
-      return value !== null && parseOperationSigningKey(value) === key;
-    }
-    if (!hasMore || operations.length === 0) break;
+    yield* operations;
+    if (!hasMore || operations.length === 0) return;
     from += operations.length;
+  }
+}
+
+async function wasSigningKey(person: string, key: string): Promise<boolean> {
+  for await (const { signingKey, number } of listKeyOperations(person)) {
+    if (signingKey !== key) continue;
+    const { value } = await prove(getOperationKey(person, number));
+    return value !== null && parseOperationSigningKey(value) === key;
   }
   return false;
 }

@@ -1,7 +1,7 @@
 // Lists the readers of a post for friends with proofs, so that no operator can slip one in.
 import { PreferenceKind } from "../../gen/vivim/v1/social_pb.js";
 import { chain, people, social } from "../../node/clients.ts";
-import { prove } from "../../node/facts.ts";
+import { prove, proveCertified } from "../../node/facts.ts";
 import { isDid } from "../../protocol/did.ts";
 import { parseFriendship, stateKey } from "../../protocol/records.ts";
 import { chunk } from "../bytes.ts";
@@ -12,7 +12,7 @@ const PROOF_BATCH_SIZE = 100;
 /** Returns a person's friends, except those whom the user blocks. */
 export async function proveFriends(person: string): Promise<string[]> {
   // A friendship of the last block must count, and so must its end.
-  const [{ height }, { preferences }] = await Promise.all([chain.getStatus({}), social.listPreferences({})]);
+  const [{ height }, blocked] = await Promise.all([chain.getStatus({}), listBlocked()]);
   const listed = new Set<string>();
   let pageToken = "";
   do {
@@ -21,7 +21,7 @@ export async function proveFriends(person: string): Promise<string[]> {
     for (const { did } of page.profiles) if (isDid(did)) listed.add(did);
     pageToken = listed.size > before ? page.nextPageToken : "";
   } while (pageToken && listed.size < MAX_FRIENDS);
-  for (const { kind, name } of preferences) if (kind === PreferenceKind.BLOCK) listed.delete(name);
+  for (const name of blocked) listed.delete(name);
 
   // The proof waits for later blocks only if a listed friendship is newer than the certified one.
   const friends: string[] = [];
@@ -34,7 +34,21 @@ export async function proveFriends(person: string): Promise<string[]> {
   return friends;
 }
 
+/** Whether the last certified state has a friendship. It waits for no block. */
+export async function isCertifiedFriend(person: string, other: string): Promise<boolean> {
+  return isAccepted((await proveCertified(stateKey.friendship(person, other))).value);
+}
+
+/** Lists whom the user has blocked. */
+export async function listBlocked(): Promise<Set<string>> {
+  const { preferences } = await social.listPreferences({});
+  return new Set(preferences.filter(({ kind }) => kind === PreferenceKind.BLOCK).map(({ name }) => name));
+}
+
 async function isFriend(person: string, other: string, minHeight: bigint): Promise<boolean> {
-  const { value } = await prove(stateKey.friendship(person, other), minHeight);
-  return value !== null && parseFriendship(value).isAccepted;
+  return isAccepted((await prove(stateKey.friendship(person, other), minHeight)).value);
+}
+
+function isAccepted(friendship: Uint8Array | null): boolean {
+  return friendship !== null && parseFriendship(friendship).isAccepted;
 }

@@ -6,6 +6,7 @@ import { importOpener } from "../crypto/boxes.ts";
 import { createPackage, getInitKey } from "../crypto/mls.ts";
 import { issueCredential } from "../crypto/signatures.ts";
 import { type InstallationState, type Opener, readRecord, type StoredOpener } from "../database.ts";
+import { reasonOf } from "../failures.ts";
 import { restoreOpener } from "../openers.ts";
 import { messaging } from "../service.ts";
 import { getDatabase, type Staging } from "../store.ts";
@@ -15,6 +16,12 @@ const ROTATE_AFTER_MS = 7 * DAY_MS;
 
 /** How long a replaced package still opens welcomes, which another operator may deliver late. */
 const KEEP_REPLACED_MS = 30 * DAY_MS;
+
+/** An operator keeps the packages of the installations that show that they are in use. */
+const REPUBLISH_AFTER_MS = 3_600_000;
+
+/** Each tab has its own, so that two tabs do not make each other publish. */
+let shownUseMs = 0;
 
 /** One operation's view of the installation. Each change is staged. */
 export class Installation {
@@ -93,6 +100,18 @@ export class Installation {
     this.state.publishedAt = home;
     this.#stage();
     await this.#staging.commit();
+  }
+
+  /** As `publish`, and publishes the package again: once for each tab, and then hourly. */
+  async showUse(home: string): Promise<void> {
+    const isDue = Math.abs(Date.now() - shownUseMs) > REPUBLISH_AFTER_MS;
+    try {
+      await this.publish(home, isDue);
+      if (isDue) shownUseMs = Date.now();
+    } catch (error) {
+      // An operator that cannot write has the package already, and may still serve reads.
+      if (this.state.publishedAt !== home || reasonOf(error) === undefined) throw error;
+    }
   }
 
   /** Erases old packages, and a borrowed recovery key. Call it only after all logs are read. */

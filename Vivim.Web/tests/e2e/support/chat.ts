@@ -14,6 +14,34 @@ export function findMessage(page: Page, text: string | RegExp): Locator {
   return page.getByRole("log").getByRole("article").filter({ hasText: text });
 }
 
+/** Waits until one of the user's messages shows exactly this state. */
+export async function expectState(page: Page, text: string, state: string | RegExp): Promise<void> {
+  await expect(findMessage(page, text).getByText(state, { exact: true })).toBeVisible();
+}
+
+/** Creates a circle from the chat's menu, and invites some DIDs. */
+export async function createCircle(page: Page, name: string, invitees: string[]): Promise<void> {
+  await choose(page, "New chat", "Create a circle");
+  await page.getByLabel("Circle name").fill(name);
+  for (const did of invitees) {
+    await page.getByLabel("Invite people").fill(did);
+    await page
+      .getByRole("dialog")
+      .getByRole("button", { name: did.slice(10, 27) })
+      .click();
+  }
+  await findButton(page, "Create circle").click();
+  await expect(page.getByRole("log")).toContainText("created the circle");
+}
+
+/** Signs a blank page in by a recovery code. */
+export async function recover(page: Page, code: string): Promise<void> {
+  await page.goto("/sign-in/recovery");
+  await page.getByLabel("Recovery code").fill(code);
+  await findButton(page, "Recover account").click();
+  await expect(page).toHaveURL("/");
+}
+
 /** The card of a tool. */
 export function findCard(page: Page, title: string): Locator {
   return page.getByRole("region", { name: title }).last();

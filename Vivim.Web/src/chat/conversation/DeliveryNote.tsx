@@ -1,0 +1,25 @@
+import { Check, CheckCheck, CircleAlert, Clock } from "lucide-react";
+import type { ReactNode } from "react";
+import { DeliveryState, type MessageDelivery } from "../../gen/vivim/v1/message_pb.js";
+import { cn } from "../../ui/cn.ts";
+import { describeDelivery } from "./describe.ts";
+
+const ICONS = {
+  [DeliveryState.UNSPECIFIED]: Clock,
+  [DeliveryState.WAITING]: Clock,
+  [DeliveryState.SENT]: Check,
+  [DeliveryState.DELIVERED]: CheckCheck,
+  [DeliveryState.FAILED]: CircleAlert,
+};
+
+/** How far one of the user's messages has come. The words carry it, and the icon only repeats them. */
+export function DeliveryNote({ delivery }: { delivery: MessageDelivery }): ReactNode {
+  const Icon = ICONS[delivery.state];
+  const isFailed = delivery.state === DeliveryState.FAILED;
+  return (
+    <span className={cn(isFailed ? "text-destructive" : "whitespace-nowrap")}>
+      <Icon aria-hidden className="me-0.5 inline size-3.5 align-[-0.2em]" />
+      <bdi>{describeDelivery(delivery)}</bdi>
+    </span>
+  );
+}

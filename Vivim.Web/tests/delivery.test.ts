@@ -1,0 +1,148 @@
+// The rules of docs/spec/delivery.md that need no store.
+import { deepEqual, doesNotThrow, equal, ok, throws } from "node:assert/strict";
+import { test } from "node:test";
+import { create, type MessageInitShape } from "@bufbuild/protobuf";
+import { CircleKind, CircleRole } from "../src/gen/vivim/v1/circle_pb.js";
+import { GapState, MessageEventSchema, MessageType, NoticeSchema } from "../src/gen/vivim/v1/message_pb.js";
+import { EMPTY } from "../src/messages/bytes.ts";
+import { Stage } from "../src/messages/database.ts";
+import { ofCircle, ofFriends } from "../src/messages/events/conversation.ts";
+import { countReaders, encodeReaders, isMeantFor, nameReaders } from "../src/messages/events/readers.ts";
+import { MAX_SEQUENCE, validateEvent } from "../src/messages/events/rules.ts";
+import { viewDelivery } from "../src/messages/events/view.ts";
+import { validateNotice } from "../src/messages/notices/limits.ts";
+import type { Answer } from "../src/messages/notices/answers.ts";
+import { describeDelivery, describeGap } from "../src/chat/conversation/describe.ts";
+import { Invalid, toHex } from "../src/protocol/encoding.ts";
+import "./support/fake-device.ts";
+import { createId, createPerson, createRecord, createRoster, say } from "./support/messages.ts";
+
+const { hasStaleLeaf } = await import("../src/messages/circles/group-upkeep.ts");
+const { LocalCircle } = await import("../src/messages/circles/local-circle.ts");
+const { batchAnswers } = await import("../src/messages/notices/answers.ts");
+const { extendReceipts, hasReceipts } = await import("../src/messages/notices/receipts.ts");
+
+const [ANN, BEN, CLEO, EVE] = [createPerson(), createPerson(), createPerson(), createPerson()];
+const DAY_MS = 86_400_000;
+const LUNCH = createRoster(
+  CircleKind.INVITE,
+  [ANN, CircleRole.OWNER],
+  [BEN, CircleRole.MEMBER],
+  [CLEO, CircleRole.INVITED],
+);
+
+/** Ann's event in the circle, as a device of `self` records it. */
+function recordInLunch(self: string, action = say("Soup?")) {
+  const readers = nameReaders(create(MessageEventSchema, { sender: ANN, action }), LUNCH, self);
+  return createRecord({ sender: ANN, action }, { conversation: ofCircle(LUNCH.circle), ...readers });
+}
+
+test("a notice holds 128 receipts, 200 requests and 200 resends, and no more", () => {
+  const check = (fields: MessageInitShape<typeof NoticeSchema>) => () => validateNotice(create(NoticeSchema, fields));
+  const entry = { conversation: ANN, sequence: MAX_SEQUENCE };
+  const requests = Array.from({ length: 200 }, () => entry);
+  const resends = requests.map(() => ({ entry }));
+
+  doesNotThrow(check({ receipts: new Uint8Array(128 * 8), requests, resends }));
+  throws(check({ receipts: new Uint8Array(129 * 8) }), Invalid);
+  throws(check({ receipts: new Uint8Array(9) }), Invalid);
+  throws(check({ requests: [...requests, entry] }), Invalid);
+  throws(check({ resends: [...resends, { entry }] }), Invalid);
+  throws(check({ requests: [{ ...entry, conversation: "circle:lunch" }] }), Invalid);
+  throws(check({ requests: [{ ...entry, sequence: MAX_SEQUENCE + 1n }] }), Invalid);
+  throws(check({ resends: [{}] }), Invalid);
+});
+
+test("a notice repeats and replaces the last receipts while it has room", () => {
+  const id = createId();
+  const withRoom = extendReceipts({ receipts: new Uint8Array(127 * 8), receiptsSequence: 7n }, [id]);
+  equal(toHex(withRoom.receipts), "00".repeat(127 * 8) + id.slice(0, 16));
+  equal(withRoom.replaces, 7n);
+
+  const full = extendReceipts({ receipts: withRoom.receipts, receiptsSequence: 8n }, [id]);
+  equal(toHex(full.receipts), id.slice(0, 16));
+  equal(full.replaces, 0n);
+});
+
+test("a public circle, and one of more than 32 people, go without receipts", () => {
+  const gather = (kind: CircleKind, length: number) =>
+    createRoster(kind, ...Array.from({ length }, (): [string, CircleRole] => [createPerson(), CircleRole.MEMBER]));
+  ok(hasReceipts(gather(CircleKind.PRIVATE, 32)));
+  ok(!hasReceipts(gather(CircleKind.PRIVATE, 33)));
+  ok(!hasReceipts(gather(CircleKind.PUBLIC, 2)));
+});
+
+test("resends share a notice up to its limits, and only with the same expiry", () => {
+  const repeat = (length: number, bytes: number, expiresMs = 0n) =>
+    Array.from({ length }, () => ({ bytes, expiresMs }) as Answer);
+  const measure = (answers: Answer[]) => [...batchAnswers(answers)].map(({ length }) => length);
+  deepEqual(measure(repeat(401, 100)), [200, 200, 1]);
+  deepEqual(measure(repeat(3, 100 * 1024)), [2, 1]);
+  deepEqual(measure([...repeat(2, 100), ...repeat(1, 100, 5n), ...repeat(1, 100)]), [3, 1]);
+});
+
+test("the readers of an own event are all others in the roster, invited ones included", () => {
+  const message = recordInLunch(ANN);
+  const reaction = recordInLunch(ANN, { case: "react", value: { target: message.id, emoji: "👍" } });
+  deepEqual([message.recipients, reaction.recipients], [[BEN], []]);
+  for (const record of [message, reaction]) {
+    deepEqual(
+      [BEN, CLEO, EVE].map((person) => isMeantFor(record, person)),
+      [true, true, false],
+    );
+    equal(countReaders(record), 2);
+  }
+});
+
+test("a record without a list of readers does not say who else may read it", () => {
+  equal(isMeantFor(recordInLunch(BEN), CLEO), undefined);
+  const friends = Array.from({ length: 1_000 }, createPerson);
+  equal(encodeReaders(friends)?.length, 16_000);
+  equal(encodeReaders([...friends, EVE]), undefined);
+  deepEqual(encodeReaders([]), EMPTY);
+});
+
+test("a message is delivered once each reader has confirmed it, and nobody else counts", () => {
+  const record = recordInLunch(ANN);
+  const show = (stage: Stage, confirmers: string[], failure?: string) =>
+    describeDelivery(viewDelivery({ record, stage }, confirmers, failure));
+  equal(show(Stage.outbox, []), "Waiting");
+  equal(show(Stage.outbox, [], "You have left."), "Failed: You have left.");
+  equal(show(Stage.delivered, [EVE]), "Sent");
+  equal(show(Stage.archived, [BEN, EVE]), "Delivered to 1 of 2");
+  equal(show(Stage.archived, [BEN, CLEO]), "Delivered");
+  equal(show(Stage.delivered, [BEN, CLEO], "The log lacks it."), "Delivered");
+});
+
+test("a post to friends stays at sent", () => {
+  const place = { conversation: ofFriends(ANN), readers: encodeReaders([BEN]) };
+  const record = createRecord({ sender: ANN, action: say("News") }, place);
+  equal(describeDelivery(viewDelivery({ record, stage: Stage.archived }, [BEN])), "Sent");
+});
+
+test("a sender cannot state a delivery or a gap", () => {
+  for (const derived of [{ delivery: {} }, { gap: GapState.REQUESTED }]) {
+    const value = { type: MessageType.TEXT, content: { text: "hello" }, ...derived };
+    throws(() => validateEvent(create(MessageEventSchema, { action: { case: "message", value } }), false), /derive/);
+  }
+});
+
+test("a placeholder says that its sender is asked only if they are", () => {
+  const show = (gap: GapState, { isOwn = false, isRequest = false } = {}) =>
+    describeGap({ gap, isPost: false }, { name: "Olaf", isOwn, isRequest });
+  equal(show(GapState.REQUESTED), "This message cannot be read yet. Olaf's device has been asked to send it again.");
+  ok(show(GapState.OPEN).includes("has not been asked"));
+  ok(show(GapState.OPEN, { isRequest: true }).includes("If you accept"));
+  ok(show(GapState.OPEN, { isOwn: true }).includes("your archive"));
+  ok(show(GapState.LOST).includes("has not sent it again"));
+});
+
+test("a leaf is renewed after a week, if it has read a message since", () => {
+  const circle = new LocalCircle(createId(), undefined);
+  circle.adopt(EMPTY);
+  circle.noteNewLeaf(BigInt(DAY_MS) * 1_000n);
+  ok(!hasStaleLeaf(circle.state, 30 * DAY_MS));
+  circle.state.hasUsedLeaf = true;
+  ok(!hasStaleLeaf(circle.state, 8 * DAY_MS));
+  ok(hasStaleLeaf(circle.state, 8 * DAY_MS + 1));
+});

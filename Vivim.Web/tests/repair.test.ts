@@ -1,0 +1,306 @@
+// Gaps, requests and resends in a browser's store: docs/spec/delivery.md#gaps.
+import "fake-indexeddb/auto";
+import { deepEqual, equal, ok } from "node:assert/strict";
+import { test } from "node:test";
+import { create, type MessageInitShape, toBinary } from "@bufbuild/protobuf";
+import { openDB } from "idb";
+import { getMessagesName } from "../src/device/database.ts";
+import {
+  CircleKind,
+  CircleRole,
+  EntryBodySchema,
+  type Roster,
+  SignedEntrySchema,
+} from "../src/gen/vivim/v1/circle_pb.js";
+import { GapState, NoticeSchema, type ReceivedEvent } from "../src/gen/vivim/v1/message_pb.js";
+import { MailboxStatus } from "../src/gen/vivim/v1/messaging_pb.js";
+import { EMPTY, randomBytes } from "../src/messages/bytes.ts";
+import type { Verified } from "../src/messages/circles/payload-reader.ts";
+import type { Session as DeviceSession } from "../src/messages/circles/session.ts";
+import { openMessages, Stage, STORES } from "../src/messages/database.ts";
+import { ofCircle } from "../src/messages/events/conversation.ts";
+import { encodeReaders } from "../src/messages/events/readers.ts";
+import { didKey } from "../src/protocol/did.ts";
+import { keyFromSeed } from "../src/protocol/signing.ts";
+import { device } from "./support/fake-device.ts";
+import { createId, createPerson, createRecord, createRoster, say } from "./support/messages.ts";
+import { mls } from "./support/patched-mls.ts";
+
+const { Session } = await import("../src/messages/circles/session.ts");
+const { seal } = await import("../src/messages/crypto/boxes.ts");
+const { findCarried } = await import("../src/messages/events/table.ts");
+const { listMessages } = await import("../src/messages/history.ts");
+const { prepareAnswer } = await import("../src/messages/notices/answers.ts");
+const { readNotice } = await import("../src/messages/notices/notice-reader.ts");
+const { mayGetResends } = await import("../src/messages/notices/resender.ts");
+const { commit, getDatabase } = await import("../src/messages/store.ts");
+const { listDueGaps, makeGapsDue, markRequested } = await import("../src/messages/tables/gaps.ts");
+const { addRequests } = await import("../src/messages/tables/requests.ts");
+
+const [SELF, BEN, CLEO, EVE] = [createPerson(), createPerson(), createPerson(), createPerson()];
+const KEY = didKey(randomBytes(32));
+const DAY_MS = 86_400_000;
+
+device.session = { did: SELF, key: await keyFromSeed(randomBytes(32)), isConfirmed: true };
+const database = await getDatabase();
+
+/** An operation in a new circle with Ben, to which Cleo is invited. */
+async function begin() {
+  const session = await Session.begin();
+  const roster = createRoster(
+    CircleKind.INVITE,
+    [SELF, CircleRole.OWNER],
+    [BEN, CircleRole.MEMBER],
+    [CLEO, CircleRole.INVITED],
+  );
+  const circle = await session.getCircle(roster.circle);
+  circle.state.roster = roster;
+  await session.save(circle);
+  const conversation = ofCircle(roster.circle);
+
+  async function store(record: ReceivedEvent, stage: Stage = Stage.delivered): Promise<ReceivedEvent> {
+    const placed = { ...record, conversation };
+    session.add(placed, stage);
+    await session.staging.commit();
+    return placed;
+  }
+
+  async function miss(sender: string, sequence: bigint, expiresMs = 0n): Promise<void> {
+    session.noteUnreadable(circle, createEntry(sender, sequence, expiresMs));
+    await session.staging.commit();
+  }
+
+  /** Each message's text, or its gap's state. */
+  async function show(): Promise<string[]> {
+    const messages = await listMessages(conversation, 10);
+    return messages.map(({ gap, content }) => (gap ? GapState[gap] : content.text));
+  }
+
+  async function listDue(nowMs: number): Promise<string[]> {
+    const due = await listDueGaps(database.transaction(STORES), nowMs);
+    return due.filter(({ slot }) => slot.conversation === conversation).map(({ id }) => id);
+  }
+
+  async function ask(nowMs = 0): Promise<void> {
+    const ids = await listDue(nowMs);
+    await commit((transaction) => markRequested(transaction, ids, nowMs));
+  }
+
+  async function answer(person: string, sequence: bigint): Promise<Uint8Array | undefined> {
+    const request = { person, key: KEY, conversation, sequence, receivedMs: 0 };
+    return (await prepareAnswer(database.transaction(STORES), SELF, request))?.resend.event;
+  }
+
+  return { session, conversation, store, miss, show, listDue, ask, answer };
+}
+
+function createEntry(sender: string, sequence: bigint, expiresMs = 0n): Verified {
+  const body = create(EntryBodySchema, { circle: createId(), sender, key: KEY, expiresMs });
+  const standing = { isAgent: false, isFormer: false };
+  return { id: randomBytes(32), body, signed: create(SignedEntrySchema), sequence, standing };
+}
+
+async function receive(session: DeviceSession, entry: Verified, notice: MessageInitShape<typeof NoticeSchema>) {
+  const plaintext = toBinary(NoticeSchema, create(NoticeSchema, notice));
+  await readNotice(
+    session,
+    entry,
+    await seal(entry.body, plaintext, session.installation.state.packages.map(mls.getInitKey)),
+  );
+  await session.staging.commit();
+}
+
+const write = (sender: string, sequence: bigint, text = "hello") =>
+  createRecord({ sender, action: say(text) }, { sequence });
+
+/** The user's message to Ben and to Cleo. */
+const writeOwn = (sequence: bigint) => ({
+  ...write(SELF, sequence),
+  recipients: [BEN],
+  readers: encodeReaders([CLEO]),
+});
+
+test("a gap closes when its event comes, and none opens for an event that is there", async () => {
+  const { store, miss, show } = await begin();
+  await miss(BEN, 1n);
+  await miss(BEN, 1n);
+  await miss(BEN, 2n);
+  await miss(BEN, 3n, 1n);
+  deepEqual(await show(), ["OPEN", "OPEN"]);
+
+  const { id } = await store(write(BEN, 1n), Stage.archived);
+  await store(createRecord({ sender: BEN, action: { case: "react", value: { target: id } } }, { sequence: 2n }));
+  await miss(BEN, 1n);
+  await miss(BEN, 2n);
+  deepEqual(await show(), ["hello"]);
+});
+
+test("a device asks 12 times with growing pauses, at once after a new key, and never its own person", async () => {
+  const { miss, show, listDue, ask } = await begin();
+  await miss(BEN, 1n);
+  await miss(SELF, 2n);
+  let nowMs = 0;
+  for (const days of [1, 2, 4, 8, 16, 32, 32, 32, 32, 32]) {
+    await ask(nowMs);
+    nowMs += days * DAY_MS;
+    deepEqual([(await listDue(nowMs - 1)).length, (await listDue(nowMs)).length], [0, 1]);
+  }
+  await ask(nowMs);
+  deepEqual(await show(), ["REQUESTED", "OPEN"]);
+  await commit((transaction) => makeGapsDue(transaction, BEN));
+  await ask(nowMs);
+  await commit((transaction) => makeGapsDue(transaction, BEN));
+  deepEqual(await show(), ["LOST", "OPEN"]);
+  deepEqual(await listDue(Infinity), []);
+});
+
+test("a resend counts only from the gap's sender, after the request, and once", async () => {
+  const { session, conversation, miss, show, ask } = await begin();
+  const resend = (sender: string, sequence: bigint, text: string) => ({
+    entry: { conversation, sequence },
+    event: write(sender, sequence, text).event,
+  });
+  await miss(BEN, 1n);
+  await receive(session, createEntry(BEN, 9n), { resends: [resend(BEN, 1n, "unasked")] });
+  await ask();
+  await receive(session, createEntry(EVE, 9n), { resends: [resend(EVE, 1n, "another sender")] });
+  const byAgent = { ...createEntry(BEN, 9n), standing: { isAgent: true, isFormer: false } };
+  await receive(session, byAgent, { resends: [resend(BEN, 1n, "an AI's key")] });
+  deepEqual(await show(), ["REQUESTED"]);
+
+  const resends = [resend(BEN, 1n, "first"), resend(BEN, 1n, "second"), resend(BEN, 2n, "no gap")];
+  await receive(session, createEntry(BEN, 9n), { resends });
+  deepEqual(await show(), ["first"]);
+  equal((await database.getAll("owed")).filter((owed) => owed.conversation === conversation).length, 1);
+});
+
+test("an empty resend, or a call's signal, only removes the placeholder", async () => {
+  const { session, conversation, miss, show, ask } = await begin();
+  const expiresMs = BigInt(Date.now() + 60_000);
+  const action = { case: "signal", value: { target: createId(), session: randomBytes(32) } } as const;
+  const signal = createRecord({ sender: BEN, action, expiresMs }, {});
+  await miss(BEN, 1n);
+  await miss(BEN, 2n, expiresMs);
+  await ask();
+  const resends = [
+    { entry: { conversation, sequence: 1n } },
+    { entry: { conversation, sequence: 2n }, event: signal.event },
+  ];
+  await receive(session, createEntry(BEN, 9n), { resends });
+  deepEqual(await show(), []);
+  equal(await database.get("events", signal.id), undefined);
+});
+
+test("an event is resent only to those for whom it was meant", async () => {
+  const { store, answer } = await begin();
+  const { event } = await store(writeOwn(1n));
+  deepEqual([await answer(BEN, 1n), await answer(CLEO, 1n), await answer(EVE, 1n)], [event, event, EMPTY]);
+
+  await store({ ...writeOwn(2n), readers: undefined });
+  await store({ ...write(BEN, 3n), recipients: [SELF, CLEO] });
+  await store(writeOwn(4n), Stage.outbox);
+  for (const sequence of [2n, 3n, 4n, 5n]) equal(await answer(CLEO, sequence), undefined);
+});
+
+test("a deleted message and its edits are not resent, nor is one that a gap may have deleted", async () => {
+  const { store, miss, answer } = await begin();
+  const { id: target, readers } = await store(writeOwn(1n));
+  const edit = { case: "edit", value: { target, text: "secret" } } as const;
+  await store(createRecord({ sender: SELF, action: edit }, { sequence: 2n, readers }));
+  await miss(SELF, 3n, BigInt(Date.now() + 60_000));
+  ok((await answer(CLEO, 2n))?.length);
+
+  await miss(SELF, 4n);
+  equal(await answer(CLEO, 1n), undefined);
+  await store(createRecord({ sender: SELF, action: { case: "delete", value: { target } } }, { sequence: 4n }));
+  deepEqual([await answer(CLEO, 1n), await answer(CLEO, 2n)], [EMPTY, EMPTY]);
+});
+
+test("an expired message is not resent", async (context) => {
+  const { store, answer } = await begin();
+  const expiresMs = Date.now() + 60_000;
+  const fields = { sender: SELF, action: say("soon gone"), expiresMs: BigInt(expiresMs) };
+  const { event } = await store(createRecord(fields, { sequence: 1n, recipients: [BEN] }));
+  deepEqual(await answer(BEN, 1n), event);
+  context.mock.method(Date, "now", () => expiresMs);
+  equal(await answer(BEN, 1n), undefined);
+});
+
+test("only a current key of an unblocked reader, and no AI's, gets resends", async (context) => {
+  const { session, conversation } = await begin();
+  const agentKey = didKey(randomBytes(32));
+  const keys = new Map([
+    [KEY, { isAgent: false }],
+    [agentKey, { isAgent: true }],
+  ]);
+  const blocked = new Set<string>();
+  context.mock.method(session.chain, "loadMissing", async () => undefined);
+  context.mock.method(session.chain, "get", () => ({ keys }));
+  context.mock.method(session, "isBlocked", async (person: string) => blocked.has(person));
+  const may = (person: string, named = conversation, key = KEY) =>
+    mayGetResends(session, { person, key, conversation: named });
+
+  deepEqual([await may(BEN), await may(CLEO), await may(EVE)], [true, false, false]);
+  deepEqual([await may(BEN, BEN), await may(EVE, BEN)], [true, false]);
+  deepEqual([await may(BEN, BEN, agentKey), await may(BEN, BEN, didKey(randomBytes(32)))], [false, false]);
+
+  const direct = await session.getCircle(createId());
+  direct.state.conversation = EVE;
+  direct.state.status = MailboxStatus.REQUEST;
+  await session.save(direct);
+  equal(await may(EVE, EVE), false);
+  blocked.add(BEN);
+  equal(await may(BEN), false);
+});
+
+test("a device keeps a person's newest 1,000 requests", async () => {
+  const person = createPerson();
+  const request = (sequence: number, receivedMs: number) => ({
+    person,
+    key: KEY,
+    conversation: person,
+    sequence: BigInt(sequence),
+    receivedMs,
+  });
+  await commit((transaction) =>
+    addRequests(
+      transaction,
+      person,
+      Array.from({ length: 1_000 }, (_, i) => request(i + 1, 1)),
+    ),
+  );
+  await commit((transaction) => addRequests(transaction, person, [request(0, 2), request(1_000, 2)]));
+  const kept = (await database.get("requests", person))?.map(({ sequence }) => Number(sequence));
+  deepEqual([kept?.length, kept?.slice(0, 3), kept?.at(-1)], [1_000, [1_000, 0, 999], 2]);
+});
+
+test("the first version's database opens whole, with its changes and its open invitation", async () => {
+  const publicKey = randomBytes(32);
+  const roster: Roster = createRoster(CircleKind.INVITE, [BEN, CircleRole.OWNER], [SELF, CircleRole.INVITED]);
+  const circle = { id: roster.circle, roster, status: MailboxStatus.REQUEST, cursor: 5n };
+  const message = { ...write(SELF, 1n), conversation: BEN };
+  const action = { case: "react", value: { target: message.id } } as const;
+  const reaction = createRecord({ sender: BEN, action }, { conversation: BEN, sequence: 2n });
+  const plainStores = ["records", "persons", "translations", "conversations"] as const;
+  const first = await openDB(getMessagesName(publicKey), 1, {
+    upgrade(created) {
+      for (const name of plainStores) void created.createObjectStore(name).put(name, "options");
+      void created.createObjectStore("circles", { keyPath: "id" }).put(circle);
+      const events = created.createObjectStore("events", { keyPath: "record.id" });
+      for (const index of ["message", "post", "target", "open", "expiry"]) events.createIndex(index, index);
+      void events.put({ record: message, stage: Stage.archived, message: [BEN, 1] });
+      void events.put({ record: reaction, stage: Stage.archived, target: message.id });
+    },
+  });
+  first.close();
+
+  const upgraded = await openMessages(publicKey);
+
+  deepEqual([...upgraded.objectStoreNames], STORES.toSorted());
+  for (const name of plainStores) equal(await upgraded.get(name, "options"), name);
+  deepEqual(await upgraded.get("circles", circle.id), { ...circle, invited: 5n });
+  const find = (sender: string, sequence: bigint) =>
+    findCarried(upgraded.transaction(STORES), { conversation: BEN, sender, sequence });
+  deepEqual([await find(SELF, 1n), await find(BEN, 2n)], [message, reaction]);
+  equal(await upgraded.countFromIndex("events", "target", message.id), 1);
+});

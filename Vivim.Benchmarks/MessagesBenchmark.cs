@@ -38,7 +38,8 @@ internal static class MessagesBenchmark
     public static async Task<object> Run() => new
     {
         stored = new[] { await Compare(writers: 1), await Compare(writers: 64) },
-        idle = await WithNode(MeasureIdle),
+        idle = await WithNode((client, author, id) => MeasureIdle(client.Messaging(author.Key), author, id)),
+        receipts = await WithNode((client, _, _) => ReceiptsBenchmark.Run(client)),
     };
 
     private static async Task<StoredMessagesReport> Compare(int writers)
@@ -51,7 +52,7 @@ internal static class MessagesBenchmark
             writers,
             await DecisionLogBenchmark.MeasureJournal(folder.PathOf("journal.db"), writers, sample),
             await MeasureEntities(folder.PathOf("messages.db"), writers, author),
-            await WithNode((service, own, _) => MeasureCalls(service, own, writers)));
+            await WithNode((client, own, _) => MeasureCalls(client.Messaging(own.Key), own, writers)));
     }
 
     private static async Task<long> MeasureEntities(string path, int writers, Author author)
@@ -112,7 +113,7 @@ internal static class MessagesBenchmark
         return process.WorkingSet64 / 1_000_000;
     }
 
-    private static async Task<T> WithNode<T>(Func<IMessagingClient, Author, int, Task<T>> measure)
+    private static async Task<T> WithNode<T>(Func<VivimClient, Author, int, Task<T>> measure)
     {
         await using var folder = await WorkFolder.CreateAsync(null);
         var settings = folder.PathOf("node.conf");
@@ -132,7 +133,7 @@ internal static class MessagesBenchmark
             var service = client.Messaging(key);
             var author = new Author(
                 key, person.Did, (await client.GetStatusAsync()).ChainId, (await service.GetMailboxAsync()).Home);
-            return await measure(service, author, node.Id);
+            return await measure(client, author, node.Id);
         }
         finally
         {

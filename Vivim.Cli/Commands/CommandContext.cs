@@ -54,6 +54,9 @@ internal sealed class CommandContext : IDisposable
 
     public VivimClient Client => client.Value;
 
+    /// <summary>Whether the command goes on with local data, because no node has answered.</summary>
+    public bool IsOffline { get; set; }
+
     public string KeyName => Arguments.GetValue(GlobalOptions.Key)!;
 
     /// <summary>Whether the user has named a key, or has the default one.</summary>

@@ -17,7 +17,23 @@ internal sealed class CliProcess(NodeFiles files, string? assembly = null)
     /// <summary>Runs a command that must succeed, and returns its JSON. Several lines become an array.</summary>
     /// <param name="node">Null for a command that needs none.</param>
     /// <param name="command">Its words, of which <c>@NAME</c> is a path beside the node's data folder.</param>
-    public async Task<JsonNode> RunAsync(NodeProcess? node, string command)
+    public Task<JsonNode> RunAsync(NodeProcess? node, string command) => RunAsync([], node, command);
+
+    /// <summary>Runs a command that must succeed, and returns its JSON and its standard error.</summary>
+    public async Task<(string Output, string Warnings)> RunWithWarningsAsync(NodeProcess node, string command)
+    {
+        var errors = files.PathOf("stderr");
+        var output = await RunAsync(["sh", "-c", "exec \"$@\" 2> \"$0\"", errors], node, command);
+        return (output.ToJsonString(), await File.ReadAllTextAsync(errors));
+    }
+
+    /// <summary>Repeats a query until its JSON has some text, and returns that JSON.</summary>
+    public Task<JsonNode> AwaitAsync(NodeProcess node, string query, string expected) => Eventually.ValueAsync(
+        () => RunAsync(node, query),
+        json => json.ToJsonString().Contains(expected, StringComparison.Ordinal),
+        json => $"`{query}` does not show {expected}: {json}");
+
+    private async Task<JsonNode> RunAsync(string[] wrapper, NodeProcess? node, string command)
     {
         var program = assembly is null ? BuiltProgram.Cli() : ["dotnet", assembly];
         var words = command.Split(' ').Select(word => word.StartsWith('@') ? files.PathOf(word[1..]) : word);
@@ -28,14 +44,8 @@ internal sealed class CliProcess(NodeFiles files, string? assembly = null)
         };
         if (node is not null) environment["VIVIM_NODE"] = node.Grpc.OriginalString;
 
-        var output = await SystemProgram.RunWithinAsync(Timeout, [.. program, .. words, "--json"], environment);
+        var output = await SystemProgram.RunWithinAsync(Timeout, [.. wrapper, .. program, .. words, "--json"], environment);
         var lines = output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => JsonNode.Parse(line)!).ToArray();
         return lines is [var only] ? only : new JsonArray(lines);
     }
-
-    /// <summary>Repeats a query until its JSON has some text, and returns that JSON.</summary>
-    public Task<JsonNode> AwaitAsync(NodeProcess node, string query, string expected) => Eventually.ValueAsync(
-        () => RunAsync(node, query),
-        json => json.ToJsonString().Contains(expected, StringComparison.Ordinal),
-        json => $"`{query}` does not show {expected}: {json}");
 }

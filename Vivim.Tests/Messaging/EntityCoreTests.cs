@@ -87,7 +87,7 @@ public sealed class EntityCoreTests : IDisposable
     }
 
     [Fact]
-    public void Upkeep_drops_expired_payloads_and_old_packets_and_keeps_the_roster()
+    public void Upkeep_drops_expired_and_old_payloads_then_old_headers_and_keeps_the_roster()
     {
         var core = Load();
         var payload = new EntryPayload { PrivateMessage = ByteString.CopyFrom(new byte[300_000]) };
@@ -98,11 +98,12 @@ public sealed class EntityCoreTests : IDisposable
         Write(core);
         Assert.Equal(2, ReadAll().Count);
 
-        database.Transact(sql => Assert.Equal(1, EntryTable.DeleteBefore(sql, CircleCore.SequenceAt(50))));
+        database.Transact(sql => Assert.Equal(1, EntryTable.PruneBefore(sql, CircleCore.SequenceAt(50))));
         database.Transact(sql => Assert.Equal(1, EntryTable.DropExpired(sql, 200)));
 
-        Assert.Equal([true, true, false], ReadAll().Select(row => row.Entry.Payload.IsEmpty));
-        Assert.Equal(EntryClass.Roster, ReadAll()[0].Class);
+        Assert.Equal([true, true, true, false], ReadAll().Select(row => row.Entry.Payload.IsEmpty));
+        database.Transact(sql => EntryTable.DeleteBefore(sql, EntryClass.Header, CircleCore.SequenceAt(200)));
+        Assert.Equal([EntryClass.Roster, EntryClass.Packet, EntryClass.Packet], ReadAll().Select(row => row.Class));
     }
 
     [Fact]
@@ -148,6 +149,25 @@ public sealed class EntityCoreTests : IDisposable
         Assert.Equal([9, 2, 8, 7, 6, 5, 4, 3], commit.Row.Record.KeyPackages.Select(stored => (int)stored.Installation[0]));
         database.Transact(sql => Assert.True(MailboxTable.Write(sql, commit)));
         database.Transact(sql => Assert.False(MailboxTable.Write(sql, commit)));
+    }
+
+    [Theory]
+    [InlineData(29, true)]
+    [InlineData(31, false)]
+    public void Short_lived_installations_replace_each_other_and_an_idle_one(int idleDays, bool isKept)
+    {
+        var mailbox = new MailboxCore("alice", new MailboxRow(0, new MailboxRecord()), []);
+        Publish(0, day: 1);
+        Publish(0, day: 2);
+        for (byte script = 1; script <= 20; script++) Publish(script, day: 2 + idleDays);
+
+        var kept = mailbox.TakeCommit()!.Row.Record.KeyPackages.Select(stored => (int)stored.Installation[0]);
+
+        Assert.Equal([20, 19, 18, 17, 16, 15, 14, isKept ? 0 : 13], kept);
+
+        void Publish(byte installation, int day) => mailbox.Handle(
+            new MailboxCommand { Publish = new() { Installation = ByteString.CopyFrom(installation) } },
+            day * TimeSpan.MillisecondsPerDay);
     }
 
     private static ulong Append(CircleCore core, CircleEntry entry, long nowMs = 1) =>

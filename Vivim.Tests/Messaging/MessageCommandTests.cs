@@ -58,6 +58,48 @@ public sealed class MessageCommandTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task A_message_to_a_lost_laptop_arrives_after_the_recovery_and_both_see_the_new_key()
+    {
+        await RunAsync("message alice hello --key bob");
+        Assert.Equal("sent", $"{(await RunAsync("message bob flight --key alice"))["state"]}");
+        var bob = $"{(await RunAsync("id show bob"))["did"]}";
+        using (var lost = new KeyStore(folder.PathOf("keys")).Open("bob"))
+        {
+            Directory.Delete(folder.PathOf($"keys/.messages/{lost.PublicKey}"), recursive: true);
+        }
+
+        await RunAsync($"id recover bob2 --recovery {folder.PathOf("bob")}");
+        Assert.Contains("it has asked the sender's devices", await ShowAsync("messages --key bob2"), StringComparison.Ordinal);
+        var before = await ShowAsync($"messages {bob} --key alice");
+        Assert.Contains("\nsent\n| flight", before, StringComparison.Ordinal);
+        Assert.Contains("* changed to a new key", before, StringComparison.Ordinal);
+
+        Assert.Equal(["hello", "flight", "changed to a new key"], await TextsAsync("messages --key bob2"));
+        Assert.Contains("\ndelivered\n| flight", await ShowAsync("messages --key alice"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_history_is_listed_with_a_warning_while_no_node_answers()
+    {
+        await RunAsync("message bob lunch --key alice");
+        await RunAsync("circle create hikers --key alice");
+        await gateway.DisposeAsync();
+        try
+        {
+            var (_, shown, warning) = await InvokeAsync("messages bob --key alice");
+            Assert.Contains("| lunch", shown, StringComparison.Ordinal);
+            Assert.Contains("only what the device already has", warning, StringComparison.Ordinal);
+            Assert.True((bool?)(await RunAsync("messages --key alice"))["isOffline"]);
+            Assert.Contains("hikers", await ShowAsync("circle list --key alice"), StringComparison.Ordinal);
+            Assert.Equal(VivimException.Unreachable, await ReasonAsync("messages --key carol"));
+        }
+        finally
+        {
+            await StartAsync();
+        }
+    }
+
+    [Fact]
     public async Task A_tool_call_shows_its_arguments_exactly_and_inside_the_bars()
     {
         using var client = VivimClient.Connect(gateway.Grpc);

@@ -170,9 +170,10 @@ public sealed class MessageFormatTests
 
         Assert.Equal(("edited", "b"), (View(kept).Content.Text, Assert.Single(View(kept).Reactions).Emoji));
         Assert.Equal((true, "", 0), (View(gone).IsDeleted, View(gone).Content.Text, View(gone).Attachments.Count));
-        Assert.Null(store.Read(sql => EventTable.Find(sql, rows[^2].Record.Id)));
+        Assert.Empty(store.Read(sql => EventTable.Find(sql, rows[^2].Record.Id))!.Event.Edit.Text);
 
-        SocialMessage View(EventRow row) => store.Read(sql => MessageView.Read(sql, EventTable.Find(sql, row.Record.Id)!));
+        SocialMessage View(EventRow row) =>
+            store.Read(sql => MessageView.Read(sql, EventTable.Find(sql, row.Record.Id)!, "bob"));
 
         EventRow Row(string sender, MessageEvent sent)
         {

@@ -55,8 +55,9 @@ public sealed class TwoOperatorTests : IAsyncLifetime, IDisposable
         // Bob has not yet said where his mailbox is.
         await alice.Send(bob, "one");
         await Receives(bob, $"{alice.Did}", "one");
-        await bob.Send(alice, "two");
+        var two = await bob.Send(alice, "two");
         await Receives(alice, $"{bob.Did}", "one", "two");
+        await Eventually.Async(async () => (await bob.Sync()).Confirmed.Exists(message => message.Id == two.Id));
         var circle = await alice.CreateCircle(CircleKind.Public);
         await bob.Change(circle, RosterAction.Join);
         var file = await bob.Device.Attachments.UploadAsync(new MemoryStream([1, 2, 3]), "file", default);
@@ -83,6 +84,26 @@ public sealed class TwoOperatorTests : IAsyncLifetime, IDisposable
         await Eventually.Async(async () => (await bob.Sync()).Warnings.Count == 0);
         await Receives(alice, circle, "joined", "queued");
         Assert.Equal(["joined", "queued"], bob.Texts(circle));
+    }
+
+    [Fact]
+    public async Task A_first_use_reads_while_the_chain_stands_and_names_the_mailbox_later()
+    {
+        var carol = await TestDevice.Register(alice.Client, folder);
+        var height = (await alice.Client.AwaitCertifiedAsync()).Height;
+        await Eventually.Async(async () => (await bob.Client.GetStatusAsync()).CertifiedHeight >= height);
+        await bob.Sync();
+        await bob.Send(carol, "welcome");
+        await Stop(0);
+        using (carol)
+        {
+            await carol.Open(bob.Client);
+            Assert.Contains("cannot reach you", Assert.Single((await carol.Sync()).Warnings), StringComparison.Ordinal);
+            Assert.Equal(["welcome"], carol.Texts($"{bob.Did}"));
+
+            await Start(0);
+            await Eventually.Async(async () => (await carol.Sync()).Warnings.Count == 0);
+        }
     }
 
     [Fact]

@@ -29,7 +29,7 @@ public sealed class LatestReleaseTests(PreparedNetwork prepared) : IClassFixture
 
         await using var node = await NodeProcess.StartAsync(data.OldStart with { Assembly = NodeProcess.Assembly });
         await data.AssertReadsAsync(data.OldCli, node);
-        await data.AssertReadsAsync(data.Cli, node);
+        await AssertCopiedDevicesReadAsync(data, node);
         await AssertGoesOnAsync(data, node);
         await node.StopAsync();
     }
@@ -49,7 +49,7 @@ public sealed class LatestReleaseTests(PreparedNetwork prepared) : IClassFixture
 
         await using var node = await PreparedNetwork.InitAndStartAsync(start);
 
-        await data.AssertReadsAsync(data.Cli, node);
+        await AssertCopiedDevicesReadAsync(data, node);
         await AssertGoesOnAsync(data, node);
     }
 
@@ -104,6 +104,7 @@ public sealed class LatestReleaseTests(PreparedNetwork prepared) : IClassFixture
         await data.OldCli.RunAsync(node, "message circle:hikers maps --key bob");
         await data.Cli.AwaitAsync(node, "messages circle:hikers --key ann", "maps");
 
+        await AssertOldDeviceMeetsNoNoticeAsync(data, node);
         await AssertGrantWorksAsync(node);
         var imported = await data.Cli.RunAsync(node, "account import @export --key ann");
         Assert.Equal(1, (int?)imported["posts"]);
@@ -111,6 +112,33 @@ public sealed class LatestReleaseTests(PreparedNetwork prepared) : IClassFixture
 
         await data.AssertGoesOnAsync(node);
         Assert.Empty(MetricNames.FindBreaks(metrics, await MetricNames.ScrapeAsync(node)));
+    }
+
+    /// <summary>This build migrates a device's store, and Bob's must stay one that the release can open.</summary>
+    private static async Task AssertCopiedDevicesReadAsync(ReleasedData data, NodeProcess node)
+    {
+        using var devices = data.Files.Copy("config");
+        await data.AssertReadsAsync(new CliProcess(devices) { NodeKeys = data.Cli.NodeKeys }, node);
+    }
+
+    /// <summary>Ann and a newcomer exchange a request, a resend and receipts in a circle with Bob's old program.</summary>
+    private static async Task AssertOldDeviceMeetsNoNoticeAsync(ReleasedData data, NodeProcess node)
+    {
+        string[] commands =
+        [
+            "key new cat", "id register --key cat", "circle invite hikers cat --key ann",
+            "message circle:hikers tents --key ann", "circle join hikers --key cat", "messages --key cat", "messages --key ann",
+        ];
+        foreach (var command in commands) await data.Cli.RunAsync(node, command);
+        await data.Cli.AwaitAsync(node, "messages --key cat", "tents");
+
+        var (shown, warnings) = await data.OldCli.RunWithWarningsAsync(node, "messages circle:hikers --key bob");
+        Assert.Contains("tents", shown, StringComparison.Ordinal);
+        Assert.Empty(warnings);
+        var listed = await data.Cli.RunAsync(node, "messages --search tents --key ann");
+        var delivery = listed["messages"]![0]!["delivery"]!;
+        Assert.Equal("DELIVERY_STATE_SENT", (string?)delivery["state"]);
+        Assert.Single(delivery["deliveredTo"]!.AsArray());
     }
 
     /// <summary>A device answers from its own folder, so only a new one shows what the node has kept.</summary>

@@ -3,8 +3,8 @@
 # shellcheck disable=SC2154 # install.sh sets latest_release.
 
 soak_parts=(
-  actors nodes crashes clusters floods tor web webrtc work properties simulator mutants operations readme guides
-  releases compose operators packages kubernetes faults-{1..3} alerts-{1..4}
+  actors nodes crashes clusters floods tor web webrtc work properties histories simulator mutants operations readme
+  guides releases compose operators packages kubernetes faults-{1..3} alerts-{1..4}
 )
 
 # run_soak PART...: the part "faults-2" is the call `soak_faults 2`.
@@ -63,6 +63,8 @@ soak_properties() {
   echo "      PROPERTY_SEED=$seed"
   PROPERTY_SEED=$seed run_xunit "property tests with a new seed" 29 Kind=property
 }
+
+soak_histories() { run_soak_tests Histories; }
 
 soak_simulator() {
   step "2,000 seeds with faults" 10 simulate --seeds 2000

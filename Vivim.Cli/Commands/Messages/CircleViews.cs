@@ -15,7 +15,7 @@ internal static class CircleViews
     {
         var listed = new Option<bool>("--public") { Description = "The public circles that this operator knows" };
         var command = new Command("list", "List your circles and invitations") { listed };
-        return vivim.Message(command, async (device, context, cancellationToken) =>
+        return vivim.ReadMessages(command, async (device, context, cancellationToken) =>
         {
             var rosters = device.ListCircles(V1.CircleRole.Invited).ToDictionary(roster => roster.Circle);
             var found = context.Arguments.GetValue(listed)

@@ -2,9 +2,11 @@ using System.CommandLine;
 using System.Text;
 using Vivim.Cli.Keys;
 using Vivim.Cli.Output;
+using Vivim.Client;
 using Vivim.Devices;
 using Vivim.Devices.Circles;
 using Vivim.Protocol;
+using Vivim.Protocol.Circles;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Keys;
 
@@ -35,6 +37,7 @@ internal static class DeviceFolder
             // Another command has pinned the same one meanwhile.
         }
 
+        OfflineIdentity.Save(StoreOf(context, key, genesis), person, genesis);
         return device;
     }
 
@@ -69,8 +72,55 @@ internal static class DeviceFolder
             return ExitCodes.Success;
         });
 
+    /// <summary>As <see cref="Message"/>, but if no node answers, the body runs on what the device already has.</summary>
+    public static Command ReadMessages(
+        this CommandRunner vivim, Command command, Func<MessageDevice, CommandContext, CancellationToken, Task> body) =>
+        vivim.Run(command, async (context, cancellationToken) =>
+        {
+            using var key = context.OpenKey();
+            using var device = await SyncOrOpenOfflineAsync(context, key, cancellationToken);
+            await body(device, context, cancellationToken);
+            return ExitCodes.Success;
+        });
+
+    private static async Task<MessageDevice> SyncOrOpenOfflineAsync(
+        CommandContext context, SigningKey key, CancellationToken cancellationToken)
+    {
+        MessageDevice? device = null;
+        try
+        {
+            device = await OpenAsync(context, key, cancellationToken);
+            context.Terminal.ShowWarnings(await device.SyncAsync(MailboxClaim.IfMissing, cancellationToken));
+            return device;
+        }
+        catch (VivimException e) when (e.OutcomeUnknown && FindOffline(context, key) is { } known)
+        {
+            context.Terminal.Warn($"new messages are missing, and this is only what the device already has: {e.Message}");
+            context.IsOffline = true;
+            var options = new DeviceOptions(context.Client, key, known.Person, known.Genesis);
+            return device ?? await MessageDevice.OpenAsync(options, StoreOf(context, key, known.Genesis), cancellationToken);
+        }
+        catch
+        {
+            device?.Dispose();
+            throw;
+        }
+    }
+
+    private static OfflineIdentity? FindOffline(CommandContext context, SigningKey key)
+    {
+        var pin = Path.Combine(PathOf(context, key), "genesis");
+        var pinned = File.Exists(pin) ? RegularFile.ReadText(pin, maxBytes: 256).Trim() : "";
+        if (!CircleFields.IsId(pinned)) return null;
+        var genesis = new Hash256(Convert.FromHexString(pinned));
+        return OfflineIdentity.Find(StoreOf(context, key, genesis), genesis);
+    }
+
     private static string StoreOf(CommandContext context, SigningKey key, GenesisFile genesis) =>
-        Path.Combine(PathOf(context, key), $"{genesis.Hash.ToString()[..32]}.db");
+        StoreOf(context, key, genesis.Hash);
+
+    private static string StoreOf(CommandContext context, SigningKey key, Hash256 genesis) =>
+        Path.Combine(PathOf(context, key), $"{genesis.ToString()[..32]}.db");
 
     private static string PathOf(CommandContext context, SigningKey key) =>
         Path.Combine(context.Keys.Folder, ".messages", $"{key.PublicKey}");

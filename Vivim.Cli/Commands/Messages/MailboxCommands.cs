@@ -37,7 +37,7 @@ internal static class MailboxCommands
             .Select(known => known.Conversation)
             .Distinct()
             .Select(conversation => device.History.List(new MessageQuery { Conversation = conversation })
-                .FirstOrDefault(message => message.Type != V1.MessageType.System || Invites(message, device.Person)))
+                .FirstOrDefault(message => IsSent(message) || message.Gap != default || Invites(message, device.Person)))
             .OfType<V1.SocialMessage>()
             .OrderByDescending(message => message.Sequence),
     ];
@@ -81,13 +81,15 @@ internal static class MailboxCommands
         }
     }
 
+    private static bool IsSent(V1.SocialMessage message) => message.Type != V1.MessageType.System;
+
     private static bool Invites(V1.SocialMessage message, Did person) =>
         message.Metadata.Fields["persons"].ListValue.Values.Any(value => value.StringValue == person.ToString());
 
     private static Command Requests(CommandRunner vivim)
     {
         var limit = LimitOption.Of("How many to show", usual: 20);
-        return vivim.Message(
+        return vivim.ReadMessages(
             new Command("requests", "List strangers' messages, and invitations to circles") { limit },
             (device, context, cancellationToken) =>
                 ShowRequestsAsync(context, device, context.Arguments.GetValue(limit), cancellationToken));
@@ -129,13 +131,13 @@ internal static class MailboxCommands
             using var device = await DeviceFolder.OpenAsync(context, key, cancellationToken);
             var report = await DeviceFolder.RestoreAsync(context, device, opener, cancellationToken);
             context.Terminal.ShowWarnings(report);
-            if (report.Changed.Count == 0 && device.History.IsArchiveLocked)
+            var restored = report.Changed.Count(IsSent);
+            if (restored == 0 && device.History.IsArchiveLocked)
             {
                 throw new CommandFailedException("ARCHIVE_LOCKED", "your archive was not encrypted to that code or key");
             }
 
-            context.Terminal.ShowLine(
-                new { messages = report.Changed.Count }, $"messages restored: {report.Changed.Count}");
+            context.Terminal.ShowLine(new { messages = restored }, $"messages restored: {restored}");
             return ExitCodes.Success;
         });
     }

@@ -132,6 +132,9 @@ internal sealed class MergedPage
         };
         var json = JsonSerializer.SerializeToNode(shaped, JsonSerializerOptions.Web)!;
         json["audience"] = post.Conversation;
+        var fields = MessageOutput.ToJson(post);
+        json["delivery"] = fields["delivery"]?.DeepClone();
+        json["gap"] = fields["gap"]?.DeepClone();
         return json;
     }
 

@@ -77,7 +77,7 @@ internal static class MessageCommands
             with, Thread, Search, watch, Limit, Page,
         };
         foreach (var action in MessageActions.Build(vivim).Concat(MailboxCommands.Build(vivim))) command.Add(action);
-        return vivim.Message(command, async (device, context, cancellationToken) =>
+        return vivim.ReadMessages(command, async (device, context, cancellationToken) =>
         {
             var thread = context.Arguments.GetValue(Thread) is { } id ? device.FindMessage(id) : null;
             var conversation = context.Arguments.GetValue(with) switch
@@ -85,6 +85,7 @@ internal static class MessageCommands
                 null => null,
                 var text when MessageNames.NamesCircle(text) =>
                     Conversation.OfCircle(device.FindCircle(text, V1.CircleRole.Unspecified).Circle),
+                var text when context.IsOffline => device.FindKnownPerson(context, text),
                 var text => Conversation.With(await context.ResolveForReadingAsync(text, cancellationToken)),
             };
             var query =
@@ -137,7 +138,8 @@ internal static class MessageCommands
         var messages = found.Take(limit).Reverse().ToList();
         var requests = MailboxCommands.ListRequests(device).Count;
         var output = await MessageOutput.CreateAsync(context, device, messages, cancellationToken);
-        context.Terminal.Show(new { messages = messages.Select(MessageOutput.ToJson), nextPage, requests }, page =>
+        var json = new { messages = messages.Select(MessageOutput.ToJson), nextPage, requests, context.IsOffline };
+        context.Terminal.Show(json, page =>
         {
             if (nextPage is not null) page.Line($"earlier: --page {nextPage}\n");
             messages.ForEach(message => output.Write(page, message));

@@ -67,6 +67,13 @@ internal sealed record MessageDraft(string Text, string Language, FileInfo[] Fil
         }
 
         context.Terminal.ShowSent(sent, IsPost ? "post" : "message");
+        var invited = device.History.ListCircles().Where(known => known.Conversation == conversation)
+            .Sum(known => known.Roster.Members.Count(member => member.Role == V1.CircleRole.Invited));
+        if (invited > 0 && sent.Report.Warnings.Count == 0)
+        {
+            context.Terminal.Remark(
+                $"Invited, and not yet joined: {invited}. They get this after joining, once one of your devices is online.");
+        }
     }
 
     private static bool IsAnswerToFriend(V1.SocialMessage parent, string conversation) =>

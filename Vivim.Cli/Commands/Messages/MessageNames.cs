@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Vivim.Cli.Keys;
 using Vivim.Cli.Output;
 using Vivim.Devices;
 using Vivim.Devices.Events;
@@ -72,6 +73,21 @@ internal static class MessageNames
         NamesCircle(text)
             ? Conversation.OfCircle(device.FindCircle(text).Circle)
             : Conversation.With(await context.ResolveAsync(text, cancellationToken));
+
+    /// <summary>Finds a direct conversation without a node, by a key's name or by a whole or short DID.</summary>
+    /// <exception cref="CommandFailedException">ID_UNKNOWN.</exception>
+    public static string FindKnownPerson(this MessageDevice device, CommandContext context, string text)
+    {
+        var wanted = context.Keys.Contains(text)
+            ? context.Keys.IdentityOf(context.People.Find(text).Key)?.ToString()
+            : ShortDid.FindStart(People.CleanDid(text) ?? PastedText.CleanCode(text));
+        var found = device.History.ListCircles().Select(known => known.Conversation).Distinct()
+            .Where(person => wanted is not null && person.StartsWith(wanted, StringComparison.Ordinal));
+        return found.ToList() is [var only]
+            ? only
+            : throw new CommandFailedException(
+                "ID_UNKNOWN", $"this device has no conversation with '{text}'; without a node, name the person by their DID");
+    }
 
     /// <exception cref="CommandFailedException">This device has no such message, or several.</exception>
     public static V1.SocialMessage FindMessage(this MessageDevice device, string text) =>

@@ -33,6 +33,7 @@ internal sealed class MessageOutput
             output.names[known.Conversation] = known.Roster.Terms.Name;
         }
 
+        if (context.IsOffline) return output;
         var dids = persons.Distinct().Where(person => Did.TryParse(person, out _)).Select(Did.Parse);
         foreach (var batch in dids.Chunk(ProfilesPerCall))
         {
@@ -62,6 +63,16 @@ internal sealed class MessageOutput
         foreach (var file in json["attachments"]!.AsArray()) file!.AsObject().Remove("key");
         return json;
     }
+
+    /// <summary>Says how far one of the person's messages has come.</summary>
+    public static string Describe(V1.MessageDelivery delivery) => delivery.State switch
+    {
+        V1.DeliveryState.Waiting => "waits in your outbox",
+        V1.DeliveryState.Failed => $"failed: {delivery.Failure}",
+        V1.DeliveryState.Delivered => "delivered",
+        _ when delivery.DeliveredTo.Count > 0 => $"delivered to {delivery.DeliveredTo.Count} of {delivery.Readers}",
+        _ => "sent",
+    };
 
     public string NameOf(string personOrConversation) => names.GetValueOrDefault(personOrConversation, "");
 
@@ -101,11 +112,18 @@ internal sealed class MessageOutput
         List<string> marks = [];
         if (message.IsDeleted) marks.Add("deleted");
         if (message.EarlierTexts.Count > 0) marks.Add("edited");
-        if (message.IsPending) marks.Add("waits in your outbox");
+        if (message is { Delivery: { } delivery, IsDeleted: false }) marks.Add(Describe(delivery));
         if (message.ExpiresMs > 0) marks.Add($"expires at {UtcTime.Of(message.ExpiresMs)}");
         if (message.IsByFormerKey) marks.Add("came through a key that has since been replaced or removed");
         return marks;
     }
+
+    private static string DescribeGap(V1.GapState gap) => gap switch
+    {
+        V1.GapState.Requested => "; it has asked the sender's devices to send it again",
+        V1.GapState.Lost => "; the sender's devices have not sent it again",
+        _ => "",
+    };
 
     private static string DescribeCall(V1.CallInfo call)
     {
@@ -123,7 +141,7 @@ internal sealed class MessageOutput
     {
         var content = message.Content;
         // Only this program's own words stand outside the bars, so no text can pass for a change of the members.
-        if (message.Type == V1.MessageType.System) page.Line($"* {content.Text}");
+        if (message.Type == V1.MessageType.System) page.Line($"* {content.Text}{DescribeGap(message.Gap)}");
         else if (message.Call is { } call) page.Line($"* {DescribeCall(call)}");
         else if (content.Text.Length > 0) page.Quote(content.Text);
         if (content.Tool is { } tool)
@@ -173,8 +191,8 @@ internal static class ReportOutput
         if (warnings.Count > MaxWarnings) terminal.Warn($"{warnings.Count - MaxWarnings} more problems are not shown");
         if (report.Unreadable > 0)
         {
-            terminal.Warn($"messages that were not encrypted to this device: {report.Unreadable}. "
-                + "Your other devices pass on through the archive what they have read, unless it expires");
+            terminal.Warn($"messages that this device cannot read: {report.Unreadable}. "
+                + "Each has a placeholder until its sender's device or your archive brings it");
         }
     }
 
@@ -182,7 +200,8 @@ internal static class ReportOutput
     public static void ShowSent(this Terminal terminal, Sent sent, string noun)
     {
         terminal.ShowWarnings(sent.Report);
-        terminal.ShowLine(new { sent.Id, sent.IsDelivered }, $"{noun} {sent.Id}");
+        var state = KebabCase.Of($"{sent.State}");
+        terminal.ShowLine(new { sent.Id, sent.IsDelivered, state }, $"{noun} {sent.Id}");
         if (!sent.IsDelivered) terminal.Remark($"It waits in your outbox. Your next 'vivim messages' tries again.");
     }
 }

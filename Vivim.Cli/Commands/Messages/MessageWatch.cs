@@ -26,6 +26,11 @@ internal static class MessageWatch
         await foreach (var report in device.WatchAsync(cancellationToken))
         {
             context.Terminal.ShowWarnings(report);
+            foreach (var message in report.Confirmed.Where(one => conversation is null || one.Conversation == conversation))
+            {
+                context.Terminal.Remark($"{MessageOutput.Describe(message.Delivery)}: {message.Id}");
+            }
+
             if (report.Changed.Count == 0) continue;
             var held = device.History.ListCircles().Where(known => known.Status > V1.MailboxStatus.Active)
                 .ToLookup(known => known.Conversation);

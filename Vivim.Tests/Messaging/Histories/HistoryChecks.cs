@@ -1,0 +1,113 @@
+using Vivim.Protocol.V1;
+
+namespace Vivim.Tests.Messaging.Histories;
+
+/// <summary>Compares what the devices show with the model. Each method yields the violations.</summary>
+internal sealed class HistoryChecks(HistoryModel model, List<HistoryDevice> devices, Func<HistoryDevice, List<SocialMessage>> list)
+{
+    /// <summary>What must hold after each operation of a device.</summary>
+    public IEnumerable<string> CheckSafety(HistoryDevice device)
+    {
+        var shown = list(device).FindAll(message => message.Type != MessageType.System);
+        foreach (var message in shown)
+        {
+            model.Shown.Add((device.Person, message.Id));
+            if (message.Sender != device.Person.Id && !model.IsMeantFor(device.Person, message.Id))
+            {
+                yield return $"{device} reads '{message.Content.Text}', which was not meant for it";
+            }
+
+            var confirmed = message.Delivery?.DeliveredTo ?? [];
+            var readers = model.Entries.Find(one => one.Id == message.Id && one.Sequence == message.Sequence)?.Readers ?? [];
+            var claimed = readers.Where(one => message.Delivery?.State == DeliveryState.Delivered || confirmed.Contains(one.Id));
+            foreach (var reader in claimed.Where(one => !model.Shown.Contains((one, message.Id))))
+            {
+                yield return $"{device} sees '{message.Content.Text}' as delivered, which {reader} has never had";
+            }
+        }
+
+        foreach (var twice in shown.Where(one => !one.IsDeleted).CountBy(one => one.Content.Text).Where(text => text.Value > 1))
+        {
+            yield return $"{device} shows '{twice.Key}' {twice.Value} times";
+        }
+    }
+
+    /// <summary>What must hold once all is healed.</summary>
+    /// <param name="isRepaired">Whether all pauses between requests have passed. Until then, any gap may stay.</param>
+    public IEnumerable<string> CheckHealed(bool isRepaired)
+    {
+        var shown = devices.ToDictionary(device => device, list);
+        foreach (var device in devices)
+        {
+            var problems = model.Entries.Where(written => IsOwed(written, device.Person))
+                .Select(written => CheckArrival(written, device, shown, isRepaired))
+                .Concat(device.Promised.Select(id => CheckPromise(id, device, shown[device])))
+                .Concat(model.Circles.Select(circle => CheckMembers(circle, device)));
+            foreach (var problem in problems.OfType<string>()) yield return problem;
+        }
+    }
+
+    private static bool HasGap(Written written, HistoryDevice device, List<SocialMessage> shown) => shown.Exists(one =>
+        one.Gap != GapState.Unspecified && one.Sequence == written.Sequence && one.Sender == written.Sender.Id
+        && one.Conversation == written.ConversationOf(device.Person));
+
+    private static string? CheckMembers(ModelCircle circle, HistoryDevice device)
+    {
+        var roster = device.Device.History.ListCircles().SingleOrDefault(one => one.Roster.Circle == circle.Id)?.Roster;
+        var members = (roster?.Members ?? []).Where(one => one.Role >= CircleRole.Member).Select(one => one.Person).ToHashSet();
+        var agrees = circle.Members.Contains(device.Person)
+            ? members.SetEquals(circle.Members.Select(one => one.Id))
+            : !members.Contains(device.Person.Id);
+        return agrees ? null : $"{device} disagrees on the members of {circle.Id[..6]}";
+    }
+
+    private bool IsOwed(Written written, HistoryPerson person) =>
+        !model.IsExpired(written)
+        && (written.Sender == person
+            || (written.Readers.Contains(person) && !written.Excused.Contains(person)
+                && (!written.IsForFriends || written.IsOpenTo(person))));
+
+    /// <summary>A message that a device has taken for sending has left, or shows as failed, unless it is gone.</summary>
+    private string? CheckPromise(string id, HistoryDevice device, List<SocialMessage> shown)
+    {
+        var state = shown.Find(one => one.Id == id && !one.IsDeleted)?.Delivery.State;
+        var hasLeft = model.Entries.Exists(one => one.Id == id);
+        var isTrue = state switch
+        {
+            null => true,
+            DeliveryState.Waiting => false,
+            DeliveryState.Failed => !hasLeft,
+            _ => hasLeft,
+        };
+        return isTrue ? null : $"{device} shows {id[..8]} as {state}";
+    }
+
+    private string? CheckArrival(
+        Written written, HistoryDevice device, Dictionary<HistoryDevice, List<SocialMessage>> shown, bool isRepaired)
+    {
+        if (device.Holds(written.Id))
+        {
+            var isErased = written.Event.Delete is not { } delete || shown[device].TrueForAll(one => one.Id != delete.Target || one.IsDeleted);
+            return isErased ? null : $"{device} has {written}, and still shows its message";
+        }
+
+        if (model.IsDeleted(written.Id)) return null;
+        if (!HasGap(written, device, shown[device])) return $"{device} has neither {written} nor a gap";
+        return isRepaired && devices.Find(holder => CanSupply(holder, written, device.Person, shown[holder])) is { } supplier
+            ? $"{device} has a gap for {written}, although {supplier} has a copy"
+            : null;
+    }
+
+    private bool CanSupply(HistoryDevice holder, Written written, HistoryPerson reader, List<SocialMessage> shown)
+    {
+        if (!holder.Holds(written.Id)) return false;
+        if (holder.Person == reader) return written.Event.ExpiresMs == 0;
+        // A device that lacks a later entry of its own person cannot rule out a deletion.
+        var mayLackDeletion = shown.Exists(one => one is { Gap: not GapState.Unspecified, ExpiresMs: 0 }
+            && one.Sender == written.Sender.Id && one.Sequence > written.Sequence
+            && one.Conversation == written.ConversationOf(holder.Person));
+        // Only the writer of a post is sure to know its readers.
+        var knowsReaders = !written.IsForFriends || holder.Promised.Contains(written.Id);
+        return holder.Person == written.Sender && written.IsOpenTo(reader) && knowsReaders && !mayLackDeletion;
+    }
+}

@@ -1,0 +1,98 @@
+using Grpc.Core;
+using Vivim.Client;
+using Vivim.Messaging.Calls;
+using Vivim.Protocol.Errors;
+using Vivim.Protocol.V1;
+using Vivim.Social.Feeds;
+
+namespace Vivim.Tests.Messaging.Histories;
+
+/// <summary>A device's calls to its operator, which can lose a request or an answer.</summary>
+/// <param name="stored">Learns of each entry that a home has acknowledged.</param>
+internal sealed class HistoryConnection(HistoryPerson person, Func<SignedEntry, ulong, Task> stored) : IMessagingClient
+{
+    private readonly Reader caller = new(person.Did, "history");
+
+    /// <summary>How many calls still succeed before one fails, or a negative number for all.</summary>
+    public int CallsLeft { get; set; } = -1;
+
+    /// <summary>The same, for calls that append.</summary>
+    public int AppendsLeft { get; set; } = -1;
+
+    /// <summary>Whether the failing call takes effect.</summary>
+    public bool LosesAnswer { get; set; }
+
+    /// <summary>False to look like an operator without notices, which switches the repair off.</summary>
+    public bool HasNotices { get; init; } = true;
+
+    private NodeMessaging Node => person.Home.Server.Messaging;
+
+    public Task<GetMailboxResponse> GetMailboxAsync(string pageToken = "", CancellationToken cancellationToken = default) =>
+        Call(() => Node.GetMailbox(caller, new GetMailboxRequest { PageToken = pageToken }, cancellationToken));
+
+    public Task<GetMailboxResponse> ListMailboxAsync(GetMailboxRequest request, CancellationToken cancellationToken = default) =>
+        HasNotices
+            ? Call(() => Node.GetMailbox(caller, request, cancellationToken))
+            : GetMailboxAsync(request.PageToken, cancellationToken);
+
+    public Task AnswerContactAsync(AnswerContactRequest request, CancellationToken cancellationToken = default) =>
+        Call(() => Node.AnswerContact(person.Did, request, cancellationToken));
+
+    public Task PublishKeyPackageAsync(PublishKeyPackageRequest request, CancellationToken cancellationToken = default) =>
+        Call(() => Node.PublishKeyPackage(person.Did, request, cancellationToken));
+
+    public Task<ListKeyPackagesResponse> ListKeyPackagesAsync(
+        ListKeyPackagesRequest request, CancellationToken cancellationToken = default) =>
+        Call(() => Node.ListKeyPackages(request, cancellationToken));
+
+    public Task<AppendEntryResponse> AppendEntryAsync(AppendEntryRequest request, CancellationToken cancellationToken = default)
+    {
+        if (AppendsLeft-- == 0) CallsLeft = 0;
+        return Call(async () =>
+        {
+            var answer = await Node.AppendEntry(caller, request, cancellationToken);
+            await stored(request.Entry, answer.Sequence);
+            return answer;
+        });
+    }
+
+    public Task<ReadEntriesResponse> ReadEntriesAsync(ReadEntriesRequest request, CancellationToken cancellationToken = default) =>
+        Call(() => Node.ReadEntries(caller, request, cancellationToken));
+
+    public Task<PublicCircle> GetPublicCircleAsync(string circle, CancellationToken cancellationToken = default) =>
+        Call(() => Node.GetPublicCircle(new GetPublicCircleRequest { Circle = circle }, cancellationToken));
+
+    public Task<ListPublicCirclesResponse> ListPublicCirclesAsync(
+        string pageToken = "", CancellationToken cancellationToken = default) => throw new NotSupportedException();
+
+    public Task<GetIceServersResponse> GetIceServersAsync(CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException();
+
+    public IAsyncEnumerable<MailboxSignal> WatchMailboxAsync(CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException();
+
+    private static VivimException Unreachable() =>
+        VivimException.From(new RpcException(new Status(StatusCode.Unavailable, "")), VivimClient.DefaultNode);
+
+    private Task<bool> Call(Func<Task> call) => Call(async () =>
+    {
+        await call();
+        return true;
+    });
+
+    private async Task<T> Call<T>(Func<Task<T>> call)
+    {
+        var fails = CallsLeft-- == 0;
+        if (person.Home.IsDown || (fails && !LosesAnswer)) throw Unreachable();
+        try
+        {
+            var answer = await call();
+            return fails ? throw Unreachable() : answer;
+        }
+        catch (CallRefusedException e)
+        {
+            var delayMs = e.Reason.IsTemporary ? 1_000UL : 0;
+            throw VivimException.From(new Refused { Reason = e.Reason.Name, Message = e.Message, RetryDelayMs = delayMs });
+        }
+    }
+}

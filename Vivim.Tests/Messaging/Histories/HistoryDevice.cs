@@ -1,0 +1,68 @@
+using Vivim.Devices;
+using Vivim.Devices.Circles;
+using Vivim.Devices.Store;
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.V1;
+
+namespace Vivim.Tests.Messaging.Histories;
+
+/// <summary>A real device with its store, which can be reopened, copied and rolled back.</summary>
+internal sealed class HistoryDevice(string name, HistoryPerson person, string path) : IDisposable
+{
+    private DeviceStore? observer;
+
+    public HistoryPerson Person => person;
+
+    public DeviceOptions Options { get; set; } = null!;
+
+    public SigningKey Key => Options.Key;
+
+    public HistoryConnection Connection => (HistoryConnection)Options.Service;
+
+    public MessageDevice Device { get; private set; } = null!;
+
+    public bool HasCopy => File.Exists(path + ".copy");
+
+    /// <summary>The ids of the messages that it has taken for sending, and not lost in a rollback.</summary>
+    public HashSet<string> Promised { get; } = [];
+
+    public async Task Open()
+    {
+        Dispose();
+        Device = await MessageDevice.OpenAsync(Options, path, default);
+        observer = await DeviceStore.OpenAsync(path, default);
+    }
+
+    public Task Copy() => ReplaceFile(path, path + ".copy");
+
+    public Task RollBack()
+    {
+        Promised.Clear();
+        return ReplaceFile(path + ".copy", path);
+    }
+
+    /// <summary>Returns the event in the entry that the device is appending, which the model cannot decrypt.</summary>
+    public ReceivedEvent? PeekPending(string circle) => observer!.ReadCircle(circle).Pending?.Event;
+
+    /// <summary>Whether it holds an event. Changes are not listed to users.</summary>
+    public bool Holds(string id) => observer!.Read(sql => EventTable.Find(sql, id)) is { Stage: not EventStage.Outbox };
+
+    /// <summary>Lists all that a user could see, also in requests.</summary>
+    public List<SocialMessage> List(IEnumerable<string> conversations) =>
+        [.. conversations.SelectMany(one => Device.History.List(new MessageQuery { Conversation = one }))];
+
+    public override string ToString() => name;
+
+    public void Dispose()
+    {
+        Device?.Dispose();
+        observer?.Dispose();
+    }
+
+    private Task ReplaceFile(string from, string to)
+    {
+        Dispose();
+        File.Copy(from, to, overwrite: true);
+        return Open();
+    }
+}

@@ -1,0 +1,24 @@
+using Akka.Actor;
+using Vivim.Client;
+using Vivim.Messaging;
+using Vivim.Tests.Gateway;
+
+namespace Vivim.Tests.Messaging.Histories;
+
+/// <summary>What all histories of a test class share.</summary>
+public sealed class HistoryStage : IDisposable
+{
+    internal ActorSystem System { get; } = ActorSystem.Create("histories", "akka.loglevel = ERROR");
+
+    /// <summary>The defaults of a node.</summary>
+    internal MessageSettings Settings { get; } = MessageSettings.From(TestSettings.Of().Reader);
+
+    /// <summary>Only attachments would call it, and a history has none.</summary>
+    internal VivimClient Client { get; } = VivimClient.Connect();
+
+    public void Dispose()
+    {
+        Client.Dispose();
+        System.Dispose();
+    }
+}

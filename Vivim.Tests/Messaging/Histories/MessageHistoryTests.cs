@@ -1,0 +1,137 @@
+using System.Globalization;
+using Vivim.Protocol.V1;
+using Xunit.Abstractions;
+
+namespace Vivim.Tests.Messaging.Histories;
+
+/// <summary>
+/// Seeded histories of sends, changes of circles and devices, and faults (docs/internals/testing.md#message-histories).
+/// </summary>
+public sealed class MessageHistoryTests(HistoryStage stage, ITestOutputHelper output) : IClassFixture<HistoryStage>
+{
+    private const int Steps = 60;
+
+    [Fact]
+    public Task Each_reader_has_each_message_or_sees_a_gap() => RunAll(Environment.GetEnvironmentVariable("HISTORY_SEEDS") ?? "1-3");
+
+    [Theory]
+    [SoakTest(SoakPart.Histories)]
+    [InlineData("1-100")]
+    [InlineData("101-200")]
+    [InlineData("201-300")]
+    [InlineData("301-400")]
+    [InlineData("401-500")]
+    public Task Hundreds_of_histories_pass(string seeds) => RunAll(seeds);
+
+    [Fact]
+    public async Task The_model_notices_when_nothing_is_repaired()
+    {
+        var (failure, _) = await Run(seed: 1, hasRepair: false);
+
+        Assert.Contains("has a copy", failure, StringComparison.Ordinal);
+    }
+
+    private static async Task Heal(HistoryWorld world)
+    {
+        world.Log.Add("all heals");
+        foreach (var one in world.Operators) one.IsDown = false;
+        await world.Link(true);
+        foreach (var person in world.Chain.Persons)
+        {
+            person.Blocked.Clear();
+            if (!world.Devices.Exists(device => device.Key == person.SigningKey)) await world.Recover(person);
+            foreach (var other in world.Chain.Persons.Where(other => other != person))
+            {
+                var answer = new AnswerContactRequest { Person = other.Id, IsAccepted = true };
+                await person.Home.Server.Messaging.AnswerContact(person.Did, answer, default);
+                world.Model.Accepted.Add((person, other));
+            }
+        }
+
+        await Settle(world);
+    }
+
+    /// <summary>Synchronises all devices until none writes any more. None may warn then.</summary>
+    private static async Task Settle(HistoryWorld world)
+    {
+        for (var round = 0; round < 10; round++)
+        {
+            var before = world.Model.Appended;
+            var isQuiet = true;
+            foreach (var device in world.Devices) isQuiet &= await world.Sync(device);
+            if (isQuiet && world.Model.Appended == before) return;
+        }
+
+        world.Model.Violations.Add("the devices do not come to rest");
+    }
+
+    /// <summary>Everybody writes to each of their circles and to one person, and sees it delivered.</summary>
+    private static async Task WriteAgain(HistoryWorld world, HistorySteps steps)
+    {
+        List<(HistoryDevice Device, string? Id, bool HasReceipts)> sent = [];
+        foreach (var (i, device) in world.Devices.Index())
+        {
+            var others = world.Chain.Persons.FindAll(one => one != device.Person);
+            sent.Add((device, await steps.Send(device, others[i % others.Count].Id, mayExpire: false), true));
+            foreach (var circle in world.Model.Circles.Where(one => one.Members.Contains(device.Person)))
+            {
+                var hasReceipts = circle is { Kind: not CircleKind.Public, Invited.Count: 0, Members.Count: > 1 };
+                sent.Add((device, await steps.Send(device, $"circle:{circle.Id}", mayExpire: false), hasReceipts));
+            }
+        }
+
+        await Settle(world);
+        foreach (var (device, id, hasReceipts) in sent)
+        {
+            var state = id is null ? DeliveryState.Failed : device.Device.History.Find(id)[0].Delivery.State;
+            if (state == (hasReceipts ? DeliveryState.Delivered : DeliveryState.Sent)) continue;
+            world.Model.Violations.Add($"a last message of {device} is {state}");
+        }
+    }
+
+    /// <param name="seeds">One seed, or a range such as 1-100.</param>
+    private async Task RunAll(string seeds)
+    {
+        var ends = Array.ConvertAll(seeds.Split('-'), end => int.Parse(end, CultureInfo.InvariantCulture));
+        List<string> failures = [];
+        var resends = 0;
+        for (var seed = ends[0]; seed <= ends[^1] && failures.Count < 5; seed++)
+        {
+            var (failure, resent) = await Run(seed, hasRepair: true);
+            resends += resent;
+            if (failure.Length > 0) failures.Add(failure);
+        }
+
+        output.WriteLine($"the seeds {seeds} have resent {resends} events");
+        if (failures.Count > 0) Assert.Fail(string.Join("\n\n", failures));
+    }
+
+    /// <returns>The violations with the seed and its steps, or an empty text.</returns>
+    private async Task<(string Failure, int Resends)> Run(int seed, bool hasRepair)
+    {
+        var random = new Random(seed);
+        await using var world = new HistoryWorld(stage, random) { HasRepair = hasRepair };
+        var violations = world.Model.Violations;
+        try
+        {
+            var steps = new HistorySteps(world, random);
+            await world.Start();
+            await steps.Prepare();
+            for (var i = 0; i < Steps; i++) await steps.Draw();
+            await Heal(world);
+            violations.AddRange(world.Checks.CheckHealed(isRepaired: false));
+            await world.Wait(TimeSpan.FromDays(33));
+            await Settle(world);
+            await WriteAgain(world, steps);
+            violations.AddRange(world.Checks.CheckHealed(isRepaired: true));
+            violations.AddRange(world.Operators.SelectMany(one => one.Penalties));
+        }
+        catch (Exception e)
+        {
+            violations.Add(e.ToString());
+        }
+
+        string[] lines = [$"HISTORY_SEEDS={seed} fails:", .. violations.Distinct(), "Its steps:", .. world.Log];
+        return (violations.Count == 0 ? "" : string.Join('\n', lines), world.Model.Resends);
+    }
+}

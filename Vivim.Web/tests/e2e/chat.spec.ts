@@ -15,16 +15,28 @@ import {
   say,
   startProvider,
 } from "./support/chat.ts";
+import { hasArchivedAll, imitateSafariStorage, readEpoch, spoilGroup } from "./support/message-store.ts";
 import { findButton, findPost, openView } from "./support/social.ts";
 
 const OPERATOR = ["--key", "data/keys/operator.key"];
 const PHOTO = joinPath(import.meta.dirname, "support/gps-photo.jpg");
+const LOCKED_ARCHIVE = "an archive that this browser has no key for";
 
 /** Checks the page with axe, and leaves a screenshot in the test's folder. */
 async function inspect(page: Page, name: string): Promise<void> {
   await page.screenshot({ path: test.info().outputPath(`${name}.png`) });
   await expectAccessible(page);
   await expectNoOverflow(page);
+}
+
+/** Creates an account whose archive has one message, closes its browser, and returns its recovery code. */
+async function archiveMessage(page: Page, name: string, address: string): Promise<string> {
+  const code = await createAccount(page, name);
+  await page.goto(address);
+  await say(page, "Before the loss");
+  await expect.poll(() => hasArchivedAll(page)).toBe(true);
+  await page.context().close();
+  return code;
 }
 
 test("the assistant's cards make a friend, a post for friends and a circle", async ({ join }) => {
@@ -398,6 +410,61 @@ test("a post to friends has a placeholder in the feed until its author sends it 
   await cli("messages");
   await expect(findPost(found, " news")).toHaveText([/Late news/, /Early news/]);
   await expect(findPost(found, "cannot be read")).toHaveCount(0);
+});
+
+test("a browser with Safari's storage recovers its archive @soak", async ({ openBrowser, node }) => {
+  const [lost, found] = await Promise.all([openBrowser(), openBrowser()]);
+  await Promise.all([imitateSafariStorage(lost), imitateSafariStorage(found)]);
+  const address = `/chat/${await registerAtCli(node, "safari")}`;
+  const code = await archiveMessage(lost, "Ann Safari", address);
+
+  await recover(found, code);
+  await found.goto(address);
+
+  await expect(findMessage(found, "Before the loss")).toBeVisible();
+  await expect(found.getByText(LOCKED_ARCHIVE)).toBeHidden();
+});
+
+test("a browser says that it has no key for its archive @soak", async ({ openBrowser, node }) => {
+  const [lost, found] = await Promise.all([openBrowser(), openBrowser()]);
+  const address = `/chat/${await registerAtCli(node, "locked")}`;
+  const code = await archiveMessage(lost, "Ann Locked", address);
+  await found.addInitScript(() => {
+    const { put } = IDBObjectStore.prototype;
+    IDBObjectStore.prototype.put = function (value, key) {
+      return put.call(this, key === "openers" ? null : value, key);
+    };
+  });
+
+  await recover(found, code);
+  await found.goto(address);
+
+  await expect(found.getByText(LOCKED_ARCHIVE)).toBeVisible();
+  await inspect(found, "locked-archive");
+  await findButton(found, "Dismiss").click();
+  await expect(found.getByText(LOCKED_ARCHIVE)).toBeHidden();
+});
+
+test("a browser whose stored group has the wrong secrets restarts it @soak", async ({ join }) => {
+  const [ann, ben] = await Promise.all([join("Ann Split"), join("Ben Split")]);
+  const [annDid, benDid] = await Promise.all([readDid(ann), readDid(ben)]);
+  await ben.goto(`/chat/${annDid}`);
+  await say(ben, "First");
+  await ann.goto(`/chat/${benDid}`);
+  await expect(findMessage(ann, "First")).toBeVisible();
+  await say(ann, "Second");
+  await expect(findMessage(ben, "Second")).toBeVisible();
+
+  // Ann's tab has committed, so no further commit of hers would show the split.
+  const epoch = await readEpoch(ann, benDid);
+  await spoilGroup(ben, annDid);
+  await say(ann, "Unreadable");
+  await expect.poll(() => readEpoch(ann, benDid)).not.toBe(epoch);
+
+  await say(ann, "Healed");
+  await expect(findMessage(ben, "Healed")).toBeVisible();
+  await say(ben, "Both ways");
+  await expect(findMessage(ann, "Both ways")).toBeVisible();
 });
 
 test("a browser joins a circle whose tree has unmerged leaves @soak", async ({ join, node }) => {

@@ -11,6 +11,11 @@ internal static class Interop
     /// <summary>Why the tests are skipped, or null.</summary>
     public static string? Missing => File.Exists(Node) ? null : "it needs Node.js: run tests/interop/install.sh";
 
+    /// <summary>Why the tests that also run code of the web app are skipped, or null.</summary>
+    public static string? MissingForWebApp => Directory.Exists(Repository.PathOf("Vivim.Web", "node_modules", "ts-mls"))
+        ? Missing
+        : "it needs the web app's packages: run npm ci in Vivim.Web";
+
     public static async Task<JsonElement> RunAsync(string script, params IEnumerable<string> arguments) =>
         JsonDocument.Parse(await SystemProgram.RunAsync([Node, Repository.PathOf("tests", "interop", script), .. arguments])).RootElement;
 }
@@ -25,4 +30,10 @@ internal sealed class InteropFactAttribute : FactAttribute
 internal sealed class InteropTheoryAttribute : TheoryAttribute
 {
     public InteropTheoryAttribute() => Skip = Interop.Missing!;
+}
+
+/// <summary>A test that uses <see cref="Interop"/> and code of the web app.</summary>
+internal sealed class WebAppTheoryAttribute : TheoryAttribute
+{
+    public WebAppTheoryAttribute() => Skip = Interop.MissingForWebApp!;
 }

@@ -9,6 +9,7 @@ namespace Vivim.Tests.Mls;
 /// ts-mls 1.6.4 refuses a Welcome, even its own, unless all non-blank nodes above an unmerged leaf have equal lists of
 /// unmerged leaves. RFC 9420 §12.4.3.1 asks for less, so only our members join the trees in which the lists differ.
 /// It also misses its own removal if the same commit refills its leaf, so that happens only to our members.
+/// The web app's clients have patches for these faults, so their groups may take any shape.
 /// </remarks>
 [SystemTest(SystemPart.Clients)]
 public sealed class MlsInteropTests : IDisposable
@@ -16,6 +17,7 @@ public sealed class MlsInteropTests : IDisposable
     private readonly PeerProcess tsMls = new(Interop.Node, Repository.PathOf("tests", "interop", "mls.mjs"));
     private readonly List<string> theirs = [];
     private List<MlsGroup> ours = [];
+    private int lastClient;
 
     public void Dispose() => tsMls.Dispose();
 
@@ -66,6 +68,52 @@ public sealed class MlsInteropTests : IDisposable
         await Welcome(sent.GetProperty("welcome").GetBytesFromBase64(), [added], []);
 
         Assert.Equal(added.KeyPackage.Identity, ours[0].Members.Single(member => member.LeafIndex == removed).Identity);
+    }
+
+    [WebAppTheory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    [InlineData(4)]
+    public async Task The_web_app_stays_in_a_group_whose_oldest_members_leave(int seed)
+    {
+        var random = new Random(seed);
+        List<GroupMember> byAge = [];
+        await tsMls.Ask("useWebApp", new { });
+        await CreateGroup(weCreate: seed % 2 == 0);
+        await Step(addOurs: 1, addTheirs: 1, []);
+        await Step(random.Next(1, 3), random.Next(1, 3), []);
+
+        // Without its first four leaves, the tree's left half is empty, and no path has the root.
+        while (byAge.Count(member => member.LeafIndex < 4) is > 0 and var left)
+        {
+            await Step(0, 0, [.. byAge.Take(random.Next(1, left + 1))]);
+        }
+
+        Assert.Null(ours[0].State.Tree.Nodes[7]);
+        await CommitOurs(ours[random.Next(ours.Count)]);
+        await CommitTheirs(theirs[random.Next(theirs.Count)], isPublic: true);
+
+        for (var step = 0; step < 6; step++)
+        {
+            // The youngest member of each side stays.
+            var mayLeave = byAge.Except([byAge.Last(IsOurs), byAge.Last(member => !IsOurs(member))]);
+            var leaving = mayLeave.Where((_, age) => random.Next(age < 2 ? 2 : 6) == 0).ToList();
+            await Step(random.Next(2), random.Next(2), leaving);
+        }
+
+        bool IsOurs(GroupMember member) => ours.Exists(one => one.Self == member);
+
+        async Task Step(int addOurs, int addTheirs, List<GroupMember> leaving)
+        {
+            var staying = ours[0].Members.Except(leaving).ToList();
+            var committer = staying[random.Next(staying.Count)];
+            string[] names = [.. Enumerable.Range(0, addTheirs).Select(_ => $"web {++lastClient}")];
+            int[] removes = [.. leaving.Select(member => member.LeafIndex)];
+            if (ours.Find(one => one.Self == committer) is { } own) await CommitOurs(own, addOurs, names, removes);
+            else await CommitTheirs(Encoding.UTF8.GetString(committer.Identity), isPublic: true, addOurs, names, removes);
+            byAge = [.. byAge.Except(leaving).Union(ours[0].Members)];
+        }
     }
 
     private int LeafOf(string name) =>

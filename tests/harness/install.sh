@@ -5,6 +5,7 @@ tool_cache=${XDG_CACHE_HOME:-$HOME/.cache}/vivim-tests/tools
 latest_release=b4d60a0c
 has_node=
 has_web=
+has_web_packages=
 has_package_lists=
 
 # install_for PART: installs what a part of the system tier needs.
@@ -43,7 +44,7 @@ install_for() {
       ;;
     clients)
       install_debian curl file jq openssl xxd protobuf-compiler{,-grpc} libprotobuf-dev python3-{base58,protobuf,grpcio,nacl}
-      install_node
+      install_web_packages
       ;;
     deploy)
       install_conda docker-compose=5.5.1
@@ -139,6 +140,12 @@ install_web() {
   [ -z "$has_web" ] || return 0
   has_web=yes
   install_debian chromium{,-headless-shell} fonts-inter fonts-noto-color-emoji
+  install_web_packages
+}
+
+install_web_packages() {
+  [ -z "$has_web_packages" ] || return 0
+  has_web_packages=yes
   install_node
   prepare "install the web app's packages" 10 run_web_tool tests/tools/npm-install.sh Vivim.Web
 }

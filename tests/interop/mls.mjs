@@ -32,7 +32,12 @@ const createCommit = (state, { isPublic = false, ...changes }) => mls.createComm
 
 const processMessage = (state, text) => mls.processMessage(decode(text), state, mls.emptyPskIndex, mls.acceptAll, suite);
 
-const commands = {
+let commands = {
+  /** Makes all later clients the web app's. */
+  async useWebApp() {
+    ({ commands } = await import("./mls-web.mjs"));
+  },
+
   async createKeyPackage(_, { name }) {
     const credential = { credentialType: "basic", identity: new TextEncoder().encode(name) };
     // The default lifetime has no end, which Vivim.Mls refuses.

@@ -1,9 +1,14 @@
 namespace Vivim.Tests;
 
 /// <summary>An empty folder that goes with the test.</summary>
-internal sealed class TemporaryFolder : IDisposable
+/// <param name="isInMemory">For a test that syncs small files very often. It holds only where the system has such a place.</param>
+internal sealed class TemporaryFolder(bool isInMemory = false) : IDisposable
 {
-    private readonly DirectoryInfo folder = Directory.CreateTempSubdirectory("vivim-test-");
+    private const string Memory = "/dev/shm";
+
+    private readonly DirectoryInfo folder = isInMemory && Directory.Exists(Memory)
+        ? Directory.CreateDirectory(Path.Combine(Memory, $"vivim-test-{Guid.NewGuid():N}"))
+        : Directory.CreateTempSubdirectory("vivim-test-");
 
     public string PathOf(string name) => Path.Combine(folder.FullName, name);
 

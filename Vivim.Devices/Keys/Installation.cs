@@ -30,6 +30,7 @@ internal sealed class Installation
     private readonly string chainId;
     private readonly TimeProvider clock;
     private readonly InstallationState state;
+    private OpeningKey? ownOpeningKey;
 
     public Installation(DeviceStore store, Did person, SigningKey key, string chainId, TimeProvider clock)
     {
@@ -64,9 +65,13 @@ internal sealed class Installation
     public IEnumerable<KeyPackageSecrets> ListPackages() =>
         state.Packages.Select(package => KeyPackageSecrets.Deserialize(package.Secrets.Span));
 
-    public IEnumerable<OpeningKey> ListOpeningKeys() => new[] { key, BorrowedKey }.OfType<SigningKey>()
-        .Select(one => new OpeningKey(EdwardsKeys.ToX25519PublicKey(one.PublicKey.Bytes), one.DeriveAgreementKey()))
-        .Concat(ListPackages().Select(package => new OpeningKey(package.KeyPackage.InitKey, package.InitPrivateKey)));
+    public IEnumerable<OpeningKey> ListOpeningKeys()
+    {
+        // Each notice needs it, and converting a key costs more than opening a box.
+        yield return ownOpeningKey ??= ToOpeningKey(key);
+        if (BorrowedKey is not null) yield return ToOpeningKey(BorrowedKey);
+        foreach (var package in ListPackages()) yield return new OpeningKey(package.KeyPackage.InitKey, package.InitPrivateKey);
+    }
 
     /// <summary>Becomes another installation, because a copy of this store has written in its name.</summary>
     public void Renew()
@@ -145,6 +150,9 @@ internal sealed class Installation
             Stage();
         }
     }
+
+    private static OpeningKey ToOpeningKey(SigningKey key) =>
+        new(EdwardsKeys.ToX25519PublicKey(key.PublicKey.Bytes), key.DeriveAgreementKey());
 
     private void AddPackage()
     {

@@ -91,7 +91,9 @@ internal sealed class HistoryChecks(HistoryModel model, List<HistoryDevice> devi
             return isErased ? null : $"{device} has {written}, and still shows its message";
         }
 
-        if (model.IsDeleted(written.Id)) return null;
+        // A deletion goes when its message expires.
+        var isMoot = model.Entries.Exists(one => one.Id == written.Event.Delete?.Target && model.IsExpired(one));
+        if (isMoot || model.IsDeleted(written.Id)) return null;
         if (!HasGap(written, device, shown[device])) return $"{device} has neither {written} nor a gap";
         return isRepaired && devices.Find(holder => CanSupply(holder, written, device.Person, shown[holder])) is { } supplier
             ? $"{device} has a gap for {written}, although {supplier} has a copy"

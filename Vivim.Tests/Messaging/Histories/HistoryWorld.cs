@@ -10,7 +10,7 @@ namespace Vivim.Tests.Messaging.Histories;
 /// <summary>Two operators, four people and their devices, on one clock.</summary>
 internal sealed class HistoryWorld : IAsyncDisposable
 {
-    private readonly TemporaryFolder folder = new();
+    private readonly TemporaryFolder folder = new(isInMemory: true);
     private readonly SetTime clock = new(new DateTimeOffset(2030, 1, 1, 0, 0, 0, TimeSpan.Zero));
     private readonly List<SigningKey> keys = [];
     private readonly HistoryStage stage;

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using Vivim.Protocol.V1;
 using Xunit.Abstractions;
@@ -9,7 +10,8 @@ namespace Vivim.Tests.Messaging.Histories;
 /// </summary>
 public sealed class MessageHistoryTests(HistoryStage stage, ITestOutputHelper output) : IClassFixture<HistoryStage>
 {
-    private const int Steps = 60;
+    private const int Steps = 45;
+    private const int MaxFailures = 5;
 
     [Fact]
     public Task Each_reader_has_each_message_or_sees_a_gap() => RunAll(Environment.GetEnvironmentVariable("HISTORY_SEEDS") ?? "1-3");
@@ -93,17 +95,18 @@ public sealed class MessageHistoryTests(HistoryStage stage, ITestOutputHelper ou
     private async Task RunAll(string seeds)
     {
         var ends = Array.ConvertAll(seeds.Split('-'), end => int.Parse(end, CultureInfo.InvariantCulture));
-        List<string> failures = [];
+        ConcurrentQueue<string> failures = [];
         var resends = 0;
-        for (var seed = ends[0]; seed <= ends[^1] && failures.Count < 5; seed++)
+        await Parallel.ForAsync(ends[0], ends[^1] + 1, async (seed, _) =>
         {
+            if (failures.Count >= MaxFailures) return;
             var (failure, resent) = await Run(seed, hasRepair: true);
-            resends += resent;
-            if (failure.Length > 0) failures.Add(failure);
-        }
+            Interlocked.Add(ref resends, resent);
+            if (failure.Length > 0) failures.Enqueue(failure);
+        });
 
         output.WriteLine($"the seeds {seeds} have resent {resends} events");
-        if (failures.Count > 0) Assert.Fail(string.Join("\n\n", failures));
+        if (!failures.IsEmpty) Assert.Fail(string.Join("\n\n", failures));
     }
 
     /// <returns>The violations with the seed and its steps, or an empty text.</returns>

@@ -6,7 +6,7 @@ import type { KeyOperationEntry } from "../../gen/vivim/v1/identity_pb.js";
 import { TransactionBodySchema } from "../../gen/vivim/v1/transaction_pb.js";
 import { chain } from "../../node/clients.ts";
 import { parseCursor } from "../../node/cursor.ts";
-import { awaitProvable, prove, verify } from "../../node/facts.ts";
+import { awaitProvable, proveCertified, verify } from "../../node/facts.ts";
 import { identities } from "../../node/identities.ts";
 import { findTransaction } from "../../protocol/block.ts";
 import { equal, fromHex } from "../../protocol/encoding.ts";
@@ -41,7 +41,7 @@ export async function* listKeyOperations(person: string): AsyncGenerator<KeyOper
 async function wasSigningKey(person: string, key: string): Promise<boolean> {
   for await (const { signingKey, number } of listKeyOperations(person)) {
     if (signingKey !== key) continue;
-    const { value } = await prove(getOperationKey(person, number));
+    const { value } = await proveCertified(getOperationKey(person, number));
     return value !== null && parseOperationSigningKey(value) === key;
   }
   return false;

@@ -30,6 +30,7 @@ export class Installation {
   readonly state: InstallationState;
   readonly #staging: Staging;
   readonly #chainOpeners: StoredOpener[];
+  #openers: Promise<Opener[]> | undefined;
 
   private constructor(staging: Staging, state: InstallationState, chainOpeners: StoredOpener[]) {
     this.#staging = staging;
@@ -56,9 +57,13 @@ export class Installation {
   }
 
   /** The keys of the chain that this browser can open boxes with, and the init keys of its packages. */
-  async listOpeners(): Promise<Opener[]> {
-    const ofPackages = this.state.packages.map((own) => importOpener(getInitKey(own), own.initKey));
-    return Promise.all([...this.#chainOpeners.map(restoreOpener), ...ofPackages]);
+  listOpeners(): Promise<Opener[]> {
+    // Each notice needs them, and importing the keys costs more than opening a box.
+    this.#openers ??= Promise.all([
+      ...this.#chainOpeners.map(restoreOpener),
+      ...this.state.packages.map((own) => importOpener(getInitKey(own), own.initKey)),
+    ]);
+    return this.#openers;
   }
 
   /** Becomes another installation, because a copy of this store has written in its name. */
@@ -119,6 +124,7 @@ export class Installation {
     const { packages } = this.state;
     while (Date.now() - (packages.at(-2)?.createdMs ?? Infinity) > KEEP_REPLACED_MS) {
       packages.pop();
+      this.#openers = undefined;
       this.#stage();
     }
     const own = this.#chainOpeners.filter(({ isBorrowed }) => !isBorrowed);
@@ -129,6 +135,7 @@ export class Installation {
   async #addPackage(): Promise<InstallationState["packages"][number]> {
     const added = await createPackage(await issueCredential(this.id), this.state.seed);
     this.state.packages.unshift(added);
+    this.#openers = undefined;
     this.state.publishedAt = "";
     this.#stage();
     return added;

@@ -26,7 +26,8 @@ internal static class ReceiptsBenchmark
         await reader.AnswerAsync(sender.Person, isAccepted: true, default);
         for (var i = 0; i < Messages; i++)
         {
-            var draft = new SocialMessage { Type = MessageType.Text, Content = new() { Text = $"See you at the harbour, {i}" } };
+            var draft =
+                new SocialMessage { Type = MessageType.Text, Content = new() { Text = $"See you at the harbour, {i}" } };
             await sender.SendAsync(Conversation.With(reader.Person), draft, lifetime: null, default);
             await reader.SyncAsync(MailboxClaim.None, default);
         }
@@ -35,7 +36,8 @@ internal static class ReceiptsBenchmark
         var delivered = sender.History.List(new MessageQuery()).Count(one => one.Delivery.State == DeliveryState.Delivered);
         var messageBytes = await CountBytes(client.Messaging(senderKey), CircleKind.Direct);
         var noticeBytes = await CountBytes(client.Messaging(senderKey), CircleKind.Notices);
-        return new ReceiptsReport(Messages, delivered, messageBytes, noticeBytes, Math.Round(100.0 * noticeBytes / messageBytes, 1));
+        return new ReceiptsReport(
+            Messages, delivered, messageBytes, noticeBytes, Math.Round(100.0 * noticeBytes / messageBytes, 1));
     }
 
     private static async Task<MessageDevice> Install(VivimClient client, SigningKey key, string path)

@@ -4,6 +4,7 @@ using Vivim.Client;
 using Vivim.Devices.Circles;
 using Vivim.Devices.Events;
 using Vivim.Devices.Keys;
+using Vivim.Devices.Notices;
 using Vivim.Devices.Store;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.Encoding;
@@ -224,6 +225,7 @@ public sealed class MessageDevice : IDisposable
             session.Installation.BorrowedKey = key;
             await mailbox.SyncAsync(cancellation);
             await mailbox.Archive.UnlockAsync(cancellation);
+            await NoticeExchange.RunAsync(session, mailbox, cancellation);
         },
         cancellation);
 
@@ -348,6 +350,7 @@ public sealed class MessageDevice : IDisposable
         var own = expired.Where(row => row.Event.Sender == session.Self);
         await Attachments.ReleaseAsync(own.SelectMany(row => row.Event.Message?.Attachments ?? []), cancellation);
         await mailbox.SyncAsync(cancellation);
+        await NoticeExchange.RunAsync(session, mailbox, cancellation);
     }
 
     private void RequireChangeable(SocialMessage message, bool isOwnOnly)

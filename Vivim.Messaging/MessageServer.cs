@@ -3,6 +3,7 @@ using Vivim.Actors.Peers;
 using Vivim.Messaging.Calls;
 using Vivim.Messaging.Entities;
 using Vivim.Messaging.Operators;
+using Vivim.Messaging.Queries;
 using Vivim.Messaging.Tables;
 using Vivim.Social.Content;
 using Vivim.Social.Feeds;

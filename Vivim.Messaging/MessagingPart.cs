@@ -8,6 +8,7 @@ using Vivim.Chain.Queries;
 using Vivim.Messaging.Calls;
 using Vivim.Messaging.Entities;
 using Vivim.Messaging.Operators;
+using Vivim.Messaging.Queries;
 using Vivim.Messaging.Tables;
 using Vivim.Social.Content;
 using Vivim.Social.Feeds;

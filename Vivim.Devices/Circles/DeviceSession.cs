@@ -32,6 +32,9 @@ public sealed record DeviceOptions(VivimClient Client, SigningKey Key, Did Perso
 /// </summary>
 internal sealed class DeviceSession
 {
+    /// <summary>Each pair of members needs a circle for its notices, so larger circles go without receipts.</summary>
+    private const int MaxConfirmingMembers = 32;
+
     private readonly Dictionary<string, LocalCircle> circles = new(StringComparer.Ordinal);
     private readonly List<EntrySlot> unreadable = [];
     private readonly HashSet<string> confirmed = [];
@@ -45,7 +48,7 @@ internal sealed class DeviceSession
         Opening = opening;
         Self = options.Person.ToString();
         Installation = new Installation(store, options.Person, options.Key, ChainId, options.Clock);
-        Node = options.Chain ?? new DeviceChain(options);
+        Node = options.Chain ?? new DeviceChain(options.Client, options.Key, options.Person, options.Genesis);
         Chain = new ChainKeys(Node, store, options.Clock);
         Directory = new KeyDirectory(options.Service, Chain, ChainId, options.Clock);
     }
@@ -88,6 +91,9 @@ internal sealed class DeviceSession
 
     public static ByteString GenerateSalt() => ByteString.CopyFrom(RandomNumberGenerator.GetBytes(CircleFields.SaltSize));
 
+    /// <param name="expiresMs">0 for never.</param>
+    public bool HasExpired(long expiresMs) => expiresMs > 0 && expiresMs <= NowMs;
+
     public LocalCircle GetCircle(string id) =>
         circles.TryGetValue(id, out var circle) ? circle : circles[id] = new LocalCircle(id, Store.ReadCircle(id));
 
@@ -105,14 +111,26 @@ internal sealed class DeviceSession
     public void Add(ReceivedEvent record, EventStage stage)
     {
         var row = new EventRow(record, stage);
-        if (row.Event.ExpiresMs > 0 && row.Event.ExpiresMs <= NowMs) return;
+        if (HasExpired(row.Event.ExpiresMs)) return;
         Store.Stage(sql => EventTable.Add(sql, row));
+    }
+
+    /// <summary>Stages an event from a log or a resend, and the receipt that it is owed.</summary>
+    public void AddDecrypted(ReceivedEvent record, MessageEvent sent)
+    {
+        Add(record, EventStage.Delivered);
+        if (sent.Message is null || sent.Sender == Self || IsAgent || HasExpired(sent.ExpiresMs)) return;
+        // Anybody can join a public circle, and must not learn by that when its members are online.
+        var isOwed = Conversation.FindCircle(record.Conversation) is { } id
+            ? GetCircle(id).State.Roster is { Terms.Kind: not CircleKind.Public, Members.Count: <= MaxConfirmingMembers }
+            : !Conversation.IsOfFriends(record.Conversation);
+        if (isOwed) Store.Stage(sql => DeliveryTable.Owe(sql, record.Id, record.Conversation, sent.Sender));
     }
 
     /// <summary>Stages a gap and its placeholder, unless the entry has expired.</summary>
     public void NoteUnreadable(LocalCircle circle, CircleEntry entry, ulong sequence, KeyStanding standing)
     {
-        if (entry.Body.ExpiresMs > 0 && entry.Body.ExpiresMs <= NowMs) return;
+        if (HasExpired(entry.Body.ExpiresMs)) return;
         var roster = circle.State.Roster;
         var placeholder = SystemMessages.DescribeGap(entry, sequence, isPost: circle.Kind == CircleKind.Friends);
         var record = new ReceivedEvent

@@ -107,7 +107,9 @@ internal sealed class GroupWriter(DeviceSession session, LogWriter writer)
         LocalCircle circle, List<Addressee> members, CirclePacket packet, out List<Addressee> leafless)
     {
         var own = session.Installation;
-        packet.IsRestart = circle.Group is null || !own.Id.Span.SequenceEqual(circle.Group.Self.SignatureKey);
+        packet.IsRestart = circle.Group is null
+            || circle.State.NeedsRestart
+            || !own.Id.Span.SequenceEqual(circle.Group.Self.SignatureKey);
         var group = packet.IsRestart
             ? MlsGroup.Create(Convert.FromHexString(circle.Id), own.CreateIdentity())
             : circle.Group!;

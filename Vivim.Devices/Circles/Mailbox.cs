@@ -1,7 +1,5 @@
 using Vivim.Client;
 using Vivim.Devices.Events;
-using Vivim.Devices.Keys;
-using Vivim.Devices.Notices;
 using Vivim.Devices.V1;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.Errors;
@@ -21,10 +19,6 @@ internal sealed class Mailbox
     private readonly DeviceSession session;
     private readonly LogReader reader;
     private readonly GroupWriter groups;
-
-    /// <summary>The conversations of which this operation could not read everything.</summary>
-    private readonly HashSet<string> incomplete = [];
-
     private bool lacksEndpoint;
     private long keepHeadersMs;
 
@@ -44,6 +38,9 @@ internal sealed class Mailbox
     public Outbox Outbox { get; }
 
     public Archive Archive { get; }
+
+    /// <summary>The conversations of which this operation could not read everything.</summary>
+    public HashSet<string> Incomplete { get; } = [];
 
     /// <summary>Checks this device's key, and publishes its package. Only a move waits for a block.</summary>
     public async Task ConnectAsync(MailboxClaim claim, CancellationToken cancellation)
@@ -83,24 +80,19 @@ internal sealed class Mailbox
         return await EndpointClaim.TryNameAsync(session, cancellation);
     }
 
-    /// <summary>Reads all logs, sends what waits, updates the archive, and exchanges notices.</summary>
+    /// <summary>Reads all logs, sends what waits, and updates the archive.</summary>
     public async Task SyncAsync(CancellationToken cancellation)
     {
         await ReadAllAsync(cancellation);
         if (await ClaimAsync(cancellation)) await ReadAllAsync(cancellation);
         foreach (var conversation in Outbox.ListConversations())
         {
-            await session.TryAsync("a message still waits in the outbox", () => Outbox.RetryAsync(conversation, cancellation));
+            await session.TryAsync(
+                "a message still waits in the outbox", () => Outbox.RetryAsync(conversation, cancellation));
         }
 
         await GroupUpkeep.RunAsync(session, groups, cancellation);
-        // A receipt follows the archive, so that the loss of this device rarely undoes it.
         await CompleteAsync(cancellation);
-        if (!session.HasNotices || session.IsAgent) return;
-        var notices = new NoticeWriter(session, Writer);
-        await Receipts.SendAsync(session, notices, cancellation);
-        await RepairRequests.SendAsync(session, notices, cancellation);
-        await new Resender(session, notices).AnswerAsync(incomplete, cancellation);
     }
 
     /// <summary>
@@ -149,7 +141,7 @@ internal sealed class Mailbox
                 $"the circle {item.Circle[..12]} cannot be read", () => ReadAsync(item, cancellation));
             if (session.GetCircle(item.Circle).State is { Roster: { } roster } state && state.Cursor < item.Head)
             {
-                incomplete.Add(Conversation.Of(roster, session.Self));
+                Incomplete.Add(Conversation.Of(roster, session.Self));
             }
         }
 

@@ -77,9 +77,11 @@ internal sealed class Outbox(DeviceSession session, LogWriter writer, GroupWrite
         {
             await FlushAsync(conversation, cancellation);
         }
-        catch (VivimException e) when (e.Reason == ErrorReason.CircleForbidden.Name && !Conversation.IsOfFriends(conversation))
+        catch (VivimException e)
+            when (e.Reason == ErrorReason.CircleForbidden.Name && !Conversation.IsOfFriends(conversation))
         {
-            foreach (var row in session.Store.Read(EventTable.ListOutbox).Where(row => row.Record.Conversation == conversation))
+            var waiting = session.Store.Read(EventTable.ListOutbox);
+            foreach (var row in waiting.Where(row => row.Record.Conversation == conversation))
             {
                 if (row.Event.Message is null) TryWithdraw(session.Store, row.Record.Id);
                 else session.Store.Stage(sql => DeliveryTable.Fail(sql, row.Record.Id, e.Message));

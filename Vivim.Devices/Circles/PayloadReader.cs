@@ -2,9 +2,9 @@ using Google.Protobuf;
 using Vivim.Devices.Crypto;
 using Vivim.Devices.Events;
 using Vivim.Devices.Keys;
-using Vivim.Devices.Notices;
 using Vivim.Devices.Store;
 using Vivim.Devices.V1;
+using Vivim.Mls;
 using Vivim.Protocol;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.Encoding;
@@ -23,7 +23,7 @@ internal sealed class PayloadReader(DeviceSession session)
     private const long NoticeMs = 5 * 60 * 1_000;
 
     /// <exception cref="MalformedException">The payload is refused.</exception>
-    /// <exception cref="Mls.MlsException">The payload is refused.</exception>
+    /// <exception cref="MlsException">The payload is refused.</exception>
     public void Read(LocalCircle circle, CircleEntry entry, ulong sequence, KeyStanding standing)
     {
         var payload = CircleFields.Parse(EntryPayload.Parser, entry.Message.Payload.Span);
@@ -68,15 +68,29 @@ internal sealed class PayloadReader(DeviceSession session)
         if (circle.Group is { } group && !payload.PrivateMessage.IsEmpty
             && !GroupFollower.IsSigner(group.Self, entry, session.ChainId))
         {
-            var (sender, data) = group.Decrypt(payload.PrivateMessage.Span);
+            return DecryptInGroup(circle, group, entry, payload.PrivateMessage);
+        }
+
+        return payload.Sealed is { } box ? Boxes.Open(entry.Body, box, session.Installation.ListOpeningKeys()) : null;
+    }
+
+    private byte[] DecryptInGroup(LocalCircle circle, MlsGroup group, CircleEntry entry, ByteString message)
+    {
+        try
+        {
+            var (sender, data) = group.Decrypt(message.Span);
             circle.IsGroupChanged = true;
             circle.State.HasUsedLeaf = true;
             return GroupFollower.IsSigner(sender, entry, session.ChainId)
                 ? data
                 : throw new MalformedException("another leaf has written the message");
         }
-
-        return payload.Sealed is { } box ? Boxes.Open(entry.Body, box, session.Installation.ListOpeningKeys()) : null;
+        catch (MlsException)
+        {
+            // The group may have split. It still serves for reading, in case only this message is broken.
+            circle.State.NeedsRestart = true;
+            throw;
+        }
     }
 
     private void ReadEvent(LocalCircle circle, EntryBody entry, byte[] plaintext, ulong sequence, KeyStanding standing)
@@ -94,8 +108,7 @@ internal sealed class PayloadReader(DeviceSession session)
             IsByFormerKey = standing.IsFormer,
         };
         Readers.Record(record, sent, circle.State.Roster, session.Self);
-        session.Add(record, EventStage.Delivered);
-        Receipts.Owe(session, record, sent);
+        session.AddDecrypted(record, sent);
     }
 
     private void ReadGrant(LocalCircle circle, EntryBody entry, SealedBox? box)

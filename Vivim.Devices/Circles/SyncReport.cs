@@ -8,7 +8,9 @@ public sealed class SyncReport
     /// <summary>The messages that are new to this device, or that have changed, oldest first.</summary>
     public List<SocialMessage> Changed { get; } = [];
 
-    /// <summary>The person's messages for which a receipt has come. That alone does not put them into <see cref="Changed"/>.</summary>
+    /// <summary>
+    /// The person's messages for which a receipt has come. That alone does not put them into <see cref="Changed"/>.
+    /// </summary>
     public List<SocialMessage> Confirmed { get; } = [];
 
     /// <summary>Why entries were refused, and what could not be done.</summary>

@@ -24,7 +24,8 @@ internal static class SystemMessages
             RosterAction.Remove => $"removed {names}",
             _ => $"made {names} {KebabCase.Of($"{change.Role}")}",
         };
-        var described = Build(entry.Body.Sender, sequence, change is null ? "create" : KebabCase.Of($"{change.Action}"), text);
+        var action = change is null ? "create" : KebabCase.Of($"{change.Action}");
+        var described = Build(entry.Body.Sender, sequence, action, text);
         described.Message.Metadata.Fields["persons"] = Value.ForList([.. persons.Select(Value.ForString)]);
         described.Message.Content.Ai = isByAgent ? "agent" : "";
         return described.ToByteString();

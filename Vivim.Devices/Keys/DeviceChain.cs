@@ -1,5 +1,5 @@
 using Vivim.Client;
-using Vivim.Devices.Circles;
+using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Identities;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
@@ -35,26 +35,24 @@ internal interface IDeviceChain
 }
 
 /// <inheritdoc/>
-internal sealed class DeviceChain(DeviceOptions options) : IDeviceChain
+internal sealed class DeviceChain(VivimClient client, SigningKey ownKey, Did self, GenesisFile genesis) : IDeviceChain
 {
-    private VivimClient Client => options.Client;
-
     public Task<BatchGetIdentitiesResponse> GetIdentitiesAsync(IReadOnlyList<Did> persons, CancellationToken cancellation) =>
-        Client.GetIdentitiesAsync(persons, cancellation);
+        client.GetIdentitiesAsync(persons, cancellation);
 
     public Task<IReadOnlyList<ProvenIdentity>> ProveIdentitiesAsync(
         IReadOnlyList<Did> persons, ulong minHeight, CancellationToken cancellation)
     {
-        Client.RequireHeight(minHeight);
-        return Client.ProveIdentitiesAsync(persons, options.Genesis, cancellation);
+        client.RequireHeight(minHeight);
+        return client.ProveIdentitiesAsync(persons, genesis, cancellation);
     }
 
     public Task<KeyStanding?> ProveFormerKeyAsync(Did person, PublicKey key, CancellationToken cancellation) =>
-        FormerKeys.ProveAsync(Client, options.Genesis, person, key, cancellation);
+        FormerKeys.ProveAsync(client, genesis, person, key, cancellation);
 
     public async Task<long?> FindKeyChangeMsAsync(Did person, CancellationToken cancellation)
     {
-        var entries = (await Client.GetKeyHistoryAsync(person, genesis: null, cancellation))?.Entries ?? [];
+        var entries = (await client.GetKeyHistoryAsync(person, genesis: null, cancellation))?.Entries ?? [];
         return entries.Zip(entries.Skip(1))
             .Where(pair => pair.First.Keys.SigningKey != pair.Second.Keys.SigningKey)
             .Select(pair => (long?)pair.Second.TimeMs)
@@ -63,19 +61,19 @@ internal sealed class DeviceChain(DeviceOptions options) : IDeviceChain
 
     public async Task<List<string>> ProveFriendsAsync(bool waits, CancellationToken cancellation)
     {
-        if (waits) Client.RequireHeight((await Client.AwaitCertifiedAsync(cancellation)).CertifiedHeight);
-        return await Friends.ProveAsync(Client, options.Genesis, options.Person, cancellation);
+        if (waits) client.RequireHeight((await client.AwaitCertifiedAsync(cancellation)).CertifiedHeight);
+        return await Friends.ProveAsync(client, genesis, self, cancellation);
     }
 
     public async Task<HashSet<string>> ListBlockedAsync(CancellationToken cancellation)
     {
-        var preferences = await Client.Feeds(options.Key).PreferencesAsync(cancellation);
+        var preferences = await client.Feeds(ownKey).PreferencesAsync(cancellation);
         return [.. preferences.Where(one => one.Kind == PreferenceKind.Block).Select(one => one.Name)];
     }
 
     public async Task SetEndpointsAsync(IReadOnlyList<ServiceEndpoint> endpoints, CancellationToken cancellation)
     {
-        var person = await Client.AsAsync(options.Key, options.Person, cancellation);
+        var person = await client.AsAsync(ownKey, self, cancellation);
         await person.SetEndpointsAsync(endpoints, cancellation);
     }
 }

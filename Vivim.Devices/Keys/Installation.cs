@@ -70,7 +70,10 @@ internal sealed class Installation
         // Each notice needs it, and converting a key costs more than opening a box.
         yield return ownOpeningKey ??= ToOpeningKey(key);
         if (BorrowedKey is not null) yield return ToOpeningKey(BorrowedKey);
-        foreach (var package in ListPackages()) yield return new OpeningKey(package.KeyPackage.InitKey, package.InitPrivateKey);
+        foreach (var package in ListPackages())
+        {
+            yield return new OpeningKey(package.KeyPackage.InitKey, package.InitPrivateKey);
+        }
     }
 
     /// <summary>Becomes another installation, because a copy of this store has written in its name.</summary>

@@ -27,12 +27,6 @@ internal sealed record NoticeDraft(string Person, Notice Notice)
 /// </summary>
 internal sealed class NoticeWriter(DeviceSession session, LogWriter writer)
 {
-    /// <summary>The most receipts in one notice.</summary>
-    public const int MaxReceipts = 128;
-
-    /// <summary>The most requests, and the most resends, in one notice.</summary>
-    public const int MaxEntries = 200;
-
     /// <summary>Returns what this device has told a person, with today's use. <see cref="Save"/> stores changes.</summary>
     public NoticeState ReadState(string person)
     {

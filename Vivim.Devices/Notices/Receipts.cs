@@ -1,6 +1,5 @@
 using Google.Protobuf;
 using Vivim.Devices.Circles;
-using Vivim.Devices.Events;
 using Vivim.Devices.Store;
 using Vivim.Protocol.V1;
 
@@ -9,21 +8,7 @@ namespace Vivim.Devices.Notices;
 /// <summary>Confirms to their senders the messages that this device has decrypted.</summary>
 internal static class Receipts
 {
-    /// <summary>Each pair of members needs a circle for its notices, so larger circles go without receipts.</summary>
-    private const int MaxMembers = 32;
-
-    private const int MaxBytes = NoticeWriter.MaxReceipts * DeliveryTable.PrefixBytes;
-
-    /// <summary>Stages the receipt for a decrypted event, if it gets one. Anybody can join a public circle.</summary>
-    public static void Owe(DeviceSession session, ReceivedEvent record, MessageEvent sent)
-    {
-        if (sent.Message is null || sent.Sender == session.Self || session.IsAgent) return;
-        if (sent.ExpiresMs > 0 && sent.ExpiresMs <= session.NowMs) return;
-        var isWanted = Conversation.FindCircle(record.Conversation) is { } id
-            ? session.GetCircle(id).State.Roster is { Terms.Kind: not CircleKind.Public, Members.Count: <= MaxMembers }
-            : !Conversation.IsOfFriends(record.Conversation);
-        if (isWanted) session.Store.Stage(sql => DeliveryTable.Owe(sql, record.Id, record.Conversation, sent.Sender));
-    }
+    private const int MaxBytes = NoticeReader.MaxReceipts * DeliveryTable.PrefixBytes;
 
     /// <summary>Sends all owed receipts, in one batch for each sender.</summary>
     public static async Task SendAsync(DeviceSession session, NoticeWriter notices, CancellationToken cancellation)
@@ -45,7 +30,7 @@ internal static class Receipts
         }
 
         var state = notices.ReadState(person);
-        foreach (var ids in owed.Chunk(NoticeWriter.MaxReceipts))
+        foreach (var ids in owed.Chunk(NoticeReader.MaxReceipts))
         {
             // Repeating the last batch lets the nodes delete it, so a lively chat stores few notices.
             var added = Convert.FromHexString(string.Concat(ids.Select(DeliveryTable.PrefixOf)));

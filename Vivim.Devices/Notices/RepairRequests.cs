@@ -34,7 +34,7 @@ internal static class RepairRequests
         var state = notices.ReadState(person);
         var allowed = (int)(RequestTable.MaxPerPerson - state.Requests);
         if (allowed <= 0 || (await session.ListBlockedAsync(cancellation)).Contains(person)) return;
-        foreach (var batch in gaps.Take(allowed).Chunk(NoticeWriter.MaxEntries))
+        foreach (var batch in gaps.Take(allowed).Chunk(NoticeReader.MaxEntries))
         {
             var requests = batch.Select(
                 gap => new EntryReference { Conversation = gap.Slot.Conversation, Sequence = gap.Slot.Sequence });

@@ -50,7 +50,7 @@ internal sealed class Resender(DeviceSession session, NoticeWriter notices)
             var bytes = 0;
             foreach (var answer in alike)
             {
-                if (batch.Count == NoticeWriter.MaxEntries || bytes + answer.Size > MaxBatchBytes)
+                if (batch.Count == NoticeReader.MaxEntries || bytes + answer.Size > MaxBatchBytes)
                 {
                     yield return batch;
                     batch = [];
@@ -65,12 +65,14 @@ internal sealed class Resender(DeviceSession session, NoticeWriter notices)
         }
     }
 
-    /// <summary>Returns null if this device cannot answer yet. Another one may, or the archive may bring what it lacks.</summary>
+    /// <summary>
+    /// Returns null if this device cannot answer yet. Another one may, or the archive may bring what it lacks.
+    /// </summary>
     private Answer? Prepare(ResendRequest request)
     {
         var slot = new EntrySlot(request.Conversation, session.Self, request.Sequence);
         if (session.Store.Read(sql => EventTable.Find(sql, slot)) is not { } row) return null;
-        if (row.Event.ExpiresMs > 0 && row.Event.ExpiresMs <= session.NowMs) return null;
+        if (session.HasExpired(row.Event.ExpiresMs)) return null;
         var isErased = Hash256.Of(row.Record.Event.Span).ToString() != row.Record.Id;
         var isReadable = isErased ? false : Readers.Include(row.Record, request.Person);
         if (isReadable is null) return null;
@@ -101,7 +103,8 @@ internal sealed class Resender(DeviceSession session, NoticeWriter notices)
         foreach (var batch in Batch(allowed).TakeWhile(_ => state.ResentBytes < DailyBytesPerPerson))
         {
             var notice = new Notice { Resends = { batch.Select(answer => answer.Resend) } };
-            await notices.SendAsync(new NoticeDraft(person, notice) { Key = key, ExpiresMs = batch[0].ExpiresMs }, cancellation);
+            var draft = new NoticeDraft(person, notice) { Key = key, ExpiresMs = batch[0].ExpiresMs };
+            await notices.SendAsync(draft, cancellation);
             state.ResentBytes += notice.CalculateSize();
             session.Store.Stage(sql => RequestTable.Remove(sql, batch.Select(answer => answer.Request)));
             notices.Save(person);

@@ -162,7 +162,9 @@ internal static class EventTable
     public static List<EventRow> ListExpired(Sql sql, long nowMs) =>
         sql.Query($"{Select} expires_ms > 0 AND expires_ms <= @p0", ReadRow, nowMs);
 
-    /// <summary>Leaves a marker in the place of the message and of each edit, so that their entries count as no gaps.</summary>
+    /// <summary>
+    /// Leaves a marker in the place of the message and of each edit, so that their entries count as no gaps.
+    /// </summary>
     private static void Erase(Sql sql, object[] owner)
     {
         foreach (var row in sql.Query($"{Select} {IsOwnChange}", ReadRow, [.. owner, Edit]))

@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using Vivim.Messaging.Entities;
 using Vivim.Messaging.Operators;
+using Vivim.Messaging.Queries;
 using Vivim.Messaging.V1;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.Encoding;

@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Vivim.Actors.Stores;
+using Vivim.Messaging.Queries;
 using Vivim.Messaging.Tables;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.Errors;

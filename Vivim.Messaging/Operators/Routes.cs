@@ -1,5 +1,5 @@
 using Vivim.Actors.Stores;
-using Vivim.Messaging.Calls;
+using Vivim.Messaging.Queries;
 using Vivim.Messaging.Tables;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.Keys;

@@ -80,8 +80,8 @@ internal static class EntryTable
         sql.Execute($"DELETE FROM circle_entry WHERE (circle, sequence) IN ({SelectOld(old)})", (long)sequence);
 
     public static void DeleteNotice(Sql sql, string circle, ulong sequence, string sender) => sql.ExecuteEach(
-        $"DELETE FROM circle_entry WHERE circle = @p0 AND sequence = @p1 AND sender = @p2 AND class = {(int)EntryClass.Notice}",
-        [[circle, (long)sequence, sender]]);
+        "DELETE FROM circle_entry WHERE circle = @p0 AND sequence = @p1 AND sender = @p2 AND class = @p3",
+        [[circle, (long)sequence, sender, (long)EntryClass.Notice]]);
 
     /// <summary>Drops some of the expired payloads, and returns their number. The commits beside them stay.</summary>
     public static int DropExpired(Sql sql, long nowMs) => sql.Execute(

@@ -32,7 +32,8 @@ public sealed class DeliveryTests(MessageNode node) : IClassFixture<MessageNode>
         Assert.Equal(DeliveryState.Delivered, StateOf(alice, second));
         Assert.DoesNotContain((await alice.Node.GetMailboxAsync()).Items, item => item.Kind == CircleKind.Notices);
         var listed = await alice.Node.ListMailboxAsync(new GetMailboxRequest { WithNotices = true });
-        var log = await alice.Node.ReadEntriesAsync(new() { Circle = listed.Items.Single(item => item.Kind == CircleKind.Notices).Circle });
+        var log = await alice.Node.ReadEntriesAsync(
+            new() { Circle = listed.Items.Single(item => item.Kind == CircleKind.Notices).Circle });
         Assert.Single(log.Entries, logged => CircleEntry.Decode(logged.Entry).Body.Notice is not null);
     }
 
@@ -93,7 +94,8 @@ public sealed class DeliveryTests(MessageNode node) : IClassFixture<MessageNode>
         Assert.Equal(DeliveryState.Waiting, sent.State);
         await alice.Change(circle, RosterAction.Remove, bob);
 
-        Assert.Contains((await bob.Sync()).Warnings, warning => warning.Contains("in the outbox has failed", StringComparison.Ordinal));
+        Assert.Contains(
+            (await bob.Sync()).Warnings, warning => warning.Contains("in the outbox has failed", StringComparison.Ordinal));
         await alice.Change(circle, RosterAction.Invite, bob);
         await bob.Change(circle, RosterAction.Join);
         Assert.Empty((await bob.Sync()).Warnings);
@@ -113,6 +115,8 @@ public sealed class DeliveryTests(MessageNode node) : IClassFixture<MessageNode>
         bob.Dispose();
         File.Copy(bob.Path, bob.Path + ".stolen");
         bob.Clock = new SetTime(DateTimeOffset.UtcNow.AddDays(8));
+        alice.Clock = bob.Clock;
+        await alice.Open();
         await (await bob.Open()).Sync();
         await bob.Sync();
         Assert.Single(bob.Node.Appended, entry => CircleEntry.Decode(entry).BeginsEpoch);

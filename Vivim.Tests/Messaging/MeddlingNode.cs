@@ -21,7 +21,8 @@ internal sealed class MeddlingNode(IMessagingClient node) : IMessagingClient
     public Task<GetMailboxResponse> GetMailboxAsync(string pageToken = "", CancellationToken cancellationToken = default) =>
         Honest.GetMailboxAsync(pageToken, cancellationToken);
 
-    public Task<GetMailboxResponse> ListMailboxAsync(GetMailboxRequest request, CancellationToken cancellationToken = default) =>
+    public Task<GetMailboxResponse> ListMailboxAsync(
+        GetMailboxRequest request, CancellationToken cancellationToken = default) =>
         Honest.ListMailboxAsync(request, cancellationToken);
 
     public IAsyncEnumerable<MailboxSignal> WatchMailboxAsync(CancellationToken cancellationToken = default) =>

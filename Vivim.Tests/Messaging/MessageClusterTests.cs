@@ -2,7 +2,9 @@ using System.Text;
 using Npgsql;
 using Vivim.Client;
 using Vivim.Faults.Network;
+using Vivim.Messaging.Tables;
 using Vivim.Protocol.V1;
+using Vivim.Storage.Tables;
 using Vivim.Tests.Gateway;
 using Vivim.Tests.Gateway.Clustering;
 
@@ -56,6 +58,23 @@ public sealed class MessageClusterTests(PreparedNetwork prepared) : IClassFixtur
         Assert.Contains(Convert.ToHexStringLower(alice.Node.Appended[^1].Signature.Span), tables, StringComparison.Ordinal);
         Assert.DoesNotContain("secret ", tables, StringComparison.Ordinal);
         Assert.DoesNotContain(Convert.ToHexStringLower("secret "u8), tables, StringComparison.Ordinal);
+        await AssertRepairsAfterRetention(alice, bob, circles[0]);
+    }
+
+    /// <summary>Covers the statements of receipts, former stays and retention on PostgreSQL.</summary>
+    private async Task AssertRepairsAfterRetention(TestDevice alice, TestDevice bob, string circle)
+    {
+        var unread = await alice.Send(circle, "unread");
+        await alice.Change(circle, RosterAction.Remove, bob);
+        await alice.Change(circle, RosterAction.Invite, bob);
+        using var database = new SharedDatabase(prepared.Settings.ConnectionString, MessageData.SharedSchema);
+        database.Transact(sql => Assert.InRange(EntryTable.PruneBefore(sql, long.MaxValue), 1, int.MaxValue));
+
+        await bob.Change(circle, RosterAction.Join);
+        foreach (var device in new[] { bob, alice, bob, alice }) await device.Sync();
+
+        Assert.Equal("unread", bob.Texts(circle)[^1]);
+        Assert.Equal(DeliveryState.Delivered, alice.Device.History.Find(unread.Id)[0].Delivery.State);
     }
 
     /// <summary>Repeats a message only if the device has not taken it, as a user would.</summary>

@@ -13,6 +13,8 @@ namespace Vivim.Tests.Messaging;
 [SystemTest(SystemPart.Messages)]
 public sealed class MessageCommandTests : IAsyncLifetime, IDisposable
 {
+    private const string NewKey = "changed to a new key";
+
     private readonly TemporaryFolder folder = new();
     private InnerGateway gateway = null!;
 
@@ -69,12 +71,13 @@ public sealed class MessageCommandTests : IAsyncLifetime, IDisposable
         }
 
         await RunAsync($"id recover bob2 --recovery {folder.PathOf("bob")}");
-        Assert.Contains("it has asked the sender's devices", await ShowAsync("messages --key bob2"), StringComparison.Ordinal);
+        Assert.Contains(
+            "it has asked the sender's devices", await ShowAsync("messages --key bob2"), StringComparison.Ordinal);
         var before = await ShowAsync($"messages {bob} --key alice");
         Assert.Contains("\nsent\n| flight", before, StringComparison.Ordinal);
         Assert.Contains("* changed to a new key", before, StringComparison.Ordinal);
 
-        Assert.Equal(["hello", "flight", "changed to a new key"], await TextsAsync("messages --key bob2"));
+        Assert.Equal(["hello", "flight", NewKey], await TextsAsync("messages --key bob2"));
         Assert.Contains("\ndelivered\n| flight", await ShowAsync("messages --key alice"), StringComparison.Ordinal);
     }
 
@@ -189,12 +192,14 @@ public sealed class MessageCommandTests : IAsyncLifetime, IDisposable
         await RunAsync("message alice second --key bob");
         await RunAsync("message alice fleeting --expires 7d --key bob");
         await RunAsync("id rotate rotated --key alice");
-        Assert.Equal(["first", "second", "fleeting"], await TextsAsync("messages --key rotated"));
+        Assert.Equal(["first", "second", "fleeting", NewKey], await TextsAsync("messages --key rotated"));
 
         Directory.Delete(folder.PathOf("keys/.messages"), recursive: true);
         await RunAsync($"id recover recovered --recovery {folder.PathOf("alice")}");
         await RunAsync("message recovered third --key bob");
-        Assert.Equal(["first", "second", "third"], await TextsAsync("messages --key recovered"));
+        // No archive holds the message that expires, and Bob has lost his copy too.
+        var texts = await TextsAsync("messages --key recovered");
+        Assert.Equal(["first", "second", "sent something that this device cannot read", NewKey, "third"], texts);
     }
 
     [Fact]

@@ -127,7 +127,7 @@ public sealed class LatestReleaseTests(PreparedNetwork prepared) : IClassFixture
         string[] commands =
         [
             "key new cat", "id register --key cat", "circle invite hikers cat --key ann",
-            "message circle:hikers tents --key ann", "circle join hikers --key cat", "messages --key cat", "messages --key ann",
+            "message circle:hikers tents --key ann", "circle join hikers --key cat", "messages --key ann",
         ];
         foreach (var command in commands) await data.Cli.RunAsync(node, command);
         await data.Cli.AwaitAsync(node, "messages --key cat", "tents");

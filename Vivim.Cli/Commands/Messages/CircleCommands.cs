@@ -1,6 +1,8 @@
 using System.CommandLine;
 using Vivim.Cli.Output;
+using Vivim.Client;
 using Vivim.Devices;
+using Vivim.Devices.Circles;
 using Vivim.Protocol;
 using Vivim.Protocol.Input;
 using V1 = Vivim.Protocol.V1;
@@ -86,7 +88,26 @@ internal static class CircleCommands
             var id = MessageNames.ParseCircleId(text) ?? await FindJoinableAsync(context, device, text, cancellationToken);
             await ChangeAsync(
                 context, device, id, new V1.RosterChange { Action = V1.RosterAction.Join }, cancellationToken);
+            await AskForBacklogAsync(context, device, cancellationToken);
         });
+    }
+
+    /// <summary>The person has joined whatever happens here, and their next command would ask too.</summary>
+    private static async Task AskForBacklogAsync(
+        CommandContext context, MessageDevice device, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var report = await device.SyncAsync(MailboxClaim.None, cancellationToken);
+            report.Warnings.ForEach(context.Terminal.Warn);
+            if (report.Unreadable == 0) return;
+            context.Terminal.Remark(
+                $"Written since your invitation: {report.Unreadable}. Each comes once its writer's device is online.");
+        }
+        catch (VivimException e)
+        {
+            context.Terminal.Warn($"the circle's earlier messages are not yet asked for: {e.Message}");
+        }
     }
 
     private static Command Leave(CommandRunner vivim)

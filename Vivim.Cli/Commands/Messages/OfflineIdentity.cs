@@ -20,7 +20,8 @@ internal sealed record OfflineIdentity(Did Person, GenesisFile Genesis)
         try
         {
             File.Delete(PathOf(store));
-            DurableFile.Create(PathOf(store), [.. Encoding.ASCII.GetBytes($"{person}\n"), .. genesis.ToJson()], KeyStore.OwnerOnly);
+            DurableFile.Create(
+                PathOf(store), [.. Encoding.ASCII.GetBytes($"{person}\n"), .. genesis.ToJson()], KeyStore.OwnerOnly);
         }
         catch (IOException)
         {

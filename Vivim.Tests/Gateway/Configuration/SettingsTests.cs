@@ -76,6 +76,8 @@ public sealed class SettingsTests : IDisposable
         ["chat.threads.max-bytes"] = "1GiB",
         ["chat.tools.timeout"] = "1h",
         ["messages.keep"] = "30d",
+        ["messages.keep-headers"] = "500d",
+        ["messages.daily-notice-bytes"] = "1MiB",
         ["messages.daily-bytes"] = "1GiB",
         ["messages.daily-operator-bytes"] = "1GiB",
         ["messages.max-archive-bytes"] = "1GiB",

@@ -1,7 +1,7 @@
 using Vivim.Chain.Queries;
 using Vivim.Client;
 using Vivim.Devices.Keys;
-using Vivim.Messaging.Calls;
+using Vivim.Messaging.Queries;
 using Vivim.Protocol.Identities;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
@@ -45,7 +45,9 @@ internal sealed class HistoryPerson(string name, SigningKey signingKey, SigningK
     public override string ToString() => name;
 }
 
-/// <summary>Stands in for the chain and the block lists. A change is certified at once, so no history waits for a block.</summary>
+/// <summary>
+/// Stands in for the chain and the block lists. A change is certified at once, so no history waits for a block.
+/// </summary>
 internal sealed class HistoryChain : IChainState, IBlockList
 {
     private readonly List<(ulong Height, string Person)> moves = [];
@@ -79,12 +81,14 @@ internal sealed class HistoryChain : IChainState, IBlockList
         var friendships = Persons.SelectMany(one => one.Friends, (one, friend) => SocialKey.Friendship(one.Did, friend.Did))
             .ToList();
         var accepted = new FriendshipRecord(Persons[0].Did, IsAccepted: true, new EventCursor(1, 0)).ToBytes();
-        return Task.FromResult(keys.Select(key => friendships.Exists(one => one.SequenceEqual(key)) ? accepted : null).ToList());
+        return Task.FromResult(
+            keys.Select(key => friendships.Exists(one => one.SequenceEqual(key)) ? accepted : null).ToList());
     }
 
     public Task<MovePage?> ListMoves(string origin, EventCursor from, int limit, CancellationToken cancellation) =>
         Task.FromResult<MovePage?>(new MovePage(
-            [.. moves.Where(move => move.Height >= from.Height).Select(move => move.Person)], new EventCursor(Height + 1, 0)));
+            [.. moves.Where(move => move.Height >= from.Height).Select(move => move.Person)],
+                new EventCursor(Height + 1, 0)));
 
     public Task<bool> IsBlocked(Did person, Did other, CancellationToken cancellation) =>
         Task.FromResult(this[$"{person}"].Blocked.Any(one => one.Did == other));
@@ -102,7 +106,8 @@ internal sealed class HistoryChainClient(HistoryChain chain, HistoryPerson self,
         var identities = persons.Select(did => chain[$"{did}"]).Select(person => new V1.GetIdentityResponse
         {
             SigningKey = $"{Did.OfKey(person.SigningKey.PublicKey)}",
-            Devices = { person.Devices.Select(one => new V1.DeviceEntry { Key = $"{Did.OfKey(one.Key)}", Purpose = one.Purpose }) },
+            Devices =
+                { person.Devices.Select(one => new V1.DeviceEntry { Key = $"{Did.OfKey(one.Key)}", Purpose = one.Purpose }) },
         });
         return Task.FromResult(new V1.BatchGetIdentitiesResponse { Height = chain.Height, Identities = { identities } });
     }
@@ -112,12 +117,14 @@ internal sealed class HistoryChainClient(HistoryChain chain, HistoryPerson self,
         Task.FromResult<IReadOnlyList<ProvenIdentity>>(
         [
             .. persons.Select(did => chain[$"{did}"])
-                .Select(one => new ProvenIdentity(one.Did, one.Record, [.. one.Devices], one.Endpoints, chain.Height, default)),
+                .Select(one => new ProvenIdentity(
+                one.Did, one.Record, [.. one.Devices], one.Endpoints, chain.Height, default)),
         ]);
 
     public Task<KeyStanding?> ProveFormerKeyAsync(Did person, PublicKey key, CancellationToken cancellation) =>
         Task.FromResult<KeyStanding?>(
-            chain[$"{person}"].AllKeys.Exists(one => one.PublicKey == key) ? new KeyStanding(IsAgent: false, IsFormer: true) : null);
+            chain[$"{person}"].AllKeys.Exists(one => one.PublicKey == key)
+                ? new KeyStanding(IsAgent: false, IsFormer: true) : null);
 
     public Task<long?> FindKeyChangeMsAsync(Did person, CancellationToken cancellation) =>
         Task.FromResult(chain[$"{person}"].KeyChangedMs);

@@ -3,7 +3,8 @@ using Vivim.Protocol.V1;
 namespace Vivim.Tests.Messaging.Histories;
 
 /// <summary>Compares what the devices show with the model. Each method yields the violations.</summary>
-internal sealed class HistoryChecks(HistoryModel model, List<HistoryDevice> devices, Func<HistoryDevice, List<SocialMessage>> list)
+internal sealed class HistoryChecks(
+    HistoryModel model, List<HistoryDevice> devices, Func<HistoryDevice, List<SocialMessage>> list)
 {
     /// <summary>What must hold after each operation of a device.</summary>
     public IEnumerable<string> CheckSafety(HistoryDevice device)
@@ -19,14 +20,16 @@ internal sealed class HistoryChecks(HistoryModel model, List<HistoryDevice> devi
 
             var confirmed = message.Delivery?.DeliveredTo ?? [];
             var readers = model.Entries.Find(one => one.Id == message.Id && one.Sequence == message.Sequence)?.Readers ?? [];
-            var claimed = readers.Where(one => message.Delivery?.State == DeliveryState.Delivered || confirmed.Contains(one.Id));
+            var claimed = readers.Where(
+                one => message.Delivery?.State == DeliveryState.Delivered || confirmed.Contains(one.Id));
             foreach (var reader in claimed.Where(one => !model.Shown.Contains((one, message.Id))))
             {
                 yield return $"{device} sees '{message.Content.Text}' as delivered, which {reader} has never had";
             }
         }
 
-        foreach (var twice in shown.Where(one => !one.IsDeleted).CountBy(one => one.Content.Text).Where(text => text.Value > 1))
+        foreach (var twice in shown.Where(one => !one.IsDeleted).CountBy(one => one.Content.Text)
+            .Where(text => text.Value > 1))
         {
             yield return $"{device} shows '{twice.Key}' {twice.Value} times";
         }
@@ -54,7 +57,8 @@ internal sealed class HistoryChecks(HistoryModel model, List<HistoryDevice> devi
     private static string? CheckMembers(ModelCircle circle, HistoryDevice device)
     {
         var roster = device.Device.History.ListCircles().SingleOrDefault(one => one.Roster.Circle == circle.Id)?.Roster;
-        var members = (roster?.Members ?? []).Where(one => one.Role >= CircleRole.Member).Select(one => one.Person).ToHashSet();
+        var members = (roster?.Members ?? []).Where(one => one.Role >= CircleRole.Member)
+            .Select(one => one.Person).ToHashSet();
         var agrees = circle.Members.Contains(device.Person)
             ? members.SetEquals(circle.Members.Select(one => one.Id))
             : !members.Contains(device.Person.Id);
@@ -87,7 +91,8 @@ internal sealed class HistoryChecks(HistoryModel model, List<HistoryDevice> devi
     {
         if (device.Holds(written.Id))
         {
-            var isErased = written.Event.Delete is not { } delete || shown[device].TrueForAll(one => one.Id != delete.Target || one.IsDeleted);
+            var isErased = written.Event.Delete is not { } delete
+                || shown[device].TrueForAll(one => one.Id != delete.Target || one.IsDeleted);
             return isErased ? null : $"{device} has {written}, and still shows its message";
         }
 

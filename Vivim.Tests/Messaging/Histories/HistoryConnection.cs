@@ -30,7 +30,8 @@ internal sealed class HistoryConnection(HistoryPerson person, Func<SignedEntry, 
     public Task<GetMailboxResponse> GetMailboxAsync(string pageToken = "", CancellationToken cancellationToken = default) =>
         Call(() => Node.GetMailbox(caller, new GetMailboxRequest { PageToken = pageToken }, cancellationToken));
 
-    public Task<GetMailboxResponse> ListMailboxAsync(GetMailboxRequest request, CancellationToken cancellationToken = default) =>
+    public Task<GetMailboxResponse> ListMailboxAsync(
+        GetMailboxRequest request, CancellationToken cancellationToken = default) =>
         HasNotices
             ? Call(() => Node.GetMailbox(caller, request, cancellationToken))
             : GetMailboxAsync(request.PageToken, cancellationToken);
@@ -45,7 +46,8 @@ internal sealed class HistoryConnection(HistoryPerson person, Func<SignedEntry, 
         ListKeyPackagesRequest request, CancellationToken cancellationToken = default) =>
         Call(() => Node.ListKeyPackages(request, cancellationToken));
 
-    public Task<AppendEntryResponse> AppendEntryAsync(AppendEntryRequest request, CancellationToken cancellationToken = default)
+    public Task<AppendEntryResponse> AppendEntryAsync(
+        AppendEntryRequest request, CancellationToken cancellationToken = default)
     {
         if (AppendsLeft-- == 0) CallsLeft = 0;
         return Call(async () =>
@@ -56,7 +58,8 @@ internal sealed class HistoryConnection(HistoryPerson person, Func<SignedEntry, 
         });
     }
 
-    public Task<ReadEntriesResponse> ReadEntriesAsync(ReadEntriesRequest request, CancellationToken cancellationToken = default) =>
+    public Task<ReadEntriesResponse> ReadEntriesAsync(
+        ReadEntriesRequest request, CancellationToken cancellationToken = default) =>
         Call(() => Node.ReadEntries(caller, request, cancellationToken));
 
     public Task<PublicCircle> GetPublicCircleAsync(string circle, CancellationToken cancellationToken = default) =>

@@ -116,14 +116,16 @@ internal sealed class HistoryModel(HistoryChain chain, TimeProvider clock)
         else if (body.Packet is not null && writer.PeekPending(body.Circle) is { } record)
         {
             var peer = body.Packet.Recipient.Length > 0 ? chain[body.Packet.Recipient] : null;
-            Add(new Written(record.Id, MessageEvent.Parser.ParseFrom(record.Event), writer, sequence) { Circle = circle, Peer = peer });
+            var sent = MessageEvent.Parser.ParseFrom(record.Event);
+            Add(new Written(record.Id, sent, writer, sequence) { Circle = circle, Peer = peer });
         }
     }
 
     private void Add(Written written)
     {
         var sender = written.Sender;
-        written.Readers.UnionWith(written.Circle?.Members ?? (written.Peer is { } peer ? [peer] : sender.Friends.Except(sender.Blocked)));
+        written.Readers.UnionWith(
+            written.Circle?.Members ?? (written.Peer is { } peer ? [peer] : sender.Friends.Except(sender.Blocked)));
         written.Readers.Remove(sender);
         written.Excused.UnionWith(chain.Persons.Where(person => person.Blocked.Contains(sender)));
         foreach (var waiting in written.Circle?.Invited.Values.ToList() ?? []) waiting.Add(written);
@@ -160,7 +162,9 @@ internal sealed class HistoryModel(HistoryChain chain, TimeProvider clock)
         foreach (var prefix in notice.Receipts.Chunk(8).Select(Convert.ToHexStringLower))
         {
             var written = Entries.First(one => one.Id.StartsWith(prefix, StringComparison.Ordinal));
-            var isKnown = written.Peer is null ? written.Circle?.Kind is not (null or CircleKind.Public) : Accepted.Contains((sender, addressee));
+            var isKnown = written.Peer is null
+                ? written.Circle?.Kind is not (null or CircleKind.Public)
+                : Accepted.Contains((sender, addressee));
             Require(isKnown, $"{sender} confirms {written} to a stranger");
         }
 

@@ -13,7 +13,9 @@ using Vivim.Protocol.Peers;
 
 namespace Vivim.Tests.Messaging.Histories;
 
-/// <summary>One operator's real messaging code and tables. Plain actors stand in for sharding, and memory for libp2p.</summary>
+/// <summary>
+/// One operator's real messaging code and tables. Plain actors stand in for sharding, and memory for libp2p.
+/// </summary>
 internal sealed class HistoryOperator : IPeerLink, IAsyncDisposable
 {
     private readonly MessageFile writes;
@@ -32,7 +34,8 @@ internal sealed class HistoryOperator : IPeerLink, IAsyncDisposable
         entities = stage.System.ActorOf(EntityProps.Create(() => new EntityParent(context)));
         router.ConnectOutsiders(this);
         var host = new MessageHost(chain, chain, router, HasMembers: false, Disk: null, meter, CancellationToken.None);
-        Server = new MessageServer(host, stage.Settings, context, new EntityRegions(_ => entities), new PeerCalls(router, clock));
+        Server = new MessageServer(
+            host, stage.Settings, context, new EntityRegions(_ => entities), new PeerCalls(router, clock));
     }
 
     public MessageServer Server { get; }
@@ -59,7 +62,8 @@ internal sealed class HistoryOperator : IPeerLink, IAsyncDisposable
     {
         using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(1));
         await Server.Relay!.Run(timeout.Token);
-        while (IsLinked && await Store.Read(sql => RouteTable.ListDueOfOperator(sql, Name, Other.Name, ""), default) is [_, ..])
+        while (IsLinked
+            && await Store.Read(sql => RouteTable.ListDueOfOperator(sql, Name, Other.Name, ""), default) is [_, ..])
         {
             await Task.Delay(1, timeout.Token);
             await Server.Relay.Run(timeout.Token);

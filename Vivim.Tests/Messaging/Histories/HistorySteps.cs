@@ -87,7 +87,8 @@ internal sealed class HistorySteps(HistoryWorld world, Random random)
         if (own.Count == 0) return;
         var message = Pick([.. own.OrderBy(one => one.Content.Text, StringComparer.Ordinal)]);
         await world.Operate(
-            device, $"{device} deletes {message.Content.Text}", async () => (await device.Device.DeleteAsync(message, default)).Report);
+            device, $"{device} deletes {message.Content.Text}",
+                async () => (await device.Device.DeleteAsync(message, default)).Report);
     }
 
     private async Task CreateCircle(HistoryDevice device)
@@ -116,8 +117,9 @@ internal sealed class HistorySteps(HistoryWorld world, Random random)
             : Change(device, circle, RosterAction.Remove, PickOther(device));
     }
 
-    private Task<bool> Change(HistoryDevice device, ModelCircle circle, RosterAction action, params HistoryPerson[] persons) =>
-        world.Operate(device, $"{device}: {action} {string.Join(' ', persons.AsEnumerable())} in {circle.Id[..6]}", async () =>
+    private Task<bool> Change(
+        HistoryDevice device, ModelCircle circle, RosterAction action, params HistoryPerson[] persons) =>
+        world.Operate(device, $"{device}: {action} {string.Join(' ', persons.ToList())} in {circle.Id[..6]}", async () =>
         {
             var change = new RosterChange { Action = action, Persons = { persons.Select(one => one.Id) } };
             await device.Device.ChangeCircleAsync(circle.Id, change, default);
@@ -148,7 +150,8 @@ internal sealed class HistorySteps(HistoryWorld world, Random random)
     {
         if (world.Devices.Count(one => one.Person == device.Person) >= 3) return;
         var sharesKey = random.Next(3) == 0;
-        var added = await world.Install(device.Person, sharesKey ? device.Key : world.AddKey(device.Person, Device.MessagesPurpose));
+        var added = await world.Install(
+            device.Person, sharesKey ? device.Key : world.AddKey(device.Person, Device.MessagesPurpose));
         world.Log.Add($"{device} adds {added}, with {(sharesKey ? "its" : "a new")} key");
         if (random.Next(2) == 0) await world.Sync(added);
     }
@@ -191,18 +194,24 @@ internal sealed class HistorySteps(HistoryWorld world, Random random)
     /// <summary>A dishonest program asks somebody for all their entries, sometimes with the key of an AI.</summary>
     private async Task Snoop(HistoryDevice device)
     {
-        var (person, victim) = (device.Person, PickOther(device));
+        var person = device.Person;
+        var victim = PickOther(device);
         var key = random.Next(4) == 0 ? world.AddKey(person, Device.AgentMessagesPurpose) : device.Key;
         world.Log.Add($"{person} asks {victim} for everything{(key == device.Key ? "" : ", as an AI")}");
         var terms = new CircleTerms { Kind = CircleKind.Notices, Home = person.Home.Name, Peer = victim.Id };
         var circle = CircleId.Derive(terms, person.Id);
         var requests = world.Model.Entries.Where(one => one.Sender == victim)
             .Select(one => new EntryReference { Conversation = one.ConversationOf(person), Sequence = one.Sequence });
-        var recipients = victim.AllKeys.Where(one => victim.Holds(one.PublicKey)).Select(one => KeyDirectory.Convert(one.PublicKey)!);
+        var recipients = victim.AllKeys.Where(one => victim.Holds(one.PublicKey))
+            .Select(one => KeyDirectory.Convert(one.PublicKey)!);
         var box = Boxes.Seal(circle, person.Id, new Notice { Requests = { requests } }.ToByteArray(), recipients);
-        if (await person.Home.Server.Messaging.FindCircle(circle, default) is null) await Append(new EntryBody { Create = terms }, null);
+        if (await person.Home.Server.Messaging.FindCircle(circle, default) is null)
+        {
+            await Append(new EntryBody { Create = terms }, payload: null);
+        }
+
         var rosterHash = ByteString.CopyFrom(Convert.FromHexString(circle));
-        await Append(new EntryBody { Notice = new NoticeHeader(), RosterHash = rosterHash }, new EntryPayload { Sealed = box });
+        await Append(new EntryBody { Notice = new(), RosterHash = rosterHash }, new EntryPayload { Sealed = box });
         await world.Relay();
         if (world.Devices.Find(one => one.Person == victim) is { } asked) await world.Sync(asked);
 

@@ -121,7 +121,8 @@ internal sealed class HistoryWorld : IAsyncDisposable
         person.Devices.Clear();
         Chain.Height++;
         var recovered = await Install(person, person.SigningKey);
-        await Operate(recovered, $"{recovered} is recovered", () => recovered.Device.RestoreAsync(person.RecoveryKey, default));
+        await Operate(
+            recovered, $"{recovered} is recovered", () => recovered.Device.RestoreAsync(person.RecoveryKey, default));
         return recovered;
     }
 
@@ -152,7 +153,8 @@ internal sealed class HistoryWorld : IAsyncDisposable
     }
 
     public List<V1.SocialMessage> List(HistoryDevice device) => device.List(
-        Chain.Persons.SelectMany(one => new[] { one.Id, $"friends:{one.Id}" }).Concat(Model.Circles.Select(one => $"circle:{one.Id}")));
+        Chain.Persons.SelectMany(one => new[] { one.Id, $"friends:{one.Id}" })
+            .Concat(Model.Circles.Select(one => $"circle:{one.Id}")));
 
     /// <summary>Lets time pass, and the operators apply their retention.</summary>
     public async Task Wait(TimeSpan time)
@@ -171,7 +173,8 @@ internal sealed class HistoryWorld : IAsyncDisposable
         var request = new V1.ListKeyPackagesRequest { Persons = { Chain.Persons[0].Id, Chain.Persons[1].Id } };
         foreach (var one in Operators.Where(_ => isLinked))
         {
-            await Eventually.Async(async () => !(await one.Server.Messaging.ListKeyPackages(request, default)).Persons.Any(found => found.IsUnknown));
+            await Eventually.Async(async () =>
+                !(await one.Server.Messaging.ListKeyPackages(request, default)).Persons.Any(found => found.IsUnknown));
         }
     }
 

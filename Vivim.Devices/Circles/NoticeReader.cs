@@ -1,4 +1,3 @@
-using Vivim.Devices.Circles;
 using Vivim.Devices.Crypto;
 using Vivim.Devices.Events;
 using Vivim.Devices.Keys;
@@ -8,11 +7,17 @@ using Vivim.Protocol.Circles;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Devices.Notices;
+namespace Vivim.Devices.Circles;
 
 /// <summary>Opens the notice of a verified entry, and stages its receipts, requests and resends.</summary>
 internal static class NoticeReader
 {
+    /// <summary>The most receipts in one notice.</summary>
+    public const int MaxReceipts = 128;
+
+    /// <summary>The most requests, and the most resends, in one notice.</summary>
+    public const int MaxEntries = 200;
+
     /// <exception cref="MalformedException">The notice is refused.</exception>
     /// <exception cref="Mls.MlsException">The notice is refused.</exception>
     public static void Read(DeviceSession session, CircleEntry entry, SealedBox? box, KeyStanding standing)
@@ -41,8 +46,8 @@ internal static class NoticeReader
     private static void Validate(Notice notice)
     {
         var (receipts, rest) = Math.DivRem(notice.Receipts.Length, DeliveryTable.PrefixBytes);
-        if (rest > 0 || receipts > NoticeWriter.MaxReceipts
-            || Math.Max(notice.Requests.Count, notice.Resends.Count) > NoticeWriter.MaxEntries)
+        if (rest > 0 || receipts > MaxReceipts
+            || Math.Max(notice.Requests.Count, notice.Resends.Count) > MaxEntries)
         {
             throw new MalformedException("the notice exceeds its limits");
         }
@@ -54,7 +59,9 @@ internal static class NoticeReader
         }
     }
 
-    /// <summary>Takes only what this device has asked of this sender, so a resend can add nothing to a conversation.</summary>
+    /// <summary>
+    /// Takes only what this device has asked of this sender, so a resend can add nothing to a conversation.
+    /// </summary>
     private static void Accept(DeviceSession session, string sender, Resend resend, KeyStanding standing)
     {
         var slot = new EntrySlot(resend.Entry.Conversation, sender, resend.Entry.Sequence);
@@ -75,7 +82,6 @@ internal static class NoticeReader
             Recipients = { sent.Message is null ? [] : placeholder.Record.Recipients },
             IsByFormerKey = standing.IsFormer,
         };
-        session.Add(record, EventStage.Delivered);
-        Receipts.Owe(session, record, sent);
+        session.AddDecrypted(record, sent);
     }
 }

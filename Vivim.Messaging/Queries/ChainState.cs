@@ -4,7 +4,7 @@ using Vivim.Ledger.Storage;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
 
-namespace Vivim.Messaging.Calls;
+namespace Vivim.Messaging.Queries;
 
 /// <summary>Persons who have changed their endpoints.</summary>
 /// <param name="Next">Where the next page begins.</param>

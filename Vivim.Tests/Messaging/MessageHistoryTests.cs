@@ -1,9 +1,10 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using Vivim.Protocol.V1;
+using Vivim.Tests.Messaging.Histories;
 using Xunit.Abstractions;
 
-namespace Vivim.Tests.Messaging.Histories;
+namespace Vivim.Tests.Messaging;
 
 /// <summary>
 /// Seeded histories of sends, changes of circles and devices, and faults (docs/internals/testing.md#message-histories).
@@ -14,7 +15,8 @@ public sealed class MessageHistoryTests(HistoryStage stage, ITestOutputHelper ou
     private const int MaxFailures = 5;
 
     [Fact]
-    public Task Each_reader_has_each_message_or_sees_a_gap() => RunAll(Environment.GetEnvironmentVariable("HISTORY_SEEDS") ?? "1-3");
+    public Task Each_reader_has_each_message_or_sees_a_gap() =>
+        RunAll(Environment.GetEnvironmentVariable("HISTORY_SEEDS") ?? "1-3");
 
     [Theory]
     [SoakTest(SoakPart.Histories)]

@@ -1,12 +1,11 @@
 using System.Text;
-using Vivim.Devices.Circles;
 using Vivim.Devices.Events;
 using Vivim.Devices.Store;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Devices.Keys;
+namespace Vivim.Devices.Circles;
 
 /// <summary>Shows in each conversation with a person that they have a new signing key, also on their own devices.</summary>
 internal static class KeyChanges

@@ -78,6 +78,9 @@ internal sealed class DeviceSession
     /// <summary>Whether that operator carries receipts, requests and resends.</summary>
     public bool HasNotices { get; set; }
 
+    /// <summary>The gaps for which this operation has taken a resend.</summary>
+    public HashSet<EntrySlot> AnsweredGaps { get; } = [];
+
     public SyncReport Report { get; } = new();
 
     /// <summary>Whether an AI uses this device. The device's keys must have been loaded.</summary>
@@ -131,6 +134,7 @@ internal sealed class DeviceSession
     public void NoteUnreadable(LocalCircle circle, CircleEntry entry, ulong sequence, KeyStanding standing)
     {
         if (HasExpired(entry.Body.ExpiresMs)) return;
+        if (circle.Kind == CircleKind.Friends && !GrantedKeys.Covers(circle.State, entry)) return;
         var roster = circle.State.Roster;
         var placeholder = SystemMessages.DescribeGap(entry, sequence, isPost: circle.Kind == CircleKind.Friends);
         var record = new ReceivedEvent
@@ -147,10 +151,11 @@ internal sealed class DeviceSession
         Store.Stage(sql => GapTable.Open(sql, gap, row));
     }
 
-    /// <summary>Stages a person's receipt for the message whose id has a prefix.</summary>
+    /// <summary>Stages a person's receipt for an own message. Others are dropped, so that nobody can fill the store.</summary>
     public void NoteReceipt(string prefix, string person) => Store.Stage(sql =>
     {
-        if (DeliveryTable.AddReceipt(sql, prefix, person)) confirmed.Add(prefix);
+        var isOwn = EventTable.Complete(sql, prefix).Exists(row => row.Event.Sender == Self);
+        if (isOwn && DeliveryTable.AddReceipt(sql, prefix, person)) confirmed.Add(prefix);
     });
 
     /// <summary>Lists whom the person has blocked. It asks the node once.</summary>

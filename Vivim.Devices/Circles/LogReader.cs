@@ -184,7 +184,10 @@ internal sealed class LogReader(DeviceSession session)
 
     /// <summary>If this store has not written such an entry, it is a copy, or was restored from a backup.</summary>
     private bool IsOfThisInstallation(CircleEntry entry) =>
-        entry.Key == session.Options.Key.PublicKey && entry.Body.Installation == session.Installation.Id;
+        entry.Key == session.Options.Key.PublicKey
+        && entry.Body.Installation == session.Installation.Id
+        // A notice that this store has given up may still arrive.
+        && (entry.Body.Notice is null || entry.Body.Counter > session.Installation.Counter);
 
     private bool TryApplyRoster(LocalCircle circle, CircleEntry entry, ulong sequence, KeyStanding standing)
     {
@@ -246,6 +249,7 @@ internal sealed class LogReader(DeviceSession session)
         var isMissing = logged.IsPruned && entry.LacksPayload;
         try
         {
+            if (circle.Kind == CircleKind.Friends) GrantedKeys.Follow(circle.State, entry);
             if (!entry.Message.Payload.IsEmpty) payloads.Read(circle, entry, logged.Sequence, standing);
         }
         catch (Exception e) when (e is MalformedException or MlsException)

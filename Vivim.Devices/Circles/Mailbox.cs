@@ -139,10 +139,11 @@ internal sealed class Mailbox
         {
             isComplete &= await session.TryAsync(
                 $"the circle {item.Circle[..12]} cannot be read", () => ReadAsync(item, cancellation));
-            if (session.GetCircle(item.Circle).State is { Roster: { } roster } state && state.Cursor < item.Head)
-            {
-                Incomplete.Add(Conversation.Of(roster, session.Self));
-            }
+            var state = session.GetCircle(item.Circle).State;
+            if (state.Cursor >= item.Head) continue;
+            if (state.Roster is { } roster) Incomplete.Add(Conversation.Of(roster, session.Self));
+            else if (item.Kind == CircleKind.Direct) Incomplete.Add(item.Other);
+            else if (item.Kind == CircleKind.Friends) Incomplete.Add(Conversation.OfFriends(item.Other));
         }
 
         return isComplete;

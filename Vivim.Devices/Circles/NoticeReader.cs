@@ -69,6 +69,8 @@ internal static class NoticeReader
         var sent = resend.Event.IsEmpty
             ? null
             : MessageRules.Decode(resend.Event.Span, sender, gap.Key, gap.IsByAgent, session.ChainId);
+        // The store shows the gap until this page is committed.
+        if (!session.AnsweredGaps.Add(slot)) return;
         session.Store.Stage(sql => GapTable.Close(sql, slot));
         if (sent is null || sent.Signal is not null) return;
 

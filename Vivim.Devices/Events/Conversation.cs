@@ -29,6 +29,8 @@ public static class Conversation
     /// <summary>Whether the conversation is one person's posts to friends.</summary>
     public static bool IsOfFriends(string conversation) => conversation.StartsWith(FriendsPrefix, StringComparison.Ordinal);
 
+    internal static string OfFriends(string author) => FriendsPrefix + author;
+
     internal static bool IsValid(string conversation) => FindCircle(conversation) is { } id
         ? CircleFields.IsId(id)
         : Did.TryParse(IsOfFriends(conversation) ? conversation[FriendsPrefix.Length..] : conversation, out _);

@@ -62,7 +62,7 @@ internal static class MessageView
         var delivery = new MessageDelivery
         {
             Readers = Conversation.IsOfFriends(record.Conversation) ? 0 : (uint)Readers.Count(record),
-            DeliveredTo = { DeliveryTable.ListConfirmers(sql, record.Id).Where(one => Readers.Include(record, one) == true) },
+            DeliveredTo = { DeliveryTable.ListConfirmers(sql, record.Id).Where(one => Readers.Include(record, one)) },
         };
         if (delivery.Readers > 0 && delivery.DeliveredTo.Count >= delivery.Readers)
         {

@@ -31,11 +31,10 @@ internal static class Readers
         if (persons.Count <= MaxListed) record.Readers = ByteString.CopyFrom([.. persons.SelectMany(Identify)]);
     }
 
-    /// <summary>Whether the event was meant for a person, or null if the record does not say.</summary>
-    public static bool? Include(ReceivedEvent record, string person)
+    /// <summary>Whether the event was meant for a person, as far as its record says.</summary>
+    public static bool Include(ReceivedEvent record, string person)
     {
         if (record.Conversation == person || record.Recipients.Contains(person)) return true;
-        if (!record.HasReaders) return null;
         var id = Identify(person);
         return record.Readers.Chunk(IdBytes).Any(listed => listed.AsSpan().SequenceEqual(id));
     }

@@ -81,6 +81,8 @@ internal sealed class ChainKeys(IDeviceChain chain, DeviceStore store, TimeProvi
         .. from loaded in persons
            let record = ReadKnown(loaded.Key)
            where loaded.Value.Identity.Identity is { } identity
+               // Until its change is certified, the proof still shows the former key.
+               && loaded.Value.Keys.ContainsKey(identity.SigningKey)
                && !record.Announced.Span.SequenceEqual(identity.SigningKey.Bytes)
                && record.Keys.Any(seen => !loaded.Value.Keys.ContainsKey(new PublicKey(seen.Key.Span)))
            select loaded.Key,

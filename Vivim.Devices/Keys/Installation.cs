@@ -49,6 +49,9 @@ internal sealed class Installation
 
     public long CreatedMs => state.CreatedMs;
 
+    /// <summary>Of the last entry that this store has signed.</summary>
+    public ulong Counter => state.Counter;
+
     public IReadOnlyList<ByteString> ArchiveKeys => state.ArchiveKeys;
 
     public bool HasNewKeys => state.HasNewKeys;

@@ -18,6 +18,9 @@ internal sealed class Resender(DeviceSession session, NoticeWriter notices)
     /// <summary>More for one person waits for the next day, so that nobody can use up the quota of notices.</summary>
     private const int DailyBytesPerPerson = 4 << 20;
 
+    /// <summary>What a notice counts at least, which bounds their number too.</summary>
+    private const int MinChargeBytes = 16 << 10;
+
     /// <summary>Leaves room for the box around them.</summary>
     private const int MaxBatchBytes = CircleFields.MaxNoticeBytes - (4 << 10);
 
@@ -73,19 +76,23 @@ internal sealed class Resender(DeviceSession session, NoticeWriter notices)
         var slot = new EntrySlot(request.Conversation, session.Self, request.Sequence);
         if (session.Store.Read(sql => EventTable.Find(sql, slot)) is not { } row) return null;
         if (session.HasExpired(row.Event.ExpiresMs)) return null;
+        if (!Readers.Include(row.Record, request.Person) || IsOnlyInvited(request)) return null;
         var isErased = Hash256.Of(row.Record.Event.Span).ToString() != row.Record.Id;
-        var isReadable = isErased ? false : Readers.Include(row.Record, request.Person);
-        if (isReadable is null) return null;
-        if (isReadable.Value && session.Store.Read(sql => GapTable.MayHideDeletion(sql, slot))) return null;
+        if (!isErased && session.Store.Read(sql => GapTable.MayHideDeletion(sql, slot))) return null;
 
         var conversation = request.Conversation == request.Person ? session.Self : request.Conversation;
         var resend = new Resend
         {
             Entry = new EntryReference { Conversation = conversation, Sequence = request.Sequence },
-            Event = isReadable.Value ? row.Record.Event : ByteString.Empty,
+            Event = isErased ? ByteString.Empty : row.Record.Event,
         };
-        return new Answer(request, resend, isReadable.Value ? row.Event.ExpiresMs : 0);
+        return new Answer(request, resend, row.Event.ExpiresMs);
     }
+
+    /// <summary>A request may overtake its sender's joining, which travels in another log.</summary>
+    private bool IsOnlyInvited(ResendRequest request) =>
+        Conversation.FindCircle(request.Conversation) is { } id
+        && session.GetCircle(id).State.Roster?.RoleOf(request.Person) == CircleRole.Invited;
 
     private async Task SendAsync(string person, PublicKey key, List<Answer> answers, CancellationToken cancellation)
     {
@@ -105,7 +112,7 @@ internal sealed class Resender(DeviceSession session, NoticeWriter notices)
             var notice = new Notice { Resends = { batch.Select(answer => answer.Resend) } };
             var draft = new NoticeDraft(person, notice) { Key = key, ExpiresMs = batch[0].ExpiresMs };
             await notices.SendAsync(draft, cancellation);
-            state.ResentBytes += notice.CalculateSize();
+            state.ResentBytes += Math.Max(notice.CalculateSize(), MinChargeBytes);
             session.Store.Stage(sql => RequestTable.Remove(sql, batch.Select(answer => answer.Request)));
             notices.Save(person);
         }
@@ -125,7 +132,8 @@ internal sealed class Resender(DeviceSession session, NoticeWriter notices)
         }
 
         return conversation == person
-            && session.Store.ListCircles(conversation).All(id => session.GetCircle(id).State.Status <= MailboxStatus.Active);
+            && session.Store.ListCircles(conversation) is [_, ..] circles
+            && circles.TrueForAll(id => session.GetCircle(id).State.Status <= MailboxStatus.Active);
     }
 
     private sealed record Answer(ResendRequest Request, Resend Resend, long ExpiresMs)

@@ -2,10 +2,7 @@ using Vivim.Storage.Tables;
 
 namespace Vivim.Devices.Store;
 
-/// <summary>
-/// The receipts and failures of the person's own messages, and the receipts that this device owes to others.
-/// A receipt may come before its message, which another device has sent.
-/// </summary>
+/// <summary>The receipts and failures of the person's own messages, and the receipts that this device owes.</summary>
 internal static class DeliveryTable
 {
     /// <summary>A receipt names a message by this many bytes of its id.</summary>

@@ -83,6 +83,21 @@ public sealed class DeliveryTests(MessageNode node) : IClassFixture<MessageNode>
     }
 
     [Fact]
+    public async Task A_blocked_friend_sees_no_placeholder_for_later_posts()
+    {
+        var alice = await node.Install();
+        var bob = await node.Install();
+        await alice.Befriend(bob);
+        var friends = Conversation.OfFriends(alice.Did);
+        await alice.Send(friends, "before");
+        await alice.Client.Feeds(alice.Key).PreferAsync(PreferenceKind.Block, $"{bob.Did}", "on");
+        await alice.Send(friends, "after");
+
+        Assert.Equal(["before"], await bob.Read(friends));
+        Assert.Empty(ListGaps(bob, friends));
+    }
+
+    [Fact]
     public async Task A_message_that_waits_while_its_sender_is_removed_fails_for_good()
     {
         var alice = await node.Install();

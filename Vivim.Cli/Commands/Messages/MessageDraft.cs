@@ -72,7 +72,7 @@ internal sealed record MessageDraft(string Text, string Language, FileInfo[] Fil
         if (invited > 0 && sent.Report.Warnings.Count == 0)
         {
             context.Terminal.Remark(
-                $"Invited, and not yet joined: {invited}. They get this after joining, once one of your devices is online.");
+                $"Invited, and not yet joined: {invited}. After joining, their devices ask yours for this message.");
         }
     }
 

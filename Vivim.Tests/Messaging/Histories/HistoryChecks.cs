@@ -9,7 +9,8 @@ internal sealed class HistoryChecks(
     /// <summary>What must hold after each operation of a device.</summary>
     public IEnumerable<string> CheckSafety(HistoryDevice device)
     {
-        var shown = list(device).FindAll(message => message.Type != MessageType.System);
+        var all = list(device);
+        var shown = all.FindAll(message => message.Type != MessageType.System);
         foreach (var message in shown)
         {
             model.Shown.Add((device.Person, message.Id));
@@ -25,6 +26,15 @@ internal sealed class HistoryChecks(
             foreach (var reader in claimed.Where(one => !model.Shown.Contains((one, message.Id))))
             {
                 yield return $"{device} sees '{message.Content.Text}' as delivered, which {reader} has never had";
+            }
+        }
+
+        foreach (var written in model.Entries.Where(one => !model.IsMeantFor(device.Person, one.Id) && HasGap(one, device, all)))
+        {
+            // Without its payload, a post to friends does not tell for whom it was.
+            if (!written.IsForFriends || !model.IsOld(written))
+            {
+                yield return $"{device} sees a gap for {written}, which was not meant for it";
             }
         }
 

@@ -1,8 +1,14 @@
 // The rules of docs/spec/delivery.md that need no store.
 import { deepEqual, doesNotThrow, equal, ok, throws } from "node:assert/strict";
 import { test } from "node:test";
-import { create, type MessageInitShape } from "@bufbuild/protobuf";
-import { CircleKind, CircleRole } from "../src/gen/vivim/v1/circle_pb.js";
+import { create, type MessageInitShape, toBinary } from "@bufbuild/protobuf";
+import {
+  CircleKind,
+  CircleRole,
+  EntryBodySchema,
+  EntryPayloadSchema,
+  SignedEntrySchema,
+} from "../src/gen/vivim/v1/circle_pb.js";
 import { GapState, MessageEventSchema, MessageType, NoticeSchema } from "../src/gen/vivim/v1/message_pb.js";
 import { EMPTY } from "../src/messages/bytes.ts";
 import { Stage } from "../src/messages/database.ts";
@@ -17,6 +23,7 @@ import { Invalid, toHex } from "../src/protocol/encoding.ts";
 import "./support/fake-device.ts";
 import { createId, createPerson, createRecord, createRoster, say } from "./support/messages.ts";
 
+const { followGrants, hasGrantedKey } = await import("../src/messages/circles/granted-keys.ts");
 const { hasStaleLeaf } = await import("../src/messages/circles/group-upkeep.ts");
 const { LocalCircle } = await import("../src/messages/circles/local-circle.ts");
 const { batchAnswers } = await import("../src/messages/notices/answers.ts");
@@ -94,8 +101,8 @@ test("the readers of an own event are all others in the roster, invited ones inc
   }
 });
 
-test("a record without a list of readers does not say who else may read it", () => {
-  equal(isMeantFor(recordInLunch(BEN), CLEO), undefined);
+test("a record without a list of readers is meant for nobody but its recipients", () => {
+  equal(isMeantFor(recordInLunch(BEN), CLEO), false);
   const friends = Array.from({ length: 1_000 }, createPerson);
   equal(encodeReaders(friends)?.length, 16_000);
   equal(encodeReaders([...friends, EVE]), undefined);
@@ -135,6 +142,24 @@ test("a placeholder says that its sender is asked only if they are", () => {
   ok(show(GapState.OPEN, { isRequest: true }).includes("If you accept"));
   ok(show(GapState.OPEN, { isOwn: true }).includes("your archive"));
   ok(show(GapState.LOST).includes("has not sent it again"));
+});
+
+test("a friend's post is meant for the user only under the key that has followed a grant", () => {
+  const { state } = new LocalCircle(createId(), undefined);
+
+  function follow(kind: "grant" | "packet", keyId?: number): boolean {
+    const keyed = keyId === undefined ? undefined : { keyId: Uint8Array.of(keyId) };
+    const payload = toBinary(EntryPayloadSchema, create(EntryPayloadSchema, { keyed }));
+    const body = create(EntryBodySchema, { content: { case: kind, value: {} }, payloadHash: new Uint8Array(32) });
+    const entry = { id: EMPTY, body, signed: create(SignedEntrySchema, { payload }) };
+    followGrants(state, entry);
+    return hasGrantedKey(state, entry);
+  }
+
+  ok(!follow("packet", 1));
+  follow("grant");
+  deepEqual([follow("packet", 2), follow("packet", 2), follow("packet", 3)], [true, true, false]);
+  ok(follow("packet"), "a pruned post");
 });
 
 test("a leaf is renewed after a week, if it has read a message since", () => {

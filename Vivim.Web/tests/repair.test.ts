@@ -21,6 +21,7 @@ import { openMessages, Stage, STORES } from "../src/messages/database.ts";
 import { ofCircle } from "../src/messages/events/conversation.ts";
 import { encodeReaders } from "../src/messages/events/readers.ts";
 import { didKey } from "../src/protocol/did.ts";
+import { fromHex } from "../src/protocol/encoding.ts";
 import { keyFromSeed } from "../src/protocol/signing.ts";
 import { device } from "./support/fake-device.ts";
 import { createId, createPerson, createRecord, createRoster, say } from "./support/messages.ts";
@@ -31,7 +32,7 @@ const { seal } = await import("../src/messages/crypto/boxes.ts");
 const { findCarried } = await import("../src/messages/events/table.ts");
 const { listMessages } = await import("../src/messages/history.ts");
 const { prepareAnswer } = await import("../src/messages/notices/answers.ts");
-const { readNotice } = await import("../src/messages/notices/notice-reader.ts");
+const { readNotice } = await import("../src/messages/circles/notice-reader.ts");
 const { mayGetResends } = await import("../src/messages/notices/resender.ts");
 const { commit, getDatabase } = await import("../src/messages/store.ts");
 const { listDueGaps, makeGapsDue, markRequested } = await import("../src/messages/tables/gaps.ts");
@@ -91,7 +92,12 @@ async function begin() {
     return (await prepareAnswer(database.transaction(STORES), SELF, request))?.resend.event;
   }
 
-  return { session, conversation, store, miss, show, listDue, ask, answer };
+  async function letCleoJoin(): Promise<void> {
+    for (const member of roster.members) if (member.person === CLEO) member.role = CircleRole.MEMBER;
+    await session.save(circle);
+  }
+
+  return { session, conversation, letCleoJoin, store, miss, show, listDue, ask, answer };
 }
 
 function createEntry(sender: string, sequence: bigint, expiresMs = 0n): Verified {
@@ -191,10 +197,12 @@ test("an empty resend, or a call's signal, only removes the placeholder", async 
   equal(await database.get("events", signal.id), undefined);
 });
 
-test("an event is resent only to those for whom it was meant", async () => {
-  const { store, answer } = await begin();
+test("an event is resent only to those for whom it was meant, once they have joined", async () => {
+  const { store, answer, letCleoJoin } = await begin();
   const { event } = await store(writeOwn(1n));
-  deepEqual([await answer(BEN, 1n), await answer(CLEO, 1n), await answer(EVE, 1n)], [event, event, EMPTY]);
+  equal(await answer(CLEO, 1n), undefined);
+  await letCleoJoin();
+  deepEqual([await answer(BEN, 1n), await answer(CLEO, 1n), await answer(EVE, 1n)], [event, event, undefined]);
 
   await store({ ...writeOwn(2n), readers: undefined });
   await store({ ...write(BEN, 3n), recipients: [SELF, CLEO] });
@@ -203,7 +211,8 @@ test("an event is resent only to those for whom it was meant", async () => {
 });
 
 test("a deleted message and its edits are not resent, nor is one that a gap may have deleted", async () => {
-  const { store, miss, answer } = await begin();
+  const { store, miss, answer, letCleoJoin } = await begin();
+  await letCleoJoin();
   const { id: target, readers } = await store(writeOwn(1n));
   const edit = { case: "edit", value: { target, text: "secret" } } as const;
   await store(createRecord({ sender: SELF, action: edit }, { sequence: 2n, readers }));
@@ -241,16 +250,30 @@ test("only a current key of an unblocked reader, and no AI's, gets resends", asy
     mayGetResends(session, { person, key, conversation: named });
 
   deepEqual([await may(BEN), await may(CLEO), await may(EVE)], [true, false, false]);
+  equal(await may(BEN, BEN), false);
+  const direct = await session.getCircle(createId());
+  direct.state.conversation = BEN;
+  direct.state.status = MailboxStatus.ACTIVE;
+  await session.save(direct);
   deepEqual([await may(BEN, BEN), await may(EVE, BEN)], [true, false]);
   deepEqual([await may(BEN, BEN, agentKey), await may(BEN, BEN, didKey(randomBytes(32)))], [false, false]);
 
-  const direct = await session.getCircle(createId());
-  direct.state.conversation = EVE;
   direct.state.status = MailboxStatus.REQUEST;
-  await session.save(direct);
-  equal(await may(EVE, EVE), false);
+  equal(await may(BEN, BEN), false);
   blocked.add(BEN);
   equal(await may(BEN), false);
+});
+
+test("a receipt is stored only for one of the user's messages", async () => {
+  const { session, store } = await begin();
+  const ids = [(await store(writeOwn(1n))).id, (await store(write(CLEO, 2n))).id, createId()];
+  const prefixes = ids.map((id) => id.slice(0, 16));
+  await receive(session, createEntry(BEN, 9n), { receipts: fromHex(prefixes.join("")) });
+  deepEqual(await Promise.all(prefixes.map((prefix) => database.get("receipts", prefix))), [
+    [BEN],
+    undefined,
+    undefined,
+  ]);
 });
 
 test("a device keeps a person's newest 1,000 requests", async () => {

@@ -68,6 +68,7 @@ export type CircleState = {
   invited?: bigint;
   backlog?: { after: bigint; before: bigint }[];
   notices?: NoticeState;
+  grantedKeys?: Map<string, Uint8Array>;
 };
 
 /** What this device has told one person: the receipts of its last such notice, and one day's use. */

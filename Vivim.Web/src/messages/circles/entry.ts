@@ -72,6 +72,16 @@ export function beginsEpoch({ content }: EntryBody): boolean {
   return content.case === "packet" && (content.value.isRestart || content.value.commit.length > 0);
 }
 
+/** Names the key and the installation that have written an entry. */
+export function getSource({ key, installation }: EntryBody): string {
+  return `${key} ${toHex(installation)}`;
+}
+
+/** Whether an entry comes without the payload that it has had. */
+export function lacksPayload({ body, signed }: Entry): boolean {
+  return signed.payload.length === 0 && body.payloadHash.length > 0;
+}
+
 /** Derives a circle's id, so that nobody can pass off other terms under it. */
 export function deriveCircleId({ kind, home, name, description, salt, peer }: CircleTerms, creator: string): string {
   const texts = [home, ...[creator, peer].sort(), name, description].map(text);

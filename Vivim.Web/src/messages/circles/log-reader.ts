@@ -1,13 +1,14 @@
 // Follows a circle's log, and trusts no entry because a node has sent it: docs/spec/messages.md#reading.
 import { CircleKind, CircleRole } from "../../gen/vivim/v1/circle_pb.js";
 import type { ReadEntriesResponse } from "../../gen/vivim/v1/messaging_pb.js";
-import { ensure, equal, Invalid, toHex } from "../../protocol/encoding.ts";
+import { ensure, equal, Invalid } from "../../protocol/encoding.ts";
 import { type CircleState, Stage } from "../database.ts";
 import { MAX_SEQUENCE } from "../events/rules.ts";
 import { describeChange } from "../events/system-messages.ts";
 import { reasonOf, Refusal } from "../failures.ts";
 import { messaging } from "../service.ts";
-import { beginsEpoch, changesRoster, type Entry, isNamed, verifyEntry } from "./entry.ts";
+import { beginsEpoch, changesRoster, type Entry, getSource, isNamed, lacksPayload, verifyEntry } from "./entry.ts";
+import { followGrants } from "./granted-keys.ts";
 import { followPacket } from "./group-follower.ts";
 import type { LocalCircle } from "./local-circle.ts";
 import { readPayload, type Verified } from "./payload-reader.ts";
@@ -116,7 +117,7 @@ async function decodePage(session: Session, circle: LocalCircle, page: ReadEntri
 async function apply(session: Session, circle: LocalCircle, logged: Logged): Promise<void> {
   const { state } = circle;
   const { body, sequence } = logged;
-  const source = `${body.key} ${toHex(body.installation)}`;
+  const source = getSource(body);
   if (body.counter <= (state.counters.get(source) ?? 0n)) return refuse(session, "it is replayed, or out of order");
   const standing = await session.chain.verify(body.sender, body.key, body.height);
   if (!standing) {
@@ -134,17 +135,23 @@ async function apply(session: Session, circle: LocalCircle, logged: Logged): Pro
   if (state.pending?.request.entry && equal(state.pending.request.entry.body, entry.signed.body)) {
     complete(session, circle, state.pending, sequence);
   } else {
-    // If this store has not written such an entry, it is a copy, or was restored from a backup.
-    if (body.key === session.key && equal(body.installation, session.installation.id))
-      await session.installation.renew();
+    if (isOfThisInstallation(session, logged)) await session.installation.renew();
+    if (circle.kind === CircleKind.FRIENDS) await tolerate(session, async () => followGrants(state, entry));
     if (body.content.case === "packet") await followPacket(session, circle, body, body.content.value, sequence);
     await tryReadPayload(session, circle, entry);
-    const isMissing = logged.isPruned && logged.signed.payload.length === 0 && body.payloadHash.length > 0;
+    const isMissing = logged.isPruned && lacksPayload(logged);
     if (isMissing && body.content.case === "packet" && circle.kind !== CircleKind.ARCHIVE) {
       session.noteUnreadable(circle, entry);
     }
   }
   if (beginsEpoch(body)) state.epoch = sequence;
+}
+
+/** If this store has not written such an entry, it is a copy, or was restored from a backup. */
+function isOfThisInstallation({ key, installation }: Session, { body }: Entry): boolean {
+  // A notice that this store has given up may still arrive.
+  if (body.content.case === "notice" && body.counter <= installation.state.counter) return false;
+  return body.key === key && equal(body.installation, installation.id);
 }
 
 function applyToRoster(session: Session, circle: LocalCircle, entry: Verified): void {

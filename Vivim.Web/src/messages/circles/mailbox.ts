@@ -6,10 +6,10 @@ import { prove, proveCertified } from "../../node/facts.ts";
 import { decodeBody } from "../../outbox/entry.ts";
 import { enqueue, listEntries, type StoredEntry } from "../../outbox/outbox.ts";
 import { readRecord } from "../database.ts";
-import { isId } from "../events/conversation.ts";
+import { isId, ofFriends } from "../events/conversation.ts";
 import { listOutbox } from "../events/table.ts";
 import { reasonOf, Refusal } from "../failures.ts";
-import { announceKeyChanges } from "../keys/key-changes.ts";
+import { announceKeyChanges } from "./key-changes.ts";
 import { getEndpointsKey, parseEndpoints } from "../keys/records.ts";
 import { sendReceipts } from "../notices/receipts.ts";
 import { sendRequests } from "../notices/repair-requests.ts";
@@ -106,7 +106,10 @@ async function readAll(session: Session): Promise<Set<string>> {
     for (const item of items.filter(({ kind }) => isDue(kind))) {
       if (!(await session.tolerate("A conversation cannot be read", () => readItem(session, item)))) isComplete = false;
       const { state } = await session.getCircle(item.circle);
-      if (state.cursor < item.head) incomplete.add(state.conversation);
+      if (state.cursor >= item.head) continue;
+      if (state.roster) incomplete.add(state.conversation);
+      else if (item.kind === CircleKind.DIRECT) incomplete.add(item.other);
+      else if (item.kind === CircleKind.FRIENDS) incomplete.add(ofFriends(item.other));
     }
     return isComplete;
   }

@@ -24,7 +24,7 @@ import { isConversation } from "../events/conversation.ts";
 import { nameReaders } from "../events/readers.ts";
 import { MAX_SEQUENCE, validateEvent } from "../events/rules.ts";
 import type { Standing } from "../keys/chain-keys.ts";
-import { readNotice } from "../notices/notice-reader.ts";
+import { readNotice } from "./notice-reader.ts";
 import { oweReceipt } from "../notices/receipts.ts";
 import { type Entry, isAudience } from "./entry.ts";
 import { isSigner } from "./group-follower.ts";

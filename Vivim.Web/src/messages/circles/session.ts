@@ -2,6 +2,7 @@
 import { ConnectError } from "@connectrpc/connect";
 import { requireSession } from "../../device/device.ts";
 import { publish } from "../../device/tabs.ts";
+import { CircleKind } from "../../gen/vivim/v1/circle_pb.js";
 import type { ReceivedEvent } from "../../gen/vivim/v1/message_pb.js";
 import { MailboxStatus } from "../../gen/vivim/v1/messaging_pb.js";
 import { toNodeTime } from "../../node/clock.ts";
@@ -15,6 +16,7 @@ import { listBlocked } from "../keys/friends.ts";
 import { Installation } from "../keys/installation.ts";
 import { getDatabase, LOCK, Staging } from "../store.ts";
 import { toSlotKey } from "../tables/gaps.ts";
+import { hasGrantedKey } from "./granted-keys.ts";
 import { LocalCircle } from "./local-circle.ts";
 import type { Verified } from "./payload-reader.ts";
 import { getConversation } from "./roster.ts";
@@ -103,10 +105,11 @@ export class Session {
     }
   }
 
-  /** Stages a gap and its placeholder, unless the entry has expired. */
-  noteUnreadable({ roster }: LocalCircle, entry: Verified): void {
+  /** Stages a gap and its placeholder, unless the entry has expired or was not meant for the user. */
+  noteUnreadable({ roster, kind, state }: LocalCircle, entry: Verified): void {
     const { sender, key, expiresMs } = entry.body;
     if (expiresMs > 0n && expiresMs <= toNodeTime(Date.now())) return;
+    if (kind === CircleKind.FRIENDS && !hasGrantedKey(state, entry)) return;
     const placeholder = describeGap(entry, roster, this.self);
     const slot = { conversation: placeholder.conversation, sender, sequence: entry.sequence };
     const gap: Gap = {

@@ -29,10 +29,10 @@ export function encodeReaders(persons: string[]): Uint8Array | undefined {
   return persons.length <= MAX_LISTED ? concat(...persons.map(identify)) : undefined;
 }
 
-/** Whether an event was meant for a person, or undefined if its record does not say. */
-export function isMeantFor({ conversation, recipients, readers }: ReceivedEvent, person: string): boolean | undefined {
+/** Whether an event was meant for a person, as far as its record says. */
+export function isMeantFor({ conversation, recipients, readers }: ReceivedEvent, person: string): boolean {
   if (conversation === person || recipients.includes(person)) return true;
-  if (!readers) return undefined;
+  if (!readers) return false;
   const id = identify(person);
   for (let offset = 0; offset < readers.length; offset += ID_BYTES) {
     if (equal(readers.subarray(offset, offset + ID_BYTES), id)) return true;

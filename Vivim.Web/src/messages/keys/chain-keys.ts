@@ -92,7 +92,8 @@ export class ChainKeys {
   listUnannounced(): { person: string; signingKey: string }[] {
     return [...this.#persons].flatMap(([person, { signingKey, keys }]) => {
       const known = this.#known.get(person);
-      if (!signingKey || !known || known.get(signingKey)?.isAnnounced) return [];
+      // Until its change is certified, the proof still shows the former key.
+      if (!signingKey || !keys.has(signingKey) || !known || known.get(signingKey)?.isAnnounced) return [];
       return [...known.keys()].some((key) => !keys.has(key)) ? [{ person, signingKey }] : [];
     });
   }

@@ -13,14 +13,7 @@ const PROOF_BATCH_SIZE = 100;
 export async function proveFriends(person: string): Promise<string[]> {
   // A friendship of the last block must count, and so must its end.
   const [{ height }, blocked] = await Promise.all([chain.getStatus({}), listBlocked()]);
-  const listed = new Set<string>();
-  let pageToken = "";
-  do {
-    const page = await people.listFriends({ did: person, pageToken, minHeight: height });
-    const before = listed.size;
-    for (const { did } of page.profiles) if (isDid(did)) listed.add(did);
-    pageToken = listed.size > before ? page.nextPageToken : "";
-  } while (pageToken && listed.size < MAX_FRIENDS);
+  const listed = await listFriends(person, height);
   for (const name of blocked) listed.delete(name);
 
   // The proof waits for later blocks only if a listed friendship is newer than the certified one.
@@ -34,15 +27,28 @@ export async function proveFriends(person: string): Promise<string[]> {
   return friends;
 }
 
-/** Whether the last certified state has a friendship. It waits for no block. */
-export async function isCertifiedFriend(person: string, other: string): Promise<boolean> {
-  return isAccepted((await proveCertified(stateKey.friendship(person, other))).value);
+/** Whether both the last certified state and the node's latest one have a friendship. It waits for no block. */
+export async function isFriendNow(person: string, other: string): Promise<boolean> {
+  const { value } = await proveCertified(stateKey.friendship(person, other));
+  return isAccepted(value) && (await listFriends(person, 0n)).has(other);
 }
 
 /** Lists whom the user has blocked. */
 export async function listBlocked(): Promise<Set<string>> {
   const { preferences } = await social.listPreferences({});
   return new Set(preferences.filter(({ kind }) => kind === PreferenceKind.BLOCK).map(({ name }) => name));
+}
+
+async function listFriends(person: string, minHeight: bigint): Promise<Set<string>> {
+  const listed = new Set<string>();
+  let pageToken = "";
+  do {
+    const page = await people.listFriends({ did: person, pageToken, minHeight });
+    const before = listed.size;
+    for (const { did } of page.profiles) if (isDid(did)) listed.add(did);
+    pageToken = listed.size > before ? page.nextPageToken : "";
+  } while (pageToken && listed.size < MAX_FRIENDS);
+  return listed;
 }
 
 async function isFriend(person: string, other: string, minHeight: bigint): Promise<boolean> {

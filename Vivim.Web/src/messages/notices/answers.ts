@@ -1,10 +1,13 @@
 // What a device answers to a request, as far as its store decides that: docs/spec/delivery.md#resends.
 import { create, toBinary } from "@bufbuild/protobuf";
+import { CircleRole } from "../../gen/vivim/v1/circle_pb.js";
 import { type Resend, ResendSchema } from "../../gen/vivim/v1/message_pb.js";
 import { sha256, toHex } from "../../protocol/encoding.ts";
 import { EMPTY } from "../bytes.ts";
 import { MAX_NOTICE_BYTES } from "../circles/entry.ts";
+import { roleOf } from "../circles/roster.ts";
 import type { Reading, ResendRequest } from "../database.ts";
+import { findCircle } from "../events/conversation.ts";
 import { isMeantFor } from "../events/readers.ts";
 import { decodeEvent, findCarried } from "../events/table.ts";
 import { mayHideDeletion } from "../tables/gaps.ts";
@@ -31,14 +34,21 @@ export async function prepareAnswer(
   if (!record) return undefined;
   const { expiresMs } = decodeEvent(record);
   if (expiresMs > 0n && expiresMs <= Date.now()) return undefined;
+  if (!isMeantFor(record, person) || (await isOnlyInvited(transaction, request))) return undefined;
   const isErased = toHex(sha256(record.event)) !== record.id;
-  const isReadable = !isErased && isMeantFor(record, person);
-  if (isReadable === undefined || (isReadable && (await mayHideDeletion(transaction, slot)))) return undefined;
+  if (!isErased && (await mayHideDeletion(transaction, slot))) return undefined;
 
   const entry = { conversation: conversation === person ? self : conversation, sequence };
-  const resend = create(ResendSchema, { entry, event: isReadable ? record.event : EMPTY });
+  const resend = create(ResendSchema, { entry, event: isErased ? EMPTY : record.event });
   const bytes = toBinary(ResendSchema, resend).length + FRAME_BYTES;
-  return { request, resend, expiresMs: isReadable ? expiresMs : 0n, bytes };
+  return { request, resend, expiresMs, bytes };
+}
+
+/** A request may overtake its sender's joining, which travels in another log. */
+async function isOnlyInvited(transaction: Reading, { person, conversation }: ResendRequest): Promise<boolean> {
+  const id = findCircle(conversation);
+  if (id === undefined) return false;
+  return roleOf((await transaction.objectStore("circles").get(id))?.roster, person) === CircleRole.INVITED;
 }
 
 /** Splits answers into notices. A notice expires as a whole, so each holds events of one expiry. */

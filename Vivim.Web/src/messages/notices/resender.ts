@@ -1,9 +1,10 @@
 // Answers requests for the user's events: docs/spec/delivery.md#resends. An event goes only to somebody who was its
 // reader and still is, and is sealed to the one key that has asked.
+import { MailboxStatus } from "../../gen/vivim/v1/messaging_pb.js";
 import type { Session } from "../circles/session.ts";
 import { type ResendRequest, STORES } from "../database.ts";
 import { findCircle, isOfFriends } from "../events/conversation.ts";
-import { isCertifiedFriend } from "../keys/friends.ts";
+import { isFriendNow } from "../keys/friends.ts";
 import { removeRequests } from "../tables/requests.ts";
 import { type Answer, batchAnswers, prepareAnswer } from "./answers.ts";
 import { listNoticeKeys, readNoticeState, saveNoticeState, sendNotice } from "./notice-writer.ts";
@@ -11,6 +12,9 @@ import { shareConversation } from "./repair-requests.ts";
 
 /** More for one person waits for the next day, so that nobody can use up the quota of notices. */
 const DAILY_BYTES_PER_PERSON = 4 * 1024 * 1024;
+
+/** What a notice counts at least, which bounds their number too. */
+const MIN_CHARGE_BYTES = 16 * 1024;
 
 const KEEP_REQUESTS_MS = 32 * 86_400_000;
 
@@ -39,8 +43,11 @@ export async function mayGetResends(
 ): Promise<boolean> {
   if ((await session.isBlocked(person)) || !(await listNoticeKeys(session, person)).includes(key)) return false;
   if (findCircle(conversation) !== undefined) return shareConversation(session, conversation, person);
-  if (isOfFriends(conversation)) return isCertifiedFriend(session.self, person);
-  return conversation === person && !(await session.listUnaccepted()).has(conversation);
+  if (isOfFriends(conversation)) return isFriendNow(session.self, person);
+  const circles = (await session.listCircles()).filter(({ state }) => state.conversation === conversation);
+  return (
+    conversation === person && circles.length > 0 && circles.every(({ state }) => state.status <= MailboxStatus.ACTIVE)
+  );
 }
 
 async function resend(session: Session, person: string, key: string, answers: Answer[]): Promise<void> {
@@ -61,7 +68,8 @@ async function resend(session: Session, person: string, key: string, answers: An
     if (state.resentBytes >= DAILY_BYTES_PER_PERSON) return;
     const resends = batch.map((answer) => answer.resend);
     await sendNotice(session, person, { notice: { resends }, key, expiresMs: batch[0]?.expiresMs });
-    state.resentBytes += batch.reduce((sum, { bytes }) => sum + bytes, 0);
+    const sentBytes = batch.reduce((sum, { bytes }) => sum + bytes, 0);
+    state.resentBytes += Math.max(sentBytes, MIN_CHARGE_BYTES);
     settle(batch);
     await saveNoticeState(session, person);
   }

@@ -1,5 +1,4 @@
 // The receipts and failures of the user's own messages, and the receipts that this device owes to others.
-// A receipt may come before its message, which another device has sent.
 import type { Reading, Transaction } from "../database.ts";
 
 /** A receipt names a message by this many bytes of its id. */

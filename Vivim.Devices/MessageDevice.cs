@@ -299,11 +299,13 @@ public sealed class MessageDevice : IDisposable
         var id = "";
         var report = await RunAsync(
             MailboxClaim.IfMissing,
-            async (_, mailbox) =>
+            async (session, mailbox) =>
             {
                 await mailbox.ClaimAsync(cancellation);
                 id = await mailbox.Outbox.SendAsync(conversation, sent, cancellation);
                 await mailbox.CompleteAsync(cancellation);
+                // An answer accepts a stranger, whose receipts have waited for that.
+                await NoticeExchange.ConfirmAsync(session, mailbox, cancellation);
             },
             cancellation);
         if (store.Read(sql => EventTable.Find(sql, id)) is not { } row) return new Sent(id, IsDelivered: true, report);

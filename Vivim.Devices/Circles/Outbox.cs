@@ -142,11 +142,7 @@ internal sealed class Outbox(DeviceSession session, LogWriter writer, GroupWrite
                 ErrorReason.InvalidArgument.Name, "a direct message needs another person than yourself");
         }
 
-        await session.Chain.LoadMissingAsync([conversation], cancellation);
-        if (session.Chain[conversation].Identity.Identity is null)
-        {
-            throw new VivimException(ErrorReason.DidUnknown.Name, $"{conversation} is not registered");
-        }
+        await session.Chain.RequireRegisteredAsync([conversation], cancellation);
     }
 
     private async Task<LocalCircle> OpenAsync(string conversation, CancellationToken cancellation)

@@ -21,7 +21,7 @@ internal static class RosterWriter
     private static async Task AppendAsync(
         DeviceSession session, LogWriter writer, string id, RosterChange change, CancellationToken cancellation)
     {
-        if (change.Action == RosterAction.Invite) await RequireRegisteredAsync(session, change.Persons, cancellation);
+        if (change.Action == RosterAction.Invite) await session.Chain.RequireRegisteredAsync(change.Persons, cancellation);
         var circle = session.GetCircle(id);
         await writer.SettleAsync(circle, cancellation);
         if (circle.State.Roster is { } roster && roster.RoleOf(session.Self) != CircleRole.Unspecified)
@@ -53,16 +53,6 @@ internal static class RosterWriter
                 ? found
                 : throw new VivimException(
                     ErrorReason.CircleUnknown.Name, "the node describes another circle than you have named");
-        }
-    }
-
-    private static async Task RequireRegisteredAsync(
-        DeviceSession session, IReadOnlyList<string> persons, CancellationToken cancellation)
-    {
-        await session.Chain.LoadMissingAsync(persons, cancellation);
-        if (persons.FirstOrDefault(person => session.Chain[person].Identity.Identity is null) is { } unknown)
-        {
-            throw new VivimException(ErrorReason.DidUnknown.Name, $"{unknown} is not registered");
         }
     }
 }

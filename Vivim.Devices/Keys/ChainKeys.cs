@@ -75,6 +75,19 @@ internal sealed class ChainKeys(IDeviceChain chain, DeviceStore store, TimeProvi
         }
     }
 
+    /// <summary>Checks that persons exist. It waits for the proof of somebody who has just registered.</summary>
+    /// <exception cref="VivimException">DID_UNKNOWN.</exception>
+    public async Task RequireRegisteredAsync(IReadOnlyList<string> names, CancellationToken cancellation)
+    {
+        await LoadMissingAsync(names, cancellation);
+        foreach (var name in names.Where(name => persons[name].Identity.Identity is null))
+        {
+            if (persons[name].Unproven.Count > 0) await ReadAsync([name], persons[name].LatestHeight, cancellation);
+            if (persons[name].Identity.Identity is not null) continue;
+            throw new VivimException(ErrorReason.DidUnknown.Name, $"{name} is not registered");
+        }
+    }
+
     /// <summary>Lists the loaded persons who have had another key, and whose signing key is not yet announced.</summary>
     public List<string> ListUnannounced() =>
     [

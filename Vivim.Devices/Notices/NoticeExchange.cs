@@ -1,3 +1,4 @@
+using Vivim.Client;
 using Vivim.Devices.Circles;
 
 namespace Vivim.Devices.Notices;
@@ -8,10 +9,25 @@ internal static class NoticeExchange
     /// <summary>Call it after the archive is updated, so that the loss of this device rarely undoes a receipt.</summary>
     public static async Task RunAsync(DeviceSession session, Mailbox mailbox, CancellationToken cancellation)
     {
-        if (!session.HasNotices || session.IsAgent) return;
+        if (!MaySend(session)) return;
         var notices = new NoticeWriter(session, mailbox.Writer);
         await Receipts.SendAsync(session, notices, cancellation);
         await RepairRequests.SendAsync(session, notices, cancellation);
         await new Resender(session, notices).AnswerAsync(mailbox.Incomplete, cancellation);
     }
+
+    /// <summary>Sends only the receipts, after an operation that has taken effect. It throws no failure of the node.</summary>
+    public static async Task ConfirmAsync(DeviceSession session, Mailbox mailbox, CancellationToken cancellation)
+    {
+        try
+        {
+            if (MaySend(session)) await Receipts.SendAsync(session, new NoticeWriter(session, mailbox.Writer), cancellation);
+        }
+        catch (VivimException e)
+        {
+            session.Report.Warnings.Add($"receipts are not sent: {e.Message}");
+        }
+    }
+
+    private static bool MaySend(DeviceSession session) => session.HasNotices && !session.IsAgent;
 }

@@ -83,6 +83,18 @@ public sealed class DeliveryTests(MessageNode node) : IClassFixture<MessageNode>
     }
 
     [Fact]
+    public async Task Somebody_who_has_just_registered_through_another_client_can_be_written_to()
+    {
+        var alice = await node.Install();
+        using var other = VivimClient.Connect(node.Gateway.Grpc);
+        using var bob = await TestDevice.Register(other, node.Folder);
+
+        await alice.Send(bob, "welcome");
+
+        Assert.Equal(["welcome"], await bob.Read(alice));
+    }
+
+    [Fact]
     public async Task A_blocked_friend_sees_no_placeholder_for_later_posts()
     {
         var alice = await node.Install();

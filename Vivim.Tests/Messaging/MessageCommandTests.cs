@@ -45,6 +45,7 @@ public sealed class MessageCommandTests : IAsyncLifetime, IDisposable
         await RunAsync("message alice unrelated --ai model --key bob");
         await RunAsync($"messages edit {reply} looked --key bob");
         await RunAsync($"messages react {reply} --key alice");
+        Assert.Contains("\ndelivered\n| hi", await ShowAsync("messages --key alice"), StringComparison.Ordinal);
         Assert.Equal(["hi", "looked"], await TextsAsync($"messages --thread {reply} --key alice"));
         Assert.Equal(["looked"], await TextsAsync("messages bob --search VIEW --key alice"));
         shown = await ShowAsync("messages --key bob");

@@ -2,7 +2,7 @@ using Vivim.Client;
 using Vivim.Devices;
 using Vivim.Devices.Circles;
 using Vivim.Devices.Events;
-using Vivim.Faults.Cluster;
+using Vivim.Faults.Processes;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 

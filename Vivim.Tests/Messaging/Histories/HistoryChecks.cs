@@ -115,7 +115,7 @@ internal sealed class HistoryChecks(
             : null;
     }
 
-    private bool CanSupply(HistoryDevice holder, Written written, HistoryPerson reader, List<SocialMessage> shown)
+    private static bool CanSupply(HistoryDevice holder, Written written, HistoryPerson reader, List<SocialMessage> shown)
     {
         if (!holder.Holds(written.Id)) return false;
         if (holder.Person == reader) return written.Event.ExpiresMs == 0;

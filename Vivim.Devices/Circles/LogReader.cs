@@ -176,6 +176,7 @@ internal sealed class LogReader(DeviceSession session)
         {
             if (IsOfThisInstallation(entry)) session.Installation.Renew();
             GroupFollower.Follow(session, circle, entry, sequence);
+            if (!standing.IsAgent) payloads.NoteHolders(circle, entry);
             ReadPayload(circle, entry, logged, standing);
         }
 

@@ -58,6 +58,19 @@ internal sealed class PayloadReader(DeviceSession session)
         }
     }
 
+    /// <summary>
+    /// Another device passes on all archive keys that it knows, so a grant's keys may now have this device's too.
+    /// Call it only for a new entry: an old grant names revoked keys, and would renew the key at each reading.
+    /// </summary>
+    public void NoteHolders(LocalCircle circle, CircleEntry entry)
+    {
+        if (circle is not { Kind: CircleKind.Archive, State.Audience.Holders: { } holders }) return;
+        foreach (var key in entry.Body.Grant?.ChainKeys ?? [])
+        {
+            holders.TryAdd(new PublicKey(key.Span).ToString(), new KeyHolder { Person = session.Self, ChainKey = key });
+        }
+    }
+
     private byte[]? Decrypt(LocalCircle circle, CircleEntry entry, EntryPayload payload)
     {
         if (circle.Kind == CircleKind.Friends)
@@ -113,15 +126,6 @@ internal sealed class PayloadReader(DeviceSession session)
 
     private void ReadGrant(LocalCircle circle, EntryBody entry, SealedBox? box)
     {
-        if (circle is { Kind: CircleKind.Archive, State.Audience.Holders: { } holders })
-        {
-            // Another device passes on all keys that it knows, so these may now have this device's too.
-            foreach (var key in entry.Grant.ChainKeys)
-            {
-                holders.TryAdd(new PublicKey(key.Span).ToString(), new KeyHolder { Person = session.Self, ChainKey = key });
-            }
-        }
-
         if (box is null || Boxes.Open(entry, box, session.Installation.ListOpeningKeys()) is not { } plaintext) return;
         var keys = CircleFields.Parse(AudienceKeys.Parser, plaintext).Keys.Where(key => key.Length == Aead.KeySize);
         if (circle.Kind == CircleKind.Archive)

@@ -76,7 +76,9 @@ internal sealed class MailboxReader(TableStore store, IChainState chain, IBlockL
         };
         foreach (var row in page.Rows)
         {
-            if (row.Audience.Length > 0 && !row.Audience.Contains(person, StringComparison.Ordinal)) continue;
+            // A device takes its own grant for lost unless it comes back in the log.
+            var isForOthers = row.Audience.Length > 0 && !row.Audience.Contains(person, StringComparison.Ordinal);
+            if (isForOthers && row.Sender != person) continue;
             if (row.Class != EntryClass.Roster && !stays.Exists(stay => stay.Covers(row.Sequence))) continue;
             // The commit of a blocked sender still comes, or the reader would drop out of the group.
             var isWithheld = row.Sender != person && (row.IsWithheld || blocked.Contains(row.Sender));

@@ -77,6 +77,26 @@ public sealed class DeviceUpkeepTests(MessageNode node) : IClassFixture<MessageN
     }
 
     [Fact]
+    public async Task A_device_whose_archive_stays_locked_renews_its_key_only_once()
+    {
+        var alice = await Install();
+        var bob = await Install();
+        using var phone = await alice.AddDevice();
+        await phone.Send(bob, "only the phone and the signing key can open this");
+        await (await alice.Act()).RemoveDeviceAsync(phone.Key.PublicKey);
+        using var tablet = await alice.AddDevice();
+        await tablet.Send(bob, "later");
+        await tablet.Sync();
+        var appended = tablet.Node.Appended.Count;
+
+        await tablet.Sync();
+        await tablet.Sync();
+
+        Assert.True(tablet.Device.History.IsArchiveLocked);
+        Assert.Equal(appended, tablet.Node.Appended.Count);
+    }
+
+    [Fact]
     public async Task A_circle_whose_roster_cannot_be_proven_is_tried_again_a_day_later()
     {
         var alice = await Install();

@@ -273,12 +273,15 @@ public sealed class MessageDeviceTests(MessageNode node) : IClassFixture<Message
 
         // The node serves that post to a friend, so only the new key keeps it from Bob.
         await alice.Befriend(bob);
-        Assert.Equal(1, (await bob.Sync()).Unreadable);
-        Assert.Equal(["for Bob"], bob.Texts(friends));
+        Assert.Equal(["for Bob"], await bob.Read(friends));
+
+        // This grant names only Bob, since Alice has the key.
+        await alice.Send(friends, "for both");
+        Assert.Equal(["for Bob", "for both"], await bob.Read(friends));
 
         await alice.Client.Feeds(alice.Key).PreferAsync(PreferenceKind.Block, $"{carol.Did}", "on");
         await alice.Send(friends, "not for Carol");
-        Assert.Equal(["for Carol"], await carol.Read(friends));
+        Assert.Equal(["for Carol", "for both"], await carol.Read(friends));
     }
 
     [Fact]

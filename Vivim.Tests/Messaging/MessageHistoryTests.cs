@@ -60,13 +60,13 @@ public sealed class MessageHistoryTests(HistoryStage stage, ITestOutputHelper ou
     {
         for (var round = 0; round < 10; round++)
         {
-            var before = world.Model.Appended;
+            var before = world.Model.Appended.Count;
             var isQuiet = true;
             foreach (var device in world.Devices) isQuiet &= await world.Sync(device);
-            if (isQuiet && world.Model.Appended == before) return;
+            if (isQuiet && world.Model.Appended.Count == before) return;
         }
 
-        world.Model.Violations.Add("the devices do not come to rest");
+        world.Model.Violations.Add($"the devices do not come to rest: {string.Join("; ", world.Model.Appended.TakeLast(6))}");
     }
 
     /// <summary>Everybody writes to each of their circles and to one person, and sees it delivered.</summary>

@@ -118,7 +118,8 @@ internal sealed class HistoryChecks(
     private static bool CanSupply(HistoryDevice holder, Written written, HistoryPerson reader, List<SocialMessage> shown)
     {
         if (!holder.Holds(written.Id)) return false;
-        if (holder.Person == reader) return written.Event.ExpiresMs == 0;
+        // The archive takes neither what expires, nor the conversation of an open invitation.
+        if (holder.Person == reader) return written.Event.ExpiresMs == 0 && written.Circle?.Invited.ContainsKey(reader) != true;
         // A device that lacks a later entry of its own person cannot rule out a deletion.
         var mayLackDeletion = shown.Exists(one => one is { Gap: not GapState.Unspecified, ExpiresMs: 0 }
             && one.Sender == written.Sender.Id && one.Sequence > written.Sequence

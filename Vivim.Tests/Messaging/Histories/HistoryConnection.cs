@@ -22,6 +22,9 @@ internal sealed class HistoryConnection(HistoryPerson person, Func<SignedEntry, 
     /// <summary>Whether the failing call takes effect.</summary>
     public bool LosesAnswer { get; set; }
 
+    /// <summary>Learns of each entry before it leaves the device.</summary>
+    public required Action<SignedEntry> OnSubmit { get; init; }
+
     /// <summary>False to look like an operator without notices, which switches the repair off.</summary>
     public bool HasNotices { get; init; } = true;
 
@@ -49,6 +52,7 @@ internal sealed class HistoryConnection(HistoryPerson person, Func<SignedEntry, 
     public Task<AppendEntryResponse> AppendEntryAsync(
         AppendEntryRequest request, CancellationToken cancellationToken = default)
     {
+        OnSubmit(request.Entry);
         if (AppendsLeft-- == 0) CallsLeft = 0;
         return Call(async () =>
         {

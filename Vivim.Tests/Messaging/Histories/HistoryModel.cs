@@ -59,6 +59,8 @@ internal sealed class HistoryModel(HistoryChain chain, TimeProvider clock)
 {
     private readonly HashSet<(string Circle, ulong Sequence)> seen = [];
     private readonly Dictionary<string, (HistoryPerson Creator, string Peer)> pairs = [];
+    private readonly Dictionary<ByteString, HashSet<HistoryPerson>> friendsAtSubmission = [];
+    private readonly Dictionary<string, CircleKind> kinds = [];
 
     public List<ModelCircle> Circles { get; } = [];
 
@@ -72,8 +74,8 @@ internal sealed class HistoryModel(HistoryChain chain, TimeProvider clock)
 
     public List<string> Violations { get; } = [];
 
-    /// <summary>The number of all entries.</summary>
-    public int Appended => seen.Count;
+    /// <summary>Describes each entry of all logs.</summary>
+    public List<string> Appended { get; } = [];
 
     public int Resends { get; private set; }
 
@@ -93,12 +95,18 @@ internal sealed class HistoryModel(HistoryChain chain, TimeProvider clock)
         foreach (var written in Entries.Where(one => one.Sender == blocked)) written.Excused.Add(person);
     }
 
+    /// <summary>A post is for the friends of the moment at which it is encrypted, however late it arrives.</summary>
+    public void NoteSubmitted(HistoryPerson sender, SignedEntry entry) =>
+        friendsAtSubmission.TryAdd(entry.Body, [.. sender.Friends.Except(sender.Blocked)]);
+
     /// <summary>Follows an entry that its home has taken.</summary>
     /// <param name="isCurrent">False if the operators are apart, so that the writer may not know all.</param>
     public void Observe(HistoryDevice writer, SignedEntry entry, ulong sequence, bool isCurrent)
     {
         var body = EntryBody.Parser.ParseFrom(entry.Body);
         if (!seen.Add((body.Circle, sequence))) return;
+        if (body.Create is not null) kinds[body.Circle] = body.Create.Kind;
+        Appended.Add($"{writer}: {kinds[body.Circle]} {body.ContentCase}{(body.Packet?.IsRestart == true ? ", a restart" : "")}");
         var circle = Circles.Find(one => one.Id == body.Circle);
         if (body.Create is { Peer.Length: > 0 } pair)
         {
@@ -120,15 +128,15 @@ internal sealed class HistoryModel(HistoryChain chain, TimeProvider clock)
         {
             var peer = body.Packet.Recipient.Length > 0 ? chain[body.Packet.Recipient] : null;
             var sent = MessageEvent.Parser.ParseFrom(record.Event);
-            Add(new Written(record.Id, sent, writer, sequence) { Circle = circle, Peer = peer });
+            var written = new Written(record.Id, sent, writer, sequence) { Circle = circle, Peer = peer };
+            Add(written, friendsAtSubmission[entry.Body]);
         }
     }
 
-    private void Add(Written written)
+    private void Add(Written written, HashSet<HistoryPerson> friends)
     {
         var sender = written.Sender;
-        written.Readers.UnionWith(
-            written.Circle?.Members ?? (written.Peer is { } peer ? [peer] : sender.Friends.Except(sender.Blocked)));
+        written.Readers.UnionWith(written.Circle?.Members ?? (written.Peer is { } peer ? [peer] : friends));
         written.Readers.Remove(sender);
         written.Excused.UnionWith(chain.Persons.Where(person => person.Blocked.Contains(sender)));
         foreach (var waiting in written.Circle?.Invited.Values.ToList() ?? []) waiting.Add(written);

@@ -90,7 +90,11 @@ internal sealed class HistoryWorld : IAsyncDisposable
         var genesis = new GenesisFile { ChainId = Chain.ChainId, Time = 0, RulesVersion = 3, Validators = [] };
         device.Options = new DeviceOptions(stage.Client, key, person.Did, genesis)
         {
-            Service = new HistoryConnection(person, NoteStored) { HasNotices = HasRepair },
+            Service = new HistoryConnection(person, NoteStored)
+            {
+                HasNotices = HasRepair,
+                OnSubmit = entry => Model.NoteSubmitted(person, entry),
+            },
             Chain = new HistoryChainClient(Chain, person, Relay),
             Clock = new DeviceClock(clock),
         };

@@ -11,7 +11,7 @@ import { beginsEpoch, changesRoster, type Entry, getSource, isNamed, lacksPayloa
 import { followGrants } from "./granted-keys.ts";
 import { followPacket } from "./group-follower.ts";
 import type { LocalCircle } from "./local-circle.ts";
-import { readPayload, type Verified } from "./payload-reader.ts";
+import { noteHolders, readPayload, type Verified } from "./payload-reader.ts";
 import { complete } from "./pending-entries.ts";
 import { applyEntry, roleOf } from "./roster.ts";
 import type { Session } from "./session.ts";
@@ -138,6 +138,7 @@ async function apply(session: Session, circle: LocalCircle, logged: Logged): Pro
     if (isOfThisInstallation(session, logged)) await session.installation.renew();
     if (circle.kind === CircleKind.FRIENDS) await tolerate(session, async () => followGrants(state, entry));
     if (body.content.case === "packet") await followPacket(session, circle, body, body.content.value, sequence);
+    if (body.content.case === "grant" && !entry.standing.isAgent) noteHolders(session, circle, body.content.value);
     await tryReadPayload(session, circle, entry);
     const isMissing = logged.isPruned && lacksPayload(logged);
     if (isMissing && body.content.case === "packet" && circle.kind !== CircleKind.ARCHIVE) {

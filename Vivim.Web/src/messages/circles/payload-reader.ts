@@ -46,7 +46,7 @@ export async function readPayload(session: Session, circle: LocalCircle, entry: 
   const payload = parse(EntryPayloadSchema, entry.signed.payload);
   const isArchive = circle.kind === CircleKind.ARCHIVE;
   ensure(!isArchive || !standing.isAgent, "an AI's device may not write to the archive");
-  if (body.content.case === "grant") return readGrant(session, circle, body, body.content.value, payload);
+  if (body.content.case === "grant") return readGrant(session, circle, body, payload);
   if (circle.kind === CircleKind.NOTICES) return readNotice(session, entry, payload.sealed);
   if (isArchive) return readSegment(session, circle, entry, payload);
 
@@ -113,22 +113,26 @@ async function readGrant(
   session: Session,
   { kind, state }: LocalCircle,
   body: EntryBody,
-  grant: KeyGrant,
   { sealed }: EntryPayload,
 ): Promise<void> {
-  // Another device passes on all keys that it knows, so these may now have this device's too.
-  const holders = kind === CircleKind.ARCHIVE ? state.audience?.holders : undefined;
-  for (const chainKey of grant.chainKeys.map(didKey)) {
-    if (holders && !holders.has(chainKey))
-      holders.set(chainKey, { person: session.self, chainKey, isConfirmed: false });
-  }
-
   const plaintext = sealed && (await open(body, sealed, await session.installation.listOpeners()));
   if (!plaintext) return;
   const keys = parse(AudienceKeysSchema, plaintext).keys.filter(({ length }) => length === KEY_BYTES);
   if (kind === CircleKind.ARCHIVE) return session.installation.addArchiveKeys(keys.map((key) => key.slice()));
   const added = keys.slice(0, MAX_FRIEND_KEYS).filter((key) => !state.keys.some((kept) => equal(kept, key)));
   state.keys = [...state.keys, ...added.map((key) => key.slice())].slice(-MAX_FRIEND_KEYS);
+}
+
+/**
+ * Another device passes on all archive keys that it knows, so a grant's keys may now have this device's too.
+ * Call it only for a new entry: an old grant names revoked keys, and would renew the key at each reading.
+ */
+export function noteHolders(session: Session, { kind, state }: LocalCircle, grant: KeyGrant): void {
+  const holders = kind === CircleKind.ARCHIVE ? state.audience?.holders : undefined;
+  if (!holders) return;
+  for (const chainKey of grant.chainKeys.map(didKey)) {
+    if (!holders.has(chainKey)) holders.set(chainKey, { person: session.self, chainKey, isConfirmed: false });
+  }
 }
 
 /** One of the person's own devices has verified these events, unless a thief has its key. */

@@ -27,9 +27,10 @@ internal static class DeliveryTable
         "INSERT OR IGNORE INTO owed_receipt (message, conversation, sender) VALUES (@p0, @p1, @p2)",
         [[id, conversation, sender]]);
 
-    /// <summary>Lists the messages to confirm, by their senders. Those of a stranger wait until they are accepted.</summary>
+    /// <summary>Lists the messages to confirm, by their senders. They wait until their conversation is known as active.</summary>
     public static ILookup<string, string> ListOwed(Sql sql) => sql.Query(
-            $"SELECT sender, message FROM owed_receipt WHERE {EventTable.IsAccepted}",
+            $"SELECT sender, message FROM owed_receipt WHERE {EventTable.IsAccepted} "
+                + "AND conversation IN (SELECT conversation FROM circle WHERE status = 1)",
             row => (Sender: row.GetString(0), Message: row.GetString(1)))
         .ToLookup(owed => owed.Sender, owed => owed.Message);
 

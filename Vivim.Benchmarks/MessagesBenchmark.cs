@@ -39,8 +39,10 @@ internal static class MessagesBenchmark
     {
         stored = new[] { await Compare(writers: 1), await Compare(writers: 64) },
         idle = await WithNode((client, author, id) => MeasureIdle(client.Messaging(author.Key), author, id)),
-        receipts = await WithNode((client, _, _) => ReceiptsBenchmark.Run(client)),
+        receipts = await RunReceipts(),
     };
+
+    public static Task<ReceiptsReport> RunReceipts() => WithNode((client, _, _) => ReceiptsBenchmark.Run(client));
 
     private static async Task<StoredMessagesReport> Compare(int writers)
     {

@@ -29,6 +29,7 @@ object? report = args switch
 {
     ["agents"] => new { idle = await IdleAgentsBenchmark.Run(), logging = await DecisionLogBenchmark.Run() },
     ["ai", var portkey] => await AiBenchmark.Run(portkey),
+    ["messages", "receipts"] => await MessagesBenchmark.RunReceipts(),
     ["messages"] => new { node = await MessagesBenchmark.Run(), commits = await MlsCommitBenchmark.Run() },
     ["chat"] => await ChatBenchmark.Run(),
     ["sync"] => await SyncBenchmark.Run(),
@@ -70,7 +71,7 @@ if (report is null)
 {
     await Console.Error.WriteLineAsync(
         "usage: dotnet run -c Release --project Vivim.Benchmarks -- chain [PER-SECOND]|consensus|cluster [PER-SECOND]|operators|web-streams|"
-        + "agents|chat|gossip|mcp|messages|sync|work|state [KEYS]|upgrade RELEASE-FOLDER GRAPH-FILE|"
+        + "agents|chat|gossip|mcp|messages [receipts]|sync|work|state [KEYS]|upgrade RELEASE-FOLDER GRAPH-FILE|"
         + "rings GRAPH-FILE [RANDOM-SEED]|graph-file GRAPH-FILE|"
         + "governance [GRAPH-FILE]|ai PORTKEY-FILE|content|transport [websocket|http3|webrtc]|"
         + "feed GRAPH-FILE [POSTS]|state-sync GRAPH-FILE|cluster-state-sync GRAPH-FILE [FOLDER-TO-KEEP]");

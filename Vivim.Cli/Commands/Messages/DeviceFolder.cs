@@ -26,6 +26,14 @@ internal static class DeviceFolder
         var genesis = await context.Client.GetGenesisAsync(cancellationToken);
         var pin = Path.Combine(PathOf(context, key), "genesis");
         var isPinned = RequirePinned(pin, genesis);
+        // The pin is written after the store, so it shows that there was one.
+        if (isPinned && !File.Exists(StoreOf(context, key, genesis)))
+        {
+            context.Terminal.Warn(
+                "this key's store of messages is missing, so a new one is filled from your archive and from the senders. "
+                + "Messages that had not left your outbox are lost, and so may be your own expiring ones");
+        }
+
         var options = new DeviceOptions(context.Client, key, person, genesis);
         var device = await MessageDevice.OpenAsync(options, StoreOf(context, key, genesis), cancellationToken);
         try
@@ -113,7 +121,9 @@ internal static class DeviceFolder
         var pinned = File.Exists(pin) ? RegularFile.ReadText(pin, maxBytes: 256).Trim() : "";
         if (!CircleFields.IsId(pinned)) return null;
         var genesis = new Hash256(Convert.FromHexString(pinned));
-        return OfflineIdentity.Find(StoreOf(context, key, genesis), genesis);
+        var store = StoreOf(context, key, genesis);
+        // An empty new store would pass for the history.
+        return File.Exists(store) ? OfflineIdentity.Find(store, genesis) : null;
     }
 
     private static string StoreOf(CommandContext context, SigningKey key, GenesisFile genesis) =>

@@ -51,11 +51,8 @@ internal sealed class AudienceWriter(DeviceSession session, LogWriter writer)
     {
         var payload =
             new EntryPayload { Keyed = Boxes.Lock(circle.Id, session.Self, plaintext.Span, circle.State.Audience.Key) };
-        return writer.AppendAsync(
-            circle,
-            () => Task.FromResult(
-                new EntryDraft(new EntryBody { Packet = new CirclePacket(), ExpiresMs = expiresMs }, payload, effects)),
-            cancellation);
+        var body = new EntryBody { Packet = new CirclePacket(), ExpiresMs = expiresMs };
+        return AppendAsync(circle, new EntryDraft(body, payload, effects), cancellation);
     }
 
     /// <summary>An archive also goes to the keys of the chain, so that a new machine needs no other device.</summary>
@@ -104,13 +101,17 @@ internal sealed class AudienceWriter(DeviceSession session, LogWriter writer)
                 grant.ChainKeys.AddRange(targets.Select(target => audience.Holders[target.Id].ChainKey).Distinct());
             }
 
-            await writer.AppendAsync(
-                circle,
-                () => Task.FromResult(new EntryDraft(new EntryBody { Grant = grant }, new EntryPayload { Sealed = box })),
-                cancellation);
+            var draft = new EntryDraft(new EntryBody { Grant = grant }, new EntryPayload { Sealed = box });
+            await AppendAsync(circle, draft, cancellation);
             targets.ForEach(target => audience.Holders[target.Id].IsConfirmed = true);
             session.Save(circle);
         }
+    }
+
+    private Task<ulong> AppendAsync(LocalCircle circle, EntryDraft draft, CancellationToken cancellation)
+    {
+        if (circle.Kind == CircleKind.Friends) draft.Body.AudienceKeyId = Aead.Identify(circle.State.Audience.Key.Span);
+        return writer.AppendAsync(circle, () => Task.FromResult(draft), cancellation);
     }
 
     private bool NeedsNewKey(LocalCircle circle, List<Addressee> readers)

@@ -12,28 +12,33 @@ namespace Vivim.Devices.Circles;
 internal static class GrantedKeys
 {
     private const int MaxInstallations = 256;
+    private const int MaxKeyIdBytes = 32;
 
-    /// <summary>Follows an entry of a FRIENDS circle. A grant is for the key of its installation's next post.</summary>
+    /// <summary>
+    /// Follows an entry of a FRIENDS circle. An older device's grant names no key, and is for that of its next post.
+    /// </summary>
     public static void Follow(CircleState state, CircleEntry entry)
     {
         var granted = state.GrantedKeys;
-        if (entry.Body.Grant is not null)
-        {
-            if (granted.Count >= MaxInstallations) granted.Remove(granted.Keys.First());
-            granted[entry.Source] = ByteString.Empty;
-        }
-        else if (granted.TryGetValue(entry.Source, out var keyId) && keyId.IsEmpty)
-        {
-            granted[entry.Source] = ReadKeyId(entry);
-        }
+        var isKnown = granted.TryGetValue(entry.Source, out var keyId);
+        if (entry.Body.Grant is null && keyId is not { IsEmpty: true }) return;
+        if (!isKnown && granted.Count >= MaxInstallations) granted.Remove(granted.Keys.First());
+        granted[entry.Source] = ReadKeyId(entry);
     }
 
-    /// <summary>Whether a post has a granted key. One without its payload counts if its installation has granted any.</summary>
-    public static bool Covers(CircleState state, CircleEntry post) =>
-        state.GrantedKeys.TryGetValue(post.Source, out var keyId) && (post.LacksPayload || keyId == ReadKeyId(post));
+    /// <summary>Whether a post has a granted key. One that names none counts if its installation has granted any.</summary>
+    public static bool Covers(CircleState state, CircleEntry post)
+    {
+        if (!state.GrantedKeys.TryGetValue(post.Source, out var granted)) return false;
+        var keyId = ReadKeyId(post);
+        return keyId.IsEmpty || keyId == granted;
+    }
 
-    private static ByteString ReadKeyId(CircleEntry post) =>
-        CircleFields.Parse(EntryPayload.Parser, post.Message.Payload.Span).Keyed?.KeyId is { Length: <= 32 } keyId
-            ? keyId
-            : ByteString.Empty;
+    private static ByteString ReadKeyId(CircleEntry entry)
+    {
+        var keyId = entry.Body.AudienceKeyId.IsEmpty
+            ? CircleFields.Parse(EntryPayload.Parser, entry.Message.Payload.Span).Keyed?.KeyId
+            : entry.Body.AudienceKeyId;
+        return keyId is { Length: <= MaxKeyIdBytes } ? keyId : ByteString.Empty;
+    }
 }

@@ -193,6 +193,7 @@ internal sealed class LogReader(DeviceSession session)
     private bool TryApplyRoster(LocalCircle circle, CircleEntry entry, ulong sequence, KeyStanding standing)
     {
         var state = circle.State;
+        var wasInvited = entry.ChangesRoster && state.Roster?.RoleOf(session.Self) == CircleRole.Invited;
         try
         {
             // A home that has lost a direct circle takes its creation again.
@@ -222,23 +223,24 @@ internal sealed class LogReader(DeviceSession session)
         };
         session.Add(record, EventStage.Archived);
         var role = state.Roster.RoleOf(session.Self);
-        FollowInvitation(state, role, sequence);
+        FollowInvitation(state, wasInvited, role, sequence);
         if (role >= CircleRole.Member) return true;
         circle.Group = null;
         state.NeedsRestart = false;
         return true;
     }
 
-    private static void FollowInvitation(CircleState state, CircleRole role, ulong sequence)
+    private static void FollowInvitation(CircleState state, bool wasInvited, CircleRole role, ulong sequence)
     {
         if (role == CircleRole.Invited)
         {
-            if (state.Invited == 0) state.Invited = sequence;
+            if (!wasInvited) state.Invited = sequence;
             return;
         }
 
-        if (role >= CircleRole.Member && state.Invited > 0)
+        if (role >= CircleRole.Member && wasInvited)
         {
+            // An older program has stored no sequence. The node then decides where the stretch begins.
             state.Backlog.Add(new SequenceRange { After = state.Invited, Before = sequence });
         }
 

@@ -29,6 +29,12 @@ internal static class MemberTable
           PRIMARY KEY (person, circle, since));
         """;
 
+    /// <summary>Lets an open invitation without a sequence begin now, so that its person gets what follows.</summary>
+    internal const string BackfillInvitations = """
+        UPDATE circle_member SET invited = circle.head + 1 FROM circle
+        WHERE circle.id = circle_member.circle AND since = 0 AND until = 0 AND invited = 0;
+        """;
+
     private const string Insert = """
         INSERT INTO circle_member (person, circle, other, since, until, invited) VALUES (@p0, @p1, @p2, @p3, @p4, @p5)
         ON CONFLICT (person, circle)

@@ -13,7 +13,8 @@ internal static class MessageData
             1,
             HomeKeyTable.Schema + CircleTable.Schema + EntryTable.Schema + MemberTable.Schema + MailboxTable.Schema
                 + RouteTable.Schema),
-        new Migration(2, EntryTable.RetentionSchema + MemberTable.StaySchema));
+        new Migration(2, EntryTable.RetentionSchema + MemberTable.StaySchema),
+        new Migration(3, MemberTable.BackfillInvitations));
 
     public static readonly SharedSchema SharedSchema = new("circle", Schema);
 

@@ -104,6 +104,20 @@ public sealed class MessageCommandTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task A_missing_store_is_reported_once_and_filled_from_the_archive()
+    {
+        await RunAsync("message bob lunch --key alice");
+        var stores = Directory.GetFiles(folder.PathOf("keys/.messages"), "*.db", SearchOption.AllDirectories);
+        SqliteDatabase.Delete(Assert.Single(stores));
+
+        var (_, shown, warning) = await InvokeAsync("messages bob --key alice");
+
+        Assert.Contains("store of messages is missing", warning, StringComparison.Ordinal);
+        Assert.Contains("| lunch", shown, StringComparison.Ordinal);
+        Assert.Empty((await InvokeAsync("messages bob --key alice")).Error);
+    }
+
+    [Fact]
     public async Task A_tool_call_shows_its_arguments_exactly_and_inside_the_bars()
     {
         using var client = VivimClient.Connect(gateway.Grpc);

@@ -35,6 +35,31 @@ public sealed class MessageHistoryTests(HistoryStage stage, ITestOutputHelper ou
         Assert.Contains("has a copy", failure, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task After_retention_a_blocked_friend_sees_a_gap_only_for_the_post_that_was_meant_for_them()
+    {
+        var random = new Random(1);
+        await using var world = new HistoryWorld(stage, random);
+        var steps = new HistorySteps(world, random);
+        await world.Start();
+        var author = world.Devices[0];
+        var friend = world.Devices[1];
+        author.Person.Friends.Add(friend.Person);
+        friend.Person.Friends.Add(author.Person);
+        var posts = $"friends:{author.Person.Id}";
+        await steps.Send(author, posts, mayExpire: false);
+        author.Person.Blocked.Add(friend.Person);
+        await steps.Send(author, posts, mayExpire: false);
+        await world.Wait(TimeSpan.FromDays(100));
+        await steps.Send(author, posts, mayExpire: false);
+
+        await world.Sync(friend);
+
+        var shown = Assert.Single(friend.List([posts]));
+        Assert.Equal(GapState.Requested, shown.Gap);
+        Assert.Equal(world.Model.Entries[0].Sequence, shown.Sequence);
+    }
+
     private static async Task Heal(HistoryWorld world)
     {
         world.Log.Add("all heals");

@@ -144,7 +144,23 @@ test("a placeholder says that its sender is asked only if they are", () => {
   ok(show(GapState.LOST).includes("has not sent it again"));
 });
 
-test("a friend's post is meant for the user only under the key that has followed a grant", () => {
+test("a friend's pruned post is meant for the user only if a grant has named its key", () => {
+  const { state } = new LocalCircle(createId(), undefined);
+
+  function follow(kind: "grant" | "packet", keyId: number): boolean {
+    const body = create(EntryBodySchema, { content: { case: kind, value: {} }, audienceKeyId: Uint8Array.of(keyId) });
+    const entry = { id: EMPTY, body, signed: create(SignedEntrySchema) };
+    followGrants(state, entry);
+    return hasGrantedKey(state, entry);
+  }
+
+  follow("grant", 1);
+  deepEqual([follow("packet", 1), follow("packet", 2)], [true, false]);
+  follow("grant", 3);
+  ok(!follow("packet", 4), "the grant's own post was never sent");
+});
+
+test("an older device's post is meant for the user only under the key that has followed a grant", () => {
   const { state } = new LocalCircle(createId(), undefined);
 
   function follow(kind: "grant" | "packet", keyId?: number): boolean {

@@ -31,11 +31,7 @@ internal sealed class HistoryChecks(
 
         foreach (var written in model.Entries.Where(one => !model.IsMeantFor(device.Person, one.Id) && HasGap(one, device, all)))
         {
-            // Without its payload, a post to friends does not tell for whom it was.
-            if (!written.IsForFriends || !model.IsOld(written))
-            {
-                yield return $"{device} sees a gap for {written}, which was not meant for it";
-            }
+            yield return $"{device} sees a gap for {written}, which was not meant for it";
         }
 
         foreach (var twice in shown.Where(one => !one.IsDeleted).CountBy(one => one.Content.Text)

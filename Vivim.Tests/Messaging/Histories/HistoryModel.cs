@@ -82,9 +82,6 @@ internal sealed class HistoryModel(HistoryChain chain, TimeProvider clock)
     public bool IsExpired(Written written) =>
         written.Event.ExpiresMs > 0 && written.Event.ExpiresMs <= clock.GetUtcNow().ToUnixTimeMilliseconds();
 
-    public bool IsOld(Written written) =>
-        clock.GetUtcNow() - DateTimeOffset.FromUnixTimeMilliseconds((long)written.Sequence / 1_000) > TimeSpan.FromDays(90);
-
     public bool IsDeleted(string id) => Entries.Exists(one => one.Event.Delete?.Target == id);
 
     public bool IsMeantFor(HistoryPerson person, string id) =>

@@ -4,8 +4,8 @@ import { CircleKind, CircleTermsSchema } from "../../gen/vivim/v1/circle_pb.js";
 import { AudienceKeysSchema, type ReceivedEvent } from "../../gen/vivim/v1/message_pb.js";
 import { keyOf } from "../../protocol/did.ts";
 import { equal } from "../../protocol/encoding.ts";
-import { chunk, randomBytes } from "../bytes.ts";
-import { KEY_BYTES, lock, seal } from "../crypto/boxes.ts";
+import { chunk, EMPTY, randomBytes } from "../bytes.ts";
+import { identify, KEY_BYTES, lock, seal } from "../crypto/boxes.ts";
 import type { Audience, Effects } from "../database.ts";
 import { encodeReaders } from "../events/readers.ts";
 import { decodeEvent } from "../events/table.ts";
@@ -53,6 +53,7 @@ export async function shareArchive(session: Session): Promise<AudienceWriter> {
 async function grant(session: Session, circle: LocalCircle, readers: Addressee[]): Promise<AudienceWriter> {
   const audience = getAudience(session, circle, readers);
   const isArchive = circle.kind === CircleKind.ARCHIVE;
+  const audienceKeyId = isArchive ? EMPTY : identify(audience.key);
   const context = { circle: circle.id, sender: session.self };
   const keys = isArchive ? session.installation.state.archiveKeys : [audience.key];
   const plaintext = toBinary(AudienceKeysSchema, create(AudienceKeysSchema, { keys }));
@@ -72,7 +73,7 @@ async function grant(session: Session, circle: LocalCircle, readers: Addressee[]
     const persons = [...new Set(targets.map(({ person }) => person))];
     const chainKeys = isArchive ? [...new Set(targets.map(({ chainKey }) => chainKey))].map(keyOf) : [];
     await append(session, circle, () => ({
-      body: { content: { case: "grant", value: { persons, chainKeys } } },
+      body: { content: { case: "grant", value: { persons, chainKeys } }, audienceKeyId },
       payload: { sealed },
     }));
     noteHolders(true);
@@ -82,7 +83,7 @@ async function grant(session: Session, circle: LocalCircle, readers: Addressee[]
   const write: AudienceWriter["write"] = async (bytes, effects, expiresMs) => {
     const payload = { keyed: await lock(context, bytes, audience.key) };
     await append(session, circle, () => ({
-      body: { content: { case: "packet", value: {} }, expiresMs },
+      body: { content: { case: "packet", value: {} }, expiresMs, audienceKeyId },
       payload,
       effects,
     }));

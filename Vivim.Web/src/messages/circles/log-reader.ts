@@ -161,24 +161,26 @@ function applyToRoster(session: Session, circle: LocalCircle, entry: Verified): 
   // A home that has lost a direct circle takes its creation again.
   if (entry.body.content.case === "create" && state.roster) return;
   ensure(next.terms?.kind !== CircleKind.ARCHIVE || next.creator === session.self, "it is another person's archive");
+  const wasInvited = state.roster !== undefined && roleOf(state.roster, session.self) === CircleRole.INVITED;
   state.roster = next;
   if (!changesRoster(entry.body) || !isNamed(circle.kind)) return;
   session.add(describeChange(entry), Stage.archived);
   const role = roleOf(next, session.self);
-  followInvitation(state, role, entry.sequence);
+  followInvitation(state, wasInvited, role, entry.sequence);
   if (role >= CircleRole.MEMBER) return;
   circle.group = undefined;
   state.needsRestart = false;
 }
 
-function followInvitation(state: CircleState, role: CircleRole, sequence: bigint): void {
+function followInvitation(state: CircleState, wasInvited: boolean, role: CircleRole, sequence: bigint): void {
   if (role === CircleRole.INVITED) {
-    state.invited ??= sequence;
+    if (!wasInvited) state.invited = sequence;
     return;
   }
-  if (role >= CircleRole.MEMBER && state.invited !== undefined) {
+  if (role >= CircleRole.MEMBER && wasInvited) {
     state.backlog ??= [];
-    state.backlog.push({ after: state.invited, before: sequence });
+    // An older app has stored no sequence. The node then decides where the stretch begins.
+    state.backlog.push({ after: state.invited ?? 0n, before: sequence });
   }
   state.invited = undefined;
 }

@@ -22,8 +22,10 @@ internal static class MemberTable
         CREATE INDEX IF NOT EXISTS circle_member_circle ON circle_member (circle);
         """;
 
+    /// <summary>Adds former stays. A restored older dump leaves their table behind, with rows of the lost time.</summary>
     internal const string StaySchema = """
         ALTER TABLE circle_member ADD COLUMN invited BIGINT NOT NULL DEFAULT 0;
+        DROP TABLE IF EXISTS circle_stay;
         CREATE TABLE circle_stay (
           person TEXT NOT NULL, circle TEXT NOT NULL, since BIGINT NOT NULL, until BIGINT NOT NULL, invited BIGINT NOT NULL,
           PRIMARY KEY (person, circle, since));

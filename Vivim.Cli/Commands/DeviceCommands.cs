@@ -62,6 +62,7 @@ internal static class DeviceCommands
             var request = RequestPrefix + Base64Url.EncodeToString([.. key.PublicKey.Bytes, .. KeyConsent.Sign(key, did, chainId).Bytes]);
             context.Terminal.ShowLine(new { did = $"{did}", keyDid = $"{Did.OfKey(key.PublicKey)}", request }, $"{request}");
             context.Terminal.Remark($"On the machine with your signing key, run: vivim device approve NAME REQUEST --allow follow");
+            context.Terminal.Remark($"Add --allow message if this device is to read and write your private messages.");
             return ExitCodes.Success;
         });
     }

@@ -190,6 +190,14 @@ internal sealed class Mailbox
         var state = circle.State;
         if (state.Status != item.Status)
         {
+            // Accepting it again unasked could confirm messages to somebody whose block was lost with the answer.
+            if (state.Status == MailboxStatus.Active && item is { Kind: CircleKind.Direct, Status: MailboxStatus.Request })
+            {
+                session.Report.Warnings.Add(
+                    "a conversation is a request again, as after a move, a restore or an unfollow; until you accept or "
+                    + "answer it, its messages are not confirmed, repaired or archived");
+            }
+
             state.Status = item.Status;
             session.Save(circle);
         }

@@ -122,6 +122,24 @@ public sealed class TwoOperatorTests : IAsyncLifetime, IDisposable
         await Receives(laptop, $"{alice.Did}", "before", "after");
     }
 
+    [Fact]
+    public async Task After_a_move_a_device_warns_that_a_conversation_needs_accepting_and_receipts_then_go_on()
+    {
+        await bob.Sync();
+        await alice.Send(bob, "before");
+        await Receives(bob, $"{alice.Did}", "before");
+        await bob.Device.AnswerAsync(alice.Did, isAccepted: true, default);
+        await bob.Open(alice.Client);
+
+        var report = await bob.Device.SyncAsync(MailboxClaim.Move, default);
+
+        Assert.Contains(report.Warnings, warning => warning.Contains("a request again", StringComparison.Ordinal));
+        var after = await alice.Send(bob, "after");
+        await bob.Device.AnswerAsync(alice.Did, isAccepted: true, default);
+        await alice.Sync();
+        Assert.Equal(DeliveryState.Delivered, alice.Device.History.Find(after.Id)[0].Delivery.State);
+    }
+
     private static Task<List<string>> Receives(TestDevice device, string conversation, params string[] texts) =>
         Eventually.ValueAsync(
             () => device.Read(conversation), read => read.SequenceEqual(texts), read => string.Join(", ", read));

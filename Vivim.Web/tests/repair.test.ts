@@ -321,7 +321,7 @@ test("the first version's database opens whole, with its changes and its open in
 
   deepEqual([...upgraded.objectStoreNames], STORES.toSorted());
   for (const name of plainStores) equal(await upgraded.get(name, "options"), name);
-  deepEqual(await upgraded.get("circles", circle.id), { ...circle, invited: 5n });
+  deepEqual(await upgraded.get("circles", circle.id), circle);
   const find = (sender: string, sequence: bigint) =>
     findCarried(upgraded.transaction(STORES), { conversation: BEN, sender, sequence });
   deepEqual([await find(SELF, 1n), await find(BEN, 2n)], [message, reaction]);

@@ -25,6 +25,8 @@ internal static class MailboxCommands
             (device, context, _) =>
             {
                 context.Terminal.ShowLine(new { did = $"{device.Person}" }, $"Your mailbox is at this operator.");
+                context.Terminal.Remark(
+                    $"Blocks stay at your former operator; bring them with 'vivim account export' and 'import'.");
                 return Task.CompletedTask;
             },
             MailboxClaim.Move),

@@ -132,7 +132,7 @@ function DeviceNotices(): ReactNode {
         <button type="button" className="link" onClick={() => move.mutate()}>
           move the mailbox here
         </button>
-        .
+        . Your blocks and your answers to requests stay behind, so some conversations will be requests again.
       </Alert>
     );
   }

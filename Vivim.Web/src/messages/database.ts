@@ -1,9 +1,9 @@
 // What this browser keeps of its private messages. Texts and keys lie here unencrypted, as in the command line's store.
 import { type DBSchema, type IDBPDatabase, type IDBPTransaction, openDB, type StoreNames } from "idb";
 import { getMessagesName } from "../device/database.ts";
-import { CircleRole, type Roster } from "../gen/vivim/v1/circle_pb.js";
+import type { Roster } from "../gen/vivim/v1/circle_pb.js";
 import type { ReceivedEvent } from "../gen/vivim/v1/message_pb.js";
-import { type AppendEntryRequest, type ChatMessageOptions, MailboxStatus } from "../gen/vivim/v1/messaging_pb.js";
+import type { AppendEntryRequest, ChatMessageOptions, MailboxStatus } from "../gen/vivim/v1/messaging_pb.js";
 
 /** An X25519 key pair that opens sealed boxes. A borrowed one is a recovery key's, and goes once the archive is open. */
 export type Opener = { publicKey: Uint8Array; privateKey: CryptoKey; isBorrowed?: boolean };
@@ -250,12 +250,6 @@ async function migrateFromFirst(transaction: Upgrade): Promise<void> {
   const events = transaction.objectStore("events");
   for (const row of await events.index("target").getAll()) {
     await events.put({ ...row, change: [row.record.conversation, Number(row.record.sequence)] });
-  }
-  // The first version did not note when an invitation came, so its backlog begins where reading has stopped.
-  const circles = transaction.objectStore("circles");
-  for (const circle of await circles.getAll()) {
-    const hasInvitee = circle.roster?.members.some(({ role }) => role === CircleRole.INVITED);
-    if (hasInvitee && circle.status === MailboxStatus.REQUEST) await circles.put({ ...circle, invited: circle.cursor });
   }
 }
 

@@ -60,7 +60,9 @@ export function RequestBar({ id }: { id: string }): ReactNode {
     <>
       <div className="flex flex-wrap items-center gap-2">
         <p className="grow text-sm">
-          {circle ? "You are invited to this circle." : "This person would like to write to you."}
+          {circle
+            ? "You are invited to this circle."
+            : "This person would like to write to you. Until you accept, nothing shows to them as delivered."}
         </p>
         <Button variant="secondary" size="sm" disabled={answer.isPending} onClick={() => answer.mutate(false)}>
           Decline

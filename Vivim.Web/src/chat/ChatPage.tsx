@@ -127,16 +127,19 @@ function DeviceNotices(): ReactNode {
   }
   if (reason === "MAILBOX_ELSEWHERE") {
     return (
-      <Alert variant="warning" className="m-2">
-        Your mailbox is at another operator. Open its app, or{" "}
-        <button type="button" className="link" onClick={() => move.mutate()}>
-          move the mailbox here
-        </button>
-        . Your blocks and your answers to requests stay behind, so some conversations will be requests again.
-      </Alert>
+      <>
+        <Alert variant="warning" className="m-2">
+          Your mailbox is at another operator. Open its app, or{" "}
+          <button type="button" className="link" onClick={() => move.mutate()}>
+            move the mailbox here
+          </button>
+          . Your blocks and your answers to requests stay behind, so some conversations will be requests again.
+        </Alert>
+        <ErrorAlert error={move.error} className="m-2" />
+      </>
     );
   }
-  if (warnings.length === 0) return <ErrorAlert error={error ?? move.error} className="m-2" />;
+  if (warnings.length === 0) return <ErrorAlert error={error} className="m-2" />;
   return (
     <Alert variant="warning" className="m-2">
       {warnings.map((warning) => (

@@ -1,7 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import { join as joinPath } from "node:path";
 import type { Page } from "@playwright/test";
-import { createAccount, expect, expectAccessible, expectNoOverflow, readDid, test } from "./fixtures.ts";
+import { createAccount, expect, expectAccessible, expectNoOverflow, readCopyable, readDid, test } from "./fixtures.ts";
 import {
   askAssistant,
   choose,
@@ -492,4 +492,20 @@ test("a browser joins a circle whose tree has unmerged leaves @soak", async ({ j
   await say(ann, "thanks");
   await expect(findMessage(ann, "thanks")).not.toContainText("Not sent");
   expect(await node.cli("messages", "circle:tree", "--key", "member6")).toContain("thanks");
+});
+
+test("an approved browser says why it cannot move the mailbox", async ({ page, node }) => {
+  const did = await registerAtCli(node, "mover");
+  await node.cli("id", "set-endpoints", "vivim-mailbox=vivim:elsewhere", "--key", "mover");
+  await page.goto("/sign-in/approval");
+  await page.getByLabel("Your name or DID").fill(did);
+  await page.getByRole("button", { name: "Continue with this DID" }).click();
+  const request = await readCopyable(page, "Device request");
+  await node.cli("device", "approve", "phone", request, "--allow", "message", "--key", "mover");
+  await expect(page).toHaveURL("/");
+
+  await openView(page, "Chat");
+  await findButton(page, "move the mailbox here").click();
+
+  await expect(page.getByText("Only the device with your signing key can move your mailbox.")).toBeVisible();
 });

@@ -56,6 +56,9 @@ export async function connect(session: Session, claim: Claim): Promise<void> {
   if (named !== undefined && named !== home && claim !== "move") {
     throw new Refusal("MAILBOX_ELSEWHERE", "Your mailbox is at another operator.");
   }
+  if (claim === "move" && named !== home && signingKey !== session.key) {
+    throw new Refusal("MAILBOX_ELSEWHERE", "Only the device with your signing key can move your mailbox.");
+  }
   if (options) session.staging.add((transaction) => transaction.objectStore("records").put(options, "options"));
   session.staging.add((transaction) => transaction.objectStore("records").put(hasNotices, "hasNotices"));
   session.hasChanged ||= session.installation.state.publishedAt !== home;

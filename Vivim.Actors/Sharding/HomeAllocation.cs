@@ -8,7 +8,7 @@ namespace Vivim.Actors.Sharding;
 
 /// <summary>
 /// Runs each shard on its home, the member with the shard's role. While the home is not up, the shard runs on another member.
-/// Shards move back one at a time.
+/// Working shards move back one at a time.
 /// Rendezvous hashing chooses the substitute, so shards with the same name stay together across all regions that use this strategy.
 /// </summary>
 /// <param name="roleOf">
@@ -17,6 +17,9 @@ namespace Vivim.Actors.Sharding;
 /// </param>
 public sealed class HomeAllocation(Cluster cluster, Func<string, string?> roleOf) : IShardAllocationStrategy
 {
+    /// <summary>Whether a shard works only on its home. Such shards move together, since that interrupts no work.</summary>
+    public Func<string, bool> IsBound { get; init; } = _ => false;
+
     public Task<IActorRef> AllocateShard(
         IActorRef requester, string shardId, IImmutableDictionary<IActorRef, IImmutableList<string>> currentShardAllocations) =>
         Task.FromResult(Place(shardId, currentShardAllocations.Keys) ?? requester);
@@ -24,14 +27,14 @@ public sealed class HomeAllocation(Cluster cluster, Func<string, string?> roleOf
     public Task<IImmutableSet<string>> Rebalance(
         IImmutableDictionary<IActorRef, IImmutableList<string>> currentShardAllocations, IImmutableSet<string> rebalanceInProgress)
     {
-        IImmutableSet<string> none = ImmutableHashSet<string>.Empty;
-        if (rebalanceInProgress.Count > 0) return Task.FromResult(none);
         var up = Up();
         // A region on a lost node cannot hand over. Skip it, so that its shards move when the node is removed, without a hand-over timeout.
         var astray = currentShardAllocations.Where(region => up.ContainsKey(AddressOf(region.Key)))
             .SelectMany(region => region.Value.Where(shard => Place(shard, currentShardAllocations.Keys)?.Equals(region.Key) == false))
-            .Order(StringComparer.Ordinal).FirstOrDefault();
-        return Task.FromResult(astray is null ? none : none.Add(astray));
+            .Except(rebalanceInProgress, StringComparer.Ordinal).Order(StringComparer.Ordinal).ToList();
+        var moved = astray.Where(IsBound).ToList();
+        if (rebalanceInProgress.Count == 0 && astray.Find(shard => !IsBound(shard)) is { } next) moved.Add(next);
+        return Task.FromResult<IImmutableSet<string>>(moved.ToImmutableHashSet(StringComparer.Ordinal));
     }
 
     private IActorRef? Place(string shard, IEnumerable<IActorRef> regions)

@@ -66,7 +66,10 @@ public sealed class NodeWorkers
             id => PropsOf(id, settings),
             ClusterShardingSettings.Create(system).WithRole(NodeRoles.Node),
             new ShardPerEntity(message => message is IWorkerMessage worker ? worker.Worker : null),
-            new HomeAllocation(Cluster.Get(system), id => registry.HomeOf(id, NodeRoles.Host)),
+            new HomeAllocation(Cluster.Get(system), id => registry.HomeOf(id, NodeRoles.Host))
+            {
+                IsBound = id => registry.HostOf(id) is not null,
+            },
             new LeaveWorker());
         // Only this node wakes the workers bound to it. A scalable type wakes its own workers.
         var ids = registry.Ids([registry.Host]);

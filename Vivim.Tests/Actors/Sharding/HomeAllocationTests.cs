@@ -5,7 +5,6 @@ using Vivim.Actors.Sharding;
 
 namespace Vivim.Tests.Actors.Sharding;
 
-/// <summary>During a rolling restart, the coordinator's node does not know the shards of a new validator.</summary>
 [Collection(ActorTests.Collection)]
 public sealed class HomeAllocationTests : IAsyncLifetime
 {
@@ -15,6 +14,21 @@ public sealed class HomeAllocationTests : IAsyncLifetime
 
     public Task DisposeAsync() => members.EndAsync();
 
+    [Fact]
+    public async Task Bound_shards_return_together_and_the_others_one_at_a_time()
+    {
+        var system = await members.JoinAsync("own", "akka.cluster.roles = [node]");
+        var allocation = new HomeAllocation(Cluster.Get(system), _ => "node") { IsBound = id => id is "feed" or "gc" };
+        var empty = Enumerable.Range(0, 2).Select(_ => system.ActorOf(Props.Empty))
+            .ToImmutableDictionary(region => region, IImmutableList<string> (_) => []);
+        var home = await allocation.AllocateShard(ActorRefs.Nobody, "feed", empty);
+        var regions = empty.SetItem(empty.Keys.Single(region => !region.Equals(home)), ["a", "b", "feed", "gc"]);
+
+        Assert.Equal(["a", "feed", "gc"], (await allocation.Rebalance(regions, [])).Order(StringComparer.Ordinal));
+        Assert.Equal(["gc"], await allocation.Rebalance(regions, ["a", "feed"]));
+    }
+
+    /// <summary>During a rolling restart, the coordinator's node does not know the shards of a new validator.</summary>
     [Fact]
     public async Task An_unknown_shard_goes_to_the_region_that_asks_for_it_and_stays_there()
     {

@@ -40,6 +40,7 @@ internal sealed class HolePuncher(MultiTransport transport, PunchPort port, NatM
 
     private readonly ConcurrentDictionary<PeerId, PunchOutcome> outcomes = new();
     private readonly PunchRoles roles = new(transport.Self);
+    private readonly SimultaneousOpen opener = new(port.TryConnect, DialTimeout, transport.Context.Clock);
     private readonly TimeProvider clock = transport.Context.Clock;
     private long succeeded;
     private long failed;
@@ -194,32 +195,7 @@ internal sealed class HolePuncher(MultiTransport transport, PunchPort port, NatM
         return gate.Pass(new PeerHint(relayed.Peer, [.. addresses], relayed.Subnet), Open, cancellation);
 
         async Task<Libp2pConnection> Open(List<Multiaddr> allowed) =>
-            await transport.Adopt(await OpenTogether(allowed[0], cancellation), relayed.Peer, isClient, cancellation);
-    }
-
-    /// <summary>A router may refuse a SYN that comes before its own host's has left, so a refusal is not final.</summary>
-    private async Task<RawConnection> OpenTogether(Multiaddr address, CancellationToken cancellation)
-    {
-        using var deadline = new Deadline(DialTimeout, clock, cancellation);
-        try
-        {
-            for (var tries = 1; ; tries++)
-            {
-                try
-                {
-                    return await port.TryConnect(address, deadline.Token)
-                        ?? throw new IOException($"no hole can be punched to {address}");
-                }
-                catch (AttemptException e) when (e.Cause == DialCause.Refused && tries < Attempts)
-                {
-                    await Task.Delay(RefusedPause, clock, deadline.Token);
-                }
-            }
-        }
-        catch (OperationCanceledException e) when (deadline.HasPassed)
-        {
-            throw new IOException($"no answer from {address}, so one of the two NATs is most likely symmetric", e);
-        }
+            await transport.Adopt(await opener.Connect(allowed[0], cancellation), relayed.Peer, isClient, cancellation);
     }
 
     /// <summary>Runs one side of a punch, and notes its outcome.</summary>

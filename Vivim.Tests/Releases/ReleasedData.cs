@@ -105,7 +105,7 @@ internal sealed class ReleasedData : IAsyncDisposable
         {
             // A node that has just started may still be rebuilding its feeds.
             await Eventually.ValueAsync(
-                async () => JsonCompatibility.FindBreaks(answers[query], await reader.RunAsync(node, query)).ToList(),
+                async () => FindBreaks(query, await reader.RunAsync(node, query)),
                 breaks => breaks.Count == 0,
                 breaks => $"`{query}`: {string.Join("; ", breaks)}");
         }
@@ -153,5 +153,20 @@ internal sealed class ReleasedData : IAsyncDisposable
         var requests = provider[ProviderSecret].Requests;
         await Cli.RunAsync(node, "ai ask again --model gpt-4o-mini");
         Assert.Equal(requests + 1, provider[ProviderSecret].Requests);
+    }
+
+    private List<string> FindBreaks(string query, JsonNode answer)
+    {
+        var recorded = answers[query];
+        if (query == "events" && answer is JsonArray events)
+        {
+            // A node anchors the agents' log on a timer, so an anchor may follow the recorded events.
+            while (events.Count > recorded.AsArray().Count && (string?)events[^1]?["type"] == "ANCHORED")
+            {
+                events.RemoveAt(events.Count - 1);
+            }
+        }
+
+        return [.. JsonCompatibility.FindBreaks(recorded, answer)];
     }
 }

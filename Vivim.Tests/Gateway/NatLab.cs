@@ -6,6 +6,7 @@ using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Peers;
 using Vivim.Tests.Ledger;
+using Xunit.Sdk;
 
 namespace Vivim.Tests.Gateway;
 
@@ -89,24 +90,26 @@ internal sealed class NatLab : IAsyncDisposable
     /// <summary>Repeats a command until its answer fits. It fails while the node starts.</summary>
     public async Task<JsonElement> Await(NatNode node, string[] command, Func<JsonElement, bool> fits)
     {
-        var answer = await Eventually.ValueAsync(
-            TryRun,
-            text => text.StartsWith('{') && fits(JsonElement.Parse(text)),
-            text => string.Join('\n', processes.Values.Select(one => one.LastLines()).Prepend(text)),
-            TimeSpan.FromMinutes(2));
-        return JsonElement.Parse(answer);
+        try
+        {
+            var answer = await Eventually.ValueAsync(
+                Poll,
+                text => text.StartsWith('{') && fits(JsonElement.Parse(text)),
+                text => text,
+                TimeSpan.FromMinutes(2));
+            return JsonElement.Parse(answer);
+        }
+        catch (FailException e)
+        {
+            // Only the node that has led a punch knows why it has failed.
+            var reports = await Task.WhenAll(processes.Keys.Select(Diagnose));
+            throw FailException.ForFailure(string.Join('\n', reports.Prepend(e.Message)));
+        }
 
-        async Task<string> TryRun()
+        async Task<string> Poll()
         {
             await Task.Delay(TimeSpan.FromSeconds(1));
-            try
-            {
-                return await Run(node, [.. command, "--json"]);
-            }
-            catch (FaultsException e)
-            {
-                return e.Message;
-            }
+            return await TryRun(node, [.. command, "--json"]);
         }
     }
 
@@ -120,5 +123,20 @@ internal sealed class NatLab : IAsyncDisposable
 
         await SystemProgram.RunAsync([Script, "down", network]);
         folder.Delete(recursive: true);
+    }
+
+    private async Task<string> Diagnose(NatNode node) =>
+        $"{node.Host}: {processes[node].LastLines()}\n{await TryRun(node, "net", "doctor")}";
+
+    private async Task<string> TryRun(NatNode node, params string[] command)
+    {
+        try
+        {
+            return await Run(node, command);
+        }
+        catch (FaultsException e)
+        {
+            return e.Message;
+        }
     }
 }

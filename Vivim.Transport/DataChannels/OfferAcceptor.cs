@@ -13,8 +13,13 @@ namespace Vivim.Transport.DataChannels;
 /// it displaces a stranger's. Thread-safe.
 /// </summary>
 /// <param name="thirdParties">See <see cref="OriginFilter"/>.</param>
+/// <param name="extraTime">What the dialler allows for ICE, so that this end does not give up first.</param>
 internal sealed class OfferAcceptor(
-    WebRtcEndpoint endpoint, Listener listener, ConnectionContext context, TokenBuckets thirdParties)
+    WebRtcEndpoint endpoint,
+    Listener listener,
+    ConnectionContext context,
+    TokenBuckets thirdParties,
+    TimeSpan extraTime)
 {
     private readonly Lock gate = new();
     private readonly List<Inbound> inbound = [];
@@ -29,7 +34,7 @@ internal sealed class OfferAcceptor(
     {
         var offer = endpoint.ReadOffer(sdp);
         var entry = new Inbound(origin);
-        var slot = listener.Reserve(origin, entry.Abort)
+        var slot = listener.Reserve(origin, entry.Abort, extraTime)
             ?? throw new IOException("too many connections from your address");
         Association association;
         try

@@ -77,7 +77,7 @@ internal sealed class WebRtcTransport : IStreamTransport
     public void Attach(MultiTransport node)
     {
         var thirdParties = OriginFilter.CreateBudget(node.Context.Clock);
-        var acceptor = new OfferAcceptor(Endpoint, node.Listener, node.Context, thirdParties);
+        var acceptor = new OfferAcceptor(Endpoint, node.Listener, node.Context, thirdParties, ExtraDialTime);
         attachment = new Attachment(node, acceptor, thirdParties);
         if (settings.Ice.Servers.Any(url => url.IsUdp)) ServeConnections();
     }

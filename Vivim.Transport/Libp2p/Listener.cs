@@ -34,8 +34,9 @@ internal sealed class Listener(
     }
 
     /// <summary>Starts a connection's timeout, which also covers its TLS and HTTP. Call it as early as possible.</summary>
+    /// <param name="extraTime">What the transport needs before a handshake can begin.</param>
     /// <returns>Null if the origin has used up its rate. The caller then closes the connection.</returns>
-    public HandshakeSlot? Reserve(string origin, Action abort)
+    public HandshakeSlot? Reserve(string origin, Action abort, TimeSpan extraTime = default)
     {
         HandshakeSlot slot;
         HandshakeSlot? displaced = null;
@@ -48,7 +49,8 @@ internal sealed class Listener(
                 return null;
             }
 
-            slot = new HandshakeSlot(origin, abort, new Deadline(context.Limits.HandshakeLimit, context.Clock, stopping));
+            var timeout = context.Limits.HandshakeLimit + extraTime;
+            slot = new HandshakeSlot(origin, abort, new Deadline(timeout, context.Clock, stopping));
             pending.Add(slot);
             slot.Deadline.Token.Register(() => Abandon(slot));
             if (pending.Count > context.Limits.MaxHandshakes)

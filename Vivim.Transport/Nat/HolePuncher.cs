@@ -33,7 +33,11 @@ internal sealed class HolePuncher(MultiTransport transport, PunchPort port, NatM
     private static readonly TimeSpan DialTimeout = TimeSpan.FromSeconds(2.5);
 
     private static readonly TimeSpan RefusedPause = TimeSpan.FromMilliseconds(250);
-    private static readonly TimeSpan RoundPause = TimeSpan.FromMinutes(10);
+
+    /// <summary>The first round often falls into a node's start, and may fail for that reason alone.</summary>
+    private static readonly TimeSpan FirstRoundPause = TimeSpan.FromSeconds(30);
+
+    private static readonly TimeSpan MaxRoundPause = TimeSpan.FromMinutes(10);
 
     /// <summary>The time that the lanes of the relayed connection get to send what waits in them.</summary>
     private static readonly TimeSpan DrainTime = TimeSpan.FromSeconds(5);
@@ -83,11 +87,13 @@ internal sealed class HolePuncher(MultiTransport transport, PunchPort port, NatM
         try
         {
             await Task.WhenAny(relayed.Introduced, relayed.Closed);
+            var pause = FirstRoundPause;
             while (relayed.IsOpen)
             {
                 await TryRound(relayed, transport.Stopping);
                 var isDirect = FindDirect(relayed.Peer) is not null;
-                await Task.WhenAny(relayed.Closed, Task.Delay(isDirect ? DrainTime : RoundPause, clock, transport.Stopping));
+                await Task.WhenAny(relayed.Closed, Task.Delay(isDirect ? DrainTime : pause, clock, transport.Stopping));
+                pause = 2 * pause < MaxRoundPause ? 2 * pause : MaxRoundPause;
                 transport.Stopping.ThrowIfCancellationRequested();
                 if (FindDirect(relayed.Peer) is { } direct && (direct.IsActive || !relayed.IsActive))
                 {

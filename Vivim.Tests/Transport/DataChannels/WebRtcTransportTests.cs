@@ -141,6 +141,22 @@ public sealed class WebRtcTransportTests : IAsyncLifetime, IAsyncDisposable
     }
 
     [Fact]
+    public async Task An_offer_keeps_its_slot_for_as_long_as_its_dialler_waits()
+    {
+        var webRtc = WebRtcSettings.Default with { Options = AssociationPair.Options };
+        var listener = await lab.Start(
+            settings => settings with { WebRtc = webRtc }, Link.Tcp, Link.WebRtcOverConnection);
+        var connection = await (await lab.Start()).Transport.Dial(listener.Id, [listener.Address], default);
+        await StreamSignaling.Send(connection, Offer, default);
+
+        lab.ClockOf(listener).Advance(listener.Transport.Context.Limits.HandshakeLimit);
+        Assert.Equal(0, listener.Transport.Totals.FailedHandshakes);
+
+        lab.ClockOf(listener).Advance(webRtc.Options.PathTimeout);
+        Assert.Equal(1, listener.Transport.Totals.FailedHandshakes);
+    }
+
+    [Fact]
     public async Task In_a_full_node_an_offer_displaces_a_stranger_and_never_a_protected_peer()
     {
         var few = WebRtcSettings.Default with { Options = AssociationPair.Options with { MaxAssociations = 4 } };

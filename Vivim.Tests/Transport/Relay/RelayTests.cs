@@ -36,6 +36,25 @@ public sealed class RelayTests : IAsyncLifetime, IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_failed_punch_is_soon_tried_again_and_then_less_often()
+    {
+        var relay = await lab.StartRelay();
+        var target = await StartBehind(relay);
+        var caller = await lab.Start(listens: false);
+        var connection = await caller.Connect(relay.Circuit.WithPeer(target.Id));
+
+        await Eventually.Async(async () =>
+        {
+            // The echo keeps the clock from running ahead of the connections.
+            await TestPeer.EchoOver(connection, [1]);
+            ((VirtualTime)target.Transport.Context.Clock).Advance(TimeSpan.FromSeconds(2));
+            return target.Overlay.Puncher!.Totals.Failed > 6;
+        });
+
+        Assert.InRange(connection.Age, TimeSpan.FromSeconds(30 + 60), TimeSpan.FromMinutes(9));
+    }
+
+    [Fact]
     public async Task A_caller_that_can_be_reached_is_dialled_back_and_the_circuit_closes()
     {
         var relay = await lab.StartRelay();

@@ -20,6 +20,12 @@ public sealed partial class Person
     private static readonly HashSet<string> NeverPublished =
         ["MALFORMED", "EXPIRED", "SIGNER_NOT_AUTHORIZED", .. Enum.GetNames<ReceiptCode>().Select(UpperSnakeCase.Of)];
 
+    /// <summary>
+    /// Receives the document of each post, edit and profile that has succeeded. Its salt is random, so only these bytes
+    /// can bring the text back if the operator loses it.
+    /// </summary>
+    public Action<byte[]>? OnPublished { get; set; }
+
     /// <inheritdoc cref="AttachAsync(Stream, AttachOptions, CancellationToken)"/>
     /// <param name="alt">Describes the file for people who cannot see it.</param>
     /// <param name="isForProfile">A profile's file stays pinned until its owner unpins it.</param>
@@ -166,9 +172,12 @@ public sealed partial class Person
         Draft draft, Func<V1.PostCids, V1.TransactionBody> bodyOf, CancellationToken cancellationToken)
     {
         Cid? document = null;
+        byte[] encoded = [];
         try
         {
-            return await ExecuteAsync(Did, UploadAsync, cancellationToken).ConfigureAwait(false);
+            var receipt = await ExecuteAsync(Did, UploadAsync, cancellationToken).ConfigureAwait(false);
+            OnPublished?.Invoke(encoded);
+            return receipt;
         }
         catch (VivimException e) when (document is { } unused && NeverPublished.Contains(e.Reason))
         {
@@ -180,7 +189,8 @@ public sealed partial class Person
 
         async Task<V1.TransactionBody> UploadAsync(ulong nonce)
         {
-            using var bytes = new MemoryStream(draft.ToDocument(Did, nonce).ToBytes());
+            encoded = draft.ToDocument(Did, nonce).ToBytes();
+            using var bytes = new MemoryStream(encoded);
             var unchanged = new AttachOptions { KeepMetadata = true };
             var cid = (await AttachAsync(bytes, unchanged, cancellationToken).ConfigureAwait(false)).Cid;
             document = cid;

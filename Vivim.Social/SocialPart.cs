@@ -90,6 +90,7 @@ public sealed class SocialPart : INodePart
         var store = node.Own(new FeedStore(new FeedDatabase(
             path, chain.Genesis.Hash, clock, damage => log.LogWarning("{File} is built again: {Cause}", path, damage.Message))));
         content.Deleted.IsOfDeletedPost = store.IsOfDeletedPost;
+        content.Texts.Find = store.FindDocument;
         var facts = new ChainFacts(chain, "feeds");
         var posts =
             new PostProjection(facts, store, content.Posts, clock) { Attributions = new AttributionIndex(chain, store) };

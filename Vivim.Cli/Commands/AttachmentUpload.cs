@@ -1,12 +1,14 @@
 using System.CommandLine;
+using Vivim.Cli.Commands.Syncing;
 using Vivim.Client;
 using Vivim.Protocol;
+using Vivim.Protocol.Content;
 using Vivim.Protocol.Media;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands;
 
-/// <summary>Uploads the files of one post or profile, and tells the user what became of their metadata.</summary>
+/// <summary>Uploads the files of one post or profile, keeps copies, and tells the user what became of their metadata.</summary>
 internal sealed class AttachmentUpload(CommandContext context, Person person)
 {
     public static readonly Option<bool> KeepMetadata = new("--keep-metadata")
@@ -15,6 +17,7 @@ internal sealed class AttachmentUpload(CommandContext context, Person person)
     };
 
     private readonly List<string> warnings = [];
+    private readonly Dictionary<Cid, byte[]> copies = [];
 
     /// <summary>Uploads a file without its metadata, unless the user keeps that.</summary>
     /// <exception cref="IOException">The file cannot be read.</exception>
@@ -23,6 +26,15 @@ internal sealed class AttachmentUpload(CommandContext context, Person person)
         await using var bytes = RegularFile.Open(file.FullName);
         options = options with { KeepMetadata = context.Arguments.GetValue(KeepMetadata) };
         var attachment = await person.AttachAsync(bytes, options, cancellationToken);
+        if (bytes.Length <= PublishedFolder.MaxFileBytes)
+        {
+            bytes.Position = 0;
+            var sent = options.KeepMetadata ? bytes : MetadataRemover.Clean(bytes).Bytes;
+            sent.Position = 0;
+            copies[attachment.Cid] = new byte[sent.Length];
+            await sent.ReadExactlyAsync(copies[attachment.Cid], cancellationToken);
+        }
+
         if (attachment.Metadata == MetadataState.Removed)
         {
             context.Terminal.Remark($"Removed the metadata of {file}, such as when and where it was taken.");
@@ -33,6 +45,29 @@ internal sealed class AttachmentUpload(CommandContext context, Person person)
         }
 
         return attachment;
+    }
+
+    /// <summary>Publishes a revision, and keeps its text and files in the <see cref="PublishedFolder"/>.</summary>
+    /// <param name="postOf">Names the revision's post, or gives null for the profile.</param>
+    public async Task<V1.TransactionReceipt> PublishAsync(
+        Func<Task<V1.TransactionReceipt>> publish, Func<V1.TransactionReceipt, Hash256?> postOf)
+    {
+        person.OnPublished = document => copies[Cid.Of(CidCodec.Raw, document)] = document;
+        var receipt = await publish();
+        try
+        {
+            var folder = new PublishedFolder(context.Keys, person.Did);
+            var post = postOf(receipt);
+            // The chain keeps no earlier profiles.
+            if (post is null) folder.Remove(post);
+            foreach (var (cid, bytes) in copies) folder.Add(post, cid, bytes);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or FormatException)
+        {
+            Warn($"it is published, but this machine keeps no copy for a move: {e.Message.TrimEnd('.')}");
+        }
+
+        return receipt;
     }
 
     /// <summary>Tells the user now, or with <c>--json</c> beside the receipt.</summary>

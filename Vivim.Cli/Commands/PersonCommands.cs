@@ -47,7 +47,7 @@ internal static class PersonCommands
                 draft = draft with { Attachments = [await upload.UploadAsync(file, options, cancellationToken)] };
             }
 
-            upload.ShowReceipt(await person.SetProfileAsync(draft, cancellationToken));
+            upload.ShowReceipt(await upload.PublishAsync(() => person.SetProfileAsync(draft, cancellationToken), _ => null));
         });
     }
 

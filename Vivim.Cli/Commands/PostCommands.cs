@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Vivim.Cli.Commands.Messages;
+using Vivim.Cli.Commands.Syncing;
 using Vivim.Cli.Output;
 using Vivim.Client;
 using Vivim.Devices;
@@ -75,7 +76,10 @@ internal static class PostCommands
             await PrivatePosts.RequirePublicAsync(context, quoted, cancellationToken);
             var upload = new AttachmentUpload(context, person);
             var draft = await DraftAsync(context, context.Arguments.GetValue(text) ?? "", upload, cancellationToken);
-            upload.ShowReceipt(await person.PostAsync(draft, mentioned, parent, quoted, cancellationToken), "post");
+            var receipt = await upload.PublishAsync(
+                () => person.PostAsync(draft, mentioned, parent, quoted, cancellationToken),
+                posted => Hash256.FromHex(posted.TransactionId));
+            upload.ShowReceipt(receipt, "post");
         });
     }
 
@@ -99,7 +103,7 @@ internal static class PostCommands
             var earlier = await ReadEarlierAsync(context, id, dropsFilesUnasked, upload, cancellationToken);
             var draft = await DraftAsync(context, context.Arguments.GetRequiredValue(text), upload, cancellationToken);
             if (earlier is not null) draft = KeepUnchanged(context, draft, earlier, upload);
-            upload.ShowReceipt(await person.EditAsync(id, draft, cancellationToken));
+            upload.ShowReceipt(await upload.PublishAsync(() => person.EditAsync(id, draft, cancellationToken), _ => id));
 
             async Task<Sent> EditPrivateAsync(MessageDevice device, SocialMessage message)
             {
@@ -130,6 +134,7 @@ internal static class PostCommands
             if (isPrivate) return;
             var id = await context.ResolveIdAsync(post, cancellationToken);
             context.Terminal.ShowReceipt(await person.DeleteAsync(id, cancellationToken));
+            new PublishedFolder(context.Keys, person.Did).Remove(id);
         });
     }
 

@@ -48,6 +48,8 @@ public sealed class NodeContent : IDisposable
 
     internal DeletedFiles Deleted { get; }
 
+    internal FeedTexts Texts => sources.Texts;
+
     internal Replication Replication { get; }
 
     internal ContentScrub Scrub { get; }

@@ -76,6 +76,19 @@ internal sealed class FeedStore(FeedDatabase database) : IDisposable
         }
     }
 
+    /// <summary>The document of a present post or profile. Null if the database lacks it, or cannot tell.</summary>
+    public async Task<byte[]?> FindDocument(Cid file, CancellationToken cancellation)
+    {
+        try
+        {
+            return await lookups.Run(() => database.Read(feeds => TextTables.Find(feeds, file.Digest)), cancellation);
+        }
+        catch (CallRefusedException)
+        {
+            return null;
+        }
+    }
+
     public void Dispose()
     {
         lookups.Dispose();

@@ -29,7 +29,8 @@ internal sealed class FeedDatabase : IDisposable
             """),
         new Migration(2, PeopleTables.Schema),
         new Migration(3, AttributionTables.Schema),
-        new Migration(4, TextTables.ResetIndexes));
+        new Migration(4, TextTables.ResetIndexes),
+        new Migration(5, TextTables.DigestSchema));
 
     private const int Interrupted = 9;
     private const int StepsPerCheck = 20_000;
@@ -148,6 +149,7 @@ internal sealed class FeedDatabase : IDisposable
         writer.Connection.Execute("PRAGMA synchronous = NORMAL; PRAGMA secure_delete = ON;");
         writer.Execute("INSERT OR IGNORE INTO chain VALUES ($0)", genesis.ToArray());
         if (writer.Query("SELECT 1 FROM chain", static _ => true).Count > 1) throw new InvalidDataException($"{path} is another chain's");
+        TextTables.FillDigests(writer);
     }
 
     private void Replace()

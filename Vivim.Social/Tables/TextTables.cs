@@ -49,6 +49,13 @@ internal static class TextTables
         REPLACE INTO unindexed SELECT cursor FROM document;
         """;
 
+    /// <summary>Finds documents by their CIDs. <see cref="FillDigests"/> completes the rows of an earlier release.</summary>
+    internal const string DigestSchema = """
+        CREATE TABLE IF NOT EXISTS document_digest (cursor INTEGER PRIMARY KEY, digest BLOB);
+        CREATE INDEX IF NOT EXISTS document_by_digest ON document_digest (digest);
+        REPLACE INTO document_digest (cursor) SELECT cursor FROM document;
+        """;
+
     private const string IsUnchanged =
         "cursor = $0 AND $1 = coalesce((SELECT record FROM post WHERE cursor = $0), (SELECT record FROM profile WHERE cursor = $0))";
 
@@ -79,7 +86,24 @@ internal static class TextTables
     {
         if (feeds.Execute($"DELETE FROM missing WHERE {IsUnchanged}", text.Key, text.Record) == 0) return;
         feeds.Execute("INSERT INTO document VALUES ($0, $1)", text.Key, document);
+        feeds.Execute("REPLACE INTO document_digest VALUES ($0, $1)", text.Key, text.Revision.Files.Document.Digest.ToArray());
         feeds.Execute($"INSERT INTO {IndexOf(text.Key)} (rowid, words) VALUES ($0, $1)", text.Key, words);
+    }
+
+    /// <summary>The stored document with this SHA-256, or null. Only present posts and profiles have one.</summary>
+    public static byte[]? Find(FeedConnection feeds, Hash256 digest) => feeds.Query(
+        "SELECT bytes FROM document_digest CROSS JOIN document USING (cursor) WHERE digest = $0 LIMIT 1",
+        row => (byte[])row[0],
+        digest.ToArray()).SingleOrDefault();
+
+    /// <summary>Hashes the documents that an earlier release has stored, which a migration's SQL cannot do.</summary>
+    public static void FillDigests(FeedConnection feeds)
+    {
+        feeds.Connection.CreateFunction("sha256", (byte[] bytes) => Hash256.Of(bytes).ToArray());
+        feeds.Execute("""
+            UPDATE document_digest SET digest = (SELECT sha256(bytes) FROM document WHERE cursor = document_digest.cursor)
+            WHERE digest IS NULL
+            """);
     }
 
     /// <summary>Indexes some of the documents that <see cref="ResetIndexes"/> has left out.</summary>
@@ -148,6 +172,7 @@ internal static class TextTables
         // Dropping the index is much faster than erasing each of its entries.
         feeds.Execute("DROP TABLE search");
         feeds.Execute("DROP TABLE name_search");
+        feeds.Execute("DELETE FROM document_digest");
         feeds.Connection.Execute($"{Schema} DELETE FROM document; DELETE FROM missing; DELETE FROM unindexed;");
     }
 
@@ -157,6 +182,7 @@ internal static class TextTables
         if (feeds.Execute("DELETE FROM document WHERE cursor = $0", cursor) > 0)
         {
             feeds.Execute($"DELETE FROM {IndexOf(cursor)} WHERE rowid = $0", cursor);
+            feeds.Execute("DELETE FROM document_digest WHERE cursor = $0", cursor);
             feeds.Execute("DELETE FROM unindexed WHERE cursor = $0", cursor);
         }
 

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Vivim.Cli.Commands.Syncing;
 using Vivim.Cli.Keys;
 using Vivim.Cli.Output;
 using Vivim.Devices;
@@ -21,14 +22,8 @@ internal static class MailboxCommands
         Answer(vivim, "decline", "Hide somebody's direct messages, until you accept or write to them", isAccepted: false),
         Restore(vivim),
         vivim.Message(
-            new Command("move", "Receive your messages at the called node's operator from now on"),
-            (device, context, _) =>
-            {
-                context.Terminal.ShowLine(new { did = $"{device.Person}" }, $"Your mailbox is at this operator.");
-                context.Terminal.Remark(
-                    $"Blocks stay at your former operator; bring them with 'vivim account export' and 'import'.");
-                return Task.CompletedTask;
-            },
+            new Command("move", "Receive your messages at the called node's operator, and bring your posts there"),
+            CollectAsync,
             MailboxClaim.Move),
     ];
 
@@ -81,6 +76,22 @@ internal static class MailboxCommands
         {
             context.Terminal.Warn($"your messages are not handed over: {e.Message}");
         }
+    }
+
+    /// <summary>Brings what the person has published to the operator that has just got their mailbox.</summary>
+    private static async Task CollectAsync(MessageDevice device, CommandContext context, CancellationToken cancellationToken)
+    {
+        using var key = context.OpenKey();
+        var terminal = context.Terminal;
+        var published = await PublishedFiles.ProveAsync(context, device.Genesis, device.Person, [], cancellationToken);
+        var missing = await FileCollector.CollectAsync(terminal, context.Client.Content(key), published, cancellationToken);
+        var posts = published.Posts.Count;
+        var files = published.Files.Count - missing.Count;
+        terminal.ShowLine(
+            new { did = $"{device.Person}", posts, files, missing = missing.ConvertAll(cid => $"{cid}") },
+            $"Your mailbox is at this operator. It keeps {files} of your {published.Files.Count} published texts and files.");
+        FileCollector.ShowMissing(terminal, published, missing);
+        terminal.Remark($"Bring your drafts, lists and bookmarks with: vivim sync");
     }
 
     private static bool IsSent(V1.SocialMessage message) => message.Type != V1.MessageType.System;

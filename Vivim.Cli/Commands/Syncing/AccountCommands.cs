@@ -6,22 +6,20 @@ using Vivim.Protocol.Content;
 namespace Vivim.Cli.Commands.Syncing;
 
 /// <summary>What an export or an import has moved.</summary>
-/// <param name="Posts">Those that the chain proves.</param>
+/// <param name="Published">What the chain proves.</param>
 /// <param name="Missing">The files that should have moved, and were not to be had.</param>
-internal sealed record MovedAccount(int Posts, int Files, int Preferences, ReplicaStatus Logs, IReadOnlyList<Cid> Missing)
+internal sealed record MovedAccount(
+    PublishedFiles Published, int Files, int Preferences, ReplicaStatus Logs, IReadOnlyList<Cid> Missing)
 {
-    private const int NamedFiles = 3;
-
     public void Show(Terminal terminal)
     {
+        var posts = Published.Posts.Count;
         var missing = Missing.Select(cid => $"{cid}").ToList();
         terminal.Show(
-            new { Posts, Files, Preferences, Logs.Operations, digest = $"{Logs.Digest}", missing },
-            ("proven posts", Posts), ("files", Files), ("preferences", Preferences), ("changes", Logs.Operations),
+            new { posts, Files, Preferences, Logs.Operations, digest = $"{Logs.Digest}", missing },
+            ("proven posts", posts), ("files", Files), ("preferences", Preferences), ("changes", Logs.Operations),
             ("digest", Logs.Digest));
-        if (missing.Count == 0) return;
-        var examples = string.Join(", ", missing.Take(NamedFiles));
-        terminal.Warn($"the export lacks {missing.Count} of your texts and files, such as {examples}");
+        FileCollector.ShowMissing(terminal, Published, Missing);
     }
 }
 

@@ -5,12 +5,11 @@ using Vivim.Devices;
 using Vivim.Devices.Replicas;
 using Vivim.Protocol;
 using Vivim.Protocol.Content;
-using Vivim.Protocol.Errors;
 
 namespace Vivim.Cli.Commands.Syncing;
 
 /// <summary>
-/// Copies what only a person's operator has into a folder. It changes nothing at that operator but for a sync.
+/// Copies what the chain lacks of an account into a folder. It changes nothing at the operator but for a sync.
 /// </summary>
 internal static class AccountExport
 {
@@ -22,10 +21,10 @@ internal static class AccountExport
         folder.Begin();
         await TrySyncAsync(context.Terminal, replica, device, cancellationToken);
         var logs = replica.Export(device);
-        var published = await PublishedFiles.ProveAsync(
-            context.Client, device.Genesis, device.Person, [], cancellationToken);
+        var published = await PublishedFiles.ProveAsync(context, device.Genesis, device.Person, [], cancellationToken);
         var content = context.Client.Content(key);
-        var wanted = await ListPinsAsync(content, cancellationToken);
+        var pins = await FileCollector.ListPinsAsync(content, cancellationToken);
+        var wanted = pins.ToDictionary(pin => pin.Key, pin => pin.Value.Reason);
         foreach (var (cid, reason) in published.Files) wanted.TryAdd(cid, reason);
 
         List<ExportedFile> files = [];
@@ -34,7 +33,7 @@ internal static class AccountExport
         {
             foreach (var (cid, reason) in wanted)
             {
-                var isStored = await TryDownloadAsync(content, folder, cid, cancellationToken);
+                var isStored = await TryStoreAsync(content, published.Copies, folder, cid, cancellationToken);
                 if (isStored) files.Add(new ExportedFile($"{cid}", reason, published.Files.ContainsKey(cid)));
                 else missing.Add(cid);
                 report("files", files.Count + missing.Count, wanted.Count);
@@ -53,7 +52,7 @@ internal static class AccountExport
             [.. preferences.Select(one => new ExportedPreference(one.Kind, one.Name, one.Value))],
             $"{Hash256.Of(logs)}");
         folder.Complete(manifest, logs);
-        new MovedAccount(published.Posts.Count, files.Count, preferences.Count, replica.ReadStatus(), missing)
+        new MovedAccount(published, files.Count, preferences.Count, replica.ReadStatus(), missing)
             .Show(context.Terminal);
     }
 
@@ -72,34 +71,25 @@ internal static class AccountExport
         }
     }
 
-    private static async Task<Dictionary<Cid, string>> ListPinsAsync(
-        ContentClient content, CancellationToken cancellationToken)
-    {
-        Dictionary<Cid, string> reasons = [];
-        var pages = new PageTokens("pins");
-        do
-        {
-            var page = await content.ListPinsAsync(pageToken: pages.Token, cancellationToken: cancellationToken);
-            foreach (var pin in page.Pins) reasons[Cid.Parse(pin.Cid)] = pin.Reason;
-            pages.MoveTo(page.NextPageToken);
-        }
-        while (pages.HasMore);
-        return reasons;
-    }
-
-    /// <returns>False if the operator cannot deliver the file.</returns>
-    private static async Task<bool> TryDownloadAsync(
-        ContentClient content, AccountFolder folder, Cid cid, CancellationToken cancellationToken)
+    /// <returns>False if neither this machine nor the operator can deliver the file.</returns>
+    private static async Task<bool> TryStoreAsync(
+        ContentClient content, PublishedFolder copies, AccountFolder folder, Cid cid, CancellationToken cancellationToken)
     {
         if (folder.IsIntact(cid)) return true;
+        if (copies.Find(cid) is { } copy)
+        {
+            File.Copy(copy, folder.FileOf(cid).FullName, overwrite: true);
+            DurableFile.Sync(folder.FileOf(cid).FullName);
+            return true;
+        }
+
         try
         {
             await OutputFile.ResumeAsync(
                 folder.FileOf(cid), "export", file => content.GetAsync(cid, file, cancellationToken: cancellationToken));
             return true;
         }
-        catch (VivimException e) when (e.Reason == ErrorReason.ContentUnknown.Name
-            || e.Reason == ErrorReason.ContentUnavailable.Name)
+        catch (VivimException e) when (FileCollector.IsLacking(e))
         {
             return false;
         }

@@ -64,7 +64,13 @@ internal sealed class AccountFolder(DirectoryInfo folder)
                 "FILE_EXISTS", $"{folder} is not empty, and nothing is written over: name a new folder");
         }
 
-        foreach (var path in (string[])[folder.FullName, FilesPath])
+        CreatePrivate(folder.FullName, FilesPath);
+    }
+
+    /// <summary>Creates those of some folders that are missing, for their owner alone.</summary>
+    public static void CreatePrivate(params string[] paths)
+    {
+        foreach (var path in paths)
         {
             if (OperatingSystem.IsWindows()) Directory.CreateDirectory(path);
             else Directory.CreateDirectory(path, KeyStore.OwnerOnly | UnixFileMode.UserExecute);
@@ -114,10 +120,13 @@ internal sealed class AccountFolder(DirectoryInfo folder)
     }
 
     /// <summary>Whether a file is there with the bytes that its name says.</summary>
-    public bool IsIntact(Cid cid)
+    public bool IsIntact(Cid cid) => IsIntact(FileOf(cid).FullName, cid);
+
+    /// <summary>Whether a path holds the bytes of a CID.</summary>
+    public static bool IsIntact(string path, Cid cid)
     {
-        if (!FileOf(cid).Exists) return false;
-        using var bytes = RegularFile.Open(FileOf(cid).FullName);
+        if (!File.Exists(path)) return false;
+        using var bytes = RegularFile.Open(path);
         return FileTree.Of(bytes).Cid == cid;
     }
 

@@ -29,10 +29,12 @@ internal static class AccountImport
         }
 
         var published = await PublishedFiles.ProveAsync(
-            context.Client, device.Genesis, device.Person, manifest.Posts.Select(Hash256.FromHex), cancellationToken);
+            context, device.Genesis, device.Person, manifest.Posts.Select(Hash256.FromHex), cancellationToken);
         var files = ChooseFiles(folder, manifest, published);
 
-        await UploadAsync(context, context.Client.Content(key), folder, files, cancellationToken);
+        var content = context.Client.Content(key);
+        await UploadAsync(context, content, folder, files, cancellationToken);
+        var missing = await FileCollector.CollectAsync(context.Terminal, content, published, cancellationToken);
         var feeds = context.Client.Feeds(key);
         foreach (var preference in manifest.Preferences)
         {
@@ -42,9 +44,8 @@ internal static class AccountImport
         using var replica = await ReplicaFolder.OpenAsync(context, key, cancellationToken);
         var report = await replica.ImportAsync(device, logs, cancellationToken);
         var status = replica.ReadStatus();
-        var missing = published.Files.Keys.Except(files.Keys).ToList();
-        new MovedAccount(published.Posts.Count, files.Count, manifest.Preferences.Count, status, missing)
-            .Show(context.Terminal);
+        var stored = published.Files.Keys.Union(files.Keys).Except(missing).Count();
+        new MovedAccount(published, stored, manifest.Preferences.Count, status, missing).Show(context.Terminal);
         if (!logs.HasKeys && status.Locked > 0)
         {
             context.Terminal.Warn("another key has made this export: to open all changes, import it with that key too");
@@ -105,8 +106,7 @@ internal static class AccountImport
         {
             foreach (var (number, (cid, reason)) in files.Index())
             {
-                await using var bytes = RegularFile.Open(folder.FileOf(cid).FullName);
-                await content.PutAsync(bytes, key: $"{cid}", resume: true, reason, cancellationToken: cancellationToken);
+                await FileCollector.PinAsync(content, cid, folder.FileOf(cid).FullName, reason, cancellationToken);
                 report("files", number + 1, files.Count);
             }
 

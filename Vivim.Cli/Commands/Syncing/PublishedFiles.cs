@@ -14,9 +14,12 @@ internal sealed class PublishedFiles
 {
     private const int KeysPerProof = 100;
 
-    private PublishedFiles()
-    {
-    }
+    private readonly Dictionary<Cid, string> uses = [];
+
+    private PublishedFiles(PublishedFolder copies) => Copies = copies;
+
+    /// <summary>What this machine has of the files.</summary>
+    public PublishedFolder Copies { get; }
 
     /// <summary>The person's posts that are not deleted.</summary>
     public List<Hash256> Posts { get; } = [];
@@ -25,50 +28,59 @@ internal sealed class PublishedFiles
     public Dictionary<Cid, string> Files { get; } = [];
 
     /// <summary>
-    /// Proves the posts that the node lists, and those that the caller knows. The chain has no list by author.
+    /// Proves the posts that the node lists, and those that the caller or this machine knows, since the chain has no
+    /// list by author. Drops this machine's copies of the posts that another device has deleted.
     /// </summary>
     /// <exception cref="Protocol.Proofs.ProofException">A proof is invalid.</exception>
     /// <exception cref="CommandFailedException">POST_UNKNOWN.</exception>
     public static async Task<PublishedFiles> ProveAsync(
-        VivimClient client,
+        CommandContext context,
         GenesisFile genesis,
         Did person,
         IEnumerable<Hash256> known,
         CancellationToken cancellationToken)
     {
-        var published = new PublishedFiles();
+        var client = context.Client;
+        var published = new PublishedFiles(new PublishedFolder(context.Keys, person));
         var ids = await ListAsync(client.PublicFeeds(), person, cancellationToken);
+        ids.UnionWith(known);
         await client.AwaitCertifiedAsync(cancellationToken);
-        List<byte[]> earlier = [];
-        foreach (var batch in ids.Union(known).Chunk(KeysPerProof))
+        List<(byte[] Key, string Reason, string Use)> earlier = [];
+        foreach (var batch in ids.Union(published.Copies.ListPosts()).Chunk(KeysPerProof))
         {
             var facts = await client.ProveFactsAsync(batch.Select(id => SocialKey.Post(id)), genesis, cancellationToken);
             foreach (var id in batch)
             {
+                // The copy may be of another chain.
+                if (!ids.Contains(id) && facts.PostOf(id) is null) continue;
                 var post = facts.PostOf(id) ?? throw new CommandFailedException(
                     "POST_UNKNOWN", $"the chain has no post {id} at height {facts.Height}: wait until this node catches up");
+                if (post.IsDeleted) published.Copies.Remove(id);
                 if (post.IsDeleted || post.Author != person) continue;
                 published.Posts.Add(id);
-                published.Add(post.Latest, PostFiles.PinReason);
-                earlier.AddRange(
-                    Enumerable.Range(0, (int)post.Edits).Select(number => SocialKey.Revision(id, (uint)number)));
+                published.Add(post.Latest, PostFiles.PinReason, $"post {id}");
+                earlier.AddRange(Enumerable.Range(0, (int)post.Edits).Select(number =>
+                    (SocialKey.Revision(id, (uint)number), PostFiles.PinReason, $"an earlier version of post {id}")));
             }
         }
 
         // The profile comes last, since its reason keeps a file when a post with the same file is deleted.
-        foreach (var keys in earlier.Append(SocialKey.Profile(person)).Chunk(KeysPerProof))
+        earlier.Add((SocialKey.Profile(person), "profile", "your profile"));
+        foreach (var batch in earlier.Chunk(KeysPerProof))
         {
-            var facts = await client.ProveFactsAsync(keys, genesis, cancellationToken);
-            foreach (var key in keys)
+            var facts = await client.ProveFactsAsync(batch.Select(one => one.Key), genesis, cancellationToken);
+            foreach (var (key, reason, use) in batch)
             {
                 if (facts.ValueOf(key) is not { } value) continue;
-                published.Add(
-                    Revision.FromBytes(value.Span), key[0] == SocialKey.ProfileTag ? "profile" : PostFiles.PinReason);
+                published.Add(Revision.FromBytes(value.Span), reason, use);
             }
         }
 
         return published;
     }
+
+    /// <summary>Says for people what a file is, such as the text of which post.</summary>
+    public string Describe(Cid file) => uses.GetValueOrDefault(file, "a file that you have pinned");
 
     private static async Task<HashSet<Hash256>> ListAsync(FeedClient feeds, Did person, CancellationToken cancellationToken)
     {
@@ -85,8 +97,10 @@ internal sealed class PublishedFiles
         return ids;
     }
 
-    private void Add(Revision revision, string reason)
+    private void Add(Revision revision, string reason, string use)
     {
         foreach (var cid in revision.Files.Attachments.Prepend(revision.Files.Document)) Files[cid] = reason;
+        uses.TryAdd(revision.Files.Document, $"the text of {use}");
+        foreach (var cid in revision.Files.Attachments) uses.TryAdd(cid, $"an attachment of {use}");
     }
 }

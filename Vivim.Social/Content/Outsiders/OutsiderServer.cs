@@ -54,8 +54,14 @@ internal sealed class OutsiderServer(ContentSources sources, IPostContent posts,
         {
             if (turn is null) return;
             await share.Pace();
-            if (await sources.Deleted.IsWithheld(file, CancellationToken.None)) throw ErrorReason.ContentUnknown.Because();
-            body = isRead ? await Read(request, file, share) : await Look(request, file);
+            // Anybody can attach a present post's text to a post and delete that, so the feeds' texts are never withheld.
+            var text = await sources.Texts.Read(file, CancellationToken.None);
+            if (text is null && await sources.Deleted.IsWithheld(file, CancellationToken.None))
+            {
+                throw ErrorReason.ContentUnknown.Because();
+            }
+
+            body = isRead ? await Read(request, file, share) : await Look(request, file, text);
             kind = body is null ? ContentMessageKind.Nothing : ContentMessageKind.Answer;
         }
         catch (CallRefusedException e)
@@ -70,9 +76,11 @@ internal sealed class OutsiderServer(ContentSources sources, IPostContent posts,
         }
     }
 
-    private async Task<byte[]?> Look(ContentMessage request, Cid file)
+    /// <param name="text">The file, if the feeds have it.</param>
+    private async Task<byte[]?> Look(ContentMessage request, Cid file, byte[]? text)
     {
-        if (request.Kind == ContentMessageKind.Document) return await ReadDocument(file);
+        if (request.Kind == ContentMessageKind.Document) return text ?? await ReadDocument(file);
+        if (text is not null) return [];
         if (await sources.Local.Inventory([file], keep: false, CancellationToken.None) is { Holdings: [Holding.Whole] }) return [];
         var survey = await sources.Survey([file], keep: false, CancellationToken.None);
         return survey.Holders(file).Count > 0 ? [] : throw survey.Unknown(file);

@@ -46,7 +46,11 @@ public sealed class ContentReader
 
     /// <summary>Reads a file that only outsiders hold.</summary>
     internal ContentReader(FileTree tree, OutsiderFile foreign)
-        : this(tree, [foreign], []) => this.foreign = foreign;
+        : this(tree, [foreign], [])
+    {
+        this.foreign = foreign;
+        IsForeign = true;
+    }
 
     /// <summary>The file's verified tree.</summary>
     public FileTree Tree { get; }
@@ -66,8 +70,8 @@ public sealed class ContentReader
     /// <summary>Whether this node itself holds the file.</summary>
     internal bool IsLocal => own is not null;
 
-    /// <summary>Whether no member of the cluster holds the file.</summary>
-    internal bool IsForeign => foreign is not null;
+    /// <summary>Whether no member of the cluster stores the file, so that a pin must copy it.</summary>
+    internal bool IsForeign { get; init; }
 
     /// <summary>Reads leaves in the given order, and fetches ahead. A leaf's bytes are valid until the next leaf is requested.</summary>
     /// <exception cref="CallRefusedException">CONTENT_UNAVAILABLE: no node has sent the right bytes of a leaf.</exception>

@@ -6,7 +6,7 @@ using Vivim.Storage.Content;
 
 namespace Vivim.Social.Content.Sources;
 
-/// <summary>Finds files on this node, on the other members, and on outsiders.</summary>
+/// <summary>Finds files on this node, on the other members, in the feeds, and on outsiders.</summary>
 internal sealed class ContentSources(LocalSource local, ContentPeers peers, DeletedFiles deleted)
 {
     public LocalSource Local => local;
@@ -14,6 +14,8 @@ internal sealed class ContentSources(LocalSource local, ContentPeers peers, Dele
     public ContentPeers Peers => peers;
 
     public DeletedFiles Deleted => deleted;
+
+    public FeedTexts Texts { get; } = new();
 
     public OutsiderClient Outsiders { get; } = new(peers, peers.Clock);
 
@@ -79,6 +81,11 @@ internal sealed class ContentSources(LocalSource local, ContentPeers peers, Dele
 
     private async Task<ContentReader> OpenForeign(Cid file, Reach reach, Survey survey, CancellationToken cancellation)
     {
+        if (await Texts.Read(file, cancellation) is { } text)
+        {
+            return new ContentReader(new FileTree(text.Length, [file.Digest]), [Texts], []) { IsForeign = true };
+        }
+
         var outsiders = await Outsiders.Choose(reach, cancellation);
         if (outsiders.Count == 0) throw survey.Unknown(file);
         var foreign = new OutsiderFile(Outsiders, file, outsiders);

@@ -90,8 +90,9 @@ public sealed class ProjectionTests : IDisposable
         await node.CatchUp();
         await node.Store.Write(
             feeds => feeds.Connection.Execute(
-                "UPDATE search SET words = 'việt'; DROP TABLE unindexed; PRAGMA user_version = 3;"),
+                "UPDATE search SET words = 'việt'; DROP TABLE unindexed; DROP TABLE document_digest; PRAGMA user_version = 3;"),
             default);
+        var files = chain.Documents.Keys.ToList();
         node.Dispose();
         chain.Documents.Clear();
         chain.Send(Ann, new() { DeletePost = new() { Post = FeedChain.BytesOf(deleted) } });
@@ -101,6 +102,8 @@ public sealed class ProjectionTests : IDisposable
         Assert.Contains("rebuilding its search index", early.Message);
         await node.CatchUp();
         Assert.Equal("Việt 2", Assert.Single(await node.Read(Bob, FeedQueries.Search("viet"))).Document!.Text);
+        var found = await Task.WhenAll(files.Select(file => node.Store.FindDocument(file, default)));
+        Assert.Equal("Việt 2", Document.FromBytes(Assert.Single(found.OfType<byte[]>())).Text);
     }
 
     [Fact]

@@ -38,6 +38,19 @@ public sealed partial class VivimClient
         return Did.TryParse(answer.Did, out var did) && did.Identifier.Bytes.StartsWith(prefix.Span) ? did : null;
     }
 
+    /// <summary>Proves that a key was once added as a person's device for messages. It may have been removed since.</summary>
+    /// <returns>Null if neither the node nor its peers show such an addition.</returns>
+    /// <exception cref="ProofException">The node's proof is invalid.</exception>
+    public async Task<Device?> ProveDeviceAsync(
+        Did person, PublicKey key, GenesisFile genesis, CancellationToken cancellationToken = default)
+    {
+        var request = new V1.GetDeviceProofRequest { Did = $"{person}", Key = $"{Did.OfKey(key)}", MinHeight = MinHeight };
+        var answer = await CallAsync(o => identity.GetDeviceProofAsync(request, o), cancellationToken).ConfigureAwait(false);
+        if (answer.Transaction is null) return null;
+        var facts = await VerifyProofAsync(answer.Proof.Memory, genesis, cancellationToken).ConfigureAwait(false);
+        return DeviceProof.Verify(answer.Transaction, facts, person, key);
+    }
+
     /// <summary>Gets all key operations of a did:vivim, or null if it is not registered.</summary>
     /// <param name="genesis">
     /// Verifies every operation against this genesis, and that no later one exists in the last certified state.

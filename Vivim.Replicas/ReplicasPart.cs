@@ -14,7 +14,7 @@ namespace Vivim.Replicas;
 
 /// <summary>
 /// The operator's replicas of people's logs, and the worker GraphSync, as a part of a node (docs/spec/sync.md).
-/// It offers <see cref="OperatorReplicas"/>.
+/// It offers <see cref="OperatorReplicas"/> and <see cref="DeviceProofs"/>.
 /// </summary>
 public sealed class ReplicasPart : INodePart
 {
@@ -56,9 +56,13 @@ public sealed class ReplicasPart : INodePart
 
         var projection = node.Offers.Require<IFollowProjection>();
         var reader = new FollowReader(projection, chain);
-        lane.Listen(new GraphServer(reader, chain, node.Clock, node.Stopping).Answer);
+        var server = new GraphServer(reader, chain, node.Clock, node.Stopping);
         var round = new GraphRound(reader, projection, chain, node.Clock);
         var peers = new GraphPeers(node.System, node.Peers);
+        var devices = node.Offers.Add(new DeviceProofs(chain, lane, peers, node.Clock));
+        lane.Listen(async (from, frame) => frame.DeviceRequest is { } request
+            ? new() { DeviceAnswer = await devices.Answer(from, request) }
+            : new() { Answer = await server.Answer(frame.Request) });
         node.WorkerTypes.Add(
             new WorkerType(settings.GraphSync, 0, _ => new GraphSyncWorker(round, lane, peers, settings.GraphSchedule))
             {

@@ -3,8 +3,8 @@ using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Keys;
+using Vivim.Protocol.Proofs;
 using Vivim.Protocol.Transactions;
-using Vivim.Protocol.Transactions.Actions;
 
 namespace Vivim.Devices.Keys;
 
@@ -29,7 +29,21 @@ internal static class FormerKeys
         catch (VivimException e) when (e.Reason == ErrorReason.CursorTooOld.Name && e.Metadata.OldestHeight is { } oldest)
         {
             from = new EventCursor(oldest, 0);
-            return await ProveDeviceAsync();
+            return await ProveDeviceAsync() ?? await ProveByPeersAsync();
+        }
+
+        async Task<KeyStanding?> ProveByPeersAsync()
+        {
+            try
+            {
+                var device = await client.ProveDeviceAsync(person, key, genesis, cancellation);
+                return device is null ? null : new KeyStanding(device.IsAgent, IsFormer: true);
+            }
+            catch (VivimException e) when (e.Reason == ErrorReason.MethodUnknown.Name)
+            {
+                // A node of an earlier release does not know the call.
+                return null;
+            }
         }
 
         async Task<KeyStanding?> ProveDeviceAsync()
@@ -54,9 +68,7 @@ internal static class FormerKeys
 
         // The id is the hash of the body, so the proven receipt vouches for the body too.
         async Task<KeyStanding?> ProveAdditionAsync(Transaction transaction) =>
-            transaction.Action is AddDeviceAction { Device: var device }
-            && device.Key == key
-            && device.UsesMessages
+            DeviceProof.FindAdded(transaction, person, key) is { } device
             && (await client.ProveReceiptAsync(transaction.Id, genesis, cancellation)).Receipt.Code == ReceiptCode.Ok
                 ? new KeyStanding(device.IsAgent, IsFormer: true)
                 : null;

@@ -28,6 +28,7 @@ internal static class PublicMethods
         "/vivim.v1.Identity/BatchGetIdentities",
         "/vivim.v1.Identity/ResolveDid",
         "/vivim.v1.Identity/ListKeyOperations",
+        "/vivim.v1.Identity/GetDeviceProof",
         "/vivim.v1.Identity/CompleteDid",
         "/vivim.v1.Identity/GetAccount",
         "/vivim.v1.Identity/BatchGetAccounts",

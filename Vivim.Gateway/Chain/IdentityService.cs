@@ -7,11 +7,13 @@ using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Proofs;
 using Vivim.Protocol.V1;
+using Vivim.Replicas.Graph;
 
 namespace Vivim.Gateway.Chain;
 
 /// <summary>Implements the gRPC service vivim.v1.Identity. Vivim.Protocol/protos/vivim/v1/identity.proto documents each call.</summary>
-internal sealed class IdentityService(Offered<IChain> chain) : Protocol.V1.Identity.IdentityBase
+internal sealed class IdentityService(Offered<IChain> chain, Offered<DeviceProofs> devices)
+    : Protocol.V1.Identity.IdentityBase
 {
     /// <summary>An identity with all its devices and endpoints occupies at most about this much.</summary>
     private const long IdentityBytes = 8 * 1024;
@@ -56,6 +58,15 @@ internal sealed class IdentityService(Offered<IChain> chain) : Protocol.V1.Ident
             Proof = proof.ToMessage(),
             BlockTimeMs = page.BlockTimeMs,
         };
+    }
+
+    public override async Task<GetDeviceProofResponse> GetDeviceProof(GetDeviceProofRequest request, ServerCallContext context)
+    {
+        await chain.Value.Reach(request.MinHeight, prove: false, context);
+        var answer = await devices.Value.Find(context.Caller().Origin, request, context.CancellationToken);
+        // Only now, so that calls which wait for peers hold none of the memory for answers.
+        await context.TakeBytes(answer.CalculateSize());
+        return answer;
     }
 
     public override async Task<CompleteDidResponse> CompleteDid(CompleteDidRequest request, ServerCallContext context)

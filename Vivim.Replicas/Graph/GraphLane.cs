@@ -33,38 +33,54 @@ internal sealed class GraphLane
 
     /// <summary>Begins to take frames.</summary>
     /// <param name="answer">Answers a request, or throws <see cref="CallRefusedException"/>.</param>
-    public void Listen(Func<SyncPacket, Task<SyncPacket>> answer) => channel.ListenAndHold(async (from, frame) =>
+    public void Listen(Func<PeerId, SyncFrame, Task<SyncFrame>> answer) => channel.ListenAndHold(async (from, frame) =>
     {
-        if (frame.Request is not { } request)
+        if (frame.Request is null)
         {
             if (pending.TryGetValue((from, frame.Id), out var call)) call.TrySetResult(frame);
             return;
         }
 
-        var reply = new SyncFrame { Id = frame.Id };
+        SyncFrame reply;
         try
         {
-            reply.Answer = await (channel.IsStranger(from) ? AnswerStranger(answer, request) : answer(request));
+            reply = await (IsStranger(from) ? AnswerStranger(() => answer(from, frame)) : answer(from, frame));
         }
         catch (CallRefusedException refusal)
         {
-            reply.Refusal = refusal.Reason.Name;
+            reply = new SyncFrame { Refusal = refusal.Reason.Name };
         }
 
+        reply.Id = frame.Id;
         channel.Send(from, reply);
     });
 
     /// <exception cref="CallRefusedException">The peer's reason, or SYNC_UNFINISHED if it stays silent.</exception>
-    public async Task<SyncPacket> Ask(PeerId peer, SyncPacket request, CancellationToken cancellation)
+    public Task<SyncPacket> Ask(PeerId peer, SyncPacket request, CancellationToken cancellation) =>
+        Ask(peer, new SyncFrame { Request = request }, frame => frame.Answer, AnswerTimeout, cancellation);
+
+    /// <summary>Asks for the proof of a device, and fails as the other overload does.</summary>
+    public Task<GetDeviceProofResponse> Ask(
+        PeerId peer, GetDeviceProofRequest request, TimeSpan timeout, CancellationToken cancellation) =>
+        Ask(peer, new() { Request = new(), DeviceRequest = request }, frame => frame.DeviceAnswer, timeout, cancellation);
+
+    public bool IsStranger(PeerId peer) => channel.IsStranger(peer);
+
+    public void Penalize(PeerId peer, string reason) => channel.Penalize(peer, Penalty.Major, reason);
+
+    private async Task<T> Ask<T>(
+        PeerId peer, SyncFrame request, Func<SyncFrame, T?> answerOf, TimeSpan timeout, CancellationToken cancellation)
+        where T : class
     {
         var id = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)));
         var call = new TaskCompletionSource<SyncFrame>(TaskCreationOptions.RunContinuationsAsynchronously);
         pending[(peer, id)] = call;
         try
         {
-            channel.Send(peer, new SyncFrame { Id = id, Request = request });
-            var frame = await call.Task.WaitAsync(AnswerTimeout, clock, cancellation);
-            if (frame.Answer is { } answer) return answer;
+            request.Id = id;
+            channel.Send(peer, request);
+            var frame = await call.Task.WaitAsync(timeout, clock, cancellation);
+            if (answerOf(frame) is { } answer) return answer;
             var reason = ErrorReason.All.GetValueOrDefault(frame.Refusal, ErrorReason.SyncUnsupported);
             throw reason.Because("the peer has refused");
         }
@@ -78,15 +94,13 @@ internal sealed class GraphLane
         }
     }
 
-    public void Penalize(PeerId peer, string reason) => channel.Penalize(peer, Penalty.Major, reason);
-
     /// <summary>Anybody can make strangers, so all of them together get one request at a time.</summary>
-    private async Task<SyncPacket> AnswerStranger(Func<SyncPacket, Task<SyncPacket>> answer, SyncPacket request)
+    private async Task<SyncFrame> AnswerStranger(Func<Task<SyncFrame>> answer)
     {
         try
         {
             if (Interlocked.Increment(ref strangersServed) > 1) throw ErrorReason.NotReady.Because();
-            return await answer(request);
+            return await answer();
         }
         finally
         {

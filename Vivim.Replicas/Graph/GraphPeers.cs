@@ -25,7 +25,8 @@ internal sealed class GraphPeers(ActorSystem system, PeerRouter router)
         return candidates.Count > 0 ? candidates[RandomNumberGenerator.GetInt32(candidates.Count)] : null;
     }
 
-    private List<GraphPeer> List()
+    /// <summary>All that can be asked now.</summary>
+    public List<GraphPeer> List()
     {
         var cluster = Cluster.Get(system);
         var state = cluster.State;

@@ -2,7 +2,6 @@ using Vivim.Chain.Queries;
 using Vivim.Protocol;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Errors;
-using Vivim.Protocol.Mining;
 using Vivim.Protocol.Proofs;
 using Vivim.Protocol.State;
 using Vivim.Protocol.V1;
@@ -89,8 +88,7 @@ internal sealed class GraphRound(FollowReader reader, IFollowProjection projecti
         if (answer.Proof.IsEmpty) return [];
         try
         {
-            var file = ProofFile.FromBytes(answer.Proof.Span);
-            var facts = file.Verify(chain.Genesis, await FindCheckpoint(file, cancellation));
+            var facts = await PeerProofs.Verify(chain, answer.Proof.Memory, cancellation);
             return
             [
                 .. facts.File.Entries.OfType<ProofEntry.State>()
@@ -103,14 +101,6 @@ internal sealed class GraphRound(FollowReader reader, IFollowProjection projecti
         {
             throw new MalformedException($"its proof of follows is invalid: {e.Message}");
         }
-    }
-
-    /// <summary>On a mined chain, this node's own block vouches for a proof's header.</summary>
-    private async Task<Checkpoint?> FindCheckpoint(ProofFile file, CancellationToken cancellation)
-    {
-        if (chain.Heads is not { } heads) return null;
-        await chain.Blocks.Require(file.Header.Height, cancellation);
-        return heads.FindFinal(file.Header.Height);
     }
 
     /// <summary>A proof may be older than the projection, so the value to write comes from the latest state.</summary>

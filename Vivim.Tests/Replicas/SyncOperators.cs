@@ -23,13 +23,33 @@ public sealed class SyncOperators : IAsyncLifetime, IDisposable
 
     public async Task InitializeAsync()
     {
-        await Start(("peers.listen", "/ip4/127.0.0.1/tcp/0"));
+        await Found();
+        await Join();
+    }
+
+    /// <summary>Starts the first operator.</summary>
+    internal Task Found(params (string, string)[] settings) => Start([("peers.listen", "/ip4/127.0.0.1/tcp/0"), .. settings]);
+
+    /// <summary>Starts another operator, and connects it to the first.</summary>
+    internal async Task Join(params (string, string)[] settings)
+    {
         var address = (await Clients[0].OperatePeers(Nodes[0].OperatorKey).ListAsync()).OwnAddresses[0];
-        Directory.CreateDirectory(Folder.PathOf("node1/keys"));
-        File.Copy(Folder.PathOf("node0/genesis"), Folder.PathOf("node1/genesis"));
+        Directory.CreateDirectory(Folder.PathOf($"node{Nodes.Count}/keys"));
+        File.Copy(Folder.PathOf("node0/genesis"), Folder.PathOf($"node{Nodes.Count}/genesis"));
         using var key = SigningKey.Generate();
-        key.WriteTo(Folder.PathOf("node1/keys/operator.key"));
-        await Start(("peers.connect", address));
+        key.WriteTo(Folder.PathOf($"node{Nodes.Count}/keys/operator.key"));
+        await Start([("peers.connect", address), .. settings]);
+    }
+
+    /// <summary>Ends the newest operator, and deletes its data.</summary>
+    internal async Task LoseNewest()
+    {
+        var last = Nodes.Count - 1;
+        Clients[last].Dispose();
+        await Nodes[last].DisposeAsync();
+        Clients.RemoveAt(last);
+        Nodes.RemoveAt(last);
+        Directory.Delete(Folder.PathOf($"node{last}"), recursive: true);
     }
 
     public async Task DisposeAsync()
@@ -80,10 +100,10 @@ public sealed class SyncOperators : IAsyncLifetime, IDisposable
         await Eventually.Async(async () => (await Clients[1].GetStatusAsync()).Height > height);
     }
 
-    private async Task Start((string, string) peers)
+    private async Task Start((string, string)[] own)
     {
         (string, string)[] settings =
-            [.. MessageNode.Settings, peers, ("feeds.patience", "10s"), ("sync.max-logs", $"{MaxLogs}")];
+            [.. MessageNode.Settings, .. own, ("feeds.patience", "10s"), ("sync.max-logs", $"{MaxLogs}")];
         Nodes.Add(await InnerGateway.StartAsync(Folder.PathOf($"node{Nodes.Count}"), [], settings));
         Clients.Add(VivimClient.Connect(Nodes[^1].Grpc));
     }

@@ -9,7 +9,7 @@ import { parseCursor } from "../../node/cursor.ts";
 import { awaitProvable, proveCertified, verify } from "../../node/facts.ts";
 import { identities } from "../../node/identities.ts";
 import { findTransaction } from "../../protocol/block.ts";
-import { equal, fromHex } from "../../protocol/encoding.ts";
+import { equal, frame, fromHex, sha256 } from "../../protocol/encoding.ts";
 import { parse } from "../bytes.ts";
 import { AGENT_MESSAGES_PURPOSE, getOperationKey, parseOperationSigningKey, usesMessages } from "./records.ts";
 
@@ -24,7 +24,7 @@ export async function proveFormerKey(person: string, key: string): Promise<{ isA
   } catch (error) {
     const info = error instanceof ConnectError ? error.findDetails(ErrorInfoSchema)[0] : undefined;
     if (info?.reason !== "CURSOR_TOO_OLD") throw error;
-    return proveDevice(person, key, `${info.metadata.oldestHeight}:0`);
+    return (await proveDevice(person, key, `${info.metadata.oldestHeight}:0`)) ?? proveByPeers(person, key);
   }
 }
 
@@ -54,17 +54,32 @@ async function proveDevice(person: string, key: string, from: string): Promise<{
     const id = item.value.transactionId;
     const { height } = parseCursor(item.value.cursor);
     const { block } = await chain.getBlock({ height, omitLegacyReceipts: true });
-    const { sender, action } = parse(
-      TransactionBodySchema,
-      findTransaction(block, device.genesis.chainId, fromHex(id)).body,
-    );
-    const added = action.case === "addDevice" ? action.value.device : undefined;
-    if (sender !== person || added?.key !== key || !usesMessages(added, 0n)) continue;
+    const standing = findAdded(findTransaction(block, device.genesis.chainId, fromHex(id)).body, person, key);
+    if (!standing) continue;
     await awaitProvable(height);
-    const { receipts } = await verify((await chain.getTransaction({ id, wait: true, prove: true })).proof);
-    if (receipts.some(({ transactionId, code }) => equal(transactionId, fromHex(id)) && code === 0)) {
-      return { isAgent: added.purpose === AGENT_MESSAGES_PURPOSE };
-    }
+    const { proof } = await chain.getTransaction({ id, wait: true, prove: true });
+    if (await provesSuccess(proof, fromHex(id))) return standing;
   }
   return undefined;
+}
+
+/** A node that lacks the block gets the transaction and the proof of its receipt from a peer. */
+async function proveByPeers(person: string, key: string): Promise<{ isAgent: boolean } | undefined> {
+  const { transaction, proof } = await identities.getDeviceProof({ did: person, key });
+  if (!transaction) return undefined;
+  const id = sha256(frame("vivim/transaction/v1", device.genesis.chainId, transaction.body));
+  return (await provesSuccess(proof, id)) ? findAdded(transaction.body, person, key) : undefined;
+}
+
+/** Returns undefined unless the transaction adds this key as the person's device for messages. */
+function findAdded(body: Uint8Array, person: string, key: string): { isAgent: boolean } | undefined {
+  const { sender, action } = parse(TransactionBodySchema, body);
+  const added = action.case === "addDevice" ? action.value.device : undefined;
+  if (sender !== person || added?.key !== key || !usesMessages(added, 0n)) return undefined;
+  return { isAgent: added.purpose === AGENT_MESSAGES_PURPOSE };
+}
+
+async function provesSuccess(proof: Uint8Array, id: Uint8Array): Promise<boolean> {
+  const { receipts } = await verify(proof);
+  return receipts.some(({ transactionId, code }) => equal(transactionId, id) && code === 0);
 }

@@ -1,0 +1,28 @@
+using Vivim.Protocol.Identities;
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.Transactions;
+using Vivim.Protocol.Transactions.Actions;
+
+namespace Vivim.Protocol.Proofs;
+
+/// <summary>Shows by a transaction and its receipt that a key was once a person's device for messages.</summary>
+public static class DeviceProof
+{
+    /// <summary>The device for messages that a transaction adds for this person and key, or null.</summary>
+    public static Device? FindAdded(Transaction transaction, Did person, PublicKey key) =>
+        transaction.Action is AddDeviceAction { Device: { UsesMessages: true } device }
+        && transaction.Sender == person
+        && device.Key == key
+            ? device
+            : null;
+
+    /// <summary>Returns the added device. The id is the hash of the body, so the receipt vouches for the body too.</summary>
+    /// <exception cref="ProofException">The transaction adds no such device, or the facts do not show its success.</exception>
+    public static Device Verify(V1.SignedTransaction addition, ProvenFacts facts, Did person, PublicKey key) =>
+        TransactionEnvelope.FromMessage(addition) is { } envelope
+        && Transaction.TryDecode(envelope, out var transaction, out _)
+        && FindAdded(transaction, person, key) is { } device
+        && facts.ReceiptOf(transaction.Id).Code == ReceiptCode.Ok
+            ? device
+            : throw new ProofException($"the transaction has not made {Did.OfKey(key)} a device for messages of {person}");
+}

@@ -1,4 +1,4 @@
-import { useMutation, useQuery } from "@tanstack/react-query";
+import { useQuery } from "@tanstack/react-query";
 import { MessageCircle } from "lucide-react";
 import { type ReactNode, useEffect, useState } from "react";
 import { Link } from "wouter";
@@ -9,6 +9,8 @@ import { isConversation, isOfFriends } from "../messages/events/conversation.ts"
 import { reasonOf } from "../messages/failures.ts";
 import { dismissAbsence, hasLockedArchive } from "../messages/history.ts";
 import { sync } from "../messages/operations.ts";
+import { startJob } from "../moving/jobs.ts";
+import { JobStatus } from "../moving/JobStatus.tsx";
 import { pluralize } from "../text/format.ts";
 import { Alert, ErrorAlert } from "../ui/alert.tsx";
 import { Button } from "../ui/button.tsx";
@@ -35,6 +37,7 @@ export default function ChatPage({ segment = "" }: { segment?: string }): ReactN
         </Page>
       </div>
       <DeviceNotices />
+      <JobStatus job="move" className="m-2" />
       <LockedArchiveNotice />
       <AbsenceNotice />
       <div className="flex min-h-0 grow">
@@ -110,7 +113,6 @@ function DeviceNotices(): ReactNode {
     queryFn: () => sync("if-missing").then(() => true),
     staleTime: 0,
   });
-  const move = useMutation({ mutationFn: () => sync("move") });
   const [warnings, setWarnings] = useState<string[]>([]);
   useEffect(() => subscribe("messageWarnings", (added) => setWarnings([...new Set(added)].slice(0, MAX_WARNINGS))), []);
   useEffect(() => subscribe("streamOpened", () => refetch()), [refetch]);
@@ -127,16 +129,13 @@ function DeviceNotices(): ReactNode {
   }
   if (reason === "MAILBOX_ELSEWHERE") {
     return (
-      <>
-        <Alert variant="warning" className="m-2">
-          Your mailbox is at another operator. Open its app, or{" "}
-          <button type="button" className="link" onClick={() => move.mutate()}>
-            move the mailbox here
-          </button>
-          . Your blocks and your answers to requests stay behind, so some conversations will be requests again.
-        </Alert>
-        <ErrorAlert error={move.error} className="m-2" />
-      </>
+      <Alert variant="warning" className="m-2">
+        Your mailbox is at another operator. Open its app, or{" "}
+        <button type="button" className="link" onClick={() => startJob("move")}>
+          move here with your posts and files
+        </button>
+        . Your blocks and your answers to requests stay behind, so some conversations will be requests again.
+      </Alert>
     );
   }
   if (warnings.length === 0) return <ErrorAlert error={error} className="m-2" />;

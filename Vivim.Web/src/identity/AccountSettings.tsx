@@ -1,6 +1,7 @@
 import type { ReactNode } from "react";
 import { requireSession } from "../device/device.ts";
 import { AiClients } from "../grants/AiClients.tsx";
+import { MoveSettings } from "../moving/MoveSettings.tsx";
 import { SyncSettings } from "../sync/SyncSettings.tsx";
 import { ErrorAlert } from "../ui/alert.tsx";
 import { Card, CardDescription, CardTitle } from "../ui/card.tsx";
@@ -10,7 +11,7 @@ import { useAccess } from "./access.ts";
 import { Devices } from "./Devices.tsx";
 import { SignOutButton } from "./SignOutButton.tsx";
 
-/** The account's part of the settings: its DID, its devices, its replica and its AI clients. */
+/** The account's part of the settings: its DID, its devices, its replica, its AI clients, and moving. */
 export default function AccountSettings(): ReactNode {
   const access = useAccess();
   const role = access.data?.role;
@@ -34,6 +35,7 @@ export default function AccountSettings(): ReactNode {
       </Card>
       <SyncSettings />
       <AiClients role={role} />
+      <MoveSettings role={role} />
     </div>
   );
 }

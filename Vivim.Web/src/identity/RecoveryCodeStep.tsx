@@ -4,6 +4,7 @@ import type { ReactNode, SubmitEvent } from "react";
 import { Alert, ErrorAlert } from "../ui/alert.tsx";
 import { Button } from "../ui/button.tsx";
 import { Copyable } from "../ui/copyable.tsx";
+import { saveFile } from "../ui/save-file.ts";
 import { Screen } from "../ui/screen.tsx";
 import { type NewAccount, registerAccount } from "./account.ts";
 
@@ -57,8 +58,5 @@ export function RecoveryCodeStep({ account, name, onBack }: Props): ReactNode {
 
 /** Saves the file that `vivim id recover --recovery` reads. A data: URL would show in the download history. */
 function downloadCode(code: string): void {
-  const link = document.createElement("a");
-  link.href = URL.createObjectURL(new Blob([`${code}\n`], { type: "text/plain" }));
-  link.download = "vivim-recovery-code.txt";
-  link.click();
+  saveFile(new Blob([`${code}\n`], { type: "text/plain" }), "vivim-recovery-code.txt");
 }

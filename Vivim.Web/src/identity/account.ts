@@ -4,6 +4,7 @@ import { beginSession, device } from "../device/device.ts";
 import type { KeyOperationEntry } from "../gen/vivim/v1/identity_pb.js";
 import { type RegisterIdentity, RegisterIdentitySchema } from "../gen/vivim/v1/transaction_pb.js";
 import { keepOpeners } from "../messages/openers.ts";
+import { openOffer } from "../moving/offer.ts";
 import { proveKeys } from "../node/facts.ts";
 import { identities } from "../node/identities.ts";
 import { deliver, type DeliveryOptions } from "../outbox/delivery.ts";
@@ -96,6 +97,7 @@ export async function recoverAccount(
   });
   await keepOpeners(seed, rotationSeed(code.secret));
   await beginSession({ did, key, isConfirmed: false });
+  openOffer();
 }
 
 async function completeDid(prefix: Uint8Array): Promise<string> {

@@ -28,11 +28,21 @@ export function watchMailbox(): void {
       try {
         await follow(() => (attempt = 0));
       } catch (error) {
-        if (!isRetryable(error)) await new Promise((resolve) => setTimeout(resolve, REFUSED_PAUSE_MS));
+        if (!isRetryable(error)) await pauseAfterRefusal();
       }
       await backOff(attempt);
     }
   });
+}
+
+/** An action of the user ends the pause, since it may have moved the mailbox here. */
+async function pauseAfterRefusal(): Promise<void> {
+  const { promise, resolve } = Promise.withResolvers();
+  const timer = setTimeout(resolve, REFUSED_PAUSE_MS);
+  const unsubscribe = subscribe("sent", resolve);
+  await promise;
+  clearTimeout(timer);
+  unsubscribe();
 }
 
 /** A call makes many signals, so those that come during one synchronisation share the next. */

@@ -19,7 +19,7 @@ export function getFileUrl(cid: string): string {
 }
 
 /** Downloads a file. Throws Invalid if its bytes have another CID. */
-export function download(cid: string, maxBytes: number, signal: AbortSignal): Promise<Blob> {
+export function download(cid: string, maxBytes: number, signal = new AbortController().signal): Promise<Blob> {
   async function fetchVerified(): Promise<Blob> {
     const cached = await fetchFile(cid, maxBytes, signal, "default");
     if ((await cidOf(cached)) === cid) return cached;

@@ -1,7 +1,7 @@
 // Keys and values of the state: docs/spec/encoding.md#state and docs/spec/social.md#state.
 import { cidText } from "./cid.ts";
 import { didKey, didVivim, encodeDid, identifierOf } from "./did.ts";
-import { compare, concat, fromHex, Reader, toHex, utf8 } from "./encoding.ts";
+import { compare, concat, fromHex, Reader, toHex, u32, utf8 } from "./encoding.ts";
 
 const ACCOUNT_BYTES = 28;
 
@@ -45,6 +45,7 @@ export const stateKey = {
   friendship: (a: string, b: string): Uint8Array => buildKey("y", ...[a, b].map(identifierOf).sort(compare)),
   profile: (person: string): Uint8Array => buildKey("u", identifierOf(person)),
   post: (post: string): Uint8Array => buildKey("P", fromHex(post)),
+  revision: (post: string, number: number): Uint8Array => buildKey("H", fromHex(post), u32(number)),
   reaction: (post: string, person: string): Uint8Array => buildKey("x", fromHex(post), identifierOf(person)),
 };
 
@@ -62,7 +63,7 @@ function readRevision(reader: Reader): Revision {
   };
 }
 
-/** Parses the value at `stateKey.profile`. */
+/** Parses the value at `stateKey.profile`, or at `stateKey.revision`. */
 export function parseProfile(value: Uint8Array): Revision {
   return readRevision(new Reader(value));
 }

@@ -505,7 +505,7 @@ test("an approved browser says why it cannot move the mailbox", async ({ page, n
   await expect(page).toHaveURL("/");
 
   await openView(page, "Chat");
-  await findButton(page, "move the mailbox here").click();
+  await findButton(page, "move here with your posts and files").click();
 
   await expect(page.getByText("Only the device with your signing key can move your mailbox.")).toBeVisible();
 });

@@ -11,6 +11,7 @@ import { excerpt, neutralizeBidi } from "../../text/plain.ts";
 import { ErrorAlert } from "../../ui/alert.tsx";
 import { Button } from "../../ui/button.tsx";
 import { useNearViewport } from "../../ui/hooks.ts";
+import { saveFile } from "../../ui/save-file.ts";
 
 const sizes = new Intl.NumberFormat("en", { notation: "compact", style: "unit", unit: "byte", unitDisplay: "narrow" });
 
@@ -38,11 +39,10 @@ export function EncryptedFile({ file }: { file: MessageAttachment }): ReactNode 
   async function save(): Promise<void> {
     const blob = data ?? (await refetch()).data;
     if (!blob) return;
-    const link = document.createElement("a");
-    link.href = URL.createObjectURL(new Blob([blob], { type: "application/octet-stream" }));
-    link.download = neutralizeBidi(file.name) || `file${getExtension(file.mediaType)}`;
-    link.click();
-    setTimeout(() => URL.revokeObjectURL(link.href), 60_000);
+    saveFile(
+      new Blob([blob], { type: "application/octet-stream" }),
+      neutralizeBidi(file.name) || `file${getExtension(file.mediaType)}`,
+    );
   }
 
   return (

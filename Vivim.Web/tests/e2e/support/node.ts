@@ -119,6 +119,10 @@ export class TestNode {
     rmSync(this.folder, { recursive: true, force: true });
   }
 
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.dispose();
+  }
+
   #place(...command: string[]): [program: string, args: string[]] {
     const [program = "", ...args] = [...this.#site.prefix, ...command];
     return [program, args];

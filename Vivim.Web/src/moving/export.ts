@@ -1,0 +1,140 @@
+// Writes the folder of docs/spec/sync.md#an-account-export as a zip file.
+import { create, toBinary } from "@bufbuild/protobuf";
+import { BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
+import { Zip, ZipPassThrough } from "fflate";
+import { device, requireSession } from "../device/device.ts";
+import { PreferenceKind } from "../gen/vivim/v1/social_pb.js";
+import { SignedOperationSchema } from "../gen/vivim/v1/sync_pb.js";
+import { MAX_FILE_BYTES } from "../messages/attachments.ts";
+import { social } from "../node/clients.ts";
+import { download, FileTooLarge } from "../node/files.ts";
+import { sha256, toHex, utf8 } from "../protocol/encoding.ts";
+import { requestSync } from "../sync/background.ts";
+import { listBookmarks } from "../sync/bookmarks.ts";
+import { listValues } from "../sync/register.ts";
+import { listEntries, openReplica, readStatus } from "../sync/replica.ts";
+import { saveFile } from "../ui/save-file.ts";
+import { listPins, type OnProgress, type OwnFile, provePublished, type Report, takeEach } from "./files.ts";
+
+const FOLDER = "vivim-account";
+const FORMAT = 1;
+
+// Without ZIP64, a file ends at 65,535 entries and 4 GiB.
+const MAX_FILES = 65_000;
+const MAX_TOTAL_BYTES = 2_000_000_000;
+
+const TOO_LARGE = "It does not fit into a browser's export. Use “vivim account export”.";
+
+const INSTRUCTIONS = `This is the export of a VIVIM account. Only logs.bin and the attachments of messages are encrypted.
+
+To bring it to another operator, with your recovery code in the file CODE:
+  vivim id recover NAME --recovery CODE --node ADDRESS
+  vivim account import ${FOLDER} --key NAME --node ADDRESS
+The first command signs out all your devices. Skip it if the command line has your signing key.
+
+Not included: keys, private messages and posts, circles, threads with your assistant, grants, and the outbox.
+The keys of logs.bin are at your old operator. If it still runs, give the first command its address.
+Otherwise the import cannot open your drafts and bookmarks. notes.json has them as text.`;
+
+/** Saves what only the user's operator has as a download. It changes nothing there but for a sync. */
+export async function exportAccount(onProgress: OnProgress): Promise<Report> {
+  await requestSync();
+  const warning = await describeReplica();
+  const published = await provePublished();
+  const { preferences } = await social.listPreferences({});
+  const wanted = new Map(published.files);
+  for (const [cid, reason] of await listPins())
+    wanted.set(cid, { cid, label: "Pinned file", ...wanted.get(cid), reason });
+
+  const folder = new ZippedFolder();
+  const files: { cid: string; reason: string; isPublished: boolean }[] = [];
+  let room = MAX_TOTAL_BYTES;
+
+  async function addFile({ cid, reason }: OwnFile): Promise<void> {
+    if (files.length >= MAX_FILES) throw new Error(TOO_LARGE);
+    // Only a real CID passes the download's check, so the node cannot choose a path.
+    const file = await download(cid, Math.min(room, MAX_FILE_BYTES)).catch((error: unknown) => {
+      throw error instanceof FileTooLarge ? new Error(TOO_LARGE) : error;
+    });
+    room -= file.size;
+    folder.add(`files/${cid}`, new Uint8Array(await file.arrayBuffer()));
+    files.push({ cid, reason, isPublished: published.files.has(cid) });
+  }
+
+  const missing = await takeEach([...wanted.values()], addFile, onProgress);
+  const report = { posts: published.posts.length, files: files.length, missing, warning };
+  const logs = await encodeLogs();
+  const manifest = {
+    format: FORMAT,
+    person: requireSession().did,
+    genesis: device.genesis.hash,
+    posts: published.posts,
+    files,
+    preferences: preferences.map(({ kind, name, value }) => ({ kind: nameKind(kind), name, value })),
+    logs: toHex(sha256(logs)),
+  };
+  folder.add("README.txt", utf8(writeReadme(report)));
+  folder.add("notes.json", encodeJson(await readNotes()));
+  folder.add("logs.bin", logs);
+  folder.add("account.json", encodeJson(manifest));
+  saveFile(folder.finish(), `${FOLDER}.zip`);
+  return report;
+}
+
+const nameKind = (kind: PreferenceKind) => PreferenceKind[kind].toLowerCase().replaceAll("_", "-");
+const encodeJson = (value: unknown) => utf8(JSON.stringify(value, null, 2));
+
+/** An operator that no longer takes the user's changes must not keep them from leaving. */
+async function describeReplica(): Promise<string | undefined> {
+  const { failure, locked } = await readStatus();
+  if (failure) return `The export has only this browser's drafts and bookmarks, since the sync has failed. ${failure}`;
+  return locked > 0 ? "notes.json lacks the drafts and bookmarks that this browser has no key for." : undefined;
+}
+
+/** An ExportedLogs without `keys`. They would open only with this browser's key, which no importer can have. */
+async function encodeLogs(): Promise<Uint8Array> {
+  const writer = new BinaryWriter();
+  for (const signed of await (await openReplica()).getAll("operations")) {
+    writer
+      .tag(2, WireType.LengthDelimited)
+      .bytes(toBinary(SignedOperationSchema, create(SignedOperationSchema, signed)));
+  }
+  return writer.finish();
+}
+
+async function readNotes(): Promise<unknown> {
+  const drafts = [...(await listEntries("drafts"))].flatMap(([name, entry]) =>
+    listValues(entry).map((text) => ({ name, text })),
+  );
+  return { drafts, bookmarks: await listBookmarks() };
+}
+
+function writeReadme({ missing, warning }: Report): string {
+  const lines = missing.map(
+    ({ cid, label, post, problem }) => `${cid}  ${label}${post ? ` (${post})` : ""}: ${problem}`,
+  );
+  return [INSTRUCTIONS, ...(warning ? [warning] : []), "", `Missing files: ${missing.length}`, ...lines, ""].join("\n");
+}
+
+/** Does not compress, since most bytes are pictures or ciphertext. A browser may keep the finished parts on disk. */
+class ZippedFolder {
+  readonly #parts: Blob[] = [];
+  readonly #zip = new Zip((error, bytes) => {
+    if (error) throw error;
+    this.#parts.push(new Blob([bytes]));
+  });
+
+  add(path: string, bytes: Uint8Array): void {
+    const entry = new ZipPassThrough(`${FOLDER}/${path}`);
+    // A Unix file for its owner alone.
+    entry.os = 3;
+    entry.attrs = 0o100600 << 16;
+    this.#zip.add(entry);
+    entry.push(bytes, true);
+  }
+
+  finish(): Blob {
+    this.#zip.end();
+    return new Blob(this.#parts, { type: "application/zip" });
+  }
+}

@@ -1,0 +1,148 @@
+// The files that the user takes along. It mirrors Vivim.Cli/Commands/Syncing/PublishedFiles.cs, so change both.
+import { ConnectError, createClient } from "@connectrpc/connect";
+import { requireSession } from "../device/device.ts";
+import { FeedKind, Social } from "../gen/vivim/v1/social_pb.js";
+import { anonymousTransport, content } from "../node/clients.ts";
+import { parseCursor } from "../node/cursor.ts";
+import { describeError, getReason, isRetryable } from "../node/errors.ts";
+import { prove } from "../node/facts.ts";
+import { getMinHeight } from "../node/height.ts";
+import { backOff } from "../node/retry.ts";
+import { isPostId } from "../posts/queries.ts";
+import { ensure } from "../protocol/encoding.ts";
+import { parsePost, parseProfile, type Revision, stateKey } from "../protocol/records.ts";
+
+/** `reason` is that of the pin, and `label` tells the user what the file is. */
+export type OwnFile = { cid: string; reason: string; label: string; post?: string };
+
+/** A file that was not to be had, and why. */
+export type MissingFile = OwnFile & { problem: string };
+
+/** What a move or an export has got. */
+export type Report = { posts: number; files: number; missing: MissingFile[]; warning?: string };
+
+/** Learns how far the work is, from 0 to 1. */
+export type OnProgress = (fraction: number) => void;
+
+const MAX_RETRIES = 4;
+
+/** A node makes two copies at once for one address. */
+const PARALLEL_FILES = 2;
+
+// The user's own preferences must hide nothing.
+const publicFeeds = createClient(Social, anonymousTransport);
+
+const isAbsence = (error: unknown) => ["CONTENT_UNKNOWN", "CONTENT_UNAVAILABLE"].includes(getReason(error) ?? "");
+
+/** Proves the posts that the node lists, since the chain has no list by author. The files are of all revisions. */
+export async function provePublished(): Promise<{ posts: string[]; files: Map<string, OwnFile> }> {
+  const { did } = requireSession();
+  const posts = new Set<string>();
+  const files = new Map<string, OwnFile>();
+
+  function add({ document, attachments }: Revision, owner: string, post?: string): void {
+    for (const cid of [document, ...attachments]) {
+      const label = `${cid === document ? "Text" : "Attachment"} of ${owner}`;
+      files.set(cid, { cid, label, post, reason: post ? "post" : "profile" });
+    }
+  }
+
+  async function addPost({ id, cursor }: { id: string; cursor: string }): Promise<void> {
+    ensure(isPostId(id), "a post's id is malformed");
+    const { value, height } = await persist(() => prove(stateKey.post(id), parseCursor(cursor).height));
+    ensure(value, "the chain lacks a listed post");
+    const { author, isDeleted, edits, revision } = parsePost(value);
+    if (isDeleted || author !== did) return;
+    for (let number = 0; number < edits; number++) {
+      const earlier = await persist(() => prove(stateKey.revision(id, number), height));
+      if (earlier.value) add(parseProfile(earlier.value), "an earlier version of a post", id);
+    }
+    add(revision, "a post", id);
+    posts.add(id);
+  }
+
+  const request = { feed: FeedKind.PROFILE, subject: did, minHeight: getMinHeight() };
+  for await (const page of readPages((pageToken) => publicFeeds.listPosts({ ...request, pageToken }))) {
+    await Promise.all(page.posts.map(addPost));
+  }
+  // The profile comes last, since its reason keeps a file when a post with the same file is deleted.
+  const profile = await persist(() => prove(stateKey.profile(did)));
+  if (profile.value) add(parseProfile(profile.value), "your profile");
+  return { posts: [...posts], files };
+}
+
+/** Lists the reasons of the user's pins at this operator, by CID. */
+export async function listPins(): Promise<Map<string, string>> {
+  const reasons = new Map<string, string>();
+  for await (const { pins } of readPages((pageToken) => content.listPins({ pageToken }))) {
+    for (const { cid, reason } of pins) reasons.set(cid, reason);
+  }
+  return reasons;
+}
+
+/** Whether the user has a profile that they have not pinned at this operator. */
+export async function isProfileElsewhere(): Promise<boolean> {
+  const { value } = await prove(stateKey.profile(requireSession().did));
+  return value !== null && !(await listPins()).has(parseProfile(value).document);
+}
+
+/** Returns the files for which `take` has failed. Only a node that cannot be reached ends the work. */
+export async function takeEach(
+  files: OwnFile[],
+  take: (file: OwnFile) => Promise<void>,
+  onProgress: OnProgress,
+): Promise<MissingFile[]> {
+  const missing: MissingFile[] = [];
+  const waiting = files.values();
+  let done = 0;
+  let outage: ConnectError | undefined;
+
+  async function work(): Promise<void> {
+    for (const file of waiting) {
+      if (outage) return;
+      try {
+        await persist(() => take(file));
+      } catch (error) {
+        if (error instanceof ConnectError && !getReason(error) && !(await isReachable())) outage = error;
+        missing.push({ ...file, problem: isAbsence(error) ? "No connected node has it." : describeError(error) });
+      }
+      onProgress(++done / files.length);
+    }
+  }
+
+  await Promise.all(Array.from({ length: PARALLEL_FILES }, work));
+  if (outage) throw outage;
+  return missing;
+}
+
+/** Tells an outage from one file that times out. */
+function isReachable(): Promise<boolean> {
+  return content.listUploadSessions({}).then(
+    () => true,
+    () => false,
+  );
+}
+
+/** Outlasts a busy node, but does not wait for an operator that is gone. */
+async function persist<T>(call: () => Promise<T>): Promise<T> {
+  for (let attempt = 0; ; attempt++) {
+    try {
+      return await call();
+    } catch (error) {
+      if (attempt === MAX_RETRIES || !isRetryable(error) || isAbsence(error)) throw error;
+      await backOff(attempt);
+    }
+  }
+}
+
+async function* readPages<T extends { nextPageToken: string }>(read: (token: string) => Promise<T>): AsyncGenerator<T> {
+  const seen = new Set<string>();
+  let token = "";
+  do {
+    ensure(!seen.has(token), "a list repeats a page");
+    seen.add(token);
+    const page = await persist(() => read(token));
+    yield page;
+    token = page.nextPageToken;
+  } while (token);
+}

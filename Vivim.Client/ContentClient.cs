@@ -181,6 +181,14 @@ public sealed class ContentClient
             .ConfigureAwait(false)).Removed;
     }
 
+    /// <summary>Keeps a file that has come with a message. It leaves the caller's own pin of that file as it is.</summary>
+    public Task PinReceivedAsync(Cid cid, CancellationToken cancellationToken = default) =>
+        calls.CallAsync(o => content.AddPinAsync(new() { Cid = $"{cid}", IsReceived = true }, o), cancellationToken);
+
+    /// <summary>Takes <see cref="PinReceivedAsync"/> back. A node of an earlier release removes any pin of the file.</summary>
+    public Task UnpinReceivedAsync(Cid cid, CancellationToken cancellationToken = default) =>
+        calls.CallAsync(o => content.RemovePinAsync(new() { Cid = $"{cid}", IsReceived = true }, o), cancellationToken);
+
     /// <summary>Lists one page of the caller's pins. An operator may list the pins of all owners.</summary>
     /// <param name="pageToken">The token from the previous page, or empty for the first page.</param>
     public Task<V1.ListPinsResponse> ListPinsAsync(

@@ -32,6 +32,12 @@ public interface IMessagingClient
     Task<V1.AppendEntryResponse> AppendEntryAsync(
         V1.AppendEntryRequest request, CancellationToken cancellationToken = default);
 
+    /// <summary>Hands entries back to a home that has lost them. It is safe to repeat.</summary>
+    /// <remarks>An implementation that does not override it refuses them all.</remarks>
+    Task<V1.RestoreEntriesResponse> RestoreEntriesAsync(
+        V1.RestoreEntriesRequest request, CancellationToken cancellationToken = default) =>
+        Task.FromResult(new V1.RestoreEntriesResponse { Refused = (uint)request.Entries.Count });
+
     /// <summary>Reads one page of a circle's log.</summary>
     Task<V1.ReadEntriesResponse> ReadEntriesAsync(
         V1.ReadEntriesRequest request, CancellationToken cancellationToken = default);
@@ -76,6 +82,10 @@ internal sealed class MessagingClient(TokenCalls calls, V1.Messaging.MessagingCl
     public Task<V1.AppendEntryResponse> AppendEntryAsync(
         V1.AppendEntryRequest request, CancellationToken cancellationToken = default) =>
         calls.CallAsync(o => service.AppendEntryAsync(request, o), cancellationToken);
+
+    public Task<V1.RestoreEntriesResponse> RestoreEntriesAsync(
+        V1.RestoreEntriesRequest request, CancellationToken cancellationToken = default) =>
+        calls.CallAsync(o => service.RestoreEntriesAsync(request, o), cancellationToken);
 
     public Task<V1.ReadEntriesResponse> ReadEntriesAsync(
         V1.ReadEntriesRequest request, CancellationToken cancellationToken = default) =>

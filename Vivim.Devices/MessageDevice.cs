@@ -3,6 +3,7 @@ using Google.Protobuf;
 using Vivim.Client;
 using Vivim.Devices.Circles;
 using Vivim.Devices.Events;
+using Vivim.Devices.Healing;
 using Vivim.Devices.Keys;
 using Vivim.Devices.Notices;
 using Vivim.Devices.Store;
@@ -35,6 +36,7 @@ public sealed class MessageDevice : IDisposable
 {
     private readonly DeviceOptions options;
     private readonly DeviceStore store;
+    private readonly ContentClient content;
     private readonly ByteString opening = DeviceSession.GenerateSalt();
     private long lastChange;
 
@@ -44,7 +46,8 @@ public sealed class MessageDevice : IDisposable
         this.store = store;
         lastChange = store.Read(EventTable.ReadLastChange);
         History = new MessageHistory(store, options.Person.ToString(), options.Clock);
-        Attachments = new Attachments(options.Client.Content(options.Key), store.Folder);
+        content = options.Client.Content(options.Key);
+        Attachments = new Attachments(content, store.Folder);
     }
 
     /// <summary>The person for whom the device acts.</summary>
@@ -199,7 +202,7 @@ public sealed class MessageDevice : IDisposable
         return CircleId.Derive(terms, options.Person.ToString());
     }
 
-    /// <summary>Joins or leaves a circle, or changes its members.</summary>
+    /// <summary>Joins or leaves a circle, or changes its members. Leaving works also while its home is away.</summary>
     public Task ChangeCircleAsync(string id, RosterChange change, CancellationToken cancellation) => RunAsync(
         MailboxClaim.IfMissing,
         async (session, mailbox) =>
@@ -209,12 +212,44 @@ public sealed class MessageDevice : IDisposable
         },
         cancellation);
 
+    /// <summary>As an admin, changes the name that a circle shows. Its id and its members stay.</summary>
+    public Task RenameCircleAsync(string id, string name, CancellationToken cancellation) => RunAsync(
+        MailboxClaim.None,
+        (session, mailbox) => RosterWriter.RenameAsync(session, mailbox.Writer, id, name, cancellation),
+        cancellation);
+
+    /// <summary>
+    /// As its owner, continues a circle at the called operator. Its members' devices follow, and keep one history.
+    /// </summary>
+    /// <returns>The successor's id. The former id leads to it too.</returns>
+    public async Task<string> MoveCircleAsync(string id, CancellationToken cancellation)
+    {
+        var successor = "";
+        await RunAsync(
+            MailboxClaim.IfMissing,
+            async (session, mailbox) =>
+            {
+                await mailbox.SyncAsync(cancellation);
+                successor = await Successors.CreateAsync(session, mailbox.Writer, id, cancellation);
+                await mailbox.SyncAsync(cancellation);
+            },
+            cancellation);
+        return successor;
+    }
+
     /// <summary>Accepts or declines a stranger's direct messages, for all of the person's devices.</summary>
     public async Task<SyncReport> AnswerAsync(Did person, bool isAccepted, CancellationToken cancellation)
     {
         var request = new AnswerContactRequest { Person = person.ToString(), IsAccepted = isAccepted };
         await options.Service.AnswerContactAsync(request, cancellation);
-        return await SyncAsync(MailboxClaim.None, cancellation);
+        return await RunAsync(
+            MailboxClaim.None,
+            (session, mailbox) =>
+            {
+                Statuses.Set(session, request.Person, isAccepted ? MailboxStatus.Active : MailboxStatus.Hidden);
+                return SyncAsync(session, mailbox, cancellation);
+            },
+            cancellation);
     }
 
     /// <summary>Opens the archive with a former key or the recovery key, when no other device is left to do it.</summary>
@@ -353,6 +388,7 @@ public sealed class MessageDevice : IDisposable
         await Attachments.ReleaseAsync(own.SelectMany(row => row.Event.Message?.Attachments ?? []), cancellation);
         await mailbox.SyncAsync(cancellation);
         await NoticeExchange.RunAsync(session, mailbox, cancellation);
+        await new AttachmentKeeper(session, content).RunAsync(cancellation);
     }
 
     private void RequireChangeable(SocialMessage message, bool isOwnOnly)

@@ -1,5 +1,7 @@
 using Vivim.Devices.Events;
+using Vivim.Devices.Healing;
 using Vivim.Devices.Store;
+using Vivim.Devices.V1;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.V1;
 
@@ -19,7 +21,20 @@ public sealed record MessageQuery
 }
 
 /// <summary>A circle or a direct conversation, with its verified roster.</summary>
-public sealed record KnownCircle(Roster Roster, string Conversation, MailboxStatus Status);
+public sealed record KnownCircle(Roster Roster, string Conversation, MailboxStatus Status)
+{
+    /// <summary>The ids that the circle has had before its owner moved it.</summary>
+    public IReadOnlyList<string> FormerIds { get; init; } = [];
+
+    /// <summary>Who is still in the roster only because its home has lost their removal, or their leaving.</summary>
+    public IReadOnlyList<string> Excluded { get; init; } = [];
+
+    /// <summary>Whether the person has left, and the home has not yet learned of it. The roster already lacks them.</summary>
+    public bool IsLeaving { get; init; }
+
+    /// <summary>Whether the home has lost that the person is in the circle, so that they can neither read nor write.</summary>
+    public bool IsShutOut { get; init; }
+}
 
 /// <summary>Reads what a device has decrypted. It calls no node.</summary>
 public sealed class MessageHistory
@@ -64,8 +79,23 @@ public sealed class MessageHistory
     [
         .. from state in store.ListCircles().Select(store.ReadCircle)
            where state.Roster?.Terms.Kind is { } kind && (kind == CircleKind.Direct || kind.IsNamed())
-           select new KnownCircle(state.Roster, Conversation.Of(state.Roster, self), state.Status),
+           where state.Successor.Length == 0
+           select Describe(state),
     ];
+
+    private KnownCircle Describe(CircleState state)
+    {
+        var conversation = Conversation.Of(state.Roster, self);
+        var roster = state.IsLeaving ? state.Roster.Without([self]) : state.Roster;
+        var former = state.Succession is null ? [] : store.Read(sql => LineageTable.ListFormer(sql, conversation));
+        return new KnownCircle(roster, conversation, state.IsLeaving ? MailboxStatus.Active : state.Status)
+        {
+            FormerIds = former.ConvertAll(one => Conversation.FindCircle(one)!),
+            Excluded = state.Merge?.Excluded ?? [],
+            IsLeaving = state.IsLeaving,
+            IsShutOut = state.IsShutOut,
+        };
+    }
 
     private List<SocialMessage> View(List<EventRow> rows)
     {

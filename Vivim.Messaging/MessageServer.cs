@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using Microsoft.Extensions.Logging;
 using Vivim.Actors.Peers;
 using Vivim.Messaging.Calls;
 using Vivim.Messaging.Entities;
@@ -21,6 +22,7 @@ internal sealed record MessageHost(
     bool HasMembers,
     IDiskRoom? Disk,
     Meter Meter,
+    ILogger Log,
     CancellationToken Stopping);
 
 /// <summary>Connects one node's calls, relay and retention to its entities, and begins to answer peers.</summary>
@@ -37,17 +39,31 @@ internal sealed class MessageServer
         var home = new HomeKey(context.Store, host.Chain.ChainId);
         var routes = new Routes(host.Chain, context.Store);
         var links = new OperatorLinks(host.Peers, calls, home, host.HasMembers, context.Clock);
-        var mailboxes = new MailboxReader(context.Store, host.Chain, host.Blocks, context.Clock);
+        var mailboxes = new MailboxReader(context.Store, host.Chain, host.Blocks, home, context.Clock);
         var intake = new EntryIntake(host.Chain, entities, host.Blocks, settings.Quotas, context.Clock)
         {
             Disk = host.Disk,
             Routes = routes,
+            Store = context.Store,
             Stored = host.Meter.CreateCounter<long>("vivim.messages.entries", description: "Entries appended to circles"),
             StoredNotices = host.Meter.CreateCounter<long>(
                 "vivim.messages.notices", description: "Entries with receipts, requests or resends"),
         };
-        var relay = new Relay(context.Store, home, routes, links, context.Clock);
-        var server = new PeerServer(calls, links, home, intake, mailboxes) { Stopping = host.Stopping };
+        var restorer = new EntryRestorer(host.Chain, context, entities, intake, home)
+        {
+            KeepHeaders = settings.KeepHeaders,
+            HandedBack = host.Meter.CreateCounter<long>(
+                "vivim.messages.lost_entries", description: "Entries that this home had lost, and that were handed back"),
+            Log = host.Log,
+        };
+        var replicas = new ReplicaExchange(context.Store, links, restorer);
+        var relay = new Relay(context.Store, home, routes, links, context.Clock) { Replicas = replicas };
+        var server = new PeerServer(calls, links, home, intake, mailboxes)
+        {
+            Stopping = host.Stopping,
+            Restorer = restorer,
+            Replicas = replicas,
+        };
         context.Signals.Forward = topics =>
         {
             relay.Notice(topics, isWrittenHere: true);
@@ -60,7 +76,7 @@ internal sealed class MessageServer
         });
         Relay = links.IsEnabled ? relay : null;
         var operators = new OperatorClient(links, home, routes, mailboxes);
-        Messaging = new NodeMessaging(context, entities, intake, mailboxes, operators, home)
+        Messaging = new NodeMessaging(context, entities, intake, restorer, mailboxes, operators, home)
         {
             Options = settings.Options,
             Ice = settings.Ice,

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Akka.Actor;
+using Microsoft.Extensions.Logging;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
 using Vivim.Actors.Stores;
@@ -65,8 +66,12 @@ public sealed class MessagingPart : INodePart
             HasMembers: !node.Cluster.IsAlone,
             isShared ? null : node.Offers.Require<IDiskRoom>(),
             node.Meter,
+            node.Loggers.CreateLogger<MessagingPart>(),
             node.Stopping);
         var server = new MessageServer(host, settings, context, entities, calls);
+
+        // A backup without the home key would come back as another operator.
+        if (node.IsFounder) await server.Messaging.GetHome(cancellation);
         if (server.Relay is { } relay)
         {
             Func<CancellationToken, Task> run = relay.Run;

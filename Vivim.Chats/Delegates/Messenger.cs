@@ -110,10 +110,17 @@ internal sealed class Messenger(IMessaging messaging, IChain chain, TimeProvider
     private async Task<string> FindCircle(Did person, string text, CancellationToken cancellation)
     {
         var wanted = (text.StartsWith(CirclePrefix, StringComparison.Ordinal) ? text[CirclePrefix.Length..] : text).Trim();
-        if (CircleFields.IsId(wanted)) return wanted;
-        var best = (await messaging.ListRosters(person, cancellation))
-            .Where(roster => roster.Terms.Kind.IsNamed())
-            .Where(roster => roster.Terms.Name.Equals(wanted, StringComparison.OrdinalIgnoreCase))
+        var rosters = (await messaging.ListRosters(person, cancellation)).FindAll(roster => roster.Terms.Kind.IsNamed());
+        if (CircleFields.IsId(wanted))
+        {
+            return rosters.Find(roster => roster.Circle == wanted) is { } named && FindSuccessor(named) is { } successor
+                ? throw ErrorReason.CircleUnknown.Because($"that circle has moved, and now has the id {successor.Circle}")
+                : wanted;
+        }
+
+        var best = rosters
+            .Where(roster => roster.ShownName().Equals(wanted, StringComparison.OrdinalIgnoreCase))
+            .Where(roster => FindSuccessor(roster) is null)
             .GroupBy(roster => Math.Min((int)roster.RoleOf(person.ToString()), (int)CircleRole.Member))
             .MaxBy(group => group.Key)?.ToList();
         return best switch
@@ -122,6 +129,9 @@ internal sealed class Messenger(IMessaging messaging, IChain chain, TimeProvider
             null => throw ErrorReason.CircleUnknown.Because("the user is in no circle of that name"),
             _ => throw ErrorReason.InvalidArgument.Because("several of the user's circles have that name: give its id"),
         };
+
+        Roster? FindSuccessor(Roster roster) => rosters.Find(
+            other => other.Predecessors.Contains(roster.Circle) && roster.RoleOf(other.Creator) == CircleRole.Owner);
     }
 
     private async Task Append(

@@ -90,7 +90,7 @@ internal sealed class Archive(DeviceSession session, LogReader reader, AudienceW
         var shared = await audiences.ShareArchiveAsync(cancellation);
         var self = session.Chain[session.Self];
         return new ArchiveAccess(
-            shared.State.Audience.Key,
+            AudienceWriter.RequireKey(shared),
             [.. session.Installation.ArchiveKeys],
             self.Keys.Where(key => !key.Value.IsAgent).Select(key => key.Key).ToHashSet(),
             self.Identity.Identity?.SigningKey == session.Options.Key.PublicKey);
@@ -110,7 +110,8 @@ internal sealed class Archive(DeviceSession session, LogReader reader, AudienceW
         var skipped = used.Where(one => one.Value >= DailyBytesPerSender && one.Key != session.Self).Select(one => one.Key);
         var segment = new ArchiveSegment();
         var bytes = 0;
-        foreach (var row in session.Store.Read(sql => EventTable.ListUnarchived(sql, skipped, SegmentEvents)))
+        var refill = session.Store.ReadRecord(Mailbox.RecordName, MailboxState.Parser).RefillThrough;
+        foreach (var row in session.Store.Read(sql => EventTable.ListUnarchived(sql, skipped, refill, SegmentEvents)))
         {
             if (bytes >= SegmentBytes) break;
             segment.Events.Add(row.Record);

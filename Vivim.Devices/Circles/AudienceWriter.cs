@@ -1,9 +1,11 @@
 using Google.Protobuf;
+using Vivim.Client;
 using Vivim.Devices.Crypto;
 using Vivim.Devices.Events;
 using Vivim.Devices.Keys;
 using Vivim.Devices.Store;
 using Vivim.Devices.V1;
+using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 
@@ -50,10 +52,14 @@ internal sealed class AudienceWriter(DeviceSession session, LogWriter writer)
         LocalCircle circle, ByteString plaintext, PendingEntry effects, long expiresMs, CancellationToken cancellation)
     {
         var payload =
-            new EntryPayload { Keyed = Boxes.Lock(circle.Id, session.Self, plaintext.Span, circle.State.Audience.Key) };
+            new EntryPayload { Keyed = Boxes.Lock(circle.Id, session.Self, plaintext.Span, RequireKey(circle)) };
         var body = new EntryBody { Packet = new CirclePacket(), ExpiresMs = expiresMs };
         return AppendAsync(circle, new EntryDraft(body, payload, effects), cancellation);
     }
+
+    /// <summary>Returns the present key. It is dropped if the log goes back, also in the middle of an operation.</summary>
+    public static ByteString RequireKey(LocalCircle circle) => circle.State.Audience?.Key
+        ?? throw new VivimException(ErrorReason.HomeUnreachable.Name, "your operator has just lost data: try again");
 
     /// <summary>An archive also goes to the keys of the chain, so that a new machine needs no other device.</summary>
     private static IEnumerable<Target> ListTargets(Addressee reader, CircleKind kind)
@@ -110,8 +116,14 @@ internal sealed class AudienceWriter(DeviceSession session, LogWriter writer)
 
     private Task<ulong> AppendAsync(LocalCircle circle, EntryDraft draft, CancellationToken cancellation)
     {
-        if (circle.Kind == CircleKind.Friends) draft.Body.AudienceKeyId = Aead.Identify(circle.State.Audience.Key.Span);
-        return writer.AppendAsync(circle, () => Task.FromResult(draft), cancellation);
+        return writer.AppendAsync(circle, BuildAsync, cancellation);
+
+        Task<EntryDraft> BuildAsync()
+        {
+            var key = RequireKey(circle);
+            if (circle.Kind == CircleKind.Friends) draft.Body.AudienceKeyId = Aead.Identify(key.Span);
+            return Task.FromResult(draft);
+        }
     }
 
     private bool NeedsNewKey(LocalCircle circle, List<Addressee> readers)

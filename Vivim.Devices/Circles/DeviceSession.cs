@@ -78,6 +78,12 @@ internal sealed class DeviceSession
     /// <summary>Whether that operator carries receipts, requests and resends.</summary>
     public bool HasNotices { get; set; }
 
+    /// <summary>Whether that operator tells of logs that have gone back, and takes lost entries.</summary>
+    public bool HasHealing { get; set; }
+
+    /// <summary>The operators that have not answered in this operation.</summary>
+    public HashSet<string> AwayHomes { get; } = [];
+
     /// <summary>The gaps for which this operation has taken a resend.</summary>
     public HashSet<EntrySlot> AnsweredGaps { get; } = [];
 
@@ -98,16 +104,33 @@ internal sealed class DeviceSession
     public bool HasExpired(long expiresMs) => expiresMs > 0 && expiresMs <= NowMs;
 
     public LocalCircle GetCircle(string id) =>
-        circles.TryGetValue(id, out var circle) ? circle : circles[id] = new LocalCircle(id, Store.ReadCircle(id));
+        circles.TryGetValue(id, out var circle) ? circle : circles[id] = new LocalCircle(id, Store.ReadCircle(id), Store);
+
+    /// <summary>Returns a circle's last successor, or else the circle.</summary>
+    public LocalCircle GetNewest(string id)
+    {
+        var circle = GetCircle(id);
+        while (circle.State.Successor.Length > 0) circle = GetCircle(circle.State.Successor);
+        return circle;
+    }
+
+    /// <summary>Returns the conversation in which another one goes on, or else that one.</summary>
+    public string FindNewest(string conversation) =>
+        Conversation.FindCircle(conversation) is { } id ? Conversation.OfCircle(GetNewest(id).Id) : conversation;
 
     public List<LocalCircle> ListCircles() => Store.ListCircles().ConvertAll(GetCircle);
 
     /// <summary>Makes a circle durable, together with all that is staged.</summary>
     public void Save(LocalCircle circle)
     {
+        Stage(circle);
+        Store.Commit();
+    }
+
+    public void Stage(LocalCircle circle)
+    {
         var conversation = circle.State.Roster is { } roster ? Conversation.Of(roster, Self) : "";
         Store.StageCircle(circle.Id, conversation, circle.Capture());
-        Store.Commit();
     }
 
     /// <summary>Stages an event, unless it has expired.</summary>
@@ -131,11 +154,11 @@ internal sealed class DeviceSession
     }
 
     /// <summary>Stages a gap and its placeholder, unless the entry has expired.</summary>
-    public void NoteUnreadable(LocalCircle circle, CircleEntry entry, ulong sequence, KeyStanding standing)
+    public void NoteUnreadable(LocalCircle circle, VerifiedEntry verified)
     {
+        var (entry, sequence, standing, roster) = verified;
         if (HasExpired(entry.Body.ExpiresMs)) return;
         if (circle.Kind == CircleKind.Friends && !GrantedKeys.Covers(circle.State, entry)) return;
-        var roster = circle.State.Roster;
         var placeholder = SystemMessages.DescribeGap(entry, sequence, isPost: circle.Kind == CircleKind.Friends);
         var record = new ReceivedEvent
         {
@@ -157,6 +180,10 @@ internal sealed class DeviceSession
         var isOwn = EventTable.Complete(sql, prefix).Exists(row => row.Event.Sender == Self);
         if (isOwn && DeliveryTable.AddReceipt(sql, prefix, person)) confirmed.Add(prefix);
     });
+
+    /// <summary>Warns of an entry that the device skips.</summary>
+    public void Refuse(LocalCircle circle, string problem) =>
+        Report.Warnings.Add($"an entry of the circle {circle.Id[..12]} is refused: {problem}");
 
     /// <summary>Lists whom the person has blocked. It asks the node once.</summary>
     public async Task<HashSet<string>> ListBlockedAsync(CancellationToken cancellation) =>

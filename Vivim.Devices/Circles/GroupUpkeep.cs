@@ -15,7 +15,10 @@ internal static class GroupUpkeep
 
     public static async Task RunAsync(DeviceSession session, GroupWriter groups, CancellationToken cancellation)
     {
-        var active = session.ListCircles().FindAll(circle => circle.State.Status == MailboxStatus.Active);
+        var active = session.ListCircles().FindAll(circle => circle.State is
+        {
+            Status: MailboxStatus.Active, Successor: "", IsLeaving: false, IsShutOut: false, IsRewound: false, Cursor: > 0,
+        });
         var broken = active.FindAll(circle => circle.State.NeedsRestart);
         await session.Installation.PublishAsync(session.Service, session.Home, isForced: broken.Count > 0, cancellation);
         foreach (var circle in broken)

@@ -2,6 +2,7 @@ using Google.Protobuf;
 using Vivim.Client;
 using Vivim.Devices.Crypto;
 using Vivim.Devices.Events;
+using Vivim.Devices.Healing;
 using Vivim.Devices.Keys;
 using Vivim.Devices.Store;
 using Vivim.Devices.V1;
@@ -60,7 +61,7 @@ internal sealed class GroupWriter(DeviceSession session, LogWriter writer)
     private async Task<EntryDraft> BuildAsync(LocalCircle circle, EventRow? sent, CancellationToken cancellation)
     {
         var state = circle.State;
-        if (state.Roster is not { } roster || roster.RoleOf(session.Self) < CircleRole.Member)
+        if (circle.Readers is not { } roster || roster.RoleOf(session.Self) < CircleRole.Member)
         {
             throw new VivimException(ErrorReason.CircleForbidden.Name, "only the circle's members may write to it");
         }
@@ -73,6 +74,9 @@ internal sealed class GroupWriter(DeviceSession session, LogWriter writer)
         };
         var effects = new PendingEntry { Committer = session.Opening };
         var group = ReconcileOrRestart(circle, members, packet, out var leafless);
+
+        // Members who have not yet followed a move or a merge must not have to wait for a resend.
+        leafless.AddRange(await session.Directory.LoadAsync([.. RosterMerge.ListReturning(state)], cancellation));
         var payload = sent is null ? null : Encrypt(circle, group, sent, leafless);
         if (ReferenceEquals(group, circle.Group)) circle.IsGroupChanged = true;
         else effects.NextGroup = ByteString.CopyFrom(group.Serialize());

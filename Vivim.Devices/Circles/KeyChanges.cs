@@ -30,6 +30,7 @@ internal static class KeyChanges
         var key = Did.OfKey(session.Chain[person].Identity.Identity!.SigningKey);
         var conversations = session.ListCircles()
             .Where(circle => circle.Kind == CircleKind.Direct || circle.Kind.IsNamed())
+            .Where(circle => circle.State.Successor.Length == 0)
             .Select(circle => circle.State.Roster)
             .Where(roster => roster.RoleOf(person) >= CircleRole.Member && roster.RoleOf(session.Self) >= CircleRole.Member)
             .Select(roster => Conversation.Of(roster, session.Self))

@@ -1,4 +1,6 @@
 using Google.Protobuf;
+using Vivim.Devices.Healing;
+using Vivim.Devices.Store;
 using Vivim.Devices.V1;
 using Vivim.Mls;
 using Vivim.Protocol.V1;
@@ -6,7 +8,7 @@ using Vivim.Protocol.V1;
 namespace Vivim.Devices.Circles;
 
 /// <summary>A circle as this device knows it.</summary>
-internal sealed class LocalCircle(string id, CircleState state)
+internal sealed class LocalCircle(string id, CircleState state, DeviceStore store)
 {
     private Lazy<MlsGroup?> group = Restore(state.Group);
 
@@ -15,6 +17,14 @@ internal sealed class LocalCircle(string id, CircleState state)
     public CircleState State => state;
 
     public CircleKind Kind => state.Roster?.Terms.Kind ?? CircleKind.Unspecified;
+
+    public Journal Journal { get; } = new(id, store);
+
+    /// <summary>The roster without those whom this device knows to be gone, although the home has lost that.</summary>
+    public Roster? Readers => state.Merge is { Excluded: [_, ..] excluded } ? state.Roster.Without(excluded) : state.Roster;
+
+    /// <summary>What the home has said to this operation's handing back, or null.</summary>
+    public RestoreEntriesResponse? HandedBack { get; set; }
 
     /// <summary>Null while this device has no leaf.</summary>
     public MlsGroup? Group

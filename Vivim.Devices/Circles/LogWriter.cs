@@ -30,13 +30,14 @@ internal sealed class LogWriter(DeviceSession session, LogReader reader)
     public static bool IsFinal(VivimException failure) => !failure.IsTransient && failure.RetryAfter is null;
 
     /// <summary>Reads a circle that only needs its terms to exist, and creates it if the home lacks it.</summary>
-    public async Task<LocalCircle> OpenAsync(CircleTerms terms, CancellationToken cancellation)
+    public async Task<LocalCircle> OpenAsync(CircleTerms terms, CancellationToken cancellation, Succession? succession = null)
     {
         var circle = session.GetCircle(CircleId.Derive(terms, session.Self));
         if (await SettleAsync(circle, cancellation)) return circle;
         try
         {
-            await SignAsync(circle, new EntryDraft(new EntryBody { Create = terms }), terms.Home, cancellation);
+            var creation = new EntryBody { Create = terms, Succession = succession };
+            await SignAsync(circle, new EntryDraft(creation), terms.Home, cancellation);
             await SubmitAsync(circle, cancellation);
         }
         catch (VivimException e) when (e.Reason == ErrorReason.CircleExists.Name)
@@ -64,6 +65,12 @@ internal sealed class LogWriter(DeviceSession session, LogReader reader)
                     ErrorReason.HomeUnreachable.Name, "the circle's operator has not yet delivered your last entry here");
             }
 
+            if (circle.State.IsRewound)
+            {
+                throw new VivimException(
+                    ErrorReason.HomeUnreachable.Name, "the circle's operator has not yet delivered its whole log here");
+            }
+
             var draft = await build();
             await SignAsync(circle, draft, home ?? circle.State.Roster.Terms.Home, cancellation);
             try
@@ -83,10 +90,9 @@ internal sealed class LogWriter(DeviceSession session, LogReader reader)
     public async Task<bool> SettleAsync(LocalCircle circle, CancellationToken cancellation)
     {
         var exists = await reader.ReadAsync(circle, cancellation);
-        if (circle.State.Pending is null) return exists;
-        if (circle.Kind == CircleKind.Notices)
+        if (circle.State is not { Pending: not null, Successor: "" }) return exists;
+        if (IsBuiltAnew(circle))
         {
-            // A notice is built anew, since a message in it may have been deleted meanwhile.
             circle.State.Pending = null;
             session.Save(circle);
             return exists;
@@ -107,6 +113,18 @@ internal sealed class LogWriter(DeviceSession session, LogReader reader)
 
     private static bool IsWorthRebuilding(VivimException failure) =>
         failure.Reason == ErrorReason.CircleConflict.Name || failure.Reason == ErrorReason.EntryReplayed.Name;
+
+    /// <summary>
+    /// A message in a notice may have been deleted meanwhile. What waits for the person's former operator now leaves
+    /// through a circle at the new one.
+    /// </summary>
+    private bool IsBuiltAnew(LocalCircle circle) => circle.Kind switch
+    {
+        CircleKind.Notices => true,
+        CircleKind.Direct or CircleKind.Friends or CircleKind.Archive =>
+            circle.State.Pending.Request is { Entry.Payload.IsEmpty: false } request && request.Home != session.Home,
+        _ => false,
+    };
 
     private async Task SignAsync(LocalCircle circle, EntryDraft draft, string home, CancellationToken cancellation)
     {
@@ -130,11 +148,13 @@ internal sealed class LogWriter(DeviceSession session, LogReader reader)
     private async Task<ulong> SubmitAsync(LocalCircle circle, CancellationToken cancellation)
     {
         var state = circle.State;
-        if (state.Pending.Sequence == 0)
+        var wasAcknowledged = state.Pending.Sequence > 0;
+        if (!wasAcknowledged)
         {
             try
             {
                 var answer = await session.Service.AppendEntryAsync(state.Pending.Request, cancellation);
+                state.Pending.Stamp = answer.Stamp;
                 PendingEntries.Acknowledge(session, circle, answer.Sequence);
                 session.Save(circle);
             }
@@ -148,11 +168,23 @@ internal sealed class LogWriter(DeviceSession session, LogReader reader)
         }
 
         var sequence = state.Pending.Sequence;
-        await AwaitEchoAsync(circle, cancellation);
+        await AwaitEchoAsync(circle, wasAcknowledged ? await HandBackAsync(circle, cancellation) : sequence, cancellation);
         return sequence;
     }
 
-    private async Task AwaitEchoAsync(LocalCircle circle, CancellationToken cancellation)
+    /// <summary>Offers an acknowledged entry again, since the home may have lost it before this device has read it.</summary>
+    /// <returns>The sequence by which the log must show it.</returns>
+    private async Task<ulong> HandBackAsync(LocalCircle circle, CancellationToken cancellation)
+    {
+        var pending = circle.State.Pending;
+        if (pending.Stamp.IsEmpty || !session.HasHealing) return pending.Sequence;
+        var entry = new LoggedEntry { Sequence = pending.Sequence, Entry = pending.Request.Entry, Stamp = pending.Stamp };
+        var request = new RestoreEntriesRequest { Circle = circle.Id, Home = pending.Request.Home, Entries = { entry } };
+        var answer = await session.Service.RestoreEntriesAsync(request, cancellation);
+        return answer.Refused > 0 || circle.State.IsShutOut ? 0 : answer.Head;
+    }
+
+    private async Task AwaitEchoAsync(LocalCircle circle, ulong latest, CancellationToken cancellation)
     {
         var state = circle.State;
         var isLocal = state.Pending.Request.Home == session.Home;
@@ -160,7 +192,7 @@ internal sealed class LogWriter(DeviceSession session, LogReader reader)
         {
             await reader.ReadAsync(circle, cancellation);
             if (state.Pending is null) return;
-            if (isLocal || state.Cursor >= state.Pending.Sequence)
+            if (isLocal || state.Cursor >= latest)
             {
                 const string Problem = "the circle's operator has acknowledged an entry that its log lacks";
                 if (state.Pending.Event is { } lost) session.Store.Stage(sql => DeliveryTable.Fail(sql, lost.Id, Problem));

@@ -1,5 +1,7 @@
 using Vivim.Client;
 using Vivim.Devices.Events;
+using Vivim.Devices.Healing;
+using Vivim.Devices.Store;
 using Vivim.Devices.V1;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.Errors;
@@ -49,6 +51,7 @@ internal sealed class Mailbox
         session.Home = mailbox.Home;
         session.MessageOptions = mailbox.Options;
         session.HasNotices = mailbox.HasNotices;
+        session.HasHealing = mailbox.HasHealing;
         keepHeadersMs = mailbox.KeepHeadersMs;
         var key = session.Options.Key.PublicKey;
         await session.Chain.LoadSelfAsync(session.Self, key, cancellation);
@@ -85,6 +88,7 @@ internal sealed class Mailbox
     {
         await ReadAllAsync(cancellation);
         if (await ClaimAsync(cancellation)) await ReadAllAsync(cancellation);
+        if (await MergeAllAsync(cancellation)) await ReadAllAsync(cancellation);
         foreach (var conversation in Outbox.ListConversations())
         {
             await session.TryAsync(
@@ -118,15 +122,46 @@ internal sealed class Mailbox
         }
     }
 
+    /// <summary>Follows the circles that have moved, and signs what their rosters lack.</summary>
+    /// <returns>Whether a roster has changed.</returns>
+    private async Task<bool> MergeAllAsync(CancellationToken cancellation)
+    {
+        Successors.LinkAll(session);
+        var isChanged = false;
+        foreach (var circle in session.ListCircles().Where(circle => AbsentHomes.IsDue(session, circle)))
+        {
+            isChanged |= await RosterWriter.TryMergeAsync(session, Writer, circle, cancellation);
+        }
+
+        return isChanged;
+    }
+
+    /// <summary>Looks for the circles that the node no longer lists, as after a restore or a move.</summary>
+    /// <returns>Whether it has one of them again.</returns>
+    private async Task<bool> HealUnlistedAsync(List<MailboxItem> items, CancellationToken cancellation)
+    {
+        var unlisted = session.ListCircles().ExceptBy(items.Select(item => item.Circle), circle => circle.Id)
+            .Where(circle => circle.State.Cursor > 0 || (circle.State.IsRewound && AbsentHomes.IsDue(session, circle)))
+            .ToList();
+        foreach (var circle in unlisted)
+        {
+            await session.TryAsync($"the circle {circle.Id[..12]} cannot be restored", () => reader.ReadAsync(circle, cancellation));
+        }
+
+        return unlisted.Exists(circle => circle.State.Cursor > 0);
+    }
+
     private async Task ReadAllAsync(CancellationToken cancellation)
     {
         var items = await ListAsync(cancellation);
+        if (await HealUnlistedAsync(items, cancellation)) items = await ListAsync(cancellation);
         // The archive first, so that few gaps open. Notices last, since they name what the others hold.
         var isComplete = await ReadEachAsync(items.Where(item => item.Kind == CircleKind.Archive), cancellation);
         isComplete &= await ReadEachAsync(
             items.Where(item => item.Kind is not (CircleKind.Archive or CircleKind.Notices)), cancellation);
         if (session.Installation.HasNewKeys) await Archive.UnlockAsync(cancellation);
         await ReadEachAsync(items.Where(item => item.Kind == CircleKind.Notices), cancellation);
+        session.Store.Stage(sql => JournalTable.Prune(sql, Journal.FindOldest(session.NowMs), session.NowMs));
         if (!isComplete) return;
         session.Installation.Prune();
         NoteSynchronisation();
@@ -168,7 +203,8 @@ internal sealed class Mailbox
     }
 
     private Task<GetMailboxResponse> ListPageAsync(string token, CancellationToken cancellation) =>
-        session.Service.ListMailboxAsync(new GetMailboxRequest { PageToken = token, WithNotices = true }, cancellation);
+        session.Service.ListMailboxAsync(
+            new GetMailboxRequest { PageToken = token, WithNotices = true, WithHealing = true }, cancellation);
 
     private async Task<List<MailboxItem>> ListAsync(CancellationToken cancellation)
     {
@@ -184,28 +220,22 @@ internal sealed class Mailbox
         return items;
     }
 
+    private bool NeedsHealing(LocalCircle circle, MailboxItem item) =>
+        item.Head < circle.State.Cursor
+        || !circle.State.HasJournalSince
+        || (circle.State.IsRewound && AbsentHomes.IsDue(session, circle));
+
     private async Task ReadAsync(MailboxItem item, CancellationToken cancellation)
     {
         var circle = session.GetCircle(item.Circle);
         var state = circle.State;
-        if (state.Status != item.Status)
-        {
-            // Accepting it again unasked could confirm messages to somebody whose block was lost with the answer.
-            if (state.Status == MailboxStatus.Active && item is { Kind: CircleKind.Direct, Status: MailboxStatus.Request })
-            {
-                session.Report.Warnings.Add(
-                    "a conversation is a request again, as after a move, a restore or an unfollow; until you accept or "
-                    + "answer it, its messages are not confirmed, repaired or archived");
-            }
-
-            state.Status = item.Status;
-            session.Save(circle);
-        }
-
+        await Statuses.FollowAsync(session, circle, item, cancellation);
         if (item.Status == MailboxStatus.Hidden || session.NowMs < state.RetryAtMs) return;
         try
         {
-            if (item.Head > state.Cursor || state.Pending is not null) await Writer.SettleAsync(circle, cancellation);
+            var isBehind = item.Head > state.Cursor || (session.HasHealing && NeedsHealing(circle, item));
+            if (state is { Pending: not null, IsLeaving: false, Successor: "" }) await Writer.SettleAsync(circle, cancellation);
+            else if (isBehind) await reader.ReadAsync(circle, cancellation);
         }
         catch (VivimException e) when (e.Reason == LogReader.RosterUnproven)
         {

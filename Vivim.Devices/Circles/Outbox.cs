@@ -19,6 +19,7 @@ internal sealed class Outbox(DeviceSession session, LogWriter writer, GroupWrite
     public async Task<string> SendAsync(string conversation, MessageEvent sent, CancellationToken cancellation)
     {
         await ValidateAsync(conversation, cancellation);
+        conversation = session.FindNewest(conversation);
         sent.Salt = DeviceSession.GenerateSalt();
         sent.Sender = session.Self;
         sent.TimestampMs = session.NowMs;
@@ -78,7 +79,8 @@ internal sealed class Outbox(DeviceSession session, LogWriter writer, GroupWrite
             await FlushAsync(conversation, cancellation);
         }
         catch (VivimException e)
-            when (e.Reason == ErrorReason.CircleForbidden.Name && !Conversation.IsOfFriends(conversation))
+            when ((e.Reason == ErrorReason.CircleForbidden.Name || e.Reason == ErrorReason.CircleUnknown.Name)
+                && !Conversation.IsOfFriends(conversation))
         {
             var waiting = session.Store.Read(EventTable.ListOutbox);
             foreach (var row in waiting.Where(row => row.Record.Conversation == conversation))
@@ -105,6 +107,13 @@ internal sealed class Outbox(DeviceSession session, LogWriter writer, GroupWrite
         if (!session.HasNotices && circle.State.Roster.Members.Any(member => member.Role == CircleRole.Invited))
         {
             session.Report.Warnings.Add("invited people who have not joined will not get this: your operator cannot resend");
+        }
+
+        if (circle.State.Merge is { Excluded: [_, ..] excluded })
+        {
+            session.Report.Warnings.Add(
+                $"the circle's operator has lost that {string.Join(", ", excluded)} left or was removed; "
+                + "they cannot read your messages, but may read those of others until an admin removes them again");
         }
 
         // The node takes an answer for accepting a request.
@@ -156,8 +165,20 @@ internal sealed class Outbox(DeviceSession session, LogWriter writer, GroupWrite
         }
 
         var circle = session.GetCircle(id);
-        return await writer.SettleAsync(circle, cancellation)
-            ? circle
-            : throw new VivimException(ErrorReason.CircleUnknown.Name, $"this node has no circle {id} that you are in");
+        var state = circle.State;
+        if (state.IsLeaving) throw new VivimException(ErrorReason.CircleForbidden.Name, "you have left the circle");
+        var exists = await writer.SettleAsync(circle, cancellation);
+        if (state.IsShutOut)
+        {
+            throw new VivimException(ErrorReason.CircleUnknown.Name, $"you cannot write to the circle: {RosterWriter.ShutOut}");
+        }
+
+        if (!exists && !state.IsRewound)
+        {
+            throw new VivimException(ErrorReason.CircleUnknown.Name, $"this node has no circle {id} that you are in");
+        }
+
+        await RosterWriter.TryMergeAsync(session, writer, circle, cancellation);
+        return circle;
     }
 }

@@ -24,8 +24,10 @@ internal sealed class PayloadReader(DeviceSession session)
 
     /// <exception cref="MalformedException">The payload is refused.</exception>
     /// <exception cref="MlsException">The payload is refused.</exception>
-    public void Read(LocalCircle circle, CircleEntry entry, ulong sequence, KeyStanding standing)
+    /// <param name="isInEpoch">False for an entry that is out of its place in the log, and must not touch the group.</param>
+    public void Read(LocalCircle circle, VerifiedEntry verified, bool isInEpoch)
     {
+        var (entry, sequence, standing, _) = verified;
         var payload = CircleFields.Parse(EntryPayload.Parser, entry.Message.Payload.Span);
         if (circle.Kind == CircleKind.Archive && standing.IsAgent)
         {
@@ -44,15 +46,16 @@ internal sealed class PayloadReader(DeviceSession session)
         {
             ReadSegment(circle, entry.Body, payload.Keyed, standing);
         }
-        else if (Decrypt(circle, entry, payload) is { } plaintext)
+        else if (Decrypt(circle, entry, payload, isInEpoch) is { } plaintext)
         {
-            ReadEvent(circle, entry.Body, plaintext, sequence, standing);
+            ReadEvent(verified, plaintext);
         }
         else
         {
-            session.NoteUnreadable(circle, entry, sequence, standing);
+            session.NoteUnreadable(circle, verified);
             // The sender should have known this installation, so its welcome has got lost.
-            circle.State.NeedsRestart |= circle.Group is null
+            circle.State.NeedsRestart |= isInEpoch
+                && circle.Group is null
                 && !circle.Kind.IsAudience()
                 && (long)(sequence / 1_000) > session.Installation.CreatedMs + NoticeMs;
         }
@@ -71,14 +74,14 @@ internal sealed class PayloadReader(DeviceSession session)
         }
     }
 
-    private byte[]? Decrypt(LocalCircle circle, CircleEntry entry, EntryPayload payload)
+    private byte[]? Decrypt(LocalCircle circle, CircleEntry entry, EntryPayload payload, bool isInEpoch)
     {
         if (circle.Kind == CircleKind.Friends)
         {
             return payload.Keyed is { } keyed ? Boxes.Unlock(entry.Body, keyed, circle.State.Keys) : null;
         }
 
-        if (circle.Group is { } group && !payload.PrivateMessage.IsEmpty
+        if (isInEpoch && circle.Group is { } group && !payload.PrivateMessage.IsEmpty
             && !GroupFollower.IsSigner(group.Self, entry, session.ChainId))
         {
             return DecryptInGroup(circle, group, entry, payload.PrivateMessage);
@@ -106,9 +109,11 @@ internal sealed class PayloadReader(DeviceSession session)
         }
     }
 
-    private void ReadEvent(LocalCircle circle, EntryBody entry, byte[] plaintext, ulong sequence, KeyStanding standing)
+    private void ReadEvent(VerifiedEntry verified, byte[] plaintext)
     {
-        var sent = MessageRules.Decode(plaintext, entry.Sender, entry.Key, standing.IsAgent, session.ChainId);
+        var (entry, sequence, standing, roster) = verified;
+        var sent = MessageRules.Decode(plaintext, entry.Body.Sender, entry.Body.Key, standing.IsAgent, session.ChainId);
+
         // Only browsers take part in calls.
         if (sent.Signal is not null) return;
 
@@ -116,11 +121,11 @@ internal sealed class PayloadReader(DeviceSession session)
         {
             Id = Hash256.Of(plaintext).ToString(),
             Event = ByteString.CopyFrom(plaintext),
-            Conversation = Conversation.Of(circle.State.Roster, session.Self),
+            Conversation = Conversation.Of(roster, session.Self),
             Sequence = sequence,
             IsByFormerKey = standing.IsFormer,
         };
-        Readers.Record(record, sent, circle.State.Roster, session.Self);
+        Readers.Record(record, sent, roster, session.Self);
         session.AddDecrypted(record, sent);
     }
 

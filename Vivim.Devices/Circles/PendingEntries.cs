@@ -16,11 +16,12 @@ internal static class PendingEntries
     }
 
     /// <summary>The log has come to the entry, so its commit takes effect.</summary>
-    public static void Complete(DeviceSession session, LocalCircle circle, ulong sequence)
+    /// <param name="isInEpoch">False if it was restored after another commit.</param>
+    public static void Complete(DeviceSession session, LocalCircle circle, ulong sequence, bool isInEpoch)
     {
         var state = circle.State;
         Acknowledge(session, circle, sequence);
-        if (!state.Pending.NextGroup.IsEmpty)
+        if (isInEpoch && !state.Pending.NextGroup.IsEmpty)
         {
             circle.Adopt(state.Pending.NextGroup);
             circle.NoteNewLeaf(sequence);

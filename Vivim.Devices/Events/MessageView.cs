@@ -17,7 +17,7 @@ internal static class MessageView
             Recipients = { record.Recipients },
             TimestampMs = row.Event.TimestampMs,
             ExpiresMs = row.Event.ExpiresMs,
-            Conversation = record.Conversation,
+            Conversation = LineageTable.FindNewest(sql, record.Conversation) ?? record.Conversation,
             IsByFormerKey = record.IsByFormerKey,
             IsPending = row.Stage == EventStage.Outbox,
             Sequence = record.Sequence,

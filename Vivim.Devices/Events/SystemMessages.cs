@@ -17,6 +17,8 @@ internal static class SystemMessages
         var names = string.Join(", ", persons);
         var text = change?.Action switch
         {
+            null when entry.Body.Create is null => $"renamed the circle to {entry.Body.Name}",
+            null when entry.Body.Succession is not null => "moved the circle",
             null => "created the circle",
             RosterAction.Invite => $"invited {names}",
             RosterAction.Join => "joined",
@@ -24,7 +26,13 @@ internal static class SystemMessages
             RosterAction.Remove => $"removed {names}",
             _ => $"made {names} {KebabCase.Of($"{change.Role}")}",
         };
-        var action = change is null ? "create" : KebabCase.Of($"{change.Action}");
+        var action = entry.Body switch
+        {
+            { Change: not null } => KebabCase.Of($"{entry.Body.Change.Action}"),
+            { Create: null } => "rename",
+            { Succession: null } => "create",
+            _ => "move",
+        };
         var described = Build(entry.Body.Sender, sequence, action, text);
         described.Message.Metadata.Fields["persons"] = Value.ForList([.. persons.Select(Value.ForString)]);
         described.Message.Content.Ai = isByAgent ? "agent" : "";
@@ -42,6 +50,9 @@ internal static class SystemMessages
 
     public static ByteString DescribeKeyChange(string person, ulong sequence) =>
         Build(person, sequence, "change-key", "changed to a new key").ToByteString();
+
+    public static ByteString DescribeLostMembership(string person, ulong sequence) => Build(
+        person, sequence, "lose-membership", "must be invited again, since the circle's operator has lost data").ToByteString();
 
     /// <summary>Derives an id from what a message tells of. No event begins with a zero byte, so none can take it.</summary>
     public static string DeriveId(ReadOnlySpan<byte> subject) => Hash256.Of([0, .. subject]).ToString();

@@ -31,6 +31,7 @@ internal sealed class Installation
     private readonly TimeProvider clock;
     private readonly InstallationState state;
     private OpeningKey? ownOpeningKey;
+    private bool hasPublished;
 
     public Installation(DeviceStore store, Did person, SigningKey key, string chainId, TimeProvider clock)
     {
@@ -121,10 +122,15 @@ internal sealed class Installation
         var package = ByteString.CopyFrom(ListPackages().First().KeyPackage.Encode());
         await service.PublishKeyPackageAsync(
             new PublishKeyPackageRequest { Installation = Id, KeyPackage = package }, cancellation);
+        hasPublished = true;
         state.PublishedAt = home;
         Stage();
         store.Commit();
     }
+
+    /// <summary>Publishes the package at an operator that may have lost it, unless this operation has just done so.</summary>
+    public Task PublishAgainAsync(IMessagingClient service, string home, CancellationToken cancellation) =>
+        PublishAsync(service, home, isForced: !hasPublished, cancellation);
 
     /// <summary>Publishes the package again, once for each opening of the store and then hourly.</summary>
     public async Task ShowUseAsync(

@@ -23,7 +23,7 @@ internal static class RepairRequests
     /// <summary>Whether both people are still members, if the conversation is a named circle's.</summary>
     public static bool ShareConversation(DeviceSession session, string conversation, string other) =>
         Conversation.FindCircle(conversation) is not { } id
-        || (session.GetCircle(id).State.Roster is { } roster
+        || (session.GetNewest(id).Readers is { } roster
             && roster.RoleOf(other) >= CircleRole.Member
             && roster.RoleOf(session.Self) >= CircleRole.Member);
 

@@ -2,7 +2,6 @@ using Google.Protobuf;
 using Vivim.Devices.Circles;
 using Vivim.Devices.Events;
 using Vivim.Devices.Store;
-using Vivim.Protocol;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
@@ -33,7 +32,10 @@ internal sealed class Resender(DeviceSession session, NoticeWriter notices)
     {
         var requests = session.Store.Read(RequestTable.List);
         if (requests.Count == 0) return;
-        var answers = requests.Where(request => !incomplete.Contains(request.Conversation)).Select(Prepare).OfType<Answer>();
+        var unread = incomplete.Select(session.FindNewest).ToHashSet();
+        var answers = requests.Where(request => !unread.Contains(session.FindNewest(request.Conversation)))
+            .Select(Prepare)
+            .OfType<Answer>();
         foreach (var ofKey in answers.GroupBy(answer => (answer.Request.Person, answer.Request.Key)))
         {
             await session.TryAsync(
@@ -77,7 +79,7 @@ internal sealed class Resender(DeviceSession session, NoticeWriter notices)
         if (session.Store.Read(sql => EventTable.Find(sql, slot)) is not { } row) return null;
         if (session.HasExpired(row.Event.ExpiresMs)) return null;
         if (!Readers.Include(row.Record, request.Person) || IsOnlyInvited(request)) return null;
-        var isErased = Hash256.Of(row.Record.Event.Span).ToString() != row.Record.Id;
+        var isErased = row.IsErased;
         if (!isErased && session.Store.Read(sql => GapTable.MayHideDeletion(sql, slot))) return null;
 
         var conversation = request.Conversation == request.Person ? session.Self : request.Conversation;
@@ -92,7 +94,7 @@ internal sealed class Resender(DeviceSession session, NoticeWriter notices)
     /// <summary>A request may overtake its sender's joining, which travels in another log.</summary>
     private bool IsOnlyInvited(ResendRequest request) =>
         Conversation.FindCircle(request.Conversation) is { } id
-        && session.GetCircle(id).State.Roster?.RoleOf(request.Person) == CircleRole.Invited;
+        && session.GetNewest(id).State.Roster?.RoleOf(request.Person) == CircleRole.Invited;
 
     private async Task SendAsync(string person, PublicKey key, List<Answer> answers, CancellationToken cancellation)
     {

@@ -20,7 +20,8 @@ internal sealed class DeviceStore : IDisposable
     private static readonly Schema Schema = new(
         new Migration(1, Tables + EventTable.Schema),
         new Migration(2, TranslationTable.Schema),
-        new Migration(3, GapTable.Schema + DeliveryTable.Schema + RequestTable.Schema));
+        new Migration(3, GapTable.Schema + DeliveryTable.Schema + RequestTable.Schema),
+        new Migration(4, JournalTable.Schema + LineageTable.Schema + AttachmentTable.Schema));
 
     private readonly List<Action<Sql>> staged = [];
     private readonly DeviceFile database;

@@ -1,11 +1,12 @@
 using System.Data.Common;
 using Google.Protobuf;
+using Vivim.Protocol;
 using Vivim.Protocol.V1;
 using Vivim.Storage.Tables;
 
 namespace Vivim.Devices.Store;
 
-/// <summary>How far an event has come. It only moves on.</summary>
+/// <summary>How far an event has come. It goes back only when an archive is lost.</summary>
 internal enum EventStage
 {
     Outbox,
@@ -24,6 +25,9 @@ internal sealed record EventRow(ReceivedEvent Record, EventStage Stage)
 
     /// <summary>Whether this device has made it, so that no entry carries it.</summary>
     public bool IsSystem => Event.Message?.Type == MessageType.System;
+
+    /// <summary>Whether a deletion has left only a marker of it.</summary>
+    public bool IsErased => !IsSystem && Hash256.Of(Record.Event.Span).ToString() != Record.Id;
 }
 
 /// <summary>
@@ -49,10 +53,14 @@ internal static class EventTable
     internal const string IsAccepted = "conversation NOT IN (SELECT conversation FROM circle WHERE status > 1)";
 
     private const string Select = "SELECT record, stage FROM event WHERE";
-    private const string IsOwnChange = "target = @p0 AND conversation = @p1 AND sender = @p2 AND action = @p3";
     private const int Message = (int)MessageEvent.ActionOneofCase.Message;
     private const int Edit = (int)MessageEvent.ActionOneofCase.Edit;
     private const int Delete = (int)MessageEvent.ActionOneofCase.Delete;
+
+    /// <summary>The plus keeps SQLite to the index of targets.</summary>
+    private static readonly string HasTarget = $"target = @p0 AND +{LineageTable.Matches("@p1")}";
+
+    private static readonly string IsOwnChange = $"{HasTarget} AND sender = @p2 AND action = @p3";
 
     /// <summary>The id of the message that an event is, or changes.</summary>
     public static string TargetOf(EventRow row) =>
@@ -81,6 +89,7 @@ internal static class EventTable
         if (known is { Stage: EventStage.Delivered }) row = known with { Stage = row.Stage };
         Write(sql, row);
 
+        if (known is null) AttachmentTable.Add(sql, row);
         object[] owner = [TargetOf(row), row.Record.Conversation, row.Event.Sender];
         if (sql.Number($"SELECT count(*) FROM event WHERE {IsOwnChange}", [.. owner, Delete]) > 0) Erase(sql, owner);
         if (known is not null) return;
@@ -117,10 +126,38 @@ internal static class EventTable
         TranslationTable.Remove(sql, id);
         DeliveryTable.Remove(sql, id);
         GapTable.Remove(sql, id);
+        AttachmentTable.Release(sql, id);
     }
 
     public static void MarkArchived(Sql sql, IEnumerable<string> ids) =>
         sql.ExecuteEach("UPDATE event SET stage = 2 WHERE id = @p0", ids.Select(object[] (id) => [id]));
+
+    /// <summary>Takes all events for missing from the archive until it shows them again, and their files for unpinned.</summary>
+    public static void MarkUnarchived(Sql sql)
+    {
+        for (var after = ""; ListAll(sql, after) is [.., var last] rows; after = last.Record.Id)
+        {
+            foreach (var row in rows) AttachmentTable.Add(sql, row);
+            var archived = rows.Where(row => row is { Stage: EventStage.Archived, IsSystem: false, IsErased: false });
+            sql.ExecuteEach("UPDATE event SET stage = 1 WHERE id = @p0", archived.Select(object[] (row) => [row.Record.Id]));
+        }
+    }
+
+    /// <summary>Continues a conversation in another. What waits is sent there, and deletions count in both.</summary>
+    public static void Continue(Sql sql, string former, string newest)
+    {
+        LineageTable.Link(sql, former, newest);
+        foreach (var row in ListOutbox(sql).Where(row => row.Record.Conversation == former))
+        {
+            row.Record.Conversation = newest;
+            Write(sql, row);
+        }
+
+        foreach (var row in sql.Query($"{Select} {LineageTable.Matches("@p0")} AND action = {Delete}", ReadRow, newest))
+        {
+            Erase(sql, [TargetOf(row), newest, row.Event.Sender]);
+        }
+    }
 
     /// <summary>Lists a few messages whose ids begin with some hexadecimal digits.</summary>
     public static List<EventRow> Complete(Sql sql, string prefix) =>
@@ -131,7 +168,12 @@ internal static class EventTable
     public static List<EventRow> ListMessages(
         Sql sql, string? conversation, bool onlyPosts, ulong before, int offset, int limit)
     {
-        var scope = conversation is null ? IsAccepted : "conversation = @p3";
+        var scope = conversation switch
+        {
+            null => IsAccepted,
+            _ when LineageTable.FindNewest(sql, conversation) is null => "conversation = @p3",
+            _ => LineageTable.Matches("@p3"),
+        };
         return sql.Query(
             $"{Select} action = {Message} AND sequence < @p0 AND is_post >= @p1 AND {scope} "
                 + "ORDER BY sequence DESC LIMIT @p2 OFFSET @p4",
@@ -141,7 +183,7 @@ internal static class EventTable
 
     /// <summary>Lists the edits, deletions and reactions of a message, oldest first.</summary>
     public static List<EventRow> ListChanges(Sql sql, ReceivedEvent message) => sql.Query(
-        $"{Select} target = @p0 AND conversation = @p1 AND action <> {Message} ORDER BY sequence",
+        $"{Select} {HasTarget} AND action <> {Message} ORDER BY sequence",
         ReadRow,
         message.Id,
         message.Conversation);
@@ -152,12 +194,13 @@ internal static class EventTable
 
     /// <summary>Events that expire stay out of the archive, and so do strangers' requests.</summary>
     /// <param name="skipped">Senders whose events stay out for now.</param>
-    public static List<EventRow> ListUnarchived(Sql sql, IEnumerable<string> skipped, int limit) => sql.Query(
-        $"{Select} stage < 2 AND stage = 1 AND expires_ms = 0 AND {IsAccepted} AND instr(@p0, sender) = 0 "
-            + "ORDER BY sequence LIMIT @p1",
-        ReadRow,
-        string.Join(' ', skipped),
-        limit);
+    /// <param name="refillThrough">No event up to this sequence is skipped.</param>
+    public static List<EventRow> ListUnarchived(Sql sql, IEnumerable<string> skipped, ulong refillThrough, int limit) =>
+        sql.Query(
+            $"{Select} stage < 2 AND stage = 1 AND expires_ms = 0 AND {IsAccepted} "
+                + "AND (instr(@p0, sender) = 0 OR sequence <= @p1) ORDER BY sequence LIMIT @p2",
+            ReadRow,
+            [string.Join(' ', skipped), (long)refillThrough, limit]);
 
     public static List<EventRow> ListExpired(Sql sql, long nowMs) =>
         sql.Query($"{Select} expires_ms > 0 AND expires_ms <= @p0", ReadRow, nowMs);
@@ -179,6 +222,7 @@ internal static class EventTable
             var message = row.Event.Message;
             if (message.Type == MessageType.System) continue;
             TranslationTable.Remove(sql, row.Record.Id);
+            AttachmentTable.Release(sql, row.Record.Id);
             row.Event.Message = new SocialMessage
             {
                 Type = message.Type,
@@ -191,8 +235,11 @@ internal static class EventTable
         }
     }
 
-    private static void WriteErased(Sql sql, EventRow row) =>
+    private static void WriteErased(Sql sql, EventRow row)
+    {
+        JournalTable.DropPayload(sql, row.Record);
         Write(sql, new EventRow(new ReceivedEvent(row.Record) { Event = row.Event.ToByteString() }, EventStage.Archived));
+    }
 
     private static void Write(Sql sql, EventRow row) => sql.ExecuteEach(
         "INSERT OR REPLACE INTO event VALUES (@p0, @p1, @p2, @p3, @p4, @p5, @p6, @p7, @p8, @p9)",

@@ -83,9 +83,9 @@ internal static class GapTable
 
     /// <summary>Whether a later entry of the same sender is missing that could be a deletion, which never expires.</summary>
     public static bool MayHideDeletion(Sql sql, EntrySlot slot) => sql.Number(
-        """
+        $"""
         SELECT count(*) FROM gap g JOIN event e ON e.id = g.id
-        WHERE g.conversation = @p0 AND g.sender = @p1 AND g.sequence > @p2 AND e.expires_ms = 0
+        WHERE g.{LineageTable.Matches("@p0")} AND g.sender = @p1 AND g.sequence > @p2 AND e.expires_ms = 0
         """,
         slot.ToValues()) > 0;
 

@@ -1,5 +1,6 @@
 using Vivim.Client;
 using Vivim.Devices.Events;
+using Vivim.Protocol.Circles;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
 
@@ -105,7 +106,7 @@ public static class ThreadSharing
     private static SocialMessage CreateRequest(Roster circle, DateTimeOffset closes) => new()
     {
         Type = MessageType.Text,
-        Content = new MessageContent { Text = $"May I share your messages above with the circle “{circle.Terms.Name}”?" },
+        Content = new MessageContent { Text = $"May I share your messages above with the circle “{circle.ShownName()}”?" },
         Poll = new Poll
         {
             Options = { "Allow", "Refuse" },

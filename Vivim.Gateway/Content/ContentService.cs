@@ -8,6 +8,7 @@ using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
 using Vivim.Social.Content;
 using Vivim.Social.Content.Sessions;
+using Vivim.Storage.Content;
 
 namespace Vivim.Gateway.Content;
 
@@ -185,7 +186,8 @@ internal sealed class ContentService(TimeProvider clock) : Protocol.V1.Content.C
     public override async Task<ContentPin> AddPin(AddPinRequest request, ServerCallContext context)
     {
         var call = await ContentCall.Begin(context.GetHttpContext(), ContentCall.Heavy);
-        var state = await call.Content.Pins.Add(call.Caller, ContentCall.CidOf(request.Cid), request.Reason, call.Aborted);
+        var reason = request.IsReceived ? ClaimTable.ReceivedReason : request.Reason;
+        var state = await call.Content.Pins.Add(call.Caller, ContentCall.CidOf(request.Cid), reason, call.Aborted);
         call.Opened(state.Pin.Size);
         return MessageOf(state);
     }
@@ -193,6 +195,12 @@ internal sealed class ContentService(TimeProvider clock) : Protocol.V1.Content.C
     public override async Task<RemovePinResponse> RemovePin(RemovePinRequest request, ServerCallContext context)
     {
         var call = await ContentCall.Begin(context.GetHttpContext(), ContentCall.Heavy);
+        if (request.IsReceived)
+        {
+            var cid = ContentCall.CidOf(request.Cid);
+            return new() { Removed = await call.Content.Pins.RemoveReceived(call.Caller, cid, call.Aborted) };
+        }
+
         var owner = request.Owner.Length == 0 ? null : RequestValues.Did(request.Owner).ToString();
         return new() { Removed = await call.Content.Pins.Remove(call.Caller, ContentCall.CidOf(request.Cid), owner, call.Aborted) };
     }

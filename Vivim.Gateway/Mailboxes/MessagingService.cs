@@ -66,6 +66,14 @@ internal sealed class MessagingService(Offered<NodeMessaging> messaging, IHostAp
     public override Task<AppendEntryResponse> AppendEntry(AppendEntryRequest request, ServerCallContext context) =>
         messaging.Value.AppendEntry(Admit(context), request, context.CancellationToken);
 
+    public override async Task<RestoreEntriesResponse> RestoreEntries(
+        RestoreEntriesRequest request, ServerCallContext context)
+    {
+        var caller = Admit(context);
+        await context.TakeBytes(NodeMessaging.PageBytes);
+        return await messaging.Value.RestoreEntries(caller, request, context.CancellationToken);
+    }
+
     public override async Task<ReadEntriesResponse> ReadEntries(ReadEntriesRequest request, ServerCallContext context)
     {
         var reader = Admit(context);

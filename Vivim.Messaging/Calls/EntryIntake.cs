@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using Vivim.Actors.Stores;
 using Vivim.Messaging.Entities;
 using Vivim.Messaging.Operators;
 using Vivim.Messaging.Queries;
@@ -38,6 +39,8 @@ internal sealed class EntryIntake(
 
     public required Routes Routes { get; init; }
 
+    public required TableStore Store { get; init; }
+
     public required Counter<long> Stored { get; init; }
 
     public required Counter<long> StoredNotices { get; init; }
@@ -63,11 +66,7 @@ internal sealed class EntryIntake(
         var command = new CircleCommand { Circle = body.Circle, Home = home, Append = entry.Message };
         var recipient = FindRecipient(body);
         // The sender is not told, as the entry is stored all the same.
-        if (recipient is { } reader && await blocks.IsBlocked(reader, entry.Sender, cancellation))
-        {
-            command.Blocked.Add(body.Sender);
-        }
-
+        await NoteBlocked(command, [entry], cancellation);
         var charge = Charge(entry.Sender, size);
         charge.Charge.Requests = CountRequests(body);
         if (IsOfNotices(entry))
@@ -116,6 +115,14 @@ internal sealed class EntryIntake(
         charge.Charge.Requests = entries.Count(entry => entry.Body.Create is not null);
         if (entries.Count > 0 && entries.TrueForAll(IsOfNotices)) charge.Owner += NoticesSuffix;
         var command = new CircleCommand { Circle = push.Circle, Home = push.Proof.Home, Replicate = push.Slice };
+        command.Branches.AddRange(await Store.Read(sql => Branches.Find(sql, push, entries), cancellation));
+        await NoteBlocked(command, entries, cancellation);
+        return (await ChargeAndSend(charge, command, cancellation)).Sequence;
+    }
+
+    /// <summary>Names in a command the senders whom the recipient of their direct messages has blocked.</summary>
+    public async Task NoteBlocked(CircleCommand command, IEnumerable<CircleEntry> entries, CancellationToken cancellation)
+    {
         foreach (var entry in entries.Where(entry => entry.Body.Packet is not null).DistinctBy(entry => entry.Sender))
         {
             if (FindRecipient(entry.Body) is { } recipient && await blocks.IsBlocked(recipient, entry.Sender, cancellation))
@@ -123,8 +130,15 @@ internal sealed class EntryIntake(
                 command.Blocked.Add(entry.Body.Sender);
             }
         }
+    }
 
-        return (await ChargeAndSend(charge, command, cancellation)).Sequence;
+    /// <summary>Whether an entry's key is a message key of its sender now.</summary>
+    public async Task<bool> HasCurrentKey(CircleEntry entry, string origin, CancellationToken cancellation)
+    {
+        var (identities, height) = await chain.FindIdentities(origin, [entry.Sender], cancellation);
+        var identity = identities[0];
+        return identity.Record?.SigningKey == entry.Key
+            || identity.Devices.Any(device => device.Key == entry.Key && device.UsesMessages && device.IsValidAt(height + 1));
     }
 
     private static bool IsOfNotices(CircleEntry entry) =>
@@ -215,6 +229,11 @@ internal sealed class EntryIntake(
                 throw new MalformedException("a slice holds an entry that is out of order, or of another circle");
             }
 
+            if (logged.OriginalSequence >= logged.Sequence || logged.Stamp.Length > Stamps.Size)
+            {
+                throw new MalformedException("a slice holds an entry with a malformed stamp");
+            }
+
             previous = logged.Sequence;
             entries.Add(entry);
         }
@@ -225,14 +244,7 @@ internal sealed class EntryIntake(
     private async Task RequireKey(CircleEntry entry, string origin, CancellationToken cancellation)
     {
         if (entry.Body.Height > chain.Height) await chain.Require(entry.Body.Height, cancellation);
-        var (identities, height) = await chain.FindIdentities(origin, [entry.Sender], cancellation);
-        var identity = identities[0];
-        if (identity.Record?.SigningKey == entry.Key) return;
-        if (identity.Devices.Any(device => device.Key == entry.Key && device.UsesMessages && device.IsValidAt(height + 1)))
-        {
-            return;
-        }
-
+        if (await HasCurrentKey(entry, origin, cancellation)) return;
         throw ErrorReason.SignerNotAuthorized.Because($"{entry.Body.Key} may not send messages for {entry.Sender}");
     }
 }

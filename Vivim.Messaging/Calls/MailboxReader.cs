@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Vivim.Actors.Stores;
+using Vivim.Messaging.Operators;
 using Vivim.Messaging.Queries;
 using Vivim.Messaging.Tables;
 using Vivim.Protocol.Circles;
@@ -8,13 +9,14 @@ using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using Vivim.Protocol.V1;
 using Vivim.Social.Feeds;
+using Vivim.Storage.Tables;
 
 namespace Vivim.Messaging.Calls;
 
 /// <summary>
 /// Reads the tables for one person, and leaves out what that person may not or will not see. Thread-safe.
 /// </summary>
-internal sealed class MailboxReader(TableStore store, IChainState chain, IBlockList blocks, TimeProvider clock)
+internal sealed class MailboxReader(TableStore store, IChainState chain, IBlockList blocks, HomeKey home, TimeProvider clock)
 {
     private const int MailboxPageSize = 500;
     private const int PublicPageSize = 50;
@@ -49,12 +51,21 @@ internal sealed class MailboxReader(TableStore store, IChainState chain, IBlockL
     {
         var circle = request.Circle;
         var person = reader.Person.ToString();
+
+        // The end first, so that the person's row is at least as new.
+        var end = await store.Read(sql => CircleTable.FindEnd(sql, circle), cancellation);
         var membership = await store.Read(sql => MemberTable.Find(sql, person, circle), cancellation);
-        if (membership is null || !await MayRead(reader, membership, cancellation))
+        if (end is null || membership is null || !await MayRead(reader, membership, cancellation))
         {
             throw ErrorReason.CircleUnknown.Because($"you are in no circle {circle}");
         }
 
+        if (request.WithHealing && await store.Read(sql => HasGoneBack(sql, end, request.After), cancellation))
+        {
+            return new ReadEntriesResponse { HasGoneBack = true };
+        }
+
+        var head = Math.Min(membership.Head, end.Head);
         List<MemberRow> former = membership.Kind.IsNamed()
             ? await store.Read(sql => MemberTable.ListFormer(sql, person, circle), cancellation)
             : [];
@@ -63,16 +74,16 @@ internal sealed class MailboxReader(TableStore store, IChainState chain, IBlockL
             .Select(stay => request.SinceInvitation && stay.Invited > 0 ? stay with { Since = stay.Invited } : stay)
             .ToList();
         var since = stays.Count > 0 ? stays.Min(stay => stay.Since) : long.MaxValue;
-        var page = await store.Read(
-            sql => EntryTable.Read(sql, circle, request.After, membership.Head, since), cancellation);
+        var page = await store.Read(sql => EntryTable.Read(sql, circle, request.After, head, since), cancellation);
         var hasOthers = page.Rows.Exists(row => row.Sender != person);
         var blocked = hasOthers ? await blocks.ListBlocked(reader.Person, cancellation) : new HashSet<string>();
         var nowMs = clock.GetUtcNow().ToUnixTimeMilliseconds();
         var response = new ReadEntriesResponse
         {
             Next = page.Through,
-            HasMore = page.Through < membership.Head,
-            Epoch = membership.Position.Epoch,
+            HasMore = page.Through < head,
+            Epoch = end.Epoch,
+            RosterHash = request.WithHealing && membership.Member.Until == 0 ? end.Roster.Hash : ByteString.Empty,
         };
         foreach (var row in page.Rows)
         {
@@ -84,7 +95,17 @@ internal sealed class MailboxReader(TableStore store, IChainState chain, IBlockL
             var isWithheld = row.Sender != person && (row.IsWithheld || blocked.Contains(row.Sender));
             var isPruned = !isWithheld && row.Entry.Payload.IsEmpty && CircleEntry.Decode(row.Entry).LacksPayload;
             if (isWithheld || (row.ExpiresMs > 0 && row.ExpiresMs <= nowMs)) row.Entry.Payload = ByteString.Empty;
-            response.Entries.Add(new LoggedEntry { Sequence = row.Sequence, Entry = row.Entry, IsPruned = isPruned });
+            response.Entries.Add(new LoggedEntry(row.ToLogged()) { IsPruned = isPruned });
+        }
+
+        if (!request.WithHealing)
+        {
+            Renumber(response.Entries, request.After);
+        }
+        else if (end.Roster.Terms.Home == await home.GetName(cancellation))
+        {
+            var stamps = await home.GetStamps(cancellation);
+            foreach (var logged in response.Entries) stamps.Apply(logged);
         }
 
         return response;
@@ -115,6 +136,27 @@ internal sealed class MailboxReader(TableStore store, IChainState chain, IBlockL
         };
     }
 
+    /// <summary>Notices replace each other, so a missing one shows nothing.</summary>
+    private static bool HasGoneBack(Sql sql, LogEnd end, ulong cursor) =>
+        cursor > end.Head
+        || (cursor < end.Head
+            && end.Roster.Terms.Kind != CircleKind.Notices
+            && EntryTable.FindLast(sql, end.Roster.Circle, cursor) != cursor);
+
+    /// <summary>
+    /// An older device takes a commit's sequence for the epoch, so it gets the first ones wherever they are in order.
+    /// </summary>
+    private static void Renumber(IEnumerable<LoggedEntry> entries, ulong previous)
+    {
+        foreach (var logged in entries)
+        {
+            if (logged.OriginalSequence > previous) logged.Sequence = logged.OriginalSequence;
+            previous = logged.Sequence;
+            logged.OriginalSequence = 0;
+            logged.Stamp = ByteString.Empty;
+        }
+    }
+
     private static PublicCircle Describe(Roster roster) => new()
     {
         Circle = roster.Circle,
@@ -122,6 +164,7 @@ internal sealed class MailboxReader(TableStore store, IChainState chain, IBlockL
         Creator = roster.Creator,
         Members = (uint)roster.ListJoined().Count(),
         RosterHash = roster.Hash,
+        Name = roster.Name,
     };
 
     private static MailboxStatus Classify(Membership circle, Tie tie, bool isBlocked)

@@ -30,6 +30,7 @@ public sealed class NodeMessaging : IMessaging
     private readonly EntityContext context;
     private readonly EntityRegions entities;
     private readonly EntryIntake intake;
+    private readonly EntryRestorer restorer;
     private readonly MailboxReader mailboxes;
     private readonly OperatorClient operators;
     private readonly HomeKey home;
@@ -38,6 +39,7 @@ public sealed class NodeMessaging : IMessaging
         EntityContext context,
         EntityRegions entities,
         EntryIntake intake,
+        EntryRestorer restorer,
         MailboxReader mailboxes,
         OperatorClient operators,
         HomeKey home)
@@ -45,6 +47,7 @@ public sealed class NodeMessaging : IMessaging
         this.context = context;
         this.entities = entities;
         this.intake = intake;
+        this.restorer = restorer;
         this.mailboxes = mailboxes;
         this.operators = operators;
         this.home = home;
@@ -79,9 +82,7 @@ public sealed class NodeMessaging : IMessaging
 
     /// <inheritdoc/>
     public Task<CircleHead?> FindCircle(string circle, CancellationToken cancellation) => context.Store.Read(
-        sql => CircleTable.FindRoster(sql, circle) is { } roster
-            ? new CircleHead(roster, CircleTable.ReadPosition(sql, circle).Epoch)
-            : null,
+        sql => CircleTable.FindEnd(sql, circle) is { } end ? new CircleHead(end.Roster, end.Epoch) : null,
         cancellation);
 
     /// <inheritdoc/>
@@ -99,6 +100,7 @@ public sealed class NodeMessaging : IMessaging
         ValidatePageToken(request.PageToken);
         var response = await mailboxes.ListMailbox(reader, request, cancellation);
         response.HasNotices = request.WithNotices;
+        response.HasHealing = request.WithHealing;
         response.KeepHeadersMs = (long)KeepHeaders.TotalMilliseconds;
         response.Home = await home.GetName(cancellation);
         response.HasPeers = operators.IsEnabled;
@@ -168,10 +170,24 @@ public sealed class NodeMessaging : IMessaging
         var entry = Validate(() => intake.Verify(request.Entry));
         Validate(() => CircleFields.ParseKey(request.Home, "a circle's home"));
         if (entry.Sender != caller.Person) throw ErrorReason.CircleForbidden.Because("the entry is another person's");
-        var sequence = request.Home == await home.GetName(cancellation)
-            ? await intake.Append(entry, request.Home, caller.Origin, cancellation)
-            : await operators.Append(request, cancellation);
-        return new AppendEntryResponse { Sequence = sequence };
+        if (request.Home != await home.GetName(cancellation)) return await operators.Append(request, cancellation);
+        var sequence = await intake.Append(entry, request.Home, caller.Origin, cancellation);
+        var stamps = await home.GetStamps(cancellation);
+        return new AppendEntryResponse { Sequence = sequence, Stamp = stamps.Issue(request.Entry, sequence) };
+    }
+
+    /// <summary>Hands lost entries back to their circle's home.</summary>
+    public async Task<RestoreEntriesResponse> RestoreEntries(
+        Reader caller, RestoreEntriesRequest request, CancellationToken cancellation)
+    {
+        Validate(() =>
+        {
+            EntryRestorer.Validate(request);
+            return CircleFields.ParseKey(request.Home, "a circle's home");
+        });
+        return request.Home == await home.GetName(cancellation)
+            ? await restorer.Restore(request, caller.Person, caller.Origin, cancellation)
+            : await operators.Restore(request, cancellation);
     }
 
     /// <summary>Reads one page of a log.</summary>

@@ -26,13 +26,23 @@ internal sealed class OperatorClient(OperatorLinks links, HomeKey home, Routes r
 
     public bool IsEnabled => links.IsEnabled;
 
-    /// <summary>Passes an entry on to its circle's home, and returns its sequence.</summary>
-    public async Task<ulong> Append(AppendEntryRequest request, CancellationToken cancellation) =>
+    /// <summary>Passes an entry on to its circle's home.</summary>
+    public async Task<AppendEntryResponse> Append(AppendEntryRequest request, CancellationToken cancellation) =>
         await links.Ask(request.Home, new PeerRequest { Append = request }, PeerServer.AppendTimeout, cancellation) switch
         {
-            { HasSequence: true } answer => answer.Sequence,
+            { HasSequence: true } answer => new AppendEntryResponse { Sequence = answer.Sequence, Stamp = answer.Stamp },
             { Refusal: { } refusal } when FinalReasons.Contains(refusal.Reason) => throw refusal.ToException(),
-            _ => throw ErrorReason.HomeUnreachable.Because("the operator that orders this circle does not answer"),
+            _ => throw RefuseUnreachable(),
+        };
+
+    /// <summary>Passes lost entries on to their circle's home. An older home takes none.</summary>
+    public async Task<RestoreEntriesResponse> Restore(RestoreEntriesRequest request, CancellationToken cancellation) =>
+        await links.Ask(request.Home, new PeerRequest { Restore = request }, PeerServer.AppendTimeout, cancellation) switch
+        {
+            { Restored: { } restored } => restored,
+            { Refusal: { } refusal } when refusal.Reason == ErrorReason.MethodUnknown.Name =>
+                new RestoreEntriesResponse { Refused = (uint)request.Entries.Count },
+            _ => throw RefuseUnreachable(),
         };
 
     public async Task<Dictionary<string, PersonKeyPackages>> ListKeyPackages(
@@ -67,6 +77,9 @@ internal sealed class OperatorClient(OperatorLinks links, HomeKey home, Routes r
 
         return known;
     }
+
+    private static CallRefusedException RefuseUnreachable() =>
+        ErrorReason.HomeUnreachable.Because("the operator that orders this circle does not answer");
 
     private static bool IsCircle(PublicCircle found, string circle) =>
         found.CalculateSize() < 8 << 10 && CircleId.Derive(found.Terms, found.Creator) == circle;

@@ -20,6 +20,10 @@ internal sealed class PeerServer(
 
     public required CancellationToken Stopping { get; init; }
 
+    public required EntryRestorer Restorer { get; init; }
+
+    public required ReplicaExchange Replicas { get; init; }
+
     /// <returns>Null to stay silent.</returns>
     /// <exception cref="MalformedException">
     /// The peer has sent what no honest one sends, and the router penalizes it.
@@ -37,26 +41,42 @@ internal sealed class PeerServer(
             { Identify: not null } => new PeerAnswer { Home = await links.ProveSelf(Stopping) },
             { Push: { } push } => new PeerAnswer { Sequence = await Replicate(from, push) },
             { PushNotices: { } push } => new PeerAnswer { Sequence = await Replicate(from, push) },
-            { Append: { } append } => new PeerAnswer { Sequence = await Append(from, append) },
+            { Append: { } append } => await Append(from, append),
+            { Restore: { } restore } => new PeerAnswer { Restored = await Restore(from, restore) },
+            { Compare: { } asked } =>
+                new PeerAnswer { Heads = await Replicas.Answer(await RequireHome(from, asked.Proof), asked, Stopping) },
+            { Pull: { } asked } =>
+                new PeerAnswer { Slice = await Replicas.Answer(await RequireHome(from, asked.Proof), asked, Stopping) },
             { KeyPackages: { } asked } => new PeerAnswer { KeyPackages = await ListKeyPackages(asked) },
             { PublicCircle: { } asked } => new PeerAnswer { PublicCircle = await GetPublicCircle(asked.Circle) },
             _ => throw ErrorReason.MethodUnknown.Because("the operator does not know this request"),
         };
     }
 
-    private async Task<ulong> Replicate(PeerId from, Push push)
-    {
-        var self = await home.GetName(Stopping);
-        if (home.Verify(push.Proof, from) is not { } sender)
-        {
-            throw new MalformedException("a push has no proof of its home");
-        }
+    private string NameOrigin(PeerId from) => calls.IsStranger(from) ? "strangers" : from.Value;
 
-        if (sender == self) throw ErrorReason.CircleForbidden.Because("two clusters have one home key");
-        return await intake.Replicate(push, self, calls.IsStranger(from), Stopping);
+    /// <summary>Returns the other home for which a peer speaks.</summary>
+    private async Task<string> RequireHome(PeerId from, HomeProof? proof)
+    {
+        var sender = home.Verify(proof, from) ?? throw new MalformedException("a request has no proof of its home");
+        return sender == await home.GetName(Stopping)
+            ? throw ErrorReason.CircleForbidden.Because("two clusters have one home key")
+            : sender;
     }
 
-    private async Task<ulong> Append(PeerId from, AppendEntryRequest request)
+    private async Task<ulong> Replicate(PeerId from, Push push)
+    {
+        await RequireHome(from, push.Proof);
+        return await intake.Replicate(push, await home.GetName(Stopping), calls.IsStranger(from), Stopping);
+    }
+
+    private Task<RestoreEntriesResponse> Restore(PeerId from, RestoreEntriesRequest request)
+    {
+        EntryRestorer.Validate(request);
+        return Restorer.Restore(request, endorser: null, NameOrigin(from), Stopping);
+    }
+
+    private async Task<PeerAnswer> Append(PeerId from, AppendEntryRequest request)
     {
         var entry = intake.Verify(request.Entry);
         if (entry.Body.Create is not null)
@@ -64,8 +84,8 @@ internal sealed class PeerServer(
             throw ErrorReason.CircleForbidden.Because("create a circle at your own operator");
         }
 
-        var origin = calls.IsStranger(from) ? "strangers" : from.Value;
-        return await intake.Append(entry, await home.GetName(Stopping), origin, Stopping);
+        var sequence = await intake.Append(entry, await home.GetName(Stopping), NameOrigin(from), Stopping);
+        return new PeerAnswer { Sequence = sequence, Stamp = (await home.GetStamps(Stopping)).Issue(request.Entry, sequence) };
     }
 
     private async Task<ListKeyPackagesResponse> ListKeyPackages(ListKeyPackagesRequest request)

@@ -21,6 +21,12 @@ internal sealed class CircleActor(string circle, EntityContext context)
 
     protected override object Handle(CircleCore core, CircleCommand command)
     {
+        if (command.Restore is not null)
+        {
+            var restored = core.Restore(command, context.NowMs);
+            return new EntityAnswer { Sequence = core.Head, Restored = restored };
+        }
+
         var head = core.Head;
         var sequence = core.Handle(command, context.NowMs);
         return new EntityAnswer { Sequence = sequence, IsRepeat = sequence <= head };

@@ -1,3 +1,4 @@
+using Google.Protobuf;
 using Vivim.Messaging.Tables;
 using Vivim.Messaging.V1;
 using Vivim.Protocol.Circles;
@@ -21,6 +22,9 @@ internal sealed class CircleCore(
     private Roster? roster = storedRoster;
     private CircleCommit? commit;
 
+    /// <summary>No entry was restored after this sequence.</summary>
+    private ulong lastRestored = storedPosition.Head;
+
     /// <summary>
     /// The lowest sequence of a moment. Sequences follow the clock, so that a home which was restored from a backup
     /// gives out none that devices have read past.
@@ -33,6 +37,35 @@ internal sealed class CircleCore(
     {
         if (roster is not null && roster.Terms.Home != command.Home) throw RefuseHome();
         return command.Replicate is { } slice ? Replicate(command, slice) : Append(command, nowMs);
+    }
+
+    /// <summary>
+    /// Appends entries that this home has lost. They get new sequences, so that every reader comes to them. A creation
+    /// or a change must extend the roster.
+    /// </summary>
+    /// <returns>How many it has taken.</returns>
+    /// <exception cref="CallRefusedException">Nothing has changed.</exception>
+    public uint Restore(CircleCommand command, long nowMs)
+    {
+        var restoration = command.Restore;
+        if (lastRestored > restoration.Head) throw ErrorReason.CircleConflict.Because("others hand entries back too");
+        var count = 0U;
+        foreach (var lost in restoration.Entries)
+        {
+            var entry = CircleEntry.Decode(lost.Entry);
+            var last = sources.GetValueOrDefault(entry.Source);
+            if (last?.EntryId == entry.Id.ToString()) continue;
+            var lacksEndorsement = restoration.ByFormerKeys.Contains(lost.Sequence)
+                && roster?.RoleOf(restoration.Endorser) is not >= CircleRole.Admin;
+            if (lacksEndorsement || (entry.ChangesRoster ? TryApply(roster, entry) : roster) is not { } next) continue;
+
+            lastRestored = Math.Max(Math.Max(position.Head, lost.Sequence) + 1, SequenceAt(nowMs));
+            Record(entry, new LoggedEntry { Sequence = lastRestored, OriginalSequence = lost.Sequence }, next, command);
+            if (last is null || last.Counter < entry.Body.Counter) Remember(entry, lost.Sequence);
+            count++;
+        }
+
+        return count;
     }
 
     /// <summary>The last sequence of the log.</summary>
@@ -52,8 +85,7 @@ internal sealed class CircleCore(
     private ulong Append(CircleCommand command, long nowMs)
     {
         var entry = CircleEntry.Decode(command.Append);
-        var source = entry.Source;
-        if (sources.TryGetValue(source, out var last) && entry.Body.Counter <= last.Counter)
+        if (sources.TryGetValue(entry.Source, out var last) && entry.Body.Counter <= last.Counter)
         {
             return last.EntryId == entry.Id.ToString() ? last.Sequence : throw ErrorReason.EntryReplayed.Because();
         }
@@ -73,30 +105,44 @@ internal sealed class CircleCore(
         }
 
         var sequence = Math.Max(position.Head + 1, SequenceAt(nowMs));
-        Record(entry, sequence, next, command);
-        Remember(new SourceRow(source, entry.Body.Counter, entry.Id.ToString(), sequence));
+        Record(entry, new LoggedEntry { Sequence = sequence }, next, command);
+        Remember(entry, sequence);
         return sequence;
     }
 
     private ulong Replicate(CircleCommand command, LogSlice slice)
     {
-        if (slice.After > position.Head || slice.Through <= position.Head) return position.Head;
+        if (slice.After > position.Head || slice.Through < position.Head) return position.Head;
+        var continuesHead = slice.After == position.Head || slice.Entries.Any(logged => logged.Sequence == position.Head);
+        if (slice.IsStrict && !continuesHead) return position.Head;
         foreach (var logged in slice.Entries.Where(logged => logged.Sequence > position.Head))
         {
             var entry = CircleEntry.Decode(logged.Entry);
-            var next = roster is null ? RosterCore.Apply(null, entry) : FollowHome(roster, entry);
+            var next = roster is null ? RosterCore.Apply(null, entry) : FollowHome(roster, entry, command);
             if (next.Terms.Home != command.Home) throw RefuseHome();
-            Record(entry, logged.Sequence, next, command);
+            Record(entry, logged, next, command);
         }
 
         if (roster is null) return 0;
-        BeginCommit();
-        position = position with { Head = slice.Through, Epoch = slice.HasEpoch ? slice.Epoch : position.Epoch };
+        if (FindBranch(roster, slice.RosterHash, command) is { } branch) SetRoster(branch, roster.Creator, slice.Through);
+        var end = position with { Head = slice.Through, Epoch = slice.HasEpoch ? slice.Epoch : position.Epoch };
+        if (end != position) BeginCommit();
+        position = end;
         return position.Head;
     }
 
-    /// <summary>A replica keeps even what breaks the rules, as after a restore of the home. Devices refuse it.</summary>
-    private static Roster FollowHome(Roster roster, CircleEntry entry)
+    /// <summary>A replica keeps even what breaks the rules. Devices refuse it.</summary>
+    private static Roster FollowHome(Roster roster, CircleEntry entry, CircleCommand command) =>
+        entry.Body.Change is null
+            ? roster
+            : TryApply(FindBranch(roster, entry.Body.RosterHash, command) ?? roster, entry) ?? roster;
+
+    private static Roster? FindBranch(Roster roster, ByteString hash, CircleCommand command) =>
+        hash != roster.Hash && command.Branches.FirstOrDefault(one => one.Hash == hash) is { } branch
+            ? roster.SwitchTo(branch)
+            : null;
+
+    private static Roster? TryApply(Roster? roster, CircleEntry entry)
     {
         try
         {
@@ -104,16 +150,19 @@ internal sealed class CircleCore(
         }
         catch (CallRefusedException)
         {
-            return roster;
+            return null;
         }
     }
 
     private CircleCommit BeginCommit() => commit ??= new CircleCommit(circle, position.Head);
 
-    private void Record(CircleEntry entry, ulong sequence, Roster next, CircleCommand command)
+    private void Record(CircleEntry entry, LoggedEntry logged, Roster next, CircleCommand command)
     {
         var changes = BeginCommit();
         var body = entry.Body;
+        var sequence = logged.Sequence;
+        next = RosterCore.Rename(next, entry, logged.FirstSequence());
+        var isChanged = !ReferenceEquals(next, roster);
         var kept = next.Terms.Kind switch
         {
             CircleKind.Archive => EntryClass.Archive,
@@ -128,26 +177,34 @@ internal sealed class CircleCore(
         changes.Entries.Add(new EntryRow(
             sequence,
             body.Sender,
-            entry.ChangesRoster ? EntryClass.Roster : kept,
+            entry.ChangesRoster || isChanged ? EntryClass.Roster : kept,
             body.Grant is null ? "" : string.Join(' ', body.Grant.Persons),
             body.ExpiresMs,
             command.Blocked.Contains(body.Sender),
-            entry.Message));
-        if (!ReferenceEquals(next, roster))
+            entry.Message)
         {
-            changes.Roster = next;
-            changes.Members.AddRange(CompareMembers(next, body.Sender, sequence));
-            roster = next;
-        }
-
+            OriginalSequence = logged.OriginalSequence,
+            Stamp = logged.Stamp,
+        });
+        if (isChanged) SetRoster(next, body.Sender, sequence);
         if (body.Grant is { } grant && next.Terms.Kind == CircleKind.Friends)
         {
             changes.Members.AddRange(
                 grant.Persons.Select(person => (MemberEffect.Add, new MemberRow(person, next.Creator, sequence, 0))));
         }
 
+        // A restored commit counts only if no other has ended its epoch meanwhile.
+        var beginsEpoch = entry.BeginsEpoch && (logged.OriginalSequence == 0 || body.Packet.Epoch == position.Epoch);
         position = new LogPosition(
-            sequence, entry.BeginsEpoch ? sequence : position.Epoch, position.Bytes + entry.Message.CalculateSize());
+            sequence, beginsEpoch ? logged.FirstSequence() : position.Epoch, position.Bytes + entry.Message.CalculateSize());
+    }
+
+    private void SetRoster(Roster next, string sender, ulong sequence)
+    {
+        var changes = BeginCommit();
+        changes.Roster = next;
+        changes.Members.AddRange(CompareMembers(next, sender, sequence));
+        roster = next;
     }
 
     private IEnumerable<(MemberEffect, MemberRow)> CompareMembers(Roster next, string sender, ulong sequence)
@@ -157,7 +214,11 @@ internal sealed class CircleCore(
         {
             var hasJoined = member.Role >= CircleRole.Member;
             if (before.Remove(member.Person, out var role) && hasJoined == (role >= CircleRole.Member)) continue;
-            var other = next.Terms.Kind.IsPair() ? next.PeerOf(member.Person) : sender;
+
+            // On another branch, a member may be only invited.
+            if (role >= CircleRole.Member) yield return (MemberEffect.End, new MemberRow(member.Person, sender, 0, sequence));
+            var actor = hasJoined ? member.Person : sender;
+            var other = next.Terms.Kind.IsPair() ? next.PeerOf(member.Person) : actor;
             var row = new MemberRow(member.Person, other, hasJoined ? sequence : 0, 0) { Invited = hasJoined ? 0 : sequence };
             yield return (role == CircleRole.Invited ? MemberEffect.Join : MemberEffect.Replace, row);
         }
@@ -165,8 +226,9 @@ internal sealed class CircleCore(
         foreach (var person in before.Keys) yield return (MemberEffect.End, new MemberRow(person, sender, 0, sequence));
     }
 
-    private void Remember(SourceRow row)
+    private void Remember(CircleEntry entry, ulong sequence)
     {
+        var row = new SourceRow(entry.Source, entry.Body.Counter, entry.Id.ToString(), sequence);
         sources[row.Source] = row;
         BeginCommit().Sources[row.Source] = row;
         if (sources.Count > MaxSources) sources.Remove(sources.Values.MinBy(one => one.Sequence)!.Source);

@@ -18,6 +18,8 @@ internal sealed class HomeKey(TableStore store, string chainId)
     /// <summary>Returns the cluster's did:key.</summary>
     public async Task<string> GetName(CancellationToken cancellation) => (await Load().WaitAsync(cancellation)).Name;
 
+    public async Task<Stamps> GetStamps(CancellationToken cancellation) => (await Load().WaitAsync(cancellation)).Stamps;
+
     /// <summary>Proves that one of this cluster's peer ids speaks for it.</summary>
     public async Task<HomeProof> Prove(PeerId self, CancellationToken cancellation)
     {
@@ -35,7 +37,7 @@ internal sealed class HomeKey(TableStore store, string chainId)
 
     private byte[] Frame(PeerId peer) => SigningDomain.HomePeer.Frame(chainId, peer.ToBytes());
 
-    /// <summary>Not at startup, where a new key could come before the import of a restored one.</summary>
+    /// <summary>At first use, since a new key must not come before the import of a restored one.</summary>
     private Task<Loaded> Load()
     {
         lock (gate)
@@ -52,5 +54,7 @@ internal sealed class HomeKey(TableStore store, string chainId)
     private sealed record Loaded(SigningKey Key)
     {
         public string Name { get; } = Did.OfKey(Key.PublicKey).ToString();
+
+        public Stamps Stamps { get; } = new(Key);
     }
 }

@@ -25,6 +25,8 @@ internal sealed class Relay(TableStore store, HomeKey home, Routes routes, Opera
     private readonly Dictionary<string, RelayLane> lanes = new(StringComparer.Ordinal);
     private long lastScan = clock.GetTimestamp();
 
+    public required ReplicaExchange Replicas { get; init; }
+
     /// <summary>Notes that logs have grown. Thread-safe.</summary>
     public void Notice(IEnumerable<string> topics, bool isWrittenHere)
     {
@@ -34,7 +36,8 @@ internal sealed class Relay(TableStore store, HomeKey home, Routes routes, Opera
     }
 
     /// <summary>Hands the due work to one lane for each connected operator, and waits for none of them.</summary>
-    public async Task Run(CancellationToken cancellation)
+    /// <returns>How many operators are connected, and have nothing due.</returns>
+    public async Task<int> Run(CancellationToken cancellation)
     {
         links.Refresh(cancellation);
         var self = await home.GetName(cancellation);
@@ -42,7 +45,12 @@ internal sealed class Relay(TableStore store, HomeKey home, Routes routes, Opera
         foreach (var gone in lanes.Keys.Except(operators).ToList()) lanes.Remove(gone);
         foreach (var name in operators.Except(lanes.Keys).ToList())
         {
-            lanes[name] = new RelayLane(self, name, store, links, clock) { Routes = routes };
+            lanes[name] = new RelayLane(self, name, store, links, clock)
+            {
+                Routes = routes,
+                Stamps = await home.GetStamps(cancellation),
+                Replicas = Replicas,
+            };
         }
 
         var needsScan = await routes.FollowChain(cancellation);
@@ -65,5 +73,6 @@ internal sealed class Relay(TableStore store, HomeKey home, Routes routes, Opera
         }
 
         foreach (var lane in lanes.Values) await lane.Continue(needsScan, cancellation);
+        return lanes.Values.Count(lane => lane.IsIdle && changed.IsEmpty);
     }
 }

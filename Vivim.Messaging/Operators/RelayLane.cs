@@ -16,17 +16,29 @@ internal sealed class RelayLane(string self, string @operator, TableStore store,
     /// <summary>Bounds one turn of a circle, whatever heads the operator claims. The next scan continues.</summary>
     private const int MaxSlices = 1_000;
 
+    /// <summary>Ends a comparison with an operator that lists made-up circles, each of which costs a request.</summary>
+    private const int MaxUnknownCircles = 1_000;
+
+    private static readonly TimeSpan CompareInterval = TimeSpan.FromSeconds(50);
     private static readonly TimeSpan PushTimeout = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(2);
 
     private readonly Dictionary<string, Delivery> due = new(StringComparer.Ordinal);
     private Task<bool> pushing = Task.FromResult(true);
     private bool needsScan = true;
+    private long? lastCompared;
 
     /// <summary>The operator runs a release without notices. Each scan asks it again.</summary>
     private volatile bool refusesNotices;
 
     public required Routes Routes { get; init; }
+
+    public required Stamps Stamps { get; init; }
+
+    public required ReplicaExchange Replicas { get; init; }
+
+    /// <summary>Whether the operator has all that this lane knows of.</summary>
+    public bool IsIdle => pushing is { IsCompletedSuccessfully: true, Result: true } && !needsScan && due.Count == 0;
 
     public void Add(Delivery delivery) => due[delivery.Circle] = delivery;
 
@@ -47,17 +59,21 @@ internal sealed class RelayLane(string self, string @operator, TableStore store,
         due.Clear();
     }
 
-    private static LogSlice ReadSlice(Sql sql, Delivery delivery)
+    /// <summary>Returns null if the circle is gone, as after a failover of the database.</summary>
+    private LogSlice? ReadSlice(Sql sql, Delivery delivery)
     {
-        var position = CircleTable.ReadPosition(sql, delivery.Circle);
-        var page = EntryTable.Read(sql, delivery.Circle, delivery.Delivered, position.Head, since: 0);
+        if (CircleTable.FindEnd(sql, delivery.Circle) is not { } end) return null;
+        var page = EntryTable.Read(sql, delivery.Circle, delivery.Delivered, end.Head, since: 0);
         var slice = new LogSlice
         {
             After = delivery.Delivered,
             Through = page.Through,
-            Entries = { page.Rows.Select(row => new LoggedEntry { Sequence = row.Sequence, Entry = row.Entry }) },
+            Entries = { page.Rows.Select(row => Stamps.Apply(row.ToLogged())) },
+            IsStrict = delivery.Kind != CircleKind.Notices,
         };
-        if (page.Through >= position.Head) slice.Epoch = position.Epoch;
+        if (page.Through < end.Head) return slice;
+        slice.Epoch = end.Epoch;
+        slice.RosterHash = end.Roster.Hash;
         return slice;
     }
 
@@ -80,6 +96,12 @@ internal sealed class RelayLane(string self, string @operator, TableStore store,
     private async Task PushAllDue(CancellationToken cancellation)
     {
         refusesNotices = false;
+        if (lastCompared is not { } compared || clock.GetElapsedTime(compared) >= CompareInterval)
+        {
+            await Compare(cancellation);
+            lastCompared = clock.GetTimestamp();
+        }
+
         var after = "";
         while (await store.Read(ListPage, cancellation) is [.., var last] page)
         {
@@ -89,6 +111,36 @@ internal sealed class RelayLane(string self, string @operator, TableStore store,
 
         List<Delivery> ListPage(Sql sql) => RouteTable.ListDueOfOperator(sql, self, @operator, after);
     }
+
+    /// <summary>Either side may have gone back, and neither a dump nor a disk snapshot leaves a mark of that.</summary>
+    private Task Compare(CancellationToken cancellation)
+    {
+        var unknown = 0;
+        return Replicas.Compare(@operator, head => unknown < MaxUnknownCircles ? Level(head) : Task.CompletedTask, cancellation);
+
+        async Task Level(Head head)
+        {
+            var circle = head.Circle;
+            if (await Replicas.Pull(@operator, head, cancellation)
+                && await store.Read(sql => RouteTable.Find(sql, self, @operator, circle), cancellation) is { } delivery)
+            {
+                // Also without a new entry, the replica must learn the home's roster and epoch.
+                await Push(delivery with { Delivered = head.Sequence }, cancellation);
+            }
+            else if ((await store.Read(sql => CircleTable.FindRoster(sql, circle), cancellation))?.Terms.Home == self)
+            {
+                await Record(head, cancellation);
+            }
+            else
+            {
+                unknown++;
+            }
+        }
+    }
+
+    /// <summary>Other nodes write these rows too, so in a shared commit they could deadlock.</summary>
+    private Task<int> Record(Head head, CancellationToken cancellation) =>
+        store.Write(sql => RouteTable.Record(sql, head.Circle, @operator, head.Sequence), cancellation);
 
     private Task PushEach(List<Delivery> deliveries, CancellationToken cancellation) => Parallel.ForEachAsync(
         deliveries, new ParallelOptions { MaxDegreeOfParallelism = Concurrency, CancellationToken = cancellation }, Push);
@@ -100,7 +152,7 @@ internal sealed class RelayLane(string self, string @operator, TableStore store,
         var proof = await links.ProveSelf(cancellation);
         for (var sent = 0; sent < MaxSlices; sent++)
         {
-            var slice = await store.Read(sql => ReadSlice(sql, delivery), cancellation);
+            if (await store.Read(sql => ReadSlice(sql, delivery), cancellation) is not { } slice) return;
             var push = new Push
             {
                 Proof = proof,
@@ -117,10 +169,12 @@ internal sealed class RelayLane(string self, string @operator, TableStore store,
             if (answer?.Refusal is not null && reason is not { IsTemporary: true }) return;
             if (answer is not { HasSequence: true }) throw ErrorReason.HomeUnreachable.Because();
 
-            delivery = delivery with { Delivered = Math.Min(answer.Sequence, slice.Through) };
-            // Other nodes write these rows too, so in a shared commit they could deadlock.
-            await store.Write(sql => RouteTable.Record(sql, delivery), cancellation);
-            if (slice.HasEpoch && answer.Sequence >= slice.Through) return;
+
+            var head = new Head { Circle = delivery.Circle, Sequence = Math.Min(answer.Sequence, long.MaxValue) };
+            if (sent == 0 && slice.IsStrict && head.Sequence != slice.Through) await Replicas.Pull(@operator, head, cancellation);
+            await Record(head, cancellation);
+            if (slice.HasEpoch && head.Sequence == slice.Through) return;
+            delivery = delivery with { Delivered = head.Sequence };
         }
     }
 }

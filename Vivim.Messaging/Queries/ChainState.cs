@@ -25,6 +25,9 @@ internal interface IChainState
     Task<(IReadOnlyList<FoundIdentity> Identities, ulong Height)> FindIdentities(
         string origin, IEnumerable<Did> persons, CancellationToken cancellation);
 
+    /// <summary>Whether the node can show that a key has once been a person's signing key or device.</summary>
+    Task<bool> HasHadKey(string origin, Did person, PublicKey key, CancellationToken cancellation);
+
     /// <summary>Reads values of the state, with null for an absent one.</summary>
     Task<List<byte[]?>> Read(string origin, IEnumerable<byte[]> keys, CancellationToken cancellation);
 
@@ -48,6 +51,32 @@ internal sealed class ChainState(IChain chain) : IChainState
     {
         var (identities, height, _) = await chain.Identities.Find(origin, persons, prove: false, cancellation);
         return (identities, height);
+    }
+
+    public async Task<bool> HasHadKey(string origin, Did person, PublicKey key, CancellationToken cancellation)
+    {
+        for (var from = 0U; ;)
+        {
+            var page = (await chain.Identities.KeyLog(origin, person, from, prove: false, cancellation)).Value;
+            if (page.Entries.Any(entry => entry.Keys.SigningKey == key)) return true;
+            if (!page.HasMore) break;
+            from += (uint)page.Entries.Count;
+        }
+
+        var filter = new EventFilter([person], [LedgerEventType.DeviceAdded, LedgerEventType.DeviceRemoved], [Did.OfKey(key)]);
+        for (var from = default(EventCursor); ;)
+        {
+            try
+            {
+                var page = await chain.Events.Page(origin, filter, from, 1, cancellation);
+                if (page.Events.Count > 0 || !page.HasMore) return page.Events.Count > 0;
+                from = page.Next;
+            }
+            catch (EventsPrunedException e)
+            {
+                from = new EventCursor(e.Oldest, 0);
+            }
+        }
     }
 
     public async Task<List<byte[]?>> Read(string origin, IEnumerable<byte[]> keys, CancellationToken cancellation) =>

@@ -1,3 +1,4 @@
+using Google.Protobuf;
 using Vivim.Protocol.V1;
 
 namespace Vivim.Messaging.Tables;
@@ -6,6 +7,9 @@ namespace Vivim.Messaging.Tables;
 /// <param name="Head">The last sequence, or 0 before the creation.</param>
 /// <param name="Bytes">The size of all entries so far.</param>
 internal readonly record struct LogPosition(ulong Head, ulong Epoch, long Bytes);
+
+/// <summary>What a log has led to.</summary>
+internal sealed record LogEnd(Roster Roster, ulong Head, ulong Epoch);
 
 /// <summary>The last entry of one installation.</summary>
 internal sealed record SourceRow(string Source, ulong Counter, string EntryId, ulong Sequence);
@@ -33,7 +37,17 @@ internal enum EntryClass
 /// <param name="Audience">For a grant, the persons who may read it. Otherwise empty.</param>
 /// <param name="IsWithheld">Whether the recipient had blocked the sender when it arrived.</param>
 internal sealed record EntryRow(
-    ulong Sequence, string Sender, EntryClass Class, string Audience, long ExpiresMs, bool IsWithheld, SignedEntry Entry);
+    ulong Sequence, string Sender, EntryClass Class, string Audience, long ExpiresMs, bool IsWithheld, SignedEntry Entry)
+{
+    /// <summary>The first sequence of a restored entry, or 0.</summary>
+    public ulong OriginalSequence { get; init; }
+
+    /// <summary>Empty at the home, which derives it.</summary>
+    public ByteString Stamp { get; init; } = ByteString.Empty;
+
+    public LoggedEntry ToLogged() =>
+        new() { Sequence = Sequence, Entry = Entry, OriginalSequence = OriginalSequence, Stamp = Stamp };
+}
 
 /// <summary>What a person may read of a circle.</summary>
 /// <param name="Other">The peer, the inviter, or the owner of a circle of friends.</param>

@@ -28,6 +28,12 @@ internal static class CircleTable
         "SELECT roster FROM circle_roster WHERE circle = @p0", row => Roster.Parser.ParseFrom((byte[])row[0]), circle)
         .SingleOrDefault();
 
+    /// <summary>Reads the roster and the position of one moment, or returns null.</summary>
+    public static LogEnd? FindEnd(Sql sql, string circle) => sql.Query(
+        "SELECT roster, head, epoch FROM circle JOIN circle_roster ON circle = id WHERE id = @p0",
+        row => new LogEnd(Roster.Parser.ParseFrom((byte[])row[0]), (ulong)row.GetInt64(1), (ulong)row.GetInt64(2)),
+        circle).SingleOrDefault();
+
     /// <summary>Lists the installations that have written last.</summary>
     public static List<SourceRow> ListSources(Sql sql, string circle, int limit) => sql.Query(
         "SELECT source, counter, entry_id, sequence FROM circle_source WHERE circle = @p0 ORDER BY sequence DESC LIMIT @p1",

@@ -1,5 +1,6 @@
 using System.Data.Common;
 using Google.Protobuf;
+using Vivim.Protocol.Circles;
 using Vivim.Protocol.V1;
 using Vivim.Storage.Tables;
 
@@ -13,7 +14,7 @@ internal sealed record EntryPage(List<EntryRow> Rows, ulong Through);
 internal static class EntryTable
 {
     /// <summary>A page has at most this many bytes, or else one entry.</summary>
-    public const int PageBytes = 512 << 10;
+    public const int PageBytes = CircleFields.PageBytes;
 
     internal const string Schema = """
         CREATE TABLE IF NOT EXISTS circle_entry (
@@ -29,18 +30,28 @@ internal static class EntryTable
         CREATE INDEX circle_entry_notice_age ON circle_entry (sequence) WHERE class = 4;
         """;
 
-    private const int PageSize = 500;
+    internal const string HealingSchema = """
+        ALTER TABLE circle_entry ADD COLUMN original_sequence BIGINT NOT NULL DEFAULT 0;
+        ALTER TABLE circle_entry ADD COLUMN stamp BYTEA;
+        CREATE INDEX circle_entry_original ON circle_entry (circle, original_sequence) WHERE original_sequence > 0;
+        """;
+
+    private const string Columns =
+        "sequence, sender, class, audience, expires_ms, is_withheld, signature, body, payload, original_sequence, stamp";
+
+    private const int PageSize = CircleFields.PageEntries;
     private const int DeletedAtOnce = 500;
 
     private const string InRange = "FROM circle_entry WHERE circle = @p0 AND sequence > @p1 AND sequence <= @p2 "
         + "AND (class = 0 OR sequence >= @p3) ORDER BY sequence";
 
     public static void Add(Sql sql, string circle, IEnumerable<EntryRow> rows) => sql.ExecuteEach(
-        "INSERT INTO circle_entry VALUES (@p0, @p1, @p2, @p3, @p4, @p5, @p6, @p7, @p8, @p9)",
+        "INSERT INTO circle_entry VALUES (@p0, @p1, @p2, @p3, @p4, @p5, @p6, @p7, @p8, @p9, @p10, @p11)",
         rows.Select(object[] (row) =>
         [
             circle, (long)row.Sequence, row.Sender, (long)row.Class, row.ExpiresMs, row.IsWithheld ? 1L : 0L, row.Audience,
             row.Entry.Signature.ToByteArray(), row.Entry.Body.ToByteArray(), row.Entry.Payload.ToByteArray(),
+            (long)row.OriginalSequence, row.Stamp.ToByteArray(),
         ]));
 
     /// <summary>Reads one page of the entries after a sequence and up to another.</summary>
@@ -59,12 +70,34 @@ internal static class EntryTable
         }
 
         if (count == PageSize || count < sizes.Count) through = sizes[count - 1].Sequence;
-        var rows = sql.Query(
-            $"SELECT sequence, sender, class, audience, expires_ms, is_withheld, signature, body, payload {InRange}",
-            ReadRow,
-            [circle, (long)after, (long)through, (long)since]);
+        var rows = sql.Query($"SELECT {Columns} {InRange}", ReadRow, [circle, (long)after, (long)through, (long)since]);
         return new EntryPage(rows, through);
     }
+
+    /// <summary>Reads a log's creations and changes, of all branches.</summary>
+    public static RosterTree ReadRosters(Sql sql, string circle) => new(sql.Query(
+        $"SELECT {Columns} FROM circle_entry WHERE circle = @p0 AND class = 0 ORDER BY sequence",
+        row => CircleEntry.Decode(ReadRow(row).Entry),
+        circle));
+
+    /// <summary>
+    /// Returns the log's last sequence up to a given one, or 0. A lost sequence is never given out again, so a log that
+    /// has a reader's cursor also has all that came before it.
+    /// </summary>
+    public static ulong FindLast(Sql sql, string circle, ulong through) => (ulong)sql.Number(
+        "SELECT coalesce(max(sequence), 0) FROM circle_entry WHERE circle = @p0 AND sequence <= @p1",
+        circle,
+        (long)Math.Min(through, long.MaxValue));
+
+    /// <summary>Whether the log has the entry with a first sequence, in its place or restored.</summary>
+    public static bool HasFirst(Sql sql, string circle, ulong sequence) => sql.Query(
+        """
+        SELECT 1 FROM circle_entry WHERE circle = @p0 AND sequence = @p1 UNION ALL
+        SELECT 1 FROM circle_entry WHERE circle = @p0 AND original_sequence = @p1 AND original_sequence > 0
+        """,
+        _ => true,
+        circle,
+        (long)sequence).Count > 0;
 
     /// <summary>Turns some of the packets before a sequence into headers, and returns their number.</summary>
     public static int PruneBefore(Sql sql, ulong sequence) => sql.Execute(
@@ -108,5 +141,9 @@ internal static class EntryTable
             Signature = UnsafeByteOperations.UnsafeWrap((byte[])row[6]),
             Body = UnsafeByteOperations.UnsafeWrap((byte[])row[7]),
             Payload = UnsafeByteOperations.UnsafeWrap((byte[])row[8]),
-        });
+        })
+    {
+        OriginalSequence = (ulong)row.GetInt64(9),
+        Stamp = row.IsDBNull(10) ? ByteString.Empty : UnsafeByteOperations.UnsafeWrap((byte[])row[10]),
+    };
 }

@@ -14,7 +14,8 @@ internal static class MessageData
             HomeKeyTable.Schema + CircleTable.Schema + EntryTable.Schema + MemberTable.Schema + MailboxTable.Schema
                 + RouteTable.Schema),
         new Migration(2, EntryTable.RetentionSchema + MemberTable.StaySchema),
-        new Migration(3, MemberTable.BackfillInvitations));
+        new Migration(3, MemberTable.BackfillInvitations),
+        new Migration(4, EntryTable.HealingSchema + HeadTable.Schema));
 
     public static readonly SharedSchema SharedSchema = new("circle", Schema);
 

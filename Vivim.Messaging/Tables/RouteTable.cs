@@ -21,13 +21,15 @@ internal static class RouteTable
           circle TEXT NOT NULL, operator TEXT NOT NULL, delivered BIGINT NOT NULL, PRIMARY KEY (circle, operator));
         """;
 
-    private const string SelectDue = """
+    private const string SelectRouted = """
         SELECT c.id, r.operator, min(m.person), coalesce(min(d.delivered), 0), min(c.kind)
         FROM circle c JOIN circle_member m ON m.circle = c.id JOIN circle_route r ON r.person = m.person
         LEFT JOIN circle_delivery d ON d.circle = c.id AND d.operator = r.operator
         WHERE c.home = @p0 AND r.operator <> @p0 AND r.operator <> ''
-          AND coalesce(d.delivered, 0) < CASE WHEN m.until > 0 THEN m.until ELSE c.head END
         """;
+
+    private const string SelectDue =
+        $"{SelectRouted} AND coalesce(d.delivered, 0) < CASE WHEN m.until > 0 THEN m.until ELSE c.head END";
 
     private const string HasNoRoute = "NOT EXISTS (SELECT 1 FROM circle_route r WHERE r.person = m.person)";
 
@@ -61,12 +63,18 @@ internal static class RouteTable
         @operator,
         after);
 
-    public static int Record(Sql sql, Delivery delivery) => sql.ExecuteEach(
+    /// <summary>Returns null unless somebody in the circle's roster has their mailbox at the operator.</summary>
+    public static Delivery? Find(Sql sql, string home, string @operator, string circle) => sql.Query(
+        $"{SelectRouted} AND m.until = 0 AND r.operator = @p1 AND c.id = @p2 GROUP BY c.id, r.operator",
+        ReadRow,
+        [home, @operator, circle]).SingleOrDefault();
+
+    public static int Record(Sql sql, string circle, string @operator, ulong delivered) => sql.ExecuteEach(
         """
         INSERT INTO circle_delivery VALUES (@p0, @p1, @p2) ON CONFLICT (circle, operator)
         DO UPDATE SET delivered = excluded.delivered
         """,
-        [[delivery.Circle, delivery.Operator, (long)delivery.Delivered]]);
+        [[circle, @operator, (long)delivered]]);
 
     private static Delivery ReadRow(DbDataReader row) =>
         new(row.GetString(0), row.GetString(1), row.GetString(2), (ulong)row.GetInt64(3), (CircleKind)row.GetInt64(4));

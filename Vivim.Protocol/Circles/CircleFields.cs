@@ -25,6 +25,15 @@ public static class CircleFields
     /// <summary>The largest payload of a notice, in bytes. It holds the largest event.</summary>
     public const int MaxNoticeBytes = 256 << 10;
 
+    /// <summary>The most circles that a successor names.</summary>
+    public const int MaxPredecessors = 16;
+
+    /// <summary>The most entries in a page of a log.</summary>
+    public const int PageEntries = 500;
+
+    /// <summary>The most bytes of bodies and payloads in a page, unless it has only one entry.</summary>
+    public const int PageBytes = 512 << 10;
+
     private static readonly SearchValues<char> HexDigits = SearchValues.Create("0123456789abcdef");
 
     /// <summary>Whether people join and leave such a circle.</summary>
@@ -87,13 +96,33 @@ public static class CircleFields
             return;
         }
 
-        Require(
-            terms.Name.Length is > 0 and <= MaxNameLength && !terms.Name.Any(char.IsControl),
-            $"a circle's name is one line of 1 to {MaxNameLength} characters");
+        ValidateName(terms.Name);
         Require(
             terms.Description.Length <= MaxDescriptionLength,
             $"a circle's description has at most {MaxDescriptionLength} characters");
         Require(terms.Salt.Length == SaltSize, $"a circle's salt has {SaltSize} bytes");
+    }
+
+    /// <summary>Checks the name of a circle.</summary>
+    public static void ValidateName(string name) =>
+        Require(IsName(name), $"a circle's name is one line of 1 to {MaxNameLength} characters");
+
+    /// <summary>The sequence that an entry had at first, which orders and names its event.</summary>
+    public static ulong FirstSequence(this LoggedEntry logged) =>
+        logged.OriginalSequence > 0 ? logged.OriginalSequence : logged.Sequence;
+
+    internal static bool IsName(string name) => name.Length is > 0 and <= MaxNameLength && !name.Any(char.IsControl);
+
+    internal static void Validate(Succession succession)
+    {
+        Require(
+            succession.Predecessors.Count is > 0 and <= MaxPredecessors && succession.Predecessors.All(IsId),
+            $"a successor names 1 to {MaxPredecessors} circles");
+        ValidatePersons([.. succession.Members.Select(member => member.Person)]);
+        Require(
+            succession.Members.All(member => member.Role is >= CircleRole.Invited and <= CircleRole.Owner),
+            "a successor names an unknown role");
+        if (succession.Banned.Count > 0) ValidatePersons(succession.Banned);
     }
 
     internal static void Validate(EntryBody body)

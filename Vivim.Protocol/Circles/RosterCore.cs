@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
 
@@ -24,6 +25,24 @@ public static class RosterCore
     /// <summary>The other person of a direct circle.</summary>
     public static string PeerOf(this Roster roster, string person) =>
         person == roster.Creator ? roster.Terms.Peer : roster.Creator;
+
+    /// <summary>The name that people see.</summary>
+    public static string ShownName(this Roster roster) => roster.Name.Length > 0 ? roster.Name : roster.Terms.Name;
+
+    /// <inheritdoc cref="ShownName(Roster)"/>
+    public static string ShownName(this PublicCircle circle) =>
+        CircleFields.IsName(circle.Name) ? circle.Name : circle.Terms.Name;
+
+    /// <summary>Returns the roster with the name that an admin's entry gives it, or else the same object.</summary>
+    /// <param name="sequence">The entry's first sequence, since a restored entry may come after a newer one.</param>
+    public static Roster Rename(Roster roster, CircleEntry entry, ulong sequence) =>
+        MayRename(roster, entry) && sequence > roster.NameSequence
+            ? new Roster(roster) { Name = entry.Body.Name, NameSequence = sequence }
+            : roster;
+
+    /// <summary>Returns a roster of another branch with the present name, which belongs to no branch.</summary>
+    public static Roster SwitchTo(this Roster roster, Roster branch) =>
+        new(branch) { Name = roster.Name, NameSequence = roster.NameSequence };
 
     /// <summary>Returns the roster after an entry. The given one stays unchanged.</summary>
     /// <param name="roster">Null before the circle's creation.</param>
@@ -59,6 +78,14 @@ public static class RosterCore
     private static bool MayKnow(Roster roster, EntryBody body) =>
         roster.Terms.Kind == CircleKind.Public || roster.Find(body.Sender) is not null;
 
+    /// <summary>Nodes keep such an entry for ever, so it must be small.</summary>
+    private static bool MayRename(Roster roster, CircleEntry entry) =>
+        CircleFields.IsName(entry.Body.Name)
+        && entry is { Body: { Packet: not null, PayloadHash.IsEmpty: true }, BeginsEpoch: false }
+        && entry.Message.Body.Length <= 1 << 10
+        && roster.Terms.Kind.IsNamed()
+        && roster.RoleOf(entry.Body.Sender) >= CircleRole.Admin;
+
     private static Roster Create(EntryBody body, CircleTerms terms)
     {
         if (body.Circle != CircleId.Derive(terms, body.Sender))
@@ -76,7 +103,25 @@ public static class RosterCore
         var isPair = terms.Kind.IsPair();
         roster.Add(body.Sender, isPair ? CircleRole.Member : CircleRole.Owner);
         if (isPair) roster.Add(terms.Peer, CircleRole.Member);
+        if (body.Succession is { } succession) Succeed(roster, succession);
         return roster;
+    }
+
+    /// <summary>An older home passes the field on unchecked, so a bad one must not count as that home's fault.</summary>
+    private static void Succeed(Roster roster, Succession succession)
+    {
+        Require(roster.Terms.Kind.IsNamed(), "this kind of circle continues no other");
+        try
+        {
+            CircleFields.Validate(succession);
+        }
+        catch (MalformedException e)
+        {
+            throw ErrorReason.InvalidArgument.Because(e.Message);
+        }
+
+        roster.Predecessors.AddRange(succession.Predecessors);
+        roster.Banned.AddRange(succession.Banned);
     }
 
     private static void ValidateWriter(Roster roster, CircleEntry entry)
@@ -85,6 +130,7 @@ public static class RosterCore
         var kind = roster.Terms.Kind;
         Require(roster.RoleOf(body.Sender) >= CircleRole.Member, "only the circle's members may write to it");
         Require((kind == CircleKind.Notices) == (body.Notice is not null), "notices have circles of their own");
+        Require(body.Name.Length == 0 || MayRename(roster, entry), "only admins may rename a circle, by an empty packet");
         if (body.Notice is not null) return;
         if (body.Grant is { } grant)
         {

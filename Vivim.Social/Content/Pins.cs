@@ -4,6 +4,7 @@ using Vivim.Protocol.Errors;
 using Vivim.Protocol.Peers;
 using Vivim.Social.Content.Sources;
 using Vivim.Social.Content.Workers;
+using Vivim.Storage.Content;
 
 namespace Vivim.Social.Content;
 
@@ -38,7 +39,17 @@ public sealed class Pins
         RequireReason(reason);
         var reader = await sources.Open(cid, Reach.Strangers, cancellation);
         var pin = new Pin(caller.Owner, cid, reader.Tree.Size, reason);
-        await stores.Claims(claims => claims.Add(pin, stores.QuotaOf(caller)), cancellation);
+        if (reason == ClaimTable.ReceivedReason)
+        {
+            // An operator's own pins have no limit, but what others send them must have one.
+            await stores.Claims(claims => claims.AddReceived(pin, stores.Settings.Quota), cancellation);
+        }
+        else
+        {
+            await stores.Claims(claims => claims.Add(pin, stores.QuotaOf(caller)), cancellation);
+        }
+
+
         if (reader.IsForeign) await replication.Import(caller, reader, cancellation);
         // If no holder confirms, the pin stays: another call of this owner may rely on the same row.
         var survey = await Confirm(cid);
@@ -54,6 +65,10 @@ public sealed class Pins
         owner is null || owner == caller.Owner || caller.IsOperator
             ? stores.Claims(claims => claims.Remove(owner ?? caller.Owner, cid, stores.Settings.Grace), cancellation)
             : throw ErrorReason.NotAnOperator.Because("only an operator may remove the pin of another owner");
+
+    /// <summary>Removes the caller's pin of a file, if they have it only because it has come with a message.</summary>
+    public Task<bool> RemoveReceived(ContentCaller caller, Cid cid, CancellationToken cancellation) =>
+        stores.Claims(claims => claims.RemoveReceived(caller.Owner, cid, stores.Settings.Grace), cancellation);
 
     /// <summary>Lists at most 100 pins, and asks every node which of the files it holds.</summary>
     /// <param name="after">The last pin of the previous page, or null.</param>

@@ -19,6 +19,9 @@ public sealed record Quota(long Bytes, long Claims)
 /// </summary>
 public sealed class ClaimTable(SqlDatabase database, TimeProvider clock)
 {
+    /// <summary>The reason of the pin of a file that has come with a message.</summary>
+    public const string ReceivedReason = "received attachment";
+
     internal const string Schema = """
         CREATE TABLE IF NOT EXISTS claim (
           owner TEXT NOT NULL, name TEXT NOT NULL, size BIGINT NOT NULL, reason TEXT NOT NULL, expires_at_ms BIGINT,
@@ -52,9 +55,27 @@ public sealed class ClaimTable(SqlDatabase database, TimeProvider clock)
         var kept = pin.Reason == PostFiles.PinReason
             ? sql.Query($"{Pins} AND owner = @p0 AND name = @p1", row => row.GetString(3), pin.Owner, name).SingleOrDefault()
             : null;
-        Claim(sql, pin.Owner, name, pin.Size, quota, reservation, kept ?? pin.Reason, DBNull.Value);
+        var reason = kept is null or ReceivedReason ? pin.Reason : kept;
+        Claim(sql, pin.Owner, name, pin.Size, quota, reservation, reason, DBNull.Value);
         if (reservation is not null) sql.Execute("DELETE FROM claim WHERE owner = @p0 AND name = @p1", pin.Owner, reservation);
     });
+
+    /// <summary>
+    /// Pins a file that others have sent, unless the owner has a pin of it. They must not use up the owner's quota.
+    /// </summary>
+    /// <exception cref="CallRefusedException">STORAGE_QUOTA_EXCEEDED: more than half of it would be in use.</exception>
+    public void AddReceived(Pin pin, Quota quota) => database.Transact(sql =>
+    {
+        var name = pin.Cid.ToString();
+        database.Exclude(sql, pin.Owner);
+        if (sql.Query($"{Pins} AND owner = @p0 AND name = @p1", _ => true, pin.Owner, name).Count > 0) return;
+        Claim(sql, pin.Owner, name, pin.Size, new Quota(quota.Bytes / 2, quota.Claims / 2), null, ReceivedReason, DBNull.Value);
+    });
+
+    /// <summary>Removes a pin as <see cref="Remove"/> does, but only if <see cref="AddReceived"/> has made it.</summary>
+    public bool RemoveReceived(string owner, Cid cid, TimeSpan grace) => database.Execute(
+        $"UPDATE claim SET expires_at_ms = @p2 WHERE owner = @p0 AND name = @p1 AND reason = @p3 AND {IsPin}",
+        [owner, cid.ToString(), Now + (long)grace.TotalMilliseconds, ReceivedReason]) > 0;
 
     /// <summary>Adds a reservation or renews it.</summary>
     /// <exception cref="CallRefusedException">STORAGE_QUOTA_EXCEEDED.</exception>

@@ -49,6 +49,10 @@ internal sealed class MeddlingNode(IMessagingClient node) : IMessagingClient
         return OnAppend(request, () => Honest.AppendEntryAsync(request, cancellationToken));
     }
 
+    public Task<RestoreEntriesResponse> RestoreEntriesAsync(
+        RestoreEntriesRequest request, CancellationToken cancellationToken = default) =>
+        Honest.RestoreEntriesAsync(request, cancellationToken);
+
     public async Task<ReadEntriesResponse> ReadEntriesAsync(
         ReadEntriesRequest request, CancellationToken cancellationToken = default)
     {

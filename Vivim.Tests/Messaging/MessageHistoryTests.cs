@@ -11,7 +11,7 @@ namespace Vivim.Tests.Messaging;
 /// </summary>
 public sealed class MessageHistoryTests(HistoryStage stage, ITestOutputHelper output) : IClassFixture<HistoryStage>
 {
-    private const int Steps = 45;
+    private const int Steps = 50;
     private const int MaxFailures = 5;
 
     [Fact]
@@ -60,14 +60,15 @@ public sealed class MessageHistoryTests(HistoryStage stage, ITestOutputHelper ou
         Assert.Equal(world.Model.Entries[0].Sequence, shown.Sequence);
     }
 
-    private static async Task Heal(HistoryWorld world)
+    private static async Task Heal(HistoryWorld world, HistorySteps steps, Random random)
     {
         world.Log.Add("all heals");
-        foreach (var one in world.Operators) one.IsDown = false;
+        foreach (var one in world.Operators) one.IsDown = one.IsDead;
         await world.Link(true);
         foreach (var person in world.Chain.Persons)
         {
             person.Blocked.Clear();
+            if (person.Home.IsDead) await world.Move(person);
             if (!world.Devices.Exists(device => device.Key == person.SigningKey)) await world.Recover(person);
             foreach (var other in world.Chain.Persons.Where(other => other != person))
             {
@@ -77,7 +78,40 @@ public sealed class MessageHistoryTests(HistoryStage stage, ITestOutputHelper ou
             }
         }
 
+        if (world.Operators.SingleOrDefault(one => one.IsDead) is { } dead) await Outlive(world, steps, dead, random);
+
+        // Longer than a device waits for an absent home.
+        await world.Wait(TimeSpan.FromDays(1));
         await Settle(world);
+    }
+
+    /// <summary>Owners move the circles of an operator that is gone, and others leave the rest. It may then return.</summary>
+    private static async Task Outlive(HistoryWorld world, HistorySteps steps, HistoryOperator dead, Random random)
+    {
+        foreach (var device in world.Devices) await world.Sync(device);
+        foreach (var circle in world.Model.Circles.FindAll(one => one.Home == dead))
+        {
+            if (circle.Successor is null && world.Devices.Find(device => HistorySteps.Owns(device, circle)) is { } owner)
+            {
+                await steps.MoveCircle(owner, circle);
+            }
+        }
+
+        foreach (var device in world.Devices)
+        {
+            await world.Sync(device);
+            foreach (var circle in world.Model.Circles.Where(one => one.Home == dead))
+            {
+                var roster = device.FindCircle(circle.Id)?.Roster;
+                if (roster?.Circle != circle.Id || roster.Members.All(member => member.Person != device.Person.Id)) continue;
+                if (!await steps.Change(device, circle, RosterAction.Leave)) world.Model.Violations.Add($"{device} cannot leave");
+            }
+        }
+
+        if (random.Next(3) > 0) return;
+        world.Log.Add($"{dead} returns");
+        dead.IsDead = false;
+        await world.Link(true);
     }
 
     /// <summary>Synchronises all devices until none writes any more. None may warn then.</summary>
@@ -102,7 +136,7 @@ public sealed class MessageHistoryTests(HistoryStage stage, ITestOutputHelper ou
         {
             var others = world.Chain.Persons.FindAll(one => one != device.Person);
             sent.Add((device, await steps.Send(device, others[i % others.Count].Id, mayExpire: false), true));
-            foreach (var circle in world.Model.Circles.Where(one => one.Members.Contains(device.Person)))
+            foreach (var circle in world.Model.Circles.Where(one => one.IsLive && one.Members.Contains(device.Person)))
             {
                 var hasReceipts = circle is { Kind: not CircleKind.Public, Invited.Count: 0, Members.Count: > 1 };
                 sent.Add((device, await steps.Send(device, $"circle:{circle.Id}", mayExpire: false), hasReceipts));
@@ -148,7 +182,7 @@ public sealed class MessageHistoryTests(HistoryStage stage, ITestOutputHelper ou
             await world.Start();
             await steps.Prepare();
             for (var i = 0; i < Steps; i++) await steps.Draw();
-            await Heal(world);
+            await Heal(world, steps, random);
             violations.AddRange(world.Checks.CheckHealed(isRepaired: false));
             await world.Wait(TimeSpan.FromDays(33));
             await Settle(world);

@@ -4,6 +4,7 @@ using Vivim.Client;
 using Vivim.Devices;
 using Vivim.Devices.Circles;
 using Vivim.Protocol;
+using Vivim.Protocol.Circles;
 using Vivim.Protocol.Input;
 using V1 = Vivim.Protocol.V1;
 
@@ -22,6 +23,8 @@ internal static class CircleCommands
         ChangePersons(
             vivim, new Command("remove", "As an admin: remove people, or their invitations"), V1.RosterAction.Remove),
         Role(vivim),
+        Rename(vivim),
+        Move(vivim),
         CircleViews.List(vivim),
         CircleViews.Show(vivim),
     };
@@ -44,18 +47,53 @@ internal static class CircleCommands
         var command = new Command("create", "Create a circle") { name, about, visibility };
         return vivim.Message(command, async (device, context, cancellationToken) =>
         {
-            var chosen = UnicodeText.Compose(PastedText.Trim(context.Arguments.GetRequiredValue(name)));
-            if (device.ListCircles(V1.CircleRole.Member).Any(one => MessageNames.Matches(chosen, id: "", one.Terms.Name)))
-            {
-                throw new CommandFailedException(
-                    "CIRCLE_EXISTS", $"you are already in a circle called '{chosen}'; choose another name");
-            }
-
+            var chosen = ChooseName(device, context.Arguments.GetRequiredValue(name), id: "");
             var kind = Enum.Parse<V1.CircleKind>(context.Arguments.GetValue(visibility)!, ignoreCase: true);
             var id = await device.CreateCircleAsync(
                 kind, chosen, context.Arguments.GetValue(about) ?? "", cancellationToken);
             context.Terminal.ShowLine(new { id, name = chosen, visibility = Word(kind) }, $"circle {id}");
         });
+    }
+
+    private static Command Rename(CommandRunner vivim)
+    {
+        var circle = MessageNames.CircleArgument();
+        var name = new Argument<string>("NAME") { Description = "The new name. Operators can read it" };
+        var command = new Command("rename", "As an admin: change a circle's name") { circle, name };
+        return vivim.Message(command, async (device, context, cancellationToken) =>
+        {
+            var id = device.FindCircle(context.Arguments.GetRequiredValue(circle)).Circle;
+            var chosen = ChooseName(device, context.Arguments.GetRequiredValue(name), id);
+            await device.RenameCircleAsync(id, chosen, cancellationToken);
+            context.Terminal.ShowLine(new { id, name = chosen }, $"circle {id[..12]} is now called {chosen}");
+        });
+    }
+
+    private static Command Move(CommandRunner vivim)
+    {
+        var circle = MessageNames.CircleArgument();
+        var command = new Command("move", "As the owner: continue a circle at your operator, also if its own is gone")
+        {
+            circle,
+        };
+        return vivim.Message(command, async (device, context, cancellationToken) =>
+        {
+            var former = device.FindCircle(context.Arguments.GetRequiredValue(circle));
+            var id = await device.MoveCircleAsync(former.Circle, cancellationToken);
+            context.Terminal.ShowLine(new { id, name = former.ShownName(), formerId = former.Circle }, $"circle {id}");
+            context.Terminal.Remark($"Its members follow when they are next online. Older programs show an invitation.");
+        });
+    }
+
+    /// <param name="id">The circle that is to get the name, if it exists.</param>
+    private static string ChooseName(MessageDevice device, string text, string id)
+    {
+        var name = UnicodeText.Compose(PastedText.Trim(text));
+        var others = device.ListCircles(V1.CircleRole.Member).Where(one => one.Circle != id);
+        return others.Any(one => MessageNames.Matches(name, id: "", one.ShownName()))
+            ? throw new CommandFailedException(
+                "CIRCLE_EXISTS", $"you are already in a circle called '{name}'; choose another name")
+            : name;
     }
 
     private static Command ChangePersons(CommandRunner vivim, Command command, V1.RosterAction action)
@@ -158,7 +196,8 @@ internal static class CircleCommands
             V1.RosterAction.Remove => "removed from",
             _ => $"made {Word(change.Role)} of",
         };
-        var name = device.ListCircles(V1.CircleRole.Unspecified).FirstOrDefault(roster => roster.Circle == id)?.Terms.Name;
+        var known = device.FindKnown(id);
+        var name = known?.Roster.ShownName();
         List<PrintableLine> lines = [];
         foreach (var person in change.Persons.DefaultIfEmpty("you"))
         {
@@ -166,6 +205,8 @@ internal static class CircleCommands
         }
 
         context.Terminal.ShowLines(new { id, action = Word(change.Action), change.Persons }, lines);
+        if (known is not { IsLeaving: true }) return;
+        context.Terminal.Remark($"Its operator is away. Until it returns, the others and your other devices still list you.");
     }
 
     /// <summary>
@@ -176,7 +217,7 @@ internal static class CircleCommands
     {
         var listed = await CircleViews.ListPublicAsync(context, cancellationToken);
         var ids = device.ListCircles(V1.CircleRole.Invited).Select(CircleViews.Summarize).Concat(listed)
-            .Where(one => MessageNames.Matches(text, one.Circle, one.Terms.Name))
+            .Where(one => MessageNames.Matches(text, one.Circle, one.ShownName()))
             .Select(one => one.Circle)
             .Distinct()
             .ToList();

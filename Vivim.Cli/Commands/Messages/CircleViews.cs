@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Vivim.Devices;
 using Vivim.Protocol.Circles;
 using static Vivim.Cli.Commands.Messages.CircleCommands;
 using V1 = Vivim.Protocol.V1;
@@ -21,10 +22,10 @@ internal static class CircleViews
             var found = context.Arguments.GetValue(listed)
                 ? await ListPublicAsync(context, cancellationToken)
                 : rosters.Values.Select(Summarize);
-            var circles = found.OrderBy(one => one.Terms.Name, StringComparer.Ordinal).Select(one => new
+            var circles = found.OrderBy(one => one.ShownName(), StringComparer.Ordinal).Select(one => new
             {
                 id = one.Circle,
-                one.Terms.Name,
+                Name = one.ShownName(),
                 one.Terms.Description,
                 visibility = Word(one.Terms.Kind),
                 one.Members,
@@ -59,10 +60,11 @@ internal static class CircleViews
                 });
             var terms = roster.Terms;
             var visibility = Word(terms.Kind);
-            var json = new { id = roster.Circle, terms.Name, terms.Description, visibility, terms.Home, members };
+            WarnOfLoss(context, device.FindKnown(roster.Circle)!, output);
+            var json = new { id = roster.Circle, Name = roster.ShownName(), terms.Description, visibility, terms.Home, members };
             context.Terminal.Show(json, page =>
             {
-                page.Fields([("circle", json.id), ("name", terms.Name), ("visibility", visibility), ("home", terms.Home)]);
+                page.Fields([("circle", json.id), ("name", json.Name), ("visibility", visibility), ("home", terms.Home)]);
                 if (terms.Description.Length > 0) page.Quote(terms.Description);
                 foreach (var member in members)
                 {
@@ -74,7 +76,7 @@ internal static class CircleViews
     }
 
     public static V1.PublicCircle Summarize(V1.Roster roster) =>
-        new() { Circle = roster.Circle, Terms = roster.Terms, Members = (uint)roster.ListJoined().Count() };
+        new() { Circle = roster.Circle, Terms = roster.Terms, Name = roster.Name, Members = (uint)roster.ListJoined().Count() };
 
     public static async Task<List<V1.PublicCircle>> ListPublicAsync(
         CommandContext context, CancellationToken cancellationToken)
@@ -92,5 +94,19 @@ internal static class CircleViews
         }
 
         return circles;
+    }
+
+    private static void WarnOfLoss(CommandContext context, KnownCircle circle, MessageOutput output)
+    {
+        if (circle.IsShutOut)
+        {
+            context.Terminal.Warn("the circle's operator has lost that you are in it; an admin must invite you again");
+        }
+
+        foreach (var person in circle.Excluded)
+        {
+            context.Terminal.Warn(
+                $"the circle's operator has lost that {output.Label(person)} is gone; an admin must remove them again");
+        }
     }
 }

@@ -41,12 +41,19 @@ internal static class MessageNames
         where known.Roster.Terms.Kind.IsNamed() && role >= least && known.Status != V1.MailboxStatus.Hidden
         select known.Roster;
 
+    /// <summary>Finds a circle by its whole id, or by one that it has had.</summary>
+    public static KnownCircle? FindKnown(this MessageDevice device, string id) =>
+        device.History.ListCircles().FirstOrDefault(known => known.Roster.Circle == id || known.FormerIds.Contains(id));
+
     /// <summary>A joined circle comes first, so that a stranger's invitation cannot take its name.</summary>
     /// <exception cref="CommandFailedException">No circle has the name, or several have.</exception>
     public static V1.Roster FindCircle(this MessageDevice device, string text, V1.CircleRole least = V1.CircleRole.Member)
     {
         var self = device.Person.ToString();
-        var matches = device.ListCircles(V1.CircleRole.Unspecified).Where(one => Matches(text, one.Circle, one.Terms.Name))
+        var formerIds = device.History.ListCircles().ToDictionary(known => known.Roster.Circle, known => known.FormerIds);
+        var matches = device.ListCircles(V1.CircleRole.Unspecified)
+            .Where(one => formerIds.GetValueOrDefault(one.Circle, []).Append(one.Circle)
+                .Any(id => Matches(text, id, one.ShownName())))
             .ToList();
         for (var role = V1.CircleRole.Member; role >= least; role--)
         {

@@ -6,6 +6,7 @@ using Vivim.Devices;
 using Vivim.Devices.Circles;
 using Vivim.Devices.Events;
 using Vivim.Protocol;
+using Vivim.Protocol.Circles;
 using Vivim.Protocol.Keys;
 using V1 = Vivim.Protocol.V1;
 
@@ -28,9 +29,9 @@ internal sealed class MessageOutput
         CommandContext context, MessageDevice device, IEnumerable<string> persons, CancellationToken cancellationToken)
     {
         var output = new MessageOutput(device.Person.ToString());
-        foreach (var known in device.History.ListCircles().Where(known => known.Roster.Terms.Name.Length > 0))
+        foreach (var known in device.History.ListCircles().Where(known => known.Roster.ShownName().Length > 0))
         {
-            output.names[known.Conversation] = known.Roster.Terms.Name;
+            output.names[known.Conversation] = known.Roster.ShownName();
         }
 
         if (context.IsOffline) return output;

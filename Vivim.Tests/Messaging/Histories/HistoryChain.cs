@@ -18,7 +18,7 @@ internal sealed class HistoryPerson(string name, SigningKey signingKey, SigningK
 
     public string Id => Did.ToString();
 
-    public HistoryOperator Home => home;
+    public HistoryOperator Home { get; set; } = home;
 
     public SigningKey SigningKey { get; set; } = signingKey;
 
@@ -75,6 +75,9 @@ internal sealed class HistoryChain : IChainState, IBlockList
             .Select(one => new FoundIdentity(one.Did, one.Record) { Devices = [.. one.Devices], Endpoints = one.Endpoints });
         return Task.FromResult<(IReadOnlyList<FoundIdentity>, ulong)>(([.. found], Height));
     }
+
+    public Task<bool> HasHadKey(string origin, Did person, PublicKey key, CancellationToken cancellation) =>
+        Task.FromResult(this[$"{person}"].AllKeys.Exists(one => one.PublicKey == key));
 
     public Task<List<byte[]?>> Read(string origin, IEnumerable<byte[]> keys, CancellationToken cancellation)
     {

@@ -20,7 +20,8 @@ internal sealed class HistoryChecks(
             }
 
             var confirmed = message.Delivery?.DeliveredTo ?? [];
-            var readers = model.Entries.Find(one => one.Id == message.Id && one.Sequence == message.Sequence)?.Readers ?? [];
+            var entry = model.Entries.Find(one => one.Id == message.Id && one.Sequence == message.Sequence);
+            var readers = entry?.Readers.Except(entry.Excluded) ?? [];
             var claimed = readers.Where(
                 one => message.Delivery?.State == DeliveryState.Delivered || confirmed.Contains(one.Id));
             foreach (var reader in claimed.Where(one => !model.Shown.Contains((one, message.Id))))
@@ -29,7 +30,8 @@ internal sealed class HistoryChecks(
             }
         }
 
-        foreach (var written in model.Entries.Where(one => !model.IsMeantFor(device.Person, one.Id) && HasGap(one, device, all)))
+        var ordinary = model.Entries.Where(one => one.Circle?.Displaced.Contains(device.Person) != true);
+        foreach (var written in ordinary.Where(one => !model.IsMeantFor(device.Person, one.Id) && HasGap(one, device, all)))
         {
             yield return $"{device} sees a gap for {written}, which was not meant for it";
         }
@@ -51,18 +53,28 @@ internal sealed class HistoryChecks(
             var problems = model.Entries.Where(written => IsOwed(written, device.Person))
                 .Select(written => CheckArrival(written, device, shown, isRepaired))
                 .Concat(device.Promised.Select(id => CheckPromise(id, device, shown[device])))
-                .Concat(model.Circles.Select(circle => CheckMembers(circle, device)));
+                .Concat(model.Entries.Select(written => CheckArchive(written, device)))
+                .Concat(model.Circles.Where(circle => circle.IsLive).Select(circle => CheckMembers(circle, device)));
             foreach (var problem in problems.OfType<string>()) yield return problem;
         }
     }
 
     private static bool HasGap(Written written, HistoryDevice device, List<SocialMessage> shown) => shown.Exists(one =>
         one.Gap != GapState.Unspecified && one.Sequence == written.Sequence && one.Sender == written.Sender.Id
-        && one.Conversation == written.ConversationOf(device.Person));
+        && one.Conversation == ShownConversation(written, device));
+
+    private static string ShownConversation(Written written, HistoryDevice device) =>
+        (written.Circle is null ? null : device.FindCircle(written.Log)?.Conversation) ?? written.ConversationOf(device.Person);
 
     private static string? CheckMembers(ModelCircle circle, HistoryDevice device)
     {
-        var roster = device.Device.History.ListCircles().SingleOrDefault(one => one.Roster.Circle == circle.Id)?.Roster;
+        var known = device.FindCircle(circle.Id);
+        var roster = known is { IsShutOut: false } ? known.Roster : null;
+        if (known is { Excluded.Count: > 0 } && roster?.Creator == device.Person.Id && !circle.Displaced.Contains(device.Person))
+        {
+            return $"{device} has not merged the members of {circle.Id[..6]}";
+        }
+
         var members = (roster?.Members ?? []).Where(one => one.Role >= CircleRole.Member)
             .Select(one => one.Person).ToHashSet();
         var agrees = circle.Members.Contains(device.Person)
@@ -73,9 +85,42 @@ internal sealed class HistoryChecks(
 
     private bool IsOwed(Written written, HistoryPerson person) =>
         !model.IsExpired(written)
+        && IsWithinReach(written, person)
+        && !written.Excluded.Contains(person)
         && (written.Sender == person
             || (written.Readers.Contains(person) && !written.Excused.Contains(person)
                 && (!written.IsForFriends || written.IsOpenTo(person))));
+
+    /// <summary>False if a restore or an operator's end has left no copy that could come to a person.</summary>
+    private bool IsWithinReach(Written written, HistoryPerson person)
+    {
+        if (written.Circle is { } circle)
+        {
+            // Somebody who leaves reads no further, and so nothing that is restored later. Nor is a removed one read.
+            var departed = model.Circles.Where(one => one.Newest == circle.Newest).SelectMany(one => one.Changes)
+                .Where(change => change.Action is RosterAction.Leave or RosterAction.Remove)
+                .Select(change => change.Person)
+                .ToList();
+            var isDisturbed = written.WasLost || circle.Displaced.Count > 0 || circle.Successor is not null;
+            if (isDisturbed && (departed.Contains(person) || departed.Contains(written.Sender))) return false;
+            if (circle.Changes.Exists(change => change.Person == person && !Keeps(circle.Id, change.Sequence))) return false;
+        }
+
+        if (written.Home.IsDead) return person.Home.Has(written.Log, written.Sequence);
+        return !written.WasLost || written.Home.Has(written.Log, written.Sequence)
+            || (devices.Contains(written.Writer) && written.Writer.Promised.Contains(written.Id) && !model.IsForgotten(written));
+
+        bool Keeps(string log, ulong sequence) => (written.Home.IsDead ? person.Home : written.Home).Has(log, sequence);
+    }
+
+    /// <summary>What one device of a person has, their others get, whatever has become of the logs.</summary>
+    private string? CheckArchive(Written written, HistoryDevice device)
+    {
+        if (!model.HasLostData || written.Peer is null || written.Event is not { ExpiresMs: 0, Delete: null }) return null;
+        if (device.Holds(written.Id) || model.IsDeleted(written.Id)) return null;
+        var holder = devices.Find(one => one.Person == device.Person && one.Holds(written.Id));
+        return holder is null ? null : $"{device} lacks {written}, which {holder} should have archived";
+    }
 
     /// <summary>A message that a device has taken for sending has left, or shows as failed, unless it is gone.</summary>
     private string? CheckPromise(string id, HistoryDevice device, List<SocialMessage> shown)
@@ -119,7 +164,7 @@ internal sealed class HistoryChecks(
         // A device that lacks a later entry of its own person cannot rule out a deletion.
         var mayLackDeletion = shown.Exists(one => one is { Gap: not GapState.Unspecified, ExpiresMs: 0 }
             && one.Sender == written.Sender.Id && one.Sequence > written.Sequence
-            && one.Conversation == written.ConversationOf(holder.Person));
+            && one.Conversation == ShownConversation(written, holder));
         // Only the writer of a post is sure to know its readers.
         var knowsReaders = !written.IsForFriends || holder.Promised.Contains(written.Id);
         return holder.Person == written.Sender && written.IsOpenTo(reader) && knowsReaders && !mayLackDeletion;

@@ -28,6 +28,12 @@ internal sealed class HistoryConnection(HistoryPerson person, Func<SignedEntry, 
     /// <summary>False to look like an operator without notices, which switches the repair off.</summary>
     public bool HasNotices { get; init; } = true;
 
+    /// <summary>Learns how many entries a home has taken back.</summary>
+    public required Func<uint, Task> OnRestored { get; init; }
+
+    /// <summary>False to look like an operator without stamps, which switches the healing off.</summary>
+    public bool HasHealing { get; set; } = true;
+
     private NodeMessaging Node => person.Home.Server.Messaging;
 
     public Task<GetMailboxResponse> GetMailboxAsync(string pageToken = "", CancellationToken cancellationToken = default) =>
@@ -36,7 +42,7 @@ internal sealed class HistoryConnection(HistoryPerson person, Func<SignedEntry, 
     public Task<GetMailboxResponse> ListMailboxAsync(
         GetMailboxRequest request, CancellationToken cancellationToken = default) =>
         HasNotices
-            ? Call(() => Node.GetMailbox(caller, request, cancellationToken))
+            ? Call(() => Node.GetMailbox(caller, new(request) { WithHealing = HasHealing }, cancellationToken))
             : GetMailboxAsync(request.PageToken, cancellationToken);
 
     public Task AnswerContactAsync(AnswerContactRequest request, CancellationToken cancellationToken = default) =>
@@ -61,6 +67,14 @@ internal sealed class HistoryConnection(HistoryPerson person, Func<SignedEntry, 
             return answer;
         });
     }
+
+    public Task<RestoreEntriesResponse> RestoreEntriesAsync(
+        RestoreEntriesRequest request, CancellationToken cancellationToken = default) => Call(async () =>
+    {
+        var answer = await Node.RestoreEntries(caller, request, cancellationToken);
+        await OnRestored(answer.Restored);
+        return answer;
+    });
 
     public Task<ReadEntriesResponse> ReadEntriesAsync(
         ReadEntriesRequest request, CancellationToken cancellationToken = default) =>

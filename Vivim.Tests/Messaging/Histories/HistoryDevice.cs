@@ -49,7 +49,11 @@ internal sealed class HistoryDevice(string name, HistoryPerson person, string pa
 
     /// <summary>Lists all that a user could see, also in requests.</summary>
     public List<SocialMessage> List(IEnumerable<string> conversations) =>
-        [.. conversations.SelectMany(one => Device.History.List(new MessageQuery { Conversation = one }))];
+        [.. conversations.SelectMany(one => Device.History.List(new() { Conversation = one })).DistinctBy(one => one.Id)];
+
+    /// <summary>Finds a circle by its id, or by one that it has had.</summary>
+    public KnownCircle? FindCircle(string id) =>
+        Device.History.ListCircles().SingleOrDefault(one => one.Roster.Circle == id || one.FormerIds.Contains(id));
 
     public override string ToString() => name;
 

@@ -6,22 +6,20 @@ using Vivim.Protocol.V1;
 
 namespace Vivim.Tests.Messaging.Histories;
 
-/// <summary>A named circle, as the model follows the entries that its home has taken.</summary>
-internal sealed class ModelCircle(string id, CircleKind kind)
-{
-    public string Id => id;
-
-    public CircleKind Kind => kind;
-
-    public HashSet<HistoryPerson> Members { get; } = [];
-
-    /// <summary>For each invited person, what has been written since their invitation.</summary>
-    public Dictionary<HistoryPerson, List<Written>> Invited { get; } = [];
-}
-
 /// <summary>An entry with a message or a deletion. It has a circle, or a peer, or is a post to friends.</summary>
 internal sealed record Written(string Id, MessageEvent Event, HistoryDevice Writer, ulong Sequence)
 {
+    /// <summary>The id of its log.</summary>
+    public required string Log { get; init; }
+
+    public required HistoryOperator Home { get; init; }
+
+    /// <summary>Whether a restore has once taken it from its home.</summary>
+    public bool WasLost { get; set; }
+
+    /// <summary>Those in its roster of whom its writer has warned that it leaves them out.</summary>
+    public HashSet<HistoryPerson> Excluded { get; } = [];
+
     public ModelCircle? Circle { get; init; }
 
     public HistoryPerson? Peer { get; init; }
@@ -45,7 +43,7 @@ internal sealed record Written(string Id, MessageEvent Event, HistoryDevice Writ
 
     /// <summary>Whether a person is in its conversation now, and its sender too.</summary>
     public bool IsOpenTo(HistoryPerson person) =>
-        Circle?.Members.IsSupersetOf([person, Sender]) ?? (Peer is not null || Sender.Friends.Contains(person));
+        Circle?.Newest.Members.IsSupersetOf([person, Sender]) ?? (Peer is not null || Sender.Friends.Contains(person));
 
     public override string ToString() =>
         $"'{Event.Message?.Content.Text ?? "a deletion"}' of {Writer} at {Sequence}";
@@ -60,6 +58,7 @@ internal sealed class HistoryModel(HistoryChain chain, TimeProvider clock)
     private readonly HashSet<(string Circle, ulong Sequence)> seen = [];
     private readonly Dictionary<string, (HistoryPerson Creator, string Peer)> pairs = [];
     private readonly Dictionary<ByteString, HashSet<HistoryPerson>> friendsAtSubmission = [];
+    private readonly Dictionary<ByteString, List<HistoryPerson>> goneAtSubmission = [];
     private readonly Dictionary<string, CircleKind> kinds = [];
 
     public List<ModelCircle> Circles { get; } = [];
@@ -79,6 +78,31 @@ internal sealed class HistoryModel(HistoryChain chain, TimeProvider clock)
 
     public int Resends { get; private set; }
 
+    /// <summary>Whether a restore, a move or an operator's end may have left a device behind the others.</summary>
+    public bool HasLostData { get; set; }
+
+    public void FollowHomes() => Circles.ForEach(circle => circle.FollowHome());
+
+    public void NoteRestore(HistoryOperator restored)
+    {
+        HasLostData = true;
+        FollowHomes();
+        foreach (var written in Entries.Where(one => one.Home == restored))
+        {
+            written.WasLost |= !restored.Has(written.Log, written.Sequence);
+        }
+
+        foreach (var circle in Circles.Where(one => one.Home == restored))
+        {
+            var lost = circle.Changes.Where(change => !restored.Has(circle.Id, change.Sequence));
+            circle.Displaced.UnionWith(lost.Select(change => change.Person));
+        }
+    }
+
+    /// <summary>Whether devices may no longer have an entry as it was signed.</summary>
+    public bool IsForgotten(Written written) =>
+        clock.GetUtcNow().AddDays(-90).ToUnixTimeMilliseconds() > (long)(written.Sequence / 1_000);
+
     public bool IsExpired(Written written) =>
         written.Event.ExpiresMs > 0 && written.Event.ExpiresMs <= clock.GetUtcNow().ToUnixTimeMilliseconds();
 
@@ -93,8 +117,11 @@ internal sealed class HistoryModel(HistoryChain chain, TimeProvider clock)
     }
 
     /// <summary>A post is for the friends of the moment at which it is encrypted, however late it arrives.</summary>
-    public void NoteSubmitted(HistoryPerson sender, SignedEntry entry) =>
-        friendsAtSubmission.TryAdd(entry.Body, [.. sender.Friends.Except(sender.Blocked)]);
+    public void NoteSubmitted(HistoryDevice writer, SignedEntry entry)
+    {
+        friendsAtSubmission.TryAdd(entry.Body, [.. writer.Person.Friends.Except(writer.Person.Blocked)]);
+        goneAtSubmission.TryAdd(entry.Body, ListSeenRemoved(writer, EntryBody.Parser.ParseFrom(entry.Body).Circle));
+    }
 
     /// <summary>Follows an entry that its home has taken.</summary>
     /// <param name="isCurrent">False if the operators are apart, so that the writer may not know all.</param>
@@ -109,13 +136,16 @@ internal sealed class HistoryModel(HistoryChain chain, TimeProvider clock)
         {
             pairs[body.Circle] = (writer.Person, pair.Peer);
         }
-        else if (body.Create is { Name.Length: > 0 } terms)
+        else if (body.Create is { Name.Length: > 0 } terms && circle is null)
         {
-            Circles.Add(new ModelCircle(body.Circle, terms.Kind) { Members = { writer.Person } });
+            Circles.Add(new ModelCircle(body.Circle, terms.Kind, writer.Person));
+            Circles.Find(one => one.Id == body.Succession?.Predecessors[0])?.Newest.Successor = Circles[^1];
         }
         else if (body.Change is { } change)
         {
-            Change(circle!, writer.Person, change);
+            var persons = change.Persons.Select(did => chain[did]).DefaultIfEmpty(writer.Person);
+            var changes = persons.Select(person => new ModelChange(writer, change.Action, person, sequence));
+            circle!.Change(body.RosterHash, ByteString.CopyFrom(Hash256.Of(entry.Body.Span).Bytes), changes);
         }
         else if (body.Notice is not null)
         {
@@ -125,33 +155,42 @@ internal sealed class HistoryModel(HistoryChain chain, TimeProvider clock)
         {
             var peer = body.Packet.Recipient.Length > 0 ? chain[body.Packet.Recipient] : null;
             var sent = MessageEvent.Parser.ParseFrom(record.Event);
-            var written = new Written(record.Id, sent, writer, sequence) { Circle = circle, Peer = peer };
-            Add(written, friendsAtSubmission[entry.Body]);
+            var written = new Written(record.Id, sent, writer, sequence)
+            {
+                Circle = circle,
+                Peer = peer,
+                Log = body.Circle,
+                Home = circle?.Home ?? writer.Person.Home,
+            };
+            Add(written, circle?[body.RosterHash], friendsAtSubmission[entry.Body]);
+            written.Readers.ExceptWith(goneAtSubmission[entry.Body]);
+            written.Excluded.UnionWith(writer.FindCircle(body.Circle)?.Excluded.Select(did => chain[did]) ?? []);
         }
     }
 
-    private void Add(Written written, HashSet<HistoryPerson> friends)
+    /// <summary>Lists whose removal a device shows, unless somebody has invited them since.</summary>
+    private List<HistoryPerson> ListSeenRemoved(HistoryDevice device, string id)
+    {
+        if (Circles.Find(one => one.Id == id) is not { Displaced.Count: > 0 } circle) return [];
+        var shown = device.List([$"circle:{id}"]).Where(one => one.Type == MessageType.System).Select(one => one.Sequence);
+        return
+        [
+            .. from change in circle.Changes
+               where change.Action == RosterAction.Remove && shown.Contains(change.Sequence)
+               where !circle.IsInvitedAfter(change.Person, change.Sequence)
+               select change.Person,
+        ];
+    }
+
+    private void Add(Written written, ModelRoster? roster, HashSet<HistoryPerson> friends)
     {
         var sender = written.Sender;
-        written.Readers.UnionWith(written.Circle?.Members ?? (written.Peer is { } peer ? [peer] : friends));
+        written.Readers.UnionWith(roster?.Members ?? (written.Peer is { } peer ? [peer] : [.. friends]));
         written.Readers.Remove(sender);
         written.Excused.UnionWith(chain.Persons.Where(person => person.Blocked.Contains(sender)));
-        foreach (var waiting in written.Circle?.Invited.Values.ToList() ?? []) waiting.Add(written);
+        foreach (var waiting in roster?.Invited.Values ?? []) waiting.Add(written);
         if (written.Peer is not null) Accepted.Add((sender, written.Peer));
         Entries.Add(written);
-    }
-
-    private void Change(ModelCircle circle, HistoryPerson sender, RosterChange change)
-    {
-        foreach (var person in change.Persons.Select(did => chain[did]).DefaultIfEmpty(sender))
-        {
-            circle.Invited.Remove(person, out var waiting);
-            circle.Members.Remove(person);
-            if (change.Action == RosterAction.Invite) circle.Invited[person] = [];
-            if (change.Action != RosterAction.Join) continue;
-            circle.Members.Add(person);
-            waiting?.ForEach(written => written.Readers.Add(person));
-        }
     }
 
     private void CheckNotice(HistoryPerson sender, EntryBody body, SealedBox box, bool isCurrent)

@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Akka.Actor;
+using Microsoft.Extensions.Logging.Abstractions;
 using Vivim.Actors.Peers;
 using Vivim.Actors.Sharding;
 using Vivim.Actors.Stores;
@@ -10,37 +11,34 @@ using Vivim.Messaging.Tables;
 using Vivim.Messaging.V1;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Peers;
+using Vivim.Protocol.V1;
 
 namespace Vivim.Tests.Messaging.Histories;
 
 /// <summary>
 /// One operator's real messaging code and tables. Plain actors stand in for sharding, and memory for libp2p.
 /// </summary>
-internal sealed class HistoryOperator : IPeerLink, IAsyncDisposable
+internal sealed class HistoryOperator(string path, PublicKey peerKey, HistoryChain chain, HistoryStage stage, TimeProvider clock)
+    : IPeerLink, IAsyncDisposable
 {
-    private readonly MessageFile writes;
-    private readonly MessageFile reads;
     private readonly Meter meter = new("histories");
-    private readonly PeerRouter router = new();
-    private readonly IActorRef entities;
+    private MessageFile writes = null!;
+    private MessageFile reads = null!;
+    private PeerRouter router = null!;
+    private IActorRef entities = null!;
+    private int framesSent;
 
-    public HistoryOperator(string path, PublicKey peerKey, HistoryChain chain, HistoryStage stage, TimeProvider clock)
-    {
-        Self = PeerId.Of(peerKey);
-        writes = new MessageFile(path);
-        reads = new MessageFile(path);
-        Store = new TableStore("message", writes, reads);
-        var context = new EntityContext(Store, new ChangeSignals(), stage.Settings.MaxArchiveBytes, clock);
-        entities = stage.System.ActorOf(EntityProps.Create(() => new EntityParent(context)));
-        router.ConnectOutsiders(this);
-        var host = new MessageHost(chain, chain, router, HasMembers: false, Disk: null, meter, CancellationToken.None);
-        Server = new MessageServer(
-            host, stage.Settings, context, new EntityRegions(_ => entities), new PeerCalls(router, clock));
-    }
+    public MessageServer Server { get; private set; } = null!;
 
-    public MessageServer Server { get; }
+    public TableStore Store { get; private set; } = null!;
 
-    public TableStore Store { get; }
+    /// <summary>The files of its backups, oldest first.</summary>
+    public List<string> Backups { get; } = [];
+
+    /// <summary>Whether it is gone, so that its people must move.</summary>
+    public bool IsDead { get; set; }
+
+    public int FramesSent => framesSent;
 
     public HistoryOperator Other { get; set; } = null!;
 
@@ -53,24 +51,62 @@ internal sealed class HistoryOperator : IPeerLink, IAsyncDisposable
 
     public List<string> Penalties { get; } = [];
 
-    public PeerId Self { get; }
+    public PeerId Self { get; } = PeerId.Of(peerKey);
 
     public IReadOnlyList<PeerId> Peers => IsLinked ? [Other.Self] : [];
+
+    public void Start()
+    {
+        writes = new MessageFile(path);
+        reads = new MessageFile(path);
+        Store = new TableStore("message", writes, reads);
+        var context = new EntityContext(Store, new ChangeSignals(), stage.Settings.MaxArchiveBytes, clock);
+        entities = stage.System.ActorOf(EntityProps.Create(() => new EntityParent(context)));
+        router = new PeerRouter();
+        router.ConnectOutsiders(this);
+        var host = new MessageHost(chain, chain, router, HasMembers: false, Disk: null, meter, NullLogger.Instance, default);
+        Server = new MessageServer(
+            host, stage.Settings, context, new EntityRegions(_ => entities), new PeerCalls(router, clock));
+    }
+
+    /// <param name="isSnapshot">A snapshot of the disk also has the recorded heads, which a node's backup leaves out.</param>
+    public string BackUp(bool isSnapshot)
+    {
+        var backup = $"{path}.{Backups.Count}";
+        Backups.Add(backup);
+        reads.Execute("VACUUM INTO @p0", backup);
+        using var copy = new MessageFile(backup);
+        if (!isSnapshot) copy.Execute("DELETE FROM circle_delivery; DELETE FROM circle_route");
+        return backup;
+    }
+
+    public async Task Restore(string backup)
+    {
+        await Stop();
+        File.Copy(backup, path, overwrite: true);
+        Start();
+    }
+
+    public bool Has(string circle, ulong firstSequence) => reads.Read(sql => EntryTable.HasFirst(sql, circle, firstSequence));
+
+    public Roster? FindRoster(string circle) => reads.Read(sql => CircleTable.FindRoster(sql, circle));
 
     /// <summary>Runs the relay until the other operator has all that is due.</summary>
     public async Task Relay()
     {
         using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(1));
-        await Server.Relay!.Run(timeout.Token);
-        while (IsLinked
-            && await Store.Read(sql => RouteTable.ListDueOfOperator(sql, Name, Other.Name, ""), default) is [_, ..])
+        while (await Server.Relay!.Run(timeout.Token) < Peers.Count
+            || (IsLinked && reads.Read(sql => RouteTable.ListDueOfOperator(sql, Name, Other.Name, "")) is [_, ..]))
         {
             await Task.Delay(1, timeout.Token);
-            await Server.Relay.Run(timeout.Token);
         }
     }
 
-    public void Send(PeerEnvelope envelope) => _ = Other.router.Receive(envelope with { Peer = Self });
+    public void Send(PeerEnvelope envelope)
+    {
+        Interlocked.Increment(ref framesSent);
+        _ = Other.router.Receive(envelope with { Peer = Self });
+    }
 
     public void Penalize(PeerId peer, Penalty penalty, string reason) => Penalties.Add(reason);
 
@@ -82,11 +118,18 @@ internal sealed class HistoryOperator : IPeerLink, IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        await Stop();
+        meter.Dispose();
+    }
+
+    public override string ToString() => $"the {Path.GetFileNameWithoutExtension(path)} operator";
+
+    private async Task Stop()
+    {
         await entities.GracefulStop(TimeSpan.FromMinutes(1));
         Store.Dispose();
         writes.Dispose();
         reads.Dispose();
-        meter.Dispose();
     }
 
     private sealed class EntityParent(EntityContext context) : UntypedActor

@@ -25,9 +25,16 @@ internal sealed class HistorySteps(HistoryWorld world, Random random)
             (4, AddDevice), (3, LoseDevice), (3, device => world.Recover(Pick(Persons))), (6, CopyOrRollBack),
             (5, _ => world.Wait(Pick([TimeSpan.FromMinutes(10), TimeSpan.FromHours(20), TimeSpan.FromDays(8)]))),
             (1, _ => WaitLong()), (4, ChangeOutage), (4, Snoop),
+            (9, BackUpOrRestore), (2, Move), (1, Kill), (2, MoveCircle),
         ];
         if (world.Devices.Count == 0) await world.Recover(Pick(Persons));
         var device = Pick(world.Devices);
+        if (device.Person.Home.IsDead && random.Next(2) == 0)
+        {
+            await world.Move(device.Person);
+            return;
+        }
+
         if (random.Next(4) == 0) await device.Open();
         if (random.Next(6) == 0) PlanFault(device);
         await Pick([.. steps.SelectMany(step => Enumerable.Repeat(step.Take, step.Weight))])(device);
@@ -37,6 +44,7 @@ internal sealed class HistorySteps(HistoryWorld world, Random random)
     public async Task Prepare()
     {
         await ChangeFriendship(world.Devices[0]);
+        if (random.Next(4) == 0) await BackUpOrRestore(Pick(world.Devices));
         var owner = Pick(world.Devices);
         await CreateCircle(owner);
         var circle = world.Model.Circles[0];
@@ -61,6 +69,19 @@ internal sealed class HistorySteps(HistoryWorld world, Random random)
         });
         return id;
     }
+
+    /// <summary>Whether a device sees its person as the owner of a circle that has not moved.</summary>
+    public static bool Owns(HistoryDevice device, ModelCircle circle) =>
+        device.FindCircle(circle.Id)?.Roster is { } roster
+        && roster.Circle == circle.Id
+        && roster.RoleOf(device.Person.Id) == CircleRole.Owner;
+
+    public Task<bool> MoveCircle(HistoryDevice device, ModelCircle circle) =>
+        world.Operate(device, $"{device} moves {circle.Id[..6]}", async () =>
+        {
+            world.Log.Add($"  to {(await device.Device.MoveCircleAsync(circle.Id, default))[..6]}");
+            return new SyncReport();
+        });
 
     private T Pick<T>(IReadOnlyList<T> items) => items[random.Next(items.Count)];
 
@@ -104,7 +125,7 @@ internal sealed class HistorySteps(HistoryWorld world, Random random)
     private Task ChangeCircle(HistoryDevice device)
     {
         if (world.Model.Circles.Count < 3 && random.Next(12) == 0) return CreateCircle(device);
-        var circle = Pick(world.Model.Circles);
+        var circle = Pick(world.Model.Circles).Newest;
         if (!circle.Members.Contains(device.Person))
         {
             return Change(device, circle, random.Next(8) == 0 ? RosterAction.Leave : RosterAction.Join);
@@ -117,7 +138,7 @@ internal sealed class HistorySteps(HistoryWorld world, Random random)
             : Change(device, circle, RosterAction.Remove, PickOther(device));
     }
 
-    private Task<bool> Change(
+    public Task<bool> Change(
         HistoryDevice device, ModelCircle circle, RosterAction action, params HistoryPerson[] persons) =>
         world.Operate(device, $"{device}: {action} {string.Join(' ', persons.ToList())} in {circle.Id[..6]}", async () =>
         {
@@ -185,10 +206,37 @@ internal sealed class HistorySteps(HistoryWorld world, Random random)
 
     private async Task ChangeOutage(HistoryDevice device)
     {
+        if (world.Operators.Any(one => one.IsDead)) return;
         var isOver = !world.IsLinked;
         foreach (var one in world.Operators) one.IsDown = !isOver && one == device.Person.Home && random.Next(3) == 0;
         if (device.Person.Home.IsDown) world.Log.Add($"the operator of {device.Person} is down");
         await world.Link(isOver);
+    }
+
+    private async Task BackUpOrRestore(HistoryDevice device)
+    {
+        var home = device.Person.Home;
+        if (home.IsDead) return;
+        if (home.Backups.Count == 0 || random.Next(4) == 0)
+        {
+            world.Log.Add($"{home} makes its backup {home.Backups.Count}");
+            home.BackUp(isSnapshot: random.Next(2) == 0);
+            return;
+        }
+
+        await world.Restore(home, Pick(home.Backups));
+        if (random.Next(3) > 0 && !world.Operators.Any(one => one.IsDown)) await world.Link(true);
+    }
+
+    private Task Move(HistoryDevice device) => device.Person.Home.Other.IsDown ? Task.CompletedTask : world.Move(device.Person);
+
+    private Task Kill(HistoryDevice device) =>
+        world.Operators.Any(one => one.IsDead) ? Task.CompletedTask : world.Kill(device.Person.Home);
+
+    private async Task MoveCircle(HistoryDevice device)
+    {
+        var owned = world.Model.Circles.FindAll(circle => Owns(device, circle));
+        if (owned.Count > 0) await MoveCircle(device, Pick(owned));
     }
 
     /// <summary>A dishonest program asks somebody for all their entries, sometimes with the key of an AI.</summary>

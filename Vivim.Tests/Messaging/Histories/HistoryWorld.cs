@@ -1,5 +1,6 @@
 using Vivim.Client;
 using Vivim.Devices.Circles;
+using Vivim.Protocol.Circles;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Identities;
 using Vivim.Protocol.Keys;
@@ -28,6 +29,8 @@ internal sealed class HistoryWorld : IAsyncDisposable
 
     public bool HasRepair { get; init; } = true;
 
+    public bool HasHealing { get; init; } = true;
+
     public HistoryChain Chain { get; } = new();
 
     public HistoryModel Model { get; }
@@ -50,6 +53,7 @@ internal sealed class HistoryWorld : IAsyncDisposable
     {
         foreach (var (i, one) in Operators.Index())
         {
+            one.Start();
             one.Other = Operators[1 - i];
             one.Name = await one.Server.Messaging.GetHome(default);
         }
@@ -93,7 +97,13 @@ internal sealed class HistoryWorld : IAsyncDisposable
             Service = new HistoryConnection(person, NoteStored)
             {
                 HasNotices = HasRepair,
-                OnSubmit = entry => Model.NoteSubmitted(person, entry),
+                HasHealing = HasHealing,
+                OnRestored = count =>
+                {
+                    if (count > 0) Model.Appended.Add($"{device}: {count} restored");
+                    return Relay();
+                },
+                OnSubmit = entry => Model.NoteSubmitted(device, entry),
             },
             Chain = new HistoryChainClient(Chain, person, Relay),
             Clock = new DeviceClock(clock),
@@ -104,7 +114,7 @@ internal sealed class HistoryWorld : IAsyncDisposable
 
         Task NoteStored(V1.SignedEntry entry, ulong sequence)
         {
-            Model.Observe(device, entry, sequence, isCurrent: IsLinked);
+            Model.Observe(device, entry, sequence, isCurrent: IsLinked && !Model.HasLostData);
             return Relay();
         }
     }
@@ -168,23 +178,57 @@ internal sealed class HistoryWorld : IAsyncDisposable
         foreach (var one in Operators) await one.Server.Prune(default);
     }
 
+    /// <summary>Restarts an operator from a backup. The operators stay apart until they are linked.</summary>
+    public async Task Restore(HistoryOperator restored, string backup)
+    {
+        await Link(false);
+        Log.Add($"{restored} is restored from its backup {restored.Backups.IndexOf(backup)}");
+        clock.Now += TimeSpan.FromSeconds(1);
+        await restored.Restore(backup);
+        Model.NoteRestore(restored);
+    }
+
+    public async Task Kill(HistoryOperator dead)
+    {
+        Log.Add($"{dead} is gone");
+        dead.IsDead = true;
+        dead.IsDown = true;
+        dead.Other.IsDown = false;
+        Model.HasLostData = true;
+        await Link(false);
+    }
+
+    /// <summary>Moves a person to the other operator. Without a device that has the signing key, they recover there.</summary>
+    public async Task Move(HistoryPerson person)
+    {
+        person.Home = person.Home.Other;
+        Model.HasLostData = true;
+        if (Devices.Find(device => device.Key == person.SigningKey) is { } mover)
+        {
+            mover.Connection.CallsLeft = -1;
+            await Operate(mover, $"{mover} moves to {person.Home}", () => mover.Device.SyncAsync(MailboxClaim.Move, default));
+            return;
+        }
+
+        Log.Add($"{person} moves to {person.Home}");
+        Chain.SetEndpoints(person, [new ServiceEndpoint(MailboxEndpoint.Type, person.Home.Name)]);
+        await Relay();
+        await Recover(person);
+    }
+
     public async Task Link(bool isLinked)
     {
+        isLinked &= !Operators.Any(one => one.IsDead);
+        clock.Now += TimeSpan.FromSeconds(1);
         Log.Add(isLinked ? "the operators connect" : "the operators lose their link");
         foreach (var one in Operators) one.IsLinked = isLinked;
         await Relay();
-        // Alma's and Bruno's packages come once each operator has learned the other's name.
-        var request = new V1.ListKeyPackagesRequest { Persons = { Chain.Persons[0].Id, Chain.Persons[1].Id } };
-        foreach (var one in Operators.Where(_ => isLinked))
-        {
-            await Eventually.Async(async () =>
-                !(await one.Server.Messaging.ListKeyPackages(request, default)).Persons.Any(found => found.IsUnknown));
-        }
     }
 
     public async Task Relay()
     {
         foreach (var one in Operators) await one.Relay();
+        Model.FollowHomes();
     }
 
     public async ValueTask DisposeAsync()

@@ -1,0 +1,84 @@
+using Vivim.Devices.Circles;
+using Vivim.Devices.Store;
+using Vivim.Devices.V1;
+using Vivim.Protocol.Circles;
+using Vivim.Protocol.V1;
+
+namespace Vivim.Devices.Healing;
+
+/// <summary>
+/// Prepares to read a log again from its start. What the device holds and does not meet on the way, the log has lost.
+/// </summary>
+internal static class LogRewinder
+{
+    /// <summary>An older program has kept no entries, and has not noticed a restore. So its logs are read once more.</summary>
+    public static void BeginJournal(DeviceSession session, LocalCircle circle)
+    {
+        var state = circle.State;
+        if (!session.HasHealing || state.HasJournalSince) return;
+        state.JournalSince = state.Cursor;
+        if (state.Cursor > 0 && circle.Kind != CircleKind.Notices) Rewind(session, circle, isLoss: false);
+        else if (state.Cursor > 0) session.Save(circle);
+    }
+
+    /// <summary>Rewinds a log that has gone back, or that the node does not have.</summary>
+    public static Task NoteLossAsync(DeviceSession session, LocalCircle circle, CancellationToken cancellation)
+    {
+        Rewind(session, circle, isLoss: true);
+        return session.Installation.PublishAgainAsync(session.Service, session.Home, cancellation);
+    }
+
+    private static void Rewind(DeviceSession session, LocalCircle circle, bool isLoss)
+    {
+        var mailbox = session.Store.ReadRecord(Mailbox.RecordName, MailboxState.Parser);
+        mailbox.HasSeenLoss |= isLoss;
+        if (circle.Kind == CircleKind.Notices) RepeatNotices(session, circle);
+        if (circle.Kind == CircleKind.Archive)
+        {
+            // An event does not tell which archive has had it.
+            session.Store.Stage(EventTable.MarkUnarchived);
+            mailbox.RefillThrough = (ulong)session.NowMs * 1_000;
+            foreach (var archive in session.ListCircles().Where(one => one.Kind == CircleKind.Archive && one != circle))
+            {
+                ResetCursor(archive.State);
+                session.Stage(archive);
+            }
+        }
+
+        var state = circle.State;
+        ResetCursor(state);
+        state.IsRewound = state.Roster is not null;
+        state.HasLockedEntries = false;
+
+        // A new key goes to all its readers, whichever grants are lost.
+        state.Audience = null;
+        circle.HandedBack = null;
+        foreach (var range in state.Backlog) range.After = 0;
+        session.Store.Stage(sql => JournalTable.MarkMissing(sql, circle.Id));
+        session.Store.StageRecord(Mailbox.RecordName, mailbox);
+        session.Save(circle);
+    }
+
+    private static void ResetCursor(CircleState state)
+    {
+        state.RereadThrough = Math.Max(state.RereadThrough, state.Cursor);
+        state.Cursor = 0;
+        state.Invited = 0;
+    }
+
+    /// <summary>Makes the last receipts and the open requests due again.</summary>
+    private static void RepeatNotices(DeviceSession session, LocalCircle circle)
+    {
+        var peer = circle.State.Roster.PeerOf(session.Self);
+        var prefixes = circle.State.Notices?.Receipts.Chunk(DeliveryTable.PrefixBytes).Select(Convert.ToHexStringLower) ?? [];
+        circle.State.Notices = null;
+        session.Store.Stage(sql =>
+        {
+            GapTable.MakeDue(sql, peer);
+            foreach (var row in prefixes.SelectMany(prefix => EventTable.Complete(sql, prefix)))
+            {
+                DeliveryTable.Owe(sql, row.Record.Id, row.Record.Conversation, peer);
+            }
+        });
+    }
+}

@@ -1,0 +1,43 @@
+using System.Data.Common;
+using System.Security.Cryptography;
+using Google.Protobuf;
+using Vivim.Messaging.V1;
+using Vivim.Protocol.Encoding;
+using Vivim.Storage.Tables;
+
+namespace Vivim.Messaging.Tables;
+
+/// <summary>The heads of replicas, as their operator has them and as their home has recorded them.</summary>
+internal static class HeadTable
+{
+    public const int PageSize = 2_000;
+
+    internal const string Schema = """
+        CREATE INDEX circle_home ON circle (home, id);
+        CREATE INDEX circle_delivery_operator ON circle_delivery (operator, circle);
+        """;
+
+    /// <summary>Lists one page of this operator's replicas of a home's logs.</summary>
+    public static List<Head> ListHeld(Sql sql, string home, string after) => sql.Query(
+        $"SELECT id, head FROM circle WHERE home = @p0 AND id > @p1 ORDER BY id LIMIT {PageSize}", ReadRow, home, after);
+
+    public static List<Head> ListHeld(Sql sql, string home) =>
+        sql.Query("SELECT id, head FROM circle WHERE home = @p0", ReadRow, home);
+
+    /// <summary>Lists what this home believes that an operator has.</summary>
+    public static List<Head> ListRecorded(Sql sql, string @operator) =>
+        sql.Query("SELECT circle, delivered FROM circle_delivery WHERE operator = @p0 AND delivered > 0", ReadRow, @operator);
+
+    public static ByteString Digest(IEnumerable<Head> heads)
+    {
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        foreach (var head in heads.OrderBy(head => head.Circle, StringComparer.Ordinal))
+        {
+            hash.AppendData(new CanonicalWriter().Text(head.Circle).U64(head.Sequence).Written);
+        }
+
+        return ByteString.CopyFrom(hash.GetHashAndReset());
+    }
+
+    private static Head ReadRow(DbDataReader row) => new() { Circle = row.GetString(0), Sequence = (ulong)row.GetInt64(1) };
+}

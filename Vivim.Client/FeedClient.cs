@@ -71,6 +71,14 @@ public sealed class FeedClient
         (await calls.CallAsync(o => social.ListPreferencesAsync(new(), o), cancellationToken)
             .ConfigureAwait(false)).Preferences;
 
+    /// <summary>The person's preferences and removals with their times, for <see cref="RestorePreferenceAsync"/>.</summary>
+    public Task<V1.ListPreferencesResponse> ListPreferenceChangesAsync(CancellationToken cancellationToken = default) =>
+        calls.CallAsync(o => social.ListPreferencesAsync(new() { WithChanges = true }, o), cancellationToken);
+
+    /// <summary>Hands a listed change to a new or restored cluster, which ignores it if it has a later one.</summary>
+    public Task RestorePreferenceAsync(V1.Preference change, CancellationToken cancellationToken = default) =>
+        calls.CallAsync(o => social.SetPreferenceAsync(change, o), cancellationToken);
+
     /// <summary>
     /// Sets a preference at this node's cluster, or removes it if the value is empty. social.proto lists names and values.
     /// </summary>

@@ -25,7 +25,8 @@ internal static class SocialData
     /// A cluster's pins and preferences. The id of the pins' table stays out, so that the gc does not free the files
     /// that were pinned after the backup.
     /// </summary>
-    public static readonly TableExport Export = new("social", ContentDatabase.SharedSchema.Schema, ["claim", "preference"]);
+    public static readonly TableExport Export =
+        new("social", ContentDatabase.SharedSchema.Schema, ["claim", "preference", "preference_change"]);
 
     /// <param name="claims">Holds the pins and preferences: the node's content database, or the cluster's.</param>
     public static void PlanBackup(BackupPlan backup, ContentFolder folder, SqlDatabase claims)

@@ -1,10 +1,12 @@
 using System.CommandLine;
+using Vivim.Cli.Commands.Syncing;
+using Vivim.Cli.Output;
 using Vivim.Protocol;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands;
 
-/// <summary><c>vivim mute|block|preferences</c>. Only the operator of the called cluster learns of these.</summary>
+/// <summary><c>vivim mute|block|preferences</c>. Only the called operator and the person's own learn of these.</summary>
 internal static class PreferenceCommands
 {
     public static Command Mute(CommandRunner vivim) =>
@@ -35,12 +37,13 @@ internal static class PreferenceCommands
     private static Command Person(CommandRunner vivim, V1.PreferenceKind kind, string description)
     {
         var (who, undo) = (IdentityCommands.Who(), SocialArguments.Undo("End it"));
-        return vivim.Read(new Command(KebabCase.Of($"{kind}"), description) { who, undo }, async (feeds, context, cancellationToken) =>
+        return vivim.Run(new Command(KebabCase.Of($"{kind}"), description) { who, undo }, async (context, cancellationToken) =>
         {
             var (did, isOn) =
                 (await context.ResolveAsync(context.Arguments.GetValue(who) ?? "", cancellationToken), !context.Arguments.GetValue(undo));
-            await feeds.PreferAsync(kind, $"{did}", isOn ? "on" : "", cancellationToken);
+            await PreferAsync(context, kind, $"{did}", isOn ? "on" : "", cancellationToken);
             context.Terminal.ShowLine(new { did = $"{did}", isOn }, $"{KebabCase.Of($"{kind}")} {did}: {(isOn ? "on" : "off")}");
+            return ExitCodes.Success;
         });
     }
 
@@ -48,11 +51,20 @@ internal static class PreferenceCommands
     private static Command Choose(CommandRunner vivim, V1.PreferenceKind kind, string description, params string[] values)
     {
         var (name, value) = (new Argument<string>("NAME"), new Argument<string>("VALUE").AcceptOnlyFromAmong(values));
-        return vivim.Read(new Command(KebabCase.Of($"{kind}"), description) { name, value }, async (feeds, context, cancellationToken) =>
+        return vivim.Run(new Command(KebabCase.Of($"{kind}"), description) { name, value }, async (context, cancellationToken) =>
         {
             var chosen = new { name = context.Arguments.GetRequiredValue(name), value = context.Arguments.GetRequiredValue(value) };
-            await feeds.PreferAsync(kind, chosen.name, chosen.value == values[0] ? "" : chosen.value, cancellationToken);
+            await PreferAsync(context, kind, chosen.name, chosen.value == values[0] ? "" : chosen.value, cancellationToken);
             context.Terminal.ShowLine(chosen, $"{chosen.name}: {chosen.value}");
+            return ExitCodes.Success;
         });
+    }
+
+    private static async Task PreferAsync(
+        CommandContext context, V1.PreferenceKind kind, string name, string value, CancellationToken cancellationToken)
+    {
+        using var key = context.OpenKey();
+        await context.Client.Feeds(key).PreferAsync(kind, name, value, cancellationToken);
+        await new PreferenceCopy(context, key).NoteAsync(kind, name, cancellationToken);
     }
 }

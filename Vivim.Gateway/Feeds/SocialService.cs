@@ -82,9 +82,11 @@ internal sealed class SocialService(
 
     public override async Task<ListPreferencesResponse> ListPreferences(ListPreferencesRequest request, ServerCallContext context)
     {
-        await context.TakeBytes(AnswerBytes.PageBytes);
-        var own = await preferences.Value.List(PersonOf(context), context.Caller().Origin, context.CancellationToken);
-        return new ListPreferencesResponse { Preferences = { own } };
+        await context.TakeBytes(AnswerBytes.PageBytes * (request.WithChanges ? 2 : 1));
+        var own = request.WithChanges
+            ? await preferences.Value.ListChanges(PersonOf(context), context.Caller().Origin, context.CancellationToken)
+            : await preferences.Value.List(PersonOf(context), context.Caller().Origin, context.CancellationToken);
+        return new ListPreferencesResponse { Preferences = { own }, HasChanges = request.WithChanges };
     }
 
     public override async Task<SetPreferenceResponse> SetPreference(Preference request, ServerCallContext context)

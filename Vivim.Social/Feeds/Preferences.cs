@@ -4,6 +4,7 @@ using Vivim.Protocol.Transactions;
 using Vivim.Protocol.V1;
 using Vivim.Social.Content;
 using Vivim.Social.Projections;
+using Vivim.Storage.Content;
 
 namespace Vivim.Social.Feeds;
 
@@ -27,6 +28,10 @@ public sealed class Preferences
     public Task<List<Preference>> List(Did person, string origin, CancellationToken cancellation) =>
         turns.Run(origin, () => stores.Preferences(table => table.List($"{person}"), cancellation), cancellation);
 
+    /// <inheritdoc cref="PreferenceTable.ListChanges"/>
+    public Task<List<Preference>> ListChanges(Did person, string origin, CancellationToken cancellation) =>
+        turns.Run(origin, () => stores.Preferences(table => table.ListChanges($"{person}"), cancellation), cancellation);
+
     /// <summary>How a person wants to see things now. A visitor, who is null, has no preferences.</summary>
     public async Task<Viewer> ViewerOf(Did? person, string origin, CancellationToken cancellation)
     {
@@ -45,10 +50,21 @@ public sealed class Preferences
             throw ErrorReason.InvalidArgument.Because("you cannot mute or block yourself");
         }
 
-        return turns.Run(origin, () =>
-            stores.Preferences(table => table.Change($"{person}", preference.Kind, preference.Name, Choose), cancellation), cancellation);
+        if (preference.ChangedMs < 0 || preference.ChangedMs > DateTimeOffset.MaxValue.ToUnixTimeMilliseconds())
+        {
+            throw ErrorReason.InvalidArgument.Because("changed_ms is 0, or a time in milliseconds since 1970");
+        }
 
-        string Choose(string present) => preference.Kind != PreferenceKind.Read || preference.Value.Length == 0
+        return turns.Run(origin, () => stores.Preferences(Write, cancellation), cancellation);
+
+        bool Write(PreferenceTable table)
+        {
+            if (preference.Kind == PreferenceKind.Read) table.Change($"{person}", preference.Kind, preference.Name, MoveOn);
+            else table.Set($"{person}", preference, stores.NowMs);
+            return true;
+        }
+
+        string MoveOn(string present) => preference.Value.Length == 0
             ? preference.Value
             : $"{new[] { present, preference.Value }.Where(mark => mark.Length > 0).Max(EventCursor.Parse)}";
     }

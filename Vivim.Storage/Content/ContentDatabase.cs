@@ -10,8 +10,11 @@ namespace Vivim.Storage.Content;
 public sealed class ContentDatabase(string path) : FileDatabase(path, Schema)
 {
     /// <summary>The tables that a cluster's nodes keep in their shared database instead.</summary>
-    public static readonly SharedSchema SharedSchema =
-        new("claim", new Schema(new Migration(1, ClaimTable.Schema + PreferenceTable.Schema)));
+    public static readonly SharedSchema SharedSchema = new(
+        "claim",
+        new Schema(
+            new Migration(1, ClaimTable.Schema + PreferenceTable.Schema),
+            new Migration(2, PreferenceTable.ChangeSchema)));
 
     /// <summary>The tables of the file.</summary>
     public static readonly Schema Schema = new(new Migration(1, $"""
@@ -27,5 +30,6 @@ public sealed class ContentDatabase(string path) : FileDatabase(path, Schema)
         CREATE INDEX IF NOT EXISTS upload_by_origin ON upload (origin);
         {ClaimTable.Schema}
         {PreferenceTable.Schema}
-        """));
+        """),
+        new Migration(2, PreferenceTable.ChangeSchema));
 }

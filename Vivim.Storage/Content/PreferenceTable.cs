@@ -17,6 +17,18 @@ public sealed class PreferenceTable(SqlDatabase database)
           owner TEXT NOT NULL, kind INTEGER NOT NULL, name TEXT NOT NULL, value TEXT NOT NULL, PRIMARY KEY (owner, kind, name));
         """;
 
+    /// <summary>
+    /// When each preference was set or removed, so that a device can tell a lost one from a removed one.
+    /// Those of an earlier release get the earliest time. Kind 5, the read mark, has none.
+    /// </summary>
+    internal const string ChangeSchema = """
+        DROP TABLE IF EXISTS preference_change;
+        CREATE TABLE preference_change (
+          owner TEXT NOT NULL, kind INTEGER NOT NULL, name TEXT NOT NULL, changed_ms BIGINT NOT NULL,
+          PRIMARY KEY (owner, kind, name));
+        INSERT INTO preference_change SELECT owner, kind, name, 1 FROM preference WHERE kind <> 5;
+        """;
+
     private const string IsNamed = "owner = @p0 AND kind = @p1 AND name = @p2";
 
     /// <summary>All preferences of a person.</summary>
@@ -30,7 +42,7 @@ public sealed class PreferenceTable(SqlDatabase database)
         database.Query(
             "SELECT name FROM preference WHERE owner = @p0 AND kind = @p1", row => row.GetString(0), owner, (int)kind);
 
-    /// <summary>Changes one preference atomically.</summary>
+    /// <summary>Changes one preference atomically, and notes no time.</summary>
     /// <param name="change">Gives the new value from the present one. An empty value stands for no preference.</param>
     /// <returns>The new value.</returns>
     /// <exception cref="CallRefusedException">PREFERENCES_LIMITED.</exception>
@@ -41,13 +53,59 @@ public sealed class PreferenceTable(SqlDatabase database)
         {
             database.Exclude(sql, owner);
             var present = sql.Query($"SELECT value FROM preference WHERE {IsNamed}", row => row.GetString(0), owner, (int)kind, name);
-            sql.Execute($"DELETE FROM preference WHERE {IsNamed}", owner, (int)kind, name);
-            if ((value = change(present.SingleOrDefault(""))).Length == 0) return;
-            if (sql.Number("SELECT count(*) FROM preference WHERE owner = @p0", owner) >= MaxCount)
-                throw ErrorReason.PreferencesLimited.Because(
-                    $"a person has at most {MaxCount} preferences: remove one", ErrorMetadata.OfLimit(MaxCount, "preferences"));
-            sql.Execute("INSERT INTO preference VALUES (@p0, @p1, @p2, @p3)", owner, (int)kind, name, value);
+            value = change(present.SingleOrDefault(""));
+            Write(sql, owner, kind, name, value);
         });
         return value;
+    }
+
+    /// <summary>Lists the preferences but the read mark, and the latest removals, each with the time of its change.</summary>
+    public List<V1.Preference> ListChanges(string owner) => database.Query(
+        """
+        SELECT kind, name, coalesce(value, ''), changed_ms
+        FROM preference_change LEFT JOIN preference USING (owner, kind, name) WHERE owner = @p0 ORDER BY kind, name
+        """,
+        row => new V1.Preference
+        {
+            Kind = (V1.PreferenceKind)row.GetInt32(0),
+            Name = row.GetString(1),
+            Value = row.GetString(2),
+            ChangedMs = row.GetInt64(3),
+        },
+        owner);
+
+    /// <summary>Sets or removes a preference, and notes when. One that has a time counts only if that is the latest.</summary>
+    /// <exception cref="CallRefusedException">PREFERENCES_LIMITED.</exception>
+    public void Set(string owner, V1.Preference preference, long nowMs) => database.Transact(sql =>
+    {
+        database.Exclude(sql, owner);
+        object[] named = [owner, (int)preference.Kind, preference.Name];
+        var lastMs = sql.Number($"SELECT coalesce(max(changed_ms), 0) FROM preference_change WHERE {IsNamed}", named);
+        if (preference.ChangedMs != 0 && preference.ChangedMs <= lastMs) return;
+        // A new change must win, even if the last one was timed by a clock that is ahead.
+        var changedMs = preference.ChangedMs != 0 ? preference.ChangedMs : Math.Max(nowMs, lastMs + 1);
+        Write(sql, owner, preference.Kind, preference.Name, preference.Value);
+        sql.Execute($"DELETE FROM preference_change WHERE {IsNamed}", named);
+        sql.Execute("INSERT INTO preference_change VALUES (@p0, @p1, @p2, @p3)", [.. named, changedMs]);
+        if (preference.Value.Length == 0) ForgetOldestRemoval(sql, owner);
+    });
+
+    /// <summary>Keeps a person's removals at <see cref="MaxCount"/>.</summary>
+    private static void ForgetOldestRemoval(Sql sql, string owner) => sql.Execute(
+        $"""
+        DELETE FROM preference_change WHERE owner = @p0 AND (kind, name) IN (
+          SELECT kind, name FROM preference_change LEFT JOIN preference USING (owner, kind, name)
+          WHERE owner = @p0 AND value IS NULL ORDER BY changed_ms DESC LIMIT 1 OFFSET {MaxCount})
+        """,
+        owner);
+
+    private static void Write(Sql sql, string owner, V1.PreferenceKind kind, string name, string value)
+    {
+        sql.Execute($"DELETE FROM preference WHERE {IsNamed}", owner, (int)kind, name);
+        if (value.Length == 0) return;
+        if (sql.Number("SELECT count(*) FROM preference WHERE owner = @p0", owner) >= MaxCount)
+            throw ErrorReason.PreferencesLimited.Because(
+                $"a person has at most {MaxCount} preferences: remove one", ErrorMetadata.OfLimit(MaxCount, "preferences"));
+        sql.Execute("INSERT INTO preference VALUES (@p0, @p1, @p2, @p3)", owner, (int)kind, name, value);
     }
 }

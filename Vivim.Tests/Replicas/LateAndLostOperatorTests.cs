@@ -1,7 +1,9 @@
 using Vivim.Client;
+using Vivim.Protocol;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Proofs;
 using Vivim.Protocol.V1;
+using Vivim.Storage.Sqlite;
 
 namespace Vivim.Tests.Replicas;
 
@@ -22,11 +24,14 @@ public sealed class LateAndLostOperatorTests : IAsyncLifetime, IDisposable
     {
         await net.Join();
         await net.Register("ann");
+        var pest = new Did(DidMethod.Vivim, Hash256.Of("pest"u8));
         await net.CatchUp();
         var photo = Repository.PathOf("tests/media/tagged.jpg");
         var deleted = (await net.Run("post regretted --key ann", node: 1))["transactionId"];
         var kept = (await net.Run($"post boat --attach {photo} --key ann", node: 1))["transactionId"];
         await Eventually.Async(async () => (await net.Invoke("feed ann --key ann")).Output.Contains("boat"));
+        await net.Run($"block {pest} --key ann", node: 1);
+        await net.Run($"mute {pest} --key ann", node: 1);
         await net.LoseNewest();
         await net.Join();
         var key = Directory.GetFiles(net.Keys.Folder, "ann*").Single();
@@ -38,11 +43,25 @@ public sealed class LateAndLostOperatorTests : IAsyncLifetime, IDisposable
         Assert.Contains("1 of your 2", moved.Output);
         Assert.Contains($"an attachment of post {kept}", moved.Output + moved.Error);
         Assert.Equal(2, (int)(await net.Run($"account export {net.Folder.PathOf("export")} --key ann", node: 1))["files"]!);
+        await net.Run($"mute {pest} --undo --key {key}", node: 1, keys: "new-machine");
         Assert.Empty((await net.Run("messages move --key ann", node: 1))["missing"]!.AsArray());
 
         Assert.Equal(2, (await net.Run("content pins --key ann", node: 1))["pins"]!.AsArray().Count);
         var copies = Directory.GetFiles(Path.Combine(net.Keys.Folder, ".published"), "*", SearchOption.AllDirectories);
         Assert.All(copies, path => Assert.Contains($"{kept}", path));
+
+        // The block has come along, and comes back after a loss. The mute has ended on the other machine.
+        Assert.Equal(["block"], await ListPreferences());
+        using (var file = SqliteDatabase.OpenWriter(net.Folder.PathOf("node1/content.db")))
+        {
+            file.Execute("DELETE FROM preference; DELETE FROM preference_change;");
+        }
+
+        await net.Run("sync --key ann", node: 1);
+        Assert.Equal(["block"], await ListPreferences());
+
+        async Task<IEnumerable<string>> ListPreferences() =>
+            (await net.Run("preferences list --key ann", node: 1))["preferences"]!.AsArray().Select(one => $"{one!["kind"]}");
     }
 
     [Fact]

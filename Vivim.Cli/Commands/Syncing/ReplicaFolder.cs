@@ -10,9 +10,11 @@ internal static class ReplicaFolder
 {
     /// <summary>Opens the key's replica. It calls no node.</summary>
     public static Task<Replica> OpenAsync(CommandContext context, SigningKey key, CancellationToken cancellationToken) =>
-        Replica.OpenAsync(
-            Path.Combine(
-                context.Keys.Folder, ".sync", $"{key.PublicKey}", "replica.db"), TimeProvider.System, cancellationToken);
+        Replica.OpenAsync(Path.Combine(PathOf(context, key), "replica.db"), TimeProvider.System, cancellationToken);
+
+    /// <summary>The key's folder, which may not exist yet.</summary>
+    public static string PathOf(CommandContext context, SigningKey key) =>
+        Path.Combine(context.Keys.Folder, ".sync", $"{key.PublicKey}");
 
     /// <summary>Gives a command a body that works on the replica of the key that --key names.</summary>
     public static Command UseReplica(

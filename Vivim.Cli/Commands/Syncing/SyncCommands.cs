@@ -25,6 +25,7 @@ internal static class SyncCommands
             using var device = await DeviceFolder.OpenAsync(context, key, cancellationToken);
             using var replica = await ReplicaFolder.OpenAsync(context, key, cancellationToken);
             var report = await replica.SyncAsync(device, cancellationToken);
+            await new PreferenceCopy(context, key).SyncAsync(isMove: false, cancellationToken);
             var status = replica.ReadStatus();
             var conflicts = replica.ListConflicts().Count;
             context.Terminal.Show(

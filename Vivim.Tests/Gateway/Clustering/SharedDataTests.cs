@@ -1,6 +1,8 @@
 using Npgsql;
 using Vivim.Faults.Network;
+using Vivim.Protocol.V1;
 using Vivim.Replicas.Logs;
+using Vivim.Storage.Content;
 using Vivim.Storage.Postgres;
 using Vivim.Storage.Schemas;
 using Vivim.Storage.Tables;
@@ -103,6 +105,19 @@ public sealed class SharedDataTests(PreparedNetwork prepared) : IClassFixture<Pr
 
         Assert.Equal(copy.Show(), phone.Show());
         Assert.Equal(["3"], await QueryAsync("SELECT operations FROM sync_summary"));
+    }
+
+    [PostgresFact]
+    public void The_oldest_removal_of_a_preference_is_forgotten()
+    {
+        const int most = PreferenceTable.MaxCount;
+        using var database = new SharedDatabase(prepared.Settings.ConnectionString, ContentDatabase.SharedSchema);
+        database.Execute($"INSERT INTO preference_change SELECT 'dan', 2, n::text, n FROM generate_series(1, {most}) n");
+        var table = new PreferenceTable(database);
+
+        table.Set("dan", new() { Kind = PreferenceKind.Block, Name = "eve" }, nowMs: most + 1);
+
+        Assert.Equal(Enumerable.Range(2, most), table.ListChanges("dan").Select(one => (int)one.ChangedMs).Order());
     }
 
     private Task<IReadOnlyList<string>> QueryAsync(string sql) => prepared.Server.QueryAsync(sql, CancellationToken.None);

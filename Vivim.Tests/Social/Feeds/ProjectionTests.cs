@@ -332,6 +332,21 @@ public sealed class ProjectionTests : IDisposable
         table.Change("bob", PreferenceKind.Label, "more", _ => "show");
     }
 
+    [Fact]
+    public void The_latest_change_of_a_preference_wins_even_if_the_clock_goes_back()
+    {
+        using var database = new ContentDatabase(folder.PathOf("content.db"));
+        var table = new PreferenceTable(database);
+        table.Set("ann", new() { Kind = PreferenceKind.Block, Name = "bob", Value = "on" }, nowMs: 900);
+        var block = Assert.Single(table.ListChanges("ann"));
+        table.Set("ann", new() { Kind = PreferenceKind.Block, Name = "bob" }, nowMs: 500);
+
+        table.Set("ann", block, nowMs: 1_000);
+
+        Assert.Empty(table.List("ann"));
+        Assert.Equal(901, Assert.Single(table.ListChanges("ann")).ChangedMs);
+    }
+
     /// <summary>A minute passes at each look.</summary>
     private sealed class RacingClock : TimeProvider
     {

@@ -1,0 +1,110 @@
+using Google.Protobuf;
+using Vivim.Cli.Keys;
+using Vivim.Client;
+using Vivim.Protocol;
+using Vivim.Protocol.Errors;
+using Vivim.Protocol.Keys;
+using V1 = Vivim.Protocol.V1;
+
+namespace Vivim.Cli.Commands.Syncing;
+
+/// <summary>
+/// Keeps a key's copy of its person's blocks and other preferences, for an operator that is new or has lost them:
+/// <c>.sync/KEY/preferences</c>. A failure only warns, since the copy is never what a command is for.
+/// </summary>
+internal sealed class PreferenceCopy(CommandContext context, SigningKey key)
+{
+    private const int MaxBytes = 4 << 20;
+
+    private readonly FeedClient feeds = context.Client.Feeds(key);
+    private readonly string folder = ReplicaFolder.PathOf(context, key);
+
+    private string FilePath => Path.Combine(folder, "preferences");
+
+    /// <summary>Copies one preference that was just changed. The called operator need not be the person's own.</summary>
+    public Task NoteAsync(V1.PreferenceKind kind, string name, CancellationToken cancellationToken) => TryAsync(async () =>
+    {
+        var listed = ChangesOf(await feeds.ListPreferenceChangesAsync(cancellationToken));
+        Write([.. Read().Where(one => KeyOf(one) != (kind, name)), .. listed.Where(one => KeyOf(one) == (kind, name))]);
+    });
+
+    /// <summary>
+    /// Hands back the changes that the operator lacks, and copies its own. Call it only at the operator of the person's
+    /// mailbox, since no other may learn whom they block.
+    /// </summary>
+    /// <param name="isMove">An earlier release lists no removals, so only after a move has it lost what it lacks.</param>
+    public Task SyncAsync(bool isMove, CancellationToken cancellationToken) => TryAsync(async () =>
+    {
+        var own = Read();
+        var answer = await feeds.ListPreferenceChangesAsync(cancellationToken);
+        var listed = ChangesOf(answer).ToLookup(KeyOf);
+        var lost = own.FindAll(one => listed[KeyOf(one)].All(other => other.ChangedMs < one.ChangedMs));
+        if (lost.Count > 0 && (answer.HasChanges || isMove))
+        {
+            // Removals come first, since they make room.
+            foreach (var one in lost.OrderBy(one => one.Value.Length)) await RestoreAsync(one, cancellationToken);
+            answer = await feeds.ListPreferenceChangesAsync(cancellationToken);
+        }
+
+        var latest = ChangesOf(answer);
+        if (!latest.SequenceEqual(own)) Write(latest);
+    });
+
+    private static (V1.PreferenceKind, string) KeyOf(V1.Preference preference) => (preference.Kind, preference.Name);
+
+    /// <summary>An earlier release tells no times, so its preferences get the earliest.</summary>
+    private static List<V1.Preference> ChangesOf(V1.ListPreferencesResponse answer) =>
+    [
+        .. answer.Preferences.Where(one => one.Kind != V1.PreferenceKind.Read)
+            .Select(one => new V1.Preference(one) { ChangedMs = Math.Max(1, one.ChangedMs) }),
+    ];
+
+    private async Task RestoreAsync(V1.Preference change, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await feeds.RestorePreferenceAsync(change, cancellationToken);
+        }
+        catch (VivimException e) when (e.Reason == ErrorReason.InvalidArgument.Name
+            || e.Reason == ErrorReason.PreferencesLimited.Name)
+        {
+            context.Terminal.Warn($"this operator refuses your preference for {change.Name}: {e.Message}");
+        }
+    }
+
+    private async Task TryAsync(Func<Task> work)
+    {
+        try
+        {
+            await work();
+        }
+        catch (Exception e) when (e is VivimException or IOException or UnauthorizedAccessException)
+        {
+            context.Terminal.Warn($"this device's copy of your blocks and preferences is not in sync: {e.Message}");
+        }
+    }
+
+    private List<V1.Preference> Read()
+    {
+        if (!File.Exists(FilePath)) return [];
+        try
+        {
+            return ChangesOf(V1.ListPreferencesResponse.Parser.ParseFrom(RegularFile.Read(FilePath, MaxBytes)));
+        }
+        catch (InvalidProtocolBufferException)
+        {
+            context.Terminal.Warn($"{FilePath} is damaged, so it is copied from your operator again");
+            File.Delete(FilePath);
+            return [];
+        }
+    }
+
+    private void Write(List<V1.Preference> preferences)
+    {
+        AccountFolder.CreatePrivate(context.Keys.Folder, Path.GetDirectoryName(folder)!, folder);
+        var next = $"{FilePath}.{Guid.NewGuid():n}";
+        var bytes = new V1.ListPreferencesResponse { Preferences = { preferences } }.ToByteArray();
+        DurableFile.Create(next, bytes, KeyStore.OwnerOnly);
+        File.Move(next, FilePath, overwrite: true);
+    }
+}

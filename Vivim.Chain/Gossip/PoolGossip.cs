@@ -1,9 +1,9 @@
 using Akka.Actor;
+using Vivim.Actors.Dispatch;
 using Vivim.Actors.Peers;
 using Vivim.Chain.Consensus;
 using Vivim.Chain.Pool;
 using Vivim.Chain.Queries;
-using Vivim.Chain.Turns;
 using Vivim.Protocol;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Peers;

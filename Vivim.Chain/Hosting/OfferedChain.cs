@@ -1,7 +1,7 @@
+using Vivim.Actors.Dispatch;
 using Vivim.Actors.Parts;
 using Vivim.Chain.Pool;
 using Vivim.Chain.Queries;
-using Vivim.Chain.Turns;
 using Vivim.Protocol.Genesis;
 
 namespace Vivim.Chain.Hosting;

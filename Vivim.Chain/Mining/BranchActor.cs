@@ -1,13 +1,13 @@
 using Akka.Actor;
 using Akka.Event;
 using Vivim.Actors;
+using Vivim.Actors.Dispatch;
 using Vivim.Actors.Health;
 using Vivim.Actors.Peers;
 using Vivim.Chain.Branches;
 using Vivim.Chain.Drops;
 using Vivim.Chain.Ledger;
 using Vivim.Chain.Sync;
-using Vivim.Chain.Turns;
 using Vivim.Ledger.Execution;
 using Vivim.Ledger.Storage;
 using Vivim.Protocol.Blocks;

@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Event;
+using Vivim.Actors.Dispatch;
 using Vivim.Actors.Telemetry;
 using Vivim.Chain.Ledger;
-using Vivim.Chain.Turns;
 using Vivim.Ledger;
 using Vivim.Ledger.Execution;
 using Vivim.Protocol;

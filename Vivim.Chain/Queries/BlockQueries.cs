@@ -1,8 +1,8 @@
 using System.Runtime.CompilerServices;
 using Grpc.Core;
+using Vivim.Actors.Dispatch;
 using Vivim.Chain.Ledger;
 using Vivim.Chain.Sync;
-using Vivim.Chain.Turns;
 using Vivim.Ledger.Engines;
 using Vivim.Ledger.Execution;
 using Vivim.Ledger.Storage;

@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
+using Vivim.Actors.Dispatch;
 using Vivim.Chain.Ledger;
 using Vivim.Chain.Sync;
-using Vivim.Chain.Turns;
 using Vivim.Ledger.Events;
 using Vivim.Ledger.Storage;
 using Vivim.Protocol.Transactions;

@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using Akka.Actor;
+using Vivim.Actors.Dispatch;
 using Vivim.Chain.Branches;
-using Vivim.Chain.Turns;
 using Vivim.Ledger.Storage;
 using Vivim.Protocol;
 using Vivim.Protocol.Blocks;

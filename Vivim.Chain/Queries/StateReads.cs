@@ -1,6 +1,6 @@
 using Akka.Actor;
+using Vivim.Actors.Dispatch;
 using Vivim.Chain.Ledger;
-using Vivim.Chain.Turns;
 using Vivim.Ledger;
 using Vivim.Ledger.Execution;
 using Vivim.Ledger.State;

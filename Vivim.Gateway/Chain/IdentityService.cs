@@ -60,7 +60,8 @@ internal sealed class IdentityService(Offered<IChain> chain, Offered<DeviceProof
         };
     }
 
-    public override async Task<GetDeviceProofResponse> GetDeviceProof(GetDeviceProofRequest request, ServerCallContext context)
+    public override async Task<GetDeviceProofResponse> GetDeviceProof(
+        GetDeviceProofRequest request, ServerCallContext context)
     {
         await chain.Value.Reach(request.MinHeight, prove: false, context);
         var answer = await devices.Value.Find(context.Caller().Origin, request, context.CancellationToken);

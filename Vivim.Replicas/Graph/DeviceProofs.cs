@@ -1,6 +1,6 @@
 using Google.Protobuf;
+using Vivim.Actors.Dispatch;
 using Vivim.Chain.Queries;
-using Vivim.Chain.Turns;
 using Vivim.Ledger.Events;
 using Vivim.Ledger.Storage;
 using Vivim.Protocol.Blocks;
@@ -161,7 +161,9 @@ public sealed class DeviceProofs
         catch (CallRefusedException e)
         {
             // Many strangers never answer, so only one that says it is busy is worth another try.
-            var isHopeless = lane.IsStranger(peer) ? e.Reason != ErrorReason.NotReady : e.Reason == ErrorReason.SyncUnsupported;
+            var isHopeless = lane.IsStranger(peer)
+                ? e.Reason != ErrorReason.NotReady
+                : e.Reason == ErrorReason.SyncUnsupported;
             return isHopeless ? new Response() : null;
         }
     }

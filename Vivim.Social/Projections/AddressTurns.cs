@@ -2,7 +2,7 @@ namespace Vivim.Social.Projections;
 
 /// <summary>
 /// Lets each address have one piece of work on some threads. Those work in order of arrival, so addresses take turns.
-/// Unlike the chain's <c>CallerTurns</c>, it never gives one address all threads, because a read here may take seconds.
+/// Unlike <c>CallerTurns</c>, it never gives one address all threads, because a read here may take seconds.
 /// </summary>
 internal sealed class AddressTurns
 {

@@ -86,7 +86,8 @@ internal static class TextTables
     {
         if (feeds.Execute($"DELETE FROM missing WHERE {IsUnchanged}", text.Key, text.Record) == 0) return;
         feeds.Execute("INSERT INTO document VALUES ($0, $1)", text.Key, document);
-        feeds.Execute("REPLACE INTO document_digest VALUES ($0, $1)", text.Key, text.Revision.Files.Document.Digest.ToArray());
+        feeds.Execute(
+            "REPLACE INTO document_digest VALUES ($0, $1)", text.Key, text.Revision.Files.Document.Digest.ToArray());
         feeds.Execute($"INSERT INTO {IndexOf(text.Key)} (rowid, words) VALUES ($0, $1)", text.Key, words);
     }
 

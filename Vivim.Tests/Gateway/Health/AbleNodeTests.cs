@@ -1,7 +1,7 @@
 using Akka.Actor;
+using Vivim.Actors.Dispatch;
 using Vivim.Chain.Ledger;
 using Vivim.Chain.Queries;
-using Vivim.Chain.Turns;
 using Vivim.Gateway.Node;
 using Vivim.Storage.Sqlite;
 

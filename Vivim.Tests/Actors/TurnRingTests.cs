@@ -1,7 +1,7 @@
-using Vivim.Chain.Turns;
+using Vivim.Actors.Dispatch;
 using Vivim.Cli.Demo;
 
-namespace Vivim.Tests.Chain;
+namespace Vivim.Tests.Actors;
 
 /// <summary>Turns go round by caller, whatever each of them has waiting.</summary>
 public sealed class TurnRingTests

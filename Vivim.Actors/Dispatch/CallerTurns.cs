@@ -1,4 +1,4 @@
-namespace Vivim.Chain.Turns;
+namespace Vivim.Actors.Dispatch;
 
 /// <summary>
 /// Makes expensive calls take turns instead of all running at once. A call works only while it holds a turn (<see cref="TurnRing{T}"/>).

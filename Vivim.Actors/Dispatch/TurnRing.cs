@@ -1,6 +1,6 @@
 using Vivim.Protocol;
 
-namespace Vivim.Chain.Turns;
+namespace Vivim.Actors.Dispatch;
 
 /// <summary>
 /// Chooses the next member to work when all slots are taken. Callers take turns, and each caller's members take turns among themselves. A

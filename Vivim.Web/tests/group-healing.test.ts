@@ -94,7 +94,7 @@ async function write({ circle, body }: Browser): Promise<(reader: Browser) => Pr
   const payload = toBinary(EntryPayloadSchema, create(EntryPayloadSchema, { privateMessage: encrypted.message }));
   const signed = create(SignedEntrySchema, { payload });
   const entry = { id: EMPTY, body, signed, sequence: 1n, standing: { isAgent: false, isFormer: false } };
-  return (reader) => readPayload(reader.session, reader.circle, entry);
+  return (reader) => readPayload(reader.session, reader.circle, { ...entry, roster: circle.roster }, true);
 }
 
 async function createCircle(): Promise<[Browser, Browser, Browser]> {

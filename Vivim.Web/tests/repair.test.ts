@@ -67,7 +67,7 @@ async function begin() {
   }
 
   async function miss(sender: string, sequence: bigint, expiresMs = 0n): Promise<void> {
-    session.noteUnreadable(circle, createEntry(sender, sequence, expiresMs));
+    session.noteUnreadable(circle, { ...createEntry(sender, sequence, expiresMs), roster });
     await session.staging.commit();
   }
 
@@ -103,7 +103,8 @@ async function begin() {
 function createEntry(sender: string, sequence: bigint, expiresMs = 0n): Verified {
   const body = create(EntryBodySchema, { circle: createId(), sender, key: KEY, expiresMs });
   const standing = { isAgent: false, isFormer: false };
-  return { id: randomBytes(32), body, signed: create(SignedEntrySchema), sequence, standing };
+  const roster = createRoster(CircleKind.NOTICES);
+  return { id: randomBytes(32), body, signed: create(SignedEntrySchema), sequence, standing, roster };
 }
 
 async function receive(session: DeviceSession, entry: Verified, notice: MessageInitShape<typeof NoticeSchema>) {
@@ -304,11 +305,12 @@ test("the first version's database opens whole, with its changes and its open in
   const message = { ...write(SELF, 1n), conversation: BEN };
   const action = { case: "react", value: { target: message.id } } as const;
   const reaction = createRecord({ sender: BEN, action }, { conversation: BEN, sequence: 2n });
+  const stored = { ...roster, name: undefined, nameSequence: undefined, predecessors: undefined };
   const plainStores = ["records", "persons", "translations", "conversations"] as const;
   const first = await openDB(getMessagesName(publicKey), 1, {
     upgrade(created) {
       for (const name of plainStores) void created.createObjectStore(name).put(name, "options");
-      void created.createObjectStore("circles", { keyPath: "id" }).put(circle);
+      void created.createObjectStore("circles", { keyPath: "id" }).put({ ...circle, roster: stored });
       const events = created.createObjectStore("events", { keyPath: "record.id" });
       for (const index of ["message", "post", "target", "open", "expiry"]) events.createIndex(index, index);
       void events.put({ record: message, stage: Stage.archived, message: [BEN, 1] });

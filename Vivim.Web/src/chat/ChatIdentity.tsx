@@ -2,6 +2,7 @@
 import { type LucideIcon, Sparkles, UsersRound } from "lucide-react";
 import type { ReactNode } from "react";
 import type { Roster } from "../gen/vivim/v1/circle_pb.js";
+import { getShownName } from "../messages/circles/roster.ts";
 import { findCircle } from "../messages/events/conversation.ts";
 import { Avatar } from "../people/Avatar.tsx";
 import { Name } from "../people/Name.tsx";
@@ -30,15 +31,15 @@ export function ConversationName({ id, roster }: { id: string; roster: Roster | 
   if (!circle) return <Name did={id} />;
   return (
     <span className="flex min-w-0 items-baseline gap-1.5">
-      <bdi className="truncate font-semibold">{formatName(roster?.terms?.name ?? "Circle")}</bdi>{" "}
+      <bdi className="truncate font-semibold">{formatName(getShownName(roster) || "Circle")}</bdi>{" "}
       <span className="shrink-0 text-xs text-muted-foreground">{circle.slice(0, SHORT_ID_LENGTH)}</span>
     </span>
   );
 }
 
 /** A circle's name as plain text. */
-export function formatCircle(roster: Pick<Roster, "circle" | "terms"> | undefined): string {
-  return `${isolate(formatName(roster?.terms?.name ?? ""))} (${roster?.circle.slice(0, SHORT_ID_LENGTH)})`;
+export function formatCircle(roster: Pick<Roster, "circle" | "name" | "terms"> | undefined): string {
+  return `${isolate(formatName(getShownName(roster)))} (${roster?.circle.slice(0, SHORT_ID_LENGTH)})`;
 }
 
 /** Marks what an AI has written. The sender chooses its name. */

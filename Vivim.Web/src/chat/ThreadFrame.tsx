@@ -43,6 +43,15 @@ export async function restoreDraft(draftKey: string, text: string, files: File[]
   for (const file of files) await composer.addAttachment(file);
 }
 
+/** Takes the unsent text of a chat along to its new address. */
+export async function moveDraft(from: string, to: string): Promise<void> {
+  const item = getDraftItem(from);
+  const text = composers.get(item)?.getState().text ?? localStorage.getItem(item);
+  localStorage.removeItem(item);
+  // Another tab may have moved the same text.
+  if (text && text !== localStorage.getItem(getDraftItem(to))) await restoreDraft(to, text);
+}
+
 /** A chat that fills its pane, and follows its end unless the user scrolls away. */
 export function ThreadFrame({ runtime, draftKey, header, intro, renderMessage, footer }: Props): ReactNode {
   useEffect(() => keepDraft(runtime, getDraftItem(draftKey)), [runtime, draftKey]);

@@ -20,7 +20,9 @@ export function useConversations(): UseQueryResult<Conversation[]> {
 
 /** The circles that the user has joined. Undefined while they load. */
 export function useJoinedCircles(): Conversation[] | undefined {
-  return useConversations().data?.filter(({ roster, role }) => roster?.terms?.name && role >= CircleRole.MEMBER);
+  return useConversations().data?.filter(
+    ({ roster, role, isShutOut }) => roster?.terms?.name && role >= CircleRole.MEMBER && !isShutOut,
+  );
 }
 
 /** A conversation's last messages, oldest first. */

@@ -3,6 +3,7 @@ import type { MessageInitShape } from "@bufbuild/protobuf";
 import { requireSession } from "../device/device.ts";
 import type { Roster } from "../gen/vivim/v1/circle_pb.js";
 import { MessageType, type SharedMessageSchema } from "../gen/vivim/v1/message_pb.js";
+import { getShownName } from "../messages/circles/roster.ts";
 import { ofCircle } from "../messages/events/conversation.ts";
 import { CONSENT_OPTIONS, MAX_SHARED } from "../messages/events/rules.ts";
 import type { Message } from "../messages/events/view.ts";
@@ -41,14 +42,15 @@ export async function shareQuotes(quotes: Quote[], circle: string): Promise<void
 }
 
 /** Shares a conversation in which only the user has written. Otherwise it asks the others, and returns false. */
-export async function shareOrAsk(conversation: string, { circle, terms }: Roster): Promise<boolean> {
+export async function shareOrAsk(conversation: string, roster: Roster): Promise<boolean> {
+  const { circle } = roster;
   const messages = (await listMessages(conversation, MAX_SHARED)).filter(isQuotable);
   if (messages.every(({ sender }) => sender === requireSession().did)) {
     await shareQuotes(messages.map(quote), circle);
     return true;
   }
   const poll = { options: CONSENT_OPTIONS, closesMs: BigInt(toNodeTime(Date.now()) + CONSENT_MS), shareWith: circle };
-  const text = `May I share your messages above with the circle “${terms?.name}”?`;
+  const text = `May I share your messages above with the circle “${getShownName(roster)}”?`;
   await sendMessage(conversation, { content: { text }, poll });
   return false;
 }

@@ -8,6 +8,7 @@ import { backOff } from "../node/retry.ts";
 import { coalesce } from "./coalesce.ts";
 import { VERSION } from "./database.ts";
 import { type Conversation, listCalls, listConversations, listPosts } from "./history.ts";
+import { forgetShownUse } from "./keys/installation.ts";
 import { sync } from "./operations.ts";
 import { messaging } from "./service.ts";
 import { privatePosts, unreadChats } from "./summary.ts";
@@ -30,6 +31,7 @@ export function watchMailbox(): void {
       } catch (error) {
         if (!isRetryable(error)) await pauseAfterRefusal();
       }
+      forgetShownUse();
       await backOff(attempt);
     }
   });

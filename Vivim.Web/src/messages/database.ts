@@ -1,7 +1,7 @@
 // What this browser keeps of its private messages. Texts and keys lie here unencrypted, as in the command line's store.
 import { type DBSchema, type IDBPDatabase, type IDBPTransaction, openDB, type StoreNames } from "idb";
 import { getMessagesName } from "../device/database.ts";
-import type { Roster } from "../gen/vivim/v1/circle_pb.js";
+import type { CircleMember, Roster } from "../gen/vivim/v1/circle_pb.js";
 import type { ReceivedEvent } from "../gen/vivim/v1/message_pb.js";
 import type { AppendEntryRequest, ChatMessageOptions, MailboxStatus } from "../gen/vivim/v1/messaging_pb.js";
 
@@ -36,7 +36,7 @@ export type InstallationState = {
 export type Effects = { nextGroup?: Uint8Array; committer?: string; event?: ReceivedEvent; archived?: string[] };
 
 /** An entry that may have left, and has not come back in the log. It has a `sequence` once the home has taken it. */
-export type PendingEntry = Effects & { request: AppendEntryRequest; sequence?: bigint };
+export type PendingEntry = Effects & { request: AppendEntryRequest; sequence?: bigint; stamp?: Uint8Array };
 
 /** The key with which this installation writes to its friends or its archive, and who may have it. */
 export type Audience = {
@@ -69,6 +69,47 @@ export type CircleState = {
   backlog?: { after: bigint; before: bigint }[];
   notices?: NoticeState;
   grantedKeys?: Map<string, Uint8Array>;
+  journalSince?: bigint;
+  isRewound?: boolean;
+  rereadThrough?: bigint;
+  lastShared?: Uint8Array;
+  lostBranches?: { roster: Roster; shared?: Uint8Array; basis?: Roster }[];
+  merge?: MergePlan;
+  isLeaving?: boolean;
+  away?: { sinceMs: number; untilMs: number };
+  successor?: string;
+  succession?: { created: bigint; isTrusted: boolean; vouched: string[]; isFollowed: boolean };
+  isShutOut?: boolean;
+};
+
+/** What the home's roster lacks of the lost branches. `maySign` says that the user is an admin in those. */
+export type MergePlan = { excluded: string[]; wanted: CircleMember[]; maySign: boolean };
+
+/** A signed entry with its first sequence. Each optional field puts it into the index of that name. */
+export type JournalRow = {
+  id: string;
+  circle: string;
+  conversation: string;
+  sequence: bigint;
+  stamp: Uint8Array;
+  entry: { body: Uint8Array; signature: Uint8Array; payload: Uint8Array };
+  lasting?: [circle: string, order: number];
+  missing?: [circle: string, order: number];
+  age?: number;
+  expiry?: number;
+};
+
+/** A message's file that the user's operator should keep. */
+export type AttachmentRow = {
+  message: string;
+  cid: string;
+  conversation: string;
+  sequence: bigint;
+  attempts: number;
+  /** When to pin it, in milliseconds. */
+  due?: number;
+  /** The CID again, once the message is gone. */
+  released?: string;
 };
 
 /** What this device has told one person: the receipts of its last such notice, and one day's use. */
@@ -113,7 +154,10 @@ export type KnownKey = {
 /** What this device has put into the archive on one day. */
 export type ArchiveUsage = { day: number; bytesBySender: Map<string, number>; isFull: boolean };
 
-/** How far an event has come. It only moves on. An archived event may also be one that does not belong there. */
+/**
+ * How far an event has come. It goes back only when an archive is lost. An archived event may also be one that does not
+ * belong there.
+ */
 export const Stage = { outbox: 0, delivered: 1, archived: 2 } as const;
 
 /** A value of `Stage`. */
@@ -151,6 +195,10 @@ export type Records = {
   absence: { awayDays: number; keptDays: number };
   /** When this device has last stored a call or one of its signals. */
   callSeenMs: number;
+  /** A log has once gone back or vanished, so the operator may lack the user's answers to strangers too. */
+  hasSeenLoss: boolean;
+  /** Events up to this sequence may have to be archived again, and do not wait for a sender's daily limit. */
+  refillThrough: bigint;
 };
 
 interface Schema extends DBSchema {
@@ -178,6 +226,17 @@ interface Schema extends DBSchema {
   failures: { key: string; value: string };
   /** By the person who asks. */
   requests: { key: string; value: ResendRequest[] };
+  journal: {
+    key: string;
+    value: JournalRow;
+    indexes: { circle: string; lasting: [string, number]; missing: [string, number]; age: number; expiry: number };
+  };
+  lineage: { key: string; value: { conversation: string; newest: string }; indexes: { newest: string } };
+  attachments: {
+    key: [message: string, cid: string];
+    value: AttachmentRow;
+    indexes: { cid: string; due: number; released: string };
+  };
 }
 
 /** The names of all stores. */
@@ -193,10 +252,13 @@ export const STORES = [
   "owed",
   "failures",
   "requests",
+  "journal",
+  "lineage",
+  "attachments",
 ] as const;
 
 /** The version of the database. Opening a later one closes it in the tabs of an earlier app. */
-export const VERSION = 2;
+export const VERSION = 3;
 
 /** A connection. */
 export type Database = IDBPDatabase<Schema>;
@@ -214,11 +276,10 @@ export async function openMessages(publicKey: Uint8Array): Promise<Database> {
   const database: Database = await openDB<Schema>(getMessagesName(publicKey), VERSION, {
     upgrade(opened, oldVersion, _, transaction) {
       if (oldVersion < 1) createFirstStores(opened);
-      if (oldVersion < 2) {
-        createDeliveryStores(opened, transaction);
-        // Opening reports the failure, and the earlier version stays whole.
-        migrateFromFirst(transaction).catch(() => transaction.error ?? transaction.abort());
-      }
+      if (oldVersion < 2) createDeliveryStores(opened, transaction);
+      if (oldVersion < 3) createHealingStores(opened);
+      // Opening reports the failure, and the earlier version stays whole.
+      migrate(transaction, oldVersion).catch(() => transaction.error ?? transaction.abort());
     },
     blocking: () => database.close(),
   });
@@ -246,10 +307,31 @@ function createDeliveryStores(database: Database, transaction: Upgrade): void {
   transaction.objectStore("events").createIndex("change", "change");
 }
 
+function createHealingStores(database: Database): void {
+  const journal = database.createObjectStore("journal", { keyPath: "id" });
+  for (const index of ["circle", "lasting", "missing", "age", "expiry"] as const) journal.createIndex(index, index);
+  database.createObjectStore("lineage", { keyPath: "conversation" }).createIndex("newest", "newest");
+  const attachments = database.createObjectStore("attachments", { keyPath: ["message", "cid"] });
+  for (const index of ["cid", "due", "released"] as const) attachments.createIndex(index, index);
+}
+
+async function migrate(transaction: Upgrade, oldVersion: number): Promise<void> {
+  if (oldVersion < 2) await migrateFromFirst(transaction);
+  if (oldVersion < 3) await migrateFromSecond(transaction);
+}
+
 async function migrateFromFirst(transaction: Upgrade): Promise<void> {
   const events = transaction.objectStore("events");
   for (const row of await events.index("target").getAll()) {
     await events.put({ ...row, change: [row.record.conversation, Number(row.record.sequence)] });
+  }
+}
+
+/** A roster is stored as an object, so it does not get new fields' defaults by itself. */
+async function migrateFromSecond(transaction: Upgrade): Promise<void> {
+  const circles = transaction.objectStore("circles");
+  for (const { roster, ...state } of await circles.getAll()) {
+    if (roster) await circles.put({ ...state, roster: { ...roster, name: "", nameSequence: 0n, predecessors: [] } });
   }
 }
 

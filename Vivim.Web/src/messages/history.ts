@@ -2,10 +2,10 @@
 import { requireSession } from "../device/device.ts";
 import { publish } from "../device/tabs.ts";
 import { CircleKind, CircleRole, type Roster } from "../gen/vivim/v1/circle_pb.js";
-import { GapState, MessageType, type ReceivedEvent } from "../gen/vivim/v1/message_pb.js";
+import { MessageType, type ReceivedEvent, type SocialMessage } from "../gen/vivim/v1/message_pb.js";
 import { MailboxStatus } from "../gen/vivim/v1/messaging_pb.js";
 import { isChat } from "./circles/entry.ts";
-import { listJoined, roleOf } from "./circles/roster.ts";
+import { listJoined, roleOf, without } from "./circles/roster.ts";
 import {
   type CircleState,
   type ConversationState,
@@ -19,9 +19,11 @@ import {
 import { isKeyChange } from "./events/system-messages.ts";
 import { decodeEvent } from "./events/table.ts";
 import { type Message, viewDelivery, viewMessage } from "./events/view.ts";
+import { completeMerge } from "./healing/roster-merge.ts";
 import { commit, getDatabase } from "./store.ts";
 import { listConfirmers } from "./tables/delivery.ts";
 import { getGapState } from "./tables/gaps.ts";
+import { findNewest, listFormer, listLineage } from "./tables/lineage.ts";
 
 /** A direct conversation or a named circle. A direct one has no roster before its first entry. */
 export type Conversation = ConversationState & {
@@ -31,6 +33,16 @@ export type Conversation = ConversationState & {
   isRequest: boolean;
   last: Message | undefined;
   isUnread: boolean;
+  /** The conversations that a circle was before its owner moved it. */
+  formerIds: string[];
+  /** Who is still in the roster only because its home has lost their removal, or their leaving. */
+  excluded: string[];
+  /** The user has left, and the home has not yet learned of it. The roster already lacks them. */
+  isLeaving: boolean;
+  /** The home has lost that the user is in the circle, so that they can neither read nor write. */
+  isShutOut: boolean;
+  /** The user owns the circle, whether or not its home has lost that. */
+  isOwner: boolean;
 };
 
 /** The feed and the search look at this many private posts. */
@@ -40,14 +52,8 @@ const MAX_POSTS = 500;
 const CALL_SEARCH_DEPTH = 50;
 
 /** Lists a conversation's last messages, oldest first. Its cost does not depend on how many there are before. */
-export async function listMessages(conversation: string, limit: number, before?: bigint): Promise<Message[]> {
-  const database = await getDatabase();
-  const rows: EventRow[] = [];
-  const range = IDBKeyRange.bound([conversation], [conversation, Number(before ?? Infinity)], false, true);
-  for await (const { value } of database.transaction("events").store.index("message").iterate(range, "prev")) {
-    if (!isExpired(value) && rows.push(value) === limit) break;
-  }
-  return view(database, rows.reverse());
+export function listMessages(conversation: string, limit: number, before?: bigint): Promise<Message[]> {
+  return listLast(conversation, limit, () => true, before);
 }
 
 /** Finds a message by its id. */
@@ -69,11 +75,14 @@ export async function listLoggedChanges({ id, conversation }: Message): Promise<
   const rows = await (await getDatabase()).getAllFromIndex("events", "target", id);
   if (rows.length === 0) return [];
   // This device stores its own entry when the home has taken it, and reads what has come before only then.
-  const cursor = Math.max(...(await listCircles(conversation)).map((circle) => Number(circle.cursor)));
+  const circles = await listCircles(conversation);
+  const isRead = ({ conversation: own, sequence }: ReceivedEvent) =>
+    circles.some(
+      (one) => one.conversation === own && (sequence <= one.cursor || sequence <= (one.rereadThrough ?? 0n)),
+    );
   return rows
-    .filter(({ record, stage }) => stage === Stage.delivered && record.conversation === conversation)
+    .filter(({ record, stage }) => stage === Stage.delivered && isRead(record))
     .map(({ record }) => record)
-    .filter(({ sequence }) => sequence <= cursor)
     .sort((a, b) => Number(a.sequence - b.sequence));
 }
 
@@ -92,30 +101,24 @@ export async function listPosts(): Promise<Message[]> {
 /** Lists the conversations that are not hidden, the latest first. */
 export async function listConversations(): Promise<Conversation[]> {
   const database = await getDatabase();
-  const self = requireSession().did;
-  const known = (await database.getAll("circles")).filter(({ roster }) => isChat(roster?.terms?.kind));
+  const known = (await database.getAll("circles")).filter(
+    ({ roster, successor }) => isChat(roster?.terms?.kind) && !successor,
+  );
   const conversations: Conversation[] = [];
   // Two people at different operators have two circles.
-  for (const [id, circles] of Map.groupBy(known, ({ conversation }) => conversation)) {
+  for (const circles of Map.groupBy(known, ({ conversation }) => conversation).values()) {
     const status = Math.max(...circles.map((circle) => circle.status));
-    if (status === MailboxStatus.HIDDEN) continue;
-    const roster = circles[0]?.roster;
-    const role = roleOf(roster, self);
-    const [last, state] = await Promise.all([findLast(database, id), database.get("conversations", id)]);
-    const isWritten = last?.type !== MessageType.SYSTEM || last.gap !== GapState.UNSPECIFIED;
-    const isNews = last !== undefined && last.sender !== self && (isWritten || role === CircleRole.INVITED);
-    const isUnread = isNews && last.sequence > (state?.readOrder ?? 0);
-    const isRequest = role === CircleRole.INVITED || (status === MailboxStatus.REQUEST && !roster?.terms?.name);
-    conversations.push({ ...state, id, roster, role, isRequest, last, isUnread });
+    if (circles[0] && status !== MailboxStatus.HIDDEN) conversations.push(await describe(database, circles[0], status));
   }
   return conversations.sort((a, b) => Number((b.last?.sequence ?? 0n) - (a.last?.sequence ?? 0n)));
 }
 
-/** Lists the members of a conversation, or nobody if the user has hidden it. */
+/** Lists the members of a conversation, or nobody if the user has hidden it or is cut off from it. */
 export async function listMembers(conversation: string): Promise<string[]> {
-  const circles = await listCircles(conversation);
-  const roster = circles[0]?.roster;
-  return roster && circles.every(({ status }) => status !== MailboxStatus.HIDDEN) ? listJoined(roster) : [];
+  const circles = (await listCircles(conversation)).filter(({ successor }) => !successor);
+  const { roster, merge, isLeaving, isShutOut } = circles[0] ?? {};
+  if (!roster || isLeaving || isShutOut || circles.some(({ status }) => status === MailboxStatus.HIDDEN)) return [];
+  return listJoined(without(roster, merge?.excluded ?? []));
 }
 
 /** Whether an archive has segments that none of this browser's keys has opened. */
@@ -137,24 +140,82 @@ export async function dismissAbsence(): Promise<void> {
 export async function updateConversation(id: string, change: ConversationState): Promise<void> {
   await commit(async (transaction) => {
     const store = transaction.objectStore("conversations");
-    await store.put({ ...(await store.get(id)), ...change }, id);
+    const newest = await findNewest(transaction, id);
+    await store.put({ ...(await store.get(newest)), ...change }, newest);
   });
   publish("messagesChanged", null);
 }
 
-/** A change of key shows in many conversations at once, and must not hide what was last said in each. */
-async function findLast(database: Database, conversation: string): Promise<Message | undefined> {
-  const range = IDBKeyRange.bound([conversation], [conversation, Infinity]);
-  for await (const { value } of database.transaction("events").store.index("message").iterate(range, "prev")) {
-    const { action } = decodeEvent(value.record);
-    if (isExpired(value) || (action.case === "message" && isKeyChange(action.value))) continue;
-    return (await view(database, [value]))[0];
-  }
-  return undefined;
+async function describe(database: Database, circle: CircleState, status: MailboxStatus): Promise<Conversation> {
+  const self = requireSession().did;
+  const { conversation: id, merge, isLeaving = false, isShutOut = false } = circle;
+  const roster = circle.roster && isLeaving ? without(circle.roster, [self]) : circle.roster;
+  const role = roleOf(roster, self);
+  const [last, state, formerIds] = await Promise.all([
+    // A change of key shows in many conversations at once, and must not hide what was last said in each.
+    findLast(id, (message) => !isKeyChange(message)),
+    database.get("conversations", id),
+    listFormer(database.transaction(STORES), id),
+  ]);
+  // The lines of a move must not hide an unread message.
+  const news = formerIds.length > 0 && role !== CircleRole.INVITED ? await findLast(id, isWritten) : last;
+  const isNews = news !== undefined && news.sender !== self && (isWritten(news) || role === CircleRole.INVITED);
+  return {
+    ...state,
+    id,
+    roster,
+    role,
+    last,
+    formerIds,
+    isLeaving,
+    isShutOut,
+    excluded: merge?.excluded ?? [],
+    isOwner: !isLeaving && roleOf(roster && completeMerge(roster, merge), self) === CircleRole.OWNER,
+    isRequest: role === CircleRole.INVITED || (status === MailboxStatus.REQUEST && !roster?.terms?.name),
+    isUnread: isNews && news.sequence > (state?.readOrder ?? 0),
+  };
 }
 
+function isWritten({ type, metadata }: SocialMessage): boolean {
+  return type !== MessageType.SYSTEM || metadata?.action === "gap";
+}
+
+async function findLast(
+  conversation: string,
+  isWanted: (message: SocialMessage) => boolean,
+): Promise<Message | undefined> {
+  const [last] = await listLast(conversation, 1, ({ record }) => {
+    const { action } = decodeEvent(record);
+    return action.case === "message" && isWanted(action.value);
+  });
+  return last;
+}
+
+async function listLast(
+  conversation: string,
+  limit: number,
+  isWanted: (row: EventRow) => boolean,
+  before?: bigint,
+): Promise<Message[]> {
+  const database = await getDatabase();
+  const reading = database.transaction(STORES);
+  const rows: EventRow[] = [];
+  for (const one of await listLineage(reading, conversation)) {
+    const end = rows.length + limit;
+    const range = IDBKeyRange.bound([one], [one, Number(before ?? Infinity)], false, true);
+    for await (const { value } of reading.objectStore("events").index("message").iterate(range, "prev")) {
+      if (!isExpired(value) && isWanted(value) && rows.push(value) === end) break;
+    }
+  }
+  rows.sort((a, b) => Number(b.record.sequence - a.record.sequence));
+  return view(database, rows.slice(0, limit).reverse());
+}
+
+/** Lists the circles of a conversation's whole history. */
 async function listCircles(conversation: string): Promise<CircleState[]> {
-  return (await (await getDatabase()).getAll("circles")).filter((circle) => circle.conversation === conversation);
+  const reading = (await getDatabase()).transaction(STORES);
+  const lineage = await listLineage(reading, conversation);
+  return (await reading.objectStore("circles").getAll()).filter((circle) => lineage.includes(circle.conversation));
 }
 
 function isExpired({ expiry }: EventRow): boolean {
@@ -163,13 +224,18 @@ function isExpired({ expiry }: EventRow): boolean {
 
 async function view(database: Database, rows: EventRow[]): Promise<Message[]> {
   const reading = database.transaction(STORES);
-  const messages = await Promise.all(rows.map((row) => viewOne(reading, row)));
+  const lineages = new Map<string, string[]>();
+  for (const one of new Set(rows.map(({ record }) => record.conversation)))
+    lineages.set(one, await listLineage(reading, one));
+  const messages = await Promise.all(
+    rows.map((row) => viewOne(reading, row, lineages.get(row.record.conversation) ?? [])),
+  );
   return messages.filter((message) => message !== undefined);
 }
 
-async function viewOne(reading: Reading, row: EventRow): Promise<Message | undefined> {
+async function viewOne(reading: Reading, row: EventRow, lineage: string[]): Promise<Message | undefined> {
   const { id } = row.record;
-  const message = viewMessage(row, await reading.objectStore("events").index("target").getAll(id));
+  const message = viewMessage(row, await reading.objectStore("events").index("target").getAll(id), lineage);
   if (message?.type === MessageType.SYSTEM) {
     message.gap = getGapState(await reading.objectStore("gaps").get(id));
   } else if (message?.sender === requireSession().did) {

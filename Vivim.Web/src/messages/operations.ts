@@ -4,8 +4,10 @@ import { requireSession } from "../device/device.ts";
 import { publish } from "../device/tabs.ts";
 import { type CircleKind, CircleTermsSchema, RosterAction, RosterChangeSchema } from "../gen/vivim/v1/circle_pb.js";
 import { MessageType, SocialMessageSchema } from "../gen/vivim/v1/message_pb.js";
+import { MailboxStatus } from "../gen/vivim/v1/messaging_pb.js";
 import { didKey } from "../protocol/did.ts";
 import { Invalid } from "../protocol/encoding.ts";
+import { keepAttachments } from "./attachment-keeper.ts";
 import { type FileDraft, releaseFiles, uploadFile } from "./attachments.ts";
 import { randomBytes } from "./bytes.ts";
 import { shareArchive } from "./circles/audience-writer.ts";
@@ -13,8 +15,9 @@ import { SALT_BYTES, validateTerms } from "./circles/entry.ts";
 import { openCircle } from "./circles/log-writer.ts";
 import { type Claim, connect, synchronize } from "./circles/mailbox.ts";
 import { enqueueEvent, type EventDraft, flush, tryWithdraw } from "./circles/outbox.ts";
-import { changeRoster, requireRegistered } from "./circles/roster-writer.ts";
+import { changeRoster, createSuccessor, requireRegistered, writeName } from "./circles/roster-writer.ts";
 import { Session } from "./circles/session.ts";
+import { setStatus } from "./circles/statuses.ts";
 import { signVote } from "./crypto/signatures.ts";
 import { classify } from "./events/rules.ts";
 import { decodeEvent, removeEvent } from "./events/table.ts";
@@ -48,13 +51,17 @@ export type ArchiveAccess = {
 /** Receives all new messages, sends those that wait, erases expired ones, updates the archive, and exchanges notices. */
 export async function sync(claim: Claim = "none"): Promise<void> {
   await eraseExpired();
-  await run(claim, synchronize);
+  await run(claim, async (session) => {
+    await synchronize(session);
+    // An older node would also remove the user's own pin of a file that a sender has named.
+    if (session.hasHealing && !session.isAgent) void keepAttachments().catch(console.warn);
+  });
 }
 
 /** Synchronises, which lets new devices in, and returns the archive's keys. Only a writer gets `ownKey`. */
 export function accessArchive(isWriting: boolean): Promise<ArchiveAccess> {
   return run("none", async (session) => {
-    if (session.chain.get(session.self).keys.get(session.key)?.isAgent) {
+    if (session.isAgent) {
       throw new Refusal("SIGNER_NOT_AUTHORIZED", "An AI's device may not use its person's archive.");
     }
     await synchronize(session);
@@ -132,9 +139,24 @@ export function changeCircle(id: string, change: MessageInitShape<typeof RosterC
   return run("if-missing", (session) => changeRoster(session, id, create(RosterChangeSchema, change)));
 }
 
+/** As an admin, changes the name that a circle shows. Its id and its members stay. */
+export function renameCircle(id: string, name: string): Promise<void> {
+  return run("none", (session) => writeName(session, id, name));
+}
+
+/** As its owner, continues a circle at this operator. Its members' devices follow, and keep one history. */
+export function moveCircle(id: string): Promise<void> {
+  return run("if-missing", async (session) => {
+    await synchronize(session);
+    await createSuccessor(session, id);
+    await synchronize(session);
+  });
+}
+
 /** Accepts or declines a stranger's direct messages, for all of the user's devices. */
 export async function answerContact(person: string, isAccepted: boolean): Promise<void> {
   await messaging.answerContact({ person, isAccepted });
+  await run("none", (session) => setStatus(session, person, isAccepted ? MailboxStatus.ACTIVE : MailboxStatus.HIDDEN));
   await sync();
 }
 
@@ -143,7 +165,7 @@ export async function send(conversation: string, draft: EventDraft): Promise<Sen
   const id = await enqueueEvent(conversation, draft);
   publish("messagesChanged", null);
   try {
-    await run("if-missing", (session) => flush(session, conversation));
+    await run("if-missing", async (session) => flush(session, await session.findNewest(conversation)));
     return { id, isDelivered: true };
   } catch (error) {
     if (!isPassing(error) && (await withdraw(id))) throw error;

@@ -2,7 +2,7 @@ import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join as joinPath } from "node:path";
 import { unzipSync } from "fflate";
 import { createAccount, expect, expectAccessible, readDid, test } from "./fixtures.ts";
-import { openChat, recover, say } from "./support/chat.ts";
+import { choose, createCircle, findMessage, openChat, recover, say } from "./support/chat.ts";
 import { TestNode } from "./support/node.ts";
 import { chooseOption, expectVerified, findButton, findPost, openView, publish, submitText } from "./support/social.ts";
 
@@ -25,6 +25,17 @@ test("a person exports, outlives their operator, and imports at the command line
   const friend = await join("Fred Friend");
   const before = await openBrowser({ baseURL: old.url });
   const code = await createAccount(before, "Mona Mover");
+
+  await test.step("a circle at the old operator", async () => {
+    await openView(friend, "Chat");
+    await openView(before, "Chat");
+    await createCircle(before, "Neighbours", [await readDid(friend)]);
+    await openChat(friend, "Neighbours");
+    await findButton(friend, "Join").click();
+    await say(friend, "Hello from afar");
+    await expect(findMessage(before, "Hello from afar")).toBeVisible();
+    await openView(friend, "Home");
+  });
 
   await test.step("the export at the old operator", async () => {
     await publish(friend, "Too loud");
@@ -68,6 +79,13 @@ test("a person exports, outlives their operator, and imports at the command line
     await openChat(page, "Fred Friend");
   });
 
+  await test.step("a member leaves the circle while its home is away", async () => {
+    await openChat(friend, "Neighbours");
+    await choose(friend, "Conversation options", "Leave the circle");
+    await findButton(friend, "Leave").click();
+    await expect(friend.getByText("You have left this circle. Its operator is away.")).toBeVisible();
+  });
+
   await test.step("another try collects the rest", async () => {
     await old.start();
     await openView(page, "Settings");
@@ -75,6 +93,8 @@ test("a person exports, outlives their operator, and imports at the command line
       await findButton(page, "Move here").click();
       await expect(page.getByText("This operator keeps 4 texts and files")).toBeVisible({ timeout: 10_000 });
     }).toPass({ timeout: 40_000 });
+    // The home learns of the leaving at a later synchronisation.
+    await expect(friend.getByText("You are not in this circle.")).toBeVisible({ timeout: 90_000 });
     await old.stop();
   });
 

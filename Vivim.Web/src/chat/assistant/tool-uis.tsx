@@ -3,6 +3,7 @@ import type { ToolCallMessagePartProps } from "@assistant-ui/react";
 import { Search, SquarePen, UserRoundPlus, UsersRound, X } from "lucide-react";
 import { type ReactNode, useState } from "react";
 import { ChatToolKind, ChatToolState } from "../../gen/vivim/v1/chat_pb.js";
+import { getShownName } from "../../messages/circles/roster.ts";
 import { findCircle, ofCircle } from "../../messages/events/conversation.ts";
 import { Avatar } from "../../people/Avatar.tsx";
 import { NameLink } from "../../people/Name.tsx";
@@ -26,7 +27,7 @@ export function CreatePostToolUI({ artifact }: ToolCallMessagePartProps): ReactN
   // The model knows a circle by its name at most, and the approval must name one circle.
   const wanted = edited?.circle?.toLowerCase();
   const matches = useJoinedCircles()?.filter(({ roster }) =>
-    [roster?.circle, roster?.terms?.name.toLowerCase()].includes(wanted),
+    [roster?.circle, getShownName(roster).toLowerCase()].includes(wanted),
   );
   const circle = edited?.visibility === "circle" && matches?.length === 1 ? matches[0]?.roster?.circle : undefined;
   const values = edited && { ...edited, circle };

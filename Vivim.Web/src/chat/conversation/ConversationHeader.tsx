@@ -1,9 +1,22 @@
-import { Ellipsis, Languages, ListChecks, Lock, LogOut, Share2, Sparkles, TextQuote, UsersRound } from "lucide-react";
+import {
+  Ellipsis,
+  House,
+  Languages,
+  ListChecks,
+  Lock,
+  LogOut,
+  Pencil,
+  Share2,
+  Sparkles,
+  TextQuote,
+  UsersRound,
+} from "lucide-react";
 import { type ReactNode, useState } from "react";
 import { requireSession } from "../../device/device.ts";
 import { CircleRole, type Roster, RosterAction } from "../../gen/vivim/v1/circle_pb.js";
 import { findCircle } from "../../messages/events/conversation.ts";
-import { changeCircle } from "../../messages/operations.ts";
+import type { Conversation } from "../../messages/history.ts";
+import { changeCircle, moveCircle } from "../../messages/operations.ts";
 import { pluralize } from "../../text/format.ts";
 import { Button } from "../../ui/button.tsx";
 import { ConfirmDialog } from "../../ui/confirm-dialog.tsx";
@@ -17,6 +30,7 @@ import { shareOrAsk } from "../sharing.ts";
 import { CallButtons } from "./CallButtons.tsx";
 import { HandOverDialog } from "./HandOverDialog.tsx";
 import { MembersDialog } from "./MembersDialog.tsx";
+import { RenameDialog } from "./RenameDialog.tsx";
 
 const ITEMS = [
   { dialog: "members", label: "Members", icon: UsersRound, needsMembership: false },
@@ -27,11 +41,12 @@ const ITEMS = [
   { dialog: "translate", label: "Translate", icon: Languages, needsMembership: false },
 ] as const;
 
-type Props = { id: string; roster: Roster | undefined; canWrite: boolean };
+type Props = { id: string; conversation: Conversation | undefined; canWrite: boolean };
 
 /** The name of a conversation, the AIs in it, and what the user can do with it. */
-export function ConversationHeader({ id, roster, canWrite }: Props): ReactNode {
-  const [dialog, setDialog] = useState<(typeof ITEMS)[number]["dialog"] | "leave">();
+export function ConversationHeader({ id, conversation, canWrite }: Props): ReactNode {
+  const { roster, role: own = CircleRole.UNSPECIFIED, isOwner } = conversation ?? {};
+  const [dialog, setDialog] = useState<(typeof ITEMS)[number]["dialog"] | "rename" | "move" | "leave">();
   const onClose = () => setDialog(undefined);
   const circle = findCircle(id);
   const members = circle
@@ -79,7 +94,19 @@ export function ConversationHeader({ id, roster, canWrite }: Props): ReactNode {
             </DropdownMenuItem>
           ),
         )}
-        {circle && canWrite && (
+        {canWrite && own >= CircleRole.ADMIN && (
+          <DropdownMenuItem onSelect={() => setDialog("rename")}>
+            <Pencil />
+            Rename the circle
+          </DropdownMenuItem>
+        )}
+        {isOwner && (
+          <DropdownMenuItem onSelect={() => setDialog("move")}>
+            <House />
+            Move the circle here
+          </DropdownMenuItem>
+        )}
+        {circle && own >= CircleRole.MEMBER && (
           <DropdownMenuItem onSelect={() => setDialog("leave")}>
             <LogOut />
             Leave the circle
@@ -100,6 +127,17 @@ export function ConversationHeader({ id, roster, canWrite }: Props): ReactNode {
       )}
       {(dialog === "summarize" || dialog === "answer" || dialog === "translate") && (
         <HandOverDialog conversation={id} task={dialog} onClose={onClose} />
+      )}
+      {dialog === "rename" && roster && <RenameDialog roster={roster} onClose={onClose} />}
+      {dialog === "move" && circle && (
+        <ConfirmDialog
+          title="Move this circle to your operator?"
+          description="It goes on here under a new id, also if its own operator is gone. Its members follow when they are next online, and keep its history. Older apps show an invitation."
+          confirmLabel="Move"
+          confirmVariant="default"
+          onConfirm={() => moveCircle(circle)}
+          onClose={onClose}
+        />
       )}
       {dialog === "leave" && circle && (
         <ConfirmDialog

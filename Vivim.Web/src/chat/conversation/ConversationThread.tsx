@@ -8,6 +8,7 @@ import {
 } from "@assistant-ui/react";
 import { Lock, Paperclip, X } from "lucide-react";
 import { type ReactNode, useEffect, useState } from "react";
+import { navigate } from "wouter/use-browser-location";
 import { requireSession } from "../../device/device.ts";
 import { CircleRole } from "../../gen/vivim/v1/circle_pb.js";
 import { MessageType } from "../../gen/vivim/v1/message_pb.js";
@@ -23,14 +24,15 @@ import { Button } from "../../ui/button.tsx";
 import { EmptyState, QueryFallback } from "../../ui/list.tsx";
 import { toastError } from "../../ui/toast.tsx";
 import { AiBadge } from "../ChatIdentity.tsx";
+import { getChatHref } from "../address.ts";
 import { useConversations, useMessageOptions, useMessages } from "../queries.ts";
-import { ChatComposer, getText, LoadEarlier, restoreDraft, ThreadFrame } from "../ThreadFrame.tsx";
+import { ChatComposer, getText, LoadEarlier, moveDraft, restoreDraft, ThreadFrame } from "../ThreadFrame.tsx";
 import { stopTranslating, useTranslations } from "./assistance.ts";
 import { ConversationHeader } from "./ConversationHeader.tsx";
 import { describeMessage } from "./describe.ts";
 import { attachmentAdapter, prepareFile } from "./files.ts";
 import { MessageRow } from "./MessageRow.tsx";
-import { Closable, InviteesNote, RequestBar } from "./notices.tsx";
+import { Closable, ExcludedNote, InviteesNote, OutsiderNote, RequestBar } from "./notices.tsx";
 
 /** A conversation opens with this many messages, however many it has. */
 const PAGE_SIZE = 50;
@@ -47,10 +49,12 @@ export function ConversationThread({ id }: { id: string }): ReactNode {
   const [uploads, setUploads] = useState(0);
   const options = useMessageOptions();
   const translating = useTranslations(messages, conversation?.language);
-  const canWrite = !findCircle(id) || (conversation?.role ?? CircleRole.UNSPECIFIED) >= CircleRole.MEMBER;
+  const isMember = conversation !== undefined && conversation.role >= CircleRole.MEMBER && !conversation.isShutOut;
+  const canWrite = !findCircle(id) || isMember;
   const hasEarlier = messages.length >= limit;
   const keyChanges = messages.filter(isKeyChange);
   useMarkAsRead(conversation);
+  useFollowMove(id, conversations);
 
   async function send(draft: AppendMessage): Promise<void> {
     const text = getText(draft);
@@ -115,15 +119,14 @@ export function ConversationThread({ id }: { id: string }): ReactNode {
       )}
       {conversation?.isRequest && <RequestBar id={id} />}
       {canWrite && conversation?.roster && <InviteesNote roster={conversation.roster} />}
+      {canWrite && conversation && <ExcludedNote excluded={conversation.excluded} />}
       {parent && (
         <Closable label="Do not reply" onClose={() => setParent(undefined)}>
           Replying to <bdi>{describeMessage(parent)}</bdi>
         </Closable>
       )}
       {canWrite && <Composer canAttach={options?.maxAttachments !== 0} />}
-      {!canWrite && conversations && !conversation?.isRequest && (
-        <p className="text-sm text-muted-foreground">You are not in this circle.</p>
-      )}
+      {!canWrite && conversations && !conversation?.isRequest && <OutsiderNote conversation={conversation} />}
     </>
   );
   const empty = messages.length === 0 && (
@@ -135,7 +138,7 @@ export function ConversationThread({ id }: { id: string }): ReactNode {
     <ThreadFrame
       runtime={runtime}
       draftKey={id}
-      header={<ConversationHeader id={id} roster={conversation?.roster} canWrite={canWrite} />}
+      header={<ConversationHeader id={id} conversation={conversation} canWrite={canWrite} />}
       intro={!query.data ? <QueryFallback query={query} rows={2} /> : hasEarlier ? <LoadEarlier /> : empty}
       renderMessage={renderMessage}
       footer={footer}
@@ -152,6 +155,16 @@ function convertMessage(source: Message): ThreadMessageLike {
     content: [{ type: "text", text: source.content.text }],
     metadata: { custom: { source } },
   };
+}
+
+/** A circle's former address leads to its successor. */
+function useFollowMove(id: string, conversations: Conversation[] | undefined): void {
+  const successor = conversations?.find(({ formerIds }) => formerIds.includes(id))?.id;
+  useEffect(() => {
+    if (!successor) return;
+    void moveDraft(id, successor).catch(console.warn);
+    navigate(getChatHref(successor), { replace: true });
+  }, [id, successor]);
 }
 
 function useMarkAsRead(conversation: Conversation | undefined): void {

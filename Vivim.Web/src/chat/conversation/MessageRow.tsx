@@ -10,7 +10,7 @@ import { AvatarLink } from "../../people/Avatar.tsx";
 import { Mention, NameLink } from "../../people/Name.tsx";
 import { isDid } from "../../protocol/did.ts";
 import { formatDateTime } from "../../text/format.ts";
-import { excerpt } from "../../text/plain.ts";
+import { excerpt, formatName } from "../../text/plain.ts";
 import { cn } from "../../ui/cn.ts";
 import { EarlierTexts } from "../EarlierTexts.tsx";
 import { useMessage } from "../queries.ts";
@@ -40,6 +40,9 @@ const VERBS: Record<string, string> = {
   join: "joined",
   leave: "left",
   remove: "removed",
+  rename: "renamed the circle to",
+  move: "moved the circle",
+  "lose-membership": "must be invited again, since the circle's operator has lost data",
 };
 
 /** One message of an encrypted conversation. */
@@ -125,7 +128,7 @@ function KeyLine({ message: { sender, sequence } }: { message: Message }): React
 
 /** It stands outside the bubbles, so that no text can pass for a change of the members. */
 function SystemLine({ message: { sender, content, metadata } }: { message: Message }): ReactNode {
-  const { action, persons, role } = metadata ?? {};
+  const { action, persons, role, name } = metadata ?? {};
   const named = (Array.isArray(persons) ? persons : []).filter(
     (one) => typeof one === "string" && isDid(one),
   ) as string[];
@@ -133,6 +136,11 @@ function SystemLine({ message: { sender, content, metadata } }: { message: Messa
     <MessagePrimitive.Root className="text-center text-sm text-muted-foreground">
       <Mention did={sender} /> {content.ai && <AiBadge name={content.ai} />}{" "}
       {VERBS[`${action}`] ?? `gave the role ${role} to`}{" "}
+      {action === "rename" && (
+        <q>
+          <bdi className="font-semibold">{formatName(`${name}`)}</bdi>
+        </q>
+      )}
       {named.map((did) => (
         <span key={did}>
           <Mention did={did} />{" "}

@@ -13,11 +13,14 @@ const NOUNS: Partial<Record<MessageType, string>> = {
   [MessageType.SYSTEM]: "The members have changed",
 };
 
+const CHANGES: Record<string, string> = { rename: "The circle has a new name", move: "The circle has moved" };
+
 /** A message in one short line. */
-export function describeMessage({ type, content, isDeleted, gap }: Message): string {
+export function describeMessage({ type, content, isDeleted, gap, metadata }: Message): string {
   if (gap) return gap === GapState.LOST ? "A message is missing" : "A message cannot be read yet";
   if (isDeleted) return "Deleted message";
-  return `${content.ai && "AI: "}${excerpt(content.text) || (NOUNS[type] ?? "")}`;
+  const change = type === MessageType.SYSTEM && CHANGES[`${metadata?.action}`];
+  return `${content.ai && "AI: "}${excerpt(content.text) || change || (NOUNS[type] ?? "")}`;
 }
 
 /** How far one of the user's messages has come. */

@@ -4,10 +4,13 @@ import { X } from "lucide-react";
 import type { ReactNode } from "react";
 import { navigate } from "wouter/use-browser-location";
 import { CircleRole, type Roster, RosterAction } from "../../gen/vivim/v1/circle_pb.js";
+import { SHUT_OUT } from "../../messages/circles/roster-writer.ts";
 import { findCircle } from "../../messages/events/conversation.ts";
+import type { Conversation } from "../../messages/history.ts";
 import { answerContact, changeCircle } from "../../messages/operations.ts";
+import { Mention } from "../../people/Name.tsx";
 import { pluralize } from "../../text/format.ts";
-import { ErrorAlert } from "../../ui/alert.tsx";
+import { Alert, ErrorAlert } from "../../ui/alert.tsx";
 import { Button } from "../../ui/button.tsx";
 import { useRecord } from "../queries.ts";
 
@@ -42,6 +45,38 @@ export function InviteesNote({ roster }: { roster: Roster }): ReactNode {
       {hasNotices
         ? "They get your messages after joining, while one of your devices is online."
         : "They will not get what you write before they join."}
+    </p>
+  );
+}
+
+/** Names those who are in the roster only because its home has lost data. */
+export function ExcludedNote({ excluded }: { excluded: string[] }): ReactNode {
+  if (excluded.length === 0) return null;
+  return (
+    <Alert variant="warning">
+      <p>
+        This circle's operator has lost that these people left or were removed:{" "}
+        {excluded.map((did, index) => (
+          <span key={did}>
+            {index > 0 && ", "}
+            <Mention did={did} />
+          </span>
+        ))}
+        . They cannot read your messages, but may read those of others until an admin removes them again.
+      </p>
+    </Alert>
+  );
+}
+
+/** Says why the user cannot write to a circle. */
+export function OutsiderNote({ conversation }: { conversation: Conversation | undefined }): ReactNode {
+  const { isLeaving, isShutOut } = conversation ?? {};
+  if (isShutOut && !isLeaving) return <Alert variant="warning">{SHUT_OUT}</Alert>;
+  return (
+    <p className="text-sm text-muted-foreground">
+      {isLeaving
+        ? "You have left this circle. Its operator is away. Until it returns, the others and your other devices still list you."
+        : "You are not in this circle."}
     </p>
   );
 }

@@ -54,6 +54,7 @@ export async function updateArchive(session: Session): Promise<void> {
 /** Takes the next events, and adds them to the usage. Strangers' requests stay out. */
 async function takeSegment(session: Session, { bytesBySender }: ArchiveUsage): Promise<ReceivedEvent[]> {
   const unaccepted = await session.listUnaccepted();
+  const refillThrough = (await readRecord(session.database, "refillThrough")) ?? 0n;
   const events: ReceivedEvent[] = [];
   let bytes = 0;
   const index = session.database.transaction("events").store.index("open");
@@ -61,7 +62,8 @@ async function takeSegment(session: Session, { bytesBySender }: ArchiveUsage): P
     const { record } = value;
     const { sender } = decodeEvent(record);
     const used = bytesBySender.get(sender) ?? 0;
-    if (unaccepted.has(record.conversation) || (used >= DAILY_BYTES_PER_SENDER && sender !== session.self)) continue;
+    const mustWait = used >= DAILY_BYTES_PER_SENDER && sender !== session.self && record.sequence > refillThrough;
+    if (unaccepted.has(record.conversation) || mustWait) continue;
     const size = record.event.length + record.recipients.join().length + (record.readers?.length ?? 0);
     events.push(record);
     bytes += size;

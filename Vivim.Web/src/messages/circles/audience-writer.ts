@@ -9,10 +9,11 @@ import { identify, KEY_BYTES, lock, seal } from "../crypto/boxes.ts";
 import type { Audience, Effects } from "../database.ts";
 import { encodeReaders } from "../events/readers.ts";
 import { decodeEvent } from "../events/table.ts";
+import { Refusal } from "../failures.ts";
 import { type Addressee, convertKey, loadAddressees } from "../keys/directory.ts";
 import { proveFriends } from "../keys/friends.ts";
 import type { LocalCircle } from "./local-circle.ts";
-import { append, openCircle } from "./log-writer.ts";
+import { append, type Draft, openCircle } from "./log-writer.ts";
 import type { Session } from "./session.ts";
 
 /** The audience's present key, and a function that appends bytes under it. */
@@ -72,23 +73,37 @@ async function grant(session: Session, circle: LocalCircle, readers: Addressee[]
     );
     const persons = [...new Set(targets.map(({ person }) => person))];
     const chainKeys = isArchive ? [...new Set(targets.map(({ chainKey }) => chainKey))].map(keyOf) : [];
-    await append(session, circle, () => ({
+    await appendUnder(session, circle, audience, {
       body: { content: { case: "grant", value: { persons, chainKeys } }, audienceKeyId },
       payload: { sealed },
-    }));
+    });
     noteHolders(true);
     await session.save(circle);
   }
 
   const write: AudienceWriter["write"] = async (bytes, effects, expiresMs) => {
     const payload = { keyed: await lock(context, bytes, audience.key) };
-    await append(session, circle, () => ({
+    await appendUnder(session, circle, audience, {
       body: { content: { case: "packet", value: {} }, expiresMs, audienceKeyId },
       payload,
       effects,
-    }));
+    });
   };
+  requireKey(circle, audience);
   return { key: audience.key, write };
+}
+
+async function appendUnder(session: Session, circle: LocalCircle, audience: Audience, draft: Draft): Promise<void> {
+  await append(session, circle, () => {
+    requireKey(circle, audience);
+    return draft;
+  });
+}
+
+/** The key is dropped if the log goes back, also in the middle of an operation. */
+function requireKey({ state }: LocalCircle, audience: Audience): void {
+  if (state.audience !== audience)
+    throw new Refusal("HOME_UNREACHABLE", "Your operator has just lost data. Try again.");
 }
 
 /** Returns the present key, or makes a new one if a holder may no longer have it. */

@@ -12,6 +12,7 @@ import {
   type RosterChange,
   type SignedEntry,
   SignedEntrySchema,
+  type Succession,
 } from "../../gen/vivim/v1/circle_pb.js";
 import { isDid, keyOf } from "../../protocol/did.ts";
 import { ensure, equal, sha256, text, toHex, u8, u32 } from "../../protocol/encoding.ts";
@@ -21,6 +22,18 @@ import { isId } from "../events/conversation.ts";
 
 /** A well-formed entry whose signature verifies. The chain has yet to say that its key is the sender's. */
 export type Entry = { id: Uint8Array; body: EntryBody; signed: SignedEntry };
+
+/** An entry in a log. `sequence` is its first one, and `position` its present one, which differs if it is restored. */
+export type Logged = Entry & {
+  sequence: bigint;
+  position: bigint;
+  isRestored: boolean;
+  isPruned: boolean;
+  stamp: Uint8Array;
+};
+
+/** The most circles that a successor names. */
+export const MAX_PREDECESSORS = 16;
 
 /** The most persons in a circle, invited ones included. */
 export const MAX_PERSONS = 256;
@@ -124,13 +137,32 @@ export function validateTerms({ kind, home, name, description, salt, peer }: Cir
     ensure(!peer, "only a direct circle has a peer");
   }
   if (!isNamed(kind)) return ensure(!name && !description && salt.length === 0, "this kind of circle has no name");
-  const isLine = name.length > 0 && name.length <= MAX_NAME_LENGTH && !/\p{Cc}/u.test(name);
-  ensure(isLine, `a circle's name is one line of 1 to ${MAX_NAME_LENGTH} characters`);
+  ensure(isName(name), `a circle's name is one line of 1 to ${MAX_NAME_LENGTH} characters`);
   ensure(
     description.length <= MAX_DESCRIPTION_LENGTH,
     `a description has at most ${MAX_DESCRIPTION_LENGTH} characters`,
   );
   ensure(salt.length === SALT_BYTES, `a circle's salt has ${SALT_BYTES} bytes`);
+}
+
+/** Whether a circle may have a name. */
+export function isName(name: string): boolean {
+  return name.length > 0 && name.length <= MAX_NAME_LENGTH && !/\p{Cc}/u.test(name);
+}
+
+/** Throws Invalid unless a creation may carry this over. */
+export function validateSuccession({ predecessors, members, banned }: Succession): void {
+  const { length } = predecessors;
+  ensure(
+    length > 0 && length <= MAX_PREDECESSORS && predecessors.every(isId),
+    `a successor names 1 to ${MAX_PREDECESSORS} circles`,
+  );
+  validatePersons(members.map(({ person }) => person));
+  ensure(
+    members.every(({ role }) => role >= CircleRole.INVITED && role <= CircleRole.OWNER),
+    "a successor names an unknown role",
+  );
+  if (banned.length > 0) validatePersons(banned);
 }
 
 function validateBody(body: EntryBody): void {

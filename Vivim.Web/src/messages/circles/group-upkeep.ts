@@ -14,7 +14,7 @@ const MAX_LEAF_AGE_MS = 7 * 86_400_000;
 
 /** Restarts the groups that this device has lost, and renews its old leaves. */
 export async function keepGroupsUp(session: Session): Promise<void> {
-  const active = (await session.listCircles()).filter(({ state }) => state.status === MailboxStatus.ACTIVE);
+  const active = (await session.listCircles()).filter(({ state }) => isActive(state));
   const broken = active.filter(({ state }) => state.needsRestart);
   await session.installation.publish(session.home, broken.length > 0);
   for (const circle of broken) {
@@ -31,6 +31,10 @@ export async function keepGroupsUp(session: Session): Promise<void> {
 /** An old copy of the store follows a group until this leaf commits. A silent circle can wait for its next message. */
 export function hasStaleLeaf({ hasUsedLeaf, leafMs = 0, pending, group }: CircleState, nowMs: number): boolean {
   return hasUsedLeaf === true && !pending && group !== undefined && nowMs - leafMs > MAX_LEAF_AGE_MS;
+}
+
+function isActive({ status, successor, isLeaving, isShutOut, isRewound, cursor }: CircleState): boolean {
+  return status === MailboxStatus.ACTIVE && !successor && !isLeaving && !isShutOut && !isRewound && cursor > 0n;
 }
 
 async function renew(session: Session, circle: LocalCircle): Promise<void> {

@@ -11,6 +11,7 @@ import type { Effects } from "../database.ts";
 import { nameReaders } from "../events/readers.ts";
 import { decodeEvent } from "../events/table.ts";
 import { Refusal } from "../failures.ts";
+import { listReturning } from "../healing/roster-merge.ts";
 import { type Addressee, convertKey, loadAddressees } from "../keys/directory.ts";
 import type { LocalCircle } from "./local-circle.ts";
 import { append, type Draft } from "./log-writer.ts";
@@ -28,12 +29,14 @@ export async function writeToGroup(session: Session, circle: LocalCircle, record
 }
 
 async function build(session: Session, circle: LocalCircle, record: ReceivedEvent | undefined): Promise<Draft> {
-  const { roster } = circle;
-  if (roleOf(roster, session.self) < CircleRole.MEMBER) {
+  const roster = circle.readers;
+  if (!roster || roleOf(roster, session.self) < CircleRole.MEMBER) {
     throw new Refusal("CIRCLE_FORBIDDEN", "Only the circle's members may write to it.");
   }
   const members = await loadAddressees(session.chain, listJoined(roster));
   const { staged, isRestart, leafless, ...reconciled } = await reconcileOrRestart(session, circle, members);
+  // Members who have not yet followed a move or a merge must not have to wait for a resend.
+  leafless.push(...(await loadAddressees(session.chain, listReturning(circle.state))));
   let { group } = reconciled;
   const effects: Effects = { committer: OPENING };
   let payload: Draft["payload"];

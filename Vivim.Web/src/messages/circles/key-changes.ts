@@ -37,7 +37,9 @@ async function findChangeMs(person: string): Promise<number | undefined> {
 async function announce(session: Session, person: string, key: string, sequence: bigint): Promise<void> {
   const shared = (await session.listCircles()).filter(
     ({ kind, state }) =>
-      isChat(kind) && [person, session.self].every((one) => roleOf(state.roster, one) >= CircleRole.MEMBER),
+      isChat(kind) &&
+      !state.successor &&
+      [person, session.self].every((one) => roleOf(state.roster, one) >= CircleRole.MEMBER),
   );
   for (const conversation of new Set(shared.map(({ state }) => state.conversation))) {
     if (!(await hasEarlier(session.database.transaction(STORES), conversation, sequence))) continue;

@@ -1,17 +1,23 @@
 import type { CircleKind, Roster } from "../../gen/vivim/v1/circle_pb.js";
-import { MailboxStatus } from "../../gen/vivim/v1/messaging_pb.js";
+import { MailboxStatus, type RestoreEntriesResponse } from "../../gen/vivim/v1/messaging_pb.js";
 import { decodeGroup, encodeGroup, type Group } from "../crypto/mls.ts";
 import type { CircleState } from "../database.ts";
 import { Refusal } from "../failures.ts";
+import { Journal } from "../healing/journal.ts";
+import { without } from "./roster.ts";
 
 /** A circle during one operation. Its group is decoded on first use, and encoded again only after a change. */
 export class LocalCircle {
   readonly state: CircleState;
+  readonly journal: Journal;
+  /** What the home has said to this operation's handing back. */
+  handedBack: RestoreEntriesResponse | undefined;
   #group: Group | undefined;
   #isDecoded = false;
   #isChanged = false;
 
   constructor(id: string, stored: CircleState | undefined) {
+    this.journal = new Journal(id);
     this.state = stored ?? {
       id,
       conversation: "",
@@ -38,6 +44,16 @@ export class LocalCircle {
   get roster(): Roster {
     if (!this.state.roster) throw new Refusal("CIRCLE_UNKNOWN", "The node does not show this circle.");
     return this.state.roster;
+  }
+
+  get home(): string {
+    return this.roster.terms?.home ?? "";
+  }
+
+  /** The roster without those whom this device knows to be gone, although the home has lost that. */
+  get readers(): Roster | undefined {
+    const { roster, merge } = this.state;
+    return roster && merge ? without(roster, merge.excluded) : roster;
   }
 
   /** Undefined while this device has no leaf. */

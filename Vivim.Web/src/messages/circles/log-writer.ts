@@ -1,14 +1,20 @@
 // Appends entries: docs/spec/messages.md#the-outbox. An entry is durable here before it leaves, and the same bytes are
 // sent until the home has answered.
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
-import { CircleKind, type CircleTerms, EntryBodySchema, EntryPayloadSchema } from "../../gen/vivim/v1/circle_pb.js";
+import {
+  CircleKind,
+  type CircleTerms,
+  EntryBodySchema,
+  EntryPayloadSchema,
+  type Succession,
+} from "../../gen/vivim/v1/circle_pb.js";
 import { AppendEntryRequestSchema } from "../../gen/vivim/v1/messaging_pb.js";
 import { isRetryable } from "../../node/errors.ts";
 import type { Effects, PendingEntry } from "../database.ts";
 import { causeOf, isOfCircle, reasonOf, Refusal } from "../failures.ts";
 import { messaging } from "../service.ts";
 import { markFailed } from "../tables/delivery.ts";
-import { deriveCircleId, signEntry } from "./entry.ts";
+import { deriveCircleId, isAudience, signEntry } from "./entry.ts";
 import type { LocalCircle } from "./local-circle.ts";
 import { readLog } from "./log-reader.ts";
 import { acknowledge } from "./pending-entries.ts";
@@ -32,11 +38,11 @@ const pause = (delayMs: number) => new Promise((resolve) => setTimeout(resolve, 
 const isWorthRebuilding = (error: unknown) => ["CIRCLE_CONFLICT", "ENTRY_REPLAYED"].includes(reasonOf(error) ?? "");
 
 /** Reads a circle that only needs its terms to exist, and creates it if the home lacks it. */
-export async function openCircle(session: Session, terms: CircleTerms): Promise<LocalCircle> {
+export async function openCircle(session: Session, terms: CircleTerms, succession?: Succession): Promise<LocalCircle> {
   const circle = await session.getCircle(deriveCircleId(terms, session.self));
   if (await settle(session, circle)) return circle;
   try {
-    const draft: Draft = { body: { content: { case: "create", value: terms } } };
+    const draft: Draft = { body: { content: { case: "create", value: terms }, succession } };
     await submit(session, circle, await sign(session, circle, draft, terms.home));
   } catch (error) {
     if (reasonOf(error) !== "CIRCLE_EXISTS") throw error;
@@ -57,7 +63,10 @@ export async function append(
     if (circle.state.pending) {
       throw new Refusal("HOME_UNREACHABLE", "The circle's operator has not yet delivered your last entry here.");
     }
-    const pending = await sign(session, circle, await build(), home ?? circle.roster.terms?.home ?? "");
+    if (circle.state.isRewound) {
+      throw new Refusal("HOME_UNREACHABLE", "The circle's operator has not yet delivered its whole log here.");
+    }
+    const pending = await sign(session, circle, await build(), home ?? circle.home);
     try {
       return await submit(session, circle, pending);
     } catch (error) {
@@ -71,9 +80,8 @@ export async function append(
 export async function settle(session: Session, circle: LocalCircle): Promise<boolean> {
   const exists = await readLog(session, circle);
   const { pending } = circle.state;
-  if (!pending) return exists;
-  if (circle.kind === CircleKind.NOTICES) {
-    // A notice is built anew, since a message in it may have been deleted meanwhile.
+  if (!pending || circle.state.successor) return exists;
+  if (isBuiltAnew(session, circle, pending)) {
     circle.state.pending = undefined;
     await session.save(circle);
     return exists;
@@ -86,6 +94,15 @@ export async function settle(session: Session, circle: LocalCircle): Promise<boo
     if (!isWorthRebuilding(error)) session.warnings.push(`An earlier entry has failed: ${causeOf(error)}`);
   }
   return readLog(session, circle);
+}
+
+/**
+ * A message in a notice may have been deleted meanwhile. What waits for the user's former operator now leaves through a
+ * circle at the new one.
+ */
+function isBuiltAnew({ home }: Session, { kind }: LocalCircle, { request }: PendingEntry): boolean {
+  if (kind === CircleKind.NOTICES) return true;
+  return (kind === CircleKind.DIRECT || isAudience(kind)) && !!request.entry?.payload.length && request.home !== home;
 }
 
 async function sign(session: Session, circle: LocalCircle, draft: Draft, home: string): Promise<PendingEntry> {
@@ -108,12 +125,14 @@ async function sign(session: Session, circle: LocalCircle, draft: Draft, home: s
 }
 
 async function submit(session: Session, circle: LocalCircle, pending: PendingEntry): Promise<bigint> {
+  const wasAcknowledged = pending.sequence !== undefined;
   const sequence = pending.sequence ?? (await send(session, circle, pending));
+  const latest = wasAcknowledged ? await offerAgain(session, circle, pending) : sequence;
   const { state } = circle;
   for (let poll = 0; poll < MAX_POLLS; poll++) {
     await readLog(session, circle);
     if (!state.pending) break;
-    if (pending.request.home === session.home || state.cursor >= sequence) {
+    if (pending.request.home === session.home || state.cursor >= latest) {
       const problem = "The circle's operator has acknowledged an entry that its log lacks.";
       const lost = pending.event;
       if (lost) session.staging.add((transaction) => markFailed(transaction, lost.id, problem));
@@ -127,10 +146,22 @@ async function submit(session: Session, circle: LocalCircle, pending: PendingEnt
   return sequence;
 }
 
+/**
+ * Hands back an acknowledged entry, since the home may have lost it before this device has read it. Returns the sequence
+ * by which the log must show it.
+ */
+async function offerAgain(session: Session, { id, state }: LocalCircle, pending: PendingEntry): Promise<bigint> {
+  const { request, stamp, sequence = 0n } = pending;
+  if (!stamp?.length || !session.hasHealing) return sequence;
+  const entries = [{ sequence, stamp, entry: request.entry }];
+  const { head, refused } = await messaging.restoreEntries({ circle: id, home: request.home, entries });
+  return refused > 0 || state.isShutOut ? 0n : head;
+}
+
 async function send(session: Session, circle: LocalCircle, pending: PendingEntry): Promise<bigint> {
   let sequence: bigint;
   try {
-    ({ sequence } = await messaging.appendEntry(pending.request));
+    ({ sequence, stamp: pending.stamp } = await messaging.appendEntry(pending.request));
   } catch (error) {
     if (isRetryable(error) || reasonOf(error) === undefined) throw error;
     if (reasonOf(error) === "ENTRY_REPLAYED") await session.installation.renew();

@@ -9,18 +9,26 @@ import { readRecord } from "../database.ts";
 import { isId, ofFriends } from "../events/conversation.ts";
 import { listOutbox } from "../events/table.ts";
 import { reasonOf, Refusal } from "../failures.ts";
-import { announceKeyChanges } from "./key-changes.ts";
+import { isHomeDue } from "../healing/absent-homes.ts";
+import { findOldest } from "../healing/journal.ts";
+import { linkAll } from "../healing/successors.ts";
 import { getEndpointsKey, parseEndpoints } from "../keys/records.ts";
 import { sendReceipts } from "../notices/receipts.ts";
 import { sendRequests } from "../notices/repair-requests.ts";
 import { answerRequests } from "../notices/resender.ts";
 import { messaging } from "../service.ts";
+import { pruneJournal } from "../tables/journal.ts";
 import { unlockArchive, updateArchive } from "./archive.ts";
+import { ROSTER_UNPROVEN } from "./entry-reader.ts";
 import { keepGroupsUp } from "./group-upkeep.ts";
-import { readBacklog, ROSTER_UNPROVEN } from "./log-reader.ts";
+import { announceKeyChanges } from "./key-changes.ts";
+import type { LocalCircle } from "./local-circle.ts";
+import { readBacklog, readLog } from "./log-reader.ts";
 import { settle } from "./log-writer.ts";
 import { retry } from "./outbox.ts";
+import { tryMerge } from "./roster-writer.ts";
 import type { Session } from "./session.ts";
+import { followStatus } from "./statuses.ts";
 
 /**
  * What a device may do so that other operators find its person's mailbox here: nothing, name this operator on the
@@ -38,13 +46,14 @@ let hasClaimed = false;
 
 /** Checks this device's key, and makes it reachable. A claim goes through the app's outbox, so it waits for no block. */
 export async function connect(session: Session, claim: Claim): Promise<void> {
-  const [{ home, hasPeers, options, hasNotices, keepHeadersMs }, certified] = await Promise.all([
-    messaging.getMailbox({ withNotices: true }),
+  const [{ home, hasPeers, options, hasNotices, hasHealing, keepHeadersMs }, certified] = await Promise.all([
+    messaging.getMailbox({ withNotices: true, withHealing: true }),
     proveCertified(getEndpointsKey(session.self)),
     session.chain.loadSelf(session.self, session.key),
   ]);
   session.home = home;
   session.hasNotices = hasNotices;
+  session.hasHealing = hasHealing;
   session.keepHeadersMs = Number(keepHeadersMs);
   const { keys, signingKey } = session.chain.get(session.self);
   if (!keys.has(session.key)) throw new Refusal("SIGNER_NOT_AUTHORIZED", "This browser's key may not use messages.");
@@ -82,7 +91,8 @@ export async function connect(session: Session, claim: Claim): Promise<void> {
 
 /** Reads all logs, sends what waits, updates the archive, and exchanges notices. */
 export async function synchronize(session: Session): Promise<void> {
-  const incomplete = await readAll(session);
+  let incomplete = await readAll(session);
+  if (await mergeAll(session)) incomplete = await readAll(session);
   await session.staging.commit();
   await session.tolerate("A change of key cannot be shown", () => announceKeyChanges(session));
   session.showChanges();
@@ -92,16 +102,42 @@ export async function synchronize(session: Session): Promise<void> {
   await keepGroupsUp(session);
   // A receipt follows the archive, so that the loss of this device rarely undoes it.
   await session.tolerate("Your archive is not up to date", () => updateArchive(session));
-  if (!session.hasNotices || session.chain.get(session.self).keys.get(session.key)?.isAgent) return;
+  if (!session.hasNotices || session.isAgent) return;
   await session.staging.commit();
   await sendReceipts(session);
   await sendRequests(session);
   await answerRequests(session, incomplete);
 }
 
+/** Follows the circles that have moved, and signs what their rosters lack. Returns whether a roster has changed. */
+async function mergeAll(session: Session): Promise<boolean> {
+  await linkAll(session);
+  let isChanged = false;
+  for (const circle of (await session.listCircles()).filter(isHomeDue)) {
+    if (await tryMerge(session, circle)) isChanged = true;
+  }
+  return isChanged;
+}
+
+/** Looks for the circles that the node no longer lists, as after a restore or a move. Returns whether one is back. */
+async function healUnlisted(session: Session, items: MailboxItem[]): Promise<boolean> {
+  const listed = new Set(items.map(({ circle }) => circle));
+  const unlisted = (await session.listCircles()).filter(
+    (circle) => !listed.has(circle.id) && (circle.state.cursor > 0n || isRewindDue(circle)),
+  );
+  for (const circle of unlisted)
+    await session.tolerate("A conversation cannot be restored", () => readLog(session, circle));
+  return unlisted.some(({ state }) => state.cursor > 0n);
+}
+
+function isRewindDue(circle: LocalCircle): boolean {
+  return circle.state.isRewound === true && isHomeDue(circle);
+}
+
 /** Returns the conversations of which it could not read everything. */
 async function readAll(session: Session): Promise<Set<string>> {
-  const items = await listMailbox();
+  let items = await listMailbox();
+  if (await healUnlisted(session, items)) items = await listMailbox();
   const incomplete = new Set<string>();
 
   async function readEach(isDue: (kind: CircleKind) => boolean): Promise<boolean> {
@@ -122,6 +158,7 @@ async function readAll(session: Session): Promise<Set<string>> {
   const hasOthers = await readEach((kind) => kind !== CircleKind.ARCHIVE && kind !== CircleKind.NOTICES);
   if (session.installation.state.hasNewKeys) await unlockArchive(session);
   await readEach((kind) => kind === CircleKind.NOTICES);
+  session.staging.add((transaction) => pruneJournal(transaction, findOldest(), Date.now()));
   if (hasArchives && hasOthers) {
     session.installation.prune();
     await noteSynchronization(session);
@@ -148,23 +185,23 @@ async function listMailbox(): Promise<MailboxItem[]> {
   const items: MailboxItem[] = [];
   let pageToken = "";
   for (let pages = 0; pages === 0 || (pageToken && pages < MAX_PAGES); pages++) {
-    const page = await messaging.getMailbox({ pageToken, withNotices: true });
+    const page = await messaging.getMailbox({ pageToken, withNotices: true, withHealing: true });
     items.push(...page.items.filter(({ circle }) => isId(circle)));
     pageToken = page.nextPageToken;
   }
   return items;
 }
 
-async function readItem(session: Session, { circle: id, status, head }: MailboxItem): Promise<void> {
+async function readItem(session: Session, item: MailboxItem): Promise<void> {
+  const { circle: id, status, head } = item;
   const circle = await session.getCircle(id);
   const { state } = circle;
-  if (state.status !== status) {
-    state.status = status;
-    await session.save(circle);
-  }
+  await followStatus(session, circle, item);
   if (status === MailboxStatus.HIDDEN || Date.now() < state.retryAtMs) return;
   try {
-    if (head > state.cursor || state.pending) await settle(session, circle);
+    const needsHealing = head < state.cursor || state.journalSince === undefined || isRewindDue(circle);
+    if (state.pending && !state.isLeaving && !state.successor) await settle(session, circle);
+    else if (head > state.cursor || (session.hasHealing && needsHealing)) await readLog(session, circle);
   } catch (error) {
     if (reasonOf(error) === ROSTER_UNPROVEN) {
       // Another operator can plant such circles, and each attempt searches the chain.

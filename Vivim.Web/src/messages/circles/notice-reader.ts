@@ -12,6 +12,7 @@ import { checkEvent } from "../events/check.ts";
 import { decodeEvent, removeEvent } from "../events/table.ts";
 import { addReceipt, PREFIX_BYTES } from "../tables/delivery.ts";
 import { findGap } from "../tables/gaps.ts";
+import { findNewest } from "../tables/lineage.ts";
 import { addRequests } from "../tables/requests.ts";
 import { validateNotice } from "../notices/limits.ts";
 import { oweReceipt } from "../notices/receipts.ts";
@@ -85,6 +86,7 @@ async function accept(session: Session, { body, standing }: Verified, resend: Re
 /** The user may have seen the placeholder, but has not read the message. */
 async function markUnread(transaction: Transaction, { conversation, sequence }: Slot): Promise<void> {
   const store = transaction.objectStore("conversations");
-  const state = await store.get(conversation);
-  if ((state?.readOrder ?? 0) >= sequence) await store.put({ ...state, readOrder: Number(sequence) - 1 }, conversation);
+  const newest = await findNewest(transaction, conversation);
+  const state = await store.get(newest);
+  if ((state?.readOrder ?? 0) >= sequence) await store.put({ ...state, readOrder: Number(sequence) - 1 }, newest);
 }

@@ -14,11 +14,13 @@ import { addEvent, decodeEvent, listOutbox, removeEvent } from "../events/table.
 import { causeOf, reasonOf, Refusal } from "../failures.ts";
 import { commit, getDatabase } from "../store.ts";
 import { markFailed } from "../tables/delivery.ts";
+import { findNewest } from "../tables/lineage.ts";
 import { postToFriends } from "./audience-writer.ts";
 import { SALT_BYTES } from "./entry.ts";
 import { writeToGroup } from "./group-writer.ts";
 import type { LocalCircle } from "./local-circle.ts";
 import { openCircle, settle } from "./log-writer.ts";
+import { SHUT_OUT, tryMerge } from "./roster-writer.ts";
 import type { Session } from "./session.ts";
 
 /** An event's action, and its expiry. */
@@ -49,7 +51,11 @@ export async function enqueueEvent(conversation: string, draft: EventDraft): Pro
   const last = Math.max(newest?.key[1] ?? 0, Number((await listOutbox(database)).at(-1)?.sequence ?? 0));
   const sequence = BigInt(Math.max(toNodeTime(Date.now()) * 1_000, last + 1));
   const record = create(ReceivedEventSchema, { id: toHex(sha256(event)), event, conversation, sequence });
-  await commit((transaction) => addEvent(transaction, record, Stage.outbox));
+  await commit(async (transaction) => {
+    // Another tab may be following the circle's move just now.
+    record.conversation = await findNewest(transaction, conversation);
+    await addEvent(transaction, record, Stage.outbox);
+  });
   return record.id;
 }
 
@@ -83,7 +89,8 @@ export async function retry(session: Session, conversation: string): Promise<voi
   try {
     await flush(session, conversation);
   } catch (error) {
-    if (reasonOf(error) !== "CIRCLE_FORBIDDEN" || isOfFriends(conversation)) throw error;
+    const isRefused = ["CIRCLE_FORBIDDEN", "CIRCLE_UNKNOWN"].includes(reasonOf(error) ?? "");
+    if (!isRefused || isOfFriends(conversation)) throw error;
     for (const record of await listOutbox(session.database)) {
       if (record.conversation !== conversation) continue;
       if (decodeEvent(record).action.case !== "message") await tryWithdraw(record.id);
@@ -108,13 +115,19 @@ function findForbidden(options: ChatMessageOptions | undefined, { action }: Mess
     : undefined;
 }
 
+async function openNamed(session: Session, circle: LocalCircle): Promise<LocalCircle> {
+  const { state } = circle;
+  if (state.isLeaving) throw new Refusal("CIRCLE_FORBIDDEN", "You have left the circle.");
+  const exists = await settle(session, circle);
+  if (state.isShutOut) throw new Refusal("CIRCLE_UNKNOWN", SHUT_OUT);
+  if (!exists && !state.isRewound) throw new Refusal("CIRCLE_UNKNOWN", "This node has no such circle that you are in.");
+  await tryMerge(session, circle);
+  return circle;
+}
+
 async function openConversation(session: Session, conversation: string): Promise<LocalCircle> {
   const id = findCircle(conversation);
-  if (id !== undefined) {
-    const circle = await session.getCircle(id);
-    if (await settle(session, circle)) return circle;
-    throw new Refusal("CIRCLE_UNKNOWN", "This node has no such circle that you are in.");
-  }
+  if (id !== undefined) return openNamed(session, await session.getCircle(id));
   const { home } = session;
   if (isOfFriends(conversation))
     return openCircle(session, create(CircleTermsSchema, { kind: CircleKind.FRIENDS, home }));

@@ -6,6 +6,7 @@ import {
   type EntryPayload,
   EntryPayloadSchema,
   type KeyGrant,
+  type Roster,
 } from "../../gen/vivim/v1/circle_pb.js";
 import {
   ArchiveSegmentSchema,
@@ -32,16 +33,21 @@ import type { LocalCircle } from "./local-circle.ts";
 import { getConversation } from "./roster.ts";
 import type { Session } from "./session.ts";
 
-/** An entry with its place in the log, and what the chain says of its key. */
-export type Verified = Entry & { sequence: bigint; standing: Standing };
+/** An entry with its first sequence, what the chain says of its key, and the roster that it is for or has led to. */
+export type Verified = Entry & { sequence: bigint; isRestored?: boolean; standing: Standing; roster: Roster };
 
 const MAX_FRIEND_KEYS = 64;
 
 /** A sender may need this long to notice a new installation. */
 const NOTICE_MS = 5 * 60_000;
 
-/** Reads an entry's payload. */
-export async function readPayload(session: Session, circle: LocalCircle, entry: Verified): Promise<void> {
+/** Reads an entry's payload. One that is not in its epoch is out of its place, and must not touch the group. */
+export async function readPayload(
+  session: Session,
+  circle: LocalCircle,
+  entry: Verified,
+  isInEpoch: boolean,
+): Promise<void> {
   const { body, sequence, standing } = entry;
   const payload = parse(EntryPayloadSchema, entry.signed.payload);
   const isArchive = circle.kind === CircleKind.ARCHIVE;
@@ -50,12 +56,12 @@ export async function readPayload(session: Session, circle: LocalCircle, entry: 
   if (circle.kind === CircleKind.NOTICES) return readNotice(session, entry, payload.sealed);
   if (isArchive) return readSegment(session, circle, entry, payload);
 
-  const plaintext = await decryptEvent(session, circle, entry, payload);
-  if (plaintext) return readEvent(session, circle, entry, plaintext);
+  const plaintext = await decryptEvent(session, circle, entry, payload, isInEpoch);
+  if (plaintext) return readEvent(session, entry, plaintext, isInEpoch);
   session.noteUnreadable(circle, entry);
   // The sender should have known this installation, so its welcome has got lost.
   const isLate = sequence / 1_000n > session.installation.state.createdMs + NOTICE_MS;
-  circle.state.needsRestart ||= isLate && !circle.group && !isAudience(circle.kind);
+  circle.state.needsRestart ||= isInEpoch && isLate && !circle.group && !isAudience(circle.kind);
 }
 
 async function decryptEvent(
@@ -63,6 +69,7 @@ async function decryptEvent(
   circle: LocalCircle,
   entry: Verified,
   { keyed, privateMessage, sealed }: EntryPayload,
+  isInEpoch: boolean,
 ): Promise<Uint8Array | undefined> {
   const { body } = entry;
 
@@ -74,7 +81,7 @@ async function decryptEvent(
 
   if (circle.kind === CircleKind.FRIENDS) return keyed && unlock(body, keyed, circle.state.keys).catch(fail);
   const { group } = circle;
-  if (group && privateMessage.length > 0 && !isSigner(getOwnLeaf(group), body)) {
+  if (isInEpoch && group && privateMessage.length > 0 && !isSigner(getOwnLeaf(group), body)) {
     const { next, sender, data } = await decrypt(group, privateMessage).catch((error: unknown) => {
       // This device or the sender may have the wrong secrets. Until the restart, the group may open later messages.
       circle.state.needsRestart = true;
@@ -88,14 +95,11 @@ async function decryptEvent(
   return sealed && open(body, sealed, await session.installation.listOpeners()).catch(fail);
 }
 
-async function readEvent(
-  session: Session,
-  { roster }: LocalCircle,
-  entry: Verified,
-  plaintext: Uint8Array,
-): Promise<void> {
-  const { body, sequence, standing } = entry;
+async function readEvent(session: Session, entry: Verified, plaintext: Uint8Array, isInEpoch: boolean): Promise<void> {
+  const { body, sequence, standing, roster } = entry;
   const event = checkEvent(plaintext, body.sender, body.key, standing.isAgent);
+  // A call needs its signals in the log's order, and one that comes back must not ring again.
+  if (event.action.case === "signal" && (entry.isRestored || !isInEpoch)) return;
   const record = create(ReceivedEventSchema, {
     id: toHex(sha256(plaintext)),
     // A view would take its whole page into the database.

@@ -11,10 +11,16 @@ export function acknowledge(session: Session, pending: PendingEntry, sequence: b
   session.staging.add((transaction) => markArchived(transaction, pending.archived ?? []));
 }
 
-/** The log has come to the entry, so its commit takes effect. */
-export function complete(session: Session, circle: LocalCircle, pending: PendingEntry, sequence: bigint): void {
+/** The log has come to the entry, so its commit takes effect, unless it was restored after another one. */
+export function complete(
+  session: Session,
+  circle: LocalCircle,
+  pending: PendingEntry,
+  sequence: bigint,
+  isInEpoch: boolean,
+): void {
   acknowledge(session, pending, sequence);
-  if (pending.nextGroup) {
+  if (isInEpoch && pending.nextGroup) {
     circle.adopt(pending.nextGroup);
     circle.noteNewLeaf(sequence);
     circle.state.committer = pending.committer;

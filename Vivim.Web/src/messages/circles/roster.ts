@@ -14,15 +14,49 @@ import {
 } from "../../gen/vivim/v1/circle_pb.js";
 import { ensure, equal, fromHex } from "../../protocol/encoding.ts";
 import { ofCircle, ofFriends } from "../events/conversation.ts";
-import { beginsEpoch, deriveCircleId, type Entry, isAudience, isNamed, isPair, MAX_PERSONS } from "./entry.ts";
+import {
+  beginsEpoch,
+  deriveCircleId,
+  type Entry,
+  isAudience,
+  isName,
+  isNamed,
+  isPair,
+  MAX_PERSONS,
+  validateSuccession,
+} from "./entry.ts";
 
 const MAX_BANNED = 1_024;
+
+/** Nodes keep a renaming for ever, so it must be small. */
+const MAX_RENAMING_BYTES = 1_024;
 
 const find = (roster: Roster, person: string) => roster.members.find((member) => member.person === person);
 
 /** The role of a person, which is UNSPECIFIED for an outsider. */
 export function roleOf(roster: Roster | undefined, person: string): CircleRole {
   return (roster && find(roster, person)?.role) ?? CircleRole.UNSPECIFIED;
+}
+
+/** Whether a person is a member, or invited. */
+export function isInRoster(roster: Roster | undefined, person: string): boolean {
+  return roleOf(roster, person) !== CircleRole.UNSPECIFIED;
+}
+
+/** Returns a copy of a roster that lacks some persons. */
+export function without(roster: Roster, persons: string[]): Roster {
+  return { ...roster, members: roster.members.filter(({ person }) => !persons.includes(person)) };
+}
+
+/** The name that people see, of a roster or a public circle. */
+export function getShownName(circle: Pick<Roster, "name" | "terms"> | undefined): string {
+  return circle && isName(circle.name) ? circle.name : (circle?.terms?.name ?? "");
+}
+
+/** Returns the roster with the name that an admin's entry gives it. A restored entry may come after a newer one. */
+export function rename(roster: Roster, entry: Entry, sequence: bigint): Roster {
+  const isTaken = mayRename(roster, entry) && sequence > roster.nameSequence;
+  return isTaken ? { ...roster, name: entry.body.name, nameSequence: sequence } : roster;
 }
 
 /** The persons who read a circle's messages. */
@@ -44,7 +78,8 @@ export function getConversation(roster: Roster, person: string): string {
 }
 
 /** Returns the roster after an entry, and leaves the given one unchanged. Throws Invalid if it may not follow. */
-export function applyEntry(roster: Roster | undefined, { id, body }: Entry): Roster {
+export function applyEntry(roster: Roster | undefined, entry: Entry): Roster {
+  const { id, body } = entry;
   const { content, sender } = body;
   if (content.case === "create") return createRoster(body, content.value);
   const mayKnow = roster && (roster.terms?.kind === CircleKind.PUBLIC || find(roster, sender));
@@ -52,6 +87,7 @@ export function applyEntry(roster: Roster | undefined, { id, body }: Entry): Ros
   ensure(equal(body.rosterHash, roster.hash), "the circle's members have changed");
   if (content.case !== "change") {
     validateWriter(roster, body);
+    ensure(!body.name || mayRename(roster, entry), "only admins may rename a circle, by an empty packet");
     return roster;
   }
   ensure(isNamed(roster.terms?.kind), "the members of this kind of circle never change");
@@ -61,12 +97,21 @@ export function applyEntry(roster: Roster | undefined, { id, body }: Entry): Ros
   return next;
 }
 
-function createRoster({ circle, sender }: EntryBody, terms: CircleTerms): Roster {
+function mayRename(roster: Roster, { body, signed }: Entry): boolean {
+  const isEmptyPacket = body.content.case === "packet" && body.payloadHash.length === 0 && !beginsEpoch(body);
+  const isAdmin = isNamed(roster.terms?.kind) && roleOf(roster, body.sender) >= CircleRole.ADMIN;
+  return isName(body.name) && isEmptyPacket && signed.body.length <= MAX_RENAMING_BYTES && isAdmin;
+}
+
+function createRoster({ circle, sender, succession }: EntryBody, terms: CircleTerms): Roster {
   ensure(circle === deriveCircleId(terms, sender), "the circle's id is not that of its terms");
   const roster = create(RosterSchema, { circle, terms, creator: sender, hash: fromHex(circle) });
   add(roster, sender, isPair(terms.kind) ? CircleRole.MEMBER : CircleRole.OWNER);
   if (isPair(terms.kind)) add(roster, terms.peer, CircleRole.MEMBER);
-  return roster;
+  if (!succession) return roster;
+  ensure(isNamed(terms.kind), "this kind of circle continues no other");
+  validateSuccession(succession);
+  return { ...roster, predecessors: succession.predecessors, banned: succession.banned };
 }
 
 function validateWriter(roster: Roster, body: EntryBody): void {

@@ -7,7 +7,9 @@ import type { ReceivedEvent } from "../../gen/vivim/v1/message_pb.js";
 import { MailboxStatus } from "../../gen/vivim/v1/messaging_pb.js";
 import { toNodeTime } from "../../node/clock.ts";
 import { didKey } from "../../protocol/did.ts";
+import { Invalid } from "../../protocol/encoding.ts";
 import { type Database, type Gap, readRecord, Stage } from "../database.ts";
+import { findCircle, ofCircle } from "../events/conversation.ts";
 import { describeGap } from "../events/system-messages.ts";
 import { addEvent, decodeEvent, openGap } from "../events/table.ts";
 import { causeOf, isOfCircle, reasonOf } from "../failures.ts";
@@ -44,6 +46,10 @@ export class Session {
   hasNotices = false;
   /** For how long it can show that a message has existed, or 0 if it does not say. */
   keepHeadersMs = 0;
+  /** Whether the operator tells of logs that have gone back, and takes lost entries. */
+  hasHealing = false;
+  /** The operators that have not answered in this operation. */
+  readonly awayHomes = new Set<string>();
   /** The gaps that a resend has closed, which the store may not show yet. */
   readonly answeredGaps = new Set<string>();
   /** Whether anything that the views show may have changed. */
@@ -63,10 +69,27 @@ export class Session {
     return new Session(await getDatabase(), staging, await Installation.load(staging));
   }
 
+  /** Whether an AI uses this device. Its keys must have been loaded. */
+  get isAgent(): boolean {
+    return this.chain.get(this.self).keys.get(this.key)?.isAgent ?? false;
+  }
+
   async getCircle(id: string): Promise<LocalCircle> {
     const circle = this.#circles.get(id) ?? new LocalCircle(id, await this.database.get("circles", id));
     this.#circles.set(id, circle);
     return circle;
+  }
+
+  /** Returns a circle's last successor, or else the circle. */
+  async getNewest(id: string): Promise<LocalCircle> {
+    const circle = await this.getCircle(id);
+    return circle.state.successor ? this.getNewest(circle.state.successor) : circle;
+  }
+
+  /** Returns the conversation in which another one goes on, or else that one. */
+  async findNewest(conversation: string): Promise<string> {
+    const id = findCircle(conversation);
+    return id === undefined ? conversation : ofCircle((await this.getNewest(id)).id);
   }
 
   async listCircles(): Promise<LocalCircle[]> {
@@ -87,10 +110,16 @@ export class Session {
 
   /** Makes a circle durable, together with all that is staged. */
   async save(circle: LocalCircle): Promise<void> {
+    this.stage(circle);
+    await this.staging.commit();
+  }
+
+  /** Stages a circle as it is now. */
+  stage(circle: LocalCircle): void {
     const state = circle.capture();
     if (state.roster) state.conversation = getConversation(state.roster, this.self);
-    this.staging.add((transaction) => transaction.objectStore("circles").put(state));
-    await this.staging.commit();
+    const copy = structuredClone(state);
+    this.staging.add((transaction) => transaction.objectStore("circles").put(copy));
     this.hasChanged = true;
   }
 
@@ -106,11 +135,11 @@ export class Session {
   }
 
   /** Stages a gap and its placeholder, unless the entry has expired or was not meant for the user. */
-  noteUnreadable({ roster, kind, state }: LocalCircle, entry: Verified): void {
+  noteUnreadable({ kind, state }: LocalCircle, entry: Verified): void {
     const { sender, key, expiresMs } = entry.body;
     if (expiresMs > 0n && expiresMs <= toNodeTime(Date.now())) return;
     if (kind === CircleKind.FRIENDS && !hasGrantedKey(state, entry)) return;
-    const placeholder = describeGap(entry, roster, this.self);
+    const placeholder = describeGap(entry, this.self);
     const slot = { conversation: placeholder.conversation, sender, sequence: entry.sequence };
     const gap: Gap = {
       id: placeholder.id,
@@ -124,6 +153,22 @@ export class Session {
       dueMs: sender === this.self ? undefined : 0,
     };
     this.staging.add((transaction) => openGap(transaction, gap, placeholder));
+  }
+
+  /** Warns of an entry that the device skips. */
+  refuse(problem: string): void {
+    this.warnings.push(`A message is refused: ${problem}.`);
+  }
+
+  /** Runs a step that may find its entry invalid, and then returns undefined. */
+  async check<T>(step: () => Promise<T>): Promise<T | undefined> {
+    try {
+      return await step();
+    } catch (error) {
+      if (!(error instanceof Invalid)) throw error;
+      this.refuse(error.message);
+      return undefined;
+    }
   }
 
   /** Lets the views show what has changed so far. */
@@ -145,7 +190,7 @@ export class Session {
   }
 
   /** Runs a step that may fail alone, with a warning. Only a failure of the called node is thrown. */
-  async tolerate(failure: string, step: () => Promise<void>): Promise<boolean> {
+  async tolerate(failure: string, step: () => Promise<unknown>): Promise<boolean> {
     try {
       await step();
       return true;

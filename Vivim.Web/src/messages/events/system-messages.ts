@@ -1,6 +1,6 @@
 // The messages that a device makes itself: of a change of a roster or a key, and of a gap. The views put them into words.
 import { create, type JsonObject, toBinary } from "@bufbuild/protobuf";
-import { CircleKind, CircleRole, type Roster, RosterAction } from "../../gen/vivim/v1/circle_pb.js";
+import { CircleKind, CircleRole, type EntryBody, type Roster, RosterAction } from "../../gen/vivim/v1/circle_pb.js";
 import {
   type MessageEvent,
   MessageEventSchema,
@@ -9,7 +9,7 @@ import {
   ReceivedEventSchema,
   type SocialMessage,
 } from "../../gen/vivim/v1/message_pb.js";
-import { sha256, toHex, u8, utf8 } from "../../protocol/encoding.ts";
+import { concat, sha256, toHex, u8, utf8 } from "../../protocol/encoding.ts";
 import type { Verified } from "../circles/payload-reader.ts";
 import { getConversation } from "../circles/roster.ts";
 import { ofCircle } from "./conversation.ts";
@@ -23,11 +23,12 @@ export function isKeyChange({ type, metadata }: SocialMessage): boolean {
   return type === MessageType.SYSTEM && metadata?.action === KEY_CHANGE;
 }
 
-/** Tells a verified change of a roster. */
+/** Tells a verified change of a roster, or of its name. */
 export function describeChange({ id, body, sequence, standing }: Verified): ReceivedEvent {
   const change = body.content.case === "change" ? body.content.value : undefined;
   const metadata = {
-    action: change ? RosterAction[change.action].toLowerCase().replace("_", "-") : "create",
+    action: nameAction(body),
+    name: body.content.case === "packet" ? body.name : "",
     persons: change?.persons ?? [],
     role: CircleRole[change?.role ?? CircleRole.UNSPECIFIED]?.toLowerCase() ?? "",
   };
@@ -36,7 +37,7 @@ export function describeChange({ id, body, sequence, standing }: Verified): Rece
 }
 
 /** Builds the placeholder of an entry that the device cannot read. It expires with the entry. */
-export function describeGap({ id, body, sequence }: Verified, roster: Roster, self: string): ReceivedEvent {
+export function describeGap({ id, body, sequence, roster }: Verified, self: string): ReceivedEvent {
   const isPost = roster.terms?.kind === CircleKind.FRIENDS;
   const event = build(body.sender, sequence, { metadata: { action: "gap" }, isPost });
   event.expiresMs = body.expiresMs < MAX_TIME_MS ? body.expiresMs : MAX_TIME_MS;
@@ -47,6 +48,19 @@ export function describeGap({ id, body, sequence }: Verified, roster: Roster, se
 export function describeKeyChange(conversation: string, person: string, key: string, sequence: bigint): ReceivedEvent {
   const event = build(person, sequence, { metadata: { action: KEY_CHANGE } });
   return toRecord(utf8(`${conversation} ${person} ${key}`), event, conversation, sequence);
+}
+
+/** Tells that a circle's home no longer has the user in a roster that this device has verified. */
+export function describeLostMembership({ circle, hash }: Roster, self: string, sequence: bigint): ReceivedEvent {
+  const action = "lose-membership";
+  const event = build(self, sequence, { metadata: { action } });
+  return toRecord(concat(utf8(action), hash), event, ofCircle(circle), sequence);
+}
+
+function nameAction({ content, succession }: EntryBody): string {
+  if (content.case === "change") return RosterAction[content.value.action].toLowerCase().replace("_", "-");
+  if (content.case !== "create") return "rename";
+  return succession ? "move" : "create";
 }
 
 function build(

@@ -7,6 +7,7 @@ import {
   type ReceivedEvent,
   SocialMessageSchema,
 } from "../../gen/vivim/v1/message_pb.js";
+import { sha256, toHex } from "../../protocol/encoding.ts";
 import { EMPTY } from "../bytes.ts";
 import {
   type Database,
@@ -17,14 +18,20 @@ import {
   Stage,
   type Transaction,
 } from "../database.ts";
+import { addAttachments, releaseAttachments } from "../tables/attachments.ts";
 import { removeDelivery } from "../tables/delivery.ts";
 import { findGap } from "../tables/gaps.ts";
+import { dropPayload } from "../tables/journal.ts";
+import { linkLineage, listLineage } from "../tables/lineage.ts";
 
 /** A call's signal is erased after this time, whatever its sender's clock or this device's says. */
 const KEEP_SIGNAL_MS = 90_000;
 
 /** Further signals of one person to one call are dropped until earlier ones are erased. */
 const MAX_SIGNALS = 64;
+
+/** A sender within one history. */
+type Author = { sender: string; lineage: string[] };
 
 /** Decodes a stored event. */
 export function decodeEvent({ event }: ReceivedEvent): MessageEvent {
@@ -50,17 +57,37 @@ export async function addEvent(transaction: Transaction, record: ReceivedEvent, 
   if (known && (known.stage >= stage || known.record.conversation !== record.conversation)) return;
   const row = createRow(known?.stage === Stage.delivered ? known.record : record, stage);
   const target = row.target ?? record.id;
-  const isOwn = (one: EventRow) =>
-    one.record.conversation === record.conversation && decodeEvent(one.record).sender === sender;
-  const listOwnChanges = async () => (await events.index("target").getAll(target)).filter(isOwn);
-  if (action.case === "signal" && !known && (await listOwnChanges()).filter(isSignal).length >= MAX_SIGNALS) return;
+  const author = { sender, lineage: await listLineage(transaction, record.conversation) };
+  if (action.case === "signal" && !known) {
+    if ((await listChangesBy(transaction, target, author)).filter(isSignal).length >= MAX_SIGNALS) return;
+  }
   await events.put(row);
+  if (!known) await addAttachments(transaction, row, event);
+  await eraseIfDeleted(transaction, target, author);
+}
 
-  const changes = await listOwnChanges();
-  if (!changes.some((one) => decodeEvent(one.record).action.case === "delete")) return;
-  for (const one of changes) await erase(transaction, one.record);
-  const message = await events.get(target);
-  if (message && isOwn(message)) await erase(transaction, message.record);
+/** Whether a deletion has left only a marker of an event that an entry has carried. */
+export function isErased({ id, event }: ReceivedEvent): boolean {
+  return toHex(sha256(event)) !== id;
+}
+
+/** Continues a conversation in another. What waits is sent there, deletions count in both, and the read mark follows. */
+export async function continueConversation(transaction: Transaction, former: string, newest: string): Promise<void> {
+  await linkLineage(transaction, former, newest);
+  const events = transaction.objectStore("events");
+  for (const { record } of await events.index("open").getAll(getStageRange(Stage.outbox))) {
+    if (record.conversation === former) await events.put(createRow({ ...record, conversation: newest }, Stage.outbox));
+  }
+  const lineage = await listLineage(transaction, newest);
+  for (const one of lineage) {
+    for (const { record } of await events.index("change").getAll(IDBKeyRange.bound([one], [one, Infinity]))) {
+      const { sender, action } = decodeEvent(record);
+      if (action.case === "delete") await eraseIfDeleted(transaction, action.value.target, { sender, lineage });
+    }
+  }
+  const states = transaction.objectStore("conversations");
+  await states.put({ ...(await states.get(former)), ...(await states.get(newest)) }, newest);
+  await states.delete(former);
 }
 
 /** Adds a gap with its placeholder, unless the device has the entry's event. */
@@ -85,8 +112,11 @@ export async function findCarried(transaction: Reading, slot: Slot): Promise<Rec
 
 /** Whether a conversation has a message before a sequence. */
 export async function hasEarlier(transaction: Reading, conversation: string, sequence: bigint): Promise<boolean> {
-  const range = IDBKeyRange.bound([conversation], [conversation, Number(sequence)], false, true);
-  return (await transaction.objectStore("events").index("message").getKey(range)) !== undefined;
+  for (const one of await listLineage(transaction, conversation)) {
+    const range = IDBKeyRange.bound([one], [one, Number(sequence)], false, true);
+    if (await transaction.objectStore("events").index("message").getKey(range)) return true;
+  }
+  return false;
 }
 
 /** Removes an event, with its changes and all that is noted of it. */
@@ -96,6 +126,7 @@ export async function removeEvent(transaction: Transaction, id: string): Promise
   await transaction.objectStore("translations").delete(id);
   await transaction.objectStore("gaps").delete(id);
   await removeDelivery(transaction, id);
+  await releaseAttachments(transaction, id);
 }
 
 /** Notes that the archive has some events. */
@@ -104,6 +135,17 @@ export async function markArchived(transaction: Transaction, ids: string[]): Pro
   for (const id of ids) {
     const row = await events.get(id);
     if (row) await events.put(createRow(row.record, Stage.archived));
+  }
+}
+
+/** Takes all events for missing from the archive until it shows them again, and their files for unpinned. */
+export async function markUnarchived(transaction: Transaction): Promise<void> {
+  for await (const cursor of transaction.objectStore("events")) {
+    const { record, stage } = cursor.value;
+    const event = decodeEvent(record);
+    await addAttachments(transaction, cursor.value, event);
+    if (stage !== Stage.archived || isSystem(event) || isErased(record)) continue;
+    await cursor.update(createRow(record, Stage.delivered));
   }
 }
 
@@ -144,6 +186,22 @@ function createRow(record: ReceivedEvent, stage: Stage): EventRow {
   return row;
 }
 
+function isBy({ record }: EventRow, { sender, lineage }: Author): boolean {
+  return lineage.includes(record.conversation) && decodeEvent(record).sender === sender;
+}
+
+async function listChangesBy(transaction: Transaction, target: string, author: Author): Promise<EventRow[]> {
+  return (await transaction.objectStore("events").index("target").getAll(target)).filter((row) => isBy(row, author));
+}
+
+async function eraseIfDeleted(transaction: Transaction, target: string, author: Author): Promise<void> {
+  const changes = await listChangesBy(transaction, target, author);
+  if (!changes.some(({ record }) => decodeEvent(record).action.case === "delete")) return;
+  for (const { record } of changes) await erase(transaction, record);
+  const message = await transaction.objectStore("events").get(target);
+  if (message && isBy(message, author)) await erase(transaction, message.record);
+}
+
 /** Leaves a marker in the place of a message or an edit, so that its entry counts as no gap. */
 async function erase(transaction: Transaction, record: ReceivedEvent): Promise<void> {
   const event = decodeEvent(record);
@@ -159,4 +217,6 @@ async function erase(transaction: Transaction, record: ReceivedEvent): Promise<v
   const marker = { ...record, event: toBinary(MessageEventSchema, event) };
   await transaction.objectStore("events").put(createRow(marker, Stage.archived));
   await transaction.objectStore("translations").delete(record.id);
+  await releaseAttachments(transaction, record.id);
+  await dropPayload(transaction, record);
 }

@@ -20,11 +20,15 @@ import { decodeEvent } from "./table.ts";
 /** A message with its derived fields. */
 export type Message = SocialMessage & { content: MessageContent };
 
-/** `changes` are the events that name this one, in any order. Returns undefined if the row is no message. */
-export function viewMessage({ record, stage }: EventRow, changes: EventRow[]): Message | undefined {
+/**
+ * `changes` are the events that name this one, in any order, and `lineage` the conversations of its history, the newest
+ * first. Returns undefined if the row is no message.
+ */
+export function viewMessage({ record, stage }: EventRow, changes: EventRow[], lineage: string[]): Message | undefined {
   const { action, sender, timestampMs, expiresMs } = decodeEvent(record);
   if (action.case !== "message") return undefined;
-  const { id, recipients, conversation, sequence, isByFormerKey } = record;
+  const { id, recipients, sequence, isByFormerKey } = record;
+  const [conversation = record.conversation] = lineage;
   const message: Message = {
     ...action.value,
     ...{ id, sender, recipients, timestampMs, expiresMs, conversation, sequence, isByFormerKey },
@@ -35,7 +39,7 @@ export function viewMessage({ record, stage }: EventRow, changes: EventRow[]): M
 
   const reactions = new Map<string, string>();
   const ordered = changes.map((row) => row.record).sort((a, b) => Number(a.sequence - b.sequence));
-  for (const change of ordered.filter((one) => one.conversation === conversation)) {
+  for (const change of ordered.filter((one) => lineage.includes(one.conversation))) {
     const event = decodeEvent(change);
     if (event.action.case === "react") {
       reactions.set(event.sender, event.action.value.emoji);

@@ -23,6 +23,11 @@ const REPUBLISH_AFTER_MS = 3_600_000;
 /** Each tab has its own, so that two tabs do not make each other publish. */
 let shownUseMs = 0;
 
+/** Makes this tab's next operation publish the package, since a node that was away may have been restored. */
+export function forgetShownUse(): void {
+  shownUseMs = 0;
+}
+
 /** One operation's view of the installation. Each change is staged. */
 export class Installation {
   /** The public signature key of its leaves. */
@@ -31,6 +36,7 @@ export class Installation {
   readonly #staging: Staging;
   readonly #chainOpeners: StoredOpener[];
   #openers: Promise<Opener[]> | undefined;
+  #hasPublished = false;
 
   private constructor(staging: Staging, state: InstallationState, chainOpeners: StoredOpener[]) {
     this.#staging = staging;
@@ -102,9 +108,15 @@ export class Installation {
     if (this.state.publishedAt === home && !isForced) return;
     await this.#staging.commit();
     await messaging.publishKeyPackage({ installation: this.id, keyPackage: newest.encoded });
+    this.#hasPublished = true;
     this.state.publishedAt = home;
     this.#stage();
     await this.#staging.commit();
+  }
+
+  /** Publishes the package at an operator that may have lost it, unless this operation has just done so. */
+  publishAgain(home: string): Promise<void> {
+    return this.publish(home, !this.#hasPublished);
   }
 
   /** As `publish`, and publishes the package again: once for each tab, and then hourly. */

@@ -2,15 +2,15 @@
 import { create, toBinary } from "@bufbuild/protobuf";
 import { CircleRole } from "../../gen/vivim/v1/circle_pb.js";
 import { type Resend, ResendSchema } from "../../gen/vivim/v1/message_pb.js";
-import { sha256, toHex } from "../../protocol/encoding.ts";
 import { EMPTY } from "../bytes.ts";
 import { MAX_NOTICE_BYTES } from "../circles/entry.ts";
 import { roleOf } from "../circles/roster.ts";
 import type { Reading, ResendRequest } from "../database.ts";
 import { findCircle } from "../events/conversation.ts";
 import { isMeantFor } from "../events/readers.ts";
-import { decodeEvent, findCarried } from "../events/table.ts";
+import { decodeEvent, findCarried, isErased } from "../events/table.ts";
 import { mayHideDeletion } from "../tables/gaps.ts";
+import { findNewest } from "../tables/lineage.ts";
 import { MAX_ENTRIES } from "./limits.ts";
 
 /** `bytes` is the room that the resend takes in a notice. */
@@ -35,18 +35,18 @@ export async function prepareAnswer(
   const { expiresMs } = decodeEvent(record);
   if (expiresMs > 0n && expiresMs <= Date.now()) return undefined;
   if (!isMeantFor(record, person) || (await isOnlyInvited(transaction, request))) return undefined;
-  const isErased = toHex(sha256(record.event)) !== record.id;
-  if (!isErased && (await mayHideDeletion(transaction, slot))) return undefined;
+  const isDeleted = isErased(record);
+  if (!isDeleted && (await mayHideDeletion(transaction, slot))) return undefined;
 
   const entry = { conversation: conversation === person ? self : conversation, sequence };
-  const resend = create(ResendSchema, { entry, event: isErased ? EMPTY : record.event });
+  const resend = create(ResendSchema, { entry, event: isDeleted ? EMPTY : record.event });
   const bytes = toBinary(ResendSchema, resend).length + FRAME_BYTES;
   return { request, resend, expiresMs, bytes };
 }
 
 /** A request may overtake its sender's joining, which travels in another log. */
 async function isOnlyInvited(transaction: Reading, { person, conversation }: ResendRequest): Promise<boolean> {
-  const id = findCircle(conversation);
+  const id = findCircle(await findNewest(transaction, conversation));
   if (id === undefined) return false;
   return roleOf((await transaction.objectStore("circles").get(id))?.roster, person) === CircleRole.INVITED;
 }

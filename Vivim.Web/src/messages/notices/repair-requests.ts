@@ -30,7 +30,7 @@ export async function sendRequests(session: Session): Promise<void> {
 export async function shareConversation(session: Session, conversation: string, other: string): Promise<boolean> {
   const id = findCircle(conversation);
   if (id === undefined) return true;
-  const { roster } = (await session.getCircle(id)).state;
+  const roster = (await session.getNewest(id)).readers;
   return roleOf(roster, other) >= CircleRole.MEMBER && roleOf(roster, session.self) >= CircleRole.MEMBER;
 }
 

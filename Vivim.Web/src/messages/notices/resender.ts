@@ -5,6 +5,7 @@ import type { Session } from "../circles/session.ts";
 import { type ResendRequest, STORES } from "../database.ts";
 import { findCircle, isOfFriends } from "../events/conversation.ts";
 import { isFriendNow } from "../keys/friends.ts";
+import { listLineage } from "../tables/lineage.ts";
 import { removeRequests } from "../tables/requests.ts";
 import { type Answer, batchAnswers, prepareAnswer } from "./answers.ts";
 import { listNoticeKeys, readNoticeState, saveNoticeState, sendNotice } from "./notice-writer.ts";
@@ -21,11 +22,13 @@ const KEEP_REQUESTS_MS = 32 * 86_400_000;
 /** `incomplete` has the conversations in which this device may have missed a removal or a deletion. */
 export async function answerRequests(session: Session, incomplete: Set<string>): Promise<void> {
   const all = (await session.database.getAll("requests")).flat();
+  const lineages = [...incomplete].map((one) => listLineage(session.database.transaction(STORES), one));
+  const unread = new Set((await Promise.all(lineages)).flat());
   all.sort((a, b) => Number(b.sequence - a.sequence));
   for (const [person, requests] of Map.groupBy(all, (request) => request.person)) {
     if (await session.shouldYield()) return;
     const reading = session.database.transaction(STORES);
-    const answerable = requests.filter(({ conversation }) => !incomplete.has(conversation));
+    const answerable = requests.filter(({ conversation }) => !unread.has(conversation));
     const prepared = await Promise.all(answerable.map((request) => prepareAnswer(reading, session.self, request)));
     const answers = prepared.filter((answer) => answer !== undefined);
     for (const [key, ofKey] of Map.groupBy(answers, ({ request }) => request.key)) {

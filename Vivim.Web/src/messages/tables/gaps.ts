@@ -1,6 +1,7 @@
 // The entries that this device could not read, and when to ask for each: docs/spec/delivery.md#gaps.
 import { GapState } from "../../gen/vivim/v1/message_pb.js";
 import type { Gap, Reading, Slot, Transaction } from "../database.ts";
+import { listLineage } from "./lineage.ts";
 
 const MAX_ATTEMPTS = 12;
 const MAX_PAUSE_DAYS = 32;
@@ -55,9 +56,11 @@ export async function makeGapsDue(transaction: Transaction, sender: string): Pro
 
 /** Whether a later entry of the same sender is missing that could be a deletion, which never expires. */
 export async function mayHideDeletion(transaction: Reading, slot: Slot): Promise<boolean> {
-  const later = IDBKeyRange.bound(toSlotKey(slot), [slot.sender, slot.conversation, Infinity], true);
-  for await (const { value } of transaction.objectStore("gaps").index("slot").iterate(later)) {
-    if (!value.expires) return true;
+  for (const conversation of await listLineage(transaction, slot.conversation)) {
+    const later = IDBKeyRange.bound(toSlotKey({ ...slot, conversation }), [slot.sender, conversation, Infinity], true);
+    for await (const { value } of transaction.objectStore("gaps").index("slot").iterate(later)) {
+      if (!value.expires) return true;
+    }
   }
   return false;
 }

@@ -17,6 +17,9 @@ const DEFAULT_SETTINGS = `genesis.block-interval = 250ms, names = "insecure.test
 /** The node reads every VIVIM_ variable as a setting. */
 const environment = Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith("VIVIM_")));
 
+/** A cluster needs several ports before it binds any. */
+const takenPorts = new Set<number>();
+
 /** The assemblies of one build. */
 export type Programs = { gateway: string; cli: string };
 
@@ -59,6 +62,12 @@ export class TestNode {
   /** The origin of the app. It stays the same across restarts. */
   get url(): string {
     return `http://${this.#site.host}:${this.#httpPort}`;
+  }
+
+  /** Creates a cluster's genesis, keys and tables. */
+  async init(...args: string[]): Promise<void> {
+    const command = this.#place("dotnet", this.programs.gateway, "init", "--config", "node.conf", ...args);
+    await promisify(execFile)(...command, { cwd: this.folder, env: environment, timeout: TIMEOUT_MS });
   }
 
   /** Starts the node unless it is running, and waits until it is ready. */
@@ -140,9 +149,11 @@ export class TestNode {
  * Stays above the ports of the other test suites, and below the ephemeral range, where an outgoing connection could
  * take the port during a restart.
  */
-async function findFreePort(): Promise<number> {
+export async function findFreePort(): Promise<number> {
   for (;;) {
     const port = randomInt(32_000, 32_768);
+    if (takenPorts.has(port)) continue;
+    takenPorts.add(port);
     const probe = createServer().listen(port, "127.0.0.1");
     try {
       await once(probe, "listening");

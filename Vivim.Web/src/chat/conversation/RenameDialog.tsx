@@ -1,0 +1,32 @@
+import { type ReactNode, useState } from "react";
+import type { Roster } from "../../gen/vivim/v1/circle_pb.js";
+import { MAX_NAME_LENGTH } from "../../messages/circles/entry.ts";
+import { getShownName } from "../../messages/circles/roster.ts";
+import { renameCircle } from "../../messages/operations.ts";
+import { ConfirmDialog } from "../../ui/confirm-dialog.tsx";
+import { Field } from "../../ui/field.tsx";
+import { Input } from "../../ui/input.tsx";
+
+/** Asks for a circle's new name. */
+export function RenameDialog({ roster, onClose }: { roster: Roster; onClose: () => void }): ReactNode {
+  const [name, setName] = useState(getShownName(roster));
+
+  async function save(): Promise<void> {
+    if (name.trim() !== getShownName(roster)) await renameCircle(roster.circle, name.trim());
+  }
+
+  return (
+    <ConfirmDialog
+      title="Rename this circle"
+      description="Its members and its messages stay. Operators can read the name."
+      confirmLabel="Rename"
+      confirmVariant="default"
+      onConfirm={save}
+      onClose={onClose}
+    >
+      <Field label="Circle name">
+        <Input maxLength={MAX_NAME_LENGTH} value={name} onChange={(event) => setName(event.target.value)} />
+      </Field>
+    </ConfirmDialog>
+  );
+}

@@ -1,0 +1,52 @@
+// Pins the files of messages at the user's own operator, so that they outlive the sender's, and unpins them once their
+// message is deleted or has expired.
+import { ConnectError } from "@connectrpc/connect";
+import { publish } from "../device/tabs.ts";
+import { MailboxStatus } from "../gen/vivim/v1/messaging_pb.js";
+import { content } from "../node/clients.ts";
+import { coalesce } from "./coalesce.ts";
+import type { AttachmentRow } from "./database.ts";
+import { causeOf, reasonOf } from "./failures.ts";
+import { commit, getDatabase } from "./store.ts";
+import { listDueAttachments, listReleased, postponeAttachment, removeReleased } from "./tables/attachments.ts";
+
+const MAX_PER_TURN = 32;
+const FIRST_PAUSE_MS = 60_000;
+
+/** The pause doubles, so the last attempt comes after three weeks. */
+const MAX_ATTEMPTS = 16;
+
+/** Takes one turn. It has a lock of its own, since a large file must not hold up the messages. */
+export const keepAttachments = coalesce(() => navigator.locks.request("attachments", run));
+
+async function run(): Promise<void> {
+  const database = await getDatabase();
+  for (const cid of (await listReleased(database)).slice(0, MAX_PER_TURN)) {
+    await content.removePin({ cid, isReceived: true });
+    await commit((transaction) => removeReleased(transaction, cid));
+  }
+
+  const due = await listDueAttachments(database, Date.now());
+  if (due.length === 0) return;
+  // A stranger's files wait until the conversation is accepted.
+  const circles = (await database.getAll("circles")).filter(({ status }) => status > MailboxStatus.ACTIVE);
+  const unaccepted = new Set(circles.map(({ conversation }) => conversation));
+  for (const file of due.filter(({ conversation }) => !unaccepted.has(conversation)).slice(0, MAX_PER_TURN))
+    await pin(file);
+}
+
+async function pin({ cid, attempts }: AttachmentRow): Promise<void> {
+  let dueMs: number | undefined;
+  try {
+    await content.addPin({ cid, isReceived: true });
+  } catch (error) {
+    if (!(error instanceof ConnectError)) throw error;
+    if (attempts + 1 < MAX_ATTEMPTS) dueMs = Date.now() + FIRST_PAUSE_MS * 2 ** attempts;
+    const reason = reasonOf(error);
+    const cause =
+      reason === "STORAGE_QUOTA_EXCEEDED" ? "it would fill more than half of your storage quota." : causeOf(error);
+    if (attempts === 0 && reason)
+      publish("messageWarnings", [`Your operator has no copy of a message's file: ${cause}`]);
+  }
+  await commit((transaction) => postponeAttachment(transaction, cid, dueMs));
+}

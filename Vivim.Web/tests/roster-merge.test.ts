@@ -1,0 +1,161 @@
+// A device reads forked and moved circles, entry by entry.
+import "fake-indexeddb/auto";
+import { deepEqual, equal, ok } from "node:assert/strict";
+import { test } from "node:test";
+import { create, type MessageInitShape, toBinary } from "@bufbuild/protobuf";
+import {
+  CircleKind,
+  CircleRole,
+  CircleTermsSchema,
+  EntryBodySchema,
+  RosterAction,
+  SignedEntrySchema,
+} from "../src/gen/vivim/v1/circle_pb.js";
+import { EMPTY, randomBytes } from "../src/messages/bytes.ts";
+import type { Logged } from "../src/messages/circles/entry.ts";
+import { Stage } from "../src/messages/database.ts";
+import { ofCircle } from "../src/messages/events/conversation.ts";
+import { sha256 } from "../src/protocol/encoding.ts";
+import { keyFromSeed } from "../src/protocol/signing.ts";
+import { device } from "./support/fake-device.ts";
+import { createPerson, createRecord, say } from "./support/messages.ts";
+
+const { readEntry } = await import("../src/messages/circles/entry-reader.ts");
+const { deriveCircleId } = await import("../src/messages/circles/entry.ts");
+const { alignRoster } = await import("../src/messages/circles/roster-follower.ts");
+const { Session } = await import("../src/messages/circles/session.ts");
+const { findNextChange } = await import("../src/messages/healing/roster-merge.ts");
+const { linkAll } = await import("../src/messages/healing/successors.ts");
+const { listConversations, listMembers, listMessages } = await import("../src/messages/history.ts");
+
+type Body = MessageInitShape<typeof EntryBodySchema>;
+
+const { INVITE, JOIN, REMOVE, SET_ROLE } = RosterAction;
+const [SELF, BEN, CLEO, EVE] = [createPerson(), createPerson(), createPerson(), createPerson()];
+
+device.session = { did: SELF, key: await keyFromSeed(randomBytes(32)), isConfirmed: true };
+const session = await Session.begin();
+session.chain.verify = async () => ({ isAgent: false, isFormer: false });
+let sequence = 0n;
+
+async function createCircle(owner: string, members: string[], succession?: Body["succession"]) {
+  const terms = create(CircleTermsSchema, { kind: CircleKind.INVITE, name: "Crew", salt: randomBytes(16) });
+  const circle = await session.getCircle(deriveCircleId(terms, owner));
+  const conversation = ofCircle(circle.id);
+
+  async function read(sender: string, fields: Body): Promise<Logged> {
+    const rosterHash = circle.state.roster?.hash ?? EMPTY;
+    const body = { ...create(EntryBodySchema, fields), circle: circle.id, sender, rosterHash, counter: ++sequence };
+    const signed = create(SignedEntrySchema, { body: toBinary(EntryBodySchema, body) });
+    const place = { sequence, position: sequence, isRestored: false, isPruned: false, stamp: EMPTY };
+    const logged = { id: sha256(signed.body), body, signed, ...place };
+    await readEntry(session, circle, logged);
+    await session.save(circle);
+    return logged;
+  }
+
+  function change(sender: string, action: RosterAction, persons: string[] = [], role?: CircleRole): Promise<Logged> {
+    return read(sender, { content: { case: "change", value: { action, persons, role } } });
+  }
+
+  /** Lets the home's log end in another roster. */
+  async function endAt(hash: Uint8Array): Promise<void> {
+    await alignRoster(session, circle, hash);
+    await session.save(circle);
+  }
+
+  /** Signs the user's part of the merge, and returns the changes. */
+  async function merge(): Promise<unknown[]> {
+    const next = findNextChange(circle.state, SELF);
+    if (!next) return [];
+    const { id } = await change(SELF, next.action, next.persons, next.role);
+    deepEqual(circle.roster.hash, id);
+    return [[next.action, ...next.persons], ...(await merge())];
+  }
+
+  await read(owner, { content: { case: "create", value: terms }, succession });
+  await change(owner, INVITE, members);
+  for (const member of succession ? [] : members) await change(member, JOIN);
+  const backup = circle.roster;
+  const carried = { predecessors: [circle.id], rosterHash: backup.hash, members: backup.members };
+  const show = async () => (await listConversations()).find(({ id }) => id === conversation);
+  return { circle, conversation, backup: backup.hash, carried, read, change, endAt, merge, show };
+}
+
+test("a lost removal holds, also for whom the removed member invites, and an admin signs it again", async () => {
+  const { circle, conversation, backup, change, endAt, merge } = await createCircle(SELF, [BEN, EVE]);
+  await change(SELF, REMOVE, [EVE]);
+  await endAt(backup);
+  await change(EVE, INVITE, [CLEO]);
+  await change(CLEO, JOIN);
+
+  deepEqual(await listMembers(conversation), [SELF, BEN]);
+  deepEqual(await merge(), [[REMOVE, EVE, CLEO]]);
+  await change(SELF, INVITE, [EVE]);
+  equal(circle.state.merge, undefined);
+});
+
+test("an admin of only one branch excludes, and signs nothing", async () => {
+  const { backup, change, endAt, merge, show } = await createCircle(BEN, [SELF, EVE]);
+  await change(BEN, REMOVE, [EVE]);
+  await endAt(backup);
+  await change(BEN, SET_ROLE, [SELF], CircleRole.ADMIN);
+
+  deepEqual((await show())?.excluded, [EVE]);
+  deepEqual(await merge(), []);
+});
+
+test("a lost member is invited again, and gets their role after joining", async () => {
+  const { circle, backup, change, endAt, merge } = await createCircle(SELF, [BEN]);
+  await change(SELF, INVITE, [CLEO]);
+  await change(CLEO, JOIN);
+  await change(SELF, SET_ROLE, [CLEO], CircleRole.ADMIN);
+  await endAt(backup);
+
+  deepEqual(await merge(), [[INVITE, CLEO]]);
+  await change(CLEO, JOIN);
+  deepEqual(await merge(), [[SET_ROLE, CLEO]]);
+  equal(circle.state.merge, undefined);
+});
+
+test("somebody whom the home has lost is told so", async () => {
+  const { endAt, show } = await createCircle(BEN, [SELF]);
+  await endAt(EMPTY);
+
+  const shown = await show();
+  ok(shown?.isShutOut);
+  equal(shown.last?.metadata?.action, "lose-membership");
+});
+
+test("only the owner's successor is followed, and a removal that it lacks goes along", async () => {
+  const old = await createCircle(BEN, [SELF, EVE]);
+  await old.change(BEN, REMOVE, [EVE]);
+  const usurped = await createCircle(EVE, [SELF, BEN], old.carried);
+  const moved = await createCircle(BEN, [SELF, EVE], old.carried);
+  await linkAll(session);
+
+  equal(old.circle.state.successor, moved.circle.id);
+  deepEqual([await usurped.merge(), await moved.merge()], [[], [[JOIN]]]);
+  deepEqual((await moved.show())?.excluded, [EVE]);
+});
+
+for (const isUnread of [true, false]) {
+  test(`a moved circle has one history, and stays ${isUnread ? "unread" : "read"}`, async () => {
+    const old = await createCircle(BEN, [SELF]);
+    const place = (conversation: string) => ({ conversation, sequence: ++sequence });
+    const deleted = createRecord({ sender: BEN, action: say("deleted") }, place(old.conversation));
+    session.add(deleted, Stage.delivered);
+    session.add(createRecord({ sender: BEN, action: say("kept") }, place(old.conversation)), Stage.delivered);
+    if (!isUnread) await session.database.put("conversations", { readOrder: Number(sequence) }, old.conversation);
+    const moved = await createCircle(BEN, [SELF], old.carried);
+    const action = { case: "delete", value: { target: deleted.id } } as const;
+    session.add(createRecord({ sender: BEN, action }, place(moved.conversation)), Stage.delivered);
+    await linkAll(session);
+    await moved.merge();
+
+    const texts = (await listMessages(moved.conversation, 20)).map(({ content }) => content.text);
+    deepEqual(texts.filter(Boolean), ["kept"]);
+    equal(await old.show(), undefined);
+    equal((await moved.show())?.isUnread, isUnread);
+  });
+}

@@ -44,7 +44,7 @@ export async function readEntry(session: Session, circle: LocalCircle, logged: L
   }
 
   const packet = body.content.case === "packet" ? body.content.value : undefined;
-  const isInEpoch = isFresh && (!isLate(circle, logged) || !packet || packet.epoch === state.epoch);
+  const isInEpoch = isFresh && fitsEpoch(circle, logged);
   if (state.pending?.request.entry && equal(state.pending.request.entry.body, entry.signed.body)) {
     complete(session, circle, state.pending, sequence, isInEpoch);
   } else if (isFresh) {
@@ -78,6 +78,14 @@ export async function rereadEntry(session: Session, circle: LocalCircle, logged:
 /** Whether the entry may rightly come after later ones. */
 function isLate({ state }: LocalCircle, { isRestored, position }: Logged): boolean {
   return isRestored || position <= (state.rereadThrough ?? 0n);
+}
+
+/** Whether the group follows an entry. It takes no commit of somebody who is not a member now. */
+function fitsEpoch(circle: LocalCircle, logged: Logged): boolean {
+  const { content, sender } = logged.body;
+  if (content.case !== "packet") return true;
+  if (roleOf(circle.readers, sender) < CircleRole.MEMBER) return false;
+  return !isLate(circle, logged) || content.value.epoch === circle.state.epoch;
 }
 
 /** Whether an entry with an old counter, which the journal lacks, can still be new to this device. */

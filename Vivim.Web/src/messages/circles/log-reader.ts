@@ -8,7 +8,7 @@ import { handBack } from "../healing/hand-back.ts";
 import { beginJournal, noteLoss } from "../healing/log-rewinder.ts";
 import { messaging } from "../service.ts";
 import { readBacklogEntry, readEntry, rereadEntry } from "./entry-reader.ts";
-import { type Logged, verifyEntry } from "./entry.ts";
+import { isNamed, type Logged, verifyEntry } from "./entry.ts";
 import type { LocalCircle } from "./local-circle.ts";
 import { alignRoster } from "./roster-follower.ts";
 import { isInRoster } from "./roster.ts";
@@ -43,7 +43,8 @@ export async function readBacklog(session: Session, circle: LocalCircle): Promis
     for (const entry of await decodePage(session, circle, page)) {
       if (entry.position > range.after && entry.position < range.before) await readBacklogEntry(session, circle, entry);
     }
-    if (page?.hasMore && page.next > range.after && page.next < range.before) range.after = page.next;
+    if (page?.hasGoneBack && range.after > 0n) range.after = 0n;
+    else if (page?.hasMore && page.next > range.after && page.next < range.before) range.after = page.next;
     else backlog.shift();
     await session.save(circle);
   }
@@ -99,7 +100,9 @@ async function heal(session: Session, circle: LocalCircle, last: Page): Promise<
     if (isLevel()) break;
     await new Promise((resolve) => setTimeout(resolve, POLL_PAUSE_MS));
   }
-  if (!isLevel()) return end;
+  // An older home does not say whether it has the circle, and may be about to push it.
+  const isAwaited = !end && head === 0n && isNamed(circle.kind) && circle.home !== session.home;
+  if (isAwaited || !isLevel()) return end;
   state.isRewound = false;
   await session.save(circle);
   return end;

@@ -1,10 +1,11 @@
 // Brings this device level with its person's mailbox. A circle that fails does not hold up the others.
 import { device } from "../../device/device.ts";
-import { CircleKind } from "../../gen/vivim/v1/circle_pb.js";
+import { CircleKind, CircleRole } from "../../gen/vivim/v1/circle_pb.js";
 import { type MailboxItem, MailboxStatus } from "../../gen/vivim/v1/messaging_pb.js";
 import { prove, proveCertified } from "../../node/facts.ts";
 import { decodeBody } from "../../outbox/entry.ts";
 import { enqueue, listEntries, type StoredEntry } from "../../outbox/outbox.ts";
+import { equal } from "../../protocol/encoding.ts";
 import { readRecord } from "../database.ts";
 import { isId, ofFriends } from "../events/conversation.ts";
 import { listOutbox } from "../events/table.ts";
@@ -20,13 +21,15 @@ import { messaging } from "../service.ts";
 import { pruneJournal } from "../tables/journal.ts";
 import { unlockArchive, updateArchive } from "./archive.ts";
 import { ROSTER_UNPROVEN } from "./entry-reader.ts";
+import { isNamed } from "./entry.ts";
 import { keepGroupsUp } from "./group-upkeep.ts";
 import { announceKeyChanges } from "./key-changes.ts";
 import type { LocalCircle } from "./local-circle.ts";
 import { readBacklog, readLog } from "./log-reader.ts";
-import { settle } from "./log-writer.ts";
+import { openCircle, settle } from "./log-writer.ts";
 import { retry } from "./outbox.ts";
 import { tryMerge } from "./roster-writer.ts";
+import { isInRoster, roleOf } from "./roster.ts";
 import type { Session } from "./session.ts";
 import { followStatus } from "./statuses.ts";
 
@@ -123,15 +126,32 @@ async function mergeAll(session: Session): Promise<boolean> {
 async function healUnlisted(session: Session, items: MailboxItem[]): Promise<boolean> {
   const listed = new Set(items.map(({ circle }) => circle));
   const unlisted = (await session.listCircles()).filter(
-    (circle) => !listed.has(circle.id) && (circle.state.cursor > 0n || isRewindDue(circle)),
+    (circle) => !listed.has(circle.id) && (circle.state.cursor > 0n || (circle.state.isRewound && isHomeDue(circle))),
   );
   for (const circle of unlisted)
-    await session.tolerate("A conversation cannot be restored", () => readLog(session, circle));
+    await session.tolerate("A conversation cannot be restored", () => restore(session, circle));
   return unlisted.some(({ state }) => state.cursor > 0n);
 }
 
-function isRewindDue(circle: LocalCircle): boolean {
-  return circle.state.isRewound === true && isHomeDue(circle);
+async function restore(session: Session, circle: LocalCircle): Promise<void> {
+  if (await readLog(session, circle)) return;
+  const { isShutOut, isLeaving, successor, roster } = circle.state;
+  if (!isShutOut || isLeaving || successor) return;
+  // Without its signed creation, the creator makes it again under its id, and the merge brings the members back.
+  if (roster?.creator === session.self && roster.terms?.home === session.home) await openCircle(session, roster.terms);
+}
+
+function needsHealing(
+  { self }: Session,
+  circle: LocalCircle,
+  { head, rosterHash }: { head: bigint; rosterHash?: Uint8Array },
+): boolean {
+  const { cursor, journalSince, isRewound, isShutOut, roster } = circle.state;
+  if (head < cursor || journalSince === undefined) return true;
+  if (isRewound) return isHomeDue(circle);
+  if (!rosterHash) return false;
+  // A replica can follow its home to another roster without a new entry.
+  return !isShutOut && isInRoster(roster, self) ? !equal(rosterHash, circle.roster.hash) : rosterHash.length > 0;
 }
 
 /** Returns the conversations of which it could not read everything. */
@@ -197,11 +217,13 @@ async function readItem(session: Session, item: MailboxItem): Promise<void> {
   const circle = await session.getCircle(id);
   const { state } = circle;
   await followStatus(session, circle, item);
-  if (status === MailboxStatus.HIDDEN || Date.now() < state.retryAtMs) return;
+  // A home that has lost the user's joining shows a blocked person's invitation again.
+  const hasJoined = isNamed(circle.kind) && roleOf(state.roster, session.self) >= CircleRole.MEMBER;
+  if ((status === MailboxStatus.HIDDEN && !hasJoined) || Date.now() < state.retryAtMs) return;
   try {
-    const needsHealing = head < state.cursor || state.journalSince === undefined || isRewindDue(circle);
     if (state.pending && !state.isLeaving && !state.successor) await settle(session, circle);
-    else if (head > state.cursor || (session.hasHealing && needsHealing)) await readLog(session, circle);
+    else if (head > state.cursor || (session.hasHealing && needsHealing(session, circle, item)))
+      await readLog(session, circle);
   } catch (error) {
     if (reasonOf(error) === ROSTER_UNPROVEN) {
       // Another operator can plant such circles, and each attempt searches the chain.
@@ -212,5 +234,5 @@ async function readItem(session: Session, item: MailboxItem): Promise<void> {
     const isRenewal = state.pending?.nextGroup !== undefined && !state.pending.event;
     if (reasonOf(error) !== "HOME_UNREACHABLE" || !isRenewal) throw error;
   }
-  if (session.hasNotices) await readBacklog(session, circle);
+  if (session.hasNotices && !state.isRewound) await readBacklog(session, circle);
 }

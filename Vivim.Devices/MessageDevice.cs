@@ -75,6 +75,17 @@ public sealed class MessageDevice : IDisposable
     public Task<SyncReport> SyncAsync(MailboxClaim claim, CancellationToken cancellation) =>
         RunAsync(claim, (session, mailbox) => SyncAsync(session, mailbox, cancellation), cancellation);
 
+    /// <inheritdoc cref="SyncAsync(MailboxClaim, CancellationToken)"/>
+    /// <param name="prepare">Runs before any log is read, and only at the person's own operator.</param>
+    public Task<SyncReport> SyncAsync(MailboxClaim claim, Func<Task> prepare, CancellationToken cancellation) => RunAsync(
+        claim,
+        async (session, mailbox) =>
+        {
+            await prepare();
+            await SyncAsync(session, mailbox, cancellation);
+        },
+        cancellation);
+
     /// <summary>
     /// Synchronises whenever the node signals a change, until cancelled. It outlasts a restart of the node.
     /// </summary>

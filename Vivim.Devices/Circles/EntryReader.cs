@@ -43,7 +43,7 @@ internal sealed class EntryReader(DeviceSession session)
             state.Counters[entry.Source] = entry.Body.Counter;
         }
 
-        var isInEpoch = isFresh && (!IsLate(circle, logged) || (entry.Body.Packet?.Epoch ?? state.Epoch) == state.Epoch);
+        var isInEpoch = isFresh && IsInEpoch(circle, entry, logged);
         if (state.Pending?.Request.Entry.Body == entry.Message.Body)
         {
             PendingEntries.Complete(session, circle, verified.Sequence, isInEpoch);
@@ -86,6 +86,12 @@ internal sealed class EntryReader(DeviceSession session)
     /// <summary>Whether the entry may rightly come after later ones.</summary>
     private static bool IsLate(LocalCircle circle, LoggedEntry logged) =>
         logged.OriginalSequence > 0 || logged.Sequence <= circle.State.RereadThrough;
+
+    /// <summary>Whether the group follows an entry. It takes no commit of somebody who is not a member now.</summary>
+    private static bool IsInEpoch(LocalCircle circle, CircleEntry entry, LoggedEntry logged) =>
+        entry.Body.Packet is not { } packet
+        || (circle.Readers!.RoleOf(entry.Body.Sender) >= CircleRole.Member
+            && (!IsLate(circle, logged) || packet.Epoch == circle.State.Epoch));
 
     /// <summary>Whether an entry with an old counter, which the journal lacks, can still be new to this device.</summary>
     private bool MayBeUnread(LocalCircle circle, LoggedEntry logged) => circle.Kind switch

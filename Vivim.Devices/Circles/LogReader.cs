@@ -56,7 +56,8 @@ internal sealed class LogReader(DeviceSession session)
                 await entries.ReadBacklogAsync(circle, entry, logged, cancellation);
             }
 
-            if (page.HasMore && page.Next > range.After && page.Next < range.Before) range.After = page.Next;
+            if (page.HasGoneBack && range.After > 0) range.After = 0;
+            else if (page.HasMore && page.Next > range.After && page.Next < range.Before) range.After = page.Next;
             else circle.State.Backlog.RemoveAt(0);
             session.Save(circle);
         }
@@ -118,7 +119,9 @@ internal sealed class LogReader(DeviceSession session)
             await Task.Delay(PollPause, session.Options.Clock, cancellation);
         }
 
-        if (!IsLevel()) return end;
+        // An older home does not say whether it has the circle, and may be about to push it.
+        var isAwaited = end is null && answer.Head == 0 && circle.Kind.IsNamed() && state.Roster.Terms.Home != session.Home;
+        if (isAwaited || !IsLevel()) return end;
         state.IsRewound = false;
         session.Save(circle);
         return end;

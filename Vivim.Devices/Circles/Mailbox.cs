@@ -145,10 +145,23 @@ internal sealed class Mailbox
             .ToList();
         foreach (var circle in unlisted)
         {
-            await session.TryAsync($"the circle {circle.Id[..12]} cannot be restored", () => reader.ReadAsync(circle, cancellation));
+            await session.TryAsync($"the circle {circle.Id[..12]} cannot be restored", () => HealAsync(circle));
         }
 
         return unlisted.Exists(circle => circle.State.Cursor > 0);
+
+        async Task HealAsync(LocalCircle circle)
+        {
+            if (await reader.ReadAsync(circle, cancellation)) return;
+
+            // Without its signed creation, the creator makes it again under its id, and the merge brings the members back.
+            if (circle.State is { IsShutOut: true, IsLeaving: false, Successor: "", Roster: var roster }
+                && roster.Creator == session.Self
+                && roster.Terms.Home == session.Home)
+            {
+                await Writer.OpenAsync(roster.Terms, cancellation);
+            }
+        }
     }
 
     private async Task ReadAllAsync(CancellationToken cancellation)
@@ -220,17 +233,26 @@ internal sealed class Mailbox
         return items;
     }
 
-    private bool NeedsHealing(LocalCircle circle, MailboxItem item) =>
-        item.Head < circle.State.Cursor
-        || !circle.State.HasJournalSince
-        || (circle.State.IsRewound && AbsentHomes.IsDue(session, circle));
+    private bool NeedsHealing(LocalCircle circle, MailboxItem item)
+    {
+        var state = circle.State;
+        if (item.Head < state.Cursor || !state.HasJournalSince) return true;
+        if (state.IsRewound) return AbsentHomes.IsDue(session, circle);
+
+        // A replica can follow its home to another roster without a new entry.
+        var isInRoster = !state.IsShutOut && state.Roster?.RoleOf(session.Self) >= CircleRole.Invited;
+        return item.HasRosterHash && (isInRoster ? item.RosterHash != state.Roster!.Hash : !item.RosterHash.IsEmpty);
+    }
 
     private async Task ReadAsync(MailboxItem item, CancellationToken cancellation)
     {
         var circle = session.GetCircle(item.Circle);
         var state = circle.State;
         await Statuses.FollowAsync(session, circle, item, cancellation);
-        if (item.Status == MailboxStatus.Hidden || session.NowMs < state.RetryAtMs) return;
+
+        // A home that has lost the person's joining shows a blocked person's invitation again.
+        var hasJoined = circle.Kind.IsNamed() && state.Roster.RoleOf(session.Self) >= CircleRole.Member;
+        if ((item.Status == MailboxStatus.Hidden && !hasJoined) || session.NowMs < state.RetryAtMs) return;
         try
         {
             var isBehind = item.Head > state.Cursor || (session.HasHealing && NeedsHealing(circle, item));
@@ -250,6 +272,6 @@ internal sealed class Mailbox
             // The log is read, and only a renewal of the group waits.
         }
 
-        if (session.HasNotices) await reader.ReadBacklogAsync(circle, cancellation);
+        if (session.HasNotices && !state.IsRewound) await reader.ReadBacklogAsync(circle, cancellation);
     }
 }

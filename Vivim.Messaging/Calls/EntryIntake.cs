@@ -92,23 +92,13 @@ internal sealed class EntryIntake(
     /// <exception cref="MalformedException">No honest home sends such a slice.</exception>
     public async Task<ulong> Replicate(Push push, string self, bool isStranger, CancellationToken cancellation)
     {
-        var person = CircleFields.ParsePerson(push.Person);
         var entries = VerifySlice(push);
         if (push.Slice.Through > CircleCore.SequenceAt((clock.GetUtcNow() + MaxClockSkew).ToUnixTimeMilliseconds()))
         {
             throw ErrorReason.InvalidArgument.Because("the home's clock is more than a day ahead");
         }
 
-        // This node may simply be behind the home's chain.
-        if ((await Routes.Find([push.Person], cancellation))[push.Person] != self)
-        {
-            await chain.Require(push.Height, cancellation);
-            if ((await Routes.Find([push.Person], cancellation))[push.Person] != self)
-            {
-                throw ErrorReason.CircleForbidden.Because($"{person} has no mailbox here");
-            }
-        }
-
+        if (push.Slice.After != push.Slice.Through) await RequireMailbox(push, self, cancellation);
         var size = push.CalculateSize();
         Disk?.RequireRoom(size);
         var charge = ChargeOperator(push.Proof.Home, isStranger, size);
@@ -210,6 +200,17 @@ internal sealed class EntryIntake(
         var friendships = await chain.Read(origin, keys, cancellation);
         if (friendships.TrueForAll(value => value is not null && FriendshipRecord.FromBytes(value).IsAccepted)) return;
         throw ErrorReason.CircleForbidden.Because("a key goes only to friends, and a friendship has ended: try again");
+    }
+
+    private async Task RequireMailbox(Push push, string self, CancellationToken cancellation)
+    {
+        var person = CircleFields.ParsePerson(push.Person);
+        if ((await Routes.Find([push.Person], cancellation))[push.Person] == self) return;
+
+        // This node may simply be behind the home's chain.
+        await chain.Require(push.Height, cancellation);
+        if ((await Routes.Find([push.Person], cancellation))[push.Person] == self) return;
+        throw ErrorReason.CircleForbidden.Because($"{person} has no mailbox here");
     }
 
     private List<CircleEntry> VerifySlice(Push push)

@@ -35,14 +35,24 @@ internal sealed class MailboxReader(TableStore store, IChainState chain, IBlockL
 
         var blocked = await blocks.ListBlocked(reader.Person, cancellation);
         var ties = await ReadTies(reader, circles, cancellation);
-        response.Items.AddRange(circles.Zip(ties, (circle, tie) => new MailboxItem
+        foreach (var (circle, tie) in circles.Zip(ties))
         {
-            Circle = circle.Circle,
-            Kind = circle.Kind,
-            Head = circle.Head,
-            Other = circle.Member.Other,
-            Status = Classify(circle, tie, blocked.Contains(circle.Member.Other)),
-        }));
+            var item = new MailboxItem
+            {
+                Circle = circle.Circle,
+                Kind = circle.Kind,
+                Head = circle.Head,
+                Other = circle.Member.Other,
+                Status = Classify(circle, tie, blocked.Contains(circle.Member.Other)),
+            };
+            if (request.WithHealing && circle.Kind.IsNamed() && circle.RosterHash is { } hash)
+            {
+                item.RosterHash = circle.Member.Until == 0 ? hash : ByteString.Empty;
+            }
+
+            response.Items.Add(item);
+        }
+
         return response;
     }
 
@@ -66,6 +76,7 @@ internal sealed class MailboxReader(TableStore store, IChainState chain, IBlockL
         }
 
         var head = Math.Min(membership.Head, end.Head);
+        var isInRoster = membership.Member.Until == 0 || membership.Member.Until > end.Head;
         List<MemberRow> former = membership.Kind.IsNamed()
             ? await store.Read(sql => MemberTable.ListFormer(sql, person, circle), cancellation)
             : [];
@@ -83,7 +94,7 @@ internal sealed class MailboxReader(TableStore store, IChainState chain, IBlockL
             Next = page.Through,
             HasMore = page.Through < head,
             Epoch = end.Epoch,
-            RosterHash = request.WithHealing && membership.Member.Until == 0 ? end.Roster.Hash : ByteString.Empty,
+            RosterHash = request.WithHealing && isInRoster ? end.Roster.Hash : ByteString.Empty,
         };
         foreach (var row in page.Rows)
         {

@@ -56,7 +56,7 @@ internal sealed class Relay(TableStore store, HomeKey home, Routes routes, Opera
         var needsScan = await routes.FollowChain(cancellation);
         if (clock.GetElapsedTime(lastScan) >= ScanInterval)
         {
-            await routes.UpdateAll(onlyUnrouted: true, cancellation);
+            await routes.UpdateAll(isRouted: false, cancellation);
             lastScan = clock.GetTimestamp();
             needsScan = true;
         }

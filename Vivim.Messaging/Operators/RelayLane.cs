@@ -1,4 +1,5 @@
 using System.Data.Common;
+using Google.Protobuf;
 using Vivim.Actors.Stores;
 using Vivim.Messaging.Tables;
 using Vivim.Messaging.V1;
@@ -121,7 +122,9 @@ internal sealed class RelayLane(string self, string @operator, TableStore store,
         async Task Level(Head head)
         {
             var circle = head.Circle;
-            if (await Replicas.Pull(@operator, head, cancellation)
+            var divergence = await Replicas.Pull(@operator, head, cancellation);
+            if (divergence is not null) await Routes.Complete(circle, cancellation);
+            if (divergence is not null
                 && await store.Read(sql => RouteTable.Find(sql, self, @operator, circle), cancellation) is { } delivery)
             {
                 // Also without a new entry, the replica must learn the home's roster and epoch.
@@ -129,6 +132,7 @@ internal sealed class RelayLane(string self, string @operator, TableStore store,
             }
             else if ((await store.Read(sql => CircleTable.FindRoster(sql, circle), cancellation))?.Terms.Home == self)
             {
+                if (divergence?.Fork is { } fork) await PushFork(head, fork, cancellation);
                 await Record(head, cancellation);
             }
             else
@@ -136,6 +140,15 @@ internal sealed class RelayLane(string self, string @operator, TableStore store,
                 unknown++;
             }
         }
+    }
+
+    /// <summary>An operator whose members the home has all lost gets no entries, but must be able to tell them.</summary>
+    private async Task PushFork(Head head, ByteString fork, CancellationToken cancellation)
+    {
+        var slice = new LogSlice { After = head.Sequence, Through = head.Sequence, RosterHash = fork };
+        var push = new Push { Proof = await links.ProveSelf(cancellation), Circle = head.Circle, Slice = slice };
+        var answer = await links.AskDirectly(@operator, new PeerRequest { Push = push }, PushTimeout, cancellation);
+        if (answer is null) throw ErrorReason.HomeUnreachable.Because();
     }
 
     /// <summary>Other nodes write these rows too, so in a shared commit they could deadlock.</summary>

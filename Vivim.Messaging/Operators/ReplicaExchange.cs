@@ -4,10 +4,16 @@ using Vivim.Messaging.Calls;
 using Vivim.Messaging.Tables;
 using Vivim.Messaging.V1;
 using Vivim.Protocol.Circles;
+using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
+using Vivim.Storage.Tables;
 
 namespace Vivim.Messaging.Operators;
+
+/// <summary>A replica has entries that its home had lost.</summary>
+/// <param name="Fork">The roster from which its first refused change goes on, or null.</param>
+internal sealed record Divergence(ByteString? Fork);
 
 /// <summary>
 /// Compares a home's logs with another operator's replicas, and fetches what the home has lost (docs/spec/healing.md).
@@ -65,11 +71,12 @@ internal sealed class ReplicaExchange(TableStore store, OperatorLinks links, Ent
     }
 
     /// <summary>Restores what an operator has beyond this home's log.</summary>
-    /// <returns>False if the log has the operator's head.</returns>
-    public async Task<bool> Pull(string @operator, Head head, CancellationToken cancellation)
+    /// <returns>Null if the log has the operator's head.</returns>
+    public async Task<Divergence?> Pull(string @operator, Head head, CancellationToken cancellation)
     {
         var after = await store.Read(sql => EntryTable.FindLast(sql, head.Circle, head.Sequence), cancellation);
-        if (after == head.Sequence) return false;
+        if (after == head.Sequence) return null;
+        ByteString? fork = null;
         var proof = await links.ProveSelf(cancellation);
         for (var pages = 0; pages < MaxPages && after < head.Sequence; pages++)
         {
@@ -77,11 +84,26 @@ internal sealed class ReplicaExchange(TableStore store, OperatorLinks links, Ent
             var answer = await Ask(@operator, new PeerRequest { Pull = pull }, cancellation);
             if (answer.Slice is not { Entries.Count: <= CircleFields.PageEntries } slice || slice.Through <= after) break;
             var request = new RestoreEntriesRequest { Circle = head.Circle, Entries = { slice.Entries } };
-            if (await restorer.Restore(request, endorser: null, @operator, cancellation) is { Head: 0 }) break;
+            var outcome = await restorer.Restore(request, endorser: null, @operator, cancellation);
+            if (outcome.Head == 0) break;
+            if (outcome.Refused > 0) fork ??= await store.Read(sql => FindFork(sql, request), cancellation);
             after = slice.Through;
         }
 
-        return true;
+        return new Divergence(fork);
+    }
+
+    private static ByteString? FindFork(Sql sql, RestoreEntriesRequest offered)
+    {
+        var tree = EntryTable.ReadRosters(sql, offered.Circle);
+        try
+        {
+            return offered.Entries.Select(logged => CircleEntry.Decode(logged.Entry)).FirstOrDefault(tree.Add)?.Body.RosterHash;
+        }
+        catch (MalformedException)
+        {
+            return null;
+        }
     }
 
     /// <summary>Returns a lasting refusal too, such as that of an older operator.</summary>

@@ -42,7 +42,8 @@ internal sealed class Routes(IChainState chain, TableStore store)
         var height = chain.Height;
         if (next is not { } from)
         {
-            await UpdateAll(onlyUnrouted: false, cancellation);
+            await UpdateAll(isRouted: true, cancellation);
+            await UpdateAll(isRouted: false, cancellation);
             next = new EventCursor(height + 1, 0);
             return true;
         }
@@ -58,8 +59,8 @@ internal sealed class Routes(IChainState chain, TableStore store)
     public async Task Complete(string circle, CancellationToken cancellation) =>
         await Update(await store.Read(sql => RouteTable.ListUnrouted(sql, circle), cancellation), cancellation);
 
-    /// <summary>Looks up the members of all circles.</summary>
-    public async Task UpdateAll(bool onlyUnrouted, CancellationToken cancellation)
+    /// <summary>Looks up all persons who have a route, or all members who lack one.</summary>
+    public async Task UpdateAll(bool isRouted, CancellationToken cancellation)
     {
         var after = "";
         while (await store.Read(ListPage, cancellation) is [.., var last] persons)
@@ -68,7 +69,7 @@ internal sealed class Routes(IChainState chain, TableStore store)
             after = last;
         }
 
-        List<string> ListPage(Sql sql) => RouteTable.ListPersons(sql, after, onlyUnrouted);
+        List<string> ListPage(Sql sql) => RouteTable.ListPersons(sql, after, isRouted);
     }
 
     private async Task Update(List<string> persons, CancellationToken cancellation)

@@ -18,6 +18,9 @@ internal static class CircleTable
           sequence BIGINT NOT NULL, PRIMARY KEY (circle, source));
         """;
 
+    /// <summary>Lets a mailbox list the hashes without reading the rosters.</summary>
+    internal const string HashSchema = "ALTER TABLE circle ADD COLUMN roster_hash BYTEA;";
+
     /// <summary>Returns the default for a circle that does not exist.</summary>
     public static LogPosition ReadPosition(Sql sql, string circle) => sql.Query(
         "SELECT head, epoch, bytes FROM circle WHERE id = @p0",
@@ -57,6 +60,7 @@ internal static class CircleTable
                 "INSERT INTO circle_roster VALUES (@p0, @p1) ON CONFLICT (circle) DO UPDATE SET roster = excluded.roster",
                 commit.Circle,
                 roster.ToByteArray());
+            sql.Execute("UPDATE circle SET roster_hash = @p1 WHERE id = @p0", commit.Circle, roster.Hash.ToByteArray());
         }
 
         sql.ExecuteEach(
@@ -77,7 +81,7 @@ internal static class CircleTable
         var (head, epoch, bytes) = commit.Position;
         var changed = commit is { Before: 0, Roster.Terms: { } terms }
             ? sql.Execute(
-                "INSERT INTO circle VALUES (@p0, @p1, @p2, @p3, @p4, @p5) ON CONFLICT DO NOTHING",
+                "INSERT INTO circle VALUES (@p0, @p1, @p2, @p3, @p4, @p5, NULL) ON CONFLICT DO NOTHING",
                 [commit.Circle, terms.Home, (long)terms.Kind, (long)head, (long)epoch, bytes])
             : sql.ExecuteEach(
                 "UPDATE circle SET head = @p0, epoch = @p1, bytes = @p2 WHERE id = @p3 AND head = @p4",

@@ -1,4 +1,5 @@
 using System.Data.Common;
+using Google.Protobuf;
 using Vivim.Protocol.V1;
 using Vivim.Storage.Tables;
 
@@ -10,6 +11,9 @@ internal sealed record Membership(string Circle, CircleKind Kind, LogPosition Po
 {
     /// <summary>The last sequence that the person may read.</summary>
     public ulong Head => Member.Until > 0 ? Member.Until : Position.Head;
+
+    /// <summary>Null if an older release has changed the roster last.</summary>
+    public ByteString? RosterHash { get; init; }
 }
 
 /// <summary>Who may read which part of which log. A message is stored once, and not in each member's mailbox.</summary>
@@ -50,7 +54,8 @@ internal static class MemberTable
         """;
 
     private const string SelectOfPerson = """
-        SELECT c.id, c.kind, c.head, c.epoch, c.bytes, m.person, m.other, m.since, m.until, k.is_accepted, m.invited
+        SELECT c.id, c.kind, c.head, c.epoch, c.bytes, m.person, m.other, m.since, m.until, k.is_accepted, m.invited,
+          c.roster_hash
         FROM circle_member m JOIN circle c ON c.id = m.circle
         LEFT JOIN mailbox_contact k ON k.owner = m.person AND k.person = m.other
         WHERE m.person = @p0
@@ -101,5 +106,8 @@ internal static class MemberTable
         {
             Invited = (ulong)row.GetInt64(10),
         },
-        row.IsDBNull(9) ? null : row.GetInt64(9) != 0);
+        row.IsDBNull(9) ? null : row.GetInt64(9) != 0)
+    {
+        RosterHash = row.IsDBNull(11) ? null : ByteString.CopyFrom((byte[])row[11]),
+    };
 }

@@ -15,7 +15,7 @@ internal static class MessageData
                 + RouteTable.Schema),
         new Migration(2, EntryTable.RetentionSchema + MemberTable.StaySchema),
         new Migration(3, MemberTable.BackfillInvitations),
-        new Migration(4, EntryTable.HealingSchema + HeadTable.Schema));
+        new Migration(4, EntryTable.HealingSchema + CircleTable.HashSchema + HeadTable.Schema));
 
     public static readonly SharedSchema SharedSchema = new("circle", Schema);
 

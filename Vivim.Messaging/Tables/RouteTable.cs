@@ -33,10 +33,10 @@ internal static class RouteTable
 
     private const string HasNoRoute = "NOT EXISTS (SELECT 1 FROM circle_route r WHERE r.person = m.person)";
 
-    /// <summary>Lists one page of the members of all circles.</summary>
-    public static List<string> ListPersons(Sql sql, string after, bool onlyUnrouted) => sql.Query(
-        $"SELECT DISTINCT person FROM circle_member m WHERE person > @p0 {(onlyUnrouted ? $"AND {HasNoRoute}" : "")} "
-            + $"ORDER BY person LIMIT {PageSize}",
+    /// <summary>Lists one page of the persons who have a route, or of the members who lack one.</summary>
+    public static List<string> ListPersons(Sql sql, string after, bool isRouted) => sql.Query(
+        (isRouted ? "SELECT person FROM circle_route WHERE" : $"SELECT DISTINCT person FROM circle_member m WHERE {HasNoRoute} AND")
+            + $" person > @p0 ORDER BY person LIMIT {PageSize}",
         row => row.GetString(0),
         after);
 

@@ -83,6 +83,38 @@ public sealed class DeliveryTests(MessageNode node) : IClassFixture<MessageNode>
     }
 
     [Fact]
+    public async Task A_reader_pins_files_until_deletion_or_expiry_and_keeps_an_own_file_that_a_sender_names()
+    {
+        var alice = await node.Install();
+        var bob = await node.Install();
+        var own = await Upload(bob);
+        var deleted = await Send(lifetime: null, await Upload(alice), own);
+        await Send(TimeSpan.FromHours(1), await Upload(alice));
+        Assert.Equal([own.Cid], await ListPins());
+
+        await bob.Device.AnswerAsync(alice.Did, isAccepted: true, default);
+        Assert.Equal(3, (await ListPins()).Count);
+
+        await alice.Device.DeleteAsync(alice.Device.History.Find(deleted.Id)[0], default);
+        Assert.Equal(2, (await ListPins()).Count);
+        bob.Clock = new SetTime(DateTimeOffset.UtcNow.AddHours(2));
+        await bob.Open();
+        Assert.Equal([own.Cid], await ListPins());
+
+        static Task<MessageAttachment> Upload(TestDevice owner) =>
+            owner.Device.Attachments.UploadAsync(new MemoryStream([1]), "file", default);
+
+        Task<Sent> Send(TimeSpan? lifetime, params MessageAttachment[] files) =>
+            alice.Device.SendAsync($"{bob.Did}", new(TestDevice.Text("see")) { Attachments = { files } }, lifetime, default);
+
+        async Task<List<string>> ListPins()
+        {
+            await bob.Sync();
+            return [.. (await bob.Client.Content(bob.Key).ListPinsAsync()).Pins.Select(pin => pin.Cid)];
+        }
+    }
+
+    [Fact]
     public async Task Somebody_who_has_just_registered_through_another_client_can_be_written_to()
     {
         var alice = await node.Install();

@@ -152,13 +152,15 @@ public sealed class MessageHistoryTests(HistoryStage stage, ITestOutputHelper ou
         }
     }
 
-    /// <param name="seeds">One seed, or a range such as 1-100.</param>
+    /// <param name="seeds">Seeds and ranges, such as 7,20-30.</param>
     private async Task RunAll(string seeds)
     {
-        var ends = Array.ConvertAll(seeds.Split('-'), end => int.Parse(end, CultureInfo.InvariantCulture));
+        var chosen = seeds.Split(',')
+            .Select(range => Array.ConvertAll(range.Split('-'), end => int.Parse(end, CultureInfo.InvariantCulture)))
+            .SelectMany(ends => Enumerable.Range(ends[0], ends[^1] - ends[0] + 1));
         ConcurrentQueue<string> failures = [];
         var resends = 0;
-        await Parallel.ForAsync(ends[0], ends[^1] + 1, async (seed, _) =>
+        await Parallel.ForEachAsync(chosen, async (seed, _) =>
         {
             if (failures.Count >= MaxFailures) return;
             var (failure, resent) = await Run(seed, hasRepair: true);

@@ -64,12 +64,12 @@ public sealed class TwoOperatorTests : IAsyncLifetime, IDisposable
         var draft = new SocialMessage(TestDevice.Text("joined")) { Attachments = { file } };
         await bob.Device.SendAsync(circle, draft, null, default);
         await Receives(alice, circle, "joined");
-        using var copy = new MemoryStream();
-        await alice.Device.Attachments.DownloadAsync(file, copy, default);
-        Assert.Equal([1, 2, 3], copy.ToArray());
         await alice.Befriend(bob);
 
         await Stop(1);
+        using var copy = new MemoryStream();
+        await alice.Device.Attachments.DownloadAsync(file, copy, default);
+        Assert.Equal([1, 2, 3], copy.ToArray());
         await alice.Send(bob, "three");
         await alice.Send(Conversation.OfFriends(alice.Did), "for friends");
         await bob.Open(await Start(1));

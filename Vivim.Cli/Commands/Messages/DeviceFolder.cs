@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text;
+using Vivim.Cli.Commands.Syncing;
 using Vivim.Cli.Keys;
 using Vivim.Cli.Output;
 using Vivim.Client;
@@ -75,7 +76,7 @@ internal static class DeviceFolder
         {
             using var key = context.OpenKey();
             using var device = await OpenAsync(context, key, cancellationToken);
-            context.Terminal.ShowWarnings(await device.SyncAsync(claim, cancellationToken));
+            await SyncAsync(context, device, key, claim, cancellationToken);
             await body(device, context, cancellationToken);
             return ExitCodes.Success;
         });
@@ -91,6 +92,16 @@ internal static class DeviceFolder
             return ExitCodes.Success;
         });
 
+    /// <summary>Blocks come back before the device reads, so that it confirms nothing to a blocked person.</summary>
+    private static async Task SyncAsync(
+        CommandContext context, MessageDevice device, SigningKey key, MailboxClaim claim, CancellationToken cancellationToken)
+    {
+        var preferences = new PreferenceCopy(context, key);
+        var report = await device.SyncAsync(
+            claim, () => preferences.SyncAsync(isMove: claim == MailboxClaim.Move, cancellationToken), cancellationToken);
+        context.Terminal.ShowWarnings(report);
+    }
+
     private static async Task<MessageDevice> SyncOrOpenOfflineAsync(
         CommandContext context, SigningKey key, CancellationToken cancellationToken)
     {
@@ -98,7 +109,7 @@ internal static class DeviceFolder
         try
         {
             device = await OpenAsync(context, key, cancellationToken);
-            context.Terminal.ShowWarnings(await device.SyncAsync(MailboxClaim.IfMissing, cancellationToken));
+            await SyncAsync(context, device, key, MailboxClaim.IfMissing, cancellationToken);
             return device;
         }
         catch (VivimException e) when (e.OutcomeUnknown && FindOffline(context, key) is { } known)

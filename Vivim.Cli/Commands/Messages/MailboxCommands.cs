@@ -78,11 +78,10 @@ internal static class MailboxCommands
         }
     }
 
-    /// <summary>Brings the person's preferences and published files to the operator that has just got their mailbox.</summary>
+    /// <summary>Brings the person's published files to the operator that has just got their mailbox.</summary>
     private static async Task CollectAsync(MessageDevice device, CommandContext context, CancellationToken cancellationToken)
     {
         using var key = context.OpenKey();
-        await new PreferenceCopy(context, key).SyncAsync(isMove: true, cancellationToken);
         var terminal = context.Terminal;
         var published = await PublishedFiles.ProveAsync(context, device.Genesis, device.Person, [], cancellationToken);
         var missing = await FileCollector.CollectAsync(terminal, context.Client.Content(key), published, cancellationToken);

@@ -34,6 +34,8 @@ internal sealed class HistoryConnection(HistoryPerson person, Func<SignedEntry, 
     /// <summary>False to look like an operator without stamps, which switches the healing off.</summary>
     public bool HasHealing { get; set; } = true;
 
+    public int Calls { get; private set; }
+
     private NodeMessaging Node => person.Home.Server.Messaging;
 
     public Task<GetMailboxResponse> GetMailboxAsync(string pageToken = "", CancellationToken cancellationToken = default) =>
@@ -103,6 +105,7 @@ internal sealed class HistoryConnection(HistoryPerson person, Func<SignedEntry, 
 
     private async Task<T> Call<T>(Func<Task<T>> call)
     {
+        Calls++;
         var fails = CallsLeft-- == 0;
         if (person.Home.IsDown || (fails && !LosesAnswer)) throw Unreachable();
         try

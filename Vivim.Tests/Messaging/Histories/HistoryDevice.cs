@@ -41,6 +41,13 @@ internal sealed class HistoryDevice(string name, HistoryPerson person, string pa
         return ReplaceFile(path + ".copy", path);
     }
 
+    /// <summary>Leaves the store as a program without a journal would have.</summary>
+    public void DropJournal()
+    {
+        observer!.Stage(sql => sql.Execute("DELETE FROM journal"));
+        observer.Commit();
+    }
+
     /// <summary>Returns the event in the entry that the device is appending, which the model cannot decrypt.</summary>
     public ReceivedEvent? PeekPending(string circle) => observer!.ReadCircle(circle).Pending?.Event;
 

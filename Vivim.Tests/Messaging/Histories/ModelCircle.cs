@@ -4,10 +4,28 @@ using Vivim.Protocol.V1;
 
 namespace Vivim.Tests.Messaging.Histories;
 
+/// <summary>What is written during an invitation is meant for its person, once they have accepted it on any branch.</summary>
+internal sealed class ModelInvitation(HistoryPerson person)
+{
+    private readonly List<Written> waiting = [];
+    private bool isAccepted;
+
+    public void Add(Written written)
+    {
+        waiting.Add(written);
+        if (isAccepted) Accept();
+    }
+
+    public void Accept()
+    {
+        isAccepted = true;
+        waiting.ForEach(written => written.Readers.Add(person));
+    }
+}
+
 /// <summary>Who is in a circle after one change.</summary>
-/// <param name="Invited">For each invited person, what has been written since their invitation.</param>
 internal sealed record ModelRoster(
-    ImmutableHashSet<HistoryPerson> Members, ImmutableDictionary<HistoryPerson, List<Written>> Invited);
+    ImmutableHashSet<HistoryPerson> Members, ImmutableDictionary<HistoryPerson, ModelInvitation> Invited);
 
 /// <summary>A change that a home has taken, for one of the persons that it concerns.</summary>
 internal sealed record ModelChange(HistoryDevice Writer, RosterAction Action, HistoryPerson Person, ulong Sequence);
@@ -30,7 +48,7 @@ internal sealed class ModelCircle(string id, CircleKind kind, HistoryPerson crea
 
     public ImmutableHashSet<HistoryPerson> Members => current.Members;
 
-    public ImmutableDictionary<HistoryPerson, List<Written>> Invited => current.Invited;
+    public ImmutableDictionary<HistoryPerson, ModelInvitation> Invited => current.Invited;
 
     public List<ModelChange> Changes { get; } = [];
 
@@ -57,9 +75,9 @@ internal sealed class ModelCircle(string id, CircleKind kind, HistoryPerson crea
             var person = change.Person;
             Changes.Add(change);
             if (change.Action == RosterAction.SetRole) continue;
-            if (change.Action == RosterAction.Join) invited.GetValueOrDefault(person)?.ForEach(one => one.Readers.Add(person));
+            if (change.Action == RosterAction.Join) invited.GetValueOrDefault(person)?.Accept();
             members = change.Action == RosterAction.Join ? members.Add(person) : members.Remove(person);
-            invited = change.Action == RosterAction.Invite ? invited.Add(person, []) : invited.Remove(person);
+            invited = change.Action == RosterAction.Invite ? invited.Add(person, new(person)) : invited.Remove(person);
         }
 
         rosters.TryAdd(after, new ModelRoster(members, invited));

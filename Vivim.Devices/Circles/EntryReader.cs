@@ -36,7 +36,7 @@ internal sealed class EntryReader(DeviceSession session)
 
         var verified = new VerifiedEntry(entry, logged.FirstSequence(), standing, roster);
         circle.Journal.Add(session, verified, logged);
-        RosterFollower.Follow(session, circle, verified, logged.Sequence, isFresh);
+        if (!isKnown || entry.ChangesRoster) RosterFollower.Follow(session, circle, verified, logged.Sequence, isFresh);
         if (isFresh)
         {
             if (state.Counters.Count >= MaxCounters) state.Counters.Remove(state.Counters.Keys.First());

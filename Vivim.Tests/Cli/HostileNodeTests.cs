@@ -96,6 +96,8 @@ public sealed class HostileNodeTests : IDisposable
         ["circle leave"] = ["family"],
         ["circle remove"] = ["family", Examples.Bob.Did.ToString()],
         ["circle role"] = ["family", Examples.Bob.Did.ToString(), "admin"],
+        ["circle rename"] = ["family", "kin"],
+        ["circle move"] = ["family"],
         ["circle list"] = [],
         ["circle show"] = ["family"],
         ["people"] = ["bob"],

@@ -36,7 +36,7 @@ export async function readEntry(session: Session, circle: LocalCircle, logged: L
 
   const entry = { ...logged, standing, roster };
   await circle.journal.add(session, logged, roster);
-  await followRoster(session, circle, entry, isFresh);
+  if (!isKnown || changesRoster(body)) await followRoster(session, circle, entry, isFresh);
   if (isFresh) {
     const [oldest] = state.counters.keys();
     if (oldest && state.counters.size >= MAX_COUNTERS) state.counters.delete(oldest);

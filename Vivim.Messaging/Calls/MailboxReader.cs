@@ -77,13 +77,7 @@ internal sealed class MailboxReader(TableStore store, IChainState chain, IBlockL
 
         var head = Math.Min(membership.Head, end.Head);
         var isInRoster = membership.Member.Until == 0 || membership.Member.Until > end.Head;
-        List<MemberRow> former = membership.Kind.IsNamed()
-            ? await store.Read(sql => MemberTable.ListFormer(sql, person, circle), cancellation)
-            : [];
-        var stays = former.Append(membership.Member)
-            .Where(stay => stay.Since > 0 && (stay.Until == 0 || stay.Until > request.After))
-            .Select(stay => request.SinceInvitation && stay.Invited > 0 ? stay with { Since = stay.Invited } : stay)
-            .ToList();
+        var stays = await ListStays(membership, request, cancellation);
         var since = stays.Count > 0 ? stays.Min(stay => stay.Since) : long.MaxValue;
         var page = await store.Read(sql => EntryTable.Read(sql, circle, request.After, head, since), cancellation);
         var hasOthers = page.Rows.Exists(row => row.Sender != person);
@@ -192,6 +186,19 @@ internal sealed class MailboxReader(TableStore store, IChainState chain, IBlockL
             CircleKind.Direct => tie == Tie.None ? MailboxStatus.Request : MailboxStatus.Active,
             _ => member.Until > 0 ? MailboxStatus.Active : MailboxStatus.Request,
         };
+    }
+
+    /// <summary>Lists the person's times as a member that a page may reach into.</summary>
+    private async Task<List<MemberRow>> ListStays(
+        Membership membership, ReadEntriesRequest request, CancellationToken cancellation)
+    {
+        List<MemberRow> former = membership.Kind.IsNamed()
+            ? await store.Read(sql => MemberTable.ListFormer(sql, membership.Member.Person, request.Circle), cancellation)
+            : [];
+        return former.Append(membership.Member)
+            .Where(stay => stay.Since > 0 && (stay.Until == 0 || stay.Until > request.After))
+            .Select(stay => request.SinceInvitation && stay.Invited > 0 ? stay with { Since = stay.Invited } : stay)
+            .ToList();
     }
 
     private async Task<bool> MayRead(Reader reader, Membership circle, CancellationToken cancellation) =>

@@ -3,7 +3,6 @@ using Google.Protobuf;
 using Vivim.Client;
 using Vivim.Devices.Circles;
 using Vivim.Devices.Events;
-using Vivim.Devices.Healing;
 using Vivim.Devices.Keys;
 using Vivim.Devices.Notices;
 using Vivim.Devices.Store;

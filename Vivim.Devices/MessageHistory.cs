@@ -1,5 +1,5 @@
+using Vivim.Devices.Circles;
 using Vivim.Devices.Events;
-using Vivim.Devices.Healing;
 using Vivim.Devices.Store;
 using Vivim.Devices.V1;
 using Vivim.Protocol.Circles;

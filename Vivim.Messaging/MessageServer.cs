@@ -56,7 +56,8 @@ internal sealed class MessageServer
                 "vivim.messages.lost_entries", description: "Entries that this home had lost, and that were handed back"),
             Log = host.Log,
         };
-        var replicas = new ReplicaExchange(context.Store, links, restorer);
+        var replicas = new ReplicaExchange(
+            context.Store, links, (request, origin, token) => restorer.Restore(request, endorser: null, origin, token));
         var relay = new Relay(context.Store, home, routes, links, context.Clock) { Replicas = replicas };
         var server = new PeerServer(calls, links, home, intake, mailboxes)
         {

@@ -1,5 +1,4 @@
 using Vivim.Client;
-using Vivim.Devices.Healing;
 using Vivim.Devices.Keys;
 using Vivim.Mls;
 using Vivim.Protocol.Circles;

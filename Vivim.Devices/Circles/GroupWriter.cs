@@ -2,7 +2,6 @@ using Google.Protobuf;
 using Vivim.Client;
 using Vivim.Devices.Crypto;
 using Vivim.Devices.Events;
-using Vivim.Devices.Healing;
 using Vivim.Devices.Keys;
 using Vivim.Devices.Store;
 using Vivim.Devices.V1;

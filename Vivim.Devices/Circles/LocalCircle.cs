@@ -1,5 +1,4 @@
 using Google.Protobuf;
-using Vivim.Devices.Healing;
 using Vivim.Devices.Store;
 using Vivim.Devices.V1;
 using Vivim.Mls;

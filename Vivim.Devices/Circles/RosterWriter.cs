@@ -1,5 +1,4 @@
 using Vivim.Client;
-using Vivim.Devices.Healing;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;

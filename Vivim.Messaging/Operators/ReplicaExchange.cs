@@ -1,6 +1,5 @@
 using Google.Protobuf;
 using Vivim.Actors.Stores;
-using Vivim.Messaging.Calls;
 using Vivim.Messaging.Tables;
 using Vivim.Messaging.V1;
 using Vivim.Protocol.Circles;
@@ -11,6 +10,10 @@ using Vivim.Storage.Tables;
 
 namespace Vivim.Messaging.Operators;
 
+/// <summary>Verifies and appends what another operator hands back.</summary>
+internal delegate Task<RestoreEntriesResponse> RestoreEntries(
+    RestoreEntriesRequest request, string origin, CancellationToken cancellation);
+
 /// <summary>A replica has entries that its home had lost.</summary>
 /// <param name="Fork">The roster from which its first refused change goes on, or null.</param>
 internal sealed record Divergence(ByteString? Fork);
@@ -19,7 +22,7 @@ internal sealed record Divergence(ByteString? Fork);
 /// Compares a home's logs with another operator's replicas, and fetches what the home has lost (docs/spec/healing.md).
 /// It holds both sides of the exchange. Thread-safe.
 /// </summary>
-internal sealed class ReplicaExchange(TableStore store, OperatorLinks links, EntryRestorer restorer)
+internal sealed class ReplicaExchange(TableStore store, OperatorLinks links, RestoreEntries restore)
 {
     /// <summary>Bounds a listing of heads and the fetching of one log, whatever the operator claims.</summary>
     private const int MaxPages = 500;
@@ -84,7 +87,7 @@ internal sealed class ReplicaExchange(TableStore store, OperatorLinks links, Ent
             var answer = await Ask(@operator, new PeerRequest { Pull = pull }, cancellation);
             if (answer.Slice is not { Entries.Count: <= CircleFields.PageEntries } slice || slice.Through <= after) break;
             var request = new RestoreEntriesRequest { Circle = head.Circle, Entries = { slice.Entries } };
-            var outcome = await restorer.Restore(request, endorser: null, @operator, cancellation);
+            var outcome = await restore(request, @operator, cancellation);
             if (outcome.Head == 0) break;
             if (outcome.Refused > 0) fork ??= await store.Read(sql => FindFork(sql, request), cancellation);
             after = slice.Through;

@@ -2,7 +2,7 @@ using Vivim.Devices.V1;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Devices.Healing;
+namespace Vivim.Devices.Circles;
 
 /// <summary>
 /// Merges into a home's roster the branches that it has lost, and the members of a predecessor (docs/spec/healing.md).

@@ -1,10 +1,9 @@
-using Vivim.Devices.Circles;
 using Vivim.Devices.Store;
 using Vivim.Devices.V1;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Devices.Healing;
+namespace Vivim.Devices.Circles;
 
 /// <summary>
 /// Prepares to read a log again from its start. What the device holds and does not meet on the way, the log has lost.

@@ -1,8 +1,7 @@
 using Vivim.Client;
-using Vivim.Devices.Circles;
 using Vivim.Protocol.Errors;
 
-namespace Vivim.Devices.Healing;
+namespace Vivim.Devices.Circles;
 
 /// <summary>Spaces out the work that waits for a home, since it may be gone for good and each call may take seconds.</summary>
 internal static class AbsentHomes

@@ -1,12 +1,11 @@
 using Google.Protobuf;
-using Vivim.Devices.Circles;
 using Vivim.Devices.Events;
 using Vivim.Devices.Store;
 using Vivim.Protocol;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Devices.Healing;
+namespace Vivim.Devices.Circles;
 
 /// <summary>One circle's part of the <see cref="JournalTable"/>, with what an operation has only staged so far.</summary>
 internal sealed class Journal(string circle, DeviceStore store)

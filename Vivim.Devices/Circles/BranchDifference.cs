@@ -1,7 +1,7 @@
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Devices.Healing;
+namespace Vivim.Devices.Circles;
 
 /// <summary>What a lost branch has changed since a fork, less what the home's branch has decided since.</summary>
 internal sealed class BranchDifference

@@ -1,8 +1,7 @@
-using Vivim.Devices.Circles;
 using Vivim.Devices.Store;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Devices.Healing;
+namespace Vivim.Devices.Circles;
 
 /// <summary>Offers a home the entries that this device has read, and that the log no longer shows.</summary>
 internal static class HandBack

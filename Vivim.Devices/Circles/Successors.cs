@@ -1,5 +1,4 @@
 using Vivim.Client;
-using Vivim.Devices.Circles;
 using Vivim.Devices.Events;
 using Vivim.Devices.Store;
 using Vivim.Devices.V1;
@@ -7,7 +6,7 @@ using Vivim.Protocol.Circles;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Devices.Healing;
+namespace Vivim.Devices.Circles;
 
 /// <summary>Continues a circle at another home, without the help of the old one (docs/spec/healing.md).</summary>
 internal static class Successors

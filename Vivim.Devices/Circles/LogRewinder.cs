@@ -10,6 +10,9 @@ namespace Vivim.Devices.Circles;
 /// </summary>
 internal static class LogRewinder
 {
+    private const string LossWarning = "your operator has lost recent data, as after a restore; what no device or other "
+        + "operator still has is gone without a placeholder, so check your circles' members and your blocks";
+
     /// <summary>An older program has kept no entries, and has not noticed a restore. So its logs are read once more.</summary>
     public static void BeginJournal(DeviceSession session, LocalCircle circle)
     {
@@ -23,6 +26,9 @@ internal static class LogRewinder
     /// <summary>Rewinds a log that has gone back, or that the node does not have.</summary>
     public static Task NoteLossAsync(DeviceSession session, LocalCircle circle, CancellationToken cancellation)
     {
+        // Another home's log is also missing after a move, which loses nothing.
+        var warnings = session.Report.Warnings;
+        if (circle.State.Roster?.Terms.Home == session.Home && !warnings.Contains(LossWarning)) warnings.Add(LossWarning);
         Rewind(session, circle, isLoss: true);
         return session.Installation.PublishAgainAsync(session.Service, session.Home, cancellation);
     }

@@ -21,6 +21,7 @@ public sealed class HealingTests(HistoryStage stage) : IClassFixture<HistoryStag
         await choir.Send(choir.Bruno, "secret");
         Assert.Equal(["first", "lost"], await choir.Read(choir.Cleo));
         Assert.Equal(["first", "lost", "secret"], await choir.Read(choir.Alma));
+        Assert.Contains(choir.World.Log, line => line.Contains("check your circles' members", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -236,7 +236,7 @@ public sealed class MessageCommandTests : IAsyncLifetime, IDisposable
 
         await RunAsync("message bob later --key alice");
         await RunAsync("message carol later --key alice");
-        Assert.Equal(["saved", "later"], await TextsAsync("messages --key bob"));
+        Assert.Equal(["saved", "lost", "later"], await TextsAsync("messages --key bob"));
         Assert.Equal(["lost", "later"], await TextsAsync("messages alice --key carol"));
     }
 

@@ -22,6 +22,13 @@ export async function beginJournal(session: Session, circle: LocalCircle): Promi
 /** Rewinds a log that has gone back, or that the node does not have. */
 export async function noteLoss(session: Session, circle: LocalCircle): Promise<void> {
   session.staging.add((transaction) => transaction.objectStore("records").put(true, "hasSeenLoss"));
+  // Another home's log is also missing after a move, which loses nothing.
+  if (circle.state.roster?.terms?.home === session.home) {
+    session.warnings.push(
+      "Your operator has lost recent data, as after a restore. What no device or other operator still has is gone " +
+        "without a placeholder. Check your circles' members, and block again whom you have blocked lately.",
+    );
+  }
   await rewind(session, circle);
   await session.installation.publishAgain(session.home);
 }

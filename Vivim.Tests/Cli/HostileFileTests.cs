@@ -41,13 +41,8 @@ public sealed class HostileFileTests : IDisposable
     public async Task What_is_no_regular_file_or_too_large_is_refused_at_once(string command, string kind)
     {
         var file = Make(kind);
-        var line = command.Replace("FILE", file, StringComparison.Ordinal).Replace(
-            "GENESIS", folder.PathOf("genesis"), StringComparison.Ordinal)
-            .Replace("ANY", folder.PathOf("absent"), StringComparison.Ordinal)
-            .Replace("NEW", folder.PathOf("new"), StringComparison.Ordinal)
-            .Replace("WHO", Examples.Bob.Did.ToString(), StringComparison.Ordinal);
 
-        var (exitCode, output, error) = await RunAsync([.. line.Split(' '), "--node", Nowhere]).WaitAsync(TimeSpan.FromSeconds(60));
+        var (exitCode, output, error) = await RunAsync([.. Expand(command, file), "--node", Nowhere]).WaitAsync(TimeSpan.FromSeconds(60));
 
         Assert.Equal((ExitCodes.Failure, ""), (exitCode, output));
         Assert.Contains(file, error, StringComparison.Ordinal);
@@ -68,8 +63,7 @@ public sealed class HostileFileTests : IDisposable
         using (var key = SigningKey.Generate()) key.WriteTo(file);
         PrivateFile.SetMode(file, OwnerOnly | UnixFileMode.GroupRead);
 
-        var (exitCode, _, error) =
-            await RunAsync([.. command.Replace("FILE", file, StringComparison.Ordinal).Split(' '), "--node", Nowhere]);
+        var (exitCode, _, error) = await RunAsync([.. Expand(command, file), "--node", Nowhere]);
 
         Assert.Equal(ExitCodes.Failure, exitCode);
         Assert.Contains(
@@ -98,9 +92,7 @@ public sealed class HostileFileTests : IDisposable
         var before = await File.ReadAllBytesAsync(file);
         await using var node = await HostileNode.StartAsync(Hostility.Plausible);
 
-        var line = command.Replace("FILE", file, StringComparison.Ordinal)
-            .Replace("WHO", Examples.Bob.Did.ToString(), StringComparison.Ordinal);
-        var (exitCode, _, error) = await RunAsync([.. line.Split(' '), "--node", node.Address]);
+        var (exitCode, _, error) = await RunAsync([.. Expand(command, file), "--node", node.Address]);
 
         Assert.Equal(ExitCodes.Failure, exitCode);
         Assert.Contains($"{file} exists already", error, StringComparison.Ordinal);
@@ -187,6 +179,17 @@ public sealed class HostileFileTests : IDisposable
             foreach (var printed in (output + error).Split('\n')) Assert.Empty(ForbiddenCharacters.In(printed));
         }
     }
+
+    /// <summary>Replaces whole words only, since a temporary folder's random name may contain a placeholder.</summary>
+    private IEnumerable<string> Expand(string command, string file) => command.Split(' ').Select(word => word switch
+    {
+        "FILE" => file,
+        "GENESIS" => folder.PathOf("genesis"),
+        "ANY" => folder.PathOf("absent"),
+        "NEW" => folder.PathOf("new"),
+        "WHO" => Examples.Bob.Did.ToString(),
+        _ => word,
+    });
 
     private string Make(string kind)
     {

@@ -1,4 +1,4 @@
-# Reads a TRX file. Prints the skipped tests with their reasons, the seconds of each class, and the totals.
+# Reads a TRX file. Prints the skipped and failed tests with their reasons, the seconds of each class, and the totals.
 function attribute(name) {
   if (!match($0, " " name "=\"[^\"]*")) return ""
   return substr($0, RSTART + length(name) + 3, RLENGTH - length(name) - 3)
@@ -19,6 +19,12 @@ function attribute(name) {
 outcome == "NotExecuted" && /<Message>/ {
   gsub(/ *<\/?Message>/, "")
   print "SKIPPED: " test ": " $0
+  outcome = ""
+}
+
+outcome == "Failed" && /<Message>/ {
+  gsub(/ *<\/?Message>/, "")
+  print "FAILED: " test ": " substr($0, 1, 400)
   outcome = ""
 }
 

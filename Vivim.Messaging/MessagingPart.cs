@@ -74,6 +74,10 @@ public sealed class MessagingPart : INodePart
         if (node.IsFounder) await server.Messaging.GetHome(cancellation);
         if (server.Relay is { } relay)
         {
+            node.Meter.CreateObservableGauge(
+                "vivim.messages.synced_operators",
+                () => relay.SyncedOperators,
+                description: "Connected operators to which no entry waits to be pushed");
             Func<CancellationToken, Task> run = relay.Run;
             node.System.ActorOf(Props.Create(() => new PeriodicDuty(run, Relay.Interval, node.Stopping)), "message-relay");
         }

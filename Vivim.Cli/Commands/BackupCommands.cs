@@ -176,6 +176,8 @@ internal static class BackupCommands
         if (target is not null)
             context.Terminal.Remark(
                 $"Put your copy of keys/ into {target}. API keys stay locked until you run 'vivim keys unlock NAME'. "
+                + $"Ask people, and circles' admins first, to open their messages: their devices hand back what is newer, "
+                + $"and until then a removed member can read. "
                 + $"The node started with this folder signs nothing with a key that has no signer row: "
                 + $"see docs/operations/backup.md.");
         return ExitCodes.Success;

@@ -36,7 +36,7 @@ internal static class LogRewinder
     private static void Rewind(DeviceSession session, LocalCircle circle, bool isLoss)
     {
         var mailbox = session.Store.ReadRecord(Mailbox.RecordName, MailboxState.Parser);
-        mailbox.HasSeenLoss |= isLoss;
+        if (isLoss) Statuses.MarkUnconfirmed(session, mailbox);
         if (circle.Kind == CircleKind.Notices) RepeatNotices(session, circle);
         if (circle.Kind == CircleKind.Archive)
         {

@@ -173,6 +173,8 @@ internal sealed class Mailbox
             items.Where(item => item.Kind is not (CircleKind.Archive or CircleKind.Notices)), cancellation);
         if (session.Installation.HasNewKeys) await Archive.UnlockAsync(cancellation);
         await ReadEachAsync(items.Where(item => item.Kind == CircleKind.Notices), cancellation);
+        var answered = items.Where(item => item is { Kind: CircleKind.Direct, Status: not MailboxStatus.Request });
+        Statuses.Confirm(session, answered.Select(item => item.Other));
         session.Store.Stage(sql => JournalTable.Prune(sql, Journal.FindOldest(session.NowMs), session.NowMs));
         if (!isComplete) return;
         session.Installation.Prune();

@@ -33,7 +33,8 @@ internal static class RosterMerge
             var shared = tree.Trace(branch.Roster.Hash).Any() ? tree.Trace(branch.Roster.Hash) : tree.Trace(branch.Shared);
             var hashes = shared.Select(RosterTree.HashAfter).ToHashSet();
             var fork = Math.Max(path.FindLastIndex(entry => hashes.Contains(RosterTree.HashAfter(entry))), 0);
-            var basis = branch.Basis ?? tree.Find(RosterTree.HashAfter(path[fork])) ?? current;
+            var atFork = path.Count > 0 ? tree.Find(RosterTree.HashAfter(path[fork])) : null;
+            var basis = branch.Basis ?? atFork ?? current;
             var isAdmin = branch.Roster.RoleOf(self) >= CircleRole.Admin;
             Include(new BranchDifference(basis, branch.Roster), path.Skip(fork + 1), isAdmin);
         }

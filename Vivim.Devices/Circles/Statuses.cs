@@ -1,5 +1,6 @@
 using Vivim.Devices.Events;
 using Vivim.Devices.V1;
+using Vivim.Protocol.Circles;
 using Vivim.Protocol.V1;
 
 namespace Vivim.Devices.Circles;
@@ -41,13 +42,34 @@ internal static class Statuses
         session.Store.Commit();
     }
 
+    /// <summary>Notes the accepted contacts, since an operator that has lost a log may have lost those too.</summary>
+    public static void MarkUnconfirmed(DeviceSession session, MailboxState mailbox)
+    {
+        var accepted = session.ListCircles()
+            .Where(circle => circle is { Kind: CircleKind.Direct, State.Status: MailboxStatus.Active })
+            .Select(circle => circle.State.Roster.PeerOf(session.Self));
+        mailbox.ContactsToConfirm.AddRange([.. accepted.Except(mailbox.ContactsToConfirm)]);
+    }
+
+    /// <summary>Notes the contacts that the operator knows of, so that a later unfollow is not undone.</summary>
+    public static void Confirm(DeviceSession session, IEnumerable<string> persons)
+    {
+        var mailbox = session.Store.ReadRecord(Mailbox.RecordName, MailboxState.Parser);
+        var confirmed = mailbox.ContactsToConfirm.Intersect(persons).ToList();
+        if (confirmed.Count == 0) return;
+        foreach (var person in confirmed) mailbox.ContactsToConfirm.Remove(person);
+        session.Store.StageRecord(Mailbox.RecordName, mailbox);
+        session.Store.Commit();
+    }
+
     private static async Task<MailboxStatus> AcceptAgainAsync(
         DeviceSession session, string person, CancellationToken cancellation)
     {
-        if (session.Store.ReadRecord(Mailbox.RecordName, MailboxState.Parser).HasSeenLoss)
+        if (session.Store.ReadRecord(Mailbox.RecordName, MailboxState.Parser).ContactsToConfirm.Contains(person))
         {
             var request = new AnswerContactRequest { Person = person, IsAccepted = true };
             await session.Service.AnswerContactAsync(request, cancellation);
+            Confirm(session, [person]);
             return MailboxStatus.Active;
         }
 

@@ -27,6 +27,9 @@ internal sealed class Relay(TableStore store, HomeKey home, Routes routes, Opera
 
     public required ReplicaExchange Replicas { get; init; }
 
+    /// <summary>How many operators were connected at the last run, and had nothing due.</summary>
+    public int SyncedOperators { get; private set; }
+
     /// <summary>Notes that logs have grown. Thread-safe.</summary>
     public void Notice(IEnumerable<string> topics, bool isWrittenHere)
     {
@@ -36,8 +39,7 @@ internal sealed class Relay(TableStore store, HomeKey home, Routes routes, Opera
     }
 
     /// <summary>Hands the due work to one lane for each connected operator, and waits for none of them.</summary>
-    /// <returns>How many operators are connected, and have nothing due.</returns>
-    public async Task<int> Run(CancellationToken cancellation)
+    public async Task Run(CancellationToken cancellation)
     {
         links.Refresh(cancellation);
         var self = await home.GetName(cancellation);
@@ -73,6 +75,6 @@ internal sealed class Relay(TableStore store, HomeKey home, Routes routes, Opera
         }
 
         foreach (var lane in lanes.Values) await lane.Continue(needsScan, cancellation);
-        return lanes.Values.Count(lane => lane.IsIdle && changed.IsEmpty);
+        SyncedOperators = lanes.Values.Count(lane => lane.IsIdle && changed.IsEmpty);
     }
 }

@@ -182,7 +182,6 @@ internal sealed class RelayLane(string self, string @operator, TableStore store,
             if (answer?.Refusal is not null && reason is not { IsTemporary: true }) return;
             if (answer is not { HasSequence: true }) throw ErrorReason.HomeUnreachable.Because();
 
-
             var head = new Head { Circle = delivery.Circle, Sequence = Math.Min(answer.Sequence, long.MaxValue) };
             if (sent == 0 && slice.IsStrict && head.Sequence != slice.Through) await Replicas.Pull(@operator, head, cancellation);
             await Record(head, cancellation);

@@ -87,6 +87,27 @@ public sealed class HealingTests(HistoryStage stage) : IClassFixture<HistoryStag
             node.RestoreEntriesAsync(new() { Circle = choir.Id, Home = choir.Home.Name, Entries = { entry } });
     }
 
+    [Fact]
+    public async Task A_healed_loss_does_not_make_a_device_accept_a_former_friend()
+    {
+        await using var choir = await Choir.Start(stage);
+        var alma = choir.Alma.Person;
+        var cleo = choir.Cleo.Person;
+        alma.Friends.Add(cleo);
+        cleo.Friends.Add(alma);
+        await choir.Alma.Device.SendAsync(cleo.Id, TestDevice.Text("hello"), null, default);
+        await choir.Sync(choir.Cleo);
+        await choir.Restore();
+        await choir.Sync(choir.Cleo, choir.Cleo);
+
+        alma.Friends.Clear();
+        cleo.Friends.Clear();
+        await choir.Sync(choir.Cleo);
+
+        var direct = choir.Cleo.Device.History.ListCircles().Single(known => known.Conversation == alma.Id);
+        Assert.Equal(MailboxStatus.Request, direct.Status);
+    }
+
     [Theory]
     [InlineData(0)]
     [InlineData(1)]

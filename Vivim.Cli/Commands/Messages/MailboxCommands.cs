@@ -91,6 +91,7 @@ internal static class MailboxCommands
             new { did = $"{device.Person}", posts, files, missing = missing.ConvertAll(cid => $"{cid}") },
             $"Your mailbox is at this operator. It keeps {files} of your {published.Files.Count} published texts and files.");
         FileCollector.ShowMissing(terminal, published, missing);
+        terminal.Remark($"If your old operator is gone, send again what still shows 'sent': it may never have left there.");
         terminal.Remark($"Bring your drafts, lists and bookmarks with: vivim sync");
     }
 

@@ -95,10 +95,13 @@ internal sealed class HistoryOperator(string path, PublicKey peerKey, HistoryCha
     public async Task Relay()
     {
         using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(1));
-        while (await Server.Relay!.Run(timeout.Token) < Peers.Count
+        var relay = Server.Relay!;
+        await relay.Run(timeout.Token);
+        while (relay.SyncedOperators < Peers.Count
             || (IsLinked && reads.Read(sql => RouteTable.ListDueOfOperator(sql, Name, Other.Name, "")) is [_, ..]))
         {
             await Task.Delay(1, timeout.Token);
+            await relay.Run(timeout.Token);
         }
     }
 

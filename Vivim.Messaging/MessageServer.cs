@@ -39,7 +39,10 @@ internal sealed class MessageServer
         var home = new HomeKey(context.Store, host.Chain.ChainId);
         var routes = new Routes(host.Chain, context.Store);
         var links = new OperatorLinks(host.Peers, calls, home, host.HasMembers, context.Clock);
-        var mailboxes = new MailboxReader(context.Store, host.Chain, host.Blocks, home, context.Clock);
+        var mailboxes = new MailboxReader(context.Store, host.Chain, host.Blocks, home, context.Clock)
+        {
+            KeepHeaders = settings.KeepHeaders,
+        };
         var intake = new EntryIntake(host.Chain, entities, host.Blocks, settings.Quotas, context.Clock)
         {
             Disk = host.Disk,

@@ -73,7 +73,8 @@ internal static class RosterFollower
             .ToList();
         if (isLost && !kept.Exists(branch => tree.Descends(branch.Roster.Hash, former.Hash)))
         {
-            kept.Add(new LostBranch { Roster = former, Shared = state.LastShared });
+            // Only as merged, or a home could make a removed member's changes count by showing them for a moment.
+            kept.Add(new LostBranch { Roster = RosterMerge.Complete(state), Shared = state.LastShared });
         }
 
         // Forgetting a branch would forget its removals, so the device rather stays where it is.
@@ -105,7 +106,8 @@ internal static class RosterFollower
         if (before?.RoleOf(session.Self) == CircleRole.Invited && (isFresh || position > state.RereadThrough))
         {
             // An older program has stored no sequence. The node then decides where the stretch begins.
-            state.Backlog.Add(new SequenceRange { After = state.Invited, Before = position });
+            // What a lost membership has been sent is restored before the merge's invitation.
+            state.Backlog.Add(new SequenceRange { After = body.Change.IsMerge ? 0 : state.Invited, Before = position });
         }
 
         state.Invited = 0;

@@ -15,50 +15,31 @@ internal static class RosterMerge
     {
         if (state is { LostBranches.Count: 0, Succession: null }) return null;
         var current = state.Roster;
-        var path = tree.Trace(current.Hash).Reverse().ToList();
         HashSet<string> gone = [];
         Dictionary<string, CircleRole> wanted = [];
-        var maySign = true;
-        if (state.Succession is { IsTrusted: true } && path is [{ Body.Succession: { } carried }, ..])
+        var plan = new MergePlan { MaySign = true };
+        foreach (var (difference, later, lost, isAdmin) in ListBranches(state, tree, self))
         {
-            var difference = new BranchDifference(new Roster(), new Roster { Members = { carried.Members } });
+            var changes = later.Select(entry => entry.Body).Where(body => body.Change is not null).ToList();
+            foreach (var body in changes) difference.Observe(body.Sender, body.Change, current);
+            difference.DropGrantsOfRemoved([.. lost.Select(entry => entry.Body)], current);
+            gone.UnionWith(difference.Gone);
+            foreach (var (person, role) in difference.Wanted) wanted[person] = role;
+            var isOpen = difference.Gone.Any(person => current.RoleOf(person) != CircleRole.Unspecified)
+                || difference.Wanted.Any(one => Lacks(current, one.Key, one.Value));
+            plan.MaySign &= isAdmin || !isOpen;
 
-            // That list is only its creator's word, until a predecessor bears it out.
-            if (!state.Succession.IsFollowed) difference.Wanted.Remove(self);
-            Include(difference, path, isAdmin: current.Creator == self || state.Succession.IsFollowed);
+            // The former owner could have made up the lost branch, to take the circle back.
+            plan.IsDisputed |= current.RoleOf(self) == CircleRole.Owner
+                && changes.Exists(body => body.Change.Role == CircleRole.Owner)
+                && (difference.Gone.Contains(self) || (difference.Heir is { } heir && heir != self));
         }
 
-        foreach (var branch in state.LostBranches)
-        {
-            var shared = tree.Trace(branch.Roster.Hash).Any() ? tree.Trace(branch.Roster.Hash) : tree.Trace(branch.Shared);
-            var hashes = shared.Select(RosterTree.HashAfter).ToHashSet();
-            var fork = Math.Max(path.FindLastIndex(entry => hashes.Contains(RosterTree.HashAfter(entry))), 0);
-            var atFork = path.Count > 0 ? tree.Find(RosterTree.HashAfter(path[fork])) : null;
-            var basis = branch.Basis ?? atFork ?? current;
-            var isAdmin = branch.Roster.RoleOf(self) >= CircleRole.Admin;
-            Include(new BranchDifference(basis, branch.Roster), path.Skip(fork + 1), isAdmin);
-        }
-
-        var plan = new MergePlan { MaySign = maySign };
         plan.Excluded.AddRange(current.Members.Select(member => member.Person).Where(gone.Contains));
         plan.Wanted.AddRange(wanted.Where(one => !gone.Contains(one.Key) && Lacks(current, one.Key, one.Value))
             .OrderBy(one => one.Key, StringComparer.Ordinal)
             .Select(one => new CircleMember { Person = one.Key, Role = one.Value }));
         return plan is { Excluded.Count: 0, Wanted.Count: 0 } ? null : plan;
-
-        void Include(BranchDifference difference, IEnumerable<CircleEntry> later, bool isAdmin)
-        {
-            foreach (var body in later.Select(entry => entry.Body).Where(body => body.Change is not null))
-            {
-                difference.Observe(body.Sender, body.Change, current);
-            }
-
-            gone.UnionWith(difference.Gone);
-            foreach (var (person, role) in difference.Wanted) wanted[person] = role;
-            var isOpen = difference.Gone.Any(person => current.RoleOf(person) != CircleRole.Unspecified)
-                || difference.Wanted.Any(one => Lacks(current, one.Key, one.Value));
-            maySign &= isAdmin || !isOpen;
-        }
     }
 
     /// <summary>Returns the next change that the person should sign, or null.</summary>
@@ -67,9 +48,16 @@ internal static class RosterMerge
         var roster = state.Roster;
         var role = roster?.RoleOf(self) ?? CircleRole.Unspecified;
         if (roster is null || role == CircleRole.Unspecified || state is not { IsShutOut: false, Successor: "" }) return null;
-        if (state.IsLeaving || state.Merge?.Excluded.Contains(self) == true) return new() { Action = RosterAction.Leave };
-        if (state.Merge is not { } plan) return null;
-        if (ListReturning(state).Contains(self) && roster.ListJoined().Any()) return new() { Action = RosterAction.Join };
+        if (state.IsLeaving) return new() { Action = RosterAction.Leave };
+
+        // A change would confirm a successor that only a revoked key has signed.
+        if (state.Merge is not { IsDisputed: false } plan || state.Succession is { IsTrusted: false }) return null;
+        if (plan.Excluded.Contains(self)) return new() { Action = RosterAction.Leave };
+        if (ListReturning(state).Contains(self) && roster.ListJoined().Any())
+        {
+            return new() { Action = RosterAction.Join, IsMerge = true };
+        }
+
         if (!plan.MaySign || role < CircleRole.Admin) return null;
 
         var removable = plan.Excluded.Where(person => roster.RoleOf(person) < role).ToList();
@@ -78,7 +66,7 @@ internal static class RosterMerge
             .Where(person => roster.RoleOf(person) == CircleRole.Unspecified)
             .Take(CircleFields.MaxPersons - roster.Members.Count)
             .ToList();
-        if (absent.Count > 0) return new() { Action = RosterAction.Invite, Persons = { absent } };
+        if (absent.Count > 0) return new() { Action = RosterAction.Invite, Persons = { absent }, IsMerge = true };
 
         // Ownership goes last, since it takes the right to give roles along.
         var next = plan.Wanted.Where(member => member.Person != self && roster.RoleOf(member.Person) >= CircleRole.Member)
@@ -105,7 +93,7 @@ internal static class RosterMerge
         }
 
         merged.Members.AddRange(plan.Wanted.Take(CircleFields.MaxPersons - merged.Members.Count));
-        merged.Banned.AddRange(plan.Excluded);
+        merged.Banned.AddRange(plan.Excluded.Intersect(state.LostBranches.SelectMany(branch => branch.Roster.Banned)));
         foreach (var member in plan.Wanted) merged.Banned.Remove(member.Person);
         return merged;
     }
@@ -118,6 +106,33 @@ internal static class RosterMerge
         return rest;
     }
 
+    private static IEnumerable<Branch> ListBranches(CircleState state, RosterTree tree, string self)
+    {
+        var current = state.Roster;
+        var path = tree.Trace(current.Hash).Reverse().ToList();
+        if (state.Succession is { IsTrusted: true } && path is [{ Body.Succession: { } carried }, ..])
+        {
+            var difference = new BranchDifference(new Roster(), new Roster { Members = { carried.Members } });
+
+            // That list is only its creator's word, until a predecessor bears it out.
+            if (!state.Succession.IsFollowed) difference.Wanted.Remove(self);
+            yield return new Branch(difference, path, [], IsAdmin: current.Creator == self || state.Succession.IsFollowed);
+        }
+
+        foreach (var branch in state.LostBranches)
+        {
+            var traced = tree.Trace(branch.Roster.Hash).ToList();
+            var shared = (traced.Count > 0 ? traced : tree.Trace(branch.Shared)).ToHashSet();
+            var fork = Math.Max(path.FindLastIndex(shared.Contains), 0);
+            var atFork = path.Count > 0 ? tree.Find(RosterTree.HashAfter(path[fork])) : null;
+            yield return new Branch(
+                new BranchDifference(branch.Basis ?? atFork ?? current, branch.Roster),
+                path.Skip(fork + 1),
+                traced.Except(path).Reverse(),
+                IsAdmin: branch.Roster.RoleOf(self) >= CircleRole.Admin);
+        }
+    }
+
     /// <summary>An owner loses that role only by giving it away, and joining goes beyond an invitation.</summary>
     private static bool Lacks(Roster roster, string person, CircleRole wanted) => roster.RoleOf(person) switch
     {
@@ -125,4 +140,10 @@ internal static class RosterMerge
         CircleRole.Owner => false,
         var role => wanted != CircleRole.Invited && wanted != role,
     };
+
+    /// <param name="Later">The home's entries since the fork.</param>
+    /// <param name="Lost">The lost branch's entries since then, as far as the journal has them.</param>
+    /// <param name="IsAdmin">Whether the person is an admin in the lost branch.</param>
+    private sealed record Branch(
+        BranchDifference Difference, IEnumerable<CircleEntry> Later, IEnumerable<CircleEntry> Lost, bool IsAdmin);
 }

@@ -77,9 +77,10 @@ internal static class Successors
             succession.Vouched.AddRange(own.Predecessors.Where(CircleFields.IsId).Take(CircleFields.MaxPredecessors));
         }
 
-        // The thief of a revoked key could run an operator that takes it.
+        // The thief of a revoked key could run an operator that takes it. Devices write empty packets unasked.
         var isConfirmed = (body.Sender == state.Roster.Creator || body.Sender == session.Self)
             && body.Change?.Action != RosterAction.Leave
+            && (verified.Entry.ChangesRoster || !body.PayloadHash.IsEmpty)
             && !verified.Standing.IsFormer;
         if (succession.IsTrusted || !(isConfirmed || state.Roster.Terms.Home == session.Home)) return;
         succession.IsTrusted = true;
@@ -129,20 +130,20 @@ internal static class Successors
         var carried = candidate.Journal.Rosters.Trace(roster.Hash).LastOrDefault()?.Body.Succession;
         var basis = carried is null ? null : session.GetCircle(roster.Predecessors[0]).Journal.Rosters.Find(carried.RosterHash);
         var wasOwner = isVouched && basis?.Circle == former.Id && basis.RoleOf(roster.Creator) == CircleRole.Owner;
-        if (IsOwner(former, roster.Creator)) CarryOver(session, former, newest, basis);
+        if (IsOwner(former, roster.Creator)) CarryOver(session, former, newest, basis ?? former.State.Roster);
         else if (!wasOwner) return;
         Link(session, former, newest);
     }
 
     /// <summary>Keeps what this device knows of the old circle and its owner did not, such as a removal.</summary>
-    /// <param name="basis">The roster that the owner had, or null if it is newer than this device's.</param>
-    private static void CarryOver(DeviceSession session, LocalCircle former, LocalCircle successor, Roster? basis)
+    /// <param name="basis">The roster that the owner had, or this device's if it does not know that one.</param>
+    private static void CarryOver(DeviceSession session, LocalCircle former, LocalCircle successor, Roster basis)
     {
         var known = RosterMerge.Complete(former.State);
         var state = successor.State;
         state.Succession.IsFollowed |= known.RoleOf(session.Self) >= CircleRole.Member;
         state.IsLeaving |= former.State.IsLeaving && state.Roster.RoleOf(session.Self) == CircleRole.Invited;
-        if (basis is not null && !basis.Members.Equals(known.Members))
+        if (!basis.Members.Equals(known.Members))
         {
             state.LostBranches.Add(new LostBranch { Roster = known, Basis = basis });
         }

@@ -21,7 +21,8 @@ internal static class JournalTable
         """;
 
     private const string Select = "SELECT first_sequence, stamp, signature, body, payload FROM journal WHERE circle = @p0";
-    private const string IsMissing = "is_missing = 1 AND first_sequence > @p1 ORDER BY first_sequence LIMIT @p2";
+    private const string IsMissing =
+        "is_missing = 1 AND length(stamp) > 0 AND first_sequence > @p1 ORDER BY first_sequence LIMIT @p2";
 
     /// <summary>Whether nodes, and so devices, keep an entry for ever.</summary>
     public static bool IsLasting(CircleEntry entry) => entry.ChangesRoster || entry.Body.Name.Length > 0;
@@ -48,7 +49,7 @@ internal static class JournalTable
     public static void MarkMissing(Sql sql, string circle) =>
         sql.Execute("UPDATE journal SET is_missing = 1 WHERE circle = @p0", circle);
 
-    /// <summary>Lists one page of the missing entries, each with its first sequence.</summary>
+    /// <summary>Lists one page of the missing entries that have a stamp, each with its first sequence.</summary>
     public static List<LoggedEntry> ListMissing(Sql sql, string circle, ulong after)
     {
         var sizes = sql.Query(

@@ -3,6 +3,7 @@ using Vivim.Actors.Stores;
 using Vivim.Messaging.Entities;
 using Vivim.Messaging.Operators;
 using Vivim.Messaging.Queries;
+using Vivim.Messaging.Tables;
 using Vivim.Messaging.V1;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.Encoding;
@@ -27,6 +28,9 @@ internal sealed class EntryIntake(
     /// Anybody can make operators, so all strangers share one quota, which is this part of one operator's.
     /// </summary>
     private const int StrangersShare = 16;
+
+    /// <summary>What replaying a replica's rosters costs of its home's quota, since a tiny push can ask for that.</summary>
+    private const int ReplayBytes = 256 << 10;
 
     /// <summary>Ends the name under which a person's or an operator's notices are charged.</summary>
     private const string NoticesSuffix = "#notices";
@@ -105,7 +109,13 @@ internal sealed class EntryIntake(
         charge.Charge.Requests = entries.Count(entry => entry.Body.Create is not null);
         if (entries.Count > 0 && entries.TrueForAll(IsOfNotices)) charge.Owner += NoticesSuffix;
         var command = new CircleCommand { Circle = push.Circle, Home = push.Proof.Home, Replicate = push.Slice };
-        command.Branches.AddRange(await Store.Read(sql => Branches.Find(sql, push, entries), cancellation));
+        var end = await Store.Read(sql => CircleTable.FindEnd(sql, push.Circle), cancellation);
+        if (end is not null && Branches.HasForked(end, push, entries))
+        {
+            await entities.Send(ChargeOperator(push.Proof.Home, isStranger, ReplayBytes), cancellation);
+            command.Branches.AddRange(await Store.Read(sql => Branches.Find(sql, end, push, entries), cancellation));
+        }
+
         await NoteBlocked(command, entries, cancellation);
         return (await ChargeAndSend(charge, command, cancellation)).Sequence;
     }

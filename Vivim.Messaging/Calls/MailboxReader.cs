@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Vivim.Actors.Stores;
+using Vivim.Messaging.Entities;
 using Vivim.Messaging.Operators;
 using Vivim.Messaging.Queries;
 using Vivim.Messaging.Tables;
@@ -20,6 +21,8 @@ internal sealed class MailboxReader(TableStore store, IChainState chain, IBlockL
 {
     private const int MailboxPageSize = 500;
     private const int PublicPageSize = 50;
+
+    public required TimeSpan KeepHeaders { get; init; }
 
     public async Task<GetMailboxResponse> ListMailbox(
         Reader reader, GetMailboxRequest request, CancellationToken cancellation)
@@ -79,6 +82,9 @@ internal sealed class MailboxReader(TableStore store, IChainState chain, IBlockL
         var isInRoster = membership.Member.Until == 0 || membership.Member.Until > end.Head;
         var stays = await ListStays(membership, request, cancellation);
         var since = stays.Count > 0 ? stays.Min(stay => stay.Since) : long.MaxValue;
+        var readsRestored = request is { SinceInvitation: true, WithHealing: true }
+            && await store.Read(sql => IsMergedBack(sql, circle, membership.Member), cancellation);
+        if (readsRestored) since = 0;
         var page = await store.Read(sql => EntryTable.Read(sql, circle, request.After, head, since), cancellation);
         var hasOthers = page.Rows.Exists(row => row.Sender != person);
         var blocked = hasOthers ? await blocks.ListBlocked(reader.Person, cancellation) : new HashSet<string>();
@@ -95,7 +101,8 @@ internal sealed class MailboxReader(TableStore store, IChainState chain, IBlockL
             // A device takes its own grant for lost unless it comes back in the log.
             var isForOthers = row.Audience.Length > 0 && !row.Audience.Contains(person, StringComparison.Ordinal);
             if (isForOthers && row.Sender != person) continue;
-            if (row.Class != EntryClass.Roster && !stays.Exists(stay => stay.Covers(row.Sequence))) continue;
+            var isInStay = stays.Exists(stay => stay.Covers(row.Sequence)) || (readsRestored && row.OriginalSequence > 0);
+            if (row.Class != EntryClass.Roster && !isInStay) continue;
             // The commit of a blocked sender still comes, or the reader would drop out of the group.
             var isWithheld = row.Sender != person && (row.IsWithheld || blocked.Contains(row.Sender));
             var isPruned = !isWithheld && row.Entry.Payload.IsEmpty && CircleEntry.Decode(row.Entry).LacksPayload;
@@ -103,16 +110,8 @@ internal sealed class MailboxReader(TableStore store, IChainState chain, IBlockL
             response.Entries.Add(new LoggedEntry(row.ToLogged()) { IsPruned = isPruned });
         }
 
-        if (!request.WithHealing)
-        {
-            Renumber(response.Entries, request.After);
-        }
-        else if (end.Roster.Terms.Home == await home.GetName(cancellation))
-        {
-            var stamps = await home.GetStamps(cancellation);
-            foreach (var logged in response.Entries) stamps.Apply(logged);
-        }
-
+        if (request.WithHealing) await Stamp(response.Entries, end.Roster, cancellation);
+        else Renumber(response.Entries, request.After);
         return response;
     }
 
@@ -141,12 +140,19 @@ internal sealed class MailboxReader(TableStore store, IChainState chain, IBlockL
         };
     }
 
-    /// <summary>Notices replace each other, so a missing one shows nothing.</summary>
-    private static bool HasGoneBack(Sql sql, LogEnd end, ulong cursor) =>
+    /// <summary>A missing entry shows nothing if it is a notice, which replace each other, or past its retention.</summary>
+    private bool HasGoneBack(Sql sql, LogEnd end, ulong cursor) =>
         cursor > end.Head
         || (cursor < end.Head
             && end.Roster.Terms.Kind != CircleKind.Notices
+            && cursor >= CircleCore.SequenceAt((clock.GetUtcNow() - KeepHeaders).ToUnixTimeMilliseconds())
             && EntryTable.FindLast(sql, end.Roster.Circle, cursor) != cursor);
+
+    /// <summary>Whether a merge has invited a member, whose earlier time in the circle the home has then lost.</summary>
+    private static bool IsMergedBack(Sql sql, string circle, MemberRow member) =>
+        member is { Invited: > 0, Since: > 0 }
+        && EntryTable.Read(sql, circle, member.Invited - 1, member.Invited, since: 0).Rows is [var row]
+        && CircleEntry.Decode(row.Entry).Body.Change is { IsMerge: true };
 
     /// <summary>
     /// An older device takes a commit's sequence for the epoch, so it gets the first ones wherever they are in order.
@@ -186,6 +192,14 @@ internal sealed class MailboxReader(TableStore store, IChainState chain, IBlockL
             CircleKind.Direct => tie == Tie.None ? MailboxStatus.Request : MailboxStatus.Active,
             _ => member.Until > 0 ? MailboxStatus.Active : MailboxStatus.Request,
         };
+    }
+
+    /// <summary>A replica's entries have their stamps from the home.</summary>
+    private async Task Stamp(IEnumerable<LoggedEntry> entries, Roster roster, CancellationToken cancellation)
+    {
+        if (roster.Terms.Home != await home.GetName(cancellation)) return;
+        var stamps = await home.GetStamps(cancellation);
+        foreach (var logged in entries) stamps.Apply(logged);
     }
 
     /// <summary>Lists the person's times as a member that a page may reach into.</summary>

@@ -117,11 +117,13 @@ internal sealed class RelayLane(string self, string @operator, TableStore store,
     private Task Compare(CancellationToken cancellation)
     {
         var unknown = 0;
-        return Replicas.Compare(@operator, head => unknown < MaxUnknownCircles ? Level(head) : Task.CompletedTask, cancellation);
+        HashSet<string> visited = [];
+        return Replicas.Compare(@operator, Level, cancellation);
 
         async Task Level(Head head)
         {
             var circle = head.Circle;
+            if (unknown >= MaxUnknownCircles || !visited.Add(circle)) return;
             var divergence = await Replicas.Pull(@operator, head, cancellation);
             if (divergence is not null) await Routes.Complete(circle, cancellation);
             if (divergence is not null

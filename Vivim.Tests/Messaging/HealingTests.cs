@@ -108,6 +108,17 @@ public sealed class HealingTests(HistoryStage stage) : IClassFixture<HistoryStag
         Assert.Equal(MailboxStatus.Request, direct.Status);
     }
 
+    [Fact]
+    public async Task The_retention_of_a_silent_circle_is_no_loss()
+    {
+        await using var choir = await Choir.Start(stage);
+        await choir.World.Wait(stage.Settings.KeepHeaders + TimeSpan.FromDays(1));
+        await choir.Send(choir.Alma, "again");
+
+        Assert.Equal(["first", "again"], await choir.Read(choir.Cleo));
+        Assert.DoesNotContain(choir.World.Log, line => line.Contains("has lost", StringComparison.Ordinal));
+    }
+
     [Theory]
     [InlineData(0)]
     [InlineData(1)]

@@ -95,6 +95,47 @@ test("a lost removal holds, also for whom the removed member invites, and an adm
   equal(circle.state.merge, undefined);
 });
 
+test("a branch that a removed former owner makes up counts for nothing, although the home shows it for a moment", async () => {
+  const { circle, backup, change, endAt, merge } = await createCircle(EVE, [SELF, BEN]);
+  await change(EVE, SET_ROLE, [SELF], CircleRole.OWNER);
+  const real = await change(SELF, REMOVE, [EVE]);
+  await endAt(backup);
+  await change(EVE, INVITE, [CLEO]);
+  await change(EVE, SET_ROLE, [BEN], CircleRole.OWNER);
+  await change(BEN, REMOVE, [EVE, SELF]);
+  await change(BEN, INVITE, [EVE]);
+  deepEqual(circle.state.merge?.excluded, [CLEO, EVE]);
+
+  await endAt(real.id);
+
+  equal(circle.state.merge, undefined);
+  deepEqual(await merge(), []);
+});
+
+test("a merge's invitation pardons nobody", async () => {
+  const { backup, read, change, endAt, merge } = await createCircle(SELF, [BEN]);
+  await change(SELF, INVITE, [EVE]);
+  await change(SELF, REMOVE, [EVE]);
+  await endAt(backup);
+  await read(SELF, { content: { case: "change", value: { action: INVITE, persons: [EVE], isMerge: true } } });
+
+  deepEqual(await merge(), [[REMOVE, EVE]]);
+});
+
+test("a successor by a revoked key is not confirmed by a packet that the owner's device writes unasked", async (t) => {
+  const { carried } = await createCircle(BEN, [SELF]);
+  const revoked = t.mock.method(session.chain, "verify", async () => ({ isAgent: false, isFormer: true }));
+  t.mock.property(session, "home", "another operator");
+  const { circle, read, change } = await createCircle(BEN, [SELF], carried);
+  revoked.mock.restore();
+
+  await read(BEN, { content: { case: "packet", value: { isRestart: true } } });
+  equal(circle.state.succession?.isTrusted, false);
+
+  await change(BEN, INVITE, [CLEO]);
+  equal(circle.state.succession?.isTrusted, true);
+});
+
 test("an admin of only one branch excludes, and signs nothing", async () => {
   const { backup, change, endAt, merge, show } = await createCircle(BEN, [SELF, EVE]);
   await change(BEN, REMOVE, [EVE]);

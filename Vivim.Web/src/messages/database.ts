@@ -83,7 +83,13 @@ export type CircleState = {
 };
 
 /** What the home's roster lacks of the lost branches. `maySign` says that the user is an admin in those. */
-export type MergePlan = { excluded: string[]; wanted: CircleMember[]; maySign: boolean };
+export type MergePlan = {
+  excluded: string[];
+  wanted: CircleMember[];
+  maySign: boolean;
+  /** The home's branch has made the user the owner, and a lost one would undo that. */
+  isDisputed: boolean;
+};
 
 /** A signed entry with its first sequence. Each optional field puts it into the index of that name. */
 export type JournalRow = {

@@ -170,7 +170,7 @@ async function describe(database: Database, circle: CircleState, status: Mailbox
     isLeaving,
     isShutOut,
     excluded: merge?.excluded ?? [],
-    isOwner: !isLeaving && roleOf(roster && completeMerge(roster, merge), self) === CircleRole.OWNER,
+    isOwner: !isLeaving && roleOf(roster && completeMerge(roster, { merge }), self) === CircleRole.OWNER,
     isRequest: role === CircleRole.INVITED || (status === MailboxStatus.REQUEST && !roster?.terms?.name),
     isUnread: isNews && news.sequence > (state?.readOrder ?? 0),
   };

@@ -4,7 +4,7 @@ import { toNodeTime } from "../../node/clock.ts";
 import { equal } from "../../protocol/encoding.ts";
 import { Stage } from "../database.ts";
 import { describeChange, describeLostMembership } from "../events/system-messages.ts";
-import { planMerge } from "../healing/roster-merge.ts";
+import { completeMerge, planMerge } from "../healing/roster-merge.ts";
 import { observeSuccession } from "../healing/successors.ts";
 import { changesRoster, isNamed, type Logged } from "./entry.ts";
 import type { LocalCircle } from "./local-circle.ts";
@@ -65,7 +65,8 @@ async function switchRoster(session: Session, circle: LocalCircle, next: Roster)
   const tree = await circle.journal.getRosters();
   const kept = (state.lostBranches ?? []).filter(({ roster }) => !tree.descends(next.hash, roster.hash));
   if (!tree.leadsFrom(next.hash, former.hash) && !kept.some(({ roster }) => tree.descends(roster.hash, former.hash))) {
-    kept.push({ roster: former, shared: state.lastShared });
+    // Only as merged, or a home could make a removed member's changes count by showing them for a moment.
+    kept.push({ roster: completeMerge(former, state), shared: state.lastShared });
   }
   // Forgetting a branch would forget its removals, so the device rather stays where it is.
   if (kept.length > MAX_LOST_BRANCHES)
@@ -88,14 +89,15 @@ async function followInvitation(
   isFresh: boolean,
 ): Promise<void> {
   if (body.content.case !== "change") return;
-  const { action, persons } = body.content.value;
+  const { action, persons, isMerge } = body.content.value;
   if (action === RosterAction.INVITE && persons.includes(self)) state.invited = position;
   if (action !== RosterAction.JOIN || body.sender !== self) return;
   const before = equal(body.rosterHash, roster.hash) ? roster : (await journal.getRosters()).find(body.rosterHash);
   if (roleOf(before, self) === CircleRole.INVITED && (isFresh || position > (state.rereadThrough ?? 0n))) {
     state.backlog ??= [];
     // An older app has stored no sequence. The node then decides where the stretch begins.
-    state.backlog.push({ after: state.invited ?? 0n, before: position });
+    // What a lost membership has been sent is restored before the merge's invitation.
+    state.backlog.push({ after: isMerge ? 0n : (state.invited ?? 0n), before: position });
   }
   state.invited = undefined;
 }

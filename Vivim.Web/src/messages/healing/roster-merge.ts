@@ -16,10 +16,10 @@ import type { LocalCircle } from "../circles/local-circle.ts";
 import { hashAfter, type RosterTree } from "../circles/roster-tree.ts";
 import { isInRoster, listJoined, roleOf, without } from "../circles/roster.ts";
 import type { CircleState, MergePlan } from "../database.ts";
-import { BranchDifference } from "./branch-difference.ts";
+import { BranchDifference, listChanges } from "./branch-difference.ts";
 
-/** `later` has the home's changes since the fork, and `isAdmin` says whether the user is one in the lost branch. */
-type Branch = { difference: BranchDifference; later: Entry[]; isAdmin: boolean };
+/** `later` and `lost` have each side's entries since the fork. `isAdmin` is about the user in the lost branch. */
+type Branch = { difference: BranchDifference; later: Entry[]; lost: Entry[]; isAdmin: boolean };
 
 const toChange = (action: RosterAction, persons?: string[], role?: CircleRole) =>
   create(RosterChangeSchema, { action, persons, role });
@@ -29,7 +29,7 @@ export async function planMerge(circle: LocalCircle, self: string): Promise<void
   const { state } = circle;
   const hasBranches = state.lostBranches?.length || state.succession;
   const branches = hasBranches ? listBranches(circle, await circle.journal.getRosters(), self) : [];
-  state.merge = plan(circle.roster, branches);
+  state.merge = plan(circle.roster, branches, self);
 }
 
 /** Returns the next change that the user should sign. */
@@ -37,9 +37,14 @@ export function findNextChange(state: CircleState, self: string): RosterChange |
   const { roster, merge } = state;
   const own = roleOf(roster, self);
   if (!roster || own === CircleRole.UNSPECIFIED || state.isShutOut || state.successor) return undefined;
-  if (state.isLeaving || merge?.excluded.includes(self)) return toChange(RosterAction.LEAVE);
-  if (listReturning(state).includes(self) && listJoined(roster).length > 0) return toChange(RosterAction.JOIN);
-  if (!merge?.maySign || own < CircleRole.ADMIN) return undefined;
+  if (state.isLeaving) return toChange(RosterAction.LEAVE);
+  // A change would confirm a successor that only a revoked key has signed.
+  if (!merge || merge.isDisputed || state.succession?.isTrusted === false) return undefined;
+  if (merge.excluded.includes(self)) return toChange(RosterAction.LEAVE);
+  if (listReturning(state).includes(self) && listJoined(roster).length > 0) {
+    return { ...toChange(RosterAction.JOIN), isMerge: true };
+  }
+  if (!merge.maySign || own < CircleRole.ADMIN) return undefined;
 
   const removable = merge.excluded.filter((person) => roleOf(roster, person) < own);
   if (removable.length > 0) return toChange(RosterAction.REMOVE, removable);
@@ -47,7 +52,7 @@ export function findNextChange(state: CircleState, self: string): RosterChange |
     .map(({ person }) => person)
     .filter((person) => !isInRoster(roster, person))
     .slice(0, MAX_PERSONS - roster.members.length);
-  if (absent.length > 0) return toChange(RosterAction.INVITE, absent);
+  if (absent.length > 0) return { ...toChange(RosterAction.INVITE, absent), isMerge: true };
 
   // Ownership goes last, since it takes the right to give roles along.
   const [next] = merge.wanted
@@ -64,7 +69,7 @@ export function listReturning({ merge, roster }: CircleState): string[] {
 }
 
 /** Returns the roster as it will be once the merge is signed. */
-export function completeMerge(roster: Roster, merge: MergePlan | undefined): Roster {
+export function completeMerge(roster: Roster, { merge, lostBranches = [] }: Partial<CircleState>): Roster {
   if (!merge) return roster;
   const wanted = merge.wanted.map(({ person }) => person);
   const merged = without(roster, [...merge.excluded, ...wanted]);
@@ -72,7 +77,8 @@ export function completeMerge(roster: Roster, merge: MergePlan | undefined): Ros
     merged.members = merged.members.map((member) => ({ ...member, role: Math.min(member.role, CircleRole.ADMIN) }));
   }
   merged.members = [...merged.members, ...merge.wanted].slice(0, MAX_PERSONS);
-  merged.banned = [...merged.banned, ...merge.excluded].filter((person) => !wanted.includes(person));
+  const removed = merge.excluded.filter((person) => lostBranches.some((lost) => lost.roster.banned.includes(person)));
+  merged.banned = [...merged.banned, ...removed].filter((person) => !wanted.includes(person));
   return merged;
 }
 
@@ -84,7 +90,7 @@ function* listBranches({ state, roster: current }: LocalCircle, tree: RosterTree
     const difference = new BranchDifference(create(RosterSchema), create(RosterSchema, { members: carried.members }));
     // That list is only its creator's word, until a predecessor bears it out.
     if (!isFollowed) difference.wanted.delete(self);
-    yield { difference, later: path, isAdmin: current.creator === self || isFollowed };
+    yield { difference, later: path, lost: [], isAdmin: current.creator === self || isFollowed };
   }
   for (const branch of state.lostBranches ?? []) {
     const traced = [...tree.trace(branch.roster.hash)];
@@ -94,32 +100,39 @@ function* listBranches({ state, roster: current }: LocalCircle, tree: RosterTree
     yield {
       difference: new BranchDifference(basis, branch.roster),
       later: fork ? path.slice(path.indexOf(fork) + 1) : [],
+      lost: traced.filter((entry) => !path.includes(entry)).reverse(),
       isAdmin: roleOf(branch.roster, self) >= CircleRole.ADMIN,
     };
   }
 }
 
-function plan(current: Roster, branches: Iterable<Branch>): MergePlan | undefined {
+function plan(current: Roster, branches: Iterable<Branch>, self: string): MergePlan | undefined {
   const gone = new Set<string>();
   const roles = new Map<string, CircleRole>();
   let maySign = true;
-  for (const { difference, later, isAdmin } of branches) {
-    for (const { body } of later) {
-      if (body.content.case === "change") difference.observe(body.sender, body.content.value, current);
-    }
+  let isDisputed = false;
+  for (const { difference, later, lost, isAdmin } of branches) {
+    const changes = listChanges(later);
+    for (const change of changes) difference.observe(change, current);
+    difference.dropGrantsOfRemoved(listChanges(lost), current);
     for (const person of difference.gone) gone.add(person);
     for (const [person, role] of difference.wanted) roles.set(person, role);
     const isOpen =
       difference.gone.some((person) => isInRoster(current, person)) ||
       [...difference.wanted].some(([person, role]) => lacks(current, person, role));
     maySign &&= isAdmin || !isOpen;
+    // The former owner could have made up the lost branch, to take the circle back.
+    isDisputed ||=
+      roleOf(current, self) === CircleRole.OWNER &&
+      changes.some(({ role }) => role === CircleRole.OWNER) &&
+      (difference.gone.includes(self) || (difference.heir ?? self) !== self);
   }
   const excluded = current.members.map(({ person }) => person).filter((person) => gone.has(person));
   const wanted = [...roles]
     .filter(([person, role]) => !gone.has(person) && lacks(current, person, role))
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([person, role]) => create(CircleMemberSchema, { person, role }));
-  return excluded.length + wanted.length > 0 ? { excluded, wanted, maySign } : undefined;
+  return excluded.length + wanted.length > 0 ? { excluded, wanted, maySign, isDisputed } : undefined;
 }
 
 /** An owner loses that role only by giving it away, and joining goes beyond an invitation. */

@@ -10,7 +10,7 @@ import {
   SuccessionSchema,
 } from "../../gen/vivim/v1/circle_pb.js";
 import { randomBytes } from "../bytes.ts";
-import { isNamed, MAX_PREDECESSORS, SALT_BYTES } from "../circles/entry.ts";
+import { changesRoster, isNamed, MAX_PREDECESSORS, SALT_BYTES } from "../circles/entry.ts";
 import type { LocalCircle } from "../circles/local-circle.ts";
 import type { Verified } from "../circles/payload-reader.ts";
 import { getShownName, roleOf } from "../circles/roster.ts";
@@ -27,7 +27,7 @@ const MAX_CARRIED_BANS = 128;
 
 const createdOf = ({ state }: LocalCircle) => state.succession?.created ?? 0n;
 const byCreation = (a: LocalCircle, b: LocalCircle) => Number(createdOf(a) - createdOf(b));
-const getMerged = ({ roster, state }: LocalCircle) => completeMerge(roster, state.merge);
+const getMerged = ({ roster, state }: LocalCircle) => completeMerge(roster, state);
 const isOwner = (circle: LocalCircle, person: string) => roleOf(getMerged(circle), person) === CircleRole.OWNER;
 const listRoles = ({ members }: Roster) => members.map(({ person, role }) => `${person} ${role}`).join();
 
@@ -85,8 +85,10 @@ export async function observeSuccession(session: Session, circle: LocalCircle, e
     succession.vouched = stated.predecessors.filter(isId).slice(0, MAX_PREDECESSORS);
 
   const isLeaving = content.case === "change" && content.value.action === RosterAction.LEAVE;
+  // Devices write empty packets unasked.
+  const isDeliberate = changesRoster(entry.body) ? !isLeaving : entry.body.payloadHash.length > 0;
   // The thief of a revoked key could run an operator that takes it.
-  const isConfirmed = [roster.creator, session.self].includes(sender) && !isLeaving && !entry.standing.isFormer;
+  const isConfirmed = [roster.creator, session.self].includes(sender) && isDeliberate && !entry.standing.isFormer;
   if (succession.isTrusted || !(isConfirmed || circle.home === session.home)) return;
   succession.isTrusted = true;
   await planMerge(circle, session.self);
@@ -142,13 +144,13 @@ async function carryOver(
   { self }: Session,
   former: LocalCircle,
   successor: LocalCircle,
-  basis: Roster | undefined,
+  basis: Roster = former.roster,
 ): Promise<void> {
   const known = getMerged(former);
   const { state } = successor;
   if (state.succession) state.succession.isFollowed ||= roleOf(known, self) >= CircleRole.MEMBER;
   state.isLeaving ||= former.state.isLeaving && roleOf(state.roster, self) === CircleRole.INVITED;
-  if (basis && listRoles(basis) !== listRoles(known)) {
+  if (listRoles(basis) !== listRoles(known)) {
     state.lostBranches = [...(state.lostBranches ?? []), { roster: known, basis }];
   }
   await planMerge(successor, self);

@@ -58,6 +58,8 @@ export async function listMissing(database: Database, circle: string, after: big
     .transaction("journal")
     .store.index("missing")
     .iterate(rangeOf(circle, after))) {
+    // No home takes those back.
+    if (value.stamp.length === 0) continue;
     bytes += value.entry.body.length + value.entry.payload.length;
     if ((bytes > PAGE_BYTES && page.length > 0) || page.push(value) === PAGE_ENTRIES) break;
   }

@@ -141,11 +141,11 @@ public sealed class OversightTests(AgentNode node) : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("DELETE FROM agent_log WHERE sequence = 2", "entries 2 to 2 are missing.*do not match their anchor")]
-    [InlineData("UPDATE agent_log SET entry = x'ff' WHERE sequence = 1", "entry 1 is damaged.*do not match their anchor")]
+    [InlineData("DELETE FROM agent_log WHERE sequence = 2", "entries 2 to 2 are missing", "do not match their anchor")]
+    [InlineData("UPDATE agent_log SET entry = x'ff' WHERE sequence = 1", "entry 1 is damaged", "do not match their anchor")]
     [InlineData("DELETE FROM agent_log WHERE sequence = (SELECT max(sequence) FROM agent_log)", "do not match their anchor")]
     [InlineData("DELETE FROM agent_log; DELETE FROM agent_anchor", "the log knows 0")]
-    public async Task An_omission_breaks_the_anchor(string tampering, string finding)
+    public async Task An_omission_breaks_the_anchor(string tampering, params string[] findings)
     {
         await Agents.Start("worker", "careful", "hasty");
         await Agents.AwaitAnchored();
@@ -158,7 +158,10 @@ public sealed class OversightTests(AgentNode node) : IAsyncLifetime
 
         database.Execute("REPLACE INTO agent_anchor SELECT * FROM anchors; REPLACE INTO agent_log SELECT * FROM log");
         Assert.False(report.Passed);
-        Assert.Matches(finding, string.Join("; ", report.Checks[0].Findings));
+
+        // Their order depends on where the timer has ended the first anchor.
+        var found = string.Join("; ", report.Checks[0].Findings);
+        Assert.All(findings, finding => Assert.Contains(finding, found, StringComparison.Ordinal));
     }
 
     /// <summary>Two seconds pass between any two readings.</summary>

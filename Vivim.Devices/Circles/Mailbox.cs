@@ -268,9 +268,10 @@ internal sealed class Mailbox
             throw;
         }
         catch (VivimException e) when (e.Reason == ErrorReason.HomeUnreachable.Name
-            && state.Pending is { Event: null, NextGroup.IsEmpty: false })
+            && (state.Pending is { Event: null, NextGroup.IsEmpty: false }
+                || (circle.Kind.IsNamed() && state.Roster.RoleOf(session.Self) == CircleRole.Unspecified)))
         {
-            // The log is read, and only a renewal of the group waits.
+            // The log is read. Only a renewal of the group waits, or the joining of somebody who cannot leave to end it.
         }
 
         if (session.HasNotices && !state.IsRewound) await reader.ReadBacklogAsync(circle, cancellation);

@@ -43,7 +43,12 @@ internal sealed class Outbox(DeviceSession session, LogWriter writer, GroupWrite
         catch (Exception e) when (Failures.IsOfCircle(e))
         {
             // A caller who gets an error sends again, so only an event that can never arrive may cause one.
-            if (!IsPassing(e) && TryWithdraw(session.Store, record.Id)) throw;
+            if (!IsPassing(e) && TryWithdraw(session.Store, record.Id))
+            {
+                if (sent.Delete is null || e is not VivimException refused) throw;
+                throw new VivimException(refused.Reason, $"the message is erased here, but others keep it: {e.Message}");
+            }
+
             session.Report.Warnings.Add(e.Message);
         }
 

@@ -103,11 +103,13 @@ internal static class RosterFollower
         if (body.Change.Action == RosterAction.Invite && body.Change.Persons.Contains(session.Self)) state.Invited = position;
         if (body.Change.Action != RosterAction.Join || body.Sender != session.Self) return;
         var before = body.RosterHash == state.Roster.Hash ? state.Roster : circle.Journal.Rosters.Find(body.RosterHash);
-        if (before?.RoleOf(session.Self) == CircleRole.Invited && (isFresh || position > state.RereadThrough))
+
+        // Messages may be restored before the membership that they were for.
+        var wasLost = body.Change.IsMerge || position != verified.Sequence;
+        if ((wasLost || before?.RoleOf(session.Self) == CircleRole.Invited) && (isFresh || position > state.RereadThrough))
         {
             // An older program has stored no sequence. The node then decides where the stretch begins.
-            // What a lost membership has been sent is restored before the merge's invitation.
-            state.Backlog.Add(new SequenceRange { After = body.Change.IsMerge ? 0 : state.Invited, Before = position });
+            state.Backlog.Add(new SequenceRange { After = wasLost ? 0 : state.Invited, Before = position });
         }
 
         state.Invited = 0;

@@ -82,9 +82,10 @@ internal sealed class MailboxReader(TableStore store, IChainState chain, IBlockL
         var isInRoster = membership.Member.Until == 0 || membership.Member.Until > end.Head;
         var stays = await ListStays(membership, request, cancellation);
         var since = stays.Count > 0 ? stays.Min(stay => stay.Since) : long.MaxValue;
-        var readsRestored = request is { SinceInvitation: true, WithHealing: true }
-            && await store.Read(sql => IsMergedBack(sql, circle, membership.Member), cancellation);
-        if (readsRestored) since = 0;
+        var lostSince = request is { SinceInvitation: true, WithHealing: true }
+            ? await store.Read(sql => FindLostStay(sql, circle, membership.Member), cancellation)
+            : null;
+        since = Math.Min(since, lostSince ?? since);
         var page = await store.Read(sql => EntryTable.Read(sql, circle, request.After, head, since), cancellation);
         var hasOthers = page.Rows.Exists(row => row.Sender != person);
         var blocked = hasOthers ? await blocks.ListBlocked(reader.Person, cancellation) : new HashSet<string>();
@@ -101,7 +102,7 @@ internal sealed class MailboxReader(TableStore store, IChainState chain, IBlockL
             // A device takes its own grant for lost unless it comes back in the log.
             var isForOthers = row.Audience.Length > 0 && !row.Audience.Contains(person, StringComparison.Ordinal);
             if (isForOthers && row.Sender != person) continue;
-            var isInStay = stays.Exists(stay => stay.Covers(row.Sequence)) || (readsRestored && row.OriginalSequence > 0);
+            var isInStay = stays.Exists(stay => stay.Covers(row.Sequence)) || row.OriginalSequence > lostSince;
             if (row.Class != EntryClass.Roster && !isInStay) continue;
             // The commit of a blocked sender still comes, or the reader would drop out of the group.
             var isWithheld = row.Sender != person && (row.IsWithheld || blocked.Contains(row.Sender));
@@ -148,11 +149,17 @@ internal sealed class MailboxReader(TableStore store, IChainState chain, IBlockL
             && cursor >= CircleCore.SequenceAt((clock.GetUtcNow() - KeepHeaders).ToUnixTimeMilliseconds())
             && EntryTable.FindLast(sql, end.Roster.Circle, cursor) != cursor);
 
-    /// <summary>Whether a merge has invited a member, whose earlier time in the circle the home has then lost.</summary>
-    private static bool IsMergedBack(Sql sql, string circle, MemberRow member) =>
-        member is { Invited: > 0, Since: > 0 }
-        && EntryTable.Read(sql, circle, member.Invited - 1, member.Invited, since: 0).Rows is [var row]
-        && CircleEntry.Decode(row.Entry).Body.Change is { IsMerge: true };
+    /// <summary>
+    /// Returns the first sequence after which restored entries are a member's, or null if the home has never lost them.
+    /// After a merge, it cannot tell when their time began.
+    /// </summary>
+    private static ulong? FindLostStay(Sql sql, string circle, MemberRow member)
+    {
+        var start = member.Invited > 0 ? member.Invited : member.Since;
+        if (member.Since == 0 || EntryTable.Read(sql, circle, start - 1, start, since: 0).Rows is not [var row]) return null;
+        if (CircleEntry.Decode(row.Entry).Body.Change is { Action: RosterAction.Invite, IsMerge: true }) return 0;
+        return row.OriginalSequence > 0 ? row.OriginalSequence : null;
+    }
 
     /// <summary>
     /// An older device takes a commit's sequence for the epoch, so it gets the first ones wherever they are in order.

@@ -117,8 +117,11 @@ internal sealed class HistoryChecks(
     private string? CheckArchive(Written written, HistoryDevice device)
     {
         if (!model.HasLostData || written.Peer is null || written.Event is not { ExpiresMs: 0, Delete: null }) return null;
-        if (device.Holds(written.Id) || model.IsDeleted(written.Id)) return null;
-        var holder = devices.Find(one => one.Person == device.Person && one.Holds(written.Id));
+        if (device.Holds(written.Id) || model.Erased.Contains(written.Id)) return null;
+
+        // A request is not archived, and stays one if its operator has gone before the answer.
+        var holder = devices.Find(one => one.Person == device.Person && one.Holds(written.Id)
+            && !(written.Home.IsDead && one.FindCircle(written.Log) is { Status: MailboxStatus.Request }));
         return holder is null ? null : $"{device} lacks {written}, which {holder} should have archived";
     }
 
@@ -149,8 +152,14 @@ internal sealed class HistoryChecks(
 
         // A deletion goes when its message expires.
         var isMoot = model.Entries.Exists(one => one.Id == written.Event.Delete?.Target && model.IsExpired(one));
-        if (isMoot || model.IsDeleted(written.Id)) return null;
-        if (!HasGap(written, device, shown[device])) return $"{device} has neither {written} nor a gap";
+        if (isMoot || model.Erased.Contains(written.Id) || device.Excludes(written.Sender, written.Log)) return null;
+
+        // An entry that was lost with its answer is appended again, under another sequence.
+        if (!model.Entries.Exists(one => one.Id == written.Id && HasGap(one, device, shown[device])))
+        {
+            return $"{device} has neither {written} nor a gap";
+        }
+
         return isRepaired && devices.Find(holder => CanSupply(holder, written, device.Person, shown[holder])) is { } supplier
             ? $"{device} has a gap for {written}, although {supplier} has a copy"
             : null;

@@ -64,6 +64,9 @@ internal sealed class HistoryDevice(string name, HistoryPerson person, string pa
 
     public override string ToString() => name;
 
+    /// <summary>Whether it knows of a leaving or a removal that no admin has seen, and so refuses that person.</summary>
+    public bool Excludes(HistoryPerson other, string circle) => FindCircle(circle)?.Excluded.Contains(other.Id) == true;
+
     public void Dispose()
     {
         Device?.Dispose();

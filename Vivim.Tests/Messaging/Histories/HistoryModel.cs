@@ -71,6 +71,9 @@ internal sealed class HistoryModel(HistoryChain chain, TimeProvider clock)
     /// <summary>The messages that a device of a person has shown at some time.</summary>
     public HashSet<(HistoryPerson Person, string Id)> Shown { get; } = [];
 
+    /// <summary>The messages that their author has erased, even if the deletion has never reached a log.</summary>
+    public HashSet<string> Erased { get; } = [];
+
     public List<string> Violations { get; } = [];
 
     /// <summary>Describes each entry of all logs.</summary>

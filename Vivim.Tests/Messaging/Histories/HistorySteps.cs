@@ -110,6 +110,7 @@ internal sealed class HistorySteps(HistoryWorld world, Random random)
         await world.Operate(
             device, $"{device} deletes {message.Content.Text}",
                 async () => (await device.Device.DeleteAsync(message, default)).Report);
+        world.Model.Erased.Add(message.Id);
     }
 
     private async Task CreateCircle(HistoryDevice device)

@@ -168,8 +168,9 @@ export async function send(conversation: string, draft: EventDraft): Promise<Sen
     await run("if-missing", async (session) => flush(session, await session.findNewest(conversation)));
     return { id, isDelivered: true };
   } catch (error) {
-    if (!isPassing(error) && (await withdraw(id))) throw error;
-    return { id, isDelivered: false };
+    if (isPassing(error) || !(await withdraw(id))) return { id, isDelivered: false };
+    if (draft.action?.case !== "delete") throw error;
+    throw new Error(`The message is erased here, but others keep it: ${causeOf(error)}`, { cause: error });
   }
 }
 

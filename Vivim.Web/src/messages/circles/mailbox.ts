@@ -230,9 +230,10 @@ async function readItem(session: Session, item: MailboxItem): Promise<void> {
       state.retryAtMs = Date.now() + DAY_MS;
       await session.save(circle);
     }
-    // Otherwise the log is read, and only a renewal of the group waits.
+    // Otherwise the log is read. Only a renewal waits, or the joining of somebody who cannot leave to end it.
     const isRenewal = state.pending?.nextGroup !== undefined && !state.pending.event;
-    if (reasonOf(error) !== "HOME_UNREACHABLE" || !isRenewal) throw error;
+    const isOutside = isNamed(circle.kind) && !isInRoster(state.roster, session.self);
+    if (reasonOf(error) !== "HOME_UNREACHABLE" || !(isRenewal || isOutside)) throw error;
   }
   if (session.hasNotices && !state.isRewound) await readBacklog(session, circle);
 }

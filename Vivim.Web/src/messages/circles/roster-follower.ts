@@ -85,7 +85,7 @@ async function switchRoster(session: Session, circle: LocalCircle, next: Roster)
 async function followInvitation(
   { self }: Session,
   { state, roster, journal }: LocalCircle,
-  { body, position }: Logged,
+  { body, position, isRestored }: Logged,
   isFresh: boolean,
 ): Promise<void> {
   if (body.content.case !== "change") return;
@@ -93,11 +93,12 @@ async function followInvitation(
   if (action === RosterAction.INVITE && persons.includes(self)) state.invited = position;
   if (action !== RosterAction.JOIN || body.sender !== self) return;
   const before = equal(body.rosterHash, roster.hash) ? roster : (await journal.getRosters()).find(body.rosterHash);
-  if (roleOf(before, self) === CircleRole.INVITED && (isFresh || position > (state.rereadThrough ?? 0n))) {
+  // Messages may be restored before the membership that they were for.
+  const wasLost = isMerge || isRestored;
+  if ((wasLost || roleOf(before, self) === CircleRole.INVITED) && (isFresh || position > (state.rereadThrough ?? 0n))) {
     state.backlog ??= [];
     // An older app has stored no sequence. The node then decides where the stretch begins.
-    // What a lost membership has been sent is restored before the merge's invitation.
-    state.backlog.push({ after: isMerge ? 0n : (state.invited ?? 0n), before: position });
+    state.backlog.push({ after: wasLost ? 0n : (state.invited ?? 0n), before: position });
   }
   state.invited = undefined;
 }

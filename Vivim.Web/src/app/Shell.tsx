@@ -11,6 +11,7 @@ import { Button } from "../ui/button.tsx";
 import { cn } from "../ui/cn.ts";
 import { ListSkeleton } from "../ui/list.tsx";
 import { ErrorBoundary } from "./ErrorBoundary.tsx";
+import { LossNotice } from "./LossNotice.tsx";
 import { NavBar } from "./NavBar.tsx";
 import { focusContent } from "./navigation.ts";
 import { NodeLinks } from "./NodeLinks.tsx";
@@ -54,6 +55,7 @@ export function Shell({ children }: { children: ReactNode }): ReactNode {
           </Alert>
         )}
         <RulesNotice />
+        <LossNotice />
         {getViewer() && <AccessNotice />}
         <ErrorBoundary resetKey={path}>
           <Suspense fallback={<ListSkeleton />}>{children}</Suspense>

@@ -6,12 +6,15 @@ import { isRetryable, throwLoadError } from "../node/errors.ts";
 import { queryClient } from "../node/query-client.ts";
 import { backOff } from "../node/retry.ts";
 import { coalesce } from "./coalesce.ts";
-import { VERSION } from "./database.ts";
+import { readRecord, VERSION } from "./database.ts";
 import { type Conversation, listCalls, listConversations, listPosts } from "./history.ts";
 import { forgetShownUse } from "./keys/installation.ts";
+import { dismissLosses } from "./loss-warnings.ts";
 import { sync } from "./operations.ts";
+import { syncPreferences } from "./preference-copy.ts";
 import { messaging } from "./service.ts";
-import { privatePosts, unreadChats } from "./summary.ts";
+import { getDatabase } from "./store.ts";
+import { losses, privatePosts, unreadChats } from "./summary.ts";
 
 /** The node signals at least every 30 s. */
 const IDLE_TIMEOUT_MS = 75_000;
@@ -29,7 +32,10 @@ export function watchMailbox(): void {
       try {
         await follow(() => (attempt = 0));
       } catch (error) {
-        if (!isRetryable(error)) await pauseAfterRefusal();
+        if (!isRetryable(error)) {
+          // A browser without messages can block people too.
+          await Promise.all([syncPreferences().catch(console.warn), pauseAfterRefusal()]);
+        }
       }
       forgetShownUse();
       await backOff(attempt);
@@ -74,6 +80,8 @@ async function refresh(): Promise<void> {
   const filter = { queryKey: ["messages"] };
   void queryClient.cancelQueries(filter).then(() => queryClient.invalidateQueries(filter));
   try {
+    const warnings = await readRecord(await getDatabase(), "lossWarnings");
+    losses.set(warnings?.length ? { warnings, dismiss: () => dismissLosses(warnings) } : undefined);
     const [conversations, posts] = await Promise.all([listConversations(), listPosts()]);
     unreadChats.set(conversations.filter(({ isUnread }) => isUnread).length);
     privatePosts.set(

@@ -4,6 +4,7 @@ import { getMessagesName } from "../device/database.ts";
 import type { CircleMember, Roster } from "../gen/vivim/v1/circle_pb.js";
 import type { ReceivedEvent } from "../gen/vivim/v1/message_pb.js";
 import type { AppendEntryRequest, ChatMessageOptions, MailboxStatus } from "../gen/vivim/v1/messaging_pb.js";
+import type { Preference } from "../gen/vivim/v1/social_pb.js";
 
 /** An X25519 key pair that opens sealed boxes. A borrowed one is a recovery key's, and goes once the archive is open. */
 export type Opener = { publicKey: Uint8Array; privateKey: CryptoKey; isBorrowed?: boolean };
@@ -201,8 +202,12 @@ export type Records = {
   absence: { awayDays: number; keptDays: number };
   /** When this device has last stored a call or one of its signals. */
   callSeenMs: number;
-  /** A log has once gone back or vanished, so the operator may lack the user's answers to strangers too. */
-  hasSeenLoss: boolean;
+  /** The accepted contacts at the time of a loss, until the operator shows that it knows of them. */
+  contactsToConfirm: string[];
+  /** What the operator has lost, in sentences that stay until the user dismisses them. */
+  lossWarnings: string[];
+  /** The user's blocks and other preferences, and their removals, each with the time of its change. */
+  preferences: Preference[];
   /** Events up to this sequence may have to be archived again, and do not wait for a sender's daily limit. */
   refillThrough: bigint;
 };

@@ -32,6 +32,15 @@ export async function commit(...changes: Change[]): Promise<void> {
   await transaction.done;
 }
 
+/** A change of a record that is a set of texts. */
+export function changeSet(name: "contactsToConfirm" | "lossWarnings", change: (texts: string[]) => string[]): Change {
+  return async (transaction) => {
+    const records = transaction.objectStore("records");
+    const texts = (await records.get(name)) as string[] | undefined;
+    await records.put([...new Set(change(texts ?? []))], name);
+  };
+}
+
 /** The changes of one operation. */
 export class Staging {
   #changes: Change[] = [];

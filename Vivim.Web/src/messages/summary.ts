@@ -11,6 +11,9 @@ export const unreadChats = createStore(0);
 /** The latest private posts, newest first. */
 export const privatePosts = createStore<PrivatePostRef[]>([]);
 
+/** What the operator has lost. It brings its own way to dismiss, since no code loads while the node is down. */
+export const losses = createStore<{ warnings: string[]; dismiss: () => Promise<void> } | undefined>(undefined);
+
 /** Starts the device. Its code loads apart from the feed, which does not wait for it. */
 export async function startMessages(): Promise<void> {
   const { watchMailbox } = await import("./background.ts").catch(throwLoadError);

@@ -35,6 +35,8 @@ export async function setHidden(person: Person, mode: HideMode, isHidden: boolea
   try {
     await social.setPreference({ kind, name: person.did, value: isHidden ? "on" : "" });
     publish("preferencesChanged", null);
+    // If the copy fails, the next synchronisation makes it.
+    await import("../messages/preference-copy.ts").then((copy) => copy.syncPreferences()).catch(console.warn);
     toast(
       isHidden
         ? `${done} ${formatPerson(person)}. You can undo this in Settings.`

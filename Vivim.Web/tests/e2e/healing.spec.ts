@@ -1,9 +1,9 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { createAccount, expect, expectAccessible, test as base } from "./fixtures.ts";
-import { choose, createCircle, expectState, findMessage, registerAtCli, say } from "./support/chat.ts";
+import { choose, createCircle, expectState, findMessage, openChat, registerAtCli, say } from "./support/chat.ts";
 import { TestCluster } from "./support/cluster.ts";
-import { findButton } from "./support/social.ts";
+import { findButton, openView } from "./support/social.ts";
 
 const PHOTO = join(import.meta.dirname, "support/gps-photo.jpg");
 const MENU = "Conversation options";
@@ -30,6 +30,7 @@ test("a browser heals a circle after its cluster's database is restored, and fol
   const page = await openBrowser({ baseURL: first.url });
   const log = page.getByRole("log");
   const chats = page.getByRole("navigation", { name: "Chats" }).getByRole("link");
+  const warning = page.getByRole("alert", { name: "Lost data" });
   const ben = (...command: string[]) => second.cli(...command, "--key", "ben");
   const eve = (...command: string[]) => second.cli(...command, "--key", "eve");
   const [benDid, eveDid] = [await registerAtCli(second, "ben"), await registerAtCli(second, "eve")];
@@ -61,12 +62,33 @@ test("a browser heals a circle after its cluster's database is restored, and fol
     await cluster.dump();
   });
 
-  await test.step("only the browser holds a removal and a message, and hands them back", async () => {
+  await test.step("only the browser holds a removal, a message and a block, and hands them back", async () => {
     await changeMember(eveDid, "Remove", "removed");
     await send("Secret of the lost time");
+    const chat = page.url();
+    await page.goto(`/profile/${eveDid}`);
+    await choose(page, "Profile options", "Block account");
+    await expect(page.getByText("You can undo this in Settings")).toBeVisible();
+    await page.goto(chat);
+    await expect(log).toContainText("Secret of the lost time");
+    await expect(warning).toBeHidden();
     await cluster.restore();
     await expect(page.getByText("This browser has handed back 2")).toBeVisible({ timeout: 90_000 });
     expect(await ben("messages", "circle:crew")).toMatch(/removed.*Secret of the lost time/s);
+  });
+
+  await test.step("the warning shows in each view until it is dismissed, and the block is back", async () => {
+    await expect(warning).toContainText("Your operator has lost recent data");
+    await page.goto("/settings");
+    await expect(findButton(page, "Unblock")).toBeVisible();
+    await expect(warning).toBeVisible();
+    await expectAccessible(page);
+    await findButton(warning, "Dismiss").click();
+    await expect(warning).toBeHidden();
+    await page.reload();
+    await openView(page, "Chat");
+    await openChat(page, "Crew");
+    await expect(warning).toBeHidden();
   });
 
   await test.step("the conversation goes on without the removed member", async () => {

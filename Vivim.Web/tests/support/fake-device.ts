@@ -10,7 +10,14 @@ registerHooks({
 });
 
 // The channel between tabs would keep the process alive.
-Object.assign(globalThis, { BroadcastChannel: class {} });
+Object.assign(globalThis, {
+  BroadcastChannel: class {
+    postMessage(): void {}
+  },
+});
+
+// Node.js 22 has no Web Locks, and a test is the only tab.
+Object.defineProperty(navigator, "locks", { value: { request: (_: string, work: () => unknown) => work() } });
 
 /** A test sets the session to the person whose key is to sign. */
 export const device: { genesis: { chainId: string }; session?: Session } = { genesis: { chainId: "vivim-test" } };

@@ -31,7 +31,7 @@ import { retry } from "./outbox.ts";
 import { tryMerge } from "./roster-writer.ts";
 import { isInRoster, roleOf } from "./roster.ts";
 import type { Session } from "./session.ts";
-import { followStatus } from "./statuses.ts";
+import { confirmListed, followStatus } from "./statuses.ts";
 
 /**
  * What a device may do so that other operators find its person's mailbox here: nothing, name this operator on the
@@ -94,6 +94,8 @@ export async function connect(session: Session, claim: Claim): Promise<void> {
 
 /** Reads all logs, sends what waits, updates the archive, and exchanges notices. */
 export async function synchronize(session: Session): Promise<void> {
+  // Blocks come back first, so that the mailbox hides what it should.
+  await session.tolerate("Your blocks are not in sync", () => session.listBlocked());
   let incomplete = await readAll(session);
   if (await mergeAll(session)) incomplete = await readAll(session);
   await session.staging.commit();
@@ -178,6 +180,7 @@ async function readAll(session: Session): Promise<Set<string>> {
   const hasOthers = await readEach((kind) => kind !== CircleKind.ARCHIVE && kind !== CircleKind.NOTICES);
   if (session.installation.state.hasNewKeys) await unlockArchive(session);
   await readEach((kind) => kind === CircleKind.NOTICES);
+  await confirmListed(session, items);
   session.staging.add((transaction) => pruneJournal(transaction, findOldest(), Date.now()));
   if (hasArchives && hasOthers) {
     session.installation.prune();

@@ -14,8 +14,8 @@ import { describeGap } from "../events/system-messages.ts";
 import { addEvent, decodeEvent, openGap } from "../events/table.ts";
 import { causeOf, isOfCircle, reasonOf } from "../failures.ts";
 import { ChainKeys } from "../keys/chain-keys.ts";
-import { listBlocked } from "../keys/friends.ts";
 import { Installation } from "../keys/installation.ts";
+import { listBlocked } from "../preference-copy.ts";
 import { getDatabase, LOCK, Staging } from "../store.ts";
 import { toSlotKey } from "../tables/gaps.ts";
 import { hasGrantedKey } from "./granted-keys.ts";
@@ -102,10 +102,14 @@ export class Session {
     return new Set(unaccepted.map(({ state }) => state.conversation));
   }
 
-  /** Whether the user has blocked a person. It asks the node once. */
-  async isBlocked(person: string): Promise<boolean> {
+  /** Lists whom the user has blocked. It asks the node once. */
+  async listBlocked(): Promise<Set<string>> {
     this.#blocked ??= await listBlocked();
-    return this.#blocked.has(person);
+    return this.#blocked;
+  }
+
+  async isBlocked(person: string): Promise<boolean> {
+    return (await this.listBlocked()).has(person);
   }
 
   /** Makes a circle durable, together with all that is staged. */

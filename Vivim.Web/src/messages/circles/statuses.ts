@@ -4,6 +4,7 @@ import { type MailboxItem, MailboxStatus } from "../../gen/vivim/v1/messaging_pb
 import { readRecord } from "../database.ts";
 import { ofCircle, ofFriends } from "../events/conversation.ts";
 import { messaging } from "../service.ts";
+import { changeSet } from "../store.ts";
 import type { LocalCircle } from "./local-circle.ts";
 import type { Session } from "./session.ts";
 
@@ -17,6 +18,7 @@ export async function followStatus(session: Session, circle: LocalCircle, item: 
     (await isAnswerLost(session, item.other))
   ) {
     await messaging.answerContact({ person: item.other, isAccepted: true });
+    confirm(session, [item.other]);
     status = MailboxStatus.ACTIVE;
   }
   circle.state.status = status;
@@ -34,13 +36,41 @@ export async function setStatus(session: Session, conversation: string, status: 
   await session.staging.commit();
 }
 
+/** Notes the accepted contacts, since an operator that lacks a log may lack those too. */
+export async function markUnconfirmed(session: Session): Promise<void> {
+  const accepted = await listAccepted(session);
+  session.staging.add(changeSet("contactsToConfirm", (persons) => [...persons, ...accepted]));
+}
+
+/** Notes the contacts that the operator knows of, so that a later unfollow is not undone. */
+export async function confirmListed(session: Session, items: MailboxItem[]): Promise<void> {
+  const unconfirmed = await listUnconfirmed(session);
+  const confirmed = items
+    .filter(({ kind, status }) => kind === CircleKind.DIRECT && status !== MailboxStatus.REQUEST)
+    .map(({ other }) => other)
+    .filter((person) => unconfirmed.has(person));
+  if (confirmed.length > 0) confirm(session, confirmed);
+}
+
+function confirm({ staging }: Session, confirmed: string[]): void {
+  staging.add(changeSet("contactsToConfirm", (persons) => persons.filter((person) => !confirmed.includes(person))));
+}
+
 function nameConversation({ kind, other, circle }: MailboxItem): string {
   if (kind === CircleKind.DIRECT) return other;
   return kind === CircleKind.FRIENDS ? ofFriends(other) : ofCircle(circle);
 }
 
 async function isAnswerLost(session: Session, person: string): Promise<boolean> {
-  if (!(await readRecord(session.database, "hasSeenLoss"))) return false;
-  const circles = await session.listCircles();
-  return circles.some(({ state }) => state.conversation === person && state.status === MailboxStatus.ACTIVE);
+  return (await listUnconfirmed(session)).has(person) && (await listAccepted(session)).includes(person);
+}
+
+async function listUnconfirmed({ database }: Session): Promise<Set<string>> {
+  return new Set(await readRecord(database, "contactsToConfirm"));
+}
+
+async function listAccepted(session: Session): Promise<string[]> {
+  return (await session.listCircles())
+    .filter(({ kind, state }) => kind === CircleKind.DIRECT && state.status === MailboxStatus.ACTIVE)
+    .map(({ state }) => state.conversation);
 }

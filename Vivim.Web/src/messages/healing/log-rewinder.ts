@@ -5,10 +5,16 @@ import { toHex } from "../../protocol/encoding.ts";
 import { EMPTY } from "../bytes.ts";
 import type { LocalCircle } from "../circles/local-circle.ts";
 import type { Session } from "../circles/session.ts";
+import { markUnconfirmed } from "../circles/statuses.ts";
 import { markUnarchived } from "../events/table.ts";
+import { warnOfLoss } from "../loss-warnings.ts";
 import { PREFIX_BYTES } from "../tables/delivery.ts";
 import { makeGapsDue } from "../tables/gaps.ts";
 import { markMissing } from "../tables/journal.ts";
+
+const DATA_LOST =
+  "Your operator has lost recent data, as after a restore. What no device or other operator still has is gone " +
+  "without a placeholder. Check your circles' members, and your blocks in Settings.";
 
 /** An older app has kept no entries, and has not noticed a restore. So its logs are read once more. */
 export async function beginJournal(session: Session, circle: LocalCircle): Promise<void> {
@@ -21,14 +27,9 @@ export async function beginJournal(session: Session, circle: LocalCircle): Promi
 
 /** Rewinds a log that has gone back, or that the node does not have. */
 export async function noteLoss(session: Session, circle: LocalCircle): Promise<void> {
-  session.staging.add((transaction) => transaction.objectStore("records").put(true, "hasSeenLoss"));
+  await markUnconfirmed(session);
   // Another home's log is also missing after a move, which loses nothing.
-  if (circle.state.roster?.terms?.home === session.home) {
-    session.warnings.push(
-      "Your operator has lost recent data, as after a restore. What no device or other operator still has is gone " +
-        "without a placeholder. Check your circles' members, and block again whom you have blocked lately.",
-    );
-  }
+  if (circle.state.roster?.terms?.home === session.home) session.staging.add(warnOfLoss(DATA_LOST));
   await rewind(session, circle);
   await session.installation.publishAgain(session.home);
 }

@@ -1,10 +1,10 @@
 // Lists the readers of a post for friends with proofs, so that no operator can slip one in.
-import { PreferenceKind } from "../../gen/vivim/v1/social_pb.js";
-import { chain, people, social } from "../../node/clients.ts";
+import { chain, people } from "../../node/clients.ts";
 import { prove, proveCertified } from "../../node/facts.ts";
 import { isDid } from "../../protocol/did.ts";
 import { parseFriendship, stateKey } from "../../protocol/records.ts";
 import { chunk } from "../bytes.ts";
+import { listBlocked } from "../preference-copy.ts";
 
 const MAX_FRIENDS = 20_000;
 const PROOF_BATCH_SIZE = 100;
@@ -31,12 +31,6 @@ export async function proveFriends(person: string): Promise<string[]> {
 export async function isFriendNow(person: string, other: string): Promise<boolean> {
   const { value } = await proveCertified(stateKey.friendship(person, other));
   return isAccepted(value) && (await listFriends(person, 0n)).has(other);
-}
-
-/** Lists whom the user has blocked. */
-export async function listBlocked(): Promise<Set<string>> {
-  const { preferences } = await social.listPreferences({});
-  return new Set(preferences.filter(({ kind }) => kind === PreferenceKind.BLOCK).map(({ name }) => name));
 }
 
 async function listFriends(person: string, minHeight: bigint): Promise<Set<string>> {

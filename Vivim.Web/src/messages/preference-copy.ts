@@ -1,0 +1,62 @@
+// Keeps a copy of the user's blocks and other preferences, for an operator that has lost them. It mirrors
+// Vivim.Cli/Commands/Syncing/PreferenceCopy.cs, but a browser's store serves one operator, so it tells no other.
+import { publish } from "../device/tabs.ts";
+import { type Preference, PreferenceKind } from "../gen/vivim/v1/social_pb.js";
+import { social } from "../node/clients.ts";
+import { readRecord } from "./database.ts";
+import { causeOf, reasonOf } from "./failures.ts";
+import { warnOfLoss } from "./loss-warnings.ts";
+import { commit, getDatabase } from "./store.ts";
+
+const FINAL_REASONS = ["INVALID_ARGUMENT", "PREFERENCES_LIMITED"];
+
+const keyOf = ({ kind, name }: Preference) => `${kind} ${name}`;
+const listChanges = () => social.listPreferences({ withChanges: true });
+
+/** Reads the copy. A removal has no value. */
+export async function readPreferences(): Promise<Preference[]> {
+  return (await readRecord(await getDatabase(), "preferences")) ?? [];
+}
+
+/** Hands back the changes that the operator lacks, and copies and returns its own. A failure leaves the copy. */
+export function syncPreferences(imported: Preference[] = []): Promise<Preference[]> {
+  return navigator.locks.request("preferences", async () => {
+    const own = await readPreferences();
+    let answer = await listChanges();
+    // An earlier release lists no removals, so what it lacks need not be lost.
+    const lost = listNewer(answer.hasChanges ? [...own, ...imported] : imported, answer.preferences);
+    if (lost.length > 0) {
+      // Removals come first, since they make room.
+      for (const change of lost.sort((a, b) => a.value.length - b.value.length)) await restore(change);
+      publish("preferencesChanged", null);
+      answer = await listChanges();
+    }
+    const { preferences, hasChanges } = answer;
+    if (hasChanges && (lost.length > 0 || listNewer(preferences, own).length > 0)) {
+      await commit((transaction) => transaction.objectStore("records").put(preferences, "preferences"));
+    }
+    return preferences;
+  });
+}
+
+/** Lists whom the user has blocked, once the operator has all blocks again. */
+export async function listBlocked(): Promise<Set<string>> {
+  const blocks = (await syncPreferences()).filter(({ kind, value }) => kind === PreferenceKind.BLOCK && value);
+  return new Set(blocks.map(({ name }) => name));
+}
+
+function listNewer(changes: Preference[], known: Preference[]): Preference[] {
+  const times = new Map(known.map((change) => [keyOf(change), change.changedMs]));
+  return changes.filter((change) => change.changedMs > (times.get(keyOf(change)) ?? 0n));
+}
+
+async function restore(change: Preference): Promise<void> {
+  try {
+    await social.setPreference(change);
+  } catch (error) {
+    if (!FINAL_REASONS.includes(reasonOf(error) ?? "")) throw error;
+    const subject = change.kind === PreferenceKind.BLOCK && change.value ? "block of" : "preference for";
+    await commit(warnOfLoss(`Your operator lacks your ${subject} ${change.name}, and refuses it: ${causeOf(error)}`));
+    publish("messagesChanged", null);
+  }
+}

@@ -27,6 +27,8 @@ const { Session } = await import("../src/messages/circles/session.ts");
 const { findNextChange } = await import("../src/messages/healing/roster-merge.ts");
 const { linkAll } = await import("../src/messages/healing/successors.ts");
 const { listConversations, listMembers, listMessages } = await import("../src/messages/history.ts");
+const { adoptHistory } = await import("../src/messages/transfer/adopt.ts");
+const { collectHistory } = await import("../src/messages/transfer/collect.ts");
 
 type Body = MessageInitShape<typeof EntryBodySchema>;
 
@@ -200,3 +202,18 @@ for (const isUnread of [true, false]) {
     equal((await moved.show())?.isUnread, isUnread);
   });
 }
+
+test("an imported history undoes no removal, and brings one that this browser has missed", async () => {
+  const { circle, conversation, change } = await createCircle(SELF, [BEN, EVE]);
+  const { roster } = circle;
+  const older = await collectHistory();
+  await change(SELF, REMOVE, [EVE]);
+  await adoptHistory(session, older);
+  deepEqual(await listMembers(conversation), [SELF, BEN]);
+  equal(circle.state.merge, undefined);
+
+  const newer = await collectHistory();
+  circle.state.roster = roster;
+  await adoptHistory(session, newer);
+  deepEqual(await listMembers(conversation), [SELF, BEN]);
+});

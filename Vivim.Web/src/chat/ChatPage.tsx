@@ -134,7 +134,7 @@ function DeviceNotices(): ReactNode {
         <button type="button" className="link" onClick={() => startJob("move")}>
           move here with your posts and files
         </button>
-        . Your blocks and your answers to requests stay behind, so some conversations will be requests again.
+        . To bring your messages and blocks too, download an export there, and move with it in Settings.
       </Alert>
     );
   }

@@ -23,8 +23,11 @@ import { classify } from "./events/rules.ts";
 import { decodeEvent, removeEvent } from "./events/table.ts";
 import type { Message } from "./events/view.ts";
 import { causeOf, isOfCircle, isPassing, Refusal } from "./failures.ts";
+import { syncPreferences } from "./preference-copy.ts";
 import { messaging } from "./service.ts";
 import { commit, getDatabase, LOCK } from "./store.ts";
+import { adoptHistory } from "./transfer/adopt.ts";
+import type { History } from "./transfer/format.ts";
 
 /** A message without the derived fields. Its type follows from its files, or is TEXT. */
 export type MessageDraft = MessageInitShape<typeof SocialMessageSchema>;
@@ -55,6 +58,17 @@ export async function sync(claim: Claim = "none"): Promise<void> {
     await synchronize(session);
     // An older node would also remove the user's own pin of a file that a sender has named.
     if (session.hasHealing && !session.isAgent) void keepAttachments().catch(console.warn);
+  });
+}
+
+/** Moves the mailbox to this operator, and fills its archive with another browser's history, if there is one. */
+export function moveMailbox(history: History | undefined): Promise<void> {
+  return run("move", async (session) => {
+    if (history) {
+      await syncPreferences(history.preferences);
+      await adoptHistory(session, history);
+    }
+    await synchronize(session);
   });
 }
 

@@ -14,7 +14,7 @@ const WORDS = {
 
 /** The progress of a move or an export, and then what it lacks. */
 export function JobStatus({ job, className }: { job: Job; className?: string }): ReactNode {
-  const { progress, report, error } = useJob(job);
+  const { progress, report, error, source } = useJob(job);
   const { running, done } = WORDS[job];
   if (progress !== undefined) {
     return (
@@ -36,12 +36,13 @@ export function JobStatus({ job, className }: { job: Job; className?: string }):
             {pluralize(report.posts, "public post")}. {report.warning}
           </p>
           <MissingFiles files={report.missing} />
+          {report.advice && <p className="my-2">{report.advice}</p>}
         </>
       ) : (
         <p>{describeError(error)}</p>
       )}
       {!isComplete && (
-        <button type="button" className="link me-4" onClick={() => startJob(job)}>
+        <button type="button" className="link me-4" onClick={() => startJob(job, source)}>
           Try again
         </button>
       )}

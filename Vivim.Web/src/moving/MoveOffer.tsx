@@ -1,5 +1,6 @@
 import { useQuery } from "@tanstack/react-query";
 import type { ReactNode } from "react";
+import { Link } from "wouter";
 import { Alert } from "../ui/alert.tsx";
 import { isProfileElsewhere } from "./files.ts";
 import { startJob, useJob } from "./jobs.ts";
@@ -26,7 +27,14 @@ export default function MoveOffer(): ReactNode {
   if (!isDue) return null;
   return (
     <Alert variant="warning" className="m-3">
-      <p>This operator does not keep your posts and files. They may vanish with your earlier one.</p>
+      <p>
+        This operator does not keep your posts and files. They may vanish with your earlier one. To bring your messages
+        and blocks too,{" "}
+        <Link href="/settings" className="link underline">
+          move with an export
+        </Link>
+        .
+      </p>
       <button type="button" className="link me-4" onClick={() => startJob("move")}>
         Move here
       </button>

@@ -1,7 +1,10 @@
-import type { ReactNode } from "react";
+import { type ReactNode, useState } from "react";
 import type { Role } from "../identity/access.ts";
 import { Button } from "../ui/button.tsx";
 import { Card, CardDescription, CardTitle } from "../ui/card.tsx";
+import { Field } from "../ui/field.tsx";
+import { Input } from "../ui/input.tsx";
+import type { ExportSource } from "./import.ts";
 import { type Job, startJob, useJob } from "./jobs.ts";
 import { JobStatus } from "./JobStatus.tsx";
 
@@ -13,17 +16,19 @@ export function MoveSettings({ role }: { role: Role | undefined }): ReactNode {
         <CardTitle>Move to this operator</CardTitle>
         <CardDescription>
           Coming from another operator, even one that is gone? This moves your mailbox here, and collects your public
-          posts and their files from the nodes that have them. Your mutes, blocks and answers to requests stay behind.
+          posts and their files from the nodes that have them. Your messages, circles, blocks, drafts and bookmarks come
+          only with an export from your old operator's app.
           {role === "device" && " Only the device with your signing key can move."}
         </CardDescription>
-        {role === "signing-key" && <JobControls job="move" label="Move here" />}
+        {role === "signing-key" && <MoveControls />}
       </Card>
       <Card aria-label="Export">
         <CardTitle>Export</CardTitle>
         <CardDescription>
-          An unencrypted zip file with your public posts, files, preferences, drafts and bookmarks. Unpack it for{" "}
-          <code>vivim account import</code>. It has no keys, private messages or posts, circles, threads with your
-          assistant, or grants.
+          A zip file for a move. Keep a recent one, since this app does not open once its operator is gone. Your
+          messages and circles in it open only with your recovery code or your present devices. Your public posts,
+          files, preferences, drafts and bookmarks are unencrypted. It has no unsent or expiring messages, threads with
+          your assistant, or grants.
         </CardDescription>
         <JobControls job="export" label="Download export" />
       </Card>
@@ -31,12 +36,46 @@ export function MoveSettings({ role }: { role: Role | undefined }): ReactNode {
   );
 }
 
-function JobControls({ job, label }: { job: Job; label: string }): ReactNode {
+function MoveControls(): ReactNode {
+  const [zip, setZip] = useState<File>();
+  const [recoveryCode, setRecoveryCode] = useState("");
+  return (
+    <>
+      <Field label="Your export" hint="Optional. Choose only a file that you have downloaded yourself.">
+        <Input
+          type="file"
+          accept=".zip"
+          className="py-2 file:me-3 file:font-semibold"
+          onChange={({ target }) => setZip(target.files?.[0])}
+        />
+      </Field>
+      {zip && (
+        <Field label="Recovery code" hint="It opens the export's messages, and does not leave this browser.">
+          <Input
+            autoCorrect="off"
+            spellCheck={false}
+            className="font-mono"
+            value={recoveryCode}
+            onChange={({ target }) => setRecoveryCode(target.value)}
+          />
+        </Field>
+      )}
+      <JobControls job="move" label="Move here" source={zip && { zip, recoveryCode }} />
+    </>
+  );
+}
+
+function JobControls({ job, label, source }: { job: Job; label: string; source?: ExportSource }): ReactNode {
   const { progress } = useJob(job);
   return (
     <>
       <JobStatus job={job} />
-      <Button variant="outline" className="self-start" disabled={progress !== undefined} onClick={() => startJob(job)}>
+      <Button
+        variant="outline"
+        className="self-start"
+        disabled={progress !== undefined}
+        onClick={() => startJob(job, source)}
+      >
         {label}
       </Button>
     </>

@@ -1,12 +1,16 @@
 // Writes the folder of docs/spec/sync.md#an-account-export as a zip file.
 import { create, toBinary } from "@bufbuild/protobuf";
 import { BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
-import { Zip, ZipPassThrough } from "fflate";
 import { device, requireSession } from "../device/device.ts";
 import { PreferenceKind } from "../gen/vivim/v1/social_pb.js";
 import { SignedOperationSchema } from "../gen/vivim/v1/sync_pb.js";
 import { MAX_FILE_BYTES } from "../messages/attachments.ts";
-import { social } from "../node/clients.ts";
+import { ChainKeys } from "../messages/keys/chain-keys.ts";
+import { syncPreferences } from "../messages/preference-copy.ts";
+import { Staging } from "../messages/store.ts";
+import { collectHistory } from "../messages/transfer/collect.ts";
+import { sealHistory } from "../messages/transfer/history-file.ts";
+import { getReason } from "../node/errors.ts";
 import { download, FileTooLarge } from "../node/files.ts";
 import { sha256, toHex, utf8 } from "../protocol/encoding.ts";
 import { requestSync } from "../sync/background.ts";
@@ -15,8 +19,8 @@ import { listValues } from "../sync/register.ts";
 import { listEntries, openReplica, readStatus } from "../sync/replica.ts";
 import { saveFile } from "../ui/save-file.ts";
 import { listPins, type OnProgress, type OwnFile, provePublished, type Report, takeEach } from "./files.ts";
+import { FOLDER, ZippedFolder } from "./zip.ts";
 
-const FOLDER = "vivim-account";
 const FORMAT = 1;
 
 // Without ZIP64, a file ends at 65,535 entries and 4 GiB.
@@ -25,26 +29,36 @@ const MAX_TOTAL_BYTES = 2_000_000_000;
 
 const TOO_LARGE = "It does not fit into a browser's export. Use “vivim account export”.";
 
-const INSTRUCTIONS = `This is the export of a VIVIM account. Only logs.bin and the attachments of messages are encrypted.
+const SIGNED_OUT =
+  "This browser has lost access to your account. The export has its messages, drafts and bookmarks up to then, and no " +
+  "files of messages. Your new operator fetches those while this one runs.";
 
-To bring it to another operator, with your recovery code in the file CODE:
+const INSTRUCTIONS = `This is the export of a VIVIM account.
+Only history.bin, logs.bin and the attachments of messages are encrypted.
+Not included: signing keys, unsent and expiring messages, threads with your assistant, and grants.
+
+To bring it to another operator, sign in to its app by your recovery code.
+In Settings, choose the zip file under "Move to this operator".
+
+The command line takes all but the messages and circles. With your recovery code in the file CODE:
   vivim id recover NAME --recovery CODE --node ADDRESS
   vivim account import ${FOLDER} --key NAME --node ADDRESS
 The first command signs out all your devices. Skip it if the command line has your signing key.
 
-Not included: keys, private messages and posts, circles, threads with your assistant, grants, and the outbox.
 The keys of logs.bin are at your old operator. If it still runs, give the first command its address.
 Otherwise the import cannot open your drafts and bookmarks. notes.json has them as text.`;
 
 /** Saves what only the user's operator has as a download. It changes nothing there but for a sync. */
 export async function exportAccount(onProgress: OnProgress): Promise<Report> {
   await requestSync();
-  const warning = await describeReplica();
+  const pins = await unlessSignedOut(listPins());
+  const hasAccess = (await unlessSignedOut(syncPreferences())) !== undefined;
+  const warning = hasAccess ? await describeReplica() : SIGNED_OUT;
   const published = await provePublished();
-  const { preferences } = await social.listPreferences({});
+  const history = await collectHistory();
+  const preferences = history.preferences.filter(({ value }) => value);
   const wanted = new Map(published.files);
-  for (const [cid, reason] of await listPins())
-    wanted.set(cid, { cid, label: "Pinned file", ...wanted.get(cid), reason });
+  for (const [cid, reason] of pins ?? []) wanted.set(cid, { cid, label: "Pinned file", ...wanted.get(cid), reason });
 
   const folder = new ZippedFolder();
   const files: { cid: string; reason: string; isPublished: boolean }[] = [];
@@ -75,6 +89,7 @@ export async function exportAccount(onProgress: OnProgress): Promise<Report> {
   };
   folder.add("README.txt", utf8(writeReadme(report)));
   folder.add("notes.json", encodeJson(await readNotes()));
+  folder.add("history.bin", await sealHistory(new ChainKeys(new Staging()), history));
   folder.add("logs.bin", logs);
   folder.add("account.json", encodeJson(manifest));
   saveFile(folder.finish(), `${FOLDER}.zip`);
@@ -84,14 +99,23 @@ export async function exportAccount(onProgress: OnProgress): Promise<Report> {
 const nameKind = (kind: PreferenceKind) => PreferenceKind[kind].toLowerCase().replaceAll("_", "-");
 const encodeJson = (value: unknown) => utf8(JSON.stringify(value, null, 2));
 
+/** A recovery at the new operator signs this browser out, and it may have the only copy of the history. */
+function unlessSignedOut<T>(call: Promise<T>): Promise<T | undefined> {
+  return call.catch((error: unknown) => {
+    if (getReason(error) !== "NOT_A_PERSON") throw error;
+    return undefined;
+  });
+}
+
 /** An operator that no longer takes the user's changes must not keep them from leaving. */
 async function describeReplica(): Promise<string | undefined> {
   const { failure, locked } = await readStatus();
-  if (failure) return `The export has only this browser's drafts and bookmarks, since the sync has failed. ${failure}`;
+  if (failure)
+    return `The export has only this browser's messages, drafts and bookmarks, since the sync has failed. ${failure}`;
   return locked > 0 ? "notes.json lacks the drafts and bookmarks that this browser has no key for." : undefined;
 }
 
-/** An ExportedLogs without `keys`. They would open only with this browser's key, which no importer can have. */
+/** An ExportedLogs without `keys`. They would open only with this browser's key, so they are in the history. */
 async function encodeLogs(): Promise<Uint8Array> {
   const writer = new BinaryWriter();
   for (const signed of await (await openReplica()).getAll("operations")) {
@@ -114,27 +138,4 @@ function writeReadme({ missing, warning }: Report): string {
     ({ cid, label, post, problem }) => `${cid}  ${label}${post ? ` (${post})` : ""}: ${problem}`,
   );
   return [INSTRUCTIONS, ...(warning ? [warning] : []), "", `Missing files: ${missing.length}`, ...lines, ""].join("\n");
-}
-
-/** Does not compress, since most bytes are pictures or ciphertext. A browser may keep the finished parts on disk. */
-class ZippedFolder {
-  readonly #parts: Blob[] = [];
-  readonly #zip = new Zip((error, bytes) => {
-    if (error) throw error;
-    this.#parts.push(new Blob([bytes]));
-  });
-
-  add(path: string, bytes: Uint8Array): void {
-    const entry = new ZipPassThrough(`${FOLDER}/${path}`);
-    // A Unix file for its owner alone.
-    entry.os = 3;
-    entry.attrs = 0o100600 << 16;
-    this.#zip.add(entry);
-    entry.push(bytes, true);
-  }
-
-  finish(): Blob {
-    this.#zip.end();
-    return new Blob(this.#parts, { type: "application/zip" });
-  }
 }

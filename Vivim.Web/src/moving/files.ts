@@ -18,8 +18,8 @@ export type OwnFile = { cid: string; reason: string; label: string; post?: strin
 /** A file that was not to be had, and why. */
 export type MissingFile = OwnFile & { problem: string };
 
-/** What a move or an export has got. */
-export type Report = { posts: number; files: number; missing: MissingFile[]; warning?: string };
+/** What a move or an export has got. `advice` says what is left for the user to do. */
+export type Report = { posts: number; files: number; missing: MissingFile[]; warning?: string; advice?: string };
 
 /** Learns how far the work is, from 0 to 1. */
 export type OnProgress = (fraction: number) => void;

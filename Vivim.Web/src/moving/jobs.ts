@@ -3,12 +3,13 @@ import { skipToken, useQuery } from "@tanstack/react-query";
 import { throwLoadError } from "../node/errors.ts";
 import { queryClient } from "../node/query-client.ts";
 import type { Report } from "./files.ts";
+import type { ExportSource } from "./import.ts";
 
 /** Each runs once at a time in a tab. */
 export type Job = keyof typeof LOADERS;
 
-/** It has `progress` while the job runs, and then a report or an error. */
-export type JobState = { progress?: number; report?: Report; error?: unknown };
+/** It has `progress` while the job runs, and then a report or an error, with the source for another try. */
+export type JobState = { progress?: number; report?: Report; error?: unknown; source?: ExportSource };
 
 const LOADERS = {
   move: async () => (await import("./move.ts")).moveAccount,
@@ -24,14 +25,14 @@ export function useJob(job: Job): JobState {
 }
 
 /** Starts a job, unless it is running. */
-export function startJob(job: Job): void {
+export function startJob(job: Job, source?: ExportSource): void {
   if (queryClient.getQueryData<JobState>(getKey(job))?.progress !== undefined) return;
   setState(job, { progress: 0 });
   LOADERS[job]()
-    .then((run) => run((progress) => setState(job, { progress })), throwLoadError)
+    .then((run) => run((progress) => setState(job, { progress }), source), throwLoadError)
     .then(
-      (report) => setState(job, { report }),
-      (error: unknown) => setState(job, { error }),
+      (report) => setState(job, { report, source: report.missing.length > 0 ? source : undefined }),
+      (error: unknown) => setState(job, { error, source }),
     );
 }
 

@@ -1,23 +1,45 @@
 // Makes this operator the user's own, without the old one's help.
 import { subscribe } from "../device/tabs.ts";
 import { MAX_FILE_BYTES } from "../messages/attachments.ts";
-import { sync } from "../messages/operations.ts";
+import { moveMailbox, sync } from "../messages/operations.ts";
 import { content } from "../node/clients.ts";
 import { download } from "../node/files.ts";
 import { queryClient } from "../node/query-client.ts";
+import { upload } from "../node/upload.ts";
 import { decodeBody } from "../outbox/entry.ts";
 import { listEntries } from "../outbox/outbox.ts";
+import { cidOf } from "../protocol/cid.ts";
 import { requestSync } from "../sync/background.ts";
+import { storeOperations } from "../sync/session.ts";
 import { listPins, type OnProgress, type OwnFile, provePublished, type Report, takeEach } from "./files.ts";
+import { type ExportSource, openExport } from "./import.ts";
 import { closeOffer } from "./offer.ts";
 
+const WITH_EXPORT =
+  "Your messages, blocks, drafts and bookmarks are here as of the export. If you own a circle whose operator is gone, " +
+  "check its members, and choose “Move the circle here” in its menu. Your other browsers may list a conversation " +
+  "only once somebody writes in it.";
+
+const WITHOUT_EXPORT =
+  "Earlier messages, circles, blocks, drafts and bookmarks come only with an export. Download one in Settings at your " +
+  "old operator's address, in the browser that you used there, and choose it in Settings here. If that operator is " +
+  "gone and you have none, block people again, and create your missing circles anew.";
+
 /** Moves the mailbox, and has the user's posts and files kept here. Repeating it collects what was missing. */
-export async function moveAccount(onProgress: OnProgress): Promise<Report> {
-  await sync("move");
+export async function moveAccount(onProgress: OnProgress, source?: ExportSource): Promise<Report> {
+  const imported = source && (await openExport(source));
+  await moveMailbox(imported?.history);
+  if (imported) await storeOperations(imported.operations, imported.history.archiveKeys);
   const { posts, files } = await provePublished();
+  for (const { cid, reason, isPublished } of imported?.pins ?? []) {
+    // A published file that the chain no longer names has been deleted since the export.
+    if (!files.has(cid) && !(isPublished && reason === "post")) files.set(cid, { cid, reason, label: "Pinned file" });
+  }
   const pins = await listPins();
 
   async function collect({ cid, reason }: OwnFile): Promise<void> {
+    const copy = pins.has(cid) ? undefined : imported?.findFile(cid);
+    if (copy && (await cidOf(copy)) === cid) return upload(copy, cid, reason);
     const { size } = await content.addPin({ cid, reason: pins.get(cid) ?? reason });
     // Only the node verifies a file that a page cannot hold.
     if (size <= MAX_FILE_BYTES) await download(cid, MAX_FILE_BYTES);
@@ -30,7 +52,8 @@ export async function moveAccount(onProgress: OnProgress): Promise<Report> {
   closeOffer();
   void requestSync();
   void queryClient.invalidateQueries();
-  return { posts: posts.length, files: files.size - missing.length, missing };
+  const advice = imported ? WITH_EXPORT : WITHOUT_EXPORT;
+  return { posts: posts.length, files: files.size - missing.length, missing, advice };
 }
 
 /** Waits until the outbox has sent the new address of the mailbox, or has given up. */

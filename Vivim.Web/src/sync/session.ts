@@ -51,10 +51,7 @@ export async function synchronizeReplica(): Promise<boolean> {
       readDigest: async () => toDigest(await readState()),
       listHeads: () => database.getAll("heads"),
       read: readSigned,
-      async store(batch) {
-        const attempts = await tryKeys(await verifyBatch(batch, getOwner(), getNowMs()), keys);
-        await inTurn(() => commit(attempts));
-      },
+      store: (batch) => storeOperations(batch, keys),
       // Only the signing key vouches for a former key's operations, and only for those that it could open.
       maySend: ({ key, isOpened }) => writers.includes(key) || (hasSigningKey && isOpened),
     },
@@ -65,6 +62,12 @@ export async function synchronizeReplica(): Promise<boolean> {
   // The mailbox's stream may have brought a key meanwhile.
   await unlockOperations();
   return ownKey && (await inTurn(() => signPending(ownKey))) ? reconciler.run() : isEqual;
+}
+
+/** Verifies and stores operations, and merges those that the keys open. */
+export async function storeOperations(batch: Signed[], keys: Uint8Array[]): Promise<void> {
+  const attempts = await tryKeys(await verifyBatch(batch, getOwner(), getNowMs()), keys);
+  await inTurn(() => commit(attempts));
 }
 
 /** Opens the operations whose archive key has arrived after them. */

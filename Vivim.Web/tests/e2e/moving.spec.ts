@@ -1,14 +1,50 @@
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join as joinPath } from "node:path";
+import type { Page } from "@playwright/test";
 import { unzipSync } from "fflate";
 import { createAccount, expect, expectAccessible, readDid, test } from "./fixtures.ts";
-import { choose, createCircle, findMessage, openChat, recover, say } from "./support/chat.ts";
+import {
+  choose,
+  createCircle,
+  expectState,
+  findMessage,
+  openChat,
+  recover,
+  registerAtCli,
+  say,
+} from "./support/chat.ts";
+import { hasArchivedAll } from "./support/message-store.ts";
 import { TestNode } from "./support/node.ts";
 import { chooseOption, expectVerified, findButton, findPost, openView, publish, submitText } from "./support/social.ts";
 
+const PHOTO = joinPath(import.meta.dirname, "support/gps-photo.jpg");
 const PEERS = `peers.listen = "/ip4/127.0.0.1/tcp/0", peers.discovery.mdns = false`;
 
 test.use({ nodeSettings: PEERS });
+
+/** Another operator on the same chain. */
+async function createPeer(node: TestNode): Promise<TestNode> {
+  const peers = await node.cli("peers", "list", "--json", "--key", "data/keys/operator.key");
+  const address = /\/ip4\/[\w./]+\/p2p\/\w+/.exec(peers)?.[0];
+  const peer = new TestNode(`${PEERS}, peers.connect = "${address}", state-sync.enabled = false`);
+  mkdirSync(joinPath(peer.folder, "data"), { mode: 0o700 });
+  cpSync(joinPath(node.folder, "data/genesis"), joinPath(peer.folder, "data/genesis"));
+  return peer;
+}
+
+async function downloadExport(page: Page): Promise<Buffer> {
+  await openView(page, "Settings");
+  const [download] = await Promise.all([page.waitForEvent("download"), findButton(page, "Download export").click()]);
+  return readFileSync(await download.path());
+}
+
+async function moveWith(page: Page, buffer: Buffer, code: string, outcome: string): Promise<void> {
+  await openView(page, "Settings");
+  await page.getByLabel("Your export").setInputFiles({ name: "account.zip", mimeType: "application/zip", buffer });
+  await page.getByLabel("Recovery code").fill(code);
+  await findButton(page, "Move here").click();
+  await expect(page.getByRole("region", { name: "Move" })).toContainText(outcome);
+}
 
 test("a person exports, outlives their operator, and imports at the command line @soak", async ({
   page,
@@ -16,11 +52,7 @@ test("a person exports, outlives their operator, and imports at the command line
   join,
   openBrowser,
 }) => {
-  const peers = await node.cli("peers", "list", "--json", "--key", "data/keys/operator.key");
-  const address = /\/ip4\/[\w./]+\/p2p\/\w+/.exec(peers)?.[0];
-  await using old = new TestNode(`${PEERS}, peers.connect = "${address}", state-sync.enabled = false`);
-  mkdirSync(joinPath(old.folder, "data"), { mode: 0o700 });
-  cpSync(joinPath(node.folder, "data/genesis"), joinPath(old.folder, "data/genesis"));
+  await using old = await createPeer(node);
   await old.start();
   const friend = await join("Fred Friend");
   const before = await openBrowser({ baseURL: old.url });
@@ -43,10 +75,7 @@ test("a person exports, outlives their operator, and imports at the command line
     await chooseOption(findPost(before, "Too loud"), "Mute account");
     await openView(before, "Home");
     await findButton(before, "New post").click();
-    await before
-      .getByRole("dialog")
-      .locator("input[type=file]")
-      .setInputFiles(joinPath(import.meta.dirname, "support/gps-photo.jpg"));
+    await before.getByRole("dialog").locator("input[type=file]").setInputFiles(PHOTO);
     await before.getByLabel("Alt text").fill("Red above blue");
     await submitText(before, "First words");
     await expectVerified(findPost(before, "First words"));
@@ -54,14 +83,10 @@ test("a person exports, outlives their operator, and imports at the command line
     await submitText(before, "Better words");
     await expectVerified(findPost(before, "Better words"));
     await chooseOption(findPost(before, "Better words"), "Bookmark");
-    await openView(before, "Settings");
-    const [download] = await Promise.all([
-      before.waitForEvent("download"),
-      findButton(before, "Download export").click(),
-    ]);
+    const zip = await downloadExport(before);
     await expect(before.getByRole("region", { name: "Export" })).toContainText("No file is missing");
     mkdirSync(joinPath(node.folder, "vivim-account/files"), { recursive: true });
-    for (const [path, bytes] of Object.entries(unzipSync(readFileSync(await download.path())))) {
+    for (const [path, bytes] of Object.entries(unzipSync(zip))) {
       writeFileSync(joinPath(node.folder, path), bytes);
     }
     await before.close();
@@ -72,6 +97,7 @@ test("a person exports, outlives their operator, and imports at the command line
     await recover(page, code);
     await findButton(page, "Move here").click();
     await expect(page.getByRole("list", { name: "Missing files" })).toContainText("Attachment of a post");
+    await expect(page.getByText("come only with an export")).toBeVisible();
     await expectAccessible(page);
     await friend.goto(`/chat/${await readDid(page)}`);
     await say(friend, "Welcome");
@@ -103,5 +129,122 @@ test("a person exports, outlives their operator, and imports at the command line
     await node.cli("id", "recover", "mona", "--recovery", "code");
     const imported = JSON.parse(await node.cli("account", "import", "vivim-account", "--key", "mona", "--json"));
     expect(imported).toMatchObject({ posts: 1, files: 4, preferences: 1, operations: 1, missing: [] });
+  });
+});
+
+test("an export takes a browser's history and circles to another operator @soak", async ({
+  page,
+  node,
+  join,
+  openBrowser,
+}) => {
+  test.slow();
+  await using old = await createPeer(node);
+  await old.start();
+  const friend = await join("Finn Friend");
+  const before = await openBrowser({ baseURL: old.url });
+  const code = await createAccount(before, "Olga Owner");
+  const neighbour = await openBrowser({ baseURL: old.url });
+  const neighbourCode = await createAccount(neighbour, "Nina Neighbour");
+  const pest = await registerAtCli(node, "pest");
+
+  await test.step("a circle with a replica, one without, a contact, a block and a bookmark", async () => {
+    for (const [member, name] of [
+      [friend, "Choir"],
+      [neighbour, "Street"],
+    ] as const) {
+      await openView(member, "Chat");
+      await openView(before, "Chat");
+      await createCircle(before, name, [await readDid(member)]);
+      await openChat(member, name);
+      await findButton(member, "Join").click();
+      await say(member, `Secret of the ${name}`);
+      await expect(findMessage(before, `Secret of the ${name}`)).toBeVisible();
+    }
+    await neighbour.goto(`/chat/${await readDid(before)}`);
+    const [chooser] = await Promise.all([
+      neighbour.waitForEvent("filechooser"),
+      neighbour.getByRole("button", { name: "Attach" }).click(),
+    ]);
+    await chooser.setFiles(PHOTO);
+    await say(neighbour, "Secret picture");
+    await before.goto(`/chat/${await readDid(neighbour)}`);
+    await Promise.all([before.waitForResponse(/AddPin$/), findButton(before, "Accept").click()]);
+    await openView(before, "Home");
+    await chooseOption(await publish(before, "Worth keeping"), "Bookmark");
+    await openView(before, "Bookmarks");
+    await expect(before.getByRole("main", { name: "Bookmarks" })).toContainText("Worth keeping");
+    await before.goto(`/profile/${pest}`);
+    await choose(before, "Profile options", "Block account");
+    await expect(before.getByText("You can undo this in Settings")).toBeVisible();
+  });
+
+  const zip = await downloadExport(before);
+  await before.close();
+  const follower = await openBrowser();
+  const lateZip = await test.step("a browser that a recovery has signed out still exports", async () => {
+    await recover(follower, neighbourCode);
+    await neighbour.reload();
+    await expect(neighbour.getByText("This browser has lost access")).toBeVisible();
+    const late = await downloadExport(neighbour);
+    await expect(neighbour.getByRole("region", { name: "Export" })).toContainText("no files of messages");
+    await neighbour.close();
+    return late;
+  });
+  await old.stop();
+
+  await test.step("the move refuses wrong input, and then brings everything", async () => {
+    await recover(page, code);
+    await moveWith(page, zip.subarray(0, -1), code, "This file is damaged");
+    await moveWith(page, lateZip, code, "another account");
+    await moveWith(page, zip, code.slice(1), "typing error");
+    await moveWith(page, zip, code, "No file is missing");
+    await expectAccessible(page);
+    await expect(findButton(page, "Unblock")).toBeVisible();
+    await openView(page, "Bookmarks");
+    await expect(findPost(page, "Worth keeping")).toBeVisible();
+    await page.goto(`/chat/${await readDid(follower)}`);
+    await expect(findMessage(page, "Secret picture").locator("img[src^=blob]")).toBeVisible();
+    await expect(page.getByRole("log")).not.toContainText("since been removed");
+    await expect.poll(() => hasArchivedAll(page)).toBe(true);
+    await moveWith(follower, lateZip, "", "as of the export");
+  });
+
+  await test.step("an accepted contact stays one", async () => {
+    await follower.goto(`/chat/${await readDid(page)}`);
+    await say(follower, "Moved too");
+    await expectState(follower, "Moved too", "Delivered");
+  });
+
+  for (const [member, name] of [
+    [friend, "Choir"],
+    [follower, "Street"],
+  ] as const) {
+    await test.step(`the owner moves the ${name}, and its member follows`, async () => {
+      await openChat(member, name);
+      await openChat(page, name);
+      const former = page.url();
+      await choose(page, "Conversation options", "Move the circle here");
+      await findButton(page, "Move").click();
+      await expect(page).not.toHaveURL(former);
+      await say(page, "New home");
+      await expect(member.getByRole("log")).toContainText(/Secret of the.*moved the circle.*New home/s);
+      await say(member, "Followed");
+      await expect(page.getByRole("log")).toContainText(/Secret of the.*New home.*Followed/s);
+      await expect(page.getByRole("alert", { name: "Lost data" })).toBeHidden();
+    });
+  }
+
+  await test.step("a second import undoes nothing, and a later browser reads the new archive", async () => {
+    await moveWith(page, zip, code, "No file is missing");
+    await openView(page, "Chat");
+    await openChat(page, "Street");
+    await expect(findMessage(page, "Secret of the Street")).toHaveCount(1);
+    await expect.poll(() => hasArchivedAll(page)).toBe(true);
+    const later = await openBrowser();
+    await recover(later, code);
+    await openView(later, "Chat");
+    await openChat(later, "Street");
+    await expect(later.getByRole("log")).toContainText(/Secret of the Street.*Followed/s);
   });
 });

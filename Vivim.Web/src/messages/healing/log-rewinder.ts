@@ -34,6 +34,12 @@ export async function noteLoss(session: Session, circle: LocalCircle): Promise<v
   await session.installation.publishAgain(session.home);
 }
 
+/** Lets the events so far into the archive without waiting for their senders' daily limits. */
+export function liftArchiveLimit({ staging }: Session): void {
+  const through = BigInt(toNodeTime(Date.now())) * 1_000n;
+  staging.add((transaction) => transaction.objectStore("records").put(through, "refillThrough"));
+}
+
 async function rewind(session: Session, circle: LocalCircle): Promise<void> {
   if (circle.kind === CircleKind.NOTICES) repeatNotices(session, circle);
   if (circle.kind === CircleKind.ARCHIVE) await refillArchive(session);
@@ -51,9 +57,8 @@ async function rewind(session: Session, circle: LocalCircle): Promise<void> {
 
 /** An event does not tell which archive has had it, so all are read again. */
 async function refillArchive(session: Session): Promise<void> {
-  const through = BigInt(toNodeTime(Date.now())) * 1_000n;
   session.staging.add(markUnarchived);
-  session.staging.add((transaction) => transaction.objectStore("records").put(through, "refillThrough"));
+  liftArchiveLimit(session);
   for (const archive of (await session.listCircles()).filter(({ kind }) => kind === CircleKind.ARCHIVE)) {
     resetCursor(archive);
     session.stage(archive);

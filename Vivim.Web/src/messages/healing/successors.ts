@@ -156,7 +156,8 @@ async function carryOver(
   await planMerge(successor, self);
 }
 
-async function link(session: Session, former: LocalCircle, successor: LocalCircle): Promise<void> {
+/** Replaces a circle by another, which shows both histories. */
+export async function link(session: Session, former: LocalCircle, successor: LocalCircle): Promise<void> {
   former.state.successor = successor.id;
   session.staging.add((transaction) => continueConversation(transaction, ofCircle(former.id), ofCircle(successor.id)));
   session.stage(successor);

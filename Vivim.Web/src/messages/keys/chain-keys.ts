@@ -98,8 +98,8 @@ export class ChainKeys {
     });
   }
 
-  /** Notes that the conversations show a loaded person's signing key. */
-  markAnnounced(person: string, signingKey: string): void {
+  /** Notes that the conversations show a loaded person's signing key, or that none is shown in all of them. */
+  markAnnounced(person: string, signingKey: string | undefined): void {
     const known = this.#known.get(person);
     if (!known) return;
     for (const [key, seen] of known) seen.isAnnounced = key === signingKey;

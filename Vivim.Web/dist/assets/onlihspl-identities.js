@@ -1,1 +1,0 @@
-import{n as e}from"./c3iebi93-rolldown-runtime.js";import{kt as t}from"./kgr0gjn8-libraries.js";import{t as n}from"./jefqwn5h-identity_pb.js";import{Nn as r}from"./herifpag-index.js";var i=e({identities:()=>a}),a=t(n,r);export{i as n,a as t};

@@ -42,7 +42,8 @@ public sealed class HostileFileTests : IDisposable
     {
         var file = Make(kind);
 
-        var (exitCode, output, error) = await RunAsync([.. Expand(command, file), "--node", Nowhere]).WaitAsync(TimeSpan.FromSeconds(60));
+        var (exitCode, output, error) =
+            await RunAsync([.. Expand(command, file), "--node", Nowhere]).WaitAsync(TimeSpan.FromSeconds(60));
 
         Assert.Equal((ExitCodes.Failure, ""), (exitCode, output));
         Assert.Contains(file, error, StringComparison.Ordinal);

@@ -62,7 +62,11 @@ public sealed class DishonestNodeTests(MessageNode node) : IClassFixture<Message
 
         var sent = await alice.Device.SendAsync(circle, TestDevice.Text("secret"), null, default);
 
-        Assert.Contains("you are in no circle", Assert.Single(sent.Report.Warnings), StringComparison.Ordinal);
+        // The node shows its made-up entry only once, so its log has also gone back.
+        Assert.Collection(
+            sent.Report.Warnings,
+            warning => Assert.Contains("you are in no circle", warning, StringComparison.Ordinal),
+            warning => Assert.Contains("has lost recent data", warning, StringComparison.Ordinal));
         var packet = alice.Node.Appended.Select(entry => CircleEntry.Decode(entry).Body.Packet)
             .Single(one => one?.IsRestart == true);
         Assert.Null(MlsGroup.Join(packet.Welcome.Span, [spy]));

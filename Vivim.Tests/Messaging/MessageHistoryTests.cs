@@ -138,7 +138,8 @@ public sealed class MessageHistoryTests(HistoryStage stage, ITestOutputHelper ou
             sent.Add((device, await steps.Send(device, others[i % others.Count].Id, mayExpire: false), true));
             foreach (var circle in world.Model.Circles.Where(one => one.IsLive && one.Members.Contains(device.Person)))
             {
-                var hasReceipts = circle is { Kind: not CircleKind.Public, Invited.Count: 0, Members.Count: > 1 };
+                var hasReceipts = circle is { Kind: not CircleKind.Public, Invited.Count: 0, Members.Count: > 1 }
+                    && !world.Devices.Exists(one => one.Excludes(device.Person, circle.Id));
                 sent.Add((device, await steps.Send(device, $"circle:{circle.Id}", mayExpire: false), hasReceipts));
             }
         }

@@ -54,7 +54,8 @@ internal sealed class Choir(HistoryWorld world) : IAsyncDisposable
     public async Task Change(HistoryDevice device, RosterAction action, HistoryDevice? other = null, CircleRole role = default)
     {
         await world.Wait(TimeSpan.FromSeconds(1));
-        var change = new RosterChange { Action = action, Role = role, Persons = { other is null ? [] : new[] { other.Person.Id } } };
+        var change = new RosterChange { Action = action, Role = role };
+        if (other is not null) change.Persons.Add(other.Person.Id);
         await device.Device.ChangeCircleAsync(Id, change, default);
     }
 

@@ -9,16 +9,14 @@ using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
 using Vivim.Actors.Sharding;
 using Vivim.Actors.Supervision;
+using Vivim.Agents.Assistants;
 using Vivim.Agents.Auditing;
 using Vivim.Agents.Behaviors;
-using Vivim.Agents.Budgets;
-using Vivim.Agents.Calls;
 using Vivim.Agents.Coordination;
 using Vivim.Agents.Definitions;
 using Vivim.Agents.Forms.V1;
 using Vivim.Agents.Grants;
 using Vivim.Agents.Health;
-using Vivim.Agents.Keys;
 using Vivim.Agents.Loop;
 using Vivim.Agents.Moderation;
 using Vivim.Agents.Oversight;
@@ -26,11 +24,16 @@ using Vivim.Agents.Persistence;
 using Vivim.Agents.Reasoning;
 using Vivim.Agents.Reputation;
 using Vivim.Agents.Runtime;
-using Vivim.Agents.Secrets;
 using Vivim.Agents.SocialTools;
-using Vivim.Agents.Tools;
-using Vivim.Agents.Workers;
+using Vivim.Ai;
+using Vivim.Ai.Budgets;
+using Vivim.Ai.Calls;
+using Vivim.Ai.Keys;
+using Vivim.Ai.Secrets;
+using Vivim.Ai.Tools;
+using Vivim.Ai.Workers;
 using Vivim.Chain.Queries;
+using Vivim.Messaging.Delegates;
 using Vivim.Social.Content;
 using Vivim.Social.Feeds;
 using Vivim.Storage.Tables;
@@ -39,10 +42,10 @@ using Vivim.Trust.Queries;
 namespace Vivim.Agents;
 
 /// <summary>
-/// The autonomous agents, as a part of a node (docs/guides/agents.md). It follows <see cref="AgentsPart"/>, and offers
+/// The autonomous agents, as a part of a node (docs/guides/agents.md). It follows <see cref="AiPart"/>, and offers
 /// <see cref="AgentControl"/>, <see cref="DecisionReview"/>, <see cref="TaskAssignments"/> and <see cref="AgentAuditor"/>.
 /// For people's AI clients it offers <see cref="GrantControl"/>, <see cref="GrantReview"/> and
-/// <see cref="GrantAuthenticator"/>.
+/// <see cref="GrantAuthenticator"/>. It also offers <see cref="ReputationQueries"/>, and the assistants' models and tools.
 /// </summary>
 public sealed class AutonomyPart : INodePart
 {
@@ -64,6 +67,8 @@ public sealed class AutonomyPart : INodePart
     {
         AutonomySettings.From(settings);
         GrantSettings.From(settings);
+        ModerationSettings.From(settings);
+        ReputationSettings.From(settings);
         NetworkHealthBehavior.ReadGracePeriod(settings);
     }
 
@@ -87,6 +92,7 @@ public sealed class AutonomyPart : INodePart
         await FollowLabelers(node, settings, store, log);
 
         yield return NodeStage.Workers;
+        OfferQueries(node);
         var socialTools = new SocialToolRegistry(
             offers.Require<IChain>(),
             offers.Require<ISocialReader>(),
@@ -126,6 +132,18 @@ public sealed class AutonomyPart : INodePart
     /// </summary>
     private static SqlDatabase OpenReader(PartContext node, SqlDatabase database) =>
         database is AgentFile ? node.Own(new AgentFile(node.Folder.PathOf(AgentData.File))) : database;
+
+    /// <summary>Offers what needs no running agent.</summary>
+    private static void OfferQueries(PartContext node)
+    {
+        var offers = node.Offers;
+        var chain = offers.Require<IChain>();
+        offers.Add(new ReputationQueries(
+            chain, offers.Require<ScoreQueries>(), ReputationSettings.From(node.Settings), node.Stopping));
+        offers.Add<IAssistantModels>(
+            new AssistantModels(offers.Require<AiCalls>(), new AgentBudgets(offers.Require<KeyLedger>())));
+        offers.Add<IAssistantTools>(new AssistantTools(chain, offers.Require<ISocialReader>()));
+    }
 
     private static GrantRuntime CreateGrantRuntime(
         PartContext node, AgentRuntime runtime, AgentStore reads, SocialToolRegistry tools, Reasoner reasoner)

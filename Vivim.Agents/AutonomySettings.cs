@@ -5,9 +5,9 @@ using Vivim.Agents.Definitions;
 using Vivim.Agents.Health;
 using Vivim.Agents.Moderation;
 using Vivim.Agents.Reputation;
-using Vivim.Agents.Settings;
 using Vivim.Agents.SocialTools;
-using Vivim.Agents.Tools;
+using Vivim.Ai.Settings;
+using Vivim.Ai.Tools;
 
 namespace Vivim.Agents;
 

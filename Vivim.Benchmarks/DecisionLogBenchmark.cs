@@ -11,7 +11,7 @@ using Vivim.Agents.Definitions;
 using Vivim.Agents.Loop;
 using Vivim.Agents.Persistence;
 using Vivim.Agents.Runtime;
-using Vivim.Agents.Tools;
+using Vivim.Ai.Tools;
 using Vivim.Faults.Cluster;
 using Vivim.Faults.Processes;
 using Vivim.Protocol.V1;

@@ -4,11 +4,9 @@ using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
 using Vivim.Actors.Stores;
 using Vivim.Agents.Assistants;
-using Vivim.Agents.SocialTools;
 using Vivim.Chain.Queries;
 using Vivim.Chats.Answers;
 using Vivim.Chats.Calls;
-using Vivim.Chats.Delegates;
 using Vivim.Chats.Entities;
 using Vivim.Chats.Settings;
 using Vivim.Chats.Tables;
@@ -20,7 +18,7 @@ namespace Vivim.Chats;
 
 /// <summary>
 /// People's assistants, as a part of a node (docs/spec/chat.md). It offers <see cref="NodeChat"/>,
-/// <see cref="ThreadReader"/>, <see cref="Consultant"/> and the delegates' <see cref="IMessenger"/>.
+/// <see cref="ThreadReader"/> and <see cref="Consultant"/>.
 /// </summary>
 public sealed class ChatPart : INodePart
 {
@@ -67,8 +65,7 @@ public sealed class ChatPart : INodePart
     {
         var offers = node.Offers;
         var chain = offers.Require<IChain>();
-        var messaging = offers.Require<IMessaging>();
-        limits.Config.MessageOptions = messaging.Options;
+        limits.Config.MessageOptions = offers.Require<IMessaging>().Options;
 
         var region = new ChatRegion(node.System);
         var models = new MeteredModels(offers.Require<IAssistantModels>(), region, limits);
@@ -80,6 +77,5 @@ public sealed class ChatPart : INodePart
         var disk = node.Database is DatabaseSettings.PostgreSql ? null : offers.Require<IDiskRoom>();
         offers.Add(new NodeChat(region, threads, models, tools, limits, chain, disk));
         offers.Add(new Consultant(region, models));
-        offers.Add<IMessenger>(new Messenger(messaging, chain, node.Clock));
     }
 }

@@ -1,6 +1,7 @@
 using Vivim.Actors.Admissions;
 using Vivim.Actors.Parts;
 using Vivim.Agents;
+using Vivim.Ai;
 using Vivim.Chain;
 using Vivim.Chats;
 using Vivim.Gateway.Admissions;
@@ -38,9 +39,9 @@ internal sealed record Wing(INodePart Part, Action<IEndpointRouteBuilder> Map, A
         new(new SocialPart(), SocialServices.Map, ContentServices.Configure),
         new(new MessagingPart(), MessagingService.Map, MessagingService.Configure),
         new(new ReplicasPart(), SyncService.Map, SyncService.Configure),
-        new(new AgentsPart(), AiServices.Map, AiServices.Configure),
-        new(new ChatPart(), ChatService.Map, ChatService.Configure),
+        new(new AiPart(), AiServices.Map, AiServices.Configure),
         new(new AutonomyPart(), MapAutonomy, ConfigureAutonomy),
+        new(new ChatPart(), ChatService.Map, ChatService.Configure),
         new(new AdmissionsPart(), app => app.MapGrpcService<AdmissionsService>()),
     ];
 

@@ -7,6 +7,7 @@ using Vivim.Actors.Stores;
 using Vivim.Actors.Supervision;
 using Vivim.Chain.Queries;
 using Vivim.Messaging.Calls;
+using Vivim.Messaging.Delegates;
 using Vivim.Messaging.Entities;
 using Vivim.Messaging.Operators;
 using Vivim.Messaging.Queries;
@@ -18,7 +19,8 @@ using Vivim.Storage.Tables;
 namespace Vivim.Messaging;
 
 /// <summary>
-/// Circles and mailboxes, as a part of a node (docs/spec/messages.md). It offers <see cref="NodeMessaging"/>.
+/// Circles and mailboxes, as a part of a node (docs/spec/messages.md). It offers <see cref="NodeMessaging"/>,
+/// and the delegates' <see cref="IMessenger"/>.
 /// </summary>
 public sealed class MessagingPart : INodePart
 {
@@ -83,6 +85,7 @@ public sealed class MessagingPart : INodePart
         }
 
         node.Offers.Add<IMessaging>(node.Offers.Add(server.Messaging));
+        node.Offers.Add<IMessenger>(new Messenger(server.Messaging, node.Offers.Require<IChain>(), node.Clock));
         node.GcJobs.Add(new GcJob(settings.Upkeep, server.Prune));
     }
 

@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
-using Vivim.Agents.Calls;
-using Vivim.Agents.Keys;
 using Vivim.Agents.Reasoning;
-using Vivim.Agents.Wire;
+using Vivim.Ai.Calls;
+using Vivim.Ai.Keys;
+using Vivim.Ai.Wire;
 using Vivim.Protocol.Errors;
 
 namespace Vivim.Agents.Assistants;

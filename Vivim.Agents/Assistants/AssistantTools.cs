@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 using Json.Schema;
 using Vivim.Agents.Grants;
 using Vivim.Agents.SocialTools;
-using Vivim.Agents.Tools;
+using Vivim.Ai.Tools;
 using Vivim.Chain.Queries;
 using Vivim.Protocol.Errors;
 using Vivim.Social.Feeds;

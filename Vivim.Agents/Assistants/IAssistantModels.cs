@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Vivim.Agents.Dialects;
+using Vivim.Ai.Dialects;
 using Vivim.Protocol.V1;
 
 namespace Vivim.Agents.Assistants;

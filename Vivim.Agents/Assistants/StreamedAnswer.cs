@@ -1,9 +1,9 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Vivim.Agents.Answers;
-using Vivim.Agents.Dialects;
-using Vivim.Agents.Wire;
+using Vivim.Ai.Answers;
+using Vivim.Ai.Dialects;
+using Vivim.Ai.Wire;
 
 namespace Vivim.Agents.Assistants;
 

@@ -1,9 +1,9 @@
 using System.Globalization;
 using System.Runtime.CompilerServices;
-using Vivim.Agents.Keys;
 using Vivim.Agents.Persistence;
 using Vivim.Agents.Reasoning;
 using Vivim.Agents.Runtime;
+using Vivim.Ai.Keys;
 using Vivim.Chain.Queries;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;

@@ -1,4 +1,4 @@
-using Vivim.Agents.Tools;
+using Vivim.Ai.Tools;
 using Vivim.Protocol.V1;
 
 namespace Vivim.Agents.Behaviors;

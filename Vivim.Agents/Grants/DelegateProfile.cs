@@ -7,7 +7,7 @@ using Vivim.Agents.Forms.V1;
 using Vivim.Agents.Persistence;
 using Vivim.Agents.Runtime;
 using Vivim.Agents.SocialTools;
-using Vivim.Agents.Tools;
+using Vivim.Ai.Tools;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;

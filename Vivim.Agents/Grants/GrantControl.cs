@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using Google.Protobuf;
 using Vivim.Agents.Forms.V1;
 using Vivim.Agents.Persistence;
-using Vivim.Agents.Secrets;
+using Vivim.Ai.Secrets;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Identities;

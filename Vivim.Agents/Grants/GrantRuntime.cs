@@ -1,7 +1,7 @@
 using Vivim.Agents.Persistence;
 using Vivim.Agents.Runtime;
 using Vivim.Agents.SocialTools;
-using Vivim.Agents.Workers;
+using Vivim.Ai.Workers;
 using Vivim.Chain.Queries;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;

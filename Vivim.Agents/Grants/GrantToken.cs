@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using Vivim.Agents.Forms.V1;
-using Vivim.Agents.Secrets;
+using Vivim.Ai.Secrets;
 
 namespace Vivim.Agents.Grants;
 

@@ -1,10 +1,10 @@
 using Microsoft.Extensions.AI;
-using Vivim.Agents.Calls;
 using Vivim.Agents.Coordination;
 using Vivim.Agents.Definitions;
 using Vivim.Agents.Persistence;
 using Vivim.Agents.Reasoning;
 using Vivim.Agents.Runtime;
+using Vivim.Ai.Calls;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
 

@@ -5,7 +5,7 @@ using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
 using Vivim.Actors.Workers;
 using Vivim.Agents.Behaviors;
-using Vivim.Agents.Tools;
+using Vivim.Ai.Tools;
 using Vivim.Chain.Queries;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;

@@ -2,7 +2,7 @@ using System.Text.Json;
 using Vivim.Actors.Messaging;
 using Vivim.Actors.Workers;
 using Vivim.Agents.Behaviors;
-using Vivim.Agents.Tools;
+using Vivim.Ai.Tools;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Agents.Health;

@@ -3,7 +3,7 @@ using System.Text.Json;
 using Vivim.Actors.Workers;
 using Vivim.Agents.Decisions;
 using Vivim.Agents.Runtime;
-using Vivim.Agents.Tools;
+using Vivim.Ai.Tools;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
 

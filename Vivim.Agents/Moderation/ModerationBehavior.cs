@@ -1,6 +1,6 @@
 using Vivim.Agents.Accounts;
 using Vivim.Agents.Behaviors;
-using Vivim.Agents.Tools;
+using Vivim.Ai.Tools;
 using Vivim.Chain.Queries;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;

@@ -2,7 +2,7 @@ using System.Text.Json;
 using Vivim.Actors.Workers;
 using Vivim.Agents.Accounts;
 using Vivim.Agents.Behaviors;
-using Vivim.Agents.Tools;
+using Vivim.Ai.Tools;
 using Vivim.Protocol;
 using Vivim.Protocol.V1;
 using Vivim.Social.Feeds;

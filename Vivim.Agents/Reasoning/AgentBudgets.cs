@@ -1,7 +1,7 @@
-using Vivim.Agents.Budgets;
 using Vivim.Agents.Definitions;
-using Vivim.Agents.Forms.V1;
-using Vivim.Agents.Keys;
+using Vivim.Ai.Budgets;
+using Vivim.Ai.Forms.V1;
+using Vivim.Ai.Keys;
 using Vivim.Protocol.V1;
 
 namespace Vivim.Agents.Reasoning;

@@ -4,7 +4,7 @@ using System.Text.Json.Nodes;
 using Microsoft.Extensions.AI;
 using Vivim.Agents.Behaviors;
 using Vivim.Agents.Runtime;
-using Vivim.Agents.Tools;
+using Vivim.Ai.Tools;
 using Vivim.Protocol.V1;
 
 namespace Vivim.Agents.Reasoning;

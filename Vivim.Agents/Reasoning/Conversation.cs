@@ -1,10 +1,10 @@
 using Microsoft.Extensions.AI;
 using Vivim.Actors.Workers;
 using Vivim.Agents.Behaviors;
-using Vivim.Agents.Calls;
 using Vivim.Agents.Decisions;
-using Vivim.Agents.Prices;
 using Vivim.Agents.Runtime;
+using Vivim.Ai.Calls;
+using Vivim.Ai.Prices;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;

@@ -1,8 +1,8 @@
 using System.Data.Common;
 using Vivim.Agents.Behaviors;
-using Vivim.Agents.Calls;
 using Vivim.Agents.Definitions;
 using Vivim.Agents.Runtime;
+using Vivim.Ai.Calls;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
 

@@ -3,7 +3,7 @@ using Vivim.Actors.Settings;
 using Vivim.Agents.Behaviors;
 using Vivim.Agents.Definitions;
 using Vivim.Agents.SocialTools;
-using Vivim.Agents.Tools;
+using Vivim.Ai.Tools;
 
 namespace Vivim.Agents.Runtime;
 

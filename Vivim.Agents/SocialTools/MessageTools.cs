@@ -1,4 +1,5 @@
 using System.Text;
+using Vivim.Messaging.Delegates;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.V1;
 using static Vivim.Agents.SocialTools.ToolArguments;

@@ -2,7 +2,7 @@ using System.Text.Json;
 using Json.Schema;
 using Vivim.Actors.Workers;
 using Vivim.Agents.Accounts;
-using Vivim.Agents.Tools;
+using Vivim.Ai.Tools;
 using Vivim.Chain.Queries;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;

@@ -1,7 +1,7 @@
 using Npgsql;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
-using Vivim.Agents.Secrets;
+using Vivim.Ai.Secrets;
 using Vivim.Chain.Hosting;
 using Vivim.Chain.Stores;
 using Vivim.Gateway.Clustering;

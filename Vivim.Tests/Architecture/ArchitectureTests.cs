@@ -37,6 +37,7 @@ public sealed class ArchitectureTests
             "Vivim.Cli" =>
                 ["Vivim.Protocol", "Vivim.Ledger", "Vivim.Client", "Vivim.Storage", "Vivim.Mls", "Vivim.Sync", "Vivim.Devices"],
             "Vivim.Mls" => [],
+            "Vivim.Ai" => ["Vivim.Protocol", "Vivim.Ledger", "Vivim.Storage", "Vivim.Actors", "Vivim.Chain"],
             "Vivim.WebRtc" => ["Vivim.Protocol"],
             "Vivim.Faults" => ["Vivim.Protocol", "Vivim.Ledger", "Vivim.Client"],
             "Vivim.Simulator" => ["Vivim.Protocol", "Vivim.Ledger", "Vivim.Chain"],
@@ -141,9 +142,12 @@ public sealed class ArchitectureTests
         var parts = types.Values.Where(t => t.IsPublic || t.Name == "TallyPart")
             .Where(t => t.Interfaces.Any(i => i.InterfaceType.Name == nameof(INodePart))).Select(t => t.Namespace).ToList();
         var crossings = types.Values.Where(t => PartOf(t) is not null && !t.Name.EndsWith("Tests", StringComparison.Ordinal))
-            .SelectMany(t => Used(t, types).Where(used => PartOf(used) is { } other && other != PartOf(t))).ToList();
+            .SelectMany(t => Used(t, types).Where(used => PartOf(used) is { } other && IsForeign(PartOf(t), other))).ToList();
         Assert.Contains(crossings, t => t.Name == "IChain");
         Assert.DoesNotContain(crossings, t => !t.IsInterface && t.Namespace != $"{PartOf(t)}.Queries" && !IsValue(t));
+
+        // The agents are built from the AI part's tools, calls and ledgers, as from a library.
+        static bool IsForeign(string? user, string part) => user != part && (user, part) is not ("Vivim.Agents", "Vivim.Ai");
 
         string? PartOf(TypeDefinition type) => parts.Find(part => type.FullName.StartsWith($"{part}.", StringComparison.Ordinal));
     }
@@ -251,7 +255,7 @@ public sealed class ArchitectureTests
 
     [Fact]
     public void Messages_are_sealed() =>
-        Assert.DoesNotContain(Reflected("Vivim.Actors", "Vivim.Chain", "Vivim.Social", "Vivim.Agents"), t =>
+        Assert.DoesNotContain(Reflected("Vivim.Actors", "Vivim.Chain", "Vivim.Social", "Vivim.Ai", "Vivim.Agents"), t =>
             t is { IsClass: true, IsAbstract: false, IsSealed: false } && t.GetMethod("<Clone>$") is not null);
 
     private static bool IsValue(TypeDefinition type) =>

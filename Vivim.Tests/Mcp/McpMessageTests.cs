@@ -1,5 +1,5 @@
-using Vivim.Agents.SocialTools;
 using Vivim.Devices.Events;
+using Vivim.Messaging.Delegates;
 using Vivim.Protocol.Identities;
 using Vivim.Protocol.V1;
 using Vivim.Tests.Messaging;

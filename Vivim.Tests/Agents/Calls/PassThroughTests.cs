@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Vivim.Agents.Providers;
+using Vivim.Ai.Providers;
 using static Vivim.Tests.Agents.Calls.TestExchange;
 
 namespace Vivim.Tests.Agents.Calls;

@@ -1,10 +1,10 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using Vivim.Agents.Answers;
-using Vivim.Agents.Calls;
-using Vivim.Agents.Prices;
-using Vivim.Agents.Providers;
-using Vivim.Agents.Settings;
+using Vivim.Ai.Answers;
+using Vivim.Ai.Calls;
+using Vivim.Ai.Prices;
+using Vivim.Ai.Providers;
+using Vivim.Ai.Settings;
 using Vivim.Protocol.Errors;
 using Vivim.Tests.Gateway;
 using V1 = Vivim.Protocol.V1;

@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Vivim.Agents.Answers;
+using Vivim.Ai.Answers;
 using static Vivim.Tests.Agents.Calls.TestExchange;
 
 namespace Vivim.Tests.Agents.Dialects;

@@ -4,7 +4,7 @@ using Vivim.Actors.Parts;
 using Vivim.Actors.Workers;
 using Vivim.Agents.Behaviors;
 using Vivim.Agents.Health;
-using Vivim.Agents.Tools;
+using Vivim.Ai.Tools;
 using Vivim.Tests.Gateway;
 using Vivim.Tests.Transport;
 using Vivim.Transport.Queries;

@@ -1,6 +1,6 @@
 using Vivim.Actors.Settings;
-using Vivim.Agents.Calls;
-using Vivim.Agents.Prices;
+using Vivim.Ai.Calls;
+using Vivim.Ai.Prices;
 using Vivim.Tests.Gateway;
 using V1 = Vivim.Protocol.V1;
 

@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Vivim.Agents.Prices;
+using Vivim.Ai.Prices;
 
 namespace Vivim.Tests.Agents.Prices;
 

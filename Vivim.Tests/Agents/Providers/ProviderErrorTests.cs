@@ -1,7 +1,7 @@
 using System.Net;
 using System.Text;
 using System.Text.Json;
-using Vivim.Agents.Providers;
+using Vivim.Ai.Providers;
 
 namespace Vivim.Tests.Agents.Providers;
 

@@ -2,8 +2,8 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using Vivim.Actors.Settings;
-using Vivim.Agents.Providers;
-using Vivim.Agents.Settings;
+using Vivim.Ai.Providers;
+using Vivim.Ai.Settings;
 using Vivim.Protocol.Errors;
 using Vivim.Tests.Gateway;
 

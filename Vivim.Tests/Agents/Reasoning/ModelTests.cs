@@ -33,7 +33,7 @@ public sealed class ModelTests(AgentNode node) : IAsyncLifetime
             log.Entries.Select(entry => entry.Kind));
         Assert.True((await node.Keys.GetCostReportAsync(new() { Filter = new() { Key = "for-agent-thinker" } })).Total.CostMicros > 0);
         Assert.Empty(
-            await node.Gateway.Node.Offers.Require<Vivim.Agents.Keys.Allocations>().Optimize(apply: false, default));
+            await node.Gateway.Node.Offers.Require<Vivim.Ai.Keys.Allocations>().Optimize(apply: false, default));
     }
 
     [Theory]

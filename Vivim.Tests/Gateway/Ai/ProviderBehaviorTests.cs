@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Vivim.Agents.Dialects;
+using Vivim.Ai.Dialects;
 using Vivim.Faults.Providers;
 using Vivim.Tests.Agents.Calls;
 

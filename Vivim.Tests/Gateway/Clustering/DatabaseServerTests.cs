@@ -1,7 +1,7 @@
 using Npgsql;
 using Vivim.Actors.Admissions;
 using Vivim.Actors.Parts;
-using Vivim.Agents.Tables;
+using Vivim.Ai.Tables;
 using Vivim.Gateway.Clustering;
 using Vivim.Ledger.Storage;
 using Vivim.Protocol.Consensus;

@@ -9,7 +9,7 @@ using Vivim.Agents.Grants;
 using Vivim.Agents.Health;
 using Vivim.Agents.Moderation;
 using Vivim.Agents.Reputation;
-using Vivim.Agents.Settings;
+using Vivim.Ai.Settings;
 using Vivim.Chain.Hosting;
 using Vivim.Chats.Settings;
 using Vivim.Gateway.Configuration;

@@ -1,6 +1,0 @@
-using Vivim.Agents.Providers;
-
-namespace Vivim.Agents.Exchanges;
-
-/// <summary>Where an attempt goes, and how many tokens it may produce.</summary>
-internal sealed record ExchangeTarget(Provider Provider, string Model, int OutputLimit, bool IsEmbedded);

@@ -1,0 +1,153 @@
+using System.Runtime.CompilerServices;
+using Akka.Actor;
+using Akka.Cluster.Sharding;
+using Microsoft.Extensions.Logging;
+using Vivim.Actors.Dispatch;
+using Vivim.Actors.Messaging;
+using Vivim.Actors.Parts;
+using Vivim.Actors.Settings;
+using Vivim.Actors.Sharding;
+using Vivim.Actors.Workers;
+using Vivim.Ai.Budgets;
+using Vivim.Ai.Calls;
+using Vivim.Ai.Forms.V1;
+using Vivim.Ai.Items;
+using Vivim.Ai.Keys;
+using Vivim.Ai.Prices;
+using Vivim.Ai.Providers;
+using Vivim.Ai.Secrets;
+using Vivim.Ai.Settings;
+using Vivim.Ai.Stores;
+using Vivim.Ai.Tables;
+using Vivim.Ai.Tools;
+using Vivim.Ai.Workers;
+using Vivim.Chain.Queries;
+using Vivim.Storage.Tables;
+
+namespace Vivim.Ai;
+
+/// <summary>
+/// API keys, providers and the AI workers, as a part of a node (docs/guides/ai.md).
+/// It offers <see cref="ApiKeys"/>, <see cref="Allocations"/>, <see cref="AiCalls"/>, <see cref="AiBatches"/> and <see cref="AiRequests"/>.
+/// </summary>
+public sealed class AiPart : INodePart
+{
+    private const int Shards = 16;
+
+    /// <inheritdoc/>
+    public PartDeclaration Declaration { get; } = new("agents")
+    {
+        Serializer = (typeof(KeySerializer), KeySerializer.All),
+        Regions = [KeyActor.Region],
+        Files = [AiData.File, AiData.Export.File],
+        SharedSchemas = [AiData.SharedSchema],
+    };
+
+    /// <inheritdoc/>
+    public void CheckSettings(SettingsReader settings) => PriceFile.Read(AiSettings.From(settings).Prices);
+
+    /// <inheritdoc/>
+    public async IAsyncEnumerable<NodeStage> Start(PartContext node, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        var (settings, clock, log) = (AiSettings.From(node.Settings), node.Clock, node.Loggers.CreateLogger<AiPart>());
+        var (prices, programs) = (PriceFile.Read(settings.Prices), ProgramTool.Read(settings.Tools));
+
+        yield return NodeStage.Stores;
+        var stores = OpenStores(node);
+        var witness = new KeyWitness(settings.Marks.Length > 0 ? settings.Marks : node.Folder.PathOf(KeyWitness.FileName));
+        node.Backup.Include(AiData.Export, stores.ReportDatabase);
+        node.Backup.LeaveOut("the master key, without which the providers' API keys and the agents' keys stay sealed");
+        node.Backup.LeaveOut($"AI jobs, and {KeyWitness.FileName}, which must not go back in time");
+
+        yield return NodeStage.Sync;
+        RestoredKeys.Import(node, stores.Database, log);
+
+        yield return NodeStage.Entities;
+        await ClusterSharding.Get(node.System).StartAsync(
+            KeyActor.Region,
+            name => Props.Create(() => new KeyActor(name, stores, witness, settings.WriteOffAfter, clock)),
+            ShardRegions.Settings(node.System),
+            HashCodeMessageExtractor.Create(Shards, message => (message as KeyCommand)?.Key));
+        var ledger = new KeyLedger(() => ShardRegions.WhileRunning(node.System, KeyActor.Region), stores, witness, clock, log);
+        var watch = node.OwnAsync(new KeyWatch(ledger, stores, witness, clock, log));
+        await watch.Start(node.Stopping);
+
+        yield return NodeStage.Workers;
+        var (meter, masterKeys) = (new AiMeter(node.Meter), new MasterKeys(node.Settings));
+        var reservations = new Reservations(ledger, prices, meter);
+        var access = new ProviderAccess(settings, masterKeys, node.Own(new ProviderNetwork(settings.Proxy)));
+        var context = new AttemptContext(settings, reservations, access, clock);
+        var calls = node.Offers.Add(
+            new AiCalls(context, ledger, prices, new Attempts(context, meter, log), new ItemStore(stores), log));
+        var batches = node.Offers.Add(new AiBatches(calls, access, reservations, ledger, stores));
+        node.Offers.Add(new ApiKeys(ledger, masterKeys, stores, watch, prices));
+        node.Offers.Add(new Allocations(ledger, calls, log));
+        node.GcJobs.Add(new GcJob(settings.Upkeep, stopping => Upkeep(settings, stores, batches, clock.GetUtcNow(), stopping)));
+        WatchSpend(node, watch);
+
+        var starter = node.Own(new BlockingThreads("ai tools", 1));
+        var tools = Tool.BuiltIn(node.Offers.Require<IChain>(), clock)
+            .Concat(programs.Select(program => program.Value.ToTool(program.Key, settings.Tools, starter)));
+        AddWorkers(node, settings, stores, node.Offers.Add(new Toolbox(tools, clock, log)));
+        node.Offers.Add(ledger);
+    }
+
+    private static AiStores OpenStores(PartContext node)
+    {
+        if (node.Database is DatabaseSettings.PostgreSql shared)
+        {
+            var database = node.Own(new SharedDatabase(shared.ConnectionString, AiData.SharedSchema));
+            return node.Own(new AiStores(database, database));
+        }
+
+        var path = node.Folder.PathOf(AiData.File);
+        node.Databases.Add(path);
+        return node.Own(new AiStores(node.Own(new AiFile(path)), node.Own(new AiFile(path))));
+    }
+
+    private static void AddWorkers(PartContext node, AiSettings settings, AiStores stores, Toolbox tools)
+    {
+        var offers = node.Offers;
+        var signals = node.Own(new JobSignals(new WorkerBus(node.System, node.Clock), node.Clock));
+        var jobs = new AiJobs(stores, signals, () => offers.Require<NodeWorkers>().Region, node.Clock);
+        var calls = offers.Require<AiCalls>();
+        var allocations = offers.Require<Allocations>();
+        offers.Add(new AiRequests(settings, jobs, stores, tools, node.Clock));
+        node.WorkerTypes.AddRange(settings.Workers.Select(config =>
+            new WorkerType(config, settings.Scale.Most, Create) { Scale = settings.Scale, MostlyWaits = true }));
+
+        ServiceWorker Create(WorkerConfig config) => config.WorkerType switch
+        {
+            AiSettings.Assistant => new AssistantWorker(stores, signals, jobs, calls, allocations, tools),
+            AiSettings.ContextPrep => new ContextWorker(stores, signals),
+            AiSettings.Memory => new MemoryWorker(stores, signals),
+            _ => new ToolWorker(stores, signals, tools),
+        };
+    }
+
+    private static void WatchSpend(PartContext node, KeyWatch watch)
+    {
+        var meter = node.Meter;
+        meter.CreateObservableGauge("vivim.ai.used.today.micros", () => watch.Spend.UsedMicros, description: "Spent or reserved today");
+        meter.CreateObservableGauge(
+            "vivim.ai.daily.budget.micros", () => watch.Spend.BudgetMicros, description: "Sum of the daily budgets");
+        meter.CreateObservableGauge("vivim.ai.calls.in.doubt", () => watch.Spend.CallsInDoubt, description: "Calls of unknown cost");
+    }
+
+    private static async Task<string> Upkeep(
+        AiSettings settings, AiStores stores, AiBatches batches, DateTimeOffset now, CancellationToken cancellation)
+    {
+        var (oldMs, deleted) = ((now - settings.KeepCalls).ToUnixTimeMilliseconds(), 0);
+        await stores.Run(() => stores.Jobs.DeleteBefore((now - AiJobs.Retention).ToUnixTimeMilliseconds()), cancellation);
+        await stores.Run(stores.Notes.Purge, cancellation);
+        await stores.Run(() => stores.Batches.DeleteBefore(oldMs), cancellation);
+        var itemsOldMs = (now - settings.KeepItems).ToUnixTimeMilliseconds();
+        while (await stores.Run(() => stores.Items.DeleteBefore(itemsOldMs), cancellation) > 0)
+        {
+            // Small steps let reservations through in between.
+        }
+
+        while (await stores.Run(() => stores.Calls.DeleteBefore(oldMs), cancellation) is var more and > 0) deleted += more;
+        return $"{await batches.PollOpen(cancellation)} batches have ended, and {deleted} old calls are deleted";
+    }
+}

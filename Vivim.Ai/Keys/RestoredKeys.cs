@@ -1,0 +1,45 @@
+using Google.Protobuf;
+using Microsoft.Extensions.Logging;
+using Vivim.Actors.Parts;
+using Vivim.Ai.Dialects;
+using Vivim.Ai.Forms.V1;
+using Vivim.Ai.Tables;
+using Vivim.Storage.Tables;
+
+namespace Vivim.Ai.Keys;
+
+/// <summary>Locks the keys that a restore brings back: they may have been revoked, rotated or spent since.</summary>
+internal static class RestoredKeys
+{
+    private const string Reason = "it was restored, and awaits `vivim keys unlock`";
+
+    /// <summary>Imports a backup's tables with all keys locked. Call it before the keys' region starts.</summary>
+    public static void Import(PartContext node, SqlDatabase database, ILogger log)
+    {
+        node.ImportRestored(AiData.Export, database, sql => LockAll(sql, log));
+        if (node.Folder.ReadRestoreId() is not { } restore) return;
+
+        // A copied ai.db or a dump may be stale too, and a restored folder has lost the marks that would show it.
+        // In a running cluster, the other nodes still have theirs.
+        database.Transact(sql =>
+        {
+            if (RestoreTable.TryAdd(sql, restore) && node.IsFounder) LockAll(sql, log);
+        });
+    }
+
+    /// <summary>The versions stay as they are, so that surviving marks still reveal every lost change.</summary>
+    private static void LockAll(Sql sql, ILogger log) => KeyTable.Rewrite(sql, stored =>
+    {
+        var record = KeyRecord.Parser.ParseFrom(stored);
+        var key = record.Key;
+        // The embedded model has no secret and costs nothing.
+        if (key.Name == EmbeddedModel.Name || key.RevokedReason.Length > 0) return null;
+        if (key.LockedReason.Contains(Reason, StringComparison.Ordinal)) return null;
+
+        key.LockedReason = key.LockedReason.Length == 0 ? Reason : $"{key.LockedReason}; {Reason}";
+        log.LogWarning(
+            "the restored API key {Key} is locked: check whether it was revoked, rotated or spent since, and unlock it",
+            key.Name);
+        return record.ToByteArray();
+    });
+}

@@ -1,0 +1,40 @@
+using Vivim.Storage.Tables;
+
+namespace Vivim.Ai.Tables;
+
+/// <summary>A stored item as the table has it.</summary>
+internal sealed record ItemRow(string IdHash, string Owner, string HeldBy, long Tokens, long Images, byte[] Content);
+
+/// <summary>The owner, the size and the encrypted content of each stored item of a response.</summary>
+internal sealed class ItemTable(SqlDatabase database)
+{
+    internal const string Schema = """
+        CREATE TABLE IF NOT EXISTS ai_item (
+          id_hash TEXT PRIMARY KEY, owner TEXT NOT NULL, held_by TEXT NOT NULL, tokens BIGINT NOT NULL, images BIGINT NOT NULL,
+          content BYTEA NOT NULL, at_ms BIGINT NOT NULL);
+        CREATE INDEX IF NOT EXISTS ai_item_age ON ai_item (at_ms);
+        """;
+
+    private const int DeletedAtOnce = 1_000;
+
+    /// <summary>Adds rows in one transaction. An id keeps its first owner.</summary>
+    public void Add(IReadOnlyList<ItemRow> rows, long atMs) => database.Transact(sql => sql.ExecuteEach(
+        "INSERT INTO ai_item VALUES (@p0, @p1, @p2, @p3, @p4, @p5, @p6) ON CONFLICT DO NOTHING",
+        rows.Select(object[] (row) => [row.IdHash, row.Owner, row.HeldBy, row.Tokens, row.Images, row.Content, atMs])));
+
+    public List<ItemRow> Find(IReadOnlyCollection<string> idHashes)
+    {
+        var parameters = string.Join(", ", Enumerable.Range(0, idHashes.Count).Select(i => $"@p{i}"));
+        return database.Query(
+            $"SELECT id_hash, owner, held_by, tokens, images, content FROM ai_item WHERE id_hash IN ({parameters})",
+            row => new ItemRow(
+                row.GetString(0), row.GetString(1), row.GetString(2), row.GetInt64(3), row.GetInt64(4), (byte[])row[5]),
+            [.. idHashes]);
+    }
+
+    /// <summary>Deletes some of the rows that were added before a time.</summary>
+    /// <returns>How many were deleted.</returns>
+    public int DeleteBefore(long beforeMs) => database.Execute(
+        $"DELETE FROM ai_item WHERE id_hash IN (SELECT id_hash FROM ai_item WHERE at_ms < @p0 LIMIT {DeletedAtOnce})",
+        beforeMs);
+}

@@ -1,0 +1,64 @@
+using System.Text.Json;
+using Json.Schema;
+using Vivim.Chain.Queries;
+using Vivim.Protocol.V1;
+
+namespace Vivim.Ai.Tools;
+
+/// <summary>Something that a model may have the node do.</summary>
+/// <param name="Arguments">A JSON Schema 2020-12 for the arguments.</param>
+/// <param name="Run">Takes the arguments and the idempotency key, and returns JSON.</param>
+internal sealed record Tool(
+    string Name, string Description, JsonElement Arguments, Func<JsonElement, string, CancellationToken, Task<string>> Run)
+{
+    public const int MaxNameLength = 64;
+
+    /// <summary>A JSON Schema 2020-12 for the result. By default any JSON fits.</summary>
+    public JsonElement Result { get; init; } = JsonElement.Parse("true");
+
+    /// <summary>The most bytes of the arguments, and of the result.</summary>
+    public int MaxJsonBytes { get; init; } = Toolbox.MaxJsonBytes;
+
+    public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>Whether a second run with the same key does no harm. Otherwise an operator decides after a crash.</summary>
+    public bool IsIdempotent { get; init; }
+
+    /// <summary>Determines from which autonomy level on an agent may call the tool alone.</summary>
+    public ToolEffect Effect { get; init; } = ToolEffect.Irreversible;
+
+    /// <summary>The argument that names what the tool acts on. If empty, all arguments together do.</summary>
+    public string TargetArgument { get; init; } = "";
+
+    /// <summary>The argument that only explains the act, if any. Calls that differ in nothing else are the same act.</summary>
+    public string CommentArgument { get; init; } = "";
+
+    /// <summary>The tool that contradicts this one on the same target, if any. One of the two names the other.</summary>
+    public string Opposite { get; init; } = "";
+
+    /// <summary>Takes a run's arguments and result, and returns the call that undoes or compensates it, if any.</summary>
+    public Func<JsonElement, JsonElement, ToolCall?>? Undo { get; init; }
+
+    /// <summary>
+    /// Takes a run's arguments, and returns what is still wrong, or null if the act has worked.
+    /// An agent asks repeatedly for up to <see cref="Timeout"/>, and then rolls the act back.
+    /// </summary>
+    public Func<JsonElement, CancellationToken, Task<string?>>? Verify { get; init; }
+
+    /// <summary>Each schema has a registry of its own, which fetches nothing.</summary>
+    /// <exception cref="JsonSchemaException">The schema is invalid.</exception>
+    public static JsonSchema Compile(JsonElement schema) =>
+        JsonSchema.Build(schema, new BuildOptions { Dialect = Dialect.Draft202012, SchemaRegistry = new() });
+
+    /// <summary>The tools that come with the node.</summary>
+    public static IEnumerable<Tool> BuiltIn(IChain chain, TimeProvider clock)
+    {
+        var none = JsonElement.Parse("""{"type":"object","properties":{},"additionalProperties":false}""");
+        yield return new("chain_status", "Returns the id of this network's chain, and its height.", none, (_, _, _) =>
+            Task.FromResult(JsonSerializer.Serialize(new { chainId = chain.Genesis.ChainId, height = chain.Blocks.Newest })))
+        { IsIdempotent = true, Effect = ToolEffect.None };
+        yield return new("current_time", "Returns the date and time in UTC.", none, (_, _, _) =>
+            Task.FromResult(JsonSerializer.Serialize(new { utc = clock.GetUtcNow().UtcDateTime })))
+        { IsIdempotent = true, Effect = ToolEffect.None };
+    }
+}

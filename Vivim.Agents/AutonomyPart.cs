@@ -8,7 +8,6 @@ using Vivim.Actors.Messaging;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
 using Vivim.Actors.Sharding;
-using Vivim.Actors.Supervision;
 using Vivim.Agents.Assistants;
 using Vivim.Agents.Auditing;
 using Vivim.Agents.Behaviors;
@@ -36,7 +35,6 @@ using Vivim.Chain.Queries;
 using Vivim.Messaging.Delegates;
 using Vivim.Social.Content;
 using Vivim.Social.Feeds;
-using Vivim.Storage.Tables;
 using Vivim.Trust.Queries;
 
 namespace Vivim.Agents;
@@ -58,8 +56,7 @@ public sealed class AutonomyPart : INodePart
     {
         Serializer = (typeof(AgentSerializer), AgentSerializer.All),
         Regions = [AgentRegion.Name],
-        Files = [AgentData.File, AgentData.Export.File],
-        SharedSchemas = [AgentData.SharedSchema],
+        Tables = AgentData.Tables,
     };
 
     /// <inheritdoc/>
@@ -81,15 +78,14 @@ public sealed class AutonomyPart : INodePart
         var offers = node.Offers;
 
         yield return NodeStage.Stores;
-        var database = OpenDatabase(node);
-        var store = node.Own(new AgentStore(database, node.Clock));
-        var grantReads = node.Own(new AgentStore(OpenReader(node, database), node.Clock));
+        var tables = node.Tables.Open(AgentData.Tables, sql => RestoredAgents.Stop(new AgentTables(sql, node.Clock)));
+        var store = new AgentStore(tables, node.Clock);
 
         yield return NodeStage.Sync;
-        RestoredAgents.Import(node, database);
+        RestoredAgents.StopIfRestored(node, tables.Writer);
 
         yield return NodeStage.Entities;
-        await FollowLabelers(node, settings, store, log);
+        await FollowLabelers(node, settings, store);
 
         yield return NodeStage.Workers;
         OfferQueries(node);
@@ -102,7 +98,7 @@ public sealed class AutonomyPart : INodePart
             node.Clock);
         var runtime = offers.Add(CreateRuntime(node, settings, store, socialTools, log));
         var reasoner = new Reasoner(runtime, offers.Require<AiCalls>(), new AgentBudgets(offers.Require<KeyLedger>()));
-        var grants = CreateGrantRuntime(node, runtime, grantReads, socialTools, reasoner);
+        var grants = CreateGrantRuntime(node, runtime, socialTools, reasoner);
         offers.Require<ApiKeys>().ResealHooks.Add(runtime.Keys.Reseal);
 
         // Agents look after the workers, so this node hosts none before those run.
@@ -127,12 +123,6 @@ public sealed class AutonomyPart : INodePart
         offers.Add(new GrantAuthenticator(grants));
     }
 
-    /// <summary>
-    /// Anybody can make the node look for a grant. Those reads get their own connection, and delay no stop.
-    /// </summary>
-    private static SqlDatabase OpenReader(PartContext node, SqlDatabase database) =>
-        database is AgentFile ? node.Own(new AgentFile(node.Folder.PathOf(AgentData.File))) : database;
-
     /// <summary>Offers what needs no running agent.</summary>
     private static void OfferQueries(PartContext node)
     {
@@ -146,33 +136,17 @@ public sealed class AutonomyPart : INodePart
     }
 
     private static GrantRuntime CreateGrantRuntime(
-        PartContext node, AgentRuntime runtime, AgentStore reads, SocialToolRegistry tools, Reasoner reasoner)
+        PartContext node, AgentRuntime runtime, SocialToolRegistry tools, Reasoner reasoner)
     {
         var offers = node.Offers;
         var settings = GrantSettings.From(node.Settings);
         var sampler = new Sampler(
             runtime, settings, reasoner, offers.Require<AiCalls>(), new AgentBudgets(offers.Require<KeyLedger>()));
         var outcomes = node.Own(new JobSignals(new WorkerBus(node.System, node.Clock), node.Clock));
-        return new GrantRuntime(runtime, settings, reads, offers.Require<IChain>(), tools, sampler, outcomes);
+        return new GrantRuntime(runtime, settings, offers.Require<IChain>(), tools, sampler, outcomes);
     }
 
-    private static SqlDatabase OpenDatabase(PartContext node)
-    {
-        if (node.Database is DatabaseSettings.PostgreSql shared)
-        {
-            var database = node.Own(new SharedDatabase(shared.ConnectionString, AgentData.SharedSchema));
-            node.Backup.Include(AgentData.Export, database);
-            return database;
-        }
-
-        // A backup has its own connection, so that it delays no stop.
-        var path = node.Folder.PathOf(AgentData.File);
-        node.Databases.Add(path);
-        node.Backup.Include(AgentData.Export, node.Own(new AgentFile(path)));
-        return node.Own(new AgentFile(path));
-    }
-
-    private static Task FollowLabelers(PartContext node, AutonomySettings settings, AgentStore store, ILogger log)
+    private static async Task FollowLabelers(PartContext node, AutonomySettings settings, AgentStore store)
     {
         var labelers = settings.Agents.Where(agent =>
             agent.Behavior is ModerationBehavior.BehaviorName or ReputationBehavior.BehaviorName
@@ -180,10 +154,9 @@ public sealed class AutonomyPart : INodePart
         var watch = new LabelerWatch(
             labelers.Select(agent => agent.Name),
             (name, cancellation) => store.Read(tables => AgentKeys.FindDid(tables, name), cancellation),
-            node.Offers.Require<IFollowedLabelers>(),
-            node.Clock,
-            log);
-        return node.OwnAsync(watch).Start(node.Stopping);
+            node.Offers.Require<IFollowedLabelers>());
+        await watch.FollowStarted(node.Stopping);
+        StartDuty(node, "labeler-watch", watch.FollowStarted, SweepInterval);
     }
 
     private static AgentRuntime CreateRuntime(
@@ -216,16 +189,16 @@ public sealed class AutonomyPart : INodePart
             node.Stopping);
     }
 
+    private static void StartDuty(PartContext node, string name, Func<CancellationToken, Task> step, TimeSpan interval) =>
+        node.StartLoop(Actors.Loops.Loop.Every(interval, name, step));
+
     private static void StartDuties(PartContext node, AutonomySettings settings, AgentRuntime runtime, LogAnchorer anchorer)
     {
         var cluster = Cluster.Get(node.System);
-        StartDuty("agent-monitor", new OversightMonitor(runtime, node.Meter).Refresh, SweepInterval);
-        StartDuty("agent-coordinator", OnLeader(new AgentCoordinator(runtime).Sweep), SweepInterval);
-        StartDuty("agent-log-anchorer", OnLeader(anchorer.AnchorNewEntries), settings.AnchorInterval);
-        StartDuty("grant-upkeep", OnLeader(new GrantUpkeep(runtime.Store).Sweep), GrantUpkeep.Interval);
-
-        void StartDuty(string name, Func<CancellationToken, Task> job, TimeSpan interval) =>
-            node.System.ActorOf(Props.Create(() => new PeriodicDuty(job, interval, node.Stopping)), name);
+        StartDuty(node, "agent-monitor", new OversightMonitor(runtime, node.Meter).Refresh, SweepInterval);
+        StartDuty(node, "agent-coordinator", OnLeader(new AgentCoordinator(runtime).Sweep), SweepInterval);
+        StartDuty(node, "agent-log-anchorer", OnLeader(anchorer.AnchorNewEntries), settings.AnchorInterval);
+        StartDuty(node, "grant-upkeep", OnLeader(new GrantUpkeep(runtime.Store).Sweep), GrantUpkeep.Interval);
 
         // Two leaders would only waste work, so these jobs need not wait for the hand-over of a singleton.
         Func<CancellationToken, Task> OnLeader(Func<CancellationToken, Task> job) =>

@@ -22,7 +22,6 @@ using Vivim.Ai.Tables;
 using Vivim.Ai.Tools;
 using Vivim.Ai.Workers;
 using Vivim.Chain.Queries;
-using Vivim.Storage.Tables;
 
 namespace Vivim.Ai;
 
@@ -39,8 +38,7 @@ public sealed class AiPart : INodePart
     {
         Serializer = (typeof(KeySerializer), KeySerializer.All),
         Regions = [KeyActor.Region],
-        Files = [AiData.File, AiData.Export.File],
-        SharedSchemas = [AiData.SharedSchema],
+        Tables = AiData.Tables,
     };
 
     /// <inheritdoc/>
@@ -53,14 +51,14 @@ public sealed class AiPart : INodePart
         var (prices, programs) = (PriceFile.Read(settings.Prices), ProgramTool.Read(settings.Tools));
 
         yield return NodeStage.Stores;
-        var stores = OpenStores(node);
+        var tables = node.Tables.Open(AiData.Tables, sql => RestoredKeys.LockAll(sql, log));
+        var stores = new AiStores(tables);
         var witness = new KeyWitness(settings.Marks.Length > 0 ? settings.Marks : node.Folder.PathOf(KeyWitness.FileName));
-        node.Backup.Include(AiData.Export, stores.ReportDatabase);
         node.Backup.LeaveOut("the master key, without which the providers' API keys and the agents' keys stay sealed");
         node.Backup.LeaveOut($"AI jobs, and {KeyWitness.FileName}, which must not go back in time");
 
         yield return NodeStage.Sync;
-        RestoredKeys.Import(node, stores.Database, log);
+        RestoredKeys.LockIfRestored(node, tables.Writer, log);
 
         yield return NodeStage.Entities;
         await ClusterSharding.Get(node.System).StartAsync(
@@ -69,8 +67,9 @@ public sealed class AiPart : INodePart
             ShardRegions.Settings(node.System),
             HashCodeMessageExtractor.Create(Shards, message => (message as KeyCommand)?.Key));
         var ledger = new KeyLedger(() => ShardRegions.WhileRunning(node.System, KeyActor.Region), stores, witness, clock, log);
-        var watch = node.OwnAsync(new KeyWatch(ledger, stores, witness, clock, log));
-        await watch.Start(node.Stopping);
+        var watch = node.OwnAsync(new KeyWatch(ledger, stores, witness, log));
+        await watch.TryLook(node.Stopping);
+        node.StartLoop(watch.Loop);
 
         yield return NodeStage.Workers;
         var (meter, masterKeys) = (new AiMeter(node.Meter), new MasterKeys(node.Settings));
@@ -92,19 +91,6 @@ public sealed class AiPart : INodePart
         node.Offers.Add(ledger);
     }
 
-    private static AiStores OpenStores(PartContext node)
-    {
-        if (node.Database is DatabaseSettings.PostgreSql shared)
-        {
-            var database = node.Own(new SharedDatabase(shared.ConnectionString, AiData.SharedSchema));
-            return node.Own(new AiStores(database, database));
-        }
-
-        var path = node.Folder.PathOf(AiData.File);
-        node.Databases.Add(path);
-        return node.Own(new AiStores(node.Own(new AiFile(path)), node.Own(new AiFile(path))));
-    }
-
     private static void AddWorkers(PartContext node, AiSettings settings, AiStores stores, Toolbox tools)
     {
         var offers = node.Offers;
@@ -113,7 +99,7 @@ public sealed class AiPart : INodePart
         var calls = offers.Require<AiCalls>();
         var allocations = offers.Require<Allocations>();
         offers.Add(new AiRequests(settings, jobs, stores, tools, node.Clock));
-        node.WorkerTypes.AddRange(settings.Workers.Select(config =>
+        node.AddWorkers(settings.Workers.Select(config =>
             new WorkerType(config, settings.Scale.Most, Create) { Scale = settings.Scale, MostlyWaits = true }));
 
         ServiceWorker Create(WorkerConfig config) => config.WorkerType switch

@@ -39,8 +39,8 @@ internal static class DecisionLogBenchmark
     private static async Task<DecisionLogReport> Compare(int writers)
     {
         await using var folder = await WorkFolder.CreateAsync(null);
-        using var file = new AgentFile(folder.PathOf("agents.db"));
-        using var store = new AgentStore(file, TimeProvider.System);
+        using var file = AgentData.Tables.OpenStore(folder.PathOf("agents.db"));
+        var store = new AgentStore(file, TimeProvider.System);
         var registry = new AgentRegistry([.. Enumerable.Range(0, writers).Select(i => CreateAgent($"writer{i}"))]);
         var recorders = await Task.WhenAll(registry.All.Select(agent => store.Write(tables =>
         {

@@ -43,7 +43,7 @@ internal sealed class FeedFileBenchmark(string path, Hash256 genesis, Dictionary
         var index = new TextIndex(store, this, TimeProvider.System);
         await index.Discard(cancellation);
         var clock = Stopwatch.StartNew();
-        while (!await store.ReadForWorker(TextTables.IsCurrent, cancellation)) await index.Advance(cancellation);
+        while (!await store.ReadForWorker(TextTables.IsCurrent, cancellation)) await index.Advance(default);
         var (perSecond, barePerSecond) = (documents.Count / clock.Elapsed.TotalSeconds, BareInserts());
         return new { perSecond = (int)perSecond, barePerSecond = (int)barePerSecond, ratio = Math.Round(perSecond / barePerSecond, 2) };
     }

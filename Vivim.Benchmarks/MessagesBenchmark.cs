@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Security.Cryptography;
 using Akka.Actor;
 using Google.Protobuf;
-using Vivim.Actors.Stores;
 using Vivim.Client;
 using Vivim.Faults.Cluster;
 using Vivim.Faults.Network;
@@ -59,9 +58,7 @@ internal static class MessagesBenchmark
 
     private static async Task<long> MeasureEntities(string path, int writers, Author author)
     {
-        using var writes = new MessageFile(path);
-        using var reads = new MessageFile(path);
-        using var store = new TableStore("message", writes, reads);
+        using var store = MessageData.Tables.OpenStore(path);
         var context = new EntityContext(store, new ChangeSignals(), MaxArchiveBytes: 0, TimeProvider.System);
         using var system = ActorSystem.Create("circles", "akka.loglevel = ERROR");
         var circles = Enumerable.Range(0, writers).Select(_ => new CircleWriter(author)).ToList();

@@ -6,6 +6,7 @@ using Vivim.Actors.Peers;
 using Vivim.Chain.Ledger;
 using Vivim.Chain.StateSync;
 using Vivim.Chain.Sync;
+using Vivim.Chain.Workers;
 using Vivim.Ledger;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Peers;
@@ -75,7 +76,7 @@ internal static class StateSyncBenchmark
             foreach (var name in (string[])[.. Honest, Poisoner])
                 Join(system, network, name, peerLedger, source.Reader, new StateSyncSettings(
                     source.Genesis, false, 1, 1_000_000, 2, Path.Combine(folder, "snapshots"), Path.Combine(folder, name),
-                    source.StateDatabase)).Tell(new BeginStateSync());
+                    source.StateDatabase));
 
             var (synced, status) = await Measure(system, network, source, Path.Combine(folder, "synced"), fetches: true, cancellation);
             var (replayed, _) = await Measure(system, network, source, Path.Combine(folder, "replayed"), fetches: false, cancellation);
@@ -115,7 +116,6 @@ internal static class StateSyncBenchmark
         var stateSync = Join(system, network, Path.GetFileName(path), ledger, reader, new StateSyncSettings(
             source.Genesis, fetches, 1, 0, 2, Path.Combine(path, "snapshots"), Path.Combine(path, "state-sync"), stateFile));
         var clock = Stopwatch.StartNew();
-        stateSync.Tell(new BeginStateSync());
         while (true)
         {
             var tip = await ledger.Read(l => l.Tip, cancellation);
@@ -146,6 +146,7 @@ internal static class StateSyncBenchmark
         var known = new KnownHeights(new HeightSignal(), TimeProvider.System);
         var stateSync = system.ActorOf(Props.Create(() => new StateSyncActor(settings, ledger, reader, link, TimeProvider.System)));
         network.Join(name, router, system.ActorOf(Props.Create(() => new SyncActor(ledger, reader, link, stateSync, known))));
+        BareRuntime.Start(new StateSyncWorker(stateSync).Loops);
         return stateSync;
     }
 

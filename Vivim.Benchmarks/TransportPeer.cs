@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text.Json;
 using Microsoft.Extensions.Logging.Abstractions;
+using Vivim.Actors.Loops;
 using Vivim.Faults.Peers;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Peers;
@@ -26,12 +27,14 @@ internal sealed class TransportPeer : IAsyncDisposable
     };
 
     private readonly SigningKey key = SigningKey.Generate();
+    private readonly LoopRuntime loops;
     private readonly PeerBook book = new(TimeProvider.System);
 
     public TransportPeer(TransportSettings? settings = null)
     {
         var transports = (settings ?? new()).CreateTransports(onion: null, TimeProvider.System, NullLogger.Instance);
         Transport = new MultiTransport(key, transports, Lifted, book, TimeProvider.System, NullLogger.Instance);
+        loops = BareRuntime.Start([.. Transport.Upkeep, .. Transport.RoutingLoops]);
     }
 
     public MultiTransport Transport { get; }
@@ -79,6 +82,7 @@ internal sealed class TransportPeer : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        await loops.DisposeAsync();
         await Transport.DisposeAsync();
         key.Dispose();
     }

@@ -7,7 +7,6 @@ using Vivim.Actors.Settings;
 using Vivim.Actors.Workers;
 using Vivim.Chain.Hosting;
 using Vivim.Chain.Queries;
-using Vivim.Chain.StateSync;
 using Vivim.Chain.Stores;
 using Vivim.Chain.Workers;
 using Vivim.Protocol.Peers;
@@ -65,7 +64,7 @@ public sealed class ChainPart : INodePart
         var entities = new ChainEntities(node, settings, new EntityNeeds(
             stores.Network.Proposers, stores.Signers, stores.Reader, actors.Ledger, actors.Verifiers, actors.Pool, actors.Known,
             actors.Foreign, actors.Gossip, () => actors.IdleGrowth, actors.Mining?.Heads));
-        actors.StateSync.Tell(new BeginStateSync());
+        node.StartWorkerEarly(settings.StateSync.Config, () => new StateSyncWorker(actors.StateSync));
         await entities.ReachPool();
         var chain = node.Offers.Add<IChain>(new OfferedChain(node, stores, actors));
         var keys = node.Offers.Add<IValidatorKeys>(new OfferedValidatorKeys([.. stores.Network.Validators.Values]));
@@ -80,10 +79,9 @@ public sealed class ChainPart : INodePart
         actors.Mining?.Start(actors.Pool, chain.Submissions);
 
         yield return NodeStage.Workers;
-        node.WorkerTypes.Add(new WorkerType(settings.Gc.Config, 0, _ => new GcWorker(node.Databases, settings.Gc, node.GcJobs)));
-        node.WorkerTypes.Add(new WorkerType(settings.StateSync.Config, 0, _ => new StateSyncWorker(actors.StateSync)));
-        node.WorkerTypes.AddRange(entities.WorkerTypes());
-        if (backups is not null) node.WorkerTypes.Add(new WorkerType(backups.Settings.Config, 0, _ => new BackupWorker(backups)));
+        node.AddWorkers(new WorkerType(settings.Gc.Config, 0, _ => new GcWorker(node.Databases, settings.Gc, node.GcJobs)));
+        node.AddWorkers(entities.WorkerTypes());
+        if (backups is not null) node.AddWorkers(new WorkerType(backups.Settings.Config, 0, _ => new BackupWorker(backups)));
 
         yield return NodeStage.Serve;
         await entities.Watch();

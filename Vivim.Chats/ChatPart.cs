@@ -12,7 +12,6 @@ using Vivim.Chats.Settings;
 using Vivim.Chats.Tables;
 using Vivim.Messaging.Calls;
 using Vivim.Social.Content;
-using Vivim.Storage.Tables;
 
 namespace Vivim.Chats;
 
@@ -27,8 +26,7 @@ public sealed class ChatPart : INodePart
     {
         Serializer = (typeof(ChatSerializer), ChatSerializer.All),
         Regions = [ChatActor.Region],
-        Files = [ChatData.File, ChatData.Export.File],
-        SharedSchemas = [ChatData.SharedSchema],
+        Tables = ChatData.Tables,
     };
 
     /// <inheritdoc/>
@@ -41,25 +39,12 @@ public sealed class ChatPart : INodePart
         var limits = ChatSettings.From(node.Settings);
 
         yield return NodeStage.Stores;
-        var database = Open(node);
-        var isShared = database is SharedDatabase;
-        if (!isShared) node.Databases.Add(node.Folder.PathOf(ChatData.File));
-        var store = node.Own(new TableStore("chat", database, isShared ? database : Open(node)));
-        // A backup reads for long, and must not hold the connection of the threads.
-        node.Backup.Include(ChatData.Export, isShared ? database : Open(node));
-
-        yield return NodeStage.Sync;
-        node.ImportRestored(ChatData.Export, database);
+        var store = node.Tables.Open(ChatData.Tables);
 
         // The entities need the models, which the agents offer in this stage.
         yield return NodeStage.Workers;
         await Serve(node, limits, store);
     }
-
-    private static SqlDatabase Open(PartContext node) => node.Own<SqlDatabase>(
-        node.Database is DatabaseSettings.PostgreSql shared
-            ? new SharedDatabase(shared.ConnectionString, ChatData.SharedSchema)
-            : new ChatFile(node.Folder.PathOf(ChatData.File)));
 
     private static async Task Serve(PartContext node, ChatLimits limits, TableStore store)
     {

@@ -102,6 +102,7 @@ internal static class GatewayHost
         builder.Services.AddSingleton<NodeHost>();
         builder.Services.AddSingleton<IReadiness>(services => services.GetRequiredService<NodeHost>());
         builder.Services.AddSingleton(services => services.GetRequiredService<NodeHost>().Node.Offers).AddSingleton(typeof(Offered<>));
+        builder.Services.AddSingleton(services => services.GetRequiredService<NodeHost>().Node.Meters);
         builder.AddLimits(settings.Limits);
         builder.Services.AddGrpc(grpc =>
             {
@@ -143,10 +144,11 @@ internal static class GatewayHost
         app.UseLimits(EarlyRefusal.Write, gate.IsOperators);
         app.Use(app.Services.GetRequiredService<OriginGate>().Serve);
         app.Use(gate.Serve);
+        app.Use(PartCalls.Serve);
         app.UseReasons();
         app.UseQueryAliases();
         app.UseKnownQueryFields();
-        foreach (var wing in wings) wing.Map(app);
+        foreach (var wing in wings) wing.Map(app.CountAs(wing.Part.Declaration.Name, "api"));
         app.MapGrpcService<ClusterService>();
         app.MapGrpcService<SupervisionService>();
         app.MapGrpcService<LogsService>();

@@ -15,6 +15,7 @@ using Vivim.Gateway.Mailboxes;
 using Vivim.Gateway.Mcp;
 using Vivim.Gateway.Peers;
 using Vivim.Gateway.Syncing;
+using Vivim.Gateway.Telemetry;
 using Vivim.Governance;
 using Vivim.Messaging;
 using Vivim.Replicas;
@@ -54,7 +55,7 @@ internal sealed record Wing(INodePart Part, Action<IEndpointRouteBuilder> Map, A
     private static void MapAutonomy(IEndpointRouteBuilder app)
     {
         app.MapGrpcService<AgentsService>();
-        McpServices.Map(app);
+        McpServices.Map(app.CountAs("autonomy", "mcp"));
     }
 
     private static void ConfigureAutonomy(IServiceCollection services)

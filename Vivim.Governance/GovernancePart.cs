@@ -48,7 +48,7 @@ public sealed class GovernancePart : INodePart
             new Offered<IEmergencyStop>(offers),
             node.Loggers.CreateLogger<OrderRunner>());
         var sender = new ValidatorSender(GovernanceWorker.TypeName, chain, offers.Require<IValidatorKeys>());
-        node.WorkerTypes.Add(
+        node.AddWorkers(
             new WorkerType(
                 settings.Worker, Partitions: 1, _ => new GovernanceWorker(chain, sender, rules, orders, node.Clock))
             {

@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Logging;
 using Vivim.Actors.Peers;
+using Vivim.Actors.Telemetry;
 using Vivim.Messaging.Calls;
 using Vivim.Messaging.Entities;
 using Vivim.Messaging.Operators;
@@ -22,6 +23,7 @@ internal sealed record MessageHost(
     bool HasMembers,
     IDiskRoom? Disk,
     Meter Meter,
+    ActivityMeter Pushes,
     ILogger Log,
     CancellationToken Stopping);
 
@@ -61,23 +63,20 @@ internal sealed class MessageServer
         };
         var replicas = new ReplicaExchange(
             context.Store, links, (request, origin, token) => restorer.Restore(request, endorser: null, origin, token));
-        var relay = new Relay(context.Store, home, routes, links, context.Clock) { Replicas = replicas };
+        var relay = new Relay(context.Store, home, routes, links, context.Clock)
+        {
+            Replicas = replicas,
+            Pushes = host.Pushes,
+            Log = host.Log,
+        };
+        Deliveries = new DeliveryMonitor(context.Store, home, host.Log, context.Clock);
         var server = new PeerServer(calls, links, home, intake, mailboxes)
         {
             Stopping = host.Stopping,
             Restorer = restorer,
             Replicas = replicas,
         };
-        context.Signals.Forward = topics =>
-        {
-            relay.Notice(topics, isWrittenHere: true);
-            if (host.HasMembers) calls.Announce(topics);
-        };
-        calls.Listen(server.Answer, topics =>
-        {
-            context.Signals.Wake(topics);
-            relay.Notice(topics, isWrittenHere: false);
-        });
+        Listen(calls, server, relay, host.HasMembers);
         Relay = links.IsEnabled ? relay : null;
         var operators = new OperatorClient(links, home, routes, mailboxes);
         Messaging = new NodeMessaging(context, entities, intake, restorer, mailboxes, operators, home)
@@ -89,6 +88,8 @@ internal sealed class MessageServer
     }
 
     public NodeMessaging Messaging { get; }
+
+    public DeliveryMonitor Deliveries { get; }
 
     /// <summary>Null if the node talks to no other operator.</summary>
     public Relay? Relay { get; }
@@ -111,5 +112,19 @@ internal sealed class MessageServer
             while (await context.Store.Write(step, cancellation) is var count and > 0) total += count;
             return total;
         }
+    }
+
+    private void Listen(PeerCalls calls, PeerServer server, Relay relay, bool hasMembers)
+    {
+        context.Signals.Forward = topics =>
+        {
+            relay.Notice(topics, isWrittenHere: true);
+            if (hasMembers) calls.Announce(topics);
+        };
+        calls.Listen(server.Answer, topics =>
+        {
+            context.Signals.Wake(topics);
+            relay.Notice(topics, isWrittenHere: false);
+        });
     }
 }

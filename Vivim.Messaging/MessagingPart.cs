@@ -1,10 +1,8 @@
 using System.Runtime.CompilerServices;
-using Akka.Actor;
 using Microsoft.Extensions.Logging;
+using Vivim.Actors.Loops;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
-using Vivim.Actors.Stores;
-using Vivim.Actors.Supervision;
 using Vivim.Chain.Queries;
 using Vivim.Messaging.Calls;
 using Vivim.Messaging.Delegates;
@@ -14,7 +12,6 @@ using Vivim.Messaging.Queries;
 using Vivim.Messaging.Tables;
 using Vivim.Social.Content;
 using Vivim.Social.Feeds;
-using Vivim.Storage.Tables;
 
 namespace Vivim.Messaging;
 
@@ -29,8 +26,7 @@ public sealed class MessagingPart : INodePart
     {
         Serializer = (typeof(CircleSerializer), CircleSerializer.All),
         Regions = [CircleActor.Region, MailboxActor.Region],
-        Files = [MessageData.File, MessageData.Export.File],
-        SharedSchemas = [MessageData.SharedSchema],
+        Tables = MessageData.Tables,
     };
 
     /// <inheritdoc/>
@@ -43,18 +39,10 @@ public sealed class MessagingPart : INodePart
         var settings = MessageSettings.From(node.Settings);
 
         yield return NodeStage.Stores;
-        var database = Open(node);
-        var isShared = database is SharedDatabase;
-        if (!isShared) node.Databases.Add(node.Folder.PathOf(MessageData.File));
-        var store = node.Own(new TableStore("message", database, isShared ? database : Open(node)));
-        // A backup reads for long, and must not hold the connection of the mailboxes.
-        node.Backup.Include(MessageData.Export, isShared ? database : Open(node));
+        var store = node.Tables.Open(MessageData.Tables);
 
         yield return NodeStage.Cluster;
-        var calls = new PeerCalls(node.Peers, node.Clock);
-
-        yield return NodeStage.Sync;
-        node.ImportRestored(MessageData.Export, database);
+        var calls = new PeerCalls(node.Peers, node.Measure("peer-requests"), node.Clock);
 
         yield return NodeStage.Entities;
         var context = new EntityContext(store, new ChangeSignals(), settings.MaxArchiveBytes, node.Clock);
@@ -66,8 +54,9 @@ public sealed class MessagingPart : INodePart
             node.Offers.Require<IBlockList>(),
             node.Peers,
             HasMembers: !node.Cluster.IsAlone,
-            isShared ? null : node.Offers.Require<IDiskRoom>(),
+            node.Database is DatabaseSettings.PostgreSql ? null : node.Offers.Require<IDiskRoom>(),
             node.Meter,
+            node.Measure("pushes"),
             node.Loggers.CreateLogger<MessagingPart>(),
             node.Stopping);
         var server = new MessageServer(host, settings, context, entities, calls);
@@ -80,17 +69,17 @@ public sealed class MessagingPart : INodePart
                 "vivim.messages.synced_operators",
                 () => relay.SyncedOperators,
                 description: "Connected operators to which no entry waits to be pushed");
-            Func<CancellationToken, Task> run = relay.Run;
-            node.System.ActorOf(Props.Create(() => new PeriodicDuty(run, Relay.Interval, node.Stopping)), "message-relay");
+            node.StartLoop(Loop.Every(Relay.Interval, "message-relay", relay.Run));
         }
 
+        node.Meter.CreateObservableGauge(
+            "vivim.messages.oldest_undelivered",
+            () => server.Deliveries.OldestAge.TotalSeconds,
+            "s",
+            "Age of the oldest message that another operator lacks");
+        node.StartLoop(server.Deliveries.Loop);
         node.Offers.Add<IMessaging>(node.Offers.Add(server.Messaging));
         node.Offers.Add<IMessenger>(new Messenger(server.Messaging, node.Offers.Require<IChain>(), node.Clock));
         node.GcJobs.Add(new GcJob(settings.Upkeep, server.Prune));
     }
-
-    private static SqlDatabase Open(PartContext node) => node.Own<SqlDatabase>(
-        node.Database is DatabaseSettings.PostgreSql shared
-            ? new SharedDatabase(shared.ConnectionString, MessageData.SharedSchema)
-            : new MessageFile(node.Folder.PathOf(MessageData.File)));
 }

@@ -1,14 +1,12 @@
 using System.Runtime.CompilerServices;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
-using Vivim.Actors.Stores;
 using Vivim.Actors.Workers;
 using Vivim.Chain.Queries;
 using Vivim.Replicas.Graph;
 using Vivim.Replicas.Logs;
 using Vivim.Social.Content;
 using Vivim.Social.Projections;
-using Vivim.Storage.Tables;
 
 namespace Vivim.Replicas;
 
@@ -21,8 +19,7 @@ public sealed class ReplicasPart : INodePart
     /// <inheritdoc/>
     public PartDeclaration Declaration { get; } = new("replicas")
     {
-        Files = [LogData.File, LogData.Export.File],
-        SharedSchemas = [LogData.SharedSchema],
+        Tables = LogData.Tables,
     };
 
     /// <inheritdoc/>
@@ -35,24 +32,16 @@ public sealed class ReplicasPart : INodePart
         var settings = ReplicaSettings.From(node.Settings);
 
         yield return NodeStage.Stores;
-        var database = Open(node);
-        var isShared = database is SharedDatabase;
-        if (!isShared) node.Databases.Add(node.Folder.PathOf(LogData.File));
-        var store = node.Own(new TableStore("sync", database, isShared ? database : Open(node)));
-        var scanner = node.Own(new LogScanner(isShared ? database : Open(node)));
-        // A backup reads for long, and must not hold the connection of the callers.
-        node.Backup.Include(LogData.Export, isShared ? database : Open(node));
+        var store = node.Tables.Open(LogData.Tables);
+        var scanner = node.Own(new LogScanner(store.Connect()));
 
         yield return NodeStage.Cluster;
-        var lane = new GraphLane(node.Peers, node.Clock);
-
-        yield return NodeStage.Sync;
-        node.ImportRestored(LogData.Export, database);
+        var lane = new GraphLane(node.Peers, node.Measure("peer-requests"), node.Clock);
 
         yield return NodeStage.Workers;
         var chain = node.Offers.Require<IChain>();
-        var disk = isShared ? null : node.Offers.Require<IDiskRoom>();
-        node.Offers.Add(new OperatorReplicas(store, scanner, database, chain, disk, settings.Quota, node.Clock));
+        var disk = node.Database is DatabaseSettings.PostgreSql ? null : node.Offers.Require<IDiskRoom>();
+        node.Offers.Add(new OperatorReplicas(store, scanner, chain, disk, settings.Quota, node.Clock));
 
         var projection = node.Offers.Require<IFollowProjection>();
         var reader = new FollowReader(projection, chain);
@@ -63,15 +52,10 @@ public sealed class ReplicasPart : INodePart
         lane.Listen(async (from, frame) => frame.DeviceRequest is { } request
             ? new() { DeviceAnswer = await devices.Answer(from, request) }
             : new() { Answer = await server.Answer(frame.Request) });
-        node.WorkerTypes.Add(
+        node.AddWorkers(
             new WorkerType(settings.GraphSync, 0, _ => new GraphSyncWorker(round, lane, peers, settings.GraphSchedule))
             {
                 MostlyWaits = true,
             });
     }
-
-    private static SqlDatabase Open(PartContext node) => node.Own<SqlDatabase>(
-        node.Database is DatabaseSettings.PostgreSql shared
-            ? new SharedDatabase(shared.ConnectionString, LogData.SharedSchema)
-            : new LogFile(node.Folder.PathOf(LogData.File)));
 }

@@ -34,9 +34,6 @@ internal static class SocialData
         backup.Content = folder;
         backup.LeaveOut("unfinished uploads");
         backup.LeaveOut("feeds and the search index, which the node builds again from the chain and the stored files");
-        if (claims is not SharedDatabase) return;
-
-        backup.Include(Export, claims);
-        backup.LeaveOut("files that only other nodes store");
+        if (claims is SharedDatabase) backup.LeaveOut("files that only other nodes store");
     }
 }

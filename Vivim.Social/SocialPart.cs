@@ -16,7 +16,6 @@ using Vivim.Social.Feeds;
 using Vivim.Social.Projections;
 using Vivim.Social.Tables;
 using Vivim.Storage.Content;
-using Vivim.Storage.Tables;
 
 namespace Vivim.Social;
 
@@ -48,9 +47,7 @@ public sealed class SocialPart : INodePart
         var folder = new ContentFolder(node.Folder.FullPath);
         var database = node.Own(Open(folder));
         node.Databases.Add(folder.Database);
-        SqlDatabase claims = node.Database is DatabaseSettings.PostgreSql shared
-            ? node.Own(new SharedDatabase(shared.ConnectionString, ContentDatabase.SharedSchema))
-            : database;
+        var claims = node.Tables.Open(ContentDatabase.SharedSchema, SocialData.Export, database);
         SocialData.PlanBackup(node.Backup, folder, claims);
         var stores = node.Own(new ContentStores(settings, folder, database, claims, node.Clock));
         // With another table the node still serves its files. Only the gc refuses to work, and says why.
@@ -60,14 +57,12 @@ public sealed class SocialPart : INodePart
 
         yield return NodeStage.Cluster;
         var channel = new PeerChannel<ContentMessage>(node.Peers, ContentPeers.Lane, sent => sent.ToBytes(), ContentMessage.FromBytes);
-        var peers = node.Own(
-            new ContentPeers(channel.Send, () => Members(node.System), () => node.Peers.Outsiders, node.Clock, node.Loggers));
+        var requests = node.Measure("peer-requests");
+        var peers = node.Own(new ContentPeers(
+            channel.Send, () => Members(node.System), () => node.Peers.Outsiders, requests, node.Clock, node.Loggers));
         var content = node.Own(new NodeContent(node.Cluster.NodeName, stores, peers));
         channel.ListenAndHold(peers.Receive);
         await content.Uploads.DeleteUnfinishedJoins(cancellation);
-
-        yield return NodeStage.Sync;
-        node.ImportRestored(SocialData.Export, claims);
 
         yield return NodeStage.Workers;
         node.Offers.Add(content);
@@ -77,8 +72,7 @@ public sealed class SocialPart : INodePart
         node.Meter.CreateObservableGauge("vivim.content.stored", () => content.Summary.Bytes, "By", "Bytes of the files on this node");
         node.Meter.CreateObservableGauge(
             "vivim.content.missing", () => content.Summary.Missing, description: "Files that have a pin and too few replicas");
-        node.WorkerTypes.Add(new WorkerType(settings.DataSync, 0, _ => new DataSyncWorker(content.Replication, content.Scrub, settings)));
-        node.WorkerTypes.Add(new WorkerType(settings.Pins, Partitions: 1, _ => new PinWorker(stores)));
+        node.AddWorkers(new WorkerType(settings.DataSync, 0, _ => new DataSyncWorker(content.Replication, content.Scrub, settings)));
         node.GcJobs.Add(new GcJob(settings.SweepSchedule, content.Sweep.Run));
         StartFeeds(node, stores, content, labelers);
     }
@@ -102,9 +96,10 @@ public sealed class SocialPart : INodePart
         node.Offers.Add<ISocialReader>(new SocialReader(queries, people, preferences));
         node.Offers.Add<IPostIndex>(new PostIndex(store, queries));
         node.Offers.Add<IFollowProjection>(new FollowProjection(store, posts));
-        node.WorkerTypes.Add(new WorkerType(settings.Posts, 0, _ => new ProjectionWorker(posts)));
-        node.WorkerTypes.Add(new WorkerType(settings.Notifications, 0, _ => new ProjectionWorker(notifications)));
-        node.WorkerTypes.Add(new WorkerType(settings.Texts, 0, _ => new ProjectionWorker(texts)));
+        node.AddWorkers(new WorkerType(stores.Settings.Pins, Partitions: 1, _ => new PinWorker(stores, posts.ReleaseFiles)));
+        node.AddWorkers(new WorkerType(settings.Posts, 0, _ => new ProjectionWorker(posts)));
+        node.AddWorkers(new WorkerType(settings.Notifications, 0, _ => new ProjectionWorker(notifications)));
+        node.AddWorkers(new WorkerType(settings.Texts, 0, _ => new ProjectionWorker(texts)));
     }
 
     private static ContentDatabase Open(ContentFolder folder)

@@ -5,7 +5,6 @@ using Vivim.Actors.Parts;
 using Vivim.Actors.Peers;
 using Vivim.Actors.Settings;
 using Vivim.Actors.Supervision;
-using Vivim.Actors.Workers;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Peers;
 using Vivim.Transport.Bridge;
@@ -74,26 +73,19 @@ public sealed class TransportPart : INodePart
             onion,
             new KnownPeersFile(Path.Combine(node.Folder.FullPath, KnownPeersFile.Name), log),
             log);
-        var wanted = node.Own(new WantedPeers(transport, book, settings.Worker.RetryPolicy, node.Clock, log));
-        node.Own(node.Stopping.Register(wanted.Dispose));
+        var wanted = new WantedPeers(transport, book, settings.Worker.RetryPolicy, node.Clock, log);
         foreach (var addresses in configured.GroupBy(address => address.Peer.GetValueOrDefault()).Where(one => one.Key != transport.Self))
             wanted.Want(addresses.Key, [.. addresses.Select(address => address.WithoutPeer())]);
         node.Offers.Add(new NodePeers(overlay, wanted, bans) { Limits = settings.Limits });
         node.Offers.Add(new TransportDoctor(transports, overlay, node.Clock));
         TransportMetrics.Watch(node.Meter, transport, bridge, wanted, book);
         OverlayMetrics.Watch(node.Meter, overlay);
-
-        yield return NodeStage.Workers;
-        node.WorkerTypes.AddRange(ListWorkerTypes(settings, wanted, overlay));
+        foreach (var loop in transport.Upkeep) node.StartLoop(loop);
+        node.StartWorkerEarly(settings.Worker, () => new P2PConnectWorker(wanted, overlay));
+        node.StartWorkerEarly(settings.DiscoveryWorker, () => new DiscoveryWorker(overlay));
+        node.StartWorkerEarly(settings.RelayWorker, () => new RelayWorker(overlay));
+        node.StartWorkerEarly(settings.NatWorker, () => new NatTraversalWorker(overlay));
     }
-
-    private static List<WorkerType> ListWorkerTypes(PeerSettings settings, WantedPeers wanted, Overlay overlay) =>
-    [
-        new(settings.Worker, Partitions: 0, _ => new P2PConnectWorker(wanted, overlay)),
-        new(settings.DiscoveryWorker, Partitions: 0, _ => new DiscoveryWorker(overlay)),
-        new(settings.RelayWorker, Partitions: 0, _ => new RelayWorker(overlay)),
-        new(settings.NatWorker, Partitions: 0, _ => new NatTraversalWorker(overlay)),
-    ];
 
     private static OnionKey DeriveOnionKey(SigningKey peerKey)
     {

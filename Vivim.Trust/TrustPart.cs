@@ -55,6 +55,6 @@ public sealed class TrustPart : INodePart
         Add(settings.Slashing, partitions: 1, () => new SlashingWorker(chain, relay));
 
         void Add(WorkerConfig config, int partitions, Func<ServiceWorker> create) =>
-            node.WorkerTypes.Add(new WorkerType(config, partitions, _ => create()) { MostlyWaits = true });
+            node.AddWorkers(new WorkerType(config, partitions, _ => create()) { MostlyWaits = true });
     }
 }

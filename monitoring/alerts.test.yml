@@ -59,3 +59,19 @@ tests:
         exp_samples:
           - { labels: '{alertname="RulesMissing"}', value: 1 }
       - { expr: ALERTS, eval_time: 4m, exp_samples: [] }
+
+  - name: a degraded worker, a failing part and an old undelivered message fire and resolve
+    interval: 1m
+    input_series:
+      - { series: vivim_block_age_seconds, values: "1x10" }
+      - { series: 'vivim_worker_health{worker="w",status="degraded"}', values: "1x7 stale" }
+      - { series: 'vivim_part_outage{part="messaging",activity="commits"}', values: "1x7 0x2" }
+      - { series: vivim_messages_oldest_undelivered_seconds, values: "601+60x7 0x2" }
+    promql_expr_test:
+      - expr: count(ALERTS{alertstate="firing"}) by (alertname)
+        eval_time: 6m
+        exp_samples:
+          - { labels: '{alertname="MessagesUndelivered"}', value: 1 }
+          - { labels: '{alertname="PartFailing"}', value: 1 }
+          - { labels: '{alertname="WorkerUnwell"}', value: 1 }
+      - { expr: ALERTS, eval_time: 9m, exp_samples: [] }

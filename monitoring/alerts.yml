@@ -99,6 +99,16 @@ groups:
         for: 5m
         annotations:
           summary: "{{ $labels.worker }} is not healthy"
+      - alert: PartFailing
+        expr: vivim_part_outage == 1
+        for: 5m
+        annotations:
+          summary: "{{ $labels.instance }}: {{ $labels.part }}/{{ $labels.activity }} keeps failing; the log has the cause"
+      - alert: MessagesUndelivered
+        expr: max(vivim_messages_oldest_undelivered_seconds) > 600
+        for: 5m
+        annotations:
+          summary: "a message has waited {{ $value | humanizeDuration }} for another operator, whom the log names"
       - alert: TaskInDoubt
         expr: vivim_worker_in_doubt_tasks > 0
         annotations:

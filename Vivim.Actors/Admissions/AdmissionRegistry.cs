@@ -1,5 +1,5 @@
 using System.Data.Common;
-using Vivim.Actors.Dispatch;
+using Vivim.Actors.Stores;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Tokens;
@@ -12,12 +12,12 @@ namespace Vivim.Actors.Admissions;
 /// Anybody can sign a token, so lookups share one copy of the table, and strangers cause one read a second at most.
 /// A change counts at once at this node, and within that second at the others.
 /// </remarks>
-public sealed class AdmissionRegistry(AdmissionTable table, TimeProvider clock) : IDisposable
+public sealed class AdmissionRegistry(TableStore store, TimeProvider clock)
 {
     private static readonly TimeSpan CacheLifetime = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(5);
 
-    private readonly BlockingThreads thread = new("admissions", 1);
+    private readonly AdmissionTable table = new(store.Writer);
     private readonly Lock gate = new();
     private Task<List<Admission>>? cached;
     private long cachedAt;
@@ -25,12 +25,12 @@ public sealed class AdmissionRegistry(AdmissionTable table, TimeProvider clock) 
     private long NowMs => clock.GetUtcNow().ToUnixTimeMilliseconds();
 
     /// <summary>Lists the admissions in force, past the cache.</summary>
-    public Task<List<Admission>> List(CancellationToken cancellation) => thread.Run(() => table.List(NowMs), cancellation);
+    public Task<List<Admission>> List(CancellationToken cancellation) => store.Run(() => table.List(NowMs), cancellation);
 
     /// <summary>Adds or replaces an admission, durably.</summary>
     public async Task Admit(Admission admission, CancellationToken cancellation)
     {
-        await thread.Run(() => table.Put(admission, NowMs), cancellation);
+        await store.Run(() => table.Put(admission, NowMs), cancellation);
         Invalidate();
     }
 
@@ -38,7 +38,7 @@ public sealed class AdmissionRegistry(AdmissionTable table, TimeProvider clock) 
     /// <exception cref="CallRefusedException">ADMISSION_UNKNOWN.</exception>
     public async Task Revoke(string code, CancellationToken cancellation)
     {
-        var wasPresent = await thread.Run(() => table.Delete(code), cancellation);
+        var wasPresent = await store.Run(() => table.Delete(code), cancellation);
         Invalidate();
         if (!wasPresent)
             throw ErrorReason.AdmissionUnknown.Because($"{code} is not admitted: {ErrorReason.AdmissionUnknown.Remedy}");
@@ -71,9 +71,6 @@ public sealed class AdmissionRegistry(AdmissionTable table, TimeProvider clock) 
     {
         while (await Allows(key, right, cancellation)) await Task.Delay(CacheLifetime, clock, cancellation);
     }
-
-    /// <inheritdoc/>
-    public void Dispose() => thread.Dispose();
 
     private Task<List<Admission>> ReadCached()
     {

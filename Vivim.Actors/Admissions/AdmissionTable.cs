@@ -1,6 +1,6 @@
+using Vivim.Actors.Stores;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
-using Vivim.Storage.Postgres;
 using Vivim.Storage.Schemas;
 using Vivim.Storage.Tables;
 
@@ -19,8 +19,11 @@ public sealed class AdmissionTable(SqlDatabase database)
           admitted_by TEXT NOT NULL);
         """));
 
-    /// <summary>The table in a cluster.</summary>
-    public static readonly SharedSchema SharedSchema = new("admission", Schema);
+    /// <summary>Where the table lies. No backup holds it.</summary>
+    public static readonly PartTables Tables = new("admissions", Schema, mainTable: "admission", exported: [])
+    {
+        LastResort = "admit the operators' browsers again",
+    };
 
     /// <summary>Lists the admissions that have not expired, the next to expire first.</summary>
     public List<Admission> List(long nowMs) => database.Query(

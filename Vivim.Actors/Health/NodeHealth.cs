@@ -39,6 +39,9 @@ public sealed class NodeHealth(TimeProvider clock, ILogger log) : IAsyncDisposab
         set => warning = value;
     }
 
+    /// <summary>Lists public sentences about work that keeps failing. They do not affect readiness.</summary>
+    public Func<IEnumerable<string>> ListOutages { get; set; } = () => [];
+
     /// <summary>Starts running these probes too.</summary>
     /// <returns>A task that completes when each probe has answered or failed once.</returns>
     public Task Watch(params IReadOnlyList<Probe> probes)
@@ -66,7 +69,7 @@ public sealed class NodeHealth(TimeProvider clock, ILogger log) : IAsyncDisposab
         {
             var report = book.Read(clock.GetElapsedTime(begun));
             if (waiting is not null) report = new ProbeReport([new ProbeResult("start", waiting), .. report.Results]);
-            return warning is { } text ? report with { Warnings = [text] } : report;
+            return report with { Warnings = [.. warning is { } text ? ListOutages().Prepend(text) : ListOutages()] };
         }
     }
 

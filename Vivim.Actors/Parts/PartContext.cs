@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Microsoft.Extensions.Logging;
 using Vivim.Actors.Health;
+using Vivim.Actors.Loops;
 using Vivim.Actors.Peers;
 using Vivim.Actors.Settings;
 using Vivim.Actors.Telemetry;
@@ -13,8 +14,15 @@ namespace Vivim.Actors.Parts;
 /// <summary>What the host gives the parts of one node, and what they add to it while they start.</summary>
 public sealed class PartContext(TimeProvider clock, ILoggerFactory loggers) : IAsyncDisposable
 {
+    /// <summary>The <see cref="Part"/> of the host's own work.</summary>
+    public const string HostPart = "node";
+
+    private static readonly LoopLimits DutyLimits = new(Timeout: TimeSpan.FromMinutes(10));
+
     private readonly Stack<IDisposable> owned = new();
     private readonly Stack<IAsyncDisposable> ownedAsync = new();
+    private readonly List<WorkerType> workerTypes = [];
+    private LoopRuntime? loops;
 
     /// <summary>All settings; a part reads its own section.</summary>
     public required SettingsReader Settings { get; init; }
@@ -24,6 +32,9 @@ public sealed class PartContext(TimeProvider clock, ILoggerFactory loggers) : IA
 
     /// <summary>Where the journals are.</summary>
     public required DatabaseSettings Database { get; init; }
+
+    /// <summary>How many of the workers' loops work at the same time.</summary>
+    public required int MaxBusyLoops { get; init; }
 
     /// <summary>Cancelled when the node begins to stop. A part then releases its waiting callers.</summary>
     public required CancellationToken Stopping { get; init; }
@@ -42,6 +53,15 @@ public sealed class PartContext(TimeProvider clock, ILoggerFactory loggers) : IA
 
     /// <summary>A part registers its metrics here.</summary>
     public NodeMeter Meter { get; } = new();
+
+    /// <summary>The calls, failures and backlog of all parts.</summary>
+    public PartMeters Meters { get; } = new(loggers.CreateLogger<Outage>(), clock);
+
+    /// <summary>The name of the part whose stage is running. The host sets it.</summary>
+    public string Part { get; set; } = HostPart;
+
+    /// <summary>A part opens its tables here, in <see cref="NodeStage.Stores"/>.</summary>
+    public NodeTables Tables => field ??= new NodeTables(this);
 
     /// <summary>Exchanges messages with other nodes.</summary>
     public PeerRouter Peers { get; } = new(loggers.CreateLogger<PeerRouter>());
@@ -69,8 +89,11 @@ public sealed class PartContext(TimeProvider clock, ILoggerFactory loggers) : IA
     /// </summary>
     public bool IsFounder { get; set; }
 
-    /// <summary>A part adds its own types in <see cref="NodeStage.Workers"/>.</summary>
-    public List<WorkerType> WorkerTypes { get; } = [];
+    /// <summary>The types that the parts have added.</summary>
+    public IReadOnlyList<WorkerType> WorkerTypes => workerTypes;
+
+    /// <summary>Runs the loops of the parts and of their workers.</summary>
+    public LoopRuntime Loops => loops ??= new LoopRuntime(Meters, MaxBusyLoops, clock, Stopping);
 
     /// <summary>A part adds its own jobs in <see cref="NodeStage.Workers"/>.</summary>
     public List<GcJob> GcJobs { get; } = [];
@@ -94,6 +117,27 @@ public sealed class PartContext(TimeProvider clock, ILoggerFactory loggers) : IA
         return resource;
     }
 
+    /// <summary>Adds types of workers, by the stage <see cref="NodeStage.Workers"/>.</summary>
+    public void AddWorkers(params IEnumerable<WorkerType> types) =>
+        workerTypes.AddRange(types.Select(type => type with { Part = Part }));
+
+    /// <summary>
+    /// Adds a worker for each node, and starts its loops now, because the node needs them to catch up. The worker adopts
+    /// them when it is hosted, so they must use no state of the worker's instance.
+    /// </summary>
+    public void StartWorkerEarly(WorkerConfig config, Func<ServiceWorker> create)
+    {
+        AddWorkers(new WorkerType(config, Partitions: 0, _ => create()));
+        var id = new WorkerId(config.WorkerType, Cluster.NodeName).ToString();
+        Supervise($"early-{config.WorkerType}", workerTypes[^1].GetLoopHost(Loops, id), create().Loops);
+    }
+
+    /// <summary>Starts a loop that belongs to no worker, under an actor of its name.</summary>
+    public void StartLoop(Loop loop) => Supervise(loop.Name, Loops.GetHost(Part, loop.Name, DutyLimits), [loop]);
+
+    /// <summary>Returns the meter of one of the starting part's activities.</summary>
+    public ActivityMeter Measure(string activity) => Meters.Get(Part, activity);
+
     /// <summary>Stops the node when one of these actors terminates.</summary>
     /// <param name="name">Names the watching actor.</param>
     public void DependOn(string name, params IReadOnlyList<IActorRef> actors) =>
@@ -103,7 +147,11 @@ public sealed class PartContext(TimeProvider clock, ILoggerFactory loggers) : IA
     public async ValueTask DisposeAsync()
     {
         Meter.Dispose();
+        if (loops is not null) await loops.DisposeAsync();
         while (ownedAsync.TryPop(out var slow)) await slow.DisposeAsync();
         while (owned.TryPop(out var resource)) resource.Dispose();
     }
+
+    private void Supervise(string name, LoopHost host, IReadOnlyList<Loop> supervised) =>
+        System.ActorOf(Props.Create(() => new LoopActor(host, supervised)), name);
 }

@@ -1,4 +1,5 @@
 using Vivim.Actors.Serialization;
+using Vivim.Actors.Stores;
 using Vivim.Storage.Postgres;
 using Vivim.Storage.Schemas;
 
@@ -17,11 +18,14 @@ public sealed record PartDeclaration(string Name)
     /// <summary>The groups of persistent actors. Each group gets its own journal: a file, or tables that `init` creates.</summary>
     public IReadOnlyList<string> Journals { get; init; } = [];
 
-    /// <summary>The part's SQLite files. A journal's file needs an entry only to state its remedy.</summary>
-    public IReadOnlyList<DatabaseFile> Files { get; init; } = [];
+    /// <summary>The tables that the part opens with <see cref="NodeTables"/>, or null.</summary>
+    public PartTables? Tables { get; init; }
+
+    /// <summary>The part's SQLite files, with those of its tables. A journal's file needs an entry only to state its remedy.</summary>
+    public IReadOnlyList<DatabaseFile> Files { get => [.. field, .. Tables?.Files ?? []]; init; } = [];
 
     /// <summary>The part's tables in a cluster's PostgreSQL database.</summary>
-    public IReadOnlyList<SharedSchema> SharedSchemas { get; init; } = [];
+    public IReadOnlyList<SharedSchema> SharedSchemas { get => Tables is null ? field : [.. field, Tables.SharedSchema]; init; } = [];
 
     /// <summary>The part's shard regions. Remoting lets other members reach only regions that are declared.</summary>
     public IReadOnlyList<string> Regions { get; init; } = [];

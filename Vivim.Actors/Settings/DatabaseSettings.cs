@@ -30,11 +30,17 @@ public abstract record DatabaseSettings
         /// <summary>The location of the signer rows, for messages.</summary>
         public string SignerPlace => $"the table signer of {Place}";
 
+        /// <summary>The connections that the node may hold.</summary>
+        public ConnectionBudget Budget { get; init; } = new();
+
+        /// <summary>The connection string of the general pool.</summary>
+        public string ConnectionString => GetConnectionString(ConnectionPool.General);
+
         /// <summary>
-        /// The Npgsql connection string. Writes must survive a database crash, whatever the server's own setting is.
+        /// A pool's connection string. Writes must survive a database crash, whatever the server's own setting is.
         /// By keep-alives, the server detects a dead connection within 9 s. The node needs 21 s with Linux's default of nine probes.
         /// </summary>
-        public string ConnectionString => new NpgsqlConnectionStringBuilder
+        public string GetConnectionString(ConnectionPool pool) => new NpgsqlConnectionStringBuilder
         {
             Host = Host,
             Port = Port,
@@ -47,14 +53,15 @@ public abstract record DatabaseSettings
             CancellationTimeout = -1,
             SslMode = Authority is null ? SslMode.Prefer : SslMode.VerifyFull,
             RootCertificate = Authority,
-            MaxPoolSize = 16,
+            MaxPoolSize = Budget.GetSize(pool),
             TcpKeepAlive = true,
             TcpKeepAliveTime = KeepAliveIdleSeconds,
             TcpKeepAliveInterval = KeepAliveIntervalSeconds,
             Options =
                 $"-c synchronous_commit=on -c tcp_keepalives_idle={KeepAliveIdleSeconds} "
                 + $"-c tcp_keepalives_interval={KeepAliveIntervalSeconds} -c tcp_keepalives_count=3 -c tcp_user_timeout=9000",
-            ApplicationName = "vivim",
+            // The driver keeps one pool for each distinct string.
+            ApplicationName = pool == ConnectionPool.General ? "vivim" : $"vivim/{pool}".ToLowerInvariant(),
             // The node uses a password. Without this setting, the driver looks for a Kerberos library and reports it missing.
             GssEncryptionMode = GssEncryptionMode.Disable,
             // While the database is down, any user on its machine can listen on its port. An impostor must not get the password by asking.
@@ -75,6 +82,7 @@ public abstract record DatabaseSettings
             reader.Secret("database.password"))
         {
             Authority = ReadAuthority(reader),
+            Budget = new((int)reader.Number("database.max-connections", ConnectionBudget.Minimum, 1_000)),
         };
 
     private static string? ReadAuthority(SettingsReader reader) => reader.Text("database.tls.authority") switch

@@ -2,6 +2,8 @@ using Akka;
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Cluster.Sharding;
+using Vivim.Actors.Dispatch;
+using Vivim.Actors.Loops;
 using Vivim.Actors.Messaging;
 using Vivim.Actors.Sharding;
 
@@ -55,12 +57,13 @@ public sealed class NodeWorkers
     }
 
     /// <summary>Starts hosting workers.</summary>
-    public static async Task<NodeWorkers> Host(ActorSystem system, WorkerRegistry registry, TimeProvider clock)
+    public static async Task<NodeWorkers> Host(ActorSystem system, WorkerRegistry registry, LoopRuntime loops)
     {
-        var turns = system.ActorOf(Props.Create(() => new WorkerTurns(Math.Max(1, Environment.ProcessorCount - 1))), "worker-turns");
+        var clock = loops.Clock;
+        var turns = new WorkerTurns(Math.Max(1, Environment.ProcessorCount - 1));
         var bus = new WorkerBus(system, clock);
-        var settings =
-            new WorkerSettings(registry, turns, bus, () => ShardRegions.WhileRunning(system, RegionName), clock, Random.Shared.NextDouble);
+        var settings = new WorkerSettings(
+            registry, turns, loops, bus, () => ShardRegions.WhileRunning(system, RegionName), clock, Random.Shared.NextDouble);
         var region = await ClusterSharding.Get(system).StartAsync(
             RegionName,
             id => PropsOf(id, settings),

@@ -1,3 +1,4 @@
+using Vivim.Actors.Loops;
 using Vivim.Actors.Messaging;
 using Vivim.Actors.Tasks;
 
@@ -22,12 +23,10 @@ public sealed class NothingDoneException(string message, Exception? inner = null
 /// </summary>
 public abstract class ServiceWorker
 {
-    private readonly TaskCompletionSource<Exception> broken = new(TaskCreationOptions.RunContinuationsAsynchronously);
-
     /// <summary>The type of a message that every worker answers, with the same payload.</summary>
     public const string Ping = "ping";
 
-    /// <summary>The jobs that the worker can run. A worker without jobs only reports status.</summary>
+    /// <summary>The jobs that the worker can run.</summary>
     public virtual IReadOnlyList<Job> Jobs => [];
 
     /// <summary>The schedules of the worker's recurring jobs.</summary>
@@ -39,13 +38,13 @@ public abstract class ServiceWorker
     /// </summary>
     public virtual string? Node => null;
 
-    /// <summary>Completes when the worker cannot continue.</summary>
-    internal Task<Exception> Broken => broken.Task;
+    /// <summary>The background work, which runs exactly while the worker does. It overlaps all other calls.</summary>
+    public virtual IReadOnlyList<Loop> Loops => [];
 
     /// <summary>Acquires the worker's resources. If this method throws, the worker fails and is restarted.</summary>
     public virtual Task Initialize(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    /// <summary>Starts the worker's background activity. If this method throws, the worker fails and is restarted.</summary>
+    /// <summary>Runs just before the loops start. If this method throws, the worker fails and is restarted.</summary>
     public virtual Task Start(CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <summary>Releases all resources. Also called after a failure at any earlier point.</summary>
@@ -88,7 +87,4 @@ public abstract class ServiceWorker
     /// </summary>
     /// <param name="by">The requester.</param>
     public virtual Task Crash(string by, CancellationToken cancellationToken) => Task.CompletedTask;
-
-    /// <summary>Lets background activity report that the worker cannot continue and must be restarted.</summary>
-    protected void Break(Exception cause) => broken.TrySetResult(cause);
 }

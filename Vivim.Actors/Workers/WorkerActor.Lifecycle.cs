@@ -152,7 +152,7 @@ public sealed partial class WorkerActor
 
         var running = worker;
         if (!Signal(WorkerSignal.Ready, "")) return;
-        running.Broken.PipeTo(self, success: cause => new WorkerBroken(running, cause));
+        loops.Start(running.Loops).PipeTo(self, success: cause => new WorkerBroken(running, cause));
         Timers.StartPeriodicTimer(nameof(ProbeDue), new ProbeDue(), TimeSpan.Zero, settings.HealthInterval);
         Step();
     }
@@ -168,16 +168,19 @@ public sealed partial class WorkerActor
 
     private void OnBroken(WorkerBroken message)
     {
-        if (ReferenceEquals(message.Worker, worker)) Fail(message.Cause.Message);
+        if (!ReferenceEquals(message.Worker, worker)) return;
+        log.Error(message.Cause, "a loop of worker {0} has failed", Id);
+        Fail(message.Cause.Message);
     }
 
     /// <summary>Fails the worker and cancels its current work. After a pause, a new instance begins the next incarnation.</summary>
     private void Fail(string cause)
     {
         var wasRunning = state == WorkerState.Running;
+        var hasLasted = Now - since > config.RetryPolicy.Longest.TotalMilliseconds;
         if (!Signal(WorkerSignal.Fail, cause)) return;
-        // An incarnation that completed a task resets the back-off.
-        if (wasRunning && core.Book.Done > doneAtFailure) failuresInRow = 0;
+        // An incarnation that completed a task, or outlasted the longest pause, resets the back-off.
+        if (wasRunning && (hasLasted || core.Book.Done > doneAtFailure)) failuresInRow = 0;
         doneAtFailure = core.Book.Done;
         Timers.Cancel(nameof(ProbeDue));
         attempt?.Cancellation.Cancel();
@@ -248,6 +251,7 @@ public sealed partial class WorkerActor
     {
         if (launch is not null || attempt is not null) return;
         var stopped = worker;
+        StopLoops();
         Within(async time =>
         {
             await stopped.Stop(time);
@@ -316,6 +320,8 @@ public sealed partial class WorkerActor
         if (!ReferenceEquals(probed.Worker, worker)) return;
         if (probed.Health.Status != health.Status && probed.Health.Status != HealthStatus.Healthy)
             log.Warning("worker {0} is {1}: {2}", Id, probed.Health.Status, probed.Health.Message);
+        if (probed.Health.Status == HealthStatus.Healthy && health.Status is HealthStatus.Degraded or HealthStatus.Unhealthy)
+            log.Info("worker {0} is healthy again", Id);
         health = probed.Health;
         Publish();
     }
@@ -324,7 +330,14 @@ public sealed partial class WorkerActor
     private void LetGo()
     {
         var former = worker;
+        StopLoops();
         _ = Quietly(former.Stop, "did not let go");
+    }
+
+    /// <summary>Cancels the loops, unless they still belong to the actor that has started them early.</summary>
+    private void StopLoops()
+    {
+        if (loops.Adopted.IsCompleted) _ = loops.Stop();
     }
 
     private async Task Quietly(Func<CancellationToken, Task> call, string failure)

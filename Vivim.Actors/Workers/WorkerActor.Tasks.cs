@@ -16,6 +16,8 @@ public sealed partial class WorkerActor
     private bool hasAskedTurn;
     private ulong doneAtFailure;
 
+    private sealed record TurnGranted : INoSerializationVerificationNeeded, IDeadLetterSuppression;
+
     private sealed record StepDue : INoSerializationVerificationNeeded;
 
     private sealed record AttemptOver(Attempt Attempt, AttemptEnd End, string Outcome, TimeSpan Used) : INoSerializationVerificationNeeded;
@@ -42,15 +44,15 @@ public sealed partial class WorkerActor
             return;
         }
 
-        if (budget.DelayAt(Now) is var delay && delay > TimeSpan.Zero)
+        if (loops.Usage.GetDelay() is var delay && delay > TimeSpan.Zero)
         {
             Throttle(delay);
             return;
         }
 
         (isThrottled, hasAskedTurn) = (false, true);
-        if (settings.Registry.TypeOf(Id) is { MostlyWaits: true }) self.Tell(TurnGranted.Instance);
-        else settings.Turns.Tell(new AskTurn(Id, config.Priority), self);
+        if (settings.Registry.TypeOf(Id) is { MostlyWaits: true }) self.Tell(new TurnGranted());
+        else settings.Turns.Take(turnHolder, config.Priority).PipeTo(self, success: () => new TurnGranted());
     }
 
     /// <summary>Counts a delay once, however often the worker wakes up during it.</summary>
@@ -58,7 +60,8 @@ public sealed partial class WorkerActor
     {
         Sleep(delay);
         if (isThrottled) return;
-        (isThrottled, throttled) = (true, throttled + delay);
+        isThrottled = true;
+        loops.Usage.AddThrottled(delay);
         Publish();
     }
 
@@ -71,7 +74,7 @@ public sealed partial class WorkerActor
         hasAskedTurn = false;
         if (state != WorkerState.Running || attempt is not null || core.Next(Now) is not { } next)
         {
-            settings.Turns.Tell(new ReturnTurn(Id, TimeSpan.Zero), self);
+            settings.Turns.Return(turnHolder, TimeSpan.Zero);
             Step();
             return;
         }
@@ -84,7 +87,7 @@ public sealed partial class WorkerActor
                 return;
             }
 
-            settings.Turns.Tell(new ReturnTurn(Id, TimeSpan.Zero), self);
+            settings.Turns.Return(turnHolder, TimeSpan.Zero);
             Publish();
             Step();
         });
@@ -127,15 +130,26 @@ public sealed partial class WorkerActor
             new(running, end, outcome, settings.Clock.GetElapsedTime(running.BegunTimestamp));
     }
 
+    /// <summary>Only a scheduled run can show an outage. Any other task may fail for its argument alone.</summary>
+    private void Count(AttemptOver over)
+    {
+        if (core.Book.Find(over.Attempt.TaskId) is not { } task || state != WorkerState.Running) return;
+        var meter = loops.Measure($"{config.WorkerType}-{task.Job}");
+        var isScheduled = worker.Schedules.Any(schedule => schedule.Job == task.Job && schedule.Argument == task.Argument);
+        if (over.End == AttemptEnd.Succeeded) meter.Succeed();
+        else if (isScheduled) meter.Fail(over.Outcome);
+        else meter.Count(hasFailed: true);
+    }
+
     private void OnAttemptOver(AttemptOver over)
     {
         over.Attempt.Cancellation.Dispose();
         // An attempt may outlive the restart of its actor. The journal then decides about its task, as after any crash.
         if (!ReferenceEquals(over.Attempt, attempt)) return;
         attempt = null;
-        processing += over.Used;
-        settings.Turns.Tell(new ReturnTurn(Id, over.Used), self);
-        budget.Spend(over.Used, Now);
+        settings.Turns.Return(turnHolder, over.Used);
+        loops.Usage.Spend(over.Used);
+        Count(over);
         var recorded = core.Finish(over.Attempt.TaskId, over.Attempt.Incarnation, over.End, over.Outcome, Now, settings.Chance());
         Record(recorded is null ? [] : [recorded], () =>
         {

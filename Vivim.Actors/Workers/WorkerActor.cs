@@ -1,6 +1,8 @@
 using Akka.Actor;
 using Akka.Event;
 using Akka.Persistence;
+using Vivim.Actors.Dispatch;
+using Vivim.Actors.Loops;
 using Vivim.Actors.Messaging;
 using Vivim.Actors.Sharding;
 using Vivim.Actors.Tasks;
@@ -8,12 +10,18 @@ using Vivim.Actors.Tasks;
 namespace Vivim.Actors.Workers;
 
 /// <summary>What a worker's actor needs from its node.</summary>
-/// <param name="Turns">The node's <see cref="WorkerTurns"/>.</param>
+/// <param name="Turns">The turns of the node's tasks.</param>
 /// <param name="Bus">The node's worker bus.</param>
 /// <param name="Region">Reaches every worker of the cluster by messages.</param>
 /// <param name="Chance">Returns a random value from 0 to 1, for jitter.</param>
 public sealed record WorkerSettings(
-    WorkerRegistry Registry, IActorRef Turns, WorkerBus Bus, Func<IActorRef> Region, TimeProvider Clock, Func<double> Chance)
+    WorkerRegistry Registry,
+    WorkerTurns Turns,
+    LoopRuntime Loops,
+    WorkerBus Bus,
+    Func<IActorRef> Region,
+    TimeProvider Clock,
+    Func<double> Chance)
 {
     /// <summary>The maximum number of unfinished tasks per worker.</summary>
     public int MaxOpenTasks { get; init; } = 1_000;
@@ -53,7 +61,8 @@ public sealed partial class WorkerActor : JournaledActor, IWithTimers
     private readonly WorkerSettings settings;
     private readonly WorkerConfig config;
     private readonly TaskCore core;
-    private readonly CpuBudget budget;
+    private readonly LoopHost loops;
+    private readonly string turnHolder;
     private readonly Queue<WorkerChange> changes = new();
     private readonly IActorRef self = Context.Self;
     private ServiceWorker worker;
@@ -62,8 +71,6 @@ public sealed partial class WorkerActor : JournaledActor, IWithTimers
     private long since;
     private string note = "";
     private WorkerHealth health = new(HealthStatus.Unknown, "not probed yet");
-    private TimeSpan processing;
-    private TimeSpan throttled;
     private bool isThrottled;
     private int failuresInRow;
     private long eventsSinceSave;
@@ -81,7 +88,8 @@ public sealed partial class WorkerActor : JournaledActor, IWithTimers
         worker = settings.Registry.Create(config);
         core =
             new TaskCore(id, new TaskLimits(settings.MaxOpenTasks, config.MaxMemoryBytes, config.Timeout, config.RetryPolicy), worker.Jobs);
-        budget = new CpuBudget(config.MaxCpuPercent, Now);
+        loops = settings.Registry.TypeOf(id)!.GetLoopHost(settings.Loops, id);
+        turnHolder = $"{id}#{self.Path.Uid}";
         since = Now;
         Recover<ITaskEvent>(Apply);
         Recover<RecoveryCompleted>(_ => Self.Tell(BeginIncarnation.Instance));
@@ -101,10 +109,11 @@ public sealed partial class WorkerActor : JournaledActor, IWithTimers
         attempt?.Cancellation.Cancel();
         launch?.Cancellation.Cancel();
         inbox?.Dispose();
-        // A restarted actor keeps its reference, so WorkerTurns would never learn that this turn is over.
-        settings.Turns.Tell(new ReturnTurn(Id, TimeSpan.Zero), self);
+        settings.Turns.Forget(turnHolder);
+
         // The next instance continues from the journal. This instance only releases its resources.
         LetGo();
+        if (isLeaving) loops.ClearMeters();
         Context.System.EventStream.Publish(new WorkerGone(Id));
         base.PostStop();
     }
@@ -228,18 +237,24 @@ public sealed partial class WorkerActor : JournaledActor, IWithTimers
             since,
             note,
             core.Book.Incarnation,
-            health,
+            GetHealth(),
             new WorkerMetrics(
                 core.Book.Done,
                 core.Book.Failed,
                 inDoubt,
                 open.Count - inDoubt,
-                processing + (attempt is null ? TimeSpan.Zero : settings.Clock.GetElapsedTime(attempt.BegunTimestamp)),
-                throttled,
+                loops.Usage.Processing + (attempt is null ? TimeSpan.Zero : settings.Clock.GetElapsedTime(attempt.BegunTimestamp)),
+                loops.Usage.Throttled,
                 core.Book.Crashes),
             [.. core.Book.Schedules],
             [.. changes]);
     }
+
+    /// <summary>The probe's finding, unless that would hide work which is not being done.</summary>
+    private WorkerHealth GetHealth() =>
+        health.Status != HealthStatus.Unhealthy && (state == WorkerState.Failed ? note : loops.Problem) is { } problem
+            ? new WorkerHealth(HealthStatus.Degraded, problem)
+            : health;
 
     private void Publish() => Context.System.EventStream.Publish(Report());
 }

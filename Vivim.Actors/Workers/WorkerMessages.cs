@@ -77,7 +77,7 @@ public enum HealthStatus
 public sealed record WorkerHealth(HealthStatus Status, string Message);
 
 /// <summary>
-/// A worker's metrics. Task counts cover all incarnations, while times cover only the time since the worker's actor started.
+/// A worker's metrics. Task counts cover all incarnations, while times cover only those in this process.
 /// </summary>
 /// <param name="InDoubt">Tasks that wait for an operator now.</param>
 /// <param name="Waiting">Open tasks that are not in doubt: the depth of its durable mailbox.</param>

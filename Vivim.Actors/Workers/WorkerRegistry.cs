@@ -1,3 +1,5 @@
+using Vivim.Actors.Loops;
+
 namespace Vivim.Actors.Workers;
 
 /// <summary>Defines a type of worker.</summary>
@@ -27,6 +29,12 @@ public sealed record WorkerType(WorkerConfig Template, int Partitions, Func<Work
     /// Whether the tasks mostly wait for something outside the node. Such a worker needs no turn, which it would keep from the others.
     /// </summary>
     public bool MostlyWaits { get; init; }
+
+    /// <summary>The part that has added the type.</summary>
+    public string Part { get; init; } = "";
+
+    internal LoopHost GetLoopHost(LoopRuntime runtime, string id) =>
+        runtime.GetHost(Part, id, new LoopLimits(Template.Timeout, Template.Priority, Template.MaxCpuPercent));
 }
 
 /// <summary>The known worker types. The registry checks that names are unique, and that dependencies exist and can be met.</summary>

@@ -51,7 +51,7 @@ internal sealed class DelegateActs(GrantRuntime runtime, GrantRecord record, Rea
             using var listener = runtime.Outcomes.Listen(status.Decision.Digest);
             status = status with { Decision = await Read(status.Decision.Id, cancellation) };
             if (!IsImminent(status.Decision) || runtime.Agents.Stopping.IsCancellationRequested) break;
-            if (await runtime.Reads.Read(tables => tables.Agents.ReadStop().Stopped, cancellation))
+            if (await runtime.Store.ReadForCaller(tables => tables.Agents.ReadStop().Stopped, cancellation))
             {
                 throw ErrorReason.AgentsStopped.Because(
                     $"{Stopped}, so decision {status.Decision.Id} waits until they resume");
@@ -67,7 +67,7 @@ internal sealed class DelegateActs(GrantRuntime runtime, GrantRecord record, Rea
 
     /// <summary>Reads a decision of this grant.</summary>
     /// <exception cref="CallRefusedException">DECISION_UNKNOWN.</exception>
-    public Task<Decision> Read(long id, CancellationToken cancellation) => runtime.Reads.Read(
+    public Task<Decision> Read(long id, CancellationToken cancellation) => runtime.Store.ReadForCaller(
         tables =>
         {
             var decision = tables.Requests.IsOwnedBy(id, record.Grant.Owner) ? tables.Decisions.Require(id) : null;
@@ -84,7 +84,7 @@ internal sealed class DelegateActs(GrantRuntime runtime, GrantRecord record, Rea
     private async Task<long?> FindUndone(DelegateRequest request, AgentTask task, CancellationToken cancellation)
     {
         if (request.Key.Length > 0 || request.Tool.IsInEffect is not { } isInEffect) return null;
-        var earlier = await runtime.Reads.Read(tables => tables.Decisions.FindLatest(Id, task.Id), cancellation);
+        var earlier = await runtime.Store.ReadForCaller(tables => tables.Decisions.FindLatest(Id, task.Id), cancellation);
         if (earlier?.State != DecisionState.Done) return null;
         var call = new SocialCall(reader, request.Arguments);
         return await isInEffect(call, JsonElement.Parse(earlier.Result), cancellation) ? null : earlier.Id;

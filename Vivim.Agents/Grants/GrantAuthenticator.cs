@@ -39,7 +39,7 @@ public sealed class GrantAuthenticator
     private async Task<CheckedGrant> Check(string id, string token, string origin, CancellationToken cancellation)
     {
         var startedAt = runtime.Agents.Clock.GetTimestamp();
-        var record = await runtime.Reads.Read(tables => tables.Grants.Find(id), cancellation);
+        var record = await runtime.Store.ReadForCaller(tables => tables.Grants.Find(id), cancellation);
         if (record is null || !GrantToken.Matches(token, record)) throw ErrorReason.GrantInvalid.Because();
         var grant = GrantCore.RequireLive(record, runtime.NowMs).Grant;
         await runtime.RequireDevice(grant, origin, cancellation);

@@ -70,7 +70,7 @@ public sealed class GrantControl
     /// <param name="origin">The caller's address.</param>
     public async Task<ListGrantsResponse> List(Did owner, string origin, CancellationToken cancellation)
     {
-        var records = await runtime.Reads.Read(tables => tables.Grants.List($"{owner}"), cancellation);
+        var records = await runtime.Store.ReadForCaller(tables => tables.Grants.List($"{owner}"), cancellation);
         var grants = await Describe(records, owner, origin, cancellation);
         grants.RemoveAll(grant => grant is { State: GrantState.Revoked, HasDevice: false });
         return new ListGrantsResponse { Grants = { grants } };

@@ -24,11 +24,11 @@ public sealed class GrantReview
     /// <summary>Lists a person's decisions, newest first.</summary>
     public Task<ListGrantDecisionsResponse> List(
         ListGrantDecisionsRequest request, Did owner, CancellationToken cancellation) =>
-        runtime.Reads.Read(tables => ReadPage(tables, request, $"{owner}"), cancellation);
+        runtime.Store.ReadForCaller(tables => ReadPage(tables, request, $"{owner}"), cancellation);
 
     /// <summary>Shows one decision.</summary>
     public Task<GrantDecision> Get(long id, Did owner, CancellationToken cancellation) =>
-        runtime.Reads.Read(tables => Describe(tables, RequireOwn(tables, id, $"{owner}")), cancellation);
+        runtime.Store.ReadForCaller(tables => Describe(tables, RequireOwn(tables, id, $"{owner}")), cancellation);
 
     /// <summary>Permits one run of a call.</summary>
     /// <param name="device">The device that approves, or null for the signing key. It must be permitted the act itself.</param>

@@ -10,16 +10,15 @@ internal static class RestoredAgents
 {
     private const string Reason = "the agents were restored from a backup, and do not know what they have done since";
 
-    /// <summary>Imports a backup's tables. Call it before the agents' region starts.</summary>
-    public static void Import(PartContext node, SqlDatabase database)
+    /// <summary>Stops the agents once in a restored folder. Call it before the agents' region starts.</summary>
+    public static void StopIfRestored(PartContext node, SqlDatabase database)
     {
-        node.ImportRestored(AgentData.Export, database, sql => Stop(new AgentTables(sql, node.Clock)));
         if (node.Folder.ReadRestoreId() is not { } restore) return;
 
         // A copied file or a dump may be stale too. The database of a running cluster is not.
         database.Transact(sql =>
         {
-            AgentStore.Lock(database, sql);
+            database.Exclude(sql, AgentStore.LockName);
             var tables = new AgentTables(sql, node.Clock);
             if (tables.Restores.TryAdd(restore) && node.IsFounder) Stop(tables);
         });
@@ -34,7 +33,8 @@ internal static class RestoredAgents
         if (known < anchorsOnChain && tables.Restores.TryAdd($"anchor/{anchorsOnChain}")) Stop(tables);
     }
 
-    private static void Stop(AgentTables tables)
+    /// <summary>Stops the agents, and revokes all grants.</summary>
+    public static void Stop(AgentTables tables)
     {
         if (tables.Log.Head.Sequence > 0) StopAgents(tables);
 

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Vivim.Actors.Loops;
 using Vivim.Ai.Forms.V1;
 using Vivim.Ai.Stores;
 using V1 = Vivim.Protocol.V1;
@@ -12,35 +13,19 @@ public sealed record AiSpend(long UsedMicros, long BudgetMicros, long CallsInDou
 /// <summary>
 /// Reads all keys every few seconds. It wakes the entities whose calls are due or whose rows went back in time, and saves the witness.
 /// </summary>
-internal sealed class KeyWatch(KeyLedger ledger, AiStores stores, KeyWitness witness, TimeProvider clock, ILogger log) : IAsyncDisposable
+internal sealed class KeyWatch(KeyLedger ledger, AiStores stores, KeyWitness witness, ILogger log) : IAsyncDisposable
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 
-    private readonly PeriodicTimer timer = new(Interval, clock);
-    private Task watching = Task.CompletedTask;
-
     public AiSpend Spend { get; private set; } = new(0, 0, 0);
 
-    /// <summary>Returns after the first look, so that a starting node locks a restored key before it serves.</summary>
-    public async Task Start(CancellationToken stopping)
-    {
-        await TryLook(stopping);
-        watching = Watch(stopping);
-    }
+    public Loop Loop => Loop.Every(Interval, "key-watch", Look);
 
-    public async ValueTask DisposeAsync()
-    {
-        timer.Dispose();
-        await watching;
+    /// <summary>Looks once, so that a starting node locks a restored key before it serves.</summary>
+    public Task TryLook(CancellationToken stopping) => Try(() => Look(stopping), stopping);
+
+    public async ValueTask DisposeAsync() =>
         await Try(() => stores.Run(witness.Save, CancellationToken.None), CancellationToken.None);
-    }
-
-    private async Task Watch(CancellationToken stopping)
-    {
-        while (await timer.WaitForNextTickAsync(CancellationToken.None)) await TryLook(stopping);
-    }
-
-    private Task TryLook(CancellationToken stopping) => Try(() => Look(stopping), stopping);
 
     private async Task Try(Func<Task> work, CancellationToken stopping)
     {

@@ -13,10 +13,9 @@ internal static class RestoredKeys
 {
     private const string Reason = "it was restored, and awaits `vivim keys unlock`";
 
-    /// <summary>Imports a backup's tables with all keys locked. Call it before the keys' region starts.</summary>
-    public static void Import(PartContext node, SqlDatabase database, ILogger log)
+    /// <summary>Locks all keys once in a restored folder. Call it before the keys' region starts.</summary>
+    public static void LockIfRestored(PartContext node, SqlDatabase database, ILogger log)
     {
-        node.ImportRestored(AiData.Export, database, sql => LockAll(sql, log));
         if (node.Folder.ReadRestoreId() is not { } restore) return;
 
         // A copied ai.db or a dump may be stale too, and a restored folder has lost the marks that would show it.
@@ -27,8 +26,8 @@ internal static class RestoredKeys
         });
     }
 
-    /// <summary>The versions stay as they are, so that surviving marks still reveal every lost change.</summary>
-    private static void LockAll(Sql sql, ILogger log) => KeyTable.Rewrite(sql, stored =>
+    /// <summary>Locks all keys. Their versions stay, so that surviving marks still reveal every lost change.</summary>
+    public static void LockAll(Sql sql, ILogger log) => KeyTable.Rewrite(sql, stored =>
     {
         var record = KeyRecord.Parser.ParseFrom(stored);
         var key = record.Key;

@@ -1,86 +1,34 @@
-using System.Collections.Concurrent;
-using Vivim.Actors.Dispatch;
+using Vivim.Actors.Stores;
 using Vivim.Ai.Tables;
-using Vivim.Protocol.Errors;
-using Vivim.Storage.Tables;
 
 namespace Vivim.Ai.Stores;
 
 /// <summary>The AI tables, and the threads that may block on them. Thread-safe.</summary>
-/// <param name="reports">A second connection, so that a long report delays no reservation.</param>
-internal sealed class AiStores(SqlDatabase database, SqlDatabase reports) : IDisposable
+internal sealed class AiStores(TableStore store)
 {
-    private readonly BlockingThreads thread = new("ai ledger", 1);
-    private readonly BlockingThreads reportThread = new("ai reports", 1);
-    private readonly ConcurrentQueue<(KeyCommit Commit, TaskCompletionSource<bool> Done)> waiting = new();
+    public KeyTable Keys { get; } = new(store.Writer);
 
-    public SqlDatabase Database { get; } = database;
+    public CallTable Calls { get; } = new(store.Writer);
 
-    /// <summary>For long reads.</summary>
-    public SqlDatabase ReportDatabase => reports;
+    public BatchTable Batches { get; } = new(store.Writer);
 
-    public KeyTable Keys { get; } = new(database);
+    public JobTable Jobs { get; } = new(store.Writer);
 
-    public CallTable Calls { get; } = new(database);
+    public NoteTable Notes { get; } = new(store.Writer);
 
-    public BatchTable Batches { get; } = new(database);
-
-    public JobTable Jobs { get; } = new(database);
-
-    public NoteTable Notes { get; } = new(database);
-
-    public ItemTable Items { get; } = new(database);
+    public ItemTable Items { get; } = new(store.Writer);
 
     /// <summary>Runs every use of the tables.</summary>
-    public Task<T> Run<T>(Func<T> work, CancellationToken cancellation) => thread.Run(work, cancellation);
+    public Task<T> Run<T>(Func<T> work, CancellationToken cancellation) => store.Run(work, cancellation);
 
     /// <inheritdoc cref="Run{T}"/>
-    public Task Run(Action work, CancellationToken cancellation) => thread.Run(work, cancellation);
+    public Task Run(Action work, CancellationToken cancellation) => store.Run(work, cancellation);
 
-    /// <summary>Reads the log of calls.</summary>
+    /// <summary>Reads the log of calls on another connection, so that a long report delays no reservation.</summary>
     public Task<T> Report<T>(Func<CallTable, T> read, CancellationToken cancellation) =>
-        reportThread.Run(() => read(new CallTable(reports)), cancellation);
+        store.RunReader(() => read(new CallTable(store.Reader)), cancellation);
 
     /// <summary>Commits a key's changes. All commits that arrive during one sync share the next.</summary>
     /// <returns>False if another incarnation has written the key.</returns>
-    public Task<bool> Commit(KeyCommit commit)
-    {
-        var done = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
-        waiting.Enqueue((commit, done));
-        try
-        {
-            _ = thread.Run(CommitWaiting, CancellationToken.None);
-        }
-        catch (CallRefusedException stopped)
-        {
-            done.TrySetException(stopped);
-        }
-
-        return done.Task;
-    }
-
-    public void Dispose()
-    {
-        thread.Dispose();
-        reportThread.Dispose();
-    }
-
-    private void CommitWaiting()
-    {
-        if (waiting.IsEmpty) return;
-
-        // On a busy machine, this lets more commits join. On an idle one, it returns at once.
-        Thread.Yield();
-        List<(KeyCommit Commit, TaskCompletionSource<bool> Done)> group = [];
-        while (waiting.TryDequeue(out var next)) group.Add(next);
-        try
-        {
-            var areWritten = Keys.Commit(group.ConvertAll(item => item.Commit));
-            foreach (var (i, item) in group.Index()) item.Done.TrySetResult(areWritten[i]);
-        }
-        catch (Exception e)
-        {
-            group.ForEach(item => item.Done.TrySetException(e));
-        }
-    }
+    public Task<bool> Commit(KeyCommit commit) => store.Commit(sql => KeyTable.Write(sql, commit));
 }

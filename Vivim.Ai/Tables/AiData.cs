@@ -1,5 +1,4 @@
-using Vivim.Storage.Backups;
-using Vivim.Storage.Postgres;
+using Vivim.Actors.Stores;
 using Vivim.Storage.Schemas;
 
 namespace Vivim.Ai.Tables;
@@ -12,15 +11,11 @@ internal static class AiData
         new Migration(2, RestoreTable.Schema),
         new Migration(3, ItemTable.Schema));
 
-    public static readonly SharedSchema SharedSchema = new("ai_key", Schema);
-
     /// <summary>Jobs stay out: they hold prompts, and their tasks are in no backup.</summary>
-    public static readonly TableExport Export = new(
-        "ai", Schema, ["ai_key", "ai_call", "ai_batch", "ai_note", "ai_item"]);
-
-    public static readonly DatabaseFile File = new("ai.db", Schema)
+    public static readonly PartTables Tables = new(
+        "ai", Schema, mainTable: "ai_key", ["ai_key", "ai_call", "ai_batch", "ai_note", "ai_item"])
     {
-        Remedy = $"remove it with its -wal and -shm files; then copy {Export.File.Name} from a backup into the data "
-            + "folder, or go on without the API keys, their log and the notes",
+        LastResort = "go on without the API keys, their log and the notes",
+        ErasesDeleted = true,
     };
 }

@@ -34,21 +34,14 @@ internal sealed class KeyTable(SqlDatabase database)
         }
     }
 
-    /// <summary>Writes all commits in one transaction, so that they share a sync.</summary>
-    /// <returns>For each commit, whether the row had its former version. A stale commit writes nothing.</returns>
-    public bool[] Commit(IReadOnlyList<KeyCommit> commits)
+    /// <summary>Writes a key and its calls.</summary>
+    /// <returns>Whether the row had its former version. A stale commit writes nothing.</returns>
+    public static bool Write(Sql sql, KeyCommit commit)
     {
-        var areWritten = new bool[commits.Count];
-        database.Transact(sql =>
-        {
-            foreach (var (i, commit) in commits.Index())
-            {
-                areWritten[i] = 1 == (commit.FormerVersion == 0
-                    ? sql.Execute(Insert, commit.Name, commit.Version, commit.Record)
-                    : sql.ExecuteEach(Update, [[commit.Name, commit.Version, commit.Record, commit.FormerVersion]]));
-                if (areWritten[i]) CallTable.Write(sql, commit.Name, commit.Calls);
-            }
-        });
-        return areWritten;
+        var changed = commit.FormerVersion == 0
+            ? sql.Execute(Insert, commit.Name, commit.Version, commit.Record)
+            : sql.ExecuteEach(Update, [[commit.Name, commit.Version, commit.Record, commit.FormerVersion]]);
+        if (changed == 1) CallTable.Write(sql, commit.Name, commit.Calls);
+        return changed == 1;
     }
 }

@@ -1,3 +1,4 @@
+using Vivim.Actors.Loops;
 using Vivim.Actors.Peers;
 using Vivim.Chain.Sync;
 using Vivim.Ledger.Execution;
@@ -11,7 +12,7 @@ namespace Vivim.Chain.Gossip;
 /// Spreads the chain's newest certificate by gossip (docs/spec/discovery.md). A node forwards only a height above all that
 /// it has passed on, and publishes only when nobody else has, so the traffic does not grow with the network. Thread-safe.
 /// </summary>
-internal sealed class TipTopic : IDisposable
+internal sealed class TipTopic
 {
     /// <summary>A certificate this far below the node's own height is of no use to anybody.</summary>
     private const ulong StaleHeights = 10;
@@ -24,22 +25,20 @@ internal sealed class TipTopic : IDisposable
     private readonly Func<ChainTip> tip;
     private readonly Action<ulong> onProven;
     private readonly string name;
-    private readonly ITimer timer;
     private ulong highest;
     private bool hasHeard;
 
     /// <param name="onProven">Receives each new height that another node's certificate proves. It must not block.</param>
-    public TipTopic(IGossip gossip, Func<ChainTip> tip, Action<ulong> onProven, TimeProvider clock)
+    public TipTopic(IGossip gossip, Func<ChainTip> tip, Action<ulong> onProven)
     {
         this.gossip = gossip;
         this.tip = tip;
         this.onProven = onProven;
         name = $"/vivim/{tip().ChainId}/tips/1";
         gossip.Subscribe(new GossipTopic(name), message => Task.FromResult(Validate(message.Payload.Span)));
-        timer = clock.CreateTimer(_ => Publish(), null, Interval, Interval);
     }
 
-    public void Dispose() => timer.Dispose();
+    public Loop Loop => Loop.Tick(Interval, "tip-gossip", _ => Publish());
 
     private GossipVerdict Validate(ReadOnlySpan<byte> payload)
     {

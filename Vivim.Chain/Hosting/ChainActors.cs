@@ -68,7 +68,7 @@ internal sealed class ChainActors
         Gossip = hasPeers ? node.Own(new PoolGossip(node.Peers, Foreign, Pool, genesis.ChainId, clock)) : null;
         if (node.Peers.Gossip is { } topics && Mining is null)
         {
-            node.Own(new TipTopic(topics, () => tip, height => Sync.Tell(new TipHeard(height)), clock));
+            node.StartLoop(new TipTopic(topics, () => tip, height => Sync.Tell(new TipHeard(height))).Loop);
         }
 
         node.DependOn("actors", Ledger, Verifiers, StateSync, Sync);

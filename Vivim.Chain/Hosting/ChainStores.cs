@@ -34,7 +34,7 @@ internal sealed record ChainStores(Network Network, ISignerStore Signers, NodeLe
         var shared = node.Database as DatabaseSettings.PostgreSql;
         ISignerStore signers = shared is null
             ? node.Own(new SqliteSignerStore(folder.PathOf(ChainFiles.Signer)))
-            : node.Own(PostgresSignerStore.Open(shared.ConnectionString));
+            : node.Own(PostgresSignerStore.Open(shared.GetConnectionString(ConnectionPool.Signer)));
         var network = node.Own(ReadNetwork(node, settings, signers, shared?.SignerPlace ?? folder.PathOf(ChainFiles.Signer)));
         var place = $"the interval of empty blocks in {Path.GetFullPath(settings.Network)}/genesis";
         if (network.Genesis.Work is null) SettingsRules.Check(settings, network.Genesis.Parameters, place);

@@ -1,3 +1,4 @@
+using System.Threading.Channels;
 using Akka.Actor;
 using Akka.Event;
 using Vivim.Actors.Peers;
@@ -39,6 +40,7 @@ internal sealed class SnapshotServer : ReceiveActor, IWithTimers
     private readonly IActorRef ledger;
     private readonly IChainReader chain;
     private readonly PeerChannel<SyncMessage> peers;
+    private readonly ChannelWriter<Action> worker;
     private SnapshotDraft? draft;
     private bool isWanted;
     private bool isMaking;
@@ -46,12 +48,18 @@ internal sealed class SnapshotServer : ReceiveActor, IWithTimers
     private long bytesServed;
     private string? problem;
 
-    public SnapshotServer(StateSyncSettings settings, IActorRef ledger, IChainReader chain, PeerChannel<SyncMessage> peers)
+    public SnapshotServer(
+        StateSyncSettings settings,
+        IActorRef ledger,
+        IChainReader chain,
+        PeerChannel<SyncMessage> peers,
+        ChannelWriter<Action> worker)
     {
         this.settings = settings;
         this.ledger = ledger;
         this.chain = chain;
         this.peers = peers;
+        this.worker = worker;
         folder = new SnapshotFolder(settings.SnapshotFolder, settings.Keep);
         Receive<StateFlushed>(flushed => (isWanted || flushed.Height % settings.EveryHeights == 0) && !isMaking, Cut);
         Receive<BlockCommitted>(_ => Complete());
@@ -105,18 +113,19 @@ internal sealed class SnapshotServer : ReceiveActor, IWithTimers
     private void Make(Func<Made> make)
     {
         isMaking = true;
-        Task.Run(() =>
+        var self = Self;
+        worker.TryWrite(() =>
         {
             try
             {
-                return make();
+                self.Tell(make());
             }
             catch (Exception e)
             {
                 // Nothing that the node needs: it goes on without, and its worker says why.
-                return new Made(null, $"no snapshot was made: {e.Message}");
+                self.Tell(new Made(null, $"no snapshot was made: {e.Message}"));
             }
-        }).PipeTo(Self);
+        });
     }
 
     private void Complete()

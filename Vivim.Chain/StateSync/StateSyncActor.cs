@@ -1,7 +1,9 @@
+using System.Threading.Channels;
 using Akka.Actor;
 using Akka.Event;
 using Vivim.Actors;
 using Vivim.Actors.Peers;
+using Vivim.Actors.Supervision;
 using Vivim.Chain.Drops;
 using Vivim.Chain.Ledger;
 using Vivim.Chain.Sync;
@@ -33,7 +35,7 @@ public sealed record StateSyncSettings(
 
 /// <summary>
 /// The shell of a node's <see cref="StateSyncCore"/>: once at its start, and again where blocks cannot bring the node up. The node's
-/// <see cref="SnapshotServer"/> is below it.
+/// <see cref="SnapshotServer"/> is below it. Both work only while the worker <c>state-sync</c> runs, and fail it with their faults.
 /// </summary>
 public sealed class StateSyncActor : ReceiveActor, IWithTimers
 {
@@ -46,8 +48,9 @@ public sealed class StateSyncActor : ReceiveActor, IWithTimers
     private readonly TimeProvider clock;
     private readonly IActorRef ledger;
     private readonly PeerChannel<SyncMessage> peers;
-    private readonly IActorRef server;
     private readonly IChainReader chain;
+    private IActorRef server = ActorRefs.Nobody;
+    private ChannelWriter<Action>? worker;
     private StateSyncCore? core;
     private StateSyncResult? result;
     private string? ended;
@@ -64,10 +67,8 @@ public sealed class StateSyncActor : ReceiveActor, IWithTimers
         this.peers = peers;
         this.clock = clock;
         staging = new ChunkStaging(settings.StagingFolder);
-        server = settings.EveryHeights == 0
-            ? ActorRefs.Nobody
-            : Context.ActorOf(Props.Create(() => new SnapshotServer(settings, ledger, chain, peers)), "server");
-        Receive<BeginStateSync>(_ => ReadTip(isNeeded: false));
+        Receive<BeginStateSync>(begin => Resume(begin.Worker));
+        Receive<PauseStateSync>(_ => Pause());
         Receive<NeedSnapshot>(_ => ended is not null && settings.Fetches, _ => ReadTip(isNeeded: true));
         Receive<NeedSnapshot>(_ => { });
         Receive<TipRead>(Begin);
@@ -87,6 +88,37 @@ public sealed class StateSyncActor : ReceiveActor, IWithTimers
 
     /// <summary>The chain's tip could not be read: state sync begins anew.</summary>
     private sealed record TipReadFailed(Exception Cause) : INoSerializationVerificationNeeded;
+
+    protected override SupervisorStrategy SupervisorStrategy() => new ObservedStrategy(cause =>
+    {
+        worker?.TryComplete(cause);
+        return Directive.Stop;
+    });
+
+    protected override void PreRestart(Exception reason, object message)
+    {
+        worker?.TryComplete(reason);
+        base.PreRestart(reason, message);
+    }
+
+    private void Resume(ChannelWriter<Action> work)
+    {
+        worker = work;
+        if (settings.EveryHeights > 0)
+        {
+            server = Context.ActorOf(Props.Create(() => new SnapshotServer(settings, ledger, chain, peers, work)));
+        }
+
+        ReadTip(isNeeded: false);
+    }
+
+    /// <summary>A fetch keeps its progress, and later asks again for what it has missed.</summary>
+    private void Pause()
+    {
+        worker = null;
+        if (!server.IsNobody()) server.Tell(PoisonPill.Instance);
+        server = ActorRefs.Nobody;
+    }
 
     private void ReadTip(bool isNeeded) =>
         ledger.Read(l => new TipRead(l.Tip.Height, isNeeded)).PipeTo(Self, failure: e => new TipReadFailed(e));
@@ -133,7 +165,7 @@ public sealed class StateSyncActor : ReceiveActor, IWithTimers
 
     private void Feed(StateSyncInput input)
     {
-        if (core is null) return;
+        if (core is null || (worker is null && input is not StateSyncInput.Installed)) return;
         foreach (var output in core.Apply(input)) Do(output);
     }
 

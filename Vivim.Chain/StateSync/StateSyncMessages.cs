@@ -1,9 +1,15 @@
+using System.Threading.Channels;
 using Akka.Actor;
+using Akka.Event;
 
 namespace Vivim.Chain.StateSync;
 
-/// <summary>Other nodes can be reached: begin. Sent once.</summary>
-public sealed record BeginStateSync : INoSerializationVerificationNeeded;
+/// <summary>The worker runs: fetch, make and serve snapshots.</summary>
+/// <param name="Worker">Takes blocking work for the worker's loop. Completing it with an exception fails the worker.</param>
+public sealed record BeginStateSync(ChannelWriter<Action> Worker) : INoSerializationVerificationNeeded;
+
+/// <summary>The worker has stopped: do nothing until the next <see cref="BeginStateSync"/>.</summary>
+internal sealed record PauseStateSync : INoSerializationVerificationNeeded, IDeadLetterSuppression;
 
 /// <summary>What has state sync done and what can it offer? Answered by <see cref="StateSyncStatus"/>.</summary>
 public sealed record ReadStateSync : INoSerializationVerificationNeeded;

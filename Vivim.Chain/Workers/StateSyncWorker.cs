@@ -1,4 +1,6 @@
+using System.Threading.Channels;
 using Akka.Actor;
+using Vivim.Actors.Loops;
 using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
 using Vivim.Chain.StateSync;
@@ -6,8 +8,8 @@ using Vivim.Chain.StateSync;
 namespace Vivim.Chain.Workers;
 
 /// <summary>
-/// The worker that represents state sync. Each node has its own. <see cref="StateSyncActor"/> syncs at startup, before workers are hosted,
-/// and later serves snapshots alongside the workers. This worker reports the result of the sync and the progress of the serving.
+/// Fetches, makes and serves its node's snapshots. <see cref="StateSyncActor"/> speaks the protocol while this worker's
+/// loop runs, and the loop cuts the snapshots.
 /// </summary>
 internal sealed class StateSyncWorker(IActorRef stateSync) : ServiceWorker
 {
@@ -20,6 +22,8 @@ internal sealed class StateSyncWorker(IActorRef stateSync) : ServiceWorker
     private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(10);
 
     public override IReadOnlyList<Job> Jobs { get; } = [new(Report, IsIdempotent: true)];
+
+    public override IReadOnlyList<Loop> Loops => [new(TypeName, Run)];
 
     public override async Task Initialize(CancellationToken cancellationToken) => await Read(cancellationToken);
 
@@ -64,6 +68,30 @@ internal sealed class StateSyncWorker(IActorRef stateSync) : ServiceWorker
         : $"offers height {newest.Height} ({newest.Chunks} chunks, {newest.Bytes} bytes), "
             + $"{status.Height - Math.Min(status.Height, newest.Height)} heights ago; "
             + $"served {status.ChunksServed} chunks, {status.BytesServed} bytes";
+
+    private async Task Run(LoopStep step)
+    {
+        // The server hands over one piece of work at a time.
+        var work = Channel.CreateUnbounded<Action>();
+        stateSync.Tell(new BeginStateSync(work.Writer));
+        try
+        {
+            while (true)
+            {
+                var next = work.Reader.ReadAsync(step.Cancellation).AsTask();
+                await step.Idle(next);
+                (await next)();
+            }
+        }
+        catch (ChannelClosedException e) when (e.InnerException is { } fault)
+        {
+            throw new InvalidOperationException(fault.GetBaseException().Message, fault);
+        }
+        finally
+        {
+            stateSync.Tell(new PauseStateSync());
+        }
+    }
 
     private Task<StateSyncStatus> Read(CancellationToken cancellationToken) =>
         stateSync.Ask<StateSyncStatus>(new ReadStateSync(), AnswerLimit, cancellationToken);

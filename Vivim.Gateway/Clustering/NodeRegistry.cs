@@ -1,4 +1,5 @@
 using Npgsql;
+using Vivim.Actors.Loops;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
 using Vivim.Protocol.Genesis;
@@ -26,9 +27,7 @@ internal sealed class NodeRegistry : IAsyncDisposable
     private readonly DatabaseSettings.PostgreSql database;
     private readonly string connectionString;
     private readonly ClusterSettings self;
-    private readonly CancellationTokenSource stopping = new();
     private NpgsqlConnection connection;
-    private Task keeping = Task.CompletedTask;
     private volatile IReadOnlyList<(string Name, HostPort Address)> names = [];
     private volatile bool isUp;
 
@@ -61,13 +60,11 @@ internal sealed class NodeRegistry : IAsyncDisposable
     }
 
     /// <summary>Takes the node's name. The name is kept until the registry is disposed.</summary>
-    /// <param name="onLost">Called with a sentence when, after a loss of the connection, another node has the name.</param>
     /// <exception cref="StartException">The name is taken, or the database belongs to another chain or to none.</exception>
     public static async Task<NodeRegistry> Register(
         DatabaseSettings.PostgreSql database,
         ClusterSettings self,
         GenesisFile genesis,
-        Action<string> onLost,
         CancellationToken cancellation)
     {
         // Not from the pool: its lock lives as long as it does.
@@ -82,7 +79,6 @@ internal sealed class NodeRegistry : IAsyncDisposable
             if (!await TryLock(holder, self.Name, cancellation)) throw new StartException(NameTaken(self.Name));
             var registry = new NodeRegistry(database, address, self, holder);
             await registry.Write(cancellation);
-            registry.keeping = registry.Keep(onLost);
             return registry;
         }
         catch
@@ -164,13 +160,19 @@ internal sealed class NodeRegistry : IAsyncDisposable
         await command.ExecuteNonQueryAsync(cancellation);
     }
 
-    public async ValueTask DisposeAsync()
+    /// <summary>Returns the loop that notices a lost connection, and takes the name again on a new one.</summary>
+    /// <param name="onLost">Called with a sentence if another node has the name by then.</param>
+    public Loop KeepName(Action<string> onLost)
     {
-        await stopping.CancelAsync();
-        await keeping;
-        await connection.DisposeAsync();
-        stopping.Dispose();
+        return Loop.Every(KeepInterval, "node-name", Check) with { RunsWhileStopping = true };
+
+        async Task Check(CancellationToken cancellation)
+        {
+            if (!await HasName(cancellation)) onLost(NameTaken(self.Name));
+        }
     }
+
+    public ValueTask DisposeAsync() => connection.DisposeAsync();
 
     private static string NameTaken(string name) =>
         $"another node runs under the name {name} (vivim.cluster.name): give every node a name of its own, or stop the other one";
@@ -203,7 +205,7 @@ internal sealed class NodeRegistry : IAsyncDisposable
 
     private async Task<List<(string Name, HostPort Address)>> Select(string condition, CancellationToken cancellation)
     {
-        await using var other = new NpgsqlConnection(connectionString);
+        await using var other = new NpgsqlConnection(database.ConnectionString);
         await other.OpenAsync(cancellation);
         return await Select(other, condition, cancellation);
     }
@@ -221,7 +223,7 @@ internal sealed class NodeRegistry : IAsyncDisposable
 
     private async Task Write(CancellationToken cancellation)
     {
-        await using var other = new NpgsqlConnection(connectionString);
+        await using var other = new NpgsqlConnection(database.ConnectionString);
         await other.OpenAsync(cancellation);
         await using var command = new NpgsqlCommand(
             "INSERT INTO node (name, host, port, is_up) VALUES ($1, $2, $3, $4) "
@@ -234,49 +236,27 @@ internal sealed class NodeRegistry : IAsyncDisposable
         await command.ExecuteNonQueryAsync(cancellation);
     }
 
-    /// <summary>Notices a lost connection, and takes the name again on a new one.</summary>
-    private async Task Keep(Action<string> onLost)
-    {
-        using var timer = new PeriodicTimer(KeepInterval);
-        try
-        {
-            while (await timer.WaitForNextTickAsync(stopping.Token))
-            {
-                if (await HasName()) continue;
-                onLost(NameTaken(self.Name));
-                return;
-            }
-        }
-        catch (OperationCanceledException) when (stopping.IsCancellationRequested)
-        {
-            // The node stops.
-        }
-    }
-
-    /// <summary>
-    /// Returns false only if another node holds the name. While the database is unreachable the answer is unknown, and the next tick checks
-    /// again.
-    /// </summary>
-    private async Task<bool> HasName()
+    /// <summary>Returns false if another node holds the name, and throws while the database is unreachable.</summary>
+    private async Task<bool> HasName(CancellationToken cancellation)
     {
         try
         {
             if (connection.State == System.Data.ConnectionState.Open)
             {
                 // Any query proves the connection. This one also keeps the expected nodes fresh.
-                names = await Select(connection, "true", stopping.Token);
+                names = await Select(connection, "true", cancellation);
                 return true;
             }
 
             await connection.DisposeAsync();
             connection = new NpgsqlConnection(connectionString);
-            await connection.OpenAsync(stopping.Token);
-            return await TryLock(connection, self.Name, stopping.Token);
+            await connection.OpenAsync(cancellation);
+            return await TryLock(connection, self.Name, cancellation);
         }
         catch (Exception e) when (e is NpgsqlException or TimeoutException)
         {
             await connection.CloseAsync();
-            return true;
+            throw;
         }
     }
 }

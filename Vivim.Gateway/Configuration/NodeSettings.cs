@@ -38,6 +38,9 @@ internal sealed record NodeSettings
     /// <summary>Supervision events that the node keeps.</summary>
     public required int KeepSupervision { get; init; }
 
+    /// <summary>How many of the workers' loops work at the same time.</summary>
+    public required int MaxBusyLoops { get; init; }
+
     /// <summary>Who may administer, beside the holder of the node's own operator key.</summary>
     public required OperatorList Operators { get; init; }
 
@@ -80,6 +83,7 @@ internal sealed record NodeSettings
             Grpc = ReadEndpoint(reader, "grpc", insecureBind),
             Pbm = ReadEndpoint(reader, "pbm", insecureBind),
             Limits = LimitSettings.From(reader),
+            MaxBusyLoops = (int)reader.Number("loops.max-busy", 1, 1_000),
             KeepSupervision = (int)reader.Number("supervision.keep-events", 16, 100_000),
             Operators = OperatorList.TryParse(reader.ListText("operators"), out var operators)
                 ? operators

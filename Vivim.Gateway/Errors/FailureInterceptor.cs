@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Grpc.Core.Interceptors;
 using Vivim.Gateway.Limits;
+using Vivim.Gateway.Telemetry;
 using Vivim.Protocol.Errors;
 
 namespace Vivim.Gateway.Errors;
@@ -55,7 +56,14 @@ internal sealed class FailureInterceptor(ILogger<FailureInterceptor> log) : Inte
         {
             var refusal = CallFailure.Explain(e, context.Method, log, context.CancellationToken);
             if (context.GetHttpContext() is var http && CallForm.IsJson(http)) refusal.WriteRetryAfterTo(http);
-            throw refusal.ToStatus().ToRpcException();
+            var failure = refusal.ToStatus().ToRpcException();
+            if (failure.StatusCode is StatusCode.Internal or StatusCode.Unavailable or StatusCode.DataLoss
+                || refusal.Reason == ErrorReason.DiskFull)
+            {
+                PartCalls.MarkFailed(http);
+            }
+
+            throw failure;
         }
     }
 

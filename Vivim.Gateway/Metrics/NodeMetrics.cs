@@ -15,6 +15,7 @@ internal static class NodeMetrics
     public static void WatchProcess(PartContext node)
     {
         var meter = node.Meter;
+        node.Meters.Export(meter);
         meter.CreateObservableGauge(
             "vivim.build.info", () => Labelled(1, "version", ProgramVersion.Full), description: "1 for the version of the node's program");
         meter.CreateObservableGauge(

@@ -28,12 +28,12 @@ internal sealed class WorkerInstruments
             "vivim.worker.processing",
             () => Each(report => report.Metrics.Processing.TotalSeconds),
             "s",
-            "Time spent on tasks in this incarnation of the worker");
+            "Time spent on tasks and loops since the node started");
         meter.CreateObservableCounter(
             "vivim.worker.throttled",
             () => Each(report => report.Metrics.Throttled.TotalSeconds),
             "s",
-            "Time that tasks waited in this incarnation of the worker, to keep it within its share of the processor");
+            "Time that tasks and loops have waited since the node started, to keep the worker within its share of the processor");
         meter.CreateObservableCounter(
             "vivim.worker.crashes",
             () => Each(report => (long)report.Metrics.Crashes),

@@ -66,7 +66,7 @@ internal abstract class NodeJournals : IDisposable
     {
         protected override Config PlaceOf(string group) => ConfigurationFactory.ParseString($"""
             provider-name = "PostgreSQL.15"
-            connection-string = {Quoted(settings.ConnectionString)}
+            connection-string = {Quoted(settings.GetConnectionString(GetPool(group)))}
             # The plugin records a process as the writer, so an actor that moves away and back would look like two alternating writers. A
             # stale writer is kept out because the tables only grow.
             replay-filter.mode = off
@@ -76,5 +76,8 @@ internal abstract class NodeJournals : IDisposable
               tag.table-name = "{group}_journal_tags"
             {'}'}
             """);
+
+        private static ConnectionPool GetPool(string group) =>
+            group == "consensus" ? ConnectionPool.Consensus : ConnectionPool.General;
     }
 }

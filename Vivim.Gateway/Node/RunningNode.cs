@@ -7,6 +7,7 @@ using Vivim.Actors.Logging;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
 using Vivim.Actors.Supervision;
+using Vivim.Actors.Telemetry;
 using Vivim.Actors.Workers;
 using Vivim.Gateway.Clustering;
 using Vivim.Gateway.Configuration;
@@ -30,8 +31,14 @@ internal sealed class RunningNode(
     Action<string?> end,
     CancellationToken stopping) : IAsyncDisposable
 {
-    private readonly PartContext node =
-        new(clock, loggers) { Settings = settings.Reader, Cluster = settings.Cluster, Database = settings.Database, Stopping = stopping };
+    private readonly PartContext node = new(clock, loggers)
+    {
+        Settings = settings.Reader,
+        Cluster = settings.Cluster,
+        Database = settings.Database,
+        MaxBusyLoops = settings.MaxBusyLoops,
+        Stopping = stopping,
+    };
 
     private readonly NodeData data = new(parts);
 
@@ -44,16 +51,19 @@ internal sealed class RunningNode(
 
     public NodeHealth Health => node.Health;
 
+    public PartMeters Meters => node.Meters;
+
     /// <summary>Returns when the node serves. A node whose start has failed must be disposed too.</summary>
     /// <exception cref="StartException">The node cannot start.</exception>
     public async Task Start(CancellationToken cancellation)
     {
         foreach (var warning in settings.ListWarnings()) loggers.CreateLogger<NodeSettings>().LogWarning("{Warning}", warning);
         NodeMetrics.WatchProcess(node);
-        await using var starting = new StartingParts();
+        Health.ListOutages = Meters.ListOutages;
+        await using var starting = new StartingParts(node);
         try
         {
-            foreach (var part in parts) await starting.Begin(part, node, cancellation);
+            foreach (var part in parts) await starting.Begin(part, cancellation);
             OpenFolder();
             await CheckDatabase(cancellation);
             data.PrepareFiles(node.Folder, loggers.CreateLogger<NodeData>(), cancellation);
@@ -62,10 +72,11 @@ internal sealed class RunningNode(
             var nodes = StartActorSystem();
             await starting.Run(NodeStage.Cluster);
             await Join(nodes, cancellation);
+            node.Tables.ImportRestored();
             await starting.Run(NodeStage.Sync);
             await starting.Run(NodeStage.Entities);
             await starting.Run(NodeStage.Workers);
-            Offers.Add(await NodeWorkers.Host(node.System, new WorkerRegistry(settings.Cluster.NodeName, node.WorkerTypes), clock));
+            Offers.Add(await NodeWorkers.Host(node.System, new WorkerRegistry(settings.Cluster.NodeName, node.WorkerTypes), node.Loops));
             await starting.Run(NodeStage.Serve);
             await BecomeReady();
         }
@@ -80,7 +91,6 @@ internal sealed class RunningNode(
     {
         if (Interlocked.Exchange(ref isDisposed, true)) return;
         await using var resources = node;
-        await using var name = registry;
         Offers.Withdraw();
         await Health.DisposeAsync();
         if (system is not null) await CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClrExitReason.Instance);
@@ -104,7 +114,10 @@ internal sealed class RunningNode(
     private async Task TakeName(CancellationToken cancellation)
     {
         if (settings is { Cluster.IsAlone: false, Database: DatabaseSettings.PostgreSql shared })
-            registry = await NodeRegistry.Register(shared, settings.Cluster, Offers.Require<NetworkIdentity>().Genesis, end, cancellation);
+        {
+            var genesis = Offers.Require<NetworkIdentity>().Genesis;
+            registry = node.OwnAsync(await NodeRegistry.Register(shared, settings.Cluster, genesis, cancellation));
+        }
     }
 
     private ClusterNodes StartActorSystem()
@@ -129,6 +142,7 @@ internal sealed class RunningNode(
         system.EventStream.Subscribe<NodeFault>(system.ActorOf(Props.Create(() => new FaultBridge(end)), "host-bridge"));
         system.ActorOf(Props.Create(() => new LogKeeper(log, name)), LogKeeper.Name);
         node.DependOn("peers", node.Peers.ConnectMembers(system));
+        if (registry is not null) node.StartLoop(registry.KeepName(end));
         var nodes = new ClusterNodes(system, settings.Cluster, registry);
         NodeMetrics.Watch(node, tally, nodes);
 

@@ -1,3 +1,4 @@
+using Vivim.Actors.Loops;
 using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
 using Vivim.Chain.Queries;
@@ -11,7 +12,7 @@ namespace Vivim.Governance.Workers;
 /// </summary>
 internal sealed class GovernanceWorker(
     IChain chain, ValidatorSender sender, ClusterRules rules, OrderRunner orders, TimeProvider clock)
-    : ServiceWorker, IDisposable
+    : ServiceWorker
 {
     public const string TypeName = "governance";
 
@@ -20,61 +21,30 @@ internal sealed class GovernanceWorker(
 
     private static readonly TimeSpan LongestSleep = TimeSpan.FromMinutes(1);
 
-    private readonly CancellationTokenSource stopping = new();
     private readonly HashSet<ulong> submittedOrders = [];
-    private Task running = Task.CompletedTask;
     private long? sentAt;
-    private volatile WorkerHealth health = new(HealthStatus.Healthy, "has not read the chain yet");
+    private volatile string status = "has not read the chain yet";
 
     public override IReadOnlyList<Job> Jobs { get; } = [OrderRunner.Job];
-
-    public override Task Start(CancellationToken cancellationToken)
-    {
-        running = Run(stopping.Token);
-        return Task.CompletedTask;
-    }
-
-    public override async Task Stop(CancellationToken cancellationToken)
-    {
-        await stopping.CancelAsync();
-        await running.WaitAsync(cancellationToken);
-    }
 
     public override Task<string> Execute(TaskAttempt attempt, CancellationToken cancellationToken) =>
         orders.Run(ulong.Parse(attempt.Argument), cancellationToken);
 
-    public override Task<WorkerHealth> CheckHealth(CancellationToken cancellationToken) => Task.FromResult(health);
+    public override IReadOnlyList<Loop> Loops => [new(TypeName, RunRound)];
 
-    public void Dispose() => stopping.Dispose();
+    public override Task<WorkerHealth> CheckHealth(CancellationToken cancellationToken) =>
+        Task.FromResult(new WorkerHealth(HealthStatus.Healthy, status));
 
-    private async Task Run(CancellationToken cancellation)
+    private async Task RunRound(LoopStep step)
     {
-        try
-        {
-            while (true) await RunRound(cancellation);
-        }
-        catch (Exception e)
-        {
-            if (!cancellation.IsCancellationRequested) Break(e);
-        }
-    }
-
-    private async Task RunRound(CancellationToken cancellation)
-    {
-        try
-        {
-            var answer = await chain.State.Read(
-                TypeName, (state, tip) => AgendaCore.Read(state, tip, sender.Keys), cancellation);
-            var agenda = answer.Value;
-            await SendStep(agenda, cancellation);
-            await SubmitOrders(agenda, cancellation);
-            health = new WorkerHealth(HealthStatus.Healthy, await Signal(agenda, cancellation) ?? Describe(agenda));
-            await chain.State.WaitAbove(answer.Height, GetSleep(agenda), cancellation);
-        }
-        catch (Exception e) when (ValidatorSender.IsTransient(e))
-        {
-            await Task.Delay(RetryPause, clock, cancellation);
-        }
+        var cancellation = step.Cancellation;
+        var answer = await chain.State.Read(TypeName, (state, tip) => AgendaCore.Read(state, tip, sender.Keys), cancellation);
+        var agenda = answer.Value;
+        step.ReportBacklog(agenda.Steps.Count);
+        await SendStep(agenda, cancellation);
+        await SubmitOrders(agenda, cancellation);
+        status = await Signal(agenda, cancellation) ?? Describe(agenda);
+        await step.Idle(chain.State.WaitAbove(answer.Height, GetSleep(agenda), cancellation));
     }
 
     private async Task SubmitOrders(Agenda agenda, CancellationToken cancellation)

@@ -31,6 +31,9 @@ internal sealed class CircleCore(
     /// </summary>
     public static ulong SequenceAt(long timeMs) => (ulong)Math.Max(timeMs, 0) * 1_000;
 
+    /// <summary>The Unix milliseconds at which a sequence was given out.</summary>
+    public static long GetTimeMs(ulong sequence) => (long)(sequence / 1_000);
+
     /// <returns>The sequence of the appended entry, or the head of the replica.</returns>
     /// <exception cref="CallRefusedException">Nothing has changed.</exception>
     public ulong Handle(CircleCommand command, long nowMs)

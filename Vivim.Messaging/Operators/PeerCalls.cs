@@ -1,7 +1,6 @@
-using System.Collections.Concurrent;
-using System.Security.Cryptography;
 using Google.Protobuf;
 using Vivim.Actors.Peers;
+using Vivim.Actors.Telemetry;
 using Vivim.Messaging.Entities;
 using Vivim.Messaging.V1;
 using Vivim.Protocol.Circles;
@@ -16,14 +15,13 @@ internal sealed class PeerCalls
     /// <summary>A slice holds a page of entries, or the largest entry.</summary>
     private static readonly PeerLane Lane = new("circles", CircleEntry.MaxBytes + (64 << 10)) { Concurrency = 16 };
 
-    private readonly ConcurrentDictionary<ulong, PendingCall> pending = new();
+    private readonly PeerRequests<PeerAnswer> requests;
     private readonly PeerChannel<PeerFrame> channel;
-    private readonly TimeProvider clock;
 
     /// <summary>Declares the channel, so it must run by the stage Cluster.</summary>
-    public PeerCalls(PeerRouter router, TimeProvider clock)
+    public PeerCalls(PeerRouter router, ActivityMeter meter, TimeProvider clock)
     {
-        this.clock = clock;
+        requests = new PeerRequests<PeerAnswer>(meter, clock);
         channel = new PeerChannel<PeerFrame>(
             router, Lane, frame => frame.ToByteArray(), bytes => CircleFields.Parse(PeerFrame.Parser, bytes));
     }
@@ -35,7 +33,7 @@ internal sealed class PeerCalls
         channel.ListenAndHold(async (from, frame) =>
         {
             if (frame.Changed is { } changed && from.IsMember) notice(changed.Names);
-            if (frame.Answer is { } received) Complete(from, frame.Id, received);
+            if (frame.Answer is { } received) requests.Complete(from, frame.Id, received);
             if (frame.Request is { } request && await Answer(answer, from, request) is { } reply)
             {
                 channel.Send(from, new PeerFrame { Id = frame.Id, Answer = reply });
@@ -48,28 +46,9 @@ internal sealed class PeerCalls
 
     public bool IsStranger(PeerId peer) => channel.IsStranger(peer);
 
-    /// <summary>Sends a request to a peer, or to all members, of whom the first answer counts.</summary>
-    /// <returns>Null after the timeout.</returns>
-    public async Task<PeerAnswer?> Ask(PeerId to, PeerRequest request, TimeSpan timeout, CancellationToken cancellation)
-    {
-        var id = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)));
-        var call = new PendingCall(
-            to, new TaskCompletionSource<PeerAnswer>(TaskCreationOptions.RunContinuationsAsynchronously));
-        pending[id] = call;
-        try
-        {
-            channel.Send(to, new PeerFrame { Id = id, Request = request });
-            return await call.Answer.Task.WaitAsync(timeout, clock, cancellation);
-        }
-        catch (TimeoutException)
-        {
-            return null;
-        }
-        finally
-        {
-            pending.TryRemove(id, out _);
-        }
-    }
+    /// <inheritdoc cref="PeerRequests{TAnswer}.Ask"/>
+    public Task<PeerAnswer?> Ask(PeerId to, PeerRequest request, TimeSpan timeout, CancellationToken cancellation) =>
+        requests.Ask(to, id => channel.Send(to, new PeerFrame { Id = id, Request = request }), timeout, cancellation);
 
     private static async Task<PeerAnswer?> Answer(
         Func<PeerId, PeerRequest, Task<PeerAnswer?>> answer, PeerId from, PeerRequest request)
@@ -83,14 +62,4 @@ internal sealed class PeerCalls
             return new PeerAnswer { Refusal = refusal.ToRefusal() };
         }
     }
-
-    private void Complete(PeerId from, ulong id, PeerAnswer answer)
-    {
-        if (pending.TryGetValue(id, out var call) && (call.To == from || (call.To == PeerId.Members && from.IsMember)))
-        {
-            call.Answer.TrySetResult(answer);
-        }
-    }
-
-    private sealed record PendingCall(PeerId To, TaskCompletionSource<PeerAnswer> Answer);
 }

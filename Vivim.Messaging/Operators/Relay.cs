@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
+using Microsoft.Extensions.Logging;
 using Vivim.Actors.Stores;
+using Vivim.Actors.Telemetry;
 using Vivim.Messaging.Tables;
 using Vivim.Protocol.Circles;
 
@@ -27,6 +29,10 @@ internal sealed class Relay(TableStore store, HomeKey home, Routes routes, Opera
 
     public required ReplicaExchange Replicas { get; init; }
 
+    public required ActivityMeter Pushes { get; init; }
+
+    public required ILogger Log { get; init; }
+
     /// <summary>How many operators were connected at the last run, and had nothing due.</summary>
     public int SyncedOperators { get; private set; }
 
@@ -44,7 +50,12 @@ internal sealed class Relay(TableStore store, HomeKey home, Routes routes, Opera
         links.Refresh(cancellation);
         var self = await home.GetName(cancellation);
         var operators = links.Operators;
-        foreach (var gone in lanes.Keys.Except(operators).ToList()) lanes.Remove(gone);
+        foreach (var gone in lanes.Keys.Except(operators).ToList())
+        {
+            lanes[gone].Outage.End("waits for a new connection");
+            lanes.Remove(gone);
+        }
+
         foreach (var name in operators.Except(lanes.Keys).ToList())
         {
             lanes[name] = new RelayLane(self, name, store, links, clock)
@@ -52,6 +63,8 @@ internal sealed class Relay(TableStore store, HomeKey home, Routes routes, Opera
                 Routes = routes,
                 Stamps = await home.GetStamps(cancellation),
                 Replicas = Replicas,
+                Pushes = Pushes,
+                Outage = new Outage($"pushing to the operator {name}", Log, clock),
             };
         }
 

@@ -1,6 +1,7 @@
 using System.Data.Common;
 using Google.Protobuf;
 using Vivim.Actors.Stores;
+using Vivim.Actors.Telemetry;
 using Vivim.Messaging.Tables;
 using Vivim.Messaging.V1;
 using Vivim.Protocol.Errors;
@@ -32,11 +33,18 @@ internal sealed class RelayLane(string self, string @operator, TableStore store,
     /// <summary>The operator runs a release without notices. Each scan asks it again.</summary>
     private volatile bool refusesNotices;
 
+    /// <summary>Whether the operator has refused a circle since the last scan began.</summary>
+    private volatile bool hasRefused;
+
     public required Routes Routes { get; init; }
 
     public required Stamps Stamps { get; init; }
 
     public required ReplicaExchange Replicas { get; init; }
+
+    public required ActivityMeter Pushes { get; init; }
+
+    public required Outage Outage { get; init; }
 
     /// <summary>Whether the operator has all that this lane knows of.</summary>
     public bool IsIdle => pushing is { IsCompletedSuccessfully: true, Result: true } && !needsScan && due.Count == 0;
@@ -51,8 +59,11 @@ internal sealed class RelayLane(string self, string @operator, TableStore store,
         needsScan |= scan;
         if (!pushing.IsCompleted) return;
         var ended = pushing;
+        pushing = Task.FromResult(false);
+
+        // A restart of the loop cancels the round. The scan finds what it has left.
+        needsScan |= ended.IsCanceled || !await ended;
         pushing = Task.FromResult(true);
-        needsScan |= !await ended;
         if (!needsScan && due.Count == 0) return;
 
         pushing = PushRound(needsScan ? null : [.. due.Values], cancellation);
@@ -85,10 +96,12 @@ internal sealed class RelayLane(string self, string @operator, TableStore store,
         try
         {
             await (deliveries is null ? PushAllDue(cancellation) : PushEach(deliveries, cancellation));
+            if (!hasRefused) Outage.End();
             return true;
         }
         catch (Exception e) when (e is CallRefusedException or DbException)
         {
+            Outage.Fail(e.Message);
             await Task.Delay(RetryPause, clock, cancellation);
             return false;
         }
@@ -97,6 +110,7 @@ internal sealed class RelayLane(string self, string @operator, TableStore store,
     private async Task PushAllDue(CancellationToken cancellation)
     {
         refusesNotices = false;
+        hasRefused = false;
         if (lastCompared is not { } compared || clock.GetElapsedTime(compared) >= CompareInterval)
         {
             await Compare(cancellation);
@@ -180,9 +194,21 @@ internal sealed class RelayLane(string self, string @operator, TableStore store,
             var answer = await links.AskDirectly(@operator, request, PushTimeout, cancellation);
             // A lasting refusal, such as a quota, concerns this circle alone, and waits for the next scan.
             var reason = ErrorReason.All.GetValueOrDefault(answer?.Refusal?.Reason ?? "");
-            if (isOfNotices && reason == ErrorReason.MethodUnknown) refusesNotices = true;
-            if (answer?.Refusal is not null && reason is not { IsTemporary: true }) return;
-            if (answer is not { HasSequence: true }) throw ErrorReason.HomeUnreachable.Because();
+            if (isOfNotices && reason == ErrorReason.MethodUnknown)
+            {
+                refusesNotices = true;
+                return;
+            }
+
+            Pushes.Count(hasFailed: answer is not { HasSequence: true });
+            if (answer?.Refusal is not null && reason is not { IsTemporary: true })
+            {
+                hasRefused = true;
+                Outage.Fail($"it refuses a circle with {reason?.Name ?? "an unknown reason"}");
+                return;
+            }
+
+            if (answer is not { HasSequence: true }) throw ErrorReason.HomeUnreachable.Because(reason?.Name ?? "no answer");
 
             var head = new Head { Circle = delivery.Circle, Sequence = Math.Min(answer.Sequence, long.MaxValue) };
             if (sent == 0 && slice.IsStrict && head.Sequence != slice.Through) await Replicas.Pull(@operator, head, cancellation);

@@ -1,7 +1,5 @@
-using Vivim.Storage.Backups;
-using Vivim.Storage.Postgres;
+using Vivim.Actors.Stores;
 using Vivim.Storage.Schemas;
-using Vivim.Storage.Tables;
 
 namespace Vivim.Messaging.Tables;
 
@@ -17,23 +15,16 @@ internal static class MessageData
         new Migration(3, MemberTable.BackfillInvitations),
         new Migration(4, EntryTable.HealingSchema + CircleTable.HashSchema + HeadTable.Schema));
 
-    public static readonly SharedSchema SharedSchema = new("circle", Schema);
-
     /// <summary>The key comes first, so that a node which needs one waits for the import. Routes are derived.</summary>
-    public static readonly TableExport Export = new(
+    public static readonly PartTables Tables = new(
         "messages",
         Schema,
+        mainTable: "circle",
         [
             "home_key", "circle", "circle_roster", "circle_source", "circle_entry", "circle_member", "mailbox",
             "mailbox_contact", "circle_stay",
-        ]);
-
-    public static readonly DatabaseFile File = new("messages.db", Schema)
+        ])
     {
-        Remedy = $"remove it with its -wal and -shm files; then copy {Export.File.Name} from a backup into the data "
-            + "folder, or go on without the circles and mailboxes",
+        LastResort = "go on without the circles and mailboxes",
     };
 }
-
-/// <summary>A lone node's file <c>messages.db</c>. A cluster keeps these tables in PostgreSQL.</summary>
-internal sealed class MessageFile(string path) : FileDatabase(path, MessageData.Schema);

@@ -9,6 +9,10 @@ namespace Vivim.Messaging.Tables;
 /// <param name="Delivered">The head that the operator has reported last.</param>
 internal sealed record Delivery(string Circle, string Operator, string Person, ulong Delivered, CircleKind Kind);
 
+/// <summary>The messages that another operator lacks.</summary>
+/// <param name="Oldest">The sequence of the oldest, which tells its time.</param>
+internal sealed record Undelivered(string Operator, long Circles, ulong Oldest);
+
 /// <summary>Where the members have their mailboxes, and how far those operators have each log.</summary>
 internal static class RouteTable
 {
@@ -21,15 +25,18 @@ internal static class RouteTable
           circle TEXT NOT NULL, operator TEXT NOT NULL, delivered BIGINT NOT NULL, PRIMARY KEY (circle, operator));
         """;
 
-    private const string SelectRouted = """
-        SELECT c.id, r.operator, min(m.person), coalesce(min(d.delivered), 0), min(c.kind)
+    private const string Routed = """
         FROM circle c JOIN circle_member m ON m.circle = c.id JOIN circle_route r ON r.person = m.person
         LEFT JOIN circle_delivery d ON d.circle = c.id AND d.operator = r.operator
         WHERE c.home = @p0 AND r.operator <> @p0 AND r.operator <> ''
         """;
 
-    private const string SelectDue =
-        $"{SelectRouted} AND coalesce(d.delivered, 0) < CASE WHEN m.until > 0 THEN m.until ELSE c.head END";
+    private const string SelectRouted =
+        $"SELECT c.id, r.operator, min(m.person), coalesce(min(d.delivered), 0), min(c.kind) {Routed}";
+
+    private const string LastDue = "CASE WHEN m.until > 0 THEN m.until ELSE c.head END";
+    private const string IsDue = $"coalesce(d.delivered, 0) < {LastDue}";
+    private const string SelectDue = $"{SelectRouted} AND {IsDue}";
 
     private const string HasNoRoute = "NOT EXISTS (SELECT 1 FROM circle_route r WHERE r.person = m.person)";
 
@@ -62,6 +69,23 @@ internal static class RouteTable
         home,
         @operator,
         after);
+
+    /// <summary>Lists the operators that lack messages. Notices and pruned entries do not count.</summary>
+    public static List<Undelivered> ListUndelivered(Sql sql, string home) => sql.Query(
+        $"""
+        SELECT operator, count(*), min(oldest) FROM (
+          SELECT operator, (
+            SELECT sequence FROM circle_entry e
+            WHERE e.circle = due.id AND sequence > due.delivered AND sequence <= due.last_due AND class = @p1
+            ORDER BY sequence LIMIT 1) AS oldest
+          FROM (
+            SELECT c.id, r.operator, coalesce(min(d.delivered), 0) AS delivered, max({LastDue}) AS last_due
+            {Routed} AND {IsDue} GROUP BY c.id, r.operator) AS due) AS lacking
+        WHERE oldest IS NOT NULL GROUP BY operator
+        """,
+        row => new Undelivered(row.GetString(0), row.GetInt64(1), (ulong)row.GetInt64(2)),
+        home,
+        (long)EntryClass.Packet);
 
     /// <summary>Returns null unless somebody in the circle's roster has their mailbox at the operator.</summary>
     public static Delivery? Find(Sql sql, string home, string @operator, string circle) => sql.Query(

@@ -1,7 +1,6 @@
-using System.Collections.Concurrent;
-using System.Security.Cryptography;
 using Google.Protobuf;
 using Vivim.Actors.Peers;
+using Vivim.Actors.Telemetry;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
@@ -18,15 +17,14 @@ internal sealed class GraphLane
     /// <summary>A peer may first have to read all its follows.</summary>
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(30);
 
-    private readonly ConcurrentDictionary<(PeerId Peer, ulong Id), TaskCompletionSource<SyncFrame>> pending = new();
+    private readonly PeerRequests<SyncFrame> requests;
     private readonly PeerChannel<SyncFrame> channel;
-    private readonly TimeProvider clock;
     private int strangersServed;
 
     /// <summary>Declares the channel, so it must run by the stage Cluster.</summary>
-    public GraphLane(PeerRouter router, TimeProvider clock)
+    public GraphLane(PeerRouter router, ActivityMeter meter, TimeProvider clock)
     {
-        this.clock = clock;
+        requests = new PeerRequests<SyncFrame>(meter, clock);
         channel = new PeerChannel<SyncFrame>(
             router, Lane, frame => frame.ToByteArray(), bytes => CircleFields.Parse(SyncFrame.Parser, bytes));
     }
@@ -37,7 +35,7 @@ internal sealed class GraphLane
     {
         if (frame.Request is null)
         {
-            if (pending.TryGetValue((from, frame.Id), out var call)) call.TrySetResult(frame);
+            requests.Complete(from, frame.Id, frame);
             return;
         }
 
@@ -72,26 +70,10 @@ internal sealed class GraphLane
         PeerId peer, SyncFrame request, Func<SyncFrame, T?> answerOf, TimeSpan timeout, CancellationToken cancellation)
         where T : class
     {
-        var id = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)));
-        var call = new TaskCompletionSource<SyncFrame>(TaskCreationOptions.RunContinuationsAsynchronously);
-        pending[(peer, id)] = call;
-        try
-        {
-            request.Id = id;
-            channel.Send(peer, request);
-            var frame = await call.Task.WaitAsync(timeout, clock, cancellation);
-            if (answerOf(frame) is { } answer) return answer;
-            var reason = ErrorReason.All.GetValueOrDefault(frame.Refusal, ErrorReason.SyncUnsupported);
-            throw reason.Because("the peer has refused");
-        }
-        catch (TimeoutException)
-        {
-            throw ErrorReason.SyncUnfinished.Because("the peer does not answer, and may run an earlier release");
-        }
-        finally
-        {
-            pending.TryRemove((peer, id), out _);
-        }
+        var frame = await requests.Ask(peer, id => channel.Send(peer, new(request) { Id = id }), timeout, cancellation)
+            ?? throw ErrorReason.SyncUnfinished.Because("the peer does not answer, and may run an earlier release");
+        if (answerOf(frame) is { } answer) return answer;
+        throw ErrorReason.All.GetValueOrDefault(frame.Refusal, ErrorReason.SyncUnsupported).Because("the peer has refused");
     }
 
     /// <summary>Anybody can make strangers, so all of them together get one request at a time.</summary>

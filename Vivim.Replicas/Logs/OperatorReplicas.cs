@@ -4,7 +4,6 @@ using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 using Vivim.Social.Content;
-using Vivim.Storage.Tables;
 using Vivim.Sync.Logs;
 using Vivim.Sync.Sessions;
 
@@ -26,7 +25,6 @@ public sealed class OperatorReplicas
 {
     private readonly TableStore store;
     private readonly LogScanner scanner;
-    private readonly SqlDatabase database;
     private readonly IChain chain;
     private readonly IDiskRoom? disk;
     private readonly LogQuota quota;
@@ -36,7 +34,6 @@ public sealed class OperatorReplicas
     internal OperatorReplicas(
         TableStore store,
         LogScanner scanner,
-        SqlDatabase database,
         IChain chain,
         IDiskRoom? disk,
         LogQuota quota,
@@ -44,7 +41,6 @@ public sealed class OperatorReplicas
     {
         this.store = store;
         this.scanner = scanner;
-        this.database = database;
         this.chain = chain;
         this.disk = disk;
         this.quota = quota;
@@ -114,7 +110,7 @@ public sealed class OperatorReplicas
         return await store.Write(
             sql =>
             {
-                database.Exclude(sql, $"sync {owner.Person}");
+                store.Writer.Exclude(sql, $"sync {owner.Person}");
                 var table = new OperationTable(sql, owner.Person.ToString());
                 var stored = table.Add(operations);
                 if (stored.Added.Count > 0) RequireQuota(table);

@@ -1,3 +1,4 @@
+using Vivim.Actors.Loops;
 using Vivim.Chain.Queries;
 using Vivim.Ledger.Events;
 using Vivim.Ledger.Storage;
@@ -25,8 +26,10 @@ internal sealed class AttributionIndex(IChain chain, FeedStore store)
     private static readonly EventFilter DevicesAndPosts = new([], [LedgerEventType.DeviceAdded, LedgerEventType.Posted]);
 
     /// <summary>Covers all events before a cursor that the node still has.</summary>
-    public async Task Advance(EventCursor end, CancellationToken cancellation)
+    public async Task Advance(EventCursor end, LoopStep step)
     {
+        var cancellation = step.Cancellation;
+
         // A position beyond the chain is left from before a restore.
         var stored = await store.ReadForWorker(AttributionTables.ReadPosition, cancellation);
         var next = stored is { } known && known.Height <= chain.Blocks.Newest + 1 ? known : new EventCursor(1, 0);
@@ -35,6 +38,7 @@ internal sealed class AttributionIndex(IChain chain, FeedStore store)
             try
             {
                 next = await Step(next, cancellation);
+                if (next < end) await step.Yield();
             }
             catch (EventsPrunedException pruned)
             {

@@ -1,3 +1,4 @@
+using Vivim.Actors.Loops;
 using Vivim.Actors.Workers;
 
 namespace Vivim.Social.Projections;
@@ -7,8 +8,11 @@ namespace Vivim.Social.Projections;
 /// </summary>
 internal interface IProjection
 {
+    /// <summary>The name of its worker type.</summary>
+    string Name { get; }
+
     /// <summary>Does the next piece of work, or waits until there is some.</summary>
-    Task Advance(CancellationToken cancellation);
+    Task Advance(LoopStep step);
 
     /// <summary>Throws the projection away, so that it is built again. May overlap <see cref="Advance"/>.</summary>
     Task Discard(CancellationToken cancellation);

@@ -1,3 +1,4 @@
+using Vivim.Actors.Loops;
 using Vivim.Actors.Workers;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
@@ -31,25 +32,28 @@ internal abstract class Projection(string name, IFactSource source, FeedStore st
     /// <summary>How long catching up would take at the last batch's pace. Null while the projection is being built.</summary>
     public TimeSpan? Eta => Lag is { } lag ? TimeSpan.FromTicks(Volatile.Read(ref ticksPerHeight) * (long)lag) : null;
 
+    protected TimeProvider Clock => clock;
+
     protected FeedStore Store => store;
 
     protected IFactSource Source => source;
 
-    public async Task Advance(CancellationToken cancellation)
+    public async Task Advance(LoopStep step)
     {
+        var cancellation = step.Cancellation;
         var reset = store.NextReset;
         if (isDiscarded || (position = await store.ReadForWorker(feeds => feeds.PositionOf(name), cancellation)) is not { } at)
         {
-            await Copy(cancellation);
+            await Copy(step);
             return;
         }
 
-        await Migrate(cancellation);
+        step.ReportBacklog((long)(Lag ?? 0));
+        await Migrate(step);
         if (at.Next == new EventCursor(source.Height + 1, 0))
         {
-            if (at.IsConsistent && await ReleaseFiles(cancellation)) return;
             using var done = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-            await await Task.WhenAny(source.WaitAbove(at.Height, done.Token), reset);
+            await step.Idle(Task.WhenAny(source.WaitAbove(at.Height, done.Token), reset).Unwrap());
             await done.CancelAsync();
             return;
         }
@@ -57,12 +61,11 @@ internal abstract class Projection(string name, IFactSource source, FeedStore st
         var begun = clock.GetTimestamp();
         if (await source.Changes(at.Next, cancellation) is not { } batch)
         {
-            await Copy(cancellation);
+            await Copy(step);
             return;
         }
 
-        await KeepFiles(batch.Facts, cancellation);
-        await Commit(batch.Facts, at with { Next = batch.Next }, cancellation);
+        await Commit(batch.Facts, at with { Next = batch.Next }, step);
         Volatile.Write(ref ticksPerHeight, clock.GetElapsedTime(begun).Ticks / (long)Math.Max(1, batch.Next.Height - at.Next.Height));
     }
 
@@ -88,20 +91,11 @@ internal abstract class Projection(string name, IFactSource source, FeedStore st
     protected abstract void Apply(FeedConnection feeds, SocialFact fact);
 
     /// <summary>Completes the tables that an earlier release has built. It runs before every batch.</summary>
-    protected virtual Task Migrate(CancellationToken cancellation) => Task.CompletedTask;
+    protected virtual Task Migrate(LoopStep step) => Task.CompletedTask;
 
-    /// <summary>Adds what only the blocks before a cursor tell. It runs before the position moves there.</summary>
-    protected virtual Task ReadBlocks(EventCursor end, CancellationToken cancellation) => Task.CompletedTask;
-
-    /// <summary>Makes sure that the files of changed facts stay pinned. It runs before the position moves, so a crash repeats it.</summary>
-    protected virtual Task KeepFiles(IReadOnlyList<SocialFact> facts, CancellationToken cancellation) => Task.CompletedTask;
-
-    /// <summary>Unpins some files that no fact needs. It runs only when the projection has all of its node's blocks.</summary>
-    /// <returns>False if there were none.</returns>
-    protected virtual Task<bool> ReleaseFiles(CancellationToken cancellation) => Task.FromResult(false);
-
-    private async Task Copy(CancellationToken cancellation)
+    private async Task Copy(LoopStep step)
     {
+        var cancellation = step.Cancellation;
         (position, isDiscarded) = (null, false);
         var (from, copiedAt) = (new EventCursor(source.Height + 1, 0), 0UL);
         await store.Write(
@@ -115,15 +109,15 @@ internal abstract class Projection(string name, IFactSource source, FeedStore st
         {
             await store.Write(feeds => ApplyAll(feeds, facts), cancellation);
             copiedAt = height;
+            await step.Yield();
         }
 
-        await Commit([], new Position(from, copiedAt), cancellation);
+        await Commit([], new Position(from, copiedAt), step);
     }
 
-    private async Task Commit(IReadOnlyList<SocialFact> facts, Position to, CancellationToken cancellation)
+    /// <summary>Applies facts, and moves the position. A crash repeats what an override does before that.</summary>
+    protected virtual async Task Commit(IReadOnlyList<SocialFact> facts, Position to, LoopStep step)
     {
-        await ReadBlocks(to.Next, cancellation);
-
         // Readers wait for the position and then read the file. So they may learn of it only after the commit.
         position = await store.Write(
             feeds =>
@@ -131,7 +125,7 @@ internal abstract class Projection(string name, IFactSource source, FeedStore st
                 ApplyAll(feeds, facts);
                 return feeds.Move(name, to);
             },
-            cancellation);
+            step.Cancellation);
         store.SignalWrite();
     }
 

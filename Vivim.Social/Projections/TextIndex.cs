@@ -1,3 +1,4 @@
+using Vivim.Actors.Loops;
 using Vivim.Actors.Workers;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Encoding;
@@ -45,10 +46,13 @@ internal sealed class TextIndex(FeedStore store, IPostContent content, TimeProvi
     private long lastSweep = clock.GetTimestamp();
     private long sweptKey;
 
+    public string Name => TypeName;
+
     private long NowMs => clock.GetUtcNow().ToUnixTimeMilliseconds();
 
-    public async Task Advance(CancellationToken cancellation)
+    public async Task Advance(LoopStep step)
     {
+        var cancellation = step.Cancellation;
         var isIndexed = await store.ReadForWorker(TextTables.IsIndexed, cancellation);
         if (!isIndexed)
         {
@@ -58,6 +62,7 @@ internal sealed class TextIndex(FeedStore store, IPostContent content, TimeProvi
         if (clock.GetElapsedTime(lastSweep) >= SweepInterval) await Sweep(cancellation);
         var written = store.NextWrite;
         var (fresh, overdue) = await store.ReadForWorker(Due, cancellation);
+        step.ReportBacklog(fresh.Count + overdue.Count);
         foreach (var missing in overdue)
         {
             var reach = ReachOf(missing);
@@ -66,17 +71,14 @@ internal sealed class TextIndex(FeedStore store, IPostContent content, TimeProvi
         }
 
         if (fresh.Count > 0) await FetchFresh(fresh, cancellation);
-        else if (isIndexed)
-        {
-            Task news = Task.WhenAny([written, .. retries.Values.Select(retry => retry.Outcome)]);
-            await news.WaitAsync(FirstPause, clock, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
-
         var done = retries.Where(retry => retry.Value.Outcome.IsCompleted).OrderBy(retry => retry.Key).ToList();
         done.ForEach(retry => retries.Remove(retry.Key));
         // A worker that has stopped leaves cancelled retries behind. Their posts are still due.
         var outcomes = await Task.WhenAll(done.Select(retry => retry.Value.Outcome).Where(outcome => !outcome.IsCanceled));
         if (outcomes.Length > 0) await store.Write(feeds => Array.ForEach(outcomes, write => write(feeds)), cancellation);
+        if (fresh.Count > 0 || done.Count > 0 || !isIndexed) return;
+        var news = Task.WhenAny([written, .. retries.Values.Select(retry => retry.Outcome)]);
+        await step.Idle(news, FirstPause, clock);
     }
 
     public Task Discard(CancellationToken cancellation) => store.Write(TextTables.Requeue, cancellation);

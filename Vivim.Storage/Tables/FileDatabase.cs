@@ -6,7 +6,7 @@ using Vivim.Storage.Sqlite;
 namespace Vivim.Storage.Tables;
 
 /// <summary>Tables in one of a node's SQLite files, behind one connection.</summary>
-public abstract class FileDatabase(string path, Schema schema) : SqlDatabase
+public class FileDatabase(string path, Schema schema) : SqlDatabase
 {
     private readonly Lock gate = new();
     private readonly SqliteConnection connection = SqliteDatabase.OpenWriter(path, schema);
@@ -19,6 +19,10 @@ public abstract class FileDatabase(string path, Schema schema) : SqlDatabase
         lock (gate) connection.Dispose();
         GC.SuppressFinalize(this);
     }
+
+    /// <summary>Empties the write-ahead log. It gives up if a reader needs the log, so that no write waits.</summary>
+    public override void Purge() =>
+        Execute("PRAGMA busy_timeout = 0; PRAGMA wal_checkpoint(TRUNCATE); PRAGMA busy_timeout = 10000;");
 
     internal override T Use<T>(Func<DbConnection, T> work)
     {

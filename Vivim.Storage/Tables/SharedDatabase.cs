@@ -10,24 +10,20 @@ public sealed class SharedDatabase : SqlDatabase
 {
     private readonly NpgsqlDataSource source;
 
-    /// <summary>Connects, and creates or migrates the tables.</summary>
+    /// <summary>Creates or migrates the tables.</summary>
+    /// <param name="source">The pool of all parts' tables. The caller disposes of it.</param>
     /// <exception cref="NpgsqlException">The database cannot be used.</exception>
-    public SharedDatabase(string connectionString, SharedSchema schema)
+    public SharedDatabase(NpgsqlDataSource source, SharedSchema schema)
     {
-        source = NpgsqlDataSource.Create(connectionString);
-        try
-        {
-            using var connection = source.OpenConnection();
-            schema.Migrate(connection);
-        }
-        catch
-        {
-            source.Dispose();
-            throw;
-        }
+        this.source = source;
+        using var connection = source.OpenConnection();
+        schema.Migrate(connection);
     }
 
-    public override void Dispose() => source.Dispose();
+    /// <summary>Does nothing, since no connection is held between calls.</summary>
+    public override void Dispose()
+    {
+    }
 
     internal override T Use<T>(Func<DbConnection, T> work)
     {

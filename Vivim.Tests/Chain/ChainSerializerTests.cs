@@ -86,7 +86,7 @@ public sealed class ChainSerializerTests : SerializerTests
     {
         // Those of workers and their tasks are walked by their own serializer's tests.
         var messages = new[] { typeof(ChainSerializer).Assembly, typeof(MessageForm).Assembly }.SelectMany(a => a.GetExportedTypes())
-            .Where(t => t.Namespace is not ("Vivim.Actors.Workers" or "Vivim.Actors.Tasks" or "Vivim.Actors.V1"))
+            .Where(t => t.Namespace is not ("Vivim.Actors.Workers" or "Vivim.Actors.Tasks" or "Vivim.Actors.Loops" or "Vivim.Actors.V1"))
             .Where(t =>
                 t.Namespace is not ("Vivim.Actors.Settings" or "Vivim.Actors.Parts" or "Vivim.Actors.Health" or "Vivim.Chain.Queries"))
             .Except([typeof(SyncProgress), typeof(RefusedPeer)])

@@ -27,6 +27,13 @@ public sealed partial class MetricsTests
         Assert.True(after["vivim_committed_blocks_total"] > before.GetValueOrDefault("vivim_committed_blocks_total"));
         Assert.Equal(3, after["vivim_committed_transactions_total{code=\"OK\"}"]);
         Assert.InRange(after["vivim_commit_interval_seconds_sum"] / after["vivim_commit_interval_seconds_count"], 0.01, 60);
+        Assert.InRange(after["vivim_part_calls_total{activity=\"api\",part=\"chain\"}"], 3, 1_000);
+        Assert.Equal(0, after["vivim_messages_oldest_undelivered_seconds"]);
+        foreach (var part in TestSettings.Parts)
+        {
+            Assert.Equal(0, after[$"vivim_part_outage{{activity=\"api\",part=\"{part.Declaration.Name}\"}}"]);
+        }
+
         Assert.Equal(0, after["vivim_pool_pending_transactions"]);
         Assert.Equal((3, 0), (after["vivim_commit_latency_seconds_count"], after["vivim_commit_waiting_transactions"]));
         Assert.InRange(after["vivim_commit_latency_seconds_sum"] / 3, 0.001, 60);

@@ -1,4 +1,5 @@
 using Akka.Configuration;
+using Microsoft.Extensions.Logging.Abstractions;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
 using Vivim.Gateway;
@@ -45,4 +46,13 @@ internal static class TestSettings
         using var database = NodeJournals.Open(settings.Database, locked);
         return AkkaConfiguration.Of(logLevel, place(settings.Cluster), database, Parts);
     }
+
+    public static PartContext CreateContext(NodeSettings settings) => new(TimeProvider.System, NullLoggerFactory.Instance)
+    {
+        Settings = settings.Reader,
+        Cluster = settings.Cluster,
+        Database = settings.Database,
+        MaxBusyLoops = settings.MaxBusyLoops,
+        Stopping = CancellationToken.None,
+    };
 }

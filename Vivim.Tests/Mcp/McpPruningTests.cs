@@ -46,8 +46,8 @@ public sealed class McpPruningTests : IDisposable
         using var client = VivimClient.Connect(gateway.Grpc);
         var alice = await McpUser.Register(client);
         var bob = await McpUser.Register(client);
-        using var file = new AgentFile(folder.PathOf("agents.db"));
-        using var store = new AgentStore(file, TimeProvider.System);
+        using var file = AgentData.Tables.OpenStore(folder.PathOf("agents.db"));
+        var store = new AgentStore(file, TimeProvider.System);
         var chain = gateway.Node.Offers.Require<IChain>();
         var account = new ChainAccount(chain, alice.Key, TimeProvider.System) { Did = alice.Person.Did };
         var follow = new ChainAction(new TransactionBody { Follow = new() { Followee = bob.Did } });

@@ -5,6 +5,7 @@ using Vivim.Messaging.V1;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
+using Vivim.Storage.Tables;
 using static Vivim.Tests.Messaging.RosterCoreTests;
 using static Vivim.Tests.Messaging.SampleCircle;
 
@@ -17,9 +18,9 @@ public sealed class EntityCoreTests : IDisposable
 
     private readonly TemporaryFolder folder = new();
     private readonly SampleCircle circle = new(CircleKind.Public);
-    private readonly MessageFile database;
+    private readonly FileDatabase database;
 
-    public EntityCoreTests() => database = new MessageFile(folder.PathOf("messages.db"));
+    public EntityCoreTests() => database = MessageData.Tables.OpenFile(folder.PathOf("messages.db"));
 
     private string Id => circle.Roster.Circle;
 

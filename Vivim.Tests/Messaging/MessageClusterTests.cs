@@ -4,7 +4,6 @@ using Vivim.Client;
 using Vivim.Faults.Network;
 using Vivim.Messaging.Tables;
 using Vivim.Protocol.V1;
-using Vivim.Storage.Tables;
 using Vivim.Tests.Gateway;
 using Vivim.Tests.Gateway.Clustering;
 
@@ -67,7 +66,7 @@ public sealed class MessageClusterTests(PreparedNetwork prepared) : IClassFixtur
         var unread = await alice.Send(circle, "unread");
         await alice.Change(circle, RosterAction.Remove, bob);
         await alice.Change(circle, RosterAction.Invite, bob);
-        using var database = new SharedDatabase(prepared.Settings.ConnectionString, MessageData.SharedSchema);
+        using var database = prepared.OpenTables(MessageData.Tables.SharedSchema);
         database.Transact(sql => Assert.InRange(EntryTable.PruneBefore(sql, long.MaxValue), 1, int.MaxValue));
 
         await bob.Change(circle, RosterAction.Join);

@@ -46,7 +46,7 @@ internal sealed class TallyPart : INodePart
 
         yield return NodeStage.Workers;
         var chain = node.Offers.Require<IChain>();
-        node.WorkerTypes.Add(new WorkerType(worker, Partitions: 1, _ => new TallyWorker(chain)));
+        node.AddWorkers(new WorkerType(worker, Partitions: 1, _ => new TallyWorker(chain)));
     }
 
     private static (long Step, WorkerConfig Worker) Read(SettingsReader settings) =>

@@ -38,8 +38,9 @@ public sealed class FirewallTests
         var sender = await lab.Start(first);
         var receiver = await lab.Start(first, Link.Wss);
         var routed = receiver.Addresses.Select(one => Multiaddr.Parse($"{one}".Replace(lab.Host, router))).ToList();
-        using var wanted = new WantedPeers(
+        var wanted = new WantedPeers(
             sender.Transport, sender.Book, new RetryPolicy(1, Step, Step, 0), lab.ClockOf(sender), NullLogger.Instance);
+        sender.Loops.Start(wanted.Loop);
         wanted.Want(receiver.Id, routed);
         await Until(() => sender.Transport.Connections.Count == 1);
         var connection = sender.Transport.Connections[0];

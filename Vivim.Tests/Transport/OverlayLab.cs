@@ -60,6 +60,9 @@ internal sealed class OverlayLab(TimeProvider clock) : IAsyncDisposable
         started.Overlay.Serve();
         await peer.Transport.Listen(listens ? [TestPeer.AnyPort] : [], []);
         started.Overlay.Join(file);
+        peer.Loops.Start([.. started.Overlay.ListDiscoveryLoops(), .. started.Overlay.ListNatLoops()]);
+        peer.Loops.Start(started.Overlay.Reservations.Loop);
+        if (started.Overlay.Keeper is { } keeper) peer.Loops.Start(keeper.Loop);
         return started;
     }
 

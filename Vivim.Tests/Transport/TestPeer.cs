@@ -31,10 +31,14 @@ internal sealed class TestPeer : IAsyncDisposable
         Book = new PeerBook(clock);
         Transports = settings.CreateTransports(settings.Tor.Control is null ? null : new OnionKey(Key), clock, NullLogger.Instance);
         Transport = new MultiTransport(Key, Transports, limits, Book, clock, NullLogger.Instance);
+        Loops = new TestLoops(clock);
+        Loops.Start([.. Transport.Upkeep, .. Transport.RoutingLoops]);
         Transport.Handle(Echo, maxPerConnection: 2_048, (stream, cancellation) => stream.CopyToAsync(stream, 16 << 10, cancellation));
     }
 
     public SigningKey Key { get; } = SigningKey.Generate();
+
+    public TestLoops Loops { get; }
 
     public PeerBook Book { get; }
 
@@ -65,6 +69,7 @@ internal sealed class TestPeer : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        await Loops.DisposeAsync();
         await Transport.DisposeAsync();
         Key.Dispose();
     }

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Vivim.Actors.Loops;
 using Vivim.Protocol.Peers;
 using Vivim.Transport.Addressing;
 using Vivim.Transport.Connections;
@@ -30,10 +31,9 @@ internal sealed class DegreeKeeper(
     /// <summary>Why the last dial has failed, or null.</summary>
     public string? LastFailure => lastFailure;
 
-    public void Start() =>
-        _ = Repeater.Run("the degree", TimeSpan.FromSeconds(1), Maintain, transport.Context, transport.Stopping);
+    public Loop Loop => Loop.Tick(TimeSpan.FromSeconds(1), "degree", Maintain);
 
-    private Task Maintain(CancellationToken stopping)
+    private void Maintain(LoopStep step)
     {
         var open = transport.ListOpen();
         var plan = Plan(open);
@@ -54,8 +54,10 @@ internal sealed class DegreeKeeper(
             hints = directory.TakeCandidates(1, hint => relays.Contains(hint.Peer) && IsFree(hint), isOnline);
         }
 
-        foreach (var hint in hints.Where(hint => dialling.TryAdd(hint.Peer, true))) _ = Dial(hint, stopping);
-        return Task.CompletedTask;
+        foreach (var hint in hints.Where(hint => dialling.TryAdd(hint.Peer, true)))
+        {
+            step.Fork(new object(), stopping => Dial(hint, stopping));
+        }
 
         bool IsFree(PeerHint hint) =>
             !connected.Contains(hint.Peer) && !dialling.ContainsKey(hint.Peer) && !gate.IsExcluded(hint.Peer)
@@ -90,7 +92,7 @@ internal sealed class DegreeKeeper(
         }
         catch (OperationCanceledException)
         {
-            // The node stops, or the peer is silent and will be closed as surplus.
+            // The worker stops, or the peer is silent and will be closed as surplus.
         }
         finally
         {

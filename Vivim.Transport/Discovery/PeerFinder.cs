@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Vivim.Actors.Loops;
 using Vivim.Protocol.Peers;
 using Vivim.Transport.Connections;
 using Vivim.Transport.Discovery.Kademlia;
@@ -23,13 +24,8 @@ internal sealed class PeerFinder(
     private int mostKept;
 
     /// <param name="keeper">Tells when the node has lost peers.</param>
-    public void Start(DegreeKeeper keeper) =>
-        _ = Repeater.Run(
-            "discovery",
-            TimeSpan.FromSeconds(1),
-            token => RefreshIfDue(keeper, token),
-            transport.Context,
-            transport.Stopping);
+    public Loop CreateLoop(DegreeKeeper keeper) =>
+        Loop.Every(TimeSpan.FromSeconds(1), "lookups", cancellation => RefreshIfDue(keeper, cancellation));
 
     /// <summary>Asks a peer for records, and looks up the node's own id and a random key.</summary>
     /// <returns>The number of answers to the lookups.</returns>

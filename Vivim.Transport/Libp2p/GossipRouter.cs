@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Google.Protobuf;
 using Microsoft.Extensions.Logging;
+using Vivim.Actors.Loops;
 using Vivim.Actors.Peers;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Keys;
@@ -46,6 +47,8 @@ internal sealed class GossipRouter(
     /// <summary>Receives the unverified peer records that a peer has named in a PRUNE. It must not block.</summary>
     public Action<Libp2pConnection, IReadOnlyList<ByteString>>? OnSuggestion { get; set; }
 
+    public Loop Loop => Loop.Tick(GossipParameters.Heartbeat, "gossip", _ => Beat());
+
     public GossipTotals Totals => Apply(() => totals);
 
     /// <summary>The peers in the mesh of any topic.</summary>
@@ -57,7 +60,6 @@ internal sealed class GossipRouter(
         Apply(() => core.Join(topic));
         if (Interlocked.Exchange(ref isStarted, 1) == 1) return;
         transport.Handle(ProtocolId, maxPerConnection: 2, Receive);
-        _ = Repeater.Run("gossip", GossipParameters.Heartbeat, Beat, context, stopping);
     }
 
     public void Unsubscribe(string topic)
@@ -105,8 +107,9 @@ internal sealed class GossipRouter(
         _ => new SendResult.Failed("the peer's queue is full, or its stream has ended"),
     };
 
-    private Task Beat(CancellationToken cancellation)
+    private void Beat()
     {
+        if (Volatile.Read(ref isStarted) == 0) return;
         Apply(() =>
         {
             var connected = transport.ListPreferred();
@@ -124,7 +127,6 @@ internal sealed class GossipRouter(
 
             core.Beat();
         });
-        return Task.CompletedTask;
     }
 
     /// <summary>Tells the core of a peer, and gives the peer a stream on this connection.</summary>

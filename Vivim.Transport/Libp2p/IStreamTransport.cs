@@ -1,4 +1,5 @@
 using System.Net;
+using Vivim.Actors.Loops;
 using Vivim.Protocol.Peers;
 using Vivim.Transport.Connections;
 
@@ -30,6 +31,9 @@ internal sealed record RawConnection(Stream Stream, TransportType Transport, Mul
 /// </summary>
 internal interface IStreamTransport : IAsyncDisposable
 {
+    /// <summary>The background work that its listener needs.</summary>
+    IReadOnlyList<Loop> Loops => [];
+
     TransportType Type { get; }
 
     /// <summary>Why this node cannot dial over the transport, and what to install or set. Null if it can.</summary>

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Vivim.Actors.Loops;
 using Vivim.Actors.Peers;
 using Vivim.Protocol;
 using Vivim.Protocol.Encoding;
@@ -42,8 +43,6 @@ public sealed partial class MultiTransport : ITransport
     private readonly Subscribers<TransportMessage> messages;
     private readonly Subscribers<IConnection> opened;
     private readonly Subscribers<Disconnection> ended;
-    private readonly Task ticking;
-    private readonly Task monitoring;
     private (long Received, long Sent) bytesOfEnded;
     private volatile int busyStrangers;
 
@@ -73,8 +72,6 @@ public sealed partial class MultiTransport : ITransport
         Handle(Messenger.ProtocolId, 4, messenger.Receive);
         Handle(Libp2pConnection.GoodbyeProtocol, 1, Libp2pConnection.HearGoodbye);
         book.OnBan((peer, ban) => _ = Disconnect(peer, $"banned: {ban.Reason}"));
-        ticking = Task.Run(Tick, CancellationToken.None);
-        monitoring = new RouteMonitor(connector, dialer, context).Run(Open, stopping);
     }
 
     public PeerId Self { get; }
@@ -83,6 +80,16 @@ public sealed partial class MultiTransport : ITransport
 
     /// <summary>The announced addresses, or else the listeners' own.</summary>
     public IReadOnlyList<Multiaddr> ConfiguredAddresses { get; private set; } = [];
+
+    /// <summary>The loops that open connections and listeners need. The transport's owner runs them, and no worker.</summary>
+    public IReadOnlyList<Loop> Upkeep =>
+    [
+        Loop.Tick(YamuxCore.TickInterval, "peer-connections", _ => Tick()) with { RunsWhileStopping = true },
+        .. transports.All.SelectMany(transport => transport.Loops),
+    ];
+
+    /// <summary>The loops that choose routes and the gossip mesh.</summary>
+    public IReadOnlyList<Loop> RoutingLoops => [new RouteMonitor(connector, dialer, context).CreateLoop(Open), Router.Loop];
 
     public IGossip Gossip => Router;
 
@@ -205,7 +212,6 @@ public sealed partial class MultiTransport : ITransport
     {
         if (stopping.IsCancellationRequested) return;
         await stop.CancelAsync();
-        await Task.WhenAll(ticking, monitoring);
         KeyValuePair<Libp2pConnection, Task>[] all;
         lock (gate) all = [.. connections];
         await Task.WhenAll(all.SelectMany(one => (Task[])[one.Key.Close("the node stops"), one.Value]));
@@ -315,16 +321,11 @@ public sealed partial class MultiTransport : ITransport
     }
 
     /// <summary>One timer serves all connections, so an idle connection has none of its own.</summary>
-    private async Task Tick()
+    private void Tick()
     {
-        using var timer = new PeriodicTimer(YamuxCore.TickInterval, context.Clock);
-        await using var end = stopping.Register(timer.Dispose);
-        while (await timer.WaitForNextTickAsync(CancellationToken.None))
-        {
-            listener.Tick();
-            var open = Open();
-            busyStrangers = open.Count(connection => connection.IsBusyStranger);
-            foreach (var connection in open) connection.Tick(busyStrangers);
-        }
+        listener.Tick();
+        var open = Open();
+        busyStrangers = open.Count(connection => connection.IsBusyStranger);
+        foreach (var connection in open) connection.Tick(busyStrangers);
     }
 }

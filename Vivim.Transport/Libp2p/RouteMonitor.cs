@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Vivim.Actors.Loops;
 using Vivim.Protocol.Peers;
 using Vivim.Transport.Connections;
 
@@ -17,25 +18,15 @@ internal sealed class RouteMonitor(Connector connector, Dialer dialer, Connectio
     /// <summary>The time that the lanes of a replaced connection get to send what waits in them.</summary>
     private static readonly TimeSpan DrainTime = TimeSpan.FromSeconds(5);
 
-    /// <summary>Runs until it is cancelled. It never fails.</summary>
+    /// <summary>Each peer has a review of its own, so that a silent address delays no other peer.</summary>
     /// <param name="listOpen">Lists the open connections, oldest first.</param>
-    public async Task Run(Func<IEnumerable<IConnection>> listOpen, CancellationToken stopping)
+    public Loop CreateLoop(Func<IEnumerable<IConnection>> listOpen) => Loop.Tick(Interval, "routes", step =>
     {
-        using var timer = new PeriodicTimer(Interval, context.Clock);
-        await using var end = stopping.Register(timer.Dispose);
-        // Each peer has a review of its own, so that a silent address delays no other peer.
-        var reviews = new Dictionary<PeerId, Task>();
-        while (await timer.WaitForNextTickAsync(CancellationToken.None))
+        foreach (var connection in listOpen().Where(one => !one.IsInbound).Reverse().DistinctBy(one => one.Peer))
         {
-            reviews = reviews.Where(review => !review.Value.IsCompleted).ToDictionary();
-            foreach (var connection in listOpen().Where(one => !one.IsInbound).Reverse())
-            {
-                if (!reviews.ContainsKey(connection.Peer)) reviews[connection.Peer] = TryReview(connection, stopping);
-            }
+            step.Fork(connection.Peer, stopping => TryReview(connection, stopping));
         }
-
-        await Task.WhenAll(reviews.Values);
-    }
+    });
 
     private async Task TryReview(IConnection current, CancellationToken stopping)
     {
@@ -43,10 +34,9 @@ internal sealed class RouteMonitor(Connector connector, Dialer dialer, Connectio
         {
             await Review(current, stopping);
         }
-        catch (Exception e)
+        catch (Exception e) when (e is IOException or OperationCanceledException)
         {
-            var level = e is DialException or OperationCanceledException ? LogLevel.Debug : LogLevel.Warning;
-            context.Log.Log(level, "the connection stays at {Address}: {Failure}", current.Address, e.Message);
+            context.Log.LogDebug("the connection stays at {Address}: {Failure}", current.Address, e.Message);
         }
     }
 

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
+using Vivim.Actors.Loops;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Peers;
 using Vivim.Transport.Addressing;
@@ -46,6 +47,7 @@ internal sealed class HolePuncher(MultiTransport transport, PunchPort port, NatM
     private readonly PunchRoles roles = new(transport.Self);
     private readonly SimultaneousOpen opener = new(port.TryConnect, DialTimeout, transport.Context.Clock);
     private readonly TimeProvider clock = transport.Context.Clock;
+    private readonly LoopSignal connected = new();
     private long succeeded;
     private long failed;
 
@@ -56,15 +58,22 @@ internal sealed class HolePuncher(MultiTransport transport, PunchPort port, NatM
     public List<PunchOutcome> Outcomes =>
         [.. outcomes.Values.Where(one => transport.FindConnection(one.Peer) is not null).OrderBy(one => one.Peer.Value)];
 
+    public Loop Loop => new("hole-punches", step =>
+    {
+        foreach (var relayed in transport.ListOpen().Where(one => one is { IsRelayed: true, IsInbound: true }))
+        {
+            step.Fork(relayed, stopping => Upgrade(relayed, stopping));
+        }
+
+        return step.Idle(connected.Wait(step.Cancellation));
+    });
+
     public void Start()
     {
         transport.Handle(ProtocolId, maxPerConnection: 2, Follow);
         transport.OnConnection(connection =>
         {
-            if (connection is Libp2pConnection { IsRelayed: true, IsInbound: true } relayed)
-            {
-                _ = Task.Run(() => Upgrade(relayed));
-            }
+            if (connection is Libp2pConnection { IsRelayed: true }) connected.Set();
             return Task.CompletedTask;
         });
         transport.OnDisconnection(ended =>
@@ -82,31 +91,28 @@ internal sealed class HolePuncher(MultiTransport transport, PunchPort port, NatM
             .FindAll(address => HostAddress.Parse(address) is { Network: "tcp", Suffix: "", EndPoint: not null });
     }
 
-    private async Task Upgrade(Libp2pConnection relayed)
+    private async Task Upgrade(Libp2pConnection relayed, CancellationToken stopping)
     {
         try
         {
-            await Task.WhenAny(relayed.Introduced, relayed.Closed);
+            await Task.WhenAny(relayed.Introduced, relayed.Closed).WaitAsync(stopping);
             var pause = FirstRoundPause;
             while (relayed.IsOpen)
             {
-                await TryRound(relayed, transport.Stopping);
+                await TryRound(relayed, stopping);
                 var isDirect = FindDirect(relayed.Peer) is not null;
-                await Task.WhenAny(relayed.Closed, Task.Delay(isDirect ? DrainTime : pause, clock, transport.Stopping));
+                await Task.WhenAny(relayed.Closed, Task.Delay(isDirect ? DrainTime : pause, clock, stopping));
                 pause = 2 * pause < MaxRoundPause ? 2 * pause : MaxRoundPause;
-                transport.Stopping.ThrowIfCancellationRequested();
+                stopping.ThrowIfCancellationRequested();
                 if (FindDirect(relayed.Peer) is { } direct && (direct.IsActive || !relayed.IsActive))
                 {
                     await relayed.Close("a direct connection replaces this one");
                 }
             }
         }
-        catch (Exception e)
+        catch (Exception e) when (e is IOException or OperationCanceledException)
         {
-            if (e is not OperationCanceledException)
-            {
-                transport.Context.Log.LogWarning(e, "a hole punch has failed unexpectedly");
-            }
+            transport.Context.Log.LogDebug("the hole punches with {Peer} have ended: {Cause}", relayed.Peer, e.Message);
         }
     }
 

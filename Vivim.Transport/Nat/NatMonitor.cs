@@ -1,5 +1,6 @@
 using System.Net;
 using Microsoft.Extensions.Logging;
+using Vivim.Actors.Loops;
 using Vivim.Protocol.Peers;
 using Vivim.Transport.Addressing;
 using Vivim.Transport.Libp2p;
@@ -34,8 +35,7 @@ internal sealed class NatMonitor(MultiTransport transport, AutoNat autoNat)
             .CountBy(address => address).OrderByDescending(address => address.Value).Select(address => address.Key),
     ];
 
-    public void Start() =>
-        _ = Repeater.Run("AutoNAT", TimeSpan.FromSeconds(1), CheckIfDue, transport.Context, transport.Stopping);
+    public Loop Loop => Loop.Every(TimeSpan.FromSeconds(1), "reachability", CheckIfDue);
 
     /// <summary>Asks a few peers now. If none dials back, an earlier verdict stands.</summary>
     public async Task<NatVerdict> Check(CancellationToken cancellation)
@@ -64,8 +64,9 @@ internal sealed class NatMonitor(MultiTransport transport, AutoNat autoNat)
         var pause = asked != checkedWith || verdict.Reachability == Reachability.Unknown ? RetryPause : Interval;
         if (asked.Length == 0 || clock.GetUtcNow() - checkedAt < pause) return;
         checkedAt = clock.GetUtcNow();
-        checkedWith = asked;
+        checkedWith = "";
         await Check(cancellation);
+        checkedWith = asked;
     }
 
     /// <summary>

@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Vivim.Actors.Loops;
 using Vivim.Protocol.Keys;
 using Vivim.Transport.Addressing;
 using Vivim.Transport.Connections;
@@ -13,8 +14,7 @@ using Vivim.Transport.Streams;
 namespace Vivim.Transport.Overlays;
 
 /// <summary>
-/// Puts discovery, relays and NAT traversal on a transport (docs/spec/discovery.md). Their loops end with the transport.
-/// They are not their workers' own, because a node needs peers to catch up before it hosts workers.
+/// Puts discovery, relays and NAT traversal on a transport (docs/spec/discovery.md). Four workers run their loops.
 /// </summary>
 internal sealed class Overlay : IDisposable
 {
@@ -25,6 +25,7 @@ internal sealed class Overlay : IDisposable
     private readonly AutoNat autoNat;
     private readonly PunchPort? punchPort;
     private MdnsService? mdns;
+    private KnownPeersFile? knownPeers;
 
     /// <param name="key">Signs the vouchers of reservations.</param>
     public Overlay(MultiTransport transport, SigningKey key, OverlaySettings settings)
@@ -106,13 +107,11 @@ internal sealed class Overlay : IDisposable
         Puncher?.Start();
     }
 
-    /// <summary>Begins to look for peers. Call it once the transport listens.</summary>
+    /// <summary>Loads the first candidates. Call it once the transport listens, and before the loops are listed.</summary>
     /// <param name="file">Null if the contacts are not to outlast the node.</param>
     /// <exception cref="IOException">The port of mDNS cannot be used.</exception>
     public void Join(KnownPeersFile? file)
     {
-        Repeat("the contacts", TimeSpan.FromSeconds(1), Directory.Observe);
-        if (CheckObstacle is null) Monitor.Start();
         if (Keeper is null) return;
 
         foreach (var hint in file?.Read() ?? []) Directory.AddCandidate(hint);
@@ -121,10 +120,24 @@ internal sealed class Overlay : IDisposable
         {
             Directory.Pin(new PeerHint(peer.Key, [.. peer], Subnet.Own));
         }
-        if (file is not null) Repeat(KnownPeersFile.Name, SaveInterval, () => file.Write(Directory));
+        knownPeers = file;
         if (Settings.UsesMdns) StartMdns();
-        Keeper.Start();
-        Finder.Start(Keeper);
+    }
+
+    /// <summary>Lists the loops that find peers and remember them.</summary>
+    public IEnumerable<Loop> ListDiscoveryLoops()
+    {
+        yield return Loop.Tick(TimeSpan.FromSeconds(1), "contacts", _ => Directory.Observe());
+        if (knownPeers is { } file) yield return Loop.Tick(SaveInterval, "known-peers", _ => file.Write(Directory));
+        if (Keeper is not null) yield return Finder.CreateLoop(Keeper);
+        foreach (var loop in mdns?.Loops ?? []) yield return loop;
+    }
+
+    /// <summary>Lists the loops that check reachability and punch holes.</summary>
+    public IEnumerable<Loop> ListNatLoops()
+    {
+        if (CheckObstacle is null) yield return Monitor.Loop;
+        if (Puncher is not null) yield return Puncher.Loop;
     }
 
     public void Dispose()
@@ -143,17 +156,6 @@ internal sealed class Overlay : IDisposable
         catch (SocketException e)
         {
             throw new IOException($"mDNS cannot use UDP port 5353: {e.Message}: turn vivim.peers.discovery.mdns off", e);
-        }
-    }
-
-    private void Repeat(string name, TimeSpan interval, Action step)
-    {
-        _ = Repeater.Run(name, interval, Run, Transport.Context, Transport.Stopping);
-
-        Task Run(CancellationToken _)
-        {
-            step();
-            return Task.CompletedTask;
         }
     }
 }

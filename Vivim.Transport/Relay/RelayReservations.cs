@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Vivim.Actors.Loops;
 using Vivim.Protocol.Peers;
 using Vivim.Transport.Addressing;
 using Vivim.Transport.Connections;
@@ -39,11 +40,9 @@ internal sealed class RelayReservations(MultiTransport transport, IReadOnlyList<
     /// <summary>Whether the node should look for another relay.</summary>
     public bool NeedsRelay => isNeeded() && standings.Values.Count(one => one.IsHeld) < WantedRelays;
 
-    public void Start()
-    {
-        transport.Handle(RelayProtocol.StopId, 2 * RelayLimits.MaxCircuitsPerPeer, AcceptCircuit);
-        _ = Repeater.Run("the reservations", TimeSpan.FromSeconds(1), Maintain, transport.Context, transport.Stopping);
-    }
+    public Loop Loop => Loop.Every(TimeSpan.FromSeconds(1), "reservations", Maintain);
+
+    public void Start() => transport.Handle(RelayProtocol.StopId, 2 * RelayLimits.MaxCircuitsPerPeer, AcceptCircuit);
 
     public bool Holds(PeerId relay) => standings.GetValueOrDefault(relay)?.IsHeld == true;
 

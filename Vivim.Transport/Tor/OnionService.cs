@@ -1,5 +1,6 @@
 using System.Net;
 using Microsoft.Extensions.Logging;
+using Vivim.Actors.Loops;
 using Vivim.Protocol.Peers;
 
 namespace Vivim.Transport.Tor;
@@ -11,49 +12,37 @@ internal sealed class OnionService(OnionKey key, EndPoint control, string passwo
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(2);
 
+    private readonly TaskCompletionSource<EndPoint?> target = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile string? problem = "the node is still connecting to Tor's control port";
 
     /// <summary>Why peers cannot reach the service now, or null.</summary>
-    public string? Problem => problem;
+    public string? Problem => target.Task.IsCompleted ? problem : null;
 
-    /// <summary>Runs until it is cancelled. It never fails.</summary>
-    /// <param name="target">Where Tor hands the service's connections.</param>
-    public async Task Run(EndPoint? target, CancellationToken stopping)
-    {
-        while (!stopping.IsCancellationRequested)
-        {
-            try
-            {
-                await Publish(target, stopping);
-            }
-            catch (OperationCanceledException) when (stopping.IsCancellationRequested)
-            {
-                return;
-            }
-            catch (Exception e)
-            {
-                // A daemon that stays away would fill the log with one sentence.
-                if (problem != e.Message)
-                {
-                    log.LogWarning("the onion service is down: {Failure}; the node keeps trying", e.Message);
-                }
+    public Loop Loop => new("onion-service", Publish) { RunsWhileStopping = true };
 
-                problem = e.Message;
-                await Task.Delay(PollInterval, clock, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            }
-        }
-    }
+    /// <summary>Says where Tor hands the service's connections. Nothing is published before.</summary>
+    public void SetTarget(EndPoint? listener) => target.TrySetResult(listener);
 
     /// <summary>Holds the control connection, on which the service depends, until that fails.</summary>
-    private async Task Publish(EndPoint? target, CancellationToken stopping)
+    private async Task Publish(LoopStep step)
     {
-        await using var tor = await TorControl.Open(control, password, clock, stopping);
-        await tor.AddOnion(key, target, stopping);
-        log.LogInformation("Tor has taken the onion service {Address}", key.Address);
-        while (true)
+        var cancellation = step.Cancellation;
+        if (!target.Task.IsCompleted) await step.Idle(target.Task);
+        try
         {
-            problem = await tor.HasCircuit(stopping) ? null : "Tor has not reached its network yet: see Tor's log";
-            await Task.Delay(PollInterval, clock, stopping);
+            await using var tor = await TorControl.Open(control, password, clock, cancellation);
+            await tor.AddOnion(key, await target.Task, cancellation);
+            log.LogInformation("Tor has taken the onion service {Address}", key.Address);
+            while (true)
+            {
+                problem = await tor.HasCircuit(cancellation) ? null : "Tor has not reached its network yet: see Tor's log";
+                await step.Idle(Task.Delay(PollInterval, clock, cancellation));
+            }
+        }
+        catch (Exception e)
+        {
+            problem = e.Message;
+            throw;
         }
     }
 }

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Vivim.Actors.Loops;
 using Vivim.Protocol.Peers;
 using Vivim.Transport.Addressing;
 using Vivim.Transport.Connections;
@@ -18,12 +19,13 @@ internal sealed class TorTransport(TorSettings settings, OnionKey? key, TimeProv
 
     private const string NoSocks = "no Tor daemon is named: install tor, and set peers.tor.socks = \"127.0.0.1:9050\"";
 
-    private readonly CancellationTokenSource stop = new();
     private readonly AcceptLoops loops = new(clock, log);
-    private OnionService? service;
-    private Task publishing = Task.CompletedTask;
+    private readonly OnionService? service =
+        key is not null && settings.Control is { } control ? new(key, control, settings.Password, clock, log) : null;
 
     public TransportType Type => TransportType.Tor;
+
+    public IReadOnlyList<Loop> Loops => service is null ? [] : [service.Loop];
 
     public string? DialObstacle => settings.Socks is null ? NoSocks : null;
 
@@ -57,10 +59,9 @@ internal sealed class TorTransport(TorSettings settings, OnionKey? key, TimeProv
     /// <summary>Does not wait for Tor, so that a node starts while its daemon is down.</summary>
     public Task<IReadOnlyList<Multiaddr>> Listen(Multiaddr address, Listener listener)
     {
-        if (key is null || settings.Control is not { } control) throw new IOException("peers.tor.control is not set");
+        if (service is null) throw new IOException("peers.tor.control is not set");
         var listening = TorSockets.Listen(settings.Target);
-        service = new OnionService(key, control, settings.Password, clock, log);
-        publishing = service.Run(listening.LocalEndPoint, stop.Token);
+        service.SetTarget(listening.LocalEndPoint);
         loops.Start(listening, listener, socket => new RawConnection(Tcp.StreamOf(socket), Type, address, Origin));
         return Task.FromResult<IReadOnlyList<Multiaddr>>([address]);
     }
@@ -80,13 +81,7 @@ internal sealed class TorTransport(TorSettings settings, OnionKey? key, TimeProv
         }
     }
 
-    public async ValueTask DisposeAsync()
-    {
-        await stop.CancelAsync();
-        await publishing;
-        await loops.DisposeAsync();
-        stop.Dispose();
-    }
+    public ValueTask DisposeAsync() => loops.DisposeAsync();
 
     private static (string Host, int Port) GetDestination(Multiaddr address)
     {

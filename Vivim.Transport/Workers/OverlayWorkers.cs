@@ -1,3 +1,4 @@
+using Vivim.Actors.Loops;
 using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
 using Vivim.Protocol.Peers;
@@ -7,7 +8,7 @@ using Vivim.Transport.Overlays;
 namespace Vivim.Transport.Workers;
 
 /// <summary>
-/// A worker that represents one part of a node's <see cref="Overlay"/>. Each node with a transport has its own.
+/// A worker that runs one part of a node's <see cref="Overlay"/>. Each node with a transport has its own.
 /// </summary>
 internal abstract class OverlayWorker(Overlay overlay) : ServiceWorker
 {
@@ -24,12 +25,14 @@ internal abstract class OverlayWorker(Overlay overlay) : ServiceWorker
 }
 
 /// <summary>
-/// Represents discovery. Its job <c>lookup</c> looks for the peer in its argument, or else for any new peers.
+/// Finds peers. Its job <c>lookup</c> looks for the peer in its argument, or else for any new peers.
 /// </summary>
 internal sealed class DiscoveryWorker(Overlay overlay) : OverlayWorker(overlay)
 {
     /// <summary>The name of its type.</summary>
     public const string TypeName = "discovery";
+
+    public override IReadOnlyList<Loop> Loops => [.. Overlay.ListDiscoveryLoops()];
 
     public override IReadOnlyList<Job> Jobs { get; } = [new("lookup", IsIdempotent: true)];
 
@@ -56,11 +59,13 @@ internal sealed class DiscoveryWorker(Overlay overlay) : OverlayWorker(overlay)
     protected override Finding Select(NetworkReport report) => report.Discovery;
 }
 
-/// <summary>Represents the node's reservations, and its service as a relay.</summary>
+/// <summary>Keeps the node's reservations, and reports on its service as a relay.</summary>
 internal sealed class RelayWorker(Overlay overlay) : OverlayWorker(overlay)
 {
     /// <summary>The name of its type.</summary>
     public const string TypeName = "relaymgr";
+
+    public override IReadOnlyList<Loop> Loops => [Overlay.Reservations.Loop];
 
     /// <summary>An operator's restart has every relay asked again.</summary>
     public override Task Renew(string by, CancellationToken cancellationToken)
@@ -72,11 +77,13 @@ internal sealed class RelayWorker(Overlay overlay) : OverlayWorker(overlay)
     protected override Finding Select(NetworkReport report) => report.Relays;
 }
 
-/// <summary>Represents AutoNAT and hole punching. Its job <c>check</c> has peers dial back now.</summary>
+/// <summary>Runs AutoNAT and hole punching. Its job <c>check</c> has peers dial back now.</summary>
 internal sealed class NatTraversalWorker(Overlay overlay) : OverlayWorker(overlay)
 {
     /// <summary>The name of its type.</summary>
     public const string TypeName = "nattraversal";
+
+    public override IReadOnlyList<Loop> Loops => [.. Overlay.ListNatLoops()];
 
     public override IReadOnlyList<Job> Jobs { get; } = [new("check", IsIdempotent: true)];
 

@@ -1,12 +1,12 @@
+using Vivim.Actors.Loops;
 using Vivim.Actors.Workers;
 using Vivim.Transport.Overlays;
 
 namespace Vivim.Transport.Workers;
 
 /// <summary>
-/// The worker that represents the wanted connections and the degree. Each node has its own.
-/// A node needs its peers to catch up before workers are hosted, so <see cref="WantedPeers"/> and
-/// <see cref="Discovery.DegreeKeeper"/> do the dialling.
+/// Dials the wanted peers, keeps the degree, and chooses routes and the gossip mesh. Each node has its own.
+/// The connections belong to the transport, so they outlast the worker.
 /// </summary>
 internal sealed class P2PConnectWorker(WantedPeers wanted, Overlay overlay) : ServiceWorker
 {
@@ -15,10 +15,12 @@ internal sealed class P2PConnectWorker(WantedPeers wanted, Overlay overlay) : Se
 
     private const int MaxNamed = 3;
 
+    public override IReadOnlyList<Loop> Loops =>
+        [wanted.Loop, .. overlay.Transport.RoutingLoops, .. overlay.Keeper is { } keeper ? [keeper.Loop] : (Loop[])[]];
+
     /// <summary>An operator's restart ends all pauses between dials.</summary>
     public override Task Renew(string by, CancellationToken cancellationToken)
     {
-        wanted.DialNow();
         overlay.Directory.ResetBackoffs();
         return Task.CompletedTask;
     }

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Vivim.Actors.Loops;
 using Vivim.Actors.Tasks;
 using Vivim.Protocol.Peers;
 using Vivim.Transport.Connections;
@@ -8,15 +9,16 @@ namespace Vivim.Transport.Workers;
 
 /// <summary>
 /// Keeps the connections that the operator wants. It dials each peer for ever, at the operator's addresses and never at one that the
-/// peer has told. Each peer has a loop of its own, off every actor, so a dial delays nothing else. Thread-safe.
+/// peer has told. Each peer has a fork of its own, so a dial delays nothing else. Thread-safe.
 /// </summary>
 /// <param name="retry">The pauses between dials. Its number of attempts does not count.</param>
-internal sealed class WantedPeers(ITransport transport, PeerBook book, RetryPolicy retry, TimeProvider clock, ILogger log) : IDisposable
+internal sealed class WantedPeers(ITransport transport, PeerBook book, RetryPolicy retry, TimeProvider clock, ILogger log)
 {
     /// <summary>A shorter connection counts as a failure, so that a peer that refuses the hello is not dialled in a tight loop.</summary>
     private static readonly TimeSpan Stable = TimeSpan.FromSeconds(10);
 
     private readonly Lock gate = new();
+    private readonly LoopSignal changed = new();
     private readonly Dictionary<PeerId, (IReadOnlyList<Multiaddr> Addresses, CancellationTokenSource Stop)> wanted = [];
 
     /// <summary>The wanted peers with their addresses.</summary>
@@ -28,6 +30,21 @@ internal sealed class WantedPeers(ITransport transport, PeerBook book, RetryPoli
         }
     }
 
+    /// <summary>Dials the peers. Its restart ends all pauses, and keeps the open connections.</summary>
+    public Loop Loop => new("wanted-peers", step =>
+    {
+        lock (gate)
+        {
+            foreach (var (peer, one) in wanted)
+            {
+                var forgotten = one.Stop.Token;
+                step.Fork(one.Stop, stopping => Keep(peer, one.Addresses, forgotten, stopping));
+            }
+        }
+
+        return step.Idle(changed.Wait(step.Cancellation));
+    });
+
     /// <summary>Wants a peer from now on, at these addresses. It is dialled at once, whatever pause it was in.</summary>
     public void Want(PeerId peer, IReadOnlyList<Multiaddr> addresses)
     {
@@ -35,8 +52,8 @@ internal sealed class WantedPeers(ITransport transport, PeerBook book, RetryPoli
         {
             End(peer);
             book.SetWanted(peer, true);
-            var stop = (wanted[peer] = (addresses, new CancellationTokenSource())).Stop.Token;
-            _ = Task.Run(() => Keep(peer, addresses, stop), CancellationToken.None);
+            wanted[peer] = (addresses, new CancellationTokenSource());
+            changed.Set();
         }
     }
 
@@ -47,15 +64,6 @@ internal sealed class WantedPeers(ITransport transport, PeerBook book, RetryPoli
         {
             End(peer);
             book.SetWanted(peer, false);
-        }
-    }
-
-    /// <summary>Ends all pauses.</summary>
-    public void DialNow()
-    {
-        lock (gate)
-        {
-            foreach (var (peer, addresses) in All) Want(peer, addresses);
         }
     }
 
@@ -71,14 +79,6 @@ internal sealed class WantedPeers(ITransport transport, PeerBook book, RetryPoli
         }
     }
 
-    public void Dispose()
-    {
-        lock (gate)
-        {
-            foreach (var peer in All.Keys) End(peer);
-        }
-    }
-
     private void End(PeerId peer)
     {
         if (!wanted.Remove(peer, out var one)) return;
@@ -86,12 +86,15 @@ internal sealed class WantedPeers(ITransport transport, PeerBook book, RetryPoli
         one.Stop.Dispose();
     }
 
-    private async Task Keep(PeerId peer, IReadOnlyList<Multiaddr> addresses, CancellationToken stop)
+    private async Task Keep(
+        PeerId peer, IReadOnlyList<Multiaddr> addresses, CancellationToken forgotten, CancellationToken stopping)
     {
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(forgotten, stopping);
+        var stop = either.Token;
         var (failures, logged) = (0, "");
         try
         {
-            while (true)
+            while (!stop.IsCancellationRequested)
             {
                 var (lasted, reason) = await Hold(peer, addresses, stop);
                 failures = lasted < Stable ? failures + 1 : 1;
@@ -105,9 +108,9 @@ internal sealed class WantedPeers(ITransport transport, PeerBook book, RetryPoli
                 await Task.Delay(retry.DelayAfter(failures, Random.Shared.NextDouble()), clock, stop);
             }
         }
-        catch (OperationCanceledException)
+        catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
-            // The peer is no longer wanted, or the node stops.
+            // The peer is no longer wanted, or the worker stops.
         }
     }
 

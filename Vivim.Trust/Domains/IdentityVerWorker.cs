@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Google.Protobuf;
+using Vivim.Actors.Loops;
 using Vivim.Actors.Messaging;
 using Vivim.Actors.Workers;
 using Vivim.Chain.Queries;
@@ -21,7 +22,7 @@ namespace Vivim.Trust.Domains;
 /// The chain says what has been attested, so a new incarnation only has to check every claim once more.
 /// </summary>
 internal sealed class IdentityVerWorker(IChain chain, ValidatorSender sender, DomainSettings settings, TimeProvider clock)
-    : LoopWorker(clock)
+    : ServiceWorker
 {
     public const string TypeName = "identityver";
 
@@ -40,6 +41,12 @@ internal sealed class IdentityVerWorker(IChain chain, ValidatorSender sender, Do
     private readonly DomainLookup lookup = settings.CreateLookup(clock);
     private readonly CheckSchedule schedule = new();
     private readonly ConcurrentDictionary<Hash256, string> reasons = new();
+    private volatile string status = "has not read the chain yet";
+
+    public override IReadOnlyList<Loop> Loops => [new(TypeName, Step)];
+
+    public override Task<WorkerHealth> CheckHealth(CancellationToken cancellationToken) =>
+        Task.FromResult(new WorkerHealth(HealthStatus.Healthy, status));
 
     public override Task<ReadOnlyMemory<byte>> Receive(WorkerMessage message, CancellationToken cancellationToken)
     {
@@ -52,36 +59,39 @@ internal sealed class IdentityVerWorker(IChain chain, ValidatorSender sender, Do
         return Task.FromResult<ReadOnlyMemory<byte>>(System.Text.Encoding.UTF8.GetBytes(reason));
     }
 
-    protected override async Task Step(CancellationToken cancellation)
+    private async Task Step(LoopStep step)
     {
+        var cancellation = step.Cancellation;
         var tip = await ReadTip(cancellation);
         var whyIdle = settings.WhyOff
             ?? (tip.System.Governance is null ? "the chain has no tokens" : null)
             ?? (ListOwnValidators(tip).Count == 0 ? "this cluster has no validator" : null);
         if (whyIdle is not null)
         {
-            Report(HealthStatus.Healthy, $"checks no domains, because {whyIdle}");
-            await chain.State.WaitAbove(tip.Height, LongestSleep, cancellation);
+            status = $"checks no domains, because {whyIdle}";
+            await step.Idle(chain.State.WaitAbove(tip.Height, LongestSleep, cancellation));
             return;
         }
 
         if (follower.NeedsCopy)
         {
             await follower.Copy(
-                [ClaimKey.DomainsPrefix], (key, _) => Expect(new Hash256(key.AsSpan(1)), tip), cancellation);
+                [ClaimKey.DomainsPrefix], (key, _) => Expect(new Hash256(key.AsSpan(1)), tip), step);
         }
 
         await follower.TryAdvance(tip.Height, claimed => Expect(claimed.Actor.Identifier, tip), cancellation);
         var due = schedule.ListDue(GetNowMs(tip), AttestDomainsAction.MaxCount);
+        step.ReportBacklog(due.Count);
         if (due.Count > 0)
         {
-            await Task.WhenAll(Check(due, cancellation), Task.Delay(due.Count * PausePerClaim, Clock, cancellation));
+            await Task.WhenAll(Check(due, cancellation), Task.Delay(due.Count * PausePerClaim, clock, cancellation));
         }
 
-        Report(HealthStatus.Healthy, $"watches {schedule.Count:N0} claims");
+        status = $"watches {schedule.Count:N0} claims";
 
         var sleepMs = Math.Min(schedule.NextDueMs - GetNowMs(tip) ?? long.MaxValue, (long)LongestSleep.TotalMilliseconds);
-        if (sleepMs > 0) await chain.State.WaitAbove(tip.Height, TimeSpan.FromMilliseconds(sleepMs), cancellation);
+        if (sleepMs <= 0) return;
+        await step.Idle(chain.State.WaitAbove(tip.Height, TimeSpan.FromMilliseconds(sleepMs), cancellation));
     }
 
     private static V1.DomainAttestation Describe(CheckedClaim check) => new()
@@ -178,7 +188,7 @@ internal sealed class IdentityVerWorker(IChain chain, ValidatorSender sender, Do
         [.. sender.Keys.Where(key => tip.Validators.IndexOf(key) >= 0)];
 
     /// <summary>A block is never older than its parent.</summary>
-    private long GetNowMs(ChainTip tip) => Math.Max(Clock.GetUtcNow().ToUnixTimeMilliseconds(), tip.TimeMs);
+    private long GetNowMs(ChainTip tip) => Math.Max(clock.GetUtcNow().ToUnixTimeMilliseconds(), tip.TimeMs);
 
     private sealed record CheckedClaim(Hash256 Person, DomainClaim Claim, Finding Finding);
 }

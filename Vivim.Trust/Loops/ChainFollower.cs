@@ -1,3 +1,4 @@
+using Vivim.Actors.Loops;
 using Vivim.Chain.Queries;
 using Vivim.Ledger.Events;
 using Vivim.Ledger.Storage;
@@ -21,16 +22,17 @@ internal sealed class ChainFollower(string caller, IChain chain, IReadOnlyList<L
     public bool NeedsCopy => next is null;
 
     /// <summary>Copies rows while the chain goes on.</summary>
-    public async Task Copy(IEnumerable<byte[]> prefixes, Action<byte[], byte[]> take, CancellationToken cancellation)
+    public async Task Copy(IEnumerable<byte[]> prefixes, Action<byte[], byte[]> take, LoopStep step)
     {
         var first = chain.State.Height + 1;
         foreach (var prefix in prefixes)
         {
             for (var after = prefix; after is not null;)
             {
-                var page = (await chain.State.Range(caller, prefix, after, PageSize, cancellation)).Value;
+                var page = (await chain.State.Range(caller, prefix, after, PageSize, step.Cancellation)).Value;
                 foreach (var (key, value) in page) take(key, value);
                 after = page.Count == PageSize ? page[^1].Key : null;
+                await step.Yield();
             }
         }
 

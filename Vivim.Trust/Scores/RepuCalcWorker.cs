@@ -1,3 +1,4 @@
+using Vivim.Actors.Loops;
 using Vivim.Actors.Workers;
 using Vivim.Chain.Queries;
 using Vivim.Protocol;
@@ -10,7 +11,7 @@ namespace Vivim.Trust.Scores;
 /// state of their height, so it stores nothing, and a node that began with a snapshot gets the same.
 /// </summary>
 internal sealed class RepuCalcWorker(IChain chain, ScoreBoard board, TimeSpan interval, TimeProvider clock)
-    : LoopWorker(clock)
+    : ServiceWorker
 {
     public const string TypeName = "repucalc";
 
@@ -21,30 +22,36 @@ internal sealed class RepuCalcWorker(IChain chain, ScoreBoard board, TimeSpan in
     private ScoreInputs inputs = new();
     private ScoreTable? table;
     private long computedVersion;
+    private volatile string status = "has not read the chain yet";
 
-    protected override async Task Step(CancellationToken cancellation)
+    public override IReadOnlyList<Loop> Loops => [new(TypeName, Step)];
+
+    public override Task<WorkerHealth> CheckHealth(CancellationToken cancellationToken) =>
+        Task.FromResult(new WorkerHealth(HealthStatus.Healthy, status));
+
+    private async Task Step(LoopStep step)
     {
+        var cancellation = step.Cancellation;
         if (follower.NeedsCopy)
         {
             inputs = new ScoreInputs();
             table = null;
-            await follower.Copy(ScoreInputs.Prefixes, inputs.Copy, cancellation);
+            await follower.Copy(ScoreInputs.Prefixes, inputs.Copy, step);
         }
 
         var facts = (await chain.State.Read(TypeName, ValidatorFacts.Read, cancellation)).Value;
         if (!await follower.TryAdvance(facts.Height, inputs.Apply, cancellation)) return;
 
-        var begun = Clock.GetTimestamp();
+        var begun = clock.GetTimestamp();
         table = await Task.Factory.StartNew(
             () => Compute(facts), cancellation, TaskCreationOptions.LongRunning, TaskScheduler.Default);
         computedVersion = inputs.Follows.Version;
         board.Publish(new ScoreRound(facts.Height, table));
-        Report(
-            HealthStatus.Healthy,
-            $"{table.Count:N0} scores from {inputs.Follows.FollowCount:N0} follows at height {facts.Height}, root {table.Root}");
+        status =
+            $"{table.Count:N0} scores from {inputs.Follows.FollowCount:N0} follows at height {facts.Height}, root {table.Root}";
 
-        await Task.Delay(Clock.GetElapsedTime(begun) * RestFactor, Clock, cancellation);
-        await board.WaitForDemand(interval, cancellation);
+        await step.Idle(Task.Delay(clock.GetElapsedTime(begun) * RestFactor, clock, cancellation));
+        await step.Idle(board.WaitForDemand(interval, cancellation));
     }
 
     private static bool AreEqual(IReadOnlyDictionary<Hash256, ScoreBase> left, Dictionary<Hash256, ScoreBase> right) =>

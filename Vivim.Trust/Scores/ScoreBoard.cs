@@ -1,4 +1,4 @@
-using System.Threading.Channels;
+using Vivim.Actors.Loops;
 
 namespace Vivim.Trust.Scores;
 
@@ -11,8 +11,7 @@ internal sealed record ScoreRound(ulong Height, ScoreTable Table);
 /// </summary>
 internal sealed class ScoreBoard(TimeProvider clock)
 {
-    private readonly Channel<bool> demands =
-        Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
+    private readonly LoopSignal demands = new();
 
     private TaskCompletionSource published = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile ScoreRound? latest;
@@ -37,7 +36,7 @@ internal sealed class ScoreBoard(TimeProvider clock)
             if (latest is { } round && round.Height >= height) return round;
             var left = timeout - clock.GetElapsedTime(begun);
             if (left <= TimeSpan.Zero) return null;
-            demands.Writer.TryWrite(true);
+            demands.Set();
             await next.WaitAsync(left, clock, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             cancellation.ThrowIfCancellationRequested();
         }
@@ -48,8 +47,7 @@ internal sealed class ScoreBoard(TimeProvider clock)
     {
         using var timer = new CancellationTokenSource(timeout, clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timer.Token, cancellation);
-        Task demand = demands.Reader.ReadAsync(either.Token).AsTask();
-        await demand.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await demands.Wait(either.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         cancellation.ThrowIfCancellationRequested();
     }
 }

@@ -1,6 +1,6 @@
-using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Vivim.Actors.Peers;
+using Vivim.Actors.Telemetry;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Peers;
 using Vivim.Social.Content.Outsiders;
@@ -14,6 +14,7 @@ internal sealed class ContentPeers(
     Action<PeerId, ContentMessage> send,
     Func<IEnumerable<(string Name, PeerId Id)>> members,
     Func<IPeerLink?> link,
+    ActivityMeter meter,
     TimeProvider clock,
     ILoggerFactory loggers) : IDisposable
 {
@@ -29,12 +30,9 @@ internal sealed class ContentPeers(
     private static readonly TimeSpan AskLimit = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan FetchLimit = TimeSpan.FromSeconds(10);
 
-    private readonly ConcurrentDictionary<(PeerId Peer, ulong Id), TaskCompletionSource<ContentMessage>> pending = new();
+    private readonly PeerRequests<ContentMessage> requests = new(meter, clock);
     private readonly SemaphoreSlim fetches = new(MaxFetches);
     private readonly ILogger log = loggers.CreateLogger<ContentPeers>();
-
-    // A late answer to an earlier process at this address must not match a new request.
-    private ulong lastId = (ulong)Random.Shared.NextInt64();
     private int served;
     private (IContentSource Local, Action<Cid> OnWanted, OutsiderClient Relay, OutsiderServer Outsiders) server;
 
@@ -57,7 +55,7 @@ internal sealed class ContentPeers(
     public Task Receive(PeerId peer, ContentMessage message)
     {
         if (message.Kind is ContentMessageKind.Answer or ContentMessageKind.Nothing or ContentMessageKind.Unavailable)
-            pending.GetValueOrDefault((peer, message.Id))?.TrySetResult(message);
+            requests.Complete(peer, message.Id, message);
         else if (!peer.IsMember) return server.Outsiders.Answer(peer, message);
         else if (message.Kind == ContentMessageKind.Outsiders || !message.Body.IsEmpty) return server.Relay.Relay(peer, message);
         else if (message is { Kind: ContentMessageKind.Wanted, Files: [var file] }) server.OnWanted(file);
@@ -104,23 +102,8 @@ internal sealed class ContentPeers(
     /// <returns>Null if the peer is silent, or cannot tell now.</returns>
     public async Task<ContentMessage?> Request(PeerId peer, ContentMessage request, TimeSpan limit, CancellationToken cancellation)
     {
-        request = request with { Id = Interlocked.Increment(ref lastId) };
-        var answer = pending[(peer, request.Id)] = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        try
-        {
-            send(peer, request);
-            if (await answer.Task.WaitAsync(limit, clock, cancellation) is { Kind: not ContentMessageKind.Unavailable } given) return given;
-        }
-        catch (TimeoutException)
-        {
-            log.LogDebug("{Peer} has not answered a request for content in time", peer);
-        }
-        finally
-        {
-            pending.TryRemove((peer, request.Id), out _);
-        }
-
-        return null;
+        var answer = await requests.Ask(peer, id => send(peer, request with { Id = id }), limit, cancellation);
+        return answer?.Kind == ContentMessageKind.Unavailable ? null : answer;
     }
 
     public void Dispose() => fetches.Dispose();

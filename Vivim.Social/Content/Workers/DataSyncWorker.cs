@@ -1,11 +1,11 @@
-using System.Data.Common;
+using Vivim.Actors.Loops;
 using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
 
 namespace Vivim.Social.Content.Workers;
 
 /// <summary>Keeps every file that has a pin on enough nodes. Each node has its own worker, which copies only to that node.</summary>
-internal sealed class DataSyncWorker(Replication replication, ContentScrub scrub, ContentSettings settings) : ServiceWorker, IDisposable
+internal sealed class DataSyncWorker(Replication replication, ContentScrub scrub, ContentSettings settings) : ServiceWorker
 {
     /// <summary>The name of its type.</summary>
     public const string TypeName = "datasync";
@@ -18,24 +18,11 @@ internal sealed class DataSyncWorker(Replication replication, ContentScrub scrub
 
     private const int NamedFiles = 3;
 
-    private readonly CancellationTokenSource stopping = new();
-    private Task watching = Task.CompletedTask;
-
     public override IReadOnlyList<Job> Jobs { get; } = [new(Replicate, IsIdempotent: true), new(Scrub, IsIdempotent: true)];
 
     public override IReadOnlyList<Schedule> Schedules => [settings.ReplicateSchedule, settings.ScrubSchedule];
 
-    public override Task Start(CancellationToken cancellationToken)
-    {
-        watching = WatchNotices(stopping.Token);
-        return Task.CompletedTask;
-    }
-
-    public override async Task Stop(CancellationToken cancellationToken)
-    {
-        await stopping.CancelAsync();
-        await watching.WaitAsync(cancellationToken);
-    }
+    public override IReadOnlyList<Loop> Loops => [new(TypeName, CopyAnnounced)];
 
     public override async Task<string> Execute(TaskAttempt attempt, CancellationToken cancellationToken)
     {
@@ -47,8 +34,6 @@ internal sealed class DataSyncWorker(Replication replication, ContentScrub scrub
     public override Task<WorkerHealth> CheckHealth(CancellationToken cancellationToken) =>
         Task.FromResult(new WorkerHealth(replication.Missing.Count == 0 ? HealthStatus.Healthy : HealthStatus.Degraded, Report()));
 
-    public void Dispose() => stopping.Dispose();
-
     private string Report()
     {
         var missing = replication.Missing.ToList();
@@ -57,23 +42,12 @@ internal sealed class DataSyncWorker(Replication replication, ContentScrub scrub
         return missing.Count == 0 ? "no file lacks a replica" : $"{missing.Count} files lack replicas: {string.Join(", ", oldest)}";
     }
 
-    private async Task WatchNotices(CancellationToken cancellation)
+    /// <summary>A notice whose copy fails is not repeated, since the scheduled job comes to its file later.</summary>
+    private Task CopyAnnounced(LoopStep step)
     {
-        while (!cancellation.IsCancellationRequested)
-        {
-            try
-            {
-                await replication.Run(await replication.Notices.ReadAsync(cancellation), cancellation);
-            }
-            catch (Exception e) when (e is OperationCanceledException or DbException)
-            {
-                // The scheduled job comes to this file later, and reports a database that stays away.
-            }
-            catch (Exception e)
-            {
-                Break(e);
-                return;
-            }
-        }
+        step.ReportBacklog(replication.Notices.Count);
+        return replication.Notices.TryRead(out var file)
+            ? replication.Run(file, step.Cancellation)
+            : step.Idle(replication.Notices.WaitToReadAsync(step.Cancellation).AsTask());
     }
 }

@@ -1,11 +1,13 @@
 using System.Data.Common;
+using Vivim.Actors.Loops;
 using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
 
 namespace Vivim.Social.Content.Workers;
 
 /// <summary>Looks after the cluster's table of pins and reservations. A cluster has one such worker.</summary>
-internal sealed class PinWorker(ContentStores stores) : ServiceWorker
+/// <param name="releaseFiles">Unpins the files of deleted posts.</param>
+internal sealed class PinWorker(ContentStores stores, Func<LoopStep, Task> releaseFiles) : ServiceWorker
 {
     /// <summary>The name of its type.</summary>
     public const string TypeName = "pinmanager";
@@ -16,6 +18,8 @@ internal sealed class PinWorker(ContentStores stores) : ServiceWorker
     public override IReadOnlyList<Job> Jobs { get; } = [new(Expire, IsIdempotent: true)];
 
     public override IReadOnlyList<Schedule> Schedules => [stores.Settings.ExpireSchedule];
+
+    public override IReadOnlyList<Loop> Loops => [new(TypeName, releaseFiles)];
 
     public override async Task<string> Execute(TaskAttempt attempt, CancellationToken cancellationToken)
     {

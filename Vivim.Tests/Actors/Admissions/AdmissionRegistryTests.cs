@@ -1,4 +1,5 @@
 using Vivim.Actors.Admissions;
+using Vivim.Actors.Stores;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Tokens;
 using Vivim.Protocol.V1;
@@ -14,18 +15,17 @@ public sealed class AdmissionRegistryTests : IDisposable
 
     private readonly TemporaryFolder folder = new();
     private readonly ManualClock clock = new();
-    private readonly AdmissionFile file;
+    private readonly TableStore file;
     private readonly AdmissionRegistry registry;
 
     public AdmissionRegistryTests()
     {
-        file = new AdmissionFile(folder.PathOf(AdmissionFile.Declaration.Name));
-        registry = new AdmissionRegistry(new AdmissionTable(file), clock);
+        file = AdmissionTable.Tables.OpenStore(folder.PathOf("admissions.db"));
+        registry = new AdmissionRegistry(file, clock);
     }
 
     public void Dispose()
     {
-        registry.Dispose();
         file.Dispose();
         folder.Dispose();
     }
@@ -60,7 +60,7 @@ public sealed class AdmissionRegistryTests : IDisposable
     [Fact]
     public async Task A_revocation_counts_at_once_here_and_after_a_second_at_another_node()
     {
-        using var other = new AdmissionRegistry(new AdmissionTable(file), clock);
+        var other = new AdmissionRegistry(file, clock);
         await registry.Admit(AdmissionOf(AlicesCode, expiresAtMs: 60_000), default);
         Assert.True(await MayAliceView(registry));
         Assert.True(await MayAliceView(other));

@@ -1,5 +1,7 @@
 using Akka.Actor;
 using Microsoft.Data.Sqlite;
+using Vivim.Actors.Dispatch;
+using Vivim.Actors.Loops;
 using Vivim.Actors.Messaging;
 using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
@@ -357,6 +359,48 @@ public sealed class WorkerActorTests : ActorTests
         Assert.Equal(fails ? ["its connection is gone", "it does not begin anew"] : ["its connection is gone"], causes);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_loop_that_keeps_failing_degrades_its_worker_and_only_a_fault_restarts_it(bool isFault)
+    {
+        effects.Step = _ => throw (isFault ? new InvalidOperationException("the cause") : new IOException("the cause"));
+        Host(partitions: 1);
+
+        var report = await Eventually.ValueAsync(
+            () => Report("test-0"),
+            now => now is { State: WorkerState.Running, Health.Status: HealthStatus.Degraded },
+            now => $"{now}");
+        Assert.EndsWith("script is failing: the cause", report.Health.Message);
+        Assert.Equal(isFault, report.Incarnation > 1);
+
+        effects.Step = null;
+        await Eventually.Async(async () => (await Report("test-0")).Health.Status == HealthStatus.Healthy);
+    }
+
+    [Fact]
+    public async Task A_scheduled_job_that_keeps_failing_degrades_its_worker()
+    {
+        effects.Schedules.Add(new Schedule("store", "store", "", new IntervalTimes(100), MissedRuns.Skip));
+        effects.Job = (_, _) => throw new NothingDoneException("no room");
+        Host(partitions: 1);
+        await Eventually.Async(async () => (await Report("test-0")).Health.Message.Contains("is failing: no room"));
+
+        effects.Job = (_, _) => Task.FromResult("ok");
+        await Eventually.Async(async () => (await Report("test-0")).Health.Status == HealthStatus.Healthy);
+    }
+
+    [Fact]
+    public async Task A_loop_without_a_worker_is_restarted_by_its_supervisor()
+    {
+        var steps = 0;
+        var host = TestLoops.CreateRuntime().GetHost("test", "duty", new LoopLimits());
+        Loop[] loops = [Loop.Tick(Short, "duty", _ => ArgumentOutOfRangeException.ThrowIfEqual(++steps, 1))];
+        Sys.ActorOf(Props.Create(() => new LoopActor(host, loops)));
+
+        await Eventually.Async(() => Task.FromResult(steps > 1));
+    }
+
     private void Host(int partitions, int maxOpen = 1_000) =>
         Host(maxOpen, new WorkerType(Template, partitions, _ => new ScriptedWorker(effects)));
 
@@ -364,10 +408,12 @@ public sealed class WorkerActorTests : ActorTests
 
     private void Host(int maxOpen, params IReadOnlyList<WorkerType> types)
     {
-        var turns = Sys.ActorOf(Props.Create(() => new WorkerTurns(4)));
+        var turns = new WorkerTurns(4);
+        var loops = TestLoops.CreateRuntime();
         settings = new WorkerSettings(
             new WorkerRegistry("here", types),
             turns,
+            loops,
             new WorkerBus(Sys, TimeProvider.System),
             () => region,
             TimeProvider.System,

@@ -1,3 +1,5 @@
+using Vivim.Actors.Dispatch;
+using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
 
 namespace Vivim.Tests.Actors.Workers;

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Cluster.Sharding;
+using Vivim.Actors.Dispatch;
 using Vivim.Actors.Messaging;
 using Vivim.Actors.Sharding;
 using Vivim.Actors.Tasks;
@@ -80,9 +81,10 @@ public sealed class WorkerFailoverTests : IAsyncLifetime
             Timeout = Patience,
         };
         var registry = new WorkerRegistry(name, [new WorkerType(template, 1, _ => new ScriptedWorker(effects)) { HomeOf = _ => "first" }]);
-        var turns = system.ActorOf(Props.Create(() => new WorkerTurns(1)));
+        var turns = new WorkerTurns(1);
+        var loops = TestLoops.CreateRuntime();
         var settings =
-            new WorkerSettings(registry, turns, new WorkerBus(system, TimeProvider.System), () => ActorRefs.Nobody, clock, () => 0);
+            new WorkerSettings(registry, turns, loops, new WorkerBus(system, TimeProvider.System), () => ActorRefs.Nobody, clock, () => 0);
         return ClusterSharding.Get(system).StartAsync(
             "workers",
             id => Props.Create(() => new WorkerActor(id, settings)),

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
+using Vivim.Actors.Loops;
 using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
 
@@ -26,6 +27,11 @@ internal sealed class Effects
 
     public Func<WorkerHealth> Health { get; set; } = static () => new WorkerHealth(HealthStatus.Healthy, "fine");
 
+    /// <summary>The step of the loop, or null for one that idles.</summary>
+    public Func<LoopStep, Task>? Step { get; set; }
+
+    public List<Schedule> Schedules { get; } = [];
+
     public int Stops;
 
     /// <summary>The instance of the last life.</summary>
@@ -37,6 +43,12 @@ internal sealed class Effects
 /// <summary>A worker that does as the test says: <c>store</c> can be done again, <c>charge</c> cannot.</summary>
 internal sealed class ScriptedWorker(Effects effects) : ServiceWorker
 {
+    private readonly TaskCompletionSource broken = new();
+
+    public override IReadOnlyList<Loop> Loops => [new("script", step => effects.Step?.Invoke(step) ?? step.Idle(broken.Task))];
+
+    public override IReadOnlyList<Schedule> Schedules => effects.Schedules;
+
     public override IReadOnlyList<Job> Jobs { get; } = [new("store", IsIdempotent: true), new("charge", IsIdempotent: false)];
 
     public override Task Initialize(CancellationToken cancellationToken)
@@ -71,7 +83,7 @@ internal sealed class ScriptedWorker(Effects effects) : ServiceWorker
 
     public override Task<WorkerHealth> CheckHealth(CancellationToken cancellationToken) => Task.FromResult(effects.Health());
 
-    public void BreakNow(string why) => Break(new InvalidOperationException(why));
+    public void BreakNow(string why) => broken.SetException(new InvalidOperationException(why));
 }
 
 /// <summary>Stop the worker as a crash would: whatever it is at.</summary>

@@ -3,6 +3,7 @@ using System.Diagnostics;
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Cluster.Sharding;
+using Vivim.Actors.Dispatch;
 using Vivim.Actors.Messaging;
 using Vivim.Actors.Sharding;
 using Vivim.Actors.Tasks;
@@ -133,8 +134,9 @@ public sealed class WorkerScaleTests(ITestOutputHelper output) : ActorTests
         };
         var scale = new ScaleLimits(1, 4) { GrowAfterSamples = 2, ShrinkAfterSamples = 3 };
         var registry = new WorkerRegistry("here", [new WorkerType(template, 4, _ => new ScriptedWorker(effects)) { Scale = scale }]);
-        var turns = Sys.ActorOf(Props.Create(() => new WorkerTurns(4)));
-        var settings = new WorkerSettings(registry, turns, new WorkerBus(Sys, TimeProvider.System), () => region, TimeProvider.System, () =>
+        var turns = new WorkerTurns(4);
+        var loops = TestLoops.CreateRuntime();
+        var settings = new WorkerSettings(registry, turns, loops, new WorkerBus(Sys, TimeProvider.System), () => region, TimeProvider.System, () =>
             0.5)
         {
             ScaleInterval = TimeSpan.FromMilliseconds(200),

@@ -9,7 +9,7 @@ using Vivim.Agents.Runtime;
 using Vivim.Client;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
-using Vivim.Tests.Agents.Tools;
+using Vivim.Tests.Ai.Tools;
 
 namespace Vivim.Tests.Agents.Coordination;
 

@@ -12,9 +12,9 @@ public sealed class GrantUpkeepTests
     public async Task An_expired_grant_loses_its_key_and_its_drafts_at_once_and_its_row_after_a_month()
     {
         using var folder = new TemporaryFolder();
-        using var file = new AgentFile(folder.PathOf("agents.db"));
+        using var file = AgentData.Tables.OpenStore(folder.PathOf("agents.db"));
         var clock = new VirtualTime();
-        using var store = new AgentStore(file, clock);
+        var store = new AgentStore(file, clock);
         var upkeep = new GrantUpkeep(store);
         var id = GrantToken.CreateId();
         var decision = new Decision { Agent = id, Task = new(), Call = new(), State = DecisionState.AwaitingApproval };
@@ -43,6 +43,6 @@ public sealed class GrantUpkeepTests
 
         long[] Count() => Array.ConvertAll(
             ["agent_key", "agent_request WHERE arguments <> ''", "agent_grant"],
-            rows => file.Read(sql => sql.Number($"SELECT count(*) FROM {rows}")));
+            rows => file.Reader.Read(sql => sql.Number($"SELECT count(*) FROM {rows}")));
     }
 }

@@ -1,11 +1,10 @@
 using System.Security.Cryptography;
 using Vivim.Client;
-using Vivim.Gateway.Node;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 using Vivim.Storage.Backups;
 using Vivim.Storage.Sqlite;
-using Vivim.Tests.Agents.Tools;
+using Vivim.Tests.Ai.Tools;
 using Vivim.Tests.Cli;
 using Vivim.Tests.Gateway;
 

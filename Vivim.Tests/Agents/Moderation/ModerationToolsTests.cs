@@ -21,9 +21,9 @@ public sealed class ModerationToolsTests
         var agent = new SteppedAgent(
             new ModerationBehavior(node.Chain, offers.Require<IPostIndex>(), settings, TimeProvider.System), node.CreateKey());
         var lookups = 0;
-        await using var watch = new LabelerWatch(
-            ["late"], FindDid, offers.Require<IFollowedLabelers>(), TimeProvider.System, NullLogger.Instance);
-        await watch.Start(default);
+        var watch = new LabelerWatch(["late"], FindDid, offers.Require<IFollowedLabelers>());
+        await using var loops = new TestLoops(TimeProvider.System);
+        loops.Start(Vivim.Actors.Loops.Loop.Every(TimeSpan.FromMilliseconds(100), "watch", watch.FollowStarted));
         var author = await node.RegisterAsync();
         var post = await CommunityNode.PostAsync(author, "a scam");
 

@@ -2,7 +2,7 @@ using Vivim.Agents.Decisions;
 using Vivim.Agents.Runtime;
 using Vivim.Client;
 using Vivim.Protocol.V1;
-using Vivim.Tests.Agents.Tools;
+using Vivim.Tests.Ai.Tools;
 
 namespace Vivim.Tests.Agents.Oversight;
 

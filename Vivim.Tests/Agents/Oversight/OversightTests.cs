@@ -6,7 +6,7 @@ using Vivim.Agents.Runtime;
 using Vivim.Client;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
-using Vivim.Tests.Agents.Tools;
+using Vivim.Tests.Ai.Tools;
 
 namespace Vivim.Tests.Agents.Oversight;
 
@@ -149,7 +149,7 @@ public sealed class OversightTests(AgentNode node) : IAsyncLifetime
     {
         await Agents.Start("worker", "careful", "hasty");
         await Agents.AwaitAnchored();
-        using var database = new AgentFile(Path.Combine(node.Data, "agents.db"));
+        using var database = AgentData.Tables.OpenFile(Path.Combine(node.Data, "agents.db"));
         database.Execute(
             "CREATE TEMP TABLE log AS SELECT * FROM agent_log; CREATE TEMP TABLE anchors AS SELECT * FROM agent_anchor");
         database.Execute(tampering);

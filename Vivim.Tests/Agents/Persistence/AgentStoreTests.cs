@@ -1,3 +1,4 @@
+using Vivim.Actors.Stores;
 using Vivim.Agents.Persistence;
 using Vivim.Protocol.V1;
 
@@ -7,18 +8,17 @@ public sealed class AgentStoreTests : IDisposable
 {
     private readonly TemporaryFolder folder = new();
     private readonly SetTime clock = new(DateTimeOffset.UnixEpoch.AddDays(1));
-    private readonly AgentFile file;
+    private readonly TableStore file;
     private readonly AgentStore store;
 
     public AgentStoreTests()
     {
-        file = new AgentFile(folder.PathOf("agents.db"));
+        file = AgentData.Tables.OpenStore(folder.PathOf("agents.db"));
         store = new AgentStore(file, clock);
     }
 
     public void Dispose()
     {
-        store.Dispose();
         file.Dispose();
         folder.Dispose();
     }

@@ -1,7 +1,7 @@
 using Vivim.Client;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
-using Vivim.Tests.Agents.Tools;
+using Vivim.Tests.Ai.Tools;
 
 namespace Vivim.Tests.Agents.Reasoning;
 

@@ -11,10 +11,9 @@ using static Vivim.Tests.Chain.Sync.HeightProofCoreTests;
 namespace Vivim.Tests.Chain.Gossip;
 
 /// <summary>A node that knows three validators of equal power.</summary>
-public sealed class TipTopicTests : IDisposable
+public sealed class TipTopicTests
 {
     private readonly FakeGossip gossip = new();
-    private readonly VirtualTime time = new();
     private readonly List<ulong> proven = [];
     private readonly TipTopic topic;
     private ChainTip tip = new NodeLedger(
@@ -23,9 +22,7 @@ public sealed class TipTopicTests : IDisposable
         new MemoryStateStore(),
         Ed25519Scheme.Instance).Tip;
 
-    public TipTopicTests() => topic = new TipTopic(gossip, () => tip, proven.Add, time);
-
-    public void Dispose() => topic.Dispose();
+    public TipTopicTests() => topic = new TipTopic(gossip, () => tip, proven.Add);
 
     [Fact]
     public async Task Only_a_new_height_that_known_validators_have_signed_goes_on()
@@ -51,10 +48,10 @@ public sealed class TipTopicTests : IDisposable
         Assert.Equal(GossipVerdict.Accept, await Hear(ProofOf(heard, 0, 1, 2)));
         Reach(21);
 
-        time.Advance(TimeSpan.FromSeconds(1));
+        Assert.True(topic.Loop.Step(default).IsCompletedSuccessfully);
         Assert.Equal(published, gossip.Published.Count);
-        time.Advance(TimeSpan.FromSeconds(1));
-        time.Advance(TimeSpan.FromSeconds(1));
+        Assert.True(topic.Loop.Step(default).IsCompletedSuccessfully);
+        Assert.True(topic.Loop.Step(default).IsCompletedSuccessfully);
         Assert.Equal(ProofOf(21, 0, 1, 2).ToBytes(), Assert.Single(gossip.Published));
     }
 

@@ -1,3 +1,4 @@
+using System.Threading.Channels;
 using Akka.Actor;
 using Vivim.Chain.Ledger;
 using Vivim.Chain.StateSync;
@@ -23,7 +24,12 @@ public sealed class SnapshotServerTests : ActorTests
             folder.PathOf("snapshots"),
             folder.PathOf("staging"),
             source.StateDatabase);
-        var server = Sys.ActorOf(Props.Create(() => new SnapshotServer(settings, TestActor, source.Chain.Chain, null!)));
+        var work = Channel.CreateUnbounded<Action>();
+        _ = Task.Run(async () =>
+        {
+            await foreach (var make in work.Reader.ReadAllAsync()) make();
+        });
+        var server = Sys.ActorOf(Props.Create(() => new SnapshotServer(settings, TestActor, source.Chain.Chain, null!, work.Writer)));
 
         server.Tell(new StateFlushed(5));
         await ExpectMsgAsync<FlushState>(Patience);

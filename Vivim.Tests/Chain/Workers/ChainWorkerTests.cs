@@ -1,8 +1,6 @@
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Cluster.Sharding;
-using Microsoft.Extensions.Logging.Abstractions;
-using Vivim.Actors.Parts;
 using Vivim.Actors.Sharding;
 using Vivim.Actors.Supervision;
 using Vivim.Actors.Tasks;
@@ -194,19 +192,14 @@ public sealed class ChainWorkerTests : ActorTests
 
     private async Task HostWorkers(IReadOnlyList<SigningKey> validators) =>
         workers =
-            (await NodeWorkers.Host(Sys, new WorkerRegistry("local", [.. Entities(validators).WorkerTypes()]), TimeProvider.System)).Region;
+            (await NodeWorkers.Host(Sys, new WorkerRegistry("local", [.. Entities(validators).WorkerTypes()]), TestLoops.CreateRuntime()))
+            .Region;
 
     private ChainEntities Entities(IReadOnlyList<SigningKey> validators)
     {
         var settings = TestSettings.Of(("workers.defaults.retry.first-pause", "10ms"), ("pool.max-transactions", "8000"));
-        var node = new PartContext(TimeProvider.System, NullLoggerFactory.Instance)
-        {
-            Settings = settings.Reader,
-            Cluster = settings.Cluster,
-            Database = settings.Database,
-            Stopping = CancellationToken.None,
-            System = Sys,
-        };
+        var node = TestSettings.CreateContext(settings);
+        node.System = Sys;
         var verifier = Sys.ActorOf(Props.Create(() => new SignatureVerifier(Genesis.ChainId, Verified)));
         var known = new KnownHeights(new HeightSignal(), TimeProvider.System);
         var tip = new TestChain().Ledger.Tip;

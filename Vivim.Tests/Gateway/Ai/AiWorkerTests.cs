@@ -3,7 +3,7 @@ using Vivim.Actors.Workers;
 using Vivim.Ai.Prices;
 using Vivim.Faults.Providers;
 using Vivim.Protocol.Keys;
-using Vivim.Tests.Agents.Tools;
+using Vivim.Tests.Ai.Tools;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Tests.Gateway.Ai;

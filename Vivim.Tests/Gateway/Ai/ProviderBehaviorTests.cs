@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using Vivim.Ai.Dialects;
 using Vivim.Faults.Providers;
-using Vivim.Tests.Agents.Calls;
+using Vivim.Tests.Ai.Calls;
 
 namespace Vivim.Tests.Gateway.Ai;
 

@@ -4,7 +4,6 @@ using Vivim.Actors.Settings;
 using Vivim.Chain.Hosting;
 using Vivim.Chain.Networks;
 using Vivim.Faults.Network;
-using Vivim.Faults.Postgres;
 using Vivim.Faults.Processes;
 using Vivim.Gateway.Clustering;
 using Vivim.Tests.Actors.Remoting;
@@ -165,17 +164,15 @@ public sealed class ClusterStartTests(PreparedNetwork prepared) : IClassFixture<
     {
         var database = prepared.Settings;
         var genesis = new NetworkFolder(prepared.Network).Read(ChainSettings.From(TestSettings.Of().Reader).Genesis).Genesis;
-        var lost = new List<string>();
-        var first = await NodeRegistry.Register(database, Named("first", 1), genesis, lost.Add, CancellationToken.None);
-        await using var second = await NodeRegistry.Register(database, Named("second", 2), genesis, lost.Add, CancellationToken.None);
+        var first = await NodeRegistry.Register(database, Named("first", 1), genesis, CancellationToken.None);
+        await using var second = await NodeRegistry.Register(database, Named("second", 2), genesis, CancellationToken.None);
         Assert.Empty(await second.OthersUp(CancellationToken.None));
         await first.MarkUp(CancellationToken.None);
         Assert.Equal([Named("first", 1).Address], await second.OthersUp(CancellationToken.None));
         await Assert.ThrowsAsync<StartException>(() =>
-            NodeRegistry.Register(database, Named("first", 3), genesis, lost.Add, CancellationToken.None));
+            NodeRegistry.Register(database, Named("first", 3), genesis, CancellationToken.None));
         await first.DisposeAsync();
         Assert.Empty(await second.OthersUp(CancellationToken.None));
-        Assert.Empty(lost);
     }
 
     [PostgresFact]
@@ -183,7 +180,7 @@ public sealed class ClusterStartTests(PreparedNetwork prepared) : IClassFixture<
     {
         var genesis = new NetworkFolder(prepared.Network).Read(ChainSettings.From(TestSettings.Of().Reader).Genesis).Genesis;
         var rivals = await Task.WhenAll(Enumerable.Range(1, 8).Select(number =>
-            NodeRegistry.Register(prepared.Settings, Named($"rival{number}", number), genesis, Assert.Fail, CancellationToken.None)));
+            NodeRegistry.Register(prepared.Settings, Named($"rival{number}", number), genesis, CancellationToken.None)));
         var found = await Task.WhenAll(rivals.Select(rival => rival.TryFound(CancellationToken.None)));
         foreach (var rival in rivals) await rival.DisposeAsync();
         Assert.Single(found, others => others.Count == 0);

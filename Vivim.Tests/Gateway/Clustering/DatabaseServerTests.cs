@@ -1,13 +1,16 @@
 using Npgsql;
 using Vivim.Actors.Admissions;
 using Vivim.Actors.Parts;
+using Vivim.Actors.Stores;
 using Vivim.Ai.Tables;
 using Vivim.Gateway.Clustering;
 using Vivim.Ledger.Storage;
+using Vivim.Messaging.Tables;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Keys;
 using Vivim.Storage.Postgres;
-using Vivim.Storage.Tables;
+using Vivim.Tests.Actors.Stores;
+using Vivim.Tests.Messaging.Operators;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Tests.Gateway.Clustering;
@@ -46,9 +49,21 @@ public sealed class DatabaseServerTests(PreparedNetwork prepared) : IClassFixtur
     }
 
     [PostgresFact]
+    public async Task A_failing_write_spares_its_group_and_undelivered_messages_are_found()
+    {
+        using var numbers = Open(TableStoreTests.Tables);
+        await TableStoreTests.AssertIsolates(numbers);
+        using var messages = Open(MessageData.Tables);
+        await DeliveryMonitorTests.AssertMeasures(messages);
+
+        TableStore Open(PartTables tables) =>
+            new("test", () => prepared.OpenTables(tables.SharedSchema), TestMeter.CreateRegistry());
+    }
+
+    [PostgresFact]
     public void The_table_of_admissions_understands_PostgreSQL()
     {
-        using var database = new SharedDatabase(prepared.Settings.ConnectionString + ";Pooling=false", AdmissionTable.SharedSchema);
+        using var database = prepared.OpenTables(AdmissionTable.Tables.SharedSchema);
         var table = new AdmissionTable(database);
         var admission = new V1.Admission { Code = "code", Rights = { V1.OperatorRight.View }, ExpiresAtMs = long.MaxValue };
 
@@ -63,11 +78,13 @@ public sealed class DatabaseServerTests(PreparedNetwork prepared) : IClassFixtur
     [PostgresFact]
     public void The_AI_tables_understand_PostgreSQL_and_refuse_a_stale_entity()
     {
-        using var database = new SharedDatabase(prepared.Settings.ConnectionString + ";Pooling=false", AiData.SharedSchema);
+        using var database = prepared.OpenTables(AiData.Tables.SharedSchema);
         var (keys, calls, notes, jobs) = (new KeyTable(database), new CallTable(database), new NoteTable(database), new JobTable(database));
         var call = new V1.AiCall { Id = "a", ProviderKey = "k", AtMs = 5, CostMicros = 7 };
 
-        Assert.Equal([true, false], keys.Commit([new("k", 0, 1, [1], [call]), new("k", 2, 3, [2], [new(call) { Id = "stale" }])]));
+        database.Transact(sql => Assert.True(KeyTable.Write(sql, new("k", 0, 1, [1], [call]))));
+        database.Transact(sql => Assert.False(KeyTable.Write(sql, new("k", 2, 3, [2], [new(call) { Id = "stale" }]))));
+        Assert.Equal([1], keys.Find("k")!);
         Assert.All(Enum.GetValues<V1.CostGroup>(), group => Assert.Equal(7, calls.Report(new(), group).Rows.Single().CostMicros));
         Assert.Equal([call], calls.List(new(), onlyInDoubt: false, 10));
         Assert.Equal(1, calls.DeleteBefore(6));

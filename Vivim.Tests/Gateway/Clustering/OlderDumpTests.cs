@@ -1,6 +1,5 @@
 using Vivim.Storage.Postgres;
 using Vivim.Storage.Schemas;
-using Vivim.Storage.Tables;
 
 namespace Vivim.Tests.Gateway.Clustering;
 
@@ -35,7 +34,7 @@ public sealed class OlderDumpTests(PreparedNetwork prepared) : IClassFixture<Pre
         foreach (var shared in Schemas)
         {
             var schema = new Schema([.. shared.Schema.Migrations.Take(version)]);
-            new SharedDatabase(prepared.Settings.ConnectionString, shared with { Schema = schema }).Dispose();
+            prepared.OpenTables(shared with { Schema = schema }).Dispose();
         }
     }
 

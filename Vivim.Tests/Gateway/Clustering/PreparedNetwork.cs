@@ -1,5 +1,8 @@
+using Npgsql;
 using Vivim.Actors.Settings;
 using Vivim.Faults.Postgres;
+using Vivim.Storage.Postgres;
+using Vivim.Storage.Tables;
 
 namespace Vivim.Tests.Gateway.Clustering;
 
@@ -41,6 +44,10 @@ public sealed class PreparedNetwork : IAsyncLifetime, IDisposable
         Assert.True(init.Code == 0, init.Error);
         return await NodeProcess.StartAsync(start);
     }
+
+    /// <summary>Opens tables without a pool, so that no connection stays behind.</summary>
+    internal SharedDatabase OpenTables(SharedSchema schema, string database = PostgresServer.Database) =>
+        new(NpgsqlDataSource.Create((Settings with { Name = database }).ConnectionString + ";Pooling=false"), schema);
 
     internal string Database(string? host = null, int? port = null, string? passwordFile = null) => $$"""
         database {

@@ -5,7 +5,6 @@ using Vivim.Replicas.Logs;
 using Vivim.Storage.Content;
 using Vivim.Storage.Postgres;
 using Vivim.Storage.Schemas;
-using Vivim.Storage.Tables;
 using Vivim.Tests.Cli;
 using Vivim.Tests.Sync;
 
@@ -32,7 +31,7 @@ public sealed class SharedDataTests(PreparedNetwork prepared) : IClassFixture<Pr
         Assert.Throws<NewerSchemaException>(() => Migrate(create));
 
         void Migrate(params Migration[] migrations) =>
-            new SharedDatabase(prepared.Settings.ConnectionString, new SharedSchema("counter", new(migrations))).Dispose();
+            prepared.OpenTables(new SharedSchema("counter", new(migrations))).Dispose();
     }
 
     [PostgresFact]
@@ -41,8 +40,7 @@ public sealed class SharedDataTests(PreparedNetwork prepared) : IClassFixture<Pr
         using var files = new NodeFiles();
         await QueryAsync("CREATE DATABASE newer");
         var future = Enumerable.Range(1, 99).Select(n => new Migration(n, "CREATE TABLE IF NOT EXISTS admission ()"));
-        var address = (prepared.Settings with { Name = "newer" }).ConnectionString;
-        using var database = new SharedDatabase(address, new SharedSchema("admission", new([.. future])));
+        using var database = prepared.OpenTables(new SharedSchema("admission", new([.. future])), "newer");
         var start = prepared.Node(files, "node1", FreePort.Next(), more: "database.name = newer");
 
         foreach (var command in new[] { start, start with { Arguments = ["init"] } })
@@ -91,7 +89,7 @@ public sealed class SharedDataTests(PreparedNetwork prepared) : IClassFixture<Pr
     public async Task Logs_with_a_fork_are_reconciled_through_the_tables_that_init_has_made()
     {
         using var rig = new ReplicaRig();
-        var home = rig.OpenOperator(new SharedDatabase(prepared.Settings.ConnectionString, LogData.SharedSchema));
+        var home = rig.OpenOperator(prepared.OpenTables(LogData.Tables.SharedSchema));
         var laptop = await rig.OpenDevice("laptop");
         laptop.Draft("a", "shared");
         await laptop.Sync(home);
@@ -111,7 +109,7 @@ public sealed class SharedDataTests(PreparedNetwork prepared) : IClassFixture<Pr
     public void The_oldest_removal_of_a_preference_is_forgotten()
     {
         const int most = PreferenceTable.MaxCount;
-        using var database = new SharedDatabase(prepared.Settings.ConnectionString, ContentDatabase.SharedSchema);
+        using var database = prepared.OpenTables(ContentDatabase.SharedSchema);
         database.Execute($"INSERT INTO preference_change SELECT 'dan', 2, n::text, n FROM generate_series(1, {most}) n");
         var table = new PreferenceTable(database);
 

@@ -54,7 +54,7 @@ public sealed class RepeatedRecordsTests
     public void Every_logger_of_the_node_writes_the_counts_in_place_of_what_repeats_itself()
     {
         var time = new VirtualTime();
-        using var book = new Lines();
+        using var book = new LogLines();
         using (var factory = new SparingLoggerFactory(LoggerFactory.Create(logging => logging.AddProvider(book)), time))
         {
             foreach (var i in Enumerable.Range(0, 51))
@@ -68,25 +68,4 @@ public sealed class RepeatedRecordsTests
     }
 
     private static TimeSpan At(int seconds) => TimeSpan.FromSeconds(seconds);
-
-    private sealed class Lines : ILoggerProvider, ILogger
-    {
-        public List<string> Written { get; } = [];
-
-        public ILogger CreateLogger(string categoryName) => this;
-
-        public IDisposable? BeginScope<TState>(TState state)
-            where TState : notnull => null;
-
-        public bool IsEnabled(LogLevel logLevel) => true;
-
-        public void Log<TState>(
-            LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
-            Written.Add(formatter(state, exception));
-
-        public void Dispose()
-        {
-            // Nothing is held.
-        }
-    }
 }

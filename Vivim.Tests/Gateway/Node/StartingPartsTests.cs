@@ -12,10 +12,10 @@ public sealed class StartingPartsTests
     public async Task A_stage_is_over_for_all_parts_before_the_next_and_a_part_that_asks_for_a_past_stage_is_named()
     {
         var ran = new List<string>();
-        await using var starting = new StartingParts();
-        await starting.Begin(new Part("a", ran, NodeStage.Stores, NodeStage.Sync), null!, CancellationToken.None);
+        await using var starting = new StartingParts(TestSettings.CreateContext(TestSettings.Of()));
+        await starting.Begin(new Part("a", ran, NodeStage.Stores, NodeStage.Sync), CancellationToken.None);
         await starting.Begin(
-            new Part("b", ran, NodeStage.Stores, NodeStage.Cluster, NodeStage.Serve, NodeStage.Sync), null!, CancellationToken.None);
+            new Part("b", ran, NodeStage.Stores, NodeStage.Cluster, NodeStage.Serve, NodeStage.Sync), CancellationToken.None);
 
         foreach (var stage in Enum.GetValues<NodeStage>().SkipLast(1)) await starting.Run(stage);
 

@@ -43,7 +43,7 @@ public sealed class StandingNode : IAsyncLifetime, IDisposable
         public async IAsyncEnumerable<NodeStage> Start(PartContext node, [EnumeratorCancellation] CancellationToken cancellation)
         {
             yield return NodeStage.Workers;
-            node.WorkerTypes.Add(new WorkerType(new WorkerSection(node.Settings, "stuck").ReadConfig(), 1, _ => new StuckWorker()));
+            node.AddWorkers(new WorkerType(new WorkerSection(node.Settings, "stuck").ReadConfig(), 1, _ => new StuckWorker()));
         }
     }
 

@@ -2,7 +2,6 @@ using System.Diagnostics.Metrics;
 using Akka.Actor;
 using Microsoft.Extensions.Logging.Abstractions;
 using Vivim.Actors.Peers;
-using Vivim.Actors.Sharding;
 using Vivim.Actors.Stores;
 using Vivim.Messaging;
 using Vivim.Messaging.Entities;
@@ -22,8 +21,6 @@ internal sealed class HistoryOperator(string path, PublicKey peerKey, HistoryCha
     : IPeerLink, IAsyncDisposable
 {
     private readonly Meter meter = new("histories");
-    private MessageFile writes = null!;
-    private MessageFile reads = null!;
     private PeerRouter router = null!;
     private IActorRef entities = null!;
     private int framesSent;
@@ -57,16 +54,15 @@ internal sealed class HistoryOperator(string path, PublicKey peerKey, HistoryCha
 
     public void Start()
     {
-        writes = new MessageFile(path);
-        reads = new MessageFile(path);
-        Store = new TableStore("message", writes, reads);
+        Store = MessageData.Tables.OpenStore(path);
         var context = new EntityContext(Store, new ChangeSignals(), stage.Settings.MaxArchiveBytes, clock);
         entities = stage.System.ActorOf(EntityProps.Create(() => new EntityParent(context)));
         router = new PeerRouter();
         router.ConnectOutsiders(this);
-        var host = new MessageHost(chain, chain, router, HasMembers: false, Disk: null, meter, NullLogger.Instance, default);
+        var host = new MessageHost(
+            chain, chain, router, HasMembers: false, Disk: null, meter, TestMeter.Create(), NullLogger.Instance, default);
         Server = new MessageServer(
-            host, stage.Settings, context, new EntityRegions(_ => entities), new PeerCalls(router, clock));
+            host, stage.Settings, context, new EntityRegions(_ => entities), new PeerCalls(router, TestMeter.Create(), clock));
     }
 
     /// <param name="isSnapshot">A snapshot of the disk also has the recorded heads, which a node's backup leaves out.</param>
@@ -74,8 +70,8 @@ internal sealed class HistoryOperator(string path, PublicKey peerKey, HistoryCha
     {
         var backup = $"{path}.{Backups.Count}";
         Backups.Add(backup);
-        reads.Execute("VACUUM INTO @p0", backup);
-        using var copy = new MessageFile(backup);
+        Store.Reader.Execute("VACUUM INTO @p0", backup);
+        using var copy = MessageData.Tables.OpenFile(backup);
         if (!isSnapshot) copy.Execute("DELETE FROM circle_delivery; DELETE FROM circle_route");
         return backup;
     }
@@ -87,9 +83,9 @@ internal sealed class HistoryOperator(string path, PublicKey peerKey, HistoryCha
         Start();
     }
 
-    public bool Has(string circle, ulong firstSequence) => reads.Read(sql => EntryTable.HasFirst(sql, circle, firstSequence));
+    public bool Has(string circle, ulong firstSequence) => Store.Reader.Read(sql => EntryTable.HasFirst(sql, circle, firstSequence));
 
-    public Roster? FindRoster(string circle) => reads.Read(sql => CircleTable.FindRoster(sql, circle));
+    public Roster? FindRoster(string circle) => Store.Reader.Read(sql => CircleTable.FindRoster(sql, circle));
 
     /// <summary>Runs the relay until the other operator has all that is due.</summary>
     public async Task Relay()
@@ -98,7 +94,7 @@ internal sealed class HistoryOperator(string path, PublicKey peerKey, HistoryCha
         var relay = Server.Relay!;
         await relay.Run(timeout.Token);
         while (relay.SyncedOperators < Peers.Count
-            || (IsLinked && reads.Read(sql => RouteTable.ListDueOfOperator(sql, Name, Other.Name, "")) is [_, ..]))
+            || (IsLinked && Store.Reader.Read(sql => RouteTable.ListDueOfOperator(sql, Name, Other.Name, "")) is [_, ..]))
         {
             await Task.Delay(1, timeout.Token);
             await relay.Run(timeout.Token);
@@ -131,8 +127,6 @@ internal sealed class HistoryOperator(string path, PublicKey peerKey, HistoryCha
     {
         await entities.GracefulStop(TimeSpan.FromMinutes(1));
         Store.Dispose();
-        writes.Dispose();
-        reads.Dispose();
     }
 
     private sealed class EntityParent(EntityContext context) : UntypedActor

@@ -88,6 +88,7 @@ internal sealed class ContentCluster : IDisposable
                 Transmit,
                 () => cluster.Nodes.Where(node => node != this).Select(node => (node.Name, node.Id)),
                 () => Link,
+                TestMeter.Create(),
                 cluster.Timeouts,
                 NullLoggerFactory.Instance);
             Content = new NodeContent(name, stores, peers);

@@ -42,7 +42,7 @@ internal sealed class FeedNode : IDisposable
             await Notifications.Advance(default);
         }
         while (Posts.Lag != 0 || Notifications.Lag != 0);
-        await Posts.Advance(default);
+        await Posts.TryRelease(default);
         while (!await Store.ReadForWorker(TextTables.IsCurrent, default)) await Texts.Advance(default);
     }
 

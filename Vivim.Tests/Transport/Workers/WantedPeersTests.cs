@@ -70,6 +70,11 @@ public sealed class WantedPeersTests : LoopbackTests
         await AssertEchoes(await after.Connect(peer));
     }
 
-    private WantedPeers WantedBy(TestPeer node) => Own(new WantedPeers(
-        node.Transport, node.Book, new RetryPolicy(Attempts: 2, Second, 8 * Second, JitterPercent: 0), pauses, NullLogger.Instance));
+    private WantedPeers WantedBy(TestPeer node)
+    {
+        var retry = new RetryPolicy(Attempts: 2, Second, 8 * Second, JitterPercent: 0);
+        var wanted = new WantedPeers(node.Transport, node.Book, retry, pauses, NullLogger.Instance);
+        node.Loops.Start(wanted.Loop);
+        return wanted;
+    }
 }

@@ -65,7 +65,7 @@ public sealed class SlashingWorkerTests : IDisposable
 
     private static bool IsTombstoned(V1.CandidateEntry candidate) => candidate.Status == V1.CandidateStatus.Tombstoned;
 
-    private static Evidence Equivocate(SigningKey key, string chainId, ulong height) => new(
+    internal static Evidence Equivocate(SigningKey key, string chainId, ulong height) => new(
         Vote.Sign(VoteType.Prevote, height, 0, Hash256.Of("one"u8), chainId, key),
         Vote.Sign(VoteType.Prevote, height, 0, blockId: null, chainId, key));
 

@@ -3,6 +3,7 @@ using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
+using Vivim.Actors.Loops;
 using Vivim.Protocol.Encoding;
 using Vivim.Transport.Addressing;
 using Vivim.Transport.Libp2p;
@@ -22,8 +23,11 @@ internal sealed class MdnsService(MultiTransport transport, PeerDirectory direct
     private readonly string instance = RandomNumberGenerator.GetHexString(32, lowercase: true);
     private readonly TokenBuckets packets = new(burst: 32, TimeSpan.FromMilliseconds(100), transport.Context.Clock);
     private readonly HashSet<IPAddress> joined = [];
+    private readonly byte[] buffer = new byte[MdnsCodec.MaxBytes];
     private volatile bool isAsked;
     private int ticks;
+
+    public IReadOnlyList<Loop> Loops => [Loop.Every(TimeSpan.FromSeconds(1), "mdns-send", Tick), new("mdns-receive", Receive)];
 
     /// <exception cref="SocketException">The port is taken by a program that does not share it.</exception>
     public void Start()
@@ -31,8 +35,6 @@ internal sealed class MdnsService(MultiTransport transport, PeerDirectory direct
         socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.ReuseAddress, true);
         socket.SetSocketOption(SocketOptionLevel.IP, SocketOptionName.MulticastTimeToLive, byte.MaxValue);
         socket.Bind(new IPEndPoint(IPAddress.Any, Group.Port));
-        _ = Task.Run(() => Receive(transport.Stopping));
-        _ = Repeater.Run("mDNS", TimeSpan.FromSeconds(1), Tick, transport.Context, transport.Stopping);
     }
 
     public void Dispose() => socket.Dispose();
@@ -82,33 +84,25 @@ internal sealed class MdnsService(MultiTransport transport, PeerDirectory direct
             MdnsCodec.EncodeAnswer(instance, addresses.Select(one => one.WithPeer(transport.Self))), Group, stopping);
     }
 
-    private async Task Receive(CancellationToken stopping)
+    private async Task Receive(LoopStep step)
     {
-        var buffer = new byte[MdnsCodec.MaxBytes];
-        while (!stopping.IsCancellationRequested)
+        try
         {
-            try
+            var next = socket.ReceiveMessageFromAsync(buffer, new IPEndPoint(IPAddress.Any, 0), step.Cancellation).AsTask();
+            await step.Idle(next);
+            var received = await next;
+
+            // A unicast packet may have come from anywhere, with any sender (RFC 6762 §11).
+            if (received.PacketInformation.Address.Equals(Group.Address)
+                && received.RemoteEndPoint is IPEndPoint sender
+                && packets.TryTake($"{sender.Address}"))
             {
-                var received = await socket.ReceiveMessageFromAsync(buffer, new IPEndPoint(IPAddress.Any, 0), stopping);
-                // A unicast packet may have come from anywhere, with any sender (RFC 6762 §11).
-                if (!received.PacketInformation.Address.Equals(Group.Address)
-                    || received.RemoteEndPoint is not IPEndPoint sender)
-                {
-                    continue;
-                }
-                if (packets.TryTake($"{sender.Address}"))
-                {
-                    Take(MdnsCodec.Decode(buffer.AsSpan(0, received.ReceivedBytes)), sender.Address);
-                }
+                Take(MdnsCodec.Decode(buffer.AsSpan(0, received.ReceivedBytes)), sender.Address);
             }
-            catch (Exception e) when (e is MalformedException or SocketException)
-            {
-                transport.Context.Log.LogTrace("an mDNS packet is ignored: {Failure}", e.Message);
-            }
-            catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException)
-            {
-                return;
-            }
+        }
+        catch (MalformedException e)
+        {
+            transport.Context.Log.LogTrace("an mDNS packet is ignored: {Failure}", e.Message);
         }
     }
 

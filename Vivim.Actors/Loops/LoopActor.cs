@@ -1,0 +1,31 @@
+using System.Runtime.ExceptionServices;
+using Akka.Actor;
+using Akka.Event;
+
+namespace Vivim.Actors.Loops;
+
+/// <summary>
+/// Owns loops that have no worker, or whose worker is not hosted yet. It fails with their fault, so its supervisor
+/// restarts them.
+/// </summary>
+internal sealed class LoopActor(LoopHost host, IReadOnlyList<Loop> loops) : UntypedActor
+{
+    protected override void PreStart()
+    {
+        var fault = host.StartUnlessAdopted(loops);
+        Task.WhenAny(host.Adopted, fault ?? host.Adopted).PipeTo(
+            Self, success: first => new Ended(first == fault ? fault.Result : null));
+    }
+
+    protected override void PostStop() => host.StopUnlessAdopted();
+
+    protected override void OnReceive(object message)
+    {
+        if (message is not Ended ended) Unhandled(message);
+        else if (ended.Fault is null) Context.Stop(Self);
+        else ExceptionDispatchInfo.Throw(ended.Fault);
+    }
+
+    /// <param name="Fault">Null if a worker has adopted the loops.</param>
+    private sealed record Ended(Exception? Fault) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
+}

@@ -1,0 +1,110 @@
+using System.Collections.Concurrent;
+using Vivim.Actors.Telemetry;
+
+namespace Vivim.Actors.Loops;
+
+/// <summary>
+/// Starts and stops the loops of one owner together. It outlives the owner's incarnations, so their steps never overlap,
+/// and failures add up across restarts. Thread-safe.
+/// </summary>
+public sealed class LoopHost(LoopRuntime runtime, string part, string owner, LoopLimits limits)
+{
+    private readonly Lock gate = new();
+    private readonly ConcurrentDictionary<string, ActivityMeter> meters = new(StringComparer.Ordinal);
+    private readonly TaskCompletionSource adopted = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private Run? current;
+    private Task ended = Task.CompletedTask;
+
+    /// <summary>What keeps failing, and why. Null if nothing does.</summary>
+    public string? Problem => meters.Values.Select(meter => meter.Outage.Problem).Max(StringComparer.Ordinal);
+
+    internal LoopRuntime Runtime => runtime;
+
+    internal string Owner => owner;
+
+    internal LoopLimits Limits => limits;
+
+    internal ProcessorUsage Usage { get; } = new(limits.MaxCpuPercent, runtime.Clock);
+
+    /// <summary>Completes when a worker has taken the loops over from their <see cref="LoopActor"/>.</summary>
+    internal Task Adopted => adopted.Task;
+
+    /// <summary>Runs the loops. If they are running already, it adopts them without an interruption.</summary>
+    /// <returns>The first fault, which stops them all.</returns>
+    public Task<Exception> Start(IReadOnlyList<Loop> loops)
+    {
+        lock (gate)
+        {
+            adopted.TrySetResult();
+            return StartIfStopped(loops);
+        }
+    }
+
+    /// <summary>Cancels the loops, and completes when they have ended.</summary>
+    public Task Stop()
+    {
+        lock (gate)
+        {
+            // Asynchronously, so that no step continues on an actor's thread.
+            _ = current?.Stop.CancelAsync();
+            return ended;
+        }
+    }
+
+    internal Task<Exception>? StartUnlessAdopted(IReadOnlyList<Loop> loops)
+    {
+        lock (gate) return Adopted.IsCompleted ? null : StartIfStopped(loops);
+    }
+
+    internal void StopUnlessAdopted()
+    {
+        lock (gate)
+        {
+            if (!Adopted.IsCompleted) _ = Stop();
+        }
+    }
+
+    /// <summary>Returns the meter of an activity whose outage is this owner's <see cref="Problem"/>.</summary>
+    internal ActivityMeter Measure(string activity) => meters.GetOrAdd(activity, runtime.Meters.Get(part, activity));
+
+    /// <summary>Clears the outages and backlogs of an owner that has left this node.</summary>
+    internal void ClearMeters()
+    {
+        foreach (var meter in meters.Values)
+        {
+            meter.Outage.End("no longer runs on this node");
+            meter.Backlog = 0;
+        }
+    }
+
+    private Task<Exception> StartIfStopped(IReadOnlyList<Loop> loops)
+    {
+        if (current is { Stop.IsCancellationRequested: false }) return current.Fault.Task;
+        var run = new Run(new CancellationTokenSource(), new(TaskCreationOptions.RunContinuationsAsynchronously));
+        var previous = ended;
+        current = run;
+        ended = Task.WhenAll(loops.Select(loop => Task.Run(() => RunAfter(previous, loop, run))).Append(previous));
+        return run.Fault.Task;
+    }
+
+    private async Task RunAfter(Task previous, Loop loop, Run run)
+    {
+        var meter = Measure(loop.Name);
+        await previous.WaitAsync(limits.Timeout ?? Timeout.InfiniteTimeSpan, runtime.Clock)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!previous.IsCompleted) meter.Fail("a step of an earlier incarnation does not end", isLasting: true);
+        await previous;
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(
+            run.Stop.Token, loop.RunsWhileStopping ? CancellationToken.None : runtime.Stopping);
+        await new LoopRunner(loop, this, meter, run.Fail, stop.Token).Run();
+    }
+
+    private sealed record Run(CancellationTokenSource Stop, TaskCompletionSource<Exception> Fault)
+    {
+        public void Fail(Exception cause)
+        {
+            _ = Stop.CancelAsync();
+            Fault.TrySetResult(cause);
+        }
+    }
+}

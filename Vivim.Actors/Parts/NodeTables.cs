@@ -1,0 +1,76 @@
+using Microsoft.Extensions.Logging;
+using Npgsql;
+using Vivim.Actors.Settings;
+using Vivim.Actors.Stores;
+using Vivim.Protocol;
+using Vivim.Storage.Backups;
+using Vivim.Storage.Postgres;
+using Vivim.Storage.Sqlite;
+using Vivim.Storage.Tables;
+
+namespace Vivim.Actors.Parts;
+
+/// <summary>Opens the parts' tables, adds them to the backup, and finishes their restore.</summary>
+public sealed class NodeTables(PartContext node)
+{
+    private readonly List<Action> imports = [];
+    private NpgsqlDataSource? pool;
+
+    /// <summary>Opens declared tables, in the stage Stores. They have their restored rows from the stage Sync on.</summary>
+    /// <param name="adjustRestored">Changes restored rows before anybody can see them.</param>
+    public TableStore Open(PartTables tables, Action<Sql>? adjustRestored = null)
+    {
+        var path = node.Folder.PathOf(tables.File);
+        var shared = OpenShared(tables.SharedSchema);
+        if (shared is null) node.Databases.Add(path);
+        var store = node.Own(new TableStore(node.Part, () => shared ?? (SqlDatabase)tables.OpenFile(path), node.Meters));
+        if (tables.Export is not { } export) return store;
+        node.Backup.Include(export, store.Connect());
+        imports.Add(() => Import(export, store.Writer, adjustRestored));
+        return store;
+    }
+
+    /// <summary>Opens tables that a lone node keeps inside another file, which a backup copies whole.</summary>
+    public SqlDatabase Open(SharedSchema schema, TableExport export, SqlDatabase file)
+    {
+        var database = OpenShared(schema) ?? file;
+        if (database != file) node.Backup.Include(export, database);
+        imports.Add(() => Import(export, database, adjust: null));
+        return database;
+    }
+
+    /// <summary>
+    /// Imports the exports in the data folder, and deletes them. Only a founder imports, and only into empty tables,
+    /// so that restoring one node cannot turn back a cluster. The host calls this once the node has joined.
+    /// </summary>
+    public void ImportRestored() => imports.ForEach(import => import());
+
+    private SharedDatabase? OpenShared(SharedSchema schema)
+    {
+        if (node.Database is not DatabaseSettings.PostgreSql settings) return null;
+        pool ??= node.Own(NpgsqlDataSource.Create(settings.GetConnectionString(ConnectionPool.Tables)));
+        return new SharedDatabase(pool, schema);
+    }
+
+    private void Import(TableExport export, SqlDatabase target, Action<Sql>? adjust)
+    {
+        var path = node.Folder.PathOf(export.File);
+        if (!File.Exists(path)) return;
+        var log = node.Loggers.CreateLogger<TableExport>();
+        if (node.IsFounder && export.TryImport(node.Folder.FullPath, target, adjust, node.Stopping))
+        {
+            log.LogInformation("{File} is imported", path);
+        }
+        else
+        {
+            log.LogWarning(
+                "{File} is deleted without an import, because {Cause}. The backup still has it: see docs/operations/backup.md",
+                path,
+                node.IsFounder ? "its tables already have rows" : "the cluster was already running");
+        }
+
+        // A later start must not bring back rows that have been deleted since.
+        SqliteDatabase.Delete(path);
+        DurableFile.SyncFolder(node.Folder.FullPath);
+    }
+}

@@ -53,6 +53,9 @@ internal sealed class FeedFileBenchmark(string path, Hash256 genesis, Dictionary
 
     public Task<byte[]?> Fetch(Cid cid, Reach reach, CancellationToken cancellation) => throw new NotSupportedException();
 
+    public Task<bool> IsAnyPinned(Did author, IReadOnlyList<Cid> files, CancellationToken cancellation) =>
+        throw new NotSupportedException();
+
     public Task Release(Did author, IReadOnlyList<Cid> files, CancellationToken cancellation) => throw new NotSupportedException();
 
     public Task Keep(Did author, IReadOnlyList<Cid> files, CancellationToken cancellation) => throw new NotSupportedException();

@@ -69,7 +69,9 @@ public sealed class MessagingPart : INodePart
                 "vivim.messages.synced_operators",
                 () => relay.SyncedOperators,
                 description: "Connected operators to which no entry waits to be pushed");
-            node.StartLoop(Loop.Every(Relay.Interval, "message-relay", relay.Run));
+
+            // The lanes outlast a restart of the loop, so that the fault of one interrupts no other operator's pushes.
+            node.StartLoop(Loop.Every(Relay.Interval, "message-relay", _ => relay.Run(node.Stopping)));
         }
 
         node.Meter.CreateObservableGauge(

@@ -49,7 +49,8 @@ public sealed class SocialPart : INodePart
         node.Databases.Add(folder.Database);
         var claims = node.Tables.Open(ContentDatabase.SharedSchema, SocialData.Export, database);
         SocialData.PlanBackup(node.Backup, folder, claims);
-        var stores = node.Own(new ContentStores(settings, folder, database, claims, node.Clock));
+        var stores = node.Own(
+            new ContentStores(settings, folder, database, claims, node.Clock) { Queries = node.Measure("queries") });
         // With another table the node still serves its files. Only the gc refuses to work, and says why.
         await stores.AdoptClaims(cancellation);
         var labelers = new FollowedLabelers(FeedSettings.From(node.Settings).Labelers);
@@ -96,7 +97,9 @@ public sealed class SocialPart : INodePart
         node.Offers.Add<ISocialReader>(new SocialReader(queries, people, preferences));
         node.Offers.Add<IPostIndex>(new PostIndex(store, queries));
         node.Offers.Add<IFollowProjection>(new FollowProjection(store, posts));
-        node.AddWorkers(new WorkerType(stores.Settings.Pins, Partitions: 1, _ => new PinWorker(stores, posts.ReleaseFiles)));
+        var releases = new FileReleases(posts, facts, store, content.Posts, clock);
+        if (!node.Cluster.IsAlone) node.StartLoop(releases.ForgetLoop);
+        node.AddWorkers(new WorkerType(stores.Settings.Pins, Partitions: 1, _ => new PinWorker(stores, releases.Release)));
         node.AddWorkers(new WorkerType(settings.Posts, 0, _ => new ProjectionWorker(posts)));
         node.AddWorkers(new WorkerType(settings.Notifications, 0, _ => new ProjectionWorker(notifications)));
         node.AddWorkers(new WorkerType(settings.Texts, 0, _ => new ProjectionWorker(texts)));

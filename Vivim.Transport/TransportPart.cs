@@ -80,7 +80,12 @@ public sealed class TransportPart : INodePart
         node.Offers.Add(new TransportDoctor(transports, overlay, node.Clock));
         TransportMetrics.Watch(node.Meter, transport, bridge, wanted, book);
         OverlayMetrics.Watch(node.Meter, overlay);
-        foreach (var loop in transport.Upkeep) node.StartLoop(loop);
+        StartWork(node, settings, wanted, overlay);
+    }
+
+    private static void StartWork(PartContext node, PeerSettings settings, WantedPeers wanted, Overlay overlay)
+    {
+        foreach (var loop in overlay.Transport.Upkeep) node.StartLoop(loop);
         node.StartWorkerEarly(settings.Worker, () => new P2PConnectWorker(wanted, overlay));
         node.StartWorkerEarly(settings.DiscoveryWorker, () => new DiscoveryWorker(overlay));
         node.StartWorkerEarly(settings.RelayWorker, () => new RelayWorker(overlay));

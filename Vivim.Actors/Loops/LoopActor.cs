@@ -10,12 +10,7 @@ namespace Vivim.Actors.Loops;
 /// </summary>
 internal sealed class LoopActor(LoopHost host, IReadOnlyList<Loop> loops) : UntypedActor
 {
-    protected override void PreStart()
-    {
-        var fault = host.StartUnlessAdopted(loops);
-        Task.WhenAny(host.Adopted, fault ?? host.Adopted).PipeTo(
-            Self, success: first => new Ended(first == fault ? fault.Result : null));
-    }
+    protected override void PreStart() => host.RunUntilAdopted(loops).PipeTo(Self, success: fault => new Ended(fault));
 
     protected override void PostStop() => host.StopUnlessAdopted();
 

@@ -51,9 +51,17 @@ public sealed class LoopHost(LoopRuntime runtime, string part, string owner, Loo
         }
     }
 
-    internal Task<Exception>? StartUnlessAdopted(IReadOnlyList<Loop> loops)
+    /// <returns>The first fault, or null once a worker has adopted the loops.</returns>
+    internal async Task<Exception?> RunUntilAdopted(IReadOnlyList<Loop> loops)
     {
-        lock (gate) return Adopted.IsCompleted ? null : StartIfStopped(loops);
+        Task<Exception> fault;
+        lock (gate)
+        {
+            if (Adopted.IsCompleted) return null;
+            fault = StartIfStopped(loops);
+        }
+
+        return await Task.WhenAny(Adopted, fault).ConfigureAwait(false) == fault ? await fault : null;
     }
 
     internal void StopUnlessAdopted()
@@ -66,6 +74,8 @@ public sealed class LoopHost(LoopRuntime runtime, string part, string owner, Loo
 
     /// <summary>Returns the meter of an activity whose outage is this owner's <see cref="Problem"/>.</summary>
     internal ActivityMeter Measure(string activity) => meters.GetOrAdd(activity, runtime.Meters.Get(part, activity));
+
+    internal ActivityMeter? FindMeter(string activity) => meters.GetValueOrDefault(activity);
 
     /// <summary>Clears the outages and backlogs of an owner that has left this node.</summary>
     internal void ClearMeters()

@@ -21,6 +21,9 @@ internal sealed class LoopRunner(
     /// <summary>A longer step goes on without its turn, so that one which hangs stops no other loop.</summary>
     private static readonly TimeSpan MaxTurn = TimeSpan.FromSeconds(1);
 
+    /// <summary>A run this long ends a series of faults. A good step does not, since its fork may fail later.</summary>
+    private static readonly TimeSpan StableAfter = TimeSpan.FromSeconds(30);
+
     private readonly ConcurrentDictionary<object, Task> forks = new();
     private readonly TimeProvider clock = host.Runtime.Clock;
     private readonly WorkerTurns turns = host.Runtime.Turns;
@@ -32,11 +35,18 @@ internal sealed class LoopRunner(
 
     public ActivityMeter Meter => meter;
 
+    private string FaultsName => $"{loop.Name}-restarts";
+
     /// <summary>Completes when the last step and all forks have ended. It never throws.</summary>
     public async Task Run()
     {
         await Guard(async () =>
         {
+            var faults = host.FindMeter(FaultsName)?.Outage;
+            await Pause(faults?.FailuresInRow ?? 0);
+            using var stable = faults is null
+                ? null
+                : clock.CreateTimer(_ => faults.End(), null, StableAfter, Timeout.InfiniteTimeSpan);
             using var ticks = loop.Interval is { } interval ? new PeriodicTimer(interval, clock) : null;
             while (!stop.IsCancellationRequested) await RunUntilTimeout(ticks);
         });
@@ -72,7 +82,11 @@ internal sealed class LoopRunner(
     }
 
     private static bool IsOutage(Exception failure) => failure
-        is DbException or IOException or SocketException or TimeoutException or AskTimeoutException or CallRefusedException;
+        is DbException or IOException or SocketException or UnauthorizedAccessException
+        or TimeoutException or AskTimeoutException or CallRefusedException;
+
+    private Task Pause(int failures) =>
+        failures == 0 ? Task.CompletedTask : Task.Delay(Retry.DelayAfter(failures, Random.Shared.NextDouble()), clock, stop);
 
     private async Task Guard(Func<Task> work)
     {
@@ -84,7 +98,8 @@ internal sealed class LoopRunner(
         {
             // What the loop uses may stop a moment before the loop does.
             if (stop.IsCancellationRequested || host.Runtime.Stopping.IsCancellationRequested) return;
-            meter.Fail(e.Message);
+            meter.Count(hasFailed: true);
+            host.Measure(FaultsName).Fail(e.Message);
             escalate(e);
         }
     }
@@ -99,9 +114,8 @@ internal sealed class LoopRunner(
         {
             while (!source.IsCancellationRequested)
             {
-                var failures = meter.Outage.FailuresInRow;
-                if (failures > 0) await Task.Delay(Retry.DelayAfter(failures, Random.Shared.NextDouble()), clock, stop);
-                else if (ticks is not null) await ticks.WaitForNextTickAsync(stop);
+                await Pause(meter.Outage.FailuresInRow);
+                if (ticks is not null) await ticks.WaitForNextTickAsync(stop);
                 await RunStep(source.Token);
             }
         }

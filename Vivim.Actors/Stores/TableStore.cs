@@ -52,11 +52,11 @@ public sealed class TableStore : IDisposable
 
     /// <summary>Runs work that uses <see cref="Reader"/>.</summary>
     public Task<T> RunReader<T>(Func<T> work, CancellationToken cancellation) =>
-        Measure(queries, readThreads.Run(work, cancellation));
+        queries.Track(readThreads.Run(work, cancellation));
 
     /// <summary>Runs work that uses <see cref="Writer"/>, in order with this node's writes.</summary>
     public Task<T> Run<T>(Func<T> work, CancellationToken cancellation) =>
-        Measure(queries, writeThread.Run(work, cancellation));
+        queries.Track(writeThread.Run(work, cancellation));
 
     /// <inheritdoc cref="Run{T}"/>
     public Task Run(Action work, CancellationToken cancellation) => Run(
@@ -70,7 +70,7 @@ public sealed class TableStore : IDisposable
     /// <summary>Runs a transaction of its own, for rows that other nodes write too. In a group they could deadlock.</summary>
     public Task<T> Write<T>(Func<Sql, T> write, CancellationToken cancellation)
     {
-        return Measure(commits, writeThread.Run(Transact, cancellation));
+        return commits.Track(writeThread.Run(Transact, cancellation));
 
         T Transact()
         {
@@ -85,7 +85,7 @@ public sealed class TableStore : IDisposable
     /// <exception cref="DbException">The outcome is unknown.</exception>
     public Task<T> Commit<T>(Func<Sql, T> write, string? lockName = null)
     {
-        return Measure(commits, Join());
+        return commits.Track(Join());
 
         async Task<T> Join()
         {
@@ -105,25 +105,5 @@ public sealed class TableStore : IDisposable
         writeThread.Dispose();
         readThreads.Dispose();
         while (connections.TryDequeue(out var connection)) connection.Dispose();
-    }
-
-    private static async Task<T> Measure<T>(ActivityMeter meter, Task<T> work)
-    {
-        meter.AddBacklog(1);
-        try
-        {
-            var result = await work.ConfigureAwait(false);
-            meter.Succeed();
-            return result;
-        }
-        catch (DbException e)
-        {
-            meter.Fail(e.Message);
-            throw;
-        }
-        finally
-        {
-            meter.AddBacklog(-1);
-        }
     }
 }

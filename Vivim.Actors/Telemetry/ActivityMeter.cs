@@ -1,3 +1,4 @@
+using System.Data.Common;
 using Microsoft.Extensions.Logging;
 
 namespace Vivim.Actors.Telemetry;
@@ -50,5 +51,26 @@ public sealed class ActivityMeter(string part, string activity, ILogger log, Tim
     {
         Count(hasFailed: true);
         Outage.Fail(cause, isLasting);
+    }
+
+    /// <summary>Measures a call of a database. A refusal that the work itself throws does not count.</summary>
+    public async Task<T> Track<T>(Task<T> work)
+    {
+        AddBacklog(1);
+        try
+        {
+            var result = await work.ConfigureAwait(false);
+            Succeed();
+            return result;
+        }
+        catch (DbException e)
+        {
+            Fail(e.Message);
+            throw;
+        }
+        finally
+        {
+            AddBacklog(-1);
+        }
     }
 }

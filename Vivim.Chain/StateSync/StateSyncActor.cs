@@ -54,6 +54,7 @@ public sealed class StateSyncActor : ReceiveActor, IWithTimers
     private StateSyncCore? core;
     private StateSyncResult? result;
     private string? ended;
+    private string? problem;
     private long begunAt;
     private int reused;
     private long bytes;
@@ -91,7 +92,10 @@ public sealed class StateSyncActor : ReceiveActor, IWithTimers
 
     protected override SupervisorStrategy SupervisorStrategy() => new ObservedStrategy(cause =>
     {
-        worker?.TryComplete(cause);
+        // A node that cannot offer snapshots must still be able to fetch one.
+        if (cause is ActorInitializationException) problem = $"no snapshots are offered: {cause.GetBaseException().Message}";
+        else worker?.TryComplete(cause);
+        server = ActorRefs.Nobody;
         return Directive.Stop;
     });
 
@@ -104,6 +108,7 @@ public sealed class StateSyncActor : ReceiveActor, IWithTimers
     private void Resume(ChannelWriter<Action> work)
     {
         worker = work;
+        problem = null;
         if (settings.EveryHeights > 0)
         {
             server = Context.ActorOf(Props.Create(() => new SnapshotServer(settings, ledger, chain, peers, work)));
@@ -116,7 +121,7 @@ public sealed class StateSyncActor : ReceiveActor, IWithTimers
     private void Pause()
     {
         worker = null;
-        if (!server.IsNobody()) server.Tell(PoisonPill.Instance);
+        if (!server.IsNobody()) Context.Stop(server);
         server = ActorRefs.Nobody;
     }
 
@@ -235,7 +240,7 @@ public sealed class StateSyncActor : ReceiveActor, IWithTimers
         var (phase, missing, newest) = (core?.Phase ?? StateSyncPhase.Asking, core?.Missing ?? 0, chain.Heights().Newest);
         if (ended is not null) phase = StateSyncPhase.Ended;
         var own = new StateSyncStatus(
-            settings.Fetches, phase, ended, missing, result, [.. refused], settings.EveryHeights, null, 0, 0, 0, null);
+            settings.Fetches, phase, ended, missing, result, [.. refused], settings.EveryHeights, null, 0, 0, 0, problem);
         if (server.IsNobody())
         {
             Sender.Tell(own);
@@ -251,6 +256,7 @@ public sealed class StateSyncActor : ReceiveActor, IWithTimers
                 ChunksServed = served.Chunks,
                 BytesServed = served.Bytes,
                 Problem = served.Problem,
-            });
+            },
+            failure: _ => own with { Problem = "the snapshot server does not answer" });
     }
 }

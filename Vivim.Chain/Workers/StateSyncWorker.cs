@@ -11,7 +11,7 @@ namespace Vivim.Chain.Workers;
 /// Fetches, makes and serves its node's snapshots. <see cref="StateSyncActor"/> speaks the protocol while this worker's
 /// loop runs, and the loop cuts the snapshots.
 /// </summary>
-internal sealed class StateSyncWorker(IActorRef stateSync) : ServiceWorker
+public sealed class StateSyncWorker(IActorRef stateSync) : ServiceWorker
 {
     /// <summary>The name of its type.</summary>
     public const string TypeName = "state-sync";

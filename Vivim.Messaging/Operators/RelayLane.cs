@@ -59,11 +59,8 @@ internal sealed class RelayLane(string self, string @operator, TableStore store,
         needsScan |= scan;
         if (!pushing.IsCompleted) return;
         var ended = pushing;
-        pushing = Task.FromResult(false);
-
-        // A restart of the loop cancels the round. The scan finds what it has left.
-        needsScan |= ended.IsCanceled || !await ended;
         pushing = Task.FromResult(true);
+        needsScan |= !await ended;
         if (!needsScan && due.Count == 0) return;
 
         pushing = PushRound(needsScan ? null : [.. due.Values], cancellation);

@@ -1,4 +1,5 @@
 using Vivim.Actors.Dispatch;
+using Vivim.Actors.Telemetry;
 using Vivim.Protocol.Errors;
 using Vivim.Storage.Content;
 using Vivim.Storage.Tables;
@@ -15,6 +16,9 @@ internal sealed class ContentStores(
 
     /// <summary>Apart from the disk's threads, so that the node still serves its files while the cluster's database hangs.</summary>
     private readonly BlockingThreads claimThreads = new("content claims", 2);
+
+    /// <summary>Measures the uses of claims and preferences, or is null.</summary>
+    public ActivityMeter? Queries { get; init; }
 
     public ContentSettings Settings => settings;
 
@@ -39,14 +43,20 @@ internal sealed class ContentStores(
 
     /// <summary>Uses the claims.</summary>
     public Task<T> Claims<T>(Func<ClaimTable, T> work, CancellationToken cancellation) =>
-        claimThreads.Run(() => work(claimTable), cancellation);
+        Query(() => work(claimTable), cancellation);
 
     /// <summary>Uses the claims.</summary>
-    public Task Claims(Action<ClaimTable> work, CancellationToken cancellation) => claimThreads.Run(() => work(claimTable), cancellation);
+    public Task Claims(Action<ClaimTable> work, CancellationToken cancellation) => Claims(
+        table =>
+        {
+            work(table);
+            return true;
+        },
+        cancellation);
 
     /// <summary>Uses the preferences, which lie beside the claims.</summary>
     public Task<T> Preferences<T>(Func<PreferenceTable, T> work, CancellationToken cancellation) =>
-        claimThreads.Run(() => work(new PreferenceTable(claims)), cancellation);
+        Query(() => work(new PreferenceTable(claims)), cancellation);
 
     /// <exception cref="CallRefusedException">DISK_FULL.</exception>
     public void RequireRoom(long bytes)
@@ -80,5 +90,11 @@ internal sealed class ContentStores(
     {
         Disk.Dispose();
         claimThreads.Dispose();
+    }
+
+    private Task<T> Query<T>(Func<T> work, CancellationToken cancellation)
+    {
+        var running = claimThreads.Run(work, cancellation);
+        return Queries?.Track(running) ?? running;
     }
 }

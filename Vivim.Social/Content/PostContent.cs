@@ -18,6 +18,9 @@ internal interface IPostContent
     /// <exception cref="MalformedException">The file is too large to be a document.</exception>
     Task<byte[]?> Fetch(Cid cid, Reach reach, CancellationToken cancellation);
 
+    /// <summary>Whether <see cref="Release"/> would remove a pin.</summary>
+    Task<bool> IsAnyPinned(Did author, IReadOnlyList<Cid> files, CancellationToken cancellation);
+
     /// <summary>Removes the pins that an author has made for these files of a deleted post.</summary>
     Task Release(Did author, IReadOnlyList<Cid> files, CancellationToken cancellation);
 
@@ -42,6 +45,9 @@ internal sealed class PostContent(ContentStores stores, ContentSources sources) 
         if (size > Document.MaxSize) throw new MalformedException($"a document has at most {Document.MaxSize} bytes, not {size}");
         return await (await sources.Open(cid, reach, cancellation)).ReadLeaf(0, cancellation);
     }
+
+    public Task<bool> IsAnyPinned(Did author, IReadOnlyList<Cid> files, CancellationToken cancellation) => stores.Claims(
+        claims => files.Any(file => claims.Find($"{author}", file)?.Reason == PostFiles.PinReason), cancellation);
 
     public Task Release(Did author, IReadOnlyList<Cid> files, CancellationToken cancellation) => stores.Claims(
         claims => files.ToList().ForEach(file => claims.RemoveForPost($"{author}", file, stores.Settings.Grace)), cancellation);

@@ -32,8 +32,6 @@ internal abstract class Projection(string name, IFactSource source, FeedStore st
     /// <summary>How long catching up would take at the last batch's pace. Null while the projection is being built.</summary>
     public TimeSpan? Eta => Lag is { } lag ? TimeSpan.FromTicks(Volatile.Read(ref ticksPerHeight) * (long)lag) : null;
 
-    protected TimeProvider Clock => clock;
-
     protected FeedStore Store => store;
 
     protected IFactSource Source => source;

@@ -57,16 +57,9 @@ internal sealed class KnownPeersFile(string path, ILogger log)
             .Where(line => line.Length <= Multiaddr.MaxLength);
         var text = string.Concat(lines.Order(StringComparer.Ordinal));
         if (text.Length == 0 || text == written) return;
-        try
-        {
-            File.WriteAllText($"{path}.new", text);
-            DurableFile.Sync($"{path}.new");
-            File.Move($"{path}.new", path, overwrite: true);
-            written = text;
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            log.LogWarning("{File} cannot be written: {Failure}", path, e.Message);
-        }
+        File.WriteAllText($"{path}.new", text);
+        DurableFile.Sync($"{path}.new");
+        File.Move($"{path}.new", path, overwrite: true);
+        written = text;
     }
 }

@@ -19,9 +19,6 @@ public sealed partial class MultiTransport
 
     internal Privacy Privacy => transports.Preferences.Privacy;
 
-    /// <summary>Is cancelled when the transport begins to stop.</summary>
-    internal CancellationToken Stopping => stopping;
-
     /// <summary>Tells all peers the addresses at which others have reached this node.</summary>
     internal void SetConfirmedAddresses(IReadOnlyList<Multiaddr> addresses)
     {

@@ -159,13 +159,31 @@ public sealed class LoopTests : IAsyncLifetime, IDisposable
     {
         var host = Host(new());
         Loop[] loops = [new("work", Rest)];
-        var early = host.StartUnlessAdopted(loops);
+        var early = host.RunUntilAdopted(loops);
+        await Until(() => Meter.Calls == 1);
 
-        Assert.Same(early, host.Start(loops));
+        var run = host.Start(loops);
+        Assert.Null(await early);
         host.StopUnlessAdopted();
-        Assert.Same(early, host.Start(loops));
+        Assert.Same(run, host.Start(loops));
         await host.Stop();
-        Assert.True(host.StartUnlessAdopted(loops) is null);
+        Assert.Null(await host.RunUntilAdopted(loops));
+        Assert.Equal(1, Meter.Calls);
+    }
+
+    [Fact]
+    public async Task Faults_add_up_despite_good_steps_between_them_until_a_run_lasts()
+    {
+        var host = Host(new());
+        for (var i = 0; i < Outage.Threshold; i++)
+        {
+            var fault = host.Start([new("work", step => step.Idle(Task.FromException(new FormatException("a bug"))))]);
+            await AdvanceUntil(() => fault.IsCompleted);
+        }
+
+        Assert.EndsWith("is failing: a bug", host.Problem);
+        _ = host.Start([new("work", Rest)]);
+        await AdvanceUntil(() => host.Problem is null);
     }
 
     private static Task Rest(LoopStep step) => step.Idle(new TaskCompletionSource().Task);

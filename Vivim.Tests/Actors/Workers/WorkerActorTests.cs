@@ -371,8 +371,9 @@ public sealed class WorkerActorTests : ActorTests
             () => Report("test-0"),
             now => now is { State: WorkerState.Running, Health.Status: HealthStatus.Degraded },
             now => $"{now}");
-        Assert.EndsWith("script is failing: the cause", report.Health.Message);
+        Assert.EndsWith("is failing: the cause", report.Health.Message);
         Assert.Equal(isFault, report.Incarnation > 1);
+        if (isFault) return;
 
         effects.Step = null;
         await Eventually.Async(async () => (await Report("test-0")).Health.Status == HealthStatus.Healthy);

@@ -40,6 +40,8 @@ public sealed class ConnectionBudgetTests(PreparedNetwork prepared) : IClassFixt
 
         Assert.InRange(await Count("application_name = 'vivim/tables'"), 1, share);
         Assert.InRange(await Count("application_name LIKE 'vivim%'"), share, budget.Total);
+        Assert.InRange(await Count("application_name = 'vivim/consensus'"), 1, budget.GetSize(ConnectionPool.Consensus));
+        Assert.InRange(await Count("application_name = 'vivim/signer'"), 1, budget.GetSize(ConnectionPool.Signer));
         await transaction.RollbackAsync();
         await Task.WhenAny(Task.WhenAll(calls));
         await person.AttachAsync(new MemoryStream([9]), "file");

@@ -1,3 +1,4 @@
+using System.Reflection;
 using Akka.Actor;
 using Akka.Actor.Dsl;
 using Vivim.Actors.Supervision;
@@ -43,8 +44,15 @@ internal sealed record CrashedWorker(CommunityNode Node, string Id, ulong Incarn
     /// <summary>Asserts that a job gets done, but not before the worker is back.</summary>
     public async Task AssertDoneOnlyAfterRestart(Func<Task<bool>> isDone)
     {
+        // Each of these jobs takes under two seconds.
+        await Task.Delay(TimeSpan.FromSeconds(3));
+        Assert.False(await isDone(), $"the job was done while {Id} was down");
+        Assert.True(await Read() is { State: WorkerState.Failed, Health.Status: HealthStatus.Degraded });
+
+        // Fires the worker's own restart timer early. An operator's restart would take another path.
+        var timer = Activator.CreateInstance(typeof(WorkerActor).GetNestedType("RetryDue", BindingFlags.NonPublic)!);
+        Node.Gateway.Node.ActorSystem().ActorSelection($"/system/sharding/workers/*/{Id}").Tell(timer);
         await Eventually.Async(isDone, $"the job of {Id}");
-        Assert.True((await Read()).Incarnation > Incarnation, $"the job was done while {Id} was down");
     }
 
     /// <inheritdoc cref="AssertDoneOnlyAfterRestart(Func{Task{bool}})"/>

@@ -21,8 +21,8 @@ namespace Vivim.Tests.Gateway.Workers;
 [SystemTest(SystemPart.Node)]
 public sealed class WorkerCrashTests(WorkerCrashTests.Network network) : IClassFixture<WorkerCrashTests.Network>
 {
-    /// <summary>How long a worker stays down if its row shows that the job waits. Each such job takes under 2 s.</summary>
-    private const string Downtime = "6s";
+    /// <summary>The pause before a restart, for the rows that show that the job waits. They end it themselves.</summary>
+    private const string Downtime = "3600s";
 
     private static readonly Dictionary<string, Row> Rows = new()
     {
@@ -276,6 +276,7 @@ public sealed class WorkerCrashTests(WorkerCrashTests.Network network) : IClassF
             ("workers.backup.directory", folder.PathOf("backups")),
             ("workers.backup.retry.first-pause", "100ms"),
             ("workers.defaults.retry.first-pause", "100ms"),
+            ("workers.pinmanager.retry.longest-pause", Downtime),
             ("workers.pinmanager.retry.first-pause", Downtime));
 
         public async Task DisposeAsync() => await Main.DisposeAsync();
@@ -291,19 +292,19 @@ public sealed class WorkerCrashTests(WorkerCrashTests.Network network) : IClassF
         internal string[] FindFiles(string name) => Directory.GetFiles(folder.PathOf("data/content"), name, SearchOption.AllDirectories);
 
         /// <summary>Starts a node that names the main one as its relay, but at an address where nobody listens.</summary>
-        internal Task<CommunityNode> StartPeer(TemporaryFolder own, string type)
+        internal async Task<CommunityNode> StartPeer(TemporaryFolder own, string type)
         {
             Directory.CreateDirectory(own.PathOf("data/keys"));
             File.Copy(folder.PathOf("data/genesis"), own.PathOf("data/genesis"));
             using var key = SigningKey.Generate();
             key.WriteTo(own.PathOf("data/keys/operator.key"));
-            return CommunityNode.StartAsync(
+            return await CommunityNode.StartAsync(
                 own,
                 Listen,
                 ("peers.relay.use", $"/ip4/127.0.0.1/tcp/{FreePort.Next()}/p2p/{Peers.Self}"),
                 ("state-sync.every-heights", type == "state-sync" ? "2" : "0"),
-                ($"workers.{type}.retry.first-pause", Downtime),
-                ($"workers.{type}.retry.jitter-percent", "0"));
+                ($"workers.{type}.retry.first-pause", type == "graphsync" ? "100ms" : Downtime),
+                ($"workers.{type}.retry.longest-pause", Downtime));
         }
 
         internal Task Connect(CommunityNode peer) =>

@@ -112,6 +112,9 @@ internal sealed class FeedChain : IFactSource, IPostContent
         return IsSilent ? throw ErrorReason.ContentUnknown.Because() : Documents.GetValueOrDefault(cid);
     }
 
+    public Task<bool> IsAnyPinned(Did author, IReadOnlyList<Cid> files, CancellationToken cancellation) =>
+        Task.FromResult(!Released.IsSupersetOf(files));
+
     public Task Release(Did author, IReadOnlyList<Cid> files, CancellationToken cancellation) =>
         Task.Run(() => Released.UnionWith(files), cancellation);
 

@@ -16,6 +16,7 @@ internal sealed class FeedNode : IDisposable
         clock ??= TimeProvider.System;
         Store = new FeedStore(new FeedDatabase(path, Hash256.Zero, clock));
         Posts = new PostProjection(chain, Store, chain, clock);
+        Releases = new FileReleases(Posts, chain, Store, chain, clock);
         Notifications = new NotificationProjection(chain, Store, clock);
         Texts = new TextIndex(Store, chain, clock, batchSize: 2);
         Queries = new FeedQueries(Store, chain, Posts, Notifications, TimeSpan.Zero, clock);
@@ -26,6 +27,8 @@ internal sealed class FeedNode : IDisposable
     public PostProjection Posts { get; }
 
     public Projection Notifications { get; }
+
+    public FileReleases Releases { get; }
 
     public TextIndex Texts { get; }
 
@@ -42,7 +45,7 @@ internal sealed class FeedNode : IDisposable
             await Notifications.Advance(default);
         }
         while (Posts.Lag != 0 || Notifications.Lag != 0);
-        await Posts.TryRelease(default);
+        await Releases.TryRelease(default);
         while (!await Store.ReadForWorker(TextTables.IsCurrent, default)) await Texts.Advance(default);
     }
 

@@ -152,6 +152,23 @@ public sealed class ProjectionTests : IDisposable
     }
 
     [Fact]
+    public async Task A_pin_manager_that_has_moved_releases_only_what_is_still_due()
+    {
+        using var next = new FeedNode(folder.PathOf("next.db"), chain);
+        var (again, due) = (Cid.Of(CidCodec.Raw, "again"u8), Cid.Of(CidCodec.Raw, "due"u8));
+        chain.Send(Ann, new() { DeletePost = new() { Post = FeedChain.BytesOf(chain.Post(Ann, "one", again)) } });
+        await node.CatchUp();
+        chain.Send(Ann, new() { DeletePost = new() { Post = FeedChain.BytesOf(chain.Post(Ann, "two", due)) } });
+        while (next.Posts.Lag != 0) await next.Posts.Advance(default);
+        await next.Releases.ForgetLoop.Step(default);
+
+        Assert.True(chain.Released.Remove(again));
+        await next.CatchUp();
+
+        Assert.Equal((false, true), (chain.Released.Contains(again), chain.Released.Contains(due)));
+    }
+
+    [Fact]
     public async Task A_node_that_lags_unpins_nothing_and_a_rebuild_misses_no_deletion()
     {
         var file = Cid.Of(CidCodec.Raw, "used again"u8);

@@ -6,6 +6,9 @@ namespace Vivim.Actors.Telemetry;
 /// <summary>The calls, failures and backlog of one thing that a part does, such as a loop. Thread-safe.</summary>
 public sealed class ActivityMeter(string part, string activity, ILogger log, TimeProvider clock)
 {
+    private static readonly TimeSpan UnusedAfter = TimeSpan.FromMinutes(2);
+
+    private long trackedFailureAt;
     private long calls;
     private long failures;
     private long backlog;
@@ -65,6 +68,7 @@ public sealed class ActivityMeter(string part, string activity, ILogger log, Tim
         }
         catch (DbException e)
         {
+            Interlocked.Exchange(ref trackedFailureAt, clock.GetTimestamp());
             Fail(e.Message);
             throw;
         }
@@ -72,5 +76,12 @@ public sealed class ActivityMeter(string part, string activity, ILogger log, Tim
         {
             AddBacklog(-1);
         }
+    }
+
+    /// <summary>Ends the outage of tables that nobody uses now. Its alert would otherwise fire until the next caller.</summary>
+    internal void EndOutageIfUnused()
+    {
+        var failedAt = Interlocked.Read(ref trackedFailureAt);
+        if (failedAt != 0 && Backlog == 0 && clock.GetElapsedTime(failedAt) >= UnusedAfter) Outage.End("is not in use");
     }
 }

@@ -20,6 +20,12 @@ public sealed class PartMeters(ILogger log, TimeProvider clock)
         .Select(meter => $"{meter.Name} is failing: the node's log has the cause")
         .Order(StringComparer.Ordinal);
 
+    /// <inheritdoc cref="ActivityMeter.EndOutageIfUnused"/>
+    public void EndUnusedOutages()
+    {
+        foreach (var meter in meters.Values) meter.EndOutageIfUnused();
+    }
+
     /// <summary>Adds all present and future meters to a node's metrics.</summary>
     public void Export(Meter metrics)
     {

@@ -1,6 +1,6 @@
 using System.Data.Common;
 using Google.Protobuf;
-using Vivim.Ai.Forms.V1;
+using Vivim.Agents.Forms.V1;
 using Vivim.Protocol.Keys;
 using Vivim.Storage.Tables;
 

@@ -1,6 +1,6 @@
 using Vivim.Agents.Definitions;
+using Vivim.Agents.Forms.V1;
 using Vivim.Ai.Budgets;
-using Vivim.Ai.Forms.V1;
 using Vivim.Ai.Keys;
 using Vivim.Protocol.V1;
 

@@ -4,7 +4,7 @@ using System.Text.Json.Nodes;
 using Vivim.Agents.Behaviors;
 using Vivim.Agents.Decisions;
 using Vivim.Agents.Definitions;
-using Vivim.Ai.Forms.V1;
+using Vivim.Agents.Forms.V1;
 using Vivim.Ai.Tools;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Google.Protobuf;
 using Vivim.Actors.Serialization;
-using Vivim.Ai.Forms.V1;
+using Vivim.Agents.Forms.V1;
 using Vivim.Ai.Stores;
 using Vivim.Protocol.Errors;
 

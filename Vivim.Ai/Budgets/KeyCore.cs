@@ -1,5 +1,5 @@
 using Google.Protobuf;
-using Vivim.Ai.Forms.V1;
+using Vivim.Agents.Forms.V1;
 using Vivim.Ai.Stores;
 using Vivim.Ai.Tables;
 using Vivim.Protocol.Errors;

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using Google.Protobuf;
-using Vivim.Ai.Forms.V1;
+using Vivim.Agents.Forms.V1;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 using V1 = Vivim.Protocol.V1;

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Vivim.Actors.Loops;
-using Vivim.Ai.Forms.V1;
+using Vivim.Agents.Forms.V1;
 using Vivim.Ai.Stores;
 using V1 = Vivim.Protocol.V1;
 

@@ -1,6 +1,6 @@
 using Google.Protobuf;
 using Vivim.Actors.Parts;
-using Vivim.Ai.Forms.V1;
+using Vivim.Agents.Forms.V1;
 using Vivim.Protocol;
 
 namespace Vivim.Ai.Budgets;

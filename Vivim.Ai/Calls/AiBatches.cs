@@ -1,8 +1,8 @@
 using Google.Protobuf;
 using Microsoft.Extensions.AI;
+using Vivim.Agents.Forms.V1;
 using Vivim.Ai.Batches;
 using Vivim.Ai.Budgets;
-using Vivim.Ai.Forms.V1;
 using Vivim.Ai.Prices;
 using Vivim.Ai.Providers;
 using Vivim.Ai.Stores;

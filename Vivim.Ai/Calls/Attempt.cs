@@ -1,7 +1,7 @@
+using Vivim.Agents.Forms.V1;
 using Vivim.Ai.Answers;
 using Vivim.Ai.Budgets;
 using Vivim.Ai.Exchanges;
-using Vivim.Ai.Forms.V1;
 using Vivim.Ai.Providers;
 using Vivim.Ai.Settings;
 using Vivim.Protocol.Errors;

@@ -1,4 +1,4 @@
-using Vivim.Ai.Forms.V1;
+using Vivim.Agents.Forms.V1;
 using Vivim.Ai.Providers;
 using Vivim.Ai.Secrets;
 using Vivim.Ai.Settings;

@@ -1,4 +1,4 @@
-using Vivim.Ai.Forms.V1;
+using Vivim.Agents.Forms.V1;
 using Vivim.Ai.Prices;
 using Vivim.Protocol.Errors;
 using V1 = Vivim.Protocol.V1;

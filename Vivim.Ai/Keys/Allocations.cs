@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging;
+using Vivim.Agents.Forms.V1;
 using Vivim.Ai.Budgets;
 using Vivim.Ai.Calls;
-using Vivim.Ai.Forms.V1;
 using Vivim.Protocol.Errors;
 using V1 = Vivim.Protocol.V1;
 

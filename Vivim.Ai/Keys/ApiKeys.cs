@@ -1,6 +1,6 @@
+using Vivim.Agents.Forms.V1;
 using Vivim.Ai.Budgets;
 using Vivim.Ai.Dialects;
-using Vivim.Ai.Forms.V1;
 using Vivim.Ai.Prices;
 using Vivim.Ai.Secrets;
 using Vivim.Ai.Stores;

@@ -1,8 +1,8 @@
 using Google.Protobuf;
 using Microsoft.Extensions.Logging;
 using Vivim.Actors.Parts;
+using Vivim.Agents.Forms.V1;
 using Vivim.Ai.Dialects;
-using Vivim.Ai.Forms.V1;
 using Vivim.Ai.Tables;
 using Vivim.Storage.Tables;
 

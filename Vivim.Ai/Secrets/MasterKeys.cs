@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Google.Protobuf;
 using Vivim.Actors.Settings;
-using Vivim.Ai.Forms.V1;
+using Vivim.Agents.Forms.V1;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 using V1 = Vivim.Protocol.V1;

@@ -2,7 +2,7 @@ using System.Text.Json;
 using Microsoft.Extensions.AI;
 using Microsoft.Extensions.Logging;
 using Microsoft.SemanticKernel;
-using Vivim.Ai.Forms.V1;
+using Vivim.Agents.Forms.V1;
 using Vivim.Protocol.Errors;
 using FunctionInvocationContext = Microsoft.SemanticKernel.FunctionInvocationContext;
 

@@ -2,7 +2,7 @@ using Akka.Actor;
 using Google.Protobuf;
 using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
-using Vivim.Ai.Forms.V1;
+using Vivim.Agents.Forms.V1;
 using Vivim.Ai.Stores;
 using Vivim.Protocol.Errors;
 

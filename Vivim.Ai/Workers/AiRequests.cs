@@ -1,5 +1,5 @@
+using Vivim.Agents.Forms.V1;
 using Vivim.Ai.Context;
-using Vivim.Ai.Forms.V1;
 using Vivim.Ai.Keys;
 using Vivim.Ai.Settings;
 using Vivim.Ai.Stores;

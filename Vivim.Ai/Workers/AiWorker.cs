@@ -1,8 +1,8 @@
 using Google.Protobuf;
 using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
+using Vivim.Agents.Forms.V1;
 using Vivim.Ai.Context;
-using Vivim.Ai.Forms.V1;
 using Vivim.Ai.Prices;
 using Vivim.Ai.Stores;
 using Vivim.Ai.Tools;

@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Akka.Actor;
+using Vivim.Actors.Loops;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Supervision;
 using Vivim.Gateway.Clustering;
@@ -39,6 +40,7 @@ internal static class NodeMetrics
         var cluster = Akka.Cluster.Cluster.Get(system);
         var workers = new WorkerInstruments(meter);
         system.ActorOf(Props.Create(() => new WorkerMeter(workers)), "worker-meter");
+        node.StartLoop(Loop.Tick(TimeSpan.FromSeconds(30), "outage-expiry", _ => node.Meters.EndUnusedOutages()));
         meter.CreateObservableGauge(
             "vivim.disk.free", () => new DriveInfo(folder).AvailableFreeSpace, "By", "Free bytes on the disk of the data folder");
         meter.CreateObservableGauge(

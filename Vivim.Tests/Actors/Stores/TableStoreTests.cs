@@ -1,5 +1,7 @@
 using System.Data.Common;
+using Microsoft.Extensions.Logging.Abstractions;
 using Vivim.Actors.Stores;
+using Vivim.Actors.Telemetry;
 using Vivim.Storage.Schemas;
 using Vivim.Storage.Tables;
 
@@ -33,6 +35,27 @@ public sealed class TableStoreTests
         Assert.All(writes, write => Assert.IsAssignableFrom<DbException>(write.Exception?.InnerException));
         await store.Commit(sql => Insert(sql, 3));
         Assert.Equal([3], await List(store));
+    }
+
+    [Fact]
+    public async Task An_outage_of_commits_outlasts_good_reads_but_not_its_callers()
+    {
+        var time = new VirtualTime();
+        var meters = new PartMeters(NullLogger.Instance, time);
+        using var folder = new TemporaryFolder();
+        using var store = new TableStore("test", () => Tables.OpenFile(folder.PathOf("numbers.db")), meters);
+        store.Writer.Execute("PRAGMA query_only = ON");
+        for (var i = 0; i < Outage.Threshold; i++)
+        {
+            await Assert.ThrowsAnyAsync<DbException>(() => store.Commit(sql => Insert(sql, 1)));
+            await List(store);
+        }
+
+        meters.EndUnusedOutages();
+        Assert.StartsWith("test/commits is failing", Assert.Single(meters.ListOutages()));
+        time.Advance(TimeSpan.FromMinutes(2));
+        meters.EndUnusedOutages();
+        Assert.Empty(meters.ListOutages());
     }
 
     internal static async Task AssertIsolates(TableStore store)

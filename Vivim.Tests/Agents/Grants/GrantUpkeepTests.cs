@@ -1,7 +1,6 @@
 using Vivim.Agents.Forms.V1;
 using Vivim.Agents.Grants;
 using Vivim.Agents.Persistence;
-using Vivim.Ai.Forms.V1;
 using Vivim.Protocol.V1;
 
 namespace Vivim.Tests.Agents.Grants;

@@ -1,5 +1,5 @@
+using Vivim.Agents.Forms.V1;
 using Vivim.Ai.Budgets;
-using Vivim.Ai.Forms.V1;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Tests.Ai.Budgets;

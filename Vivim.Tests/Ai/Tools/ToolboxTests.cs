@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Microsoft.Extensions.Logging.Abstractions;
 using Vivim.Actors.Dispatch;
-using Vivim.Ai.Forms.V1;
+using Vivim.Agents.Forms.V1;
 using Vivim.Ai.Tools;
 using Vivim.Faults.Processes;
 using Vivim.Protocol.Errors;

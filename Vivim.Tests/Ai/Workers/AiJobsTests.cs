@@ -4,7 +4,7 @@ using Google.Protobuf;
 using Vivim.Actors.Stores;
 using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
-using Vivim.Ai.Forms.V1;
+using Vivim.Agents.Forms.V1;
 using Vivim.Ai.Stores;
 using Vivim.Ai.Tables;
 using Vivim.Ai.Workers;

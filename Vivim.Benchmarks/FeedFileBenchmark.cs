@@ -51,7 +51,7 @@ internal sealed class FeedFileBenchmark(string path, Hash256 genesis, Dictionary
     public Task<List<byte[]?>> ReadOwn(IReadOnlyList<Cid> wanted, CancellationToken cancellation) =>
         Task.FromResult(wanted.Select(documents.GetValueOrDefault).ToList());
 
-    public Task<byte[]?> Fetch(Cid cid, Reach reach, CancellationToken cancellation) => throw new NotSupportedException();
+    public Task<byte[]?> Fetch(Cid cid, Did? author, Reach reach, CancellationToken cancellation) => throw new NotSupportedException();
 
     public Task<bool> IsAnyPinned(Did author, IReadOnlyList<Cid> files, CancellationToken cancellation) =>
         throw new NotSupportedException();

@@ -58,6 +58,7 @@ object? report = args switch
     ["governance"] => GovernanceBenchmark.Run(graphFile: null),
     ["governance", var graph] => GovernanceBenchmark.Run(graph),
     ["checksums"] => ChecksumBenchmark.Run(),
+    ["reach"] => new { firstMessageMs = await FirstMessageBenchmark.Run(), texts = await TextSpreadBenchmark.Run() },
     ["gossip"] => GossipBenchmark.Run(),
     ["consensus"] => ConsensusBenchmark.Run(),
     ["state-sync", var graph] => await StateSyncBenchmark.Run(graph, CancellationToken.None),
@@ -72,7 +73,7 @@ if (report is null)
 {
     await Console.Error.WriteLineAsync(
         "usage: dotnet run -c Release --project Vivim.Benchmarks -- chain [PER-SECOND]|consensus|cluster [PER-SECOND]|operators|web-streams|"
-        + "agents|chat|checksums|gossip|mcp|messages [receipts]|sync|work|state [KEYS]|upgrade RELEASE-FOLDER GRAPH-FILE|"
+        + "agents|chat|checksums|gossip|mcp|messages [receipts]|reach|sync|work|state [KEYS]|upgrade RELEASE-FOLDER GRAPH-FILE|"
         + "rings GRAPH-FILE [RANDOM-SEED]|graph-file GRAPH-FILE|"
         + "governance [GRAPH-FILE]|ai PORTKEY-FILE|content|transport [websocket|http3|webrtc]|"
         + "feed GRAPH-FILE [POSTS]|state-sync GRAPH-FILE|cluster-state-sync GRAPH-FILE [FOLDER-TO-KEEP]");

@@ -40,7 +40,8 @@ internal static class ReceiptsBenchmark
             Messages, delivered, messageBytes, noticeBytes, Math.Round(100.0 * noticeBytes / messageBytes, 1));
     }
 
-    private static async Task<MessageDevice> Install(VivimClient client, SigningKey key, string path)
+    /// <summary>Registers a person, and opens their device.</summary>
+    public static async Task<MessageDevice> Install(VivimClient client, SigningKey key, string path)
     {
         var person = client.As(key);
         await person.RegisterAsync();

@@ -40,20 +40,18 @@ internal sealed class MessageServer
         this.context = context;
         var home = new HomeKey(context.Store, host.Chain.ChainId);
         var routes = new Routes(host.Chain, context.Store);
-        var links = new OperatorLinks(host.Peers, calls, home, host.HasMembers, context.Clock);
+        var links = new OperatorLinks(host.Peers, calls, home, context.Clock);
+        Dialer = new OperatorDialer(links, calls, home, host.Peers.Dialer, context.Clock)
+        {
+            HasMembers = host.HasMembers,
+            Log = host.Log,
+        };
+        Finder = new OperatorFinder(links, Dialer, routes, home, context.Store);
         var mailboxes = new MailboxReader(context.Store, host.Chain, host.Blocks, home, context.Clock)
         {
             KeepHeaders = settings.KeepHeaders,
         };
-        var intake = new EntryIntake(host.Chain, entities, host.Blocks, settings.Quotas, context.Clock)
-        {
-            Disk = host.Disk,
-            Routes = routes,
-            Store = context.Store,
-            Stored = host.Meter.CreateCounter<long>("vivim.messages.entries", description: "Entries appended to circles"),
-            StoredNotices = host.Meter.CreateCounter<long>(
-                "vivim.messages.notices", description: "Entries with receipts, requests or resends"),
-        };
+        var intake = CreateIntake(host, entities, routes);
         var restorer = new EntryRestorer(host.Chain, context, entities, intake, home)
         {
             KeepHeaders = settings.KeepHeaders,
@@ -66,6 +64,8 @@ internal sealed class MessageServer
         var relay = new Relay(context.Store, home, routes, links, context.Clock)
         {
             Replicas = replicas,
+            Dialer = Dialer,
+            Keep = settings.Keep,
             Pushes = host.Pushes,
             Log = host.Log,
         };
@@ -73,12 +73,13 @@ internal sealed class MessageServer
         var server = new PeerServer(calls, links, home, intake, mailboxes)
         {
             Stopping = host.Stopping,
+            Dialer = Dialer,
             Restorer = restorer,
             Replicas = replicas,
         };
         Listen(calls, server, relay, host.HasMembers);
         Relay = links.IsEnabled ? relay : null;
-        var operators = new OperatorClient(links, home, routes, mailboxes);
+        var operators = new OperatorClient(links, Dialer, home, routes, mailboxes);
         Messaging = new NodeMessaging(context, entities, intake, restorer, mailboxes, operators, home)
         {
             Options = settings.Options,
@@ -90,6 +91,10 @@ internal sealed class MessageServer
     public NodeMessaging Messaging { get; }
 
     public DeliveryMonitor Deliveries { get; }
+
+    public OperatorDialer Dialer { get; }
+
+    public OperatorFinder Finder { get; }
 
     /// <summary>Null if the node talks to no other operator.</summary>
     public Relay? Relay { get; }
@@ -113,6 +118,17 @@ internal sealed class MessageServer
             return total;
         }
     }
+
+    private EntryIntake CreateIntake(MessageHost host, EntityRegions entities, Routes routes) =>
+        new(host.Chain, entities, host.Blocks, settings.Quotas, context.Clock)
+        {
+            Disk = host.Disk,
+            Routes = routes,
+            Store = context.Store,
+            Stored = host.Meter.CreateCounter<long>("vivim.messages.entries", description: "Entries appended to circles"),
+            StoredNotices = host.Meter.CreateCounter<long>(
+                "vivim.messages.notices", description: "Entries with receipts, requests or resends"),
+        };
 
     private void Listen(PeerCalls calls, PeerServer server, Relay relay, bool hasMembers)
     {

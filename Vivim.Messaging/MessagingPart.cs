@@ -11,13 +11,14 @@ using Vivim.Messaging.Operators;
 using Vivim.Messaging.Queries;
 using Vivim.Messaging.Tables;
 using Vivim.Social.Content;
+using Vivim.Social.Content.Outsiders;
 using Vivim.Social.Feeds;
 
 namespace Vivim.Messaging;
 
 /// <summary>
 /// Circles and mailboxes, as a part of a node (docs/spec/messages.md). It offers <see cref="NodeMessaging"/>,
-/// and the delegates' <see cref="IMessenger"/>.
+/// <see cref="IOperatorFinder"/>, and the delegates' <see cref="IMessenger"/>.
 /// </summary>
 public sealed class MessagingPart : INodePart
 {
@@ -80,6 +81,8 @@ public sealed class MessagingPart : INodePart
             "s",
             "Age of the oldest message that another operator lacks");
         node.StartLoop(server.Deliveries.Loop);
+        if (server.Dialer.Loop is { } dialling) node.StartLoop(dialling);
+        node.Offers.Add<IOperatorFinder>(server.Finder);
         node.Offers.Add<IMessaging>(node.Offers.Add(server.Messaging));
         node.Offers.Add<IMessenger>(new Messenger(server.Messaging, node.Offers.Require<IChain>(), node.Clock));
         node.GcJobs.Add(new GcJob(settings.Upkeep, server.Prune));

@@ -34,6 +34,7 @@ internal static class SocialData
         backup.Content = folder;
         backup.LeaveOut("unfinished uploads");
         backup.LeaveOut("feeds and the search index, which the node builds again from the chain and the stored files");
+        backup.LeaveOut("the cache of other operators' files");
         if (claims is SharedDatabase) backup.LeaveOut("files that only other nodes store");
     }
 }

@@ -10,6 +10,7 @@ using Vivim.Actors.Workers;
 using Vivim.Chain.Queries;
 using Vivim.Protocol.Peers;
 using Vivim.Social.Content;
+using Vivim.Social.Content.Outsiders;
 using Vivim.Social.Content.Sources;
 using Vivim.Social.Content.Workers;
 using Vivim.Social.Feeds;
@@ -90,7 +91,8 @@ public sealed class SocialPart : INodePart
         var posts =
             new PostProjection(facts, store, content.Posts, clock) { Attributions = new AttributionIndex(chain, store) };
         var notifications = new NotificationProjection(facts, store, clock);
-        var texts = new TextIndex(store, content.Posts, clock);
+        var texts = new TextIndex(store, content.Posts, clock) { Exchange = content.Outsiders.Exchange };
+        StartSharing(node, content, store, texts);
         var queries = node.Offers.Add(new FeedQueries(store, facts, posts, notifications, settings.Patience, clock));
         var people = node.Offers.Add(new PeopleQueries(store, queries));
         var preferences = node.Offers.Add(new Preferences(stores, settings, labelers));
@@ -103,6 +105,18 @@ public sealed class SocialPart : INodePart
         node.AddWorkers(new WorkerType(settings.Posts, 0, _ => new ProjectionWorker(posts)));
         node.AddWorkers(new WorkerType(settings.Notifications, 0, _ => new ProjectionWorker(notifications)));
         node.AddWorkers(new WorkerType(settings.Texts, 0, _ => new ProjectionWorker(texts)));
+    }
+
+    /// <summary>Starts what brings other operators' texts and files here.</summary>
+    private static void StartSharing(PartContext node, NodeContent content, FeedStore store, TextIndex texts)
+    {
+        content.Outsiders.GetFinder = node.Offers.Find<IOperatorFinder>;
+        content.Public.FindUse = store.FindUse;
+        content.Public.Writes = node.Measure("cache-writes");
+        node.Meter.CreateObservableGauge(
+            "vivim.content.cached", () => content.Public.CachedBytes, "By", "Bytes of other operators' files in the cache");
+        node.StartLoop(content.Public.PurgeLoop);
+        if (node.Peers.Outsiders is not null) node.StartLoop(new TextCatchUp(store, texts, content.Outsiders).Loop);
     }
 
     private static ContentDatabase Open(ContentFolder folder)

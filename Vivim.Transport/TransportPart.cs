@@ -59,7 +59,8 @@ public sealed class TransportPart : INodePart
         var bridge = new PeerBridge(transport, book, (peer, reason) => Report(node, book, log, peer, reason));
         node.Peers.ConnectOutsiders(bridge);
         node.Peers.Gossip = transport.Gossip;
-        var overlay = node.Own(new Overlay(transport, key, settings.Overlay));
+        var overlay = node.Own(new Overlay(transport, key, settings.Overlay with { ListsPeers = configured.Count > 0 }));
+        node.Peers.Dialer = overlay.Dialer;
 
         yield return NodeStage.Sync;
         book.OnBan((peer, ban) => Publish(node, book, SupervisionKind.PeerBanned, peer, ban.Reason));

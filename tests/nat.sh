@@ -2,12 +2,12 @@
 # Makes a small Internet of network namespaces, which has no route to the machine's own networks. It needs root.
 #   nat.sh up NAME cone|symmetric    makes the namespaces NAME-HOST
 #   nat.sh down NAME
-# The hosts public1 and public2 are 11.0.0.1 and 11.0.0.2. The hosts home1 and home2 are 192.168.1.2 and 192.168.2.2, behind
+# The hosts public1 to public4 are 11.0.0.1 to 11.0.0.4. The hosts home1 and home2 are 192.168.1.2 and 192.168.2.2, behind
 # the NATs router1 and router2, which are 11.0.0.11 and 11.0.0.12 outside.
 # That is no documentation range, because js-libp2p takes those for private. No packet can leave the namespaces.
 set -euo pipefail
 name=${2:?usage: nat.sh up NAME cone|symmetric, or nat.sh down NAME}
-hosts=(switch public1 public2 router1 router2 home1 home2)
+hosts=(switch public{1..4} router1 router2 home1 home2)
 
 # join_internet HOST NUMBER
 join_internet() {
@@ -43,8 +43,7 @@ case $1 in
       ip -n "$name-$host" link set lo up
     done
     ip -n "$name-switch" link add hub up type bridge forward_delay 0
-    join_internet public1 1
-    join_internet public2 2
+    for number in {1..4}; do join_internet "public$number" "$number"; done
     add_home 1 "${3:-cone}"
     add_home 2 "${3:-cone}"
     ;;

@@ -12,6 +12,12 @@ public sealed record PeerLane(string Channel, int MaxMessageBytes)
 
     /// <summary>The number of one peer's messages that the listener handles at once.</summary>
     public int Concurrency { get; init; } = 1;
+
+    /// <summary>
+    /// Whether the link repeats a message for a minute, over any transport, so that it arrives once. A peer then gets
+    /// one message at a time. One over 64 KiB, or one that finds the queue full, is sent as on any lane.
+    /// </summary>
+    public bool IsAcknowledged { get; init; }
 }
 
 /// <summary>What two nodes tell each other before they open lanes, to find out whether they belong to one network.</summary>

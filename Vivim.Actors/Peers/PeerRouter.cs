@@ -35,6 +35,9 @@ public sealed class PeerRouter(ILogger? log = null)
     /// <summary>The topics that reach beyond the connected peers, or null if the node's link has none.</summary>
     public IGossip? Gossip { get; set; }
 
+    /// <summary>Dials peers on demand, or is null if the node's link cannot.</summary>
+    public IPeerDialer? Dialer { get; set; }
+
     /// <summary>The lanes of all channels.</summary>
     public IReadOnlyList<PeerLane> Lanes => [.. lanes.Values];
 

@@ -56,6 +56,7 @@ internal static class TransportOutput
             Show("discovery", network.Discovery.State, network.Discovery.Detail, []);
             Show("nat", network.Nat.State, network.Nat.Detail, []);
             Show("relays", network.Relays.State, network.Relays.Detail, network.CircuitAddresses);
+            if (network.Operators is { } operators) Show("operators", operators.State, operators.Detail, []);
             foreach (var peer in network.RelayedPeers) Show("peer", peer.State, peer.Detail, [peer.PeerId]);
 
             void Show(string subject, string state, string detail, IEnumerable<string> more)
@@ -77,6 +78,8 @@ internal static class TransportOutput
         public FindingView Nat => Describe(check.Nat) with { State = KebabCase.Of(check.Reachability.ToString()) };
 
         public FindingView Relays => Describe(check.Relays);
+
+        public FindingView? Operators => check.Operators is null ? null : Describe(check.Operators);
 
         public IReadOnlyList<string> CircuitAddresses => check.CircuitAddresses;
 

@@ -142,7 +142,7 @@ internal sealed class ContentCall(HttpContext http)
         }
     }
 
-    /// <summary>As <see cref="WithFileOf"/>, but every caller also gets the pinned files of this cluster's other nodes.</summary>
+    /// <summary>As <see cref="WithFileOf"/>, but every caller also gets this cluster's pinned files, and those of public posts.</summary>
     public async Task WithClusterFile(Cid file, Func<ContentReader, Task> work)
     {
         var reader = await Content.OpenFileWith(file, asksOthers: true, Aborted);
@@ -150,6 +150,7 @@ internal sealed class ContentCall(HttpContext http)
         {
             await Pace(Heavy);
             reader = await Content.OpenPinned(file, Aborted);
+            if (!IsOnlyIfCached(http)) reader ??= await Content.OpenPublic(file, Aborted);
         }
 
         if (reader is null)

@@ -31,6 +31,7 @@ internal static class TransportMapper
         Reachability = (V1.NodeReachability)report.Reachability,
         Nat = Map(report.Nat),
         Relays = Map(report.Relays),
+        Operators = Map(report.Operators),
         CircuitAddresses = { report.CircuitAddresses.Select(address => address.ToString()) },
         RelayedPeers =
         {

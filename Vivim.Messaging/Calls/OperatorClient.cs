@@ -8,7 +8,8 @@ using Vivim.Protocol.V1;
 namespace Vivim.Messaging.Calls;
 
 /// <summary>Asks whichever operator is responsible, this one included, for a local caller. Thread-safe.</summary>
-internal sealed class OperatorClient(OperatorLinks links, HomeKey home, Routes routes, MailboxReader mailboxes)
+internal sealed class OperatorClient(
+    OperatorLinks links, OperatorDialer dialer, HomeKey home, Routes routes, MailboxReader mailboxes)
 {
     private const int MaxSearchedOperators = 64;
 
@@ -28,7 +29,7 @@ internal sealed class OperatorClient(OperatorLinks links, HomeKey home, Routes r
 
     /// <summary>Passes an entry on to its circle's home.</summary>
     public async Task<AppendEntryResponse> Append(AppendEntryRequest request, CancellationToken cancellation) =>
-        await links.Ask(request.Home, new PeerRequest { Append = request }, PeerServer.AppendTimeout, cancellation) switch
+        await dialer.Ask(request.Home, new PeerRequest { Append = request }, PeerServer.AppendTimeout, cancellation) switch
         {
             { HasSequence: true } answer => new AppendEntryResponse { Sequence = answer.Sequence, Stamp = answer.Stamp },
             { Refusal: { } refusal } when FinalReasons.Contains(refusal.Reason) => throw refusal.ToException(),
@@ -37,7 +38,7 @@ internal sealed class OperatorClient(OperatorLinks links, HomeKey home, Routes r
 
     /// <summary>Passes lost entries on to their circle's home. An older home takes none.</summary>
     public async Task<RestoreEntriesResponse> Restore(RestoreEntriesRequest request, CancellationToken cancellation) =>
-        await links.Ask(request.Home, new PeerRequest { Restore = request }, PeerServer.AppendTimeout, cancellation) switch
+        await dialer.Ask(request.Home, new PeerRequest { Restore = request }, PeerServer.AppendTimeout, cancellation) switch
         {
             { Restored: { } restored } => restored,
             { Refusal: { } refusal } when refusal.Reason == ErrorReason.MethodUnknown.Name =>
@@ -63,32 +64,46 @@ internal sealed class OperatorClient(OperatorLinks links, HomeKey home, Routes r
         if (known?.Terms.Home == await home.GetName(cancellation)) return known;
 
         var request = new PeerRequest { PublicCircle = new GetPublicCircleRequest { Circle = circle } };
-        var operators = known is null ? links.Operators.Take(MaxSearchedOperators) : [known.Terms.Home];
-        var asked = operators.Select(async name =>
-            (await links.Ask(name, request, LookupTimeout, cancellation))?.PublicCircle is { Terms: not null } found
-            && found.Terms.Home == name
-            && IsCircle(found, circle)
-                ? found
-                : null);
-        await foreach (var answer in Task.WhenEach(asked).WithCancellation(cancellation))
+        if (known is { Terms.Home: var named })
         {
-            if (await answer is { } found) return found;
+            return Accept(await dialer.Ask(named, request, LookupTimeout, cancellation), named, circle) ?? known;
         }
 
-        return known;
+        var neighbours = links.Operators;
+        if (await FindAmong(neighbours, request, cancellation) is { } found) return found;
+        await dialer.Explore(cancellation);
+        return await FindAmong(links.Operators.Except(neighbours), request, cancellation);
     }
 
     private static CallRefusedException RefuseUnreachable() =>
         ErrorReason.HomeUnreachable.Because("the operator that orders this circle does not answer");
 
-    private static bool IsCircle(PublicCircle found, string circle) =>
-        found.CalculateSize() < 8 << 10 && CircleId.Derive(found.Terms, found.Creator) == circle;
+    /// <summary>Returns the answer's circle if it is the one that was asked for, and its home has answered.</summary>
+    private static PublicCircle? Accept(PeerAnswer? answer, string from, string circle) =>
+        answer?.PublicCircle is { Terms: not null } found
+        && found.Terms.Home == from
+        && found.CalculateSize() < 8 << 10
+        && CircleId.Derive(found.Terms, found.Creator) == circle
+            ? found
+            : null;
+
+    private async Task<PublicCircle?> FindAmong(IEnumerable<string> operators, PeerRequest request, CancellationToken cancellation)
+    {
+        var asked = operators.Take(MaxSearchedOperators).Select(async name =>
+            Accept(await links.AskDirectly(name, request, LookupTimeout, cancellation), name, request.PublicCircle.Circle));
+        await foreach (var answer in Task.WhenEach(asked).WithCancellation(cancellation))
+        {
+            if (await answer is { } found) return found;
+        }
+
+        return null;
+    }
 
     private async Task<List<PersonKeyPackages>> AskForKeyPackages(
         string @operator, List<string> persons, CancellationToken cancellation)
     {
         var request = new PeerRequest { KeyPackages = new ListKeyPackagesRequest { Persons = { persons } } };
-        var answer = await links.Ask(@operator, request, LookupTimeout, cancellation);
+        var answer = await dialer.Ask(@operator, request, LookupTimeout, cancellation);
         return answer?.KeyPackages?.Persons is { } found && found.Select(one => one.Person).SequenceEqual(persons)
             ? [.. found]
             : persons.ConvertAll(person => new PersonKeyPackages { Person = person, IsUnknown = true });

@@ -20,6 +20,8 @@ internal sealed class PeerServer(
 
     public required CancellationToken Stopping { get; init; }
 
+    public required OperatorDialer Dialer { get; init; }
+
     public required EntryRestorer Restorer { get; init; }
 
     public required ReplicaExchange Replicas { get; init; }
@@ -32,13 +34,15 @@ internal sealed class PeerServer(
     {
         if (from.IsMember)
         {
+            await Dialer.Connect(request.PassTo, Stopping);
             return await links.AskDirectly(
                 request.PassTo, new PeerRequest(request) { PassTo = "" }, AppendTimeout, Stopping);
         }
 
         return request switch
         {
-            { Identify: not null } => new PeerAnswer { Home = await links.ProveSelf(Stopping) },
+            { Identify: not null } => new PeerAnswer { Home = await links.ProveSelf(Stopping), TakesAppends = true },
+            { Locate: { } asked } => new PeerAnswer { Located = new HomePeers { Peers = { links.Locate(asked.Home) } } },
             { Push: { } push } => new PeerAnswer { Sequence = await Replicate(from, push) },
             { PushNotices: { } push } => new PeerAnswer { Sequence = await Replicate(from, push) },
             { Append: { } append } => await Append(from, append),

@@ -6,15 +6,23 @@ using Vivim.Protocol.Peers;
 namespace Vivim.Messaging.Operators;
 
 /// <summary>Knows which connected peer speaks for which operator, and asks operators by their names. Thread-safe.</summary>
-/// <param name="hasMembers">Whether other nodes of this cluster may have a connection that this node lacks.</param>
-internal sealed class OperatorLinks(PeerRouter router, PeerCalls calls, HomeKey home, bool hasMembers, TimeProvider clock)
+internal sealed class OperatorLinks(PeerRouter router, PeerCalls calls, HomeKey home, TimeProvider clock)
 {
+    /// <summary>The most peers of one operator that a node names, or takes from one answer.</summary>
+    public const int MaxPeersOfOperator = 8;
+
+    private const int MaxFormerPeers = 4_096;
+
     private static readonly TimeSpan IdentifyTimeout = TimeSpan.FromSeconds(2);
 
     /// <summary>A peer of an earlier release never answers, so it is asked more and more rarely.</summary>
     private static readonly TimeSpan MaxIdentifyPause = TimeSpan.FromMinutes(5);
 
     private readonly ConcurrentDictionary<PeerId, Link> links = new();
+    private readonly Lock gate = new();
+
+    /// <summary>The proofs of peers that have gone, oldest first. Other nodes find operators by them.</summary>
+    private readonly OrderedDictionary<PeerId, HomeProof> former = [];
 
     /// <summary>Whether this node talks to other operators at all.</summary>
     public bool IsEnabled => router.Outsiders is not null;
@@ -29,13 +37,36 @@ internal sealed class OperatorLinks(PeerRouter router, PeerCalls calls, HomeKey 
             .Distinct(),
     ];
 
+    /// <summary>The connected peers that have proven their operator, by its name.</summary>
+    public ILookup<string, PeerId> Peers =>
+        links.Where(link => link.Value.Operator is not null).ToLookup(link => link.Value.Operator!, link => link.Key);
+
+    public bool IsLinked(string @operator) => links.Any(link => link.Value.Operator == @operator);
+
+    /// <summary>Lists the peers that have proven to speak for an operator, the most recent first.</summary>
+    public List<HomePeer> Locate(string @operator)
+    {
+        var connected = links.Where(link => link.Value.Operator == @operator)
+            .Select(link => KeyValuePair.Create(link.Key, link.Value.Proof!));
+        lock (gate)
+        {
+            return
+            [
+                .. connected.Concat(former.Where(one => one.Value.Home == @operator).Reverse())
+                    .DistinctBy(one => one.Key)
+                    .Take(MaxPeersOfOperator)
+                    .Select(one => new HomePeer { PeerId = one.Key.Value, Proof = one.Value }),
+            ];
+        }
+    }
+
     /// <summary>
     /// Forgets the peers that have gone, and asks new ones for their operator. Only one caller may use this.
     /// </summary>
     public void Refresh(CancellationToken cancellation)
     {
         var peers = router.Outsiders?.Peers ?? [];
-        foreach (var gone in links.Keys.Except(peers)) links.TryRemove(gone, out _);
+        foreach (var gone in links.Keys.Except(peers)) Remove(gone);
         foreach (var peer in peers)
         {
             var link = links.GetOrAdd(peer, _ => new Link());
@@ -49,37 +80,53 @@ internal sealed class OperatorLinks(PeerRouter router, PeerCalls calls, HomeKey 
     /// <summary>Proves to an outsider that this node speaks for its cluster.</summary>
     public Task<HomeProof> ProveSelf(CancellationToken cancellation) => home.Prove(router.Outsiders!.Self, cancellation);
 
-    /// <summary>Asks an operator, over another member's connection if need be.</summary>
-    /// <returns>Null if no answer has come.</returns>
-    public Task<PeerAnswer?> Ask(string @operator, PeerRequest request, TimeSpan timeout, CancellationToken cancellation) =>
-        FindPeer(@operator) is null && hasMembers
-            ? calls.Ask(PeerId.Members, new PeerRequest(request) { PassTo = @operator }, timeout, cancellation)
-            : AskDirectly(@operator, request, timeout, cancellation);
-
     /// <summary>Asks an operator over this node's own connection.</summary>
     /// <returns>Null if there is no connection, or no answer has come.</returns>
     public async Task<PeerAnswer?> AskDirectly(
-        string @operator, PeerRequest request, TimeSpan timeout, CancellationToken cancellation) =>
-        FindPeer(@operator) is { } peer ? await calls.Ask(peer, request, timeout, cancellation) : null;
+        string @operator, PeerRequest request, TimeSpan timeout, CancellationToken cancellation)
+    {
+        // A random one, so that one stuck node of a cluster does not get every retry.
+        var (peer, link) = links.Where(one => one.Value.Operator == @operator).Shuffle().FirstOrDefault();
+        if (link is null) return null;
+        return request.Append is not null && link.TakesAppends
+            ? await calls.AskToAppend(peer, request, timeout, cancellation)
+            : await calls.Ask(peer, request, timeout, cancellation);
+    }
 
-    /// <summary>A random one, so that one stuck node of a cluster does not get every retry.</summary>
-    private PeerId? FindPeer(string @operator) =>
-        links.Where(link => link.Value.Operator == @operator).Select(link => (PeerId?)link.Key).Shuffle().FirstOrDefault();
+    private void Remove(PeerId peer)
+    {
+        if (!links.TryRemove(peer, out var link) || link.Proof is not { } proof) return;
+        lock (gate)
+        {
+            former.Remove(peer);
+            if (former.Count >= MaxFormerPeers) former.RemoveAt(0);
+            former.Add(peer, proof);
+        }
+    }
 
     private async Task Identify(PeerId peer, Link link, CancellationToken cancellation)
     {
         var answer = await calls.Ask(peer, new PeerRequest { Identify = new Identify() }, IdentifyTimeout, cancellation);
-        var name = home.Verify(answer?.Home, peer);
-        link.IsOwn = name is not null && name == await home.GetName(cancellation);
-        link.Operator = name;
-        if (link.Operator is not null) return;
+        if (answer is not null && home.Verify(answer.Home, peer) is { } name)
+        {
+            link.IsOwn = name == await home.GetName(cancellation);
+            link.TakesAppends = answer.TakesAppends;
+            // A copy, because the peer may have padded its proof with unknown fields.
+            link.Proof = new HomeProof { Home = name, Signature = answer.Home.Signature };
+            return;
+        }
+
         await Task.Delay(link.Pause, clock, cancellation);
         link.Pause = TimeSpan.FromTicks(Math.Min(2 * link.Pause.Ticks, MaxIdentifyPause.Ticks));
     }
 
     private sealed class Link
     {
-        public string? Operator { get; set; }
+        public HomeProof? Proof { get; set; }
+
+        public string? Operator => Proof?.Home;
+
+        public bool TakesAppends { get; set; }
 
         /// <summary>Whether the peer is a member of this cluster, which discovery finds like any other node.</summary>
         public bool IsOwn { get; set; }

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Vivim.Actors.Stores;
 using Vivim.Actors.Telemetry;
+using Vivim.Messaging.Entities;
 using Vivim.Messaging.Tables;
 using Vivim.Protocol.Circles;
 
@@ -26,6 +27,11 @@ internal sealed class Relay(TableStore store, HomeKey home, Routes routes, Opera
     private readonly ConcurrentDictionary<string, long> changed = new(StringComparer.Ordinal);
     private readonly Dictionary<string, RelayLane> lanes = new(StringComparer.Ordinal);
     private long lastScan = clock.GetTimestamp();
+
+    public required OperatorDialer Dialer { get; init; }
+
+    /// <summary>How long the home keeps messages. An operator that has been away for longer is not sought.</summary>
+    public required TimeSpan Keep { get; init; }
 
     public required ReplicaExchange Replicas { get; init; }
 
@@ -76,6 +82,7 @@ internal sealed class Relay(TableStore store, HomeKey home, Routes routes, Opera
             needsScan = true;
         }
 
+        if (needsScan) await DemandDueOperators(self, cancellation);
         var now = clock.GetTimestamp();
         foreach (var (circle, _) in changed.Where(change => change.Value <= now).ToList())
         {
@@ -83,11 +90,20 @@ internal sealed class Relay(TableStore store, HomeKey home, Routes routes, Opera
             await routes.Complete(circle, cancellation);
             foreach (var delivery in await store.Read(sql => RouteTable.ListDueOfCircle(sql, self, circle), cancellation))
             {
+                Dialer.Demand(delivery.Operator);
                 lanes.GetValueOrDefault(delivery.Operator)?.Add(delivery);
             }
         }
 
         foreach (var lane in lanes.Values) await lane.Continue(needsScan, cancellation);
         SyncedOperators = lanes.Values.Count(lane => lane.IsIdle && changed.IsEmpty);
+    }
+
+    private async Task DemandDueOperators(string self, CancellationToken cancellation)
+    {
+        var since = CircleCore.SequenceAt((clock.GetUtcNow() - Keep).ToUnixTimeMilliseconds());
+        var due = await store.Read(sql => RouteTable.ListDueOperators(sql, self, since), cancellation);
+        // In another order each time, in case more are due than the dialer remembers.
+        foreach (var name in due.Shuffle().Take(DemandCore.MaxOperators / 2)) Dialer.Demand(name);
     }
 }

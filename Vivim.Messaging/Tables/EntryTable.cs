@@ -74,6 +74,28 @@ internal static class EntryTable
         return new EntryPage(rows, through);
     }
 
+    /// <summary>Lists who has written the last messages of a person's latest circles, the most recent first.</summary>
+    public static List<string> ListRecentSenders(Sql sql, string person)
+    {
+        const int circles = 64, entries = 100;
+        var latest = sql.Query(
+            $"SELECT id FROM circle_member JOIN circle ON id = circle WHERE person = @p0 ORDER BY head DESC LIMIT {circles}",
+            row => row.GetString(0),
+            person);
+        var written = latest.SelectMany(circle => sql.Query(
+            $"SELECT sender, sequence, class FROM circle_entry WHERE circle = @p0 ORDER BY sequence DESC LIMIT {entries}",
+            row => (Sender: row.GetString(0), Sequence: row.GetInt64(1), Class: (EntryClass)row.GetInt64(2)),
+            circle));
+        return
+        [
+            .. written.Where(entry => entry.Class == EntryClass.Packet)
+                .OrderByDescending(entry => entry.Sequence)
+                .Select(entry => entry.Sender)
+                .Distinct()
+                .Take(RouteTable.PageSize),
+        ];
+    }
+
     /// <summary>Reads a log's creations and changes, of all branches.</summary>
     public static RosterTree ReadRosters(Sql sql, string circle) => new(sql.Query(
         $"SELECT {Columns} FROM circle_entry WHERE circle = @p0 AND class = 0 ORDER BY sequence",

@@ -70,6 +70,10 @@ internal static class RouteTable
         @operator,
         after);
 
+    /// <summary>Lists the operators that lack entries of logs that have grown since a sequence.</summary>
+    public static List<string> ListDueOperators(Sql sql, string home, ulong since) => sql.Query(
+        $"SELECT DISTINCT r.operator {Routed} AND {IsDue} AND {LastDue} >= @p1", row => row.GetString(0), home, (long)since);
+
     /// <summary>Lists the operators that lack messages. Notices and pruned entries do not count.</summary>
     public static List<Undelivered> ListUndelivered(Sql sql, string home) => sql.Query(
         $"""

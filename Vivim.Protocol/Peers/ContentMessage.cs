@@ -58,6 +58,12 @@ public sealed record ContentMessage(
     /// <summary>Fits the nodes of the largest file.</summary>
     public const int MaxBodyBytes = 4 << 20;
 
+    /// <summary>
+    /// As the leaf of a <see cref="ContentMessageKind.Document"/> request: send the document later if you lack it now.
+    /// As that of a <see cref="ContentMessageKind.Find"/> request: fetch the file if you lack it. Earlier releases ignore it.
+    /// </summary>
+    public const int IfMissing = 1;
+
     /// <summary>Reads what <see cref="ToBytes"/> wrote.</summary>
     /// <exception cref="MalformedException">The bytes are no such message.</exception>
     public static ContentMessage FromBytes(ReadOnlySpan<byte> bytes)

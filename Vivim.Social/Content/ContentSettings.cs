@@ -16,6 +16,8 @@ internal sealed record ContentSettings
 
     public required long MinFreeBytes { get; init; }
 
+    public required long CacheBytes { get; init; }
+
     public required TimeSpan UploadExpiresAfter { get; init; }
 
     public required TimeSpan Grace { get; init; }
@@ -47,6 +49,7 @@ internal sealed record ContentSettings
             Quota = new Quota(
                 reader.Bytes("storage.quota-bytes", 0, mostBytes), reader.Number("storage.quota-pins", 0, 1_000_000)),
             MinFreeBytes = reader.Bytes("storage.min-free-bytes", 0, mostBytes),
+            CacheBytes = reader.Bytes("storage.cache-bytes", 0, mostBytes),
             UploadExpiresAfter = reader.Duration("storage.upload-expires-after", TimeSpan.FromSeconds(1), month),
             Grace = reader.Duration("storage.grace", TimeSpan.Zero, month),
             DataSync = dataSync.ReadConfig(),

@@ -1,4 +1,5 @@
 using Vivim.Protocol.Content;
+using Vivim.Social.Content.Cache;
 using Vivim.Social.Content.Outsiders;
 using Vivim.Social.Content.Sessions;
 using Vivim.Social.Content.Sources;
@@ -25,7 +26,8 @@ public sealed class NodeContent : IDisposable
         (local, this.peers) = (new LocalSource(name, stores), peers);
         this.stores = stores;
         Deleted = new DeletedFiles(stores);
-        sources = new ContentSources(local, peers, Deleted);
+        var outsiders = new OutsiderClient(peers, peers.Clock);
+        sources = new ContentSources(local, peers, Deleted, outsiders, new PublicFiles(stores, outsiders));
         Replication = new Replication(stores, sources);
         Pins = new Pins(stores, sources, Replication);
         Uploads = new Uploads(stores, local, Pins);
@@ -49,6 +51,10 @@ public sealed class NodeContent : IDisposable
     internal DeletedFiles Deleted { get; }
 
     internal FeedTexts Texts => sources.Texts;
+
+    internal PublicFiles Public => sources.Public;
+
+    internal OutsiderClient Outsiders => sources.Outsiders;
 
     internal Replication Replication { get; }
 
@@ -76,6 +82,13 @@ public sealed class NodeContent : IDisposable
         await stores.Claims(claims => claims.WantedSize(file), cancellation) is null
             ? null
             : await sources.Open(file, Reach.Cluster, cancellation);
+
+    /// <summary>Opens a file of a public post or profile at any operator. It takes no session and no quota.</summary>
+    /// <returns>Null if no present post or profile has the file.</returns>
+    public async Task<ContentReader?> OpenPublic(Cid file, CancellationToken cancellation) =>
+        (await Public.FindUse(file, cancellation)).Authors.Count == 0
+            ? null
+            : await Public.OpenWhole(file, cancellation) ?? await sources.Open(file, Reach.Strangers, cancellation);
 
     public void Dispose()
     {

@@ -37,7 +37,7 @@ public sealed class Pins
     public async Task<PinState> Add(ContentCaller caller, Cid cid, string reason, CancellationToken cancellation)
     {
         RequireReason(reason);
-        var reader = await sources.Open(cid, Reach.Strangers, cancellation);
+        var reader = await sources.OpenFor(caller, cid, cancellation);
         var pin = new Pin(caller.Owner, cid, reader.Tree.Size, reason);
         if (reason == ClaimTable.ReceivedReason)
         {

@@ -16,7 +16,7 @@ internal interface IPostContent
     /// <returns>Null if nobody in this cluster has pinned it, and no outsider has it.</returns>
     /// <exception cref="CallRefusedException">No node delivers it now. The message says who was asked.</exception>
     /// <exception cref="MalformedException">The file is too large to be a document.</exception>
-    Task<byte[]?> Fetch(Cid cid, Reach reach, CancellationToken cancellation);
+    Task<byte[]?> Fetch(Cid cid, Did? author, Reach reach, CancellationToken cancellation);
 
     /// <summary>Whether <see cref="Release"/> would remove a pin.</summary>
     Task<bool> IsAnyPinned(Did author, IReadOnlyList<Cid> files, CancellationToken cancellation);
@@ -37,11 +37,11 @@ internal sealed class PostContent(ContentStores stores, ContentSources sources) 
         () => documents.Select(cid => stores.Files.ReadInline(cid) is { } own && Cid.Of(CidCodec.Raw, own) == cid ? own : null).ToList(),
         cancellation);
 
-    public async Task<byte[]?> Fetch(Cid cid, Reach reach, CancellationToken cancellation)
+    public async Task<byte[]?> Fetch(Cid cid, Did? author, Reach reach, CancellationToken cancellation)
     {
         // The pin tells the size. So a post that names nothing, or a large file, costs no survey and no leaf.
         if (await stores.Claims(claims => claims.WantedSize(cid), cancellation) is not { } size)
-            return await sources.Outsiders.ReadDocument(cid, reach, cancellation);
+            return await sources.Outsiders.ReadDocument(cid, author, reach, cancellation);
         if (size > Document.MaxSize) throw new MalformedException($"a document has at most {Document.MaxSize} bytes, not {size}");
         return await (await sources.Open(cid, reach, cancellation)).ReadLeaf(0, cancellation);
     }

@@ -26,8 +26,13 @@ public sealed class FeedQueries
     /// <summary>The most items of a page.</summary>
     public const int MaxPageSize = 50;
 
+    private const ulong CrossingHeights = 5;
+
     /// <summary>How long a stream waits for a text. A stream sends each post only once, so its reader cannot simply look again.</summary>
     private static readonly TimeSpan StreamPatience = TimeSpan.FromMinutes(1);
+
+    /// <summary>How long a stream waits for strangers to send the texts of the last <see cref="CrossingHeights"/>.</summary>
+    private static readonly TimeSpan CrossingTimeout = TimeSpan.FromSeconds(3);
 
     /// <summary>How long a read waits for profiles. It is short, because a page is of use without a name.</summary>
     private static readonly TimeSpan NameTimeout = TimeSpan.FromSeconds(2);
@@ -114,7 +119,21 @@ public sealed class FeedQueries
     {
         await CatchUp([posts], null, cancellation);
         var deadline = new Deadline(clock, StreamPatience);
-        return await Read(viewer, feed, end => new FeedRange(from, end, IsOldestFirst: true, size + 1), deadline, cancellation);
+        var page = await Read(viewer, feed, RangeUpTo, deadline, cancellation);
+
+        // A stream sends a post only once, so the newest texts get a moment to cross the network. Older ones get none,
+        // or posts without a document would add up to any delay.
+        var crossing = page.Items
+            .Where(post => post is { Document: null, Record.IsDeleted: false })
+            .Select(post => post.Record.Created)
+            .Where(created => created.Height + CrossingHeights >= posts.Height)
+            .ToList();
+        if (crossing.Count == 0) return page;
+        var moment = new Deadline(clock, patience < CrossingTimeout ? patience : CrossingTimeout);
+        await Until(viewer, feeds => !crossing.Exists(post => TextTables.IsMissing(feeds, post)), moment, cancellation);
+        return await Read(viewer, feed, _ => RangeUpTo(page.End), deadline, cancellation);
+
+        FeedRange RangeUpTo(EventCursor end) => new(from, end, IsOldestFirst: true, size + 1);
     }
 
     /// <summary>A page of a person's notifications, newest first.</summary>

@@ -1,7 +1,7 @@
 using Vivim.Actors.Dispatch;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Errors;
-using Vivim.Social.Content;
+using Vivim.Social.Content.Cache;
 using Vivim.Social.Tables;
 
 namespace Vivim.Social.Projections;
@@ -64,30 +64,18 @@ internal sealed class FeedStore(FeedDatabase database) : IDisposable
         searchTurns.Run(origin, () => searcher.Run(() => database.Read(work), cancellation), cancellation);
 
     /// <summary>Whether a deleted post names a file. If the database cannot tell, the file counts as one.</summary>
-    public async Task<bool> IsOfDeletedPost(Cid file, CancellationToken cancellation)
-    {
-        try
-        {
-            return await lookups.Run(() => database.Read(feeds => PostTables.IsOfDeletedPost(feeds, file)), cancellation);
-        }
-        catch (CallRefusedException)
-        {
-            return true;
-        }
-    }
+    public Task<bool> IsOfDeletedPost(Cid file, CancellationToken cancellation) =>
+        LookUp(feeds => PostTables.IsOfDeletedPost(feeds, file), fallback: true, cancellation);
 
     /// <summary>The document of a present post or profile. Null if the database lacks it, or cannot tell.</summary>
-    public async Task<byte[]?> FindDocument(Cid file, CancellationToken cancellation)
-    {
-        try
-        {
-            return await lookups.Run(() => database.Read(feeds => TextTables.Find(feeds, file.Digest)), cancellation);
-        }
-        catch (CallRefusedException)
-        {
-            return null;
-        }
-    }
+    public Task<byte[]?> FindDocument(Cid file, CancellationToken cancellation) =>
+        LookUp(feeds => TextTables.Find(feeds, file.Digest), fallback: null, cancellation);
+
+    /// <summary>Who has published a file. Nobody, if the database cannot tell.</summary>
+    public Task<FileUse> FindUse(Cid file, CancellationToken cancellation) => LookUp(
+        feeds => new FileUse(PostTables.ListAuthors(feeds, file), PostTables.IsOfDeletedPost(feeds, file)),
+        FileUse.None,
+        cancellation);
 
     public void Dispose()
     {
@@ -99,4 +87,16 @@ internal sealed class FeedStore(FeedDatabase database) : IDisposable
     }
 
     private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    private async Task<T> LookUp<T>(Func<FeedConnection, T> read, T fallback, CancellationToken cancellation)
+    {
+        try
+        {
+            return await lookups.Run(() => database.Read(read), cancellation);
+        }
+        catch (CallRefusedException)
+        {
+            return fallback;
+        }
+    }
 }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Vivim.Actors.Loops;
 using Vivim.Actors.Workers;
 using Vivim.Protocol.Content;
@@ -5,6 +6,7 @@ using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Feeds;
 using Vivim.Social.Content;
+using Vivim.Social.Content.Outsiders;
 using Vivim.Social.Content.Sources;
 using Vivim.Social.Tables;
 
@@ -12,7 +14,8 @@ namespace Vivim.Social.Projections;
 
 /// <summary>
 /// The worker <c>messageidx</c>: fetches the documents of posts and profiles, so that feeds can show them and search can find them.
-/// The first attempt asks the cluster, the second also the protected peers, and later attempts also strangers.
+/// The first attempt asks the cluster, the second also the protected peers, the next two also strangers, and later ones
+/// the author's operator.
 /// </summary>
 /// <param name="batchSize">The documents of one transaction.</param>
 internal sealed class TextIndex(FeedStore store, IPostContent content, TimeProvider clock, int batchSize = 500) : IProjection
@@ -26,6 +29,10 @@ internal sealed class TextIndex(FeedStore store, IPostContent content, TimeProvi
     /// <summary>The retries under way for each <see cref="Reach"/>. A retry mostly waits for a distant node.</summary>
     private const int RetriesAtOnce = 64;
 
+    /// <summary>The first attempt that dials. Until then a text spreads among neighbours, which spares its operator.</summary>
+    private const int DiallingAttempt = 4;
+
+    private const int MaxOffers = 4_096;
     private const long TolerableWaiting = 10_000;
 
     /// <summary>Streams wait out this many failed fetches of a pinned document, since its node may only have been slow.</summary>
@@ -43,10 +50,18 @@ internal sealed class TextIndex(FeedStore store, IPostContent content, TimeProvi
     /// <summary>Retries outlast a round, so a slow outsider delays no other text. They only fetch, and a later round writes.</summary>
     private readonly Dictionary<long, (Reach Reach, Task<Action<FeedConnection>> Outcome)> retries = [];
 
+    private readonly ConcurrentQueue<(MissingText Text, byte[] Bytes)> offers = [];
+
+    /// <summary>The documents that the write under way has stored.</summary>
+    private readonly ConcurrentQueue<(Cid Cid, byte[] Bytes)> stored = [];
+
     private long lastSweep = clock.GetTimestamp();
     private long sweptKey;
 
     public string Name => TypeName;
+
+    /// <summary>Null if no neighbour waits for texts, or sends any late.</summary>
+    public TextExchange? Exchange { get; init; }
 
     private long NowMs => clock.GetUtcNow().ToUnixTimeMilliseconds();
 
@@ -61,6 +76,7 @@ internal sealed class TextIndex(FeedStore store, IPostContent content, TimeProvi
 
         if (clock.GetElapsedTime(lastSweep) >= SweepInterval) await Sweep(cancellation);
         var written = store.NextWrite;
+        await StoreOffers(cancellation);
         var (fresh, overdue) = await store.ReadForWorker(Due, cancellation);
         step.ReportBacklog(fresh.Count + overdue.Count);
         foreach (var missing in overdue)
@@ -75,10 +91,21 @@ internal sealed class TextIndex(FeedStore store, IPostContent content, TimeProvi
         done.ForEach(retry => retries.Remove(retry.Key));
         // A worker that has stopped leaves cancelled retries behind. Their posts are still due.
         var outcomes = await Task.WhenAll(done.Select(retry => retry.Value.Outcome).Where(outcome => !outcome.IsCanceled));
-        if (outcomes.Length > 0) await store.Write(feeds => Array.ForEach(outcomes, write => write(feeds)), cancellation);
+        await Write(outcomes, cancellation);
         if (fresh.Count > 0 || done.Count > 0 || !isIndexed) return;
         var news = Task.WhenAny([written, .. retries.Values.Select(retry => retry.Outcome)]);
         await step.Idle(news, FirstPause, clock);
+    }
+
+    /// <summary>Accepts a late answer of any neighbour for a text. Thread-safe.</summary>
+    public void Expect(MissingText text) => Exchange?.Expect(text.Revision.Files.Document, bytes => Offer(text, bytes));
+
+    /// <summary>Has the next round store a document that came outside its attempts. Thread-safe.</summary>
+    public void Offer(MissingText text, byte[] bytes)
+    {
+        if (offers.Count >= MaxOffers) return;
+        offers.Enqueue((text, bytes));
+        store.SignalWrite();
     }
 
     public Task Discard(CancellationToken cancellation) => store.Write(TextTables.Requeue, cancellation);
@@ -93,7 +120,26 @@ internal sealed class TextIndex(FeedStore store, IPostContent content, TimeProvi
         ? ProfileView.NameOf(document)
         : string.Join('\n', document.Captions.Select(caption => caption.Alt).Prepend(document.Text)));
 
-    private static Reach ReachOf(MissingText missing) => (Reach)Math.Min(missing.Attempts, (int)Reach.Strangers);
+    private static Reach ReachOf(MissingText missing) =>
+        missing.Attempts >= DiallingAttempt ? Reach.Network : (Reach)Math.Min(missing.Attempts, (int)Reach.Strangers);
+
+    private async Task Write(Action<FeedConnection>[] outcomes, CancellationToken cancellation)
+    {
+        if (outcomes.Length == 0) return;
+        await store.Write(feeds => Array.ForEach(outcomes, write => write(feeds)), cancellation);
+        while (stored.TryDequeue(out var document)) Exchange?.Spread(document.Cid, document.Bytes);
+    }
+
+    private async Task StoreOffers(CancellationToken cancellation)
+    {
+        List<Action<FeedConnection>> outcomes = [];
+        while (outcomes.Count < batchSize && offers.TryDequeue(out var offer))
+        {
+            outcomes.Add(await Fetch(offer.Text, offer.Bytes, cancellation));
+        }
+
+        await Write([.. outcomes], cancellation);
+    }
 
     /// <summary>An author who moves here uploads documents for which the node may have begun a pause of hours.</summary>
     private async Task Sweep(CancellationToken cancellation)
@@ -106,7 +152,7 @@ internal sealed class TextIndex(FeedStore store, IPostContent content, TimeProvi
         var own = await content.ReadOwn([.. batch.Select(missing => missing.Revision.Files.Document)], cancellation);
         var found = Enumerable.Range(0, batch.Count).Where(i => own[i] is not null);
         var outcomes = await Task.WhenAll(found.Select(i => Fetch(batch[i], own[i], cancellation)));
-        if (outcomes.Length > 0) await store.Write(feeds => Array.ForEach(outcomes, write => write(feeds)), cancellation);
+        await Write(outcomes, cancellation);
     }
 
     private async Task FetchFresh(List<MissingText> fresh, CancellationToken cancellation)
@@ -121,7 +167,7 @@ internal sealed class TextIndex(FeedStore store, IPostContent content, TimeProvi
             {
                 var outcomes = await Fetch(batch, cancellation);
                 await writing;
-                writing = store.Write(feeds => Array.ForEach(outcomes, write => write(feeds)), cancellation);
+                writing = Write(outcomes, cancellation);
             }
         }
         finally
@@ -157,7 +203,8 @@ internal sealed class TextIndex(FeedStore store, IPostContent content, TimeProvi
         var cid = missing.Revision.Files.Document;
         try
         {
-            if ((own ?? await content.Fetch(cid, ReachOf(missing), cancellation)) is not { } bytes)
+            if (own is null && missing.Attempts > 0) Expect(missing);
+            if ((own ?? await content.Fetch(cid, missing.Author, ReachOf(missing), cancellation)) is not { } bytes)
             {
                 // Readers wait for the protected peers. They never wait for strangers, since anybody could then delay all streams.
                 var problem = missing.Attempts == 0 ? null : $"nobody in this cluster has pinned {cid}, and no outsider has sent it";
@@ -167,7 +214,10 @@ internal sealed class TextIndex(FeedStore store, IPostContent content, TimeProvi
             }
 
             var words = GetWords(missing.Revision.Open(bytes, missing.Author), missing.IsProfile);
-            return feeds => TextTables.Store(feeds, missing, bytes, words);
+            return feeds =>
+            {
+                if (TextTables.Store(feeds, missing, bytes, words)) stored.Enqueue((cid, bytes));
+            };
         }
         catch (MalformedException e)
         {

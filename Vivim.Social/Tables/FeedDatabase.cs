@@ -30,7 +30,8 @@ internal sealed class FeedDatabase : IDisposable
         new Migration(2, PeopleTables.Schema),
         new Migration(3, AttributionTables.Schema),
         new Migration(4, TextTables.ResetIndexes),
-        new Migration(5, TextTables.DigestSchema));
+        new Migration(5, TextTables.DigestSchema),
+        new Migration(6, ProfileFileTable.Schema));
 
     private const int Interrupted = 9;
     private const int StepsPerCheck = 20_000;
@@ -150,6 +151,7 @@ internal sealed class FeedDatabase : IDisposable
         writer.Execute("INSERT OR IGNORE INTO chain VALUES ($0)", genesis.ToArray());
         if (writer.Query("SELECT 1 FROM chain", static _ => true).Count > 1) throw new InvalidDataException($"{path} is another chain's");
         TextTables.FillDigests(writer);
+        writer.Transact(ProfileFileTable.Backfill);
     }
 
     private void Replace()

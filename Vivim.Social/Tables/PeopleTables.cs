@@ -38,6 +38,7 @@ internal static class PeopleTables
     public static void Clear(FeedConnection feeds)
     {
         feeds.Execute("DELETE FROM profile");
+        feeds.Execute("DELETE FROM profile_file");
         feeds.Execute("DELETE FROM friendship");
         MarkFilled(feeds);
     }
@@ -94,6 +95,7 @@ internal static class PeopleTables
 
         var key = TextTables.FirstProfileKey + person;
         TextTables.Replace(feeds, key, isWanted: true);
+        ProfileFileTable.Replace(feeds, person, profile.Record);
         feeds.Execute("REPLACE INTO profile VALUES ($0, $1, $2, $3)", key, person, (long)profile.Record.Height, record);
     }
 

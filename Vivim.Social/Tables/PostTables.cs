@@ -81,6 +81,16 @@ internal static class PostTables
     public static bool IsOfDeletedPost(FeedConnection feeds, Cid file) =>
         feeds.Query("SELECT 1 FROM post_file WHERE cid = $0 AND user = 0 LIMIT 1", _ => 1, file.ToBytes()).Count > 0;
 
+    /// <summary>A few of the persons whose present posts or profiles have a file, the longest known first.</summary>
+    public static List<Did> ListAuthors(FeedConnection feeds, Cid file) => feeds.Query(
+        """
+        SELECT hash FROM name WHERE id IN (
+          SELECT user FROM post_file WHERE cid = $0 AND user > 0 UNION SELECT person FROM profile_file WHERE cid = $0
+          ORDER BY 1 LIMIT 8)
+        """,
+        row => new Did(DidMethod.Vivim, new Hash256((byte[])row[0])),
+        file.ToBytes());
+
     /// <summary>Some deleted posts whose files are still to be unpinned.</summary>
     public static List<DeletedPost> Unreleased(FeedConnection feeds, int limit) => feeds.Query(
         "SELECT id, author, record FROM unreleased CROSS JOIN post ON id = unreleased.post LIMIT $0",

@@ -82,13 +82,15 @@ internal static class TextTables
 
     /// <summary>Stores and indexes a document, unless it was replaced or deleted since it was due.</summary>
     /// <param name="words">The text to index, with a space between its tokens.</param>
-    public static void Store(FeedConnection feeds, MissingText text, byte[] document, string words)
+    /// <returns>Whether it is stored.</returns>
+    public static bool Store(FeedConnection feeds, MissingText text, byte[] document, string words)
     {
-        if (feeds.Execute($"DELETE FROM missing WHERE {IsUnchanged}", text.Key, text.Record) == 0) return;
+        if (feeds.Execute($"DELETE FROM missing WHERE {IsUnchanged}", text.Key, text.Record) == 0) return false;
         feeds.Execute("INSERT INTO document VALUES ($0, $1)", text.Key, document);
         feeds.Execute(
             "REPLACE INTO document_digest VALUES ($0, $1)", text.Key, text.Revision.Files.Document.Digest.ToArray());
         feeds.Execute($"INSERT INTO {IndexOf(text.Key)} (rowid, words) VALUES ($0, $1)", text.Key, words);
+        return true;
     }
 
     /// <summary>The stored document with this SHA-256, or null. Only present posts and profiles have one.</summary>
@@ -167,6 +169,10 @@ internal static class TextTables
     /// <summary>Whether the document of the post with this cursor is about to come.</summary>
     public static bool IsPending(FeedConnection feeds, EventCursor post) =>
         feeds.Query("SELECT 1 FROM missing WHERE cursor = $0 AND problem IS NULL", _ => 1, FeedConnection.NumberOf(post)).Count > 0;
+
+    /// <summary>Whether the node lacks the document of the post with this cursor.</summary>
+    public static bool IsMissing(FeedConnection feeds, EventCursor post) =>
+        feeds.Query("SELECT 1 FROM missing WHERE cursor = $0", _ => 1, FeedConnection.NumberOf(post)).Count > 0;
 
     internal static void Clear(FeedConnection feeds)
     {

@@ -24,6 +24,9 @@ public sealed record ContentFolder(string Root)
     /// <summary>The folder of the part files that this node is copying from other nodes.</summary>
     public string Copies => Path.Combine(Root, Name, "copies");
 
+    /// <summary>The folder of the copies of other operators' public files. It may be emptied at any time.</summary>
+    public string Cache => Path.Combine(Root, Name, "cache");
+
     /// <summary>The file that names the <see cref="ClaimTable"/> which holds the pins of these files.</summary>
     public string PinsId => Path.Combine(Root, Name, "pins-id");
 

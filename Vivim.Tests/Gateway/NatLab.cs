@@ -11,7 +11,17 @@ using Xunit.Sdk;
 namespace Vivim.Tests.Gateway;
 
 /// <summary>A node's folder, and the namespace in which it runs.</summary>
-internal sealed record NatNode(string Host, PeerId Id, string Folder);
+internal sealed record NatNode(string Host, PeerId Id, string Folder)
+{
+    /// <summary>Of the section vivim.</summary>
+    public string Settings { get; init; } = "";
+
+    /// <summary>The folder with the operator's key.</summary>
+    public string Network { get; init; } = Folder;
+
+    /// <summary>The address of its gRPC port, or null for the default.</summary>
+    public Uri? Grpc { get; init; }
+}
 
 /// <summary>A test that is skipped where it cannot make network namespaces.</summary>
 internal class NamespaceFactAttribute : FactAttribute
@@ -31,6 +41,7 @@ internal sealed class NatLab : IAsyncDisposable
     private readonly string network = $"vivimnat{Guid.NewGuid():N}"[..16];
     private readonly DirectoryInfo folder = Directory.CreateTempSubdirectory("vivim-nat-");
     private readonly Dictionary<NatNode, LoggedProcess> processes = [];
+    private readonly List<LoggedProcess> forwarders = [];
     private int prepared;
 
     /// <summary>The number of validators. The nodes that are prepared first have one each.</summary>
@@ -65,14 +76,25 @@ internal sealed class NatLab : IAsyncDisposable
     /// </param>
     public NatNode Start(NatNode node, string settings, IReadOnlyDictionary<string, string>? environment = null)
     {
-        var file = PathOf($"{node.Host}.conf");
+        var file = $"{node.Folder}.conf";
         File.WriteAllText(
             file,
-            $"vivim.data = \"{node.Folder}\"\nvivim.peers {{ listen = \"/ip4/0.0.0.0/tcp/4001\", {settings} }}\n");
+            $"vivim.data = \"{node.Folder}\"\nvivim.peers {{ listen = \"/ip4/0.0.0.0/tcp/4001\", {settings} }}\n"
+            + $"vivim {{ {node.Settings} }}\n");
         processes[node] = LoggedProcess.Start(
             At(node.Host, [.. BuiltProgram.Gateway(), "--config", file]), $"{file}.log", environment);
         return node;
     }
+
+    /// <summary>Makes a port of a host's loopback reachable under the same number at the test's.</summary>
+    public Uri Expose(string host, int port)
+    {
+        Forward(port, At(host), []);
+        return new Uri($"http://127.0.0.1:{port}");
+    }
+
+    /// <summary>Makes a port of the test's loopback reachable under the same number at a host's.</summary>
+    public void Share(string host, int port) => Forward(port, [], At(host));
 
     public Task Kill(NatNode node) => processes[node].KillAsync();
 
@@ -83,8 +105,9 @@ internal sealed class NatLab : IAsyncDisposable
     /// <summary>Runs the command line at a node, as its operator unless the command names a key.</summary>
     public Task<string> Run(NatNode node, params string[] command)
     {
-        string[] key = command.Contains("--key") ? [] : ["--key", Path.Combine(node.Folder, "keys", "operator.key")];
-        return SystemProgram.RunAsync(At(node.Host, [.. BuiltProgram.Cli(), .. command, .. key]));
+        string[] key = command.Contains("--key") ? [] : ["--key", Path.Combine(node.Network, "keys", "operator.key")];
+        string[] address = node.Grpc is null ? [] : ["--node", $"{node.Grpc}"];
+        return SystemProgram.RunAsync(At(node.Host, [.. BuiltProgram.Cli(), .. command, .. key, .. address]));
     }
 
     /// <summary>Repeats a command until its answer fits. It fails while the node starts.</summary>
@@ -102,8 +125,7 @@ internal sealed class NatLab : IAsyncDisposable
         catch (FailException e)
         {
             // Only the node that has led a punch knows why it has failed.
-            var reports = await Task.WhenAll(processes.Keys.Select(Diagnose));
-            throw FailException.ForFailure(string.Join('\n', reports.Prepend(e.Message)));
+            throw await Explain(e);
         }
 
         async Task<string> Poll()
@@ -113,9 +135,16 @@ internal sealed class NatLab : IAsyncDisposable
         }
     }
 
+    /// <summary>Adds each node's last lines and its doctor's report to a failure.</summary>
+    public async Task<FailException> Explain(Exception failure)
+    {
+        var reports = await Task.WhenAll(processes.Keys.Select(Diagnose));
+        return FailException.ForFailure(string.Join('\n', reports.Prepend($"{failure}")));
+    }
+
     public async ValueTask DisposeAsync()
     {
-        foreach (var process in processes.Values)
+        foreach (var process in processes.Values.Concat(forwarders))
         {
             await process.KillAsync();
             process.Dispose();
@@ -123,6 +152,18 @@ internal sealed class NatLab : IAsyncDisposable
 
         await SystemProgram.RunAsync([Script, "down", network]);
         folder.Delete(recursive: true);
+    }
+
+    /// <summary>A Unix socket crosses network namespaces, and opens no route between them.</summary>
+    private void Forward(int port, List<string> atServer, List<string> atClient)
+    {
+        var socket = PathOf($"{port}.socket");
+        forwarders.Add(LoggedProcess.Start(
+            [.. atServer, "socat", $"UNIX-LISTEN:{socket},fork,backlog=128", $"TCP:127.0.0.1:{port},nodelay"],
+            $"{socket}.server.log"));
+        forwarders.Add(LoggedProcess.Start(
+            [.. atClient, "socat", $"TCP-LISTEN:{port},bind=127.0.0.1,fork,reuseaddr,nodelay,backlog=128", $"UNIX:{socket}"],
+            $"{socket}.client.log"));
     }
 
     private async Task<string> Diagnose(NatNode node) =>

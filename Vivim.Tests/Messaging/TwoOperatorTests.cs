@@ -24,10 +24,7 @@ public sealed class TwoOperatorTests : IAsyncLifetime, IDisposable
     {
         var first = await Start(0);
         address = (await first.OperatePeers(nodes[0]!.OperatorKey).ListAsync()).OwnAddresses[0];
-        Directory.CreateDirectory(folder.PathOf("node1/keys"));
-        File.Copy(folder.PathOf("node0/genesis"), folder.PathOf("node1/genesis"));
-        using var key = SigningKey.Generate();
-        key.WriteTo(folder.PathOf("node1/keys/operator.key"));
+        Resident.PrepareFollower(folder.PathOf("node0"), folder.PathOf("node1"));
         var second = await Start(1);
         alice = await TestDevice.Register(first, folder);
         bob = await TestDevice.Register(first, folder);

@@ -4,10 +4,14 @@ using Vivim.Actors.Tasks;
 using Vivim.Faults.Network;
 using Vivim.Faults.Processes;
 using Vivim.Protocol.Peers;
+using Vivim.Tests.Gateway;
+using Vivim.Tests.Messaging;
 using Vivim.Transport.Addressing;
 using Vivim.Transport.Connections;
 using Vivim.Transport.Libp2p;
+using Vivim.Transport.Queries;
 using Vivim.Transport.Workers;
+using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Tests.Transport;
 
@@ -30,10 +34,7 @@ public sealed class FirewallTests
     public async Task A_rule_in_the_middle_of_a_send_moves_the_peer_to_WebSocket_and_the_message_arrives_once(Link first)
     {
         await using var network = await NamespaceNetwork.CreateAsync(nodes: 1, default);
-        var router = network.AddressOf(1).Host;
-        await SystemProgram.RunAsync(network.At(1, ["sh", "-c", "echo 1 > /proc/sys/net/ipv4/ip_forward"]));
-        await AddRule(network, $"-t nat -A PREROUTING -d {router} -j DNAT --to {network.HostAddress}");
-        await AddRule(network, "-t nat -A POSTROUTING -j MASQUERADE");
+        var router = await StartRouter(network);
         await using var lab = new ProgramLab { Host = network.HostAddress, CertifiedHost = router };
         var sender = await lab.Start(first);
         var receiver = await lab.Start(first, Link.Wss);
@@ -70,6 +71,54 @@ public sealed class FirewallTests
             $"connected over websocket, because {connection.Transport.ToName()} at {routed[0]} has failed "
             + "(its connection broke: the peer has not answered a ping for 15 s)",
             sender.Transport.ExplainChoice(receiver.Id));
+    }
+
+    [NamespaceFact]
+    public async Task A_private_message_that_meets_the_rule_arrives_once_over_WebSocket_without_its_sender()
+    {
+        await using var network = await NamespaceNetwork.CreateAsync(nodes: 1, default);
+        var router = await StartRouter(network);
+        using var folder = new TemporaryFolder();
+        await using var sender = await InnerGateway.StartAsync(
+            folder.PathOf("sender"), [], [.. MessageNode.Settings, ("peers.listen", "/ip4/127.0.0.1/tcp/0")]);
+        var host = $"/ip4/{network.HostAddress}/tcp/0";
+        await using var home = await InnerGateway.StartAsync(
+            Resident.PrepareFollower(folder.PathOf("sender"), folder.PathOf("home")),
+            [],
+            [.. MessageNode.Settings, ("peers.listen", $"{host}, {host}/ws"), ("peers.discovery.serve", "false")]);
+        var peers = sender.Node.Offers.Require<NodePeers>();
+        var target = home.Node.Offers.Require<NodePeers>();
+        var routed = target.Addresses.Select(one => Multiaddr.Parse($"{one}".Replace(network.HostAddress, router))).ToList();
+        await peers.Connect(target.Self, routed[..1], default);
+        using var alice = await Resident.Register(sender, folder);
+        using var bob = await Resident.Register(home, folder);
+        await Resident.AwaitSameChain(alice, bob);
+        var circle = await bob.Device.CreateCircle(V1.CircleKind.Private);
+        await bob.Device.Change(circle, V1.RosterAction.Invite, alice.Device);
+        await alice.Join(circle);
+        await alice.Send(circle, "before");
+        await bob.Receives(circle, "before");
+
+        await AddRule(network, $"-A FORWARD -p tcp -m multiport --ports {HostAddress.Parse(routed[0])!.Port} -j DROP");
+        Assert.False((await alice.Send(circle, "crossing")).IsDelivered);
+        await peers.Connect(target.Self, routed, default);
+
+        await bob.Receives(circle, "crossing");
+        Assert.Contains(peers.Show(target.Self).Connections, one => one.Transport == TransportType.WebSocket);
+        await alice.Send(circle, "after");
+        await Eventually.Async(async () => (await alice.Device.Sync()).Warnings.Count == 0);
+        await bob.Receives(circle, "after");
+        Assert.Equal(["before", "crossing", "after"], bob.Device.Texts(circle));
+    }
+
+    /// <returns>The address at which the router passes connections back to this machine.</returns>
+    private static async Task<string> StartRouter(NamespaceNetwork network)
+    {
+        var router = network.AddressOf(1).Host;
+        await SystemProgram.RunAsync(network.At(1, ["sh", "-c", "echo 1 > /proc/sys/net/ipv4/ip_forward"]));
+        await AddRule(network, $"-t nat -A PREROUTING -d {router} -j DNAT --to {network.HostAddress}");
+        await AddRule(network, "-t nat -A POSTROUTING -j MASQUERADE");
+        return router;
     }
 
     private static Task Until(Func<bool> condition) => Eventually.Async(() => Task.FromResult(condition()));

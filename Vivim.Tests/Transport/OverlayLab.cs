@@ -51,9 +51,10 @@ internal sealed class OverlayLab(TimeProvider clock) : IAsyncDisposable
     private readonly List<OverlayPeer> peers = [];
 
     /// <summary>Starts a peer that takes every connection for one of its network, as a hello would have it.</summary>
-    public async Task<OverlayPeer> Start(OverlaySettings? settings = null, bool listens = true, KnownPeersFile? file = null)
+    public async Task<OverlayPeer> Start(
+        OverlaySettings? settings = null, bool listens = true, KnownPeersFile? file = null, TransportSettings? transports = null)
     {
-        var peer = new TestPeer(new TransportSettings(), Roomy, clock);
+        var peer = new TestPeer(transports ?? new TransportSettings(), Roomy, clock);
         peer.Transport.OnConnection(connection => Task.FromResult(connection.IsActive = true));
         var started = new OverlayPeer(peer, new Overlay(peer.Transport, peer.Key, settings ?? new OverlaySettings()));
         peers.Add(started);

@@ -20,6 +20,7 @@ internal sealed class PeerBridge(ITransport transport, PeerBook book, Action<Pee
 
     /// <summary>The newest greeted session of each peer. A relayed one counts only without a direct one.</summary>
     private volatile ImmutableDictionary<PeerId, PeerSession> routes = [];
+    private volatile AcknowledgedLanes? acknowledged;
 
     public PeerId Self => transport.Self;
 
@@ -28,6 +29,8 @@ internal sealed class PeerBridge(ITransport transport, PeerBook book, Action<Pee
     /// <summary>Begins to greet peers and to serve the lanes that the router has by now. Call it before the transport listens.</summary>
     public void Start(PeerGreeting greeting, BridgeContext context)
     {
+        acknowledged = new AcknowledgedLanes(transport, context);
+        acknowledged.Start();
         foreach (var lane in context.Router.Lanes)
             transport.Handle(
                 BridgeContext.ProtocolOf(lane.Channel),
@@ -46,6 +49,7 @@ internal sealed class PeerBridge(ITransport transport, PeerBook book, Action<Pee
 
     public void Send(PeerEnvelope envelope)
     {
+        if (acknowledged?.TrySend(envelope) == true) return;
         var recipients = envelope.Peer.IsGroup ? routes.Values : routes.TryGetValue(envelope.Peer, out var one) ? [one] : [];
         foreach (var session in recipients) session.Send(envelope);
     }

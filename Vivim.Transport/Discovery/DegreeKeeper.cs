@@ -25,6 +25,9 @@ internal sealed class DegreeKeeper(
 
     public int Degree => degree;
 
+    /// <summary>Whether a surplus connection stays. It displaces none of the degree, because a stranger can cause it.</summary>
+    public required Func<PeerId, bool> IsHeld { get; init; }
+
     /// <summary>The dialled connections that count towards the degree.</summary>
     public int Kept => Plan(transport.ListOpen()).Kept.Count;
 
@@ -37,7 +40,8 @@ internal sealed class DegreeKeeper(
     {
         var open = transport.ListOpen();
         var plan = Plan(open);
-        foreach (var connection in open.Where(one => one.IsChosen && plan.Surplus.Any(surplus => surplus.Peer == one.Peer)))
+        var surplus = plan.Surplus.Select(one => one.Peer).Where(peer => !IsHeld(peer)).ToHashSet();
+        foreach (var connection in open.Where(one => one.IsChosen && surplus.Contains(one.Peer)))
         {
             _ = connection.Close("the node has enough peers");
         }

@@ -24,6 +24,9 @@ internal sealed class PeerDirectory(MultiTransport transport)
     private readonly CandidateSet candidates = new(Random.Shared.NextDouble);
     private readonly long begun = transport.Context.Clock.GetTimestamp();
 
+    /// <summary>The connected peers for which the table has no room.</summary>
+    private readonly Dictionary<KadKey, Contact> overflow = [];
+
     /// <summary>The description from which each connected peer's contact was made.</summary>
     private Dictionary<PeerId, PeerDescription> observed = [];
 
@@ -45,10 +48,18 @@ internal sealed class PeerDirectory(MultiTransport transport)
 
     private TimeSpan Now => transport.Context.Clock.GetElapsedTime(begun);
 
-    /// <inheritdoc cref="RoutingTable.SortBy"/>
+    /// <summary>
+    /// All contacts, the closest to a key first. A connected peer with that very key leads even if the table has no room
+    /// for it, since its relay may be the only node that knows it.
+    /// </summary>
     public List<Contact> SortContacts(KadKey key)
     {
-        lock (gate) return table.SortBy(key);
+        lock (gate)
+        {
+            var sorted = table.SortBy(key);
+            if (overflow.GetValueOrDefault(key) is { } sought) sorted.Insert(0, sought);
+            return sorted;
+        }
     }
 
     /// <summary>Makes contacts of the connected peers that take part in discovery. To be called every second.</summary>
@@ -74,6 +85,7 @@ internal sealed class PeerDirectory(MultiTransport transport)
                 }
             }
 
+            foreach (var gone in before.Keys.Except(observed.Keys)) overflow.Remove(KadKey.Of(gone));
             table.RemoveUnseen(Now - ContactLifetime);
         }
     }
@@ -157,6 +169,7 @@ internal sealed class PeerDirectory(MultiTransport transport)
         var told = description.Addresses.Select(address => address.WithoutPeer());
         List<Multiaddr> addresses =
             [.. told.Union(dialled).Where(address => AddressPolicy.Allows(connection.Subnet, address))];
+        overflow.Remove(KadKey.Of(connection.Peer));
         if (addresses.Count == 0)
         {
             table.Remove(connection.Peer);
@@ -168,7 +181,12 @@ internal sealed class PeerDirectory(MultiTransport transport)
             Record = connection.SharedRecord,
             IsRelay = connection.Speaks(RelayProtocol.HopId),
         };
-        if (!table.Add(contact)) return;
+        if (!table.Add(contact))
+        {
+            overflow[contact.Key] = contact;
+            return;
+        }
+
         var sequence = contact.Record.IsEmpty ? 0 : PeerRecord.Open(contact.Record.Span).Sequence;
         candidates.Add(contact.ToHint(), sequence);
     }

@@ -23,6 +23,9 @@ internal sealed class PeerFinder(
     private DateTimeOffset? refreshedAt;
     private int mostKept;
 
+    /// <summary>A key that each refresh looks up too, or the default.</summary>
+    public PeerId Advertised { get; set; }
+
     /// <param name="keeper">Tells when the node has lost peers.</param>
     public Loop CreateLoop(DegreeKeeper keeper) =>
         Loop.Every(TimeSpan.FromSeconds(1), "lookups", cancellation => RefreshIfDue(keeper, cancellation));
@@ -41,6 +44,7 @@ internal sealed class PeerFinder(
         var random = PeerId.OfEncodedKey(RandomNumberGenerator.GetBytes(64));
         var near = await Lookup(transport.Self, isSought: false, cancellation);
         var far = await Lookup(random, isSought: false, cancellation);
+        if (Advertised != default) await ConnectNear(Advertised, cancellation);
         directory.Observe();
         return near.Answers + far.Answers;
     }
@@ -52,6 +56,9 @@ internal sealed class PeerFinder(
         var result = await Lookup(peer, isSought: true, cancellation);
         return transport.FindConnection(peer) ?? throw result.Failure ?? new DialException(peer, []);
     }
+
+    /// <summary>Looks a key up, which connects to the peers that are closest to it.</summary>
+    public Task ConnectNear(PeerId key, CancellationToken cancellation) => Lookup(key, isSought: false, cancellation);
 
     private async Task<LookupResult> Lookup(PeerId key, bool isSought, CancellationToken cancellation)
     {

@@ -126,7 +126,7 @@ internal sealed class Messenger(ITransport transport, Subscribers<TransportMessa
             using var deadline = new Deadline(AckLimit, clock, stopping);
             await using var stream = await transport.OpenStream(message.Peer, ProtocolId, deadline.Token);
             // A peer that refuses the protocol would read the message as further proposals, and reset the stream before its answer.
-            await stream.Confirm(deadline.Token);
+            if (stream.Connection.Description?.Protocols.Contains(ProtocolId) != true) await stream.Confirm(deadline.Token);
             await stream.WriteFrame(Encode(message), deadline.Token);
             await stream.ReadFrame(maxBytes: 0, deadline.Token);
             return new SendResult.Delivered();

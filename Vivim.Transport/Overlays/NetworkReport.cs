@@ -1,3 +1,4 @@
+using Vivim.Actors.Peers;
 using Vivim.Protocol.Peers;
 using Vivim.Transport.Addressing;
 using Vivim.Transport.Nat;
@@ -20,13 +21,19 @@ public sealed record NetworkReport(
     IReadOnlyList<Multiaddr> CircuitAddresses,
     IReadOnlyList<PunchOutcome> Punches)
 {
+    /// <summary>Whether the node reaches the operators that its people need.</summary>
+    public Finding Operators { get; init; } = new("");
+
     internal static NetworkReport Of(Overlay overlay) => new(
         DescribeDiscovery(overlay),
         overlay.Monitor.Verdict.Reachability,
         DescribeNat(overlay),
         DescribeRelays(overlay),
         [.. overlay.Transport.Addresses.Where(CircuitAddress.IsRelayed)],
-        ListPunches(overlay));
+        ListPunches(overlay))
+    {
+        Operators = DescribeOperators(overlay.Dialer.State),
+    };
 
     private static string Count(long number, string noun) => number == 1 ? $"1 {noun}" : $"{number} {noun}s";
 
@@ -35,7 +42,8 @@ public sealed record NetworkReport(
         var contacts = $"{Count(overlay.Directory.Contacts.Count, "peer")} in the routing table";
         if (overlay.Keeper is not { } keeper)
         {
-            return new Finding($"{contacts}; the node dials only the peers that you name, until you set peers.bootstrap");
+            var dialled = overlay.Dialer.Obstacle is null ? "operators that its people need" : "peers that you name";
+            return new Finding($"{contacts}; the node dials only the {dialled}, until you set peers.bootstrap");
         }
 
         var summary = $"{contacts}, {Count(overlay.Directory.Candidates, "candidate")}; "
@@ -43,6 +51,15 @@ public sealed record NetworkReport(
         if (overlay.Transport.Connections.Any(connection => connection.IsActive)) return new Finding(summary);
         return new Finding(
             $"{summary}; no peer is connected: {keeper.LastFailure ?? "none has been found yet"}", IsDegraded: true);
+    }
+
+    private static Finding DescribeOperators(OperatorLinkState state)
+    {
+        const int maxNamed = 3;
+        var linked = $"connected to {Count(state.Linked, "needed operator")}";
+        if (state.Problems.Count == 0) return new Finding(linked);
+        var problems = string.Join("; ", state.Problems.Take(maxNamed));
+        return new Finding($"{linked}; no path to {Count(state.Problems.Count, "other")}: {problems}", IsDegraded: true);
     }
 
     private static Finding DescribeNat(Overlay overlay)
@@ -61,7 +78,11 @@ public sealed record NetworkReport(
         var parts = new List<string> { held > 0 ? $"reserved at {Count(held, "relay")}" : "needs no reservation" };
         if (isMissing) parts[0] = "no reservation, so nobody can dial this node through a relay";
         parts.AddRange(standings.Select(standing => standing.Failure).OfType<string>().Take(2));
-        if (isMissing && standings.Count == 0) parts.Add("no relay is connected: name one in peers.relay.use");
+        if (isMissing && standings.Count == 0)
+        {
+            parts.Add("no relay is connected: name one in peers.relay.use, or have a public node set peers.relay.serve");
+        }
+
         if (overlay.Relay is { Totals: var totals, Limits: var limits })
         {
             parts.Add(

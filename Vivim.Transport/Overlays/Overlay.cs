@@ -23,6 +23,7 @@ internal sealed class Overlay : IDisposable
     private readonly KademliaService kademlia;
     private readonly PeerExchange exchange;
     private readonly AutoNat autoNat;
+    private readonly DegreeKeeper keeper;
     private readonly PunchPort? punchPort;
     private MdnsService? mdns;
     private KnownPeersFile? knownPeers;
@@ -39,9 +40,12 @@ internal sealed class Overlay : IDisposable
         Finder = new PeerFinder(transport, Directory, kademlia, exchange);
         autoNat = new AutoNat(transport);
         Monitor = new NatMonitor(transport, autoNat);
-        Reservations = new RelayReservations(
-            transport, settings.Relays, () => Monitor.Verdict.Reachability == Reachability.Private);
-        Keeper = settings.Discovers ? new DegreeKeeper(transport, Directory, Gate, Reservations, settings.Degree) : null;
+        Dialer = new OnDemandDialer(Finder, settings.DialObstacle, settings.OperatorLinks);
+        Reservations = new RelayReservations(transport, settings.Relays, () => NeedsRelays);
+        keeper = new DegreeKeeper(transport, Directory, Gate, Reservations, settings.Discovers ? settings.Degree : 0)
+        {
+            IsHeld = peer => Dialer.State.Held.Contains(peer),
+        };
         Relay = settings.RelayLimits is { } limits ? new RelayService(transport, key, limits) : null;
         if (TraversalObstacle is not null) return;
         punchPort = new PunchPort();
@@ -58,8 +62,10 @@ internal sealed class Overlay : IDisposable
 
     public PeerFinder Finder { get; }
 
-    /// <summary>Null if the node dials only the peers that its operator has named.</summary>
-    public DegreeKeeper? Keeper { get; }
+    public OnDemandDialer Dialer { get; }
+
+    /// <summary>Null if the node keeps no degree.</summary>
+    public DegreeKeeper? Keeper => Settings.Discovers ? keeper : null;
 
     public NatMonitor Monitor { get; }
 
@@ -84,6 +90,12 @@ internal sealed class Overlay : IDisposable
     public string? CheckObstacle => TraversalObstacle
         ?? (Settings.IsAnnounced ? "the node relies on peers.announce" : null)
         ?? (Transport.BoundAddresses.Count == 0 ? "the node does not listen; to be reachable, set peers.listen" : null);
+
+    /// <summary>A node without an address needs no check to know that nobody can dial it.</summary>
+    private bool NeedsRelays => Monitor.Verdict.Reachability == Reachability.Private
+        || (Settings is { Discovers: true, Serves: true, Relays.Count: 0 }
+            && Transport.ConfiguredAddresses.Count == 0
+            && Transport.Transports.Preferences.Forbid(TransportType.Relay) is null);
 
     private bool MayDialTcp =>
         Transport.Privacy == Privacy.Any && Transport.Transports.Preferences.Forbid(TransportType.Tcp) is null;
@@ -132,6 +144,9 @@ internal sealed class Overlay : IDisposable
         if (Keeper is not null) yield return Finder.CreateLoop(Keeper);
         foreach (var loop in mdns?.Loops ?? []) yield return loop;
     }
+
+    /// <summary>Lists the loop that keeps the degree and closes what lookups have opened, if the node does either.</summary>
+    public IEnumerable<Loop> ListDegreeLoops() => Settings.Discovers || Dialer.Obstacle is null ? [keeper.Loop] : [];
 
     /// <summary>Lists the loops that check reachability and punch holes.</summary>
     public IEnumerable<Loop> ListNatLoops()

@@ -14,6 +14,8 @@ internal static class OverlayMetrics
             "discovery.degree",
             () => overlay.Keeper?.Kept ?? 0,
             "Dialled connections that count towards peers.discovery.degree");
+        Gauge("discovery.linked_operators", () => overlay.Dialer.State.Linked, "Needed operators that are connected");
+        Gauge("discovery.unreachable_operators", () => overlay.Dialer.State.Problems.Count, "Needed operators without a path");
         Gauge("gossip.mesh_peers", () => router.MeshPeers, "Peers in the mesh of any topic");
         Gauge(
             "relay.held_reservations",

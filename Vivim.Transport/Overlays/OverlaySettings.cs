@@ -18,6 +18,12 @@ internal sealed record OverlaySettings
 
     public int Degree { get; init; } = 8;
 
+    /// <summary>The most operators to which the node holds a link on demand.</summary>
+    public int OperatorLinks { get; init; } = 32;
+
+    /// <summary>Whether the operator has listed peers or relays.</summary>
+    public bool ListsPeers { get; init; }
+
     /// <summary>The relays at which the node always reserves.</summary>
     public IReadOnlyList<Multiaddr> Relays { get; init; } = [];
 
@@ -29,8 +35,16 @@ internal sealed record OverlaySettings
     /// <summary>Whether the operator has said where peers reach the node.</summary>
     public bool IsAnnounced { get; init; }
 
-    /// <summary>Whether the node dials peers that the operator has not named.</summary>
+    /// <summary>Whether the node looks for peers, and keeps a degree.</summary>
     public bool Discovers => Bootstrap.Count > 0 || UsesMdns;
+
+    /// <summary>Why the node dials no operator on demand, or null. A network's first node has nobody to list.</summary>
+    public string? DialObstacle => this switch
+    {
+        { OperatorLinks: 0 } => "peers.discovery.operator-links is 0",
+        { Discovers: true } or { Serves: true, ListsPeers: false } => null,
+        _ => "this node dials only the peers that you name: add that operator to peers.connect, or set peers.bootstrap",
+    };
 
     /// <exception cref="SettingsException">A value is invalid, or contradicts another.</exception>
     public static OverlaySettings From(SettingsReader reader, TransportPreferences preferences)
@@ -48,6 +62,7 @@ internal sealed record OverlaySettings
             UsesMdns = reader.Flag("peers.discovery.mdns"),
             Serves = reader.Flag("peers.discovery.serve"),
             Degree = (int)reader.Number("peers.discovery.degree", 1, 64),
+            OperatorLinks = (int)reader.Number("peers.discovery.operator-links", 0, 256),
             Relays = reader.Addresses(
                 "peers.relay.use",
                 "the relays' own addresses, which end in /p2p/ID and have no /p2p-circuit",

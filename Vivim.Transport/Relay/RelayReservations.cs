@@ -38,7 +38,7 @@ internal sealed class RelayReservations(MultiTransport transport, IReadOnlyList<
     public bool IsWanted => named.Count > 0 || isNeeded();
 
     /// <summary>Whether the node should look for another relay.</summary>
-    public bool NeedsRelay => isNeeded() && standings.Values.Count(one => one.IsHeld) < WantedRelays;
+    public bool NeedsRelay => isNeeded() && CountHeld(isChosen: true) < WantedRelays;
 
     public Loop Loop => Loop.Every(TimeSpan.FromSeconds(1), "reservations", Maintain);
 
@@ -61,6 +61,8 @@ internal sealed class RelayReservations(MultiTransport transport, IReadOnlyList<
         return standing;
     }
 
+    private int CountHeld(bool isChosen) => standings.Values.Count(one => one.IsHeld && one.Connection.IsChosen == isChosen);
+
     private async Task Maintain(CancellationToken cancellation)
     {
         foreach (var (relay, standing) in standings)
@@ -74,9 +76,11 @@ internal sealed class RelayReservations(MultiTransport transport, IReadOnlyList<
             !connection.IsRelayed && connection.Introduced.IsCompleted
             && (standings.GetValueOrDefault(connection.Peer)?.DueAt ?? now) <= now).ToList();
         var kept = due.FindAll(connection => named.Contains(connection.Peer) || Holds(connection.Peer));
-        // A dialled address is known to work, and an inbound peer could have picked this node to become its only relay.
+        // A dialled address is known to work. A relay that was only dialled back could have picked this node to become
+        // its only one, so the node takes one such relay, and goes on looking.
         var found = due.Except(kept).Where(connection =>
-            NeedsRelay && connection is { IsChosen: true, IsInbound: false, IsPunched: false }
+            NeedsRelay && connection is { IsInbound: false, IsPunched: false }
+            && (connection.IsChosen || CountHeld(isChosen: false) == 0)
             && connection.Speaks(RelayProtocol.HopId));
         await Task.WhenAll(kept.Concat(found.Take(1)).Select(relay => Reserve(relay, cancellation)));
     }

@@ -16,7 +16,7 @@ internal sealed class P2PConnectWorker(WantedPeers wanted, Overlay overlay) : Se
     private const int MaxNamed = 3;
 
     public override IReadOnlyList<Loop> Loops =>
-        [wanted.Loop, .. overlay.Transport.RoutingLoops, .. overlay.Keeper is { } keeper ? [keeper.Loop] : (Loop[])[]];
+        [wanted.Loop, .. overlay.Transport.RoutingLoops, .. overlay.ListDegreeLoops()];
 
     /// <summary>An operator's restart ends all pauses between dials.</summary>
     public override Task Renew(string by, CancellationToken cancellationToken)

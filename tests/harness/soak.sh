@@ -48,7 +48,7 @@ soak_crashes() {
 }
 
 soak_clusters() {
-  install_debian postgresql prometheus bubblewrap curl
+  install_debian postgresql prometheus bubblewrap curl iproute2 iptables socat
   run_soak_tests Clusters
 }
 

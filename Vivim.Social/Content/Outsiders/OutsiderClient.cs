@@ -3,6 +3,7 @@ using Vivim.Actors.Peers;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Errors;
+using Vivim.Protocol.Keys;
 using Vivim.Protocol.Peers;
 using Vivim.Social.Content.Sources;
 
@@ -21,6 +22,9 @@ internal sealed class OutsiderClient(ContentPeers peers, TimeProvider clock)
     /// <summary>The most peers of each kind that one lookup asks.</summary>
     internal const int MaxProtected = 64, MaxStrangers = 8;
 
+    /// <summary>The most peers that are asked to send a document later. It bounds the copies that a node receives.</summary>
+    private const int MaxLateSenders = 8;
+
     /// <summary>The timeout of a small answer: a few round trips around the world.</summary>
     internal static readonly TimeSpan AskLimit = TimeSpan.FromSeconds(3);
 
@@ -29,13 +33,28 @@ internal sealed class OutsiderClient(ContentPeers peers, TimeProvider clock)
 
     private static readonly TimeSpan RelayMargin = TimeSpan.FromSeconds(1);
 
+    /// <summary>How long silent outsiders can hold up a document that another one has.</summary>
+    private static readonly TimeSpan WaveInterval = TimeSpan.FromMilliseconds(300);
+
     // An outsider's queue for this node holds 8 MiB and drops the rest, so few leaves may be under way.
     private readonly Turns protectedFetches = new(perKey: 4, inAll: 32, waitingPerKey: 128);
     private readonly Turns strangerFetches = new(perKey: 2, inAll: 8, waitingPerKey: 32, waitingInAll: 128);
     private readonly Turns protectedAsks = new(perKey: 16, inAll: 16 * MaxProtected, waitingPerKey: 256);
-    private readonly Turns strangerAsks = new(perKey: 4, inAll: 64, waitingPerKey: 32, waitingInAll: 256);
+    private readonly Turns strangerAsks = new(perKey: 4, inAll: 64, waitingPerKey: 256, waitingInAll: 1_024);
 
     public TimeProvider Clock => clock;
+
+    public TextExchange Exchange { get; } = new(peers);
+
+    /// <summary>Returns null until messaging has started.</summary>
+    public Func<IOperatorFinder?> GetFinder { get; set; } = () => null;
+
+    /// <summary>The outsiders to which this node itself is connected.</summary>
+    public IReadOnlyList<PeerId> Neighbours => peers.Link?.Peers ?? [];
+
+    /// <summary>Lists the connected nodes of an operator.</summary>
+    public List<Outsider> ListNodesOf(string @operator) =>
+        GetFinder()?.ListPeers(@operator).ConvertAll(peer => new Outsider(peer, peers.Link?.IsProtected(peer) == true)) ?? [];
 
     /// <summary>Chooses the outsiders for one lookup, among the peers of all members. Protected peers come first.</summary>
     public async Task<List<Outsider>> Choose(Reach reach, CancellationToken cancellation)
@@ -45,7 +64,7 @@ internal sealed class OutsiderClient(ContentPeers peers, TimeProvider clock)
             await peers.Ask(member, ContentMessageKind.Outsiders, [], cancellation) is { } body ? ReadList(body.Span, member) : []));
         var all = Connected().Concat(ofMembers.SelectMany(list => list))
             .OrderByDescending(outsider => outsider.IsProtected).DistinctBy(outsider => outsider.Id);
-        return Sample(all).FindAll(outsider => outsider.IsProtected || reach == Reach.Strangers);
+        return Sample(all, reach);
     }
 
     /// <summary>Sends one request. Cancellation only ends the wait for a turn, since an answer that is under way comes anyway.</summary>
@@ -62,27 +81,51 @@ internal sealed class OutsiderClient(ContentPeers peers, TimeProvider clock)
         else peers.Link?.Penalize(outsider.Id, Penalty.Major, $"sent wrong bytes of the file {file}");
     }
 
-    /// <summary>Reads the verified bytes of a post's document. Documents are small and many, so this asks all outsiders at once.</summary>
+    /// <summary>
+    /// Reads the verified bytes of a document. It asks in waves that double, so that a node with many peers does not get
+    /// a copy from each.
+    /// </summary>
+    /// <param name="author">Their operator is asked first.</param>
     /// <returns>Null if no outsider has the document.</returns>
     /// <exception cref="CallRefusedException">CONTENT_UNAVAILABLE: a protected peer has not answered.</exception>
-    public async Task<byte[]?> ReadDocument(Cid cid, Reach reach, CancellationToken cancellation)
+    public async Task<byte[]?> ReadDocument(Cid cid, Did? author, Reach reach, CancellationToken cancellation)
     {
-        var request = new ContentMessage(ContentMessageKind.Document, 0, [cid]);
-        var asked = (await Choose(reach, cancellation))
-            .ConvertAll(async outsider => (Outsider: outsider, Answer: await Request(outsider, request, cancellation)));
-        var silent = new List<PeerId>();
-        await foreach (var done in Task.WhenEach(asked).WithCancellation(cancellation))
+        var outsiders = await ChooseFor(author, reach, cancellation);
+        Dictionary<Outsider, Task<ContentMessage?>> running = [];
+        var nextWave = Task.CompletedTask;
+        var asked = 0;
+        var silent = 0;
+        while (asked < outsiders.Count || running.Count > 0)
         {
-            var (outsider, answer) = await done;
-            if (answer is null && outsider.IsProtected) silent.Add(outsider.Id);
-            if (answer is not { Kind: ContentMessageKind.Answer, Body: var bytes }) continue;
-            if (bytes.Length <= Document.MaxSize && Cid.Of(CidCodec.Raw, bytes.Span) == cid) return bytes.ToArray();
-            Blame(outsider, cid);
+            if (asked < outsiders.Count && (running.Count == 0 || nextWave.IsCompleted))
+            {
+                foreach (var outsider in outsiders.Skip(asked).Take(Math.Max(2, asked)))
+                {
+                    var leaf = asked++ < MaxLateSenders ? ContentMessage.IfMissing : 0;
+                    running[outsider] = Request(outsider, new(ContentMessageKind.Document, 0, [cid], leaf), cancellation);
+                }
+
+                nextWave = Task.Delay(WaveInterval, clock, CancellationToken.None);
+            }
+
+            List<Task> events = asked < outsiders.Count ? [.. running.Values, nextWave] : [.. running.Values];
+            if (await Task.WhenAny(events).WaitAsync(cancellation) is not Task<ContentMessage?> done) continue;
+            var sender = running.First(one => one.Value == done).Key;
+            if (await done is null && sender.IsProtected) silent++;
+            if (Verify(sender, cid, await done) is { } bytes) return bytes;
+            running.Remove(sender);
         }
 
-        return silent.Count == 0
+        return silent == 0
             ? null
-            : throw ErrorReason.ContentUnavailable.Because($"no node has sent {cid}; {silent.Count} outsiders were silent");
+            : throw ErrorReason.ContentUnavailable.Because($"no node has sent {cid}; {silent} outsiders were silent");
+    }
+
+    /// <summary>Asks one neighbour for a document, and to send it later if it lacks it.</summary>
+    public async Task<byte[]?> ReadDocument(Cid cid, PeerId neighbour, CancellationToken cancellation)
+    {
+        var request = new ContentMessage(ContentMessageKind.Document, 0, [cid], ContentMessage.IfMissing);
+        return Verify(new Outsider(neighbour, IsProtected: false), cid, await RequestConnected(neighbour, request, cancellation));
     }
 
     /// <summary>Handles a member's request that concerns this node's outsiders.</summary>
@@ -100,16 +143,23 @@ internal sealed class OutsiderClient(ContentPeers peers, TimeProvider clock)
 
     private static bool IsFetch(ContentMessage request) => request.Kind is ContentMessageKind.Tree or ContentMessageKind.Leaf;
 
-    private static TimeSpan LimitOf(ContentMessage request) => IsFetch(request) ? FetchLimit : AskLimit;
+    private static TimeSpan LimitOf(ContentMessage request) =>
+        IsFetch(request) || request is { Kind: ContentMessageKind.Find, Leaf: ContentMessage.IfMissing } ? FetchLimit : AskLimit;
 
     private static ContentMessage For(Outsider outsider, ContentMessage request) =>
         request with { Body = Encoding.UTF8.GetBytes(outsider.Id.Value) };
 
     /// <summary>The choice is random, so that a retry can reach the peers that this lookup leaves out.</summary>
-    private static List<Outsider> Sample(IEnumerable<Outsider> outsiders)
+    private static List<Outsider> Sample(IEnumerable<Outsider> outsiders, Reach reach)
     {
+        var strangers = reach switch
+        {
+            Reach.Network => MaxProtected,
+            Reach.Strangers => MaxStrangers,
+            _ => 0,
+        };
         var byProtection = outsiders.Shuffle().ToLookup(outsider => outsider.IsProtected);
-        return [.. byProtection[true].Take(MaxProtected), .. byProtection[false].Take(MaxStrangers)];
+        return [.. byProtection[true].Take(MaxProtected), .. byProtection[false].Take(strangers)];
     }
 
     private static byte[] WriteList(List<Outsider> outsiders) => outsiders
@@ -126,8 +176,27 @@ internal sealed class OutsiderClient(ContentPeers peers, TimeProvider clock)
         return outsiders;
     }
 
+    private byte[]? Verify(Outsider sender, Cid document, ContentMessage? answer)
+    {
+        if (answer is not { Kind: ContentMessageKind.Answer, Body: var bytes }) return null;
+        if (TextExchange.IsDocument(document, bytes.Span)) return bytes.ToArray();
+        Blame(sender, document);
+        return null;
+    }
+
+    private async Task<List<Outsider>> ChooseFor(Did? author, Reach reach, CancellationToken cancellation)
+    {
+        var chosen = await Choose(reach, cancellation);
+        var isChoice = chosen.Count > 2 || (reach == Reach.Network && chosen.Count > 0);
+        if (!isChoice || author is not { } person || GetFinder() is not { } finder) return chosen;
+        if (await finder.ListOperators([person], cancellation) is not [var name]) return chosen;
+        if (reach == Reach.Network) await finder.Connect(name, cancellation);
+        var own = ListNodesOf(name).Where(node => node.IsProtected || reach >= Reach.Strangers);
+        return [.. own.Concat(chosen).DistinctBy(outsider => outsider.Id)];
+    }
+
     private List<Outsider> Connected() =>
-        peers.Link is { } link ? Sample(link.Peers.Select(peer => new Outsider(peer, link.IsProtected(peer)))) : [];
+        peers.Link is { } link ? Sample(link.Peers.Select(peer => new Outsider(peer, link.IsProtected(peer))), Reach.Network) : [];
 
     private async Task<ContentMessage?> RequestConnected(PeerId peer, ContentMessage request, CancellationToken cancellation)
     {

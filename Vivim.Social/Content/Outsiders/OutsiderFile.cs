@@ -23,10 +23,11 @@ internal sealed class OutsiderFile : ILeafSource
     private readonly List<RefusedSender> refused = [];
     private FileTree? tree;
 
-    public OutsiderFile(OutsiderClient client, Cid file, List<Outsider> outsiders)
+    /// <param name="asksToFetch">Whether outsiders that lack the file should fetch it.</param>
+    public OutsiderFile(OutsiderClient client, Cid file, List<Outsider> outsiders, bool asksToFetch)
     {
         (this.client, this.file) = (client, file);
-        var find = new ContentMessage(ContentMessageKind.Find, 0, [file]);
+        var find = new ContentMessage(ContentMessageKind.Find, 0, [file], asksToFetch ? ContentMessage.IfMissing : 0);
         candidates = outsiders.ConvertAll(outsider => new Candidate(outsider, () => client.Request(outsider, find, default)));
     }
 

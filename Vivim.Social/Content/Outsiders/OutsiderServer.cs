@@ -9,7 +9,7 @@ using Vivim.Storage.Content;
 namespace Vivim.Social.Content.Outsiders;
 
 /// <summary>
-/// Answers outsiders from the whole cluster, and never from other outsiders. Thread-safe.
+/// Answers outsiders from the whole cluster, and from this node's feeds and cache. Thread-safe.
 /// It sends only verified bytes, because outsiders would ban this node for a damaged disk, and the ban would cut the chain off too.
 /// </summary>
 internal sealed class OutsiderServer(ContentSources sources, IPostContent posts, TimeProvider clock)
@@ -47,6 +47,16 @@ internal sealed class OutsiderServer(ContentSources sources, IPostContent posts,
             return;
         }
 
+        if (request is { Kind: ContentMessageKind.Find, Leaf: ContentMessage.IfMissing })
+        {
+            // If that fails, the answer below says that the file is not here.
+            await sources.Public.FetchFor(peer, file, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        // Before the lookup, so that a text that arrives meanwhile is not missed.
+        var exchange = sources.Outsiders.Exchange;
+        if (request is { Kind: ContentMessageKind.Document, Leaf: ContentMessage.IfMissing }) exchange.AddWant(peer, file);
+
         var share = sources.Peers.Link?.IsProtected(peer) == true ? ofProtected : ofStrangers;
         using var turn = await (isRead ? share.Reads : share.Asks).Take(peer.Value, CancellationToken.None);
         var (kind, body) = (ContentMessageKind.Unavailable, (byte[]?)null);
@@ -72,6 +82,7 @@ internal sealed class OutsiderServer(ContentSources sources, IPostContent posts,
         finally
         {
             if (turn is not null) share.Charge(RequestBytes + (body?.Length ?? 0));
+            if (body is not null) exchange.RemoveWant(peer, file);
             sources.Peers.Reply(peer, request, kind, body);
         }
     }
@@ -82,6 +93,7 @@ internal sealed class OutsiderServer(ContentSources sources, IPostContent posts,
         if (request.Kind == ContentMessageKind.Document) return text ?? await ReadDocument(file);
         if (text is not null) return [];
         if (await sources.Local.Inventory([file], keep: false, CancellationToken.None) is { Holdings: [Holding.Whole] }) return [];
+        if (await sources.Public.OpenWhole(file, CancellationToken.None) is not null) return [];
         var survey = await sources.Survey([file], keep: false, CancellationToken.None);
         return survey.Holders(file).Count > 0 ? [] : throw survey.Unknown(file);
     }
@@ -90,7 +102,8 @@ internal sealed class OutsiderServer(ContentSources sources, IPostContent posts,
     {
         try
         {
-            return (await posts.ReadOwn([cid], CancellationToken.None))[0] ?? await posts.Fetch(cid, Reach.Cluster, CancellationToken.None);
+            return (await posts.ReadOwn([cid], CancellationToken.None))[0]
+                ?? await posts.Fetch(cid, author: null, Reach.Cluster, CancellationToken.None);
         }
         catch (MalformedException)
         {

@@ -29,7 +29,7 @@ public sealed class Downloads
     /// <exception cref="CallRefusedException">CONTENT_UNKNOWN, CONTENT_UNAVAILABLE or STORAGE_QUOTA_EXCEEDED.</exception>
     public async Task<(string Id, ContentReader Reader)> Create(ContentCaller caller, Cid cid, CancellationToken cancellation)
     {
-        var reader = await sources.Open(cid, Reach.Strangers, cancellation);
+        var reader = await sources.OpenFor(caller, cid, cancellation);
         var expiresAtMs = stores.NowMs + (long)Duration.TotalMilliseconds;
         if (!reader.IsLocal && await stores.Claims(claims => claims.Find(caller.Owner, cid), cancellation) is null)
         {

@@ -54,7 +54,9 @@ internal sealed class ContentPeers(
     /// <returns>A task that holds an outsider's place in the lane.</returns>
     public Task Receive(PeerId peer, ContentMessage message)
     {
-        if (message.Kind is ContentMessageKind.Answer or ContentMessageKind.Nothing or ContentMessageKind.Unavailable)
+        if (message is { Kind: ContentMessageKind.Answer, Files: [var document] })
+            server.Relay.Exchange.Receive(peer, document, message.Body.Span);
+        else if (message.Kind is ContentMessageKind.Answer or ContentMessageKind.Nothing or ContentMessageKind.Unavailable)
             requests.Complete(peer, message.Id, message);
         else if (!peer.IsMember) return server.Outsiders.Answer(peer, message);
         else if (message.Kind == ContentMessageKind.Outsiders || !message.Body.IsEmpty) return server.Relay.Relay(peer, message);

@@ -1,13 +1,15 @@
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Errors;
+using Vivim.Social.Content.Cache;
 using Vivim.Social.Content.Outsiders;
 using Vivim.Storage.Content;
 
 namespace Vivim.Social.Content.Sources;
 
-/// <summary>Finds files on this node, on the other members, in the feeds, and on outsiders.</summary>
-internal sealed class ContentSources(LocalSource local, ContentPeers peers, DeletedFiles deleted)
+/// <summary>Finds files on this node, on the other members, in the feeds, in the cache, and on outsiders.</summary>
+internal sealed class ContentSources(
+    LocalSource local, ContentPeers peers, DeletedFiles deleted, OutsiderClient outsiders, PublicFiles publicFiles)
 {
     public LocalSource Local => local;
 
@@ -17,7 +19,9 @@ internal sealed class ContentSources(LocalSource local, ContentPeers peers, Dele
 
     public FeedTexts Texts { get; } = new();
 
-    public OutsiderClient Outsiders { get; } = new(peers, peers.Clock);
+    public OutsiderClient Outsiders => outsiders;
+
+    public PublicFiles Public => publicFiles;
 
     /// <summary>Asks all members at once what they hold of at most 100 files.</summary>
     /// <param name="keep">Whether to restart the grace period of these files.</param>
@@ -29,14 +33,22 @@ internal sealed class ContentSources(LocalSource local, ContentPeers peers, Dele
     /// <summary>Opens a file. If this node holds it whole, the reader turns to other nodes only after it has found damage.</summary>
     /// <param name="reach">Whom to ask if no member holds the file.</param>
     /// <exception cref="CallRefusedException">CONTENT_UNKNOWN or CONTENT_UNAVAILABLE.</exception>
-    public async Task<ContentReader> Open(Cid file, Reach reach, CancellationToken cancellation)
+    public Task<ContentReader> Open(Cid file, Reach reach, CancellationToken cancellation) =>
+        Open(file, reach, reader: null, cancellation);
+
+    /// <summary>Opens a file for a caller, who may have got it with a message from any operator.</summary>
+    /// <exception cref="CallRefusedException">CONTENT_UNKNOWN or CONTENT_UNAVAILABLE.</exception>
+    public Task<ContentReader> OpenFor(ContentCaller caller, Cid file, CancellationToken cancellation) =>
+        Open(file, Reach.Strangers, caller.Owner, cancellation);
+
+    private async Task<ContentReader> Open(Cid file, Reach reach, string? reader, CancellationToken cancellation)
     {
-        if (await deleted.IsWithheld(file, cancellation)) return await OpenWithheld(file, reach, cancellation);
+        if (await deleted.IsWithheld(file, cancellation)) return await OpenWithheld(file, reach, reader, cancellation);
         if (await local.IndexOf(file, holding => holding == Holding.Whole, cancellation) is { } own)
             return new ContentReader(own, local, peers.Sources);
         var survey = await Survey([file], keep: false, cancellation);
         var (holders, refused) = (survey.Holders(file), new List<RefusedSender>());
-        if (holders.Count == 0) return await OpenForeign(file, reach, survey, cancellation);
+        if (holders.Count == 0) return await OpenForeign(file, reach, reader, survey, cancellation);
         foreach (var holder in holders)
         {
             try
@@ -67,11 +79,12 @@ internal sealed class ContentSources(LocalSource local, ContentPeers peers, Dele
     /// <summary>
     /// Anybody can name another operator's file in a post and delete that. So outsiders decide on their own copies.
     /// </summary>
-    private async Task<ContentReader> OpenWithheld(Cid file, Reach reach, CancellationToken cancellation)
+    private async Task<ContentReader> OpenWithheld(
+        Cid file, Reach reach, string? reader, CancellationToken cancellation)
     {
         try
         {
-            return await OpenForeign(file, reach, new Survey([file], []), cancellation);
+            return await OpenForeign(file, reach, reader, new Survey([file], []), cancellation);
         }
         catch (CallRefusedException e) when (e.Reason == ErrorReason.ContentUnknown)
         {
@@ -79,19 +92,19 @@ internal sealed class ContentSources(LocalSource local, ContentPeers peers, Dele
         }
     }
 
-    private async Task<ContentReader> OpenForeign(Cid file, Reach reach, Survey survey, CancellationToken cancellation)
+    private async Task<ContentReader> OpenForeign(
+        Cid file, Reach reach, string? reader, Survey survey, CancellationToken cancellation)
     {
         if (await Texts.Read(file, cancellation) is { } text)
         {
             return new ContentReader(new FileTree(text.Length, [file.Digest]), [Texts], []) { IsForeign = true };
         }
 
-        var outsiders = await Outsiders.Choose(reach, cancellation);
-        if (outsiders.Count == 0) throw survey.Unknown(file);
-        var foreign = new OutsiderFile(Outsiders, file, outsiders);
-        if (await foreign.Open(cancellation) is { } tree) return new ContentReader(tree, foreign);
-        throw foreign.IsUnknown
-            ? survey.Unknown(file, $", and {outsiders.Count} outsiders")
-            : ContentReader.Unavailable($"{file}, which an outsider may hold", foreign.Refused);
+        if (reach == Reach.Cluster) return await publicFiles.OpenWhole(file, cancellation) ?? throw survey.Unknown(file);
+        var search = new FileSearch(outsiders, file);
+        var found = reach >= Reach.Strangers && await publicFiles.FindUse(file, cancellation) is { Authors.Count: > 0 } use
+            ? await publicFiles.Open(file, use, search, cancellation)
+            : await search.FindPrivate(reach, reader, cancellation);
+        return found ?? throw search.Explain(survey);
     }
 }

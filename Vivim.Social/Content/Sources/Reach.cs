@@ -11,4 +11,7 @@ internal enum Reach
 
     /// <summary>A few of the other peers.</summary>
     Strangers,
+
+    /// <summary>Many of the other peers, and the author's operator, which the node dials for that.</summary>
+    Network,
 }

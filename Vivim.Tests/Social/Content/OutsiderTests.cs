@@ -38,9 +38,9 @@ public sealed class OutsiderTests : IDisposable
             Assert.Empty(await here[reader].Get(file));
         }
 
-        Assert.Equal(Text.Bytes, await here[reader].Content.Posts.Fetch(Text.Cid, Reach.Strangers, default));
-        Assert.Equal(isProtected, await here[reader].Content.Posts.Fetch(Text.Cid, Reach.ProtectedPeers, default) is not null);
-        Assert.Null(await here[reader].Content.Posts.Fetch(Small.Cid, Reach.Strangers, default));
+        Assert.Equal(Text.Bytes, await here[reader].Content.Posts.Fetch(Text.Cid, null, Reach.Strangers, default));
+        Assert.Equal(isProtected, await here[reader].Content.Posts.Fetch(Text.Cid, null, Reach.ProtectedPeers, default) is not null);
+        Assert.Null(await here[reader].Content.Posts.Fetch(Small.Cid, null, Reach.Strangers, default));
         Assert.Empty(here[1].Link.Penalties.Concat(there[1].Link.Penalties));
     }
 
@@ -60,7 +60,7 @@ public sealed class OutsiderTests : IDisposable
 
         await Refused(ErrorReason.ContentUnknown, () => here[1].Get(Text));
         await Refused(ErrorReason.ContentUnknown, () => there[1].Get(Text));
-        Assert.Null(await here[1].Content.Posts.Fetch(Text.Cid, Reach.Strangers, default));
+        Assert.Null(await here[1].Content.Posts.Fetch(Text.Cid, null, Reach.Strangers, default));
     }
 
     [Theory]
@@ -90,7 +90,7 @@ public sealed class OutsiderTests : IDisposable
         here[1].Connect(there[1]);
         there.Tamper = (_, message) => Flipped(message);
 
-        Assert.Null(await here[2].Content.Posts.Fetch(Text.Cid, Reach.Strangers, default));
+        Assert.Null(await here[2].Content.Posts.Fetch(Text.Cid, null, Reach.Strangers, default));
 
         Assert.Equal([(there[1].Link.Self, Penalty.Major)], here[1].Link.Penalties);
     }
@@ -114,7 +114,7 @@ public sealed class OutsiderTests : IDisposable
         here[1].Connect(there[1]);
 
         await here[2].Get(Large).WaitAsync(Patience);
-        Assert.NotNull(await here[2].Content.Posts.Fetch(Text.Cid, Reach.ProtectedPeers, default).WaitAsync(Patience));
+        Assert.NotNull(await here[2].Content.Posts.Fetch(Text.Cid, null, Reach.ProtectedPeers, default).WaitAsync(Patience));
 
         Assert.Empty(stranger.Inbox);
     }
@@ -173,7 +173,7 @@ public sealed class OutsiderTests : IDisposable
         there[2].Connect(third[1]);
 
         await Refused(ErrorReason.ContentUnknown, () => here[1].Get(Text));
-        Assert.Null(await here[1].Content.Posts.Fetch(Text.Cid, Reach.Strangers, default));
+        Assert.Null(await here[1].Content.Posts.Fetch(Text.Cid, null, Reach.Strangers, default));
         var (id, inbox) = there[1].Link.AddSilent(isProtected: true);
         await there[1].Receive(id, new ContentMessage(ContentMessageKind.Leaf, 1, [Text.Cid]));
         Assert.Equal(ContentMessageKind.Nothing, Assert.Single(inbox).Kind);

@@ -105,7 +105,7 @@ internal sealed class FeedChain : IFactSource, IPostContent
     public Task<List<byte[]?>> ReadOwn(IReadOnlyList<Cid> documents, CancellationToken cancellation) =>
         Task.FromResult(documents.Select(cid => IsSilent || Foreign.ContainsKey(cid) ? null : Documents.GetValueOrDefault(cid)).ToList());
 
-    public async Task<byte[]?> Fetch(Cid cid, Reach reach, CancellationToken cancellation)
+    public async Task<byte[]?> Fetch(Cid cid, Did? author, Reach reach, CancellationToken cancellation)
     {
         if (Foreign.ContainsKey(cid) && reach == Reach.Cluster) return null;
         await Foreign.GetValueOrDefault(cid, Task.CompletedTask);

@@ -1,0 +1,126 @@
+using Vivim.Actors.Loops;
+using Vivim.Actors.Telemetry;
+using Vivim.Protocol.Content;
+using Vivim.Protocol.Errors;
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.Peers;
+using Vivim.Social.Content.Outsiders;
+using Vivim.Social.Content.Sources;
+
+namespace Vivim.Social.Content.Cache;
+
+/// <summary>What the chain says of a file.</summary>
+/// <param name="Authors">Some of those whose present posts or profiles have it.</param>
+/// <param name="IsOfDeletedPost">Whether a deleted post has had it.</param>
+internal sealed record FileUse(IReadOnlyList<Did> Authors, bool IsOfDeletedPost)
+{
+    public static readonly FileUse None = new([], IsOfDeletedPost: false);
+
+    /// <summary>A deletion wins, or anybody could keep a deleted picture in all caches by naming it in a post.</summary>
+    public bool IsCacheable => Authors.Count > 0 && !IsOfDeletedPost;
+}
+
+/// <summary>Reads the files of other operators' public posts and profiles through a <see cref="FileCache"/>. Thread-safe.</summary>
+internal sealed class PublicFiles(ContentStores stores, OutsiderClient outsiders)
+{
+    /// <summary>The largest file that the node fetches for a neighbour, which waits for all of it.</summary>
+    private const int MaxDelegatedBytes = 32 << 20;
+
+    private const int PurgeBatch = 1_000;
+
+    private readonly FileCache cache = new(stores.Folder.Cache, stores.Settings.CacheBytes);
+
+    /// <summary>By file, so that the readers of a new picture share one download.</summary>
+    private readonly Turns searches = new(perKey: 1, inAll: 64, waitingPerKey: 256);
+
+    private readonly Turns delegated = new(perKey: 4, inAll: 8, waitingPerKey: 8, waitingInAll: 64);
+    private Queue<Cid> unpurged = [];
+
+    /// <summary>Looks a file up. The feeds set it when they start.</summary>
+    public Func<Cid, CancellationToken, Task<FileUse>> FindUse { get; set; } = (_, _) => Task.FromResult(FileUse.None);
+
+    /// <summary>Measures the writes to the cache, or is null.</summary>
+    public ActivityMeter? Writes { get; set; }
+
+    public long CachedBytes => cache.Bytes;
+
+    /// <summary>Erases the copies of deleted posts and replaced profiles. No read serves them meanwhile.</summary>
+    public Loop PurgeLoop => Loop.Every(TimeSpan.FromSeconds(5), "file-cache", Purge);
+
+    /// <summary>Opens a copy that has all leaves, and asks nobody.</summary>
+    public async Task<ContentReader?> OpenWhole(Cid file, CancellationToken cancellation)
+    {
+        var tree = await stores.Disk.Run(
+            () => cache.ReadTree(file) is { } found && cache.IsWhole(found) ? found : null, cancellation);
+        if (tree is null || !(await FindUse(file, cancellation)).IsCacheable) return null;
+        return new CachedFile(this, tree, authors: null, upstream: null).CreateReader();
+    }
+
+    /// <summary>Opens a file of a present post or profile, from the cache or at outsiders.</summary>
+    /// <returns>Null if the search has failed.</returns>
+    public async Task<ContentReader?> Open(Cid file, FileUse use, FileSearch search, CancellationToken cancellation)
+    {
+        using var turn = await searches.Take($"{file}", cancellation)
+            ?? throw ErrorReason.ContentUnavailable.Because("this node is fetching too many files: try again shortly");
+        return await OpenNow(file, use, () => search.FindPublic(use.Authors, mayDelegate: true, cancellation), cancellation);
+    }
+
+    /// <summary>Copies a file for a neighbour that cannot dial. The request goes no further, so it cannot circle.</summary>
+    public async Task FetchFor(PeerId neighbour, Cid file, CancellationToken cancellation)
+    {
+        using var turn = await delegated.Take(neighbour.Value, cancellation);
+        if (turn is null || await FindUse(file, cancellation) is not { IsCacheable: true } use) return;
+        if (await OpenNow(file, use, () => Search(file, use.Authors, cancellation), cancellation) is not { } reader) return;
+        if (reader.Tree.Size > MaxDelegatedBytes) return;
+        for (var leaf = 0; leaf < reader.Tree.Leaves.Count; leaf++) await reader.ReadLeaf(leaf, cancellation);
+    }
+
+    /// <summary>Checks the next copies in turn.</summary>
+    public async Task Purge(CancellationToken cancellation)
+    {
+        if (unpurged.Count == 0) unpurged = new Queue<Cid>(await stores.Disk.Run(cache.List, cancellation));
+        for (var i = 0; i < PurgeBatch && unpurged.TryDequeue(out var file); i++)
+        {
+            if (!(await FindUse(file, cancellation)).IsCacheable) await stores.Disk.Run(() => cache.Remove(file), cancellation);
+        }
+    }
+
+    internal Task<ContentReader?> Search(Cid file, IReadOnlyList<Did> authors, CancellationToken cancellation) =>
+        new FileSearch(outsiders, file).FindPublic(authors, mayDelegate: false, cancellation);
+
+    internal Task<byte[]?> ReadLeaf(FileTree tree, int leaf, CancellationToken cancellation) =>
+        stores.Disk.Run(() => cache.ReadLeaf(tree, leaf), cancellation);
+
+    /// <summary>Keeps a leaf if it can. The reader gets it either way.</summary>
+    internal async Task KeepLeaf(FileTree tree, int leaf, byte[] bytes, CancellationToken cancellation)
+    {
+        try
+        {
+            await stores.Disk.Run(Keep, cancellation);
+            Writes?.Succeed();
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            Writes?.Fail(e.Message);
+        }
+
+        void Keep()
+        {
+            if (bytes.Length <= stores.SpareBytes) cache.Add(tree, leaf, bytes);
+        }
+    }
+
+    private async Task<ContentReader?> OpenNow(
+        Cid file, FileUse use, Func<Task<ContentReader?>> search, CancellationToken cancellation)
+    {
+        if (use.IsCacheable && await stores.Disk.Run(() => cache.ReadTree(file), cancellation) is { } tree)
+        {
+            return new CachedFile(this, tree, use.Authors, upstream: null).CreateReader();
+        }
+
+        var upstream = await search();
+        if (upstream is null || !use.IsCacheable || stores.Settings.CacheBytes == 0) return upstream;
+        await KeepLeaf(upstream.Tree, 0, await upstream.ReadLeaf(0, cancellation), cancellation);
+        return new CachedFile(this, upstream.Tree, use.Authors, upstream).CreateReader();
+    }
+}

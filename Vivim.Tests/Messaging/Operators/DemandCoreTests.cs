@@ -1,0 +1,46 @@
+using Vivim.Messaging.Operators;
+
+namespace Vivim.Tests.Messaging.Operators;
+
+public sealed class DemandCoreTests
+{
+    private readonly DemandCore core = new();
+
+    [Fact]
+    public void Made_up_operators_are_bounded_and_leave_slots_for_a_new_one()
+    {
+        for (var i = 0; i < 2 * DemandCore.MaxOperators; i++) core.Use($"{i}", At(0));
+        Assert.Equal(DemandCore.MaxOperators, core.Operators.Count);
+        while (core.TakeDue(_ => false, At(0)) is [_, ..] due)
+        {
+            Assert.Equal(DemandCore.MaxSearches, due.Count);
+            due.ForEach(name => core.End(name, "unknown", At(0)));
+        }
+
+        Assert.Equal(DemandCore.MaxRetries, core.TakeDue(_ => false, At(10)).Count);
+        core.Use("real", At(10));
+        Assert.Equal(["real"], core.TakeDue(_ => false, At(10)));
+    }
+
+    [Fact]
+    public void Pauses_grow_with_an_absence_and_a_link_is_held_for_a_while_after_its_use()
+    {
+        List<int> searches = [];
+        for (var second = 0; second <= 3_600; second++)
+        {
+            core.Use("away", At(second));
+            if (core.TakeDue(_ => false, At(second)).Count == 0) continue;
+            Assert.Equal(second == 0, core.End("away", "down", At(second)));
+            searches.Add(second);
+        }
+
+        Assert.Equal([0, 2, 4], searches[..3]);
+        Assert.Equal(300, searches[^1] - searches[^2]);
+        core.TakeDue(_ => true, At(3_599) + DemandCore.HoldTime);
+        Assert.Null(core.FindProblem(Assert.Single(core.Operators)));
+        core.TakeDue(_ => true, At(3_600) + DemandCore.HoldTime);
+        Assert.Empty(core.Operators);
+    }
+
+    private static TimeSpan At(int seconds) => TimeSpan.FromSeconds(seconds);
+}

@@ -27,7 +27,9 @@ internal sealed class AudienceWriter(DeviceSession session, LogWriter writer)
         // A friendship of the last block must count, and so must its end.
         var friends = await session.Node.ProveFriendsAsync(waits: true, cancellation);
         friends.RemoveAll((await session.ListBlockedAsync(cancellation)).Contains);
-        await GrantAsync(circle, await session.Directory.LoadAsync([session.Self, .. friends], cancellation), cancellation);
+        var readers = await session.Directory.LoadAsync([session.Self, .. friends], cancellation);
+        session.ReportUnreachable(readers);
+        await GrantAsync(circle, readers, cancellation);
         var record = new ReceivedEvent(sent.Record);
         Readers.Record(record, friends);
         await WriteAsync(circle, record.Event, new PendingEntry { Event = record }, sent.Event.ExpiresMs, cancellation);

@@ -204,6 +204,10 @@ internal sealed class DeviceSession
         }
     }
 
+    /// <summary>Tells the sender which readers' operators have not answered.</summary>
+    public void ReportUnreachable(IEnumerable<Addressee> readers) =>
+        Report.Unreachable.UnionWith(readers.Where(reader => reader.IsUnknown).Select(reader => reader.Person));
+
     /// <summary>Commits what is staged, and completes the report.</summary>
     /// <param name="lastChange">The report lists the messages that have changed after this change.</param>
     public SyncReport Finish(long lastChange)

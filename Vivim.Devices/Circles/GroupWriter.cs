@@ -84,6 +84,8 @@ internal sealed class GroupWriter(DeviceSession session, LogWriter writer)
         {
             effects.Event = new ReceivedEvent(sent.Record);
             Readers.Record(effects.Event, sent.Event, roster, session.Self);
+            // Another home has its own links, of which this operator knows nothing.
+            if (roster.Terms.Home == session.Home) session.ReportUnreachable(members);
         }
 
         return new EntryDraft(new EntryBody { Packet = packet, ExpiresMs = sent?.Event.ExpiresMs ?? 0 }, payload, effects);

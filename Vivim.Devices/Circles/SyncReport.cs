@@ -16,6 +16,9 @@ public sealed class SyncReport
     /// <summary>Why entries were refused, and what could not be done.</summary>
     public List<string> Warnings { get; } = [];
 
+    /// <summary>The readers of what was sent whose operators cannot be reached now. It follows when they can.</summary>
+    public HashSet<string> Unreachable { get; } = new(StringComparer.Ordinal);
+
     /// <summary>
     /// The number of new entries that this device cannot read, and that neither the archive nor their sender has brought.
     /// Each has a placeholder, whose <see cref="SocialMessage.Gap"/> is set.

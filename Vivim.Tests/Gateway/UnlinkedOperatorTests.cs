@@ -34,7 +34,7 @@ public sealed class UnlinkedOperatorTests : IAsyncLifetime, IDisposable
         await Resident.AwaitSameChain(alma, bruno);
 
         var sent = await alma.Send(bruno.Name, "dinner on Friday");
-        Assert.True(sent.IsDelivered);
+        Assert.Equal([bruno.Name], sent.Report.Unreachable);
         await Eventually.Async(async () => (await Examine("alma")).Operators.IsDegraded);
         Assert.Contains("needs a listener or a relay", (await Examine("alma")).Operators.Detail);
         Assert.True((await Examine("bruno")).Relays.IsDegraded);

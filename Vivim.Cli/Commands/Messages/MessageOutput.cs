@@ -190,6 +190,7 @@ internal static class ReportOutput
         var warnings = report.Warnings.Distinct().ToList();
         foreach (var warning in warnings.Take(MaxWarnings)) terminal.Warn(warning);
         if (warnings.Count > MaxWarnings) terminal.Warn($"{warnings.Count - MaxWarnings} more problems are not shown");
+        terminal.WarnOfUnreachable(report.Unreachable);
         if (report.Unreadable > 0)
         {
             terminal.Warn($"messages that this device cannot read: {report.Unreadable}. "
@@ -197,12 +198,20 @@ internal static class ReportOutput
         }
     }
 
+    /// <summary>Says who will get something late.</summary>
+    public static void WarnOfUnreachable(this Terminal terminal, IReadOnlyCollection<string> persons)
+    {
+        if (persons.Count == 0) return;
+        var more = persons.Count > 1 ? $" and {persons.Count - 1} more" : "";
+        terminal.Warn($"your operator cannot reach the operator of {persons.First()}{more} now, and delivers this when it can");
+    }
+
     /// <param name="noun">What the id names.</param>
     public static void ShowSent(this Terminal terminal, Sent sent, string noun)
     {
         terminal.ShowWarnings(sent.Report);
         var state = KebabCase.Of($"{sent.State}");
-        terminal.ShowLine(new { sent.Id, sent.IsDelivered, state }, $"{noun} {sent.Id}");
+        terminal.ShowLine(new { sent.Id, sent.IsDelivered, state, sent.Report.Unreachable }, $"{noun} {sent.Id}");
         if (!sent.IsDelivered) terminal.Remark($"It waits in your outbox. Your next 'vivim messages' tries again.");
     }
 }

@@ -222,6 +222,21 @@ public sealed class MessageDevice : IDisposable
         },
         cancellation);
 
+    /// <summary>Lists those of some persons whose operators a circle's home cannot reach now, if this operator can tell.</summary>
+    public async Task<IReadOnlyCollection<string>> ListUnreachableAsync(
+        string id, IReadOnlyList<string> persons, CancellationToken cancellation)
+    {
+        var report = await RunAsync(
+            MailboxClaim.None,
+            async (session, _) =>
+            {
+                if (session.GetCircle(id).State.Roster?.Terms.Home != session.Home) return;
+                session.ReportUnreachable(await session.Directory.LoadAsync(persons, cancellation));
+            },
+            cancellation);
+        return report.Unreachable;
+    }
+
     /// <summary>As an admin, changes the name that a circle shows. Its id and its members stay.</summary>
     public Task RenameCircleAsync(string id, string name, CancellationToken cancellation) => RunAsync(
         MailboxClaim.None,

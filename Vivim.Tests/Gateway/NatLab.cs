@@ -59,7 +59,7 @@ internal sealed class NatLab : IAsyncDisposable
     public NatNode Prepare(string host)
     {
         var keys = Enumerable.Range(0, Validators).Select(number => Person.KeyOf($"validator{number}")).ToList();
-        var genesis = TestChain.GenesisWith(new ChainParameters { EmptyBlockIntervalMs = 2_000 }) with
+        var genesis = TestChain.GenesisWith(new ChainParameters { EmptyBlockIntervalMs = 2_000 }, rulesVersion: 3) with
         {
             Validators = [.. keys.Select(key => new GenesisValidator($"{Did.OfKey(key.PublicKey)}", 1))],
         };

@@ -30,7 +30,7 @@ internal sealed class Resident(TestDevice device, Uri http) : IDisposable
         // Only the registration waits for a node that is still catching up.
         using var patient = VivimClient.Connect(grpc, patience: Limit);
         var device = await (await TestDevice.Register(patient, folder)).Open(VivimClient.Connect(grpc));
-        await Eventually.Async(async () => (await device.Sync()).Warnings.Count == 0);
+        await Eventually.ValueAsync(device.Sync, report => report.Warnings.Count == 0, report => report.Warnings[0]);
         return new Resident(device, http);
     }
 

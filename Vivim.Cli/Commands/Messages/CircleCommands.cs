@@ -197,6 +197,11 @@ internal static class CircleCommands
             _ => $"made {Word(change.Role)} of",
         };
         var known = device.FindKnown(id);
+        if (change.Action == V1.RosterAction.Invite)
+        {
+            context.Terminal.WarnOfUnreachable(await device.ListUnreachableAsync(id, change.Persons, cancellationToken));
+        }
+
         var name = known?.Roster.ShownName();
         List<PrintableLine> lines = [];
         foreach (var person in change.Persons.DefaultIfEmpty("you"))

@@ -45,6 +45,7 @@ public sealed class MessageDevice : IDisposable
         this.store = store;
         lastChange = store.Read(EventTable.ReadLastChange);
         History = new MessageHistory(store, options.Person.ToString(), options.Clock);
+        Notifications = new PrivateNotifications(store, History, options.Person.ToString());
         content = options.Client.Content(options.Key);
         Attachments = new Attachments(content, store.Folder);
     }
@@ -57,6 +58,9 @@ public sealed class MessageDevice : IDisposable
 
     /// <summary>What the device has read so far.</summary>
     public MessageHistory History { get; }
+
+    /// <summary>The invitations and replies among that.</summary>
+    public PrivateNotifications Notifications { get; }
 
     /// <summary>The files of messages.</summary>
     public Attachments Attachments { get; }
@@ -141,8 +145,8 @@ public sealed class MessageDevice : IDisposable
     {
         RequireChangeable(message, isOwnOnly: false);
         var react = new ReactToMessage { Target = message.Id, Emoji = emoji };
-        return SendAsync(
-            message.Conversation, new MessageEvent { React = react, ExpiresMs = message.ExpiresMs }, cancellation);
+        var sent = new MessageEvent { React = react, ExpiresMs = message.ExpiresMs };
+        return SendAsync(Conversation.ForAnswer(message, Person), sent, cancellation);
     }
 
     /// <summary>Casts the person's one vote in a poll.</summary>

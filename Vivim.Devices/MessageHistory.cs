@@ -70,6 +70,29 @@ public sealed class MessageHistory
     /// <summary>Finds up to five messages whose ids begin with some hexadecimal digits in lower case.</summary>
     public IReadOnlyList<SocialMessage> Find(string prefix) => View(store.Read(sql => EventTable.Complete(sql, prefix)));
 
+    /// <summary>
+    /// Lists a message's thread, oldest first. That of a post for friends includes the replies in direct conversations.
+    /// </summary>
+    public IReadOnlyList<SocialMessage> ListThread(SocialMessage message)
+    {
+        var id = message.ThreadId.Length > 0 ? message.ThreadId : message.Id;
+        var root = store.Read(sql => EventTable.Find(sql, id));
+        if (root?.Event.Message is null || !Conversation.IsOfFriends(root.Record.Conversation))
+        {
+            var all = List(new MessageQuery { Conversation = message.Conversation });
+            return [.. all.Where(one => one.Id == id || one.ThreadId == id).Reverse()];
+        }
+
+        var replies = store.Read(sql => EventTable.ListReplies(sql, id)).Where(
+            row => row.Record.Conversation == root.Record.Conversation
+                || Readers.MayAnswerIn(root.Record, row.Record.Conversation, self));
+        return View([root, .. replies.OrderBy(row => row.Record.Sequence)]);
+    }
+
+    /// <summary>Whether the device knows an archive of its person at another operator than the given one.</summary>
+    public bool HasArchiveElsewhere(string home) => store.ListCircles().Select(store.ReadCircle)
+        .Any(state => state.Roster?.Terms is { Kind: CircleKind.Archive } terms && terms.Home != home);
+
     /// <summary>Returns this reader's translation of a message's present text, or null.</summary>
     public string? FindTranslation(SocialMessage message, string language) =>
         store.Read(sql => TranslationTable.Find(sql, message, language));

@@ -44,18 +44,24 @@ public sealed class ReplicasPart : INodePart
         node.Offers.Add(new OperatorReplicas(store, scanner, chain, disk, settings.Quota, node.Clock));
 
         var projection = node.Offers.Require<IFollowProjection>();
-        var reader = new FollowReader(projection, chain);
-        var server = new GraphServer(reader, chain, node.Clock, node.Stopping);
-        var round = new GraphRound(reader, projection, chain, node.Clock);
+        var follows = new FollowRelation(projection);
+        var friendships = new FriendshipRelation(projection);
+        var followServer = new GraphServer(follows, chain, node.Clock, node.Stopping);
+        var friendServer = new GraphServer(friendships, chain, node.Clock, node.Stopping);
         var peers = new GraphPeers(node.System, node.Peers);
         var devices = node.Offers.Add(new DeviceProofs(chain, lane, peers, node.Clock));
         lane.Listen(async (from, frame) => frame.DeviceRequest is { } request
             ? new() { DeviceAnswer = await devices.Answer(from, request) }
-            : new() { Answer = await server.Answer(frame.Request) });
-        node.AddWorkers(
-            new WorkerType(settings.GraphSync, 0, _ => new GraphSyncWorker(round, lane, peers, settings.GraphSchedule))
-            {
-                MostlyWaits = true,
-            });
+            : new() { Answer = await ServerOf(frame.Request.IsOfFriendships).Answer(frame.Request) });
+        node.AddWorkers(new WorkerType(settings.GraphSync, 0, _ => CreateWorker()) { MostlyWaits = true });
+
+        GraphServer ServerOf(bool isOfFriendships) => isOfFriendships ? friendServer : followServer;
+
+        GraphSyncWorker CreateWorker() => new(
+            new GraphRound(follows, chain, node.Clock),
+            new GraphRound(friendships, chain, node.Clock),
+            lane,
+            peers,
+            settings.GraphSchedule);
     }
 }

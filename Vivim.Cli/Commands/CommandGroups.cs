@@ -38,7 +38,7 @@ internal static class CommandGroups
             FeedCommands.Feed(runner),
             FeedCommands.Thread(runner),
             FeedCommands.Search(runner),
-            FeedCommands.Notifications(runner),
+            NotificationsCommand.Build(runner),
             FeedCommands.Why(runner),
         ]),
         new("Talk in private",

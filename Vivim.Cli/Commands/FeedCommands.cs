@@ -3,15 +3,14 @@ using Vivim.Cli.Commands.Messages;
 using Vivim.Cli.Keys;
 using Vivim.Cli.Output;
 using Vivim.Client;
-using Vivim.Protocol;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands;
 
-/// <summary><c>vivim feed|thread|search|notifications|why</c>.</summary>
+/// <summary><c>vivim feed|thread|search|why</c>.</summary>
 internal static class FeedCommands
 {
-    private const int LargestPage = 50;
+    public const int LargestPage = 50;
 
     public static readonly Option<int> Limit = LimitOption.Of($"Items a page, 1 to {LargestPage}", usual: 20, LargestPage);
 
@@ -91,32 +90,6 @@ internal static class FeedCommands
                 posts.Write(page, Write);
                 WriteEnd(page, people.Count + posts.Count, posts.Next);
             });
-        });
-    }
-
-    public static Command Notifications(CommandRunner vivim)
-    {
-        var markRead =
-            new Option<bool>("--mark-read") { Description = "Mark the listed ones and all older ones as read, for all your devices" };
-        var command = new Command("notifications", "List what concerns you, newest first") { markRead, Limit, Token };
-        return vivim.Read(command, async (feeds, context, cancellationToken) =>
-        {
-            var arguments = context.Arguments;
-            var answer = await feeds.NotificationsAsync(arguments.GetValue(Token)!, (uint)arguments.GetValue(Limit), cancellationToken);
-            var notifications = answer.Notifications.Take(LargestPage)
-                .Select(one => new { one.Cursor, kind = KebabCase.Of($"{one.Kind}"), one.Actor, one.Post, one.IsRead, one.ActorName })
-                .ToList();
-            context.Terminal.Show(new { notifications, nextPage = NextOf(answer.NextPageToken) }, page =>
-            {
-                foreach (var one in notifications)
-                {
-                    page.Line($"{(one.IsRead ? "" : "new"),-4}{one.kind,-15}{ShortDid.Label(one.Actor, one.ActorName)} {one.Post}");
-                }
-
-                WriteEnd(page, notifications.Count, answer.NextPageToken);
-            });
-            if (arguments.GetValue(markRead) && notifications is [var newest, ..])
-                await feeds.PreferAsync(V1.PreferenceKind.Read, "notifications", newest.Cursor, cancellationToken);
         });
     }
 

@@ -29,6 +29,13 @@ public static class Conversation
     /// <summary>Whether the conversation is one person's posts to friends.</summary>
     public static bool IsOfFriends(string conversation) => conversation.StartsWith(FriendsPrefix, StringComparison.Ordinal);
 
+    /// <summary>
+    /// Where a person's reply or reaction to a message goes. For a friend's post, that is to its author alone, since
+    /// the author's other friends may be strangers to the person.
+    /// </summary>
+    public static string ForAnswer(SocialMessage message, Did person) =>
+        IsOfFriends(message.Conversation) && message.Sender != With(person) ? message.Sender : message.Conversation;
+
     internal static string OfFriends(string author) => FriendsPrefix + author;
 
     internal static bool IsValid(string conversation) => FindCircle(conversation) is { } id

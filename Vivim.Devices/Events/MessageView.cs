@@ -28,7 +28,7 @@ internal static class MessageView
         if (message.IsDeleted || message.Type == MessageType.System) return message;
 
         var reactions = new OrderedDictionary<string, string>(StringComparer.Ordinal);
-        foreach (var change in EventTable.ListChanges(sql, record))
+        foreach (var change in ListChanges(sql, record, self))
         {
             if (change.Event.React is { } react) reactions[change.Event.Sender] = react.Emoji;
             // A vote that expired before its poll would make room for a second one.
@@ -79,5 +79,15 @@ internal static class MessageView
         }
 
         return delivery;
+    }
+
+    /// <summary>Of the changes outside a message's conversation, only friends' reactions count.</summary>
+    private static List<EventRow> ListChanges(Sql sql, ReceivedEvent message, string self)
+    {
+        var changes = EventTable.ListChanges(sql, message);
+        if (!Conversation.IsOfFriends(message.Conversation)) return changes;
+        var answers = EventTable.ListReactions(sql, message.Id)
+            .Where(row => Readers.MayAnswerIn(message, row.Record.Conversation, self));
+        return [.. changes.Concat(answers).OrderBy(row => row.Record.Sequence)];
     }
 }

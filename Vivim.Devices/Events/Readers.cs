@@ -39,6 +39,12 @@ internal static class Readers
         return record.Readers.Chunk(IdBytes).Any(listed => listed.AsSpan().SequenceEqual(id));
     }
 
+    /// <summary>Whether a post is for friends, and a conversation is between its author and one of them.</summary>
+    public static bool MayAnswerIn(ReceivedEvent post, string conversation, string self) =>
+        post.Conversation == Conversation.OfFriends(self)
+            ? Did.TryParse(conversation, out _) && (!post.HasReaders || Include(post, conversation))
+            : post.Conversation == Conversation.OfFriends(conversation);
+
     public static int Count(ReceivedEvent record) => record.Recipients.Count + (record.Readers.Length / IdBytes);
 
     private static byte[] Identify(string person) => Did.Parse(person).Identifier.Bytes[..IdBytes].ToArray();

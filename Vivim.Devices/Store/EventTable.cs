@@ -56,6 +56,7 @@ internal static class EventTable
     private const int Message = (int)MessageEvent.ActionOneofCase.Message;
     private const int Edit = (int)MessageEvent.ActionOneofCase.Edit;
     private const int Delete = (int)MessageEvent.ActionOneofCase.Delete;
+    private const int React = (int)MessageEvent.ActionOneofCase.React;
 
     /// <summary>The plus keeps SQLite to the index of targets.</summary>
     private static readonly string HasTarget = $"target = @p0 AND +{LineageTable.Matches("@p1")}";
@@ -187,6 +188,16 @@ internal static class EventTable
         ReadRow,
         message.Id,
         message.Conversation);
+
+    /// <summary>Lists the reactions to a message in all conversations.</summary>
+    public static List<EventRow> ListReactions(Sql sql, string message) =>
+        sql.Query($"{Select} target = @p0 AND action = {React}", ReadRow, message);
+
+    /// <summary>Lists the messages that name a thread, in all accepted conversations.</summary>
+    public static List<EventRow> ListReplies(Sql sql, string thread) =>
+        // Searching the bytes spares decoding all other messages.
+        sql.Query($"{Select} action = {Message} AND instr(record, CAST(@p0 AS BLOB)) AND {IsAccepted}", ReadRow, thread)
+            .FindAll(row => row.Event.Message.ThreadId == thread);
 
     /// <summary>Lists the events that are still to be sent.</summary>
     public static List<EventRow> ListOutbox(Sql sql) => sql.Query(

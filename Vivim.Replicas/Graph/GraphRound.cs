@@ -5,20 +5,19 @@ using Vivim.Protocol.Errors;
 using Vivim.Protocol.Proofs;
 using Vivim.Protocol.State;
 using Vivim.Protocol.V1;
-using Vivim.Social.Projections;
 using Vivim.Sync.Sessions;
 
 namespace Vivim.Replicas.Graph;
 
 /// <summary>The outcome of one comparison.</summary>
-/// <param name="Digest">Of this node's follows at the height, before any repair.</param>
-/// <param name="Repaired">The follows that were wrong here. The other differences are the peer's to repair.</param>
+/// <param name="Digest">Of this node's set at the height, before any repair.</param>
+/// <param name="Repaired">The facts that were wrong here. The other differences are the peer's to repair.</param>
 /// <param name="Bytes">Of all messages in both directions.</param>
 internal sealed record GraphOutcome(
-    ulong Height, Hash256 Digest, int Differences, IReadOnlyList<SocialFact.Edge> Repaired, long Bytes);
+    ulong Height, Hash256 Digest, int Differences, IReadOnlyList<SocialFact> Repaired, long Bytes);
 
-/// <summary>Compares this node's follows with one peer's, and repairs its own (docs/spec/sync.md#the-graph).</summary>
-internal sealed class GraphRound(FollowReader reader, IFollowProjection projection, IChain chain, TimeProvider clock)
+/// <summary>Compares one relation with a peer's, and repairs this node's (docs/spec/sync.md#the-graph).</summary>
+internal sealed class GraphRound(IRelation relation, IChain chain, TimeProvider clock)
 {
     private const int MaxDifferences = 20_000;
 
@@ -30,13 +29,22 @@ internal sealed class GraphRound(FollowReader reader, IFollowProjection projecti
 
     private static readonly TimeSpan CatchUpPoll = TimeSpan.FromMilliseconds(100);
 
+    private readonly EdgeReader reader = new(relation, chain);
+
     /// <exception cref="CallRefusedException">One of the two nodes cannot compare now.</exception>
     /// <exception cref="MalformedException">The peer has sent what no honest one sends.</exception>
     public async Task<GraphOutcome> Run(Exchange exchange, CancellationToken cancellation)
     {
         var height = 0UL;
-        var peer = new PeerSession((request, token) => exchange(new SyncPacket(request) { Height = height }, token));
-        var head = (await peer.AskAsync(SyncMessages.Head(new StateExchange()), cancellation)).Head;
+        var peer = new PeerSession((request, token) =>
+            exchange(new SyncPacket(request) { Height = height, IsOfFriendships = relation.IsOfFriendships }, token));
+        var first = await peer.AskAsync(SyncMessages.Head(new StateExchange()), cancellation);
+        if (first.IsOfFriendships != relation.IsOfFriendships)
+        {
+            throw ErrorReason.SyncUnsupported.Because("the peer's release compares only follows");
+        }
+
+        var head = first.Head;
         height = head.Height;
         await Reach(height, cancellation);
         var own = await reader.Read(height, cancellation);
@@ -47,15 +55,15 @@ internal sealed class GraphRound(FollowReader reader, IFollowProjection projecti
         }
 
         var found = await peer.FindDifferencesAsync(own.Items, MaxDifferences, cancellation);
-        List<SocialFact.Edge> repaired = [];
-        foreach (var ids in found.Need.Take(MaxDifferences).Chunk(GraphServer.MaxProvenFollows))
+        List<SocialFact> repaired = [];
+        foreach (var ids in found.Need.Take(MaxDifferences).Chunk(GraphServer.MaxProvenEdges))
         {
             var answer = await peer.AskAsync(SyncMessages.Get(ids), cancellation);
             repaired.AddRange(await Repair(await ListProven(answer.Object, ids, cancellation), cancellation));
         }
 
-        var surplus = found.Have.Take(MaxDifferences).Select(item => own.Find(item.Id)).OfType<FollowEdge>();
-        foreach (var keys in surplus.Select(FollowSet.KeyOf).Chunk(GraphServer.MaxProvenFollows))
+        var surplus = found.Have.Take(MaxDifferences).Select(item => own.Find(item.Id)).OfType<GraphEdge>();
+        foreach (var keys in surplus.Select(edge => edge.ToKey()).Chunk(GraphServer.MaxProvenEdges))
         {
             repaired.AddRange(await Repair(keys, cancellation));
         }
@@ -82,7 +90,7 @@ internal sealed class GraphRound(FollowReader reader, IFollowProjection projecti
         }
     }
 
-    /// <summary>Returns the state keys of those asked-for follows that the peer proves to exist.</summary>
+    /// <summary>Returns the state keys of those asked-for edges that the peer proves to exist.</summary>
     private async Task<List<byte[]>> ListProven(SyncObject answer, Hash256[] asked, CancellationToken cancellation)
     {
         if (answer.Proof.IsEmpty) return [];
@@ -94,23 +102,23 @@ internal sealed class GraphRound(FollowReader reader, IFollowProjection projecti
                 .. facts.File.Entries.OfType<ProofEntry.State>()
                     .Where(entry => entry.Proof is StateProof.Existence)
                     .Select(entry => entry.Proof.Key.ToArray())
-                    .Where(key => StateKey.IsEdge(key) && asked.Contains(Hash256.Of(key))),
+                    .Where(key => relation.ListEdges(key).Any(edge => asked.Contains(edge.Id))),
             ];
         }
         catch (ProofException e)
         {
-            throw new MalformedException($"its proof of follows is invalid: {e.Message}");
+            throw new MalformedException($"its proof of edges is invalid: {e.Message}");
         }
     }
 
     /// <summary>A proof may be older than the projection, so the value to write comes from the latest state.</summary>
-    private async Task<IReadOnlyList<SocialFact.Edge>> Repair(IReadOnlyList<byte[]> keys, CancellationToken cancellation)
+    private async Task<IReadOnlyList<SocialFact>> Repair(IReadOnlyList<byte[]> keys, CancellationToken cancellation)
     {
         for (var attempt = 0; attempt < RepairAttempts && keys.Count > 0; attempt++)
         {
-            var state = await chain.State.Get(FollowReader.Caller, keys, cancellation);
-            var edges = keys.Zip(state.Value, SocialFact.Of).Cast<SocialFact.Edge>().ToList();
-            if (await projection.TryRepair(edges, state.Height, cancellation) is { } wrong) return wrong;
+            var state = await chain.State.Get(EdgeReader.Caller, keys, cancellation);
+            var facts = keys.Zip(state.Value, SocialFact.Of);
+            if (await relation.TryRepair(facts, state.Height, cancellation) is { } wrong) return wrong;
         }
 
         return [];

@@ -1,29 +1,30 @@
 using Google.Protobuf;
 using Vivim.Chain.Queries;
+using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
-using Vivim.Social.Projections;
 using Vivim.Sync.Sessions;
 
 namespace Vivim.Replicas.Graph;
 
 /// <summary>
-/// Answers the peers that compare their follows with this node's. All of them share its sets. Thread-safe.
+/// Answers the peers that compare one relation with this node's. All of them share its sets. Thread-safe.
 /// </summary>
-internal sealed class GraphServer(FollowReader reader, IChain chain, TimeProvider clock, CancellationToken stopping)
+internal sealed class GraphServer(IRelation relation, IChain chain, TimeProvider clock, CancellationToken stopping)
 {
-    /// <summary>The most follows in one proof.</summary>
-    public const int MaxProvenFollows = 100;
+    /// <summary>The most edges in one proof.</summary>
+    public const int MaxProvenEdges = 100;
 
     /// <summary>Any peer can ask for a new set, so one lasts this many times as long as it took to build.</summary>
     private const int RestFactor = 20;
 
     private static readonly TimeSpan MinLifetime = TimeSpan.FromSeconds(1);
 
+    private readonly EdgeReader reader = new(relation, chain);
     private readonly Lock gate = new();
-    private Task<FollowSet>? building;
-    private FollowSet? latest;
-    private FollowSet? previous;
+    private Task<EdgeSet>? building;
+    private EdgeSet? latest;
+    private EdgeSet? previous;
     private long builtTimestamp;
     private TimeSpan lifetime;
 
@@ -31,26 +32,29 @@ internal sealed class GraphServer(FollowReader reader, IChain chain, TimeProvide
     public async Task<SyncPacket> Answer(SyncPacket request)
     {
         SyncMessages.RequireSupported(request);
-        return request switch
+        var answer = request switch
         {
             { Head: not null } => Describe(await GetRecentSet()),
             { Have: { } have } => SyncMessages.AnswerHave(FindSet(request.Height).Items, have),
             { Get: { } get } => await Prove(FindSet(request.Height), get),
             _ => throw ErrorReason.SyncUnsupported.Because(),
         };
+        answer.IsOfFriendships = relation.IsOfFriendships;
+        return answer;
     }
 
-    private static SyncPacket Describe(FollowSet set)
+    private static SyncPacket Describe(EdgeSet set)
     {
         var state = SyncMessages.DescribeSet(set.Items.Digest, set.Items.Count);
         state.Height = set.Height;
         return SyncMessages.Head(state);
     }
 
-    private async Task<SyncPacket> Prove(FollowSet set, SyncGet get)
+    private async Task<SyncPacket> Prove(EdgeSet set, SyncGet get)
     {
-        var keys = SyncMessages.ParseIds(get, MaxProvenFollows).Select(set.Find).OfType<FollowEdge>()
-            .Select(FollowSet.KeyOf)
+        var keys = SyncMessages.ParseIds(get, MaxProvenEdges).Select(set.Find).OfType<GraphEdge>()
+            .Select(edge => edge.ToKey())
+            .DistinctBy(key => Hash256.Of(key))
             .ToList();
         var proof = keys.Count == 0 ? null : await chain.State.Prove("graph peers", keys, stopping);
         var answer = new SyncObject { Proof = proof is null ? ByteString.Empty : ByteString.CopyFrom(proof.ToBytes()) };
@@ -58,7 +62,7 @@ internal sealed class GraphServer(FollowReader reader, IChain chain, TimeProvide
     }
 
     /// <summary>The previous set stays, so that one peer's new round does not end another's.</summary>
-    private FollowSet FindSet(ulong height)
+    private EdgeSet FindSet(ulong height)
     {
         lock (gate)
         {
@@ -67,7 +71,7 @@ internal sealed class GraphServer(FollowReader reader, IChain chain, TimeProvide
         }
     }
 
-    private Task<FollowSet> GetRecentSet()
+    private Task<EdgeSet> GetRecentSet()
     {
         lock (gate)
         {
@@ -77,7 +81,7 @@ internal sealed class GraphServer(FollowReader reader, IChain chain, TimeProvide
         }
     }
 
-    private async Task<FollowSet> Build()
+    private async Task<EdgeSet> Build()
     {
         var begun = clock.GetTimestamp();
         var set = await reader.Read(reader.CertifiedHeight ?? throw ErrorReason.FeedBehind.Because(), stopping);

@@ -3,14 +3,16 @@ using Vivim.Actors.Workers;
 using Vivim.Protocol;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Errors;
+using Vivim.Protocol.State;
 
 namespace Vivim.Replicas.Graph;
 
 /// <summary>
-/// Compares its node's follows with a peer's on a schedule. A peer that cannot compare is no failure of this worker, so the
-/// task's outcome names it, and the next round tries anew.
+/// Compares its node's follows and friendships with a peer's on a schedule. A peer that cannot compare is no failure of
+/// this worker, so the task's outcome names it, and the next round tries anew.
 /// </summary>
-internal sealed class GraphSyncWorker(GraphRound round, GraphLane lane, GraphPeers peers, Schedule schedule) : ServiceWorker
+internal sealed class GraphSyncWorker(
+    GraphRound follows, GraphRound friendships, GraphLane lane, GraphPeers peers, Schedule schedule) : ServiceWorker
 {
     /// <summary>The name of its type.</summary>
     public const string TypeName = "graphsync";
@@ -40,20 +42,35 @@ internal sealed class GraphSyncWorker(GraphRound round, GraphLane lane, GraphPee
     public override Task<WorkerHealth> CheckHealth(CancellationToken cancellationToken) =>
         Task.FromResult(new WorkerHealth(HealthStatus.Healthy, lastOutcome));
 
-    private static string Describe(GraphOutcome outcome)
+    private static string Describe(GraphOutcome outcome, string items)
     {
         if (outcome.Differences == 0) return $"equal, with the digest {outcome.Digest}";
-        var restored = outcome.Repaired.Count(edge => edge.Since is not null);
+        var restored = outcome.Repaired.Count(
+            fact => fact is SocialFact.Edge { Since: not null } or SocialFact.Friendship { Record: not null });
         var removed = outcome.Repaired.Count - restored;
-        return $"{outcome.Differences} follows differed; restored {restored} and removed {removed} here";
+        return $"{outcome.Differences} {items} differed; restored {restored} and removed {removed} here";
+    }
+
+    private async Task<string> CompareFriendships(GraphPeer peer, CancellationToken cancellation)
+    {
+        try
+        {
+            var outcome = await friendships.Run((request, token) => lane.Ask(peer.Id, request, token), cancellation);
+            return Describe(outcome, "sides");
+        }
+        catch (CallRefusedException e)
+        {
+            return $"skipped: {e.Reason.Name}: {e.Message}";
+        }
     }
 
     private async Task<string> Compare(GraphPeer peer, CancellationToken cancellation)
     {
         try
         {
-            var outcome = await round.Run((request, token) => lane.Ask(peer.Id, request, token), cancellation);
-            return $"compared with {peer.Name} at height {outcome.Height} in {outcome.Bytes} bytes: {Describe(outcome)}";
+            var outcome = await follows.Run((request, token) => lane.Ask(peer.Id, request, token), cancellation);
+            return $"compared with {peer.Name} at height {outcome.Height} in {outcome.Bytes} bytes: "
+                + $"{Describe(outcome, "follows")}. Friendships: {await CompareFriendships(peer, cancellation)}";
         }
         catch (CallRefusedException e)
         {

@@ -4,7 +4,8 @@ using Vivim.Social.Tables;
 namespace Vivim.Social.Projections;
 
 /// <summary>
-/// The worker <c>notifmgr</c>: keeps one notification for each reply, quote, mention, reaction, follow and friend request.
+/// The worker <c>notifmgr</c>: keeps one notification for each reply, quote, mention, reaction, follow, and open
+/// or accepted friend request.
 /// </summary>
 internal sealed class NotificationProjection(IFactSource source, FeedStore store, TimeProvider clock)
     : Projection(TypeName, source, store, clock)

@@ -44,8 +44,11 @@ internal static class NotificationTable
             case SocialFact.Friendship friendship:
                 foreach (var (from, to) in new[] { (friendship.One, friendship.Other), (friendship.Other, friendship.One) })
                 {
-                    var since = friendship.Record is { IsAccepted: false } open && open.Requester == from ? open.Since : (EventCursor?)null;
-                    Set(feeds, to, from, NotificationKind.FriendRequest, null, since);
+                    var asked = friendship.Record?.Requester == from ? friendship.Record : null;
+                    var requested = asked?.IsAccepted == false ? asked.Since : (EventCursor?)null;
+                    var accepted = asked?.IsAccepted == true ? asked.Since : (EventCursor?)null;
+                    Set(feeds, to, from, NotificationKind.FriendRequest, null, requested);
+                    Set(feeds, from, to, NotificationKind.FriendAccepted, null, accepted);
                 }
 
                 break;

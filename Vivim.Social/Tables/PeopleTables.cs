@@ -52,11 +52,15 @@ internal static class PeopleTables
                 PutProfile(feeds, profile);
                 break;
             case SocialFact.Friendship friendship:
-                PutSide(feeds, friendship.One, friendship.Other, friendship.Record);
-                PutSide(feeds, friendship.Other, friendship.One, friendship.Record);
+                PutFriendship(feeds, friendship);
                 break;
         }
     }
+
+    /// <summary>Writes both sides of a friendship, and returns whether a row has changed.</summary>
+    public static bool PutFriendship(FeedConnection feeds, SocialFact.Friendship friendship) =>
+        PutSide(feeds, friendship.One, friendship.Other, friendship.Record)
+        + PutSide(feeds, friendship.Other, friendship.One, friendship.Record) > 0;
 
     /// <summary>Reads a profile. An unknown person has an empty one.</summary>
     public static ProfileView ReadProfile(FeedConnection feeds, Did person)
@@ -99,18 +103,21 @@ internal static class PeopleTables
         feeds.Execute("REPLACE INTO profile VALUES ($0, $1, $2, $3)", key, person, (long)profile.Record.Height, record);
     }
 
-    private static void PutSide(FeedConnection feeds, Did person, Did other, FriendshipRecord? record)
+    private static int PutSide(FeedConnection feeds, Did person, Did other, FriendshipRecord? record)
     {
         if (record is null)
         {
-            feeds.Execute("DELETE FROM friendship WHERE person = $0 AND other = $1", feeds.Name(person), feeds.Name(other));
-            return;
+            return feeds.Execute(
+                "DELETE FROM friendship WHERE person = $0 AND other = $1", feeds.Name(person), feeds.Name(other));
         }
 
         var request = record.Requester == person ? FriendState.Outgoing : FriendState.Incoming;
         var state = record.IsAccepted ? FriendState.Friends : request;
-        feeds.Execute(
-            "REPLACE INTO friendship VALUES ($0, $1, $2, $3)",
+        return feeds.Execute(
+            """
+            INSERT INTO friendship VALUES ($0, $1, $2, $3)
+            ON CONFLICT DO UPDATE SET state = $2, cursor = $3 WHERE state <> $2 OR cursor <> $3
+            """,
             feeds.Name(person), feeds.Name(other), (int)state, FeedConnection.NumberOf(record.Since));
     }
 }

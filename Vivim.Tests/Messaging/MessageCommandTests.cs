@@ -197,6 +197,47 @@ public sealed class MessageCommandTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task Friends_answer_the_author_alone_and_replies_and_invitations_notify()
+    {
+        foreach (var friend in (string[])["bob", "carol"])
+        {
+            await RunAsync($"friend request alice --key {friend}");
+            await RunAsync($"friend accept {friend} --key alice");
+        }
+
+        var post = (await RunAsync("post news --to friends --key alice"))["id"];
+        var reply = (await RunAsync($"post great --reply-to {post} --key bob"))["id"];
+        await RunAsync($"react {post} 🎉 --key bob");
+        await RunAsync($"post thanks --reply-to {reply} --key alice");
+        Assert.Equal("MALFORMED", await ReasonAsync($"post leak --reply-to {reply} --to friends --key alice"));
+        Assert.Equal(["news", "great", "thanks"], await TextsAsync($"thread {post} --key alice"));
+        Assert.Equal(["news", "great", "thanks"], await TextsAsync($"thread {reply} --key bob"));
+        Assert.Equal(["news"], await TextsAsync($"thread {post} --key carol"));
+        Assert.Contains("1 × 🎉", await ShowAsync("feed --key alice"), StringComparison.Ordinal);
+        Assert.DoesNotContain("🎉", await ShowAsync("feed --key carol"), StringComparison.Ordinal);
+
+        await RunAsync("circle create Family --key alice");
+        await RunAsync("circle invite family bob --key alice");
+        Assert.Equal(["circle-invitation", "reply", "friend-accepted"], await ListNewAsync("bob --mark-read"));
+        Assert.Empty(await ListNewAsync("bob"));
+        await RunAsync("circle join family --key bob");
+        var plan = (await RunAsync("post plan --to circle:family --key alice"))["id"];
+        await RunAsync($"post agreed --reply-to {plan} --key bob");
+        Assert.Equal(["reply", "reply"], await ListNewAsync("alice"));
+        await RunAsync($"delete {reply} --key bob");
+        Assert.Equal(["reply"], await ListNewAsync("alice"));
+        await RunAsync("preferences notify reply off --key alice");
+        Assert.Empty(await ListNewAsync("alice"));
+
+        async Task<List<string>> ListNewAsync(string key) =>
+        [
+            .. (await RunAsync($"notifications --key {key}"))["notifications"]!.AsArray()
+                .Where(one => !(bool)one!["isRead"]!)
+                .Select(one => $"{one!["kind"]}"),
+        ];
+    }
+
+    [Fact]
     public async Task The_history_follows_a_new_device_a_rotation_and_a_recovery()
     {
         await RunAsync("message bob first --key alice");

@@ -3,6 +3,7 @@ using Google.Protobuf;
 using Vivim.Chain.Queries;
 using Vivim.Client;
 using Vivim.Protocol.Encoding;
+using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
@@ -184,14 +185,14 @@ public sealed class SyncNodeTests(SyncOperators net) : IClassFixture<SyncOperato
         await Assert.ThrowsAsync<MalformedException>(CompareWithAlteredProofs);
         Assert.Equal(0, await Following());
 
-        Assert.EndsWith(
+        Assert.Contains(
             "3 follows differed; restored 0 and removed 0 here", await Compare(node: 0), StringComparison.Ordinal);
-        Assert.EndsWith(
+        Assert.Contains(
             "3 follows differed; restored 2 and removed 1 here", await Compare(node: 1), StringComparison.Ordinal);
 
         Assert.Equal(2, await Following());
         await net.Run("unfollow erin --key dave");
-        Assert.Contains("equal, with the digest", await Compare(node: 1), StringComparison.Ordinal);
+        Assert.Matches("equal, with the digest .* Friendships: equal", await Compare(node: 1));
         Assert.Contains("is named nobody", await Compare(node: 1, "nobody "), StringComparison.Ordinal);
 
         async Task<int> Following() =>
@@ -199,13 +200,74 @@ public sealed class SyncNodeTests(SyncOperators net) : IClassFixture<SyncOperato
                 .Count(follow => follow.Follower == dave);
     }
 
+    [Fact]
+    public async Task Lost_invented_and_wrongly_accepted_friendships_are_repaired()
+    {
+        var gina = await net.Register("gina");
+        var hugo = await net.Register("hugo");
+        var ines = await net.Register("ines");
+        await net.Run("friend request hugo --key gina");
+        await net.Run("friend accept gina --key hugo");
+        await net.Run("friend request ines --key gina");
+        await net.CatchUp();
+        var projection = net.Nodes[1].Node.Offers.Require<IFollowProjection>();
+        await Eventually.Async(async () => (await ListSides()).Exists(side => side.Person == ines));
+        var sides = await ListSides();
+        SocialFact.Friendship[] damage =
+        [
+            new(gina, hugo, null),
+            new(gina, ines, new FriendshipRecord(gina, IsAccepted: true, default)),
+            new(hugo, ines, new FriendshipRecord(hugo, IsAccepted: true, default)),
+        ];
+        Assert.Equal(damage, await projection.TryRepairFriendships(damage, long.MaxValue, default));
+
+        // A server of its own, since the node's would keep its sets for the next test.
+        var peer = net.Nodes[0].Node.Offers;
+        var theirs = new FriendshipRelation(peer.Require<IFollowProjection>());
+        var server = new GraphServer(theirs, peer.Require<IChain>(), TimeProvider.System, default);
+        var chain = net.Nodes[1].Node.Offers.Require<IChain>();
+        var round = new GraphRound(new FriendshipRelation(projection), chain, TimeProvider.System);
+        await Eventually.Async(async () =>
+            (await round.Run((request, _) => server.Answer(request), default)).Differences == 0
+            && sides.SequenceEqual(await ListSides()));
+
+        async Task<List<FriendshipSide>> ListSides() =>
+            [.. (await projection.ReadFriendships(default).ToListAsync()).SelectMany(page => page)];
+    }
+
+    [Fact]
+    public async Task Friendships_are_not_compared_with_the_follows_of_an_older_peer()
+    {
+        var offers = net.Nodes[0].Node.Offers;
+        var friendships = new FriendshipRelation(offers.Require<IFollowProjection>());
+        var round = new GraphRound(friendships, offers.Require<IChain>(), TimeProvider.System);
+
+        var refused = await Assert.ThrowsAsync<CallRefusedException>(
+            () => round.Run((_, _) => Task.FromResult(SyncMessages.Head(new StateExchange())), default));
+
+        Assert.Equal(ErrorReason.SyncUnsupported, refused.Reason);
+    }
+
+    [Fact]
+    public async Task The_first_feed_names_the_mailbox_and_a_feed_elsewhere_leaves_it()
+    {
+        await net.Register("jana");
+        await net.CatchUp();
+        await net.Run("feed --key jana", node: 1);
+
+        var (exitCode, _, warnings) = await net.Invoke("feed --key jana");
+
+        Assert.Equal((0, ""), (exitCode, warnings));
+        Assert.Equal("MAILBOX_ELSEWHERE", await net.Reason("messages --key jana"));
+    }
+
     /// <summary>Runs a round of the second node against the first, which changes one bit of each proof.</summary>
     private Task<GraphOutcome> CompareWithAlteredProofs()
     {
         var chains = net.Nodes.ConvertAll(node => node.Node.Offers.Require<IChain>());
         var follows = net.Nodes.ConvertAll(node => node.Node.Offers.Require<IFollowProjection>());
-        var server = new GraphServer(new FollowReader(follows[0], chains[0]), chains[0], TimeProvider.System, default);
-        var round = new GraphRound(new FollowReader(follows[1], chains[1]), follows[1], chains[1], TimeProvider.System);
+        var server = new GraphServer(new FollowRelation(follows[0]), chains[0], TimeProvider.System, default);
+        var round = new GraphRound(new FollowRelation(follows[1]), chains[1], TimeProvider.System);
         return round.Run(
             async (request, _) =>
             {

@@ -15,7 +15,7 @@ import { Stage } from "../src/messages/database.ts";
 import { ofCircle, ofFriends } from "../src/messages/events/conversation.ts";
 import { countReaders, encodeReaders, isMeantFor, nameReaders } from "../src/messages/events/readers.ts";
 import { MAX_SEQUENCE, validateEvent } from "../src/messages/events/rules.ts";
-import { viewDelivery } from "../src/messages/events/view.ts";
+import { viewDelivery, viewMessage } from "../src/messages/events/view.ts";
 import { validateNotice } from "../src/messages/notices/limits.ts";
 import type { Answer } from "../src/messages/notices/answers.ts";
 import { describeDelivery, describeGap } from "../src/chat/conversation/describe.ts";
@@ -43,6 +43,27 @@ function recordInLunch(self: string, action = say("Soup?")) {
   const readers = nameReaders(create(MessageEventSchema, { sender: ANN, action }), LUNCH, self);
   return createRecord({ sender: ANN, action }, { conversation: ofCircle(LUNCH.circle), ...readers });
 }
+
+test("outside a friends' post's own log, only its readers' reactions count", () => {
+  const readers = encodeReaders([BEN]);
+  const record = createRecord({ sender: ANN, action: say("News") }, { conversation: ofFriends(ANN), readers });
+  const react = { case: "react", value: { target: record.id, emoji: "👍" } } as const;
+  const edit = { case: "edit", value: { target: record.id, text: "Other news" } } as const;
+  const changes = [
+    createRecord({ sender: BEN, action: react }, { conversation: BEN }),
+    createRecord({ sender: EVE, action: react }, { conversation: EVE }),
+    createRecord({ sender: CLEO, action: react }, { conversation: ofCircle(LUNCH.circle) }),
+    createRecord({ sender: ANN, action: edit }, { conversation: BEN }),
+  ].map((change) => ({ record: change, stage: Stage.delivered }));
+
+  const post = viewMessage({ record, stage: Stage.delivered }, changes, [record.conversation], ANN);
+
+  deepEqual(
+    post?.reactions.map(({ person }) => person),
+    [BEN],
+  );
+  equal(post?.content.text, "News");
+});
 
 test("a notice holds 128 receipts, 200 requests and 200 resends, and no more", () => {
   const check = (fields: MessageInitShape<typeof NoticeSchema>) => () => validateNotice(create(NoticeSchema, fields));

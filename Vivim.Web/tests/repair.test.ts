@@ -305,6 +305,8 @@ test("the first version's database opens whole, with its changes and its open in
   const message = { ...write(SELF, 1n), conversation: BEN };
   const action = { case: "react", value: { target: message.id } } as const;
   const reaction = createRecord({ sender: BEN, action }, { conversation: BEN, sequence: 2n });
+  const answer = { case: "message", value: { threadId: message.id } } as const;
+  const reply = createRecord({ sender: BEN, action: answer }, { conversation: BEN, sequence: 3n });
   const stored = { ...roster, name: undefined, nameSequence: undefined, predecessors: undefined };
   const plainStores = ["records", "persons", "translations", "conversations"] as const;
   const first = await openDB(getMessagesName(publicKey), 1, {
@@ -314,6 +316,7 @@ test("the first version's database opens whole, with its changes and its open in
       const events = created.createObjectStore("events", { keyPath: "record.id" });
       for (const index of ["message", "post", "target", "open", "expiry"]) events.createIndex(index, index);
       void events.put({ record: message, stage: Stage.archived, message: [BEN, 1] });
+      void events.put({ record: reply, stage: Stage.archived, message: [BEN, 3] });
       void events.put({ record: reaction, stage: Stage.archived, target: message.id });
     },
   });
@@ -327,5 +330,6 @@ test("the first version's database opens whole, with its changes and its open in
   const find = (sender: string, sequence: bigint) =>
     findCarried(upgraded.transaction(STORES), { conversation: BEN, sender, sequence });
   deepEqual([await find(SELF, 1n), await find(BEN, 2n)], [message, reaction]);
+  deepEqual(await upgraded.getAllKeysFromIndex("events", "thread", message.id), [reply.id]);
   equal(await upgraded.countFromIndex("events", "target", message.id), 1);
 });

@@ -20,6 +20,7 @@ internal static class MergedFeeds
             (context.Arguments.GetValue(Token)!, limit),
             token => feeds.ListAsync(kind, subject, token, (uint)limit, cancellationToken),
             (feed, query) => feed.List(query).Where(post => Belongs(post, kind, subject)),
+            mayClaim: kind != V1.FeedKind.Search,
             cancellationToken);
     }
 
@@ -53,9 +54,7 @@ internal static class MergedFeeds
     {
         using var feed = await PrivateFeed.OpenForLookupAsync(context, cancellationToken);
         if (feed?.Device.FindMessageOrNull(id.Digits) is not { } found) return false;
-        var thread = feed.Device.History.List(new MessageQuery { Conversation = found.Conversation })
-            .Where(post => MessageCommands.ThreadOf(post) == MessageCommands.ThreadOf(found));
-        var posts = thread.Reverse().ToList();
+        var posts = feed.Device.History.ListThread(found);
         Show(context, await MergedPage.CreateAsync(context, feed.Device, posts, posts.Count, cancellationToken));
         return true;
     }
@@ -66,7 +65,7 @@ internal static class MergedFeeds
         var next = new EventCursor((await context.Client.GetStatusAsync(cancellationToken)).Height + 1, 0);
         using var feed = kind == V1.FeedKind.Public
             ? null
-            : await PrivateFeed.TryOpenAsync(context, cancellationToken, isWatched: true);
+            : await PrivateFeed.TryOpenAsync(context, cancellationToken, isWatched: true, mayClaim: true);
         var streams = new List<Func<CancellationToken, IAsyncEnumerable<Action>>> { WatchPublic };
         if (feed is not null)
         {

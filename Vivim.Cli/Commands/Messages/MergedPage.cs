@@ -45,16 +45,20 @@ internal sealed class MergedPage
 
     /// <param name="listPublic">Reads the node's page for a token.</param>
     /// <param name="listPrivate">Lists the private posts of a query that belong to this list.</param>
+    /// <param name="mayClaim">See <see cref="PrivateFeed.TryOpenAsync"/>.</param>
     public static async Task<MergedPage> ReadAsync(
         CommandContext context,
         (string Token, int Limit) page,
         Func<string, Task<V1.ListPostsResponse>> listPublic,
         Func<PrivateFeed, MessageQuery, IEnumerable<V1.SocialMessage>> listPrivate,
+        bool mayClaim,
         CancellationToken cancellationToken)
     {
         var token = MergedToken.Parse(page.Token);
         var answer = token.Public is null ? new V1.ListPostsResponse() : await listPublic(token.Public);
-        using var feed = token.Before == 0 ? null : await PrivateFeed.TryOpenAsync(context, cancellationToken);
+        using var feed = token.Before == 0
+            ? null
+            : await PrivateFeed.TryOpenAsync(context, cancellationToken, mayClaim: mayClaim);
         var own = feed is null
             ? []
             : listPrivate(feed, new MessageQuery { Before = token.Before }).Take(page.Limit + 1).ToList();

@@ -2,6 +2,7 @@ using Vivim.Cli.Output;
 using Vivim.Client;
 using Vivim.Devices;
 using Vivim.Devices.Circles;
+using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using V1 = Vivim.Protocol.V1;
@@ -13,11 +14,14 @@ internal sealed class PrivateFeed : IDisposable
 {
     private readonly SigningKey ownedKey;
     private readonly HashSet<string> muted;
+    private readonly HashSet<string> silenced;
 
-    private PrivateFeed(SigningKey key, MessageDevice device, HashSet<string> muted)
+    private PrivateFeed(SigningKey key, MessageDevice device, IEnumerable<V1.Preference> preferences)
     {
+        var names = preferences.ToLookup(one => one.Kind, one => one.Name);
         ownedKey = key;
-        this.muted = muted;
+        muted = [.. names[V1.PreferenceKind.Mute], .. names[V1.PreferenceKind.Block]];
+        silenced = [.. names[V1.PreferenceKind.Notify]];
         Device = device;
     }
 
@@ -28,23 +32,33 @@ internal sealed class PrivateFeed : IDisposable
     /// Without a key or a mailbox it returns null, and so it does with a warning after a failure.
     /// </summary>
     /// <param name="isWatched">Whether an empty mailbox counts too, since posts may yet come.</param>
+    /// <param name="mayClaim">Whether a person without a mailbox gets one here, for other operators to find.</param>
     public static async Task<PrivateFeed?> TryOpenAsync(
-        CommandContext context, CancellationToken cancellationToken, bool isWatched = false)
+        CommandContext context, CancellationToken cancellationToken, bool isWatched = false, bool mayClaim = false)
     {
         if (!context.HasKey) return null;
         var key = context.OpenKey();
         MessageDevice? device = null;
         PrivateFeed? feed = null;
+        var expectsPosts = isWatched;
         try
         {
-            var items = await CountMailAsync(context, key, cancellationToken);
-            if (items is null || (items == 0 && !isWatched)) return null;
+            if (await FindMailboxAsync(context, key, cancellationToken) is not { } mailbox) return null;
+            expectsPosts |= mailbox.Items.Count > 0;
+            mayClaim &= mailbox.HasPeers;
+            if (!expectsPosts && !mayClaim) return null;
             device = await DeviceFolder.OpenAsync(context, key, cancellationToken);
-            context.Terminal.ShowWarnings(await device.SyncAsync(MailboxClaim.None, cancellationToken));
+            // A mailbox can exist without a name on the chain, and reading a feed must not move that one either.
+            mayClaim = mayClaim && !device.History.HasArchiveElsewhere(mailbox.Home);
+            if (!expectsPosts && !mayClaim) return null;
+            var claim = mayClaim ? MailboxClaim.IfMissing : MailboxClaim.None;
+            context.Terminal.ShowWarnings(await device.SyncAsync(claim, cancellationToken));
             var preferences = await context.Client.Feeds(key).PreferencesAsync(cancellationToken);
-            var names = preferences.Where(one => one.Kind is V1.PreferenceKind.Mute or V1.PreferenceKind.Block)
-                .Select(one => one.Name);
-            return feed = new PrivateFeed(key, device, [.. names]);
+            return feed = new PrivateFeed(key, device, preferences);
+        }
+        catch (VivimException e) when (!expectsPosts && e.Reason is "MAILBOX_ELSEWHERE" or "SIGNER_NOT_AUTHORIZED")
+        {
+            return null;
         }
         catch (Exception e) when (e is not OperationCanceledException)
         {
@@ -65,7 +79,7 @@ internal sealed class PrivateFeed : IDisposable
     /// <summary>Whether anything waits for the key's person. Somebody who never uses messages gets no store.</summary>
     public static async Task<bool> HasMailAsync(
         CommandContext context, SigningKey key, CancellationToken cancellationToken) =>
-        await CountMailAsync(context, key, cancellationToken) > 0;
+        await FindMailboxAsync(context, key, cancellationToken) is { Items.Count: > 0 };
 
     /// <summary>
     /// Opens the device to tell private ids from public ones. It then knows its own posts whatever the node answers.
@@ -91,6 +105,10 @@ internal sealed class PrivateFeed : IDisposable
     public IEnumerable<V1.SocialMessage> List(MessageQuery query) =>
         Device.History.List(query with { OnlyPosts = true }).Where(IsShown);
 
+    /// <summary>Lists the device's notifications that are not muted or turned off, newest first.</summary>
+    public IEnumerable<PrivateNotification> ListNotifications() => Device.Notifications.List()
+        .Where(one => !muted.Contains(one.Message.Sender) && !silenced.Contains(KebabCase.Of($"{one.Kind}")));
+
     public bool IsShown(V1.SocialMessage post) =>
         post is { IsPost: true, IsDeleted: false } && !muted.Contains(post.Sender);
 
@@ -115,13 +133,13 @@ internal sealed class PrivateFeed : IDisposable
     }
 
     /// <returns>Null if the key or the node cannot use messages.</returns>
-    private static async Task<int?> CountMailAsync(
+    private static async Task<V1.GetMailboxResponse?> FindMailboxAsync(
         CommandContext context, SigningKey key, CancellationToken cancellationToken)
     {
         ErrorReason[] unable = [ErrorReason.MethodUnknown, ErrorReason.NotAPerson, ErrorReason.SignerNotAuthorized];
         try
         {
-            return (await context.Client.Messaging(key).GetMailboxAsync("", cancellationToken)).Items.Count;
+            return await context.Client.Messaging(key).GetMailboxAsync("", cancellationToken);
         }
         catch (VivimException e) when (unable.Any(reason => reason.Name == e.Reason))
         {

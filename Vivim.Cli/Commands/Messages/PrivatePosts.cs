@@ -6,6 +6,7 @@ using Vivim.Devices.Circles;
 using Vivim.Devices.Events;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
+using Vivim.Protocol.Keys;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands.Messages;
@@ -18,7 +19,7 @@ internal static class PrivatePosts
 
     public static Option<string?> Audience { get; } = new("--to")
     {
-        Description = "Who can read it: public, friends or circle:NAME. By default public, or a reply's own circle",
+        Description = "Who can read it: public, friends or circle:NAME. By default public, or a reply's own audience",
         HelpName = "AUDIENCE",
         CustomParser = static result =>
         {
@@ -79,20 +80,23 @@ internal static class PrivatePosts
         using var key = context.OpenKey();
         using var device = await DeviceFolder.OpenAsync(context, key, cancellationToken);
         context.Terminal.ShowWarnings(await device.SyncAsync(MailboxClaim.IfMissing, cancellationToken));
-        draft = draft with { IsPost = true, Parent = parent is null ? null : device.FindMessage(parent.Digits) };
+        var answered = parent is null ? null : device.FindMessage(parent.Digits);
         var conversation = context.Arguments.GetValue(Audience) switch
         {
-            null => draft.Parent!.Conversation,
+            null => Conversation.ForAnswer(answered!, device.Person),
             Friends => Conversation.OfFriends(device.Person),
             var circle => Conversation.OfCircle(device.FindCircle(circle).Circle),
         };
-        if (draft.Parent is { IsPost: false })
+        if (answered is { IsPost: false } && device.History.ListThread(answered) is not [{ IsPost: true }, ..])
         {
             throw new CommandFailedException(
                 "NOT_A_POST", "that is a message; answer it with: vivim message TO TEXT --reply-to MESSAGE");
         }
 
+        var isDirect = Did.TryParse(conversation, out _);
+        draft = draft with { IsPost = !isDirect, Parent = answered };
         await draft.SendAsync(context, device, conversation, cancellationToken);
+        if (isDirect) context.Terminal.Remark($"Only you and {conversation} see this reply, as a direct message.");
     }
 
     /// <summary>Changes a post if it is a private one.</summary>
@@ -108,6 +112,11 @@ internal static class PrivatePosts
         using var feed = await PrivateFeed.OpenForLookupAsync(context, cancellationToken);
         if (feed?.Device.FindMessageOrNull(context.Arguments.GetRequiredValue(post).Digits) is not { } found) return false;
         context.Terminal.ShowSent(await change(feed.Device, found), noun);
+        if (Conversation.ForAnswer(found, feed.Device.Person) != found.Conversation)
+        {
+            context.Terminal.Remark($"Only you and the post's author see this {noun}.");
+        }
+
         return true;
     }
 }

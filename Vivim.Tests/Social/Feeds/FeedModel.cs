@@ -12,7 +12,7 @@ internal sealed class FeedModel(FeedChain chain, Random random)
 
     private static readonly string[] Values = ["spam", "spoiler"];
 
-    private readonly Dictionary<(Did From, Did To), ulong> follows = [], requests = [];
+    private readonly Dictionary<(Did From, Did To), ulong> follows = [], requests = [], accepted = [];
     private readonly Dictionary<(Hash256 Post, Did By), ulong> reactions = [];
     private readonly HashSet<(Hash256 Target, Did By, string Value)> labels = [];
 
@@ -87,6 +87,8 @@ internal sealed class FeedModel(FeedChain chain, Random random)
                 .Select(r => (r.Value, V1.NotificationKind.Reaction, r.Key.By)),
             .. follows.Where(f => f.Key.To == me).Select(f => (f.Value, V1.NotificationKind.Follow, f.Key.From)),
             .. requests.Where(r => r.Key.To == me).Select(r => (r.Value, V1.NotificationKind.FriendRequest, r.Key.From)),
+            .. accepted.Where(a => a.Key.To == me)
+                .Select(a => (a.Value, V1.NotificationKind.FriendAccepted, a.Key.From)),
         ];
         return all.Where(one => one.Kind != default && one.Actor != me && Sees(reader, one.Actor)).OrderByDescending(one => one.Height);
 
@@ -119,6 +121,9 @@ internal sealed class FeedModel(FeedChain chain, Random random)
     {
         requests.Remove((by, other));
         requests.Remove((other, by));
+        accepted.Remove((by, other));
+        accepted.Remove((other, by));
+        if (step == V1.FriendshipStep.Accept) accepted[(by, other)] = height;
         if (step == V1.FriendshipStep.Request) requests[(by, other)] = height;
     }
 

@@ -1,9 +1,10 @@
 import { Lock } from "lucide-react";
-import type { ReactNode } from "react";
+import { type ReactNode, useState } from "react";
 import { Link } from "wouter";
 import { requireSession } from "../device/device.ts";
 import { CircleRole } from "../gen/vivim/v1/circle_pb.js";
 import { isOfFriends } from "../messages/events/conversation.ts";
+import type { Message } from "../messages/events/view.ts";
 import { useHiddenPeople } from "../moderation/preferences.ts";
 import { AvatarLink } from "../people/Avatar.tsx";
 import { NameLink } from "../people/Name.tsx";
@@ -15,8 +16,11 @@ import { DeliveryNote } from "./conversation/DeliveryNote.tsx";
 import { GapNote } from "./conversation/GapNote.tsx";
 import { MessageBody } from "./conversation/MessageBody.tsx";
 import { MessageMenu } from "./conversation/MessageMenu.tsx";
+import { Parent, ReactionCounts } from "./conversation/MessageParts.tsx";
 import { EarlierTexts } from "./EarlierTexts.tsx";
+import { PrivateReplies } from "./PrivateReplies.tsx";
 import { useConversations, useMessage, useMessageOptions } from "./queries.ts";
+import { ReplyDialog } from "./ReplyDialog.tsx";
 
 /** A post for friends or a circle, which this browser has decrypted. */
 export default function PrivatePost({ id }: { id: string }): ReactNode {
@@ -24,12 +28,14 @@ export default function PrivatePost({ id }: { id: string }): ReactNode {
   const circle = useConversations().data?.find((one) => one.id === post?.conversation);
   const hidden = useHiddenPeople().data;
   const options = useMessageOptions();
+  const [answered, setAnswered] = useState<Message>();
   if (!post || hidden?.mute.includes(post.sender) || hidden?.block.includes(post.sender)) return null;
 
   const { sender, conversation, earlierTexts, delivery, gap } = post;
   const isOwn = sender === requireSession().did;
   const isForFriends = isOfFriends(conversation);
-  const canWrite = isForFriends ? isOwn : (circle?.role ?? CircleRole.UNSPECIFIED) >= CircleRole.MEMBER;
+  const canWrite = isForFriends || (circle?.role ?? CircleRole.UNSPECIFIED) >= CircleRole.MEMBER;
+  const allowed = canWrite ? options : undefined;
   const timeMs = post.sequence / 1_000n;
   return (
     <article className="flex gap-3 border-b px-4 py-3">
@@ -40,19 +46,29 @@ export default function PrivatePost({ id }: { id: string }): ReactNode {
           <span title={formatDateTime(timeMs)} className="grow text-sm whitespace-nowrap text-muted-foreground">
             · {formatAge(Number(timeMs), Date.now())}
           </span>
-          {!gap && <MessageMenu message={post} options={canWrite ? options : undefined} />}
+          {!gap && <MessageMenu message={post} options={allowed} />}
         </div>
+        {post.replyTo && <Parent id={post.replyTo} />}
         {gap ? <GapNote message={post} /> : <MessageBody message={post} />}
         {earlierTexts.length > 0 && <EarlierTexts texts={earlierTexts} />}
+        <ReactionCounts reactions={post.reactions} />
         <div className="mt-1 flex flex-wrap items-center gap-x-3 gap-y-1 text-sm">
           <Badge variant="success" className="min-w-0">
             <Lock className="shrink-0" />
             <span className="truncate">{isForFriends ? "Friends" : `Circle ${formatCircle(circle?.roster)}`}</span>
           </Badge>
-          {!(isForFriends && isOwn) && (
-            <Link href={getChatHref(isForFriends ? sender : conversation)} className="link shrink-0">
-              {isForFriends ? "Answer by message" : "Open the circle"}
+          {!gap && allowed?.allowThreads && (
+            <button type="button" className="link shrink-0" onClick={() => setAnswered(post)}>
+              Reply
+            </button>
+          )}
+          {!isForFriends && (
+            <Link href={getChatHref(conversation)} className="link shrink-0">
+              Open the circle
             </Link>
+          )}
+          {isForFriends && !isOwn && !gap && (
+            <p className="text-xs text-muted-foreground">Only the author sees your replies and reactions.</p>
           )}
           {delivery && (
             <p className="text-xs text-muted-foreground">
@@ -60,6 +76,8 @@ export default function PrivatePost({ id }: { id: string }): ReactNode {
             </p>
           )}
         </div>
+        <PrivateReplies post={id} options={allowed} onReply={setAnswered} />
+        {answered && <ReplyDialog parent={answered} onClose={() => setAnswered(undefined)} />}
       </div>
     </article>
   );

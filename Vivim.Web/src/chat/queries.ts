@@ -4,7 +4,7 @@ import { CircleRole } from "../gen/vivim/v1/circle_pb.js";
 import type { ChatMessageOptions } from "../gen/vivim/v1/messaging_pb.js";
 import { readRecord, type Records } from "../messages/database.ts";
 import type { Message } from "../messages/events/view.ts";
-import { type Conversation, findMessage, listConversations, listMessages } from "../messages/history.ts";
+import { type Conversation, findMessage, listConversations, listMessages, listReplies } from "../messages/history.ts";
 import { AGENT_MESSAGES_PURPOSE, usesMessages } from "../messages/keys/records.ts";
 import { getDatabase } from "../messages/store.ts";
 import { prove } from "../node/facts.ts";
@@ -38,6 +38,11 @@ export function useMessages(conversation: string, limit: number): UseQueryResult
 /** One message. Null if this browser lacks it. */
 export function useMessage(id: string): UseQueryResult<Message | null> {
   return useQuery({ queryKey: ["messages", "one", id], queryFn: async () => (await findMessage(id)) ?? null });
+}
+
+/** The replies in a private post's thread, oldest first. */
+export function useReplies(post: string): UseQueryResult<Message[]> {
+  return useQuery({ queryKey: ["messages", "replies", post], queryFn: () => listReplies([post]) });
 }
 
 /** What the operator lets the user send. Undefined until this browser has first reached its mailbox. */

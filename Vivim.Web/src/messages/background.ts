@@ -4,17 +4,19 @@ import { runAsLeader, subscribe } from "../device/tabs.ts";
 import { toNodeTime } from "../node/clock.ts";
 import { isRetryable, throwLoadError } from "../node/errors.ts";
 import { queryClient } from "../node/query-client.ts";
-import { backOff } from "../node/retry.ts";
+import { backOff, retry } from "../node/retry.ts";
 import { coalesce } from "./coalesce.ts";
 import { readRecord, VERSION } from "./database.ts";
+import { claimFirstMailbox } from "./first-claim.ts";
 import { type Conversation, listCalls, listConversations, listPosts } from "./history.ts";
 import { forgetShownUse } from "./keys/installation.ts";
 import { dismissLosses } from "./loss-warnings.ts";
+import { listNotifications } from "./notifications.ts";
 import { sync } from "./operations.ts";
 import { syncPreferences } from "./preference-copy.ts";
 import { messaging } from "./service.ts";
 import { getDatabase } from "./store.ts";
-import { losses, privatePosts, unreadChats } from "./summary.ts";
+import { losses, privateNotifications, privatePosts, unreadChats } from "./summary.ts";
 
 /** The node signals at least every 30 s. */
 const IDLE_TIMEOUT_MS = 75_000;
@@ -28,6 +30,7 @@ export function watchMailbox(): void {
   void refresh();
   // A tab of an earlier app has lost the database, but still holds its lock.
   runAsLeader(`mailbox/${VERSION}`, async () => {
+    retry(claimFirstMailbox).catch(console.warn);
     for (let attempt = 0; ; attempt++) {
       try {
         await follow(() => (attempt = 0));
@@ -92,6 +95,7 @@ async function refresh(): Promise<void> {
         text: content.text,
       })),
     );
+    privateNotifications.set(await listNotifications(conversations, posts));
     await loadCallsIfNeeded(conversations);
     if (conversations.length > 0) await loadChat();
   } catch (error) {

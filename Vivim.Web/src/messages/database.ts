@@ -1,8 +1,9 @@
 // What this browser keeps of its private messages. Texts and keys lie here unencrypted, as in the command line's store.
+import { fromBinary } from "@bufbuild/protobuf";
 import { type DBSchema, type IDBPDatabase, type IDBPTransaction, openDB, type StoreNames } from "idb";
 import { getMessagesName } from "../device/database.ts";
 import type { CircleMember, Roster } from "../gen/vivim/v1/circle_pb.js";
-import type { ReceivedEvent } from "../gen/vivim/v1/message_pb.js";
+import { MessageEventSchema, type ReceivedEvent } from "../gen/vivim/v1/message_pb.js";
 import type { AppendEntryRequest, ChatMessageOptions, MailboxStatus } from "../gen/vivim/v1/messaging_pb.js";
 import type { Preference } from "../gen/vivim/v1/social_pb.js";
 
@@ -178,6 +179,7 @@ export type EventRow = {
   change?: [conversation: string, order: number];
   post?: number;
   target?: string;
+  thread?: string;
   open?: [stage: Stage, order: number];
   expiry?: number;
 };
@@ -210,6 +212,8 @@ export type Records = {
   preferences: Preference[];
   /** Events up to this sequence may have to be archived again, and do not wait for a sender's daily limit. */
   refillThrough: bigint;
+  /** The ids of the messages whose notifications are read. A mark by time would swallow one that arrives late. */
+  readNotifications: string[];
 };
 
 interface Schema extends DBSchema {
@@ -224,6 +228,7 @@ interface Schema extends DBSchema {
       change: [string, number];
       post: number;
       target: string;
+      thread: string;
       open: [number, number];
       expiry: number;
     };
@@ -269,7 +274,7 @@ export const STORES = [
 ] as const;
 
 /** The version of the database. Opening a later one closes it in the tabs of an earlier app. */
-export const VERSION = 3;
+export const VERSION = 4;
 
 /** A connection. */
 export type Database = IDBPDatabase<Schema>;
@@ -289,6 +294,7 @@ export async function openMessages(publicKey: Uint8Array): Promise<Database> {
       if (oldVersion < 1) createFirstStores(opened);
       if (oldVersion < 2) createDeliveryStores(opened, transaction);
       if (oldVersion < 3) createHealingStores(opened);
+      if (oldVersion < 4) transaction.objectStore("events").createIndex("thread", "thread");
       // Opening reports the failure, and the earlier version stays whole.
       migrate(transaction, oldVersion).catch(() => transaction.error ?? transaction.abort());
     },
@@ -329,6 +335,7 @@ function createHealingStores(database: Database): void {
 async function migrate(transaction: Upgrade, oldVersion: number): Promise<void> {
   if (oldVersion < 2) await migrateFromFirst(transaction);
   if (oldVersion < 3) await migrateFromSecond(transaction);
+  if (oldVersion < 4) await migrateFromThird(transaction);
 }
 
 async function migrateFromFirst(transaction: Upgrade): Promise<void> {
@@ -343,6 +350,14 @@ async function migrateFromSecond(transaction: Upgrade): Promise<void> {
   const circles = transaction.objectStore("circles");
   for (const { roster, ...state } of await circles.getAll()) {
     if (roster) await circles.put({ ...state, roster: { ...roster, name: "", nameSequence: 0n, predecessors: [] } });
+  }
+}
+
+async function migrateFromThird(transaction: Upgrade): Promise<void> {
+  for await (const cursor of transaction.objectStore("events")) {
+    const { action } = fromBinary(MessageEventSchema, cursor.value.record.event);
+    const thread = action.case === "message" && action.value.threadId;
+    if (thread) await cursor.update({ ...cursor.value, thread });
   }
 }
 

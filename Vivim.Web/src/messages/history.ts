@@ -16,6 +16,7 @@ import {
   Stage,
   STORES,
 } from "./database.ts";
+import { mayAnswerIn } from "./events/readers.ts";
 import { isKeyChange } from "./events/system-messages.ts";
 import { decodeEvent } from "./events/table.ts";
 import { type Message, viewDelivery, viewMessage } from "./events/view.ts";
@@ -89,13 +90,24 @@ export async function listLoggedChanges({ id, conversation }: Message): Promise<
 /** Lists the latest posts for friends and circles, newest first. */
 export async function listPosts(): Promise<Message[]> {
   const database = await getDatabase();
-  const circles = await database.getAll("circles");
-  const hidden = new Set(circles.filter(({ status }) => status > MailboxStatus.ACTIVE).map((one) => one.conversation));
+  const hidden = await listUnaccepted(database);
   const rows: EventRow[] = [];
   for await (const { value } of database.transaction("events").store.index("post").iterate(null, "prev")) {
     if (!isExpired(value) && !hidden.has(value.record.conversation) && rows.push(value) === MAX_POSTS) break;
   }
   return (await view(database, rows)).filter(({ isDeleted }) => !isDeleted);
+}
+
+/** Lists the replies in some posts' threads, oldest first. For a post to friends, they include direct messages. */
+export async function listReplies(posts: string[]): Promise<Message[]> {
+  const database = await getDatabase();
+  const reading = database.transaction(STORES);
+  const rows = (await Promise.all(posts.map((id) => listThread(reading, id)))).flat();
+  if (rows.length === 0) return [];
+  const hidden = await listUnaccepted(database);
+  const shown = rows.filter((row) => !isExpired(row) && !hidden.has(row.record.conversation));
+  const replies = await view(database, shown);
+  return replies.filter(({ isDeleted }) => !isDeleted).sort((a, b) => Number(a.sequence - b.sequence));
 }
 
 /** Lists the conversations that are not hidden, the latest first. */
@@ -146,6 +158,23 @@ export async function updateConversation(id: string, change: ConversationState):
   publish("messagesChanged", null);
 }
 
+async function listUnaccepted(database: Database): Promise<Set<string>> {
+  const circles = await database.getAll("circles");
+  return new Set(circles.filter(({ status }) => status > MailboxStatus.ACTIVE).map((one) => one.conversation));
+}
+
+async function listThread(reading: Reading, id: string): Promise<EventRow[]> {
+  const events = reading.objectStore("events");
+  const rows = await events.index("thread").getAll(id);
+  const post = rows.length > 0 && (await events.get(id))?.record;
+  if (!post) return [];
+  const lineage = await listLineage(reading, post.conversation);
+  const self = requireSession().did;
+  return rows.filter(
+    ({ record: { conversation } }) => lineage.includes(conversation) || mayAnswerIn(post, conversation, self),
+  );
+}
+
 async function describe(database: Database, circle: CircleState, status: MailboxStatus): Promise<Conversation> {
   const self = requireSession().did;
   const { conversation: id, merge, isLeaving = false, isShutOut = false } = circle;
@@ -180,7 +209,8 @@ function isWritten({ type, metadata }: SocialMessage): boolean {
   return type !== MessageType.SYSTEM || metadata?.action === "gap";
 }
 
-async function findLast(
+/** Finds the last of a conversation's messages that is wanted. */
+export async function findLast(
   conversation: string,
   isWanted: (message: SocialMessage) => boolean,
 ): Promise<Message | undefined> {
@@ -235,7 +265,12 @@ async function view(database: Database, rows: EventRow[]): Promise<Message[]> {
 
 async function viewOne(reading: Reading, row: EventRow, lineage: string[]): Promise<Message | undefined> {
   const { id } = row.record;
-  const message = viewMessage(row, await reading.objectStore("events").index("target").getAll(id), lineage);
+  const message = viewMessage(
+    row,
+    await reading.objectStore("events").index("target").getAll(id),
+    lineage,
+    requireSession().did,
+  );
   if (message?.type === MessageType.SYSTEM) {
     message.gap = getGapState(await reading.objectStore("gaps").get(id));
   } else if (message?.sender === requireSession().did) {

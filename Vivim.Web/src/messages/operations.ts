@@ -5,7 +5,7 @@ import { publish } from "../device/tabs.ts";
 import { type CircleKind, CircleTermsSchema, RosterAction, RosterChangeSchema } from "../gen/vivim/v1/circle_pb.js";
 import { MessageType, SocialMessageSchema } from "../gen/vivim/v1/message_pb.js";
 import { MailboxStatus } from "../gen/vivim/v1/messaging_pb.js";
-import { didKey } from "../protocol/did.ts";
+import { didKey, isDid } from "../protocol/did.ts";
 import { Invalid } from "../protocol/encoding.ts";
 import { keepAttachments } from "./attachment-keeper.ts";
 import { type FileDraft, releaseFiles, uploadFile } from "./attachments.ts";
@@ -19,6 +19,7 @@ import { changeRoster, createSuccessor, requireRegistered, writeName } from "./c
 import { Session } from "./circles/session.ts";
 import { setStatus } from "./circles/statuses.ts";
 import { signVote } from "./crypto/signatures.ts";
+import { forAnswer } from "./events/conversation.ts";
 import { classify } from "./events/rules.ts";
 import { decodeEvent, removeEvent } from "./events/table.ts";
 import type { Message } from "./events/view.ts";
@@ -109,8 +110,16 @@ export function editMessage({ id, conversation, expiresMs }: Message, text: stri
 }
 
 /** Sets the user's reaction, or takes it back if the emoji is empty. */
-export function react({ id, conversation, expiresMs }: Message, emoji: string): Promise<Sent> {
-  return send(conversation, { action: { case: "react", value: { target: id, emoji } }, expiresMs });
+export function react(message: Message, emoji: string): Promise<Sent> {
+  const action = { case: "react", value: { target: message.id, emoji } } as const;
+  return send(forAnswer(message, requireSession().did), { action, expiresMs: message.expiresMs });
+}
+
+/** Replies to a private post, or to a reply in its thread. */
+export function replyToPost(parent: Message, text: string): Promise<Sent> {
+  const conversation = forAnswer(parent, requireSession().did);
+  const thread = { replyTo: parent.id, threadId: parent.threadId || parent.id };
+  return sendMessage(conversation, { ...thread, content: { text }, isPost: !isDid(conversation) });
 }
 
 /** Casts the user's one vote in a poll. */

@@ -33,7 +33,10 @@ export async function commit(...changes: Change[]): Promise<void> {
 }
 
 /** A change of a record that is a set of texts. */
-export function changeSet(name: "contactsToConfirm" | "lossWarnings", change: (texts: string[]) => string[]): Change {
+export function changeSet(
+  name: "contactsToConfirm" | "lossWarnings" | "readNotifications",
+  change: (texts: string[]) => string[],
+): Change {
   return async (transaction) => {
     const records = transaction.objectStore("records");
     const texts = (await records.get(name)) as string[] | undefined;

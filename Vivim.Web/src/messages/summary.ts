@@ -1,9 +1,16 @@
 // What the views outside the chat show of private messages. The device fills these once it has loaded.
 import { createStore } from "../device/store.ts";
+import type { NotificationKind } from "../gen/vivim/v1/social_pb.js";
 import { throwLoadError } from "../node/errors.ts";
 
 /** A post for friends or a circle. `text` is what the search reads. */
 export type PrivatePostRef = { id: string; author: string; timeMs: bigint; text: string };
+
+/** An open invitation to a circle, or a reply in a private post's thread. `id` names its message. */
+export type PrivateNotification = { id: string; kind: NotificationKind; actor: string; isRead: boolean };
+
+/** The notifications that no node knows of, newest first. */
+export const privateNotifications = createStore<PrivateNotification[]>([]);
 
 /** How many conversations have unread messages. */
 export const unreadChats = createStore(0);

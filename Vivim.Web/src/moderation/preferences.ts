@@ -16,14 +16,18 @@ const MODES = {
   block: { kind: PreferenceKind.BLOCK, done: "Blocked", undone: "Unblocked" },
 };
 
-/** The DIDs that the user has muted, and those that the user has blocked. */
-export function useHiddenPeople(): UseQueryResult<Record<HideMode, string[]>> {
+/** The DIDs that the user has muted or blocked, and the kinds of notification that are turned off. */
+export function useHiddenPeople(): UseQueryResult<Record<HideMode | "silenced", string[]>> {
   return useQuery({
     queryKey: ["preferences"],
     async queryFn() {
       const { preferences } = await social.listPreferences({});
       const list = (kind: PreferenceKind) => preferences.filter((one) => one.kind === kind).map(({ name }) => name);
-      return { mute: list(PreferenceKind.MUTE), block: list(PreferenceKind.BLOCK) };
+      return {
+        mute: list(PreferenceKind.MUTE),
+        block: list(PreferenceKind.BLOCK),
+        silenced: list(PreferenceKind.NOTIFY),
+      };
     },
     enabled: getViewer() !== undefined,
   });

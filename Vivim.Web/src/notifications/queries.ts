@@ -1,7 +1,10 @@
 import { type InfiniteData, useInfiniteQuery, type UseInfiniteQueryResult, useQuery } from "@tanstack/react-query";
 import { getViewer } from "../device/device.ts";
+import { useStore } from "../device/store.ts";
 import { publish } from "../device/tabs.ts";
-import { type ListNotificationsResponse, PreferenceKind } from "../gen/vivim/v1/social_pb.js";
+import { type ListNotificationsResponse, NotificationKind, PreferenceKind } from "../gen/vivim/v1/social_pb.js";
+import { type PrivateNotification, privateNotifications } from "../messages/summary.ts";
+import { useHiddenPeople } from "../moderation/preferences.ts";
 import { social } from "../node/clients.ts";
 import { getMinHeight } from "../node/height.ts";
 import { PAGING } from "../node/paging.ts";
@@ -22,6 +25,16 @@ export function useNotifications(): UseInfiniteQueryResult<InfiniteData<ListNoti
   });
 }
 
+/** The notifications of this browser's device that are not muted or turned off, newest first. */
+export function usePrivateNotifications(): PrivateNotification[] {
+  const all = useStore(privateNotifications);
+  const { data } = useHiddenPeople();
+  if (!data) return [];
+  return all
+    .filter(({ actor }) => !data.mute.includes(actor) && !data.block.includes(actor))
+    .filter(({ kind }) => !data.silenced.includes(kind === NotificationKind.REPLY ? "reply" : "circle-invitation"));
+}
+
 /** The number of unread notifications, such as "3" or "30+". Empty if there are none. */
 export function useUnreadCount(): string {
   const { data } = useQuery({
@@ -30,9 +43,10 @@ export function useUnreadCount(): string {
     enabled: getViewer() !== undefined,
     refetchOnWindowFocus: true,
   });
-  const count = data?.notifications.filter(({ isRead }) => !isRead).length;
+  const own = usePrivateNotifications();
+  const count = [...own, ...(data?.notifications ?? [])].filter(({ isRead }) => !isRead).length;
   if (!count) return "";
-  return count === PAGE_SIZE ? `${count}+` : String(count);
+  return count >= PAGE_SIZE ? `${PAGE_SIZE}+` : String(count);
 }
 
 /** Marks everything up to a cursor as read, on all of the user's devices. */

@@ -13,12 +13,13 @@ import {
   readRemoteAddress,
   skipAudioProcessing,
 } from "./support/calls.ts";
-import { choose, findMessage, openChat, registerAtCli, say } from "./support/chat.ts";
+import { choose, createCircle, findMessage, openChat, registerAtCli, say } from "./support/chat.ts";
 import { findMissing, Internet, type InternetOptions } from "./support/internet.ts";
-import { findButton, openView } from "./support/social.ts";
+import { findButton, findPost, findRow, openView, submitText } from "./support/social.ts";
 
 const PHONE = { viewport: { width: 360, height: 700 }, colorScheme: "dark" } as const;
 const CONE: InternetOptions = { nat: "cone", servers: "stun" };
+const TWO_OPERATORS: InternetOptions = { ...CONE, hasTwoOperators: true };
 
 const test = base.extend<{ openInternet: (options: InternetOptions) => Promise<Internet> }>({
   // eslint-disable-next-line no-empty-pattern -- Playwright reads a fixture's dependencies from this pattern.
@@ -61,6 +62,84 @@ test("two browsers behind NATs hear each other's tone, from the chat's button", 
   await expect(findCall(ann)).toBeHidden();
   await expect(findMessage(ann, "Audio call")).toContainText(/Ended after 0:\d\d/);
   await expect(ann.getByRole("log").getByRole("article")).toHaveCount(3);
+});
+
+test("two browsers at two operators hear each other's tone @soak", async ({ openInternet }) => {
+  const [ann, ben] = await meet(await openInternet(TWO_OPERATORS));
+  await callAndAccept(ann, ben);
+  await expectBothTones(ann, ben);
+  await findButton(ben, "Leave the call").click();
+  await expect(findMessage(ann, "Audio call")).toContainText(/Ended after \d:\d\d/);
+});
+
+test("friends at two operators post, answer and are notified without the chat, and then call @soak", async ({
+  openInternet,
+}) => {
+  const internet = await openInternet(TWO_OPERATORS);
+  const [ann, ben] = await Promise.all([moveIn(internet, 1, "Ann"), moveIn(internet, 2, "Ben")]);
+  const [annsDid, bensDid] = await Promise.all([readDid(ann), readDid(ben)]);
+  const cleo = (...args: string[]) => internet.nodeOf(2).cli(...args, "--key", "cleo");
+  const [annsPost, bensPost] = [findPost(ann, "We have moved"), findPost(ben, "We have moved")];
+
+  async function reply(page: Page, text: string, readers: RegExp): Promise<void> {
+    await expect(page.getByRole("alertdialog")).toContainText(readers);
+    await page.getByLabel("Your reply").fill(text);
+    await inspect(page, "reply");
+    await findButton(page, "Send").click();
+    await expect(page.getByRole("alertdialog")).toBeHidden();
+  }
+
+  await test.step("an accepted request notifies", async () => {
+    await registerAtCli(internet.nodeOf(2), "cleo");
+    await cleo("feed");
+    await cleo("friend", "request", annsDid);
+    await openView(ann, "Notifications");
+    await findButton(ann, "Accept request").click();
+    await expect.poll(() => cleo("notifications")).toContain("friend-accepted");
+    await ann.goto(`/profile/${bensDid}`);
+    await findButton(ann, "Add friend").click();
+    await Promise.all([openView(ann, "Notifications"), openView(ben, "Notifications")]);
+    await findButton(ben, "Accept request").click();
+    await expect(findRow(ann, "accepted your friend request")).toContainText("Ben");
+  });
+
+  await test.step("a browser and the command line answer a post for friends", async () => {
+    await Promise.all([openView(ann, "Home"), openView(ben, "Home")]);
+    await findButton(ann, "New post").click();
+    await ann.getByLabel("Audience").selectOption("friends");
+    await submitText(ann, "We have moved");
+    await choose(bensPost, "Message options", "🎉");
+    await findButton(bensPost, "Reply").click();
+    await reply(ben, "Where to?", /Only you and .*Ann/);
+    const [{ id }] = JSON.parse(await cleo("feed", "--json")).posts;
+    await cleo("react", id, "🎉");
+    await cleo("post", "At last", "--reply-to", id);
+    await expect(annsPost.getByRole("list", { name: "Reactions" })).toHaveText("🎉 2");
+    await choose(findRow(ann, "At last"), "Message options", "Reply");
+    await reply(ann, "Come and see", /Only you and/);
+    await expect.poll(() => cleo("thread", id)).toMatch(/We have moved.*At last.*Come and see/s);
+    await expect(bensPost.getByRole("list", { name: "Reactions" })).toHaveText("🎉 1");
+    await expect(bensPost.getByRole("list", { name: "Replies" }).getByRole("listitem")).toHaveText([/Where to/]);
+    await inspect(ann, "replies");
+  });
+
+  await test.step("replies and an invitation notify", async () => {
+    await expect(ann).toHaveTitle(/^\(2\)/);
+    await openView(ann, "Notifications");
+    await expect(findRow(ann, "Where to?")).toContainText("replied to you New");
+    await expect(ann).toHaveTitle(/^Notifications/);
+    await inspect(ann, "notifications");
+    await openView(ann, "Chat");
+    await createCircle(ann, "Movers", [bensDid]);
+    await openView(ben, "Notifications");
+    await findRow(ben, "invited you to a circle").getByRole("link", { name: "Movers" }).click();
+    await findButton(ben, "Join").click();
+  });
+
+  await test.step("Ben calls the circle, whose home is the other operator", async () => {
+    await callAndAccept(ben, ann);
+    await expectBothTones(ann, ben);
+  });
 });
 
 for (const isRelayOnly of [true, false]) {

@@ -1,4 +1,4 @@
-import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join as joinPath } from "node:path";
 import type { Page } from "@playwright/test";
 import { unzipSync } from "fflate";
@@ -14,23 +14,12 @@ import {
   say,
 } from "./support/chat.ts";
 import { hasArchivedAll } from "./support/message-store.ts";
-import { TestNode } from "./support/node.ts";
 import { chooseOption, expectVerified, findButton, findPost, openView, publish, submitText } from "./support/social.ts";
 
 const PHOTO = joinPath(import.meta.dirname, "support/gps-photo.jpg");
 const PEERS = `peers.listen = "/ip4/127.0.0.1/tcp/0", peers.discovery.mdns = false`;
 
 test.use({ nodeSettings: PEERS });
-
-/** Another operator on the same chain. */
-async function createPeer(node: TestNode): Promise<TestNode> {
-  const peers = await node.cli("peers", "list", "--json", "--key", "data/keys/operator.key");
-  const address = /\/ip4\/[\w./]+\/p2p\/\w+/.exec(peers)?.[0];
-  const peer = new TestNode(`${PEERS}, peers.connect = "${address}", state-sync.enabled = false`);
-  mkdirSync(joinPath(peer.folder, "data"), { mode: 0o700 });
-  cpSync(joinPath(node.folder, "data/genesis"), joinPath(peer.folder, "data/genesis"));
-  return peer;
-}
 
 async function downloadExport(page: Page): Promise<Buffer> {
   await openView(page, "Settings");
@@ -52,7 +41,7 @@ test("a person exports, outlives their operator, and imports at the command line
   join,
   openBrowser,
 }) => {
-  await using old = await createPeer(node);
+  await using old = await node.createPeer(PEERS);
   await old.start();
   const friend = await join("Fred Friend");
   const before = await openBrowser({ baseURL: old.url });
@@ -139,7 +128,7 @@ test("an export takes a browser's history and circles to another operator @soak"
   openBrowser,
 }) => {
   test.slow();
-  await using old = await createPeer(node);
+  await using old = await node.createPeer(PEERS);
   await old.start();
   const friend = await join("Finn Friend");
   const before = await openBrowser({ baseURL: old.url });

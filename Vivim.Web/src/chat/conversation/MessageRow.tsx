@@ -1,5 +1,5 @@
 import { MessagePrimitive } from "@assistant-ui/react";
-import { KeyRound, Reply } from "lucide-react";
+import { KeyRound } from "lucide-react";
 import type { ReactNode } from "react";
 import { requireSession } from "../../device/device.ts";
 import { DeliveryState, MessageType } from "../../gen/vivim/v1/message_pb.js";
@@ -10,17 +10,16 @@ import { AvatarLink } from "../../people/Avatar.tsx";
 import { Mention, NameLink } from "../../people/Name.tsx";
 import { isDid } from "../../protocol/did.ts";
 import { formatDateTime } from "../../text/format.ts";
-import { excerpt, formatName } from "../../text/plain.ts";
+import { formatName } from "../../text/plain.ts";
 import { cn } from "../../ui/cn.ts";
 import { EarlierTexts } from "../EarlierTexts.tsx";
-import { useMessage } from "../queries.ts";
 import { AiBadge } from "../ChatIdentity.tsx";
 import { CallLine } from "./CallLine.tsx";
 import { DeliveryNote } from "./DeliveryNote.tsx";
-import { describeMessage } from "./describe.ts";
 import { GapNote } from "./GapNote.tsx";
 import { MessageBody } from "./MessageBody.tsx";
 import { MessageMenu } from "./MessageMenu.tsx";
+import { Parent, ReactionCounts } from "./MessageParts.tsx";
 
 /** Without options, the user cannot write to the conversation. */
 type Props = {
@@ -80,15 +79,7 @@ export function MessageRow({ message, translation, options, isRequest, precedesK
               <MessageBody message={message} translation={translation} canVote={options !== undefined} />
             </div>
           )}
-          {reactions.length > 0 && (
-            <ul aria-label="Reactions" className="flex flex-wrap gap-1 text-sm">
-              {[...Map.groupBy(reactions, ({ emoji }) => emoji)].map(([emoji, { length }]) => (
-                <li key={emoji} className="overflow-hidden rounded-full border px-2">
-                  <bdi>{excerpt(emoji, 4)}</bdi> {length}
-                </li>
-              ))}
-            </ul>
-          )}
+          <ReactionCounts reactions={reactions} />
           {earlierTexts.length > 0 && <EarlierTexts texts={earlierTexts} />}
           <p className={cn("text-xs text-muted-foreground", isOwn && "text-end")}>
             {notes.filter(Boolean).join(" · ")}
@@ -103,16 +94,6 @@ export function MessageRow({ message, translation, options, isRequest, precedesK
         {!message.isDeleted && !gap && <MessageMenu message={message} options={options} onReply={onReply} />}
       </article>
     </MessagePrimitive.Root>
-  );
-}
-
-function Parent({ id }: { id: string }): ReactNode {
-  const { data: parent } = useMessage(id);
-  return (
-    <p className="mb-1 flex items-center gap-1 text-sm text-muted-foreground">
-      <Reply role="img" aria-label="In reply to" className="size-3.5 shrink-0" />
-      <bdi className="truncate">{parent ? describeMessage(parent) : "An earlier message"}</bdi>
-    </p>
   );
 }
 

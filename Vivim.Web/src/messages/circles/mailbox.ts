@@ -1,5 +1,4 @@
 // Brings this device level with its person's mailbox. A circle that fails does not hold up the others.
-import { device } from "../../device/device.ts";
 import { CircleKind, CircleRole } from "../../gen/vivim/v1/circle_pb.js";
 import { type MailboxItem, MailboxStatus } from "../../gen/vivim/v1/messaging_pb.js";
 import { prove, proveCertified } from "../../node/facts.ts";
@@ -39,7 +38,9 @@ import { confirmListed, followStatus } from "./statuses.ts";
  */
 export type Claim = "none" | "if-missing" | "move";
 
-const ENDPOINT_TYPE = "vivim-mailbox";
+/** The type of the endpoint that names a mailbox's operator. */
+export const ENDPOINT_TYPE = "vivim-mailbox";
+
 const DAY_MS = 86_400_000;
 
 /** Bounds the listing of a node that never ends it. */
@@ -82,13 +83,13 @@ export async function connect(session: Session, claim: Claim): Promise<void> {
     const value = {
       endpoints: [...endpoints.filter(({ type }) => type !== ENDPOINT_TYPE), { type: ENDPOINT_TYPE, uri: home }],
     };
-    // On a mined chain, a claim from before a reload stays under way for many blocks.
+    // The claim of another tab, or from before a reload, may still be under way.
     const isClaim = ({ entry }: StoredEntry) =>
       entry.failure === undefined && decodeBody(entry).action.case === "setEndpoints";
-    if (device.genesis.work && claim !== "move" && (await listEntries()).some(isClaim)) return;
+    if (claim !== "move" && (await listEntries()).some(isClaim)) return;
     await enqueue("Name this operator as your mailbox", { case: "setEndpoints", value });
   } else {
-    session.warnings.push("People at other operators cannot reach you until you open the chat with your signing key.");
+    session.warnings.push("People at other operators cannot reach you until you open the app with your signing key.");
   }
 }
 

@@ -16,6 +16,14 @@ export const ofFriends = (author: string): string => FRIENDS + author;
 /** Whether a conversation is one person's posts to friends. */
 export const isOfFriends = (conversation: string): boolean => conversation.startsWith(FRIENDS);
 
+/**
+ * Where a person's reply or reaction to a message goes. For a friend's post, that is to its author alone, since the
+ * author's other friends may be strangers to the person.
+ */
+export function forAnswer({ conversation, sender }: { conversation: string; sender: string }, person: string): string {
+  return isOfFriends(conversation) && sender !== person ? sender : conversation;
+}
+
 /** Returns the id of a conversation's circle, or undefined if it is of another kind. */
 export function findCircle(conversation: string): string | undefined {
   return conversation.startsWith(CIRCLE) ? conversation.slice(CIRCLE.length) : undefined;

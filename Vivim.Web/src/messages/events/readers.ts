@@ -1,8 +1,9 @@
 // Records for whom one of the user's events was meant, so that only they can get it again.
 import { CircleKind, CircleRole, type Roster } from "../../gen/vivim/v1/circle_pb.js";
 import type { MessageEvent, ReceivedEvent } from "../../gen/vivim/v1/message_pb.js";
-import { identifierOf } from "../../protocol/did.ts";
+import { identifierOf, isDid } from "../../protocol/did.ts";
 import { concat, equal } from "../../protocol/encoding.ts";
+import { ofFriends } from "./conversation.ts";
 
 /** The fields of a record that say for whom it was meant. */
 export type Readers = Pick<ReceivedEvent, "recipients" | "readers">;
@@ -38,6 +39,12 @@ export function isMeantFor({ conversation, recipients, readers }: ReceivedEvent,
     if (equal(readers.subarray(offset, offset + ID_BYTES), id)) return true;
   }
   return false;
+}
+
+/** Whether a post is for friends, and a conversation is between its author and one of them. */
+export function mayAnswerIn(post: ReceivedEvent, conversation: string, self: string): boolean {
+  if (post.conversation !== ofFriends(self)) return post.conversation === ofFriends(conversation);
+  return isDid(conversation) && (!post.readers || isMeantFor(post, conversation));
 }
 
 /** The number of persons for whom an event was meant, as far as its record says. */

@@ -175,6 +175,7 @@ function createRow(record: ReceivedEvent, stage: Stage): EventRow {
   const row: EventRow = { record, stage };
   if (action.case === "message") {
     row.message = [record.conversation, order];
+    if (action.value.threadId) row.thread = action.value.threadId;
   } else {
     row.change = [record.conversation, order];
     row.target = action.value?.target;

@@ -14,7 +14,7 @@ import {
 } from "../../gen/vivim/v1/message_pb.js";
 import { type EventRow, Stage } from "../database.ts";
 import { isOfFriends } from "./conversation.ts";
-import { countReaders, isMeantFor } from "./readers.ts";
+import { countReaders, isMeantFor, mayAnswerIn } from "./readers.ts";
 import { decodeEvent } from "./table.ts";
 
 /** A message with its derived fields. */
@@ -24,7 +24,12 @@ export type Message = SocialMessage & { content: MessageContent };
  * `changes` are the events that name this one, in any order, and `lineage` the conversations of its history, the newest
  * first. Returns undefined if the row is no message.
  */
-export function viewMessage({ record, stage }: EventRow, changes: EventRow[], lineage: string[]): Message | undefined {
+export function viewMessage(
+  { record, stage }: EventRow,
+  changes: EventRow[],
+  lineage: string[],
+  self: string,
+): Message | undefined {
   const { action, sender, timestampMs, expiresMs } = decodeEvent(record);
   if (action.case !== "message") return undefined;
   const { id, recipients, sequence, isByFormerKey } = record;
@@ -39,8 +44,10 @@ export function viewMessage({ record, stage }: EventRow, changes: EventRow[], li
 
   const reactions = new Map<string, string>();
   const ordered = changes.map((row) => row.record).sort((a, b) => Number(a.sequence - b.sequence));
-  for (const change of ordered.filter((one) => lineage.includes(one.conversation))) {
+  for (const change of ordered) {
     const event = decodeEvent(change);
+    const isFriendsReaction = event.action.case === "react" && mayAnswerIn(record, change.conversation, self);
+    if (!isFriendsReaction && !lineage.includes(change.conversation)) continue;
     if (event.action.case === "react") {
       reactions.set(event.sender, event.action.value.emoji);
     } else if (event.action.case === "vote" && event.action.value.vote && message.poll) {

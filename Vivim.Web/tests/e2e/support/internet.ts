@@ -1,4 +1,4 @@
-// The namespaces of tests/nat.sh, with a node, coturn, and a Chromium in each of the two homes.
+// The namespaces of tests/nat.sh, with one or two nodes, coturn, and a Chromium in each of the two homes.
 import { execFile, spawn, spawnSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
@@ -7,10 +7,16 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { type Browser, type BrowserContextOptions, chromium, type Page, type TestInfo } from "@playwright/test";
 import { recordViolations } from "../fixtures.ts";
-import { TestNode } from "./node.ts";
+import { type Site, TestNode } from "./node.ts";
 
 /** `servers` is what the node names: coturn for STUN alone, also for TURN, or nothing. */
-export type InternetOptions = { nat: "cone" | "symmetric"; servers: "stun" | "turn" | "none"; isRelayOnly?: boolean };
+export type InternetOptions = {
+  nat: "cone" | "symmetric";
+  servers: "stun" | "turn" | "none";
+  isRelayOnly?: boolean;
+  /** Whether the second home uses another operator, whose node runs beside coturn. */
+  hasTwoOperators?: boolean;
+};
 
 /** A home behind a NAT. */
 export type Home = 1 | 2;
@@ -45,24 +51,27 @@ export class Internet {
   readonly #secret = randomBytes(32).toString("hex");
   readonly #options: InternetOptions;
   readonly #browsers = new Map<Home, Promise<Browser>>();
+  #peer: TestNode | undefined;
   #stopTurn: (() => Promise<unknown>) | undefined;
   #turnLog = "";
 
   constructor(options: InternetOptions) {
     this.#options = options;
-    const settings = `insecure-bind = true, http.host = "${NODE_HOST}"`;
-    const variables = {
-      VIVIM_ICE_SERVERS: SERVERS[options.servers],
-      VIVIM_ICE_SECRET: this.#secret,
-      VIVIM_ICE_RELAY_ONLY: `${options.isRelayOnly ?? false}`,
-    };
-    this.node = new TestNode(settings, { host: NODE_HOST, prefix: ["ip", ...this.#enter("public1")], variables });
+    this.node = new TestNode(...this.#describeNode(NODE_HOST, "public1"));
   }
 
   async start(): Promise<void> {
     await run(NAT_SCRIPT, ["up", this.#name, this.#options.nat]);
     this.#startTurn();
     await this.node.start();
+    if (!this.#options.hasTwoOperators) return;
+    this.#peer = await this.node.createPeer(...this.#describeNode(TURN_HOST, "public2"));
+    await this.#peer.start();
+  }
+
+  /** The node of a home's operator. */
+  nodeOf(home: Home): TestNode {
+    return (home === 2 && this.#peer) || this.node;
   }
 
   /** Opens a page that shares nothing with the others. It may use the microphone and the camera. */
@@ -70,8 +79,8 @@ export class Internet {
     const browser = this.#browsers.get(home) ?? this.#launch(home);
     this.#browsers.set(home, browser);
     const permissions = ["microphone", "camera"];
-    const context = await (await browser).newContext({ baseURL: this.node.url, permissions, ...options });
-    await recordViolations(context, this.node.url, this.violations);
+    const context = await (await browser).newContext({ baseURL: this.nodeOf(home).url, permissions, ...options });
+    await recordViolations(context, this.nodeOf(home).url, this.violations);
     return context.newPage();
   }
 
@@ -83,11 +92,24 @@ export class Internet {
   /** Ends everything, and leaves the logs of a failed test. */
   async dispose(testInfo: TestInfo): Promise<void> {
     await Promise.allSettled([...this.#browsers.values()].map(async (browser) => (await browser).close()));
-    await Promise.allSettled([this.#stopTurn?.(), this.node.dispose()]);
+    await Promise.allSettled([this.#stopTurn?.(), this.node.dispose(), this.#peer?.dispose()]);
     await run(NAT_SCRIPT, ["down", this.#name]);
     if (testInfo.status === testInfo.expectedStatus) return;
     await writeFile(testInfo.outputPath("node.log"), this.node.log);
+    if (this.#peer) await writeFile(testInfo.outputPath("peer.log"), this.#peer.log);
     await writeFile(testInfo.outputPath("coturn.log"), this.#turnLog);
+  }
+
+  #describeNode(host: string, namespace: string): [settings: string, site: Site] {
+    const { servers, isRelayOnly = false, hasTwoOperators } = this.#options;
+    const settings = [`insecure-bind = true, http.host = "${host}"`];
+    if (hasTwoOperators) settings.push(`peers.listen = "/ip4/${host}/tcp/4001", peers.discovery.mdns = false`);
+    const variables = {
+      VIVIM_ICE_SERVERS: SERVERS[servers],
+      VIVIM_ICE_SECRET: this.#secret,
+      VIVIM_ICE_RELAY_ONLY: `${isRelayOnly}`,
+    };
+    return [settings.join(), { host, prefix: ["ip", ...this.#enter(namespace)], variables }];
   }
 
   #enter(host: string): string[] {
@@ -122,7 +144,7 @@ export class Internet {
     const args = [
       "--no-proxy-server",
       "--disable-gpu",
-      `--unsafely-treat-insecure-origin-as-secure=${this.node.url}`,
+      `--unsafely-treat-insecure-origin-as-secure=${this.nodeOf(home).url}`,
       "--use-fake-device-for-media-stream",
       `--use-file-for-fake-video-capture=${film}`,
       `--use-file-for-fake-audio-capture=${tone}`,

@@ -1,7 +1,7 @@
 import { type ChildProcess, execFile, spawn } from "node:child_process";
 import { randomInt } from "node:crypto";
 import { once } from "node:events";
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -120,6 +120,16 @@ export class TestNode {
       timeout: TIMEOUT_MS,
     });
     return stdout;
+  }
+
+  /** Prepares another operator's node, which follows this one's chain once it is started. This one must listen. */
+  async createPeer(settings: string, site = LOOPBACK): Promise<TestNode> {
+    const peers = await this.cli("peers", "list", "--json", "--key", "data/keys/operator.key");
+    const address = /\/ip4\/[\w./]+\/p2p\/\w+/.exec(peers)?.[0];
+    const peer = new TestNode(`${settings}, peers.connect = "${address}", state-sync.enabled = false`, site);
+    mkdirSync(join(peer.folder, "data"), { mode: 0o700 });
+    cpSync(join(this.folder, "data/genesis"), join(peer.folder, "data/genesis"));
+    return peer;
   }
 
   /** Ends the node and deletes its files. */

@@ -43,6 +43,7 @@ public sealed class WebRtcEndpoint(WebRtcOptions options, Func<bool, IEnumerable
     public const int MaxSdpBytes = SdpCodec.MaxLength;
 
     private const int RememberedOffers = 4_096;
+    private const int MaxAddressesPerFamily = 2;
 
     private static readonly TimeSpan ResolveTimeout = TimeSpan.FromSeconds(2);
 
@@ -131,12 +132,15 @@ public sealed class WebRtcEndpoint(WebRtcOptions options, Func<bool, IEnumerable
         {
             var addresses = await Dns.GetHostAddressesAsync(server.Host, cancellation)
                 .WaitAsync(ResolveTimeout, cancellation);
-            var best = addresses.MinBy(address => address.AddressFamily);
-            return new ResolvedServer(server, best is null ? null : new IPEndPoint(best, server.Port));
+            var asked = addresses.Distinct()
+                .OrderBy(address => address.AddressFamily)
+                .GroupBy(address => address.AddressFamily)
+                .SelectMany(family => family.Take(MaxAddressesPerFamily));
+            return new ResolvedServer(server, [.. asked.Select(address => new IPEndPoint(address, server.Port))]);
         }
         catch (Exception e) when (e is SocketException or TimeoutException or ArgumentException)
         {
-            return new ResolvedServer(server, null);
+            return new ResolvedServer(server, []);
         }
     }
 
@@ -145,13 +149,14 @@ public sealed class WebRtcEndpoint(WebRtcOptions options, Func<bool, IEnumerable
         var resolved = await Task.WhenAll(listServers(isAnswer).Select(server => Resolve(server, cancellation)));
         // A TURN server also tells the public address, so it stands in for a STUN server at its address.
         var servers = new Dictionary<IPEndPoint, IceServer>();
-        foreach (var (server, address) in resolved.OrderBy(one => one.Server.Username is null))
+        foreach (var (server, addresses) in resolved.OrderBy(one => one.Server.Username is null))
         {
-            if (address is not null) servers.TryAdd(address, server);
+            if (addresses.Exists(servers.ContainsKey)) continue;
+            foreach (var address in addresses) servers.Add(address, server);
         }
 
-        return new IcePolicy(
-            servers, [.. resolved.Where(one => one.Address is null).Select(one => one.Server)], options.IsRelayOnly);
+        var unresolved = resolved.Where(one => one.Addresses.Count == 0).Select(one => one.Server);
+        return new IcePolicy(servers, [.. unresolved], options.IsRelayOnly);
     }
 
     private Association Begin(IcePolicy policy, ICandidateFilter filter, SessionDescription? offer)
@@ -188,5 +193,5 @@ public sealed class WebRtcEndpoint(WebRtcOptions options, Func<bool, IEnumerable
         }
     }
 
-    private sealed record ResolvedServer(IceServer Server, IPEndPoint? Address);
+    private sealed record ResolvedServer(IceServer Server, List<IPEndPoint> Addresses);
 }

@@ -41,6 +41,19 @@ public sealed class SctpSimulationTests
     }
 
     [Fact]
+    public void On_a_slow_link_the_last_byte_written_arrives_within_seconds()
+    {
+        var link = new SimulatedLink(seed: 1) { BytesPerSecond = 60_000 }.Open();
+        var transfer = new Transfer(link.Opener, link.Acceptor, new Random(1), 1 << 20);
+        link.RunUntil(() => transfer.Step() || transfer.IsWritten);
+        var writtenAt = link.Now;
+
+        link.RunUntil(transfer.Step);
+
+        Assert.InRange((link.Now - writtenAt).TotalSeconds, 0, 4);
+    }
+
+    [Fact]
     public void At_two_percent_loss_the_rate_is_near_that_of_TCP()
     {
         const int Bytes = 5_000_000;
@@ -69,7 +82,9 @@ public sealed class SctpSimulationTests
         Assert.InRange(
             link.Acceptor.Sctp.Receiver.HeldBytes, ReceiverCore.WindowBytes, ReceiverCore.WindowBytes + 2_000);
         Assert.InRange(
-            link.Opener.Sctp.Sender.BufferedBytes, SenderCore.BufferBytes, SenderCore.BufferBytes + (2 * MessageBytes));
+            link.Opener.Sctp.Sender.BufferedBytes,
+            SenderCore.MaxUnsentBytes,
+            SenderCore.MaxUnsentBytes + (2 * MessageBytes));
         link.RunUntil(transfer.Step);
         Assert.InRange(link.Now, TimeSpan.FromSeconds(120), TimeSpan.FromSeconds(123));
     }
@@ -153,6 +168,8 @@ public sealed class SctpSimulationTests
             bytes = new byte[length];
             random.NextBytes(bytes);
         }
+
+        public bool IsWritten => written == bytes.Length;
 
         public void Write()
         {

@@ -55,7 +55,7 @@ public sealed partial class WebRtcFuzzTests(ITestOutputHelper output)
 
         Assert.Equal(message.Attributes.Count, StunCodec.Decode(StunCodec.Encode(message)).Attributes.Count);
         var hasPeer = message.FindAddress(StunAttribute.XorPeerAddress) is not null;
-        return $"{message.Class} {agent.IsProven(new IcePath(Address))} {server.IsSettled} {hasPeer}";
+        return $"{message.Class} {agent.IsProven(new IcePath(Address))} {server.HasServed} {hasPeer}";
     }
 
     private static string DecodeSdp(byte[] bytes)

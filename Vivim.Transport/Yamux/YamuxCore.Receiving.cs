@@ -29,6 +29,7 @@ internal sealed partial class YamuxCore
     /// <exception cref="MalformedException">The peer has broken the protocol. The session must end.</exception>
     public void Receive(ReadOnlySpan<byte> bytes, TimeSpan now)
     {
+        lastReceivedTick = ticks;
         while (!bytes.IsEmpty && Failure is null) bytes = bytes[(bodyBytesLeft > 0 ? ReceiveBody(bytes) : ReceiveHeader(bytes, now))..];
     }
 

@@ -16,8 +16,16 @@ internal sealed partial class YamuxCore(bool isDialer, int maxInboundStreams)
     /// <summary>Ticks between an answered ping and the next.</summary>
     public const int PingTicks = 4;
 
-    /// <summary>Ticks after which an unanswered ping means a dead peer. With <see cref="PingTicks"/> that stays below 20 s.</summary>
+    /// <summary>
+    /// Ticks of silence after a ping that mean a dead peer. With <see cref="PingTicks"/> that stays below 20 s.
+    /// </summary>
     public const int PongTicks = 15;
+
+    /// <summary>
+    /// Ticks that a peer has for its answer while other bytes arrive. On a slow link the answer waits behind them, but
+    /// a peer that only writes must not stay for ever.
+    /// </summary>
+    public const int BusyPongTicks = 120;
 
     /// <summary>Ticks that a released stream may take to send its rest and see the peer's FIN. Then it is reset.</summary>
     private const int LingerTicks = 30;
@@ -38,6 +46,7 @@ internal sealed partial class YamuxCore(bool isDialer, int maxInboundStreams)
     private long grownBytes;
     private long ticks;
     private long nextPingTick;
+    private long lastReceivedTick;
     private (uint Number, long Tick, TimeSpan At)? ping;
 
     /// <summary>The limit on <see cref="UnreadBytes"/>. Windows may grow by half of it. Beyond it, the fullest stream is reset.</summary>
@@ -143,7 +152,7 @@ internal sealed partial class YamuxCore(bool isDialer, int maxInboundStreams)
             Reset(stream, "the peer has not closed its side");
         // A slow reader may take minutes for half a window. Without credit meanwhile, the peer would take it for stalled.
         foreach (var stream in streams.Values.Where(stream => stream.ReceiveCredit == 0 && stream.CreditOwed > 0)) SendCreditOwed(stream);
-        if (ping is { } open) return ticks - open.Tick >= PongTicks ? $"the peer has not answered a ping for {PongTicks} s" : null;
+        if (ping is { } open) return CheckPing(open.Tick);
         if (ticks < nextPingTick) return null;
         ping = ((uint)ticks, ticks, now);
         control.Enqueue(new YamuxHeader(FrameType.Ping, FrameFlags.Syn, 0, (uint)ticks));
@@ -171,6 +180,12 @@ internal sealed partial class YamuxCore(bool isDialer, int maxInboundStreams)
 
     private static IOException? Broken(StreamState stream) =>
         stream.Failure is { } why ? new IOException(why) : stream.ReleasedAtTick is null ? null : new IOException("the stream is closed");
+
+    private string? CheckPing(long sentTick)
+    {
+        var limit = ticks - lastReceivedTick >= PongTicks ? PongTicks : BusyPongTicks;
+        return ticks - sentTick >= limit ? $"the peer has not answered a ping for {limit} s" : null;
+    }
 
     private int TakeTurn(StreamState stream, Span<byte> into)
     {

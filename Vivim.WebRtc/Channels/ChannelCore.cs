@@ -38,7 +38,7 @@ internal sealed class ChannelCore(SctpCore sctp, ushort? ownStream)
     public bool HasData => inbox.Count > 0;
 
     /// <summary>Whether <see cref="Send"/> may be called. The buffer is overdrawn by at most one message.</summary>
-    public bool HasRoom => sctp.Sender.BufferedBytes < SenderCore.BufferBytes;
+    public bool HasRoom => sctp.Sender.HasRoom;
 
     /// <summary>Acts on what the association has received. Call it after each packet.</summary>
     public void Advance()

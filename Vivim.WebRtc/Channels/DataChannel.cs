@@ -79,7 +79,7 @@ public sealed class DataChannel
         }
     }
 
-    /// <summary>Queues bytes, and waits while 1 MiB is not yet acknowledged.</summary>
+    /// <summary>Queues bytes, and waits while 64 KiB are unsent or 1 MiB is unacknowledged.</summary>
     /// <exception cref="IOException">The channel is closed, or the association has failed.</exception>
     public async ValueTask Write(ReadOnlyMemory<byte> bytes, CancellationToken cancellation)
     {

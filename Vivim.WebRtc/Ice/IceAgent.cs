@@ -34,12 +34,16 @@ internal sealed class IceAgent : IDisposable
     private static readonly TimeSpan GatherTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan ReleaseTimeout = TimeSpan.FromSeconds(0.5);
 
+    /// <summary>How long a server's other addresses get after one has served. Often they have no route.</summary>
+    private static readonly TimeSpan StragglerTimeout = TimeSpan.FromMilliseconds(250);
+
     /// <summary>How long a direct path must last before the allocations are given back.</summary>
     private static readonly TimeSpan ReleaseDelay = TimeSpan.FromSeconds(10);
 
     private readonly UdpPort port;
     private readonly IcePolicy policy;
     private readonly CancellationToken aborted;
+    private readonly List<IceServerGroup> groups;
     private readonly Dictionary<IPEndPoint, IceServerCore> servers;
     private readonly Queue<byte[]> waiting = new();
     private readonly byte[] buffer = new byte[MaxDatagramBytes];
@@ -56,9 +60,10 @@ internal sealed class IceAgent : IDisposable
         this.port = port;
         this.policy = policy;
         this.aborted = aborted;
-        servers = policy.Servers.ToDictionary(
-            server => server.Key,
-            server => new IceServerCore(server.Value, CreateId, request => port.Send(server.Key, request)));
+        groups = policy.Servers.GroupBy(server => server.Value, server => server.Key)
+            .Select(group => new IceServerGroup(group.Key, group, CreateId, (to, request) => port.Send(to, request)))
+            .ToList();
+        servers = groups.SelectMany(group => group.Clients).ToDictionary();
     }
 
     /// <summary>The path for data, or null while there is none.</summary>
@@ -71,18 +76,19 @@ internal sealed class IceAgent : IDisposable
     public List<string> ServerProblems =>
     [
         .. policy.Unresolved.Select(server => $"{server} has a name that does not resolve"),
-        .. servers.Values.Select(server => server.Problem).OfType<string>(),
+        .. groups.Select(group => group.Problem).OfType<string>(),
     ];
 
     private TimeSpan Now => Stopwatch.GetElapsedTime(started);
 
     /// <summary>Asks the servers for addresses. One that is silent for two seconds is left out.</summary>
-    public void AskServers() => RunUntil(() => servers.Values.All(server => server.IsSettled), GatherTimeout);
+    public void AskServers() => RunUntil(() => groups.TrueForAll(group => group.IsSettled), GatherTimeout);
 
     /// <summary>Finds this end's candidates.</summary>
     public List<Candidate> Gather(ICandidateFilter filter)
     {
         AskServers();
+        RunUntil(() => !groups.Exists(group => group.HasStraggler), StragglerTimeout);
         var relayed = Rank(CandidateKind.Relayed, servers.Values.Select(server => server.Relayed));
         if (policy.IsRelayOnly) return [.. relayed];
 

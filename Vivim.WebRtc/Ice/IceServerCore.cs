@@ -15,8 +15,8 @@ public sealed record IceServer(string Host, int Port, string? Username = null, s
 }
 
 /// <summary>
-/// The client of one server. It learns the socket's public address. With a credential, it also holds an allocation and
-/// its permissions (RFC 8656). One request is under way at a time. A deterministic core.
+/// The client of one address of a server. It learns the socket's public address. With a credential, it also holds an
+/// allocation and its permissions (RFC 8656). One request is under way at a time. A deterministic core.
 /// </summary>
 /// <param name="createId">Returns an unpredictable number.</param>
 internal sealed class IceServerCore(IceServer server, Func<UInt128> createId, Action<byte[]> send)
@@ -24,10 +24,12 @@ internal sealed class IceServerCore(IceServer server, Func<UInt128> createId, Ac
     private const int Unauthorized = 401;
     private const int StaleNonce = 438;
     private const int MaxChallenges = 3;
+    private const int MaxTransmissions = 7;
     private const uint UdpTransport = 17 << 24;
     private const uint LifetimeSeconds = 600;
 
-    private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(400);
+    /// <summary>The pause after a request. It doubles with each repetition (RFC 8489, section 6.2.1).</summary>
+    private static readonly TimeSpan FirstRetryInterval = TimeSpan.FromMilliseconds(400);
 
     /// <summary>A permission lasts five minutes.</summary>
     private static readonly TimeSpan PermissionInterval = TimeSpan.FromMinutes(2);
@@ -36,10 +38,14 @@ internal sealed class IceServerCore(IceServer server, Func<UInt128> createId, Ac
     private Challenge? challenge;
     private int challenges;
     private StunMessage? request;
+    private int transmissions;
     private TimeSpan nextRetry;
     private TimeSpan refreshDue;
-    private string? refusal;
+    private bool hasGivenUp;
     private bool isReleased;
+
+    /// <summary>Says whether to ask for an allocation now. Another address of the server may have one.</summary>
+    public Func<bool> MayAllocate { get; init; } = () => true;
 
     /// <summary>The socket's address as the server sees it, or null.</summary>
     public IPEndPoint? Mapped { get; private set; }
@@ -47,14 +53,14 @@ internal sealed class IceServerCore(IceServer server, Func<UInt128> createId, Ac
     /// <summary>The address at which the server relays for the socket, or null.</summary>
     public IPEndPoint? Relayed { get; private set; }
 
-    /// <summary>Whether the server has given all that it will.</summary>
-    public bool IsSettled => refusal is not null || (server.Username is null ? Mapped : Relayed) is not null;
+    /// <summary>Whether the server has given what it was asked for.</summary>
+    public bool HasServed => Refusal is null && (server.Username is null ? Mapped : Relayed) is not null;
 
     /// <summary>Whether the server has an allocation for the socket, or has been asked for one.</summary>
     public bool MayHoldAllocation => Relayed is not null || request?.Method == StunMethod.Allocate;
 
-    /// <summary>Says why the server has not given what it was asked for, or returns null.</summary>
-    public string? Problem => IsSettled ? refusal : $"{server} does not answer";
+    /// <summary>Why the server has refused a request, or null.</summary>
+    public string? Refusal { get; private set; }
 
     /// <summary>
     /// Wraps a datagram for the server to pass on. It needs no signature, since the permission had one.
@@ -70,13 +76,20 @@ internal sealed class IceServerCore(IceServer server, Func<UInt128> createId, Ac
         if (peer.AddressFamily == Relayed?.Address.AddressFamily) permissionsDue.TryAdd(peer, TimeSpan.Zero);
     }
 
-    /// <summary>Sends the next request, or repeats the last.</summary>
+    /// <summary>Sends the next request, or repeats the last. It gives up after seven tries.</summary>
     public void Tick(TimeSpan now)
     {
         if (request is not null && now < nextRetry) return;
-        request ??= CreateNextRequest(now);
+        if (request is null)
+        {
+            request = CreateNextRequest(now);
+            transmissions = 0;
+        }
+
+        if (transmissions == MaxTransmissions) GiveUp();
         if (request is null) return;
-        nextRetry = now + RetryInterval;
+        nextRetry = now + (FirstRetryInterval * (1 << transmissions));
+        transmissions++;
         send(StunCodec.Encode(request, challenge?.Key));
     }
 
@@ -92,7 +105,21 @@ internal sealed class IceServerCore(IceServer server, Func<UInt128> createId, Ac
     }
 
     /// <summary>Makes the next request the last one, which gives the allocation back.</summary>
-    public void Release() => isReleased = true;
+    public void Release()
+    {
+        if (isReleased) return;
+        isReleased = true;
+        nextRetry = TimeSpan.Zero;
+        // Only the answer to an Allocate tells whether there is something to give back.
+        if (request?.Method != StunMethod.Allocate) request = null;
+    }
+
+    private void GiveUp()
+    {
+        request = null;
+        hasGivenUp = true;
+        if (isReleased) Relayed = null;
+    }
 
     private StunMessage? CreateNextRequest(TimeSpan now)
     {
@@ -101,11 +128,12 @@ internal sealed class IceServerCore(IceServer server, Func<UInt128> createId, Ac
             return Relayed is null ? null : CreateRequest(StunMethod.Refresh).Add(StunAttribute.Lifetime, 0);
         }
 
-        if (refusal is not null) return null;
+        if (Refusal is not null || hasGivenUp) return null;
         if (Mapped is null) return CreateRequest(StunMethod.Binding);
         if (server.Username is null) return null;
         if (Relayed is null)
         {
+            if (!MayAllocate()) return null;
             return CreateRequest(StunMethod.Allocate)
                 .Add(StunAttribute.RequestedTransport, UdpTransport)
                 .Add(StunAttribute.Lifetime, LifetimeSeconds);
@@ -165,13 +193,13 @@ internal sealed class IceServerCore(IceServer server, Func<UInt128> createId, Ac
 
         if (answer.Class == StunClass.Error)
         {
-            refusal = $"{server} {DescribeError(answer.ErrorCode)}";
+            Refusal = $"{server} {DescribeError(answer.ErrorCode)}";
             return;
         }
 
         if (asked.Method == StunMethod.Binding) Mapped = answer.FindAddress(StunAttribute.XorMappedAddress);
         if (asked.Method == StunMethod.Allocate) Relayed = answer.FindAddress(StunAttribute.XorRelayedAddress);
-        if ((asked.Method == StunMethod.Binding ? Mapped : Relayed) is null) refusal = $"{server} names no address";
+        if ((asked.Method == StunMethod.Binding ? Mapped : Relayed) is null) Refusal = $"{server} names no address";
         var lifetime = Math.Clamp(answer.FindNumber(StunAttribute.Lifetime) ?? LifetimeSeconds, 2, LifetimeSeconds);
         refreshDue = now + TimeSpan.FromSeconds(lifetime / 2);
     }

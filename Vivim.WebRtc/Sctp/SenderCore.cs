@@ -9,6 +9,9 @@ internal sealed class SenderCore(uint firstTsn, uint peerWindow)
     /// <summary>Bounds the chunks that wait or are in flight, and so the bytes of one round trip.</summary>
     public const int BufferBytes = 1 << 20;
 
+    /// <summary>Bounds the chunks that wait. On a slow link, each delays the pings and votes behind it.</summary>
+    public const int MaxUnsentBytes = 64 << 10;
+
     private const int ReorderingThreshold = 3;
 
     private readonly Queue<DataChunk> unsent = new();
@@ -17,6 +20,7 @@ internal sealed class SenderCore(uint firstTsn, uint peerWindow)
     private uint nextTsn = firstTsn;
     private uint cumulative = unchecked(firstTsn - 1);
     private long window = peerWindow;
+    private int unsentBytes;
     private int flightBytes;
     private int lostChunks;
     private long transmissions;
@@ -35,6 +39,9 @@ internal sealed class SenderCore(uint firstTsn, uint peerWindow)
 
     /// <summary>The cost of all chunks that are not yet acknowledged.</summary>
     public int BufferedBytes { get; private set; }
+
+    /// <summary>Whether another message may be queued.</summary>
+    public bool HasRoom => unsentBytes < MaxUnsentBytes && BufferedBytes < BufferBytes;
 
     /// <summary>The TSN of the last chunk that was queued.</summary>
     public uint LastTsn => unchecked(nextTsn - 1);
@@ -58,6 +65,7 @@ internal sealed class SenderCore(uint firstTsn, uint peerWindow)
             if (message.IsEmpty) flags |= DataFlags.End;
             var chunk = new DataChunk(nextTsn++, stream, sequence, protocol, flags, fragment.ToArray());
             unsent.Enqueue(chunk);
+            unsentBytes += chunk.Cost;
             BufferedBytes += chunk.Cost;
         }
     }
@@ -96,6 +104,7 @@ internal sealed class SenderCore(uint firstTsn, uint peerWindow)
         while (CanSendNew())
         {
             var next = new Outstanding(unsent.Dequeue());
+            unsentBytes -= next.Chunk.Cost;
             isProbing = next.Bytes > window;
             outstanding.Enqueue(next);
             flightBytes += next.Bytes;

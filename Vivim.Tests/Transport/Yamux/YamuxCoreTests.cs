@@ -55,6 +55,22 @@ public sealed class YamuxCoreTests
         Assert.InRange(stream.WindowBytes, atLeast, atLeast == Window ? Window : Window + (core.MaxUnreadBytes / 2));
     }
 
+    [Theory]
+    [InlineData(0, YamuxCore.PongTicks)]
+    [InlineData(40, 40 + YamuxCore.PongTicks)]
+    [InlineData(1_000, YamuxCore.BusyPongTicks)]
+    public void A_peer_whose_bytes_arrive_gets_longer_to_answer_a_ping(int busyTicks, int lifeTicks)
+    {
+        Receive(Syn(1));
+        var ticks = 0;
+        for (; core.Tick(TimeSpan.Zero) is null; ticks++)
+        {
+            if (ticks <= busyTicks) Receive(Data(1, 1));
+        }
+
+        Assert.Equal(lifeTicks, ticks);
+    }
+
     [Fact]
     public void A_slow_reader_gives_credit_at_each_tick_and_a_stalled_one_gives_none()
     {

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Vivim.Actors.Peers;
 using Vivim.Protocol.Errors;
 
 namespace Vivim.Ai.Providers;
@@ -67,13 +68,19 @@ internal sealed class ProviderNetwork(ProviderProxy? proxy) : IDisposable
     {
         var addresses = await Dns.GetHostAddressesAsync(server.Host, cancellation);
         if (!addresses.All(isAllowed)) throw ErrorReason.ProviderAddressForbidden.Because();
+        return await HappyEyeballs.Connect(
+            addresses, (address, over) => Connect(address, server.Port, over), TimeProvider.System, cancellation);
+    }
+
+    private static async Task<Stream> Connect(IPAddress address, int port, CancellationToken cancellation)
+    {
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try
         {
             // Routers forget a connection that is silent while a model reasons.
             socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
             socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, 30);
-            await socket.ConnectAsync(addresses, server.Port, cancellation);
+            await socket.ConnectAsync([address], port, cancellation);
             return new NetworkStream(socket, ownsSocket: true);
         }
         catch

@@ -22,31 +22,44 @@ internal sealed class PunchPort : IDisposable
         port = (holder.LocalEndPoint as IPEndPoint)?.Port ?? 0;
     }
 
-    /// <summary>Dials from this port.</summary>
-    /// <returns>
-    /// Null if the caller must dial from any port: the host is local, or this port has a connection to it already.
-    /// </returns>
+    /// <summary>Dials an IP address from this port, and from no other.</summary>
+    /// <returns>Null for a name, and where <see cref="TryConnectSocket"/> returns null.</returns>
     /// <exception cref="AttemptException">The connection has failed.</exception>
     public async Task<RawConnection?> TryConnect(Multiaddr address, CancellationToken cancellation)
     {
-        if (HostAddress.Parse(address) is not { Network: "tcp", Suffix: "" } target) return null;
-        Socket? socket = null;
+        if (HostAddress.Parse(address) is not { Network: "tcp", Suffix: "", EndPoint: { } remote }) return null;
         try
         {
-            // A bound socket gets one try, so a name with several addresses is left to the ordinary dial.
-            if (await Tcp.Resolve(target, cancellation) is not [var ip] || IPAddress.IsLoopback(ip)) return null;
-            socket = Bind(port);
-            await socket.ConnectAsync(ip, target.Port, cancellation);
+            if (await TryConnectSocket(remote, cancellation) is not { } socket) return null;
             return TcpTransport.Wrap(socket, address) with { IsFromPunchPort = true };
         }
-        catch (Exception e)
+        catch (SocketException e)
         {
-            socket?.Dispose();
-            if (e is not SocketException failure) throw;
-            if (failure.SocketErrorCode is SocketError.AddressAlreadyInUse or SocketError.AddressNotAvailable) return null;
-            throw Tcp.Explain(failure);
+            throw Tcp.Explain(e);
         }
     }
+
+    /// <summary>Connects a socket that is bound to this port.</summary>
+    /// <returns>
+    /// Null if the caller must dial from any port: the host is local, or this port has a connection to it already.
+    /// </returns>
+    /// <exception cref="SocketException">The connection has failed.</exception>
+    public async Task<Socket?> TryConnectSocket(IPEndPoint remote, CancellationToken cancellation)
+    {
+        if (IPAddress.IsLoopback(remote.Address)) return null;
+        try
+        {
+            return await Tcp.ConnectOrDispose(Bind(port), remote, cancellation);
+        }
+        catch (SocketException e)
+            when (e.SocketErrorCode is SocketError.AddressAlreadyInUse or SocketError.AddressNotAvailable)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Whether a socket is bound to this port.</summary>
+    public bool IsSourceOf(Socket socket) => socket.LocalEndPoint is IPEndPoint local && local.Port == port;
 
     public void Dispose() => holder.Dispose();
 

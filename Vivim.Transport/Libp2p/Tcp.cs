@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Vivim.Actors.Peers;
 using Vivim.Protocol.Peers;
 using Vivim.Transport.Addressing;
 using Vivim.Transport.Connections;
@@ -47,21 +48,52 @@ internal static class Tcp
 
     /// <summary>Connects to an address. A name is resolved at each dial, because its host may have moved.</summary>
     /// <exception cref="AttemptException">The address is not one of TCP, or the connection has failed.</exception>
-    public static async Task<Socket> Connect(Multiaddr address, CancellationToken cancellation)
+    public static Task<Socket> Connect(Multiaddr address, CancellationToken cancellation) =>
+        Connect(address, punchPort: null, cancellation);
+
+    /// <inheritdoc cref="Connect(Multiaddr, CancellationToken)"/>
+    /// <param name="punchPort">The port to dial from where that is possible, or null.</param>
+    public static async Task<Socket> Connect(Multiaddr address, PunchPort? punchPort, CancellationToken cancellation)
     {
         if (HostAddress.Parse(address) is not { Network: "tcp", Suffix: "" } target)
             throw new AttemptException(DialCause.Unsupported, "this node dials only an IP address or a name with /tcp");
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
         try
         {
-            await socket.ConnectAsync(await Resolve(target, cancellation), target.Port, cancellation);
+            var ips = await Resolve(target, cancellation);
+            // The head start is in real time, like the kernel's timers that it races.
+            return await HappyEyeballs.Connect(ips, Attempt, TimeProvider.System, cancellation);
+        }
+        catch (SocketException e)
+        {
+            throw Explain(e);
+        }
+
+        async Task<Socket> Attempt(IPAddress ip, CancellationToken over)
+        {
+            var remote = new IPEndPoint(ip, target.Port);
+            if (punchPort is not null && await punchPort.TryConnectSocket(remote, over) is { } bound) return bound;
+            return await ConnectOrDispose(new Socket(SocketType.Stream, ProtocolType.Tcp), remote, over);
+        }
+    }
+
+    /// <summary>Connects a socket, and disposes of it if that fails.</summary>
+    /// <exception cref="SocketException">The connection has failed.</exception>
+    public static async Task<Socket> ConnectOrDispose(Socket socket, IPEndPoint remote, CancellationToken cancellation)
+    {
+        try
+        {
+            if (!socket.DualMode && remote.AddressFamily != socket.AddressFamily)
+            {
+                throw new SocketException((int)SocketError.AddressFamilyNotSupported);
+            }
+
+            await socket.ConnectAsync(remote, cancellation);
             return socket;
         }
-        catch (Exception e)
+        catch
         {
             socket.Dispose();
-            if (e is not SocketException failure) throw;
-            throw Explain(failure);
+            throw;
         }
     }
 

@@ -22,8 +22,8 @@ internal sealed class TcpTransport(TimeProvider clock, ILogger log) : IStreamTra
 
     public async Task<RawConnection> Dial(Multiaddr address, CancellationToken cancellation)
     {
-        if (PunchPort is { } port && await port.TryConnect(address, cancellation) is { } raw) return raw;
-        return Wrap(await Tcp.Connect(address, cancellation), address);
+        var socket = await Tcp.Connect(address, PunchPort, cancellation);
+        return Wrap(socket, address) with { IsFromPunchPort = PunchPort?.IsSourceOf(socket) ?? false };
     }
 
     public Task<IReadOnlyList<Multiaddr>> Listen(Multiaddr address, Listener listener)

@@ -1,3 +1,6 @@
+using System.Net;
+using System.Net.Sockets;
+using Vivim.Actors.Peers;
 using Vivim.Protocol.Peers;
 using Vivim.Transport.Connections;
 
@@ -20,6 +23,38 @@ public sealed class DialRaceTests
         Assert.Equal([(Near, $"{Near}"), (Far, $"{Far}"), (Named, $"{Named}")], failure.Failures.Select(one => (one.Address, one.Detail)));
 
         static Task<Stream> Fail(Multiaddr address) => Task.FromException<Stream>(new AttemptException(DialCause.Refused, $"{address}"));
+    }
+
+    [Fact]
+    public async Task A_name_whose_IPv6_addresses_are_silent_is_reached_by_IPv4_after_one_head_start()
+    {
+        using var winner = new MemoryStream();
+        IPAddress[] addresses = [IPAddress.Parse("2001:db8::1"), IPAddress.Parse("2001:db8::2"), IPAddress.Loopback];
+        var race = HappyEyeballs.Connect(addresses, Attempt, time, default);
+
+        time.Advance(TimeSpan.FromMilliseconds(250));
+
+        Assert.Same(winner, await race);
+
+        async Task<MemoryStream> Attempt(IPAddress address, CancellationToken over)
+        {
+            if (address.AddressFamily == AddressFamily.InterNetworkV6) await Task.Delay(Timeout.Infinite, over);
+            return winner;
+        }
+    }
+
+    [Fact]
+    public async Task A_missing_IPv6_route_does_not_hide_a_refusal()
+    {
+        var errors = new Queue<SocketError>([SocketError.NetworkUnreachable, SocketError.ConnectionRefused]);
+
+        var failure = await Assert.ThrowsAsync<SocketException>(() => HappyEyeballs.Connect(
+            [IPAddress.IPv6Loopback, IPAddress.Loopback],
+            (_, _) => Task.FromException<Stream>(new SocketException((int)errors.Dequeue())),
+            time,
+            default));
+
+        Assert.Equal(SocketError.ConnectionRefused, failure.SocketErrorCode);
     }
 
     [Fact]

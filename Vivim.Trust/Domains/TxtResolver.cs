@@ -13,14 +13,54 @@ internal sealed record TxtAnswer(IReadOnlyList<string> Texts, string? Failure = 
 /// <param name="server">Null for the resolvers of the operating system.</param>
 internal sealed class TxtResolver(IPEndPoint? server, TimeSpan timeout)
 {
-    /// <summary>Made when it is first needed, since reading the system's resolvers can fail.</summary>
-    private readonly Lazy<LookupClient> client = new(() => Create(server, timeout), LazyThreadSafetyMode.PublicationOnly);
+    private readonly LookupClient client = new(new LookupClientOptions
+    {
+        AutoResolveNameServers = false,
+        Timeout = timeout,
+        Retries = 0,
+        UseCache = false,
+        ContinueOnDnsError = false,
+        ContinueOnEmptyResponse = false,
+    });
 
+    /// <summary>Asks for a name's records. It reads the system's resolvers anew, since they may change.</summary>
     public async Task<TxtAnswer> Query(string name, CancellationToken cancellation)
     {
         try
         {
-            var response = await client.Value.QueryAsync(name, QueryType.TXT, QueryClass.IN, cancellation);
+            var servers = server is null
+                ? NameServer.ResolveNameServers(skipIPv6SiteLocal: true, fallbackToGooglePublicDns: false)
+                : [new NameServer(server)];
+            return await QueryInOrder(servers, name, cancellation);
+        }
+        catch (Exception e) when (IsFailure(e) && !cancellation.IsCancellationRequested)
+        {
+            return new TxtAnswer([], Describe(e));
+        }
+    }
+
+    /// <summary>
+    /// Asks each server until one has not failed. DnsClient's own failover would also go on after a missing name.
+    /// </summary>
+    internal async Task<TxtAnswer> QueryInOrder(
+        IEnumerable<NameServer> servers, string name, CancellationToken cancellation)
+    {
+        TxtAnswer? firstFailure = null;
+        foreach (var next in servers)
+        {
+            var answer = await QueryServer(next, name, cancellation);
+            if (answer.Failure is null) return answer;
+            firstFailure ??= answer;
+        }
+
+        return firstFailure ?? new TxtAnswer([], "is not configured");
+    }
+
+    private async Task<TxtAnswer> QueryServer(NameServer asked, string name, CancellationToken cancellation)
+    {
+        try
+        {
+            var response = await client.QueryServerAsync([asked], new DnsQuestion(name, QueryType.TXT), cancellation);
             if (response.Header.ResponseCode is not (DnsHeaderResponseCode.NoError or DnsHeaderResponseCode.NotExistentDomain))
             {
                 return new TxtAnswer([], $"answered with an error ({response.Header.ResponseCode})");
@@ -33,20 +73,6 @@ internal sealed class TxtResolver(IPEndPoint? server, TimeSpan timeout)
         {
             return new TxtAnswer([], Describe(e));
         }
-    }
-
-    private static LookupClient Create(IPEndPoint? server, TimeSpan timeout)
-    {
-        var options = server is null ? new LookupClientOptions() : new LookupClientOptions(server);
-        options.AutoResolveNameServers = server is null;
-        options.Timeout = timeout;
-        options.Retries = 0;
-        options.UseCache = false;
-
-        // Otherwise a missing name is asked for at every other server too.
-        options.ContinueOnDnsError = false;
-        options.ContinueOnEmptyResponse = false;
-        return new LookupClient(options);
     }
 
     /// <summary>A domain's owner chooses the name and the answer, so neither may restart the worker.</summary>

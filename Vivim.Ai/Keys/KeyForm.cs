@@ -3,6 +3,7 @@ using Vivim.Ai.Calls;
 using Vivim.Ai.Providers;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
+using Vivim.Protocol.Input;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Ai.Keys;
@@ -72,7 +73,7 @@ internal static class KeyForm
         var provider = Provider.Find(key.Provider)
             ?? throw ErrorReason.InvalidArgument.Because($"the providers are {string.Join(", ", Provider.All.Select(one => one.Name))}");
         var text = key.Address.Length > 0 ? key.Address : provider.Address;
-        if (text.Length > MaxAddressLength || !Uri.TryCreate(text, UriKind.Absolute, out var address)
+        if (text.Length > MaxAddressLength || !HostName.TryParseUrl(text, out var address)
             || address is not { Scheme: "http" or "https", UserInfo: "", Query: "", Fragment: "" })
             throw ErrorReason.InvalidArgument.Because("give the server's base address, such as https://host/v1, without user or query");
         var isPrivate = address.IsLoopback

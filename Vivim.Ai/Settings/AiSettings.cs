@@ -3,6 +3,7 @@ using Vivim.Actors.Settings;
 using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
 using Vivim.Ai.Providers;
+using Vivim.Protocol.Input;
 
 namespace Vivim.Ai.Settings;
 
@@ -109,11 +110,12 @@ internal sealed record AiSettings
         if (text.Length == 0) return null;
         if (text.Contains('@', StringComparison.Ordinal))
             throw reader.Wrong(key, "…@…", "an address without a user: set ai.proxy.user and ai.proxy.password-file");
-        if (!Uri.TryCreate(text, UriKind.Absolute, out var address)
+        if (!HostName.TryParseUrl(text, out var address)
             || address is not { Scheme: "http" or "https" or "socks5", PathAndQuery: "/" })
             throw reader.Wrong(key, text, "an address such as http://proxy:3128 or socks5://proxy:1080, or nothing");
-        return new(
-            address, reader.List("ai.proxy.bypass"), reader.Text("ai.proxy.user"), reader.Secret("ai.proxy.password"));
+        var bypass = reader.List("ai.proxy.bypass")
+            .Select(name => string.Join('.', name.Split('.').Select(label => HostName.ToAscii(label) ?? label)));
+        return new(address, [.. bypass], reader.Text("ai.proxy.user"), reader.Secret("ai.proxy.password"));
     }
 
     private static int[] ReadHours(SettingsReader reader, string key)

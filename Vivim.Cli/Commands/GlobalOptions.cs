@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using Vivim.Cli.Usage;
 using Vivim.Client;
+using Vivim.Protocol.Input;
 
 namespace Vivim.Cli.Commands;
 
@@ -47,7 +48,7 @@ internal static class GlobalOptions
 
     private static Uri? ParseNode(string text, ArgumentResult result)
     {
-        var isAddress = Uri.TryCreate(text, UriKind.Absolute, out var uri)
+        var isAddress = HostName.TryParseUrl(text, out var uri)
             && (uri.Scheme == Uri.UriSchemeHttp || uri.Scheme == Uri.UriSchemeHttps);
         if (isAddress && uri!.UserInfo.Length == 0) return uri;
         if (isAddress)

@@ -6,6 +6,7 @@ using Vivim.Cli.Output;
 using Vivim.Client;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Identities;
+using Vivim.Protocol.Input;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands;
@@ -134,7 +135,7 @@ internal static class McpCommands
 
     private static Uri? ParseUrl(ArgumentResult result)
     {
-        if (Uri.TryCreate(result.Tokens[0].Value, UriKind.Absolute, out var url) && url.Scheme is "http" or "https")
+        if (HostName.TryParseUrl(result.Tokens[0].Value, out var url) && url.Scheme is "http" or "https")
         {
             return url;
         }

@@ -1,6 +1,7 @@
 using System.Net;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
+using Vivim.Protocol.Input;
 
 namespace Vivim.Gateway.Configuration;
 
@@ -96,9 +97,11 @@ internal sealed record NodeSettings
         return settings;
     }
 
-    private static string ReadName(SettingsReader reader, string name) => Uri.CheckHostName(name) == UriHostNameType.Unknown
-        ? throw reader.Wrong("names", name, "host names or addresses without a port, separated by commas, or nothing")
-        : name.ToLowerInvariant();
+    private static string ReadName(SettingsReader reader, string name) =>
+        HostName.ToAscii(name) is { } ascii && Uri.CheckHostName(ascii) != UriHostNameType.Unknown
+            ? ascii
+            : throw reader.Wrong(
+                "names", name, "host names or addresses without a port, separated by commas, or nothing");
 
     private static HostPort ReadEndpoint(SettingsReader reader, string section, bool insecureBind)
     {

@@ -1,4 +1,5 @@
 using Vivim.Actors.Settings;
+using Vivim.Protocol.Input;
 
 namespace Vivim.Gateway.Configuration;
 
@@ -15,7 +16,7 @@ internal sealed record TelemetrySettings(Uri? Endpoint, bool IsHttp, double Rati
         var text = reader.Text(key);
         Uri? endpoint = null;
         if (text.Length > 0
-            && !(Uri.TryCreate(text, UriKind.Absolute, out endpoint)
+            && !(HostName.TryParseUrl(text, out endpoint)
                 && (endpoint.Scheme == Uri.UriSchemeHttp || endpoint.Scheme == Uri.UriSchemeHttps)))
             throw reader.Wrong(key, text, "an address such as http://127.0.0.1:4317, or nothing");
         return new TelemetrySettings(

@@ -1,4 +1,4 @@
-using System.Globalization;
+using Vivim.Protocol.Input;
 using Vivim.Protocol.Keys;
 
 namespace Vivim.Protocol.Identities;
@@ -26,20 +26,13 @@ public static class DomainName
     }
 
     /// <summary>Reads a domain as people type or paste it, such as <c>https://Bücher.example/</c>.</summary>
-    /// <returns>Its canonical form, or null.</returns>
+    /// <returns>Its canonical form, or null. See <see cref="HostName"/> for names beyond ASCII.</returns>
     public static string? Parse(string text)
     {
-        var host = text.Trim().TrimStart('@').ToLowerInvariant();
-        if (host.Split("://") is ["http" or "https", var rest]) host = rest;
-        try
-        {
-            var domain = new IdnMapping().GetAscii(host.TrimEnd('/').TrimEnd('.'));
-            return IsCanonical(domain) ? domain : null;
-        }
-        catch (ArgumentException)
-        {
-            return null;
-        }
+        var host = PastedText.Trim(text).TrimStart('@');
+        if (host.Split("://") is [var scheme, var rest] && scheme.ToLowerInvariant() is "http" or "https") host = rest;
+        var domain = HostName.ToAscii(host.TrimEnd('/'))?.TrimEnd('.');
+        return domain is not null && IsCanonical(domain) ? domain : null;
     }
 
     /// <summary>Returns the hash by which keys of the state and attestations name a canonical domain.</summary>

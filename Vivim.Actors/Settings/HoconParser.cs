@@ -17,6 +17,9 @@ internal sealed record HoconAssignment(string Key, int Line, IReadOnlyList<Hocon
 /// </summary>
 internal sealed class HoconParser
 {
+    /// <summary>The longest chain of references.</summary>
+    public const int MaxReferenceDepth = 100;
+
     private const string ItemSeparator = ", ";
     private const char End = '\0';
     private const int MaxDepth = 32;
@@ -27,6 +30,10 @@ internal sealed class HoconParser
     private readonly string text;
     private readonly List<HoconAssignment> assignments = [];
     private readonly HashSet<string> sections = [];
+
+    /// <summary>The references that have braces after them, and so must name a section.</summary>
+    private readonly HashSet<HoconAssignment> extended = [];
+
     private int position;
     private int line = 1;
 
@@ -55,22 +62,52 @@ internal sealed class HoconParser
         else parser.ReadFields("", depth: 0);
         parser.SkipBlank();
         if (parser.Next != End) throw parser.Fail($"has a surplus '{parser.Next}'");
-        parser.CopyLaterSections();
+        parser.CopySections();
         return parser;
     }
 
-    /// <summary>A section may be copied above its own place. What the copy's own keys say still wins.</summary>
-    private void CopyLaterSections()
+    private static bool IsBelow(string key, string section) =>
+        key.Length > section.Length && key[section.Length] == '.' && key.StartsWith(section, StringComparison.Ordinal);
+
+    /// <summary>Gives an assignment another key. A reference to its own earlier value moves with it.</summary>
+    private static HoconAssignment Move(HoconAssignment one, string key)
     {
-        foreach (var reference in assignments.FindAll(one => one.Parts is [{ IsReference: true }]))
+        var parts = one.Parts.Select(part => IsOwn(part) ? part with { Text = key } : part);
+        return one with { Key = key, Parts = one.Parts.Any(IsOwn) ? [.. parts] : one.Parts };
+
+        bool IsOwn(HoconPart part) => part.IsReference && part.Text == one.Key;
+    }
+
+    /// <summary>Copies sections once the whole text is read, because a reference means the final value.</summary>
+    private void CopySections()
+    {
+        var pending = assignments.FindAll(one => one.Parts is [{ IsReference: true }]);
+        while (pending.Count > 0) CopySection(pending[0], pending, depth: 0);
+    }
+
+    /// <summary>Replaces a reference to a section with its assignments. The copy's later keys still win.</summary>
+    private void CopySection(HoconAssignment reference, List<HoconAssignment> pending, int depth)
+    {
+        if (depth > MaxReferenceDepth) throw Fail("has too long a chain of references", reference.Line);
+        pending.Remove(reference);
+        var original = reference.Parts[0].Text;
+        while (pending.Find(MayAddToOriginal) is { } earlier) CopySection(earlier, pending, depth + 1);
+
+        var copied = assignments.FindAll(one => IsBelow(one.Key, original) && one != reference);
+        if (copied.Count == 0 && !sections.Contains(original))
         {
-            var count = assignments.Count;
-            if (!TryCopySection(reference.Parts[0].Text, reference.Key)) continue;
-            var copies = assignments[count..];
-            assignments.RemoveRange(count, copies.Count);
-            assignments.InsertRange(assignments.IndexOf(reference), copies);
-            assignments.Remove(reference);
+            if (extended.Contains(reference)) throw Fail($"extends {original}, which is no section", reference.Line);
+            return;
         }
+
+        var place = assignments.IndexOf(reference);
+        assignments.RemoveAt(place);
+        if (original == reference.Key) return;
+        RequireRoom(copied.Count, reference.Line);
+        assignments.InsertRange(place, copied.ConvertAll(one => Move(one, reference.Key + one.Key[original.Length..])));
+
+        bool MayAddToOriginal(HoconAssignment one) =>
+            one.Key == original || IsBelow(one.Key, original) || IsBelow(original, one.Key);
     }
 
     private void ReadSection(string prefix, int depth)
@@ -142,24 +179,22 @@ internal sealed class HoconParser
                 start);
         }
 
-        var isCopy = parts is [{ IsReference: true } original] && TryCopySection(original.Text, key);
-        if (Next == '{')
+        var assignment = new HoconAssignment(key, start, parts, IsList: isAppend, isAppend);
+        if (Next != '{')
         {
-            if (parts.Count > 0 && !isCopy) throw Fail("has a '{' in a value: put the value in quotes");
-            sections.Add(key);
-            ReadSection($"{key}.", depth);
+            Add(assignment);
+            return;
         }
-        else if (!isCopy)
-        {
-            Add(new HoconAssignment(key, start, parts, IsList: isAppend, isAppend));
-        }
-    }
 
-    private bool TryCopySection(string original, string key)
-    {
-        var copied = assignments.FindAll(one => one.Key.StartsWith($"{original}.", StringComparison.Ordinal));
-        copied.ForEach(one => Add(one with { Key = key + one.Key[original.Length..] }));
-        return copied.Count > 0;
+        if (parts.Count > 0)
+        {
+            if (parts is not [{ IsReference: true }]) throw Fail("has a '{' in a value: put the value in quotes");
+            Add(assignment);
+            extended.Add(assignment);
+        }
+
+        sections.Add(key);
+        ReadSection($"{key}.", depth);
     }
 
     /// <summary>Joins the lists and the references to lists that follow each other on a line.</summary>
@@ -288,8 +323,14 @@ internal sealed class HoconParser
 
     private void Add(HoconAssignment assignment)
     {
-        if (assignments.Count == MaxAssignments) throw Fail($"exceeds the limit of {MaxAssignments} settings");
+        RequireRoom(1, line);
         assignments.Add(assignment);
+    }
+
+    private void RequireRoom(int count, int at)
+    {
+        if (assignments.Count + count <= MaxAssignments) return;
+        throw Fail($"exceeds the limit of {MaxAssignments} settings", at);
     }
 
     private bool IsAt(string token) => text.AsSpan(position).StartsWith(token);

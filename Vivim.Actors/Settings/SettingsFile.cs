@@ -18,7 +18,6 @@ internal sealed class SettingsFile
     public const string Agents = "agents";
 
     private const int MaxBytes = 1 << 20;
-    private const int MaxReferenceDepth = 100;
 
     private readonly ILookup<string, HoconAssignment> assignments;
     private readonly IReadOnlyDictionary<string, string> environment;
@@ -79,7 +78,7 @@ internal sealed class SettingsFile
     private FileSetting? Resolve(string key)
     {
         if (resolved.TryGetValue(key, out var known) || !assignments.Contains(key)) return known;
-        if (!resolving.Add(key) || resolving.Count > MaxReferenceDepth)
+        if (!resolving.Add(key) || resolving.Count > HoconParser.MaxReferenceDepth)
         {
             throw new FormatException($"line {assignments[key].Last().Line} has a value that refers to itself");
         }

@@ -78,6 +78,27 @@ public sealed class SettingsSyntaxTests : IDisposable
     }
 
     [Theory]
+    [InlineData("a.x = 1, copy = ${vivim.a} { y = 1 }, a.x = 2", "2")]
+    [InlineData("a.y = 1, copy = ${vivim.a}, a.x = 2", "2")]
+    [InlineData("copy = ${vivim.a} { x = 1 }, a.x = 2", "1")]
+    [InlineData("copy.x = 1, copy = ${vivim.a}, a.x = 2", "2")]
+    [InlineData("copy = ${vivim.b}, b = ${vivim.a} { y = 1 }, a.x = 2", "2")]
+    [InlineData("copy = ${vivim.b.inner}, b = ${vivim.a}, a.inner.x = 2", "2")]
+    [InlineData("a.x = [1], copy = ${vivim.a}, a.x = ${vivim.a.x} [2]", "1, 2")]
+    [InlineData("copy.x += 1, copy = ${vivim.copy} { x += 2 }", "1, 2")]
+    public void A_copy_of_a_section_has_its_final_values(string fields, string expected)
+    {
+        var settings = SettingsFile.Parse("text", $"vivim {{ {fields} }}", environment);
+
+        Assert.Equal(expected, settings.Single(one => one.Key == "copy.x").Value);
+    }
+
+    [Fact]
+    public void A_name_of_the_node_is_what_a_browser_sends() =>
+        Assert.Equal(["xn--bcher-kva.example"], NodeSettings.From(Read("vivim.names = Bücher.example"), []).Names);
+
+    [Theory]
+    [InlineData("vivim.grpc = ${vivim.htp} { port = 1 }", "line 1 extends vivim.htp, which is no section")]
     [InlineData("vivim {\n moderation.warn = spam, gore\n}", "line 2 has a comma in a value")]
     [InlineData("vivim {\n data =\n log-level = INFO\n}", "line 2 has no value")]
     [InlineData("vivim {\n data = a; log-level = INFO\n}", "line 2 has a second '='")]

@@ -2,6 +2,8 @@
 #   export VIVIM_TURN_HOST=turn.example.org VIVIM_ICE_SECRET=$(openssl rand -hex 32)
 #   docker compose -f docker-compose.yml -f docker-compose.turn.yml up -d --build --wait
 # Unlike the rest, coturn is published on every IPv4 address. So its secret has no default.
+# If the public address is on one of this machine's interfaces, also set VIVIM_TURN_BIND to it. Otherwise Docker's proxy
+# may answer the nodes from another address, and they ignore that.
 
 x-shared: &shared
   VIVIM_ICE_SECRET: ${VIVIM_ICE_SECRET:?set it to a random secret, as from openssl rand -hex 32}
@@ -24,9 +26,9 @@ services:
       VIVIM_TURN_HOST: ${VIVIM_TURN_HOST:?set it to the public host name or IPv4 address of this machine}
     # The range is that of turnserver.conf. Each port must keep its number, because coturn tells it to its clients.
     ports:
-      - 0.0.0.0:3478:3478/udp
-      - 0.0.0.0:3478:3478/tcp
-      - 0.0.0.0:61000-61511:61000-61511/udp
+      - ${VIVIM_TURN_BIND:-0.0.0.0}:3478:3478/udp
+      - ${VIVIM_TURN_BIND:-0.0.0.0}:3478:3478/tcp
+      - ${VIVIM_TURN_BIND:-0.0.0.0}:61000-61511:61000-61511/udp
     # coturn talks to strangers, so it shares no network with the nodes and their database, nor the host's.
     networks: [turn]
     healthcheck:

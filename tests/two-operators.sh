@@ -22,15 +22,6 @@ show() {
   cat "$work/notes"
 }
 
-# within SECONDS COMMAND...: repeats the command until it succeeds.
-within() {
-  local end=$((SECONDS + $1))
-  until "${@:2}"; do
-    [ $SECONDS -lt $end ] || { echo "not within $1 s: ${*:2}"; return 1; }
-    sleep 0.5
-  done
-}
-
 # field NAME: the first value of that name in the JSON on the input.
 field() { grep -o "\"$1\":[^,}]*" | sed -n '1{s/^[^:]*://; s/"//g; p}'; }
 

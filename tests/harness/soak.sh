@@ -4,7 +4,7 @@
 
 soak_parts=(
   actors nodes crashes clusters floods tor web webrtc work properties histories simulator mutants operations readme
-  guides releases compose operators packages kubernetes faults-{1..3} alerts-{1..4}
+  guides releases compose overrides operators packages kubernetes faults-{1..3} alerts-{1..4}
 )
 
 # run_soak PART...: the part "faults-2" is the call `soak_faults 2`.
@@ -112,6 +112,13 @@ soak_releases() {
 soak_compose() {
   install_docker
   step "docker compose with faults" 29 tests/compose.sh --faults
+}
+
+soak_overrides() {
+  install_docker
+  install_debian tor ngtcp2-client iproute2 openssl bc
+  install_conda caddy=2.11.2
+  step "HTTP/3, TURN and Tor under compose" 29 tests/compose-overrides.sh
 }
 
 soak_operators() {

@@ -45,6 +45,15 @@ check() {
   fi
 }
 
+# within SECONDS COMMAND...: repeats the command until it succeeds.
+within() {
+  local end=$((SECONDS + $1))
+  until "${@:2}"; do
+    [ $SECONDS -lt $end ] || { echo "not within $1 s: ${*:2}"; return 1; }
+    sleep 0.5
+  done
+}
+
 has_images() { docker image inspect postgres:17 prom/prometheus:v2.53.0 mcr.microsoft.com/dotnet/{aspnet,sdk}:10.0 > /dev/null 2>&1; }
 
 # An engine that answers but can get no images is of no use.

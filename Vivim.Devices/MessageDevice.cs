@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Google.Protobuf;
 using Vivim.Client;
+using Vivim.Devices;
 using Vivim.Devices.Circles;
 using Vivim.Devices.Events;
 using Vivim.Devices.Keys;

@@ -46,7 +46,8 @@ internal sealed class MessageServer
             HasMembers = host.HasMembers,
             Log = host.Log,
         };
-        Finder = new OperatorFinder(links, Dialer, routes, home, context.Store);
+        // With turns of its own, so that a backlog of texts delays no message.
+        Finder = new OperatorFinder(links, Dialer, new Routes(host.Chain, context.Store, "content"), home, context.Store);
         var mailboxes = new MailboxReader(context.Store, host.Chain, host.Blocks, home, context.Clock)
         {
             KeepHeaders = settings.KeepHeaders,

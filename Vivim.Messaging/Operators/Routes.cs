@@ -9,10 +9,9 @@ using Vivim.Storage.Tables;
 namespace Vivim.Messaging.Operators;
 
 /// <summary>Finds on the chain where persons have their mailboxes, and keeps the table of routes current.</summary>
-internal sealed class Routes(IChainState chain, TableStore store)
+/// <param name="caller">Whose turn its reads of the chain take.</param>
+internal sealed class Routes(IChainState chain, TableStore store, string caller = "messages")
 {
-    private const string Caller = "messages";
-
     /// <summary>The events from here on are not yet in the table. Null until all routes have been read once.</summary>
     private EventCursor? next;
 
@@ -25,7 +24,7 @@ internal sealed class Routes(IChainState chain, TableStore store)
         Dictionary<string, string> routes = new(StringComparer.Ordinal);
         foreach (var batch in persons.Chunk(RouteTable.PageSize))
         {
-            var found = await chain.FindIdentities(Caller, batch.Select(Did.Parse), cancellation);
+            var found = await chain.FindIdentities(caller, batch.Select(Did.Parse), cancellation);
             foreach (var (person, identity) in batch.Zip(found.Identities))
             {
                 routes[person] = MailboxEndpoint.Find(identity.Endpoints) ?? "";
@@ -49,7 +48,7 @@ internal sealed class Routes(IChainState chain, TableStore store)
         }
 
         if (from.Height > height) return false;
-        var moves = await chain.ListMoves(Caller, from, RouteTable.PageSize, cancellation);
+        var moves = await chain.ListMoves(caller, from, RouteTable.PageSize, cancellation);
         await Update(moves?.Persons ?? [], cancellation);
         next = moves?.Next;
         return moves is { Persons.Count: > 0 };

@@ -85,6 +85,7 @@ async function postPrivately(audience: string, text: string, attachments: Attach
   const files = attachments.flatMap(({ file, mediaType, alt }) =>
     file ? { file, mediaType, alt, name: `picture${getExtension(mediaType)}` } : [],
   );
-  const { isDelivered } = await sendMessage(conversation, { isPost: true, content: { text } }, files);
-  toast(isDelivered ? "Your post is sent." : "Your post waits until the node answers.");
+  const { isDelivered, isDelayed } = await sendMessage(conversation, { isPost: true, content: { text } }, files);
+  if (isDelayed) toast("Your post is sent. Some readers get it later: their operators cannot be reached now.", 10_000);
+  else toast(isDelivered ? "Your post is sent." : "Your post waits until the node answers.");
 }

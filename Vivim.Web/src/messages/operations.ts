@@ -35,9 +35,9 @@ export type MessageDraft = MessageInitShape<typeof SocialMessageSchema>;
 
 /**
  * `isDelivered` says that the circle's operator has the event, and nothing of its readers. If not, it waits in the
- * outbox, from where the next synchronisation sends it.
+ * outbox, from where the next synchronisation sends it. `isDelayed` says that some readers' operators are out of reach.
  */
-export type Sent = { id: string; isDelivered: boolean };
+export type Sent = { id: string; isDelivered: boolean; isDelayed?: boolean };
 
 /** A named circle that is to be created. */
 export type CircleDraft = { kind: CircleKind; name: string; description: string; members: string[] };
@@ -188,8 +188,10 @@ export async function send(conversation: string, draft: EventDraft): Promise<Sen
   const id = await enqueueEvent(conversation, draft);
   publish("messagesChanged", null);
   try {
-    await run("if-missing", async (session) => flush(session, await session.findNewest(conversation)));
-    return { id, isDelivered: true };
+    return await run("if-missing", async (session) => {
+      await flush(session, await session.findNewest(conversation));
+      return { id, isDelivered: true, isDelayed: session.isDelayed };
+    });
   } catch (error) {
     if (isPassing(error) || !(await withdraw(id))) return { id, isDelivered: false };
     if (draft.action?.case !== "delete") throw error;

@@ -37,7 +37,7 @@ export function download(cid: string, maxBytes: number, signal = new AbortContro
 
 async function fetchFile(cid: string, maxBytes: number, cancel: AbortSignal, cache: RequestCache): Promise<Blob> {
   const signal = AbortSignal.any([cancel, AbortSignal.timeout(DOWNLOAD_TIMEOUT_MS)]);
-  // Only a token makes the node ask other operators for the file.
+  // Only a token makes the node ask other operators for a file that is not public.
   const headers = await getViewerHeaders();
   const response = await fetch(getFileUrl(cid), { signal, cache, headers }).catch(throwUnavailable);
   if (RETRYABLE_STATUSES.includes(response.status) && !(await response.text()).includes("CONTENT_UNAVAILABLE")) {

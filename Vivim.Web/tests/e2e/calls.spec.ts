@@ -65,11 +65,18 @@ test("two browsers behind NATs hear each other's tone, from the chat's button", 
 });
 
 test("two browsers at two operators hear each other's tone @soak", async ({ openInternet }) => {
-  const [ann, ben] = await meet(await openInternet(TWO_OPERATORS));
+  const internet = await openInternet(TWO_OPERATORS);
+  const [ann, ben] = await meet(internet);
   await callAndAccept(ann, ben);
   await expectBothTones(ann, ben);
   await findButton(ben, "Leave the call").click();
   await expect(findMessage(ann, "Audio call")).toContainText(/Ended after \d:\d\d/);
+
+  await test.step("the sender learns that the other operator is away", async () => {
+    await internet.nodeOf(2).stop();
+    await say(ann, "Still there?");
+    await expect(ann.getByText("Your operator cannot reach one person's operator now")).toBeVisible();
+  });
 });
 
 test("friends at two operators post, answer and are notified without the chat, and then call @soak", async ({

@@ -34,6 +34,7 @@ const FRIENDS_KEY_AGE_MS = 7 * 86_400_000;
 export async function postToFriends(session: Session, circle: LocalCircle, record: ReceivedEvent): Promise<void> {
   const friends = await proveFriends(session.self);
   const readers = await loadAddressees(session.chain, [session.self, ...friends]);
+  session.reportUnreachable(readers);
   const { write } = await grant(session, circle, readers);
   await write(record.event, { event: { ...record, readers: encodeReaders(friends) } }, decodeEvent(record).expiresMs);
 }

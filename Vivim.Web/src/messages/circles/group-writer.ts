@@ -54,6 +54,8 @@ async function build(session: Session, circle: LocalCircle, record: ReceivedEven
       sealed: leafless.length > 0 ? await seal(context, record.event, keys) : undefined,
     };
     effects.event = { ...record, ...nameReaders(event, roster, session.self) };
+    // Another home has its own links, of which this operator knows nothing.
+    if (roster.terms?.home === session.home) session.reportUnreachable(members);
   }
   if (staged) effects.nextGroup = mls.encodeGroup(group);
   else circle.group = group;

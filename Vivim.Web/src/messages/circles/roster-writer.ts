@@ -6,6 +6,7 @@ import { reasonOf, Refusal } from "../failures.ts";
 import { tryAtHome } from "../healing/absent-homes.ts";
 import { findNextChange } from "../healing/roster-merge.ts";
 import { draftSuccessor, linkAll, listVerified } from "../healing/successors.ts";
+import { loadAddressees } from "../keys/directory.ts";
 import { messaging } from "../service.ts";
 import { deriveCircleId, isName, isNamed, MAX_NAME_LENGTH, MAX_PERSONS } from "./entry.ts";
 import type { LocalCircle } from "./local-circle.ts";
@@ -115,7 +116,12 @@ async function draftChange(session: Session, circle: LocalCircle, change: Roster
 
 async function appendChange(session: Session, circle: LocalCircle, change: RosterChange): Promise<void> {
   const { id, state } = circle;
-  if (change.action === RosterAction.INVITE) await requireRegistered(session, change.persons);
+  if (change.action === RosterAction.INVITE) {
+    await requireRegistered(session, change.persons);
+    if (state.roster?.terms?.home === session.home) {
+      session.reportUnreachable(await loadAddressees(session.chain, change.persons));
+    }
+  }
   await settle(session, circle);
   if (change.action === RosterAction.JOIN) state.isLeaving = false;
   if (!state.isShutOut && isInRoster(state.roster, session.self)) {

@@ -40,6 +40,8 @@ export class Session {
   readonly chain: ChainKeys;
   /** Why entries were refused, and what could not be done. */
   readonly warnings: string[] = [];
+  /** Whether a reader of what was sent is at an operator that cannot be reached now. */
+  isDelayed = false;
   /** The name of the node's operator. */
   home = "";
   /** Whether that operator carries receipts, requests and resends. */
@@ -173,6 +175,15 @@ export class Session {
       this.refuse(error.message);
       return undefined;
     }
+  }
+
+  /** Tells the sender if some readers' operators have not answered. */
+  reportUnreachable(readers: { isUnknown: boolean }[]): void {
+    const count = readers.filter(({ isUnknown }) => isUnknown).length;
+    if (count === 0) return;
+    this.isDelayed = true;
+    const whom = count === 1 ? "one person's operator" : `the operators of ${count} people`;
+    this.warnings.push(`Your operator cannot reach ${whom} now, and delivers this when it can.`);
   }
 
   /** Lets the views show what has changed so far. */

@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Logging;
+using Vivim.Actors.Loops;
 using Vivim.Actors.Peers;
 using Vivim.Actors.Telemetry;
 using Vivim.Messaging.Calls;
@@ -48,18 +49,15 @@ internal sealed class MessageServer
         };
         // With turns of its own, so that a backlog of texts delays no message.
         Finder = new OperatorFinder(links, Dialer, new Routes(host.Chain, context.Store, "content"), home, context.Store);
+        var visits = new PartnerVisits(
+            context.Store, home, name => Dialer.Demand(name, DemandPriority.Background), settings.Keep, context.Clock);
+        Visits = Dialer.IsEnabled ? visits.CreateLoop(() => links.Operators.Count > 0) : null;
         var mailboxes = new MailboxReader(context.Store, host.Chain, host.Blocks, home, context.Clock)
         {
             KeepHeaders = settings.KeepHeaders,
         };
         var intake = CreateIntake(host, entities, routes);
-        var restorer = new EntryRestorer(host.Chain, context, entities, intake, home)
-        {
-            KeepHeaders = settings.KeepHeaders,
-            HandedBack = host.Meter.CreateCounter<long>(
-                "vivim.messages.lost_entries", description: "Entries that this home had lost, and that were handed back"),
-            Log = host.Log,
-        };
+        var restorer = CreateRestorer(host, entities, intake, home);
         var replicas = new ReplicaExchange(
             context.Store, links, (request, origin, token) => restorer.Restore(request, endorser: null, origin, token));
         var relay = new Relay(context.Store, home, routes, links, context.Clock)
@@ -97,6 +95,9 @@ internal sealed class MessageServer
 
     public OperatorFinder Finder { get; }
 
+    /// <summary>Null if the node dials no operator.</summary>
+    public Loop? Visits { get; }
+
     /// <summary>Null if the node talks to no other operator.</summary>
     public Relay? Relay { get; }
 
@@ -131,6 +132,15 @@ internal sealed class MessageServer
                 "vivim.messages.notices", description: "Entries with receipts, requests or resends"),
         };
 
+    private EntryRestorer CreateRestorer(MessageHost host, EntityRegions entities, EntryIntake intake, HomeKey home) =>
+        new(host.Chain, context, entities, intake, home)
+        {
+            KeepHeaders = settings.KeepHeaders,
+            HandedBack = host.Meter.CreateCounter<long>(
+                "vivim.messages.lost_entries", description: "Entries that this home had lost, and that were handed back"),
+            Log = host.Log,
+        };
+
     private void Listen(PeerCalls calls, PeerServer server, Relay relay, bool hasMembers)
     {
         context.Signals.Forward = topics =>
@@ -140,6 +150,7 @@ internal sealed class MessageServer
         };
         calls.Listen(server.Answer, topics =>
         {
+            if (topics is [OperatorDialer.TransportTopic]) Dialer.HasMemberWithTransport = true;
             context.Signals.Wake(topics);
             relay.Notice(topics, isWrittenHere: false);
         });

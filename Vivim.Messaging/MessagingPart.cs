@@ -82,6 +82,7 @@ public sealed class MessagingPart : INodePart
             "Age of the oldest message that another operator lacks");
         node.StartLoop(server.Deliveries.Loop);
         if (server.Dialer.Loop is { } dialling) node.StartLoop(dialling);
+        if (server.Visits is { } visits) node.StartLoop(visits);
         node.Offers.Add<IOperatorFinder>(server.Finder);
         node.Offers.Add<IMessaging>(node.Offers.Add(server.Messaging));
         node.Offers.Add<IMessenger>(new Messenger(server.Messaging, node.Offers.Require<IChain>(), node.Clock));

@@ -150,7 +150,7 @@ internal sealed class ContentCall(HttpContext http)
         {
             await Pace(Heavy);
             reader = await Content.OpenPinned(file, Aborted);
-            if (!IsOnlyIfCached(http)) reader ??= await Content.OpenPublic(file, Aborted);
+            if (!IsOnlyIfCached(http)) reader ??= await Content.OpenPublic(Caller, file, Aborted);
         }
 
         if (reader is null)

@@ -25,7 +25,7 @@ internal sealed class OperatorClient(
         }.Select(reason => reason.Name),
     ];
 
-    public bool IsEnabled => links.IsEnabled;
+    public bool IsEnabled => links.IsEnabled || dialer.HasMemberWithTransport;
 
     /// <summary>Passes an entry on to its circle's home.</summary>
     public async Task<AppendEntryResponse> Append(AppendEntryRequest request, CancellationToken cancellation) =>

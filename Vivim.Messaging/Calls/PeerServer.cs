@@ -34,7 +34,8 @@ internal sealed class PeerServer(
     {
         if (from.IsMember)
         {
-            await Dialer.Connect(request.PassTo, Stopping);
+            var priority = request.Identify is null ? DemandPriority.Urgent : DemandPriority.Background;
+            await Dialer.Connect(request.PassTo, priority, Stopping);
             return await links.AskDirectly(
                 request.PassTo, new PeerRequest(request) { PassTo = "" }, AppendTimeout, Stopping);
         }

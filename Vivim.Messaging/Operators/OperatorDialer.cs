@@ -14,6 +14,9 @@ namespace Vivim.Messaging.Operators;
 internal sealed class OperatorDialer(
     OperatorLinks links, PeerCalls calls, HomeKey home, IPeerDialer? dialer, TimeProvider clock)
 {
+    /// <summary>The change that a member announces while it has a transport.</summary>
+    public const string TransportTopic = "transport";
+
     /// <summary>How long a caller waits for a link. The search goes on without it.</summary>
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(5);
 
@@ -34,6 +37,9 @@ internal sealed class OperatorDialer(
 
     public required ILogger Log { get; init; }
 
+    /// <summary>Whether another member has said that it talks to other operators.</summary>
+    public bool HasMemberWithTransport { get; set; }
+
     /// <summary>Whether this node may dial operators.</summary>
     public bool IsEnabled => dialer is { Obstacle: null };
 
@@ -44,19 +50,19 @@ internal sealed class OperatorDialer(
 
     /// <summary>Has another operator dialled, or its link held, and does not wait.</summary>
     /// <returns>False if no dial can follow.</returns>
-    public bool Demand(string @operator)
+    public bool Demand(string @operator, DemandPriority priority)
     {
         if (dialer is null || OperatorSearch.FindKey(@operator) is null) return false;
-        lock (gate) core.Use(@operator, Now);
+        lock (gate) core.Use(@operator, priority, Now);
         if (!links.IsLinked(@operator)) needed.Set();
         return IsEnabled;
     }
 
     /// <summary>Waits briefly for a link, unless the last search has failed: a dead operator must not slow every message.</summary>
     /// <returns>Whether this node is connected to the operator.</returns>
-    public async Task<bool> Connect(string @operator, CancellationToken cancellation)
+    public async Task<bool> Connect(string @operator, DemandPriority priority, CancellationToken cancellation)
     {
-        var deadline = Demand(@operator) ? Now + ConnectTimeout : TimeSpan.Zero;
+        var deadline = Demand(@operator, priority) ? Now + ConnectTimeout : TimeSpan.Zero;
         while (!links.IsLinked(@operator))
         {
             lock (gate)
@@ -72,10 +78,17 @@ internal sealed class OperatorDialer(
 
     /// <summary>Asks an operator, over a new link or another member's if need be.</summary>
     /// <returns>Null if no answer has come.</returns>
-    public async Task<PeerAnswer?> Ask(string @operator, PeerRequest request, TimeSpan timeout, CancellationToken cancellation) =>
-        await Connect(@operator, cancellation) || !HasMembers
-            ? await links.AskDirectly(@operator, request, timeout, cancellation)
-            : await calls.Ask(PeerId.Members, new PeerRequest(request) { PassTo = @operator }, timeout, cancellation);
+    public async Task<PeerAnswer?> Ask(string @operator, PeerRequest request, TimeSpan timeout, CancellationToken cancellation)
+    {
+        if (await Connect(@operator, DemandPriority.Urgent, cancellation) || !HasMembers)
+        {
+            return await links.AskDirectly(@operator, request, timeout, cancellation);
+        }
+
+        // The others may have to dial first.
+        if (dialer is null) timeout += ConnectTimeout;
+        return await calls.Ask(PeerId.Members, new PeerRequest(request) { PassTo = @operator }, timeout, cancellation);
+    }
 
     /// <summary>Connects briefly to more peers, for something whose operator is unknown. Callers share one lookup.</summary>
     public async Task Explore(CancellationToken cancellation)
@@ -99,6 +112,7 @@ internal sealed class OperatorDialer(
 
     private async Task Maintain(IPeerDialer transport, LoopStep step)
     {
+        if (HasMembers) calls.Announce([TransportTopic]);
         var peers = links.Peers;
         // Only now has the relay loaded the home key.
         if (peers.Count > 0 && OperatorSearch.FindKey(await home.GetName(step.Cancellation)) is { } key) transport.Advertise(key);
@@ -120,12 +134,9 @@ internal sealed class OperatorDialer(
 
     private OperatorLinkState Describe(ILookup<string, PeerId> peers, int maxLinks)
     {
-        var operators = core.Operators;
-        var linked = operators.FindAll(peers.Contains);
+        var linked = core.Operators.FindAll(peers.Contains);
         var held = linked.Take(maxLinks).SelectMany(name => peers[name].Take(OperatorLinks.MaxPeersOfOperator));
-        var problems = operators.Where(name => core.FindProblem(name) is not null)
-            .Select(name => $"{name} ({core.FindProblem(name)})");
-        return new OperatorLinkState(held.ToHashSet(), linked.Count, [.. problems]);
+        return new OperatorLinkState(held.ToHashSet(), linked.Count, core.Problems);
     }
 
     private async Task Search(IPeerDialer transport, string name, CancellationToken stopping)

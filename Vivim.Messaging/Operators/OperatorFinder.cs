@@ -13,7 +13,7 @@ internal sealed class OperatorFinder(
 {
     private const int MaxOperators = 32;
 
-    private static readonly TimeSpan MemberTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan MemberTimeout = TimeSpan.FromSeconds(1);
 
     public bool CanDial => dialer.IsEnabled;
 
@@ -31,7 +31,7 @@ internal sealed class OperatorFinder(
 
     public Task Connect(string name, CancellationToken cancellation)
     {
-        if (dialer.IsEnabled) return dialer.Connect(name, cancellation);
+        if (dialer.IsEnabled) return dialer.Connect(name, DemandPriority.Background, cancellation);
 
         // A member without a transport has another member dial.
         return links.IsEnabled

@@ -90,7 +90,7 @@ internal sealed class Relay(TableStore store, HomeKey home, Routes routes, Opera
             await routes.Complete(circle, cancellation);
             foreach (var delivery in await store.Read(sql => RouteTable.ListDueOfCircle(sql, self, circle), cancellation))
             {
-                Dialer.Demand(delivery.Operator);
+                Dialer.Demand(delivery.Operator, DemandPriority.Urgent);
                 lanes.GetValueOrDefault(delivery.Operator)?.Add(delivery);
             }
         }
@@ -104,6 +104,6 @@ internal sealed class Relay(TableStore store, HomeKey home, Routes routes, Opera
         var since = CircleCore.SequenceAt((clock.GetUtcNow() - Keep).ToUnixTimeMilliseconds());
         var due = await store.Read(sql => RouteTable.ListDueOperators(sql, self, since), cancellation);
         // In another order each time, in case more are due than the dialer remembers.
-        foreach (var name in due.Shuffle().Take(DemandCore.MaxOperators / 2)) Dialer.Demand(name);
+        foreach (var name in due.Shuffle().Take(DemandCore.MaxOperators / 2)) Dialer.Demand(name, DemandPriority.Urgent);
     }
 }

@@ -79,7 +79,8 @@ internal static class EntryTable
     {
         const int circles = 64, entries = 100;
         var latest = sql.Query(
-            $"SELECT id FROM circle_member JOIN circle ON id = circle WHERE person = @p0 ORDER BY head DESC LIMIT {circles}",
+            "SELECT id FROM circle_member m JOIN circle ON id = m.circle WHERE person = @p0 AND m.until = 0 "
+                + $"ORDER BY head DESC LIMIT {circles}",
             row => row.GetString(0),
             person);
         var written = latest.SelectMany(circle => sql.Query(

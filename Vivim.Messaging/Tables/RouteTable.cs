@@ -74,6 +74,17 @@ internal static class RouteTable
     public static List<string> ListDueOperators(Sql sql, string home, ulong since) => sql.Query(
         $"SELECT DISTINCT r.operator {Routed} AND {IsDue} AND {LastDue} >= @p1", row => row.GetString(0), home, (long)since);
 
+    /// <summary>Lists the other homes and replicas of the logs that have grown since a sequence, the latest first.</summary>
+    public static List<string> ListPartners(Sql sql, string home, ulong since) => sql.Query(
+        $"""
+        SELECT operator FROM (
+          SELECT r.operator, {LastDue} AS latest {Routed} UNION ALL SELECT home, head FROM circle WHERE home <> @p0) AS shared
+        WHERE latest >= @p1 GROUP BY operator ORDER BY max(latest) DESC
+        """,
+        row => row.GetString(0),
+        home,
+        (long)since);
+
     /// <summary>Lists the operators that lack messages. Notices and pruned entries do not count.</summary>
     public static List<Undelivered> ListUndelivered(Sql sql, string home) => sql.Query(
         $"""

@@ -85,10 +85,13 @@ public sealed class NodeContent : IDisposable
 
     /// <summary>Opens a file of a public post or profile at any operator. It takes no session and no quota.</summary>
     /// <returns>Null if no present post or profile has the file.</returns>
-    public async Task<ContentReader?> OpenPublic(Cid file, CancellationToken cancellation) =>
-        (await Public.FindUse(file, cancellation)).Authors.Count == 0
-            ? null
-            : await Public.OpenWhole(file, cancellation) ?? await sources.Open(file, Reach.Strangers, cancellation);
+    public async Task<ContentReader?> OpenPublic(ContentCaller caller, Cid file, CancellationToken cancellation)
+    {
+        if ((await Public.FindUse(file, cancellation)).Authors.Count == 0) return null;
+        if (await Public.OpenWhole(file, cancellation) is { } cached) return cached;
+        using var turn = await Public.TakeTurn(caller.Origin, cancellation);
+        return await sources.Open(file, Reach.Strangers, cancellation);
+    }
 
     public void Dispose()
     {

@@ -73,7 +73,7 @@ internal sealed class FeedStore(FeedDatabase database) : IDisposable
 
     /// <summary>Who has published a file. Nobody, if the database cannot tell.</summary>
     public Task<FileUse> FindUse(Cid file, CancellationToken cancellation) => LookUp(
-        feeds => new FileUse(PostTables.ListAuthors(feeds, file), PostTables.IsOfDeletedPost(feeds, file)),
+        feeds => new FileUse(PostTables.ListAuthors(feeds, file), PostTables.IsRetracted(feeds, file)),
         FileUse.None,
         cancellation);
 

@@ -81,6 +81,17 @@ internal static class PostTables
     public static bool IsOfDeletedPost(FeedConnection feeds, Cid file) =>
         feeds.Query("SELECT 1 FROM post_file WHERE cid = $0 AND user = 0 LIMIT 1", _ => 1, file.ToBytes()).Count > 0;
 
+    /// <summary>Whether somebody has deleted a post with a file, and has it in no other post and not in their profile.</summary>
+    public static bool IsRetracted(FeedConnection feeds, Cid file) => feeds.Query(
+        """
+        SELECT 1 FROM post_file gone CROSS JOIN post ON id = gone.post WHERE gone.cid = $0 AND gone.user = 0
+          AND NOT EXISTS (SELECT 1 FROM post_file WHERE cid = $0 AND user = author)
+          AND NOT EXISTS (SELECT 1 FROM profile_file WHERE cid = $0 AND person = author)
+        LIMIT 1
+        """,
+        _ => 1,
+        file.ToBytes()).Count > 0;
+
     /// <summary>A few of the persons whose present posts or profiles have a file, the longest known first.</summary>
     public static List<Did> ListAuthors(FeedConnection feeds, Cid file) => feeds.Query(
         """

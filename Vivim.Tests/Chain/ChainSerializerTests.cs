@@ -76,6 +76,7 @@ public sealed class ChainSerializerTests : SerializerTests
         typeof(TracedTransaction), typeof(PoolTransactionState), typeof(NodeQuestions), typeof(RingPage<>), typeof(LogRecord),
         typeof(LogFilter), typeof(Vivim.Actors.Stores.EntityWrite),
         typeof(Vivim.Actors.Peers.GossipMessage), typeof(Vivim.Actors.Peers.GossipTopic),
+        typeof(Vivim.Actors.Peers.OperatorLinkState),
         typeof(Vivim.Actors.Peers.IceSettings), typeof(Vivim.Actors.Peers.IceUrl), typeof(Vivim.Actors.Peers.TurnCredential),
         typeof(SupervisionEvent), typeof(SupervisionFilter), typeof(SupervisionPage), typeof(Vivim.Actors.Remoting.InboundRefusal),
         typeof(BranchSettings), typeof(BranchBlock), typeof(BranchView), typeof(BranchChoices), typeof(FinalityConflict),

@@ -14,6 +14,8 @@ namespace Vivim.Transport.Libp2p;
 /// </summary>
 internal sealed class DialGate(MultiTransport transport, TimeProvider clock)
 {
+    private const int MaxResolvedPerFamily = 2;
+
     private readonly TokenBuckets hosts = new(burst: 8, TimeSpan.FromSeconds(10), clock);
     private readonly TokenBuckets sources = new(burst: 64, TimeSpan.FromSeconds(2), clock);
     private readonly ConcurrentDictionary<PeerId, bool> excluded = new();
@@ -82,7 +84,9 @@ internal sealed class DialGate(MultiTransport transport, TimeProvider clock)
             // Before the name is resolved, because a query is traffic too.
             if (!sources.TryTake(hint.Source.Name)) break;
             var targets = await Task.WhenAll(sameHost.Select(address => Resolve(hint, address, cancellation)));
-            var affordable = targets.OfType<Target>().GroupBy(target => target.Host).Where(host => hosts.TryTake(host.Key));
+            var affordable = targets.SelectMany(resolved => resolved)
+                .GroupBy(target => target.Host)
+                .Where(host => hosts.TryTake(host.Key));
             paid.AddRange(affordable.SelectMany(host => host));
         }
 
@@ -90,34 +94,36 @@ internal sealed class DialGate(MultiTransport transport, TimeProvider clock)
     }
 
     /// <summary>
-    /// Puts a name's IP address in its place, so that the name cannot change between the check and the dial.
+    /// Puts a name's first IP addresses in its place, so that the name cannot change between the check and the dial.
     /// </summary>
-    /// <returns>Null if the name leads nowhere, or to a host that its source may not name.</returns>
-    private async Task<Target?> Resolve(PeerHint hint, Multiaddr address, CancellationToken cancellation)
+    /// <returns>Nothing if the name leads nowhere, or to a host that its source may not name.</returns>
+    private async Task<List<Target>> Resolve(PeerHint hint, Multiaddr address, CancellationToken cancellation)
     {
         // A connected relay is no third party, and its dead peers must not use up the budget of its live ones.
         if (CircuitAddress.Parse(address) is { Relay: var relay } && transport.FindConnection(relay) is { IsRelayed: false })
         {
-            return new Target(address, $"{relay}/{hint.Peer}");
+            return [new Target(address, $"{relay}/{hint.Peer}")];
         }
 
         // Tor resolves a name itself, and refuses private hosts.
         if (HostAddress.Parse(address) is not { EndPoint: null } named || transport.Privacy == Privacy.TorOnly)
         {
-            return new Target(address, GetHost(address));
+            return [new Target(address, GetHost(address))];
         }
 
         try
         {
             var ips = await Tcp.Resolve(named, cancellation);
             var resolved = ips.OrderBy(ip => ip.AddressFamily).Select(ip => named.At(ip, named.Port)).ToList();
-            if (!resolved.TrueForAll(hint.Source.CanReach)) return null;
+            if (!resolved.TrueForAll(hint.Source.CanReach)) return [];
             var needsName = address.Parts.Any(part => part.Protocol is "tls" or "wss" or "quic-v1");
-            return new Target(needsName ? address : resolved[0], GetHost(resolved[0]));
+            if (needsName) return [new Target(address, GetHost(resolved[0]))];
+            var raced = resolved.GroupBy(one => one.Parts[0].Protocol).SelectMany(family => family.Take(MaxResolvedPerFamily));
+            return [.. raced.Select(one => new Target(one, GetHost(one)))];
         }
         catch (Exception e) when (e is SocketException or ArgumentException or FormatException)
         {
-            return null;
+            return [];
         }
     }
 

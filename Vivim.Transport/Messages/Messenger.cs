@@ -1,6 +1,7 @@
 using System.Text;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Peers;
+using Vivim.Transport.Addressing;
 using Vivim.Transport.Connections;
 using Vivim.Transport.Streams;
 
@@ -29,6 +30,9 @@ internal sealed class Messenger(ITransport transport, Subscribers<TransportMessa
     private readonly Dictionary<PeerId, Queue<Outgoing>> outboxes = [];
     private readonly OrderedDictionary<PeerId, List<Guid>> seen = [];
 
+    /// <summary>A lane's usual rate for each sender, so that none fills the queue that all share.</summary>
+    private readonly TokenBuckets rates = new(burst: 1_024, TimeSpan.FromMilliseconds(5), clock);
+
     private sealed record Outgoing(TransportMessage Message, long QueuedAt, TaskCompletionSource<SendResult> Result);
 
     /// <param name="stopping">Ends the retries.</param>
@@ -54,6 +58,8 @@ internal sealed class Messenger(ITransport transport, Subscribers<TransportMessa
     /// <summary>Handles a stream of <see cref="ProtocolId"/>.</summary>
     public async Task Receive(PeerStream stream, CancellationToken cancellation)
     {
+        // Without an acknowledgement, the sender repeats the message.
+        if (!rates.TryTake(stream.Connection.Peer.Value)) throw new IOException("too many messages");
         using var deadline = new Deadline(AckLimit, clock, cancellation);
         var message = Decode(stream.Connection.Peer, await stream.ReadFrame(MaxFrameBytes, deadline.Token));
         while (!TryTake(message)) await received.WaitForRoom(deadline.Token);

@@ -21,6 +21,9 @@ internal sealed record OverlaySettings
     /// <summary>The most operators to which the node holds a link on demand.</summary>
     public int OperatorLinks { get; init; } = 32;
 
+    /// <summary>Whether the node prefers Tor, and would still dial a peer that names only an IP address.</summary>
+    public bool PrefersTor { get; init; }
+
     /// <summary>Whether the operator has listed peers or relays.</summary>
     public bool ListsPeers { get; init; }
 
@@ -42,7 +45,7 @@ internal sealed record OverlaySettings
     public string? DialObstacle => this switch
     {
         { OperatorLinks: 0 } => "peers.discovery.operator-links is 0",
-        { Discovers: true } or { Serves: true, ListsPeers: false } => null,
+        { Discovers: true } or { Serves: true, ListsPeers: false, PrefersTor: false } => null,
         _ => "this node dials only the peers that you name: add that operator to peers.connect, or set peers.bootstrap",
     };
 
@@ -68,6 +71,7 @@ internal sealed record OverlaySettings
                 "the relays' own addresses, which end in /p2p/ID and have no /p2p-circuit",
                 address => NamesPeer(address) && !CircuitAddress.IsRelayed(address)),
             RelayLimits = reader.Flag("peers.relay.serve") ? limits : null,
+            PrefersTor = preferences.Privacy == Privacy.PreferTor,
             TraversesNat = reader.Flag("peers.nat-traversal"),
             IsAnnounced = reader.List("peers.announce").Count > 0,
         };

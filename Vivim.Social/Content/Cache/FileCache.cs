@@ -46,6 +46,8 @@ internal sealed class FileCache
     /// <summary>The disk space in use.</summary>
     public long Bytes { get; private set; }
 
+    public long MaxFileBytes => maxBytes / FileShare;
+
     public List<Cid> List()
     {
         lock (gate) return [.. entries.Keys];
@@ -97,7 +99,7 @@ internal sealed class FileCache
     /// <exception cref="IOException">The disk has refused.</exception>
     public void Add(FileTree tree, int leaf, ReadOnlySpan<byte> bytes)
     {
-        if (UnixFs.LeafOffset(leaf) + bytes.Length >= maxBytes / FileShare) return;
+        if (UnixFs.LeafOffset(leaf) + bytes.Length > MaxFileBytes) return;
         lock (gate)
         {
             var entry = Touch(tree.Cid);

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Vivim.Actors.Loops;
 using Vivim.Actors.Telemetry;
 using Vivim.Protocol.Content;
@@ -11,13 +12,13 @@ namespace Vivim.Social.Content.Cache;
 
 /// <summary>What the chain says of a file.</summary>
 /// <param name="Authors">Some of those whose present posts or profiles have it.</param>
-/// <param name="IsOfDeletedPost">Whether a deleted post has had it.</param>
-internal sealed record FileUse(IReadOnlyList<Did> Authors, bool IsOfDeletedPost)
+/// <param name="IsRetracted">Whether somebody has deleted a post that had it, and has not published it again.</param>
+internal sealed record FileUse(IReadOnlyList<Did> Authors, bool IsRetracted)
 {
-    public static readonly FileUse None = new([], IsOfDeletedPost: false);
+    public static readonly FileUse None = new([], IsRetracted: false);
 
     /// <summary>A deletion wins, or anybody could keep a deleted picture in all caches by naming it in a post.</summary>
-    public bool IsCacheable => Authors.Count > 0 && !IsOfDeletedPost;
+    public bool IsCacheable => Authors.Count > 0 && !IsRetracted;
 }
 
 /// <summary>Reads the files of other operators' public posts and profiles through a <see cref="FileCache"/>. Thread-safe.</summary>
@@ -26,6 +27,7 @@ internal sealed class PublicFiles(ContentStores stores, OutsiderClient outsiders
     /// <summary>The largest file that the node fetches for a neighbour, which waits for all of it.</summary>
     private const int MaxDelegatedBytes = 32 << 20;
 
+    private const int DelegatedBytesPerSecond = 2 << 20;
     private const int PurgeBatch = 1_000;
 
     private readonly FileCache cache = new(stores.Folder.Cache, stores.Settings.CacheBytes);
@@ -33,7 +35,16 @@ internal sealed class PublicFiles(ContentStores stores, OutsiderClient outsiders
     /// <summary>By file, so that the readers of a new picture share one download.</summary>
     private readonly Turns searches = new(perKey: 1, inAll: 64, waitingPerKey: 256);
 
-    private readonly Turns delegated = new(perKey: 4, inAll: 8, waitingPerKey: 8, waitingInAll: 64);
+    private readonly OutsiderShare delegated = new(
+        asks: new Turns(perKey: 4, inAll: 16, waitingPerKey: 8, waitingInAll: 64),
+        reads: new Turns(perKey: 1, inAll: 4, waitingPerKey: 4),
+        DelegatedBytesPerSecond,
+        outsiders.Clock);
+
+    private readonly Turns visitors = new(perKey: 8, inAll: 48, waitingPerKey: 128);
+
+    /// <summary>The last failed search for each file, while readers may wait behind it.</summary>
+    private readonly ConcurrentDictionary<Cid, long> failedAt = new();
     private Queue<Cid> unpurged = [];
 
     /// <summary>Looks a file up. The feeds set it when they start.</summary>
@@ -60,24 +71,42 @@ internal sealed class PublicFiles(ContentStores stores, OutsiderClient outsiders
     /// <returns>Null if the search has failed.</returns>
     public async Task<ContentReader?> Open(Cid file, FileUse use, FileSearch search, CancellationToken cancellation)
     {
-        using var turn = await searches.Take($"{file}", cancellation)
-            ?? throw ErrorReason.ContentUnavailable.Because("this node is fetching too many files: try again shortly");
-        return await OpenNow(file, use, () => search.FindPublic(use.Authors, mayDelegate: true, cancellation), cancellation);
+        var askedAt = outsiders.Clock.GetTimestamp();
+        using var turn = await searches.Take($"{file}", cancellation) ?? throw RefuseBusy();
+        if (failedAt.TryGetValue(file, out var failure) && failure > askedAt) return null;
+        var found = await OpenNow(file, use, () => search.FindPublic(use.Authors, mayDelegate: true, cancellation), cancellation);
+        if (found is null) failedAt[file] = outsiders.Clock.GetTimestamp();
+        return found;
     }
 
+    /// <summary>Waits for an address's turn to open a file, so that one visitor cannot take all searches.</summary>
+    public async Task<IDisposable> TakeTurn(string origin, CancellationToken cancellation) =>
+        await visitors.Take(origin, cancellation) ?? throw RefuseBusy();
+
     /// <summary>Copies a file for a neighbour that cannot dial. The request goes no further, so it cannot circle.</summary>
-    public async Task FetchFor(PeerId neighbour, Cid file, CancellationToken cancellation)
+    public async Task FetchFor(PeerId neighbour, Cid file)
     {
-        using var turn = await delegated.Take(neighbour.Value, cancellation);
-        if (turn is null || await FindUse(file, cancellation) is not { IsCacheable: true } use) return;
+        using var timeout = new CancellationTokenSource(OutsiderClient.FetchLimit, outsiders.Clock);
+        var cancellation = timeout.Token;
+        using var asking = await delegated.Asks.Take(neighbour.Value, cancellation);
+        if (asking is null || cache.MaxFileBytes == 0 || await FindUse(file, cancellation) is not { IsCacheable: true } use) return;
+        await delegated.Pace().WaitAsync(cancellation);
         if (await OpenNow(file, use, () => Search(file, use.Authors, cancellation), cancellation) is not { } reader) return;
-        if (reader.Tree.Size > MaxDelegatedBytes) return;
-        for (var leaf = 0; leaf < reader.Tree.Leaves.Count; leaf++) await reader.ReadLeaf(leaf, cancellation);
+        delegated.Charge(reader.Tree.LeafSize(0));
+        if (reader.Tree.Size > Math.Min(MaxDelegatedBytes, cache.MaxFileBytes)) return;
+
+        using var reading = await delegated.Reads.Take(neighbour.Value, cancellation);
+        for (var leaf = 1; leaf < reader.Tree.Leaves.Count; leaf++)
+        {
+            await delegated.Pace().WaitAsync(cancellation);
+            delegated.Charge((await reader.ReadLeaf(leaf, cancellation)).Length);
+        }
     }
 
     /// <summary>Checks the next copies in turn.</summary>
     public async Task Purge(CancellationToken cancellation)
     {
+        failedAt.Clear();
         if (unpurged.Count == 0) unpurged = new Queue<Cid>(await stores.Disk.Run(cache.List, cancellation));
         for (var i = 0; i < PurgeBatch && unpurged.TryDequeue(out var file); i++)
         {
@@ -109,6 +138,9 @@ internal sealed class PublicFiles(ContentStores stores, OutsiderClient outsiders
             if (bytes.Length <= stores.SpareBytes) cache.Add(tree, leaf, bytes);
         }
     }
+
+    private static CallRefusedException RefuseBusy() =>
+        ErrorReason.ContentUnavailable.Because("this node is fetching too many files: try again shortly");
 
     private async Task<ContentReader?> OpenNow(
         Cid file, FileUse use, Func<Task<ContentReader?>> search, CancellationToken cancellation)

@@ -29,7 +29,7 @@ internal sealed class OutsiderClient(ContentPeers peers, TimeProvider clock)
     internal static readonly TimeSpan AskLimit = TimeSpan.FromSeconds(3);
 
     /// <summary>The timeout of a tree or a leaf. Four leaves at once then need about 1 Mbit/s.</summary>
-    private static readonly TimeSpan FetchLimit = TimeSpan.FromSeconds(30);
+    internal static readonly TimeSpan FetchLimit = TimeSpan.FromSeconds(30);
 
     private static readonly TimeSpan RelayMargin = TimeSpan.FromSeconds(1);
 

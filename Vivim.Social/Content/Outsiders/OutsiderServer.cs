@@ -50,7 +50,7 @@ internal sealed class OutsiderServer(ContentSources sources, IPostContent posts,
         if (request is { Kind: ContentMessageKind.Find, Leaf: ContentMessage.IfMissing })
         {
             // If that fails, the answer below says that the file is not here.
-            await sources.Public.FetchFor(peer, file, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await sources.Public.FetchFor(peer, file).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         // Before the lookup, so that a text that arrives meanwhile is not missed.

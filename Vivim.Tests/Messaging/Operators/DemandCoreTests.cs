@@ -9,7 +9,7 @@ public sealed class DemandCoreTests
     [Fact]
     public void Made_up_operators_are_bounded_and_leave_slots_for_a_new_one()
     {
-        for (var i = 0; i < 2 * DemandCore.MaxOperators; i++) core.Use($"{i}", At(0));
+        for (var i = 0; i < 2 * DemandCore.MaxOperators; i++) core.Use($"{i}", DemandPriority.Urgent, At(0));
         Assert.Equal(DemandCore.MaxOperators, core.Operators.Count);
         while (core.TakeDue(_ => false, At(0)) is [_, ..] due)
         {
@@ -18,7 +18,7 @@ public sealed class DemandCoreTests
         }
 
         Assert.Equal(DemandCore.MaxRetries, core.TakeDue(_ => false, At(10)).Count);
-        core.Use("real", At(10));
+        core.Use("real", DemandPriority.Urgent, At(10));
         Assert.Equal(["real"], core.TakeDue(_ => false, At(10)));
     }
 
@@ -28,7 +28,7 @@ public sealed class DemandCoreTests
         List<int> searches = [];
         for (var second = 0; second <= 3_600; second++)
         {
-            core.Use("away", At(second));
+            core.Use("away", DemandPriority.Urgent, At(second));
             if (core.TakeDue(_ => false, At(second)).Count == 0) continue;
             Assert.Equal(second == 0, core.End("away", "down", At(second)));
             searches.Add(second);
@@ -40,6 +40,21 @@ public sealed class DemandCoreTests
         Assert.Null(core.FindProblem(Assert.Single(core.Operators)));
         core.TakeDue(_ => true, At(3_600) + DemandCore.HoldTime);
         Assert.Empty(core.Operators);
+    }
+
+    [Fact]
+    public void Content_takes_no_slot_of_messages_and_its_failures_warn_nobody()
+    {
+        for (var i = 0; i < 100; i++) core.Use($"{i}", DemandPriority.Background, At(0));
+        var failed = core.TakeDue(_ => false, At(0))[0];
+        Assert.False(core.End(failed, "down", At(0)));
+        Assert.Single(core.TakeDue(_ => false, At(0)));
+        Assert.Empty(core.Problems);
+
+        core.Use(failed, DemandPriority.Urgent, At(0));
+
+        Assert.Null(core.FindProblem(failed));
+        Assert.Equal([failed], core.TakeDue(_ => false, At(0)));
     }
 
     private static TimeSpan At(int seconds) => TimeSpan.FromSeconds(seconds);

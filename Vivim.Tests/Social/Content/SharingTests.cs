@@ -21,7 +21,7 @@ public sealed class SharingTests : IDisposable
 
     private readonly ContentCluster here = new(settings => settings with { CacheBytes = CacheBytes }, nodes: 1);
     private readonly ContentCluster middle = new(nodes: 1), origin = new(nodes: 1);
-    private FileUse use = new([Author], IsOfDeletedPost: false);
+    private FileUse use = new([Author], IsRetracted: false);
 
     public SharingTests()
     {
@@ -62,7 +62,7 @@ public sealed class SharingTests : IDisposable
         await here[1].Get(Large);
 
         Assert.Equal(isPublic, here[1].Content.Public.CachedBytes > 0);
-        Assert.Equal(isPublic, await here[1].Content.OpenPublic(Large.Cid, default) is not null);
+        Assert.Equal(isPublic, await here[1].Content.OpenPublic(ContentCluster.Ann, Large.Cid, default) is not null);
         Assert.Equal(0, middle[1].Content.Public.CachedBytes);
     }
 
@@ -72,7 +72,7 @@ public sealed class SharingTests : IDisposable
         await origin[1].Put(Large);
         await here[1].Get(Large);
 
-        use = use with { IsOfDeletedPost = true };
+        use = use with { IsRetracted = true };
 
         await ContentCluster.Refused(ErrorReason.ContentUnknown, () => here[1].Get(Large));
         await here[1].Content.Public.Purge(default);

@@ -11,7 +11,7 @@ namespace Vivim.Tests.Social.Feeds;
 public sealed class ForeignTextTests : IDisposable
 {
     private readonly TemporaryFolder folder = new();
-    private readonly FeedChain chain = new(persons: 1);
+    private readonly FeedChain chain = new(persons: 2);
 
     public void Dispose() => folder.Dispose();
 
@@ -32,6 +32,22 @@ public sealed class ForeignTextTests : IDisposable
         await node.Texts.Advance(default);
 
         Assert.Equal(bytes, await node.Store.FindDocument(cid, default));
+    }
+
+    [Fact]
+    public async Task Only_who_has_deleted_a_picture_brings_it_back_into_the_caches()
+    {
+        using var node = new FeedNode(folder.PathOf("feeds.db"), chain);
+        var picture = new SampleFile(10).Cid;
+        var post = chain.Post(chain.Persons[0], "with a typo", picture);
+        chain.Post(chain.Persons[1], "copied", picture);
+        chain.Send(chain.Persons[0], new() { DeletePost = new() { Post = FeedChain.BytesOf(post) } });
+        await node.CatchUp();
+        Assert.False((await node.Store.FindUse(picture, default)).IsCacheable);
+
+        chain.Post(chain.Persons[0], "corrected", picture);
+        await node.CatchUp();
+        Assert.True((await node.Store.FindUse(picture, default)).IsCacheable);
     }
 
     [Fact]

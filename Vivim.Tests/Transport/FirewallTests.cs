@@ -18,7 +18,6 @@ namespace Vivim.Tests.Transport;
 /// <summary>
 /// A sender reaches its peer through a router in a network namespace, whose iptables then drop one transport.
 /// </summary>
-[SystemTest(SystemPart.Transports)]
 public sealed class FirewallTests
 {
     /// <summary>The receiver's queue, and the one message that its handler holds.</summary>
@@ -28,6 +27,7 @@ public sealed class FirewallTests
     private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(25);
 
     [NamespaceTheory]
+    [SystemTest(SystemPart.Transports)]
     [LinkData(Link.Tcp)]
     [LinkData(Link.Http3ByCaddy)]
     [LinkData(Link.Http3Native)]
@@ -74,6 +74,7 @@ public sealed class FirewallTests
     }
 
     [NamespaceFact]
+    [SoakTest(SoakPart.Nodes)]
     public async Task A_private_message_that_meets_the_rule_arrives_once_over_WebSocket_without_its_sender()
     {
         await using var network = await NamespaceNetwork.CreateAsync(nodes: 1, default);

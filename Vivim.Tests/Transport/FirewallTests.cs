@@ -18,6 +18,7 @@ namespace Vivim.Tests.Transport;
 /// <summary>
 /// A sender reaches its peer through a router in a network namespace, whose iptables then drop one transport.
 /// </summary>
+[SoakTest(SoakPart.Nodes)]
 public sealed class FirewallTests
 {
     /// <summary>The receiver's queue, and the one message that its handler holds.</summary>
@@ -74,7 +75,6 @@ public sealed class FirewallTests
     }
 
     [NamespaceFact]
-    [SoakTest(SoakPart.Nodes)]
     public async Task A_private_message_that_meets_the_rule_arrives_once_over_WebSocket_without_its_sender()
     {
         await using var network = await NamespaceNetwork.CreateAsync(nodes: 1, default);

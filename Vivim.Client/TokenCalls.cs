@@ -27,27 +27,30 @@ internal sealed class TokenCalls(VivimClient client, SigningKey? key, TimeProvid
 
     public async Task<T> CallAsync<T>(Func<CallOptions, AsyncUnaryCall<T>> call, CancellationToken cancellationToken)
     {
-        var headers = await HeadersAsync(cancellationToken).ConfigureAwait(false);
-        return await client.CallAsync(o => call(o.WithHeaders(headers)), cancellationToken).ConfigureAwait(false);
+        if (key is null) return await client.CallAsync(call, cancellationToken).ConfigureAwait(false);
+        var chainId = token?.ChainId ?? await ChainIdAsync(cancellationToken).ConfigureAwait(false);
+        // Retries can outlast a token, so each attempt gets its own headers.
+        return await client.CallAsync(o => call(o.WithHeaders(CreateHeaders(key, chainId))), cancellationToken)
+            .ConfigureAwait(false);
     }
 
     /// <summary>The metadata of a call.</summary>
     public async Task<Metadata> HeadersAsync(CancellationToken cancellationToken) =>
         key is null
             ? []
-            : new() { { "authorization", $"Bearer {await TokenAsync(key, cancellationToken).ConfigureAwait(false)}" } };
+            : CreateHeaders(key, token?.ChainId ?? await ChainIdAsync(cancellationToken).ConfigureAwait(false));
 
-    private async Task<string> TokenAsync(SigningKey signer, CancellationToken cancellationToken)
+    private Metadata CreateHeaders(SigningKey signer, string chainId)
     {
         var now = time.GetUtcNow().ToUnixTimeMilliseconds();
         var current = token;
         if (current is null || now < current.IssuedAtMs || current.ExpiresAtMs - now < Reserve.TotalMilliseconds)
         {
-            var chainId = current?.ChainId ?? await ChainIdAsync(cancellationToken).ConfigureAwait(false);
-            token = current = CallerToken.Sign(chainId, CallerToken.NodeOf(Node), signer, now, Lifetime);
+            current = CallerToken.Sign(chainId, CallerToken.NodeOf(Node), signer, now, Lifetime);
+            token = current;
         }
 
-        return current.ToText();
+        return new() { { "authorization", $"Bearer {current.ToText()}" } };
     }
 
     /// <summary>

@@ -1,4 +1,5 @@
 using Grpc.Core;
+using Vivim.Client;
 using Vivim.Protocol.Tokens;
 using Vivim.Protocol.V1;
 using Vivim.Tests.Ledger;
@@ -37,6 +38,24 @@ public sealed class ClusterOperatorTests
         }
     }
 
+    [Fact]
+    public async Task A_retry_after_a_long_outage_carries_a_valid_token()
+    {
+        await using var node = await FakeNode.StartAsync(new TestChainStatus(), cluster);
+        using var client = VivimClient.Connect(node.Client.Node, TimeSpan.FromMinutes(5), clock);
+        cluster.OnFirstCall = () =>
+        {
+            clock.Now += TimeSpan.FromMinutes(4);
+            throw new RpcException(new Status(StatusCode.Unavailable, "down"));
+        };
+
+        await client.Operate(Examples.Alice.Key).ShowAsync();
+
+        var now = clock.Now.ToUnixTimeMilliseconds();
+        var tokens = cluster.Authorizations.Select(header => header["Bearer ".Length..]);
+        Assert.Equal([false, true], tokens.Select(text => CallerToken.TryVerify(text, TestChain.ChainId, now, out _, out _)));
+    }
+
     private sealed class TestChainStatus : ScriptedChain
     {
         public override Task<GetStatusResponse> GetStatus(GetStatusRequest request, ServerCallContext context) =>
@@ -47,9 +66,12 @@ public sealed class ClusterOperatorTests
     {
         public List<string> Authorizations { get; } = [];
 
+        public Action? OnFirstCall { get; set; }
+
         public override Task<ClusterShowResponse> Show(ClusterShowRequest request, ServerCallContext context)
         {
             Authorizations.Add(context.RequestHeaders.GetValue("authorization")!);
+            if (Authorizations.Count == 1) OnFirstCall?.Invoke();
             return Task.FromResult(new ClusterShowResponse());
         }
     }

@@ -261,6 +261,25 @@ public sealed class SyncNodeTests(SyncOperators net) : IClassFixture<SyncOperato
         Assert.Equal("MAILBOX_ELSEWHERE", await net.Reason("messages --key jana"));
     }
 
+    [Fact]
+    public async Task After_a_recovery_on_a_new_machine_a_feed_elsewhere_warns_and_the_feed_at_home_names_the_mailbox()
+    {
+        await net.Register("kira");
+        await net.CatchUp();
+        await net.Run("circle create Garden --key kira", node: 1);
+        await net.Run($"id recover kira --recovery {net.Folder.PathOf("kira.recovery")}", keys: "fresh");
+        await net.CatchUp();
+
+        var elsewhere = await net.Invoke("feed --key kira", keys: "fresh");
+        await net.Run("feed --key kira", node: 1, keys: "fresh");
+
+        Assert.Equal(0, elsewhere.ExitCode);
+        Assert.Contains("at your own operator's node", elsewhere.Error, StringComparison.Ordinal);
+        var refused = await net.Invoke("messages --key kira --json", keys: "fresh");
+        Assert.Contains("MAILBOX_ELSEWHERE", refused.Error, StringComparison.Ordinal);
+        Assert.Empty((await net.Invoke("feed --key kira", keys: "fresh")).Error);
+    }
+
     /// <summary>Runs a round of the second node against the first, which changes one bit of each proof.</summary>
     private Task<GraphOutcome> CompareWithAlteredProofs()
     {

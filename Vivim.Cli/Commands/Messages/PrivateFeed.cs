@@ -3,6 +3,7 @@ using Vivim.Client;
 using Vivim.Devices;
 using Vivim.Devices.Circles;
 using Vivim.Protocol;
+using Vivim.Protocol.Circles;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using V1 = Vivim.Protocol.V1;
@@ -50,6 +51,14 @@ internal sealed class PrivateFeed : IDisposable
             device = await DeviceFolder.OpenAsync(context, key, cancellationToken);
             // A mailbox can exist without a name on the chain, and reading a feed must not move that one either.
             mayClaim = mayClaim && !device.History.HasArchiveElsewhere(mailbox.Home);
+            if (mayClaim && mailbox.Items.Count == 0 && await MayHaveLostEndpointAsync(context, device, cancellationToken))
+            {
+                mayClaim = false;
+                context.Terminal.Warn(
+                    "your keys have changed, so people at other operators cannot reach you until you run "
+                    + "'vivim messages' at your own operator's node");
+            }
+
             if (!expectsPosts && !mayClaim) return null;
             var claim = mayClaim ? MailboxClaim.IfMissing : MailboxClaim.None;
             context.Terminal.ShowWarnings(await device.SyncAsync(claim, cancellationToken));
@@ -130,6 +139,16 @@ internal sealed class PrivateFeed : IDisposable
     {
         Device.Dispose();
         ownedKey.Dispose();
+    }
+
+    /// <summary>A key operation erases the endpoint, so its absence then does not show that there is no mailbox.</summary>
+    private static async Task<bool> MayHaveLostEndpointAsync(
+        CommandContext context, MessageDevice device, CancellationToken cancellationToken)
+    {
+        var history = await context.Client.GetKeyHistoryAsync(device.Person, genesis: null, cancellationToken);
+        if (history is not { Entries.Count: > 1 }) return false;
+        var identity = await context.Client.GetIdentityAsync(device.Person, cancellationToken);
+        return identity.Endpoints.All(endpoint => endpoint.Type != MailboxEndpoint.Type);
     }
 
     /// <returns>Null if the key or the node cannot use messages.</returns>

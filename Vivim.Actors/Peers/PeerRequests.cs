@@ -41,8 +41,10 @@ public sealed class PeerRequests<TAnswer>(ActivityMeter meter, TimeProvider cloc
         }
         catch (TimeoutException)
         {
-            meter.Count(hasFailed: true);
-            return null;
+            // On a busy thread pool, the timer can overtake the continuation of an answer that came in time.
+            var isAnswered = call.Task.IsCompleted;
+            meter.Count(hasFailed: !isAnswered);
+            return isAnswered ? await call.Task : null;
         }
         finally
         {

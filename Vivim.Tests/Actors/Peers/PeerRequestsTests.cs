@@ -31,6 +31,21 @@ public sealed class PeerRequestsTests
     }
 
     [Fact]
+    public async Task An_answer_just_before_the_timeout_counts()
+    {
+        // Repeated, since the timer races the thread pool.
+        for (var i = 0; i < 1_000; i++)
+        {
+            var asked = Ask(Member);
+            requests.Complete(Member, lastId, "answer");
+            time.Advance(TimeSpan.FromSeconds(1));
+            Assert.Equal("answer", await asked);
+        }
+
+        Assert.Equal(0, meter.Failures);
+    }
+
+    [Fact]
     public async Task Silent_outsiders_fill_only_their_share_and_never_that_of_the_members()
     {
         const int PerPeer = PeerRequests<string>.MaxPerPeer;

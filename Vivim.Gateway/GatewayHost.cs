@@ -21,6 +21,7 @@ using Vivim.Gateway.Telemetry;
 using Vivim.Gateway.Web;
 using Vivim.Gateway.Workers;
 using Vivim.Protocol.Genesis;
+using Vivim.Transport.Http;
 
 namespace Vivim.Gateway;
 
@@ -138,6 +139,7 @@ internal static class GatewayHost
     private static void Map(WebApplication app, IReadOnlyList<Wing> wings)
     {
         var gate = app.Services.GetRequiredService<CallerGate>();
+        app.UseHttp2StreamRepair();
         app.UseCorrelation();
         // First, so that the limits and the errors treat gRPC-Web as gRPC.
         app.UseWhen(CallForm.IsGrpcWeb, web => web.Use(OriginGate.Guard).UseGrpcWeb(new GrpcWebOptions { DefaultEnabled = true }));

@@ -68,6 +68,7 @@ internal sealed class PeerHttpServer(HttpEndpoint endpoint, Listener listener) :
         builder.WebHost.UseSockets(sockets => sockets.CreateBoundListenSocket = Bind);
         if (endpoint.Protocols == HttpProtocols.Http3) builder.WebHost.UseQuic();
         application = builder.Build();
+        application.UseHttp2StreamRepair();
         configure(application);
         try
         {

@@ -14,6 +14,7 @@ namespace Vivim.Mcp;
 internal static class Approvals
 {
     private const string Question = "approval";
+    private const string Field = "approve";
 
     /// <summary>A client may cut a longer question, and nobody should approve a call whose end is hidden.</summary>
     private const int MaxQuestionLength = 10_000;
@@ -36,24 +37,34 @@ internal static class Approvals
         var message = Describe(grant.Grant.Name, call.Name, arguments);
         if (message.Length > MaxQuestionLength) return status;
 
-        var question = InputRequest.ForElicitation(new() { Message = message, RequestedSchema = new() });
+        var question = InputRequest.ForElicitation(new() { Message = message, RequestedSchema = CreateForm() });
         throw new InputRequiredException(
             new Dictionary<string, InputRequest> { [Question] = question }, $"{status.Decision.Id}");
     }
 
-    /// <returns>Null if the user has dismissed the question, or the client has sent no answer.</returns>
+    /// <summary>Some hosts accept a form without fields unseen, and others fill in a field's default.</summary>
+    private static ElicitRequestParams.RequestSchema CreateForm() => new()
+    {
+        Properties = { [Field] = new ElicitRequestParams.BooleanSchema { Title = "Approve this act" } },
+        Required = [Field],
+    };
+
+    /// <returns>Null without an explicit yes or no. A host may decline a form that nobody has seen.</returns>
     private static bool? ReadAnswer(CallToolRequestParams call)
     {
         if (call.InputResponses is not { } responses || !responses.TryGetValue(Question, out var response)) return null;
-        var answer = response.RawValue;
-        if (answer.ValueKind != JsonValueKind.Object || !answer.TryGetProperty("action", out var action)) return null;
-        return $"{action}" switch
+        var answer = response?.RawValue ?? default;
+        if ($"{GetMember(answer, "action")}" != "accept") return null;
+        return GetMember(GetMember(answer, "content"), Field).ValueKind switch
         {
-            "accept" => true,
-            "decline" => false,
+            JsonValueKind.True => true,
+            JsonValueKind.False => false,
             _ => null,
         };
     }
+
+    private static JsonElement GetMember(JsonElement json, string name) =>
+        json.ValueKind == JsonValueKind.Object && json.TryGetProperty(name, out var member) ? member : default;
 
     /// <summary>Each line of a value begins with a bar, so no text can pass for a part of the question.</summary>
     private static string Describe(string grant, string tool, McpArguments arguments)

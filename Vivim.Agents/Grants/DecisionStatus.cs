@@ -2,6 +2,7 @@ using System.Text.Json;
 using Vivim.Agents.Decisions;
 using Vivim.Agents.SocialTools;
 using Vivim.Protocol;
+using Vivim.Protocol.Identities;
 using Vivim.Protocol.V1;
 
 namespace Vivim.Agents.Grants;
@@ -30,6 +31,7 @@ public sealed record DecisionStatus(Decision Decision, bool IsRetry = false)
         Decision.Call.Tool,
         Level = KebabCase.Of($"{Decision.Level}"),
         ApprovedBy = Decision.Approval?.By,
+        ApprovedWith = Decision.Approval?.GetSource(),
     });
 
     private string? SuggestNextStep() => Decision.State switch

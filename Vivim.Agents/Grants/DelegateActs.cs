@@ -125,12 +125,8 @@ internal sealed class DelegateActs(GrantRuntime runtime, GrantRecord record, Rea
 
         tables.Decisions.Identify(decision);
 
-        // The client cannot approve what somebody has denied with a key.
-        if (tables.Decisions.FindObjection(decision) is { } denied && denied.Feedback.By != GrantReview.NameClientOf(owner))
-        {
-            decision.Level = AutonomyLevel.Manual;
-        }
-
+        // A client must not wear a denial down by asking again.
+        if (tables.Decisions.FindObjection(decision) is not null) decision.Level = AutonomyLevel.Manual;
         new ApprovalGate(tables, agent).Admit(decision);
         tables.Decisions.Save(decision);
         tables.Requests.Add(decision, owner, request.Json);

@@ -69,7 +69,7 @@ public sealed class GrantDelegate
 
     /// <summary>Applies the answer that the user has given in the client, and waits for an approved act.</summary>
     /// <param name="decision">The decision that the user was asked about. The call must be that decision's.</param>
-    /// <param name="isApproved">Null if the user has dismissed the question.</param>
+    /// <param name="isApproved">Null without an explicit answer, which leaves the act to the owner's key.</param>
     public async Task<DecisionStatus> Answer(
         long decision, string tool, Arguments arguments, bool? isApproved, CancellationToken cancellation)
     {
@@ -80,14 +80,9 @@ public sealed class GrantDelegate
                 "it is about another call: an approval holds only for the arguments that the user saw");
         }
 
-        if (isApproved is not null && status.AcceptsClientApproval)
+        if (status.AcceptsClientApproval)
         {
-            var review = new GrantReview(runtime);
-            var by = GrantReview.NameClientOf(Grant.Owner);
-            var answered = isApproved.Value
-                ? await review.Approve(decision, status.Decision.Digest, Grant.Owner, by)
-                : await review.Deny(decision, Grant.Owner, by);
-            status = new DecisionStatus(answered.Decision);
+            status = new DecisionStatus(await new GrantReview(runtime).AnswerInClient(decision, Grant.Owner, isApproved));
         }
 
         return await Acts.AwaitOutcome(status, cancellation);

@@ -45,56 +45,91 @@ public sealed class GrantReview
                 $"the device {device.Name} may not do what {tool} does, so it cannot approve it");
         }
 
-        return await Approve(request.Id, request.Digest, $"{owner}", by: $"{owner}");
-    }
-
-    /// <summary>Closes a decision that has not begun, or is in doubt.</summary>
-    /// <exception cref="CallRefusedException">DECISION_CONFLICT.</exception>
-    public Task<GrantDecision> Deny(long id, Did owner) => Deny(id, $"{owner}", by: $"{owner}");
-
-    /// <summary>Who the log names if only the client says that its user has answered.</summary>
-    internal static string NameClientOf(string owner) => $"{owner}, in the client";
-
-    /// <param name="by">Who the log names.</param>
-    internal async Task<GrantDecision> Approve(long id, string digest, string owner, string by)
-    {
         var approved = await runtime.Agents.Store.Write(tables =>
         {
-            var decision = RequireOwn(tables, id, owner);
-            if (tables.Grants.Find(decision.Agent)?.IsLive(tables.NowMs) != true)
-            {
-                throw decision.Conflict("its grant has ended");
-            }
-
-            var approval = new DecisionApproval
-            {
-                By = by,
-                Digest = digest,
-                ExpiresMs = tables.NowMs + runtime.Settings.ApprovalTimeoutMs,
-            };
-
-            // Every act is idempotent, so a decision in doubt needs no further confirmation.
-            decision.Approve(approval, decision.Attempts + 1, tables.NowMs);
-            decision.Feedback = new DecisionFeedback { By = by, Good = true, AtMs = tables.NowMs };
-            tables.Decisions.Save(decision, by);
+            var decision = RequireOwn(tables, request.Id, $"{owner}");
+            Approve(tables, decision, request.Digest, by: $"{owner}");
             return Describe(tables, decision);
         });
         runtime.Agents.Region.Wake(approved.Decision.Agent);
         return approved;
     }
 
-    /// <param name="by">Who the log names.</param>
-    internal Task<GrantDecision> Deny(long id, string owner, string by) => runtime.Agents.Store.Write(tables =>
+    /// <summary>Closes a decision that has not begun, or is in doubt.</summary>
+    /// <exception cref="CallRefusedException">DECISION_CONFLICT.</exception>
+    public Task<GrantDecision> Deny(long id, Did owner) => runtime.Agents.Store.Write(tables =>
     {
-        var decision = RequireOwn(tables, id, owner);
-        decision.Deny(decision.Attempts > 0 ? "closed by the user; the act may have happened" : "denied by the user");
+        var decision = RequireOwn(tables, id, $"{owner}");
+        Deny(tables, decision, by: $"{owner}");
+        return Describe(tables, decision);
+    });
 
-        // The objection makes the same call need an approval at every level.
+    /// <summary>Applies what a client says that its user has answered. Only the first answer counts.</summary>
+    /// <param name="isApproved">Null without an explicit answer.</param>
+    internal async Task<Decision> AnswerInClient(long id, string owner, bool? isApproved)
+    {
+        var by = GrantApprovals.NameClientOf(owner);
+        var answered = await runtime.Agents.Store.Write(tables =>
+        {
+            var decision = RequireOwn(tables, id, owner);
+            if (!new DecisionStatus(decision).AcceptsClientApproval) return decision;
+            switch (isApproved)
+            {
+                case null:
+                    LeaveToOwner(tables, decision, "the client has brought no explicit answer");
+                    break;
+                case false:
+                    Deny(tables, decision, by);
+                    break;
+                // The same call may have waited twice, under two idempotency keys.
+                case true when tables.Decisions.FindObjection(decision) is { } denied:
+                    LeaveToOwner(tables, decision, $"the same act was denied in decision {denied.Id}");
+                    break;
+                default:
+                    Approve(tables, decision, decision.Digest, by);
+                    break;
+            }
+
+            return decision;
+        });
+        if (answered.State == DecisionState.Scheduled) runtime.Agents.Region.Wake(answered.Agent);
+        return answered;
+    }
+
+    private void Approve(AgentTables tables, Decision decision, string digest, string by)
+    {
+        if (tables.Grants.Find(decision.Agent)?.IsLive(tables.NowMs) != true)
+        {
+            throw decision.Conflict("its grant has ended");
+        }
+
+        var approval = new DecisionApproval
+        {
+            By = by,
+            Digest = digest,
+            ExpiresMs = tables.NowMs + runtime.Settings.ApprovalTimeoutMs,
+        };
+        // Every act is idempotent, so a decision in doubt needs no further confirmation.
+        decision.Approve(approval, decision.Attempts + 1, tables.NowMs);
+        decision.Feedback = new DecisionFeedback { By = by, Good = true, AtMs = tables.NowMs };
+        tables.Decisions.Save(decision, by, $"approved {approval.DescribeSource()}");
+    }
+
+    private static void Deny(AgentTables tables, Decision decision, string by)
+    {
+        decision.Deny(decision.Attempts > 0 ? "closed by the user; the act may have happened" : "denied by the user");
+        // The objection makes the same call need the owner's key at every level.
         decision.Feedback = new DecisionFeedback { By = by, AtMs = tables.NowMs };
         tables.Decisions.Save(decision, by);
         tables.Requests.EraseClosed();
-        return Describe(tables, decision);
-    });
+    }
+
+    private static void LeaveToOwner(AgentTables tables, Decision decision, string reason)
+    {
+        decision.Level = AutonomyLevel.Manual;
+        decision.Note = $"{reason}, so only the user's own key can approve";
+        tables.Decisions.Save(decision);
+    }
 
     private static ListGrantDecisionsResponse ReadPage(AgentTables tables, ListGrantDecisionsRequest request, string owner)
     {

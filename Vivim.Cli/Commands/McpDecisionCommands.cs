@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text.Json;
 using Vivim.Cli.Output;
+using Vivim.Protocol.Identities;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands;
@@ -90,6 +91,7 @@ internal static class McpDecisionCommands
             }
         }
 
+        if (decision.Approval is { } approval) page.Line($"  approved {approval.DescribeSource()}");
         if (decision.Result.Length > 0) page.Line($"  result   {decision.Result}");
         if (decision.Note.Length > 0) page.Line($"  note     {decision.Note}");
         var isUnapproved = decision is { State: V1.DecisionState.Scheduled, Approval: null };
@@ -111,6 +113,7 @@ internal static class McpDecisionCommands
         entry.Decision.Digest,
         entry.Decision.CreatedMs,
         entry.Decision.DueMs,
+        approvedWith = entry.Decision.Approval?.GetSource(),
     };
 
     private static JsonElement? ParseIfPresent(string json)

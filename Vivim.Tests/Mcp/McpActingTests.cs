@@ -8,6 +8,7 @@ namespace Vivim.Tests.Mcp;
 [SystemTest(SystemPart.Mcp)]
 public sealed class McpActingTests(McpNode node) : IAsyncLifetime
 {
+    private const string Yes = """{"action":"accept","content":{"approve":true}}""";
     private const string Png = "iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mNk+M9QDwADhgGAWjR9awAAAABJRU5ErkJggg==";
 
     public Task InitializeAsync() => Task.CompletedTask;
@@ -122,7 +123,7 @@ public sealed class McpActingTests(McpNode node) : IAsyncLifetime
         var pending = Assert.Single(await alice.Grants.ListDecisionsAsync(new() { Open = true }));
         Assert.Equal("""{"text":"confidential"}""", pending.Arguments);
 
-        var claimed = await Answer(client, "confidential", $"{id}", "accept");
+        var claimed = await Answer(client, "confidential", $"{id}");
         Assert.Equal("awaiting-approval", $"{claimed["structuredContent"]!["status"]}");
         await bob.Grants.ApproveAsync(id, pending.Decision.Digest).AssertRefused("DECISION_UNKNOWN");
         await node.Agents.Approve(pending.Decision).AssertRefused("only deny");
@@ -155,23 +156,59 @@ public sealed class McpActingTests(McpNode node) : IAsyncLifetime
         Assert.Equal(
             "Let laptop call create_post in your name?\ntext:\n| kind words\n| text:\\u{202E}evil",
             $"{asked["inputRequests"]!["approval"]!["params"]!["message"]}");
-        Assert.Matches("DECISION_CONFLICT.*another call", $"{await Answer(client, "cruel words", state, "accept")}");
+        Assert.Matches("DECISION_CONFLICT.*another call", $"{await Answer(client, "cruel words", state)}");
         Assert.Matches(
-            "DECISION_UNKNOWN", $"{await Answer(await bob.Grant(AutonomyLevel.Advisory), text, state, "accept")}");
-        Assert.Equal(
-            "awaiting-approval", $"{(await Answer(client, text, state, "cancel"))["structuredContent"]!["status"]}");
+            "DECISION_UNKNOWN", $"{await Answer(await bob.Grant(AutonomyLevel.Advisory), text, state)}");
         Assert.Empty(await alice.ListPosts());
 
-        await Answer(client, text, state, "accept");
-        await Answer(client, text, state, "accept");
+        Assert.Equal("client", $"{(await Answer(client, text, state))["structuredContent"]!["approvedWith"]}");
+        await Answer(client, text, state);
 
-        Assert.Matches("DECISION_CONFLICT", $"{await Answer(client, "cruel words", state, "accept")}");
+        Assert.Matches("DECISION_CONFLICT", $"{await Answer(client, "cruel words", state)}");
         Assert.Equal(text, Assert.Single(await alice.ListPosts()).Text);
-        var again =
-            (await client.Send("tools/call", new { name = "create_post", arguments = new { text = "no" } })).Result;
-        Assert.Equal(
-            "denied",
-            $"{(await Answer(client, "no", $"{again["requestState"]}", "decline"))["structuredContent"]!["status"]}");
+    }
+
+    [Fact]
+    public async Task Without_an_explicit_answer_an_act_waits_for_the_owners_key()
+    {
+        var alice = await node.Register();
+        var client = await alice.Grant(AutonomyLevel.Advisory) with { Capabilities = new { elicitation = new { } } };
+        string[] answers =
+        [
+            """{"action":"accept"}""", """{"action":"accept","content":{}}""", """{"action":"accept","content":true}""",
+            """{"action":"accept","content":{"approve":"true"}}""", """{"action":"cancel"}""", """{"action":"decline"}""",
+            """{"action":"decline","content":{"approve":true}}""", "null",
+        ];
+
+        foreach (var answer in answers)
+        {
+            var state = await RequestForm(client, text: answer);
+            Assert.Equal("awaiting-approval", GetStatus(await Answer(client, text: answer, state, answer)));
+            Assert.Equal("awaiting-approval", GetStatus(await Answer(client, text: answer, state)));
+        }
+
+        var repeated = await client.Call("create_post", new { text = answers[0] });
+        await alice.Approve((long)repeated["decision"]!);
+        await client.Await(repeated, "done");
+        Assert.Equal("key", $"{(await client.Call("create_post", new { text = answers[0] }))["approvedWith"]}");
+        Assert.Single(await alice.ListPosts());
+    }
+
+    [Fact]
+    public async Task A_client_cannot_approve_what_its_user_has_denied_in_it()
+    {
+        var alice = await node.Register();
+        var client = await alice.Grant(AutonomyLevel.Advisory) with { Capabilities = new { elicitation = new { } } };
+        var first = await RequestForm(client, "no");
+        var twin = await RequestForm(client, "no", key: "twin");
+
+        var denied = await Answer(client, "no", first, """{"action":"accept","content":{"approve":false}}""");
+        var repeated = await client.Call("create_post", new { text = "no" });
+
+        Assert.Equal("denied", GetStatus(denied));
+        Assert.Equal("denied", GetStatus(await Answer(client, "no", first)));
+        Assert.Equal("awaiting-approval", GetStatus(await Answer(client, "no", twin)));
+        Assert.Equal("awaiting-approval", GetStatus(await Answer(client, "no", $"{repeated["decision"]}")));
     }
 
     [Fact]
@@ -183,7 +220,7 @@ public sealed class McpActingTests(McpNode node) : IAsyncLifetime
         var first = await client.Call("create_post", new { text = "hasty" });
         await alice.Grants.DenyAsync((long)first["decision"]!);
         var again = await client.Call("create_post", new { text = "hasty" });
-        var second = (await Answer(client, "hasty", $"{again["decision"]}", "accept"))["structuredContent"]!;
+        var second = (await Answer(client, "hasty", $"{again["decision"]}"))["structuredContent"]!;
 
         Assert.Equal(["scheduled", "awaiting-approval"], [$"{first["status"]}", $"{second["status"]}"]);
         Assert.Empty(await alice.ListPosts());
@@ -278,9 +315,22 @@ public sealed class McpActingTests(McpNode node) : IAsyncLifetime
         Assert.Empty((await node.Client.PublicFeeds().ListAsync(FeedKind.Profile, herald.Did)).Posts);
     }
 
-    private static async Task<JsonNode> Answer(McpSession client, string text, string requestState, string action)
+    private static string GetStatus(JsonNode result) => $"{result["structuredContent"]!["status"]}";
+
+    /// <returns>The question's state.</returns>
+    private static async Task<string> RequestForm(McpSession client, string text, string? key = null)
     {
-        var inputResponses = new { approval = new { action } };
+        var call = new { name = "create_post", arguments = new { text, idempotency_key = key } };
+        var asked = (await client.Send("tools/call", call)).Result;
+        var form = asked["inputRequests"]!["approval"]!["params"]!["requestedSchema"]!;
+        Assert.Equal("approve", $"{form["required"]![0]}");
+        Assert.Null(form["properties"]!["approve"]!["default"]);
+        return $"{asked["requestState"]}";
+    }
+
+    private static async Task<JsonNode> Answer(McpSession client, string text, string requestState, string answer = Yes)
+    {
+        var inputResponses = new { approval = JsonNode.Parse(answer) };
         var call = new { name = "create_post", arguments = new { text }, requestState, inputResponses };
         return (await client.Send("tools/call", call)).Result;
     }

@@ -59,7 +59,8 @@ public sealed class McpRestartTests : IAsyncLifetime, IDisposable
             Assert.Contains("Before", $"{Assert.Single(seen["samples"]!.AsArray())!["data"]}", StringComparison.Ordinal);
         }
 
-        Assert.Equal(5, (await cli.RunAsync(node, "mcp log --key alice"))["decisions"]!.AsArray().Count);
+        var decisions = (await cli.RunAsync(node, "mcp log --key alice"))["decisions"]!.AsArray();
+        Assert.Equal(Enumerable.Repeat("client", 5), decisions.Select(decision => $"{decision!["approvedWith"]}"));
         await cli.RunAsync(node, "mcp revoke desktop --key alice");
         Assert.Equal(
             "laptop",

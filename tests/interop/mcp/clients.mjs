@@ -21,7 +21,7 @@ async function connect(name, client, transport, [elicitation, sampling] = ['elic
   const seen = { questions: [], samples: [] }
   client.setRequestHandler(elicitation, ({ params }) => {
     seen.questions.push(params.message)
-    return { action: 'accept', content: {} }
+    return { action: 'accept', content: { approve: true } }
   })
   client.setRequestHandler(sampling, ({ params }) => {
     seen.samples.push({ system: params.systemPrompt, data: params.messages[0].content.text })

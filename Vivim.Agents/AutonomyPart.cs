@@ -30,6 +30,7 @@ using Vivim.Ai.Calls;
 using Vivim.Ai.Keys;
 using Vivim.Ai.Secrets;
 using Vivim.Ai.Tools;
+using Vivim.Ai.Turns;
 using Vivim.Ai.Workers;
 using Vivim.Chain.Queries;
 using Vivim.Messaging.Delegates;
@@ -43,7 +44,7 @@ namespace Vivim.Agents;
 /// The autonomous agents, as a part of a node (docs/guides/agents.md). It follows <see cref="AiPart"/>, and offers
 /// <see cref="AgentControl"/>, <see cref="DecisionReview"/>, <see cref="TaskAssignments"/> and <see cref="AgentAuditor"/>.
 /// For people's AI clients it offers <see cref="GrantControl"/>, <see cref="GrantReview"/> and
-/// <see cref="GrantAuthenticator"/>. It also offers <see cref="ReputationQueries"/>, and the assistants' models and tools.
+/// <see cref="GrantAuthenticator"/>. It also offers <see cref="ReputationQueries"/>, and the assistants' tools.
 /// </summary>
 public sealed class AutonomyPart : INodePart
 {
@@ -97,7 +98,7 @@ public sealed class AutonomyPart : INodePart
             store,
             node.Clock);
         var runtime = offers.Add(CreateRuntime(node, settings, store, socialTools, log));
-        var reasoner = new Reasoner(runtime, offers.Require<AiCalls>(), new AgentBudgets(offers.Require<KeyLedger>()));
+        var reasoner = new Reasoner(runtime, OverseeModels(offers, runtime));
         var grants = CreateGrantRuntime(node, runtime, socialTools, reasoner);
         offers.Require<ApiKeys>().ResealHooks.Add(runtime.Keys.Reseal);
 
@@ -130,9 +131,21 @@ public sealed class AutonomyPart : INodePart
         var chain = offers.Require<IChain>();
         offers.Add(new ReputationQueries(
             chain, offers.Require<ScoreQueries>(), ReputationSettings.From(node.Settings), node.Stopping));
-        offers.Add<IAssistantModels>(
-            new AssistantModels(offers.Require<AiCalls>(), new AgentBudgets(offers.Require<KeyLedger>())));
         offers.Add<IAssistantTools>(new AssistantTools(chain, offers.Require<ISocialReader>()));
+    }
+
+    /// <summary>Puts the models under the stop and the log, and declares the budgets of the agents that call them.</summary>
+    private static ModelAccess OverseeModels(Offers offers, AgentRuntime runtime)
+    {
+        offers.Add<IModelOversight>(new ModelOversight(runtime));
+        var models = offers.Require<ModelAccess>();
+        foreach (var agent in runtime.Registry.All.Where(agent => agent.Definition.Model != AgentDefinition.Rules))
+        {
+            var order = Reasoner.CreateOrder(agent);
+            models.Budgets.Declare(new DailyBudget(order.Caller, agent.Definition.DailyBudgetMicros, order));
+        }
+
+        return models;
     }
 
     private static GrantRuntime CreateGrantRuntime(
@@ -140,8 +153,7 @@ public sealed class AutonomyPart : INodePart
     {
         var offers = node.Offers;
         var settings = GrantSettings.From(node.Settings);
-        var sampler = new Sampler(
-            runtime, settings, reasoner, offers.Require<AiCalls>(), new AgentBudgets(offers.Require<KeyLedger>()));
+        var sampler = new Sampler(runtime, settings, reasoner, offers.Require<ModelAccess>());
         var outcomes = node.Own(new JobSignals(new WorkerBus(node.System, node.Clock), node.Clock));
         return new GrantRuntime(runtime, settings, offers.Require<IChain>(), tools, sampler, outcomes);
     }

@@ -20,6 +20,7 @@ using Vivim.Ai.Settings;
 using Vivim.Ai.Stores;
 using Vivim.Ai.Tables;
 using Vivim.Ai.Tools;
+using Vivim.Ai.Turns;
 using Vivim.Ai.Workers;
 using Vivim.Chain.Queries;
 
@@ -28,6 +29,7 @@ namespace Vivim.Ai;
 /// <summary>
 /// API keys, providers and the AI workers, as a part of a node (docs/guides/ai.md).
 /// It offers <see cref="ApiKeys"/>, <see cref="Allocations"/>, <see cref="AiCalls"/>, <see cref="AiBatches"/> and <see cref="AiRequests"/>.
+/// For people's chats it offers <see cref="IAssistant"/> and <see cref="IAiWorkers"/>.
 /// </summary>
 public sealed class AiPart : INodePart
 {
@@ -74,40 +76,44 @@ public sealed class AiPart : INodePart
         yield return NodeStage.Workers;
         var (meter, masterKeys) = (new AiMeter(node.Meter), new MasterKeys(node.Settings));
         var reservations = new Reservations(ledger, prices, meter);
-        var access = new ProviderAccess(settings, masterKeys, node.Own(new ProviderNetwork(settings.Proxy)));
-        var context = new AttemptContext(settings, reservations, access, clock);
+        var gate = new ModelGate(
+            node.Offers.Require<IModelOversight>, settings, masterKeys, node.Own(new ProviderNetwork(settings.Proxy)), log);
+        var context = new AttemptContext(settings, reservations, gate, clock);
         var calls = node.Offers.Add(
             new AiCalls(context, ledger, prices, new Attempts(context, meter, log), new ItemStore(stores), log));
-        var batches = node.Offers.Add(new AiBatches(calls, access, reservations, ledger, stores));
+        var batches = node.Offers.Add(new AiBatches(calls, gate, reservations, ledger, stores));
         node.Offers.Add(new ApiKeys(ledger, masterKeys, stores, watch, prices));
-        node.Offers.Add(new Allocations(ledger, calls, log));
+        var budgets = new DailyBudgets(ledger);
+        node.Offers.Add(new ModelAccess(calls, budgets, node.Offers.Add(new Allocations(ledger, calls, budgets, log))));
         node.GcJobs.Add(new GcJob(settings.Upkeep, stopping => Upkeep(settings, stores, batches, clock.GetUtcNow(), stopping)));
         WatchSpend(node, watch);
 
         var starter = node.Own(new BlockingThreads("ai tools", 1));
         var tools = Tool.BuiltIn(node.Offers.Require<IChain>(), clock)
             .Concat(programs.Select(program => program.Value.ToTool(program.Key, settings.Tools, starter)));
-        AddWorkers(node, settings, stores, node.Offers.Add(new Toolbox(tools, clock, log)));
+        AddWorkers(node, settings, stores, gate, node.Offers.Add(new Toolbox(tools, clock, log)));
         node.Offers.Add(ledger);
     }
 
-    private static void AddWorkers(PartContext node, AiSettings settings, AiStores stores, Toolbox tools)
+    private static void AddWorkers(PartContext node, AiSettings settings, AiStores stores, ModelGate gate, Toolbox tools)
     {
         var offers = node.Offers;
         var signals = node.Own(new JobSignals(new WorkerBus(node.System, node.Clock), node.Clock));
         var jobs = new AiJobs(stores, signals, () => offers.Require<NodeWorkers>().Region, node.Clock);
-        var calls = offers.Require<AiCalls>();
-        var allocations = offers.Require<Allocations>();
+        var models = offers.Require<ModelAccess>();
+        var context = new AiWorkerContext(stores, signals, new LiveJobs(offers.Require<NodeWorkers>));
+        var assistant = new Assistant(models, stores, offers.Add<IAiWorkers>(context.LiveJobs));
+        offers.Add<IAssistant>(assistant);
         offers.Add(new AiRequests(settings, jobs, stores, tools, node.Clock));
         node.AddWorkers(settings.Workers.Select(config =>
             new WorkerType(config, settings.Scale.Most, Create) { Scale = settings.Scale, MostlyWaits = true }));
 
         ServiceWorker Create(WorkerConfig config) => config.WorkerType switch
         {
-            AiSettings.Assistant => new AssistantWorker(stores, signals, jobs, calls, allocations, tools),
-            AiSettings.ContextPrep => new ContextWorker(stores, signals),
-            AiSettings.Memory => new MemoryWorker(stores, signals),
-            _ => new ToolWorker(stores, signals, tools),
+            AiSettings.Assistant => new AssistantWorker(context, assistant, jobs, models, tools),
+            AiSettings.ContextPrep => new AiWorker(context),
+            AiSettings.Memory => new MemoryWorker(context),
+            _ => new ToolWorker(context, tools, gate),
         };
     }
 

@@ -36,7 +36,7 @@ internal sealed class ChatBenchmark(WorkFolder folder, Uri http, Uri grpc, Vivim
         $"vivim.limits.max-bytes-in-flight = {256 << 20}", "vivim.chat.daily-calls = 10000",
     ];
 
-    public static async Task<object> Run()
+    public static async Task<object> Run(bool onlyFirstToken)
     {
         await using var folder = await WorkFolder.CreateAsync(null);
         var settings = folder.PathOf("node.conf");
@@ -52,7 +52,12 @@ internal sealed class ChatBenchmark(WorkFolder folder, Uri http, Uri grpc, Vivim
                 () => Task.FromResult(File.Exists(addressFile)), TimeSpan.FromMinutes(2), "the node serves", default);
             using var client = VivimClient.Connect(grpc, patience: TimeSpan.FromSeconds(30));
             var benchmark = new ChatBenchmark(folder, http, grpc, client);
-            return new { open = await benchmark.MeasureOpenChats(node.Id), threads = await benchmark.MeasureThreads() };
+            return new
+            {
+                open = onlyFirstToken ? null : await benchmark.MeasureOpenChats(node.Id),
+                threads = onlyFirstToken ? null : await benchmark.MeasureThreads(),
+                firstToken = await FirstTokenBenchmark.Measure(client, http, folder.PathOf("data/keys/operator.key")),
+            };
         }
         finally
         {
@@ -60,7 +65,7 @@ internal sealed class ChatBenchmark(WorkFolder folder, Uri http, Uri grpc, Vivim
         }
     }
 
-    private static async Task Ask(ChatClient chat, string thread)
+    public static async Task Ask(ChatClient chat, string thread)
     {
         var sent = await chat.SendAsync(new SendChatMessageRequest { Thread = thread, Text = "What can you do?" });
         await chat.WatchThreadAsync(thread, after: sent.Last - 1).CountAsync();

@@ -31,7 +31,8 @@ object? report = args switch
     ["ai", var portkey] => await AiBenchmark.Run(portkey),
     ["messages", "receipts"] => await MessagesBenchmark.RunReceipts(),
     ["messages"] => new { node = await MessagesBenchmark.Run(), commits = await MlsCommitBenchmark.Run() },
-    ["chat"] => await ChatBenchmark.Run(),
+    ["chat"] => await ChatBenchmark.Run(onlyFirstToken: false),
+    ["chat", "first-token"] => await ChatBenchmark.Run(onlyFirstToken: true),
     ["sync"] => await SyncBenchmark.Run(),
     ["mcp"] => await McpBenchmark.Run(),
     ["content"] => await ContentBenchmark.Run(CancellationToken.None),
@@ -73,7 +74,8 @@ if (report is null)
 {
     await Console.Error.WriteLineAsync(
         "usage: dotnet run -c Release --project Vivim.Benchmarks -- chain [PER-SECOND]|consensus|cluster [PER-SECOND]|operators|web-streams|"
-        + "agents|chat|checksums|gossip|mcp|messages [receipts]|reach|sync|work|state [KEYS]|upgrade RELEASE-FOLDER GRAPH-FILE|"
+        + "agents|chat [first-token]|"
+        + "checksums|gossip|mcp|messages [receipts]|reach|sync|work|state [KEYS]|upgrade RELEASE-FOLDER GRAPH-FILE|"
         + "rings GRAPH-FILE [RANDOM-SEED]|graph-file GRAPH-FILE|"
         + "governance [GRAPH-FILE]|ai PORTKEY-FILE|content|transport [websocket|http3|webrtc]|"
         + "feed GRAPH-FILE [POSTS]|state-sync GRAPH-FILE|cluster-state-sync GRAPH-FILE [FOLDER-TO-KEEP]");

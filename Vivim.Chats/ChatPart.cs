@@ -4,6 +4,7 @@ using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
 using Vivim.Actors.Stores;
 using Vivim.Agents.Assistants;
+using Vivim.Ai.Workers;
 using Vivim.Chain.Queries;
 using Vivim.Chats.Answers;
 using Vivim.Chats.Calls;
@@ -41,7 +42,7 @@ public sealed class ChatPart : INodePart
         yield return NodeStage.Stores;
         var store = node.Tables.Open(ChatData.Tables);
 
-        // The entities need the models, which the agents offer in this stage.
+        // The entities need the assistant, which the AI part offers in this stage.
         yield return NodeStage.Workers;
         await Serve(node, limits, store);
     }
@@ -53,14 +54,20 @@ public sealed class ChatPart : INodePart
         limits.Config.MessageOptions = offers.Require<IMessaging>().Options;
 
         var region = new ChatRegion(node.System);
-        var models = new MeteredModels(offers.Require<IAssistantModels>(), region, limits);
-        var tools = new ChatTools(offers.Require<IAssistantTools>(), limits.Config.ToolOptions);
-        var runner = new AnswerRunner(region, store, models, tools, node.Clock, node.Loggers.CreateLogger<ChatPart>());
+        var workers = offers.Require<IAiWorkers>();
+        var assistant = offers.Require<IAssistant>();
+        assistant.DeclareBudget(limits.Config.AiOptions, limits.TotalDailyMicros);
+        var tools = new ChatTools(offers.Require<IAssistantTools>(), limits.Config.ToolOptions, workers);
+        var turns = workers.Define<V1.AnswerJob, V1.MessageRecord>(
+            AiWorkerType.Assistant,
+            "chat",
+            (job, _, cancellation) => new AnswerTurn(job, region, tools).Write(assistant, store, limits, cancellation));
+        var runner = new AnswerRunner(region, turns, node.Loggers.CreateLogger<ChatPart>());
         await region.Start(owner => new ChatActor(owner, store, limits, runner, node.Clock));
 
         var threads = offers.Add(new ThreadReader(region, store, node.Clock));
         var disk = node.Database is DatabaseSettings.PostgreSql ? null : offers.Require<IDiskRoom>();
-        offers.Add(new NodeChat(region, threads, models, tools, limits, chain, disk));
-        offers.Add(new Consultant(region, models));
+        offers.Add(new NodeChat(region, threads, assistant, tools, limits, chain, disk));
+        offers.Add(new Consultant(region, assistant, workers, limits));
     }
 }

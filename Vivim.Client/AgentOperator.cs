@@ -92,7 +92,7 @@ public sealed class AgentOperator
         V1.GetAssignmentRequest request, CancellationToken cancellationToken = default) =>
         calls.CallAsync(o => agents.GetAssignmentAsync(request, o), cancellationToken);
 
-    /// <summary>Checks the whole log: completeness, approvals, budgets, and disparities in moderation.</summary>
+    /// <summary>Checks the whole log: completeness, approvals, budgets, disparities in moderation, and costs.</summary>
     public Task<V1.AuditReport> AuditAgentsAsync(
         V1.AuditAgentsRequest request, CancellationToken cancellationToken = default) =>
         calls.CallAsync(o => agents.AuditAgentsAsync(request, o), cancellationToken);

@@ -56,6 +56,13 @@ public sealed class NodeWorkers
         return [.. Registry.Ids(Hosts()), .. scaled.SelectMany(ids => ids)];
     }
 
+    /// <summary>Runs a call on a worker anywhere in the cluster, and returns its answer.</summary>
+    /// <param name="cancellation">Passed on to the job. If that still answers, the answer is returned.</param>
+    /// <exception cref="WorkerRequestException">No worker has taken the call, or it has ended without an answer.</exception>
+    public Task<ReadOnlyMemory<byte>> Call(
+        CallWorker call, Func<ReadOnlyMemory<byte>, Task>? onOutput, CancellationToken cancellation) =>
+        PendingCall.Run(system, Region, call, onOutput, cancellation);
+
     /// <summary>Starts hosting workers.</summary>
     public static async Task<NodeWorkers> Host(ActorSystem system, WorkerRegistry registry, LoopRuntime loops)
     {

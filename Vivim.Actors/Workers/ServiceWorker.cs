@@ -61,6 +61,12 @@ public abstract class ServiceWorker
     public virtual Task<string> Execute(TaskAttempt attempt, CancellationToken cancellationToken) =>
         throw new NothingDoneException("it takes no tasks");
 
+    /// <summary>Runs a call, and returns its answer. Calls overlap each other and everything else.</summary>
+    /// <param name="emit">Streams output to the caller. Nothing slows it down, so the job must bound its output.</param>
+    public virtual Task<ReadOnlyMemory<byte>> Serve(
+        CallWorker request, Action<ReadOnlyMemory<byte>> emit, CancellationToken cancellationToken) =>
+        throw new NotSupportedException("it takes no calls");
+
     /// <summary>
     /// Handles a bus message while the worker is running, and returns the answer if the message is a request.
     /// Messages are handled one at a time by priority, concurrently with tasks.

@@ -184,6 +184,7 @@ public sealed partial class WorkerActor
         doneAtFailure = core.Book.Done;
         Timers.Cancel(nameof(ProbeDue));
         attempt?.Cancellation.Cancel();
+        AbandonCalls();
         LetGo();
         worker = settings.Registry.Create(config);
         if (isLeaving)
@@ -218,7 +219,7 @@ public sealed partial class WorkerActor
 
     private void OnRetire()
     {
-        if (core.Book.Open.Count > 0) return;
+        if (core.Book.Open.Count > 0 || calls.Count > 0) return;
         Sender.Tell(new WorkerRetired(Id));
         Passivate(EndMessage);
     }
@@ -242,6 +243,7 @@ public sealed partial class WorkerActor
     {
         Timers.Cancel(nameof(ProbeDue));
         Timers.Cancel(nameof(RetryDue));
+        if (calls.Count > 0) Timers.StartSingleTimer(nameof(CallGraceOver), new CallGraceOver(), settings.LeaveLimit / 2);
         // A failed worker has nothing to drain.
         if (state == WorkerState.Stopped) AfterStop();
         else StopIfDrained();
@@ -249,7 +251,7 @@ public sealed partial class WorkerActor
 
     private void StopIfDrained()
     {
-        if (launch is not null || attempt is not null) return;
+        if (launch is not null || attempt is not null || calls.Count > 0) return;
         var stopped = worker;
         StopLoops();
         Within(async time =>

@@ -23,7 +23,7 @@ public sealed record WorkerSettings(
     TimeProvider Clock,
     Func<double> Chance)
 {
-    /// <summary>The maximum number of unfinished tasks per worker.</summary>
+    /// <summary>The maximum number of unfinished tasks per worker, and of its running calls.</summary>
     public int MaxOpenTasks { get; init; } = 1_000;
 
     /// <summary>The interval between a worker's health checks, and also their timeout.</summary>
@@ -94,6 +94,7 @@ public sealed partial class WorkerActor : JournaledActor, IWithTimers
         Recover<ITaskEvent>(Apply);
         Recover<RecoveryCompleted>(_ => Self.Tell(BeginIncarnation.Instance));
         ReceiveCommands();
+        ReceiveCalls();
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -108,6 +109,7 @@ public sealed partial class WorkerActor : JournaledActor, IWithTimers
     {
         attempt?.Cancellation.Cancel();
         launch?.Cancellation.Cancel();
+        AbandonCalls();
         inbox?.Dispose();
         settings.Turns.Forget(turnHolder);
 
@@ -243,9 +245,11 @@ public sealed partial class WorkerActor : JournaledActor, IWithTimers
                 core.Book.Failed,
                 inDoubt,
                 open.Count - inDoubt,
-                loops.Usage.Processing + (attempt is null ? TimeSpan.Zero : settings.Clock.GetElapsedTime(attempt.BegunTimestamp)),
+                loops.Usage.Processing + CallTime
+                    + (attempt is null ? TimeSpan.Zero : settings.Clock.GetElapsedTime(attempt.BegunTimestamp)),
                 loops.Usage.Throttled,
-                core.Book.Crashes),
+                core.Book.Crashes,
+                endedCalls),
             [.. core.Book.Schedules],
             [.. changes]);
     }

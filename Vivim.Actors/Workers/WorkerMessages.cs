@@ -82,8 +82,10 @@ public sealed record WorkerHealth(HealthStatus Status, string Message);
 /// <param name="InDoubt">Tasks that wait for an operator now.</param>
 /// <param name="Waiting">Open tasks that are not in doubt: the depth of its durable mailbox.</param>
 /// <param name="Crashes">The failures that the worker has recovered from across all incarnations, including crashes of its node.</param>
+/// <param name="Calls">The calls that have ended since the worker's actor started.</param>
 public sealed record WorkerMetrics(
-    ulong Done, ulong Failed, int InDoubt, int Waiting, TimeSpan Processing, TimeSpan Throttled, ulong Crashes);
+    ulong Done, ulong Failed, int InDoubt, int Waiting, TimeSpan Processing, TimeSpan Throttled, ulong Crashes,
+    ulong Calls = 0);
 
 /// <summary>A change of state; published on the node's event stream as well.</summary>
 /// <param name="AtMs">Unix milliseconds.</param>

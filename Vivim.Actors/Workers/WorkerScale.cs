@@ -26,6 +26,7 @@ public sealed class WorkerScale : JournaledActor, IWithTimers
     private readonly string type;
     private double load;
     private bool isSampling;
+    private int lastCalled;
 
     /// <exception cref="ArgumentException">The type is not scalable.</exception>
     public WorkerScale(string type, WorkerSettings settings)
@@ -38,6 +39,7 @@ public sealed class WorkerScale : JournaledActor, IWithTimers
         Recover<ScaleRecorded>(core.Apply);
         Command<WakeWorker>(_ => { });
         Command<SubmitTask>(OnSubmit);
+        Command<OfferCall>(OnOffer);
         Command<Placed>(OnPlaced);
         Command<SampleDue>(_ => TakeSample());
         Command<Sampled>(OnSampled);
@@ -74,6 +76,13 @@ public sealed class WorkerScale : JournaledActor, IWithTimers
     private string IdOf(int partition) => new WorkerId(type, partition).ToString();
 
     private ScaleReport Report(string refusal = "") => new(core.State, limits.Least, limits.Most, load, refusal);
+
+    /// <summary>A call has no id to be found by, so the workers simply take turns.</summary>
+    private void OnOffer(OfferCall offer)
+    {
+        lastCalled = (lastCalled + 1) % core.State.Count;
+        settings.Region().Forward(offer with { Worker = IdOf(lastCalled) });
+    }
 
     private void OnSubmit(SubmitTask submit)
     {

@@ -53,6 +53,20 @@ public sealed class WorkerSerializer(ExtendedActorSystem system) : ManifestSeria
             V1.TaskAnswer.Parser,
             m => new V1.TaskAnswer { Refusal = (int)m.Refusal, Message = m.Message, Task = m.Task is null ? null : Write(m.Task) },
             m => new TaskAnswer((TaskRefusal)m.Refusal, m.Message, m.Task is null ? null : Read(m.Task))),
+        Form<OfferCall, V1.Worker>(
+            "offer-call/1", V1.Worker.Parser, m => new V1.Worker { Worker_ = m.Worker }, m => new OfferCall(m.Worker_)),
+        Form<CallWorker, V1.CallWorker>(
+            "call-worker/1",
+            V1.CallWorker.Parser,
+            m => new V1.CallWorker { Worker = m.Worker, Job = m.Job, Request = ByteString.CopyFrom(m.Request.Span) },
+            m => new CallWorker(m.Worker, m.Job, m.Request.Memory)),
+        Form<CancelCall, V1.Worker>(
+            "cancel-call/1", V1.Worker.Parser, m => new V1.Worker { Worker_ = m.Worker }, m => new CancelCall(m.Worker_)),
+        Form<CallUpdate, V1.CallUpdate>(
+            "call-update/1",
+            V1.CallUpdate.Parser,
+            m => new V1.CallUpdate { Stage = (int)m.Stage, Payload = ByteString.CopyFrom(m.Payload.Span), Message = m.Message },
+            m => new CallUpdate((CallStage)m.Stage, m.Payload.Memory, m.Message)),
         Form<ReadWorker, V1.Worker>(
             "read-worker/1", V1.Worker.Parser, m => new V1.Worker { Worker_ = m.Worker }, m => new ReadWorker(m.Worker_)),
         Form<WorkerReport, V1.WorkerReport>("worker-report/1", V1.WorkerReport.Parser, Write, Read),
@@ -195,6 +209,7 @@ public sealed class WorkerSerializer(ExtendedActorSystem system) : ManifestSeria
             ProcessingTicks = report.Metrics.Processing.Ticks,
             ThrottledTicks = report.Metrics.Throttled.Ticks,
             Crashes = report.Metrics.Crashes,
+            Calls = report.Metrics.Calls,
         },
         Config = Write(report.Config),
         Schedules = { report.Schedules.Select(Write) },
@@ -234,7 +249,8 @@ public sealed class WorkerSerializer(ExtendedActorSystem system) : ManifestSeria
             report.Metrics.Waiting,
             new TimeSpan(report.Metrics.ProcessingTicks),
             new TimeSpan(report.Metrics.ThrottledTicks),
-            report.Metrics.Crashes),
+            report.Metrics.Crashes,
+            report.Metrics.Calls),
         [.. report.Schedules.Select(Read)],
         [.. report.Changes.Select(change =>
             new WorkerChange((WorkerState)change.From, (WorkerState)change.To, change.AtMs, change.Cause))]);

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Runtime.CompilerServices;
 using Vivim.Agents.Persistence;
-using Vivim.Agents.Reasoning;
 using Vivim.Agents.Runtime;
 using Vivim.Ai.Keys;
 using Vivim.Chain.Queries;
@@ -32,10 +31,11 @@ public sealed class AgentAuditor
         this.anchorInterval = anchorInterval;
     }
 
-    /// <summary>Checks completeness, approvals, budgets and disparities.</summary>
+    /// <summary>Checks completeness, approvals, budgets, disparities and costs.</summary>
     public async Task<AuditReport> Audit(CancellationToken cancellation)
     {
         // The log is written first and read last, so whatever the ledger and the chain show must be in it.
+        var costs = await ReadCosts(cancellation);
         var spending = await ReadSpending(cancellation);
         var sender = await runtime.Store.Read(tables => AgentKeys.FindDid(tables, AgentKeys.LogKey), cancellation);
         var anchors = sender is { } did
@@ -64,7 +64,10 @@ public sealed class AgentAuditor
         while (tail.Count == LogAnchorer.MaxEntries);
 
         AuditCheck[] checks =
-            [completeness.Finish(anchors), approvals.Finish(), budgets.Finish(spending), disparities.Finish()];
+        [
+            completeness.Finish(anchors), approvals.Finish(), budgets.Finish(spending, costs.OwnMicros), disparities.Finish(),
+            costs.Finish(),
+        ];
         return new AuditReport
         {
             Passed = checks.All(check => check.Findings.Count == 0),
@@ -83,6 +86,7 @@ public sealed class AgentAuditor
             approvals.Visit(entry);
             budgets.Visit(entry);
             disparities.Visit(entry);
+            costs.Visit(entry);
         }
     }
 
@@ -106,13 +110,20 @@ public sealed class AgentAuditor
         }
     }
 
+    private async Task<CostAudit> ReadCosts(CancellationToken cancellation)
+    {
+        var costs = await runtime.Store.Read(tables => new CostAudit(tables.Log.Head.Sequence, tables.NowMs), cancellation);
+        await apiKeys.VisitCalls(costs.Visit, cancellation);
+        return costs;
+    }
+
     private async Task<List<DailySpend>> ReadSpending(CancellationToken cancellation)
     {
         List<DailySpend> spending = [];
         foreach (var key in await apiKeys.List(cancellation))
         {
-            if (!key.Name.StartsWith(AgentBudgets.KeyPrefix, StringComparison.Ordinal)) continue;
-            var agent = key.Name[AgentBudgets.KeyPrefix.Length..];
+            if (!key.Name.StartsWith(DailyBudgets.AgentPrefix, StringComparison.Ordinal)) continue;
+            var agent = key.Name[DailyBudgets.AgentPrefix.Length..];
             var report = await apiKeys.Report(
                 new() { Filter = new() { Key = key.Name }, Group = CostGroup.Day }, cancellation);
             spending.AddRange(report.Rows.Select(

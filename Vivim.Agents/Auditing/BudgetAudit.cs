@@ -1,3 +1,4 @@
+using Vivim.Agents.Runtime;
 using Vivim.Protocol.V1;
 
 namespace Vivim.Agents.Auditing;
@@ -26,20 +27,19 @@ internal sealed class BudgetAudit
         }
     }
 
-    public AuditCheck Finish(IReadOnlyList<DailySpend> spending)
+    /// <param name="spentMicros">What all of the node's own calls have cost, the assistants' too.</param>
+    public AuditCheck Finish(IReadOnlyList<DailySpend> spending, long spentMicros)
     {
         var findings = new Findings("budgets");
         foreach (var spend in spending.Where(spend => spend.Micros > 0))
         {
-            var fact = $"{spend.Agent} spent {FormatDollars(spend.Micros)} on {spend.Day:O}";
+            var fact = $"{spend.Agent} spent {Dollars.Format(spend.Micros)} on {spend.Day:O}";
             if (!budgets.TryGetValue((spend.Agent, spend.Day.DayNumber), out var budget))
                 findings.Add($"{fact}, but logged no call");
             else if (spend.Micros > budget)
-                findings.Add($"{fact}, above its budget of {FormatDollars(budget)}");
+                findings.Add($"{fact}, above its budget of {Dollars.Format(budget)}");
         }
 
-        return findings.ToCheck($"model calls: {calls}, spent: {FormatDollars(spending.Sum(spend => spend.Micros))}");
+        return findings.ToCheck($"model calls: {calls}, spent: {Dollars.Format(spentMicros)}");
     }
-
-    private static string FormatDollars(long micros) => $"${micros / 1_000_000m:0.00####}";
 }

@@ -70,7 +70,7 @@ internal sealed class AgentSection(SettingsReader reader, string name)
     {
         try
         {
-            return string.Join(',', new CallOrder(reader.Text(Key("model")), Caller: "").Models);
+            return string.Join(',', new CallOrder(reader.Text(Key("model")), Caller: "", CallPurpose.Agent).Models);
         }
         catch (CallRefusedException e)
         {

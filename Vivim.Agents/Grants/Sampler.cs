@@ -5,6 +5,8 @@ using Vivim.Agents.Persistence;
 using Vivim.Agents.Reasoning;
 using Vivim.Agents.Runtime;
 using Vivim.Ai.Calls;
+using Vivim.Ai.Turns;
+using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
 
@@ -19,8 +21,7 @@ public sealed record Sample(string Text, string Model, string Agent, long CostMi
 /// Answers a client's prompt with the model of the best agent that has the capability <c>sampling</c>. The call must
 /// fit the agent's budget and the grant's. The model gets no tools. Thread-safe.
 /// </summary>
-internal sealed class Sampler(
-    AgentRuntime runtime, GrantSettings settings, Reasoner reasoner, AiCalls calls, AgentBudgets budgets)
+internal sealed class Sampler(AgentRuntime runtime, GrantSettings settings, Reasoner reasoner, ModelAccess models)
 {
     private static readonly AgentAssignment Assignment = new() { Task = new() { Capability = "sampling" } };
 
@@ -28,67 +29,44 @@ internal sealed class Sampler(
     public async Task<Sample> Ask(string grant, IReadOnlyList<ChatMessage> messages, CancellationToken cancellation)
     {
         var agent = await FindAgent(cancellation);
-        await budgets.Apply(agent.Definition, cancellation);
-        using var stop = runtime.Guard.CancelOnStop(agent.Name, cancellation);
 
-        // By the id of each attempt, when the grant was charged for it.
-        Dictionary<string, long> reservedAtMs = [];
-        List<AiCall> settled = [];
-        var order = Reasoner.CreateOrder(agent) with { Principal = grant, Permit = Permit, OnSettled = settled.Add };
-        try
+        // The attempts come one after another. This is when the grant was charged for the present one.
+        long? reservedAtMs = null;
+        var order = Reasoner.CreateOrder(agent) with
         {
-            var options = new ChatOptions { MaxOutputTokens = calls.OutputLimit(null) };
-            var (response, receipt) = await calls.Chat(order, messages, options, stop.Token);
-            return new Sample(response.Text, receipt.Call.Model, agent.Name, receipt.Call.CostMicros);
-        }
-        finally
-        {
-            if (reservedAtMs.Count > 0) await runtime.Store.Write(tables => Refund(tables, grant, settled, reservedAtMs));
-        }
+            Purpose = CallPurpose.Sampling,
+            Subject = grant,
+            Principal = grant,
+            Permit = async call => reservedAtMs = await runtime.Store.Write(tables => Reserve(tables, grant, call)),
+            OnSettled = Settle,
+        };
+        using var model = new BudgetedChatClient(models, order);
+        var round = await model.Complete(messages, new() { MaxOutputTokens = models.Calls.OutputLimit(null) }, cancellation);
+        var answered = Invariant.Present(round.Receipt, "only a stream is broken off").Call;
+        return new Sample(round.Answer.Text, answered.Model, agent.Name, answered.CostMicros);
 
-        async Task Permit(AiCall call)
+        async Task Settle(AiCall call)
         {
-            // While a provider's key is rotated, an attempt asks twice.
-            if (!reservedAtMs.ContainsKey(call.Id))
-            {
-                reservedAtMs[call.Id] = await runtime.Store.Write(tables => Reserve(tables, grant, agent, call));
-            }
-
-            await runtime.Guard.RequirePermit(agent.Name, isOverride: false, stop.Token);
+            if (reservedAtMs is { } atMs) await runtime.Store.Write(tables => Refund(tables, grant, call, atMs));
+            reservedAtMs = null;
         }
     }
 
     /// <returns>The time of the reservation.</returns>
-    private long Reserve(AgentTables tables, string grant, AgentProfile agent, AiCall call)
+    private long Reserve(AgentTables tables, string grant, AiCall call)
     {
-        tables.Agents.RequireActive(agent.Name);
         var record = GrantCore.RequireLive(tables.Grants.Find(grant), tables.NowMs);
         GrantCore.Reserve(
             record, tables.Grants.List(record.Grant.Owner), settings.MaxDailyBudgetMicros, call.ReservedMicros, tables.NowMs);
         tables.Grants.Save(record);
-        tables.Log.Append(new DecisionLogEntry
-        {
-            Kind = DecisionLogKind.ModelCall,
-            Agent = agent.Name,
-            Detail = $"{call.Model}, call {call.Id}, for {grant}",
-            DailyBudgetMicros = agent.Definition.DailyBudgetMicros,
-        });
         return tables.NowMs;
     }
 
     /// <summary>A call in doubt keeps its whole reservation, and so does one that a crash has interrupted.</summary>
-    private static void Refund(
-        AgentTables tables, string grant, List<AiCall> settled, Dictionary<string, long> reservedAtMs)
+    private static void Refund(AgentTables tables, string grant, AiCall call, long reservedAtMs)
     {
-        if (tables.Grants.Find(grant) is not { } record) return;
-        foreach (var call in settled.DistinctBy(call => call.Id).Where(call => call.Phase != AiCallPhase.InDoubt))
-        {
-            if (reservedAtMs.TryGetValue(call.Id, out var atMs))
-            {
-                GrantCore.Refund(record, call.ReservedMicros - call.CostMicros, atMs);
-            }
-        }
-
+        if (call.Phase == AiCallPhase.InDoubt || tables.Grants.Find(grant) is not { } record) return;
+        GrantCore.Refund(record, call.ReservedMicros - call.CostMicros, reservedAtMs);
         tables.Grants.Save(record);
     }
 

@@ -79,11 +79,14 @@ public sealed class AgentControl : IEmergencyStop
         return await Get(name, cancellation);
     }
 
-    /// <summary>Begins the emergency stop, and returns once no agent can begin a call.</summary>
-    public async Task<EmergencyStop> StopAll(string reason, string by, CancellationToken cancellation)
+    /// <summary>Begins the emergency stop, and returns once nobody whom it covers can begin a call.</summary>
+    public async Task<EmergencyStop> StopAll(StopAllAgentsRequest request, string by, CancellationToken cancellation)
     {
-        var stop = await runtime.Store.Write(tables => tables.Agents.SetStop(isStopped: true, by, Shorten(reason)));
-        await runtime.Guard.Enforce(agent: "", cancellation);
+        var stop = await runtime.Store.Write(
+            tables => tables.Agents.SetStop(isStopped: true, by, Shorten(request.Reason), request.IncludePrograms));
+        await Task.WhenAll(
+            runtime.Guard.Enforce(agent: "", cancellation),
+            stop.IncludesPrograms ? runtime.Guard.Enforce(StopGuard.Programs, cancellation) : Task.CompletedTask);
         return stop;
     }
 

@@ -42,13 +42,14 @@ internal sealed class AgentTable(Sql sql, LogTable log, long nowMs)
         sql.Query("SELECT record FROM agent_stop", row => EmergencyStop.Parser.ParseFrom((byte[])row[0])).FirstOrDefault()
             ?? new();
 
+    /// <summary>People read it too, in their chats.</summary>
+    public static CallRefusedException CreateStopRefusal() =>
+        ErrorReason.AgentsStopped.Because("the emergency stop holds; an operator ends it with: vivim agents resume");
+
     /// <exception cref="CallRefusedException">AGENTS_STOPPED.</exception>
     public void RequireNoStop()
     {
-        if (ReadStop().Stopped)
-        {
-            throw ErrorReason.AgentsStopped.Because("the emergency stop holds; to end it: vivim agents resume");
-        }
+        if (ReadStop().Stopped) throw CreateStopRefusal();
     }
 
     /// <summary>Returns the record of an agent that no stop holds.</summary>
@@ -64,16 +65,19 @@ internal sealed class AgentTable(Sql sql, LogTable log, long nowMs)
     }
 
     /// <summary>Begins or ends the emergency stop, and logs it.</summary>
-    public EmergencyStop SetStop(bool isStopped, string by, string reason)
+    public EmergencyStop SetStop(bool isStopped, string by, string reason, bool includePrograms = false)
     {
         var stop = new EmergencyStop { Stopped = isStopped, By = by, Reason = reason, AtMs = nowMs };
+
+        // Pressing the button again must not let the programs go.
+        stop.IncludesPrograms = isStopped && (includePrograms || ReadStop().IncludesPrograms);
         sql.Execute(
             "INSERT INTO agent_stop VALUES (1, @p0) ON CONFLICT (id) DO UPDATE SET record = @p0", stop.ToByteArray());
         log.Append(new()
         {
             Kind = isStopped ? DecisionLogKind.EmergencyStop : DecisionLogKind.Resumed,
             By = by,
-            Detail = reason,
+            Detail = stop.IncludesPrograms ? $"{reason} (programs included)".TrimStart() : reason,
         });
         return stop;
     }

@@ -42,6 +42,9 @@ internal sealed class LogTable(Sql sql, long nowMs)
             entry.Sequence, entry.Agent, entry.Decision?.Id ?? 0, head.Bytes);
     }
 
+    /// <summary>Whether any entry is an agent's or a grant's.</summary>
+    public bool HasAgents() => sql.Query("SELECT 1 FROM agent_log WHERE agent > '' LIMIT 1", _ => true).Count > 0;
+
     /// <summary>Reads the entries that follow a sequence number, oldest first.</summary>
     public List<StoredEntry> ReadAfter(long sequence, int limit) => sql.Query(
         "SELECT sequence, entry FROM agent_log WHERE sequence > @p0 ORDER BY sequence LIMIT @p1", ReadStored, sequence, limit);

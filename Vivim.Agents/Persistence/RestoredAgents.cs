@@ -36,7 +36,10 @@ internal static class RestoredAgents
     /// <summary>Stops the agents, and revokes all grants.</summary>
     public static void Stop(AgentTables tables)
     {
-        if (tables.Log.Head.Sequence > 0) StopAgents(tables);
+        if (tables.Log.Head.Sequence > 0) tables.Log.Append(new() { Kind = DecisionLogKind.Restored });
+
+        // The stop silences people's assistants too, which is needless where no agent has ever run.
+        if (tables.Log.HasAgents()) StopAgents(tables);
 
         // A grant may have been revoked since.
         while (tables.Grants.ListLive(endsByMs: long.MaxValue) is [_, ..] grants)

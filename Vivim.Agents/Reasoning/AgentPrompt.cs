@@ -1,3 +1,5 @@
+using System.Globalization;
+using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -5,6 +7,8 @@ using Microsoft.Extensions.AI;
 using Vivim.Agents.Behaviors;
 using Vivim.Agents.Runtime;
 using Vivim.Ai.Tools;
+using Vivim.Ai.Turns;
+using Vivim.Ai.Wire;
 using Vivim.Protocol.V1;
 
 namespace Vivim.Agents.Reasoning;
@@ -63,32 +67,26 @@ internal static class AgentPrompt
     }
 
     /// <summary>Reads a model's call. A missing or impossible confidence counts as 0.</summary>
-    public static Proposal ParseProposal(FunctionCallContent call)
+    public static Proposal ParseProposal(ModelToolCall call)
     {
         if (TryReadArguments(call) is not { } arguments)
             return new Proposal(new() { Tool = call.Name }, "", 0) { Refusal = "the arguments are not a valid JSON object" };
 
         arguments.Remove(ReasonArgument, out var reason);
         arguments.Remove(ConfidenceArgument, out var stated);
-        var confidence = stated.ValueKind == JsonValueKind.Number && stated.TryGetDouble(out var number) ? number : 0;
+
+        // Small models quote their numbers.
+        var confidence = double.TryParse($"{stated}", NumberStyles.Float, CultureInfo.InvariantCulture, out var number) ? number : 0;
         return new Proposal(
             new ToolCall { Tool = call.Name, Arguments = JsonSerializer.Serialize(arguments, Json) },
             reason.ValueKind == JsonValueKind.String ? $"{reason}" : "the model has given no reason",
             confidence is >= 0 and <= 1 ? confidence : 0);
     }
 
-    private static Dictionary<string, JsonElement>? TryReadArguments(FunctionCallContent call)
-    {
-        if (call.Exception is not null) return null;
-        try
-        {
-            return JsonSerializer.SerializeToElement(call.Arguments).Deserialize<Dictionary<string, JsonElement>>() ?? [];
-        }
-        catch (Exception e) when (e is JsonException or InvalidOperationException)
-        {
-            return null;
-        }
-    }
+    private static Dictionary<string, JsonElement>? TryReadArguments(ModelToolCall call) =>
+        RequestJson.IsObject(Encoding.UTF8.GetBytes(call.Arguments))
+            ? JsonSerializer.Deserialize<Dictionary<string, JsonElement>>(call.Arguments)
+            : null;
 
     private static void AddArgument(JsonObject schema, string name, string type, string description)
     {

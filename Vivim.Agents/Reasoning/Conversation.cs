@@ -4,7 +4,8 @@ using Vivim.Agents.Behaviors;
 using Vivim.Agents.Decisions;
 using Vivim.Agents.Runtime;
 using Vivim.Ai.Calls;
-using Vivim.Ai.Prices;
+using Vivim.Ai.Context;
+using Vivim.Ai.Turns;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
@@ -12,7 +13,7 @@ using Vivim.Protocol.V1;
 namespace Vivim.Agents.Reasoning;
 
 /// <summary>A model's work on one task. Tools that only read run at once; all other calls become proposals.</summary>
-internal sealed class Conversation(AgentRuntime runtime, AiCalls calls, AgentProfile agent, AgentTask task)
+internal sealed class Conversation(AgentRuntime runtime, ModelAccess models, AgentProfile agent, AgentTask task) : IToolHandler
 {
     private const int MaxTurns = 8;
     private const int MaxToolCalls = 16;
@@ -20,7 +21,12 @@ internal sealed class Conversation(AgentRuntime runtime, AiCalls calls, AgentPro
 
     private string model = "";
     private long usedTokens;
+    private long estimatedTokens;
+    private int turns;
     private int toolCalls;
+
+    /// <summary>Whether a read or a refusal has told the model something new, so that it needs another turn.</summary>
+    private bool hasNews;
 
     /// <summary>What has passed the guards.</summary>
     public List<Proposal> Proposals { get; } = [];
@@ -39,32 +45,58 @@ internal sealed class Conversation(AgentRuntime runtime, AiCalls calls, AgentPro
         var messages = await CreateMessages(byRules, cancellation);
         var options = new ChatOptions
         {
-            MaxOutputTokens = calls.OutputLimit(null),
+            MaxOutputTokens = models.Calls.OutputLimit(null),
             Tools = capability.Tools.Count == 0
                 ? null
                 : [.. capability.Tools.Select(agent.Tools.Require).Select(AgentPrompt.Declare)],
         };
-        order = order with { Permit = call => LogAndPermit(DecisionLogKind.ModelCall, $"{call.Model}, call {call.Id}", cancellation) };
         model = routes[0].Model;
-        for (var turn = 0; turn < MaxTurns; turn++)
+        using var client = new BudgetedChatClient(models, order with { Subject = $"task {task.Id}" })
         {
-            var bound = routes.Max(route => TokenBound.OfCall(route.Price.Tokenizer, 0, messages, options))
-                + options.MaxOutputTokens.Value;
-            if (usedTokens + bound > capability.MaxTokens)
-            {
-                throw Abort($"the task would take more than {capability.MaxTokens} tokens");
-            }
+            Prepare = (prompt, _) => RequireRoom(prompt, options, PromptSize.FindTokenizer(routes)),
+            OnRound = Count,
+        };
+        await ToolLoop.Run(client, messages, options, this, cancellation);
+    }
 
-            var (response, receipt) = await calls.Chat(order, messages, options, cancellation);
-            usedTokens += receipt.Call.Usage is { InputTokens: > 0 } usage ? usage.InputTokens + usage.OutputTokens : bound;
-            model = receipt.Call.Model;
-            if (await AnswerCalls(response, messages, cancellation)) continue;
-            if (Proposals.Count == 0) Proposals.Add(Proposal.NoAction(response.Text) with { DecidedBy = model });
-            return;
+    public string? Review(ModelToolCall wanted)
+    {
+        toolCalls++;
+        if (toolCalls > MaxToolCalls) throw Abort($"the model has made more than {MaxToolCalls} calls for one task");
+        var proposal = AgentPrompt.ParseProposal(wanted) with { DecidedBy = model };
+        var call = Invariant.Present(proposal.Call, "a model's proposal comes from a call");
+        if ((proposal.Refusal ?? agent.FindViolation(task, call)) is { } refusal)
+        {
+            Refused.Add(proposal with { Refusal = refusal });
+            hasNews = true;
+            return $"refused: {refusal}";
         }
 
-        throw Abort($"the model has not decided within {MaxTurns} turns");
+        if (agent.Tools.Require(call.Tool).Effect == ToolEffect.None && !agent.IsCritical(call)) return null;
+        if (!Proposals.Exists(earlier => agent.AreAlike(earlier.Call!, call)))
+        {
+            // A tool may publish its comment under the agent's name, and a post must not dictate that.
+            Proposals.Add(proposal with { Call = agent.ReplaceComment(call, "judged by an AI model") });
+        }
+
+        return "proposed";
     }
+
+    public async Task<string> Run(ModelToolCall wanted, CancellationToken cancellation)
+    {
+        hasNews = true;
+        var call = AgentPrompt.ParseProposal(wanted).Call!;
+        try
+        {
+            return await agent.Run(call, $"{Guid.NewGuid():n}", () => LogAndPermit(call, cancellation), cancellation);
+        }
+        catch (Exception e) when (e is NothingDoneException or CallRefusedException)
+        {
+            return $"failed: {e.Message}";
+        }
+    }
+
+    public Task<bool> EndRound(CancellationToken cancellation) => Task.FromResult(hasNews);
 
     private async Task<List<ChatMessage>> CreateMessages(IReadOnlyList<Proposal> byRules, CancellationToken cancellation)
     {
@@ -75,67 +107,40 @@ internal sealed class Conversation(AgentRuntime runtime, AiCalls calls, AgentPro
         return AgentPrompt.CreateMessages(agent, task, content, byRules, rated);
     }
 
-    /// <returns>Whether an answer tells the model something new, so that it needs another turn.</returns>
-    private async Task<bool> AnswerCalls(ChatResponse response, List<ChatMessage> messages, CancellationToken cancellation)
+    private async Task<IReadOnlyList<ChatMessage>> RequireRoom(
+        IReadOnlyList<ChatMessage> prompt, ChatOptions options, string knownTokenizer)
     {
-        var needsTurn = false;
-        messages.AddRange(response.Messages);
-        foreach (var call in response.Messages.SelectMany(message => message.Contents).OfType<FunctionCallContent>())
-        {
-            toolCalls++;
-            if (toolCalls > MaxToolCalls) throw Abort($"the model has made more than {MaxToolCalls} calls for one task");
-            var proposal = AgentPrompt.ParseProposal(call) with { DecidedBy = model };
-            var answer = await Handle(proposal, cancellation);
-            needsTurn |= answer is not null;
-            messages.Add(new(ChatRole.Tool, [new FunctionResultContent(call.CallId, answer ?? "proposed")]));
-        }
-
-        return needsTurn;
+        if (turns == MaxTurns) throw Abort($"the model has not decided within {MaxTurns} turns");
+        var maxTokens = agent.RequireCapability(task).MaxTokens;
+        var texts = prompt.SelectMany(PromptSize.ListTexts).Concat(PromptSize.ListTexts(options)).ToList();
+        var overhead = PromptSize.CountOverhead(options) + options.MaxOutputTokens.GetValueOrDefault();
+        var tokenizer = await PromptSize.LoadTokenizer(knownTokenizer, texts, maxTokens - usedTokens - overhead);
+        estimatedTokens = overhead + PromptSize.Count(tokenizer, texts);
+        return usedTokens + estimatedTokens <= maxTokens
+            ? prompt
+            : throw Abort($"the task would take more than {maxTokens} tokens");
     }
 
-    /// <returns>A refusal or a read's result, or null for an accepted proposal.</returns>
-    private async Task<string?> Handle(Proposal proposal, CancellationToken cancellation)
+    private void Count(ModelRound round)
     {
-        var call = Invariant.Present(proposal.Call, "a model's proposal comes from a call");
-        if ((proposal.Refusal ?? agent.FindViolation(task, call)) is { } refusal)
+        var call = Invariant.Present(round.Receipt, "only a stream is broken off").Call;
+        usedTokens += call.Usage is { InputTokens: > 0 } usage ? usage.InputTokens + usage.OutputTokens : estimatedTokens;
+        model = call.Model;
+        turns++;
+        hasNews = false;
+        if (round.Answer.ToolCalls.Count == 0 && Proposals.Count == 0)
         {
-            Refused.Add(proposal with { Refusal = refusal });
-            return $"refused: {refusal}";
+            Proposals.Add(Proposal.NoAction(round.Answer.Text) with { DecidedBy = model });
         }
-
-        if (agent.Tools.Require(call.Tool).Effect == ToolEffect.None && !agent.IsCritical(call))
-            return await Read(call, cancellation);
-        if (!Proposals.Exists(earlier => agent.AreAlike(earlier.Call!, call)))
-        {
-            // A tool may publish its comment under the agent's name, and a post must not dictate that.
-            Proposals.Add(proposal with { Call = agent.ReplaceComment(call, "judged by an AI model") });
-        }
-
-        return null;
     }
 
-    private async Task<string> Read(ToolCall call, CancellationToken cancellation)
-    {
-        try
-        {
-            return await agent.Run(call, $"{Guid.NewGuid():n}", Permit, cancellation);
-        }
-        catch (Exception e) when (e is NothingDoneException or CallRefusedException)
-        {
-            return $"failed: {e.Message}";
-        }
-
-        Task Permit() => LogAndPermit(DecisionLogKind.Read, $"{call.Tool} {call.Arguments}", cancellation);
-    }
-
-    private async Task LogAndPermit(DecisionLogKind kind, string detail, CancellationToken cancellation)
+    private async Task LogAndPermit(ToolCall read, CancellationToken cancellation)
     {
         var entry = new DecisionLogEntry
         {
-            Kind = kind,
+            Kind = DecisionLogKind.Read,
             Agent = agent.Name,
-            Detail = PrintableText.Of($"{detail}, for task {task.Id}", DecisionCore.MaxTextLength),
-            DailyBudgetMicros = kind == DecisionLogKind.ModelCall ? agent.Definition.DailyBudgetMicros : 0,
+            Detail = PrintableText.Of($"{read.Tool} {read.Arguments}, for task {task.Id}", DecisionCore.MaxTextLength),
         };
         await runtime.Store.Write(tables =>
         {

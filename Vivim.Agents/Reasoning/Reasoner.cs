@@ -3,13 +3,15 @@ using Vivim.Agents.Behaviors;
 using Vivim.Agents.Definitions;
 using Vivim.Agents.Runtime;
 using Vivim.Ai.Calls;
+using Vivim.Ai.Keys;
+using Vivim.Ai.Turns;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
 
 namespace Vivim.Agents.Reasoning;
 
 /// <summary>Decides tasks: by rules first, and then by a model if there is one. It has no effects. Thread-safe.</summary>
-internal sealed class Reasoner(AgentRuntime runtime, AiCalls calls, AgentBudgets budgets)
+internal sealed class Reasoner(AgentRuntime runtime, ModelAccess models)
 {
     /// <summary>A confidence at which no agent acts alone.</summary>
     private const double Disputed = 0.5;
@@ -32,12 +34,11 @@ internal sealed class Reasoner(AgentRuntime runtime, AiCalls calls, AgentBudgets
     public async Task<IReadOnlyList<Proposal>> Decide(AgentProfile agent, AgentTask task, CancellationToken cancellation)
     {
         var byRules = await agent.Behavior.Decide(agent.Context, task, cancellation);
-        var conversation = new Conversation(runtime, calls, agent, task);
+        var conversation = new Conversation(runtime, models, agent, task);
         try
         {
             var routes = await FindRoutes(agent, cancellation);
             if (routes.Count == 0) return byRules;
-            await budgets.Apply(agent.Definition, cancellation);
             await conversation.Run(CreateOrder(agent), routes, byRules, cancellation);
             return [.. conversation.Refused, .. Reconcile(agent, task, byRules, conversation)];
         }
@@ -52,7 +53,11 @@ internal sealed class Reasoner(AgentRuntime runtime, AiCalls calls, AgentBudgets
 
     /// <summary>Creates an order that the agent's budget pays for.</summary>
     public static CallOrder CreateOrder(AgentProfile agent) =>
-        new(agent.Definition.Model, $"the agent {agent.Name}") { Agent = agent.Name, VirtualKey = AgentBudgets.KeyPrefix + agent.Name };
+        new(agent.Definition.Model, $"the agent {agent.Name}", CallPurpose.Agent)
+        {
+            Agent = agent.Name,
+            VirtualKey = DailyBudgets.AgentPrefix + agent.Name,
+        };
 
     /// <summary>
     /// A model can add acts, but cannot drop those of the rules or make them surer. It can cast doubt on them only if
@@ -89,11 +94,11 @@ internal sealed class Reasoner(AgentRuntime runtime, AiCalls calls, AgentBudgets
     private async Task<IReadOnlyList<Route>> FindRoutes(AgentProfile agent, CancellationToken cancellation)
     {
         var model = agent.Definition.Model;
-        if (model == AgentDefinition.Rules || (model.Length == 0 && !(await calls.Router(cancellation)).HasProvider))
+        if (model == AgentDefinition.Rules || (model.Length == 0 && !(await models.Calls.Router(cancellation)).HasProvider))
         {
             return [];
         }
 
-        return await calls.Routes(CreateOrder(agent), route => !route.IsEmbedded, "calls tools", cancellation);
+        return await models.Calls.Routes(CreateOrder(agent), route => !route.IsEmbedded, "calls tools", cancellation);
     }
 }

@@ -3,6 +3,7 @@ using System.Text;
 using Vivim.Actors.Messaging;
 using Vivim.Agents.Persistence;
 using Vivim.Protocol.Errors;
+using Vivim.Protocol.V1;
 
 namespace Vivim.Agents.Runtime;
 
@@ -12,7 +13,14 @@ namespace Vivim.Agents.Runtime;
 /// </summary>
 internal sealed class StopGuard : IDisposable
 {
+    /// <summary>Stands for the node's calls that are no agent's. No agent's name has a colon.</summary>
+    public const string Assistants = ":assistants";
+
+    /// <summary>Stands for the programs on the OpenAI routes.</summary>
+    public const string Programs = ":programs";
+
     private const string Topic = "agents-stopped";
+    private const int MaxReads = 3;
 
     private static readonly TimeSpan PermitLifetime = TimeSpan.FromSeconds(2);
 
@@ -24,6 +32,7 @@ internal sealed class StopGuard : IDisposable
     private readonly WorkerBus bus;
     private readonly TimeProvider clock;
     private readonly IDisposable subscription;
+    private volatile StopReading? lastReading;
 
     public StopGuard(AgentStore store, WorkerBus bus, TimeProvider clock)
     {
@@ -36,12 +45,20 @@ internal sealed class StopGuard : IDisposable
     /// <summary>Throws unless the agent may begin a call right now.</summary>
     /// <param name="isOverride">Whether a person has ordered the call. Only the emergency stop holds it back.</param>
     /// <exception cref="CallRefusedException">AGENTS_STOPPED or DATABASE_UNAVAILABLE.</exception>
-    public async Task RequirePermit(string agent, bool isOverride, CancellationToken cancellation)
+    public Task RequirePermit(string agent, bool isOverride, CancellationToken cancellation) =>
+        ReadInTime(_ => store.Read(tables => tables.Agents.RequireActive(agent, isOverride), cancellation));
+
+    /// <summary>Does the same for a caller that is no agent. These are many, so they share a permit for a while.</summary>
+    /// <exception cref="CallRefusedException">AGENTS_STOPPED or DATABASE_UNAVAILABLE.</exception>
+    public async Task RequireNoStop(bool isProgram, CancellationToken cancellation)
     {
-        var requestedAt = clock.GetTimestamp();
-        await store.Read(tables => tables.Agents.RequireActive(agent, isOverride), cancellation);
-        if (clock.GetElapsedTime(requestedAt) >= PermitLifetime)
-            throw ErrorReason.DatabaseUnavailable.Because("the database was too slow to rule out a stop");
+        if (lastReading is { } last && Permits(last) && clock.GetElapsedTime(last.RequestedAt) < PermitLifetime / 2) return;
+        var reading = await ReadInTime(async requestedAt =>
+            new StopReading(await store.ReadForCaller(tables => tables.Agents.ReadStop(), cancellation), requestedAt));
+        lastReading = reading;
+        if (!Permits(reading)) throw AgentTable.CreateStopRefusal();
+
+        bool Permits(StopReading one) => !one.Stop.Stopped || (isProgram && !one.Stop.IncludesPrograms);
     }
 
     /// <summary>Links a token to the agent's next stop.</summary>
@@ -49,7 +66,7 @@ internal sealed class StopGuard : IDisposable
         CancellationTokenSource.CreateLinkedTokenSource(interrupts.GetOrAdd(agent, _ => new()).Token, cancellation);
 
     /// <summary>Follows a stop's commit: cancels running calls, and waits until no permit is left.</summary>
-    /// <param name="agent">Empty for all.</param>
+    /// <param name="agent">Empty for all but <see cref="Programs"/>.</param>
     public Task Enforce(string agent, CancellationToken cancellation)
     {
         bus.Publish(Topic, new WorkerMessage(
@@ -67,13 +84,30 @@ internal sealed class StopGuard : IDisposable
 
     public void Dispose() => subscription.Dispose();
 
+    /// <summary>A read that has outlasted its permit proves nothing, and is repeated.</summary>
+    private async Task<T> ReadInTime<T>(Func<long, Task<T>> read)
+    {
+        for (var attempt = 0; attempt < MaxReads; attempt++)
+        {
+            var requestedAt = clock.GetTimestamp();
+            var result = await read(requestedAt);
+            if (clock.GetElapsedTime(requestedAt) < PermitLifetime) return result;
+        }
+
+        throw ErrorReason.DatabaseUnavailable.Because("the database was too slow to rule out a stop");
+    }
+
     private async Task<ReadOnlyMemory<byte>> Interrupt(WorkerMessage message, CancellationToken cancellation)
     {
-        foreach (var agent in message.Payload.IsEmpty ? interrupts.Keys : [Encoding.UTF8.GetString(message.Payload.Span)])
+        lastReading = null;
+        var named = Encoding.UTF8.GetString(message.Payload.Span);
+        foreach (var agent in named.Length == 0 ? interrupts.Keys.Except([Programs]) : [named])
         {
             if (interrupts.TryRemove(agent, out var interrupt)) await interrupt.CancelAsync();
         }
 
         return ReadOnlyMemory<byte>.Empty;
     }
+
+    private sealed record StopReading(EmergencyStop Stop, long RequestedAt);
 }

@@ -71,6 +71,7 @@ internal sealed class KeyCore(string name, KeyRecord? stored, IEnumerable<V1.AiC
         KeyCommand.KindOneofCase.Revoke => Revoke(command.Revoke),
         KeyCommand.KindOneofCase.SetLimits => SetLimits(command.SetLimits.Allowances),
         KeyCommand.KindOneofCase.Move => Move(command.Move),
+        KeyCommand.KindOneofCase.Allocate => Allocate(command.Allocate),
         KeyCommand.KindOneofCase.Check => LockIfBehind(command.Check) | AdvanceDueCalls(nowMs),
         KeyCommand.KindOneofCase.Unlock => Unlock(command.Unlock, nowMs),
         _ => throw ErrorReason.InvalidArgument.Because("a newer node has sent this command"),
@@ -187,6 +188,15 @@ internal sealed class KeyCore(string name, KeyRecord? stored, IEnumerable<V1.AiC
             else Key.Allowance(given.Meter).ClearLimit();
         }
 
+        return true;
+    }
+
+    private bool Allocate(V1.ApiKey allocation)
+    {
+        Key.ProviderKeys.Clear();
+        Key.ProviderKeys.AddRange(allocation.ProviderKeys);
+        Key.Permissions = allocation.Permissions.Clone();
+        Key.AllocationReason = allocation.AllocationReason;
         return true;
     }
 

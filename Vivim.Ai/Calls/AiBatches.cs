@@ -1,5 +1,4 @@
 using Google.Protobuf;
-using Microsoft.Extensions.AI;
 using Vivim.Agents.Forms.V1;
 using Vivim.Ai.Batches;
 using Vivim.Ai.Budgets;
@@ -22,15 +21,15 @@ public sealed class AiBatches
     private static readonly TimeSpan RequestLimit = TimeSpan.FromSeconds(25);
 
     private readonly AiCalls calls;
-    private readonly ProviderAccess access;
+    private readonly ModelGate gate;
     private readonly Reservations reservations;
     private readonly KeyLedger ledger;
     private readonly AiStores stores;
 
-    internal AiBatches(AiCalls calls, ProviderAccess access, Reservations reservations, KeyLedger ledger, AiStores stores)
+    internal AiBatches(AiCalls calls, ModelGate gate, Reservations reservations, KeyLedger ledger, AiStores stores)
     {
         this.calls = calls;
-        this.access = access;
+        this.gate = gate;
         this.reservations = reservations;
         this.ledger = ledger;
         this.stores = stores;
@@ -41,21 +40,24 @@ public sealed class AiBatches
     public async Task<V1.AiBatch> Submit(V1.SubmitBatchRequest request, string caller, CancellationToken cancellation)
     {
         if (request.Prompts.Count is 0 or > MaxPrompts) throw ErrorReason.InvalidArgument.Because($"a batch has 1 to {MaxPrompts} prompts");
-        var (order, output) = (new CallOrder(request.Model, caller), calls.OutputLimit(request.MaxOutputTokens));
+        var order = new CallOrder(request.Model, caller, CallPurpose.Batch);
+        var output = calls.OutputLimit(request.MaxOutputTokens);
+        await gate.RequireOpen(order, cancellation);
         var route = (await calls.Routes(order, CanBatch, "has a price for batches", cancellation))[0];
         var record = new BatchRecord { Price = route.Price };
         try
         {
             foreach (var prompt in request.Prompts)
             {
-                var input = TokenBound.OfCall(route.Price.Tokenizer, 0, [new ChatMessage(ChatRole.User, prompt)], new());
+                var input = TokenBound.PerCall + TokenBound.PerMessage + TokenBound.OfText(route.Price.Tokenizer, prompt);
                 var entry = reservations.Entry(order, route, new(input, output), route.Price.BatchPercent);
                 record.Calls.Add((await reservations.Reserve(order, entry, Window)).Call);
             }
 
             var prompts = record.Calls.Select(call => call.Id)
                 .Zip(request.Prompts, (id, text) => new BatchPrompt(id, text));
-            var client = await CreateClient(route.Key.Name, cancellation);
+            var key = await RequireKey(route.Key.Name, cancellation);
+            var client = await gate.Admit(order, record.Calls, key.Key, key.Current, cancellation);
             var endpoint = FindEndpoint(route.Key.Provider)!;
             record.RemoteId = await Ask(client, limit => endpoint.Submit(client, route.Model, prompts, output, limit));
         }
@@ -82,7 +84,7 @@ public sealed class AiBatches
             await stores.Run(() => stores.Batches.Find(request.Id), cancellation)
                 ?? throw ErrorReason.AiRecordUnknown.Because("there is no such batch"));
         var endpoint = FindEndpoint(record.Calls[0].Provider)!;
-        var client = await CreateClient(record.Calls[0].ProviderKey, cancellation);
+        var client = gate.AdmitPoll(await RequireKey(record.Calls[0].ProviderKey, cancellation));
         client.MaxAnswerBytes = 48 << 20;
         var outcome = await Ask(client, async limit =>
         {
@@ -93,7 +95,11 @@ public sealed class AiBatches
         if (outcome is null) return new() { Id = request.Id };
         var answers = record.Calls.Select(call => CreateAnswer(call, record.Price, outcome, client)).ToList();
         var keys = await Task.WhenAll(answers.Select(answer => ledger.Settle(answer.Call.ProviderKey, answer.Call)));
-        if (keys.All(key => key is not null)) await stores.Run(() => stores.Batches.Close(request.Id), cancellation);
+        if (keys.All(key => key is not null) && await stores.Run(() => stores.Batches.Close(request.Id), cancellation))
+        {
+            await gate.Record(new("", record.Calls[0].Caller, CallPurpose.Batch), answers.Select(answer => answer.Call));
+        }
+
         return new() { Id = request.Id, HasEnded = true, Answers = { answers } };
     }
 
@@ -158,11 +164,9 @@ public sealed class AiBatches
         }
     }
 
-    private async Task<ProviderClient> CreateClient(string key, CancellationToken cancellation)
+    private async Task<KeyRecord> RequireKey(string key, CancellationToken cancellation)
     {
         var record = (await ledger.Keys(cancellation, TimeSpan.Zero))[key];
-        return record.Current is null
-            ? throw record.Key.Unusable(ledger.NowMs)!
-            : access.CreateClient(record.Key, record.Current);
+        return record.Current is null ? throw record.Key.Unusable(ledger.NowMs)! : record;
     }
 }

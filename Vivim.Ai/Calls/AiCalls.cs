@@ -1,6 +1,5 @@
 using System.Data.Common;
 using System.Runtime.CompilerServices;
-using Microsoft.Extensions.AI;
 using Microsoft.Extensions.Logging;
 using Vivim.Agents.Forms.V1;
 using Vivim.Ai.Budgets;
@@ -55,7 +54,9 @@ public sealed class AiCalls
             record = Find(await ledger.Keys(cancellation, Reread)) ?? throw ErrorReason.ApiKeyInvalid.Because();
         }
 
-        return record.Key.Unusable(ledger.NowMs) is { } refusal ? throw refusal : new("", caller) { VirtualKey = name, Hash = hash };
+        return record.Key.Unusable(ledger.NowMs) is { } refusal
+            ? throw refusal
+            : new("", caller, CallPurpose.Program) { VirtualKey = name, Hash = hash };
 
         KeyRecord? Find(IReadOnlyDictionary<string, KeyRecord> keys) =>
             keys.GetValueOrDefault(name) is { } found && found.Accepts(hash, ledger.NowMs) ? found : null;
@@ -105,16 +106,6 @@ public sealed class AiCalls
                 await Store(response.ListItems(answer, settled.Receipt.Call));
             yield return step;
         }
-    }
-
-    /// <summary>Gets a whole answer for the node's own workers and agents.</summary>
-    internal async Task<(ChatResponse Answer, CallReceipt Receipt)> Chat(
-        CallOrder order, IReadOnlyList<ChatMessage> messages, ChatOptions options, CancellationToken cancellation)
-    {
-        using var call = new ChatCompletionCall(ChatMapper.CreateRequest(messages, options));
-        var steps = await Run(order, call, cancellation).ToListAsync(CancellationToken.None);
-        var answer = ChatMapper.ReadAnswer(steps.OfType<FrameReady>().Single().Frame.Data);
-        return (answer, steps.OfType<CallSettled>().Single().Receipt);
     }
 
     internal async Task<Router> Router(CancellationToken cancellation) =>

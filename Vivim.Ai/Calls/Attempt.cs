@@ -11,7 +11,7 @@ namespace Vivim.Ai.Calls;
 
 /// <summary>What every attempt needs of its node.</summary>
 internal sealed record AttemptContext(
-    AiSettings Settings, Reservations Reservations, ProviderAccess Access, TimeProvider Clock);
+    AiSettings Settings, Reservations Reservations, ModelGate Gate, TimeProvider Clock);
 
 /// <summary>
 /// One reserved try of a call at one route. Disposing it settles the reservation, however the try has ended.
@@ -30,6 +30,7 @@ internal sealed class Attempt : IAsyncDisposable
     private ProviderClient? client;
     private IAsyncEnumerator<ProviderMessage>? messages;
     private long begun;
+    private bool isAdmitted;
     private bool isSettled;
 
     public Attempt(
@@ -94,8 +95,10 @@ internal sealed class Attempt : IAsyncDisposable
         var outcome = Failure is null || Progress.Usage is not null
             ? Reservations.Answered(Call, route.Price, Progress.Usage, Progress.ServiceTier)
             : Reservations.Ended(Call, ChoosePhase(Failure), Failure.Refusal.Reason.Name);
-        order.OnSettled?.Invoke(outcome);
-        return new(outcome, await context.Reservations.Settle(outcome) ?? reserved.Payer, took);
+        var payer = await context.Reservations.Settle(outcome);
+        await context.Gate.Record(order, [outcome]);
+        if (order.OnSettled is { } onSettled) await onSettled(outcome);
+        return new(outcome, payer ?? reserved.Payer, took);
     }
 
     public async ValueTask DisposeAsync()
@@ -113,10 +116,10 @@ internal sealed class Attempt : IAsyncDisposable
     private async Task<IAsyncEnumerator<ProviderMessage>> Send()
     {
         client = null;
-        var next = context.Access.CreateClient(reserved.Record.Key, secrets.Dequeue());
-        next.MaxAnswerBytes = prepared.MaxAnswerBytes;
-        if (order.Permit is { } permit) await permit(Call);
-        client = next;
+        client = await context.Gate.Admit(
+            order, isAdmitted ? [] : [Call], reserved.Record.Key, secrets.Dequeue(), either.Token);
+        client.MaxAnswerBytes = prepared.MaxAnswerBytes;
+        isAdmitted = true;
         begun = context.Clock.GetTimestamp();
         var answer = Exchange.OwnAnswer is { } own
             ? AsyncEnumerable.Repeat(new ProviderMessage(null, own), 1)

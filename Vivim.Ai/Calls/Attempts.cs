@@ -33,7 +33,9 @@ internal sealed class Attempts(AttemptContext context, AiMeter meter, ILogger lo
         while (true)
         {
             var route = await fallback.Next(context.Clock, cancellation);
-            await using var attempt = await TryBegin(order, route, call, fallback, cancellation);
+            using var stop = context.Gate.CancelOnStop(order, cancellation);
+            await context.Gate.RequireOpen(order, cancellation);
+            await using var attempt = await TryBegin(order, route, call, fallback, stop.Token);
             if (attempt is null) continue;
             yield return new AttemptStarted(attempt.Call, attempt.Exchange.Ignored);
 
@@ -48,6 +50,11 @@ internal sealed class Attempts(AttemptContext context, AiMeter meter, ILogger lo
             Record(order, route, attempt.Failure);
             if (attempt.Failure?.Refusal is { } refusal)
             {
+                if (stop.IsCancellationRequested && !cancellation.IsCancellationRequested)
+                {
+                    throw ErrorReason.AgentsStopped.Because("an operator's stop has ended the call");
+                }
+
                 if (hasSentOutput || cancellation.IsCancellationRequested) throw refusal;
                 fallback.Fail(route, refusal);
                 continue;

@@ -9,7 +9,7 @@ namespace Vivim.Ai.Calls;
 /// A model, PROVIDER/MODEL, or several of these in the order of fallback, separated by commas. Empty or "auto" lets the node choose.
 /// </param>
 /// <param name="Caller">The name that the log shows.</param>
-public sealed record CallOrder(string Model, string Caller)
+public sealed record CallOrder(string Model, string Caller, CallPurpose Purpose)
 {
     /// <summary>The longest name of a model.</summary>
     internal const int MaxModelLength = 128;
@@ -25,6 +25,12 @@ public sealed record CallOrder(string Model, string Caller)
     /// <summary>Whose prompt it is, if several share the key. One's failures open no breaker for the others.</summary>
     internal string Principal { get; init; } = "";
 
+    /// <summary>The provider whose default model answers if the order names none. Empty for any.</summary>
+    internal string Provider { get; init; } = "";
+
+    /// <summary>The task or the grant that the decision log names.</summary>
+    internal string Subject { get; init; } = "";
+
     internal string Worker { get; init; } = "";
 
     internal string Agent { get; init; } = "";
@@ -32,11 +38,11 @@ public sealed record CallOrder(string Model, string Caller)
     /// <summary>The names of the tools that the model is offered.</summary>
     internal IReadOnlyList<string> Tools { get; init; } = [];
 
-    /// <summary>Runs right before each request to a provider, and forbids it by throwing.</summary>
+    /// <summary>Runs once for each attempt, right before its request, and forbids it by throwing.</summary>
     internal Func<V1.AiCall, Task>? Permit { get; init; }
 
     /// <summary>Is told how each attempt has ended, and what it has cost.</summary>
-    internal Action<V1.AiCall>? OnSettled { get; init; }
+    internal Func<V1.AiCall, Task>? OnSettled { get; init; }
 
     /// <summary>Empty if the node chooses.</summary>
     /// <exception cref="CallRefusedException">INVALID_ARGUMENT.</exception>
@@ -59,5 +65,6 @@ public sealed record CallOrder(string Model, string Caller)
         Worker = Worker,
         Agent = Agent,
         Caller = Caller,
+        Purpose = Purpose == CallPurpose.Program ? "" : $"{Purpose}".ToLowerInvariant(),
     };
 }

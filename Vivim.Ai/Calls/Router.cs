@@ -42,12 +42,13 @@ internal sealed class Router(IReadOnlyDictionary<string, V1.ApiKey> keys, PriceL
     {
         var own = keys.GetValueOrDefault(order.VirtualKey);
         IReadOnlyList<string> models = order.Models is { Count: > 0 } named ? named
+            : order.Provider.Length > 0 ? [FindDefaultModel(order)]
             : own is not null && NamedModels(own) is { Count: > 0 } permitted ? permitted
             : defaults;
         var pool = PoolOf(own);
         var found = models.Count > 0
             ? models.SelectMany(model => Ranked(own, pool.Select(key => RouteTo(key, model))))
-            : Ranked(own, Defaults(pool, isChosen: own?.ProviderKeys.Count > 0));
+            : Ranked(own, Defaults(pool, isChosen: own?.ProviderKeys.Count > 0 && !own.IsAllocation()));
         var judged = found.Select(route => (Route: route, Refusal: Refusal(route, own, order))).ToList();
         List<Route> routes = [.. judged.Where(one => one.Refusal is null).Select(one => one.Route).Take(MaxRoutes)];
         return routes.Count > 0 ? routes : throw judged.Select(one => one.Refusal).FirstOrDefault() ?? ErrorReason.ModelUnknown.Because(
@@ -72,6 +73,12 @@ internal sealed class Router(IReadOnlyDictionary<string, V1.ApiKey> keys, PriceL
         .ThenBy(route => route.Rate)
         .ThenBy(route => (route.Key.Permissions.WorkerTypes.Count == 0 ? 1 : 0) + (route.Key.Permissions.Models.Count == 0 ? 1 : 0))
         .ThenBy(route => route.Key.Name, StringComparer.Ordinal);
+
+    /// <summary>A provider's first route is to its default model.</summary>
+    private string FindDefaultModel(CallOrder order) =>
+        Served(order).FirstOrDefault(route => route.Key.Provider == order.Provider && !route.IsEmbedded) is { } first
+            ? $"{order.Provider}/{first.Model}"
+            : throw ErrorReason.ModelUnknown.Because($"no key serves the provider {order.Provider}");
 
     /// <summary>An allocation only prefers its provider key, so that its worker goes on when that key is used up.</summary>
     private List<V1.ApiKey> PoolOf(V1.ApiKey? own) =>

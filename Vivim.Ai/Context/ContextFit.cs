@@ -1,52 +1,77 @@
 using Vivim.Agents.Forms.V1;
-using Vivim.Ai.Prices;
 using Vivim.Protocol.Errors;
-using V1 = Vivim.Protocol.V1;
+using Vivim.Protocol.V1;
 
 namespace Vivim.Ai.Context;
 
 /// <summary>
-/// Fits a prompt into a budget of tokens. It drops the notes first, from the least relevant on, and then the history, from the oldest
-/// exchange on. It never drops or cuts the instructions or the question.
+/// Fits a prompt into a budget of tokens, by dropping whole items: the notes beyond their share, the earlier exchanges,
+/// the other notes, and then the results of tools. It never drops or cuts the instructions or the question.
 /// </summary>
 internal static class ContextFit
 {
-    private const string Instructions = "You are the assistant of a VIVIM node. Notes are things that the user has asked you to remember.";
+    /// <summary>Joins the instructions once anything is dropped.</summary>
+    public const string Notice = "Some earlier messages, notes or results are left out for lack of room.";
 
-    /// <param name="notes">Best first.</param>
+    /// <summary>Replaces a dropped result, since providers want an answer to each call.</summary>
+    public const string DroppedResult = "This result is left out for lack of room. Ask for less at once.";
+
+    /// <summary>Without a share of their own, the notes would never reach a long thread.</summary>
+    private const int NotesPercent = 25;
+
     /// <exception cref="CallRefusedException">PROMPT_TOO_LONG.</exception>
-    public static PreparedContext Fit(ContextJob job, IReadOnlyList<V1.Note> notes)
+    public static async Task<PreparedContext> Fit(ContextJob job)
     {
-        var request = job.Ask.Request;
-        var (kept, turns) = (notes.ToList(), request.History.Append(request.Question).ToList());
-        var report = new V1.ContextReport { MaxInputTokens = request.MaxInputTokens };
-        report.InputTokens = job.ToolTokens + kept.Select(TextOf).Concat(turns).Append(Instructions).Sum(Count);
-        while (report.InputTokens > report.MaxInputTokens && kept is [.., var least])
+        var texts = job.Notes.Concat(job.Exchanges).Concat(job.Results).SelectMany(item => item.Texts).Concat(job.Required);
+        return Fit(job, await PromptSize.LoadTokenizer(job.Tokenizer, texts, job.MaxTokens - job.ToolTokens));
+    }
+
+    private static PreparedContext Fit(ContextJob job, string tokenizer)
+    {
+        var notes = Measure(job.Notes);
+        var exchanges = Measure(job.Exchanges);
+        var results = Measure(job.Results);
+        var tokens = job.ToolTokens + PromptSize.Count(tokenizer, job.Required)
+            + notes.Concat(exchanges).Concat(results).Sum(item => item.Tokens);
+        var report = new ContextReport { MaxInputTokens = job.MaxTokens };
+
+        if (IsOver()) tokens += PromptSize.Count(tokenizer, [Notice]);
+        while (IsOver() && notes.Sum(note => note.Tokens) > job.MaxTokens * NotesPercent / 100) Drop(notes);
+        while (IsOver() && exchanges.Count > 0) Drop(exchanges);
+        while (IsOver() && notes.Count > 0) Drop(notes);
+        while (IsOver() && results.Count > 0)
         {
-            Drop($"note {least.Id}", TextOf(least));
-            kept.RemoveAt(kept.Count - 1);
+            Drop(results);
+            tokens += PromptSize.Count(tokenizer, [DroppedResult]);
         }
 
-        var first = 0;
-        // A history must not begin with an answer, so an exchange goes as a whole.
-        for (; first < turns.Count - 1 && (report.InputTokens > report.MaxInputTokens || first % 2 == 1); first++)
-            Drop($"turn {first + 1}", turns[first]);
-        return report.InputTokens <= report.MaxInputTokens
-            ? new() { System = { Instructions, kept.Select(TextOf) }, Turns = { turns[first..] }, Report = report }
-            : throw TooLong(report.InputTokens, report.MaxInputTokens);
-
-        long Count(string text) => TokenBound.PerMessage + TokenBound.OfText(job.Tokenizer, text);
-
-        void Drop(string name, string text)
+        if (IsOver())
         {
-            report.InputTokens -= Count(text);
-            report.Dropped.Add(name);
+            throw ErrorReason.PromptTooLong.Because(
+                $"the prompt may need {tokens} tokens, and its budget is {job.MaxTokens}: {ErrorReason.PromptTooLong.Remedy}");
+        }
+
+        report.InputTokens = tokens;
+        return new PreparedContext
+        {
+            Report = report,
+            DroppedNotes = job.Notes.Count - notes.Count,
+            DroppedExchanges = job.Exchanges.Count - exchanges.Count,
+            DroppedResults = job.Results.Count - results.Count,
+        };
+
+        bool IsOver() => tokens > job.MaxTokens;
+
+        Queue<MeasuredItem> Measure(IEnumerable<ContextItem> items) =>
+            new(items.Select(item => new MeasuredItem(item.Names, PromptSize.Count(tokenizer, item.Texts))));
+
+        void Drop(Queue<MeasuredItem> items)
+        {
+            var item = items.Dequeue();
+            tokens -= item.Tokens;
+            report.Dropped.AddRange(item.Names);
         }
     }
 
-    public static CallRefusedException TooLong(long tokens, long budget) =>
-        ErrorReason.PromptTooLong.Because(
-            $"the prompt may need {tokens} tokens, and its budget is {budget}: {ErrorReason.PromptTooLong.Remedy}");
-
-    private static string TextOf(V1.Note note) => $"Note: {note.Text}";
+    private sealed record MeasuredItem(IEnumerable<string> Names, long Tokens);
 }

@@ -138,6 +138,20 @@ public sealed class ApiKeys
         return await Change(call.ProviderKey, new() { Settle = call }, cancellation);
     }
 
+    /// <summary>Visits every call that the whole report sums.</summary>
+    internal async Task VisitCalls(Action<V1.AiCall> visit, CancellationToken cancellation)
+    {
+        foreach (var key in (await List(cancellation)).Where(key => !key.IsVirtual()))
+        {
+            var last = new V1.AiCall();
+            while (await stores.Report(calls => calls.ReadAfter(key.Name, last), cancellation) is [_, ..] page)
+            {
+                page.ForEach(visit);
+                last = page[^1];
+            }
+        }
+    }
+
     private Task<IReadOnlyDictionary<string, KeyRecord>> Records(CancellationToken cancellation) =>
         ledger.Keys(cancellation, TimeSpan.Zero);
 

@@ -1,6 +1,4 @@
 using System.Text;
-using System.Text.Json;
-using Microsoft.Extensions.AI;
 using Microsoft.ML.Tokenizers;
 
 namespace Vivim.Ai.Prices;
@@ -26,8 +24,6 @@ internal static class TokenBound
     /// <summary>A longer text counts in bytes, which bounds the work that a call causes before any budget is asked.</summary>
     private const int MaxCountedLength = 256 << 10;
 
-    private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true };
-
     /// <summary>A tokenizer takes a second and tens of megabytes to load, so a node loads only those that it needs.</summary>
     private static readonly Dictionary<string, Lazy<Tokenizer>> Tokenizers = ((string[])["o200k_base", "cl100k_base"])
         .ToDictionary(name => name, name => new Lazy<Tokenizer>(() => TiktokenTokenizer.CreateForEncoding(name)));
@@ -46,28 +42,25 @@ internal static class TokenBound
             ? Encoding.UTF8.GetByteCount(text)
             : Tokenizers[tokenizer].Value.CountTokens(text);
 
-    /// <param name="imageTokens">What one image counts for.</param>
-    public static long OfCall(string tokenizer, int imageTokens, IEnumerable<ChatMessage> messages, ChatOptions options) =>
-        OfOptions(options) + messages.Sum(message => Math.Max(PerMessage, message.Contents.Sum(content => PerMessage + content switch
-        {
-            TextContent text => OfText(tokenizer, text.Text),
-            FunctionCallContent call => OfJson(call.CallId + call.Name, call.Arguments),
-            FunctionResultContent result => OfJson(result.CallId, result.Result),
-            _ => imageTokens,
-        })));
-
-    /// <summary>What a call counts for apart from its messages.</summary>
-    public static long OfOptions(ChatOptions options)
+    /// <summary>
+    /// Counts a text for a model's context. Unlike a reservation it may be a little low, but must not be several times
+    /// too high for an emoji, or for a script without spaces.
+    /// </summary>
+    /// <param name="tokenizer">Empty to count bytes.</param>
+    public static long Estimate(string tokenizer, string text)
     {
-        var tools =
-            (options.Tools ?? []).OfType<AIFunctionDeclaration>().Sum(tool => OfJson(tool.Name + tool.Description, tool.JsonSchema));
-        var format = options.ResponseFormat is ChatResponseFormatJson json ? OfJson($"{json.SchemaName}", json.Schema) : 0;
-        return PerCall + (tools + format > 0 ? PerCallWithSchemas + tools + format : 0);
-    }
+        if (tokenizer.Length == 0) return Encoding.UTF8.GetByteCount(text);
+        long tokens = 0;
+        for (var rest = text.AsSpan(); !rest.IsEmpty;)
+        {
+            var length = Math.Min(rest.Length, MaxWordLength);
+            if (length < rest.Length && char.IsLowSurrogate(rest[length])) length++;
+            tokens += Tokenizers[tokenizer].Value.CountTokens(rest[..length]);
+            rest = rest[length..];
+        }
 
-    /// <summary>Providers rewrite JSON before they count it, and do not say how. So JSON counts in its longest form.</summary>
-    private static long OfJson(string names, object? value) =>
-        PerMessage + (2L * Encoding.UTF8.GetByteCount(names)) + JsonSerializer.SerializeToUtf8Bytes(value, Indented).Length;
+        return tokens;
+    }
 
     /// <summary>
     /// Whether the library could count less than a provider. It takes <c>&lt;|endoftext|&gt;</c> for one token.

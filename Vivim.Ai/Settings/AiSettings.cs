@@ -16,6 +16,9 @@ internal sealed record AiSettings
     /// <summary>The largest budget of input tokens.</summary>
     public const int MostInputTokens = 1_000_000;
 
+    /// <summary>The ledger keeps a call for at least this many days.</summary>
+    public const int LeastKeepCallsDays = 32;
+
     public const string Assistant = "assistant", ContextPrep = "context-prep", Memory = "memory", ToolExec = "tool-exec";
 
     public required string MasterKeyFile { get; init; }
@@ -84,7 +87,7 @@ internal sealed record AiSettings
             Rounds = (int)reader.Number("ai.rounds", 1, 10),
             LongestPause = reader.Duration("ai.longest-pause", TimeSpan.Zero, TimeSpan.FromMinutes(1)),
             WriteOffAfter = reader.Duration("ai.write-off-after", second, TimeSpan.FromDays(31)),
-            KeepCalls = TimeSpan.FromDays(reader.Number("ai.keep-calls-days", 32, 36_500)),
+            KeepCalls = TimeSpan.FromDays(reader.Number("ai.keep-calls-days", LeastKeepCallsDays, 36_500)),
             KeepItems = TimeSpan.FromDays(reader.Number("ai.keep-items-days", 1, 36_500)),
             Proxy = ReadProxy(reader),
             Tools = reader.Text("ai.tools"),

@@ -20,8 +20,8 @@ internal sealed class BatchTable(SqlDatabase database)
     /// <summary>The ids of the batches whose calls are not settled.</summary>
     public List<string> Open() => database.Query("SELECT id FROM ai_batch WHERE is_open = 1 ORDER BY at_ms", row => row.GetString(0));
 
-    /// <summary>Records that a batch's calls are settled.</summary>
-    public void Close(string id) => database.Execute("UPDATE ai_batch SET is_open = 0 WHERE id = @p0", id);
+    /// <summary>Records that a batch's calls are settled, and returns whether that is new.</summary>
+    public bool Close(string id) => database.Execute("UPDATE ai_batch SET is_open = 0 WHERE id = @p0 AND is_open = 1", id) > 0;
 
     /// <summary>Deletes the batches that began before a time.</summary>
     public void DeleteBefore(long beforeMs) => database.Execute("DELETE FROM ai_batch WHERE at_ms < @p0", beforeMs);

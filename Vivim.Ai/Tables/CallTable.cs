@@ -58,6 +58,15 @@ internal sealed class CallTable(SqlDatabase database)
         Read,
         [.. ValuesOf(filter), limit]);
 
+    /// <summary>Reads a key's next entries, oldest first, each with the cost that <see cref="Report"/> sums.</summary>
+    public List<V1.AiCall> ReadAfter(string key, V1.AiCall last) => database.Query(
+        $"""
+        SELECT entry, cost_micros FROM ai_call WHERE key_name = @p0 AND (at_ms, id) > (@p1, @p2) AND is_provider_key = 1
+        ORDER BY at_ms, id LIMIT {MaxRows}
+        """,
+        row => new V1.AiCall(Read(row)) { CostMicros = row.GetInt64(1) },
+        key, last.AtMs, last.Id);
+
     /// <summary>Sums entries. One statement reads the total and the rows, so both come from the same moment.</summary>
     public V1.CostReport Report(V1.AiCallFilter filter, V1.CostGroup group)
     {

@@ -2,8 +2,7 @@ using Google.Protobuf;
 using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
 using Vivim.Agents.Forms.V1;
-using Vivim.Ai.Context;
-using Vivim.Ai.Prices;
+using Vivim.Ai.Calls;
 using Vivim.Ai.Stores;
 using Vivim.Ai.Tools;
 using Vivim.Protocol.Errors;
@@ -11,16 +10,35 @@ using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Ai.Workers;
 
+/// <summary>What the AI workers need of their node.</summary>
+internal sealed record AiWorkerContext(AiStores Stores, JobSignals Signals, LiveJobs LiveJobs);
+
+/// <summary>An AI worker that runs only live jobs, as the type context-prep does.</summary>
+internal class AiWorker(AiWorkerContext context) : ServiceWorker
+{
+    protected AiStores Stores => context.Stores;
+
+    protected JobSignals Signals => context.Signals;
+
+    public sealed override Task<ReadOnlyMemory<byte>> Serve(
+        CallWorker request, Action<ReadOnlyMemory<byte>> emit, CancellationToken cancellationToken) =>
+        context.LiveJobs.Serve(request, emit, cancellationToken);
+
+    public sealed override async Task<WorkerHealth> CheckHealth(CancellationToken cancellationToken)
+    {
+        await Stores.Run(() => Stores.Jobs.OutcomeOf(""), cancellationToken);
+        return new WorkerHealth(HealthStatus.Healthy, "reads its jobs");
+    }
+}
+
 /// <summary>A worker whose tasks are <see cref="AiJob"/>s. A refusal is an outcome like any other, so the task is done.</summary>
-internal abstract class AiWorker<TRequest>(AiStores stores, JobSignals signals, MessageParser<TRequest> parser) : ServiceWorker
+internal abstract class AiWorker<TRequest>(AiWorkerContext context, MessageParser<TRequest> parser) : AiWorker(context)
     where TRequest : IMessage<TRequest>
 {
-    protected AiStores Stores => stores;
-
     public sealed override async Task<string> Execute(TaskAttempt attempt, CancellationToken cancellationToken)
     {
         var id = attempt.Argument;
-        var request = await stores.Run(() => stores.Jobs.OutcomeOf(id) is null ? stores.Jobs.RequestOf(id) : null, cancellationToken);
+        var request = await Stores.Run(() => Stores.Jobs.OutcomeOf(id) is null ? Stores.Jobs.RequestOf(id) : null, cancellationToken);
         if (request is null) return "its caller has left, or it was answered before";
         var outcome = new JobOutcome();
         try
@@ -32,15 +50,9 @@ internal abstract class AiWorker<TRequest>(AiStores stores, JobSignals signals, 
             outcome.Refusal = refusal.ToStored();
         }
 
-        await stores.Run(() => stores.Jobs.Finish(id, outcome.ToByteArray()), CancellationToken.None);
-        signals.Publish(id);
+        await Stores.Run(() => Stores.Jobs.Finish(id, outcome.ToByteArray()), CancellationToken.None);
+        Signals.Publish(id);
         return outcome.Refusal?.Reason ?? "answered";
-    }
-
-    public sealed override async Task<WorkerHealth> CheckHealth(CancellationToken cancellationToken)
-    {
-        await stores.Run(() => stores.Jobs.OutcomeOf(""), cancellationToken);
-        return new WorkerHealth(HealthStatus.Healthy, "reads its jobs");
     }
 
     /// <param name="key">The idempotency key.</param>
@@ -49,8 +61,8 @@ internal abstract class AiWorker<TRequest>(AiStores stores, JobSignals signals, 
 }
 
 /// <summary>Runs one tool call. Only idempotent tools are retried.</summary>
-internal sealed class ToolWorker(AiStores stores, JobSignals signals, Toolbox tools)
-    : AiWorker<ToolJob>(stores, signals, ToolJob.Parser)
+internal sealed class ToolWorker(AiWorkerContext context, Toolbox tools, ModelGate gate)
+    : AiWorker<ToolJob>(context, ToolJob.Parser)
 {
     private const string Once = "run-once", Repeatable = "run";
 
@@ -59,13 +71,18 @@ internal sealed class ToolWorker(AiStores stores, JobSignals signals, Toolbox to
     public static AiJob JobOf(ToolJob job, Toolbox tools) =>
         new(Settings.AiSettings.ToolExec, tools.IsIdempotent(job.Request.Tool) ? Repeatable : Once, job) { Id = job.Request.Id };
 
-    protected override async Task<IMessage> Answer(ToolJob request, string key, CancellationToken cancellation) =>
-        new V1.ToolRun { Tool = request.Request.Tool, Result = await tools.Run(request, key, cancellation) };
+    protected override async Task<IMessage> Answer(ToolJob request, string key, CancellationToken cancellation)
+    {
+        var result = await tools.Run(request, key, cancellation, request.IsByModel ? RequireNoStop : null);
+        return new V1.ToolRun { Tool = request.Request.Tool, Result = result };
+
+        Task RequireNoStop() => gate.RequireOpen(new CallOrder("", request.Caller, CallPurpose.Ask), cancellation);
+    }
 }
 
 /// <summary>Keeps and deletes notes.</summary>
-internal sealed class MemoryWorker(AiStores stores, JobSignals signals)
-    : AiWorker<NoteJob>(stores, signals, NoteJob.Parser)
+internal sealed class MemoryWorker(AiWorkerContext context)
+    : AiWorker<NoteJob>(context, NoteJob.Parser)
 {
     private const string Change = "change";
 
@@ -83,24 +100,5 @@ internal sealed class MemoryWorker(AiStores stores, JobSignals signals)
             };
         await Stores.Run(() => Stores.Notes.Add(request.Owner, note), cancellation);
         return new V1.Note { Id = note.Id, AtMs = note.AtMs };
-    }
-}
-
-/// <summary>Finds the notes for a question, and fits the prompt into its budget.</summary>
-internal sealed class ContextWorker(AiStores stores, JobSignals signals)
-    : AiWorker<ContextJob>(stores, signals, ContextJob.Parser)
-{
-    private const string Prepare = "prepare";
-    private const int MaxNotes = 20;
-
-    public override IReadOnlyList<Job> Jobs => [new(Prepare, IsIdempotent: true)];
-
-    public static AiJob JobOf(ContextJob job) => new(Settings.AiSettings.ContextPrep, Prepare, job);
-
-    protected override async Task<IMessage> Answer(ContextJob request, string key, CancellationToken cancellation)
-    {
-        var notes = await Stores.Run(() => Stores.Notes.List(request.Ask.Owner), cancellation);
-        await TokenBound.Load(request.Tokenizer);
-        return ContextFit.Fit(request, [.. NoteSearch.Rank(notes, request.Ask.Request.Question).Take(MaxNotes)]);
     }
 }

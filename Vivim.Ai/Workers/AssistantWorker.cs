@@ -1,15 +1,11 @@
-using System.Text.Json;
 using Google.Protobuf;
 using Microsoft.Extensions.AI;
 using Vivim.Actors.Tasks;
 using Vivim.Agents.Forms.V1;
-using Vivim.Ai.Calls;
-using Vivim.Ai.Context;
 using Vivim.Ai.Keys;
-using Vivim.Ai.Prices;
 using Vivim.Ai.Settings;
-using Vivim.Ai.Stores;
 using Vivim.Ai.Tools;
+using Vivim.Ai.Turns;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 using V1 = Vivim.Protocol.V1;
@@ -17,14 +13,15 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Ai.Workers;
 
 /// <summary>
-/// Answers a question. It has the context prepared, calls a model, and has the model's tools run.
-/// An answer costs money, so after a crash an operator decides whether to repeat it.
+/// Runs the assistant. An operator's question is a durable task: its answer costs money and its tools may act, so after
+/// a crash an operator decides whether to repeat it. People's questions are live jobs, since their threads are stored.
 /// </summary>
 internal sealed class AssistantWorker(
-    AiStores stores, JobSignals signals, AiJobs jobs, AiCalls calls, Allocations allocations, Toolbox tools)
-    : AiWorker<AskJob>(stores, signals, AskJob.Parser)
+    AiWorkerContext context, Assistant assistant, AiJobs jobs, ModelAccess models, Toolbox tools)
+    : AiWorker<AskJob>(context, AskJob.Parser)
 {
     private const string Ask = "ask";
+    private const string Instructions = "You are the assistant of a VIVIM node.";
 
     /// <summary>The most tools that run for one question.</summary>
     private const int MaxToolRuns = 16;
@@ -36,67 +33,68 @@ internal sealed class AssistantWorker(
     protected override async Task<IMessage> Answer(AskJob job, string key, CancellationToken cancellation)
     {
         var request = job.Request;
-        var order = await allocations.OrderOf(AiSettings.Assistant, request.Model, job.Caller, cancellation) with { Agent = request.Agent };
+        var response = new V1.AskResponse();
+        var order = await models.Allocations.OrderOf(AiSettings.Assistant, request.Model, job.Caller, cancellation);
+        var messages = request.History.Append(request.Question)
+            .Select((text, index) => new ChatMessage(index % 2 == 0 ? ChatRole.User : ChatRole.Assistant, text));
         var options = new ChatOptions
         {
-            MaxOutputTokens = request.MaxOutputTokens == 0 ? null : calls.OutputLimit(request.MaxOutputTokens),
-            Tools = request.Tools.Count == 0 ? null : [.. request.Tools.Distinct().Select(tools.Declare)],
+            MaxOutputTokens = request.MaxOutputTokens == 0 ? null : models.Calls.OutputLimit(request.MaxOutputTokens),
+            Tools = [.. request.Tools.Distinct().Select(tools.Declare)],
         };
-        var tokenizer = await TokenizerOf(order with { Tools = request.Tools }, cancellation);
-        var prepare = new ContextJob { Ask = job, Tokenizer = tokenizer, ToolTokens = TokenBound.OfOptions(options) };
-        var context = await jobs.Run(ContextWorker.JobOf(prepare), PreparedContext.Parser, cancellation);
-        var (messages, answer) = (MessagesOf(context), new V1.AskResponse { Context = context.Report });
-        while (true)
+        var question = new Question(Instructions, [.. messages], options)
         {
-            var (response, receipt) = await calls.Chat(order, messages, options, cancellation);
-            await allocations.MoveIfExhausted(receipt, cancellation);
-            answer.Calls.Add(receipt.Call);
-            var wanted = response.Messages.SelectMany(message => message.Contents).OfType<FunctionCallContent>().ToList();
-            if (wanted.Count == 0) return new V1.AskResponse(answer) { Answer = response.Text, Allowances = { receipt.Key.Allowances } };
-            if (answer.ToolRuns.Count + wanted.Count > MaxToolRuns)
-                throw ErrorReason.ToolFailed.Because($"the model wants more than {MaxToolRuns} tool runs for one question");
-            messages.AddRange(response.Messages);
-            foreach (var call in wanted) messages.Add(await RunTool(call, job, answer, cancellation));
-            if (TokenBound.OfCall(tokenizer, 0, messages, options) is var tokens && tokens > request.MaxInputTokens)
-                throw ContextFit.TooLong(tokens, request.MaxInputTokens);
+            MaxInputTokens = request.MaxInputTokens,
+            NotesOwner = job.Owner,
+            Tools = new GrantedTools(jobs, tools, job, response.ToolRuns),
+            OnRound = round => AddRound(response, round),
+        };
+        response.Answer = (await assistant.Answer(order with { Agent = request.Agent }, question, cancellation)).Text;
+        return response;
+    }
+
+    private static void AddRound(V1.AskResponse response, AssistantRound round)
+    {
+        var receipt = Invariant.Present(round.Receipt, "only a stream is broken off");
+        response.Context = round.Context;
+        response.Calls.Add(receipt.Call);
+        response.Allowances.Clear();
+        response.Allowances.AddRange(receipt.Key.Allowances);
+        if (response.ToolRuns.Count + round.Answer.ToolCalls.Count > MaxToolRuns)
+        {
+            throw ErrorReason.ToolFailed.Because($"the model wants more than {MaxToolRuns} tool runs for one question");
         }
     }
 
-    private static List<ChatMessage> MessagesOf(PreparedContext context) =>
-    [
-        .. context.System.Select(text => new ChatMessage(ChatRole.System, text)),
-        .. context.Turns.Select((text, i) => new ChatMessage(i % 2 == 0 ? ChatRole.User : ChatRole.Assistant, text)),
-    ];
-
-    /// <summary>The prompt must fit whichever route answers, so routes with different tokenizers are counted in bytes.</summary>
-    private async Task<string> TokenizerOf(CallOrder order, CancellationToken cancellation) =>
-        (await calls.Routes(order, _ => true, "", cancellation)).Select(route => route.Price.Tokenizer).Distinct().ToList() is [var one]
-            ? one
-            : "";
-
-    /// <summary>The model is told of a refusal, so that it can answer without the tool.</summary>
-    private async Task<ChatMessage> RunTool(FunctionCallContent call, AskJob ask, V1.AskResponse answer, CancellationToken cancellation)
+    /// <summary>The operator has approved the tools by naming them, and the tool's worker checks that grant.</summary>
+    private sealed class GrantedTools(AiJobs jobs, Toolbox tools, AskJob ask, ICollection<V1.ToolRun> runs) : IToolHandler
     {
-        var run = new V1.ToolRun { Tool = PrintableText.Of(call.Name, Tool.MaxNameLength) };
-        var arguments = call.Exception is null
-            ? JsonSerializer.Serialize(call.Arguments ?? new Dictionary<string, object?>())
-            : "malformed";
-        var job = new ToolJob
+        public string? Review(ModelToolCall wanted) => null;
+
+        /// <summary>The model is told of a refusal, so that it can answer without the tool.</summary>
+        public async Task<string> Run(ModelToolCall wanted, CancellationToken cancellation)
         {
-            Request = new() { Tool = run.Tool, Arguments = arguments },
-            Granted = { ask.Request.Tools },
-            Caller = ask.Caller
-        };
-        try
-        {
-            run = await jobs.Run(ToolWorker.JobOf(job, tools), V1.ToolRun.Parser, cancellation);
-        }
-        catch (CallRefusedException refusal)
-        {
-            run.Failure = $"{refusal.Reason.Name}: {refusal.Message}";
+            var run = new V1.ToolRun { Tool = PrintableText.Of(wanted.Name, Tool.MaxNameLength) };
+            var job = new ToolJob
+            {
+                Request = new() { Tool = run.Tool, Arguments = wanted.Arguments },
+                Granted = { ask.Request.Tools },
+                Caller = ask.Caller,
+                IsByModel = true,
+            };
+            try
+            {
+                run = await jobs.Run(ToolWorker.JobOf(job, tools), V1.ToolRun.Parser, cancellation);
+            }
+            catch (CallRefusedException refusal)
+            {
+                run.Failure = $"{refusal.Reason.Name}: {refusal.Message}";
+            }
+
+            runs.Add(run);
+            return run.Failure.Length > 0 ? run.Failure : run.Result;
         }
 
-        answer.ToolRuns.Add(run);
-        return new(ChatRole.Tool, [new FunctionResultContent(call.CallId, run.Failure.Length > 0 ? run.Failure : run.Result)]);
+        public Task<bool> EndRound(CancellationToken cancellation) => Task.FromResult(true);
     }
 }

@@ -1,7 +1,11 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Microsoft.Extensions.AI;
 using Vivim.Agents.Assistants;
 using Vivim.Agents.Grants;
+using Vivim.Ai.Turns;
+using Vivim.Ai.Workers;
+using Vivim.Chats.V1;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
@@ -22,23 +26,28 @@ internal sealed class ChatTools
     private readonly IAssistantTools reads;
     private readonly ChatToolOptions options;
     private readonly List<ToolDeclaration> all;
+    private readonly ILiveJob<ReadJob, ChatToolCall> readings;
 
-    public ChatTools(IAssistantTools reads, ChatToolOptions options)
+    public ChatTools(IAssistantTools reads, ChatToolOptions options, IAiWorkers workers)
     {
         this.reads = reads;
         this.options = options;
+        readings = workers.Define<ReadJob, ChatToolCall>(AiWorkerType.ToolExec, "read", (job, _, token) => Read(job, token));
         all = [.. LoadDeclarations(), .. reads.Reading];
     }
 
     /// <summary>What the model is offered.</summary>
     public IReadOnlyList<ToolDeclaration> Offered => options.Enabled ? all : [];
 
+    public List<AITool> Declare() =>
+        [.. Offered.Select(tool => AIFunctionFactory.CreateDeclaration(tool.Name, tool.Description, tool.Arguments))];
+
     /// <exception cref="CallRefusedException">INVALID_ARGUMENT.</exception>
     public void Validate(string tool, string arguments) =>
         reads.Validate(all.Single(one => one.Name == tool), arguments, MaxArgumentBytes);
 
-    /// <summary>Checks a model's call, and runs it if it needs nobody's approval. The model is told of a failure.</summary>
-    public async Task<ChatToolCall> Begin(string owner, ModelToolCall wanted, CancellationToken cancellation)
+    /// <summary>Checks a model's call. The model is told of a failure.</summary>
+    public ChatToolCall Begin(ModelToolCall wanted)
     {
         var tool = Offered.FirstOrDefault(one => one.Name == wanted.Name);
         var call = new ChatToolCall
@@ -63,18 +72,19 @@ internal sealed class ChatTools
             return new ChatToolCall(call) { State = ChatToolState.Done, Result = "The user sees it." };
         }
 
-        return call.Kind == ChatToolKind.Read && options.AutoExecute
-            ? await Read(owner, call, call.Arguments, cancellation)
-            : call;
+        return call;
     }
 
-    /// <summary>Runs a tool that reads, and returns the call with its outcome.</summary>
+    public bool RunsUnasked(ChatToolCall call) =>
+        options.AutoExecute && call is { Kind: ChatToolKind.Read, State: ChatToolState.Pending };
+
+    /// <summary>Has a worker run a tool that reads, and returns the call with its outcome.</summary>
     public async Task<ChatToolCall> Read(string owner, ChatToolCall call, string arguments, CancellationToken cancellation)
     {
         try
         {
-            var json = await reads.Read(new Reader(Did.Parse(owner), Origin), call.Name, arguments, cancellation);
-            return new ChatToolCall(call) { State = ChatToolState.Done, Result = Shorten(json) };
+            var job = new ReadJob { Owner = owner, Call = call, Arguments = arguments };
+            return await readings.Run(job, onText: null, cancellation);
         }
         catch (CallRefusedException refusal)
         {
@@ -85,6 +95,12 @@ internal sealed class ChatTools
     private static string Shorten(string json) => json.Length <= MaxResultLength
         ? json
         : json[..(char.IsHighSurrogate(json[MaxResultLength - 1]) ? MaxResultLength - 1 : MaxResultLength)] + " [cut]";
+
+    private async Task<ChatToolCall> Read(ReadJob job, CancellationToken cancellation)
+    {
+        var json = await reads.Read(new Reader(Did.Parse(job.Owner), Origin), job.Call.Name, job.Arguments, cancellation);
+        return new ChatToolCall(job.Call) { State = ChatToolState.Done, Result = Shorten(json) };
+    }
 
     /// <summary>The name returns in later prompts, where providers take only these characters.</summary>
     private static string CleanName(string name) =>

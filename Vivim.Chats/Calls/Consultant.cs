@@ -1,8 +1,11 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
-using System.Text.Json.Nodes;
-using Vivim.Agents.Assistants;
+using Microsoft.Extensions.AI;
+using Vivim.Ai.Calls;
+using Vivim.Ai.Turns;
+using Vivim.Ai.Workers;
 using Vivim.Chats.Answers;
+using Vivim.Chats.Settings;
 using Vivim.Chats.V1;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
@@ -24,12 +27,16 @@ public sealed class Consultant
     private static readonly JsonSerializerOptions Json = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     private readonly IChatEntities entities;
-    private readonly MeteredModels models;
+    private readonly IAssistant assistant;
+    private readonly ChatLimits limits;
+    private readonly ILiveJob<ConsultJob, ConsultResult> consultations;
 
-    internal Consultant(IChatEntities entities, MeteredModels models)
+    internal Consultant(IChatEntities entities, IAssistant assistant, IAiWorkers workers, ChatLimits limits)
     {
         this.entities = entities;
-        this.models = models;
+        this.assistant = assistant;
+        this.limits = limits;
+        consultations = workers.Define<ConsultJob, ConsultResult>(AiWorkerType.Assistant, "consult", Answer);
     }
 
     /// <summary>Runs one task.</summary>
@@ -41,10 +48,22 @@ public sealed class Consultant
         Did person, ConsultRequest request, Func<string, Task> onText, CancellationToken cancellation)
     {
         Validate(request);
-        var owner = person.ToString();
-        var allowance = (await entities.Send(new ChatCommand { Owner = owner, Read = new() }, cancellation)).Allowance;
-        if (request.Task != ConsultTask.Answer
-            && await models.FindModel(owner, allowance, cancellation) == AssistantOrder.Embedded)
+        return await consultations.Run(new ConsultJob { Owner = person.ToString(), Request = request }, onText, cancellation);
+    }
+
+    /// <summary>Others have written the text, and may read the answer. So the model gets neither tools nor notes.</summary>
+    private async Task<ConsultResult> Answer(ConsultJob job, Func<string, Task> onText, CancellationToken cancellation)
+    {
+        var request = job.Request;
+        var purpose = request.Task switch
+        {
+            ConsultTask.Summary => CallPurpose.Summary,
+            ConsultTask.Translation => CallPurpose.Translation,
+            _ => CallPurpose.Consultation,
+        };
+        var meter = new PersonMeter(entities, job.Owner);
+        var order = await meter.CreateOrder(purpose, cancellation);
+        if (request.Task != ConsultTask.Answer && await assistant.FindModel(order, cancellation) == PersonOrder.Embedded)
         {
             var verb = request.Task == ConsultTask.Summary ? "summarize" : "translate";
             throw ErrorReason.ProviderNeeded.Because(
@@ -52,11 +71,11 @@ public sealed class Consultant
         }
 
         var isTranslation = request.Task == ConsultTask.Translation;
-        var call = new PersonCall(owner, allowance, Answer: null, new JsonObject { ["messages"] = BuildPrompt(request) });
-        var answer = await models.Complete(call, isTranslation ? _ => Task.CompletedTask : onText, cancellation);
+        var question = CreateQuestion(request) with { OnText = isTranslation ? _ => Task.CompletedTask : onText };
+        var answer = await assistant.Answer(order, question, cancellation);
         return isTranslation
-            ? new ConsultResult { Translations = { ParseTranslations(answer, request.Lines.Count) }, Charge = call.Charge }
-            : new ConsultResult { Text = answer.Text, IsCut = answer.IsCut, Charge = call.Charge };
+            ? new ConsultResult { Translations = { ParseTranslations(answer, request.Lines.Count) }, Charge = meter.Charge }
+            : new ConsultResult { Text = answer.Text, IsCut = answer.IsCut, Charge = meter.Charge };
     }
 
     private static void Validate(ConsultRequest request)
@@ -78,19 +97,15 @@ public sealed class Consultant
     private static bool IsLanguage(string text) =>
         text.Length <= MaxLanguageLength && text.Any(char.IsLetter) && !text.Any(char.IsControl);
 
-    private static JsonArray BuildPrompt(ConsultRequest request)
+    private Question CreateQuestion(ConsultRequest request)
     {
         if (request.Task == ConsultTask.Translation)
         {
-            return
-            [
-                PromptBuilder.CreateMessage(
-                    "system",
-                    $"Translate each message of the JSON array into this language: {request.Language}. Answer with only "
-                        + "a JSON array of as many strings, in the same order." + Caution),
-                PromptBuilder.CreateMessage(
-                    "user", JsonSerializer.Serialize(request.Lines.Select(line => line.Text), Json)),
-            ];
+            return new Question(
+                $"Translate each message of the JSON array into this language: {request.Language}. Answer with only "
+                    + "a JSON array of as many strings, in the same order." + Caution,
+                [new(ChatRole.User, JsonSerializer.Serialize(request.Lines.Select(line => line.Text), Json))],
+                limits.CreateOptions());
         }
 
         var lines = JsonSerializer.Serialize(
@@ -98,13 +113,14 @@ public sealed class Consultant
         var question = request.Task == ConsultTask.Summary
             ? "Summarize the conversation briefly, in its own language. Name decisions and open questions."
             : request.Prompt;
-        return
-        [
-            PromptBuilder.CreateMessage("system", "You help a member of a conversation. Answer in plain text." + Caution),
-            PromptBuilder.CreateMessage("user", $"The conversation, as JSON: {lines}"),
-            PromptBuilder.CreateMessage("assistant", "I have read it."),
-            PromptBuilder.CreateMessage("user", question),
-        ];
+        return new Question(
+            "You help a member of a conversation. Answer in plain text." + Caution,
+            [
+                new(ChatRole.User, $"The conversation, as JSON: {lines}"),
+                new(ChatRole.Assistant, "I have read it."),
+                new(ChatRole.User, question),
+            ],
+            limits.CreateOptions());
     }
 
     /// <summary>Models like to put a code fence or a sentence around their JSON.</summary>

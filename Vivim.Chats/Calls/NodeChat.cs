@@ -1,4 +1,6 @@
 using System.Text;
+using Vivim.Ai.Calls;
+using Vivim.Ai.Workers;
 using Vivim.Chain.Queries;
 using Vivim.Chats.Answers;
 using Vivim.Chats.Settings;
@@ -24,7 +26,7 @@ public sealed class NodeChat
 
     private readonly IChatEntities entities;
     private readonly ThreadReader threads;
-    private readonly MeteredModels models;
+    private readonly IAssistant assistant;
     private readonly ChatTools tools;
     private readonly ChatLimits limits;
     private readonly IChain chain;
@@ -34,7 +36,7 @@ public sealed class NodeChat
     internal NodeChat(
         IChatEntities entities,
         ThreadReader threads,
-        MeteredModels models,
+        IAssistant assistant,
         ChatTools tools,
         ChatLimits limits,
         IChain chain,
@@ -42,7 +44,7 @@ public sealed class NodeChat
     {
         this.entities = entities;
         this.threads = threads;
-        this.models = models;
+        this.assistant = assistant;
         this.tools = tools;
         this.limits = limits;
         this.chain = chain;
@@ -56,7 +58,8 @@ public sealed class NodeChat
         var response = new GetChatConfigResponse { Config = limits.Config, Allowance = reply.Allowance };
         try
         {
-            response.Model = await models.FindModel(person.ToString(), reply.Allowance, cancellation);
+            var order = new PersonOrder(person.ToString(), CallPurpose.Chat, reply.Allowance.DailyBudgetMicros > 0);
+            response.Model = await assistant.FindModel(order, cancellation);
         }
         catch (CallRefusedException e) when (!e.Reason.IsTemporary)
         {

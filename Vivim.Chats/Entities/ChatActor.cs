@@ -17,7 +17,8 @@ internal sealed class ChatActor(string owner, TableStore store, ChatLimits limit
 {
     public const string Region = "chats";
 
-    private readonly Dictionary<AnswerId, CancellationTokenSource> runs = [];
+    /// <summary>By thread.</summary>
+    private readonly Dictionary<string, AnswerRun> runs = [];
 
     protected override ChatCore Load(Sql sql) =>
         new(owner, ChatTables.ReadAccount(sql, owner), ChatTables.ListThreads(sql, owner), limits);
@@ -25,7 +26,8 @@ internal sealed class ChatActor(string owner, TableStore store, ChatLimits limit
     protected override object Handle(ChatCore core, ChatCommand command)
     {
         var reply = core.Handle(command, clock.GetUtcNow().ToUnixTimeMilliseconds());
-        if (command.Append is null) Reconcile([.. core.Running], command.Stop?.Thread);
+        if (command.Stop is { } stop) runs.GetValueOrDefault(stop.Thread)?.Stop();
+        if (command.Append is null) Reconcile([.. core.Running]);
         return reply;
     }
 
@@ -37,25 +39,31 @@ internal sealed class ChatActor(string owner, TableStore store, ChatLimits limit
 
     protected override void PostStop()
     {
-        Reconcile([], stopped: null);
+        Reconcile([]);
         base.PostStop();
     }
 
-    /// <summary>A new runner's first command is answered only once its answer is durable.</summary>
-    private void Reconcile(List<AnswerId> running, string? stopped)
+    /// <summary>A thread's run goes on for as long as one round follows another without the person.</summary>
+    private void Reconcile(List<AnswerId> running)
     {
-        foreach (var (answer, run) in runs.ToList())
+        foreach (var thread in runs.Keys.Except(running.Select(answer => answer.Thread)).ToList())
         {
-            if (running.Contains(answer) && answer.Thread != stopped) continue;
-            _ = run.CancelAsync();
-            if (!running.Contains(answer)) runs.Remove(answer);
+            runs[thread].End();
+            runs.Remove(thread);
         }
 
-        foreach (var answer in running.Where(answer => !runs.ContainsKey(answer)))
+        foreach (var answer in running)
         {
-            runs[answer] = new CancellationTokenSource();
-            var cancellation = runs[answer].Token;
-            _ = Task.Run(() => runner.Run(owner, answer, cancellation), CancellationToken.None);
+            if (!runs.TryGetValue(answer.Thread, out var run))
+            {
+                run = AnswerRun.Begin(answer, clock);
+                runs[answer.Thread] = run;
+                _ = Task.Run(() => runner.Run(owner, run), CancellationToken.None);
+            }
+            else if (!answer.Equals(run.Answer))
+            {
+                run.Continue(answer);
+            }
         }
     }
 }

@@ -18,7 +18,7 @@ internal sealed class ChatRegion(ActorSystem system) : IChatEntities
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>Longer than a model may be silent, since passivation would interrupt its answer.</summary>
-    private static readonly TimeSpan IdleTimeout = AnswerRunner.Timeout + TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan IdleTimeout = AnswerRun.Timeout + TimeSpan.FromMinutes(1);
 
     public Task Start(Func<string, ChatActor> create) => ClusterSharding.Get(system).StartAsync(
         ChatActor.Region,

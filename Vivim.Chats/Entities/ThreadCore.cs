@@ -83,7 +83,8 @@ internal sealed class ThreadCore(ThreadRecord record, long toolTimeoutMs)
         record.Open.MergeFrom(new MessageRecord(outcome) { Message = null });
         var open = record.Open.Message;
         open.Failure = outcome.Message.Failure;
-        open.Charge = outcome.Message.Charge;
+        open.Charge = outcome.Message.Charge ?? open.Charge;
+        open.Context = outcome.Message.Context;
         open.ToolCalls.AddRange(outcome.Message.ToolCalls);
         foreach (var call in open.ToolCalls.Where(IsOpen)) call.ExpiresMs = nowMs + toolTimeoutMs;
         record.Thread.UpdatedMs = nowMs;

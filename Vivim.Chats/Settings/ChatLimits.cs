@@ -11,4 +11,7 @@ internal sealed record ChatLimits(
 {
     /// <summary>The largest budget: a million dollars a day.</summary>
     public const long MaxMicros = 1_000_000L * 1_000_000;
+
+    /// <summary>The budget of a thread's prompt.</summary>
+    public long MaxInputTokens { get; init; }
 }

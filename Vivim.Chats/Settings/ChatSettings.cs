@@ -33,7 +33,10 @@ internal static class ChatSettings
             reader.DailyBudget("chat.daily-budget"),
             reader.DailyBudget("chat.total-daily-budget"),
             (uint)reader.Number("chat.daily-calls", 0, 1_000_000),
-            reader.Bytes("chat.threads.max-bytes", 0, 1L << 40));
+            reader.Bytes("chat.threads.max-bytes", 0, 1L << 40))
+        {
+            MaxInputTokens = reader.Number("chat.ai.max-input-tokens", 1_000, 1_000_000),
+        };
     }
 
     private static ChatAiOptions ReadAiOptions(SettingsReader reader)

@@ -92,11 +92,13 @@ internal static class AgentCommands
         var name = new Argument<string?>("NAME") { Description = NameHelp, Arity = ArgumentArity.ZeroOrOne };
         var all = new Option<bool>("--all") { Description = "The emergency stop, which only 'vivim agents resume' ends" };
         var reason = AgentArguments.CreateReason();
-        var command = new Command("stop", "Stop one agent, or all") { name, all, reason };
+        var programs = new Option<bool>("--include-programs") { Description = "With --all, close the OpenAI routes too" };
+        var command = new Command("stop", "Stop one agent, or all") { name, all, programs, reason };
         command.Validators.Add(result =>
         {
             var hasName = result.GetValue(name) is not null;
             if (hasName == result.GetValue(all)) result.AddError("give either an agent's NAME or --all");
+            else if (hasName && result.GetValue(programs)) result.AddError("--include-programs needs --all");
         });
         return vivim.OperateAgents(command, async (agents, context, cancellationToken) =>
         {
@@ -108,7 +110,8 @@ internal static class AgentCommands
                 return;
             }
 
-            var stop = await agents.StopAllAgentsAsync(new() { Reason = why }, cancellationToken);
+            var includePrograms = context.Arguments.GetValue(programs);
+            var stop = await agents.StopAllAgentsAsync(new() { Reason = why, IncludePrograms = includePrograms }, cancellationToken);
             context.ShowAnswer(stop, page => page.WriteStop(stop));
         });
     }

@@ -25,7 +25,9 @@ internal static class AgentOutput
 
     public static void WriteStop(this Page page, V1.EmergencyStop stop)
     {
-        page.Line($"EMERGENCY STOP since {UtcTime.Of(stop.AtMs)}: no agent calls a tool or a model.");
+        page.Line($"EMERGENCY STOP since {UtcTime.Of(stop.AtMs)}: no agent or assistant calls a tool or a model.");
+        if (stop.IncludesPrograms) page.Line($"  programs are refused on the OpenAI routes");
+        else page.Line($"  programs go on; to refuse them too: vivim agents stop --all --include-programs");
         if (stop.By.Length > 0) page.Line($"  by       {stop.By}");
         if (stop.Reason.Length > 0) page.Line($"  reason   {stop.Reason}");
         page.Line($"  next     vivim agents resume");

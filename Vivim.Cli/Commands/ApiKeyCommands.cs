@@ -135,9 +135,9 @@ internal static class ApiKeyCommands
 
     private static Command Allocate(CommandRunner vivim)
     {
-        var type = new Argument<string>("WORKER-TYPE") { Description = "assistant" };
+        var type = new Argument<string>("WORKER-TYPE") { Description = "assistant (for 'vivim ai ask'), chat, or an agent's name" };
         var model = new Option<string?>("--model") { Description = "The one model that the workers may use; by default the cheapest" };
-        return Change(vivim, new("allocate", "Give a worker type the least key that does its job") { type, model }, (keys, given, token) =>
+        return Change(vivim, new("allocate", "Give a caller of models the least key that does its job") { type, model }, (keys, given, token) =>
             keys.AllocateApiKeyAsync(new() { WorkerType = given.GetRequiredValue(type), Model = given.GetValue(model) ?? "" }, token));
     }
 

@@ -10,7 +10,7 @@ internal static class AuditCommand
 {
     public static Command Build(CommandRunner vivim)
     {
-        var command = new Command("audit", "Check the agents' log: completeness, approvals, budgets and disparities");
+        var command = new Command("audit", "Check the agents' log: completeness, approvals, budgets, disparities and costs");
         return vivim.OperateAgents(command, async (agents, context, cancellationToken) =>
         {
             var report = await agents.AuditAgentsAsync(new(), cancellationToken);

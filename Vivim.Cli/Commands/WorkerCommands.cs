@@ -227,6 +227,7 @@ internal static class WorkerCommands
     [
         ("worker", worker.WorkerId), ("node", worker.Node),
         ("state", worker.Note.Length > 0 ? $"{Word(worker.State)}: {worker.Note}" : Word(worker.State)), ("since", Time(worker.SinceMs)),
+        ("calls", $"{worker.Metrics.Calls}"),
         ("incarnation", $"{worker.Incarnation}, {worker.Metrics.Crashes} after a failure"),
         ("health", $"{Word(worker.Health)}: {worker.HealthMessage}"),
         ("tasks",
@@ -263,6 +264,7 @@ internal static class WorkerCommands
                 processingMs = metrics.ProcessingMs,
                 throttledMs = metrics.ThrottledMs,
                 crashes = metrics.Crashes,
+                calls = metrics.Calls,
             }
             : null,
     };

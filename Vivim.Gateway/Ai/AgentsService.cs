@@ -32,7 +32,7 @@ internal sealed class AgentsService(
         control.Value.Stop(request, context.Caller().Name, context.CancellationToken);
 
     public override Task<V1.EmergencyStop> StopAllAgents(V1.StopAllAgentsRequest request, ServerCallContext context) =>
-        control.Value.StopAll(request.Reason, context.Caller().Name, context.CancellationToken);
+        control.Value.StopAll(request, context.Caller().Name, context.CancellationToken);
 
     public override Task<V1.EmergencyStop> ResumeAgents(V1.ResumeAgentsRequest request, ServerCallContext context) =>
         control.Value.Resume(context.Caller().Name);

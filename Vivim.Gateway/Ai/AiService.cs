@@ -14,7 +14,7 @@ internal sealed class AiService(Offered<AiRequests> requests, Offered<AiCalls> c
         requests.Value.Ask(request, CallerOf(context), context.CancellationToken);
 
     public override async Task<V1.ListModelsResponse> ListModels(V1.ListModelsRequest request, ServerCallContext context) =>
-        new() { Models = { await calls.Value.Models(new("", context.Caller().Name), context.CancellationToken) } };
+        new() { Models = { await calls.Value.Models(new("", context.Caller().Name, CallPurpose.Ask), context.CancellationToken) } };
 
     public override async Task<V1.ListProvidersResponse> ListProviders(V1.ListProvidersRequest request, ServerCallContext context) =>
         new() { Providers = { await calls.Value.Providers(context.CancellationToken) } };

@@ -39,6 +39,7 @@ internal static class WorkerMessageForms
             ProcessingMs = Milliseconds(report.Metrics.Processing),
             ThrottledMs = Milliseconds(report.Metrics.Throttled),
             Crashes = report.Metrics.Crashes,
+            Calls = report.Metrics.Calls,
         },
     };
 

@@ -152,6 +152,27 @@ public sealed class ArchitectureTests
         string? PartOf(TypeDefinition type) => parts.Find(part => type.FullName.StartsWith($"{part}.", StringComparison.Ordinal));
     }
 
+    /// <summary>A call that took another way would escape the emergency stop and the audit.</summary>
+    [Theory]
+    [InlineData("Vivim.Ai.Providers.ProviderClient..ctor", "ModelGate")]
+    [InlineData("Vivim.Ai.Providers.ProviderNetwork.To", "ModelGate")]
+    [InlineData("Vivim.Ai.Calls.ModelGate.Admit", "AiBatches Attempt")]
+    [InlineData("Vivim.Ai.Calls.ModelGate.AdmitPoll", "AiBatches")]
+    [InlineData("Vivim.Ai.Calls.AiCalls.Run", "BudgetedChatClient OpenAiRoutes")]
+    [InlineData("Vivim.Ai.Calls.AiCalls.Authenticate", "OpenAiRoutes")]
+    public void Only_the_gate_leads_to_a_provider(string member, string users) => Assert.Equal(
+        users.Split(' '),
+        Written(Layers).Values.Where(type => Named(type).Contains(member)).Select(type => type.Name).Order());
+
+    [Fact]
+    public void No_code_that_prompts_a_model_has_a_connection_of_its_own()
+    {
+        string[] connections = ["System.Net.Http.HttpClient", "System.Net.Http.HttpMessageInvoker", "System.Net.Sockets.Socket"];
+        var users = Written("Vivim.Ai", "Vivim.Agents", "Vivim.Chats", "Vivim.Mcp").Values.Where(t => UsesOf(t, connections).Any());
+
+        Assert.Equal(["ModelGate", "ProviderClient", "ProviderNetwork"], users.Select(type => type.Name).Order());
+    }
+
     [Fact]
     public void The_host_knows_no_part()
     {

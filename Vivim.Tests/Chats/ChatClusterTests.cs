@@ -33,6 +33,14 @@ public sealed class ChatClusterTests(PreparedNetwork prepared) : IClassFixture<P
             Assert.Equal(ChatAnswerState.Waiting, update.Message.State);
         }
 
+        // At least one of the two nodes streams from a worker on the other.
+        foreach (var member in (NodeProcess[])[first, second])
+        {
+            var updates = await member.Client.Chat(persons[0].Key)
+                .ConsultAsync(new() { Task = ConsultTask.Answer, Prompt = "say heron" }).ToListAsync();
+            Assert.Equal(2, updates.Count(update => $"{update}".Contains("heron", StringComparison.Ordinal)));
+        }
+
         await second.KillAsync();
 
         foreach (var person in persons)
@@ -43,7 +51,8 @@ public sealed class ChatClusterTests(PreparedNetwork prepared) : IClassFixture<P
             await chat.WatchThreadAsync(request.Thread, after: 0).CountAsync();
             var messages = (await chat.ReadThreadAsync(request.Thread)).Messages;
             Assert.Equal(ChatToolState.Declined, Assert.Single(messages[1].ToolCalls).State);
-            Assert.Equal((3, 2u), (messages.Count, (await chat.GetConfigAsync()).Allowance.Calls));
+            Assert.Equal((3, person == persons[0] ? 4u : 2u), (messages.Count, (await chat.GetConfigAsync()).Allowance.Calls));
+            Assert.True(messages[2].State == ChatAnswerState.Done, $"{messages[2]}");
             person.Dispose();
         }
     }

@@ -145,9 +145,11 @@ public sealed class ChatCoreTests
         Ask("a", "right", isEdit: true);
 
         var records = core.TakeCommit()!.Messages.Select(row => row.Record).ToList();
-        var messages = PromptBuilder.Build("owner", records, [])["messages"]!.AsArray();
+        var history = ThreadHistory.From(records, hasTools: false);
 
-        Assert.Equal(["first", "answer", "right"], messages.Skip(1).Select(message => $"{message!["content"]}"));
+        Assert.Equal(["first", "answer", "right"], history.Messages.Select(message => message.Text));
+        Assert.Equal(0u, history.Unread);
+        Assert.Equal(2u, ThreadHistory.From(records[1..], hasTools: false).Unread);
     }
 
     private static ErrorReason ReasonOf(Action act) => Assert.Throws<CallRefusedException>(act).Reason;

@@ -23,7 +23,7 @@ public sealed class ChatNode : IAsyncLifetime, IDisposable
 
     internal AiNode Ai { get; } = new()
     {
-        Settings = "genesis.block-interval = 250ms, limits.calls-per-second = 10000\n"
+        Settings = "genesis.block-interval = 250ms, limits.calls-per-second = 10000, ai.scale.most = 1\n"
             + "chat.ai { temperature = 0.25, max-tokens = 777 }",
     };
 

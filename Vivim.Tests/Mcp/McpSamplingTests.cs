@@ -33,7 +33,7 @@ public sealed class McpSamplingTests(McpNode node)
         Assert.True(grant.SpentTodayMicros > 0);
         Assert.Equal(
             [grant.SpentTodayMicros, grant.SpentTodayMicros], [report.Total.CostMicros, (long)sample["costMicros"]!]);
-        Assert.EndsWith(grant.Id, (await node.Agents.ReadDecisionLogAsync(new() { Agent = "sampler" })).Entries[0].Detail);
+        Assert.EndsWith(grant.Id, (await node.Agents.ReadDecisionLogAsync(new() { Agent = "sampler" })).Entries[1].Detail);
 
         Assert.StartsWith("BUDGET_EXCEEDED", await poor.Fail("summarize"));
         var offering = await (client with { Capabilities = new { sampling = new { } } }).Send(

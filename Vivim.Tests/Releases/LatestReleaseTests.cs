@@ -106,6 +106,8 @@ public sealed class LatestReleaseTests(PreparedNetwork prepared) : IClassFixture
 
         await AssertOldDeviceMeetsNoNoticeAsync(data, node);
         await AssertGrantWorksAsync(node);
+        Assert.Matches("STATE_DONE", $"{await data.OldCli.RunAsync(node, "chat ask heron --key ann")}");
+        Assert.True((bool?)(await data.OldCli.RunAsync(node, "audit"))["passed"]);
         var imported = await data.Cli.RunAsync(node, "account import @export --key ann");
         Assert.Equal(1, (int?)imported["posts"]);
         Assert.Empty(imported["missing"]!.AsArray());

@@ -18,6 +18,12 @@ internal static class ChatOutput
             page.Line($"{message.Number} AI, {KebabCase.Of($"{message.State}")}, {Describe(message.Charge)}");
         }
 
+        if (message.Context is { } context)
+        {
+            var counts = $"messages {context.DroppedMessages}, notes {context.DroppedNotes}, results {context.DroppedResults}";
+            page.Line($"left out of its prompt for lack of room: {counts}");
+        }
+
         if (message.Text.Length > 0) page.Quote(message.Text);
         if (message.Failure.Length > 0) page.Line($"{message.Failure}");
         foreach (var call in message.ToolCalls)

@@ -15,6 +15,9 @@ internal sealed class Effects
     /// <summary>What a job does; the effect counts as taken place when it is called.</summary>
     public Func<TaskAttempt, CancellationToken, Task<string>> Job { get; set; } = static (_, _) => Task.FromResult("ok");
 
+    /// <summary>What a call does between echoing its request as output, and as its answer.</summary>
+    public Func<CancellationToken, Task> Call { get; set; } = static _ => Task.CompletedTask;
+
     public Func<Task> Launching { get; set; } = static () => Task.CompletedTask;
 
     /// <summary>Cancels the launch under way.</summary>
@@ -79,6 +82,14 @@ internal sealed class ScriptedWorker(Effects effects) : ServiceWorker
     {
         effects.Attempts.Enqueue(attempt);
         return effects.Job(attempt, cancellationToken);
+    }
+
+    public override async Task<ReadOnlyMemory<byte>> Serve(
+        CallWorker request, Action<ReadOnlyMemory<byte>> emit, CancellationToken cancellationToken)
+    {
+        emit(request.Request);
+        await effects.Call(cancellationToken);
+        return request.Request;
     }
 
     public override Task<WorkerHealth> CheckHealth(CancellationToken cancellationToken) => Task.FromResult(effects.Health());

@@ -121,6 +121,53 @@ public sealed class WorkerScaleTests(ITestOutputHelper output) : ActorTests
         Assert.Equal(ids.Count, effects.Attempts.Count);
     }
 
+    [Fact]
+    public async Task Calls_run_side_by_side_count_as_load_and_leave_no_task()
+    {
+        await Host();
+        var released = new TaskCompletionSource();
+        effects.Call = released.Task.WaitAsync;
+        Task<ReadOnlyMemory<byte>>[] calls = [await BeginCall(1), await BeginCall(2)];
+
+        await Eventually.Async(async () => (await Scale()).State.Count > 1);
+        released.SetResult();
+
+        Assert.Equal([1, 2], (await Task.WhenAll(calls)).Select(answer => (int)answer.Span[0]));
+        Assert.Empty((await region.Ask<TaskList>(new ListTasks("test-0", null, "", 10), Patience)).Tasks);
+    }
+
+    [Fact]
+    public async Task A_call_ends_with_its_caller_or_its_worker_and_the_next_waits_for_the_restart()
+    {
+        await Host();
+        await Fix(1);
+        effects.Call = cancellation => Task.Delay(Timeout.Infinite, cancellation);
+        using var caller = new CancellationTokenSource();
+        var cancelled = await BeginCall(1, caller.Token);
+        var abandoned = await BeginCall(2);
+
+        await caller.CancelAsync();
+        await Assert.ThrowsAsync<OperationCanceledException>(() => cancelled);
+        await Assert.ThrowsAsync<IOException>(
+            () => PendingCall.Run(Sys, region, new(Type, "echo", default), _ => throw new IOException(), default));
+        await Eventually.Async(async () => (await Report("test-0")).Metrics.Calls == 2);
+        effects.Last!.BreakNow("drill");
+
+        Assert.Equal(RequestFailure.Died, (await Assert.ThrowsAsync<WorkerRequestException>(() => abandoned)).Failure);
+        effects.Call = _ => Task.CompletedTask;
+        Assert.Equal(3, (await await BeginCall(3)).Span[0]);
+    }
+
+    /// <summary>Returns a call once its output has arrived.</summary>
+    private async Task<Task<ReadOnlyMemory<byte>>> BeginCall(byte request, CancellationToken cancellation = default)
+    {
+        var streamed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var call = PendingCall.Run(
+            Sys, region, new(Type, "echo", new[] { request }), _ => Task.FromResult(streamed.TrySetResult()), cancellation);
+        await streamed.Task.WaitAsync(Patience, CancellationToken.None);
+        return call;
+    }
+
     private async Task Host()
     {
         var cluster = Cluster.Get(Sys);

@@ -1,3 +1,4 @@
+using System.Text;
 using Akka.Actor;
 using Vivim.Actors.Serialization;
 using Vivim.Actors.Tasks;
@@ -26,6 +27,10 @@ public sealed class WorkerSerializerTests : SerializerTests
         ["RestartWorker"] = "restart-worker/1",
         ["CrashWorker"] = "crash-worker/1",
         ["RetireWorker"] = "retire-worker/1",
+        ["OfferCall"] = "offer-call/1",
+        ["CallWorker"] = "call-worker/1",
+        ["CancelCall"] = "cancel-call/1",
+        ["CallUpdate"] = "call-update/1",
         ["WorkerRetired"] = "worker-retired/1",
         ["FindTask"] = "find-task/1",
         ["ReadScale"] = "read-scale/1",
@@ -106,6 +111,10 @@ public sealed class WorkerSerializerTests : SerializerTests
             new RestartWorker(Text(), Text()),
             new CrashWorker(Text(), Text()),
             new RetireWorker(Text()),
+            new CallWorker(Text(), Text(), Encoding.UTF8.GetBytes(Text())),
+            new OfferCall(Text()),
+            new CancelCall(Text()),
+            new CallUpdate(CallStage.Output, Encoding.UTF8.GetBytes(Text()), Text()),
             new WorkerRetired(Text()),
             new FindTask(Text(), Text()),
             new ReadScale(Text()),

@@ -88,7 +88,7 @@ public sealed class AuditTests
         var day = new DateOnly(1970, 1, 1);
         audit.Visit(new() { Kind = DecisionLogKind.ModelCall, Agent = "a", AtMs = 100_000, DailyBudgetMicros = 500_000 });
 
-        var check = audit.Finish([new("a", day, 500_000), new("a", day, 500_001), new("b", day, 10_000)]);
+        var check = audit.Finish([new("a", day, 500_000), new("a", day, 500_001), new("b", day, 10_000)], 1_010_001);
 
         Assert.Equal(
             ["a spent $0.500001 on 1970-01-01, above its budget of $0.50", "b spent $0.01 on 1970-01-01, but logged no call"],

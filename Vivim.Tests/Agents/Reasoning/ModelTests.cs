@@ -27,9 +27,12 @@ public sealed class ModelTests(AgentNode node) : IAsyncLifetime
         Assert.Equal("it is late", decision.Reason);
         Assert.Equal((await Agents.GetAgentAsync(new() { Name = "thinker" })).DecidesBy, decision.DecidedBy);
         Assert.Matches("utc", $"{node.World.Prompts.Last()["messages"]![3]}");
-        var log = await Agents.ReadDecisionLogAsync(new() { Agent = "thinker", Before = decision.Id, Limit = 3 });
+        var log = await Agents.ReadDecisionLogAsync(new() { Agent = "thinker", Before = decision.Id, Limit = 5 });
         Assert.Equal(
-            [DecisionLogKind.ModelCall, DecisionLogKind.Read, DecisionLogKind.ModelCall],
+            [
+                DecisionLogKind.ModelCost, DecisionLogKind.ModelCall, DecisionLogKind.Read,
+                DecisionLogKind.ModelCost, DecisionLogKind.ModelCall,
+            ],
             log.Entries.Select(entry => entry.Kind));
         Assert.True((await node.Keys.GetCostReportAsync(new() { Filter = new() { Key = "for-agent-thinker" } })).Total.CostMicros > 0);
         Assert.Empty(

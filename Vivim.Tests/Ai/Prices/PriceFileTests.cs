@@ -53,7 +53,7 @@ public sealed class PriceFileTests : IDisposable
         var found = "";
 
         var refusal = Record.Exception(() => found = string.Join(
-            ", ", router.Routes(new(model, ""), []).Select(
+            ", ", router.Routes(new(model, "", CallPurpose.Program), []).Select(
                 route => $"{route.Key.Name} {route.Model} {route.Price.InputMicros}")));
 
         Assert.Equal(expected, (refusal as Vivim.Protocol.Errors.CallRefusedException)?.Reason.Name ?? found);

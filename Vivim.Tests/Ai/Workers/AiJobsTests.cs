@@ -65,7 +65,8 @@ public sealed class AiJobsTests : IClassFixture<BusCluster>, IDisposable
         await leaving.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => gone);
 
-        await new MemoryWorker(stores, workerSignals).Execute(new TaskAttempt(JobId, 1, 1, "change", JobId), default);
+        await new MemoryWorker(new(stores, workerSignals, new LiveJobs(() => null!)))
+            .Execute(new TaskAttempt(JobId, 1, 1, "change", JobId), default);
 
         Assert.All(await Task.WhenAll(staying), note => Assert.Equal("note", note.Id));
     }

@@ -5,7 +5,7 @@ using Vivim.Ai.Answers;
 using Vivim.Ai.Dialects;
 using Vivim.Ai.Wire;
 
-namespace Vivim.Agents.Assistants;
+namespace Vivim.Ai.Turns;
 
 /// <summary>Joins the chunks of a streamed chat completion, up to a size that fits a message.</summary>
 internal sealed class StreamedAnswer

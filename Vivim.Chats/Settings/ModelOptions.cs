@@ -1,0 +1,13 @@
+using Microsoft.Extensions.AI;
+
+namespace Vivim.Chats.Settings;
+
+/// <summary>Turns the operator's options into those of one call.</summary>
+internal static class ModelOptions
+{
+    public static ChatOptions CreateOptions(this ChatLimits limits) => new()
+    {
+        MaxOutputTokens = (int)limits.Config.AiOptions.MaxTokens,
+        Temperature = limits.Config.AiOptions.HasTemperature ? (float)limits.Config.AiOptions.Temperature : null,
+    };
+}

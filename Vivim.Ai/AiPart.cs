@@ -51,6 +51,8 @@ public sealed class AiPart : INodePart
     {
         var (settings, clock, log) = (AiSettings.From(node.Settings), node.Clock, node.Loggers.CreateLogger<AiPart>());
         var (prices, programs) = (PriceFile.Read(settings.Prices), ProgramTool.Read(settings.Tools));
+        var starter = node.Own(new BlockingThreads("ai tools", 1));
+        if (programs.Count > 0) await ProgramTool.RequireSandbox(settings.Tools, starter, cancellation);
 
         yield return NodeStage.Stores;
         var tables = node.Tables.Open(AiData.Tables, sql => RestoredKeys.LockAll(sql, log));
@@ -88,7 +90,6 @@ public sealed class AiPart : INodePart
         node.GcJobs.Add(new GcJob(settings.Upkeep, stopping => Upkeep(settings, stores, batches, clock.GetUtcNow(), stopping)));
         WatchSpend(node, watch);
 
-        var starter = node.Own(new BlockingThreads("ai tools", 1));
         var tools = Tool.BuiltIn(node.Offers.Require<IChain>(), clock)
             .Concat(programs.Select(program => program.Value.ToTool(program.Key, settings.Tools, starter)));
         AddWorkers(node, settings, stores, gate, node.Offers.Add(new Toolbox(tools, clock, log)));

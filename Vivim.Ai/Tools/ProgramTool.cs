@@ -72,6 +72,23 @@ internal sealed record ProgramTool(string Description, string[] Command, JsonEle
         }
     }
 
+    /// <summary>Runs an empty program, so that a node without a working sandbox says so before a tool is needed.</summary>
+    /// <exception cref="SettingsException">No program can run here.</exception>
+    public static async Task RequireSandbox(string folder, BlockingThreads starter, CancellationToken cancellation)
+    {
+        var probe = new ProgramTool("", ["/usr/bin/true"], JsonElement.Parse("{}"));
+        try
+        {
+            await Run(probe.Sandbox(folder), probe.Arguments, key: "", starter, cancellation);
+        }
+        catch (CallRefusedException e)
+        {
+            throw new SettingsException(
+                $"the programs in {folder} (vivim.ai.tools) cannot run: {e.Message}. The sandbox needs bubblewrap 0.8 and "
+                + "user namespaces, and the Docker image has neither. To start without programs, clear the setting");
+        }
+    }
+
     /// <param name="starter">
     /// Starts the sandboxes. Each dies with the thread that has started it, so that none outlives a killed node.
     /// </param>

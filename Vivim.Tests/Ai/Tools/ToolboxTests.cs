@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Microsoft.Extensions.Logging.Abstractions;
 using Vivim.Actors.Dispatch;
+using Vivim.Actors.Settings;
 using Vivim.Agents.Forms.V1;
 using Vivim.Ai.Tools;
 using Vivim.Faults.Processes;
@@ -66,6 +67,17 @@ public sealed class ToolboxTests : IDisposable
         Assert.Contains("TOOL_FAILED: the tool", await RunAsync(hanging), StringComparison.Ordinal);
         await Eventually.Async(async () =>
             !(await SystemProgram.RunAsync(["sh", "-c", "cat /proc/[0-9]*/cmdline; true"])).Contains("98765", StringComparison.Ordinal));
+    }
+
+    [SandboxFact]
+    public async Task A_sandbox_that_cannot_start_is_refused_with_its_reason()
+    {
+        await ProgramTool.RequireSandbox("/usr/share", starter, CancellationToken.None);
+
+        var refusal = await Assert.ThrowsAsync<SettingsException>(
+            () => ProgramTool.RequireSandbox("/usr/no-such-folder", starter, CancellationToken.None));
+
+        Assert.Matches("vivim.ai.tools.*bwrap: .*no-such-folder", refusal.Message);
     }
 
     private static async Task<string> RunAsync(Tool tool, string arguments = "{}", string granted = "t")

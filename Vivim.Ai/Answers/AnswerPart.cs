@@ -20,7 +20,11 @@ internal sealed record ThinkingBlock(JsonObject Block) : AnswerPart;
 
 /// <summary>A whole tool call.</summary>
 /// <param name="Signature">Gemini's signature of the reasoning behind the call.</param>
-internal sealed record ToolCallPart(string Id, string Name, string Arguments, string? Signature) : AnswerPart;
+internal sealed record ToolCallPart(string Id, string Name, string Arguments, string? Signature) : AnswerPart
+{
+    /// <summary>The namespace in which the caller has offered the tool, if any.</summary>
+    public string? Namespace { get; init; }
+}
 
 /// <summary>Why a model has stopped.</summary>
 internal enum Finish

@@ -132,7 +132,7 @@ internal sealed class ResponseWriter(bool isStream) : IAnswerWriter
             new() { ["item_id"] = id, ["name"] = tool.Name, ["arguments"] = tool.Arguments });
         AddItem(CreateItem(tool.Arguments, "completed"));
 
-        JsonObject CreateItem(string arguments, string status) => new()
+        JsonObject CreateItem(string arguments, string status) => new JsonObject
         {
             ["type"] = "function_call",
             ["id"] = id,
@@ -140,7 +140,7 @@ internal sealed class ResponseWriter(bool isStream) : IAnswerWriter
             ["name"] = tool.Name,
             ["arguments"] = arguments,
             ["status"] = status,
-        };
+        }.With("namespace", tool.Namespace);
     }
 
     private void AddItem(JsonObject item)

@@ -10,7 +10,8 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Ai.Exchanges;
 
 /// <summary>An exchange with a provider that speaks another protocol than the caller.</summary>
-internal sealed class TranslatedExchange(ProviderRequest request, AnswerDecoder decoder, IAnswerWriter writer)
+internal sealed class TranslatedExchange(
+    ProviderRequest request, AnswerDecoder decoder, IAnswerWriter writer, ToolNamespaces namespaces)
     : Exchange(request, decoder.Progress)
 {
     public override JsonElement? Response =>
@@ -24,7 +25,7 @@ internal sealed class TranslatedExchange(ProviderRequest request, AnswerDecoder 
         var request = Dialect.CreateEncoder(target.Provider, prompt).Encode(target.Model, target.OutputLimit);
         var decoder = Dialect.CreateDecoder(target.Provider);
         decoder.IsLimitedToOneCall = prompt.IsLimitedToOneCall;
-        return new(request, decoder, writer)
+        return new(request, decoder, writer, prompt.Namespaces)
         {
             Ignored = prompt.Ignored,
             OwnAnswer = target.IsEmbedded ? EmbeddedModel.Answer(prompt) : null,
@@ -49,7 +50,11 @@ internal sealed class TranslatedExchange(ProviderRequest request, AnswerDecoder 
 
     private void WriteParts(V1.AiCall call, List<AnswerFrame> frames)
     {
-        foreach (var part in decoder.Parts) writer.Write(part, call, frames);
+        foreach (var part in decoder.Parts)
+        {
+            writer.Write(part is ToolCallPart tool ? namespaces.Restore(tool) : part, call, frames);
+        }
+
         decoder.Parts.Clear();
     }
 }

@@ -18,6 +18,8 @@ internal sealed class Prompt(FieldReader options, string provider)
 
     public List<FunctionTool> Tools { get; } = [];
 
+    public ToolNamespaces Namespaces { get; } = new();
+
     public ToolChoice? ToolChoice { get; set; }
 
     public OutputFormat? Format { get; set; }

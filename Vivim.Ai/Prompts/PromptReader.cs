@@ -9,6 +9,7 @@ namespace Vivim.Ai.Prompts;
 internal abstract class PromptReader(RequestJson request, string provider)
 {
     private const int MaxDataUrlHeaderBytes = 256;
+    private const int MaxNamespaceLength = 128;
 
     protected Prompt Prompt { get; } = new(request.ReadFields(), provider);
 
@@ -63,16 +64,15 @@ internal abstract class PromptReader(RequestJson request, string provider)
     {
         foreach (var tool in options.Objects("tools"))
         {
-            if (tool.Text("type") is { } type and not "function") throw Prompt.Refuse($"{tool.PathOf("type")} {type}");
-            var function = Unwrap(tool, nesting);
-            Prompt.Tools.Add(new FunctionTool(
-                function.RequiredText("name"),
-                function.Text("description"),
-                function.Object("parameters")?.Value is { } schema && !FieldReader.IsEmpty(schema) ? schema : null,
-                Prompt.TakeHint(function, "strict") is not null,
-                Prompt.TakeHint(tool, "cache_control")));
-            Prompt.RefuseUnread(function);
-            Prompt.RefuseUnread(tool);
+            switch (tool.Text("type"))
+            {
+                case "namespace" when nesting is null:
+                    ReadNamespace(tool);
+                    break;
+                default:
+                    ReadFunction(tool, Unwrap(tool, nesting));
+                    break;
+            }
         }
 
         Prompt.ToolChoice = ReadToolChoice(options, nesting);
@@ -96,6 +96,39 @@ internal abstract class PromptReader(RequestJson request, string provider)
     private static FieldReader Unwrap(FieldReader outer, string? nesting) =>
         (nesting is null ? null : outer.Object(nesting)) ?? outer;
 
+    private void ReadNamespace(FieldReader space)
+    {
+        var name = space.RequiredText("name");
+        if (name.Length > MaxNamespaceLength)
+        {
+            throw FieldReader.Invalid($"{space.PathOf("name")} has at most {MaxNamespaceLength} characters");
+        }
+
+        var preface = space.Text("description");
+        foreach (var tool in space.Objects("tools"))
+        {
+            ReadFunction(tool, tool, name, preface);
+            // The call's reservation counts the description once.
+            preface = null;
+        }
+
+        Prompt.RefuseUnread(space);
+    }
+
+    private void ReadFunction(FieldReader tool, FieldReader function, string? space = null, string? preface = null)
+    {
+        if (tool.Text("type") is { } type and not "function") throw Prompt.Refuse($"{tool.PathOf("type")} {type}");
+        var description = function.Text("description");
+        Prompt.Tools.Add(new FunctionTool(
+            Prompt.Namespaces.Declare(space, function.RequiredText("name")),
+            string.IsNullOrEmpty(preface) ? description : $"{preface}\n\n{description}",
+            function.Object("parameters")?.Value is { } schema && !FieldReader.IsEmpty(schema) ? schema : null,
+            Prompt.TakeHint(function, "strict") is not null,
+            Prompt.TakeHint(tool, "cache_control")));
+        Prompt.RefuseUnread(function);
+        Prompt.RefuseUnread(tool);
+    }
+
     private OutputFormat ReadSchema(FieldReader fields)
     {
         var format = new OutputFormat(
@@ -115,7 +148,8 @@ internal abstract class PromptReader(RequestJson request, string provider)
         {
             var choice = options.RequiredObject(field);
             if (choice.Text("type") is { } type and not "function") throw Prompt.Refuse($"{field} {type}");
-            return new ToolChoice("required", Unwrap(choice, nesting).RequiredText("name"));
+            var name = Unwrap(choice, nesting).RequiredText("name");
+            return new ToolChoice("required", ToolNamespaces.Flatten(choice.Text("namespace"), name));
         }
 
         return options.Text(field) switch

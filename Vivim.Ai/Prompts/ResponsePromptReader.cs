@@ -31,6 +31,7 @@ internal sealed class ResponsePromptReader(
             foreach (var item in options.Objects("input")) ReadItem(Resolve(item));
         }
 
+        Prompt.TakeHint(options, "client_metadata");
         ReadTools(options, nesting: null);
         if (options.Object("text") is { } text)
         {
@@ -64,15 +65,15 @@ internal sealed class ResponsePromptReader(
                 Prompt.TakeHint(item, "phase");
                 break;
             case "function_call":
-                var call = new ToolCall(
-                    item.RequiredText("call_id"), item.RequiredText("name"), item.Text("arguments") ?? "");
+                var name = ToolNamespaces.Flatten(item.Text("namespace"), item.RequiredText("name"));
+                var call = new ToolCall(item.RequiredText("call_id"), name, item.Text("arguments") ?? "");
                 ContinueAnswer(item).ToolCalls.Add(call);
                 item.Skip("parsed_arguments", "caller");
                 break;
             case "function_call_output":
                 ReadContent(
                     item, "output", Add(new Turn(Role.Tool, item.Path) { ToolCallId = item.RequiredText("call_id") }));
-                item.Skip("name");
+                item.Skip("name", "namespace");
                 break;
             case "reasoning":
                 ReadThoughts(item, ContinueAnswer(item));

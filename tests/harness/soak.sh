@@ -4,7 +4,7 @@
 
 soak_parts=(
   actors nodes crashes clusters floods tor web webrtc work properties histories simulator mutants operations readme
-  guides releases compose overrides operators packages kubernetes faults-{1..3} alerts-{1..4}
+  guides hosts releases compose overrides operators packages kubernetes faults-{1..3} alerts-{1..4}
 )
 
 # run_soak PART...: the part "faults-2" is the call `soak_faults 2`.
@@ -98,6 +98,12 @@ soak_readme() {
 soak_guides() {
   install_debian python3
   step "the commands of the guides" 15 tests/newcomer.py guides --reuse-build
+}
+
+soak_hosts() {
+  install_debian iproute2
+  install_node
+  step "Codex and Gemini CLI" 15 tests/interop/hosts/run.sh "$(built Vivim.Gateway)" "$(built Vivim.Cli vivim)"
 }
 
 soak_releases() {

@@ -31,6 +31,10 @@ public sealed class WorkerOperator
     public Task<V1.RestartWorkerResponse> RestartAsync(string worker, CancellationToken cancellationToken = default) =>
         calls.CallAsync(o => workers.RestartAsync(new V1.RestartWorkerRequest { WorkerId = worker }, o), cancellationToken);
 
+    /// <summary>Restarts a worker with the operator's settings, even if a proposal has changed or removed it.</summary>
+    public Task<V1.RestartWorkerResponse> ResetAsync(string worker, CancellationToken cancellationToken = default) =>
+        calls.CallAsync(o => workers.RestartAsync(new V1.RestartWorkerRequest { WorkerId = worker, Reset = true }, o), cancellationToken);
+
     /// <summary>Crashes a worker on purpose, to test the recovery.</summary>
     /// <exception cref="VivimException">WORKER_UNKNOWN, WORKER_AWAY.</exception>
     public Task<V1.CrashWorkerResponse> CrashAsync(string worker, CancellationToken cancellationToken = default) =>

@@ -53,7 +53,8 @@ public sealed class ReplicasPart : INodePart
         lane.Listen(async (from, frame) => frame.DeviceRequest is { } request
             ? new() { DeviceAnswer = await devices.Answer(from, request) }
             : new() { Answer = await ServerOf(frame.Request.IsOfFriendships).Answer(frame.Request) });
-        node.AddWorkers(new WorkerType(settings.GraphSync, 0, _ => CreateWorker()) { MostlyWaits = true });
+        node.AddWorkers(
+            new WorkerType(settings.GraphSync, 0, _ => CreateWorker()) { MostlyWaits = true, IsOptional = true });
 
         GraphServer ServerOf(bool isOfFriendships) => isOfFriendships ? friendServer : followServer;
 

@@ -52,9 +52,10 @@ public sealed class TrustPart : INodePart
         var sender = new ValidatorSender(IdentityVerWorker.TypeName, chain, keys);
         Add(settings.IdentityVer, partitions: 1, () => new IdentityVerWorker(chain, sender, settings.Domains, clock));
         Add(settings.RepuCalc, partitions: 0, () => new RepuCalcWorker(chain, board, settings.ScoreInterval, clock));
-        Add(settings.Slashing, partitions: 1, () => new SlashingWorker(chain, relay));
+        Add(settings.Slashing, partitions: 1, () => new SlashingWorker(chain, relay), isOptional: false);
 
-        void Add(WorkerConfig config, int partitions, Func<ServiceWorker> create) =>
-            node.AddWorkers(new WorkerType(config, partitions, _ => create()) { MostlyWaits = true });
+        void Add(WorkerConfig config, int partitions, Func<ServiceWorker> create, bool isOptional = true) =>
+            node.AddWorkers(
+                new WorkerType(config, partitions, _ => create()) { MostlyWaits = true, IsOptional = isOptional });
     }
 }

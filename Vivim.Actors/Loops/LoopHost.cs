@@ -22,7 +22,7 @@ public sealed class LoopHost(LoopRuntime runtime, string part, string owner, Loo
 
     internal string Owner => owner;
 
-    internal LoopLimits Limits => limits;
+    internal LoopLimits Limits { get; private set; } = limits;
 
     internal ProcessorUsage Usage { get; } = new(limits.MaxCpuPercent, runtime.Clock);
 
@@ -64,6 +64,13 @@ public sealed class LoopHost(LoopRuntime runtime, string part, string owner, Loo
         return await Task.WhenAny(Adopted, fault).ConfigureAwait(false) == fault ? await fault : null;
     }
 
+    /// <summary>Replaces the limits, from the next step on.</summary>
+    internal void SetLimits(LoopLimits changed)
+    {
+        if (changed.MaxCpuPercent != Limits.MaxCpuPercent) Usage.SetLimit(changed.MaxCpuPercent);
+        Limits = changed;
+    }
+
     internal void StopUnlessAdopted()
     {
         lock (gate)
@@ -100,7 +107,7 @@ public sealed class LoopHost(LoopRuntime runtime, string part, string owner, Loo
     private async Task RunAfter(Task previous, Loop loop, Run run)
     {
         var meter = Measure(loop.Name);
-        await previous.WaitAsync(limits.Timeout ?? Timeout.InfiniteTimeSpan, runtime.Clock)
+        await previous.WaitAsync(Limits.Timeout ?? Timeout.InfiniteTimeSpan, runtime.Clock)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!previous.IsCompleted) meter.Fail("a step of an earlier incarnation does not end", isLasting: true);
         await previous;

@@ -6,7 +6,7 @@ namespace Vivim.Actors.Loops;
 internal sealed class ProcessorUsage(int maxPercent, TimeProvider clock)
 {
     private readonly Lock gate = new();
-    private readonly CpuBudget budget = new(maxPercent, clock.GetUtcNow().ToUnixTimeMilliseconds());
+    private CpuBudget budget = new(maxPercent, clock.GetUtcNow().ToUnixTimeMilliseconds());
 
     public TimeSpan Processing { get; private set; }
 
@@ -18,6 +18,11 @@ internal sealed class ProcessorUsage(int maxPercent, TimeProvider clock)
     public TimeSpan GetDelay()
     {
         lock (gate) return budget.DelayAt(NowMs);
+    }
+
+    public void SetLimit(int percent)
+    {
+        lock (gate) budget = new CpuBudget(percent, NowMs);
     }
 
     public void Spend(TimeSpan used)

@@ -53,9 +53,15 @@ public sealed class TaskBook
 
     public IReadOnlyCollection<ScheduleState> Schedules => schedules.Values;
 
+    /// <inheritdoc cref="TaskBookState.Order"/>
+    public WorkerOrdered Order { get; private set; } = WorkerOrdered.None;
+
     public TaskBookState State => new(
         Incarnation, EndedInOrder, Crashes, Done, Failed, [.. open.Values.OrderBy(task => task.Id, StringComparer.Ordinal)], [.. over],
-        [.. schedules.Values]);
+        [.. schedules.Values])
+    {
+        Order = Order,
+    };
 
     /// <summary>Returns the open or retained task with this id, or null if there is none.</summary>
     public WorkerTask? Find(string id) => open.TryGetValue(id, out var task) ? task : over.FirstOrDefault(t => t.Id == id);
@@ -83,6 +89,9 @@ public sealed class TaskBook
                 break;
             case TasksForgotten forgotten:
                 while (over.First is { } oldest && oldest.Value.EndedAtMs < forgotten.BeforeMs) over.RemoveFirst();
+                break;
+            case WorkerOrdered order:
+                Order = order;
                 break;
             case TaskBookSaved saved:
                 Load(saved.State);
@@ -125,6 +134,7 @@ public sealed class TaskBook
         foreach (var task in state.Open) open.Add(task.Id, task);
         foreach (var task in state.Over) over.AddLast(task);
         foreach (var schedule in state.Schedules) schedules.Add(schedule.Schedule.Name, schedule);
+        Order = state.Order;
         OpenBytes = state.Open.Sum(task => task.Size);
     }
 }

@@ -67,6 +67,9 @@ public sealed class TaskCore(string worker, TaskLimits limits, IReadOnlyList<Job
 
     public TaskBook Book { get; } = new();
 
+    /// <summary>Replaces the limits. Open tasks stay, even if they exceed the new ones.</summary>
+    public void SetLimits(TaskLimits changed) => limits = changed;
+
     /// <summary>The key that identifies a task's effect. It stays the same across attempts and incarnations.</summary>
     public string KeyOf(WorkerTask task) => $"{worker}/{task.Id}";
 

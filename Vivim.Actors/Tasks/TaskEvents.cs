@@ -1,3 +1,5 @@
+using Vivim.Protocol.Governance;
+
 namespace Vivim.Actors.Tasks;
 
 /// <summary>
@@ -26,6 +28,15 @@ public sealed record ScheduleDropped(string Name) : ITaskEvent;
 /// <param name="BeforeMs">Unix milliseconds.</param>
 public sealed record TasksForgotten(long BeforeMs) : ITaskEvent;
 
+/// <summary>A worker was removed, added or given settings. Each order replaces the one before.</summary>
+/// <param name="Settings">What replaces the operator's values.</param>
+/// <param name="By">The proposal or the operator.</param>
+public sealed record WorkerOrdered(bool IsRemoved, IReadOnlyList<WorkerSetting> Settings, string By) : ITaskEvent
+{
+    /// <summary>The worker runs as its operator has configured it.</summary>
+    public static WorkerOrdered None { get; } = new(IsRemoved: false, Settings: [], By: "");
+}
+
 /// <summary>The complete state, which makes all earlier events unnecessary.</summary>
 public sealed record TaskBookSaved(TaskBookState State) : ITaskEvent;
 
@@ -42,4 +53,8 @@ public sealed record TaskBookState(
     ulong Failed,
     IReadOnlyList<WorkerTask> Open,
     IReadOnlyList<WorkerTask> Over,
-    IReadOnlyList<ScheduleState> Schedules);
+    IReadOnlyList<ScheduleState> Schedules)
+{
+    /// <summary>The order in force.</summary>
+    public WorkerOrdered Order { get; init; } = WorkerOrdered.None;
+}

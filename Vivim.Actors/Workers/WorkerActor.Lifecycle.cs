@@ -81,6 +81,8 @@ public sealed partial class WorkerActor
     private void Launch()
     {
         health = new WorkerHealth(HealthStatus.Unknown, "not probed yet");
+        ApplyOrder();
+        if (state == WorkerState.Stopped) return;
         Record(core.Begin(settings.Registry.Host, worker.Schedules, Now), CheckDependencies);
     }
 
@@ -200,13 +202,15 @@ public sealed partial class WorkerActor
     private void OnRestart(RestartWorker restart)
     {
         log.Info("{0} restarts worker {1}", restart.By, Id);
-        if (Signal(WorkerSignal.Stop, $"restarted by {restart.By}"))
-        {
-            restartedBy = restart.By;
-            AfterStopSignal();
-        }
-
+        Restart(restart.By);
         Sender.Tell(Report());
+    }
+
+    private void Restart(string by)
+    {
+        if (!Signal(WorkerSignal.Stop, $"restarted by {by}")) return;
+        restartedBy = by;
+        AfterStopSignal();
     }
 
     private void OnCrash(CrashWorker crash)

@@ -59,12 +59,12 @@ public sealed partial class WorkerActor : JournaledActor, IWithTimers
 
     private readonly ILoggingAdapter log = Context.GetLogger();
     private readonly WorkerSettings settings;
-    private readonly WorkerConfig config;
     private readonly TaskCore core;
     private readonly LoopHost loops;
     private readonly string turnHolder;
     private readonly Queue<WorkerChange> changes = new();
     private readonly IActorRef self = Context.Self;
+    private WorkerConfig config;
     private ServiceWorker worker;
     private IDisposable? inbox;
     private WorkerState state = WorkerState.Initialized;
@@ -86,8 +86,7 @@ public sealed partial class WorkerActor : JournaledActor, IWithTimers
         this.settings = settings;
         config = settings.Registry.ConfigOf(id) ?? throw new ArgumentException($"there is no worker {id}", nameof(id));
         worker = settings.Registry.Create(config);
-        core =
-            new TaskCore(id, new TaskLimits(settings.MaxOpenTasks, config.MaxMemoryBytes, config.Timeout, config.RetryPolicy), worker.Jobs);
+        core = new TaskCore(id, GetTaskLimits(), worker.Jobs);
         loops = settings.Registry.TypeOf(id)!.GetLoopHost(settings.Loops, id);
         turnHolder = $"{id}#{self.Path.Uid}";
         since = Now;
@@ -146,6 +145,7 @@ public sealed partial class WorkerActor : JournaledActor, IWithTimers
         Command<ListTasks>(OnList);
         Command<ReadWorker>(_ => Sender.Tell(Report()));
         Command<RestartWorker>(OnRestart);
+        Command<OrderWorker>(message => OnOrder(message.Order));
         Command<CrashWorker>(OnCrash);
         Command<RetireWorker>(_ => OnRetire());
         Command<FindTask>(find => Sender.Tell(new TaskAnswer(TaskRefusal.None, "", core.Book.Find(find.Id))));

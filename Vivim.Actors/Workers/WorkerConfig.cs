@@ -1,4 +1,5 @@
 using Vivim.Actors.Tasks;
+using Vivim.Protocol.Governance;
 
 namespace Vivim.Actors.Workers;
 
@@ -81,6 +82,29 @@ public sealed record WorkerConfig
             $"{RetryPolicy.JitterPercent}",
             "0 to 100 percent");
         Require(Dependencies.All(IsName), nameof(Dependencies), string.Join(", ", Dependencies), "names of worker types");
+    }
+
+    /// <summary>Applies a proposal's setting. A pause moves the other one along, if they would be out of order.</summary>
+    internal WorkerConfig With(WorkerSetting setting)
+    {
+        var number = checked((int)setting.Value);
+        var time = TimeSpan.FromMilliseconds(number);
+        var retry = RetryPolicy;
+        return setting.Name switch
+        {
+            "priority" => this with { Priority = number },
+            "max-memory-bytes" => this with { MaxMemoryBytes = number },
+            "max-cpu-percent" => this with { MaxCpuPercent = number },
+            "timeout" => this with { Timeout = time },
+            "retry.attempts" => this with { RetryPolicy = retry with { Attempts = number } },
+            "retry.first-pause" => WithPauses(time, time > retry.Longest ? time : retry.Longest),
+            "retry.longest-pause" => WithPauses(time < retry.First ? time : retry.First, time),
+            "retry.jitter-percent" => this with { RetryPolicy = retry with { JitterPercent = number } },
+            _ => throw new WorkerConfigException(setting.Name, $"{number}", "a known setting"),
+        };
+
+        WorkerConfig WithPauses(TimeSpan first, TimeSpan longest) =>
+            this with { RetryPolicy = retry with { First = first, Longest = longest } };
     }
 
     private static bool IsName(string text) =>

@@ -35,6 +35,12 @@ public sealed record ReadWorker(string Worker) : IWorkerMessage;
 public sealed record RestartWorker(string Worker, string By) : IWorkerMessage;
 
 /// <summary>
+/// Removes or adds a worker, or changes its settings, after its current work.
+/// The reply is <see cref="WorkerReport"/>, sent once the order is durable.
+/// </summary>
+public sealed record OrderWorker(string Worker, WorkerOrdered Order) : IWorkerMessage;
+
+/// <summary>
 /// Makes a worker fail as if it had a fault, so that supervision takes over.
 /// The reply is the <see cref="WorkerReport"/> from before the crash.
 /// </summary>

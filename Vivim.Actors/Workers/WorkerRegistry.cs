@@ -30,6 +30,11 @@ public sealed record WorkerType(WorkerConfig Template, int Partitions, Func<Work
     /// </summary>
     public bool MostlyWaits { get; init; }
 
+    /// <summary>
+    /// Whether a proposal may remove all workers of the type. Nothing may depend on them, and they must catch up later.
+    /// </summary>
+    public bool IsOptional { get; init; }
+
     /// <summary>The part that has added the type.</summary>
     public string Part { get; init; } = "";
 

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Google.Protobuf;
 using Vivim.Actors.Serialization;
 using Vivim.Actors.Tasks;
+using Vivim.Protocol.Governance;
 
 namespace Vivim.Actors.Workers;
 
@@ -75,6 +76,12 @@ public sealed class WorkerSerializer(ExtendedActorSystem system) : ManifestSeria
             V1.RestartWorker.Parser,
             m => new V1.RestartWorker { Worker = m.Worker, By = m.By },
             m => new RestartWorker(m.Worker, m.By)),
+        Form<WorkerOrdered, V1.Order>("worker-ordered/1", V1.Order.Parser, Write, Read),
+        Form<OrderWorker, V1.OrderWorker>(
+            "order-worker/1",
+            V1.OrderWorker.Parser,
+            m => new V1.OrderWorker { Worker = m.Worker, Order = Write(m.Order) },
+            m => new OrderWorker(m.Worker, Read(m.Order))),
         Form<CrashWorker, V1.CrashWorker>(
             "crash-worker/1",
             V1.CrashWorker.Parser,
@@ -182,12 +189,26 @@ public sealed class WorkerSerializer(ExtendedActorSystem system) : ManifestSeria
         Open = { state.Open.Select(Write) },
         Over = { state.Over.Select(Write) },
         Schedules = { state.Schedules.Select(Write) },
+        Order = Write(state.Order),
     };
 
     private static TaskBookState Read(V1.TaskBook book) =>
         new(
             book.Incarnation, book.EndedInOrder, book.Crashes, book.Done, book.Failed, [.. book.Open.Select(Read)],
-            [.. book.Over.Select(Read)], [.. book.Schedules.Select(Read)]);
+            [.. book.Over.Select(Read)], [.. book.Schedules.Select(Read)])
+        {
+            Order = book.Order is null ? WorkerOrdered.None : Read(book.Order),
+        };
+
+    private static V1.Order Write(WorkerOrdered order) => new()
+    {
+        IsRemoved = order.IsRemoved,
+        Settings = { order.Settings.Select(one => new V1.OrderedSetting { Name = one.Name, Value = one.Value }) },
+        By = order.By,
+    };
+
+    private static WorkerOrdered Read(V1.Order order) =>
+        new(order.IsRemoved, [.. order.Settings.Select(one => new WorkerSetting(one.Name, one.Value))], order.By);
 
     private static V1.WorkerReport Write(WorkerReport report) => new()
     {

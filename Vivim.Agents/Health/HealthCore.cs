@@ -37,6 +37,8 @@ internal sealed class HealthCore(TimeSpan gracePeriod, TimeSpan emptyBlockInterv
             { State: null } => Create(IssueKind.WorkerSilent, "does not answer"),
             // Supervision never gives up, so a worker that cannot start alternates between these two states.
             { State: WorkerState.Failed or WorkerState.Restarting } => Create(IssueKind.WorkerFailed, "has failed"),
+            // Only a worker that a proposal has removed stays stopped.
+            { State: WorkerState.Stopped } => null,
             { State: not WorkerState.Running } => Create(IssueKind.WorkerStuck, $"is {worker.State}".ToLowerInvariant()),
             { Health: HealthStatus.Unhealthy } => Create(IssueKind.WorkerUnhealthy, "is unhealthy"),
             { Health: HealthStatus.Degraded } => Create(IssueKind.WorkerDegraded, "is degraded"),

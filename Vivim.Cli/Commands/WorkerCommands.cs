@@ -36,14 +36,7 @@ internal static class WorkerCommands
             new Command("show", "Show a worker with its limits, schedules and last changes") { Worker },
             async (operation, context, cancellationToken) =>
                 Show(context.Terminal, await operation.ShowAsync(context.Arguments.GetRequiredValue(Worker), cancellationToken))),
-        Operate(
-            vivim,
-            new Command("restart", "Have a worker stop, after what it has begun, and start again") { Worker },
-            async (operation, context, cancellationToken) =>
-            {
-                var worker = (await operation.RestartAsync(context.Arguments.GetRequiredValue(Worker), cancellationToken)).Worker;
-                context.Terminal.ShowLine(View(worker), $"{worker.WorkerId} is {Word(worker.State)}");
-            }),
+        Restart(vivim),
         Operate(
             vivim,
             new Command("crash", "Make a worker fail on purpose, to see what supervision and durable tasks are worth") { Worker },
@@ -77,6 +70,22 @@ internal static class WorkerCommands
         Tasks(vivim),
         Resolve(vivim),
     };
+
+    private static Command Restart(CommandRunner vivim)
+    {
+        var reset = new Option<bool>("--reset") { Description = "Also undo a proposal's removal or settings" };
+        var command = new Command("restart", "Have a worker stop, after what it has begun, and start again") { Worker, reset };
+        return Operate(vivim, command, async (operation, context, cancellationToken) =>
+        {
+            var id = context.Arguments.GetRequiredValue(Worker);
+            var answer = context.Arguments.GetValue(reset)
+                ? await operation.ResetAsync(id, cancellationToken)
+                : await operation.RestartAsync(id, cancellationToken);
+            var worker = answer.Worker;
+            var note = worker.State == V1.WorkerState.Stopped ? $": {worker.Note}" : "";
+            context.Terminal.ShowLine(View(worker), $"{worker.WorkerId} is {Word(worker.State)}{note}");
+        });
+    }
 
     private static Command Scale(CommandRunner vivim)
     {

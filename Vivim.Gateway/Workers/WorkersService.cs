@@ -41,7 +41,19 @@ internal sealed class WorkersService(Offered<NodeWorkers> workers, TimeProvider 
 
     public override async Task<V1.RestartWorkerResponse> Restart(V1.RestartWorkerRequest request, ServerCallContext context)
     {
-        var report = await Ask<WorkerReport>(new RestartWorker(request.WorkerId, context.Caller().Name), context.CancellationToken);
+        var by = context.Caller().Name;
+        if (request.Reset)
+        {
+            var order = new OrderWorker(request.WorkerId, WorkerOrdered.None with { By = by });
+            var reset = await Ask<WorkerReport>(order, context.CancellationToken);
+            // Dropping an order has begun the restart.
+            if (reset.State is WorkerState.Starting or WorkerState.Stopping)
+            {
+                return new V1.RestartWorkerResponse { Worker = WorkerMessageForms.Of(reset) };
+            }
+        }
+
+        var report = await Ask<WorkerReport>(new RestartWorker(request.WorkerId, by), context.CancellationToken);
         return new V1.RestartWorkerResponse { Worker = WorkerMessageForms.Of(report) };
     }
 

@@ -50,7 +50,7 @@ internal sealed class OrderRunner(
         var by = $"proposal {proposalId}";
         var outcome = order.Action switch
         {
-            GovernanceAction.OrderWorker worker => await Scale(worker, by, cancellation),
+            GovernanceAction.OrderWorker worker => await Obey(worker, by, cancellation),
             GovernanceAction.StopAgents => await StopAgents(order, by, cancellation),
             _ => "declined: it is no order",
         };
@@ -71,13 +71,35 @@ internal sealed class OrderRunner(
             : "obeyed: the agents are stopped already, or an operator has decided since";
     }
 
-    private async Task<string> Scale(GovernanceAction.OrderWorker order, string by, CancellationToken cancellation)
+    private async Task<string> Obey(GovernanceAction.OrderWorker order, string by, CancellationToken cancellation)
     {
         var type = order.Type;
         if (order.Operator is { } named && named != ownOperator) return $"declined: it is for the operator {named}";
         if (!settings.AcceptedWorkers.Contains(type)) return $"declined: {type} is not in {GovernanceSettings.AcceptKey}";
-        if (workers.Value.Registry.ScaleOf(type) is not { } limits) return $"declined: {type} is no type that scales";
+        return workers.Value.Registry.Order.FirstOrDefault(known => known.Name == type) switch
+        {
+            null => $"declined: this cluster has no type {type}",
+            { Scale: { } limits } => await Scale(order, limits, by, cancellation),
+            { IsOptional: false } => $"declined: a node needs {type} as its operator has set it up",
+            _ when order.Number > 0 => $"declined: {type} does not scale, and {type}-0 stands for all its workers",
+            _ => await Switch(order, by, cancellation),
+        };
+    }
 
+    /// <summary>Runs or stops an optional type, on every node that is up.</summary>
+    private async Task<string> Switch(GovernanceAction.OrderWorker order, string by, CancellationToken cancellation)
+    {
+        var all = await workers.Value.Ids(cancellation);
+        var ids = all.Where(id => workers.Value.Registry.TypeOf(id)?.Name == order.Type).ToList();
+        var ordered = new WorkerOrdered(IsRemoved: !order.IsAdded, order.Settings, by);
+        await Task.WhenAll(ids.Select(id => Send(id, ordered, cancellation)));
+        return $"obeyed: {(order.IsAdded ? "added" : "removed")} {string.Join(", ", ids)}";
+    }
+
+    private async Task<string> Scale(
+        GovernanceAction.OrderWorker order, ScaleLimits limits, string by, CancellationToken cancellation)
+    {
+        var type = order.Type;
         var region = workers.Value.Region;
         var running = (await region.Ask<ScaleReport>(new ReadScale(type), AnswerTimeout, cancellation)).State.Count;
         var count = order.IsAdded ? Math.Max(running, order.Number + 1) : Math.Min(running, order.Number);
@@ -86,9 +108,17 @@ internal sealed class OrderRunner(
             return $"declined: this cluster runs {limits.Least} to {limits.Most} workers of type {type}, not {count}";
         }
 
+        // A worker that drains returns to the operator's values, in case the load brings it back.
+        await Task.WhenAll(Enumerable.Range(0, Math.Max(count, running)).Select(number => Send(
+            $"{new WorkerId(type, number)}",
+            new WorkerOrdered(IsRemoved: false, number < count ? order.Settings : [], by),
+            cancellation)));
         var report = await region.Ask<ScaleReport>(new SetScale(type, count, by), AnswerTimeout, cancellation);
         return $"obeyed: {report.State.Count} workers of type {type} take tasks";
     }
+
+    private Task<WorkerReport> Send(string id, WorkerOrdered order, CancellationToken cancellation) =>
+        workers.Value.Region.Ask<WorkerReport>(new OrderWorker(id, order), AnswerTimeout, cancellation);
 
     private sealed record Order(GovernanceAction Action, string Title, long ExecutedMs);
 }

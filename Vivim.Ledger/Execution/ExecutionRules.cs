@@ -24,7 +24,7 @@ public sealed class RulesVersionUnknownException(uint version, ulong height, uin
 public sealed record ExecutionRules
 {
     /// <summary>The newest version that this program has. New chains start with it.</summary>
-    public const uint Newest = 3;
+    public const uint Newest = 4;
 
     /// <summary>
     /// A copy of the newest version under the next number, for tests of an upgrade. Only a node with the setting
@@ -79,7 +79,10 @@ public sealed record ExecutionRules
     };
 
     // Versions 1 to 3 are released, and therefore frozen. New rules go into version 4.
-    private static readonly ExecutionRules[] Table = [Version1, Version2, Version3, Version3 with { Version = Trial }];
+    private static readonly ExecutionRules Version4 = Version3 with { Version = 4, HasWorkerSettings = true };
+
+    private static readonly ExecutionRules[] Table =
+        [Version1, Version2, Version3, Version4, Version4 with { Version = Trial }];
 
     private ExecutionRules()
     {
@@ -98,6 +101,9 @@ public sealed record ExecutionRules
 
     /// <summary>Whether a chain can have tokens, fees and proposals.</summary>
     internal bool AllowsTokens { get; private init; }
+
+    /// <summary>Whether a proposal that adds or removes a worker may carry settings.</summary>
+    internal bool HasWorkerSettings { get; private init; }
 
     /// <summary>The sets of validators that the state keeps.</summary>
     internal int MaxValidatorSets { get; private init; }

@@ -17,7 +17,8 @@ public static class ActionSummary
         GovernanceAction.Cancel(var id) => $"cancel proposal {id}",
         GovernanceAction.OrderWorker order =>
             $"{(order.IsAdded ? "add" : "remove")} the worker {order.Type}-{order.Number} at "
-            + (order.Operator is { } only ? $"the operator {only}" : "all operators"),
+            + (order.Operator is { } only ? $"the operator {only}" : "all operators")
+            + (order.Settings.Count == 0 ? "" : $", with {string.Join(", ", order.Settings.Select(Describe))}"),
         GovernanceAction.SwitchVotingPower(var policy, var height) =>
             $"switch the voting power to {KebabCase.Of($"{policy}")}{From(height)}",
         GovernanceAction.Slash(var validator, 0) => $"jail {Did.OfKey(validator)}",
@@ -26,6 +27,9 @@ public static class ActionSummary
         GovernanceAction.AppealSlash(var id) => $"undo the slash of proposal {id}",
         _ => "stop the agents",
     };
+
+    private static string Describe(WorkerSetting setting) =>
+        $"{setting.Name} {Parameter.Format(WorkerSetting.GetUnit(setting.Name), setting.Value)}";
 
     private static string From(ulong height) => height == 0 ? "" : $" from height {height}";
 }

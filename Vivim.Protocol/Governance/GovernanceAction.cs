@@ -39,7 +39,11 @@ public abstract record GovernanceAction
 
     /// <summary>Asks clusters to run a worker, or to drain it.</summary>
     /// <param name="Operator">The did:key of the operator that is meant, or null for all.</param>
-    public sealed record OrderWorker(bool IsAdded, string Type, int Number, Did? Operator) : GovernanceAction;
+    public sealed record OrderWorker(bool IsAdded, string Type, int Number, Did? Operator) : GovernanceAction
+    {
+        /// <summary>What replaces the operator's values, for the type's workers that run after the order.</summary>
+        public IReadOnlyList<WorkerSetting> Settings { get; init; } = [];
+    }
 
     /// <summary>Changes the source of the voting power from a height on, or at the next election if that is 0.</summary>
     public sealed record SwitchVotingPower(V1.VotingPower Policy, ulong Height) : GovernanceAction;
@@ -94,9 +98,13 @@ public abstract record GovernanceAction
             throw new MalformedException("a worker's id is its type and a number, such as assistant-2");
         }
 
-        if (order.Operator.Length == 0) return new OrderWorker(isAdded, id[..dash], number, Operator: null);
+        var action = new OrderWorker(isAdded, id[..dash], number, Operator: null)
+        {
+            Settings = WorkerSetting.ReadAll(order.Settings),
+        };
+        if (order.Operator.Length == 0) return action;
         return Did.TryParseKey(order.Operator, out var key)
-            ? new OrderWorker(isAdded, id[..dash], number, Did.OfKey(key))
+            ? action with { Operator = Did.OfKey(key) }
             : throw new MalformedException("the operator is not a did:key");
     }
 }

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 using Vivim.Faults.Processes;
+using Vivim.Protocol.Keys;
 using Vivim.Tests.Cli;
 using Vivim.Tests.Gateway;
 using V1 = Vivim.Protocol.V1;
@@ -82,7 +83,7 @@ public sealed class GovernanceNodeTests : IDisposable
         ulong height;
         await using (var upgraded = await NodeProcess.StartAsync(files, $"{Quick}, {Idle}, testing.trial-rules = true"))
         {
-            await Pass(upgraded, "upgrade 4");
+            await Pass(upgraded, "upgrade 5");
             await Eventually.Async(async () => (await upgraded.Client.GetGovernanceAsync()).Upgrade?.Signals.Count == 1);
             height = (await upgraded.Client.GetGovernanceAsync()).Upgrade.Height;
             Assert.Empty((await upgraded.Client.GetStatusAsync()).Warnings);
@@ -93,13 +94,51 @@ public sealed class GovernanceNodeTests : IDisposable
         {
             var exit = await old.ExitAsync();
             var log = string.Join('\n', old.Output) + exit.Error;
-            Assert.Contains($"proposal 1 plans rules-version 4 from height {height}", log, StringComparison.Ordinal);
-            Assert.Contains($"height {height} needs rules-version 4, this program knows 3", exit.Error, StringComparison.Ordinal);
+            Assert.Contains($"proposal 1 plans rules-version 5 from height {height}", log, StringComparison.Ordinal);
+            Assert.Contains($"height {height} needs rules-version 5, this program knows 4", exit.Error, StringComparison.Ordinal);
         }
 
         await using var node = await NodeProcess.StartAsync(files, "testing.trial-rules = true");
         await node.RegisterPersonAsync();
-        Assert.Equal(4U, (await node.Client.GetGovernanceAsync()).RulesVersion);
+        Assert.Equal(5U, (await node.Client.GetGovernanceAsync()).RulesVersion);
+    }
+
+    [Fact]
+    public async Task Settings_and_removals_outlast_a_restart_until_an_order_or_the_operator_undoes_them()
+    {
+        const string Accept = "governance.workers.accept = \"assistant, repucalc, identityver, graphsync, slashing\"";
+        (string Order, string Outcome)[] orders =
+        [
+            ("add-worker assistant-1 --set priority=9 --set timeout=90s", "obeyed: 2 workers"),
+            ("remove-worker repucalc-0", "obeyed: removed repucalc-"),
+            ("remove-worker identityver-0", "obeyed: removed identityver-0"),
+            ("remove-worker graphsync-0", "obeyed: removed graphsync-"),
+            ("remove-worker slashing-0", "declined: a node needs slashing"),
+            ("add-worker identityver-1", "declined: identityver does not scale"),
+        ];
+        await using (var node = await NodeProcess.StartAsync(files, $"{Quick}, {Accept}"))
+        {
+            await AssertRefused(node, $"gov propose add-worker memory-1 --set colour=1 {AsValidator}", "are priority, ");
+            foreach (var (i, (order, outcome)) in orders.Index())
+            {
+                await Pass(node, order);
+                Assert.StartsWith(outcome, await ReadOutcome(node, (ulong)i + 1), StringComparison.Ordinal);
+            }
+        }
+
+        await using var restarted = await NodeProcess.StartAsync(files, Accept);
+        using var key = SigningKey.ReadFrom(Path.Combine(cli.NodeKeys, "operator.key"));
+        var workers = restarted.Client.OperateWorkers(key);
+        await Eventually.Async(async () => (await workers.ShowAsync("assistant-1")).Config.Priority == 9);
+        await AwaitStopped(3);
+        await restarted.RegisterPersonAsync();
+
+        await cli.RunAsync(restarted, "workers restart identityver-0 --reset");
+        await Pass(restarted, "add-worker repucalc-0 --set max-cpu-percent=20");
+        await AwaitStopped(1);
+
+        Task AwaitStopped(int count) => Eventually.Async(async () =>
+            (await workers.ListAsync()).Workers.Count(worker => worker.State == V1.WorkerState.Stopped) == count);
     }
 
     private async Task Pass(NodeProcess node, string action)

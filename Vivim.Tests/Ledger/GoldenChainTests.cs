@@ -31,6 +31,7 @@ public sealed class GoldenChainTests
         ["golden-chain-3/reputation"] = StakeStories.MakeReputation,
         ["golden-chain-3/slashing"] = StakeStories.MakeSlashing,
         ["golden-chain-3/claims"] = ClaimStory.Make,
+        ["golden-chain-4/workers"] = GovernanceStories.MakeWorkerSettings,
     };
 
     public static TheoryData<string> Certified => [.. Stories.Keys];

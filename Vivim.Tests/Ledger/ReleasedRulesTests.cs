@@ -144,6 +144,8 @@ public sealed class ReleasedRulesTests
 
     private static IEnumerable<string> DescribeField(FieldDescriptor field)
     {
+        // Version 3 refuses this field, which the story of golden-chain-4/workers pins.
+        if (field.FullName == "vivim.v1.WorkerOrder.settings") return [];
         var members = field.FieldType switch
         {
             FieldType.Message => field.MessageType.Fields.InFieldNumberOrder().SelectMany(DescribeField),

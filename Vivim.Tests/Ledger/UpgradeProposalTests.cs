@@ -12,7 +12,7 @@ public sealed class UpgradeProposalTests
     [Fact]
     public void An_upgrade_waits_for_three_quarters_of_the_signals_and_begins_with_an_epoch()
     {
-        var chain = new GovernedChain();
+        var chain = new GovernedChain(rulesVersion: ExecutionRules.Newest);
         var height = chain.Enact(Upgrade).EffectiveHeight;
         Assert.Equal(1UL, height % GovernedChain.Terms.EpochHeights);
         Assert.InRange(height - chain.Chain.NextHeight, 8UL, 11UL);
@@ -31,7 +31,7 @@ public sealed class UpgradeProposalTests
     [Fact]
     public void An_upgrade_without_signals_is_dropped_after_eight_more_epochs()
     {
-        var chain = new GovernedChain();
+        var chain = new GovernedChain(rulesVersion: ExecutionRules.Newest);
         var height = chain.Enact(Upgrade).EffectiveHeight;
 
         chain.CommitUpTo(height + 30);
@@ -45,7 +45,7 @@ public sealed class UpgradeProposalTests
     [Fact]
     public void A_program_without_the_rules_knows_of_them_from_the_votes_and_executes_the_last_old_block()
     {
-        var chain = new GovernedChain(newestRules: ExecutionRules.Newest);
+        var chain = new GovernedChain(newestRules: ExecutionRules.Newest, rulesVersion: ExecutionRules.Newest);
         var id = chain.Propose(Upgrade);
         chain.Vote(id, "yy--");
         Assert.Null(chain.System.Coming);
@@ -68,7 +68,7 @@ public sealed class UpgradeProposalTests
     [InlineData(ExecutionRules.Trial + 1)]
     public void Only_the_next_version_can_be_proposed_or_signalled(uint version)
     {
-        var chain = new GovernedChain();
+        var chain = new GovernedChain(rulesVersion: ExecutionRules.Newest);
         var validator = chain.Validators[0];
         var proposal = GovernedChain.Submit(new() { Upgrade = new() { Version = version } });
 

@@ -16,6 +16,13 @@ public sealed class ReleasedOperatorTests
     {
         using var folder = new TemporaryFolder();
         using NodeFiles currentFiles = new(), releasedFiles = new();
+        // The release founds the chain, because it lacks the newest rules.
+        var founding = new NodeStart(currentFiles) { Settings = "genesis.block-interval = 250ms" };
+        await using (var founder = await NodeProcess.StartAsync(founding with { Assembly = Release.Latest.Gateway }))
+        {
+            await founder.StopAsync();
+        }
+
         await using var current = await NodeProcess.StartAsync(new NodeStart(currentFiles)
         {
             Settings = $"genesis.block-interval = 250ms, peers.listen = \"/ip4/127.0.0.1/tcp/{FreePort.Next()}\"",

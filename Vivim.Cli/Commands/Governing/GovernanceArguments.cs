@@ -70,6 +70,12 @@ internal static class GovernanceArguments
             : throw new CommandFailedException("BAD_AMOUNT", $"'{text}' is not a recipient, '=', and {AmountForm}");
     }
 
+    /// <summary>Reads <c>NAME=VALUE</c>.</summary>
+    /// <exception cref="CommandFailedException">The text has another form.</exception>
+    public static V1.WorkerSettingEntry ParseWorkerSetting(string text) => text.Split('=', 2) is [var name, var value]
+        ? new() { Name = name, Value = ParseValue(name, WorkerSetting.GetUnit(name), value) }
+        : throw new CommandFailedException("BAD_PARAMETER", $"'{text}' is not NAME=VALUE, such as priority=7");
+
     /// <summary>Whether a typed name means a parameter. Case, hyphens and underscores do not matter.</summary>
     public static bool IsNameOf(string typed, string parameter) =>
         typed.Replace("-", "").Replace("_", "").Equals(parameter, StringComparison.OrdinalIgnoreCase);

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Vivim.Cli.Output;
 using Vivim.Protocol.Genesis;
+using Vivim.Protocol.Governance;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions.Actions;
 using V1 = Vivim.Protocol.V1;
@@ -106,12 +107,19 @@ internal static class ProposeCommands
             HelpName = "DID",
             CustomParser = static result => ValidatorCommands.ParseKey(result.Tokens[0].Value, result),
         };
+        var settings = new Option<string[]>("--set")
+        {
+            Description = "A setting of the type's workers, such as priority=7 or timeout=90s. Repeat it for more",
+            HelpName = "NAME=VALUE",
+        };
         command.Add(worker);
         command.Add(only);
+        command.Add(settings);
         return Propose(vivim, command, (context, _, _) => Task.FromResult(wrap(new V1.WorkerOrder
         {
             WorkerId = context.Arguments.GetRequiredValue(worker),
             Operator = $"{context.Arguments.GetValue(only)}",
+            Settings = { (context.Arguments.GetValue(settings) ?? []).Select(GovernanceArguments.ParseWorkerSetting) },
         })));
     }
 
@@ -211,6 +219,10 @@ internal static class ProposeCommands
 
     private static string CleanDescription(string text) => text.ReplaceLineEndings("\n").Replace('\t', ' ').Trim();
 
-    private static string Summarize(V1.SubmitProposal content) =>
-        ActionSummary.Of(SubmitProposalAction.FromMessage(new V1.SubmitProposal(content) { Title = "untitled" }).Action);
+    private static string Summarize(V1.SubmitProposal content)
+    {
+        var action = SubmitProposalAction.FromMessage(new V1.SubmitProposal(content) { Title = "untitled" }).Action;
+        // A worker's settings may not fit into a title.
+        return ActionSummary.Of(action is GovernanceAction.OrderWorker order ? order with { Settings = [] } : action);
+    }
 }

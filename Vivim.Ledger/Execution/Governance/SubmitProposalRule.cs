@@ -18,6 +18,14 @@ internal sealed class SubmitProposalRule : TokenRule<SubmitProposalAction>
     public override Refusal? Check(Transaction transaction, SenderState sender, BlockTerms terms)
     {
         if (base.Check(transaction, sender, terms) is { } refusal) return refusal;
+        if (transaction.Action is SubmitProposalAction { Action: GovernanceAction.OrderWorker { Settings.Count: > 0 } }
+            && !terms.Rules.HasWorkerSettings)
+        {
+            return new Refusal(
+                RefusalReason.Malformed,
+                "a worker's settings need rules-version 4; to activate it: vivim gov propose upgrade 4");
+        }
+
         return transaction.Action is SubmitProposalAction { Action: GovernanceAction.ChangeParameter change }
             && terms.Governance is { } governance
             && ParameterRegistry.ValidateChange(change.Name, change.Value, governance) is { } problem

@@ -5,6 +5,7 @@ using Vivim.Actors.Loops;
 using Vivim.Actors.Messaging;
 using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
+using Vivim.Protocol.Governance;
 
 namespace Vivim.Tests.Actors.Workers;
 
@@ -400,6 +401,50 @@ public sealed class WorkerActorTests : ActorTests
         Sys.ActorOf(Props.Create(() => new LoopActor(host, loops)));
 
         await Eventually.Async(() => Task.FromResult(steps > 1));
+    }
+
+    [Fact]
+    public async Task A_removed_worker_stays_stopped_through_a_crash_and_does_its_tasks_once_it_is_added()
+    {
+        Host(1);
+        await Running("test-0");
+        await Asked<WorkerReport>(new OrderWorker("test-0", new(IsRemoved: true, [], "proposal 1")));
+        await Submit("test-0", "store");
+        await Asked<WorkerReport>(new CrashWorker("test-0", "a test"));
+        await Eventually.Async(async () => (await Report("test-0")).State == WorkerState.Stopped);
+
+        Assert.Matches("^removed by proposal 1", (await Asked<WorkerReport>(new RestartWorker("test-0", "a test"))).Note);
+        Assert.Equal(0, effects.CountOf("test-0/task"));
+
+        await Asked<WorkerReport>(new OrderWorker("test-0", WorkerOrdered.None));
+        Assert.Equal(TaskPhase.Done, await Settled("test-0"));
+    }
+
+    [Fact]
+    public async Task Ordered_settings_hold_until_the_next_order_and_a_repeated_order_restarts_nothing()
+    {
+        Host(1);
+        WorkerSetting[] ordered =
+        [
+            new("priority", 9), new("max-memory-bytes", 70_000), new("max-cpu-percent", 50), new("timeout", 9_000),
+            new("retry.attempts", 100), new("retry.first-pause", 900), new("retry.longest-pause", 200),
+            new("retry.jitter-percent", 5),
+        ];
+        var order = new OrderWorker("test-0", new(IsRemoved: false, ordered, "proposal 1"));
+
+        await Asked<WorkerReport>(order);
+        await Running("test-0");
+        var report = await Asked<WorkerReport>(order);
+
+        var pause = TimeSpan.FromMilliseconds(200);
+        report.Config.Validate();
+        Assert.Equal(WorkerState.Running, report.State);
+        Assert.True(report.Config is { Priority: 9, MaxMemoryBytes: 70_000, MaxCpuPercent: 50, Timeout.Seconds: 9 });
+        Assert.Equal(new RetryPolicy(100, pause, pause, 5), report.Config.RetryPolicy);
+
+        await Asked<WorkerReport>(new OrderWorker("test-0", WorkerOrdered.None));
+        await Running("test-0");
+        Assert.Equivalent(Template, (await Report("test-0")).Config);
     }
 
     private void Host(int partitions, int maxOpen = 1_000) =>

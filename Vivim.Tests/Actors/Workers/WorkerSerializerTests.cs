@@ -25,6 +25,8 @@ public sealed class WorkerSerializerTests : SerializerTests
         ["ReadWorker"] = "read-worker/1",
         ["WorkerReport"] = "worker-report/1",
         ["RestartWorker"] = "restart-worker/1",
+        ["WorkerOrdered"] = "worker-ordered/1",
+        ["OrderWorker"] = "order-worker/1",
         ["CrashWorker"] = "crash-worker/1",
         ["RetireWorker"] = "retire-worker/1",
         ["OfferCall"] = "offer-call/1",
@@ -102,13 +104,18 @@ public sealed class WorkerSerializerTests : SerializerTests
             new ScheduleRecorded(Schedule(), I64()),
             new ScheduleDropped(Text()),
             new TasksForgotten(I64()),
-            new TaskBookSaved(new TaskBookState(U64(), Flag(), U64(), U64(), U64(), List(Task), List(Task), List(State))),
+            new TaskBookSaved(new TaskBookState(U64(), Flag(), U64(), U64(), U64(), List(Task), List(Task), List(State))
+            {
+                Order = Order(),
+            }),
             new WakeWorker(Text()),
             new SubmitTask(Text(), Text(), Text(), Text(), I64()),
             new TaskAnswer(OneOf<TaskRefusal>(), Text(), Flag() ? Task() : null),
             new ReadWorker(Text()),
             Report(),
             new RestartWorker(Text(), Text()),
+            Order(),
+            new OrderWorker(Text(), Order()),
             new CrashWorker(Text(), Text()),
             new RetireWorker(Text()),
             new CallWorker(Text(), Text(), Encoding.UTF8.GetBytes(Text())),
@@ -127,6 +134,8 @@ public sealed class WorkerSerializerTests : SerializerTests
         ];
 
         private ScaleRecorded Scale() => new(Int(), Flag(), Int(), List(Int), I64(), Text());
+
+        private WorkerOrdered Order() => new(Flag(), [new(Text(), U64())], Text());
 
         private bool Flag() => random.Next(2) == 0;
 

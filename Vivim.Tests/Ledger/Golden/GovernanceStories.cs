@@ -109,6 +109,30 @@ internal static class GovernanceStories
         return chain.Chain;
     }
 
+    /// <summary>A chain refuses a worker's settings under version 3, activates version 4, and takes the valid ones.</summary>
+    public static TestChain MakeWorkerSettings()
+    {
+        var chain = new GovernedChain();
+        var valid = Order(("priority", 10), ("timeout", 1_000), ("retry.jitter-percent", 0));
+        chain.Expect("MALFORMED", First, Submit(new() { AddWorker = valid }));
+        chain.Expect("MALFORMED", First, Submit(new() { RemoveWorker = valid }));
+        chain.Chain.Commit([.. chain.Validators.Select(validator => validator.Activate(4, height: 3))]);
+        chain.CommitUpTo(2);
+
+        V1.WorkerOrder[] invalid =
+            [Order(("priority", 11)), Order(("timeout", 999)), Order(("colour", 1)), Order(("priority", 1), ("priority", 2))];
+        foreach (var order in invalid) chain.Expect("MALFORMED", First, Submit(new() { AddWorker = order }));
+        Assert.Equal(Stage.Executed, chain.Enact(new() { AddWorker = valid }).Stage);
+        Assert.Equal(Stage.Executed, chain.Enact(new() { RemoveWorker = valid }).Stage);
+        return chain.Chain;
+
+        static V1.WorkerOrder Order(params (string Name, ulong Value)[] settings) => new()
+        {
+            WorkerId = "assistant-2",
+            Settings = { settings.Select(one => new V1.WorkerSettingEntry { Name = one.Name, Value = one.Value }) },
+        };
+    }
+
     private static ulong Decide(GovernedChain chain, V1.SubmitProposal action, string votes, Stage expected)
     {
         var id = chain.Propose(action);

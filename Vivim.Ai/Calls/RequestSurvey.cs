@@ -49,6 +49,8 @@ internal sealed class RequestSurvey
         "apply_patch_call_output",
     ];
 
+    private readonly string? webSearchPath;
+
     /// <param name="list">"messages" for a chat completion, or "input" for a response.</param>
     /// <exception cref="CallRefusedException">INVALID_ARGUMENT.</exception>
     public RequestSurvey(RequestJson json, string list)
@@ -60,7 +62,12 @@ internal sealed class RequestSurvey
             AddReference(previous, "previous_response_id", ItemContent.None);
         if (request.TakeString("instructions") is { } instructions) Options.AddText(instructions);
         AddConversation(request, list);
-        foreach (var tool in request.Objects("tools").Concat(request.Objects("functions"))) AddTool(tool);
+        foreach (var tool in request.Objects("tools").Concat(request.Objects("functions")))
+        {
+            if (list == "input" && tool.Text("type") == "web_search") webSearchPath ??= tool.PathOf("type");
+            else AddTool(tool);
+        }
+
         if (Tools.Count > MaxTools) throw FieldReader.Invalid($"a request has at most {MaxTools} tools");
 
         // A server may put any other field into its prompt.
@@ -85,6 +92,13 @@ internal sealed class RequestSurvey
     public List<string> Tools { get; } = [];
 
     public List<ItemReference> References { get; } = [];
+
+    /// <summary>A translation leaves a response's web search out, but OpenAI would run it and charge for it.</summary>
+    /// <exception cref="CallRefusedException">INVALID_ARGUMENT.</exception>
+    public void RefuseWebSearch()
+    {
+        if (webSearchPath is not null) throw Unbounded($"{webSearchPath} web_search");
+    }
 
     private static CallRefusedException Unbounded(string what) =>
         FieldReader.Invalid($"{what} is refused, because the node cannot bound its cost");
@@ -219,7 +233,12 @@ internal sealed class RequestSurvey
         Options.AddTokens(TokenBound.PerMessage);
         Options.AddJson(tool.Value);
         var type = tool.Text("type") ?? "function";
-        foreach (var member in type == "namespace" ? tool.Objects("tools") : [tool]) Tools.Add(ReadToolName(member));
+        foreach (var member in type == "namespace" ? tool.Objects("tools") : [tool])
+        {
+            Tools.Add(ReadToolName(member));
+            // A translation repeats the namespace in each name.
+            if (type == "namespace") Options.AddTokens(ToolNamespaces.MaxNameLength);
+        }
     }
 
     private static string ReadToolName(FieldReader tool)

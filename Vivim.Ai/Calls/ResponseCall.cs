@@ -84,6 +84,7 @@ public sealed class ResponseCall : GenerationCall
         lastRoute = route;
         if (IsPassedThrough(route))
         {
+            Survey.RefuseWebSearch();
             if (unknownReasoning is not null) throw RefuseUnknown(unknownReasoning);
             if (referenced.Find(one => one.Item.HeldBy != route.Key.Name).Reference is { } elsewhere)
             {

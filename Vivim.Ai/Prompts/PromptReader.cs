@@ -69,6 +69,10 @@ internal abstract class PromptReader(RequestJson request, string provider)
                 case "namespace" when nesting is null:
                     ReadNamespace(tool);
                     break;
+                // Codex offers it to every model, and works without it.
+                case "web_search":
+                    Prompt.Ignored.Add("web_search");
+                    break;
                 default:
                     ReadFunction(tool, Unwrap(tool, nesting));
                     break;

@@ -12,7 +12,8 @@ namespace Vivim.Ai.Prompts;
 internal sealed class ToolNamespaces
 {
     /// <summary>The longest name that every provider takes.</summary>
-    private const int MaxNameLength = 64;
+    public const int MaxNameLength = 64;
+
     private const int HashDigits = 12;
 
     private readonly Dictionary<string, (string? Namespace, string Name)> declared = [];

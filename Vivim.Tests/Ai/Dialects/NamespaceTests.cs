@@ -37,6 +37,16 @@ public sealed class NamespaceTests
     }
 
     [Fact]
+    public void An_offered_web_search_is_left_out_and_a_demanded_one_is_refused()
+    {
+        const string request = """ "input":"hi","tools":[{"type":"web_search","external_web_access":false}] """;
+
+        Assert.Null(Response("local", request).Sent["tools"]);
+        Assert.Equal("web_search", Response("local", request).Ignored);
+        AssertRefused("web_search", () => Response("local", $$""" {{request}},"tool_choice":{"type":"web_search"} """));
+    }
+
+    [Fact]
     public void Two_tools_never_share_a_name() => AssertRefused(
         "both be named feed__read", () => Response("local", $""" "input":"hi",{Offer("feed", plain: "feed__read")} """));
 

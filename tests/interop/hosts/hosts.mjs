@@ -78,7 +78,6 @@ function runCodex(token, ...options) {
   writeFileSync('.codex/config.toml', `
     model = "scripted"
     model_provider = "vivim"
-    web_search = "disabled"
     [model_providers.vivim]
     name = "VIVIM"
     base_url = "${NODE_URL}/v1"

@@ -24,15 +24,38 @@ internal sealed class AssistantTools : IAssistantTools
 
     public IReadOnlyList<ToolDeclaration> Reading { get; }
 
+    public IReadOnlyList<ToolDeclaration> Acts { get; } =
+    [
+        .. SharedActs.All.Select(
+            act => new ToolDeclaration(act.Name, act.Description, act.CreateSchema(ActSigner.Device), act.Effect)),
+    ];
+
+    public string Repair(ToolDeclaration tool, string arguments, int maxBytes)
+    {
+        var act = FindAct(tool);
+        var repaired = ToolJson.ParseArguments(
+            arguments, tool.Arguments, GetSchema(tool), maxBytes, given => act?.Adapt(given, ActSigner.Device));
+        act?.Validate?.Invoke(new ToolArguments(repaired));
+        return repaired.GetRawText();
+    }
+
     public void Validate(ToolDeclaration tool, string arguments, int maxBytes)
     {
-        var schema = schemas.GetValue(tool, declared => Tool.Compile(declared.Arguments));
-        ToolJson.Parse(arguments, schema, maxBytes, "the arguments", ErrorReason.InvalidArgument);
+        var parsed = ToolJson.Parse(arguments, GetSchema(tool), maxBytes, "the arguments", ErrorReason.InvalidArgument);
+        FindAct(tool)?.Validate?.Invoke(new ToolArguments(parsed));
     }
 
     public async Task<string> Read(Reader reader, string tool, string arguments, CancellationToken cancellation)
     {
-        var call = new SocialCall(reader, tools[tool].ParseArguments(arguments));
+        var call = new SocialCall(reader, tools[tool].ParseArguments(arguments))
+        {
+            MaxResultBytes = ResultPages.AssistantBytes,
+        };
         return (await tools[tool].Run(call, cancellation)).GetRawText();
     }
+
+    private static SharedAct? FindAct(ToolDeclaration tool) => SharedActs.All.FirstOrDefault(act => act.Name == tool.Name);
+
+    private JsonSchema GetSchema(ToolDeclaration tool) =>
+        schemas.GetValue(tool, declared => Tool.Compile(declared.Arguments));
 }

@@ -16,7 +16,7 @@ namespace Vivim.Agents.Grants;
 /// <param name="Key">The client's idempotency key, or empty.</param>
 internal sealed record DelegateRequest(SocialTool Tool, ToolArguments Arguments, string Key)
 {
-    /// <summary>The argument that every act takes beside its own.</summary>
+    /// <summary>The argument that every act takes beside its own. A read ignores it.</summary>
     public const string KeyArgument = "idempotency_key";
 
     public string Json => Arguments.Json.GetRawText();
@@ -26,7 +26,7 @@ internal sealed record DelegateRequest(SocialTool Tool, ToolArguments Arguments,
     {
         // Some models give null for what they leave out.
         var members = Normalize(arguments, value => value.ValueKind == JsonValueKind.Null);
-        var key = tool.Effect != ToolEffect.None && members.Remove(KeyArgument, out var given) ? $"{given}" : "";
+        var key = members.Remove(KeyArgument, out var given) ? $"{given}" : "";
         var valid = tool.ParseArguments(members.ToJsonString(SocialJson.Options));
         return new DelegateRequest(tool, DropDefaults(valid.Json), key);
     }
@@ -55,8 +55,13 @@ internal sealed record DelegateRequest(SocialTool Tool, ToolArguments Arguments,
     /// <summary>
     /// This follows the validation, so that an unknown argument such as <c>"public": false</c> is refused.
     /// </summary>
-    private static ToolArguments DropDefaults(JsonElement arguments) =>
-        new(SocialJson.Serialize(Normalize(arguments, value => value.GetRawText() is "false" or "\"\"" or "[]")!));
+    private static ToolArguments DropDefaults(JsonElement arguments)
+    {
+        var members = Normalize(arguments, value => value.GetRawText() is "false" or "\"\"" or "[]");
+
+        // Stored hashes depend on this exact escaping.
+        return new(JsonSerializer.SerializeToElement(members, SocialJson.Options));
+    }
 
     /// <summary>Sorts the members at every level, and leaves out those whose values count as absent.</summary>
     private static JsonObject Normalize(

@@ -83,10 +83,13 @@ internal static class AgentPrompt
             confidence is >= 0 and <= 1 ? confidence : 0);
     }
 
-    private static Dictionary<string, JsonElement>? TryReadArguments(ModelToolCall call) =>
-        RequestJson.IsObject(Encoding.UTF8.GetBytes(call.Arguments))
+    private static Dictionary<string, JsonElement>? TryReadArguments(ModelToolCall call)
+    {
+        if (call.Arguments.Trim() is "" or "null") return [];
+        return RequestJson.IsObject(Encoding.UTF8.GetBytes(call.Arguments))
             ? JsonSerializer.Deserialize<Dictionary<string, JsonElement>>(call.Arguments)
             : null;
+    }
 
     private static void AddArgument(JsonObject schema, string name, string type, string description)
     {

@@ -163,7 +163,9 @@ internal sealed class AgentProfile(
     private void SetCall(Decision decision, ToolCall call)
     {
         var tool = Tools.Require(call.Tool);
-        decision.Call = call;
+
+        // Whoever approves or audits the call must see the corrected arguments, which are those that run.
+        decision.Call = new ToolCall(call) { Arguments = Tools.ParseArguments(call.Tool, call.Arguments).GetRawText() };
         decision.Target = GetTarget(call);
         decision.Effect = tool.Effect;
         decision.Idempotent = tool.IsIdempotent || tool.Effect == ToolEffect.None;

@@ -1,6 +1,5 @@
 using System.Text;
 using Vivim.Messaging.Delegates;
-using Vivim.Protocol.Circles;
 using Vivim.Protocol.V1;
 using static Vivim.Agents.SocialTools.ToolArguments;
 
@@ -10,9 +9,6 @@ namespace Vivim.Agents.SocialTools;
 internal sealed class MessageTools(IMessenger messenger)
 {
     private const int MaxTextBytes = 64 << 10;
-
-    private static readonly object Persons =
-        new { type = "array", items = Text("A DID"), maxItems = CircleFields.MaxPersons };
 
     public IEnumerable<SocialTool> Create()
     {
@@ -25,24 +21,14 @@ internal sealed class MessageTools(IMessenger messenger)
             Effect = ToolEffect.Compensable,
             Validate = ValidateMessage,
         };
-        var name = new { type = "string", minLength = 1, maxLength = CircleFields.MaxNameLength };
-        var description = new { type = "string", maxLength = CircleFields.MaxDescriptionLength };
-        var visibility = Choice("public", "private", "invite");
-        yield return new(
-            SocialToolNames.CreateCircle,
-            "Creates a circle, which is a private group, and invites its members.",
-            CreateSchema(new { name, description, visibility, members = Persons }, "name", "visibility"),
-            CreateCircle)
-        {
-            Effect = ToolEffect.Compensable,
-            Validate = arguments => arguments.GetPersons("members"),
-        };
+        yield return new(SharedActs.CreateCircle, CreateCircle);
+        var members = SharedActs.Members;
         var action = Choice("invite", "remove", "join", "leave", "set_role");
         var role = Choice("member", "admin", "owner");
         yield return new(
             SocialToolNames.ManageCircle,
             "Changes who is in a circle, or their role.",
-            CreateSchema(new { circle = Text("Its name or id"), action, members = Persons, role }, "circle", "action"),
+            CreateSchema(new { circle = Text("Its name or id"), action, members, role }, "circle", "action"),
             ManageCircle)
         {
             // The user cannot take back a circle's ownership, or return to a private one.

@@ -32,22 +32,8 @@ internal sealed partial class PostTools(IChain chain, IPostFileStore files, Dura
 
     public IEnumerable<SocialTool> Create()
     {
-        var attachment = CreateSchema(new { cid = Text(), alt = Text() }, "cid");
-        var post = new
+        yield return new(SharedActs.CreatePost, CreatePost)
         {
-            text = Text("@DID mentions a person"),
-            reply_to = Text("A post's id"),
-            quote = Text("A post's id"),
-            language = Text(),
-            attachments = new { type = "array", maxItems = PostFiles.MaxAttachments, items = attachment },
-        };
-        yield return new(
-            SocialToolNames.CreatePost,
-            "Publishes a post or a reply as the user. It is public.",
-            CreateSchema(post),
-            CreatePost)
-        {
-            Effect = ToolEffect.Compensable,
             Validate = ValidatePost,
             IsInEffect = (call, result, cancellation) =>
                 IsPublished(call, new ToolArguments(result).GetPost("post"), cancellation),

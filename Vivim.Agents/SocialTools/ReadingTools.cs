@@ -22,44 +22,53 @@ internal sealed class ReadingTools(IChain chain, ISocialReader social)
     public IEnumerable<SocialTool> Create()
     {
         var page = Text("'next' of the previous page");
+        var limit = new { type = "integer" };
         yield return new(
             SocialToolNames.ReadFeed,
-            "Reads posts, newest first: the user's home feed, the public feed, or one author's.",
-            CreateSchema(new { feed = Choice("home", "public"), author = Text("A DID"), page }),
-            ReadFeed);
+            "Reads public posts, newest first: the user's home feed, everybody's, or one author's. "
+                + "No tool reads posts to friends or circles.",
+            CreateSchema(new { feed = Choice("home", "public"), author = Text("A DID"), page, limit }),
+            Paged(ReadFeed, PageSize));
         yield return new(
             SocialToolNames.ReadThread,
             "Reads the conversation that a post belongs to, oldest first.",
-            CreateSchema(new { post = Text(), page }, "post"),
-            ReadThread);
+            CreateSchema(new { post = Text(), page, limit }, "post"),
+            Paged(ReadThread, PageSize));
         yield return new(
             SocialToolNames.ReadNotifications,
             "Reads the user's replies, mentions, reactions, new followers and friend requests, newest first.",
-            CreateSchema(new { page }),
-            ReadNotifications);
+            CreateSchema(new { page, limit }),
+            Paged(ReadNotifications, PageSize));
         yield return new(
             SocialToolNames.ReadProfile,
             "Reads a profile, by default the user's.",
             CreateSchema(new { did = Text() }),
-            ReadProfile);
+            Paged(ReadProfile, 1));
         yield return new(
             SocialToolNames.ReadGraph,
             "Lists the followees, followers and friends of a person, by default the user.",
-            CreateSchema(new { did = Text(), relation = Choice(Relations), page }),
-            ReadGraph);
+            CreateSchema(new { did = Text(), relation = Choice(Relations), page, limit }),
+            Paged(ReadGraph, PeoplePageSize));
         yield return new(
             SocialToolNames.Search,
             "Finds posts with all the words, or people by name. Names are not unique.",
-            CreateSchema(new { query = Text(), kind = Choice("posts", "people"), page }, "query"),
-            Search);
+            CreateSchema(new { query = Text(), kind = Choice("posts", "people"), page, limit }, "query"),
+            Paged(Search, PageSize));
         yield return new(
             SocialToolNames.ExplainPost,
             "Tells why a post is shown, hidden or labeled.",
             CreateSchema(new { post = Text() }, "post"),
-            ExplainPost);
+            Paged(ExplainPost, int.MaxValue));
     }
 
-    private static PageRequest GetPage(SocialCall call) => new(call.Arguments.FindCursor(Page), PageSize);
+    private static Func<SocialCall, CancellationToken, Task<object>> Paged(
+        Func<SocialCall, CancellationToken, Task<object>> read, int maxSize) =>
+        async (call, cancellation) => await ResultPages.Fit(
+            size => read(call with { PageSize = size }, cancellation),
+            call.Arguments.GetCount("limit", maxSize),
+            call.MaxResultBytes);
+
+    private static PageRequest GetPage(SocialCall call) => new(call.Arguments.FindCursor(Page), call.PageSize);
 
     private async Task<object> ReadFeed(SocialCall call, CancellationToken cancellation)
     {
@@ -154,8 +163,7 @@ internal sealed class ReadingTools(IChain chain, ISocialReader social)
 
     private async Task<object> ListFriends(SocialCall call, Did person, CancellationToken cancellation)
     {
-        var page = await social.ListFriends(
-            call.Reader, person, GetPage(call) with { Size = PeoplePageSize }, cancellation);
+        var page = await social.ListFriends(call.Reader, person, GetPage(call), cancellation);
         return new { People = page.Profiles.Select(SocialJson.Describe), Next = page.NextPageToken.OrNull() };
     }
 
@@ -171,12 +179,12 @@ internal sealed class ReadingTools(IChain chain, ISocialReader social)
         StateAnswer<NeighborPage> found;
         if (isOutgoing)
         {
-            var candidates = await social.ListFollowees(call.Reader, person, after, PeoplePageSize + 1, cancellation);
-            found = await chain.Graph.Following(origin, person, candidates, PeoplePageSize, prove: false, cancellation);
+            var candidates = await social.ListFollowees(call.Reader, person, after, call.PageSize + 1, cancellation);
+            found = await chain.Graph.Following(origin, person, candidates, call.PageSize, prove: false, cancellation);
         }
         else
         {
-            found = await chain.Graph.Followers(origin, person, after, PeoplePageSize, prove: false, cancellation);
+            found = await chain.Graph.Followers(origin, person, after, call.PageSize, prove: false, cancellation);
         }
 
         var profiles = await social.GetProfiles(
@@ -192,14 +200,15 @@ internal sealed class ReadingTools(IChain chain, ISocialReader social)
             return SocialJson.Describe(await social.SearchPosts(call.Reader, query, GetPage(call), cancellation));
         }
 
-        var people = await social.SearchPeople(call.Reader, query, PageSize, cancellation);
+        var people = await social.SearchPeople(call.Reader, query, call.PageSize, cancellation);
         return new { People = people.Select(SocialJson.Describe) };
     }
 
     private async Task<object> ExplainPost(SocialCall call, CancellationToken cancellation)
     {
         var why = await social.ExplainPost(call.Reader, call.Arguments.GetPost("post"), cancellation);
-        return new { Shown = why.IsShown, Findings = why.Findings.Select(finding => new { finding.Reason, finding.Detail }) };
+        var findings = why.Findings.Take(call.PageSize).Select(finding => new { finding.Reason, finding.Detail });
+        return new { Shown = why.IsShown, Findings = findings };
     }
 
     /// <summary>An empty answer would hide a mistyped DID.</summary>

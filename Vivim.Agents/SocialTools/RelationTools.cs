@@ -20,27 +20,15 @@ internal sealed class RelationTools(IChain chain, DurableSender sender)
 
     public IEnumerable<SocialTool> Create()
     {
-        yield return new(
-            SocialToolNames.Follow,
-            "Follows a person, or stops following.",
-            CreateSchema(new { did = Text(), unfollow = new { type = "boolean" } }, Person),
-            Follow)
+        yield return new(SharedActs.Follow, Follow)
         {
-            Effect = ToolEffect.Reversible,
-            Validate = arguments => arguments.GetPerson(Person),
             IsInEffect = (call, _, cancellation) => IsFollowInEffect(call, cancellation),
             Reverse = ReverseFollow,
             Undo = (arguments, _) =>
                 Proposal.CreateCall(SocialToolNames.Follow, ReverseFollow(new ToolArguments(arguments))),
         };
-        yield return new(
-            SocialToolNames.SendFriendRequest,
-            "Asks a person to be the user's friend, or accepts that person's request.",
-            CreateSchema(new { did = Text() }, Person),
-            RequestFriendship)
+        yield return new(SharedActs.SendFriendRequest, RequestFriendship)
         {
-            Effect = ToolEffect.Compensable,
-            Validate = arguments => arguments.GetPerson(Person),
             IsInEffect = async (call, _, cancellation) => IsWanted(call, await FindFriendship(call, cancellation)),
         };
     }

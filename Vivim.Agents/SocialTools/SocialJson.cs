@@ -1,12 +1,15 @@
+using System.Globalization;
+using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using System.Text.RegularExpressions;
 using Vivim.Protocol.V1;
 
 namespace Vivim.Agents.SocialTools;
 
 /// <summary>Posts and people as models read them. Empty fields are left out, because each costs tokens.</summary>
-public static class SocialJson
+public static partial class SocialJson
 {
     /// <summary>Escaped letters would cost several tokens each.</summary>
     internal static readonly JsonSerializerOptions Options = new(JsonSerializerDefaults.Web)
@@ -15,8 +18,15 @@ public static class SocialJson
         DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
     };
 
+    /// <summary>Matches an escaped backslash, or one escaped character.</summary>
+    [GeneratedRegex(@"\\\\|\\uD[89AB]..\\u....|\\u....", RegexOptions.None, 10_000)]
+    private static partial Regex Escape { get; }
+
     /// <summary>Serializes a value in camel case, without its null members.</summary>
-    public static JsonElement Serialize(object value) => JsonSerializer.SerializeToElement(value, Options);
+    public static JsonElement Serialize(object value) => JsonElement.Parse(Write(value));
+
+    /// <summary>Serializes a value to text. It undoes the escapes that any encoder gives to emoji.</summary>
+    internal static string Write(object value) => Escape.Replace(JsonSerializer.Serialize(value, Options), Unescape);
 
     internal static string? OrNull(this string text) => text.Length > 0 ? text : null;
 
@@ -48,4 +58,13 @@ public static class SocialJson
     internal static object Describe(PersonProfile person) => new { person.Did, Name = person.Name.OrNull() };
 
     internal static string FormatTime(long unixMs) => $"{DateTimeOffset.FromUnixTimeMilliseconds(unixMs).UtcDateTime:s}Z";
+
+    /// <summary>What is invisible, or ends a line, stays escaped.</summary>
+    private static string Unescape(Match escape)
+    {
+        var rune = Rune.GetRuneAt(Regex.Unescape(escape.Value), 0);
+        var staysEscaped = rune.IsAscii || Rune.GetUnicodeCategory(rune) is UnicodeCategory.Control
+            or UnicodeCategory.Format or UnicodeCategory.LineSeparator or UnicodeCategory.ParagraphSeparator;
+        return staysEscaped ? escape.Value : rune.ToString();
+    }
 }

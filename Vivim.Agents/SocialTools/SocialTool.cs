@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using Json.Schema;
 using Vivim.Actors.Workers;
 using Vivim.Agents.Accounts;
@@ -20,6 +21,12 @@ internal sealed record SocialCall(Reader Reader, ToolArguments Arguments)
 
     /// <summary>The idempotency key of an act.</summary>
     public string Key { get; init; } = "";
+
+    /// <summary>The most bytes of a read's result.</summary>
+    public int MaxResultBytes { get; init; } = ResultPages.HostBytes;
+
+    /// <summary>The most items of each list in a read's result. <see cref="ResultPages"/> sets it.</summary>
+    public int PageSize { get; init; }
 }
 
 /// <summary>
@@ -36,6 +43,16 @@ internal sealed class SocialTool(
     private static readonly TimeSpan ActTimeout = TimeSpan.FromSeconds(20);
 
     private readonly Lazy<JsonSchema> schema = new(() => Tool.Compile(arguments));
+    private readonly Action<JsonObject>? adapt;
+
+    /// <summary>Creates the tool with which the node signs a shared act.</summary>
+    public SocialTool(SharedAct act, Func<SocialCall, CancellationToken, Task<object>> run)
+        : this(act.Name, act.Description, act.CreateSchema(ActSigner.Node), run)
+    {
+        Effect = act.Effect;
+        Validate = act.Validate;
+        adapt = given => act.Adapt(given, ActSigner.Node);
+    }
 
     public string Name => name;
 
@@ -61,8 +78,7 @@ internal sealed class SocialTool(
     /// <exception cref="CallRefusedException">INVALID_ARGUMENT.</exception>
     public ToolArguments ParseArguments(string json)
     {
-        var parsed = new ToolArguments(
-            ToolJson.Parse(json, schema.Value, MaxJsonBytes, "the arguments", ErrorReason.InvalidArgument));
+        var parsed = new ToolArguments(ToolJson.ParseArguments(json, arguments, schema.Value, MaxJsonBytes, adapt));
         Validate?.Invoke(parsed);
         return parsed;
     }
@@ -90,6 +106,7 @@ internal sealed class SocialTool(
             IsIdempotent = true,
             Timeout = Effect == ToolEffect.None ? ActTimeout : ActTimeout + (2 * chain.FinalityTimeout),
             MaxJsonBytes = MaxJsonBytes,
+            Adapt = adapt,
             Undo = Undo,
         };
 }

@@ -62,7 +62,12 @@ internal sealed class SocialToolRegistry
         {
             var arguments = tool.ParseArguments(json.GetRawText());
             if (tool.Effect != ToolEffect.None) await account.EnsureRegistered(cancellation);
-            var call = new SocialCall(new Reader(account.Did, Origin), arguments) { Account = account, Key = key };
+            var call = new SocialCall(new Reader(account.Did, Origin), arguments)
+            {
+                Account = account,
+                Key = key,
+                MaxResultBytes = ResultPages.AgentBytes,
+            };
             return (await tool.Run(call, cancellation)).GetRawText();
         }
         catch (CallRefusedException e) when (!DurableSender.MayStillCommit(e))

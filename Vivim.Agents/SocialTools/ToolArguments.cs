@@ -20,12 +20,21 @@ internal readonly record struct ToolArguments(JsonElement Json)
     /// <summary>The schema of a text property.</summary>
     public static object Text(string? description = null) => new { type = "string", description };
 
+    /// <summary>The schema of a text property of a limited length.</summary>
+    public static object Text(int maxLength, string? description = null) => new { type = "string", maxLength, description };
+
     /// <summary>The schema of a property with a few values.</summary>
     public static object Choice(params string[] values) => new { type = "string", @enum = values };
 
     public string GetText(string name) => Json.TryGetProperty(name, out var value) ? value.GetString() ?? "" : "";
 
     public bool GetFlag(string name) => Json.TryGetProperty(name, out var value) && value.GetBoolean();
+
+    /// <summary>Returns a count up to a maximum, which also stands in for one that is absent or not positive.</summary>
+    public int GetCount(string name, int max) =>
+        Json.TryGetProperty(name, out var value) && value.TryGetDouble(out var count) && count >= 1
+            ? (int)Math.Min(count, max)
+            : max;
 
     public List<ToolArguments> GetObjects(string name) =>
         Json.TryGetProperty(name, out var list) ? [.. list.EnumerateArray().Select(item => new ToolArguments(item))] : [];

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using Json.Schema;
 using Vivim.Chain.Queries;
 using Vivim.Protocol.V1;
@@ -35,6 +36,9 @@ internal sealed record Tool(
 
     /// <summary>The tool that contradicts this one on the same target, if any. One of the two names the other.</summary>
     public string Opposite { get; init; } = "";
+
+    /// <summary>Rewrites arguments that do not fit, such as one under another name. It refuses by throwing.</summary>
+    public Action<JsonObject>? Adapt { get; init; }
 
     /// <summary>Takes a run's arguments and result, and returns the call that undoes or compensates it, if any.</summary>
     public Func<JsonElement, JsonElement, ToolCall?>? Undo { get; init; }

@@ -44,12 +44,13 @@ internal sealed class Toolbox
     /// <summary>What a model is told of a tool.</summary>
     public AITool Declare(string name) => AIFunctionFactory.CreateDeclaration(name, Require(name).Description, Require(name).Arguments);
 
-    /// <summary>Checks a call's arguments without running it.</summary>
+    /// <summary>Corrects and checks a call's arguments without running it.</summary>
     /// <exception cref="CallRefusedException">TOOL_FORBIDDEN or INVALID_ARGUMENT.</exception>
     public JsonElement ParseArguments(string name, string arguments)
     {
         var tool = Require(name);
-        return Checked(arguments.Length == 0 ? "{}" : arguments, tool, tool.Arguments, "the arguments", ErrorReason.InvalidArgument);
+        return ToolJson.ParseArguments(
+            arguments, tool.Arguments, Tool.Compile(tool.Arguments), tool.MaxJsonBytes, tool.Adapt);
     }
 
     /// <param name="key">The idempotency key.</param>

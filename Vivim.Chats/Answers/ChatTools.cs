@@ -19,21 +19,20 @@ internal sealed class ChatTools
     /// <summary>The longest arguments, in bytes.</summary>
     public const int MaxArgumentBytes = 48 << 10;
 
-    private const int MaxResultLength = 12_000;
     private const int MaxNameLength = 64;
     private const string Origin = "chat";
 
-    private readonly IAssistantTools reads;
+    private readonly IAssistantTools social;
     private readonly ChatToolOptions options;
     private readonly List<ToolDeclaration> all;
     private readonly ILiveJob<ReadJob, ChatToolCall> readings;
 
-    public ChatTools(IAssistantTools reads, ChatToolOptions options, IAiWorkers workers)
+    public ChatTools(IAssistantTools social, ChatToolOptions options, IAiWorkers workers)
     {
-        this.reads = reads;
+        this.social = social;
         this.options = options;
         readings = workers.Define<ReadJob, ChatToolCall>(AiWorkerType.ToolExec, "read", (job, _, token) => Read(job, token));
-        all = [.. LoadDeclarations(), .. reads.Reading];
+        all = [.. social.Acts, .. LoadComponents(), .. social.Reading];
     }
 
     /// <summary>What the model is offered.</summary>
@@ -44,7 +43,7 @@ internal sealed class ChatTools
 
     /// <exception cref="CallRefusedException">INVALID_ARGUMENT.</exception>
     public void Validate(string tool, string arguments) =>
-        reads.Validate(all.Single(one => one.Name == tool), arguments, MaxArgumentBytes);
+        social.Validate(all.Single(one => one.Name == tool), arguments, MaxArgumentBytes);
 
     /// <summary>Checks a model's call. The model is told of a failure.</summary>
     public ChatToolCall Begin(ModelToolCall wanted)
@@ -60,7 +59,7 @@ internal sealed class ChatTools
         try
         {
             if (tool is null) throw ErrorReason.InvalidArgument.Because("there is no such tool");
-            Validate(tool.Name, call.Arguments);
+            call.Arguments = social.Repair(tool, call.Arguments, MaxArgumentBytes);
         }
         catch (CallRefusedException refusal)
         {
@@ -92,14 +91,10 @@ internal sealed class ChatTools
         }
     }
 
-    private static string Shorten(string json) => json.Length <= MaxResultLength
-        ? json
-        : json[..(char.IsHighSurrogate(json[MaxResultLength - 1]) ? MaxResultLength - 1 : MaxResultLength)] + " [cut]";
-
     private async Task<ChatToolCall> Read(ReadJob job, CancellationToken cancellation)
     {
-        var json = await reads.Read(new Reader(Did.Parse(job.Owner), Origin), job.Call.Name, job.Arguments, cancellation);
-        return new ChatToolCall(job.Call) { State = ChatToolState.Done, Result = Shorten(json) };
+        var json = await social.Read(new Reader(Did.Parse(job.Owner), Origin), job.Call.Name, job.Arguments, cancellation);
+        return new ChatToolCall(job.Call) { State = ChatToolState.Done, Result = json };
     }
 
     /// <summary>The name returns in later prompts, where providers take only these characters.</summary>
@@ -109,17 +104,16 @@ internal sealed class ChatTools
             ? cleaned
             : "unnamed";
 
-    private static IEnumerable<ToolDeclaration> LoadDeclarations()
+    private static IEnumerable<ToolDeclaration> LoadComponents()
     {
-        using var file = typeof(ChatTools).Assembly.GetManifestResourceStream("tools.json")!;
+        using var file = typeof(ChatTools).Assembly.GetManifestResourceStream("components.json")!;
         foreach (var (name, node) in JsonNode.Parse(file)!.AsObject())
         {
             var schema = node!.AsObject();
             schema.Remove("description", out var description);
             schema["type"] = "object";
             schema["additionalProperties"] = false;
-            var effect = name.StartsWith("show_", StringComparison.Ordinal) ? ToolEffect.None : ToolEffect.Compensable;
-            yield return new ToolDeclaration(name, $"{description}", JsonElement.Parse(schema.ToJsonString()), effect);
+            yield return new(name, $"{description}", JsonElement.Parse(schema.ToJsonString()), ToolEffect.None);
         }
     }
 
@@ -127,6 +121,6 @@ internal sealed class ChatTools
     {
         null => ChatToolKind.Unspecified,
         { Effect: not ToolEffect.None } => ChatToolKind.Act,
-        _ => reads.Reading.Contains(tool) ? ChatToolKind.Read : ChatToolKind.Component,
+        _ => social.Reading.Contains(tool) ? ChatToolKind.Read : ChatToolKind.Component,
     };
 }

@@ -1,4 +1,6 @@
 using System.Text;
+using System.Text.Encodings.Web;
+using System.Text.Json;
 using Vivim.Client;
 using Vivim.Devices.Events;
 using Vivim.Protocol.Encoding;
@@ -26,7 +28,38 @@ public sealed class VivimThread(MessageDevice device, string conversation)
     private const int MaxHandedOverBytes = 72 << 10;
     private const int TranslationBatchBytes = 6 << 10;
 
+    private static readonly JsonSerializerOptions Readable = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+
     private ChatClient Chat => device.Options.Client.Chat(device.Options.Key);
+
+    /// <summary>Whether an assistant's call has a result to share.</summary>
+    public static bool HasResult(ChatToolCall call) => call.State is ChatToolState.Done or ChatToolState.Failed;
+
+    /// <summary>Sends a call of the person's assistant, and then its result.</summary>
+    /// <param name="model">The model that has made the call, if it is known.</param>
+    /// <returns>The result's message.</returns>
+    /// <exception cref="ArgumentException">The call has no result.</exception>
+    public async Task<Sent> ShareToolCallAsync(ChatToolCall call, string? model, CancellationToken cancellation)
+    {
+        if (!HasResult(call)) throw new ArgumentException("The call has no result.", nameof(call));
+        var id = $"{Guid.NewGuid():n}";
+        await SendAsync(MessageType.ToolCall, ToJson(call.Approval?.Arguments ?? call.Arguments));
+        var result = call.State == ChatToolState.Failed
+            ? JsonSerializer.Serialize(new { error = call.Result }, Readable)
+            : ToJson(call.Result);
+        return await SendAsync(MessageType.ToolResult, result);
+
+        Task<Sent> SendAsync(MessageType type, string json)
+        {
+            var content = new MessageContent
+            {
+                Ai = string.IsNullOrEmpty(model) ? "assistant" : model,
+                Tool = new MessageTool { CallId = id, Name = call.Name, Json = json },
+            };
+            var draft = new SocialMessage { Type = type, Content = content };
+            return device.SendAsync(conversation, draft, lifetime: null, cancellation);
+        }
+    }
 
     /// <summary>Asks a question with 2 to 10 options.</summary>
     public Task<Sent> CreatePollAsync(
@@ -103,6 +136,19 @@ public sealed class VivimThread(MessageDevice device, string conversation)
 
         var translated = messages.Select(one => new Translated(one, device.History.FindTranslation(one, language) ?? ""));
         return new Translation([.. translated], charges);
+    }
+
+    /// <summary>Quotes a text that is no JSON, such as an act's outcome.</summary>
+    private static string ToJson(string text)
+    {
+        try
+        {
+            return JsonElement.Parse(text).GetRawText();
+        }
+        catch (JsonException)
+        {
+            return JsonSerializer.Serialize(text, Readable);
+        }
     }
 
     /// <summary>With room for its author's name.</summary>

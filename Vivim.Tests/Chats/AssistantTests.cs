@@ -33,6 +33,30 @@ public sealed class AssistantTests(ChatNode node)
         Assert.Equal(0, provider.Requests);
     }
 
+    [Fact]
+    public async Task The_embedded_model_answers_in_words_and_makes_no_call_that_fails()
+    {
+        var alice = await node.Register();
+        var expected = new Dictionary<string, string>
+        {
+            ["hello"] = "Hello!",
+            ["search"] = "a few phrases",
+            ["who is following me?"] = "No followers yet.",
+            ["show my posts"] = "no public posts",
+            ["follow Nemo"] = "nobody called Nemo",
+            ["make a poll: Tea? yes"] = "2 to 10",
+            [$"create a circle called {new string('x', 65)}"] = "shorten the name to 64",
+        };
+
+        foreach (var (words, part) in expected)
+        {
+            var answers = await node.Ask(alice, words);
+
+            Assert.Contains(part, answers[^1].Text, StringComparison.Ordinal);
+            Assert.All(answers.SelectMany(one => one.ToolCalls), call => Assert.Equal(ChatToolState.Done, call.State));
+        }
+    }
+
     [Theory]
     [InlineData("openai")]
     [InlineData("anthropic")]

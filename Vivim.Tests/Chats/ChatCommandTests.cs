@@ -14,7 +14,7 @@ public sealed class ChatCommandTests(ChatNode node) : IDisposable
     public void Dispose() => folder.Dispose();
 
     [Fact]
-    public async Task The_three_acts_a_poll_and_a_shared_thread_reach_a_friend()
+    public async Task The_acts_a_poll_a_shared_thread_and_a_shared_call_reach_a_friend()
     {
         foreach (var name in (string[])["ann", "ben"])
         {
@@ -31,6 +31,8 @@ public sealed class ChatCommandTests(ChatNode node) : IDisposable
         var unconfirmed = await Invoke(
             "ann", "chat", "approve", "--set", $$"""{"content": "{{new string('x', 7_000)}}"}""");
         Assert.Matches("""x{7000}","visibility":"friends"}\n.*add --yes""", unconfirmed.Output);
+        var narrowed = await Invoke("ann", "chat", "approve", "--set", """{"circle": "Chess"}""", "--yes");
+        Assert.Contains("needs the visibility circle", narrowed.Output, StringComparison.Ordinal);
         await Run("ann", "chat", "approve", "--set", """{"content": "hello, all"}""", "--yes");
         await Expect("hello, all", "ben", "feed");
 
@@ -45,8 +47,27 @@ public sealed class ChatCommandTests(ChatNode node) : IDisposable
 
         string[] parts = ["| your move", "quotes the AI embedded", "written by the AI embedded", "option 2, votes: 1"];
         foreach (var part in parts) await Expect(part, "ann", "messages", "circle:chess");
+        await ReplyAndShareTheCall(ben);
+
         var refused = await Invoke("ann", "chat", "translate", "circle:chess", "de", "--yes");
         Assert.Contains("needs a provider", refused.Output, StringComparison.Ordinal);
+    }
+
+    private async Task ReplyAndShareTheCall(string ben)
+    {
+        await Run("ben", "post", "The heron is back.");
+        await Approve($"follow {ben}");
+        await Expect("The heron is back.", "ann", "chat", "ask", "show my feed");
+        await Approve($"reply to {ben} saying Where?");
+        await Expect("has replied: Where?", "ben", "chat", "ask", "catch me up");
+
+        await Run("ann", "chat", "share-call", "circle:chess", "--yes");
+        await Run("ann", "chat", "share-call", "circle:chess", "--message", "2", "--call", "1", "--yes");
+        Assert.Matches(
+            "(?s)tool-call .*reply_to_post.*Where.*tool-result .*The reply is published.*tool-result .*read_feed.*heron",
+            await Run("ben", "messages", "circle:chess"));
+        var missing = await Invoke("ann", "chat", "share-call", "circle:chess", "--message", "1", "--yes");
+        Assert.Contains("No such tool call", missing.Output, StringComparison.Ordinal);
     }
 
     private async Task Approve(string words)

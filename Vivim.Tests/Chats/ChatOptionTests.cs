@@ -56,7 +56,7 @@ public sealed class ChatOptionTests
         var address = new ToolCallAddress(request.Thread, 2, 0, search.Name);
         var approval = ToolApprovals.Sign(address, search.Arguments, alice.Key, (await client.GetStatusAsync()).ChainId);
         await chat.ApproveToolAsync(new() { Thread = request.Thread, Message = 2, Approval = approval });
-        Assert.Contains("\"people\":[]", (await AwaitAnswer()).Text, StringComparison.Ordinal);
+        Assert.Contains("found nobody", (await AwaitAnswer()).Text, StringComparison.Ordinal);
 
         Assert.Equal("CHAT_FORBIDDEN", await ReasonAsync(chat.SendAsync(new(request) { IsEdit = true })));
         Assert.Equal("CHAT_LIMITED", await ReasonAsync(chat.SendAsync(new(request) { Thread = new string('b', 32) })));

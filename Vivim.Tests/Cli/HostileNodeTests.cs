@@ -85,6 +85,7 @@ public sealed class HostileNodeTests : IDisposable
         ["chat poll"] = [Examples.Bob.Did.ToString(), "Tea?", "yes", "no"],
         ["chat vote"] = [Id, "1"],
         ["chat share"] = ["thread:last", "family"],
+        ["chat share-call"] = [Examples.Bob.Did.ToString(), "--yes"],
         ["chat summarize"] = [Examples.Bob.Did.ToString(), "--yes"],
         ["chat answer"] = [Examples.Bob.Did.ToString(), "why?", "--yes"],
         ["chat translate"] = [Examples.Bob.Did.ToString(), "de", "--yes"],

@@ -243,6 +243,20 @@ public sealed class McpActingTests(McpNode node) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_call_with_a_hosts_slips_and_the_assistants_names_is_the_same_act()
+    {
+        var alice = await node.Register();
+        var client = await alice.Grant(AutonomyLevel.FullyAutonomous);
+
+        var first = await client.Call(
+            "create_post", new { content = "hi 👋", visibility = "Public", attachments = "[]", wait_for_previous = true });
+        var retry = await client.Call("create_post", new { text = "hi 👋" });
+
+        Assert.Equal($"{first["decision"]}", $"{retry["decision"]}");
+        Assert.Equal("hi 👋", Assert.Single(await alice.ListPosts()).Text);
+    }
+
+    [Fact]
     public async Task Bad_calls_are_refused_with_their_cause_and_leave_no_file()
     {
         var (alice, bob) = await node.RegisterTwo();
@@ -255,7 +269,7 @@ public sealed class McpActingTests(McpNode node) : IAsyncLifetime
         Assert.Matches(
             "at most 1048576 bytes", await client.Fail("create_content", new { text = new string('x', 1 << 20) }));
         Assert.Matches(
-            "'/visibility': there is no such",
+            "visibility cannot be honored",
             await client.Fail("create_post", new { text = "x", visibility = "friends" }));
         Assert.Matches(
             "'/public': there is no such", await client.Fail("create_post", new { text = "x", @public = false }));

@@ -35,6 +35,29 @@ public sealed class McpReadingTests(McpNode node)
     }
 
     [Fact]
+    public async Task Long_posts_come_whole_in_smaller_pages_and_none_is_skipped()
+    {
+        var alice = await node.Register();
+        var client = await alice.Grant();
+        var text = new string('ж', 3_900);
+        var root = await alice.Post(text);
+        var replies = await Task.WhenAll(Enumerable.Range(0, 6).Select(_ => alice.Post(text, root)));
+
+        foreach (var uri in (string[])["vivim://feed/home", $"vivim://post/{root}/thread"])
+        {
+            var first = await client.Read(uri);
+            var second = await client.Read($"{first["nextUri"]}");
+
+            Assert.StartsWith("3 of 7 items", $"{first["dropped"]}", StringComparison.Ordinal);
+            Assert.All(first["posts"]!.AsArray(), post => Assert.Equal(text, $"{post!["text"]}"));
+            Assert.Equal(
+                replies.Append(root).Select(id => $"{id}").Order(), ListIds(first).Concat(ListIds(second)).Order());
+        }
+
+        Assert.Equal(2, ListIds(await client.Call("read_feed", new { limit = "2", feed = "" })).Count());
+    }
+
+    [Fact]
     public async Task Governance_shows_the_parameters_and_the_proposals()
     {
         var client = await (await node.Register()).Grant();

@@ -4,6 +4,7 @@ using Vivim.Cli.Output;
 using Vivim.Client;
 using Vivim.Devices;
 using Vivim.Devices.Events;
+using Vivim.Protocol;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.State;
@@ -17,12 +18,17 @@ internal sealed class AssistantActs(CommandContext context, Person person, Messa
     private const string CreatePost = "create_post";
 
     /// <summary>Replaces a circle's name by its id, so that the approval names one circle.</summary>
-    public void Resolve(string tool, JsonObject arguments)
+    /// <param name="isVisibilityChosen">Whether the user has set a visibility in place of the model's circle.</param>
+    public void Resolve(string tool, JsonObject arguments, bool isVisibilityChosen)
     {
         if (tool != CreatePost) return;
         if (ReadText(arguments, "visibility") == "circle")
         {
             arguments["circle"] = device.FindCircle(ReadText(arguments, "circle")).Circle;
+        }
+        else if (ReadText(arguments, "circle").Length > 0 && !isVisibilityChosen)
+        {
+            throw new CommandFailedException("MALFORMED", "a post to a circle needs the visibility circle");
         }
         else
         {
@@ -34,6 +40,8 @@ internal sealed class AssistantActs(CommandContext context, Person person, Messa
     public Task<string> RunAsync(string tool, JsonObject arguments, CancellationToken cancellationToken) => tool switch
     {
         CreatePost => PostAsync(arguments, cancellationToken),
+        "reply_to_post" => ReplyAsync(arguments, cancellationToken),
+        "follow" => FollowAsync(arguments, cancellationToken),
         "send_friend_request" => BefriendAsync(arguments, cancellationToken),
         "create_circle" => CreateCircleAsync(arguments, cancellationToken),
         _ => throw new CommandFailedException("TOOL_UNKNOWN", $"this version cannot run the tool {tool}"),
@@ -75,6 +83,28 @@ internal sealed class AssistantActs(CommandContext context, Person person, Messa
 
         if (message.Attachments is [var first, ..]) message.Type = MessageRules.Classify(first.MediaType);
         return Describe(await device.SendAsync(conversation, message, lifetime: null, cancellationToken), "post");
+    }
+
+    private async Task<string> ReplyAsync(JsonObject arguments, CancellationToken cancellationToken)
+    {
+        var post = ReadText(arguments, "post");
+        if (!CircleFields.IsId(post)) throw new CommandFailedException("MALFORMED", "a post's id has 64 hexadecimal digits");
+        var draft = new Draft(ReadText(arguments, "content"));
+        await person.PostAsync(draft, replyTo: Hash256.FromHex(post), cancellationToken: cancellationToken);
+        return "The reply is published.";
+    }
+
+    private async Task<string> FollowAsync(JsonObject arguments, CancellationToken cancellationToken)
+    {
+        var other = CircleFields.ParsePerson(ReadText(arguments, "did"));
+        if (ReadText(arguments, "unfollow") == "true")
+        {
+            await person.UnfollowAsync(other, cancellationToken);
+            return "The person is no longer followed.";
+        }
+
+        await person.FollowAsync(other, cancellationToken);
+        return "The person is followed now.";
     }
 
     private async Task<string> BefriendAsync(JsonObject arguments, CancellationToken cancellationToken)

@@ -14,6 +14,7 @@ internal static class ChatCommands
         var command = new Command("chat", "Your assistant, and polls, sharing and AI in your conversations")
         {
             Ask(vivim), List(vivim), Show(vivim), Delete(vivim), ToolCommands.Approve(vivim), ToolCommands.Decline(vivim),
+            ToolCommands.Share(vivim),
         };
         foreach (var other in ConversationCommands.Build(vivim)) command.Add(other);
         command.Add(Config(vivim));

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Vivim.Cli.Output;
 using Vivim.Protocol;
 using V1 = Vivim.Protocol.V1;
@@ -29,7 +30,16 @@ internal static class ChatOutput
         foreach (var call in message.ToolCalls)
         {
             page.Line($"tool {call.Name}: {KebabCase.Of($"{call.State}")}");
-            page.QuoteExactly(call.Approval?.Arguments ?? call.Arguments);
+            var arguments = call.Approval?.Arguments ?? call.Arguments;
+            if (call is not { Kind: V1.ChatToolKind.Read or V1.ChatToolKind.Component, State: V1.ChatToolState.Done })
+            {
+                page.QuoteExactly(arguments);
+            }
+            else if (DescribeArguments(arguments) is { Length: > 0 } text)
+            {
+                page.Quote(text);
+            }
+
             if (call.State == V1.ChatToolState.Failed) page.Quote(call.Result);
         }
 
@@ -67,4 +77,27 @@ internal static class ChatOutput
     public static string Describe(V1.ChatCharge? charge) => charge is { Model.Length: > 0 }
         ? $"{charge.Model}, {(charge.IsUpperBound ? "at most " : "")}{AiAmounts.Dollars(charge.Micros)}"
         : "no cost";
+
+    /// <summary>Lists the arguments of a call that needs no exact review, one on each line.</summary>
+    private static string DescribeArguments(string json)
+    {
+        try
+        {
+            var members = JsonElement.Parse(json).EnumerateObject();
+            return string.Join('\n', members.Select(one => $"{one.Name}: {Flatten(one.Value)}"));
+        }
+        catch (Exception e) when (e is JsonException or InvalidOperationException)
+        {
+            return json;
+        }
+    }
+
+    private static string Flatten(JsonElement value) => value.ValueKind switch
+    {
+        JsonValueKind.Object => string.Join(' ', value.EnumerateObject().Select(member => Flatten(member.Value))),
+        JsonValueKind.Array when value.EnumerateArray().Any(row => row.ValueKind == JsonValueKind.Array) =>
+            string.Concat(value.EnumerateArray().Select(row => $"\n  {Flatten(row)}")),
+        JsonValueKind.Array => string.Join(", ", value.EnumerateArray().Select(Flatten)),
+        _ => $"{value}",
+    };
 }

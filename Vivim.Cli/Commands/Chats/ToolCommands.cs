@@ -6,13 +6,14 @@ using Vivim.Cli.Commands.Messages;
 using Vivim.Cli.Output;
 using Vivim.Client;
 using Vivim.Devices.Circles;
+using Vivim.Devices.Threads;
 using Vivim.Protocol.Chats;
 using Vivim.Protocol.Encoding;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands.Chats;
 
-/// <summary><c>vivim chat approve|decline</c>. Each answers the first pending call of a thread.</summary>
+/// <summary><c>vivim chat approve|decline|share-call</c>, for the tool calls of an assistant's thread.</summary>
 internal static class ToolCommands
 {
     private const int MaxResultLength = 500;
@@ -39,8 +40,9 @@ internal static class ToolCommands
             using var device = await DeviceFolder.OpenAsync(context, key, cancellationToken);
             context.Terminal.ShowWarnings(await device.SyncAsync(MailboxClaim.IfMissing, cancellationToken));
             var acts = new AssistantActs(context, await context.PersonAsync(key, cancellationToken), device);
-            var arguments = Merge(call.Arguments, context.Arguments.GetValue(changes));
-            acts.Resolve(call.Name, arguments);
+            var changed = Parse(context.Arguments.GetValue(changes) ?? "{}", "--set is");
+            var arguments = Merge(call.Arguments, changed);
+            acts.Resolve(call.Name, arguments, changed["visibility"] is not null && changed["circle"] is null);
             var json = arguments.ToJsonString(Readable);
             await Consent.RequireAsync(context, call.Name, json, cancellationToken);
 
@@ -76,6 +78,54 @@ internal static class ToolCommands
         });
     }
 
+    public static Command Share(CommandRunner vivim)
+    {
+        var with = new Argument<string>("WITH") { Description = "A person, or circle:NAME" };
+        var thread = AssistantThreads.ThreadArgument();
+        var number = new Option<uint?>("--message") { Description = "The answer that has the call", HelpName = "N" };
+        var position = new Option<uint?>("--call") { Description = "Which of its calls, from 1", HelpName = "N" };
+        var command = new Command("share-call", "Send the assistant's last tool call and its result to a conversation")
+        {
+            with, thread, number, position, Consent.Yes,
+        };
+        return vivim.Message(command, async (device, context, cancellationToken) =>
+        {
+            var arguments = context.Arguments;
+            var name = arguments.GetRequiredValue(with);
+            var conversation = await device.FindConversationAsync(context, name, cancellationToken);
+            using var key = context.OpenKey();
+            var chat = context.Client.Chat(key);
+            var id = await chat.FindThreadAsync(arguments.GetValue(thread)!, cancellationToken);
+            var (answer, call) = await FindFinishedAsync(
+                chat, id, arguments.GetValue(number), arguments.GetValue(position), cancellationToken);
+            if (!arguments.GetValue(Consent.Yes))
+            {
+                context.Terminal.ShowForApproval(call.Approval?.Arguments ?? call.Arguments);
+                context.Terminal.ShowForApproval(call.Result);
+            }
+
+            var question = $"Send this call of {call.Name} and its result to {name}?";
+            await Consent.RequireAsync(context, question, cancellationToken);
+            var sent = await new VivimThread(device, conversation)
+                .ShareToolCallAsync(call, answer.Charge?.Model, cancellationToken);
+            context.Terminal.ShowSent(sent, "message");
+        });
+    }
+
+    /// <summary>Finds the last call with a result, among those that a message's number and a position allow.</summary>
+    private static async Task<(V1.ChatThreadMessage Answer, V1.ChatToolCall Call)> FindFinishedAsync(
+        ChatClient chat, string thread, ulong? number, uint? position, CancellationToken cancellationToken)
+    {
+        var read = await chat.ReadThreadAsync(thread, (number + 1) ?? 0, cancellationToken);
+        foreach (var answer in read.Messages.Reverse().Where(one => number is null || one.Number == number))
+        {
+            var calls = answer.ToolCalls.Where((_, index) => position is null || position == index + 1);
+            if (calls.LastOrDefault(VivimThread.HasResult) is { } call) return (answer, call);
+        }
+
+        throw new CommandFailedException("NO_TOOL_RESULT", "no such tool call has a result; see: vivim chat show");
+    }
+
     private static async Task<(ToolCallAddress Address, V1.ChatToolCall Call)> FindPendingAsync(
         ChatClient chat, string text, CancellationToken cancellationToken)
     {
@@ -86,28 +136,28 @@ internal static class ToolCommands
         return (new ToolCallAddress(thread, last.Number, (uint)last.ToolCalls.IndexOf(call), call.Name), call);
     }
 
-    private static JsonObject Merge(string arguments, string? changes)
+    private static JsonObject Merge(string arguments, JsonObject changes)
     {
         var merged = Parse(arguments, "the model's arguments are");
-        foreach (var (name, value) in Parse(changes ?? "{}", "--set is"))
+        foreach (var (name, value) in changes)
         {
             if (value is null) merged.Remove(name);
             else merged[name] = value.DeepClone();
         }
 
         return merged;
+    }
 
-        static JsonObject Parse(string json, string what)
+    private static JsonObject Parse(string json, string what)
+    {
+        try
         {
-            try
-            {
-                return JsonNode.Parse(json, documentOptions: new() { AllowDuplicateProperties = false }) as JsonObject
-                    ?? throw new JsonException();
-            }
-            catch (JsonException)
-            {
-                throw new CommandFailedException("MALFORMED", $"{what} not a JSON object");
-            }
+            return JsonNode.Parse(json, documentOptions: new() { AllowDuplicateProperties = false }) as JsonObject
+                ?? throw new JsonException();
+        }
+        catch (JsonException)
+        {
+            throw new CommandFailedException("MALFORMED", $"{what} not a JSON object");
         }
     }
 

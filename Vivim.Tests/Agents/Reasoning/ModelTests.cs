@@ -60,7 +60,7 @@ public sealed class ModelTests(AgentNode node) : IAsyncLifetime
     [InlineData("""lock {"door":""", "not a valid JSON object")]
     [InlineData("lock [1]", "not a valid JSON object")]
     [InlineData("""lock {"door":"\ud800"}""", "not a valid JSON object")]
-    [InlineData("""lock {"door":7}""", "must fit the tool's schema")]
+    [InlineData("""lock {"door":[7]}""", "must fit the tool's schema")]
     public async Task A_bad_call_is_refused_and_logged_and_the_next_needs_a_person(string call, string reason)
     {
         Script(call, Lock("afterwards", "1"));

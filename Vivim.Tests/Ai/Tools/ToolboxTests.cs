@@ -32,7 +32,7 @@ public sealed class ToolboxTests : IDisposable
         var tool = new Tool("t", "", City, (arguments, _, _) => Task.FromResult($"{++runs}"));
 
         Assert.StartsWith("TOOL_FORBIDDEN", await RunAsync(tool, "{}", granted: "other"), StringComparison.Ordinal);
-        string[] wrong = ["""{"city":1}""", """{"town":""}""", "{", """{"city":"a","city":"b"}""", new string('[', 9_000),
+        string[] wrong = ["""{"city":[1]}""", """{"town":""}""", "{", """{"city":"a","city":"b"}""", new string('[', 9_000),
             $"\"{new string('a', 70_000)}\""];
         foreach (var arguments in wrong) Assert.StartsWith("INVALID_ARGUMENT", await RunAsync(tool, arguments), StringComparison.Ordinal);
         Assert.Equal("1", await RunAsync(tool, """{"city":"Oslo"}"""));

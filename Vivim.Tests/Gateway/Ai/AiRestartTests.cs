@@ -34,7 +34,7 @@ public sealed class AiRestartTests : IAsyncLifetime, IDisposable
         const string secret = "sk-proj-0123456789abcdefghij";
         Assert.Contains("[embedded rule-based model] hello", await node.RunAsync("ai", "ask", "say hello"), StringComparison.Ordinal);
         Assert.Contains(
-            "\"height\"", await node.RunAsync("ai", "ask", "use chain_status", "--tool", "chain_status"), StringComparison.Ordinal);
+            "height: ", await node.RunAsync("ai", "ask", "use chain_status", "--tool", "chain_status"), StringComparison.Ordinal);
         await node.RunAsync(
             "keys", "add", "openai", "--from-file", PrivateFile.Write(node.Files.PathOf("secret"), secret), "--budget", "5usd/day",
             "--address", node.Fake.AddressOf("openai"), "--allow-private-address");

@@ -34,7 +34,9 @@ test("an overseer approves one call, denies another, stops all agents and resume
   await expect(findItem("Recent decisions", "gc-local").getByText("done", { exact: true })).toBeVisible();
   await expect(agent).not.toContainText("gc-local");
 
+  await page.getByLabel("Also stop programs").check();
   await page.getByRole("button", { name: "Stop all agents" }).click();
+  await expect(page.getByText("OpenAI routes are stopped too")).toBeVisible();
   await expect(page.getByText("All agents are stopped")).toBeVisible();
   await expect(agent).toContainText("paused");
   expect(await node.cli("agents", "list")).toContain("EMERGENCY STOP");

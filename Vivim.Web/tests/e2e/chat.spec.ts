@@ -94,6 +94,54 @@ test("the assistant's cards make a friend, a post for friends and a circle", asy
   await expect(findPost(ann, "Your move")).toContainText("Chess");
 });
 
+test("the assistant follows and replies, its calls are shared, and notes are kept @soak", async ({ join, node }) => {
+  const [ann, gus] = await Promise.all([join("Ann Reply"), registerAtCli(node, "gus")]);
+  const did = await readDid(ann);
+  const cli = (...command: string[]) => node.cli(...command, "--key", "gus");
+  await cli("post", "The heron is back");
+  await askAssistant(ann, `Can you follow ${gus}?`);
+  await findButton(ann, "Approve and follow").click();
+  await expect(findMessage(ann, "is followed now")).toBeVisible();
+  await say(ann, `reply to ${gus} saying Which pond?`);
+  const reply = findCard(ann, "Reply");
+  await expect(reply).toContainText("The heron is back");
+  await findButton(reply, "Approve and reply").click();
+  await expect(reply).toContainText("Done");
+  expect(await cli("chat", "ask", "any notifications?")).toContain("Ann Reply has replied: Which pond?");
+
+  await cli("chat", "share-call", did, "--yes");
+  const thread = ann.url();
+  await ann.goto(`/chat/${gus}`);
+  await expect(findMessage(ann, "Result of read_notifications")).toContainText("Which pond?");
+  await ann.goto(thread);
+  await findButton(reply, "Share this call").click();
+  await ann.getByRole("alertdialog").getByLabel("Conversation").selectOption(gus);
+  await inspect(ann, "share-call");
+  await findButton(ann, "Share").click();
+  await expect(ann.getByRole("alertdialog")).toBeHidden();
+  expect(await cli("messages", did)).toMatch(/tool-call (\w+): reply_to_post.*tool-result \1.*The reply is published/s);
+
+  await findButton(ann, "Your notes").click();
+  const notes = ann.getByRole("list", { name: "Notes" }).getByRole("listitem");
+  for (const text of ["I live in Bern", "No peanuts"]) {
+    await ann.getByLabel("New note").fill(text);
+    await findButton(ann, "Add note").click();
+    await expect(notes.first()).toHaveText(text);
+  }
+  await inspect(ann, "notes");
+  await findButton(ann, "Delete the note I live in Bern").click();
+  await expect(notes).toHaveText(["No peanuts"]);
+});
+
+test("an answer says what its prompt has left out @soak", async ({ join }) => {
+  const ann = await join("Ann Long");
+  const long = "1 2 3 4 5 ".repeat(2_000);
+  await askAssistant(ann, long);
+  await expect(findMessage(ann, "a few phrases")).not.toContainText("Left out");
+  await say(ann, long);
+  await expect(findMessage(ann, "Left out for lack of room: 2 earlier messages")).toBeVisible();
+});
+
 test("two browsers and the command line share a circle, and a poll survives a reload", async ({ join, node }) => {
   const [ann, ben, cleo] = await Promise.all([
     join("Ann Poll"),

@@ -6,9 +6,11 @@ import {
   ChatAnswerState,
   type ChatThreadMessage,
   ChatAuthor,
+  type ChatContext,
   ChatToolKind,
   ChatToolState,
 } from "../../gen/vivim/v1/chat_pb.js";
+import { pluralize } from "../../text/format.ts";
 import { RichText } from "../../text/RichText.tsx";
 import { excerpt } from "../../text/plain.ts";
 import { ErrorAlert } from "../../ui/alert.tsx";
@@ -19,7 +21,14 @@ import { formatCharge } from "../service.ts";
 import type { PlacedCall } from "./approval.ts";
 import { COMPONENTS, Unsupported } from "./generated.tsx";
 import { Markdown } from "./Markdown.tsx";
-import { CreateCircleToolUI, CreatePostToolUI, FriendRequestToolUI, OtherToolUI } from "./tool-uis.tsx";
+import {
+  CreateCircleToolUI,
+  CreatePostToolUI,
+  FollowToolUI,
+  FriendRequestToolUI,
+  OtherToolUI,
+  ReplyToolUI,
+} from "./tool-uis.tsx";
 
 const PARTS: ComponentProps<typeof MessagePrimitive.Parts>["components"] = {
   Text: Markdown,
@@ -27,6 +36,8 @@ const PARTS: ComponentProps<typeof MessagePrimitive.Parts>["components"] = {
   tools: {
     by_name: {
       create_post: CreatePostToolUI,
+      reply_to_post: ReplyToolUI,
+      follow: FollowToolUI,
       send_friend_request: FriendRequestToolUI,
       create_circle: CreateCircleToolUI,
     },
@@ -56,7 +67,7 @@ export function convertMessage(thread: string, source: ChatThreadMessage): Threa
     }
     // A call that the node has refused needs no card, whatever its name.
     const toolName = call.state === ChatToolState.FAILED && !call.approval ? "refused" : call.name;
-    const artifact: PlacedCall = { thread, message: number, index, call };
+    const artifact: PlacedCall = { thread, message: number, index, call, model: source.charge?.model };
     return { type: "tool-call", toolCallId: `${number}/${index}`, toolName, artifact } as const;
   });
   return { ...common, role: "assistant", content: [{ type: "text", text }, ...calls], status: toStatus(source) };
@@ -106,8 +117,12 @@ export function Question({
 }
 
 /** One call of the model: its text, its tools, and what it has cost. */
-export function Answer({ message: { state, charge, failure } }: { message: ChatThreadMessage }): ReactNode {
-  const notes = [state === ChatAnswerState.RUNNING ? undefined : formatCharge(charge), ENDINGS[state]];
+export function Answer({ message: { state, charge, failure, context } }: { message: ChatThreadMessage }): ReactNode {
+  const notes = [
+    state === ChatAnswerState.RUNNING ? undefined : formatCharge(charge),
+    ENDINGS[state],
+    context && describeDropped(context),
+  ];
   return (
     <MessagePrimitive.Root asChild>
       <article
@@ -124,4 +139,16 @@ export function Answer({ message: { state, charge, failure } }: { message: ChatT
       </article>
     </MessagePrimitive.Root>
   );
+}
+
+/** Says what did not fit into an answer's prompt. */
+function describeDropped({ droppedMessages, droppedNotes, droppedResults }: ChatContext): string {
+  const parts = Object.entries({
+    "earlier message": droppedMessages,
+    note: droppedNotes,
+    "tool result": droppedResults,
+  })
+    .filter(([, count]) => count > 0)
+    .map(([noun, count]) => pluralize(count, noun));
+  return parts.length > 0 ? `Left out for lack of room: ${parts.join(", ")}` : "";
 }

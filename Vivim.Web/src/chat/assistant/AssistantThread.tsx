@@ -1,6 +1,6 @@
 import { type AppendMessage, type MessageState, ThreadPrimitive, useExternalStoreRuntime } from "@assistant-ui/react";
 import { useIsMutating, useMutation } from "@tanstack/react-query";
-import { Ellipsis, Share2, Sparkles, Trash2 } from "lucide-react";
+import { Ellipsis, NotebookPen, Share2, Sparkles, Trash2 } from "lucide-react";
 import { type ReactNode, useCallback, useMemo, useState } from "react";
 import { navigate } from "wouter/use-browser-location";
 import { requireSession } from "../../device/device.ts";
@@ -20,9 +20,15 @@ import { ShareDialog } from "../ShareDialog.tsx";
 import { type Quote, shareQuotes } from "../sharing.ts";
 import { ChatComposer, getText, LoadEarlier, restoreDraft, ThreadFrame } from "../ThreadFrame.tsx";
 import { Answer, convertMessage, Question } from "./AssistantMessage.tsx";
+import { NotesDialog } from "./NotesDialog.tsx";
 import { ask, loadEarlier, selectCurrent, useThread } from "./threads.ts";
 
-const SUGGESTIONS = ["Post hello to my friends", "Create a circle called Family", "Make a poll: Lunch? Soup, salad"];
+const SUGGESTIONS = [
+  "Catch me up",
+  "Post hello to my friends",
+  "Create a circle called Family",
+  "Make a poll: Lunch? Soup, salad",
+];
 const NONE: ChatThreadMessage[] = [];
 
 /** A thread with the user's assistant. Without an id, the first question creates one. */
@@ -122,7 +128,7 @@ function Welcome(): ReactNode {
 
 function Header({ thread, messages }: { thread: string | undefined; messages: ChatThreadMessage[] }): ReactNode {
   const { model, allowance } = useChatConfig().data ?? {};
-  const [dialog, setDialog] = useState<"share" | "delete">();
+  const [dialog, setDialog] = useState<"notes" | "share" | "delete">();
   const onClose = () => setDialog(undefined);
   const hasBudget = allowance !== undefined && allowance.dailyBudgetMicros > 0n;
 
@@ -150,6 +156,9 @@ function Header({ thread, messages }: { thread: string | undefined; messages: Ch
             ` · ${formatDollars(allowance.spentMicros)} of ${formatDollars(allowance.dailyBudgetMicros)} today`}
         </p>
       </div>
+      <Button variant="ghost" size="icon" aria-label="Your notes" title="Your notes" onClick={() => setDialog("notes")}>
+        <NotebookPen />
+      </Button>
       {thread && (
         <DropdownMenu trigger={trigger}>
           <DropdownMenuItem onSelect={() => setDialog("share")}>
@@ -162,6 +171,7 @@ function Header({ thread, messages }: { thread: string | undefined; messages: Ch
           </DropdownMenuItem>
         </DropdownMenu>
       )}
+      {dialog === "notes" && <NotesDialog onClose={onClose} />}
       {dialog === "share" && (
         <ShareDialog
           description="Its members get the questions and answers that are shown here."

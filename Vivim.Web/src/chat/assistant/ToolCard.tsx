@@ -10,6 +10,7 @@ import { Badge } from "../../ui/badge.tsx";
 import { Button } from "../../ui/button.tsx";
 import { Card, CardTitle } from "../../ui/card.tsx";
 import { approve, decline, type PlacedCall } from "./approval.ts";
+import { ShareCallButton } from "./ShareCallButton.tsx";
 
 type Props<T> = {
   placed: PlacedCall;
@@ -103,6 +104,7 @@ export function ToolCard<T>({
       )}
       {call.state === ChatToolState.FAILED && <ErrorAlert error={excerpt(call.result, 500)} />}
       <ErrorAlert error={answer.error} />
+      <ShareCallButton placed={placed} />
     </Card>
   );
 }

@@ -10,9 +10,10 @@ import { enqueueAndWait } from "../../outbox/outbox.ts";
 import { proveFriendStatus } from "../../people/relations.ts";
 import { MAX_PICTURE_BYTES } from "../../pictures/Picture.tsx";
 import { PICTURE_SIDE, preparePicture } from "../../pictures/prepare.ts";
+import { fromHex } from "../../protocol/encoding.ts";
 import { listMentions } from "../../text/mentions.ts";
 import { toCircleDraft } from "../CircleFields.tsx";
-import type { circleSchema, friendRequestSchema, postSchema } from "./schemas.ts";
+import type { circleSchema, followSchema, friendRequestSchema, postSchema, replySchema } from "./schemas.ts";
 
 /** An approved act goes on even if the user leaves its card. */
 const NEVER = new AbortController().signal;
@@ -40,6 +41,20 @@ export async function createPost({
   const conversation = visibility === "friends" ? ofFriends(requireSession().did) : ofCircle(circle);
   const files = pictures.map(({ file, mediaType }) => ({ file, mediaType, name: "picture", alt: "" }));
   return describe(await sendMessage(conversation, { isPost: true, content: { text } }, files), "post");
+}
+
+/** Publishes a reply to a public post. */
+export async function publishReply({ post, content: text }: z.infer<typeof replySchema>): Promise<string> {
+  const action = { case: "post", value: { mentions: listMentions(text), replyTo: fromHex(post) } } as const;
+  await enqueueAndWait("Publish a reply", action, NEVER, { text, attachments: [] });
+  return "The reply is published.";
+}
+
+/** Follows a person, or stops following. */
+export async function follow({ did, unfollow }: z.infer<typeof followSchema>): Promise<string> {
+  const action = { case: unfollow ? "unfollow" : "follow", value: { followee: did } } as const;
+  await enqueueAndWait(unfollow ? "Unfollow a person" : "Follow a person", action, NEVER);
+  return unfollow ? "The person is no longer followed." : "The person is followed now.";
 }
 
 /** Asks for a friendship on the chain. The text goes as an encrypted message, which a stranger sees as a request. */

@@ -12,7 +12,7 @@ import { chat } from "../service.ts";
 import { refreshThread } from "./threads.ts";
 
 /** A tool call, and where it stands in its thread. */
-export type PlacedCall = { thread: string; message: bigint; index: number; call: ChatToolCall };
+export type PlacedCall = { thread: string; message: bigint; index: number; call: ChatToolCall; model?: string };
 
 const MAX_RESULT_LENGTH = 500;
 

@@ -1,4 +1,4 @@
-// The arguments of the assistant's tools, as Vivim.Chats/Answers/tools.json has them. The node checks them too, but
+// The arguments of the assistant's tools, as docs/spec/chat.md#tools has them. The node checks them too, but
 // this page trusts neither it nor its model.
 import { z } from "zod";
 import { isDid } from "../../protocol/did.ts";
@@ -7,6 +7,7 @@ import { isDid } from "../../protocol/did.ts";
 z.config({ jitless: true });
 
 const did = z.string().refine(isDid);
+const postId = z.string().regex(/^[0-9a-f]{64}$/);
 
 /** The arguments of `send_friend_request`. */
 export const friendRequestSchema = z.strictObject({ did, message: z.string().optional() });
@@ -22,12 +23,18 @@ export const postSchema = z.strictObject({
     .optional(),
 });
 
+/** The arguments of `reply_to_post`. */
+export const replySchema = z.strictObject({ post: postId, content: z.string() });
+
+/** The arguments of `follow`. */
+export const followSchema = z.strictObject({ did, unfollow: z.boolean().optional() });
+
 /** The arguments of `create_circle`. */
 export const circleSchema = z.strictObject({
   name: z.string(),
   description: z.string().optional(),
   visibility: z.enum(["public", "private", "invite"]),
-  members: z.array(did).max(255).optional(),
+  members: z.array(did).max(256).optional(),
 });
 
 /** The arguments of any tool that only reads. */
@@ -36,7 +43,7 @@ export const readSchema = z.record(z.string(), z.unknown());
 /** The props of the components that a model may show. */
 export const componentSchemas = {
   person: z.strictObject({ did }),
-  post: z.strictObject({ id: z.string().regex(/^[0-9a-f]{64}$/) }),
+  post: z.strictObject({ id: postId }),
   poll: z.strictObject({ question: z.string(), options: z.array(z.string()).min(2).max(10) }),
   table: z.strictObject({
     title: z.string(),

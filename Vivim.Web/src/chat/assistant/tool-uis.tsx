@@ -1,6 +1,6 @@
 // The cards of the assistant's tools. Each part's artifact is its PlacedCall.
 import type { ToolCallMessagePartProps } from "@assistant-ui/react";
-import { Search, SquarePen, UserRoundPlus, UsersRound, X } from "lucide-react";
+import { Reply, Search, SquarePen, UserRound, UserRoundPlus, UsersRound, X } from "lucide-react";
 import { type ReactNode, useState } from "react";
 import { ChatToolKind, ChatToolState } from "../../gen/vivim/v1/chat_pb.js";
 import { getShownName } from "../../messages/circles/roster.ts";
@@ -8,6 +8,7 @@ import { findCircle, ofCircle } from "../../messages/events/conversation.ts";
 import { Avatar } from "../../people/Avatar.tsx";
 import { NameLink } from "../../people/Name.tsx";
 import { Picture } from "../../pictures/Picture.tsx";
+import { QuotedPost } from "../../posts/QuotedPost.tsx";
 import { excerpt } from "../../text/plain.ts";
 import { Button } from "../../ui/button.tsx";
 import { Field } from "../../ui/field.tsx";
@@ -15,9 +16,18 @@ import { Textarea } from "../../ui/textarea.tsx";
 import { AudienceSelect } from "../AudienceSelect.tsx";
 import { CircleFields } from "../CircleFields.tsx";
 import { useJoinedCircles } from "../queries.ts";
-import { createCircleWith, createPost, sendFriendRequest } from "./acts.ts";
+import { createCircleWith, createPost, follow, publishReply, sendFriendRequest } from "./acts.ts";
 import type { PlacedCall } from "./approval.ts";
-import { circleSchema, friendRequestSchema, parseJson, postSchema, readSchema } from "./schemas.ts";
+import {
+  circleSchema,
+  followSchema,
+  friendRequestSchema,
+  parseJson,
+  postSchema,
+  readSchema,
+  replySchema,
+} from "./schemas.ts";
+import { ShareCallButton } from "./ShareCallButton.tsx";
 import { ToolCard, ToolState } from "./ToolCard.tsx";
 
 /** The card of `create_post`. */
@@ -89,6 +99,54 @@ export function CreatePostToolUI({ artifact }: ToolCallMessagePartProps): ReactN
   );
 }
 
+/** The card of `reply_to_post`. */
+export function ReplyToolUI({ artifact }: ToolCallMessagePartProps): ReactNode {
+  const placed = artifact as PlacedCall;
+  const [values, setValues] = useState(() => parseJson(replySchema, placed.call.arguments));
+  return (
+    <ToolCard
+      placed={placed}
+      icon={Reply}
+      title="Reply"
+      approveLabel="Approve and reply"
+      values={values}
+      problem={values?.content.trim() ? undefined : "The text is empty."}
+      act={publishReply}
+    >
+      {values && (
+        <>
+          <QuotedPost id={values.post} />
+          <Field label="Text" hint="Anybody can read it, for good.">
+            <Textarea
+              value={values.content}
+              onChange={(event) => setValues({ ...values, content: event.target.value })}
+            />
+          </Field>
+        </>
+      )}
+    </ToolCard>
+  );
+}
+
+/** The card of `follow`. */
+export function FollowToolUI({ artifact }: ToolCallMessagePartProps): ReactNode {
+  const placed = artifact as PlacedCall;
+  const values = parseJson(followSchema, placed.call.approval?.arguments ?? placed.call.arguments);
+  const title = values?.unfollow ? "Unfollow" : "Follow";
+  return (
+    <ToolCard
+      placed={placed}
+      icon={UserRound}
+      title={title}
+      approveLabel={`Approve and ${title.toLowerCase()}`}
+      values={values}
+      act={follow}
+    >
+      {values && <Addressee did={values.did} />}
+    </ToolCard>
+  );
+}
+
 /** The card of `send_friend_request`. */
 export function FriendRequestToolUI({ artifact }: ToolCallMessagePartProps): ReactNode {
   const placed = artifact as PlacedCall;
@@ -104,10 +162,7 @@ export function FriendRequestToolUI({ artifact }: ToolCallMessagePartProps): Rea
     >
       {values && (
         <>
-          <div className="flex items-center gap-3">
-            <Avatar did={values.did} />
-            <NameLink did={values.did} isStacked />
-          </div>
+          <Addressee did={values.did} />
           <Field label="Your message" hint="The request is public. This text is encrypted.">
             <Textarea
               className="min-h-11"
@@ -159,6 +214,16 @@ export function OtherToolUI({ artifact }: ToolCallMessagePartProps): ReactNode {
         {"\n"}
         {excerpt(result, 2_000)}
       </pre>
+      <ShareCallButton placed={placed} />
     </details>
+  );
+}
+
+function Addressee({ did }: { did: string }): ReactNode {
+  return (
+    <div className="flex items-center gap-3">
+      <Avatar did={did} />
+      <NameLink did={did} isStacked />
+    </div>
   );
 }

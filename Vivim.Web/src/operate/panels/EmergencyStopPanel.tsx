@@ -16,8 +16,9 @@ export function EmergencyStopPanel(): ReactNode {
   const stop = useAgents().data?.stop;
   const code = useAdmission().data?.code;
   const canOversee = useRight(OperatorRight.OVERSEE_AGENTS);
+  const [includePrograms, setIncludePrograms] = useState(false);
   const stopAll = useMutation({
-    mutationFn: () => agents.stopAllAgents({ reason: "the dashboard's stop button" }),
+    mutationFn: () => agents.stopAllAgents({ reason: "the dashboard's stop button", includePrograms }),
     onSettled: refreshPolls,
   });
   // The list shows a stop before the node confirms that all agents obey it.
@@ -34,7 +35,21 @@ export function EmergencyStopPanel(): ReactNode {
           </Button>
         )}
       </div>
-      <CardDescription>While it holds, no agent calls a tool or a model. It lasts across restarts.</CardDescription>
+      <CardDescription>
+        While it holds, no agent calls a tool or a model, and people's assistants stop too. It lasts across restarts.
+      </CardDescription>
+      {canOversee && !isStopped && (
+        <label className="flex items-center gap-2.5 text-sm font-semibold">
+          <input
+            type="checkbox"
+            className="size-5 shrink-0 accent-primary"
+            checked={includePrograms}
+            disabled={stopAll.isPending}
+            onChange={({ target }) => setIncludePrograms(target.checked)}
+          />
+          Also stop programs on the OpenAI routes
+        </label>
+      )}
       {isStopped && <StopNotice stop={stop} />}
       <ErrorAlert error={stopAll.error} />
       {!canOversee && (
@@ -53,6 +68,9 @@ function StopNotice({ stop }: { stop: EmergencyStop }): ReactNode {
       All agents are stopped since {formatTime(stop.atMs)}
       {stop.by.startsWith("did:") && `, by ${shortenId(stop.by)}`}
       {stop.reason && `: ${isolate(stop.reason)}`}
+      <span className="block">
+        Programs on the OpenAI routes {stop.includesPrograms ? "are stopped too" : "go on"}.
+      </span>
     </Alert>
   );
 }
@@ -65,7 +83,7 @@ function ResumeButton(): ReactNode {
       {isOpen && (
         <ConfirmDialog
           title="End the emergency stop?"
-          description="The started agents go on, and make the calls that are approved or scheduled."
+          description="Assistants answer again. The started agents go on, and make the calls that are approved or scheduled."
           confirmLabel="Resume"
           onConfirm={() => agents.resumeAgents({}).then(refreshPolls)}
           onClose={() => setOpen(false)}

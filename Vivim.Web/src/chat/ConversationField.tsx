@@ -1,0 +1,32 @@
+import type { ReactNode } from "react";
+import { CircleRole } from "../gen/vivim/v1/circle_pb.js";
+import { findCircle } from "../messages/events/conversation.ts";
+import type { Conversation } from "../messages/history.ts";
+import { useProfile } from "../people/queries.ts";
+import { formatPerson } from "../text/plain.ts";
+import { Field } from "../ui/field.tsx";
+import { Select } from "../ui/select.tsx";
+import { formatCircle } from "./ChatIdentity.tsx";
+import { useConversations } from "./queries.ts";
+
+/** Chooses one of the conversations that the user can write to. */
+export function ConversationField({ value, onChange }: { value: string; onChange: (id: string) => void }): ReactNode {
+  const targets = useConversations().data?.filter(({ role, isRequest }) => role >= CircleRole.MEMBER && !isRequest);
+  return (
+    <Field label="Conversation">
+      <Select value={value} onChange={(event) => onChange(event.target.value)}>
+        <option value="">Choose one</option>
+        {targets?.map((one) => (
+          <ConversationOption key={one.id} conversation={one} />
+        ))}
+      </Select>
+    </Field>
+  );
+}
+
+function ConversationOption({ conversation: { id, roster } }: { conversation: Conversation }): ReactNode {
+  const name = useProfile(id).data?.name ?? "";
+  return (
+    <option value={id}>{findCircle(id) ? `Circle ${formatCircle(roster)}` : formatPerson({ did: id, name })}</option>
+  );
+}

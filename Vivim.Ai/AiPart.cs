@@ -103,7 +103,7 @@ public sealed class AiPart : INodePart
         var jobs = new AiJobs(stores, signals, () => offers.Require<NodeWorkers>().Region, node.Clock);
         var models = offers.Require<ModelAccess>();
         var context = new AiWorkerContext(stores, signals, new LiveJobs(offers.Require<NodeWorkers>));
-        var assistant = new Assistant(models, stores, offers.Add<IAiWorkers>(context.LiveJobs));
+        var assistant = new Assistant(models, gate, stores, offers.Add<IAiWorkers>(context.LiveJobs));
         offers.Add<IAssistant>(assistant);
         offers.Add(new AiRequests(settings, jobs, stores, tools, node.Clock));
         node.AddWorkers(settings.Workers.Select(config =>
@@ -114,7 +114,7 @@ public sealed class AiPart : INodePart
             AiSettings.Assistant => new AssistantWorker(context, assistant, jobs, models, tools),
             AiSettings.ContextPrep => new AiWorker(context),
             AiSettings.Memory => new MemoryWorker(context),
-            _ => new ToolWorker(context, tools, gate),
+            _ => new ToolWorker(context, tools, assistant),
         };
     }
 

@@ -61,7 +61,7 @@ public sealed class ChatPart : INodePart
         var turns = workers.Define<V1.AnswerJob, V1.MessageRecord>(
             AiWorkerType.Assistant,
             "chat",
-            (job, _, cancellation) => new AnswerTurn(job, region, tools).Write(assistant, store, limits, cancellation));
+            (job, _, cancellation) => new AnswerTurn(job, region, assistant, tools).Write(store, limits, cancellation));
         var runner = new AnswerRunner(region, turns, node.Loggers.CreateLogger<ChatPart>());
         await region.Start(owner => new ChatActor(owner, store, limits, runner, node.Clock));
 

@@ -16,7 +16,9 @@ public sealed partial class WorkerActor
     /// <summary>For how long at least one call has been running. It counts as load.</summary>
     private TimeSpan CallTime => calls.Count == 0 ? pastCallTime : pastCallTime + settings.Clock.GetElapsedTime(callingSince);
 
-    private bool HasRoom => state == WorkerState.Running && calls.Count < settings.MaxOpenTasks;
+    /// <summary>A restart waits for the running task, which may take minutes, so the calls go on until then.</summary>
+    private bool HasRoom => calls.Count < settings.MaxOpenTasks
+        && (state == WorkerState.Running || (state == WorkerState.Stopping && attempt is not null && !isLeaving));
 
     private sealed record CallOver(IActorRef Caller, string Job, CallUpdate Update)
         : INoSerializationVerificationNeeded, IDeadLetterSuppression;
@@ -78,7 +80,7 @@ public sealed partial class WorkerActor
         if (!calls.ContainsKey(over.Caller)) return;
         EndCall(over.Caller, over.Update);
         loops.Measure($"{config.WorkerType}-{over.Job}").Count(hasFailed: over.Update.Stage == CallStage.Failed);
-        if (state == WorkerState.Stopping) StopIfDrained();
+        if (state == WorkerState.Stopping && calls.Count == 0) StopIfDrained();
     }
 
     /// <summary>A stopping worker refuses calls, so one long call must not keep it from starting again.</summary>

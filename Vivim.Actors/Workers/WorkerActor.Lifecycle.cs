@@ -247,7 +247,6 @@ public sealed partial class WorkerActor
     {
         Timers.Cancel(nameof(ProbeDue));
         Timers.Cancel(nameof(RetryDue));
-        if (calls.Count > 0) Timers.StartSingleTimer(nameof(CallGraceOver), new CallGraceOver(), settings.LeaveLimit / 2);
         // A failed worker has nothing to drain.
         if (state == WorkerState.Stopped) AfterStop();
         else StopIfDrained();
@@ -255,7 +254,13 @@ public sealed partial class WorkerActor
 
     private void StopIfDrained()
     {
-        if (launch is not null || attempt is not null || calls.Count > 0) return;
+        if (launch is not null || attempt is not null) return;
+        if (calls.Count > 0)
+        {
+            Timers.StartSingleTimer(nameof(CallGraceOver), new CallGraceOver(), settings.LeaveLimit / 2);
+            return;
+        }
+
         var stopped = worker;
         StopLoops();
         Within(async time =>

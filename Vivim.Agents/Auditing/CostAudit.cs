@@ -18,6 +18,7 @@ internal sealed class CostAudit(long lastSequence, long nowMs)
     private readonly Dictionary<string, Charge> charges = new(StringComparer.Ordinal);
 
     private readonly List<DecisionLogEntry> uncharged = [];
+    private readonly List<(DecisionLogEntry Entry, Charge Charge)> differing = [];
     private readonly List<(long FromMs, long ToMs)> restores = [];
     private long prunedBeforeMs = nowMs - (AiSettings.LeastKeepCallsDays * TimeSpan.MillisecondsPerDay);
     private long lastEntryMs;
@@ -41,7 +42,7 @@ internal sealed class CostAudit(long lastSequence, long nowMs)
 
         // An entry without a purpose is an earlier release's, or stands for what a restore has lost.
         if (call.Purpose.Length == 0) ledgerOnlyMicros += call.CostMicros;
-        else charges[call.Id] = new Charge(call.AtMs, call.CostMicros, call is { Phase: AiCallPhase.Done, Reason: "" });
+        else charges[call.Id] = new Charge(call.AtMs, call.CostMicros, Classify(call));
     }
 
     public void Visit(DecisionLogEntry entry)
@@ -58,18 +59,28 @@ internal sealed class CostAudit(long lastSequence, long nowMs)
         {
             charges[entry.CallId] = charge with { IsLogged = true };
         }
-        else if (charge.IsAnswered)
+        else if (charge.Basis != ChargeBasis.Other)
         {
             charges.Remove(entry.CallId);
             loggedMicros += entry.CostMicros;
-            if (entry.CostMicros == charge.Micros) return;
-            findings.Add($"call {entry.CallId} cost {Dollars.Format(entry.CostMicros)} by the log, "
-                + $"but {Dollars.Format(charge.Micros)} by the keys' report");
+            if (entry.CostMicros != charge.Micros) differing.Add((entry, charge));
         }
     }
 
     public AuditCheck Finish()
     {
+        foreach (var (entry, charge) in differing)
+        {
+            if (charge.Basis == ChargeBasis.WriteOff && IsTornByRestore(entry.AtMs))
+            {
+                ledgerOnlyMicros += charge.Micros - entry.CostMicros;
+                continue;
+            }
+
+            findings.Add($"call {entry.CallId} cost {Dollars.Format(entry.CostMicros)} by the log, "
+                + $"but {Dollars.Format(charge.Micros)} by the keys' report");
+        }
+
         foreach (var entry in uncharged.Where(entry => !IsTornByRestore(entry.AtMs)))
         {
             findings.Add($"entry {entry.Sequence}: the keys' report lacks the call {entry.CallId}");
@@ -78,7 +89,8 @@ internal sealed class CostAudit(long lastSequence, long nowMs)
         foreach (var (id, charge) in charges.Where(one => one.Value.Micros > 0))
         {
             // After a crash or a doubt, only the ledger learns the cost.
-            if (charge.IsLogged || !charge.IsAnswered || IsTornByRestore(charge.AtMs)) ledgerOnlyMicros += charge.Micros;
+            var isExplained = charge.IsLogged || charge.Basis != ChargeBasis.Usage || IsTornByRestore(charge.AtMs);
+            if (isExplained) ledgerOnlyMicros += charge.Micros;
             else findings.Add($"call {id} cost {Dollars.Format(charge.Micros)} by the keys' report, but is not in the log");
         }
 
@@ -87,8 +99,24 @@ internal sealed class CostAudit(long lastSequence, long nowMs)
             + $"programs: {Dollars.Format(programMicros)}, settled outside the log: {Dollars.Format(ledgerOnlyMicros)}");
     }
 
+    private static ChargeBasis Classify(AiCall call) => call switch
+    {
+        { Phase: AiCallPhase.Done, Reason: "" } => ChargeBasis.Usage,
+        { Phase: AiCallPhase.WrittenOff } => ChargeBasis.WriteOff,
+        _ => ChargeBasis.Other,
+    };
+
     private bool IsTornByRestore(long atMs) => restores.Exists(restore => atMs >= restore.FromMs && atMs <= restore.ToMs);
 
-    /// <param name="IsAnswered">Whether the cost is the provider's own count, rather than a write-off or an operator's.</param>
-    private readonly record struct Charge(long AtMs, long Micros, bool IsAnswered, bool IsLogged = false);
+    private enum ChargeBasis
+    {
+        /// <summary>The provider's own count.</summary>
+        Usage,
+        WriteOff,
+
+        /// <summary>The call is open or has failed, or an operator has settled it.</summary>
+        Other,
+    }
+
+    private readonly record struct Charge(long AtMs, long Micros, ChargeBasis Basis, bool IsLogged = false);
 }

@@ -54,8 +54,10 @@ internal sealed class LogAnchorer(AgentRuntime runtime, IChain chain)
     /// <summary>Anchors all entries that exist now.</summary>
     public async Task AnchorNewEntries(CancellationToken cancellation)
     {
-        var head = await runtime.Store.Read(tables => tables.Log.Head.Sequence, cancellation);
-        if (head <= confirmed || !await TryEnsureKey(cancellation)) return;
+        var head = await runtime.Store.Read(
+            tables => tables.Keys.Find(AgentKeys.LogKey) is null ? 0 : tables.Log.Head.Sequence, cancellation);
+        if (head <= confirmed) return;
+
         var account = new ChainAccount(chain, await runtime.Keys.Open(AgentKeys.LogKey, cancellation), runtime.Clock);
         await account.EnsureRegistered(cancellation);
         while (confirmed < head)
@@ -64,20 +66,6 @@ internal sealed class LogAnchorer(AgentRuntime runtime, IChain chain)
             var anchor = await runtime.Store.Write(tables => PrepareAnchor(tables, account, position));
             if (anchor is not null) await account.Submit(anchor.Transaction, cancellation);
             confirmed = anchor?.LastSequence ?? head;
-        }
-    }
-
-    /// <summary>A cluster with only local models needs no master key. Its audit then reports the missing anchors.</summary>
-    private async Task<bool> TryEnsureKey(CancellationToken cancellation)
-    {
-        try
-        {
-            await runtime.Keys.EnsureLogKey(cancellation);
-            return true;
-        }
-        catch (CallRefusedException refusal) when (refusal.Reason == ErrorReason.MasterKeyUnusable)
-        {
-            return false;
         }
     }
 

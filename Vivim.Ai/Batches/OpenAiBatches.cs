@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Vivim.Ai.Providers;
 using Vivim.Ai.Wire;
+using Vivim.Protocol.Errors;
 
 namespace Vivim.Ai.Batches;
 
@@ -31,9 +32,10 @@ internal sealed class OpenAiBatches : IBatchEndpoint
         using var batch = JsonContent.Create(new { input_file_id = file, endpoint = Route, completion_window = "24h" });
         try
         {
+            await client.RenewPermit(cancellation);
             return await client.PostForId("batches", batch, cancellation);
         }
-        catch (ProviderErrorException refused) when (refused.Error.Status < 500)
+        catch (Exception e) when (e is CallRefusedException or ProviderErrorException { Error.Status: < 500 })
         {
             await TryDelete(client, file, cancellation);
             throw;

@@ -18,10 +18,10 @@ namespace Vivim.Ai.Calls;
 internal sealed class ModelGate(
     Func<IModelOversight> oversight, AiSettings settings, MasterKeys masterKeys, ProviderNetwork network, ILogger log)
 {
-    /// <summary>Refuses during a stop, before anything is reserved.</summary>
-    /// <exception cref="CallRefusedException">AGENTS_STOPPED.</exception>
+    /// <summary>Refuses during a stop, or if a stop cannot be ruled out.</summary>
+    /// <exception cref="CallRefusedException">AGENTS_STOPPED or DATABASE_UNAVAILABLE.</exception>
     public Task RequireOpen(CallOrder order, CancellationToken cancellation) =>
-        oversight().RequirePermit(order, cancellation);
+        RefuseOnOutage(oversight().RequirePermit(order, cancellation));
 
     /// <inheritdoc cref="IModelOversight.CancelOnStop"/>
     public CancellationTokenSource CancelOnStop(CallOrder order, CancellationToken cancellation) =>
@@ -36,11 +36,12 @@ internal sealed class ModelGate(
         var client = CreateClient(key, secret);
         if (order.Permit is { } permit)
         {
-            foreach (var call in calls) await permit(call);
+            foreach (var call in calls) await RefuseOnOutage(permit(call));
         }
 
-        if (calls.Any(IsLogged)) await oversight().LogCalls(order, calls);
+        if (calls.Any(IsLogged)) await RefuseOnOutage(oversight().LogCalls(order, calls));
         await RequireOpen(order, cancellation);
+        client.RenewPermit = token => RequireOpen(order, token);
         return client;
     }
 
@@ -64,6 +65,19 @@ internal sealed class ModelGate(
 
     /// <summary>Anybody may call the embedded model for free, which must not fill a log that is kept for good.</summary>
     private static bool IsLogged(AiCall call) => call.Purpose.Length > 0 && call.ProviderKey != EmbeddedModel.Name;
+
+    private async Task RefuseOnOutage(Task check)
+    {
+        try
+        {
+            await check;
+        }
+        catch (DbException e)
+        {
+            log.LogWarning("a model call is refused, because the database fails: {Cause}", e.Message);
+            throw ErrorReason.DatabaseUnavailable.Because();
+        }
+    }
 
     private ProviderClient CreateClient(ApiKey key, KeySecret? secret) => new(
         network.To(key.AllowsPrivateAddress),

@@ -23,6 +23,9 @@ internal sealed class ProviderClient(
     /// <summary>The longest answer.</summary>
     public long MaxAnswerBytes { get; set; } = 8 << 20;
 
+    /// <summary>Throws if a stop has begun. Call it before a paid request that is not this client's first.</summary>
+    public Func<CancellationToken, Task> RenewPermit { get; set; } = static _ => Task.CompletedTask;
+
     /// <summary>Whether the provider may have got a whole request.</summary>
     public bool HasSent => hasAnswered || body is not { IsSent: false };
 

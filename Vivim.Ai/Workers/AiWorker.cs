@@ -2,7 +2,6 @@ using Google.Protobuf;
 using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
 using Vivim.Agents.Forms.V1;
-using Vivim.Ai.Calls;
 using Vivim.Ai.Stores;
 using Vivim.Ai.Tools;
 using Vivim.Protocol.Errors;
@@ -61,7 +60,7 @@ internal abstract class AiWorker<TRequest>(AiWorkerContext context, MessageParse
 }
 
 /// <summary>Runs one tool call. Only idempotent tools are retried.</summary>
-internal sealed class ToolWorker(AiWorkerContext context, Toolbox tools, ModelGate gate)
+internal sealed class ToolWorker(AiWorkerContext context, Toolbox tools, IAssistant assistant)
     : AiWorker<ToolJob>(context, ToolJob.Parser)
 {
     private const string Once = "run-once", Repeatable = "run";
@@ -76,7 +75,7 @@ internal sealed class ToolWorker(AiWorkerContext context, Toolbox tools, ModelGa
         var result = await tools.Run(request, key, cancellation, request.IsByModel ? RequireNoStop : null);
         return new V1.ToolRun { Tool = request.Request.Tool, Result = result };
 
-        Task RequireNoStop() => gate.RequireOpen(new CallOrder("", request.Caller, CallPurpose.Ask), cancellation);
+        Task RequireNoStop() => assistant.RequireNoStop(cancellation);
     }
 }
 

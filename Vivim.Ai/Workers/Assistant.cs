@@ -14,7 +14,7 @@ namespace Vivim.Ai.Workers;
 /// The assistant of the chat and of <c>ai ask</c>. A memory worker finds the notes, a context worker fits each prompt,
 /// and <see cref="ToolLoop"/> calls the model and its tools. Thread-safe.
 /// </summary>
-internal sealed class Assistant(ModelAccess models, AiStores stores, IAiWorkers workers) : IAssistant
+internal sealed class Assistant(ModelAccess models, ModelGate gate, AiStores stores, IAiWorkers workers) : IAssistant
 {
     private const string Chat = "chat";
     private const string ChatKey = Allocations.Prefix + Chat;
@@ -32,6 +32,8 @@ internal sealed class Assistant(ModelAccess models, AiStores stores, IAiWorkers 
         var order = new CallOrder(model, "", CallPurpose.Chat) { Provider = options.Provider, Worker = Chat, VirtualKey = ChatKey };
         models.Budgets.Declare(new DailyBudget("all people's assistants", dailyMicros, order));
     }
+
+    public Task RequireNoStop(CancellationToken cancellation) => gate.RequireOpen(new("", "", CallPurpose.Chat), cancellation);
 
     public async Task<string> FindModel(PersonOrder order, CancellationToken cancellation) =>
         (await models.Calls.Routes(Convert(order), _ => true, "", cancellation))[0].Model;

@@ -51,6 +51,9 @@ public interface IAssistant
     /// <summary>Names the model and the daily budget that all people share. Call it while the node starts.</summary>
     void DeclareBudget(ChatAiOptions options, long dailyMicros);
 
+    /// <summary>Throws AGENTS_STOPPED during the emergency stop. Call it before a model's tool runs.</summary>
+    Task RequireNoStop(CancellationToken cancellation);
+
     /// <summary>Returns the model that would be asked first.</summary>
     Task<string> FindModel(PersonOrder order, CancellationToken cancellation);
 

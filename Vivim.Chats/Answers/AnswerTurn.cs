@@ -14,15 +14,17 @@ namespace Vivim.Chats.Answers;
 /// One turn in a thread, on an assistant's worker. Its text and each round with tools go straight to the person's entity,
 /// which decides whether the model goes on.
 /// </summary>
-internal sealed class AnswerTurn(AnswerJob job, IChatEntities entities, ChatTools tools) : IToolHandler
+internal sealed class AnswerTurn(AnswerJob job, IChatEntities entities, IAssistant assistant, ChatTools tools) : IToolHandler
 {
     private readonly PersonMeter meter = new(entities, job.Owner);
     private AnswerId answer = job.Answer;
     private MessageRecord outcome = new();
 
+    /// <summary>Whether the entity may have this round and its charge, so that a failure belongs to the next.</summary>
+    private bool isHandedOver;
+
     /// <returns>The outcome of the last round. <see cref="AnswerRunner"/> stores it, unless it has tool calls.</returns>
-    public async Task<MessageRecord> Write(
-        IAssistant assistant, TableStore store, ChatLimits limits, CancellationToken cancellation)
+    public async Task<MessageRecord> Write(TableStore store, ChatLimits limits, CancellationToken cancellation)
     {
         Begin(job.Answer);
         try
@@ -48,11 +50,11 @@ internal sealed class AnswerTurn(AnswerJob job, IChatEntities entities, ChatTool
         }
         catch (CallRefusedException refusal)
         {
-            return CreateFailure(refusal, meter.Charge);
+            return CreateFailure(refusal, isHandedOver ? null : meter.Charge);
         }
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
         {
-            return CreateFailure(ErrorReason.CallCancelled.Because(), meter.Charge);
+            return CreateFailure(ErrorReason.CallCancelled.Because(), isHandedOver ? null : meter.Charge);
         }
     }
 
@@ -72,6 +74,7 @@ internal sealed class AnswerTurn(AnswerJob job, IChatEntities entities, ChatTool
 
     public async Task<string> Run(ModelToolCall wanted, CancellationToken cancellation)
     {
+        await assistant.RequireNoStop(cancellation);
         var calls = outcome.Message.ToolCalls;
         calls[^1] = await tools.Read(job.Owner, calls[^1], calls[^1].Arguments, cancellation);
         return ThreadHistory.DescribeResult(calls[^1]);
@@ -81,6 +84,7 @@ internal sealed class AnswerTurn(AnswerJob job, IChatEntities entities, ChatTool
     {
         // Once the round is on its way, its reply is needed to know which answer a failure belongs to.
         cancellation.ThrowIfCancellationRequested();
+        isHandedOver = true;
         var reply = await Send(new() { Finish = new FinishAnswer { Answer = answer, Outcome = outcome } }, CancellationToken.None);
         if (reply.Thread.Open?.Message is not { State: ChatAnswerState.Running } next) return false;
         Begin(new AnswerId { Thread = answer.Thread, Number = next.Number, CreatedMs = next.CreatedMs });
@@ -96,6 +100,7 @@ internal sealed class AnswerTurn(AnswerJob job, IChatEntities entities, ChatTool
     private void Begin(AnswerId next)
     {
         answer = next;
+        isHandedOver = false;
         meter.Begin(next);
         outcome = new MessageRecord { Message = new ChatThreadMessage { Charge = meter.Charge } };
     }

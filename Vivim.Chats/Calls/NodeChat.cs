@@ -118,6 +118,8 @@ public sealed class NodeChat
             throw ErrorReason.SignerNotAuthorized.Because("the approval is not your key's signature of these arguments");
         }
 
+        // The card waits, like the act of an agent or an AI client.
+        await assistant.RequireNoStop(cancellation);
         var reply = await Send(person, new ChatCommand { Approve = request }, cancellation);
         if (call.Kind != ChatToolKind.Read) return reply.Thread.Thread;
 

@@ -158,6 +158,23 @@ public sealed class WorkerScaleTests(ITestOutputHelper output) : ActorTests
         Assert.Equal(3, (await await BeginCall(3)).Span[0]);
     }
 
+    [Fact]
+    public async Task Calls_go_on_while_a_restart_waits_for_a_task()
+    {
+        await Host();
+        await Fix(1);
+        var task = new TaskCompletionSource<string>();
+        effects.Job = (_, _) => task.Task;
+        await Submit("long");
+        await Eventually.Async(() => Task.FromResult(!effects.Attempts.IsEmpty));
+        await region.Ask<WorkerReport>(new RestartWorker("test-0", "op"), Patience);
+
+        Assert.Equal(1, (await await BeginCall(1)).Span[0]);
+
+        task.SetResult("ok");
+        await Eventually.Async(async () => await Report("test-0") is { State: WorkerState.Running, Incarnation: 2 });
+    }
+
     /// <summary>Returns a call once its output has arrived.</summary>
     private async Task<Task<ReadOnlyMemory<byte>>> BeginCall(byte request, CancellationToken cancellation = default)
     {

@@ -14,12 +14,15 @@ public sealed class CostAuditTests
     {
         audit.Visit(Charge("changed", 30_000));
         audit.Visit(Charge("hidden", 10_000));
+        audit.Visit(new AiCall(Charge("written-off", 90_000)) { Phase = AiCallPhase.WrittenOff });
         Log("changed", 20_000);
+        Log("written-off", 10_000);
         Log("deleted", 5);
 
         Assert.Equal(
             [
                 "call changed cost $0.02 by the log, but $0.03 by the keys' report",
+                "call written-off cost $0.01 by the log, but $0.09 by the keys' report",
                 "entry 1: the keys' report lacks the call deleted",
                 "call hidden cost $0.01 by the keys' report, but is not in the log",
             ],

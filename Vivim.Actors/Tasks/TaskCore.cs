@@ -61,8 +61,9 @@ public sealed record TaskVerdict(TaskRefusal Refusal, string Message, IReadOnlyL
 /// </summary>
 /// <param name="worker">The worker's id: the first part of every key.</param>
 /// <param name="jobs">The jobs that the worker can run.</param>
-public sealed class TaskCore(string worker, TaskLimits limits, IReadOnlyList<Job> jobs)
+public sealed class TaskCore(string worker, TaskLimits initialLimits, IReadOnlyList<Job> jobs)
 {
+    private TaskLimits limits = initialLimits;
     private string owner = "";
 
     public TaskBook Book { get; } = new();

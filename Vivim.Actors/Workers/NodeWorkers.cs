@@ -61,7 +61,7 @@ public sealed class NodeWorkers
     /// <exception cref="WorkerRequestException">No worker has taken the call, or it has ended without an answer.</exception>
     public Task<ReadOnlyMemory<byte>> Call(
         CallWorker call, Func<ReadOnlyMemory<byte>, Task>? onOutput, CancellationToken cancellation) =>
-        PendingCall.Run(system, Region, call, onOutput, cancellation);
+        WorkerCalls.Run(system, Region, call, onOutput, cancellation);
 
     /// <summary>Starts hosting workers.</summary>
     public static async Task<NodeWorkers> Host(ActorSystem system, WorkerRegistry registry, LoopRuntime loops)

@@ -39,7 +39,7 @@ internal static partial class EmbeddedPhrases
         + @"|(the |my )?circle (?<circle>[^:\n]{1,100}?)|(the|my) (?<circle>[^:\s]{1,64}( [^:\s]{1,64})?) circle)";
 
     /// <summary>"With" names readers only after "share", or "post I had fun with everyone" would become public.</summary>
-    private const string Audience = $"((?(share)(to|with)|(to|for)) {Readers}|(?<public>publicly))";
+    private const string Audience = $"((to|(?(share)with|(?<loose>for))) {Readers}|(?<loose>(?<public>publicly)))";
 
     [GeneratedRegex(
         @"^((hi|hello|hey|ok|okay|now|please|just|let['’]s|help me|i( want| need| would like|['’]d like)( you)? to"
@@ -50,12 +50,16 @@ internal static partial class EmbeddedPhrases
 
     [GeneratedRegex(
         $"^(({Publish}|(?<share>share))( this)? {Audience}({Saying}| that )(?<text>.+)"
+            + $"|{Publish} (to|for) (?<friends>(all )?(my )?friends),?{Gap}(?<text>.+)"
             + $"|(tell {Readers}|let {Readers} know)(:|,| that)?{Gap}(?<text>.+)"
-            + $"|({Publish}|(?<share>share))({Saying}|{Gap})(?<text>.+?){Gap}{Audience}{End}"
+            + $"|({Publish}|(?<share>share))((?<loose>{Saying})|{Gap})(?<text>.+?)(?<trailing>{Gap}){Audience}{End}"
             + $"|{Publish}(( this)?{Saying}|(?<bare>{Gap}))(?<text>.+))",
         Options,
         TimeoutMs)]
     private static partial Regex Post { get; }
+
+    [GeneratedRegex($@"^(this )?(to|for|in) {Readers}\b", Options, TimeoutMs)]
+    private static partial Regex LeadingReaders { get; }
 
     [GeneratedRegex(
         $"^(reply|respond|answer) ((?<text>[\"“].+[\"”]) to {Who}(['’]s( last| latest)? post)?{End}"
@@ -155,6 +159,16 @@ internal static partial class EmbeddedPhrases
 
         // "Post office hours?" is a question.
         if (post["bare"].Success && words.EndsWith('?')) return null;
+
+        // Nothing tells where the name ends in "post to circle Family I am ill".
+        if (LeadingReaders.IsMatch(post["text"].Value)) return null;
+
+        // "Post I made dinner for everyone" names no readers, unless quotation marks end the text.
+        var text = post["text"];
+        if (post["trailing"].Success && post["loose"].Success && post["public"].Success && Unquote(text) == text.Value)
+        {
+            return new("create_post", Create("content", words[text.Index..]).With("visibility", "friends"));
+        }
 
         // An audience that is not understood must not become the public.
         var visibility = post["circle"].Success ? "circle"

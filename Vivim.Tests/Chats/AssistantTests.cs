@@ -151,6 +151,10 @@ public sealed class AssistantTests(ChatNode node)
         Assert.Equal(
             "SIGNER_NOT_AUTHORIZED", await ReasonAsync(Approve(ToolApprovals.Sign(address, Edited, eve.Key, chainId))));
         Assert.Equal("INVALID_ARGUMENT", await ReasonAsync(Approve(ToolApprovals.Sign(address, "{}", alice.Key, chainId))));
+        await node.Ai.RunAsync("agents", "stop", "--all");
+        var stopped = await Record.ExceptionAsync(() => Approve(approval));
+        await node.Ai.RunAsync("agents", "resume");
+        Assert.Equal("AGENTS_STOPPED", Assert.IsType<VivimException>(stopped).Reason);
         await Approve(approval);
         Assert.Equal("TOOL_CALL_CLOSED", await ReasonAsync(Approve(approval)));
         await chat.CloseToolAsync(new() { Thread = thread, Message = 2, State = ChatToolState.Done, Result = "Sent." });

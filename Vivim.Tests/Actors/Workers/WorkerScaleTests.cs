@@ -149,7 +149,7 @@ public sealed class WorkerScaleTests(ITestOutputHelper output) : ActorTests
         await caller.CancelAsync();
         await Assert.ThrowsAsync<OperationCanceledException>(() => cancelled);
         await Assert.ThrowsAsync<IOException>(
-            () => PendingCall.Run(Sys, region, new(Type, "echo", default), _ => throw new IOException(), default));
+            () => WorkerCalls.Run(Sys, region, new(Type, "echo", default), _ => throw new IOException(), default));
         await Eventually.Async(async () => (await Report("test-0")).Metrics.Calls == 2);
         effects.Last!.BreakNow("drill");
 
@@ -179,7 +179,7 @@ public sealed class WorkerScaleTests(ITestOutputHelper output) : ActorTests
     private async Task<Task<ReadOnlyMemory<byte>>> BeginCall(byte request, CancellationToken cancellation = default)
     {
         var streamed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        var call = PendingCall.Run(
+        var call = WorkerCalls.Run(
             Sys, region, new(Type, "echo", new[] { request }), _ => Task.FromResult(streamed.TrySetResult()), cancellation);
         await streamed.Task.WaitAsync(Patience, CancellationToken.None);
         return call;

@@ -144,7 +144,7 @@ test('Codex reads and posts', async () => {
 })
 
 test('Gemini CLI reads and posts', async () => {
-  const { text } = await readAndPost('gemini', 'autonomous', runGemini)
+  const { text } = await readAndPost('gemini', 'autonomous', runGemini, { wait_for_previous: true })
   assert.ok(await isPublished(text))
 })
 

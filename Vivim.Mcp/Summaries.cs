@@ -36,16 +36,21 @@ internal static class Summaries
     {
         if (request.Params.InputResponses is { } responses && responses.TryGetValue(Question, out var response))
         {
-            return ReadClientSample(response);
+            return ReadClientSample(response, request.Params.RequestState);
         }
 
         var grant = request.GetDelegate();
-        var data = await ReadData(grant, arguments, cancellation);
+        var uri = arguments.GetText("uri") is { Length: > 0 } given ? given : ResourceUris.HomeFeed;
+        var page = JsonSerializer.SerializeToNode(await ResourceUris.Parse(uri).Read(grant, cancellation));
+        var data = CreatePrompt(page, arguments);
+
+        // The model need not mention that it has seen only a part.
+        var dropped = (page as JsonObject)?["dropped"] is null ? null : "The page was too large, so the summary lacks its last items.";
         if (request.GetCapabilities().Sampling is null)
         {
             var sample = await grant.Sample(Instructions, data, cancellation);
             return SocialJson.Serialize(
-                new { Summary = sample.Text, sample.Model, By = $"the agent {sample.Agent}", sample.CostMicros });
+                new { Summary = sample.Text, sample.Model, By = $"the agent {sample.Agent}", sample.CostMicros, dropped });
         }
 
         var sampling = InputRequest.ForSampling(new CreateMessageRequestParams
@@ -54,13 +59,11 @@ internal static class Summaries
             Messages = [new SamplingMessage { Role = Role.User, Content = [new TextContentBlock { Text = data }] }],
             MaxTokens = MaxAnswerTokens,
         });
-        throw new InputRequiredException(new Dictionary<string, InputRequest> { [Question] = sampling });
+        throw new InputRequiredException(new Dictionary<string, InputRequest> { [Question] = sampling }, dropped);
     }
 
-    private static async Task<string> ReadData(GrantDelegate grant, McpArguments arguments, CancellationToken cancellation)
+    private static string CreatePrompt(JsonNode? data, McpArguments arguments)
     {
-        var uri = arguments.GetText("uri") is { Length: > 0 } given ? given : ResourceUris.HomeFeed;
-        var data = JsonSerializer.SerializeToNode(await ResourceUris.Parse(uri).Read(grant, cancellation));
         ShortenTexts(data);
         var question = arguments.GetText("question");
         return SocialJson.Serialize(new { Question = question.Length > 0 ? question : null, Data = data }).GetRawText();
@@ -77,13 +80,13 @@ internal static class Summaries
         foreach (var child in children?.ToList() ?? []) ShortenTexts(child);
     }
 
-    private static JsonElement ReadClientSample(InputResponse response)
+    private static JsonElement ReadClientSample(InputResponse response, string? dropped)
     {
         try
         {
             var sample = response.Deserialize(InputResponse.CreateMessageResultJsonTypeInfo) ?? throw new JsonException();
             var summary = string.Concat(sample.Content.OfType<TextContentBlock>().Select(block => block.Text));
-            return SocialJson.Serialize(new { Summary = summary, sample.Model, By = "the client" });
+            return SocialJson.Serialize(new { Summary = summary, sample.Model, By = "the client", dropped });
         }
         catch (JsonException)
         {

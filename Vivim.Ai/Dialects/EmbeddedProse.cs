@@ -43,7 +43,8 @@ internal static class EmbeddedProse
     {
         if (page.Get(name).ValueKind != JsonValueKind.Array) return null;
         var lines = string.Concat(page.Items(name).Select(item => $"\n- {describe(item)}"));
-        return lines.Length == 0 ? none : title + lines + (page.Find("next") is null ? "" : "\n\nThere are more.");
+        var isWhole = page.Find("next") is null && page.Find("dropped") is null;
+        return lines.Length == 0 ? none : title + lines + (isWhole ? "" : "\n\nThere are more.");
     }
 
     private static string DescribePost(JsonElement post) =>

@@ -14,7 +14,7 @@ internal sealed class AnswerRunner(IChatEntities entities, ILiveJob<AnswerJob, M
 {
     private const int MaxFinishAttempts = 5;
 
-    /// <summary>It never throws.</summary>
+    /// <summary>The entity fails if this ends with the answer still open.</summary>
     public async Task Run(string owner, AnswerRun run)
     {
         if (run.Answer is not { } first) return;

@@ -1,3 +1,5 @@
+using Akka.Actor;
+using Akka.Event;
 using Vivim.Actors.Stores;
 using Vivim.Chats.Answers;
 using Vivim.Chats.Settings;
@@ -37,6 +39,19 @@ internal sealed class ChatActor(string owner, TableStore store, ChatLimits limit
     protected override EntityWrite? TakeWrite(ChatCore core) =>
         core.TakeCommit() is { } commit ? new EntityWrite(sql => ChatTables.Write(sql, commit)) : null;
 
+    protected override void OnReceive(object message)
+    {
+        if (message is not RunEnded ended)
+        {
+            base.OnReceive(message);
+        }
+        else if (ended.Run.Answer is not null)
+        {
+            // The thread would stay busy. After the restart, its answer shows as interrupted.
+            throw new InvalidOperationException("a runner has ended without closing its answer", ended.Failure);
+        }
+    }
+
     protected override void PostStop()
     {
         Reconcile([]);
@@ -58,7 +73,8 @@ internal sealed class ChatActor(string owner, TableStore store, ChatLimits limit
             {
                 run = AnswerRun.Begin(answer, clock);
                 runs[answer.Thread] = run;
-                _ = Task.Run(() => runner.Run(owner, run), CancellationToken.None);
+                Task.Run(() => runner.Run(owner, run), CancellationToken.None)
+                    .PipeTo(Self, success: () => new RunEnded(run, null), failure: cause => new RunEnded(run, cause));
             }
             else if (!answer.Equals(run.Answer))
             {
@@ -66,4 +82,7 @@ internal sealed class ChatActor(string owner, TableStore store, ChatLimits limit
             }
         }
     }
+
+    private sealed record RunEnded(AnswerRun Run, Exception? Failure)
+        : INoSerializationVerificationNeeded, IDeadLetterSuppression;
 }

@@ -58,6 +58,7 @@ public sealed class EmbeddedPhraseTests
     [InlineData("""{"people":[]}""", "I have found nobody.")]
     [InlineData("""{"posts":[{"authorName":"Ben","text":"a\n- b"}]}""", "Public posts:\n- Ben: a - b")]
     [InlineData("""{"posts":[{"author":"B","text":"x","warnings":["gore"]}]}""", "Public posts:\n- B: (behind a warning: gore)")]
+    [InlineData("""{"people":[{"did":"B"}],"dropped":"1 of 2"}""", "People:\n- B\n\nThere are more.")]
     [InlineData("""{"height":3,"peers":[],"ok":true}""", "height: 3, peers: none, ok: yes")]
     [InlineData("the arguments must fit the tool's schema", "I could not work out from your words what that tool needs.")]
     public void A_result_becomes_words(string result, string expected) =>

@@ -40,6 +40,10 @@ public sealed class McpSamplingTests(McpNode node)
             "tools/call", new { name = "summarize" });
         Assert.Equal("sampling/createMessage", $"{offering.Result["inputRequests"]!["summary"]!["method"]}");
         Assert.Single(node.World.Prompts);
+
+        Assert.Null(sample["dropped"]);
+        for (var post = 0; post < 6; post++) await alice.Post($"{post} {new string('é', 3_900)}");
+        Assert.Matches("lacks its last items", $"{(await client.Call("summarize"))["dropped"]}");
         await node.Agents.AssertAuditPasses();
     }
 }

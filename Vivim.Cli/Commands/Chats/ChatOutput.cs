@@ -27,6 +27,11 @@ internal static class ChatOutput
 
         if (message.Text.Length > 0) page.Quote(message.Text);
         if (message.Failure.Length > 0) page.Line($"{message.Failure}");
+        if (message.State == V1.ChatAnswerState.Interrupted)
+        {
+            page.Line($"A restart on the node has left this answer unfinished. Ask again to go on.");
+        }
+
         foreach (var call in message.ToolCalls)
         {
             page.Line($"tool {call.Name}: {KebabCase.Of($"{call.State}")}");

@@ -32,7 +32,7 @@ internal sealed record BackupSource(
 
     private static IEnumerable<string> ListOmissions(string network, PartContext node)
     {
-        yield return $"private keys, which are in {Path.Combine(network, "keys")}";
+        yield return $"private keys, which are in {Path.Combine(network, "keys")} (vivim backup export-keys)";
         yield return "signers' rows, which are never restored";
         yield return "the settings";
         yield return "the workers' tasks, which could be done twice";

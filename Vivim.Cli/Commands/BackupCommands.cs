@@ -2,7 +2,6 @@ using System.CommandLine;
 using System.Globalization;
 using Vivim.Cli.Output;
 using Vivim.Client;
-using Vivim.Protocol;
 using Vivim.Storage.Backups;
 
 namespace Vivim.Cli.Commands;
@@ -23,13 +22,29 @@ internal static class BackupCommands
         Description = "Check hashes, databases and the state's root, but do not execute all blocks again",
     };
 
+    private static readonly Option<FileInfo?> Trusted = GenesisCommand.Trusted();
+
+    private static readonly Option<FileInfo?> Keys = new("--keys")
+    {
+        Description = "The file of 'vivim backup export-keys', which also has the genesis to trust",
+        HelpName = "FILE",
+    };
+
+    private static readonly Option<string?> Network = new("--network")
+    {
+        Description = "Where a cluster's --keys go: the folder that its nodes share",
+        HelpName = "FOLDER",
+    };
+
     public static Command Build(CommandRunner vivim) => new(
-        "backup", "Backups of a node's chain, files, sealed API keys and notes; never of private keys or signers' rows")
+        "backup", "Backups of a node's chain, files, sealed API keys and notes, and the export of its keys")
     {
         Create(vivim),
         List(vivim),
         Verify(vivim),
         Restore(vivim),
+        KeyExportCommands.BuildExport(vivim),
+        KeyExportCommands.BuildRestore(vivim),
     };
 
     private static Command Create(CommandRunner vivim)
@@ -85,7 +100,7 @@ internal static class BackupCommands
         };
         return vivim.Run(new Command("list", "List the whole backups in a directory, newest first") { directory }, (context, _) =>
         {
-            var found = Guarded(() => BackupFolder.List(context.Arguments.GetRequiredValue(directory)));
+            var found = BackupFolder.List(context.Arguments.GetRequiredValue(directory));
             context.Terminal.Show(new { backups = found.Select(folder => View(folder.Manifest, folder.Path)).ToList() }, text => text.Table(
                 ["height", "made at", "node", "chain", "bytes", "state root", "path"],
                 found.Select(f => (string[])[
@@ -97,13 +112,12 @@ internal static class BackupCommands
 
     private static Command Verify(CommandRunner vivim)
     {
-        var trusted = GenesisCommand.Trusted();
         var command = new Command("verify", "Restore a backup into a temporary folder, execute its chain again and compare the state")
         {
-            Backup, trusted, Quick,
+            Backup, Trusted, Quick, Keys, Passphrase.File,
         };
-        return vivim.Run(command, (context, cancellationToken) =>
-            UseAsync(context, trusted, (restore, path) =>
+        return vivim.Run(command, async (context, cancellationToken) =>
+            await UseAsync(context, await OpenKeysAsync(context, cancellationToken), (restore, path) =>
             {
                 var temporary = Directory.CreateTempSubdirectory("vivim-verify-");
                 try
@@ -119,7 +133,6 @@ internal static class BackupCommands
 
     private static Command Restore(CommandRunner vivim)
     {
-        var trusted = GenesisCommand.Trusted();
         var to = new Option<string>("--to")
         {
             Description = "The data folder to make; it must not exist yet, or be empty",
@@ -128,30 +141,104 @@ internal static class BackupCommands
         };
         var command = new Command("restore", "Restore a backup, verified, as the data folder of a node that is not running")
         {
-            Backup, to, trusted, Quick,
+            Backup, to, Trusted, Quick, Keys, Network, Passphrase.File,
         };
-        return vivim.Run(command, (context, cancellationToken) =>
+        command.Validators.Add(given =>
         {
-            var target = context.Arguments.GetRequiredValue(to);
-            return UseAsync(
-                context, trusted, (restore, path) => restore.Restore(path, target, cancellationToken), target, cancellationToken);
+            if (given.GetResult(Network) is not null && given.GetResult(Keys) is null) given.AddError("--network needs --keys FILE");
         });
+        return vivim.Run(command, (context, token) => RestoreAsync(context, context.Arguments.GetRequiredValue(to), token));
+    }
+
+    private static async Task<int> RestoreAsync(CommandContext context, string target, CancellationToken cancellationToken)
+    {
+        var network = context.Arguments.GetValue(Network);
+        var keys = await OpenKeysAsync(context, cancellationToken);
+        if (keys is { IsShared: true } && network is null)
+        {
+            throw new CommandFailedException(
+                "NETWORK_FOLDER_NEEDED", "these keys are from a cluster's shared folder: name that with --network FOLDER");
+        }
+
+        if (network is not null) keys?.RequireFits(network);
+        await UseAsync(context, keys, RestoreWithKeys, target, cancellationToken);
+        NameNextSteps(context.Terminal, keys, target, isCluster: network is not null);
+        return ExitCodes.Success;
+
+        RestoredBackup RestoreWithKeys(BackupRestore restore, string path) => restore.Restore(
+            path,
+            target,
+            complete: folder =>
+            {
+                if (keys is null) return;
+
+                var isApart = network is not null && Path.GetRelativePath(target, network) != ".";
+                KeyExportCommands.WriteMissing(context.Terminal, keys, isApart ? network! : folder);
+            },
+            cancellationToken);
+    }
+
+    private static void NameNextSteps(Terminal terminal, KeyArchive? keys, string target, bool isCluster)
+    {
+        var vivim = Environment.GetEnvironmentVariable("_VIVIM_COMMAND") ?? "vivim";
+        terminal.Remark(
+            $"API keys stay locked until you run '{vivim} keys unlock NAME'. "
+            + $"Ask people, and circles' admins first, to open their messages: their devices hand back what is newer, "
+            + $"and until then a removed member can read.");
+        if (keys is null)
+        {
+            terminal.Remark($"Put your copy of keys/ into {target}, or run: {vivim} backup restore-keys FILE --to {target}");
+        }
+
+        var settings = isCluster ? "--config FILE" : $"--data {target}";
+        if (keys is { Validators.Count: 0 } or { Genesis.Work: not null })
+        {
+            terminal.Remark($"Next, start the node: {vivim} node {settings}");
+            return;
+        }
+
+        terminal.Remark(
+            $"A validator signs nothing without its signer row (docs/operations/backup.md). "
+            + $"If {(isCluster ? "the database" : "signer.db")} is lost, run next: {vivim} node init --recover-validator {settings}");
+    }
+
+    /// <summary>Opens the file of --keys, if there is one, and compares it with the backup.</summary>
+    private static async Task<KeyArchive?> OpenKeysAsync(CommandContext context, CancellationToken cancellationToken)
+    {
+        if (context.Arguments.GetValue(Keys) is not { } file) return null;
+
+        var manifest = BackupFolder.Open(context.Arguments.GetRequiredValue(Backup)).Manifest;
+        var keys = await KeyExportCommands.OpenAsync(context, file, cancellationToken);
+        if (keys.Genesis.Hash.ToString() != manifest.GenesisHash)
+        {
+            throw new BackupException(
+                BackupProblem.WrongNetwork,
+                $"{file} has the keys of the chain {keys.Genesis.ChainId} with the genesis {keys.Genesis.Hash}, "
+                + $"but the backup is of {manifest.ChainId} with {manifest.GenesisHash}");
+        }
+
+        foreach (var validator in manifest.Validators.Except(keys.Validators))
+        {
+            context.Terminal.Warn($"the backup's node ran the validator {validator}, which {file} lacks or marks as retired");
+        }
+
+        return keys;
     }
 
     private static async Task<int> UseAsync(
         CommandContext context,
-        Option<FileInfo?> trusted,
+        KeyArchive? keys,
         Func<BackupRestore, string, RestoredBackup> use,
         string? target,
         CancellationToken cancellationToken)
     {
-        var genesis = context.Arguments.GetValue(trusted) is { } file ? GenesisCommand.Read(file) : null;
+        var genesis = context.Arguments.GetValue(Trusted) is { } file ? GenesisCommand.Read(file) : keys?.Genesis;
         if (genesis is null) context.Terminal.Remark($"Using the backup's own genesis; to trust nobody, name one with --genesis FILE.");
         var (path, check) =
             (context.Arguments.GetRequiredValue(Backup), context.Arguments.GetValue(Quick) ? BackupCheck.Restore : BackupCheck.Chain);
         var clock = System.Diagnostics.Stopwatch.StartNew();
         var found = await ProgressBars.RunAsync(context.Terminal, report => Task.Run(
-            () => Guarded(() => use(new BackupRestore(check, genesis, (done, of) => report("blocks", (long)done, (long)of)), path)),
+            () => use(new BackupRestore(check, genesis, (done, of) => report("blocks", (long)done, (long)of)), path),
             cancellationToken));
         var (manifest, seconds) = (found.Manifest, Math.Round(clock.Elapsed.TotalSeconds, 3));
         var view = new
@@ -173,29 +260,10 @@ internal static class BackupCommands
             .. ListOmissions(manifest.NotIncluded),
         ];
         context.Terminal.Show(view, target is null ? fields : [.. fields, ("restored to", target)]);
-        if (target is not null)
-            context.Terminal.Remark(
-                $"Put your copy of keys/ into {target}. API keys stay locked until you run 'vivim keys unlock NAME'. "
-                + $"Ask people, and circles' admins first, to open their messages: their devices hand back what is newer, "
-                + $"and until then a removed member can read. "
-                + $"The node started with this folder signs nothing with a key that has no signer row: "
-                + $"see docs/operations/backup.md.");
         return ExitCodes.Success;
     }
 
     private static string Short(string root) => root.Length > 12 ? root[..12] : root;
-
-    private static T Guarded<T>(Func<T> use)
-    {
-        try
-        {
-            return use();
-        }
-        catch (BackupException e)
-        {
-            throw new CommandFailedException(UpperSnakeCase.Of(e.Problem.ToString()), e.Message, e);
-        }
-    }
 
     private static object View(BackupManifest manifest, string path) => new
     {

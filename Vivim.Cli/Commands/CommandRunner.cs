@@ -2,9 +2,11 @@ using System.CommandLine;
 using Vivim.Cli.Keys;
 using Vivim.Cli.Output;
 using Vivim.Client;
+using Vivim.Protocol;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Proofs;
+using Vivim.Storage.Backups;
 
 namespace Vivim.Cli.Commands;
 
@@ -91,6 +93,10 @@ internal sealed class CommandRunner(KeyStore keys, Func<ParseResult, Terminal> t
             catch (CommandFailedException e)
             {
                 terminal.Fail(e.Reason, e.Message);
+            }
+            catch (BackupException e)
+            {
+                terminal.Fail(UpperSnakeCase.Of(e.Problem.ToString()), e.Message);
             }
             catch (ProofException e)
             {

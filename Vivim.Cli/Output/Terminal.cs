@@ -108,6 +108,16 @@ public sealed class Terminal
         return (await Input.ReadLineAsync(cancellationToken)).ToLowerInvariant() is "y" or "yes";
     }
 
+    /// <summary>Asks for a secret on standard error, and does not show the answer.</summary>
+    public async Task<string> AskSecretAsync(PrintableLine question, CancellationToken cancellationToken)
+    {
+        await error.WriteAsync($"{question}: ");
+        await error.FlushAsync(cancellationToken);
+        var answer = await Input.ReadHiddenLineAsync(cancellationToken);
+        await error.WriteLineAsync();
+        return answer;
+    }
+
     public void Fail(string reason, string message) =>
         error.WriteLine(
             IsJson ? JsonOf(new { error = new { reason, message } }) : Sentence(PrintableText.Of(message, PrintableText.MaxFieldLength)));

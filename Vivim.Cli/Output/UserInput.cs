@@ -46,6 +46,26 @@ public sealed class UserInput(Func<Stream> open, bool isInteractive)
     public Task<string> ReadLineAsync(CancellationToken cancellationToken) =>
         Task.Run(ReadLine, CancellationToken.None).WaitAsync(cancellationToken);
 
+    /// <summary>Reads one answer that the terminal does not show.</summary>
+    public Task<string> ReadHiddenLineAsync(CancellationToken cancellationToken) => this == Standard
+        ? Task.Run(ReadHiddenLine, CancellationToken.None).WaitAsync(cancellationToken)
+        : ReadLineAsync(cancellationToken);
+
+    private static string ReadHiddenLine()
+    {
+        const char EndOfInput = '\x04';
+        const char EraseLine = '\x15';
+        var line = "";
+        while (Console.ReadKey(intercept: true) is { KeyChar: not ('\r' or '\n' or EndOfInput) } key)
+        {
+            if (key.Key == ConsoleKey.Backspace) line = string.Concat(line.EnumerateRunes().SkipLast(1));
+            else if (key.KeyChar == EraseLine) line = "";
+            else if (key.KeyChar != 0) line += key.KeyChar;
+        }
+
+        return line;
+    }
+
     /// <summary>At a terminal the runtime would edit lines itself, and break emoji and undecodable bytes.</summary>
     private static Stream OpenStandard() => Console.IsInputRedirected || OperatingSystem.IsWindows()
         ? Console.OpenStandardInput()

@@ -32,6 +32,12 @@ public enum BackupProblem
 
     /// <summary>What is there would be overwritten.</summary>
     TargetNotEmpty,
+
+    /// <summary>A file of exported keys is none, or is not as it was written.</summary>
+    KeyFileDamaged,
+
+    /// <summary>The passphrase does not open a file of exported keys.</summary>
+    WrongPassphrase,
 }
 
 /// <summary>A backup cannot be made or used. The message names the file and says what to do.</summary>

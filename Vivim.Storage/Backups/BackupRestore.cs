@@ -61,26 +61,33 @@ public sealed class BackupRestore(BackupCheck check, GenesisFile? trusted = null
 
     /// <summary>Restores a backup; the folder is there, whole and durable, when this returns, and not at all when it throws.</summary>
     /// <param name="target">A folder that does not exist, or is empty.</param>
+    /// <param name="complete">Gets the verified folder before it takes its place, to add the keys.</param>
     /// <exception cref="BackupException">The backup cannot be restored, or something is in the target.</exception>
-    public RestoredBackup Restore(string backup, string target, CancellationToken cancellationToken)
+    public RestoredBackup Restore(
+        string backup, string target, Action<string>? complete = null, CancellationToken cancellationToken = default)
     {
         var source = Trusted(BackupFolder.Open(backup));
         var full = Path.TrimEndingDirectorySeparator(Path.GetFullPath(target));
         RequireEmpty(full);
-        var unfinished = full + Unfinished;
+
+        // A folder that exists may be a mounted volume, which cannot be replaced, in a parent that is read-only.
+        var isInPlace = Directory.Exists(full);
+        var unfinished = isInPlace ? Path.Combine(full, Unfinished) : full + Unfinished;
         try
         {
             var restored = Fill(source, unfinished, cancellationToken);
             Guarded(full, () =>
             {
+                complete?.Invoke(unfinished);
                 File.WriteAllText(Path.Combine(unfinished, BackupFolder.RestoreIdFile), $"{Guid.NewGuid():n}");
                 // Last, so that a folder without it is not taken for a restored one.
                 File.WriteAllBytes(Path.Combine(unfinished, BackupFolder.RestoredMark), source.ManifestJson);
                 foreach (var file in Directory.GetFiles(unfinished)) DurableFile.Sync(file);
                 DurableFile.SyncFolder(unfinished);
-                if (Directory.Exists(full)) Directory.Delete(full);
-                Directory.Move(unfinished, full);
-                DurableFile.SyncFolder(Path.GetDirectoryName(full)!);
+                if (isInPlace) MoveEntries(unfinished, full);
+                else Directory.Move(unfinished, full);
+
+                DurableFile.SyncFolder(isInPlace ? full : Path.GetDirectoryName(full)!);
             });
             return restored;
         }
@@ -90,11 +97,21 @@ public sealed class BackupRestore(BackupCheck check, GenesisFile? trusted = null
         }
     }
 
+    /// <summary>The blocks go first and the genesis last, because a lone node refuses blocks without a genesis.</summary>
+    private static void MoveEntries(string from, string to)
+    {
+        var entries = new DirectoryInfo(from).GetFileSystemInfos()
+            .OrderBy(entry => entry.Name != BackupFolder.Chain)
+            .ThenBy(entry => entry.Name == BackupFolder.Genesis);
+        foreach (var entry in entries) Directory.Move(entry.FullName, Path.Combine(to, entry.Name));
+    }
+
     private static void RequireEmpty(string target)
     {
         if (File.Exists(target))
             throw new BackupException(BackupProblem.TargetNotEmpty, $"{target} is a file: name a folder that does not exist yet");
-        if (!Directory.Exists(target) || !Directory.EnumerateFileSystemEntries(target).Any()) return;
+        if (!Directory.Exists(target)) return;
+        if (new DirectoryInfo(target).EnumerateFileSystemInfos().All(entry => entry.Name is Unfinished or "lost+found")) return;
         var isNodes = File.Exists(Path.Combine(target, "LOCK"));
         throw new BackupException(
             BackupProblem.TargetNotEmpty,

@@ -12,6 +12,8 @@ public sealed class OperatorFolder(string folder)
     /// <summary>The mode of a file that holds no secret.</summary>
     public const UnixFileMode Readable = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
 
+    internal const string CeremonyMarkName = "CEREMONY";
+
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
     /// <summary>The absolute path of the folder.</summary>
@@ -26,7 +28,7 @@ public sealed class OperatorFolder(string folder)
     /// <summary>Whether the keys are meant for a ceremony's genesis. A node must then never make a genesis of its own here.</summary>
     public bool IsForCeremony => File.Exists(CeremonyMark);
 
-    private string CeremonyMark => Path.Combine(FullPath, "CEREMONY");
+    private string CeremonyMark => Path.Combine(FullPath, CeremonyMarkName);
 
     /// <summary>Reads a key that is not a validator's. Makes it first if the file is absent.</summary>
     /// <inheritdoc cref="SigningKey.ReadFrom" path="/exception"/>

@@ -23,7 +23,7 @@ public sealed class HostileFileTests : IDisposable
         "proof verify FILE --genesis GENESIS", "proof verify ANY --genesis FILE", "chain verify --genesis FILE",
         "proof follow WHO WHO --genesis FILE",
         "backup verify ANY --genesis FILE", "backup restore ANY --to NEW --genesis FILE", "load graph FILE", "cluster show --key FILE",
-        "id register --key FILE", "id recover new --recovery FILE",
+        "id register --key FILE", "id recover new --recovery FILE", "backup restore-keys FILE --to NEW",
     ];
 
     private readonly TemporaryFolder folder = new();

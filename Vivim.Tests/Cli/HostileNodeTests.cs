@@ -29,6 +29,7 @@ public sealed class HostileNodeTests : IDisposable
     /// <summary>Those that ask no node.</summary>
     private static readonly string[] Local =
     [
+        "backup export-keys", "backup restore-keys",
         "key new", "key show", "key list", "backup list", "backup verify", "backup restore", "proof verify", "demo", "completion bash",
         "completion zsh", "genesis init", "genesis add-validator", "genesis build", "genesis sign", "genesis check",
         "node", "config", "mcp stdio",

@@ -104,7 +104,7 @@ public sealed class McpRestartTests : IAsyncLifetime, IDisposable
         {
             Directory.Move(files.Data, files.PathOf("lost"));
             new BackupRestore(BackupCheck.Chain)
-                .Restore(BackupFolder.List(files.PathOf("backups"))[0].Path, files.Data, default);
+                .Restore(BackupFolder.List(files.PathOf("backups"))[0].Path, files.Data);
             Directory.Move(files.PathOf("lost/keys"), Path.Combine(files.Data, "keys"));
         });
 

@@ -62,6 +62,9 @@ internal sealed class BackedUpChain : IDisposable
     /// <summary>Milliseconds that the clock moves from one backup to the next.</summary>
     public long ClockStep { get; init; } = 1;
 
+    /// <summary>The did:keys that the manifests name.</summary>
+    public List<string> Validators { get; } = [];
+
     /// <summary>Captures a consistent view, runs <paramref name="meanwhile"/>, then copies the view as a node does.</summary>
     public BackupFolder Backup(
         Action? meanwhile = null, string key = "key", string? addTable = null, CancellationToken cancellation = default)
@@ -87,7 +90,7 @@ internal sealed class BackedUpChain : IDisposable
             MadeBy = "test",
             Node = Node,
             Key = key,
-            Validators = [],
+            Validators = Validators,
             Operator = "",
             NotIncluded = "nothing",
             Files = [],

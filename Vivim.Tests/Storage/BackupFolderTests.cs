@@ -215,19 +215,19 @@ public sealed class BackupFolderTests
         var target = chain.PathOf("target");
         Directory.CreateDirectory(target);
         File.WriteAllText(Path.Combine(target, "LOCK"), "");
-        var refused = Assert.Throws<BackupException>(() => restore.Restore(backup, target, CancellationToken.None));
+        var refused = Assert.Throws<BackupException>(() => restore.Restore(backup, target));
         Assert.Equal(BackupProblem.TargetNotEmpty, refused.Problem);
         Assert.Contains("a node's data folder", refused.Message, StringComparison.Ordinal);
         Assert.Equal(["LOCK"], Directory.GetFileSystemEntries(target).Select(Path.GetFileName));
 
         File.Delete(Path.Combine(target, "LOCK"));
-        restore.Restore(backup, target, CancellationToken.None);
+        restore.Restore(backup, target);
         Assert.Equal(
             ["chain.db", "genesis", "journal-pool.db", "restore-id", "restored.json", "state.db"],
             Directory.GetFileSystemEntries(target).Select(Path.GetFileName).Order());
 
         File.WriteAllBytes(Path.Combine(backup, "chain.db"), [1]);
-        Assert.Throws<BackupException>(() => restore.Restore(backup, chain.PathOf("second"), CancellationToken.None));
+        Assert.Throws<BackupException>(() => restore.Restore(backup, chain.PathOf("second")));
         Assert.DoesNotContain(Directory.GetDirectories(chain.PathOf("")), path => path.Contains("second", StringComparison.Ordinal));
     }
 

@@ -125,7 +125,7 @@ public sealed class AgentRestartTests : IAsyncLifetime, IDisposable
     {
         Directory.Move(files.Data, files.PathOf("lost"));
         new BackupRestore(BackupCheck.Chain).Restore(
-            BackupFolder.List(files.PathOf("backups"))[0].Path, files.Data, default);
+            BackupFolder.List(files.PathOf("backups"))[0].Path, files.Data);
         Directory.Move(files.PathOf("lost/keys"), Keys);
     }
 }

@@ -121,7 +121,7 @@ public sealed class WholeBackupTests : IAsyncLifetime, IDisposable
     private void Restore()
     {
         Directory.Move(node.Files.Data, Lost);
-        new BackupRestore(BackupCheck.Chain).Restore(Backup, node.Files.Data, CancellationToken.None);
+        new BackupRestore(BackupCheck.Chain).Restore(Backup, node.Files.Data);
         Directory.Move(Path.Combine(Lost, "keys"), Path.Combine(node.Files.Data, "keys"));
     }
 

@@ -2,14 +2,12 @@ using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Vivim.Actors.Dispatch;
 using Vivim.Actors.Parts;
-using Vivim.Actors.Peers;
 using Vivim.Actors.Settings;
 using Vivim.Actors.Workers;
 using Vivim.Chain.Hosting;
 using Vivim.Chain.Queries;
 using Vivim.Chain.Stores;
 using Vivim.Chain.Workers;
-using Vivim.Protocol.Peers;
 using Vivim.Storage.Postgres;
 
 namespace Vivim.Chain;
@@ -49,10 +47,8 @@ public sealed class ChainPart : INodePart
         var settings = ChainSettings.From(node.Settings);
 
         yield return NodeStage.Stores;
-        var stores = ChainStores.Open(node, settings, cancellation);
-        node.Offers.Add(new NetworkIdentity(stores.Network.Genesis, stores.Network.Operator));
-        var hello = new Hello(Hello.CurrentVersion, stores.Network.Genesis.ChainId, stores.Network.Genesis.Hash);
-        node.Offers.Add(new PeerGreeting(hello.ToBytes(), other => hello.RefusalOf(other.Span)));
+        var stores = ChainStores.Open(node, settings, isRecovery: false, cancellation);
+        stores.OfferIdentity(node);
 
         yield return NodeStage.Cluster;
         var actors = new ChainActors(node, settings, stores);
@@ -76,6 +72,7 @@ public sealed class ChainPart : INodePart
         await entities.HostPool(cancellation);
         actors.Gossip?.Listen(chain.Submissions);
         await entities.HostValidators();
+        actors.Signers.Serve(node.System, [.. stores.Network.Proposers.Values.Select(key => key.PublicKey)]);
         actors.Mining?.Start(actors.Pool, chain.Submissions);
 
         yield return NodeStage.Workers;

@@ -100,6 +100,16 @@ public sealed class ChainSerializer(ExtendedActorSystem system) : ManifestSerial
             V1.DeliverMessage.Parser,
             Write,
             m => new DeliverMessage(Key(m.Validator), Key(m.From), ConsensusMessage.FromBytes(m.Message.Span))),
+        Form<ReportSigners, V1.ReportSigners>(
+            "report-signers/1",
+            V1.ReportSigners.Parser,
+            m => new V1.ReportSigners { Validator = Bytes(m.Validator), Query = ByteString.CopyFrom(m.Query.ToBytes()) },
+            m => new ReportSigners(Key(m.Validator), SignerQuery.FromBytes(m.Query.Span))),
+        Form<SignersReported, V1.SignersReported>(
+            "signers-reported/1",
+            V1.SignersReported.Parser,
+            m => new V1.SignersReported { Report = ByteString.CopyFrom(m.Report?.ToBytes() ?? []) },
+            m => new SignersReported(m.Report.IsEmpty ? null : SignerReport.FromBytes(m.Report.Span))),
         Form<HeightDecided, V1.HeightDecided>(
             "decided/1",
             V1.HeightDecided.Parser,

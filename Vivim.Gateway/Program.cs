@@ -52,20 +52,41 @@ var keysOnly = new Option<bool>("--keys-only")
 {
     Description = "make keys and signer rows but no genesis, to found a network with other operators (vivim genesis)",
 };
+var recoverValidator = new Option<bool>("--recover-validator")
+{
+    Description = "catch up, ask the other validators, and replace lost signer rows; the node or cluster must be stopped",
+};
+var acceptRisk = new Option<bool>("--accept-risk")
+{
+    Description = "recover although blocks may be lost or the chain may fork; a run without it lists the risks",
+};
+var withoutValidator = new Option<string[]>("--without-validator")
+{
+    Description = "recover without an answer from the validator with this did:key, whose data is lost too",
+};
 var init = new Command(
     "init",
     "Prepares what the nodes of a cluster share: genesis, keys, the database, certificates. "
     + "A second run adds only certificates that are missing or near their end.")
 {
-    addValidator, retireValidator, keysOnly,
+    addValidator, retireValidator, keysOnly, recoverValidator, acceptRisk, withoutValidator,
 };
 init.Validators.Add(given =>
 {
-    if (new Option[] { addValidator, retireValidator, keysOnly }.Count(option => given.GetResult(option) is { Implicit: false }) > 1)
-        given.AddError("Give only one of --add-validator, --retire-validator and --keys-only.");
+    if (CountGiven(addValidator, retireValidator, keysOnly, recoverValidator) > 1)
+        given.AddError("Give only one of --add-validator, --retire-validator, --recover-validator and --keys-only.");
+    if (CountGiven(acceptRisk, withoutValidator) > 0 && CountGiven(recoverValidator) == 0)
+        given.AddError("--accept-risk and --without-validator belong to --recover-validator.");
+
+    int CountGiven(params Option[] options) => options.Count(option => given.GetResult(option) is { Implicit: false });
 });
 init.SetAction((arguments, cancellation) => Run(arguments, async settings =>
 {
+    if (arguments.GetValue(recoverValidator))
+    {
+        return await RecoverCommand.Run(settings, arguments.GetValue(acceptRisk), arguments.GetValue(withoutValidator) ?? []);
+    }
+
     NodeConsole.Write(
         arguments.GetValue(addValidator) ? await NetworkInit.AddValidator(settings)
         : arguments.GetValue(retireValidator) is { } retired ? await NetworkInit.RetireValidator(settings, retired)

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using Akka.Persistence;
 using Vivim.Actors.Sharding;
 using Vivim.Actors.Telemetry;
 using Vivim.Chain.Ledger;
@@ -63,6 +64,7 @@ public sealed class BlockMaker : JournaledActor
         Command<Assembled>(OnAssembled);
         Command<AssemblyFailed>(failed => failed.ReplyTo.Tell(new Status.Failure(failed.Cause)));
         Command<KeepBlock>(keep => Store(keep.Block, Sender, new BlockKept(keep.Block.Id)));
+        Command<ForgetBlocks>(_ => Forget());
         Command<BlockCommitted>(proposed.Commit);
         Command<FindBlocks>(find => Sender.Tell(new BlocksFound(find.Height == height ? [.. blocks.Values] : [])));
     }
@@ -99,6 +101,28 @@ public sealed class BlockMaker : JournaledActor
         : INoSerializationVerificationNeeded;
 
     private sealed record AssemblyFailed(IActorRef ReplyTo, Exception Cause) : INoSerializationVerificationNeeded;
+
+    private void Forget()
+    {
+        var replyTo = Sender;
+        DeleteMessages(LastSequenceNr);
+        BecomeStacked(() =>
+        {
+            Command<DeleteMessagesFailure>(failure => Finish(new Status.Failure(failure.Cause)));
+            Command<DeleteMessagesSuccess>(_ =>
+            {
+                blocks.Clear();
+                height = 0;
+                Finish(new BlocksFound([]));
+            });
+        });
+
+        void Finish(object answer)
+        {
+            replyTo.Tell(answer);
+            UnbecomeStacked();
+        }
+    }
 
     private void Build(BuildBlock request)
     {

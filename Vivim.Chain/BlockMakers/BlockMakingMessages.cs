@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Vivim.Protocol;
 using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Consensus;
@@ -41,3 +42,8 @@ public sealed record BlocksFound(IReadOnlyList<Block> Blocks);
 
 /// <summary>Journalled: a block was made, or kept.</summary>
 public sealed record BlockStored(Block Block);
+
+/// <summary>
+/// Empties an idle block maker's journal, which may be ahead of a restored chain. Answered by <see cref="BlocksFound"/>.
+/// </summary>
+internal sealed record ForgetBlocks : INoSerializationVerificationNeeded;

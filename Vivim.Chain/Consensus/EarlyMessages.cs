@@ -17,6 +17,7 @@ internal sealed class EarlyMessages
     private readonly Dictionary<PublicKey, int> votes = [];
     private readonly HashSet<PublicKey> proposers = [];
     private ulong height;
+    private int age;
 
     /// <summary>Messages held.</summary>
     public int Count => messages.Count;
@@ -47,6 +48,15 @@ internal sealed class EarlyMessages
         return taken;
     }
 
+    /// <summary>
+    /// Forgets messages whose height does not come. A running sender repeats them, and one that has lost its row
+    /// must not meet them again.
+    /// </summary>
+    public void Tick()
+    {
+        if (messages.Count > 0 && ++age >= ValidatorCore.QuietTicks) Clear();
+    }
+
     private void MoveTo(ulong next)
     {
         if (next <= height) return;
@@ -59,5 +69,6 @@ internal sealed class EarlyMessages
         messages.Clear();
         votes.Clear();
         proposers.Clear();
+        age = 0;
     }
 }

@@ -41,8 +41,7 @@ internal sealed class ForeignValidators(
     private List<Delegation> delegations = [];
 
     /// <summary>Whether the chain needs votes from other operators.</summary>
-    public bool AreNeeded => tip().Validators is var all
-        && !all.IsQuorum(ownKeys.Select(all.IndexOf).Where(index => index >= 0).Aggregate(0UL, (power, index) => power + all[index].Power));
+    public bool AreNeeded => !tip().Validators.HasQuorumAmong(ownKeys);
 
     private long NowMs => clock.GetUtcNow().ToUnixTimeMilliseconds();
 
@@ -98,13 +97,11 @@ internal sealed class ForeignValidators(
     }
 
     /// <summary>Whether this cluster's validators and those that <see cref="SendToAll"/> reaches make up a quorum.</summary>
-    public bool ReachesQuorum()
-    {
-        var all = tip().Validators;
-        var reached = Routes(Validators()).SelectMany(route => route).Union(ownKeys)
-            .Select(all.IndexOf).Where(index => index >= 0);
-        return all.IsQuorum(reached.Aggregate(0UL, (power, index) => power + all[index].Power));
-    }
+    public bool ReachesQuorum() =>
+        tip().Validators.HasQuorumAmong(Routes(Validators()).SelectMany(route => route).Concat(ownKeys));
+
+    /// <summary>The peers that speak for a validator.</summary>
+    public IReadOnlyList<PeerId> ListSpeakers(PublicKey validator) => With(now => core.SpeakersOf(validator, now));
 
     /// <summary>Whether a peer speaks for any validator.</summary>
     public bool IsSpeaker(PeerId peer) => With(now => core.SpeaksForAny(peer, now));
@@ -112,7 +109,7 @@ internal sealed class ForeignValidators(
     /// <summary>A validator has sent what no honest validator sends. Its speakers answer for it.</summary>
     public void Penalize(PublicKey validator, string reason)
     {
-        foreach (var peer in With(now => core.SpeakersOf(validator, now))) router.PenalizeOnAllMembers(peer, Penalty.Major, reason);
+        foreach (var peer in ListSpeakers(validator)) router.PenalizeOnAllMembers(peer, Penalty.Major, reason);
     }
 
     private static PeerChannel<AddressedMessage> ChannelOf(PeerRouter router, PeerLane lane) =>
@@ -124,11 +121,7 @@ internal sealed class ForeignValidators(
         else channel.Send(route.Peer, message);
     }
 
-    private IEnumerable<PublicKey> Validators()
-    {
-        var all = tip().Validators;
-        return Enumerable.Range(0, all.Count).Select(index => all[index].Key);
-    }
+    private IEnumerable<PublicKey> Validators() => tip().Validators.Keys;
 
     private List<IGrouping<Route, PublicKey>> Routes(IEnumerable<PublicKey> validators)
     {

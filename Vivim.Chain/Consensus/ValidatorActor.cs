@@ -111,7 +111,8 @@ public sealed class ValidatorActor : JournaledActor, IWithTimers
     {
         var reason = $"the validator {Did.OfKey(key.PublicKey)} has signed block {forgottenHeight}, but its signer row ends at height "
             + $"{row.Height}: the row has gone back in time, or the key runs elsewhere too. It signs nothing before height "
-            + $"{forgottenHeight + settings.SignerCheckHeights + 1}; see vivim.consensus.signer-check-heights";
+            + $"{forgottenHeight + settings.SignerCheckHeights + 1}; see vivim.consensus.signer-check-heights. "
+            + "If the chain needs it sooner, stop the node and run: init --recover-validator";
         log.Error("{0}", reason);
         StopBecause(new SignerRegressionException(reason));
     }
@@ -157,6 +158,7 @@ public sealed class ValidatorActor : JournaledActor, IWithTimers
     private void Running()
     {
         Command<DeliverMessage>(delivered => Feed(new ValidatorInput.Received(delivered.From, delivered.Message)));
+        Command<ReportSigners>(asked => Sender.Tell(new SignersReported(core.Report(asked.Query))));
         Command<BlockCommitted>(OnCommitted);
         Command<ValidatorInput.Tick>(OnTick);
         Command<ValidatorInput>(Feed);

@@ -118,6 +118,7 @@ public sealed partial class ValidatorCore
     {
         ticks++;
         answered.Clear();
+        early.Tick();
         if (engine is null) return;
         ticksAtHeight++;
         if (ticks % EvidenceTicks == 0)

@@ -42,7 +42,8 @@ public sealed partial class ValidatorCore
 
     private void Propose(ConsensusOutput.SendProposal send)
     {
-        var block = Invariant.Present(BlockOf(send.Value), "a validator proposes only a block that it holds");
+        // A row can outlive the journal with its valid block. The turn then passes to a validator that holds the block.
+        if (BlockOf(send.Value) is not { } block) return;
         var proposal = signer.SignProposal(Height, send.Round, send.ValidRound, send.Value, Engine.Standing);
         Say(new ConsensusMessage.Proposed(proposal, block));
         resends.Record(Enumerable.Range(0, Tip.Validators.Count).Select(i => Tip.Validators[i].Key), block, ticks);

@@ -78,6 +78,7 @@ public sealed partial class ValidatorCore
                 OnRecovered(recovered);
                 break;
             case ValidatorInput.Received received:
+                heardAtTick[received.From] = ticks;
                 OnReceived(received.From, received.Message);
                 break;
             case ValidatorInput.Elapsed elapsed when elapsed.Timer.Height == Height && TakesPart:
@@ -108,7 +109,7 @@ public sealed partial class ValidatorCore
         if (tip is null) return "the tip is not known yet";
         if (engine is null)
             return $"height {Height}: this validator takes no part"
-                + (signer.Row.Height > Height ? $", it has signed at height {signer.Row.Height} and waits for the blocks in between" : "");
+                + (IsRowAhead ? $", it has signed at height {signer.Row.Height} and waits for the blocks in between" : "");
         var count = Tip.Validators.Count;
         var ahead = Tip.AheadOf(now);
         return $"height {Height}, round {Round}, step {Step}: "
@@ -125,6 +126,8 @@ public sealed partial class ValidatorCore
     private ChainTip Tip => Invariant.Present(tip, "a validator acts only when it knows the tip");
 
     private TendermintCore Engine => Invariant.Present(engine, "a validator acts only in a height in which it takes part");
+
+    private bool IsRowAhead => signer.Row.Height > Height || (signer.Row.Height == Height && signer.Row.IsClosed);
 
     private bool TakesPart => engine is not null && !isRecovering;
 
@@ -149,14 +152,15 @@ public sealed partial class ValidatorCore
         ticksAtHeight = 0;
         inputs.Clear();
         if (Tip.Validators.IndexOf(signer.PublicKey) < 0) return;
-        if (signer.Row.Height > Height)
+        if (IsRowAhead)
         {
             // Others have the blocks in between; alone, nobody has.
-            if (Tip.Validators.Count == 1)
+            if (Tip.Validators.Count == 1 && signer.Row.Height > Height)
                 outputs.Add(
                     new ValidatorOutput.Fault(
                         $"this validator has signed at height {signer.Row.Height}, but the chain database ends at {Tip.Height}: "
-                        + "blocks were lost; restore the chain database, it must not be older than the signer's"));
+                        + "blocks were lost; restore the chain database, it must not be older than the signer's; "
+                        + "or go on without them: init --recover-validator"));
             return;
         }
 
@@ -187,7 +191,8 @@ public sealed partial class ValidatorCore
             outputs.Add(
                 new ValidatorOutput.Fault(
                     $"a block that this validator has proposed at height {Height} is not in its journal: "
-                    + "put the journal back, it must not be older than the signer's row"));
+                    + "put the journal back, it must not be older than the signer's row; "
+                    + "or go on without it: init --recover-validator"));
             return;
         }
 

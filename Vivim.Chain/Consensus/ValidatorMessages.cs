@@ -21,6 +21,12 @@ public sealed record LeaveNode : INoSerializationVerificationNeeded;
 /// <summary>A message from another validator. Nothing about it is trusted.</summary>
 public sealed record DeliverMessage(PublicKey Validator, PublicKey From, ConsensusMessage Message) : IValidatorMessage;
 
+/// <summary>Asks a validator about lost signers. The answer is <see cref="SignersReported"/>.</summary>
+public sealed record ReportSigners(PublicKey Validator, SignerQuery Query) : IValidatorMessage;
+
+/// <summary>A validator's report, or null if it cannot tell yet.</summary>
+public sealed record SignersReported(SignerReport? Report);
+
 /// <summary>Journalled, off the path of consensus: a height was decided and committed.</summary>
 public sealed record HeightDecided(ulong Height, uint Round, Hash256 BlockId);
 

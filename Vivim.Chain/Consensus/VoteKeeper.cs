@@ -71,6 +71,9 @@ internal sealed class VoteKeeper(ValidatorSet validators)
         }
     }
 
+    /// <summary>The first votes of all steps.</summary>
+    public IEnumerable<Vote> ListAll() => steps.Keys.SelectMany(step => Missing(step.Type, step.Round, default));
+
     /// <summary>All votes for one block.</summary>
     public IEnumerable<Vote> For(VoteType type, uint round, Hash256 block)
     {

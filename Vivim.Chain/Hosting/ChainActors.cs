@@ -11,6 +11,7 @@ using Vivim.Chain.Ledger;
 using Vivim.Chain.Metrics;
 using Vivim.Chain.Pool;
 using Vivim.Chain.Queries;
+using Vivim.Chain.Recovery;
 using Vivim.Chain.StateSync;
 using Vivim.Chain.Sync;
 using Vivim.Ledger.Execution;
@@ -65,6 +66,7 @@ internal sealed class ChainActors
 
         Foreign = new ForeignValidators(
             node.Peers, [.. stores.Network.Proposers.Values], settings.DelegationSequence, () => tip, clock, system.Log);
+        Signers = new SignerChannels(node.Peers);
         Gossip = hasPeers ? node.Own(new PoolGossip(node.Peers, Foreign, Pool, genesis.ChainId, clock)) : null;
         if (node.Peers.Gossip is { } topics && Mining is null)
         {
@@ -99,6 +101,8 @@ internal sealed class ChainActors
     public MiningNode? Mining { get; }
 
     public ForeignValidators Foreign { get; }
+
+    public SignerChannels Signers { get; }
 
     /// <summary>Null if the node has neither a link nor members, whose links it could use.</summary>
     public PoolGossip? Gossip { get; }

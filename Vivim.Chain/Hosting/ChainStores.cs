@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Vivim.Actors.Parts;
+using Vivim.Actors.Peers;
 using Vivim.Actors.Settings;
 using Vivim.Chain.Branches;
 using Vivim.Chain.Mining;
@@ -9,6 +10,7 @@ using Vivim.Ledger;
 using Vivim.Ledger.State;
 using Vivim.Ledger.Storage;
 using Vivim.Protocol.Keys;
+using Vivim.Protocol.Peers;
 using Vivim.Storage.Postgres;
 using Vivim.Storage.Sqlite;
 
@@ -27,15 +29,18 @@ internal sealed record ChainStores(Network Network, ISignerStore Signers, NodeLe
     public SqliteBranchStore? Branches { get; private init; }
 
     /// <summary>Opens all of them. At the first start of a node on its own it makes a network.</summary>
+    /// <param name="isRecovery">Whether signer rows may be missing, because the caller makes them and runs no validator.</param>
     /// <exception cref="StartException">Something is missing, or does not belong to the rest.</exception>
-    public static ChainStores Open(PartContext node, ChainSettings settings, CancellationToken cancellation)
+    public static ChainStores Open(PartContext node, ChainSettings settings, bool isRecovery, CancellationToken cancellation)
     {
         var folder = node.Folder;
         var shared = node.Database as DatabaseSettings.PostgreSql;
         ISignerStore signers = shared is null
             ? node.Own(new SqliteSignerStore(folder.PathOf(ChainFiles.Signer)))
             : node.Own(PostgresSignerStore.Open(shared.GetConnectionString(ConnectionPool.Signer)));
-        var network = node.Own(ReadNetwork(node, settings, signers, shared?.SignerPlace ?? folder.PathOf(ChainFiles.Signer)));
+        var network = node.Own(isRecovery
+            ? new NetworkFolder(settings.Network).Read(settings.Genesis, folder.IsRestored && shared is null)
+            : ReadNetwork(node, settings, signers, shared?.SignerPlace ?? folder.PathOf(ChainFiles.Signer)));
         var place = $"the interval of empty blocks in {Path.GetFullPath(settings.Network)}/genesis";
         if (network.Genesis.Work is null) SettingsRules.Check(settings, network.Genesis.Parameters, place);
         var branches = network.Genesis.Work is null ? null : OpenBranches(node, settings);
@@ -66,6 +71,14 @@ internal sealed record ChainStores(Network Network, ISignerStore Signers, NodeLe
         return new ChainStores(network, signers, ledger, OpenReader(), OpenReader()) { Branches = branches };
 
         SqliteChainReader OpenReader() => node.Own(new SqliteChainReader(folder.PathOf(ChainFiles.Blocks)));
+    }
+
+    /// <summary>Tells the host and the transport which chain this is.</summary>
+    public void OfferIdentity(PartContext node)
+    {
+        node.Offers.Add(new NetworkIdentity(Network.Genesis, Network.Operator));
+        var hello = new Hello(Hello.CurrentVersion, Network.Genesis.ChainId, Network.Genesis.Hash);
+        node.Offers.Add(new PeerGreeting(hello.ToBytes(), other => hello.RefusalOf(other.Span)));
     }
 
     /// <summary>Writes a new genesis, its keys and their signer rows.</summary>
@@ -111,7 +124,7 @@ internal sealed record ChainStores(Network Network, ISignerStore Signers, NodeLe
             foreach (var key in silent)
                 log.LogWarning(
                     "the validator {Validator} has no signer row in {Place} and does not sign: "
-                    + "what it signed after the backup nobody knows; replace its key",
+                    + "a chain that needs its vote stands still; stop the node, and run: init --recover-validator",
                     Did.OfKey(key),
                     signerPlace);
             if (restored.Validators.Count == 0)

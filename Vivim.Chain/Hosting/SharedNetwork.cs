@@ -27,6 +27,11 @@ public sealed class SharedNetwork(SettingsReader reader, ISignerStore signers)
         network.RequireHomes(homeOf);
     }
 
+    /// <summary>Reads the genesis of a folder that has validators' keys. It writes nothing, and needs no signer row.</summary>
+    /// <exception cref="StartException">The genesis or all keys are missing.</exception>
+    public static GenesisFile RequireValidators(SettingsReader reader) =>
+        new NetworkFolder(ChainSettings.From(reader).Network).RequireValidators();
+
     /// <inheritdoc cref="NetworkFolder.RetireValidator"/>
     public string RetireValidator(PublicKey validator) => Files.RetireValidator(validator, signers);
 

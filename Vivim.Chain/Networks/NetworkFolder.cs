@@ -27,7 +27,7 @@ internal sealed record Network(GenesisFile Genesis, ImmutableSortedDictionary<in
         if (Validators.Values.FirstOrDefault(validator => signers.Load(validator.PublicKey) is null) is { } rowless)
             throw new StartException(
                 $"the signer row of the validator {Did.OfKey(rowless.PublicKey)} is missing from {place}: "
-                + "without it the key could sign twice; put the row back, "
+                + "without it the key could sign twice; put the row back, make a new one with: init --recover-validator, "
                 + $"or give the key up with: init --retire-validator {Did.OfKey(rowless.PublicKey)}");
     }
 
@@ -154,6 +154,14 @@ internal sealed class NetworkFolder(string folder)
         if (LostValidators(signers).FindAll(key => set.IndexOf(key) >= 0 || HasGap()) is [var lost, ..])
             throw KeyMissing($"{Did.OfKey(lost)}");
     }
+
+    /// <summary>Returns the genesis, if the folder has the key of a validator that is not retired.</summary>
+    /// <exception cref="StartException">It has no such key, or no genesis.</exception>
+    public GenesisFile RequireValidators() => HasGenesis && Guarded(() => files.ValidatorNumbers().Except(files.RetiredNumbers()).Any())
+        ? ReadGenesis()
+        : throw new StartException(
+            $"{files.FullPath} has no {(HasGenesis ? "validator's key" : "genesis")}: "
+            + "name the node's --data or --config, and restore its keys first (vivim backup restore --keys)");
 
     /// <summary>The validators that are marked as retired.</summary>
     /// <exception cref="StartException">A mark is damaged, or hides the key of another validator.</exception>

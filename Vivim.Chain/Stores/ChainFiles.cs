@@ -42,7 +42,8 @@ public static class ChainFiles
     /// <summary>The signer rows of a node without PostgreSQL.</summary>
     public static readonly DatabaseFile Signer = new("signer.db", SqliteSignerStore.Schema)
     {
-        Remedy = "replace the validator's key. With an older copy of this file the key could sign twice",
+        Remedy = "move it aside with its -wal and -shm files, and run: init --recover-validator. "
+            + "With an older copy of this file the key could sign twice",
     };
 
     /// <summary>The journals of a node without PostgreSQL.</summary>

@@ -7,6 +7,7 @@ using Vivim.Chain.Stores;
 using Vivim.Gateway.Clustering;
 using Vivim.Gateway.Configuration;
 using Vivim.Gateway.Node;
+using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Keys;
 using Vivim.Storage.Postgres;
 using Vivim.Storage.Schemas;
@@ -32,9 +33,7 @@ internal static class NetworkInit
         CancellationToken cancellation) => WithDatabase(settings, async (database, network) =>
     {
         var (genesis, isMade, hasNewOperator) = network.Prepare(clock);
-        var isNew = await NodeRegistry.Adopt(database, genesis, cancellation) || isMade;
-        await JournalTables.Make(database, parts, cancellation);
-        new NodeData(parts).Migrate(database);
+        var isNew = await MakeTables(database, genesis, parts, cancellation) || isMade;
         network.RequireSignerRows(database.SignerPlace);
         // Nodes may have the folder read-only, so they cannot create the key when they first need it.
         if (isNew) new MasterKeys(settings.Reader).CreateIfNone();
@@ -96,6 +95,26 @@ internal static class NetworkInit
             $"{network.RetireValidator(key)} marks the validator as retired: a node that starts now does not run it. "
             + "Delete its key file once `vivim validators list` no longer shows it.")
         : throw new StartException($"'{validator}' is not a did:key: `vivim validators list` shows the validators");
+
+    /// <summary>Makes the tables of an existing network in a database that may be empty. It makes no signer row.</summary>
+    /// <returns>What was done, for people.</returns>
+    /// <exception cref="StartException">The database cannot be used, or belongs to another chain.</exception>
+    public static Task<string> PrepareDatabase(NodeSettings settings, GenesisFile genesis, CancellationToken cancellation) =>
+        WithDatabase(settings, async (database, _) =>
+        {
+            await MakeTables(database, genesis, settings.Parts, cancellation);
+            return $"The database {database.Place} has the tables of {genesis.ChainId}.";
+        });
+
+    /// <returns>Whether the database belonged to no chain before.</returns>
+    private static async Task<bool> MakeTables(
+        DatabaseSettings.PostgreSql database, GenesisFile genesis, IReadOnlyList<INodePart> parts, CancellationToken cancellation)
+    {
+        var isNew = await NodeRegistry.Adopt(database, genesis, cancellation);
+        await JournalTables.Make(database, parts, cancellation);
+        new NodeData(parts).Migrate(database);
+        return isNew;
+    }
 
     /// <summary>Of the nodes that the settings name: the seed nodes, and the node itself where the settings are a node's.</summary>
     private static IEnumerable<string> Hosts(ClusterSettings cluster) =>

@@ -63,14 +63,7 @@ internal sealed class RunningNode(
         await using var starting = new StartingParts(node);
         try
         {
-            foreach (var part in parts) await starting.Begin(part, cancellation);
-            OpenFolder();
-            await CheckDatabase(cancellation);
-            data.PrepareFiles(node.Folder, loggers.CreateLogger<NodeData>(), cancellation);
-            await starting.Run(NodeStage.Stores);
-            await TakeName(cancellation);
-            var nodes = StartActorSystem();
-            await starting.Run(NodeStage.Cluster);
+            var nodes = await Open(starting, parts, cancellation);
             await Join(nodes, cancellation);
             node.Tables.ImportRestored();
             await starting.Run(NodeStage.Sync);
@@ -87,6 +80,31 @@ internal sealed class RunningNode(
         }
     }
 
+    /// <summary>
+    /// Runs some parts through the stage Sync, for a command that needs the node's stores and peers but serves nobody.
+    /// </summary>
+    /// <exception cref="StartException">A part has failed, or another node of the cluster is running.</exception>
+    public async Task RunAlone(IReadOnlyList<INodePart> some, CancellationToken cancellation)
+    {
+        await using var starting = new StartingParts(node);
+        try
+        {
+            await Open(starting, some, cancellation);
+            if (registry is not null && await registry.TryFound(cancellation) is [var other, ..])
+            {
+                throw new StartException($"the cluster's node at {other} is running: stop all nodes first");
+            }
+
+            await ClusterMembership.Join(node.System, settings.Cluster, null, loggers.CreateLogger<RunningNode>(), cancellation);
+            await starting.Run(NodeStage.Sync);
+        }
+        catch (Exception e)
+        {
+            if (StartFailure.Explain(e, settings) is { } refusal) throw refusal;
+            throw;
+        }
+    }
+
     public async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref isDisposed, true)) return;
@@ -94,6 +112,19 @@ internal sealed class RunningNode(
         Offers.Withdraw();
         await Health.DisposeAsync();
         if (system is not null) await CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClrExitReason.Instance);
+    }
+
+    private async Task<ClusterNodes> Open(StartingParts starting, IReadOnlyList<INodePart> some, CancellationToken cancellation)
+    {
+        foreach (var part in some) await starting.Begin(part, cancellation);
+        OpenFolder();
+        await CheckDatabase(cancellation);
+        data.PrepareFiles(node.Folder, loggers.CreateLogger<NodeData>(), cancellation);
+        await starting.Run(NodeStage.Stores);
+        await TakeName(cancellation);
+        var nodes = StartActorSystem();
+        await starting.Run(NodeStage.Cluster);
+        return nodes;
     }
 
     private void OpenFolder()

@@ -17,6 +17,13 @@ public sealed record SignerRow(
     /// <summary>The row of a key that has signed nothing.</summary>
     public static readonly SignerRow Initial = new(0, 0, 0, Step.Propose, Standing.Initial, [], []);
 
+    /// <summary>Whether the key signs nothing more at <see cref="Height"/>.</summary>
+    public bool IsClosed => Round == ProposerRotation.MaxRound && Step == Step.Precommit;
+
+    /// <summary>Returns the row of a key that may have signed anything up to a height, and nothing above it.</summary>
+    public static SignerRow ClosedAt(ulong height) =>
+        new(1, height, ProposerRotation.MaxRound, Step.Precommit, Standing.Initial, [], []);
+
     /// <summary>The next row with one more message at (height, round, step).</summary>
     /// <exception cref="SignerRegressionException">That step, or a later one, has been signed already.</exception>
     public SignerRow With(ulong height, uint round, Step step, Standing standing, Proposal? proposal, Vote? vote)

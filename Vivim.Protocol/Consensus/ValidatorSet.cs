@@ -80,6 +80,14 @@ public sealed class ValidatorSet
     /// <summary>Whether the power exceeds one third of the total, and so includes at least one correct validator.</summary>
     public bool IsOneCorrect(ulong power) => checked(power * 3) > TotalPower;
 
+    /// <summary>The members' keys, in order.</summary>
+    public IEnumerable<PublicKey> Keys => validators.Select(validator => validator.Key);
+
+    /// <summary>Whether the members among these keys hold more than two thirds of the power.</summary>
+    public bool HasQuorumAmong(IEnumerable<PublicKey> keys) => IsQuorum(
+        keys.Distinct().Select(IndexOf).Where(index => index >= 0)
+            .Aggregate(0UL, (power, index) => power + validators[index].Power));
+
     /// <summary>The index of a key, or -1.</summary>
     public int IndexOf(PublicKey key)
     {

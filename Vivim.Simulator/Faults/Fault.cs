@@ -59,6 +59,12 @@ internal enum FaultKind
     /// <summary>Several nodes stop at once. Argument: their bits.</summary>
     Blackout,
 
+    /// <summary>
+    /// The node loses its signer row, its proposed blocks and its newest heights. Its operator recovers it when the fault
+    /// ends. Argument: how many heights.
+    /// </summary>
+    LostSigner,
+
     /// <summary>No fault: the validators let three more in, and send them away again.</summary>
     SetChange,
 

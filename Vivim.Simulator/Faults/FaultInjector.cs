@@ -56,6 +56,9 @@ internal sealed class FaultInjector(World world, FaultPlan plan)
             case FaultKind.SecondIncarnation:
                 node.Duplicate();
                 break;
+            case FaultKind.LostSigner:
+                LoseSigner(fault);
+                break;
             case FaultKind.RestoredBackup:
                 RestoreBackup(fault);
                 break;
@@ -70,7 +73,7 @@ internal sealed class FaultInjector(World world, FaultPlan plan)
         var node = world.Nodes[fault.Node];
         switch (fault.Kind)
         {
-            case FaultKind.Crash or FaultKind.RestoredBackup:
+            case FaultKind.Crash or FaultKind.RestoredBackup or FaultKind.LostSigner:
                 node.Start();
                 break;
             case FaultKind.Blackout:
@@ -143,6 +146,22 @@ internal sealed class FaultInjector(World world, FaultPlan plan)
         var height = node.ChainFile.Height;
         if (!world.Nodes.Any(other => other != node && other.Traitor is null && other.ChainFile.Height >= height)) return;
         node.Crash();
+        node.ChainFile.Restore(height - Math.Min(height, (ulong)fault.Argument));
+    }
+
+    /// <summary>The node may take the only copy of its last block along, unless another node has built on that block.</summary>
+    private void LoseSigner(Fault fault)
+    {
+        var node = world.Nodes[fault.Node];
+        node.Crash();
+        node.SignerFile.Clear();
+        node.BlockFile.Clear();
+
+        var others = world.Nodes.Where(other => other != node && other.Traitor is null).ToList();
+        var kept = others.Select(other => other.ChainFile.Height).DefaultIfEmpty().Max();
+        var height = node.ChainFile.Height;
+        if (others.Count == 0 || height > kept + 1) return;
+        if (others.Exists(other => other.SignerFile.Load(other.Key.PublicKey)?.Height > kept + 1)) return;
         node.ChainFile.Restore(height - Math.Min(height, (ulong)fault.Argument));
     }
 

@@ -9,6 +9,7 @@ internal static class PlanMaker
 {
     private const ulong PlanStream = 50;
     private const ulong PowerStream = 51;
+    private const ulong LossStream = 57;
     private const int Stores = 4;
 
     private static readonly FaultKind[] Troubles =
@@ -62,6 +63,7 @@ internal static class PlanMaker
             : random.Chance(100) && !faults.Exists(fault => fault.Kind == FaultKind.Loss) ? 0 : random.Between(2, 14);
         for (var i = 0; i < count; i++) faults.Add(Trouble(random, nodes, wildTime, liars));
         if (count > 0 && !forks && random.Chance(80)) faults.Add(ClocksAhead(random, nodes, wildTime));
+        if (count > 0) faults.AddRange(DrawLostSigner(seed, powers, liars, wildTime));
         return new FaultPlan(validators, heights, wildTime, honesty, [.. faults.OrderBy(fault => fault.Start)]);
     }
 
@@ -99,6 +101,28 @@ internal static class PlanMaker
 
         liars.Sort();
         return liars;
+    }
+
+    /// <summary>At most one row is lost. With liars, the correct validators must be a quorum without it.</summary>
+    private static IEnumerable<Fault> DrawLostSigner(ulong seed, IReadOnlyList<ulong> powers, List<int> liars, long wildTime)
+    {
+        var random = new SeededRandom(seed, LossStream);
+        var node = random.Below(powers.Count);
+        var total = powers.Aggregate(0UL, (sum, power) => sum + power);
+        var faulty = liars.Aggregate(powers[node], (sum, liar) => sum + powers[liar]);
+        var isNeeded = faulty * 3 >= total;
+        if ((liars.Count > 0 && isNeeded) || liars.Contains(node) || !random.Chance(isNeeded ? 600 : 150)) yield break;
+
+        var start = random.Between(1_000, (int)wildTime - 1_000);
+
+        // The hardest loss is that of a node which has heard the others, while its own last votes reached nobody.
+        if (random.Chance(600))
+        {
+            var unheard = random.Between(10, 900);
+            yield return new Fault(FaultKind.OneWay, start - unheard, unheard + 1, node, random.Below(1 << 30));
+        }
+
+        yield return new Fault(FaultKind.LostSigner, start, random.Between(200, 1_000), node, random.Below(4));
     }
 
     private static IEnumerable<Fault> LiesOf(SeededRandom random, int liar, long wildTime)

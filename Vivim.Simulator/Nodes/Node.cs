@@ -15,6 +15,7 @@ internal sealed class Node
     private readonly World world;
     private readonly SeededRandom random;
     private readonly List<ValidatorShell> validators = [];
+    private RecoveryShell? recovery;
 
     public Node(World world, int index, SimulatedKey key)
     {
@@ -76,9 +77,16 @@ internal sealed class Node
         Ledger = new LedgerShell(world, this);
         Pool = new PoolShell(world, this);
         Sync = new SyncShell(world, this);
-        validators.Add(new ValidatorShell(world, this, random));
         world.Note(Index, "starts at height", Ledger.Tip.Height);
         Sync.Start();
+        if (SignerFile.Load(Key.PublicKey) is null)
+        {
+            recovery = new RecoveryShell(world, this);
+            recovery.Start();
+            return;
+        }
+
+        validators.Add(new ValidatorShell(world, this, random));
         validators[0].Start();
     }
 
@@ -92,6 +100,8 @@ internal sealed class Node
         foreach (var validator in validators) validator.Stop();
         validators.Clear();
         Sync.Stop();
+        recovery?.Stop();
+        recovery = null;
     }
 
     /// <summary>Crashes, and comes back soon.</summary>
@@ -111,7 +121,7 @@ internal sealed class Node
     /// <summary>Another incarnation of its validator appears.</summary>
     public void Duplicate()
     {
-        if (!IsUp || validators.Count > 1) return;
+        if (!IsUp || validators.Count != 1) return;
         world.Note(Index, "has a second validator");
         validators.Add(new ValidatorShell(world, this, random));
         validators[1].Start();
@@ -136,6 +146,12 @@ internal sealed class Node
             case ConsensusMessage consensus:
                 // A copy of the list: an incarnation may go while it listens.
                 foreach (var validator in validators.ToArray()) validator.Hear(world.Nodes[from].Key.PublicKey, consensus);
+                break;
+            case SignerQuery query:
+                if (validators.LastOrDefault()?.Core?.Report(query) is { } answer) Say(from, answer);
+                break;
+            case SignerReport report:
+                recovery?.Hear(SignerReport.FromBytes(report.ToBytes()));
                 break;
             case SyncMessage sync:
                 Sync.Hear(world.Nodes[from].Peer, sync);

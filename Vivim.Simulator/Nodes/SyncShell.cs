@@ -13,6 +13,8 @@ internal sealed class SyncShell(World world, Node node)
     private bool isStopped;
 
     /// <summary>Items held in memory.</summary>
+    public bool IsBehind => core.Progress.NetworkHeight > core.Progress.Height;
+
     public void Start()
     {
         OnTip();

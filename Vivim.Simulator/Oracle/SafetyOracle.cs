@@ -24,6 +24,9 @@ internal sealed class SafetyOracle(GenesisFacts genesis, ISignatureScheme scheme
     /// <summary>Two different final blocks, when it came to that.</summary>
     public Disagreement? Disagreement { get; private set; }
 
+    /// <summary>How each lost signer was recovered.</summary>
+    public List<string> Recoveries { get; } = [];
+
     public Acknowledgements Acknowledgements { get; } = new();
 
     /// <summary>The last height that any correct node has committed.</summary>
@@ -55,6 +58,16 @@ internal sealed class SafetyOracle(GenesisFacts genesis, ISignatureScheme scheme
 
     /// <summary>A liar has made a block that no correct validator may vote for.</summary>
     public void Forged(Hash256 block) => invalid.Add(block);
+
+    /// <summary>
+    /// A key has a new signer row. At its operator's risk, it may contradict messages that no node holds any more.
+    /// An accusation or a second chain is still a violation.
+    /// </summary>
+    public void Recovered(PublicKey key, bool isAtRisk, bool hasLock)
+    {
+        if (isAtRisk) promise.Forget(key);
+        Recoveries.Add(hasLock ? "recovered with a lock" : isAtRisk ? "recovered at the open height" : "recovered safely");
+    }
 
     /// <summary>A message leaves a node.</summary>
     public void Sent(int node, ConsensusMessage message)

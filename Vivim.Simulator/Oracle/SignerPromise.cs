@@ -33,6 +33,13 @@ internal sealed class SignerPromise
             locks[key] = new RoundAndBlock(vote.Round, block);
     }
 
+    /// <summary>Releases a key from all that it has signed so far.</summary>
+    public void Forget(PublicKey key)
+    {
+        foreach (var step in signed.Keys.Where(step => step.Key == key)) signed.Remove(step);
+        foreach (var held in locks.Keys.Where(held => held.Key == key)) locks.Remove(held);
+    }
+
     private bool Once(PublicKey key, ulong height, uint round, byte step, string content)
     {
         if (signed.TryAdd((key, height, round, step), content)) return true;

@@ -24,6 +24,8 @@ internal sealed class BlockFile
     /// <summary>The block made for a round, or null.</summary>
     public Block? Own(ulong height, uint round) => shelves.GetValueOrDefault(height)?.Own.GetValueOrDefault(round);
 
+    public void Clear() => shelves.Clear();
+
     /// <summary>Stores a block; much older ones go.</summary>
     public void Store(Block block, bool isOwn)
     {

@@ -15,6 +15,8 @@ internal sealed class SignerFile : ISignerStore
 
     public void Create(PublicKey key, SignerRow row) => rows.Add(key, (row.Version, row.ToBytes()));
 
+    public void Clear() => rows.Clear();
+
     public bool CompareAndSet(PublicKey key, ulong expectedVersion, SignerRow row)
     {
         if (!rows.TryGetValue(key, out var stored) || stored.Version != expectedVersion) return false;

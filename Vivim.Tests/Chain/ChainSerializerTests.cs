@@ -53,6 +53,8 @@ public sealed class ChainSerializerTests : SerializerTests
         ["BlocksFound"] = "found-blocks/1",
         ["DeliverMessage"] = "deliver/1",
         ["WakeValidator"] = "wake-validator/1",
+        ["ReportSigners"] = "report-signers/1",
+        ["SignersReported"] = "signers-reported/1",
         ["HeightDecided"] = "decided/1",
         ["PartitionStarted"] = "partition-started/1",
         ["TransactionsDropped"] = "dropped/1",
@@ -70,7 +72,7 @@ public sealed class ChainSerializerTests : SerializerTests
     private static readonly Type[] NoMessages =
     [
         typeof(MessageForm), typeof(PoolLimits), typeof(PoolSettings), typeof(BlockMakerSettings), typeof(ValidatorSettings),
-        typeof(ConsensusTimeouts),
+        typeof(ConsensusTimeouts), typeof(Vivim.Chain.Recovery.RecoveryOptions),
         typeof(SubmitOutcome), typeof(PoolTip), typeof(PoolSender), typeof(DroppedTransaction), typeof(SignerRow), typeof(Standing),
         typeof(ConsensusTimer), typeof(PendingState), typeof(Vivim.Actors.Peers.PeerLane), typeof(Vivim.Actors.Peers.PeerGreeting),
         typeof(TracedTransaction), typeof(PoolTransactionState), typeof(NodeQuestions), typeof(RingPage<>), typeof(LogRecord),
@@ -185,6 +187,9 @@ public sealed class ChainSerializerTests : SerializerTests
             new BlocksFound(List(Block)),
             new DeliverMessage(Key(), Key(), Message()),
             new WakeValidator(Key()),
+            new ReportSigners(Key(), new SignerQuery(U64(), [Key(), Key()], Hash())),
+            new SignersReported(new SignerReport(U64(), Key(), U64(), U32()) { Height = U64() }),
+            new SignersReported(null),
             new HeightDecided(U64(), U32(), Hash()),
             PartitionStarted.Instance,
         ];

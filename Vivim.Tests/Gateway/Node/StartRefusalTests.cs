@@ -290,7 +290,7 @@ public sealed class StartRefusalTests(UsedDataFolder used) : IClassFixture<UsedD
             CannotRun,
             new NodeStart(files),
             $"{path} is damaged: its page ",
-            name == "signer.db" ? "replace the validator's key" : "put an empty file in its place");
+            name == "signer.db" ? "init --recover-validator" : "put an empty file in its place");
     }
 
     [Theory]

@@ -247,6 +247,9 @@ public sealed class SyncCore(ISignatureScheme scheme)
     private DropReason? OnBlocks(PeerId from, Peer peer, IReadOnlyList<CertifiedBlock> items)
     {
         if (peer.Owes == 0) return DropReason.NotAsked;
+
+        // A restored node can get the answer to a request that it made when its chain was longer.
+        if (items is [var first, ..] && first.Block.Header.Height > Tip.Height + 1) return DropReason.OtherHeight;
         if (request?.Peer == from) request = null;
         // It keeps no blocks that old: the next tick asks another.
         if (items.Count == 0) peer.Lacks = peer.Owes;

@@ -64,6 +64,14 @@ internal sealed partial class NodeProcess : IAsyncDisposable
     public static Task<NodeProcess> StartAsync(NodeFiles files, string? settings = null) =>
         StartAsync(new NodeStart(files) { Settings = settings });
 
+    /// <summary>Runs `init --recover-validator` to its end.</summary>
+    public static async Task<(int Code, string Output, string Error)> RecoverAsync(NodeStart start, params string[] options)
+    {
+        await using var command = Launch(start with { Arguments = ["init", "--recover-validator", .. options] });
+        var exit = await command.ExitAsync();
+        return (exit.Code, string.Join('\n', command.Output), exit.Error);
+    }
+
     /// <summary>Starts a node and does not wait.</summary>
     public static NodeProcess Launch(NodeStart start)
     {

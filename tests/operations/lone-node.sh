@@ -57,3 +57,9 @@ if timeout 10 dotnet "$cli" --node http://127.0.0.1:24421 load graph --generate 
 [ "$(height 1)" -eq "$before" ]
 stop 1
 pass "with an older signer.db, it signs nothing and says why"
+
+says 'signs again' node 1 init --recover-validator --accept-risk
+start 1
+commits 1
+stop 1
+pass "after a recovery, it makes blocks again"

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# A cluster loses its whole database, and another operator lets its new validator in (docs/operations/database.md).
+# A cluster loses its whole database, and recovers its validator beside another operator (docs/operations/database.md).
 . "$(dirname "$0")/site.sh"
 
 new_database primary
@@ -21,19 +21,14 @@ stop 1
 server pg_ctl -D pg/primary -m immediate stop
 rm -r pg/primary
 new_database empty
-refuses 'the signer row' node 1 init
+refuses 'init --recover-validator' node 1 init
 pass "an empty database does not get rows for the former keys"
 
-lost=$(did_of network/keys/validator.key)
-node 1 init --retire-validator "$lost"
-node 1 init
-node 1 init --add-validator
-configure 1 2 'peers.listen = "/ip4/127.0.0.1/tcp/24431"'
+says 'signs again' node 1 init --recover-validator
 start 1
-set_power 1 "$lost" 0 data3/keys/validator.key
-set_power 1 "$(did_of network/keys/validator-2.key)" 3 data3/keys/validator.key
+set_power 1 "$(did_of network/keys/validator.key)" 3 data3/keys/validator.key
 says '"matches":true' vivim 1 chain verify --json
-pass "the cluster returns with a new validator, and blocks that need its vote commit"
+pass "the cluster recovers without a risk, and blocks that need its vote commit"
 
 for n in 1 3; do eventually get $n /readyz; done
 stop 1 3

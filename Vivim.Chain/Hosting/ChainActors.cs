@@ -50,6 +50,9 @@ internal sealed class ChainActors
         var hasPeers = !node.Cluster.IsAlone || node.Peers.Outsiders is not null;
         // A snapshot is trusted for its certificate, so a mined chain has none.
         var snapshots = settings.StateSync.Of(genesis, node.Folder, hasPeers && stores.Branches is null);
+
+        // A later snapshot could only be of a branch that a recovery has given up, and would replace the new blocks.
+        if (stores.HasAllOwnBlocks()) snapshots = snapshots with { LeastAheadHeights = int.MaxValue };
         var flushHeights = stores.Branches is null ? snapshots.EveryHeights : MinedFlushHeights;
         var ledger = Props.Create(() => new LedgerActor(stores.Ledger, verified, settings.KeepBlocks, flushHeights));
         Ledger = system.ActorOf(ledger.WithDispatcher(LedgerActor.Dispatcher), "ledger");

@@ -73,6 +73,11 @@ internal sealed record ChainStores(Network Network, ISignerStore Signers, NodeLe
         SqliteChainReader OpenReader() => node.Own(new SqliteChainReader(folder.PathOf(ChainFiles.Blocks)));
     }
 
+    /// <summary>Whether this operator decides alone, and has signed nothing beyond the node's chain.</summary>
+    public bool HasAllOwnBlocks() => Ledger.Tip.Validators.HasQuorumAmong(Network.Proposers.Values
+        .Select(key => key.PublicKey)
+        .Where(key => Signers.Load(key) is { Version: > 0 } row && row.Height <= Ledger.Tip.Height + 1));
+
     /// <summary>Tells the host and the transport which chain this is.</summary>
     public void OfferIdentity(PartContext node)
     {

@@ -191,6 +191,13 @@ public sealed class SyncActor : ReceiveActor, IWithTimers
             case SyncOutput.Drop drop:
                 log.LogDrop(drop.From, drop.Message, drop.Reason);
                 break;
+            case SyncOutput.Forked forked:
+                log.Error(
+                    "the chain has forked: the peer {0} has another block {1}, as after a validator's recovery from an old backup. "
+                    + "Stop the node whose chain no longer grows, remove its chain.db, state.db and feeds.db, and start it",
+                    Context.System.NameOf(forked.Peer),
+                    forked.Height);
+                break;
             case SyncOutput.Blame { Peer: var peer, Reason: var reason }:
                 log.Warning("the peer {0} is not asked for a while: {1}", Context.System.NameOf(peer), reason);
                 peers.Penalize(peer, Penalty.Major, $"sent a block that is not final: {reason}");

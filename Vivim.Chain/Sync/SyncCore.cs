@@ -120,6 +120,9 @@ public sealed class SyncCore(ISignatureScheme scheme)
 
         public bool IsBrisk { get; set; }
 
+        /// <summary>Until then its height does not count, because it has sent a final block of another branch.</summary>
+        public int ForkedUntilTick { get; set; }
+
         public ulong Height { get; set; }
 
         /// <summary>The block that it was asked for last and did not have.</summary>
@@ -172,7 +175,12 @@ public sealed class SyncCore(ISignatureScheme scheme)
     };
 
     /// <summary>An outsider's claim counts as far as somebody has proven it. One more block is always about to come.</summary>
-    private ulong Believed(Peer peer) => peer.IsMember ? peer.Height : Math.Min(peer.Height, Math.Max(proven, (tip?.Height ?? 0) + 1));
+    private ulong Believed(Peer peer)
+    {
+        var own = tip?.Height ?? 0;
+        if (peer.ForkedUntilTick > ticks) return Math.Min(peer.Height, own);
+        return peer.IsMember ? peer.Height : Math.Min(peer.Height, Math.Max(proven, own + 1));
+    }
 
     private DropReason? OnPeerTip(Peer peer, ulong height)
     {
@@ -278,8 +286,27 @@ public sealed class SyncCore(ISignatureScheme scheme)
             return;
         }
 
+        if (block.Block.Header.Parent != Tip.BlockId)
+        {
+            IgnoreFork();
+            return;
+        }
+
         committing = block.Block.Header.Height;
         outputs.Add(new SyncOutput.Commit(block));
+    }
+
+    /// <summary>The ledger would refuse the block and stop the node, although the peer may be the one left behind.</summary>
+    private void IgnoreFork()
+    {
+        received.Clear();
+        if (peers.TryGetValue(sender.Value, out var peer))
+        {
+            peer.BlamedUntilTick = ticks + BlameTicks;
+            peer.ForkedUntilTick = peer.BlamedUntilTick;
+        }
+
+        outputs.Add(new SyncOutput.Forked(sender, Tip.Height));
     }
 
     private string? Problem(CertifiedBlock item, ChainTip parent)

@@ -64,6 +64,9 @@ public abstract record SyncOutput
     /// <summary>The certificate holds: execute the block.</summary>
     public sealed record Commit(CertifiedBlock Block) : SyncOutput;
 
+    /// <summary>A peer has another final block at this height. Nothing is asked of it for a while.</summary>
+    public sealed record Forked(PeerId Peer, ulong Height) : SyncOutput;
+
     /// <summary>A peer sent what it must not; nothing is asked of it for a while.</summary>
     public sealed record Blame(PeerId Peer, string Reason) : SyncOutput;
 

@@ -89,9 +89,9 @@ eventually eval '[ "$(height 1)" -eq "$(height 2)" ]'
 stop 1 2
 pass "on an older copy of the database, both validators refuse to sign"
 
-VIVIM_CONSENSUS_SIGNER_CHECK_HEIGHTS=0 start 1 2
+for n in 1 2; do node $n init --recover-validator --accept-risk; done
+start 1 2
 commits 1
-for n in 1 2; do restart $n; done
 commits 2
 says '"matches":true' vivim 1 chain verify --json
 stop 1 2

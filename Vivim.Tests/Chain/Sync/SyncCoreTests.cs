@@ -11,6 +11,27 @@ public sealed class SyncCoreTests
     private static readonly PeerId Liar = new("liar");
 
     [Fact]
+    public void A_peer_on_a_longer_fork_neither_stops_the_node_nor_makes_it_behind()
+    {
+        var own = new TestChain();
+        var abandoned = new TestChain();
+        own.Commit(new Person("alma").Register());
+        for (var i = 0; i < 5; i++) abandoned.Commit();
+        var core = new SyncCore(Ed25519Scheme.Instance);
+        var follower = new PeerId("follower");
+        core.Apply(new SyncInput.TipReached(own.Ledger.Tip));
+        core.Apply(new SyncInput.Proven(5));
+        core.Apply(new SyncInput.Received(follower, new SyncMessage.Tip(5)));
+        Assert.False(core.Progress.IsLevel);
+
+        var blocks = new SyncMessage.Blocks([.. abandoned.Stored().Select(one => new CertifiedBlock(one.Block, one.Certificate))]);
+        var outputs = core.Apply(new SyncInput.Received(follower, blocks));
+
+        Assert.Equal(new SyncOutput.Forked(follower, 1), Assert.Single(outputs));
+        Assert.True(core.Progress.IsLevel);
+    }
+
+    [Fact]
     public void A_peer_that_keeps_no_blocks_that_old_does_not_make_the_chain_level()
     {
         var core = new SyncCore(Ed25519Scheme.Instance);

@@ -36,7 +36,10 @@ public sealed class ChainSerializer(ExtendedActorSystem system) : ManifestSerial
                 Origin = m.Origin,
             }),
         Form<TransactionsAdmitted, V1.Envelopes>(
-            "admitted/1", V1.Envelopes.Parser, m => Write(0, m.Transactions), m => new TransactionsAdmitted(Read(m))),
+            "admitted/1",
+            V1.Envelopes.Parser,
+            m => Write(0, m.Transactions, m.NextHeight),
+            m => new TransactionsAdmitted(Read(m), m.Height)),
         Form<Reaped, V1.Envelopes>("reaped/1", V1.Envelopes.Parser, Write, m => new Reaped(Read(m)) { Traced = ReadTraced(m) }),
         Form<SubmitOutcomes, V1.SubmitOutcomes>("outcomes/1", V1.SubmitOutcomes.Parser, Write, Read),
         Form<Reap, V1.Reap>(

@@ -23,7 +23,8 @@ public sealed partial class PoolCore
     /// <summary>
     /// Takes in a transaction read back from the journal, unless it is settled by now. <see cref="EndRecovery"/> comes after the last.
     /// </summary>
-    public void Recover(Transaction transaction, AccountRecord account, long sequenceNr)
+    /// <param name="nextHeight">See <see cref="TransactionsAdmitted.NextHeight"/>.</param>
+    public void Recover(Transaction transaction, AccountRecord account, long sequenceNr, ulong nextHeight = 1)
     {
         dropped.Remove(transaction.Id);
         if (byId.ContainsKey(transaction.Id))
@@ -45,6 +46,7 @@ public sealed partial class PoolCore
         var older = senders.GetValueOrDefault(transaction.Sender)?.Find(transaction.Nonce);
         if (older is not null) surplus.Add(Drop(older, RefusalReason.PoolFull));
         Insert(transaction, account, origin: "");
+        Defer(transaction, nextHeight);
         MarkDurable([transaction.Id], sequenceNr);
     }
 
@@ -66,7 +68,7 @@ public sealed partial class PoolCore
 
     /// <summary>
     /// Ends recovery by dropping the transactions that exceed the partition's places. As in normal operation, parked transactions above
-    /// their own limits stay until their places are needed.
+    /// their own limits stay until their places are needed. A node that lags keeps the excess, which blocks then take.
     /// </summary>
     /// <returns>What goes, to be journalled before the partition serves.</returns>
     public IReadOnlyList<DroppedTransaction> EndRecovery()
@@ -75,6 +77,8 @@ public sealed partial class PoolCore
         // No proposal can change this limit. If one could raise it, a node that lags must not drop by its older limit.
         var tooLarge = byId.Values.Where(waiting => waiting.Transaction.Envelope.Body.Length > Parameters.MaxTransactionBytes).ToList();
         surplus.AddRange(tooLarge.Select(waiting => Drop(waiting, RefusalReason.TooLarge)));
+        if (IsBehindJournal) return surplus;
+
         while (space.IsOver) surplus.Add(DropLast(space.MostParked ?? space.Senders.First()));
         return surplus;
     }
@@ -94,12 +98,14 @@ public sealed partial class PoolCore
     public IReadOnlyList<DroppedTransaction> DropRuledOut()
     {
         var isPriced = Parameters.RegistrationWorkBits > 0;
-        var areLimitsNew = checkedTerms.Parameters != Parameters || checkedTerms.Governance != tip.Terms.Governance;
+        var areLimitsNew = isFullReviewDue
+            || checkedTerms.Parameters != Parameters || checkedTerms.Governance != tip.Terms.Governance;
         checkedTerms = tip.Terms;
         if (!isPriced && !areLimitsNew) return [];
         var gone = new List<DroppedTransaction>();
         foreach (var waiting in byId.Values.Where(waiting => areLimitsNew || waiting.IsRegistration).ToList())
         {
+            if (!CanJudge(waiting.Transaction)) continue;
             var reason = waiting.IsRegistration ? CheckPrice(waiting.Transaction) : null;
             if (areLimitsNew) reason ??= InclusionRules.CheckLimits(waiting.Transaction, tip.Terms)?.Reason;
             if (reason is { } cause) gone.Add(Drop(waiting, cause));
@@ -112,12 +118,13 @@ public sealed partial class PoolCore
     /// The waiting transactions that may have lost their funds, in the order of each sender's nonces. A balance falls only by
     /// its owner's transactions, which may have reached the chain through another pool.
     /// </summary>
-    /// <param name="spenders">The senders of a block.</param>
-    public IReadOnlyList<Transaction> FundsInDoubt(IEnumerable<Did> spenders) =>
+    /// <param name="spenders">The senders of a block, or null if any may have spent.</param>
+    public IReadOnlyList<Transaction> FundsInDoubt(IEnumerable<Did>? spenders) =>
     [
-        .. spenders.Select(senders.GetValueOrDefault).OfType<SenderQueue>()
+        .. (isFullReviewDue || spenders is null ? senders.Keys : spenders)
+            .Select(senders.GetValueOrDefault).OfType<SenderQueue>()
             .Where(queue => queue.Cost > 0)
-            .SelectMany(queue => queue.Transactions.Where(transaction => transaction.Cost > 0)),
+            .SelectMany(queue => queue.Transactions.Where(transaction => transaction.Cost > 0 && CanJudge(transaction))),
     ];
 
     /// <summary>
@@ -127,8 +134,10 @@ public sealed partial class PoolCore
     /// <param name="revokers">The identities that lost a key, or null if any may have.</param>
     public IReadOnlyList<Transaction> SignersInDoubt(IReadOnlyCollection<Did>? revokers) =>
     [
-        .. senders.Values.Where(queue => queue.Sender.Method == DidMethod.Key || revokers?.Contains(queue.Sender) != false)
+        .. senders.Values
+            .Where(queue => isFullReviewDue || queue.Sender.Method == DidMethod.Key || revokers?.Contains(queue.Sender) != false)
             .SelectMany(queue => queue.Transactions)
+            .Where(CanJudge)
             .Where(transaction => transaction.Sender.Method == DidMethod.Vivim
                 || transaction.Action is not (RegisterIdentityAction or AuthorityAction or InviteAction)),
     ];
@@ -196,6 +205,7 @@ public sealed partial class PoolCore
         var places = limits.PlacesOf(transaction);
         var missing = space.Missing(places, isParked);
         if (missing <= 0) return [];
+        if (IsBehindJournal) return null;
         SenderQueue? giver = null;
         var count = 0;
         if (isParked || space.Parked < missing)
@@ -212,6 +222,12 @@ public sealed partial class PoolCore
 
     private Refusal NoRoom(Transaction transaction, AccountRecord account, SenderQueue? queue, bool isParked)
     {
+        if (IsBehindJournal)
+        {
+            var behind = $"this partition of the pool has no room until its node has caught up with height {journalHeight - 1}";
+            return new Refusal(RefusalReason.PoolFull, $"{behind}: send again shortly");
+        }
+
         if (!isParked)
         {
             var full =

@@ -143,6 +143,7 @@ public sealed partial class PoolCore(string chainId, PoolLimits limits, PoolTip 
             RememberExpired(waiting.Transaction.Id);
         }
 
+        EndDeferrals();
         var isNewWindow = WindowOf(before) != WindowOf(tip);
         if (isNewWindow) ShareAgain();
         var opensOrCloses = (before.RegistrationsLeft == 0) != (tip.RegistrationsLeft == 0);
@@ -229,6 +230,7 @@ public sealed partial class PoolCore(string chainId, PoolLimits limits, PoolTip 
     {
         byId.Remove(waiting.Transaction.Id);
         expiries.Remove(waiting);
+        deferred.Remove(waiting.Transaction.Id);
     }
 
     private void SetSequenceNr(WaitingTransaction waiting, long sequenceNr)

@@ -131,7 +131,10 @@ public sealed record WorkAvailable
 }
 
 /// <summary>Journalled: these are acknowledged once this is durable.</summary>
-public sealed record TransactionsAdmitted(IReadOnlyList<TransactionEnvelope> Transactions);
+/// <param name="NextHeight">
+/// One above the ledger's height when this was written. No older state may judge them. 0 if an older program wrote it.
+/// </param>
+public sealed record TransactionsAdmitted(IReadOnlyList<TransactionEnvelope> Transactions, ulong NextHeight);
 
 /// <summary>Journalled: these no longer wait, and who waits for them is told why once this is durable.</summary>
 public sealed record TransactionsDropped(IReadOnlyList<DroppedTransaction> Transactions)

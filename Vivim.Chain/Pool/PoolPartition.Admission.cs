@@ -46,6 +46,9 @@ public sealed partial class PoolPartition
     private int checking;
     private bool wasBatchShared;
 
+    /// <summary>The highest height whose state has admitted anything. The partition may not have heard of it yet.</summary>
+    private ulong viewHeight;
+
     /// <param name="Incarnation">The incarnation that has begun it: after a restart in place its answer comes to the next.</param>
     /// <param name="Number">Its place in the order of arrival.</param>
     private sealed record Checked(
@@ -209,6 +212,7 @@ public sealed partial class PoolPartition
     private void Admit(Checked message)
     {
         if (batch.Count + message.Transactions.Count > MaxBatch) Flush();
+        viewHeight = Math.Max(viewHeight, message.View.Height);
         var outcomes = message.Transactions.Select(checkedOne => Admit(checkedOne, message)).ToList();
         var request = message.Request;
         answers.Add(new Answer(request.Id, message.ReplyTo, new SubmitOutcomes(outcomes), request.TraceParent, message.Begun));
@@ -261,7 +265,7 @@ public sealed partial class PoolPartition
         if (batch.Count > 0)
         {
             var (ids, news) = (batch.Select(t => t.Id).ToList(), unannounced.ToList());
-            var admitted = new TransactionsAdmitted([.. batch.Select(t => t.Envelope)]);
+            var admitted = new TransactionsAdmitted([.. batch.Select(t => t.Envelope)], viewHeight + 1);
             batch.Clear();
             unannounced.Clear();
             PersistAsync(admitted, _ => OnAdmitted(ids, news));

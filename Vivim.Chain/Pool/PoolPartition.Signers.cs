@@ -12,19 +12,13 @@ namespace Vivim.Chain.Pool;
 // A key can be revoked, or its tokens spent, while transactions wait. No block can include them then, so they are dropped.
 public sealed partial class PoolPartition
 {
-    /// <summary>False until the first block after a start. The journal may hold transactions of keys that were revoked meanwhile.</summary>
-    private bool hasReviewedAll;
-
     private sealed record SignersReviewed(IReadOnlyList<(Hash256 Id, RefusalReason Reason)> Refused) : INoSerializationVerificationNeeded;
 
     /// <param name="block">The block after the last one that the partition heard of, or null if it has missed some.</param>
     private void ReviewSenders(BlockCommitted? block)
     {
-        var signed = core.SignersInDoubt(hasReviewedAll ? block?.Revokers : null);
-        hasReviewedAll = true;
-
-        // Not all senders' funds: this node may lag behind the one that has admitted their transactions.
-        var funded = core.FundsInDoubt(block?.NextNonces.Keys ?? []);
+        var signed = core.SignersInDoubt(block?.Revokers);
+        var funded = core.FundsInDoubt(block?.NextNonces.Keys);
         if (signed.Count + funded.Count == 0) return;
         settings.Ledger
             .Read(ledger => new SignersReviewed([.. ReviewSigners(ledger, signed), .. ReviewFunds(ledger, funded)]))

@@ -98,6 +98,8 @@ public sealed partial class PoolPartition : JournaledActor, IWithTimers
         IReadOnlyDictionary<Did, AccountRecord> Accounts,
         IReadOnlyList<(object Entry, long SequenceNr)> Entries) : INoSerializationVerificationNeeded;
 
+    private sealed record Admitted(Transaction Transaction, ulong NextHeight);
+
     /// <summary>The senders' accounts after blocks that did not come one by one.</summary>
     private sealed record AccountsRead(IReadOnlyDictionary<Did, AccountRecord> Accounts) : INoSerializationVerificationNeeded;
 
@@ -129,7 +131,10 @@ public sealed partial class PoolPartition : JournaledActor, IWithTimers
     {
         foreach (var envelope in admitted.Transactions)
         {
-            if (Transaction.TryDecode(envelope, out var transaction, out _)) recovered.Add((transaction, LastSequenceNr));
+            if (Transaction.TryDecode(envelope, out var transaction, out _))
+            {
+                recovered.Add((new Admitted(transaction, admitted.NextHeight), LastSequenceNr));
+            }
         }
     }
 
@@ -138,7 +143,7 @@ public sealed partial class PoolPartition : JournaledActor, IWithTimers
         List<(object Entry, long SequenceNr)> entries = [.. recovered];
         recovered.Clear();
         recovered.TrimExcess();
-        var senders = entries.Select(e => e.Entry).OfType<Transaction>().Select(t => t.Sender).Distinct().ToList();
+        var senders = entries.Select(e => e.Entry).OfType<Admitted>().Select(one => one.Transaction.Sender).Distinct().ToList();
         settings.Ledger
             .Read(ledger => new Recovered(ledger.Tip.ChainId, PoolTip.Of(ledger), Accounts(ledger, senders), entries))
             .PipeTo(Self, failure: e => new ReadFailed(e));
@@ -154,8 +159,14 @@ public sealed partial class PoolPartition : JournaledActor, IWithTimers
         core = new PoolCore(chainId, settings.Limits, state.Tip);
         foreach (var (entry, sequenceNr) in state.Entries)
         {
-            if (entry is Transaction transaction) core.Recover(transaction, state.Accounts[transaction.Sender], sequenceNr);
-            else core.RecoverDropped(((TransactionsDropped)entry).Transactions, sequenceNr);
+            if (entry is Admitted(var transaction, var nextHeight))
+            {
+                core.Recover(transaction, state.Accounts[transaction.Sender], sequenceNr, nextHeight);
+            }
+            else
+            {
+                core.RecoverDropped(((TransactionsDropped)entry).Transactions, sequenceNr);
+            }
         }
 
         var surplus = core.EndRecovery();
@@ -258,7 +269,7 @@ public sealed partial class PoolPartition : JournaledActor, IWithTimers
         dropped.AddRange(core.DropRuledOut());
         if (dropped.Count > 0) Flush();
         if (!isNext) ReadAccountsAgain();
-        ReviewSenders(isNext ? block : null);
+        if (block.Tip.Height == core.Height) ReviewSenders(isNext ? block : null);
         traced.RemoveGone(core);
         CheckAgain();
         AnnounceWork();
@@ -282,8 +293,10 @@ public sealed partial class PoolPartition : JournaledActor, IWithTimers
     {
         var tail = LongestTail + (core.Count / WaitingPerEntry);
         if (isMoving || LastSequenceNr - core.SettledUpTo <= tail) return;
-        var envelopes = core.WaitingUpTo(LastSequenceNr - (tail / 2)).Select(t => t.Envelope);
-        var events = envelopes.Chunk(MaxBatch).Select(chunk => new TransactionsAdmitted(chunk)).ToList();
+        var events = core.WaitingUpTo(LastSequenceNr - (tail / 2))
+            .GroupBy(transaction => core.GetJournalHeight(transaction.Id, viewHeight), transaction => transaction.Envelope)
+            .SelectMany(group => group.Chunk(MaxBatch).Select(chunk => new TransactionsAdmitted(chunk, group.Key)))
+            .ToList();
         var left = events.Count;
         if (left == 0) return;
         isMoving = true;

@@ -156,7 +156,7 @@ public sealed class ChainSerializerTests : SerializerTests
                 TraceParent = Maybe(TraceParent) ?? "",
                 Origin = Maybe(() => $"192.0.2.{random.Next(256)}") ?? "",
             },
-            new TransactionsAdmitted(List(Envelope)),
+            new TransactionsAdmitted(List(Envelope), NextHeight: 7),
             new Reaped(List(Envelope)) { Traced = List(() => new TracedTransaction(Hash(), TraceParent())) },
             new SubmitOutcomes(List(() => new SubmitOutcome(Hash(), Maybe(Receipt), Maybe(Refusal)) { Pending = Maybe(Pending) })),
             new FindNonce(Int(), new Did(DidMethod.Vivim, Hash())),

@@ -3,6 +3,7 @@ using Akka.Cluster.Sharding;
 using Vivim.Chain.Consensus;
 using Vivim.Chain.Ledger;
 using Vivim.Ledger;
+using Vivim.Ledger.Execution.Elections;
 using Vivim.Ledger.Storage;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Encoding;
@@ -13,7 +14,11 @@ namespace Vivim.Chain.Queries;
 
 /// <summary>A validator of the next height or of the one after it, or a jailed one.</summary>
 /// <param name="JailHeight">The height of its jailing; 0 where it is free.</param>
-public sealed record ListedValidator(PublicKey Key, ulong Power, ulong NextPower, bool IsNextProposer, ulong JailHeight);
+public sealed record ListedValidator(PublicKey Key, ulong Power, ulong NextPower, bool IsNextProposer, ulong JailHeight)
+{
+    /// <summary>Whether its power is capped, because it had not signed lately.</summary>
+    public bool IsCapped { get; init; }
+}
 
 /// <summary>An open proposal to change the validators, and the voting power that agrees to it.</summary>
 public sealed record ListedProposal(PublicKey Proposer, ValidatorProposal Proposal, ulong ApprovedPower, ulong NeededPower);
@@ -51,8 +56,12 @@ public sealed class ValidatorQueries(ActorSystem system, IActorRef ledger, IChai
         var (height, now, next) = (ledger.Tip.Height + 1, ledger.Tip.Validators, ledger.Tip.NextValidators);
         PublicKey? proposer = ledger.Tip.Mined is null ? ledger.Tip.Proposers.Proposer(0) : null;
         var jailed = All(StateKey.JailsPrefix).ToDictionary(row => row.Key, row => new CanonicalReader(row.Value).U64());
+        var capped = CappedValidators.Read(ledger.State).ToHashSet();
         var validators = KeysOf(now).Union(KeysOf(next)).Union(jailed.Keys).Order()
-            .Select(key => new ListedValidator(key, PowerOf(now, key), PowerOf(next, key), key == proposer, jailed.GetValueOrDefault(key)));
+            .Select(key => new ListedValidator(key, PowerOf(now, key), PowerOf(next, key), key == proposer, jailed.GetValueOrDefault(key))
+            {
+                IsCapped = capped.Contains(key),
+            });
         var proposals =
             from row in All(StateKey.ProposalsPrefix)
             let proposal = ValidatorProposal.FromBytes(row.Value)

@@ -211,6 +211,7 @@ internal static class CeremonyCommands
             if (genesis.Tokens is not { } tokens) return;
             if (genesis.VotingPower != GenesisFile.ProofOfAuthority) page.Line($"  the voting power is by {genesis.VotingPower}");
             page.Line($"  the treasury gets {TokenAmount.Format(tokens.Treasury)}");
+            PowerWarnings.ShowFirstStakes(page, genesis, tokens);
             foreach (var (recipient, amount) in tokens.Payments) page.Line($"  {recipient} gets {TokenAmount.Format(amount)}");
         });
     }

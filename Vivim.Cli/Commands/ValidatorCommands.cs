@@ -40,6 +40,8 @@ internal static class ValidatorCommands
             using var key = context.OpenKey();
             var authority = context.Client.As(key);
             var (subject, wanted) = (context.Arguments.GetValue(validator), context.Arguments.GetValue(power));
+            var listed = await context.Client.ListValidatorsAsync(cancellationToken);
+            await PowerWarnings.WarnOfChangeAsync(context, listed, $"{subject}", wanted, cancellationToken);
             var receipt = await authority.ProposeValidatorChangeAsync(subject, wanted, cancellationToken);
             context.Terminal.Show(
                 new
@@ -75,6 +77,12 @@ internal static class ValidatorCommands
             using var key = context.OpenKey();
             var authority = context.Client.As(key);
             var id = context.Arguments.GetValue(proposal);
+            var listed = await context.Client.ListValidatorsAsync(cancellationToken);
+            if (listed.Proposals.FirstOrDefault(open => open.ProposalId == $"{id}") is { } change)
+            {
+                await PowerWarnings.WarnOfChangeAsync(context, listed, change.Validator, change.Power, cancellationToken);
+            }
+
             var receipt = await authority.ApproveValidatorChangeAsync(context.Arguments.GetValue(proposer), id, cancellationToken);
             context.Terminal.Show(
                 new
@@ -125,6 +133,7 @@ internal static class ValidatorCommands
                 nextPower = v.NextPower,
                 isNextProposer = v.IsNextProposer,
                 jailHeight = v.JailHeight == 0 ? (ulong?)null : v.JailHeight,
+                isCapped = v.IsCapped,
             }).ToList(),
             proposals = answer.Proposals.Select(p => new
             {
@@ -147,6 +156,7 @@ internal static class ValidatorCommands
                     v.Validator, $"{v.Power}", $"{v.NextPower}",
                     v.IsNextProposer ? "next proposer" : v.JailHeight > 0 ? $"jailed at {v.JailHeight}" : "",
                 ]));
+            foreach (var capped in answer.Validators.Where(v => v.IsCapped)) PowerWarnings.ShowCap(text, capped.Validator);
             foreach (var p in answer.Proposals)
             {
                 text.Line(

@@ -79,6 +79,7 @@ internal sealed class StatusAnswers(Offered<IChain> chain, IReadiness readiness,
         NextPower = validator.NextPower,
         IsNextProposer = validator.IsNextProposer,
         JailHeight = validator.JailHeight,
+        IsCapped = validator.IsCapped,
     };
 
     private static Protocol.V1.ProposalEntry ToMessage(ListedProposal listed) => new()

@@ -43,6 +43,7 @@ public sealed class StakeQueries(IChain chain)
         var listed = CandidateIndex.List(state).ToDictionary(candidate => candidate.Key);
         var powers = tip.Validators.List().ToDictionary(validator => validator.Key, validator => validator.Power);
         var escrows = Escrow.List(state).ToDictionary(escrow => escrow.Validator);
+        var capped = CappedValidators.Read(state).ToHashSet();
         var records = Participation.Read(state);
         var entries = listed.Keys.Union(powers.Keys).Union(escrows.Keys).Order().Select(DescribeKey);
         var policy = tip.System.Policy;
@@ -71,6 +72,7 @@ public sealed class StakeQueries(IChain chain)
                 Shares = candidate?.Pool.Shares ?? 0,
                 CommissionPpm = candidate?.CommissionPpm ?? 0,
                 Power = powers.GetValueOrDefault(key),
+                IsCapped = capped.Contains(key),
                 Conduct = records.GetValueOrDefault(key).Conduct,
                 Escrow = escrows.GetValueOrDefault(key) is { } escrow ? Describe(escrow) : null,
             };

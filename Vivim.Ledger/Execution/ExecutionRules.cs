@@ -79,7 +79,13 @@ public sealed record ExecutionRules
     };
 
     // Versions 1 to 3 are released, and therefore frozen. New rules go into version 4.
-    private static readonly ExecutionRules Version4 = Version3 with { Version = 4, HasWorkerSettings = true };
+    private static readonly ExecutionRules Version4 = Version3 with
+    {
+        Version = 4,
+        HasWorkerSettings = true,
+        CapsAbsentKeys = true,
+        BondsShareOfSupply = true,
+    };
 
     private static readonly ExecutionRules[] Table =
         [Version1, Version2, Version3, Version4, Version4 with { Version = Trial }];
@@ -104,6 +110,12 @@ public sealed record ExecutionRules
 
     /// <summary>Whether a proposal that adds or removes a worker may carry settings.</summary>
     internal bool HasWorkerSettings { get; private init; }
+
+    /// <summary>Whether elections keep blocking power from keys that are not signing.</summary>
+    internal bool CapsAbsentKeys { get; private init; }
+
+    /// <summary>Whether a genesis under stake bonds more than the minimum, as far as its treasury allows.</summary>
+    internal bool BondsShareOfSupply { get; private init; }
 
     /// <summary>The sets of validators that the state keeps.</summary>
     internal int MaxValidatorSets { get; private init; }

@@ -24,7 +24,7 @@ public static class GenesisState
 
         var tokens = new WriteSet(new EmptyState());
         tokens.Allocate(genesis.Tokens);
-        GenesisPolicy.Write(tokens, genesis, genesis.Tokens.Parameters);
+        GenesisPolicy.Write(tokens, genesis, genesis.Tokens);
         foreach (var (key, value) in tokens.Changes) state[key] = value;
         return state;
     }

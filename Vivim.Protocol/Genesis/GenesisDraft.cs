@@ -87,7 +87,7 @@ public sealed record GenesisDraft
         Work = Work,
     };
 
-    /// <summary>Under stake, each unit of a validator's power takes minSelfStake from the treasury.</summary>
+    /// <summary>Under stake, each unit of a validator's power takes at least minSelfStake from the treasury.</summary>
     internal string? ValidateStakes(IEnumerable<GenesisValidator> validators)
     {
         if (VotingPower != GenesisFile.ProofOfStake || Tokens is null) return null;

@@ -38,6 +38,12 @@ public static class StakeKey
     /// <summary>The height below which no vote can be punished, whatever maxEvidenceAge is now: u64.</summary>
     public static readonly byte[] EvidenceFloor = [SingletonTag, 5];
 
+    /// <summary>The keys of the validators that have signed lately. From rules-version 4 on.</summary>
+    public static readonly byte[] RecentSigners = [SingletonTag, 6];
+
+    /// <summary>The keys of the validators whose power is capped, because they had not signed.</summary>
+    public static readonly byte[] Capped = [SingletonTag, 7];
+
     /// <summary>A candidate and its pool. Absent once the pool has no shares.</summary>
     public static byte[] Candidate(in PublicKey validator) => [CandidateTag, .. validator.Bytes];
 

@@ -29,14 +29,16 @@ internal sealed class Voters
     private readonly ulong actionsEach;
     private int active;
 
-    public Voters(World world, GovernanceModel model, int validators, bool hasStake)
+    /// <param name="isCalm">If so, every candidate has a node, because an absent proposer costs a round.</param>
+    public Voters(World world, GovernanceModel model, int validators, bool hasStake, bool isCalm)
     {
         this.world = world;
         random = world.Stream(7);
         nodes = [.. world.Nodes.Take(validators).Where(node => node.Traitor is null)];
         var keys = world.Keys.Take(validators).Select(key => key.PublicKey).ToList();
+        var absent = Enumerable.Range(world.Keys.Count, hasStake && !isCalm ? random.Below(5) : 0).Select(ValidatorKeys.Real);
         draw = hasStake
-            ? new StakeTraffic(model, keys, keys.FindAll(world.Oracle.IsLiar), random).Draw
+            ? new StakeTraffic(model, keys, keys.FindAll(world.Oracle.IsLiar), random) { AbsentKeys = [.. absent] }.Draw
             : new GovernanceTraffic(model, keys, random).Draw;
         actionsEach = hasStake ? StakeActions : GovernanceActions;
         active = nodes.Count;

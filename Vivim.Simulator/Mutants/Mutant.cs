@@ -17,7 +17,11 @@ internal sealed record Edit(string File, string Original, string Replacement)
 
 /// <summary>A wrong version of the program.</summary>
 /// <param name="Breaks">What is wrong with it, in words.</param>
-internal sealed record Mutant(string Name, string Breaks, params Edit[] Edits);
+internal sealed record Mutant(string Name, string Breaks, params Edit[] Edits)
+{
+    /// <summary>Whether only runs with stake reach what it breaks.</summary>
+    public bool NeedsStake { get; init; }
+}
 
 /// <summary>What became of a mutant.</summary>
 /// <param name="Check">The oracle's check that caught it.</param>

@@ -86,12 +86,13 @@ internal sealed class MutantRunner : IDisposable
             [
                 program, "--validators", $"{Validators}", "--heights", $"{Heights}", "--seeds", $"{MaxSeeds}", "--byzantine",
                 "--until-violation", "--shrink-seconds", "10", "--json",
+                .. mutant.NeedsStake ? ["--stake"] : Array.Empty<string>(),
             ];
             var (_, json) = await TryDotnet(arguments, cancellation);
             var report = JsonSerializer.Deserialize<SeedReport>(json, JsonForm)
                 ?? throw new InvalidDataException($"the mutant '{mutant.Name}' gave no report: {json}");
             var violation = report.Violation;
-            if (violation is not null && Original(violation.Seed) is { } own)
+            if (violation is not null && Original(violation.Seed, mutant.NeedsStake) is { } own)
                 return new MutantReport(
                     mutant.Name, mutant.Breaks, Caught: false, own.Check, report.Seeds, Math.Round(clock.Elapsed.TotalSeconds, 1),
                     $"seed {violation.Seed} breaks the program as it is, too: {own.Message}", violation.Replay);
@@ -107,8 +108,11 @@ internal sealed class MutantRunner : IDisposable
     }
 
     /// <summary>What the program as it is does under a seed: it must break nothing.</summary>
-    private static Violation? Original(ulong seed) =>
-        new Simulation(seed, PlanMaker.Draw(seed, Validators, Heights, byzantine: true)).Run().Violation;
+    private static Violation? Original(ulong seed, bool hasStake)
+    {
+        var plan = PlanMaker.Draw(seed, Validators, Heights, byzantine: true);
+        return new Simulation(seed, hasStake ? PlanMaker.AddGovernance(plan, hasStake) : plan).Run().Violation;
+    }
 
     private async Task Change(string name, Func<string, string> change, CancellationToken cancellation)
     {

@@ -13,6 +13,7 @@ internal static class MutantTable
     private const string Evidence = "Vivim.Ledger/Execution/EvidenceRules.cs";
     private const string Inclusion = "Vivim.Ledger/Execution/InclusionRules.cs";
     private const string Validity = "Vivim.Ledger/Execution/BlockValidity.cs";
+    private const string Seating = "Vivim.Ledger/Execution/Elections/Seating.cs";
     private const string Sets = "Vivim.Protocol/Consensus/ValidatorSet.cs";
     private const string Rotation = "Vivim.Protocol/Consensus/ProposerRotation.cs";
     private const string SignerStore = "Vivim.Simulator/Storage/SignerFile.cs";
@@ -131,6 +132,11 @@ internal static class MutantTable
             "memory-unbounded",
             "votes for all future rounds are kept",
             new Edit(Votes, "if (rounds.Count == MaxFarRounds)", "if (rounds.Count == -1)")),
+        new("absent-gets-power", "an election gives a key without a node its full power", new Edit(
+            Seating, "cap.KeepBelowThird(cap.LimitGains(members, present))", "members"))
+        {
+            NeedsStake = true,
+        },
         .. ActionMutants.All,
     ];
 }

@@ -18,10 +18,12 @@ internal sealed class ElectionModel
 
     private readonly TokenAccounts accounts;
     private readonly List<string> outcomes;
+    private readonly AbsenceModel absence;
     private readonly Dictionary<PublicKey, List<bool>> samples = [];
     private readonly Dictionary<PublicKey, ulong> conducts = [];
     private List<Member> scheduled;
     private VotingPower policy;
+    private bool hasEjected;
     private GovernanceAction.SwitchVotingPower? pending;
 
     public ElectionModel(GenesisFile genesis, TokenAccounts accounts, List<string> outcomes)
@@ -31,6 +33,7 @@ internal sealed class ElectionModel
         Stake = new StakeModel(accounts, outcomes);
         scheduled =
             [.. genesis.Validators.Select(validator => new Member(Did.Parse(validator.Key).Key, validator.Power))];
+        absence = new AbsenceModel(scheduled.Select(member => member.Key).ToHashSet(), outcomes);
         policy = genesis.VotingPower switch
         {
             GenesisFile.ProofOfStake => VotingPower.Stake,
@@ -38,15 +41,19 @@ internal sealed class ElectionModel
             _ => VotingPower.Authority,
         };
         if (policy != VotingPower.Stake || genesis.Tokens is not { } tokens) return;
+        var step = tokens.Parameters.MinSelfStake;
+        var most = Math.Min(accounts.Supply / 10, tokens.Treasury / 2);
+        var stake = step;
+        while ((stake + step) * Power.Of(scheduled) <= most) stake += step;
         foreach (var (key, power) in scheduled)
         {
-            Stake.Register(key, TokenAccounts.Treasury, power * tokens.Parameters.MinSelfStake, commissionPpm: 0);
+            Stake.Register(key, key, TokenAccounts.Treasury, power * stake, commissionPpm: 0);
         }
     }
 
     public StakeModel Stake { get; }
 
-    /// <summary>Whether a validator has been jailed for missing blocks.</summary>
+    /// <summary>Whether a validator with a node has been jailed for missing blocks.</summary>
     public bool HasJailedAbsent { get; private set; }
 
     /// <summary>The members of two heights after the last block.</summary>
@@ -107,17 +114,42 @@ internal sealed class ElectionModel
             Count([.. signers], membersAt(block.Height - 1));
         }
 
-        if (block.Height % block.EpochHeights != 0) return;
+        RecordSigners(source, block, membersAt(block.Height - 1));
+        if (block.Height % block.EpochHeights == 0)
+        {
+            EndEpoch(block, membersAt(block.Height), appealed);
+        }
+        else if (policy != VotingPower.Authority && hasEjected)
+        {
+            scheduled = absence.KeepBelowThird(scheduled);
+        }
+
+        hasEjected = false;
+        absence.RequireQuorumOfNodes(scheduled, block.Height);
+    }
+
+    private void RecordSigners(Block source, ModelBlock block, IReadOnlyList<Member> members)
+    {
+        var keys = members.Select(member => member.Key).Order().ToList();
+        var certified = source.ParentCertificate?.Signatures.Select(signature => keys[signature.ValidatorIndex]);
+        if (policy == VotingPower.Authority && pending is null) absence.Forget();
+        else absence.Record(certified ?? [], scheduled, block);
+    }
+
+    private void EndEpoch(ModelBlock block, IReadOnlyList<Member> members, IReadOnlySet<ulong> appealed)
+    {
         if (policy == VotingPower.Stake)
         {
-            Issue(membersAt(block.Height), block);
+            Issue(members, block);
             JailAbsent(block);
         }
 
         CloseSamples();
         var due = Stake.Escrows.Where(escrow => block.TimeMs >= escrow.EndMs && !appealed.Contains(escrow.ProposalId));
         foreach (var escrow in due.ToList()) Stake.Settle(escrow, isRefunded: false);
+        var wasAuthority = policy == VotingPower.Authority;
         Switch(block);
+        if ((wasAuthority && policy == VotingPower.Authority) || !absence.HasSigners) return;
         Seat(Elect(policy, block), block.Parameters["powerUnit"]);
     }
 
@@ -125,8 +157,12 @@ internal sealed class ElectionModel
 
     private bool IsPunished(PublicKey key) => Stake.IsJailed(key) || Stake.IsTombstoned(key);
 
-    private bool TryEject(PublicKey key) =>
-        scheduled.Count > MinMembers && scheduled.RemoveAll(member => member.Key == key) > 0;
+    private bool TryEject(PublicKey key)
+    {
+        if (scheduled.Count <= MinMembers || scheduled.RemoveAll(member => member.Key == key) == 0) return false;
+        hasEjected = true;
+        return true;
+    }
 
     private ModelEscrow? FindEscrow(GovernanceAction.AppealSlash appeal) =>
         Stake.Escrows.FirstOrDefault(escrow => escrow.ProposalId == appeal.ProposalId);
@@ -194,7 +230,7 @@ internal sealed class ElectionModel
             }
 
             Stake.Jail(key, block);
-            HasJailedAbsent = true;
+            HasJailedAbsent |= absence.HasNode(key);
             outcomes.Add("jailed-for-absence");
         }
     }
@@ -225,18 +261,24 @@ internal sealed class ElectionModel
 
     private List<Member> Elect(VotingPower kind, ModelBlock block) => kind switch
     {
-        VotingPower.Stake =>
-        [
-            .. Stake.ListEligible(block)
-                .Select(key => new Member(key, Stake.FindPool(key)?.Tokens ?? 0))
-                .OrderByDescending(member => member.Power)
-                .Take((int)block.Parameters["maxValidators"])
-                .Select(member => member with { Power = member.Power / block.Parameters["powerUnit"] })
-                .Where(member => member.Power > 0),
-        ],
+        VotingPower.Stake => ElectByStake(block),
         VotingPower.Reputation => ElectByConduct(),
         _ => [.. scheduled],
     };
+
+    private List<Member> ElectByStake(ModelBlock block)
+    {
+        var ranked = Stake.ListEligible(block)
+            .Select(key => new Member(key, Stake.FindPool(key)?.Tokens ?? 0))
+            .OrderByDescending(member => member.Power)
+            .Select(member => member with { Power = member.Power / block.Parameters["powerUnit"] })
+            .Where(member => member.Power > 0)
+            .ToList();
+        return [.. ranked.Where((member, rank) => CountRivals(member, rank) < (int)block.Parameters["maxValidators"])];
+
+        int CountRivals(Member member, int rank) =>
+            absence.IsSigning(member) ? ranked.Take(rank).Count(absence.IsSigning) : rank;
+    }
 
     /// <summary>Lowers the cap one by one, which the rules do in leaps.</summary>
     private List<Member> ElectByConduct()
@@ -260,8 +302,20 @@ internal sealed class ElectionModel
             .Select(
                 key => new Member(key, IsPunished(key) ? 1 : Math.Max(1, (Stake.FindPool(key)?.Tokens ?? 0) / powerUnit)))
             .OrderBy(member => (Stake.IsTombstoned(member.Key), IsPunished(member.Key), -(long)member.Power, member.Key))
-            .Take(Math.Min(MinMembers, scheduled.Count) - elected.Count);
-        List<Member> next = [.. elected, .. substitutes];
+            .ToList();
+        var next = elected.ToList();
+        foreach (var member in substitutes.Where(absence.IsSigning))
+        {
+            if (next.Count(absence.IsSigning) < MinMembers) next.Add(member);
+        }
+
+        foreach (var member in substitutes.Where(member => !absence.IsSigning(member)))
+        {
+            var hasWeight = 100 * scheduled.Find(one => one.Key == member.Key).Power > Power.Of(scheduled);
+            if (hasWeight && next.Count < Math.Min(MinMembers, scheduled.Count)) next.Add(member);
+        }
+
+        next = absence.KeepBelowThird(absence.LimitGains(next, scheduled));
         if (!next.ToHashSet().SetEquals(scheduled)) outcomes.Add("elected");
         scheduled = next;
     }

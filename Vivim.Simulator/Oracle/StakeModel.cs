@@ -19,8 +19,8 @@ internal sealed record ModelEscrow(
     PublicKey Validator, ulong ProposalId, long EndMs, List<(ModelPool Pool, ulong Amount)> Parts);
 
 /// <summary>
-/// Keeps pools, jail and escrows a second time, by docs/spec/stake.md. It knows only validators' keys as holders, each
-/// the operator of its own candidate, and none of the limits that a run cannot reach.
+/// Keeps pools, jail and escrows a second time, by docs/spec/stake.md. It knows only validators' keys as holders and
+/// operators, and none of the limits that a run cannot reach.
 /// </summary>
 internal sealed class StakeModel(TokenAccounts accounts, List<string> outcomes)
 {
@@ -28,6 +28,7 @@ internal sealed class StakeModel(TokenAccounts accounts, List<string> outcomes)
     private const string InTransit = "transit";
 
     private readonly Dictionary<PublicKey, ModelPool> pools = [];
+    private readonly Dictionary<PublicKey, PublicKey> operators = [];
     private readonly Dictionary<PublicKey, ulong> commissions = [];
     private readonly Dictionary<(PublicKey Validator, ulong Epoch), ModelPool> unbonding = [];
     private readonly Dictionary<(PublicKey Holder, PublicKey Validator, ulong Epoch), long> claims = [];
@@ -45,13 +46,14 @@ internal sealed class StakeModel(TokenAccounts accounts, List<string> outcomes)
     public bool IsTombstoned(PublicKey key) => tombstoned.Contains(key);
 
     public IEnumerable<PublicKey> ListEligible(ModelBlock block) => pools.Keys
-        .Where(key => pools[key][key] >= block.Parameters["minSelfStake"] && !IsJailed(key) && !IsTombstoned(key))
+        .Where(key => pools[key][operators[key]] >= block.Parameters["minSelfStake"] && !IsJailed(key) && !IsTombstoned(key))
         .Order();
 
-    public void Register(PublicKey key, string payer, ulong amount, ulong commissionPpm)
+    public void Register(PublicKey key, PublicKey owner, string payer, ulong amount, ulong commissionPpm)
     {
         pools[key] = new ModelPool(accounts, $"pool of {key}");
-        pools[key].Buy(key, payer, amount);
+        pools[key].Buy(owner, payer, amount);
+        operators[key] = owner;
         commissions[key] = commissionPpm;
     }
 
@@ -61,7 +63,7 @@ internal sealed class StakeModel(TokenAccounts accounts, List<string> outcomes)
     public void Reward(PublicKey key, ulong amount)
     {
         var commission = ModelPool.Multiply(amount, commissions[key], 1_000_000);
-        accounts.Move(TokenAccounts.Treasury, $"{Did.OfKey(key)}", commission);
+        accounts.Move(TokenAccounts.Treasury, $"{Did.OfKey(operators[key])}", commission);
         accounts.Move(TokenAccounts.Treasury, pools[key].Account, amount - commission);
     }
 
@@ -70,7 +72,7 @@ internal sealed class StakeModel(TokenAccounts accounts, List<string> outcomes)
     {
         ReceiptCode? code = transaction.Action switch
         {
-            RegisterCandidateAction action => Register(action, block),
+            RegisterCandidateAction action => Register(transaction.Sender.Key, action, block),
             DelegateAction action => Delegate(transaction.Sender.Key, action, block),
             UndelegateAction action => Undelegate(transaction.Sender.Key, action, block),
             WithdrawAction => Withdraw(transaction.Sender.Key, block),
@@ -150,14 +152,14 @@ internal sealed class StakeModel(TokenAccounts accounts, List<string> outcomes)
 
     private static ulong GetLastBacked(ulong epoch, ModelBlock block) => ((epoch + 1) * block.EpochHeights) + 1;
 
-    private ReceiptCode Register(RegisterCandidateAction action, ModelBlock block)
+    private ReceiptCode Register(PublicKey sender, RegisterCandidateAction action, ModelBlock block)
     {
         var key = action.Validator;
         if (IsTombstoned(key)) return ReceiptCode.Tombstoned;
         if (FindPool(key) is not null) return ReceiptCode.CandidateExists;
         if (FindEscrow(key) is not null) return ReceiptCode.SlashPending;
         if (action.Amount < block.Parameters["minSelfStake"]) return ReceiptCode.StakeTooLow;
-        Register(key, $"{Did.OfKey(key)}", action.Amount, action.CommissionPpm);
+        Register(key, sender, $"{Did.OfKey(sender)}", action.Amount, action.CommissionPpm);
         return ReceiptCode.Ok;
     }
 
@@ -168,7 +170,7 @@ internal sealed class StakeModel(TokenAccounts accounts, List<string> outcomes)
         if (pool.Tokens == 0) return ReceiptCode.PoolEmpty;
         if (IsTombstoned(key)) return ReceiptCode.Tombstoned;
         if (FindEscrow(key) is not null) return ReceiptCode.SlashPending;
-        if (holder != key && pool[key] < block.Parameters["minSelfStake"]) return ReceiptCode.PoolClosed;
+        if (holder != operators[key] && pool[operators[key]] < block.Parameters["minSelfStake"]) return ReceiptCode.PoolClosed;
         if (pool.ToShares(action.Amount) == 0) return ReceiptCode.StakeTooLow;
         pool.Buy(holder, $"{Did.OfKey(holder)}", action.Amount);
         return ReceiptCode.Ok;

@@ -65,7 +65,7 @@ internal sealed class Simulation
         crowd = new Crowd(world, plan.Validators, Pause);
         if (plan.SetChange is { } change) governors = new Governors(world, plan.Validators, change.Start);
         if (world.Story is { } story) cast = new Cast(world, story, plan.Validators);
-        if (world.Oracle.Governance is { } model) voters = new Voters(world, model, plan.Validators, plan.HasStake);
+        if (world.Oracle.Governance is { } model) voters = new Voters(world, model, plan.Validators, plan.HasStake, plan.IsCalm);
     }
 
     public World World => world;

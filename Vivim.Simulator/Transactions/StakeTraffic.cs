@@ -1,6 +1,9 @@
+using Google.Protobuf;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Governance;
+using Vivim.Protocol.Identities;
 using Vivim.Protocol.Keys;
+using Vivim.Protocol.Transactions;
 using Vivim.Simulator.Oracle;
 using Vivim.Simulator.Time;
 using V1 = Vivim.Protocol.V1;
@@ -23,6 +26,9 @@ internal sealed class StakeTraffic(
 
     private readonly GovernanceTraffic governance = new(model, validators, random);
 
+    /// <summary>Keys that no node runs. Validators register them as candidates, often with most of all stake.</summary>
+    public IReadOnlyList<SigningKey> AbsentKeys { get; init; } = [];
+
     private StakeModel Stake => model.Elections.Stake;
 
     /// <summary>Draws a genesis' policy and its terms of stake. Evidence and unbonding last for a few epochs.</summary>
@@ -41,7 +47,7 @@ internal sealed class StakeTraffic(
             Parameters = genesis.Parameters with { MaxEvidenceAge = 12 },
             Tokens = tokens with
             {
-                Treasury = tokens.Treasury + stakes,
+                Treasury = tokens.Treasury + (stakes * random.Pick<ulong>([1, 1, 5])),
                 Parameters = tokens.Parameters with
                 {
                     EpochHeights = (ulong)random.Between(2, 5),
@@ -61,6 +67,7 @@ internal sealed class StakeTraffic(
     {
         if (Stake.FindPool(sender) is null && !Stake.IsJailed(sender)) return Register(sender);
         if (Stake.IsJailed(sender) && random.Chance(200)) return new() { Unjail = new() { Validator = NameOf(sender) } };
+        if (AbsentKeys.Count > 0 && random.Chance(80)) return DrawAbsent(sender);
         if (random.Chance(400)) return DrawStake(sender);
 
         // Only a member may signal, and the sender may be none by the time that a block takes this.
@@ -91,6 +98,22 @@ internal sealed class StakeTraffic(
             CommissionPpm = (ulong)random.Between(0, 200_000),
         },
     };
+
+    private V1.TransactionBody DrawAbsent(PublicKey sender)
+    {
+        var key = random.Pick(AbsentKeys);
+        var name = NameOf(key.PublicKey);
+        var amount = MinSelfStake * random.Pick<ulong>([1, 3, 30]);
+        if (Stake.FindPool(key.PublicKey) is { } pool)
+        {
+            return pool[sender] > 0 && random.Chance(300)
+                ? new() { Undelegate = new() { Validator = name } }
+                : new() { Fee = Fee, Delegate = new() { Validator = name, Amount = amount } };
+        }
+
+        var consent = ByteString.CopyFrom(KeyEndorsement.Operator.Sign(key, Did.OfKey(sender), Traffic.ChainId).Bytes);
+        return new() { Fee = Fee, RegisterCandidate = new() { Validator = name, Amount = amount, Consent = consent } };
+    }
 
     private V1.TransactionBody DrawStake(PublicKey sender)
     {
@@ -128,7 +151,9 @@ internal sealed class StakeTraffic(
             return new() { Expedited = ppm == 0, Slash = new() { Validator = NameOf(target), Ppm = ppm } };
         }
 
-        V1.VotingPower[] policies = AllowsReputation(validators.Count, liars.Count)
+        // Reputation gives an absent key the power of a liar, and the two together may have a third.
+        var faulty = liars.Count == 0 ? 0 : liars.Count + AbsentKeys.Count;
+        V1.VotingPower[] policies = AllowsReputation(validators.Count, faulty)
             ? [V1.VotingPower.Authority, V1.VotingPower.Stake, V1.VotingPower.Reputation]
             : [V1.VotingPower.Authority, V1.VotingPower.Stake];
         var height = random.Chance(300) ? model.Height + (ulong)random.Between(1, 30) : 0;

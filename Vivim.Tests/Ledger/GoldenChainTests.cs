@@ -32,6 +32,7 @@ public sealed class GoldenChainTests
         ["golden-chain-3/slashing"] = StakeStories.MakeSlashing,
         ["golden-chain-3/claims"] = ClaimStory.Make,
         ["golden-chain-4/workers"] = GovernanceStories.MakeWorkerSettings,
+        ["golden-chain-4/absence"] = StakeStories.MakeAbsence,
     };
 
     public static TheoryData<string> Certified => [.. Stories.Keys];

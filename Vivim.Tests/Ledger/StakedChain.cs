@@ -15,9 +15,17 @@ namespace Vivim.Tests.Ledger;
 /// A chain whose epochs have 4 heights, and whose evidence lasts for 10. Under stake, validators begin with 100 VIV.
 /// </summary>
 internal sealed class StakedChain(
-    int validators = 4, GovernanceParameters? terms = null, string votingPower = GenesisFile.ProofOfStake, uint evidenceAge = 10)
+    int validators = 4,
+    GovernanceParameters? terms = null,
+    string votingPower = GenesisFile.ProofOfStake,
+    uint evidenceAge = 10,
+    uint rulesVersion = 3)
     : GovernedChain(
-        validators, terms ?? StakeTerms, votingPower: votingPower, parameters: new() { MaxEvidenceAge = evidenceAge })
+        validators,
+        terms ?? StakeTerms,
+        votingPower: votingPower,
+        parameters: new() { MaxEvidenceAge = evidenceAge },
+        rulesVersion: rulesVersion)
 {
     public const ulong SelfStake = 100 * Viv;
 
@@ -65,6 +73,19 @@ internal sealed class StakedChain(
         Chain.Ledger.Tip.NextValidators.SumPower(key => key == validator.Key.PublicKey);
 
     public SharePool GetPool(Person validator) => Candidate.Read(State, validator.Key.PublicKey)?.Pool ?? default;
+
+    /// <summary>Registers a key without a node as a candidate, with a validator as its operator.</summary>
+    public Person OfferAbsent(int number, ulong amount, int operatorNumber = 0)
+    {
+        var node = TestChain.ValidatorOf(number);
+        var sender = Validators[operatorNumber];
+        var body = Offer(node, amount);
+        var consent = KeyEndorsement.Operator.Sign(node.Key, sender.KeyDid, TestChain.ChainId);
+        body.RegisterCandidate.Consent = ByteString.CopyFrom(consent.Bytes);
+        Chain.Absent.Add(node.Key.PublicKey);
+        Expect("OK", sender, body);
+        return node;
+    }
 
     public ExecutionResult Punish(Person offender, ulong height, uint round = 0)
     {

@@ -55,6 +55,9 @@ internal sealed class TestChain
 
     public NodeLedger Ledger { get; }
 
+    /// <summary>The keys that sign no certificate. A commit fails if the others are no quorum.</summary>
+    public HashSet<PublicKey> Absent { get; } = [];
+
     public ulong NextHeight => Ledger.Tip.Height + 1;
 
     /// <summary>The time of the next block. Later blocks follow it a second apart.</summary>
@@ -114,7 +117,8 @@ internal sealed class TestChain
     {
         var set = sets.GetValueOrDefault(block.Header.ValidatorSetHash, Ledger.Tip.Validators);
         var all = Certify(block.Header, Enumerable.Range(0, set.Count).Select(i => keys[set[i].Key]), chainId: Genesis.ChainId);
-        return all with { Signatures = [.. all.Signatures.Where(signature => !missing.Contains(signature.ValidatorIndex))] };
+        var running = all.Signatures.Where(signature => !Absent.Contains(set[signature.ValidatorIndex].Key));
+        return all with { Signatures = [.. running.Where(signature => !missing.Contains(signature.ValidatorIndex))] };
     }
 
     /// <summary>One of ten people who are, or can become, validators.</summary>

@@ -206,6 +206,10 @@ internal static class ProposeCommands
             content.Deposit = arguments.GetValue(deposit) ?? governance.NextDeposit;
             content.Description = CleanDescription(arguments.GetValue(description) ?? "");
             content.Title = arguments.GetValue(title)?.Trim() ?? Summarize(content);
+            if (content.SwitchVotingPower is { Policy: not V1.VotingPower.Authority })
+            {
+                await PowerWarnings.WarnOfElectionsAsync(context, cancellationToken);
+            }
 
             var proposer = await context.OpenAccountAsync(key, cancellationToken);
             var paid = arguments.GetValue(fee) ?? governance.MinFee;

@@ -72,7 +72,7 @@ internal static class StakeCommands
         {
             amount, validator, commission,
         };
-        return Act(vivim, command, async (context, account, key, minFee, cancellationToken) =>
+        return MoveStake(vivim, command, async (context, account, key, minFee, cancellationToken) =>
         {
             var arguments = context.Arguments;
             using var other = arguments.GetValue(validator) is { } name ? context.OpenKey(name) : null;
@@ -97,7 +97,7 @@ internal static class StakeCommands
         {
             validator, amount,
         };
-        return Act(vivim, command, (context, account, _, minFee, cancellationToken) => account.DelegateAsync(
+        return MoveStake(vivim, command, (context, account, _, minFee, cancellationToken) => account.DelegateAsync(
             context.Arguments.GetValue(validator), context.Arguments.GetValue(amount), minFee, cancellationToken));
     }
 
@@ -111,7 +111,7 @@ internal static class StakeCommands
             CustomParser = static result => GovernanceArguments.ParseAmount(result),
         };
         var command = new Command("undelegate", "Begin to unbond tokens") { validator, amount };
-        return Act(vivim, command, (context, account, _, _, cancellationToken) => context.Arguments.GetValue(amount) switch
+        return MoveStake(vivim, command, (context, account, _, _, cancellationToken) => context.Arguments.GetValue(amount) switch
         {
             // On the wire 0 means all, which nobody who types 0 means.
             0 => throw new CommandFailedException("BAD_AMOUNT", "give an amount above 0, or none to undelegate all"),
@@ -149,6 +149,14 @@ internal static class StakeCommands
         return Act(vivim, command, (context, account, _, _, cancellationToken) =>
             account.UnjailAsync(context.Arguments.GetValue(validator) ?? account.KeyDid, cancellationToken));
     }
+
+    /// <summary>Sends an action that shifts power at the next election.</summary>
+    private static Command MoveStake(CommandRunner vivim, Command command, Sender send) =>
+        Act(vivim, command, async (context, account, key, minFee, cancellationToken) =>
+        {
+            await PowerWarnings.WarnOfElectionsAsync(context, cancellationToken);
+            return await send(context, account, key, minFee, cancellationToken);
+        });
 
     /// <summary>Sends an action, and then shows the sender's stake.</summary>
     private static Command Act(CommandRunner vivim, Command command, Sender send) =>

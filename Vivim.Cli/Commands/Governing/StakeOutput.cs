@@ -34,6 +34,7 @@ internal static class StakeOutput
             ]));
         foreach (var candidate in listed.Candidates)
         {
+            if (candidate.IsCapped) PowerWarnings.ShowCap(page, candidate.Validator);
             if (candidate.Escrow is not { } escrow) continue;
             page.Line($"{TokenAmount.Format(escrow.Amount)} of {candidate.Validator} is in escrow.");
             page.Line(

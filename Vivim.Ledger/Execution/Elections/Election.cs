@@ -32,7 +32,12 @@ internal static class Election
     {
         // The validators of a mined chain sign no blocks, so none counts as absent.
         if (block.Policy != VotingPower.Authority && block.Miner is null) Participation.Count(block);
-        if (block.Height != block.AllParameters.Governance.GetLastHeight(block.Epoch)) return;
+        var signers = TrackSigners(block);
+        if (block.Height != block.AllParameters.Governance.GetLastHeight(block.Epoch))
+        {
+            if (signers is not null && block.Policy != VotingPower.Authority) Seating.CapAfterChange(signers, block);
+            return;
+        }
 
         if (block.Policy == VotingPower.Stake)
         {
@@ -42,24 +47,39 @@ internal static class Election
 
         Participation.CloseSamples(block.State, keepsConduct: block.Policy == VotingPower.Reputation);
         Slashing.ForfeitDue(block);
-        Seat(Elect(Switch(block), block), block);
+        var policy = Switch(block);
+        var staysWithAuthority = policy == VotingPower.Authority && block.Policy == VotingPower.Authority;
+        if (signers is null || staysWithAuthority) Seating.Seat(Elect(policy, block), block);
+        else Seating.Seat(Elect(policy, block, signers), signers, block);
     }
 
-    private static IReadOnlyList<Validator> Elect(VotingPower kind, BlockEffects block)
+    /// <returns>The members that have signed lately, or null if no election depends on that.</returns>
+    private static HashSet<PublicKey>? TrackSigners(BlockEffects block)
+    {
+        if (!block.Rules.CapsAbsentKeys || block.Miner is not null) return null;
+        if (block.Policy != VotingPower.Authority) return RecentSigners.Record(block);
+
+        // No election will lift a cap now: the authorities decide the powers.
+        CappedValidators.Write(block.State, []);
+        if (PolicyRecord.Read(block.State).Next is not null) return RecentSigners.Record(block);
+        RecentSigners.Forget(block);
+        return null;
+    }
+
+    private static IReadOnlyList<Validator> Elect(
+        VotingPower kind, BlockEffects block, IReadOnlySet<PublicKey>? signers = null)
     {
         IVotingPowerPolicy policy = kind switch
         {
-            VotingPower.Stake => new StakePolicy(),
+            VotingPower.Stake => new StakePolicy(signers),
             VotingPower.Reputation => new ReputationPolicy(),
             _ => new AuthorityPolicy(),
         };
         return policy.Elect(block.State, block.Scheduled, block.AllParameters.Governance);
     }
 
-    private static int CountNeeded(BlockEffects block) => Math.Min(Punishment.MinActive, block.Scheduled.Count);
-
     private static bool HasEnough(VotingPower policy, BlockEffects block) =>
-        Elect(policy, block).Count >= CountNeeded(block);
+        Elect(policy, block).Count >= Seating.CountNeeded(block);
 
     /// <summary>Jails no more than leaves four eligible candidates.</summary>
     private static void JailAbsent(BlockEffects block)
@@ -97,33 +117,5 @@ internal static class Election
         block.State.Set(StakeKey.Participation, null);
         block.Emit(LedgerEventType.VotingPowerSwitched, proposal, (ulong)next.Policy, firstHeight);
         return next.Policy;
-    }
-
-    /// <summary>
-    /// Present members fill the missing seats, with the power of what is still bonded. If they kept their power, they
-    /// could withdraw the stake behind it, and vote with nothing to lose.
-    /// </summary>
-    private static void Seat(IReadOnlyList<Validator> elected, BlockEffects block)
-    {
-        var substitutes = block.Scheduled.List()
-            .ExceptBy(elected.Select(validator => validator.Key), validator => validator.Key)
-            .Select(validator => validator with { Power = GetSubstitutePower(validator.Key, block) })
-            .OrderBy(validator => block.State.IsTombstoned(validator.Key))
-            .ThenBy(validator => block.State.IsPunished(validator.Key))
-            .ThenByDescending(validator => validator.Power)
-            .Take(CountNeeded(block) - elected.Count);
-        var set = new ValidatorSet(elected.Concat(substitutes));
-        if (set.Hash == block.Scheduled.Hash) return;
-
-        block.Schedule(set);
-        var strongest = Did.OfKey(set.List().OrderByDescending(validator => validator.Power).First().Key);
-        var detail = new EventDetail(set.Hash, (ulong)set.Count, block.Height + 2);
-        block.Emit(LedgerEventType.ValidatorsElected, strongest, strongest, default, detail);
-    }
-
-    private static ulong GetSubstitutePower(PublicKey key, BlockEffects block)
-    {
-        var bonded = block.State.IsPunished(key) ? 0 : Candidate.Read(block.State, key)?.Pool.Tokens ?? 0;
-        return Math.Max(1, bonded / block.AllParameters.Governance.PowerUnit);
     }
 }

@@ -114,6 +114,23 @@ internal static class StakeStories
         return chain.Chain;
     }
 
+    /// <summary>Two candidates have no node. One gets it later, and the other stays absent through two switches.</summary>
+    public static TestChain MakeAbsence()
+    {
+        var chain = new StakedChain(validators: 1, rulesVersion: 4);
+        var late = chain.OfferAbsent(7, 300 * Viv);
+        chain.OfferAbsent(8, 400 * Viv);
+        chain.CommitUpTo(8);
+        chain.Enact(Switch(V1.VotingPower.Reputation));
+        chain.EndEpoch();
+        chain.Enact(Switch(V1.VotingPower.Stake));
+        chain.EndEpoch();
+        chain.Chain.Absent.Remove(late.Key.PublicKey);
+        chain.EndEpoch();
+        Assert.Equal(300UL, chain.GetPower(late));
+        return chain.Chain;
+    }
+
     /// <summary>A person holds stake in as many pools as one may, and a pool is slashed to nothing.</summary>
     public static TestChain MakePools()
     {

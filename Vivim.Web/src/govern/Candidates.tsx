@@ -79,6 +79,7 @@ function Row({ candidate, hasConduct, onDelegate }: RowProps): ReactNode {
       </TableCell>
       <TableCell className="whitespace-normal">
         <span className="font-semibold">{formatNumber(power)}</span>
+        {candidate.isCapped && <Note>Capped until an election finds it signing</Note>}
         {hasConduct && <Note>Conduct {formatPpm(conduct)}</Note>}
       </TableCell>
     </tr>

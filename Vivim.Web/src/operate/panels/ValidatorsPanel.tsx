@@ -43,6 +43,7 @@ export function ValidatorsPanel(): ReactNode {
 
 function ValidatorBadge({ entry }: { entry: ValidatorEntry }): ReactNode {
   if (entry.jailHeight > 0n) return <Badge variant="destructive">jailed at {formatNumber(entry.jailHeight)}</Badge>;
+  if (entry.isCapped) return <Badge variant="destructive">capped: had not signed</Badge>;
   if (entry.isNextProposer && !device.genesis.work) return <Badge variant="success">proposes next</Badge>;
   return <Badge variant="secondary">{entry.power > 0n ? "in the set" : "incoming"}</Badge>;
 }

@@ -34,7 +34,7 @@ public sealed class FormerValidatorTests : IDisposable
         var vote = await SubmitAsync(3, new() { VoteOnProposal = new() { ProposalId = 1, Choice = V1.VoteChoice.Yes } });
         var withdrawal = await SubmitAsync(1, new() { Withdraw = new() });
         Assert.Equal("OK", (await node.Client.AwaitReceiptAsync(withdrawal)).Code);
-        var all = 1_001_000 * TokenAmount.UnitsPerViv;
+        var all = 1_280_000 * TokenAmount.UnitsPerViv;
         var transfer = await SubmitAsync(
             2, new() { Transfer = new() { Recipient = $"{new Person("heir").KeyDid}", Amount = all } });
 

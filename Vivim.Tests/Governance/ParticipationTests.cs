@@ -19,12 +19,16 @@ public sealed class ParticipationTests : IDisposable
             folder, ("genesis.validators", "6"), ("genesis.voting-power", "stake"), ("genesis.parameters", "epochHeights=4"));
         using var key = SigningKey.ReadFrom(folder.PathOf("data/keys/validator.key"));
         var whale = node.Client.AsValidator(key);
-        await whale.DelegateAsync(whale.Did, 100_000 * TokenAmount.UnitsPerViv);
+        for (var number = 2; number <= 4; number++)
+        {
+            using var backer = SigningKey.ReadFrom(folder.PathOf($"data/keys/validator-{number}.key"));
+            await node.Client.AsValidator(backer).DelegateAsync(whale.Did, 1_000_000 * TokenAmount.UnitsPerViv);
+        }
 
         for (var block = 0; block < 50; block++) await whale.TransferAsync(whale.Did, 1);
 
         var listed = await node.Client.ListCandidatesAsync();
-        Assert.Equal(101_000UL, listed.Candidates[0].Power);
+        Assert.Equal(3_250_000UL, listed.Candidates[0].Power);
         Assert.Equal(6, listed.Candidates.Count(candidate => candidate.Status == V1.CandidateStatus.Eligible));
     }
 }

@@ -69,7 +69,8 @@ public sealed class SimulationTests
 
         var report = Run(settings with { Stake = true });
 
-        Assert.Superset(new HashSet<string> { "elected", "withdraw", "escrowed" }, report.Outcomes.Keys.ToHashSet());
+        Assert.Superset(
+            new HashSet<string> { "elected", "withdraw", "escrowed", "capped-without-node" }, report.Outcomes.Keys.ToHashSet());
     }
 
     [Fact]

@@ -53,7 +53,7 @@ public sealed class SlashingWorkerTests : IDisposable
 
         var punished = Assert.Single(listed.Candidates, IsTombstoned);
         Assert.Equal(offender, punished.Validator);
-        Assert.Equal(950 * TokenAmount.UnitsPerViv, punished.Stake);
+        Assert.Equal(308_750 * TokenAmount.UnitsPerViv, punished.Stake);
         await RefusesAsync(restarted, evidence, "has punished");
         var tasks = await Eventually.ValueAsync(
             () => restarted.Client.OperateWorkers(restarted.Gateway.OperatorKey).ListTasksAsync(

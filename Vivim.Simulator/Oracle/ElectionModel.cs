@@ -86,7 +86,8 @@ internal sealed class ElectionModel
         switch (proposal.Content.Action)
         {
             case GovernanceAction.SwitchVotingPower change when Validate(change, block) == ReceiptCode.Ok:
-                pending = change.Policy == policy ? null : change;
+                var earliest = policy == VotingPower.Authority ? block.Height + 4 : 0;
+                pending = change.Policy == policy ? null : change with { Height = Math.Max(change.Height, earliest) };
                 return true;
             case GovernanceAction.Slash(var key, var ppm) slash when Validate(slash, proposal.Height, block) == ReceiptCode.Ok:
                 var losses = Stake.ListLosses(key, ppm, proposal.Height, block);

@@ -1,6 +1,7 @@
 using Vivim.Chain.Queries;
 using Vivim.Ledger.Execution;
 using Vivim.Protocol.Blocks;
+using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Governance;
 using Vivim.Protocol.Proofs;
@@ -70,7 +71,9 @@ public sealed class VotingPowerTests : IAsyncLifetime
             validators.Select((own, i) => SendAsync(i, StakedChain.Offer(own, (100 + (10 * (ulong)i)) * Viv))));
         var proofs = new List<ProofFile> { await ProveAsync(ann) };
 
-        Assert.Equal([100UL, 110, 120, 130], await SwitchAsync(1, V1.VotingPower.Stake));
+        await SwitchAsync(1, V1.VotingPower.Stake);
+        // A validator that was slow before the switch gets its power at a later election.
+        await AwaitTipAsync(tip => ListPowers(tip.LastValidators).ToList() is [100, 110, 120, 130]);
         proofs.Add(await ProveAsync(ann));
         Assert.Equal([1UL, 1, 1, 1], await SwitchAsync(2, V1.VotingPower.Reputation));
         var scored = await AwaitTipAsync(tip => tip.LastValidators.TotalPower > 4);
@@ -107,9 +110,11 @@ public sealed class VotingPowerTests : IAsyncLifetime
             SendAsync(i, new() { VoteOnProposal = new() { ProposalId = id, Choice = V1.VoteChoice.Yes } })));
         var tip = await AwaitTipAsync(
             now => now.System.Policy.Current == policy && now.Height > now.System.Policy.SinceHeight);
-        var first = tip.System.Schedule.At(tip.System.Policy.SinceHeight)!;
-        return validators.Select(validator => first.SumPower(key => key == validator.Key.PublicKey));
+        return ListPowers(tip.System.Schedule.At(tip.System.Policy.SinceHeight)!);
     }
+
+    private IEnumerable<ulong> ListPowers(ValidatorSet set) =>
+        validators.Select(validator => set.SumPower(key => key == validator.Key.PublicKey));
 
     private Task<ChainTip> AwaitTipAsync(Func<ChainTip, bool> holds) => Eventually.ValueAsync(
         nodes[2].Tip, holds, tip => $"height {tip.Height} has {tip.System.Policy}", TimeSpan.FromMinutes(2));

@@ -86,6 +86,7 @@ public sealed class AbsenceTests
         foreach (var policy in tour)
         {
             chain.Enact(Switch(policy));
+            chain.CommitUpTo(chain.Chain.NextHeight);
             chain.EndEpoch();
             Assert.Equal(policy, chain.System.Policy.Current);
             Assert.InRange(2 * chain.GetPower(spare), 2UL, chain.Powers[0] - 1);
@@ -108,6 +109,22 @@ public sealed class AbsenceTests
         chain.EndEpoch();
 
         Assert.Equal([100UL, 100, 100, 100], chain.Powers);
+    }
+
+    [Theory]
+    [InlineData(22, 26)]
+    [InlineData(23, 30)]
+    [InlineData(24, 30)]
+    public void A_switch_from_authority_waits_for_two_more_certificates(ulong executedAt, ulong since)
+    {
+        var chain = new StakedChain(votingPower: GenesisFile.ProofOfAuthority, rulesVersion: 4);
+        var id = chain.Queue(Switch(V1.VotingPower.Reputation));
+        chain.CommitUpTo(executedAt - 1);
+        chain.Advance(id);
+
+        chain.CommitUpTo(28);
+
+        Assert.Equal(new PolicyRecord(V1.VotingPower.Reputation, since), chain.System.Policy);
     }
 
     [Fact]

@@ -15,6 +15,8 @@ namespace Vivim.Ledger.Execution.Elections;
 /// </summary>
 internal static class Election
 {
+    private const ulong MinSwitchNotice = 2;
+
     /// <summary>Runs a proposal's switch. A later one replaces it while it is pending.</summary>
     public static ReceiptCode Plan(GovernanceAction.SwitchVotingPower change, ulong proposalId, BlockEffects block)
     {
@@ -22,7 +24,8 @@ internal static class Election
         var record = PolicyRecord.Read(block.State);
         if (change.Policy == record.Current && record.Next is null) return ReceiptCode.ChangeImpossible;
         if (!HasEnough(change.Policy, block)) return ReceiptCode.TooFewCandidates;
-        var next = change.Policy == record.Current ? null : new PolicySwitch(proposalId, change.Policy, change.Height);
+        var height = Math.Max(change.Height, GetEarliestSwitch(block));
+        var next = change.Policy == record.Current ? null : new PolicySwitch(proposalId, change.Policy, height);
         (record with { Next = next }).Write(block.State);
         return ReceiptCode.Ok;
     }
@@ -51,6 +54,18 @@ internal static class Election
         var staysWithAuthority = policy == VotingPower.Authority && block.Policy == VotingPower.Authority;
         if (signers is null || staysWithAuthority) Seating.Seat(Elect(policy, block), block);
         else Seating.Seat(Elect(policy, block, signers), signers, block);
+    }
+
+    /// <summary>
+    /// Under authority, signers are recorded only once a switch is pending. An election right after that would go by too
+    /// few certificates, and cap validators that run.
+    /// </summary>
+    /// <returns>0 if the next election may switch.</returns>
+    private static ulong GetEarliestSwitch(BlockEffects block)
+    {
+        if (!block.Rules.CapsAbsentKeys || block.Policy != VotingPower.Authority) return 0;
+        var earliestElection = block.Height + MinSwitchNotice;
+        return earliestElection > block.AllParameters.Governance.GetLastHeight(block.Epoch) ? earliestElection + 2 : 0;
     }
 
     /// <returns>The members that have signed lately, or null if no election depends on that.</returns>

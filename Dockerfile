@@ -36,7 +36,7 @@ RUN dotnet publish Vivim.Gateway --no-restore -o /app -p:UseAppHost=false -p:Run
     -p:VivimPetabridgeCmd=$PETABRIDGE_CMD \
  && dotnet publish Vivim.Cli --no-restore -o /app/cli -p:UseAppHost=false -p:RunAnalyzers=false
 # `vivim node` and `vivim config` go straight to the node's own program.
-RUN mkdir /data /network \
+RUN mkdir /data /network /backups \
  && printf '%s\n' '#!/bin/sh' \
       '[ "$1" = node ] && shift && exec dotnet /app/Vivim.Gateway.dll "$@"' \
       '[ "$1" = config ] && exec dotnet /app/Vivim.Gateway.dll "$@"' \
@@ -48,6 +48,7 @@ COPY --from=build /vivim /usr/local/bin/vivim
 # A named volume mounted here takes over this owner, so that the node may write to it.
 COPY --from=build --chown=app:app /data /data
 COPY --from=build --chown=app:app /network /network
+COPY --from=build --chown=app:app /backups /backups
 COPY --from=build /app /app
 WORKDIR /app
 USER app

@@ -23,6 +23,8 @@ using Vivim.Ai.Tools;
 using Vivim.Ai.Turns;
 using Vivim.Ai.Workers;
 using Vivim.Chain.Queries;
+using Vivim.Protocol.Errors;
+using Vivim.Storage.Backups;
 
 namespace Vivim.Ai;
 
@@ -53,6 +55,7 @@ public sealed class AiPart : INodePart
         var (prices, programs) = (PriceFile.Read(settings.Prices), ProgramTool.Read(settings.Tools));
         var starter = node.Own(new BlockingThreads("ai tools", 1));
         if (programs.Count > 0) await ProgramTool.RequireSandbox(settings.Tools, starter, cancellation);
+        var isFirstStart = IsFirstStart(node);
 
         yield return NodeStage.Stores;
         var tables = node.Tables.Open(AiData.Tables, sql => RestoredKeys.LockAll(sql, log));
@@ -63,6 +66,7 @@ public sealed class AiPart : INodePart
 
         yield return NodeStage.Sync;
         RestoredKeys.LockIfRestored(node, tables.Writer, log);
+        if (isFirstStart) CreateMasterKey(node, log);
 
         yield return NodeStage.Entities;
         await ClusterSharding.Get(node.System).StartAsync(
@@ -94,6 +98,24 @@ public sealed class AiPart : INodePart
             .Concat(programs.Select(program => program.Value.ToTool(program.Key, settings.Tools, starter)));
         AddWorkers(node, settings, stores, gate, node.Offers.Add(new Toolbox(tools, clock, log)));
         node.Offers.Add(ledger);
+    }
+
+    /// <summary>Call it before any part opens its files. Later, a new master key could hide the loss of the real one.</summary>
+    private static bool IsFirstStart(PartContext node) => node.Database is DatabaseSettings.Sqlite
+        && !File.Exists(Path.Combine(node.Settings.Text("data"), BackupFolder.Chain))
+        && !File.Exists(Path.Combine(node.Settings.Text("data"), "ai.db"));
+
+    /// <summary>Nothing needs the key yet, but an export of the node's keys must not lack it.</summary>
+    private static void CreateMasterKey(PartContext node, ILogger log)
+    {
+        try
+        {
+            new MasterKeys(node.Settings).CreateIfNone();
+        }
+        catch (CallRefusedException e)
+        {
+            log.LogWarning("API keys and agents will not work: {Reason}", e.Message);
+        }
     }
 
     private static void AddWorkers(PartContext node, AiSettings settings, AiStores stores, ModelGate gate, Toolbox tools)

@@ -6,6 +6,7 @@ using Vivim.Actors.Settings;
 using Vivim.Actors.Workers;
 using Vivim.Chain.Hosting;
 using Vivim.Chain.Queries;
+using Vivim.Chain.Risks;
 using Vivim.Chain.Stores;
 using Vivim.Chain.Workers;
 using Vivim.Storage.Postgres;
@@ -14,7 +15,7 @@ namespace Vivim.Chain;
 
 /// <summary>
 /// The chain as a part of a node: ledger, synchronisation, pool, validators and their workers. It offers <see cref="IChain"/>,
-/// <see cref="IValidatorKeys"/> and <see cref="IEvidenceRelay"/>.
+/// <see cref="IValidatorKeys"/>, <see cref="IRisks"/> and <see cref="IEvidenceRelay"/>.
 /// </summary>
 public sealed class ChainPart : INodePart
 {
@@ -65,6 +66,11 @@ public sealed class ChainPart : INodePart
         var chain = node.Offers.Add<IChain>(new OfferedChain(node, stores, actors));
         var keys = node.Offers.Add<IValidatorKeys>(new OfferedValidatorKeys([.. stores.Network.Validators.Values]));
         node.Offers.Add<IEvidenceRelay>(new EvidenceRelay(node.System, actors.Mining is null ? keys.All : []));
+        node.Offers.Add<IRisks>(new NodeRisks(
+            backups,
+            new BlockingOperators(keys.All, actors.Foreign.ListSpeakers),
+            () => actors.Mining is null ? actors.Tip.Validators : null,
+            settings.Network));
         await new CatchUp(node.System, actors, hasPeers: node.Peers.Outsiders is not null)
             .Wait(missing => node.Health.WaitingFor = missing, cancellation);
 

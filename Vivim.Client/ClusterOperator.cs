@@ -56,6 +56,10 @@ public sealed partial class ClusterOperator
     public Task<V1.ListNodesResponse> ListNodesAsync(CancellationToken cancellationToken = default) =>
         calls.CallAsync(o => cluster.ListNodesAsync(new V1.ListNodesRequest(), o), cancellationToken);
 
+    /// <summary>Lists the node's missing backups, and the operators whose loss would stop the chain.</summary>
+    public Task<V1.ListRisksResponse> ListRisksAsync(CancellationToken cancellationToken = default) =>
+        calls.CallAsync(o => cluster.ListRisksAsync(new V1.ListRisksRequest(), o), cancellationToken);
+
     /// <summary>Stops expecting a node that <see cref="ListNodesAsync"/> reports as missing.</summary>
     /// <exception cref="VivimException">An access error, MEMBER_UNKNOWN or DATABASE_UNAVAILABLE.</exception>
     public Task<V1.ForgetNodeResponse> ForgetNodeAsync(string node, CancellationToken cancellationToken = default) =>

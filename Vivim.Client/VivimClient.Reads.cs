@@ -107,6 +107,38 @@ public sealed partial class VivimClient
         o => chain.ListHistoryAsync(new() { Did = $"{did}", From = $"{from}", PageSize = pageSize, MinHeight = MinHeight }, o),
         cancellationToken);
 
+    /// <summary>
+    /// Lists the people for whom a key signs or has signed, oldest first, as far as the node has the blocks.
+    /// Rotation keys do not count, because anybody can name any key as one without its consent.
+    /// </summary>
+    /// <returns>Null if the node has not finished its search in about half a minute.</returns>
+    public async Task<IReadOnlyList<Did>?> ListKeyOwnersAsync(PublicKey key, CancellationToken cancellationToken = default)
+    {
+        const int MaxPages = 30;
+        var status = await GetStatusAsync(cancellationToken).ConfigureAwait(false);
+        var request = new V1.ListHistoryRequest
+        {
+            Did = $"{Did.OfKey(key)}",
+            From = $"{new EventCursor(status.OldestHeight, 0)}",
+            Types_ = { "IDENTITY_REGISTERED", "KEYS_ROTATED", "DEVICE_ADDED", "DEVICE_REMOVED" },
+            MinHeight = MinHeight,
+        };
+        var owners = new List<Did>();
+        for (var pages = 0; pages < MaxPages; pages++)
+        {
+            var page = await CallAsync(o => chain.ListHistoryAsync(request, o), cancellationToken).ConfigureAwait(false);
+            foreach (var happened in page.Events)
+            {
+                if (Did.TryParse(happened.Actor, out var owner) && !owners.Contains(owner)) owners.Add(owner);
+            }
+
+            if (!page.HasMore) return owners;
+            request.From = page.NextCursor;
+        }
+
+        return null;
+    }
+
     /// <summary>Lists at most 5 ids that begin with 6 or more hexadecimal digits. The list is the node's claim.</summary>
     public async Task<IReadOnlyList<Hash256>> CompleteIdAsync(
         V1.IdKind kind, string prefix, CancellationToken cancellationToken = default)

@@ -64,9 +64,8 @@ internal static class GatewayHost
         var host = app.Services.GetRequiredService<NodeHost>();
         try
         {
-            var isFirstStart = NodeSecrets.IsFirstStart(settings);
             await host.Node.Start(app.Lifetime.ApplicationStopping);
-            NodeSecrets.Prepare(settings, isFirstStart, app.Logger);
+            NodeSecrets.NotePlaces(settings, app.Logger);
             NodeFolder.NoteAddress(settings.Data, new Uri(app.Urls.Last()));
         }
         catch (OperationCanceledException) when (app.Lifetime.ApplicationStopping.IsCancellationRequested)

@@ -37,9 +37,14 @@ var network = new Option<string?>("--network")
     Recursive = true,
 };
 
+var backups = new Option<string?>("--backups")
+{
+    Description = "folder for nightly backups and for `vivim backup create`, preferably on another disk",
+    Recursive = true,
+};
 var command = new RootCommand("Runs a VIVIM node. With no options: a whole network of one node, in ./data.")
 {
-    data, config, httpPort, grpcPort, validators, engine, network,
+    data, config, httpPort, grpcPort, validators, engine, network, backups,
 };
 command.SetAction((arguments, _) => Run(arguments, GatewayHost.Run));
 
@@ -144,6 +149,7 @@ async Task<int> Run(ParseResult arguments, Func<NodeSettings, Task<int>> run)
     Override("genesis.validators", validators);
     Override("genesis.engine", engine);
     Override("network", network);
+    Override("workers.backup.directory", backups);
     try
     {
         var reference = Path.Combine(AppContext.BaseDirectory, "hocon", "vivim.conf");

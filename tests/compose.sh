@@ -93,6 +93,17 @@ serves_web_app() {
   docker compose exec -T node2 vivim operator revoke $code
 }
 
+# Follows docs/operations/keys.md. The restore goes into new volumes, which vanish with their container.
+backs_up() {
+  local backup passphrase='only for this test'
+  docker compose exec -T node1 vivim backup create --on node1
+  docker compose exec -T node1 vivim backup export-keys /backups/cluster.keys --passphrase-file - <<< "$passphrase"
+  backup=$(docker compose exec -T node1 sh -c 'ls -d /backups/*-node1-*Z | tail -n 1')
+  docker run --rm -i --read-only --tmpfs /tmp -v /data -v /network -v "${COMPOSE_PROJECT_NAME}_backups:/backups:ro" \
+    --entrypoint vivim vivim backup restore "$backup" --to /data --network /network \
+    --keys /backups/cluster.keys --passphrase-file - <<< "$passphrase"
+}
+
 confined() {
   [ "$(docker compose exec -T node1 id -u)" = 1654 ]
   for place in /app /network; do
@@ -244,6 +255,7 @@ check "the nodes are confined" confined
 [ -z "$short" ] || finish
 check "a file travels between nodes" file_travels
 check "a post travels between nodes, with its proofs" vivim 1 demo social --reader-node http://127.0.0.1:8082
+check "a backup and the exported keys fill new volumes" backs_up
 check "Prometheus sees every node" watched
 check "a worker crashed on purpose comes back" worker_crashes
 if can_cut; then check "a node that was cut off comes back" node_comes_back; fi

@@ -16,9 +16,9 @@ internal sealed record MiningSettings(double Duty, PublicKey? RewardKey, int Min
         PublicKey? rewardKey = null;
         if (text.Length > 0)
         {
-            rewardKey = Did.TryParseKey(text, out var key) && key.CanVerify
+            rewardKey = Did.TryParseKey(text, out var key) && KeyValidity.IsValid(key)
                 ? key
-                : throw reader.Wrong(rewardSetting, text, "a did:key, such as a person's signing key, or nothing");
+                : throw reader.Wrong(rewardSetting, text, "a did:key without a typing error, such as a person's signing key, or nothing");
         }
 
         return new MiningSettings(

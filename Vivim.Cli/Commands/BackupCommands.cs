@@ -86,7 +86,8 @@ internal static class BackupCommands
         {
             [var only] => only,
             [] => throw new CommandFailedException(
-                "BACKUP_OFF", "no node makes backups: set vivim.workers.backup.directory in the settings of one and start it again"),
+                "BACKUP_OFF",
+                "no node makes backups: start one again with --backups FOLDER, or with the setting vivim.workers.backup.directory"),
             _ => throw new CommandFailedException(
                 "BACKUP_WHERE", $"name the node with --on: {string.Join(", ", workers.Select(worker => worker[(Worker.Length + 1)..]))}"),
         };

@@ -19,6 +19,7 @@ internal static class ChainCommands
         vivim.Run(new Command("status", "Show where the node is"), async (context, cancellationToken) =>
     {
         var status = await context.Client.GetStatusAsync(cancellationToken);
+        var report = await RiskReport.ReadAsync(context, cancellationToken);
         var view = new
         {
             chainId = status.ChainId,
@@ -43,6 +44,7 @@ internal static class ChainCommands
             nodeVersion = status.NodeVersion,
             problems = status.Problems,
             warnings = status.Warnings,
+            risks = report.Risks,
             mining = MiningCommands.View(status.Mining),
         };
         context.Terminal.Show(
@@ -50,6 +52,7 @@ internal static class ChainCommands
             ("node", $"{context.Node.OriginalString}, version {status.NodeVersion}"),
             ("health", Health(status)),
             ("warning", status.Warnings.Count == 0 ? null : status.Warnings),
+            ("risks", report.Lines),
             ("chain", status.ChainId),
             ("genesis", status.GenesisHash),
             ("height", $"{status.Height} ({UtcTime.Of(status.BlockTimeMs)}){CatchUp(status)}"),

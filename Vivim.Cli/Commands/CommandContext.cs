@@ -101,7 +101,7 @@ internal sealed class CommandContext : IDisposable
 
         if (GlobalOptions.KeyOfEnvironment is not null) return OpenKey();
         if (Keys.Contains(OperatorKey)) return Keys.Open(OperatorKey);
-        var own = File.Exists(NodesAddress) ? RegularFile.ReadText(NodesAddress, maxBytes: 64) : null;
+        var own = ReadNodesAddress();
         // Another user may listen on another port of this machine, and would use the token at this folder's node.
         if (Node.IsLoopback && own == $"{Node.Host}:{Node.Port}" && File.Exists(NodesOperatorKey))
             return KeyStore.OpenFile(NodesOperatorKey);
@@ -114,6 +114,10 @@ internal sealed class CommandContext : IDisposable
         throw new CommandFailedException(
             "OPERATOR_KEY_NOT_FOUND", $"only the node's operator may do this: {remedy}, or add --key FOLDER/data/keys/operator.key{hint}");
     }
+
+    /// <summary>Whether the command calls a node on this machine that is the user's usual one, or that of ./data.</summary>
+    public bool IsOwnNode() => Node.IsLoopback
+        && (Arguments.GetResult(GlobalOptions.Node) is not { Implicit: false } || ReadNodesAddress() == $"{Node.Host}:{Node.Port}");
 
     /// <summary>
     /// Makes a client for an operator's calls; the caller disposes it. All programs of this machine, a proxy too, share the node's limits
@@ -210,6 +214,9 @@ internal sealed class CommandContext : IDisposable
     {
         if (client.IsValueCreated) client.Value.Dispose();
     }
+
+    private static string? ReadNodesAddress() =>
+        File.Exists(NodesAddress) ? RegularFile.ReadText(NodesAddress, maxBytes: 64) : null;
 
     private static string Describe(FoundPerson person) =>
         person.Name.Length > 0 ? $"{person.Did} ({person.Name})" : $"{person.Did}";

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Vivim.Cli.Commands.Governing;
 using Vivim.Cli.Keys;
 using Vivim.Cli.Output;
 using Vivim.Client;
@@ -84,6 +85,11 @@ internal sealed class CommandRunner(KeyStore keys, Func<ParseResult, Terminal> t
             using var context = new CommandContext(parsed, terminal, keys, readerGone);
             try
             {
+                foreach (var doubt in AmbiguousAmounts.Describe(parsed))
+                {
+                    await terminal.ConfirmOrWarnAsync(doubt, cancellationToken);
+                }
+
                 return await body(context, cancellationToken);
             }
             catch (VivimException e)

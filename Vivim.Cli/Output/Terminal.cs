@@ -108,6 +108,20 @@ public sealed class Terminal
         return (await Input.ReadLineAsync(cancellationToken)).ToLowerInvariant() is "y" or "yes";
     }
 
+    /// <summary>Asks a person whether to go on despite a doubt. A script goes on, with a warning.</summary>
+    /// <exception cref="CommandFailedException">NOT_CONFIRMED.</exception>
+    public async Task ConfirmOrWarnAsync(string doubt, CancellationToken cancellationToken)
+    {
+        if (!Input.IsInteractive)
+        {
+            Warn(doubt);
+        }
+        else if (!await ConfirmAsync($"{Sentence(doubt)} Go on?", cancellationToken))
+        {
+            throw new CommandFailedException("NOT_CONFIRMED", "nothing was done");
+        }
+    }
+
     /// <summary>Asks for a secret on standard error, and does not show the answer.</summary>
     public async Task<string> AskSecretAsync(PrintableLine question, CancellationToken cancellationToken)
     {

@@ -11,7 +11,8 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Gateway.Operations;
 
 /// <summary>vivim.v1.Cluster, for operators. Its .proto file describes each call.</summary>
-internal sealed class ClusterService(Offered<ClusterNodes> nodes, Offered<IChain> chain, ILogger<ClusterService> log)
+internal sealed class ClusterService(
+    Offered<ClusterNodes> nodes, Offered<IChain> chain, Offered<IRisks> risks, ILogger<ClusterService> log)
     : V1.Cluster.ClusterBase
 {
     private Cluster Membership => Cluster.Get(nodes.Value.System);
@@ -90,6 +91,9 @@ internal sealed class ClusterService(Offered<ClusterNodes> nodes, Offered<IChain
         response.Missing.AddRange(missing.Select(node => new V1.MissingNode { Name = node.Name, Address = node.Address.ToString() }));
         return response;
     }
+
+    public override Task<V1.ListRisksResponse> ListRisks(V1.ListRisksRequest request, ServerCallContext context) =>
+        Task.FromResult(new V1.ListRisksResponse { Risks = { risks.Value.List() } });
 
     public override async Task<V1.ForgetNodeResponse> ForgetNode(V1.ForgetNodeRequest request, ServerCallContext context)
     {

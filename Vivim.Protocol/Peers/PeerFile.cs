@@ -41,6 +41,23 @@ public static class PeerFile
         return addresses;
     }
 
+    /// <summary>Reads whose the peers are. A ceremony writes each operator's name in a comment above its addresses.</summary>
+    /// <exception cref="FormatException">A line is not an address with a peer id.</exception>
+    public static IReadOnlyDictionary<PeerId, string> ParseOperators(string text)
+    {
+        var operators = new Dictionary<PeerId, string>();
+        string? name = null;
+        foreach (var line in PastedText.NormalizeLines(text).Split('\n'))
+        {
+            if (Parse(line) is [{ Peer: { } peer }] && name is not null) operators[peer] = name;
+
+            // Only the first address counts, because a line that somebody has appended may be another operator's.
+            name = line.Trim().Split(' ') is ["#", [not '/', ..] word] ? word : null;
+        }
+
+        return operators;
+    }
+
     /// <summary>Reads an address that ends in a peer id.</summary>
     /// <exception cref="FormatException">The text is no multiaddr, or names no peer.</exception>
     public static Multiaddr ParseLine(string text) => Multiaddr.Parse(text) is { Peer: not null, Parts.Count: > 1 } address

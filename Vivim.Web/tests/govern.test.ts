@@ -48,6 +48,8 @@ test("a typed amount is read exactly, or not at all", () => {
 test("an amount to bond or unbond is above 0 and within the limit", () => {
   deepEqual(checkAmount("2", 2_000_000n), { amount: 2_000_000n });
   deepEqual(checkAmount("2.000001", 2_000_000n), { problem: "You have only 2 VIV for this." });
+  deepEqual(checkAmount("1.000", 2_000_000n), { problem: "1.000 can mean two amounts. Enter 1 or 1000." });
+  deepEqual(checkAmount("1.2340", 2_000_000n), { amount: 1_234_000n });
   deepEqual(checkAmount("0.0", 2_000_000n), { problem: "Enter more than 0." });
 });
 

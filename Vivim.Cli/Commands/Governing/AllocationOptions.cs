@@ -51,7 +51,8 @@ internal sealed class AllocationOptions
         var allocation = new TokenAllocation
         {
             Treasury = arguments.GetValue(treasury) ?? 0,
-            Accounts = [.. payments.Select(one => new AllocatedAccount($"{context.People.Find(one.Who)}", one.Amount))],
+            Accounts = payments.ConvertAll(
+                one => new AllocatedAccount($"{Payees.RequireValid(context.People.Find(one.Who))}", one.Amount)),
             Parameters = assignments.Aggregate(start, Assign).Governance,
         };
         return ParameterRegistry.Validate(allocation) is { } problem

@@ -216,6 +216,7 @@ internal static class GovernanceCommands
             var allocation = options.Read(context, context.Arguments.GetValue(parameters) ?? [])
                 ?? throw AllocationOptions.NeedsAccount();
             using var key = context.OpenAccountKey();
+            await context.ConfirmPayeesAsync(allocation, cancellationToken);
             await context.Client.AsValidator(key).ApproveAllocationAsync(allocation, cancellationToken);
             var hasTokens = (await context.Client.GetGovernanceAsync(cancellationToken)).HasTokens;
             context.Terminal.Show(

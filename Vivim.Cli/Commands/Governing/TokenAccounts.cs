@@ -69,16 +69,6 @@ internal static class TokenAccounts
         }
     }
 
-    /// <summary>Finds whom to pay. It asks before it trusts a profile's name.</summary>
-    public static async Task<Did> FindRecipientAsync(
-        this CommandContext context, string who, CancellationToken cancellationToken)
-    {
-        var found = await context.People.FindAsync(who, context.Client, cancellationToken);
-        return found.IsGuess
-            ? await context.ResolveAsync(who, cancellationToken)
-            : await context.FindOwnerAsync(found.Did, cancellationToken);
-    }
-
     /// <summary>Finds whose balance to read. Without a name it is that of the key that --key names.</summary>
     public static async Task<Did> FindHolderAsync(
         this CommandContext context, string? who, CancellationToken cancellationToken)

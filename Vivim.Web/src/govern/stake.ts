@@ -50,6 +50,12 @@ export function takesDelegation({ status, operator, escrow }: CandidateEntry, di
 export function checkAmount(typed: string, limit: bigint): { amount: bigint } | { problem: string } {
   const amount = parseTokens(typed);
   if (amount === undefined) return { problem: "Enter a number such as 1250.5, with at most 6 decimals and no commas." };
+  // In many countries, a point separates thousands.
+  const text = typed.trim();
+  if (/^[1-9]\d{0,2}\.\d{3}$/.test(text)) {
+    const small = text.endsWith("0") ? Number(text) : `${text}0`;
+    return { problem: `${text} can mean two amounts. Enter ${small} or ${text.replace(".", "")}.` };
+  }
   if (amount === 0n) return { problem: "Enter more than 0." };
   return amount > limit ? { problem: `You have only ${formatTokens(limit)} for this.` } : { amount };
 }

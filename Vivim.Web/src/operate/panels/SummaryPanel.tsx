@@ -3,19 +3,26 @@ import { type ClusterNode, MemberStatus } from "../../gen/vivim/v1/cluster_pb.js
 import { WorkerState } from "../../gen/vivim/v1/workers_pb.js";
 import { Alert } from "../../ui/alert.tsx";
 import { cn } from "../../ui/cn.ts";
+import { cluster } from "../clients.ts";
 import { formatNumber } from "../format.ts";
-import { useNodes, useStatus, useWorkers } from "../queries.ts";
+import { useNodes, usePoll, useStatus, useWorkers } from "../queries.ts";
 
-/** The headline figures, and what keeps the node from being ready. A figure that cannot be refreshed is left blank. */
+/** The headline figures, with the node's problems and risks. A figure that cannot be refreshed is left blank. */
 export function SummaryPanel(): ReactNode {
   const status = useStatus();
   const nodes = useNodes();
   const workers = useWorkers();
+  const risks = usePoll("risks", () => cluster.listRisks({}), 10_000);
   return (
     <section aria-label="Summary" className="col-span-full space-y-4">
       {status.data?.problems.map((problem) => (
         <Alert key={problem} variant="warning">
           Not ready: {problem}
+        </Alert>
+      ))}
+      {risks.data?.risks.map((risk) => (
+        <Alert key={risk} variant="warning" className="wrap-anywhere">
+          Risk: {risk}
         </Alert>
       ))}
       <dl className="grid grid-cols-2 gap-4 lg:grid-cols-4">

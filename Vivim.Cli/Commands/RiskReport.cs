@@ -1,0 +1,43 @@
+using Vivim.Cli.Output;
+using Vivim.Client;
+using Vivim.Protocol.Errors;
+
+namespace Vivim.Cli.Commands;
+
+/// <summary>The part of <c>vivim status</c> that a node tells only its operator.</summary>
+/// <param name="Risks">Null if they are unknown.</param>
+/// <param name="Lines">For people: the risks, or why they are unknown.</param>
+internal sealed record RiskReport(IReadOnlyList<string>? Risks, IReadOnlyList<string> Lines)
+{
+    private const string NeedsKey = "for backups and the operators that the chain needs, add the operator's --key";
+
+    /// <summary>Asks the node. A failure is part of the report, since anybody may read the rest of the status.</summary>
+    public static async Task<RiskReport> ReadAsync(CommandContext context, CancellationToken cancellationToken)
+    {
+        try
+        {
+            // People ask strangers' nodes for their status, and those must not get an operator's token by accident.
+            var isKeyNamed = context.Arguments.GetResult(GlobalOptions.Key) is { Implicit: false };
+            if (!isKeyNamed && !context.IsOwnNode()) return Unknown(NeedsKey);
+
+            using var key = context.OpenOperatorKey();
+            using var client = context.ConnectAsOperator();
+            var risks = (await client.Operate(key).ListRisksAsync(cancellationToken)).Risks;
+            return new RiskReport(risks, risks.Count > 0 ? risks : ["none found"]);
+        }
+        catch (CommandFailedException e) when (e.Reason == "OPERATOR_KEY_NOT_FOUND")
+        {
+            return Unknown(NeedsKey);
+        }
+        catch (VivimException e) when (e.Reason == ErrorReason.MethodUnknown.Name)
+        {
+            return Unknown("the node's release does not report them");
+        }
+        catch (Exception e) when (e is VivimException or CommandFailedException or IOException or UnauthorizedAccessException)
+        {
+            return Unknown(e.Message);
+        }
+    }
+
+    private static RiskReport Unknown(string cause) => new(Risks: null, [$"not checked: {cause}"]);
+}

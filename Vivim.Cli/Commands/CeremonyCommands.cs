@@ -59,6 +59,7 @@ internal static class CeremonyCommands
             draft = engine.Apply(draft, context.Arguments);
             if (draft is { VotingPower: not GenesisFile.ProofOfAuthority, Tokens: null }) throw AllocationOptions.NeedsAccount();
             var file = shared.WriteDraft(draft);
+            if (draft.Tokens is { } allocation) Payees.WarnOfUnregistered(context.Terminal, allocation);
             context.Terminal.ShowLine(
                 new { chainId = draft.ChainId, draftHash = $"{draft.Hash}", file }, $"{file}: draft of {draft.ChainId}, hash {draft.Hash}");
             context.Terminal.Remark($"Next, each operator gets the folder and runs: vivim genesis add-validator NAME --address ADDRESS");

@@ -73,6 +73,17 @@ internal static class Payees
         }
     }
 
+    /// <summary>Warns of each did:vivim in a genesis, where nobody is registered yet.</summary>
+    public static void WarnOfUnregistered(Terminal terminal, TokenAllocation allocation)
+    {
+        foreach (var payment in allocation.Payments.Where(payment => payment.Recipient.Method == DidMethod.Vivim))
+        {
+            terminal.Warn(
+                $"{payment.Recipient} does not exist on a new chain, and 'vivim id register' gives another DID: "
+                + "name that person's did:key instead");
+        }
+    }
+
     private static string DescribeUnknown(Did key) =>
         $"the node knows no person, validator or balance of {key}: if that key is mistyped, the tokens are lost";
 

@@ -10,7 +10,8 @@ namespace Vivim.Chain.Consensus;
 // two thirds, so without these additions a correct validator that is slower or further away would count as absent.
 public sealed partial class ValidatorCore
 {
-    private static bool CountsParticipation(ChainTip tip) => tip.System.Policy.Current != VotingPower.Authority;
+    private static bool CountsParticipation(ChainTip tip) =>
+        tip.System.Policy.Current != VotingPower.Authority || tip.System.Policy.Next is not null;
 
     /// <summary>
     /// Precommits a block that was decided before this validator came to it. That is safe: the certificate implies the

@@ -44,6 +44,7 @@ public sealed class SyncActor : ReceiveActor, IWithTimers
     private readonly KnownHeights known;
     private ChainTip? tip;
     private ulong heard;
+    private bool hasSeenFork;
     private Hash256 pathEnd;
     private byte[] path = [];
 
@@ -123,7 +124,9 @@ public sealed class SyncActor : ReceiveActor, IWithTimers
     private SyncProgress ReadProgress()
     {
         var progress = core.Progress;
-        return heard > Math.Max(progress.NetworkHeight, progress.Height + 1)
+
+        // A certificate does not tell its branch.
+        return !hasSeenFork && heard > Math.Max(progress.NetworkHeight, progress.Height + 1)
             ? progress with { NetworkHeight = heard }
             : progress;
     }
@@ -192,6 +195,7 @@ public sealed class SyncActor : ReceiveActor, IWithTimers
                 log.LogDrop(drop.From, drop.Message, drop.Reason);
                 break;
             case SyncOutput.Forked forked:
+                hasSeenFork = true;
                 log.Error(
                     "the chain has forked: the peer {0} has another block {1}, as after a validator's recovery from an old backup. "
                     + "Stop the node whose chain no longer grows, remove its chain.db, state.db and feeds.db, and start it",

@@ -66,7 +66,7 @@ internal sealed class SafetyOracle(GenesisFacts genesis, ISignatureScheme scheme
     public void Recovered(PublicKey key, bool isAtRisk, bool hasLock)
     {
         if (isAtRisk) promise.Forget(key);
-        Recoveries.Add(hasLock ? "recovered with a lock" : isAtRisk ? "recovered at the open height" : "recovered safely");
+        Recoveries.Add(hasLock ? "recovered-with-lock" : isAtRisk ? "recovered-at-risk" : "recovered-safely");
     }
 
     /// <summary>A message leaves a node.</summary>

@@ -20,7 +20,7 @@ internal sealed record SimulationResult(
     long TraceLength,
     IReadOnlyList<string> Trace)
 {
-    /// <summary>What became of proposals, upgrades and stake.</summary>
+    /// <summary>What became of proposals, upgrades, stake and lost signers.</summary>
     public IReadOnlyList<string> Outcomes { get; init; } = [];
 }
 
@@ -98,7 +98,7 @@ internal sealed class Simulation
             world.Oracle.Height, faults, violation, world.Oracle.Disagreement is not null, culprits, world.Oracle.MostHeld,
             world.Trace.Hash, world.Trace.Count, world.Trace.Lines)
         {
-            Outcomes = world.Oracle.Governance?.Outcomes ?? [],
+            Outcomes = [.. world.Oracle.Governance?.Outcomes ?? [], .. world.Oracle.Recoveries],
         };
     }
 

@@ -22,6 +22,15 @@ public sealed class SimulationTests
     }
 
     [Fact]
+    public void One_of_three_validators_recovers_its_lost_row_in_every_way()
+    {
+        var report = Run(new RunSettings(
+            3, 80, 1, Heights, Byzantine: false, SetChanges: false, RealSignatures: false, null, StopsAtFirst: false, TimeSpan.Zero));
+        Assert.Superset(
+            new HashSet<string> { "recovered-with-lock", "recovered-at-risk", "recovered-safely" }, report.Outcomes.Keys.ToHashSet());
+    }
+
+    [Fact]
     public void No_promise_is_broken_with_real_signatures() =>
         Run(new RunSettings(
             4, 6, 1, Heights, Byzantine: true, SetChanges: false, RealSignatures: true, null, StopsAtFirst: false, TimeSpan.Zero));

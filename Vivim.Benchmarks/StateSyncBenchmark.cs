@@ -145,7 +145,7 @@ internal static class StateSyncBenchmark
         var link = SyncActor.ChannelOn(router);
         var known = new KnownHeights(new HeightSignal(), TimeProvider.System);
         var stateSync = system.ActorOf(Props.Create(() => new StateSyncActor(settings, ledger, reader, link, TimeProvider.System)));
-        network.Join(name, router, system.ActorOf(Props.Create(() => new SyncActor(ledger, reader, link, stateSync, known))));
+        network.Join(name, router, system.ActorOf(Props.Create(() => new SyncActor(ledger, reader, link, stateSync, known, null))));
         BareRuntime.Start(new StateSyncWorker(stateSync).Loops);
         return stateSync;
     }

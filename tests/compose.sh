@@ -104,6 +104,23 @@ backs_up() {
     --keys /backups/cluster.keys --passphrase-file - <<< "$passphrase"
 }
 
+# Follows docs/operations/database.md. The painter's pin comes back from the backup.
+loses_database() {
+  local backup node
+  backup=$(docker compose exec -T node1 sh -c 'ls -d /backups/*-node1-*Z | tail -n 1')
+  docker compose kill postgres
+  docker compose down --timeout 5
+  docker volume rm "${COMPOSE_PROJECT_NAME}_postgres"
+  docker compose up --detach --wait postgres
+  docker compose run --rm --no-deps -T --entrypoint sh node1 -c "cp $backup/*.export.db /data"
+  for node in node1 node2 node3 node4; do
+    docker compose run --rm --no-deps -T $node init --recover-validator --accept-risk --config /etc/vivim/cluster.conf
+  done
+  up
+  vivim 3 content pins --key painter --json | grep '"cid"'
+  vivim 2 post "Back again" --key painter
+}
+
 confined() {
   [ "$(docker compose exec -T node1 id -u)" = 1654 ]
   for place in /app /network; do
@@ -265,6 +282,7 @@ if [ -n "$with_faults" ]; then
   check "PostgreSQL restarted, then away for 30 s under load" load_through 4 take_database_away
   check "a node that leaves is restarted" leaving_restarts
 fi
+check "the cluster goes on without its database" loses_database
 check "a node is removed, and stays away" scale_in
 check "stop: every node ends in order" stops_in_order
 check "up again" up

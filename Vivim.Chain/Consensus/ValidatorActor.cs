@@ -131,6 +131,15 @@ public sealed class ValidatorActor : JournaledActor, IWithTimers
                 "{0} is no validator of height {1}: it takes no part until it is added or elected",
                 Did.OfKey(key.PublicKey),
                 read.Tip.Height + 2);
+        if (read.Row.Height > read.Tip.Height + 2)
+        {
+            log.Warning(
+                "{0} has signed at height {1}, and waits for the blocks after {2}. If no node has them: init --recover-validator",
+                Did.OfKey(key.PublicKey),
+                read.Row.Height,
+                read.Tip.Height);
+        }
+
         Become(Running);
         Timers.StartPeriodicTimer(nameof(ValidatorInput.Tick), new ValidatorInput.Tick(), ValidatorCore.TickInterval);
         OnTip(new ValidatorInput.TipReached(read.Tip, read.HasUncertifiedState, []));

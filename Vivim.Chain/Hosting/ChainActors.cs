@@ -52,7 +52,9 @@ internal sealed class ChainActors
         var snapshots = settings.StateSync.Of(genesis, node.Folder, hasPeers && stores.Branches is null);
 
         // A later snapshot could only be of a branch that a recovery has given up, and would replace the new blocks.
-        if (stores.HasAllOwnBlocks()) snapshots = snapshots with { LeastAheadHeights = int.MaxValue };
+        var leaders = stores.ListRecoveredKeys(node.Folder);
+        Func<ChainTip, bool> leads = at => at.Validators.HasQuorumAmong(leaders);
+        if (leads(tip)) snapshots = snapshots with { LeastAheadHeights = int.MaxValue };
         var flushHeights = stores.Branches is null ? snapshots.EveryHeights : MinedFlushHeights;
         var ledger = Props.Create(() => new LedgerActor(stores.Ledger, verified, settings.KeepBlocks, flushHeights));
         Ledger = system.ActorOf(ledger.WithDispatcher(LedgerActor.Dispatcher), "ledger");
@@ -65,7 +67,7 @@ internal sealed class ChainActors
         StateSync = system.ActorOf(stateSync.WithDispatcher(SignatureVerifier.Dispatcher), "state-sync");
         Mining = stores.Branches is { } branches ? new MiningNode(node, settings, stores, branches, Ledger, Known) : null;
         Sync = Mining?.Branches
-            ?? system.ActorOf(Props.Create(() => new SyncActor(Ledger, stores.Reader, peers, StateSync, Known)), "sync");
+            ?? system.ActorOf(Props.Create(() => new SyncActor(Ledger, stores.Reader, peers, StateSync, Known, leads)), "sync");
 
         Foreign = new ForeignValidators(
             node.Peers, [.. stores.Network.Proposers.Values], settings.DelegationSequence, () => tip, clock, system.Log);

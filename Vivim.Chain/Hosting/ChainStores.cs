@@ -73,10 +73,15 @@ internal sealed record ChainStores(Network Network, ISignerStore Signers, NodeLe
         SqliteChainReader OpenReader() => node.Own(new SqliteChainReader(folder.PathOf(ChainFiles.Blocks)));
     }
 
-    /// <summary>Whether this operator decides alone, and has signed nothing beyond the node's chain.</summary>
-    public bool HasAllOwnBlocks() => Ledger.Tip.Validators.HasQuorumAmong(Network.Proposers.Values
-        .Select(key => key.PublicKey)
-        .Where(key => Signers.Load(key) is { Version: > 0 } row && row.Height <= Ledger.Tip.Height + 1));
+    /// <summary>
+    /// Lists the keys that have signed nothing beyond the node's chain, if a recovery may have given up later blocks.
+    /// </summary>
+    public List<PublicKey> ListRecoveredKeys(NodeFolder folder)
+    {
+        if (!File.Exists(folder.PathOf(ChainFiles.Recovered))) return [];
+        var keys = Network.Proposers.Values.Select(key => key.PublicKey);
+        return [.. keys.Where(key => Signers.Load(key)?.Height <= Ledger.Tip.Height + 1)];
+    }
 
     /// <summary>Tells the host and the transport which chain this is.</summary>
     public void OfferIdentity(PartContext node)

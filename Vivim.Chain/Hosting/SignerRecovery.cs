@@ -4,11 +4,14 @@ using Vivim.Chain.BlockMakers;
 using Vivim.Chain.Consensus;
 using Vivim.Chain.Ledger;
 using Vivim.Chain.Recovery;
+using Vivim.Chain.Stores;
 using Vivim.Chain.Sync;
 using Vivim.Ledger.Storage;
+using Vivim.Protocol;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Peers;
+using Vivim.Storage.Networks;
 
 namespace Vivim.Chain.Hosting;
 
@@ -43,7 +46,7 @@ internal sealed class SignerRecovery(
         RequireOtherValidators(options.Excluded);
 
         // A row that is ahead may come to fit while blocks arrive, and is then better than any new one.
-        while (!await AreRowsUsable(cancellation))
+        while (!await AreRowsUsable(options, cancellation))
         {
             switch (await Tick(core, cancellation))
             {
@@ -58,12 +61,34 @@ internal sealed class SignerRecovery(
                     TellRisks(warning.Risks);
                     throw new StartException("no signer row was written: to go on, run this again with --accept-risk");
                 case RecoveryStep.Write write:
+                    MarkIfLeading(options);
                     await Write(write, cancellation);
                     return;
             }
         }
 
-        tell("Every validator has a usable signer row: there is nothing to recover on this node.");
+        MarkIfLeading(options);
+        CloseDecidedRows();
+        tell("Every signer row fits the chain: there is nothing to recover on this node.");
+        if (!options.AcceptsRisk) tell("If the rows may be an older copy, replace them: run this again with --accept-risk.");
+    }
+
+    private void MarkIfLeading(RecoveryOptions options)
+    {
+        var mark = node.Folder.PathOf(ChainFiles.Recovered);
+        if (!options.AcceptsRisk || !actors.Tip.Validators.HasQuorumAmong(own) || File.Exists(mark)) return;
+        DurableFile.Create(mark, [], OperatorFolder.Readable);
+    }
+
+    /// <summary>A recovery on a node without the last block may have signed votes that contradict its certificate.</summary>
+    private void CloseDecidedRows()
+    {
+        foreach (var key in own)
+        {
+            var row = stores.Signers.Require(key);
+            if (node.Cluster.IsAlone || row.IsClosed || row.Height > actors.Tip.Height) continue;
+            stores.Signers.Record(key, SignerRow.ClosedAt(row.Height) with { Version = row.Version + 1 });
+        }
     }
 
     private void Listen(RecoveryCore core)
@@ -110,7 +135,7 @@ internal sealed class SignerRecovery(
         lock (gate) return core.Tick(tip, isBehind: progress.NetworkHeight > tip.Height);
     }
 
-    private async Task<bool> AreRowsUsable(CancellationToken cancellation)
+    private async Task<bool> AreRowsUsable(RecoveryOptions options, CancellationToken cancellation)
     {
         var tip = actors.Tip;
 
@@ -119,6 +144,9 @@ internal sealed class SignerRecovery(
         foreach (var key in own)
         {
             if (stores.Signers.Load(key) is not { } row) return false;
+
+            // The chain cannot show that a row lacks votes of the open height, so the operator may distrust it.
+            if (options.AcceptsRisk && !row.IsClosed) return false;
 
             // A cluster recovers on each node in turn, and the longest of their chains counts.
             if (row.Height > highest && (node.Cluster.IsAlone || !row.IsClosed)) return false;

@@ -18,6 +18,9 @@ public static class ChainFiles
     /// <summary>The chain that a node had before it adopted another branch, until its transactions are returned.</summary>
     public const string Abandoned = "abandoned-chain.db";
 
+    /// <summary>An empty file: the operator has accepted that other nodes may keep a longer branch.</summary>
+    public const string Recovered = "recovered";
+
     private const string FromPeers =
         "stop the node, remove chain.db and state.db, and start it: it gets the chain from its peers. "
         + "Without peers restore a backup";

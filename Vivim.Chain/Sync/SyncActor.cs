@@ -30,7 +30,7 @@ public sealed class SyncActor : ReceiveActor, IWithTimers
     private static readonly TimeSpan HandleLimit = TimeSpan.FromSeconds(10);
 
     private readonly ILoggingAdapter log = Context.GetLogger();
-    private readonly SyncCore core = new(Ed25519Scheme.Instance);
+    private readonly SyncCore core;
     private readonly HeightProofCore proofs = new(Ed25519Scheme.Instance);
 
     /// <summary>Outsiders take turns at reading blocks, so that together they use one processor at most.</summary>
@@ -53,8 +53,16 @@ public sealed class SyncActor : ReceiveActor, IWithTimers
     /// there are no snapshots.
     /// </param>
     /// <param name="known">Is told what the other nodes tell of their heights.</param>
-    public SyncActor(IActorRef ledger, IChainReader chain, PeerChannel<SyncMessage> peers, IActorRef stateSync, KnownHeights known)
+    /// <param name="leadsChain">See <see cref="SyncCore"/>.</param>
+    public SyncActor(
+        IActorRef ledger,
+        IChainReader chain,
+        PeerChannel<SyncMessage> peers,
+        IActorRef stateSync,
+        KnownHeights known,
+        Func<ChainTip, bool>? leadsChain)
     {
+        core = new SyncCore(Ed25519Scheme.Instance, leadsChain);
         this.ledger = ledger;
         this.chain = chain;
         this.peers = peers;
@@ -126,7 +134,7 @@ public sealed class SyncActor : ReceiveActor, IWithTimers
         var progress = core.Progress;
 
         // A certificate does not tell its branch.
-        return !hasSeenFork && heard > Math.Max(progress.NetworkHeight, progress.Height + 1)
+        return !hasSeenFork && !core.IsLeading && heard > Math.Max(progress.NetworkHeight, progress.Height + 1)
             ? progress with { NetworkHeight = heard }
             : progress;
     }

@@ -10,7 +10,8 @@ namespace Vivim.Chain.Sync;
 /// Catches a node up with its peers by asking one peer after another for the missing blocks. A block is executed only if a quorum has
 /// signed its certificate. The node's own chain determines the validators for that height. A deterministic core (docs/spec/consensus.md).
 /// </summary>
-public sealed class SyncCore(ISignatureScheme scheme)
+/// <param name="leadsChain">Whether an outsider who is ahead of a tip can only be on a branch that was given up.</param>
+public sealed class SyncCore(ISignatureScheme scheme, Func<ChainTip, bool>? leadsChain = null)
 {
     /// <summary>How often <see cref="SyncInput.Tick"/> is to be fed.</summary>
     public static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(500);
@@ -60,6 +61,9 @@ public sealed class SyncCore(ISignatureScheme scheme)
 
     /// <summary>Blocks in memory.</summary>
     public int HeldItems => received.Count;
+
+    /// <summary>Whether outsiders' heights are ignored. Their blocks still count if they fit.</summary>
+    public bool IsLeading { get; private set; }
 
     /// <summary>Where the node is among its peers.</summary>
     public SyncProgress Progress
@@ -178,7 +182,7 @@ public sealed class SyncCore(ISignatureScheme scheme)
     private ulong Believed(Peer peer)
     {
         var own = tip?.Height ?? 0;
-        if (peer.ForkedUntilTick > ticks) return Math.Min(peer.Height, own);
+        if (peer.ForkedUntilTick > ticks || (IsLeading && !peer.IsMember)) return Math.Min(peer.Height, own);
         return peer.IsMember ? peer.Height : Math.Min(peer.Height, Math.Max(proven, own + 1));
     }
 
@@ -194,6 +198,7 @@ public sealed class SyncCore(ISignatureScheme scheme)
     {
         if (tip is not null && reached.Height <= Tip.Height) return;
         tip = reached;
+        IsLeading = leadsChain?.Invoke(reached) == true;
         Advance();
         if (received.Count == 0 && peers.Values.Any(peer => peer.Height > reached.Height + 1)) Ask();
     }

@@ -45,7 +45,12 @@ internal sealed class NodeBackups(
 
     /// <summary>The newest; null where there is none.</summary>
     /// <exception cref="BackupException">The directory cannot be read.</exception>
-    public BackupManifest? Newest() => Directory.List() is [var newest, ..] ? newest.Manifest : null;
+    public BackupManifest? Newest()
+    {
+        // By time, because a recovered chain can be lower than an older backup.
+        var nowMs = clock.GetUtcNow().ToUnixTimeMilliseconds();
+        return Directory.List().Select(folder => folder.Manifest).MaxBy(one => one.MadeAt <= nowMs ? one.MadeAt : 0);
+    }
 
     /// <summary>
     /// How old the newest is. If there is none, or a clock that was ahead has dated it, the whole chain counts as unsaved.

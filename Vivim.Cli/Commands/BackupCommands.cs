@@ -200,7 +200,8 @@ internal static class BackupCommands
 
         terminal.Remark(
             $"A validator signs nothing without its signer row (docs/operations/backup.md). "
-            + $"If {(isCluster ? "the database" : "signer.db")} is lost, run next: {vivim} node init --recover-validator {settings}");
+            + $"If {(isCluster ? "the database" : "signer.db")} is lost, or no node has the newer blocks, "
+            + $"run next: {vivim} node init --recover-validator {settings}");
     }
 
     /// <summary>Opens the file of --keys, if there is one, and compares it with the backup.</summary>

@@ -112,7 +112,8 @@ public sealed class Terminal
     /// <exception cref="CommandFailedException">NOT_CONFIRMED.</exception>
     public async Task ConfirmOrWarnAsync(string doubt, CancellationToken cancellationToken)
     {
-        if (!Input.IsInteractive)
+        // A script inherits the terminal that started it, but usually reads the output.
+        if (!Input.IsInteractive || IsJson || (Input == UserInput.Standard && Console.IsOutputRedirected))
         {
             Warn(doubt);
         }

@@ -130,13 +130,14 @@ public sealed class BlockEffects
 
     /// <summary>
     /// Returns the scheduled set with one validator's power changed. A power of 0 removes the validator. Returns null if the set would be
-    /// invalid or unchanged.
+    /// invalid or unchanged, or would lose its last signer.
     /// </summary>
     public ValidatorSet? Change(PublicKey validator, ulong power)
     {
         var index = Scheduled.IndexOf(validator);
         if ((index < 0 ? 0 : Scheduled[index].Power) == power) return null;
         var others = Enumerable.Range(0, Scheduled.Count).Where(i => i != index).Select(i => Scheduled[i]);
+        if (power == 0 && RecentSigners.IsLast(validator, this)) return null;
         return ValidatorSet.TryCreate(power == 0 ? others : others.Append(new Validator(validator, power)));
     }
 

@@ -21,6 +21,9 @@ internal sealed record Mutant(string Name, string Breaks, params Edit[] Edits)
 {
     /// <summary>Whether only runs with stake reach what it breaks.</summary>
     public bool NeedsStake { get; init; }
+
+    /// <summary>How many validators its runs have.</summary>
+    public int Validators { get; init; } = 4;
 }
 
 /// <summary>What became of a mutant.</summary>

@@ -10,7 +10,6 @@ namespace Vivim.Simulator.Mutants;
 internal sealed class MutantRunner : IDisposable
 {
     private const int MaxSeeds = 5_000;
-    private const int Validators = 4;
     private const ulong Heights = 20;
 
     private static readonly string[] Projects =
@@ -84,7 +83,7 @@ internal sealed class MutantRunner : IDisposable
             var program = Path.Combine(copy, "artifacts", "bin", "Vivim.Simulator", "release", "Vivim.Simulator.dll");
             string[] arguments =
             [
-                program, "--validators", $"{Validators}", "--heights", $"{Heights}", "--seeds", $"{MaxSeeds}", "--byzantine",
+                program, "--validators", $"{mutant.Validators}", "--heights", $"{Heights}", "--seeds", $"{MaxSeeds}", "--byzantine",
                 "--until-violation", "--shrink-seconds", "10", "--json",
                 .. mutant.NeedsStake ? ["--stake"] : Array.Empty<string>(),
             ];
@@ -92,7 +91,7 @@ internal sealed class MutantRunner : IDisposable
             var report = JsonSerializer.Deserialize<SeedReport>(json, JsonForm)
                 ?? throw new InvalidDataException($"the mutant '{mutant.Name}' gave no report: {json}");
             var violation = report.Violation;
-            if (violation is not null && Original(violation.Seed, mutant.NeedsStake) is { } own)
+            if (violation is not null && Original(violation.Seed, mutant) is { } own)
                 return new MutantReport(
                     mutant.Name, mutant.Breaks, Caught: false, own.Check, report.Seeds, Math.Round(clock.Elapsed.TotalSeconds, 1),
                     $"seed {violation.Seed} breaks the program as it is, too: {own.Message}", violation.Replay);
@@ -108,10 +107,10 @@ internal sealed class MutantRunner : IDisposable
     }
 
     /// <summary>What the program as it is does under a seed: it must break nothing.</summary>
-    private static Violation? Original(ulong seed, bool hasStake)
+    private static Violation? Original(ulong seed, Mutant mutant)
     {
-        var plan = PlanMaker.Draw(seed, Validators, Heights, byzantine: true);
-        return new Simulation(seed, hasStake ? PlanMaker.AddGovernance(plan, hasStake) : plan).Run().Violation;
+        var plan = PlanMaker.Draw(seed, mutant.Validators, Heights, byzantine: true);
+        return new Simulation(seed, mutant.NeedsStake ? PlanMaker.AddGovernance(plan, hasStake: true) : plan).Run().Violation;
     }
 
     private async Task Change(string name, Func<string, string> change, CancellationToken cancellation)

@@ -9,6 +9,7 @@ internal static class MutantTable
     private const string Votes = "Vivim.Chain/Consensus/VoteKeeper.cs";
     private const string Row = "Vivim.Protocol/Consensus/SignerRow.cs";
     private const string Sync = "Vivim.Chain/Sync/SyncCore.cs";
+    private const string Recovery = "Vivim.Chain/Recovery/OpenHeight.cs";
     private const string Pool = "Vivim.Chain/Pool/PoolCore.cs";
     private const string Evidence = "Vivim.Ledger/Execution/EvidenceRules.cs";
     private const string Inclusion = "Vivim.Ledger/Execution/InclusionRules.cs";
@@ -136,6 +137,11 @@ internal static class MutantTable
             Seating, "cap.KeepBelowThird(cap.LimitGains(members, present))", "members"))
         {
             NeedsStake = true,
+        },
+        new("recovery-forgets-votes", "a recovered key signs again what others hold", new Edit(
+            Recovery, "vote.Validator == key.PublicKey && vote.Type == type", "false"))
+        {
+            Validators = 3,
         },
         .. ActionMutants.All,
     ];

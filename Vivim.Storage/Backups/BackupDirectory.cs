@@ -123,6 +123,10 @@ public sealed class BackupDirectory(string directory, string chainId, string nod
     public int Keep(int newest, BackupFolder made)
     {
         var others = List().Where(folder => folder.Path != made.Path && folder.Manifest.GenesisHash == made.Manifest.GenesisHash);
+
+        // After a recovery from an older backup, the higher ones belong to the branch that was given up.
+        others = others.OrderBy(folder => folder.Manifest.Height > made.Manifest.Height);
+
         // Backups that lack stored files must not push out the last one that has them all.
         var lastWithAllFiles = others.Prepend(made).FirstOrDefault(folder => folder.Manifest.FilesLeftOut == 0)?.Path;
         var old = others.Skip(newest - 1).Where(folder => folder.Path != lastWithAllFiles).ToList();

@@ -62,14 +62,14 @@ public sealed class KeyArchive
             .ToDictionary(name => name, name => Path.Combine(folder.FullPath, name));
         foreach (var (name, path) in peerKeys) paths.TryAdd($"keys/{name}", path);
 
-        var files = new SortedDictionary<string, byte[]>(StringComparer.Ordinal);
+        var contents = new SortedDictionary<string, byte[]>(StringComparer.Ordinal);
         foreach (var (name, path) in paths.Where(file => File.Exists(file.Value)))
         {
-            files[name] = RegularFile.Read(path, MaxBytes);
+            contents[name] = RegularFile.Read(path, MaxBytes);
         }
 
         var validators = folder.ValidatorNumbers().Except(folder.RetiredNumbers()).Select(folder.ValidatorKey);
-        var archive = new KeyArchive(files, [.. validators.Select(ReadDid)], isShared);
+        var archive = new KeyArchive(contents, [.. validators.Select(ReadDid)], isShared);
 
         // What a restore would refuse must fail now, while the keys still exist.
         return FromBytes(archive.ToBytes());
@@ -141,17 +141,17 @@ public sealed class KeyArchive
         var validators = new string[reader.Count(MaxFiles, minimumSize: 4)];
         for (var i = 0; i < validators.Length; i++) validators[i] = reader.Text(Did.MaxLength);
 
-        var files = new SortedDictionary<string, byte[]>(StringComparer.Ordinal);
+        var contents = new SortedDictionary<string, byte[]>(StringComparer.Ordinal);
         for (var left = reader.Count(MaxFiles, minimumSize: 8); left > 0; left--)
         {
             var name = reader.Text(MaxNameBytes);
             if (!IsAllowed(name)) throw new InvalidDataException($"'{name}' does not belong among a node's keys");
 
-            files[name] = reader.Bytes(MaxBytes).ToArray();
+            contents[name] = reader.Bytes(MaxBytes).ToArray();
         }
 
         reader.End();
-        return new KeyArchive(files, validators, isShared);
+        return new KeyArchive(contents, validators, isShared);
     }
 
     internal byte[] ToBytes()

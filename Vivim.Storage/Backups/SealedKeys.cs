@@ -47,8 +47,8 @@ public sealed class SealedKeys
     {
         byte[] header = [Format, .. RandomNumberGenerator.GetBytes(SaltBytes)];
         using var key = DeriveKey(passphrase, header);
-        byte[] body = [.. header, .. Cipher.Encrypt(key, Nonce, header, archive.ToBytes())];
-        return Encoding.ASCII.GetBytes(PemEncoding.WriteString(Label, [.. body, .. SHA256.HashData(body)]) + "\n");
+        byte[] content = [.. header, .. Cipher.Encrypt(key, Nonce, header, archive.ToBytes())];
+        return Encoding.ASCII.GetBytes(PemEncoding.WriteString(Label, [.. content, .. SHA256.HashData(content)]) + "\n");
     }
 
     /// <summary>Reads a file and checks that it is whole, which needs no passphrase.</summary>
@@ -73,13 +73,13 @@ public sealed class SealedKeys
             throw Damaged(path, "some characters are missing or wrong");
         }
 
-        var body = bytes[..(length - SHA256.HashSizeInBytes)];
-        if (!bytes.AsSpan(body.Length).StartsWith(SHA256.HashData(body))) throw Damaged(path, "its checksum is wrong");
+        var content = bytes[..(length - SHA256.HashSizeInBytes)];
+        if (!bytes.AsSpan(content.Length).StartsWith(SHA256.HashData(content))) throw Damaged(path, "its checksum is wrong");
 
-        return body[0] == Format
-            ? new SealedKeys(path, body)
+        return content[0] == Format
+            ? new SealedKeys(path, content)
             : throw new BackupException(
-                BackupProblem.BackupFormatUnknown, $"{path} has the format {body[0]}: use the release that has written it");
+                BackupProblem.BackupFormatUnknown, $"{path} has the format {content[0]}: use the release that has written it");
     }
 
     /// <summary>Decrypts the archive.</summary>

@@ -41,8 +41,8 @@ public sealed class SafeguardTests : IAsyncLifetime, IDisposable
         Assert.Equal(ann, former.Get("recipient"));
         former.AssertSays("no longer signs for");
 
-        (await PayAsync(stranger, typed: "\n")).AssertSays("NOT_CONFIRMED");
-        var unknown = await PayAsync(stranger);
+        (await PayAsync(stranger, typed: "\n")).AssertSays("was done");
+        var unknown = await RunAsync($"wallet send {stranger} 5 {AsValidator}", typed: "n\n", user: "payer", isJson: true);
         Assert.Equal($"{stranger}", unknown.Get("recipient"));
         unknown.AssertSays("knows no person");
         Assert.Empty((await PayAsync(stranger)).Error);
@@ -84,9 +84,9 @@ public sealed class SafeguardTests : IAsyncLifetime, IDisposable
 
     /// <summary>The payer's key store knows nothing of the payee.</summary>
     private Task<Outcome> PayAsync(Did payee, string? typed = null) =>
-        RunAsync($"wallet send {payee} 5 {AsValidator}", typed, user: "payer");
+        RunAsync($"wallet send {payee} 5 {AsValidator}", typed, user: "payer", isJson: typed is null);
 
-    private async Task<Outcome> RunAsync(string command, string? typed = null, string user = "ann")
+    private async Task<Outcome> RunAsync(string command, string? typed = null, string user = "ann", bool isJson = true)
     {
         using var output = new StringWriter();
         using var error = new StringWriter();
@@ -96,7 +96,7 @@ public sealed class SafeguardTests : IAsyncLifetime, IDisposable
         {
             Input = new UserInput(() => input, isInteractive: typed is not null),
         };
-        await vivim.RunAsync([.. words, "--json", "--node", node.Grpc.OriginalString]);
+        await vivim.RunAsync([.. isJson ? words.Append("--json") : words, "--node", node.Grpc.OriginalString]);
         return new Outcome(output.ToString(), error.ToString());
     }
 

@@ -144,6 +144,20 @@ public sealed class AbsenceTests
     }
 
     [Fact]
+    public void Evidence_does_not_remove_the_last_signer_from_among_absent_keys()
+    {
+        var chain = new StakedChain(validators: 1, terms: StakeTerms with { MaxValidators = 5 }, rulesVersion: 4);
+        for (var i = 0; i < 4; i++) chain.OfferAbsent(5 + i, SelfStake);
+        chain.CommitUpTo(12);
+        Assert.Equal(5, chain.Chain.Ledger.Tip.Validators.Count);
+
+        chain.Punish(chain.Validators[0], height: 12);
+        chain.CommitUpTo(24);
+
+        Assert.True(chain.Chain.Ledger.Tip.Validators.HasQuorumAmong([chain.Validators[0].Key.PublicKey]));
+    }
+
+    [Fact]
     public void The_first_block_of_version_4_can_hold_an_election()
     {
         var chain = new StakedChain(validators: 1);

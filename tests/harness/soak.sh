@@ -69,6 +69,7 @@ soak_histories() { run_soak_tests Histories; }
 
 soak_simulator() {
   step "2,000 seeds with faults" 10 simulate --seeds 2000
+  step "2,000 seeds with three validators, who need a lost signer" 5 simulate --seeds 2000 --validators 3
   step "2,000 seeds with liars" 10 simulate --seeds 2000 --byzantine
   step "1,000 seeds with proposals and liars" 10 simulate --seeds 1000 --governance --byzantine
   step "1,000 seeds with stake and liars" 10 simulate --seeds 1000 --stake --byzantine

@@ -1,4 +1,5 @@
 using Vivim.Cli.Output;
+using Vivim.Client;
 using Vivim.Protocol.Governance;
 using Vivim.Protocol.Keys;
 
@@ -30,7 +31,7 @@ internal static class Payees
         // A key from the user's own store cannot have a wrong letter.
         var isOwn = context.Keys.Contains(who);
         var recipient = owner ?? key;
-        var history = await context.Client.ListKeyOwnersAsync(key.Key, cancellationToken);
+        var history = await context.TryListOwnersAsync(key, cancellationToken);
         var others = history?.Where(person => person != owner).ToList();
         if (owner is null && others is [var former])
         {
@@ -63,7 +64,7 @@ internal static class Payees
             if (await context.IsValidatorAsync(key, cancellationToken)) continue;
 
             var identity = await context.Client.GetIdentityAsync(key, cancellationToken);
-            var history = await context.Client.ListKeyOwnersAsync(key.Key, cancellationToken) ?? [];
+            var history = await context.TryListOwnersAsync(key, cancellationToken) ?? [];
             var doubt = history.Where(person => $"{person}" != identity.Did).ToList() switch
             {
                 [var former, ..] => $"{key} no longer signs for {former}: to pay that person, name the did:vivim",
@@ -81,6 +82,20 @@ internal static class Payees
             terminal.Warn(
                 $"{payment.Recipient} does not exist on a new chain, and 'vivim id register' gives another DID: "
                 + "name that person's did:key instead");
+        }
+    }
+
+    /// <summary>A node that prunes or is busy may refuse the search, which is no reason to refuse the payment.</summary>
+    private static async Task<IReadOnlyList<Did>?> TryListOwnersAsync(
+        this CommandContext context, Did key, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await context.Client.ListKeyOwnersAsync(key.Key, cancellationToken);
+        }
+        catch (VivimException e) when (e.IsTransient || e.Reason == "CURSOR_TOO_OLD")
+        {
+            return null;
         }
     }
 

@@ -29,6 +29,13 @@ internal static class RecentSigners
         return signers;
     }
 
+    /// <summary>Whether no other scheduled validator has signed lately. No cap could help a set of absent keys.</summary>
+    public static bool IsLast(PublicKey key, BlockEffects block) =>
+        block is { Rules.CapsAbsentKeys: true, Miner: null, Height: > 1, Policy: not Protocol.V1.VotingPower.Authority }
+        && !block.ParentSigners.Select(validator => validator.Key)
+            .Concat(block.State.ReadKeys(StakeKey.RecentSigners))
+            .Any(signer => signer != key && block.Scheduled.IndexOf(signer) >= 0);
+
     /// <summary>Deletes the record, which would be stale by the time of another switch.</summary>
     public static void Forget(BlockEffects block)
     {

@@ -32,6 +32,20 @@ public sealed class SyncCoreTests
     }
 
     [Fact]
+    public void A_recovered_leader_needs_no_snapshot_from_an_outsider_who_lacks_its_next_block()
+    {
+        var core = new SyncCore(Ed25519Scheme.Instance, leadsChain: _ => true);
+        var follower = new PeerId("follower");
+        core.Apply(new SyncInput.TipReached(new TestChain().Ledger.Tip));
+        core.Apply(new SyncInput.Proven(5_000));
+        core.Apply(new SyncInput.Received(follower, new SyncMessage.Tip(5_000)));
+        core.Apply(new SyncInput.Received(follower, new SyncMessage.Blocks([])));
+
+        Assert.False(core.Progress.IsCutOff);
+        Assert.True(core.Progress.IsLevel);
+    }
+
+    [Fact]
     public void A_peer_that_keeps_no_blocks_that_old_does_not_make_the_chain_level()
     {
         var core = new SyncCore(Ed25519Scheme.Instance);

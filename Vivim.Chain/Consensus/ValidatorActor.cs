@@ -53,6 +53,7 @@ public sealed class ValidatorActor : JournaledActor, IWithTimers
     private ValidatorCore core = null!;
     private ChainTip tip = null!;
     private int ticks;
+    private int rowCheckedAtTick;
     private bool isLeaving;
 
     public ValidatorActor(SigningKey key, ValidatorSettings settings)
@@ -167,7 +168,7 @@ public sealed class ValidatorActor : JournaledActor, IWithTimers
     private void Running()
     {
         Command<DeliverMessage>(delivered => Feed(new ValidatorInput.Received(delivered.From, delivered.Message)));
-        Command<ReportSigners>(asked => Sender.Tell(new SignersReported(core.Report(asked.Query))));
+        Command<ReportSigners>(OnReportSigners);
         Command<BlockCommitted>(OnCommitted);
         Command<ValidatorInput.Tick>(OnTick);
         Command<ValidatorInput>(Feed);
@@ -177,6 +178,15 @@ public sealed class ValidatorActor : JournaledActor, IWithTimers
         Command<LeaveTooLong>(_ => Context.Stop(Self));
         Command<WakeValidator>(_ => { });
         Command<SubscribeAck>(_ => { });
+    }
+
+    /// <summary>Anybody may ask, so the store is read at most once a tick.</summary>
+    private void OnReportSigners(ReportSigners asked)
+    {
+        var isCurrent = rowCheckedAtTick == ticks
+            || TryUseStore(store => store.RequireCurrent(key.PublicKey, core.Row), "the signer row cannot be reported") is not null;
+        rowCheckedAtTick = ticks;
+        Sender.Tell(new SignersReported(isCurrent ? core.Report(asked.Query) : null));
     }
 
     private void OnLeave(LeaveNode leave)

@@ -12,7 +12,7 @@ public sealed partial class ValidatorCore
     // Only validators have speakers, so this table grows with the set and no faster.
     private readonly Dictionary<PublicKey, int> heardAtTick = [];
 
-    /// <summary>Answers a query, and changes nothing.</summary>
+    /// <summary>Answers a query. The caller checks that <see cref="Row"/> is the stored one, or votes would be missing.</summary>
     /// <returns>Null until this validator has listened for long enough to know whether the keys are silent.</returns>
     public SignerReport? Report(SignerQuery query)
     {

@@ -27,6 +27,13 @@ public static class SignerRows
     public static SignerRow Require(this ISignerStore store, PublicKey key) =>
         store.Load(key) ?? throw new InvalidOperationException($"the validator {Did.OfKey(key)} has no signer row");
 
+    /// <summary>Returns a row if it is still the stored one.</summary>
+    /// <exception cref="StaleSignerException">Another incarnation has written since.</exception>
+    public static SignerRow RequireCurrent(this ISignerStore store, PublicKey key, SignerRow row) =>
+        store.Require(key).Version == row.Version
+            ? row
+            : throw new StaleSignerException($"another incarnation of the validator {Did.OfKey(key)} has written its row");
+
     /// <summary>Makes the next row durable.</summary>
     /// <exception cref="StaleSignerException">The stored row is not the one before it.</exception>
     /// <returns>The row.</returns>

@@ -1,4 +1,5 @@
 using Vivim.Simulator.Nodes;
+using Vivim.Simulator.Oracle;
 using Vivim.Simulator.Storage;
 
 namespace Vivim.Simulator.Faults;
@@ -149,7 +150,7 @@ internal sealed class FaultInjector(World world, FaultPlan plan)
         node.ChainFile.Restore(height - Math.Min(height, (ulong)fault.Argument));
     }
 
-    /// <summary>The node may take the only copy of its last block along, unless another node has built on that block.</summary>
+    /// <summary>The node may take the only copy of its last block along, unless it has decided alone, or another has built on it.</summary>
     private void LoseSigner(Fault fault)
     {
         var node = world.Nodes[fault.Node];
@@ -160,9 +161,15 @@ internal sealed class FaultInjector(World world, FaultPlan plan)
         var others = world.Nodes.Where(other => other != node && other.Traitor is null).ToList();
         var kept = others.Select(other => other.ChainFile.Height).DefaultIfEmpty().Max();
         var height = node.ChainFile.Height;
-        if (others.Count == 0 || height > kept + 1) return;
+        if (height > kept + 1 || (height > kept && IsQuorumAlone(node, height))) return;
         if (others.Exists(other => other.SignerFile.Load(other.Key.PublicKey)?.Height > kept + 1)) return;
         node.ChainFile.Restore(height - Math.Min(height, (ulong)fault.Argument));
+    }
+
+    private bool IsQuorumAlone(Node node, ulong height)
+    {
+        var members = world.Oracle.MembersAt(height);
+        return Power.IsMoreThanTwoThirds(Power.Of(members.Where(member => member.Key == node.Key.PublicKey)), Power.Of(members));
     }
 
     private void Heal()

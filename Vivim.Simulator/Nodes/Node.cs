@@ -148,7 +148,7 @@ internal sealed class Node
                 foreach (var validator in validators.ToArray()) validator.Hear(world.Nodes[from].Key.PublicKey, consensus);
                 break;
             case SignerQuery query:
-                if (validators.LastOrDefault()?.Core?.Report(query) is { } answer) Say(from, answer);
+                if (validators.LastOrDefault()?.Report(query) is { } answer) Say(from, answer);
                 break;
             case SignerReport report:
                 recovery?.Hear(SignerReport.FromBytes(report.ToBytes()));

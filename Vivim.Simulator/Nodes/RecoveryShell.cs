@@ -1,5 +1,6 @@
 using Vivim.Chain.Consensus;
 using Vivim.Chain.Recovery;
+using Vivim.Protocol.Keys;
 using Vivim.Protocol.Peers;
 
 namespace Vivim.Simulator.Nodes;
@@ -9,21 +10,30 @@ namespace Vivim.Simulator.Nodes;
 /// </summary>
 internal sealed class RecoveryShell(World world, Node node)
 {
-    private readonly RecoveryCore core =
-        new([node.Key], new RecoveryOptions(AcceptsRisk: true, []), node.Ledger.Tip, node.Clock, world.Scheme);
-
+    private List<PublicKey> excluded = [];
+    private RecoveryCore? core;
     private bool isStopped;
 
     public void Start() => Tick();
 
     public void Stop() => isStopped = true;
 
-    public void Hear(SignerReport report) => core.Receive(report);
+    public void Hear(SignerReport report) => core?.Receive(report);
 
     private void Tick()
     {
         if (isStopped) return;
-        switch (core.Tick(node.Ledger.Tip, node.Sync.IsBehind))
+
+        // The operator knows which candidates have no node, and names them without waiting for the refusal.
+        var tip = node.Ledger.Tip;
+        var absent = tip.Validators.Keys.Except(world.Nodes.Select(other => other.Key.PublicKey)).ToList();
+        if (core is null || absent.Except(excluded).Any())
+        {
+            excluded = [.. excluded.Union(absent)];
+            core = new RecoveryCore([node.Key], new RecoveryOptions(AcceptsRisk: true, excluded), tip, node.Clock, world.Scheme);
+        }
+
+        switch (core.Tick(tip, node.Sync.IsBehind))
         {
             case RecoveryStep.Ask ask:
                 node.Say(null, ask.Query);

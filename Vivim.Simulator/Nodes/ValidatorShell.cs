@@ -51,6 +51,14 @@ internal sealed class ValidatorShell(World world, Node node, SeededRandom random
 
     public void Hear(PublicKey from, ConsensusMessage message) => Feed(new ValidatorInput.Received(from, message));
 
+    public SignerReport? Report(SignerQuery query)
+    {
+        if (core is null || isWriting) return null;
+        if (node.SignerFile.Load(node.Key.PublicKey)?.Version == core.Row.Version) return core.Report(query);
+        Fail("another incarnation has written the row");
+        return null;
+    }
+
     private void Tick(int of)
     {
         if (of != incarnation) return;

@@ -31,6 +31,15 @@ public sealed class SimulationTests
     }
 
     [Fact]
+    public void A_stale_incarnation_does_not_hide_a_lost_signers_vote()
+    {
+        var plan = FaultPlan.Parse(
+            "n3,h1,t7433,b0,RestoredBackup@879+2644:2:4,CrashAfterWrite@965+55:2:2,FailStored@1021+86:0:0,"
+            + "SecondIncarnation@5642+1791:2:0,FailStored@6236+57:0:0,LostSigner@6796+87:1:1");
+        Assert.Null(new Simulation(1030, plan).Run().Violation);
+    }
+
+    [Fact]
     public void No_promise_is_broken_with_real_signatures() =>
         Run(new RunSettings(
             4, 6, 1, Heights, Byzantine: true, SetChanges: false, RealSignatures: true, null, StopsAtFirst: false, TimeSpan.Zero));

@@ -24,6 +24,7 @@ internal sealed class ElectionModel
     private List<Member> scheduled;
     private VotingPower policy;
     private bool hasEjected;
+    private List<PublicKey> certified = [];
     private GovernanceAction.SwitchVotingPower? pending;
 
     public ElectionModel(GenesisFile genesis, TokenAccounts accounts, List<string> outcomes)
@@ -115,7 +116,8 @@ internal sealed class ElectionModel
             Count([.. signers], membersAt(block.Height - 1));
         }
 
-        RecordSigners(source, block, membersAt(block.Height - 1));
+        if (policy == VotingPower.Authority && pending is null) absence.Forget();
+        else absence.Record(certified, scheduled, block);
         if (block.Height % block.EpochHeights == 0)
         {
             EndEpoch(block, membersAt(block.Height), appealed);
@@ -129,12 +131,11 @@ internal sealed class ElectionModel
         absence.RequireQuorumOfNodes(scheduled, block.Height);
     }
 
-    private void RecordSigners(Block source, ModelBlock block, IReadOnlyList<Member> members)
+    /// <summary>Notes who has signed a block's parent. Call it before anything else of that block.</summary>
+    public void Begin(Block source, IReadOnlyList<Member> parentMembers)
     {
-        var keys = members.Select(member => member.Key).Order().ToList();
-        var certified = source.ParentCertificate?.Signatures.Select(signature => keys[signature.ValidatorIndex]);
-        if (policy == VotingPower.Authority && pending is null) absence.Forget();
-        else absence.Record(certified ?? [], scheduled, block);
+        var keys = parentMembers.Select(member => member.Key).Order().ToList();
+        certified = [.. source.ParentCertificate?.Signatures.Select(signature => keys[signature.ValidatorIndex]) ?? []];
     }
 
     private void EndEpoch(ModelBlock block, IReadOnlyList<Member> members, IReadOnlySet<ulong> appealed)
@@ -160,6 +161,8 @@ internal sealed class ElectionModel
 
     private bool TryEject(PublicKey key)
     {
+        var signers = scheduled.Where(member => absence.IsSigning(member) || certified.Contains(member.Key));
+        if (policy != VotingPower.Authority && certified.Count > 0 && signers.All(member => member.Key == key)) return false;
         if (scheduled.Count <= MinMembers || scheduled.RemoveAll(member => member.Key == key) == 0) return false;
         hasEjected = true;
         return true;

@@ -71,6 +71,7 @@ internal sealed class GovernanceModel
         Height = block.Header.Height;
         nowMs = block.Header.TimeMs;
         Require(block.Header.RulesVersion == RulesVersion, $"has rules-version {block.Header.RulesVersion}");
+        Elections.Begin(block, membersAt(Height - 1));
         Elections.Punish(block, Current);
         foreach (var (envelope, receipt) in block.Transactions.Zip(receipts))
         {

@@ -1,3 +1,4 @@
+using Vivim.Ledger.Execution.Elections;
 using Vivim.Ledger.Execution.Staking;
 using Vivim.Protocol;
 using Vivim.Protocol.Consensus;
@@ -35,8 +36,16 @@ internal static class Punishment
     }
 
     /// <summary>Returns the scheduled set without a validator, or null if that is no member or too few would be left.</summary>
-    public static ValidatorSet? FindRemaining(PublicKey key, BlockEffects block) =>
-        block.Scheduled.Count > MinActive ? block.Change(key, 0) : null;
+    public static ValidatorSet? FindRemaining(PublicKey key, BlockEffects block)
+    {
+        if (block.Scheduled.Count <= MinActive || block.Change(key, 0) is not { } remaining) return null;
+
+        // Elections may have left absent keys among the authorities, and no cap follows an ejection there.
+        var mayHalt = block is { Rules.CapsAbsentKeys: true, Policy: V1.VotingPower.Authority }
+            && PolicyRecord.Read(block.State).HasHadElections
+            && !remaining.HasQuorumAmong(block.ParentSigners.Select(signer => signer.Key));
+        return mayHalt ? null : remaining;
+    }
 
     public static void Eject(PublicKey key, ValidatorSet remaining, in Hash256 cause, BlockEffects block)
     {

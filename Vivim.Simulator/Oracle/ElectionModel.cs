@@ -24,6 +24,7 @@ internal sealed class ElectionModel
     private List<Member> scheduled;
     private VotingPower policy;
     private bool hasEjected;
+    private bool hasHadElections;
     private List<PublicKey> certified = [];
     private GovernanceAction.SwitchVotingPower? pending;
 
@@ -134,6 +135,7 @@ internal sealed class ElectionModel
     /// <summary>Notes who has signed a block's parent. Call it before anything else of that block.</summary>
     public void Begin(Block source, IReadOnlyList<Member> parentMembers)
     {
+        hasHadElections |= policy != VotingPower.Authority;
         var keys = parentMembers.Select(member => member.Key).Order().ToList();
         certified = [.. source.ParentCertificate?.Signatures.Select(signature => keys[signature.ValidatorIndex]) ?? []];
     }
@@ -163,6 +165,10 @@ internal sealed class ElectionModel
     {
         var signers = scheduled.Where(member => absence.IsSigning(member) || certified.Contains(member.Key));
         if (policy != VotingPower.Authority && certified.Count > 0 && signers.All(member => member.Key == key)) return false;
+
+        var others = scheduled.FindAll(member => member.Key != key);
+        var proven = Power.Of(others.Where(member => certified.Contains(member.Key)));
+        if (policy == VotingPower.Authority && hasHadElections && !Power.IsMoreThanTwoThirds(proven, Power.Of(others))) return false;
         if (scheduled.Count <= MinMembers || scheduled.RemoveAll(member => member.Key == key) == 0) return false;
         hasEjected = true;
         return true;

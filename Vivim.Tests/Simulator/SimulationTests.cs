@@ -30,6 +30,16 @@ public sealed class SimulationTests
             new HashSet<string> { "recovered-with-lock", "recovered-at-risk", "recovered-safely" }, report.Outcomes.Keys.ToHashSet());
     }
 
+    /// <summary>Slashes would leave keys without a node a third: under stake, and after a switch to authority.</summary>
+    [Theory]
+    [InlineData(525)]
+    [InlineData(1138)]
+    public void An_ejection_leaves_the_running_validators_a_quorum(ulong seed)
+    {
+        var plan = PlanMaker.AddGovernance(PlanMaker.Draw(seed, 3, Heights, byzantine: false), hasStake: true);
+        Assert.Null(new Simulation(seed, plan).Run().Violation);
+    }
+
     [Fact]
     public void A_stale_incarnation_does_not_hide_a_lost_signers_vote()
     {

@@ -73,6 +73,7 @@ soak_simulator() {
   step "2,000 seeds with liars" 10 simulate --seeds 2000 --byzantine
   step "1,000 seeds with proposals and liars" 10 simulate --seeds 1000 --governance --byzantine
   step "1,000 seeds with stake and liars" 10 simulate --seeds 1000 --stake --byzantine
+  step "2,000 seeds with stake, absent candidates and lost signers" 8 simulate --seeds 2000 --stake --validators 3
   step "200 seeds with stake and six validators" 10 simulate --seeds 200 --stake --validators 6
   step "200 seeds with validator changes" 9 simulate --seeds 200 --set-changes
 }

@@ -28,7 +28,9 @@ internal sealed class NodeRisks(
 
         try
         {
-            if (backups.Newest() is not { } newest) return "this node has no backup yet: run vivim backup create";
+            // The worker creates the directory, and may not have run yet.
+            var newest = Directory.Exists(backups.Directory.Path) ? backups.Newest() : null;
+            if (newest is null) return "this node has no backup yet: run vivim backup create";
 
             var age = backups.Age(newest);
             return age > backups.Settings.OldAfter

@@ -90,7 +90,9 @@ internal sealed class CommandRunner(KeyStore keys, Func<ParseResult, Terminal> t
                     await terminal.ConfirmOrWarnAsync(doubt, cancellationToken);
                 }
 
-                return await body(context, cancellationToken);
+                var exitCode = await body(context, cancellationToken);
+                terminal.FlushWarnings();
+                return exitCode;
             }
             catch (VivimException e)
             {

@@ -17,7 +17,7 @@ internal static class PowerWarnings
     {
         var status = await context.Client.GetStatusAsync(cancellationToken);
         if (status.RulesVersion >= CappingRules || status.Mining is not null) return;
-        context.Terminal.Warn(
+        context.Terminal.WarnOfEffect(
             $"under rules-version {status.RulesVersion}, the chain stops if an election gives a third of the power to keys "
             + $"whose nodes do not run. {ExplainActivation(status)}");
     }
@@ -34,7 +34,7 @@ internal static class PowerWarnings
         if (status.Mining is not null) return;
         var holder = before == 0 ? $"{key}, which signs no blocks yet," : key;
         var warning = $"this gives {holder} a third of the power or more ({power} of {others + power}). ";
-        context.Terminal.Warn(status.RulesVersion >= CappingRules
+        context.Terminal.WarnOfEffect(status.RulesVersion >= CappingRules
             ? $"{warning}Under authority, the chain then stands whenever that key's node does not run"
             : $"{warning}The chain then stands whenever that key's node does not run. {ExplainActivation(status)}");
     }

@@ -26,6 +26,7 @@ public sealed class Terminal
     private readonly TextWriter error;
     private readonly Page page;
     private readonly bool isErrorWatched;
+    private readonly List<string> heldWarnings = [];
 
     public Terminal(bool json, TextWriter output, TextWriter error)
     {
@@ -97,6 +98,23 @@ public sealed class Terminal
             ? JsonOf(new { warning })
             : $"Warning: {PrintableText.Of(warning, PrintableText.MaxFieldLength).TrimEnd('.')}.");
 
+    /// <summary>
+    /// Warns of what a command is about to do. JSON holds that back until it is done, because scripts read a failed
+    /// command's standard error as one object.
+    /// </summary>
+    public void WarnOfEffect(string warning)
+    {
+        if (IsJson) heldWarnings.Add(warning);
+        else Warn(warning);
+    }
+
+    /// <summary>Writes what <see cref="WarnOfEffect"/> has held back.</summary>
+    public void FlushWarnings()
+    {
+        heldWarnings.ForEach(Warn);
+        heldWarnings.Clear();
+    }
+
     /// <summary>Shows JSON whole on standard error, with its invisible characters escaped, before a question.</summary>
     public void ShowForApproval(string json) => error.WriteLine(PrintableText.OfJson(json));
 
@@ -115,7 +133,7 @@ public sealed class Terminal
         // A script inherits the terminal that started it, but usually reads the output.
         if (!Input.IsInteractive || IsJson || (Input == UserInput.Standard && Console.IsOutputRedirected))
         {
-            Warn(doubt);
+            WarnOfEffect(doubt);
         }
         else if (!await ConfirmAsync($"{Sentence(doubt)} Go on?", cancellationToken))
         {

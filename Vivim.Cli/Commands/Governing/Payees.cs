@@ -35,7 +35,7 @@ internal static class Payees
         var others = history?.Where(person => person != owner).ToList();
         if (owner is null && others is [var former])
         {
-            context.Terminal.Warn($"{key} no longer signs for {former}: the tokens go to that person, and not to the key");
+            context.Terminal.WarnOfEffect($"{key} no longer signs for {former}: the tokens go to that person, and not to the key");
             return former;
         }
 
@@ -79,7 +79,7 @@ internal static class Payees
     {
         foreach (var payment in allocation.Payments.Where(payment => payment.Recipient.Method == DidMethod.Vivim))
         {
-            terminal.Warn(
+            terminal.WarnOfEffect(
                 $"{payment.Recipient} does not exist on a new chain, and 'vivim id register' gives another DID: "
                 + "name that person's did:key instead");
         }

@@ -157,6 +157,7 @@ public sealed class RecoveryCore
         {
             var time = DateTimeOffset.FromUnixTimeMilliseconds(tip.TimeMs).ToString("u", CultureInfo.InvariantCulture);
             yield return $"- The last block here is {tip.Height}, of {time}. Any later block is lost, with its transactions.";
+            yield return "- Tell people to repeat their posts and payments since then, and to restart their programs.";
             yield return "- A node that has a later block is left on a fork. Let this node reach it first, if there is one.";
         }
 

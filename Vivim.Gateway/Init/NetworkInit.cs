@@ -102,8 +102,13 @@ internal static class NetworkInit
     public static Task<string> PrepareDatabase(NodeSettings settings, GenesisFile genesis, CancellationToken cancellation) =>
         WithDatabase(settings, async (database, _) =>
         {
-            await MakeTables(database, genesis, settings.Parts, cancellation);
-            return $"The database {database.Place} has the tables of {genesis.ChainId}.";
+            var wasEmpty = await MakeTables(database, genesis, settings.Parts, cancellation);
+            var done = $"The database {database.Place} has the tables of {genesis.ChainId}.";
+            var hasExports = Directory.Exists(settings.Data) && Directory.EnumerateFiles(settings.Data, "*.export.db").Any();
+            if (!wasEmpty || hasExports) return done;
+            return $"{done}\nWarning: it has no messages, pins, API keys, notes or agents' data. Before any node starts, "
+                + "copy a backup's *.export.db files into the first seed node's data folder, "
+                + "or restore a dump and run this again (docs/operations/database.md).";
         });
 
     /// <returns>Whether the database belonged to no chain before.</returns>

@@ -30,7 +30,10 @@ public sealed class LostDatabaseTests(PreparedNetwork prepared) : IClassFixture<
         var refused = await NodeProcess.RunAsync(Describe(longer, 0));
         Assert.Contains("init --recover-validator", refused.Error, StringComparison.Ordinal);
 
-        Assert.Contains("from height 1.", (await RecoverAsync(shorter, 1)).Output, StringComparison.Ordinal);
+        var onEmpty = (await RecoverAsync(shorter, 1)).Output;
+        Assert.Contains("it has no messages", onEmpty, StringComparison.Ordinal);
+        Assert.Contains("repeat their posts", onEmpty, StringComparison.Ordinal);
+        Assert.Contains("from height 1.", onEmpty, StringComparison.Ordinal);
         Assert.Contains("signs again", (await RecoverAsync(longer, 0)).Output, StringComparison.Ordinal);
         Assert.Contains("nothing to recover", (await RecoverAsync(shorter, 1)).Output, StringComparison.Ordinal);
 

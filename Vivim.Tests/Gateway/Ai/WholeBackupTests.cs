@@ -24,6 +24,8 @@ public sealed class WholeBackupTests : IAsyncLifetime, IDisposable
         ["snapshots"] = "snapshots",
     };
 
+    private static readonly string[] WrittenAtEachStart = ["LOCK", "address", "key-places.json"];
+
     private readonly TemporaryFolder backups = new();
     private readonly AiNode node;
 
@@ -133,7 +135,7 @@ public sealed class WholeBackupTests : IAsyncLifetime, IDisposable
 
         var exported = ListNames(Backup).Select(name => name.Replace(".export", "", StringComparison.Ordinal)).Except(Omissions.Keys);
         // The marks are replaced through temporary files.
-        var omitted = stored.Except([.. ListNames(Backup), .. exported, "LOCK", "address"])
+        var omitted = stored.Except([.. ListNames(Backup), .. exported, .. WrittenAtEachStart])
             .Where(name => !name.Contains(".new", StringComparison.Ordinal));
         Assert.All(omitted, name => Assert.Contains(Omissions[name], output, StringComparison.Ordinal));
         Assert.EndsWith(BackupFolder.Open(Backup).Manifest.NotIncluded, output, StringComparison.Ordinal);

@@ -107,4 +107,4 @@ configure 1 ""
 launch 1
 eventually says '"matches":true' vivim 1 chain verify --json
 stop 1
-pass "after the loss of the database, the chain has ended, and a node still serves it"
+pass "a node without validators serves the chain from a dump"

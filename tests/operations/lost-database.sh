@@ -2,6 +2,14 @@
 # A cluster loses its whole database, and recovers its validator beside another operator (docs/operations/database.md).
 . "$(dirname "$0")/site.sh"
 
+# lose_database OLD NEW: stops the node, and replaces its database with an empty one.
+lose_database() {
+  stop 1
+  server pg_ctl -D "pg/$1" -m immediate stop
+  rm -r "pg/$1"
+  new_database "$2"
+}
+
 new_database primary
 configure 1 1 'peers.listen = "/ip4/127.0.0.1/tcp/24431"'
 configure_alone 3 'peers.listen = "/ip4/127.0.0.1/tcp/24433"'
@@ -17,10 +25,7 @@ node 1 init
 start 1 3
 commits 1
 
-stop 1
-server pg_ctl -D pg/primary -m immediate stop
-rm -r pg/primary
-new_database empty
+lose_database primary empty
 refuses 'init --recover-validator' node 1 init
 pass "an empty database does not get rows for the former keys"
 
@@ -29,6 +34,15 @@ start 1
 set_power 1 "$(did_of network/keys/validator.key)" 3 data3/keys/validator.key
 says '"matches":true' vivim 1 chain verify --json
 pass "the cluster recovers without a risk, and blocks that need its vote commit"
+
+lose_database empty again
+refuses 'accept-risk' node 1 init --recover-validator
+says 'signs again' node 1 init --recover-validator --accept-risk
+start 1
+commits 1
+commits 3
+says '"matches":true' vivim 1 chain verify --json
+pass "a cluster that the quorum needs recovers only with --accept-risk, and the chain goes on"
 
 for n in 1 3; do eventually get $n /readyz; done
 stop 1 3

@@ -50,7 +50,9 @@ internal sealed class FollowLoad : IDisposable
     {
         using var call = new V1.Chain.ChainClient(node.Channel).SubmitMany();
         var sent = unacknowledged.ToList();
-        var sending = SendAllAsync(call.RequestStream, sent);
+        // HttpClient may never finish a write that is under way when the node ends the call.
+        using var ended = new CancellationTokenSource();
+        var sending = SendAllAsync(call.RequestStream, sent).WaitAsync(ended.Token);
         try
         {
             foreach (var (id, _) in sent)
@@ -65,7 +67,7 @@ internal sealed class FollowLoad : IDisposable
         }
         finally
         {
-            call.Dispose();
+            await ended.CancelAsync();
             await sending.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }

@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Grpc.Core;
+using Grpc.Net.Client;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
 using V1 = Vivim.Protocol.V1;
@@ -247,12 +248,15 @@ public sealed partial class BadInputTests(SmallNodes nodes) : IClassFixture<Smal
     public async Task A_message_above_the_limit_of_the_transport()
     {
         var huge = new V1.SubmitRequest { Transaction = new V1.SignedTransaction { Body = ByteString.CopyFrom(new byte[2 << 20]) } };
-        using var call = Chain.SubmitMany();
+        // A write that the node cuts short can cost the whole connection (STREAM_CLOSED), so no other call shares it.
+        using var channel = GrpcChannel.ForAddress(nodes.Fast.Grpc);
+        using var call = new V1.Chain.ChainClient(channel).SubmitMany();
 
         var single = await Assert.ThrowsAsync<RpcException>(async () => await Chain.SubmitAsync(huge));
-        // The node may end the call before it has taken all; the call's status says why.
-        await Record.ExceptionAsync(() => call.RequestStream.WriteAsync(huge));
-        var streamed = await Assert.ThrowsAsync<RpcException>(() => call.ResponseStream.MoveNext(CancellationToken.None));
+        // The node ends the call during the write, which HttpClient may then never finish.
+        var answer = call.ResponseStream.MoveNext(CancellationToken.None);
+        await Task.WhenAny(call.RequestStream.WriteAsync(huge), answer);
+        var streamed = await Assert.ThrowsAsync<RpcException>(() => answer);
 
         // The transport refuses it before any service sees it.
         Assert.Equal((StatusCode.ResourceExhausted, StatusCode.ResourceExhausted), (single.StatusCode, streamed.StatusCode));

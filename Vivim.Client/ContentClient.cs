@@ -214,7 +214,7 @@ public sealed class ContentClient
                 throw new InvalidOperationException("the call has ended");
             await writing.ConfigureAwait(false);
         }
-        catch (IOException e)
+        catch (Exception e) when (e is IOException or HttpRequestException)
         {
             // A broken connection must not look like a file that cannot be read.
             throw new RpcException(new Status(StatusCode.Unavailable, e.Message, e));

@@ -81,7 +81,7 @@ public sealed partial class VivimClient : IDisposable
         };
         var options = new GrpcChannelOptions
         {
-            HttpHandler = handler,
+            HttpHandler = new StreamReplayGuard(handler),
             DisposeHttpClient = true,
             MaxReceiveMessageSize = MaxMessageSize,
             InitialReconnectBackoff = TimeSpan.FromMilliseconds(100),

@@ -1,6 +1,7 @@
 using System.Net;
 using Grpc.Core;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;
@@ -37,11 +38,17 @@ internal sealed class FakeNode : IAsyncDisposable
 
     public VivimClient Client { get; }
 
-    public static Task<FakeNode> StartAsync<TService>(TService service)
-        where TService : ChainBase => StartAsync(service, new NoCluster());
+    public static Task<FakeNode> StartAsync<TService>(
+        TService service, Func<ConnectionDelegate, ConnectionDelegate>? middleware = null)
+        where TService : ChainBase => StartAsync(service, new NoCluster(), middleware: middleware);
 
     /// <param name="time">The client's clock.</param>
-    public static async Task<FakeNode> StartAsync<TService, TCluster>(TService service, TCluster cluster, TimeProvider? time = null)
+    /// <param name="middleware">Gets each connection before the server does.</param>
+    public static async Task<FakeNode> StartAsync<TService, TCluster>(
+        TService service,
+        TCluster cluster,
+        TimeProvider? time = null,
+        Func<ConnectionDelegate, ConnectionDelegate>? middleware = null)
         where TService : ChainBase
         where TCluster : Cluster.ClusterBase
     {
@@ -50,7 +57,11 @@ internal sealed class FakeNode : IAsyncDisposable
         builder.Services.AddGrpc();
         builder.Services.AddSingleton(service);
         builder.Services.AddSingleton(cluster);
-        builder.WebHost.ConfigureKestrel(k => k.Listen(IPAddress.Loopback, 0, listen => listen.Protocols = HttpProtocols.Http2));
+        builder.WebHost.ConfigureKestrel(k => k.Listen(IPAddress.Loopback, 0, listen =>
+        {
+            listen.Protocols = HttpProtocols.Http2;
+            if (middleware is not null) listen.Use(middleware);
+        }));
         var started = builder.Build();
         started.MapGrpcService<TService>();
         started.MapGrpcService<TCluster>();

@@ -27,7 +27,7 @@ internal sealed record GrantSettings
 
         return new GrantSettings
         {
-            Url = url,
+            Url = url.Length == 0 && PublicUrl.Read(reader) is { } site ? new Uri(site, "/mcp").AbsoluteUri : url,
             MaxActsPerHour = (uint)reader.Number("mcp.max-acts-per-hour", 0, 1_000_000),
             MaxDailyBudgetMicros = reader.DailyBudget("mcp.max-budget"),
             ApprovalTimeoutMs = ReadMilliseconds("mcp.approval-timeout"),

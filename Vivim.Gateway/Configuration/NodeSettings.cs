@@ -48,6 +48,9 @@ internal sealed record NodeSettings
     /// <summary>Host names by which operators reach this node, beside those that it knows itself.</summary>
     public required IReadOnlyList<string> Names { get; init; }
 
+    /// <summary>Where people reach this operator, or null if that is not set.</summary>
+    public required Uri? Site { get; init; }
+
     /// <summary>The clock is ahead by this much: for tests of clock skew.</summary>
     public required TimeSpan ClockOffset { get; init; }
 
@@ -70,6 +73,7 @@ internal sealed record NodeSettings
         var insecureBind = reader.Flag("insecure-bind");
         var data = reader.Text("data") is { Length: > 0 } folder ? folder : throw reader.Wrong("data", "", "a folder");
         var database = DatabaseSettings.From(reader);
+        var site = PublicUrl.Read(reader);
         var settings = new NodeSettings
         {
             Reader = reader,
@@ -89,7 +93,8 @@ internal sealed record NodeSettings
             Operators = OperatorList.TryParse(reader.ListText("operators"), out var operators)
                 ? operators
                 : throw reader.Wrong("operators", reader.Text("operators"), "did:keys (Ed25519), separated by commas, or nothing"),
-            Names = [.. reader.List("names").Select(name => ReadName(reader, name))],
+            Names = [.. reader.List("names").Select(name => ReadName(reader, name)).Union(site is null ? [] : [site.IdnHost])],
+            Site = site,
             ClockOffset = reader.Duration("testing.clock-offset", TimeSpan.Zero, TimeSpan.FromDays(7)),
         };
         settings.CheckPairs();

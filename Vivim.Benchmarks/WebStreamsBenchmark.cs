@@ -2,10 +2,12 @@ using System.Buffers.Binary;
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
+using System.Security.Cryptography.X509Certificates;
 using Google.Protobuf;
 using Vivim.Client;
 using Vivim.Faults.Cluster;
 using Vivim.Faults.Network;
+using Vivim.Faults.Peers;
 using Vivim.Faults.Processes;
 using Vivim.Faults.Traffic;
 using Vivim.Protocol.Tokens;
@@ -14,24 +16,21 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Benchmarks;
 
 /// <summary>What `-- web-streams` prints.</summary>
-/// <param name="AddedRssMb">The node's highest resident set while the streams are open, minus that before them.</param>
-internal sealed record WebStreamsReport(int Streams, long IdleRssMb, long AddedRssMb, int Cores);
+/// <param name="IdleRssMb">The node's resident set before the streams.</param>
+/// <param name="PeakRssMb">The node's highest resident set while the streams are open.</param>
+internal sealed record WebStreamsReport(int Browsers, int Streams, long IdleRssMb, long PeakRssMb, long CaddyRssMb, int Cores);
 
 /// <summary>
-/// What the web app's open streams cost a node. Each has its own address and person, and reads by gRPC-Web while
-/// somebody posts in every block.
+/// What open browsers cost a node with default limits, behind the public front. Each has its own address and person,
+/// and holds the app's two gRPC-Web streams while somebody posts in every block.
 /// </summary>
-internal sealed class WebStreamsBenchmark(Uri http, VivimClient client, Crowd crowd) : IDisposable
+internal sealed class WebStreamsBenchmark(Caddy front, VivimClient client, Crowd crowd) : IDisposable
 {
-    private const int Streams = 1_000;
+    private const int Browsers = 1_000;
     private const int Posts = 30;
+    private const string Host = "localhost";
 
-    /// <summary>What docs/guides/web.md advises for a thousand browsers.</summary>
-    private static readonly Dictionary<string, string> Limits = new()
-    {
-        ["VIVIM_LIMITS_MAX_CONNECTIONS"] = "4096",
-        ["VIVIM_LIMITS_MAX_BYTES_IN_FLIGHT"] = $"{256 << 20}",
-    };
+    private static readonly Dictionary<string, string> Settings = new() { ["VIVIM_LIMITS_TRUSTED_PROXIES"] = "127.0.0.1" };
 
     private readonly List<IDisposable> opened = [];
 
@@ -41,16 +40,17 @@ internal sealed class WebStreamsBenchmark(Uri http, VivimClient client, Crowd cr
         await using var folder = await WorkFolder.CreateAsync(null);
         var httpPort = FreePort.Next();
         var grpcPort = FreePort.Next();
+        await using var front = await StartFront(httpPort, grpcPort);
         string[] arguments = ["--data", folder.PathOf("data"), "--http-port", $"{httpPort}", "--grpc-port", $"{grpcPort}"];
-        using var node = LoggedProcess.Start([.. BuiltProgram.Gateway(), .. arguments], folder.PathOf("node.log"), Limits);
+        using var node = LoggedProcess.Start([.. BuiltProgram.Gateway(), .. arguments], folder.PathOf("node.log"), Settings);
         try
         {
             var addressFile = folder.PathOf("data/address");
             await Wait.UntilAsync(
                 () => Task.FromResult(File.Exists(addressFile)), TimeSpan.FromMinutes(1), "the node serves", default);
             using var client = VivimClient.Connect(new Uri($"http://127.0.0.1:{grpcPort}"));
-            using var crowd = await Crowd.RegisterAsync(client, Streams, default);
-            using var benchmark = new WebStreamsBenchmark(new Uri($"http://127.0.0.1:{httpPort}"), client, crowd);
+            using var crowd = await Crowd.RegisterAsync(client, Browsers, default);
+            using var benchmark = new WebStreamsBenchmark(front, client, crowd);
             return await benchmark.Measure(node.Id);
         }
         finally
@@ -60,6 +60,15 @@ internal sealed class WebStreamsBenchmark(Uri http, VivimClient client, Crowd cr
     }
 
     public void Dispose() => opened.ForEach(resource => resource.Dispose());
+
+    private static Task<Caddy> StartFront(int httpPort, int grpcPort) =>
+        Caddy.Start("deploy/caddy/public.Caddyfile", caddy => new Dictionary<string, string>
+        {
+            ["DOMAIN"] = $"{Host}:{caddy.PeerPort}",
+            ["HTTP_NODES"] = $"127.0.0.1:{httpPort}",
+            ["GRPC_NODES"] = $"127.0.0.1:{grpcPort}",
+            ["CADDY_OPTIONS"] = "local_certs\nskip_install_trust\nauto_https disable_redirects\ndefault_bind 127.0.0.1",
+        });
 
     private static long ReadRssMb(int processId)
     {
@@ -74,6 +83,16 @@ internal sealed class WebStreamsBenchmark(Uri http, VivimClient client, Crowd cr
         return new ByteArrayContent(frame) { Headers = { ContentType = new("application/grpc-web+proto") } };
     }
 
+    private static async Task<HttpResponseMessage> OpenStream(HttpClient browser, string method, IMessage message)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Post, method)
+        {
+            Version = HttpVersion.Version20,
+            Content = Frame(message),
+        };
+        return await browser.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
+    }
+
     private async Task<WebStreamsReport> Measure(int processId)
     {
         var author = client.As(crowd.PersonAt(0).Key);
@@ -81,10 +100,22 @@ internal sealed class WebStreamsBenchmark(Uri http, VivimClient client, Crowd cr
         var idle = ReadRssMb(processId);
 
         List<Task> readers = [];
-        for (var person = 0; person < Streams; person++)
+        using var root = X509CertificateLoader.LoadCertificateFromFile(front.RootFile);
+        for (var person = 0; person < Browsers; person++)
         {
-            var response = await OpenStream(person, first.Height + 1);
-            readers.Add(response.Content.CopyToAsync(Stream.Null));
+            var browser = OpenBrowser(person, root);
+            await browser.GetByteArrayAsync(new Uri("/", UriKind.Relative));
+            var events = new V1.SubscribeEventsRequest
+            {
+                From = $"{first.Height + 1}:0",
+                Subjects = { $"{crowd.PersonAt(person).Did}" },
+                Watch = true,
+            };
+            var streams = await Task.WhenAll(
+                OpenStream(browser, "/vivim.v1.Chain/SubscribeEvents", events),
+                OpenStream(browser, "/vivim.v1.Messaging/WatchMailbox", new V1.WatchMailboxRequest()));
+            opened.AddRange(streams);
+            readers.AddRange(streams.Select(stream => stream.Content.CopyToAsync(Stream.Null)));
         }
 
         var peak = ReadRssMb(processId);
@@ -96,33 +127,35 @@ internal sealed class WebStreamsBenchmark(Uri http, VivimClient client, Crowd cr
 
         var ended = readers.Count(reader => reader.IsCompleted);
         if (ended > 0) throw new InvalidOperationException($"the node has refused or ended {ended} streams");
-        return new WebStreamsReport(Streams, idle, peak - idle, Environment.ProcessorCount);
+        return new WebStreamsReport(Browsers, readers.Count, idle, peak, ReadRssMb(front.ProcessId), Environment.ProcessorCount);
     }
 
-    private async Task<HttpResponseMessage> OpenStream(int person, ulong height)
+    private HttpClient OpenBrowser(int person, X509Certificate2 root)
     {
-        var (key, did) = crowd.PersonAt(person);
         var nowMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
-        var token = CallerToken.Sign(crowd.ChainId, http.Host, key, nowMs, CallerToken.MaxLifetime);
+        var token = CallerToken.Sign(crowd.ChainId, Host, crowd.PersonAt(person).Key, nowMs, CallerToken.MaxLifetime);
         var handler = new SocketsHttpHandler { UseProxy = false, ConnectCallback = (_, stop) => Connect(person, stop) };
-        var browser = new HttpClient(handler) { BaseAddress = http };
-        opened.Add(browser);
-
-        using var request = new HttpRequestMessage(HttpMethod.Post, "/vivim.v1.Chain/SubscribeEvents")
+        handler.SslOptions.CertificateChainPolicy = new X509ChainPolicy
         {
-            Headers = { Authorization = new("Bearer", token.ToText()) },
-            Content = Frame(new V1.SubscribeEventsRequest { From = $"{height}:0", Subjects = { $"{did}" }, Watch = true }),
+            TrustMode = X509ChainTrustMode.CustomRootTrust,
+            CustomTrustStore = { root },
+            RevocationMode = X509RevocationMode.NoCheck,
         };
-        var response = await browser.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
-        opened.Add(response);
-        return response;
+        var browser = new HttpClient(handler)
+        {
+            BaseAddress = new Uri($"https://{Host}:{front.PeerPort}"),
+            DefaultRequestVersion = HttpVersion.Version20,
+            DefaultRequestHeaders = { Authorization = new("Bearer", token.ToText()) },
+        };
+        opened.Add(browser);
+        return browser;
     }
 
     private async ValueTask<Stream> Connect(int person, CancellationToken cancellation)
     {
         var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         socket.Bind(new IPEndPoint(new IPAddress([127, 1, (byte)(person / 250), (byte)(1 + (person % 250))]), 0));
-        await socket.ConnectAsync(IPAddress.Loopback, http.Port, cancellation);
+        await socket.ConnectAsync(IPAddress.Loopback, front.PeerPort, cancellation);
         return new NetworkStream(socket, ownsSocket: true);
     }
 }

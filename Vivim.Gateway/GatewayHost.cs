@@ -120,6 +120,8 @@ internal static class GatewayHost
         builder.Services.AddJsonForms();
         builder.Services.KeepKnownFieldsOnly();
         builder.Services.AddSingleton<TokenGate>().AddSingleton<CallRates>().AddSingleton<CallerGate>().AddSingleton<OriginGate>();
+        builder.Services.AddSingleton<SourceResolver>().AddCors().AddSingleton<CrossOrigin>();
+        builder.Services.AddSingleton<PublicReader>();
         builder.Services.AddSingleton<OperatorStreams>();
         builder.Services.AddSingleton<StatusAnswers>();
         builder.Services.AddGrpcReflection();
@@ -140,14 +142,19 @@ internal static class GatewayHost
     private static void Map(WebApplication app, IReadOnlyList<Wing> wings)
     {
         var gate = app.Services.GetRequiredService<CallerGate>();
+        var crossOrigin = app.Services.GetRequiredService<CrossOrigin>();
         app.UseHttp2StreamRepair();
         app.UseCorrelation();
+        app.Use(app.Services.GetRequiredService<SourceResolver>().Serve);
+        app.Use(crossOrigin.Expose);
         // First, so that the limits and the errors treat gRPC-Web as gRPC.
         app.UseWhen(CallForm.IsGrpcWeb, web => web.Use(OriginGate.Guard).UseGrpcWeb(new GrpcWebOptions { DefaultEnabled = true }));
-        app.UseLimits(EarlyRefusal.Write, gate.IsOperators);
+        app.UseLimits(EarlyRefusal.Write, gate);
+        app.Use(crossOrigin.AnswerPreflight);
         app.Use(app.Services.GetRequiredService<OriginGate>().Serve);
         app.Use(gate.Serve);
         app.Use(PartCalls.Serve);
+        app.Use(SitePages.ServeUnknownPath);
         app.UseReasons();
         app.UseQueryAliases();
         app.UseKnownQueryFields();
@@ -166,6 +173,7 @@ internal static class GatewayHost
         app.MapNodeMetrics(EarlyRefusal.Write);
         app.MapStatusPage();
         app.MapWebApp();
+        app.MapSitePages();
     }
 
     private static void Greet(WebApplication app, GenesisFile genesis, NodeSettings settings)

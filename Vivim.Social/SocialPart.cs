@@ -97,6 +97,7 @@ public sealed class SocialPart : INodePart
         var people = node.Offers.Add(new PeopleQueries(store, queries));
         var preferences = node.Offers.Add(new Preferences(stores, settings, labelers));
         node.Offers.Add<ISocialReader>(new SocialReader(queries, people, preferences));
+        node.Offers.Add(new PersonLabels(store));
         node.Offers.Add<IPostIndex>(new PostIndex(store, queries));
         node.Offers.Add<IFollowProjection>(new FollowProjection(store, posts));
         var releases = new FileReleases(posts, facts, store, content.Posts, clock);

@@ -45,7 +45,7 @@ internal sealed record TransportSettings
             Preferences = new TransportPreferences(ReadOrder(reader), ReadPrivacy(reader)),
             Tls = new TlsFiles(
                 reader.Text("peers.tls.certificate"), reader.Text("peers.tls.key"), reader.Text("peers.tls.authority")),
-            TrustedProxies = [.. reader.List("peers.trusted-proxies").Select(text => ReadNetwork(reader, text))],
+            TrustedProxies = reader.Networks("peers.trusted-proxies"),
             Http3Proxy = ReadProxy(reader),
             Tor = new TorSettings(
                 ReadDaemon(reader, "peers.tor.socks"),
@@ -94,20 +94,6 @@ internal sealed record TransportSettings
             "prefer-tor" => Privacy.PreferTor,
             _ => Privacy.Any,
         };
-
-    private static IPNetwork ReadNetwork(SettingsReader reader, string text)
-    {
-        // IPAddress also reads "8080" as an IPv4 address.
-        if (text.AsSpan().ContainsAny('.', ':') && IPAddress.TryParse(text, out var one))
-        {
-            return new IPNetwork(one, one.AddressFamily == AddressFamily.InterNetwork ? 32 : 128);
-        }
-
-        return IPNetwork.TryParse(text, out var network)
-            ? network
-            : throw reader.Wrong(
-                "peers.trusted-proxies", text, "IP addresses or networks, such as 127.0.0.1 or 10.0.0.0/8");
-    }
 
     private static IPEndPoint? ReadProxy(SettingsReader reader)
     {

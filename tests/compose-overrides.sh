@@ -46,23 +46,6 @@ down() {
 
 up() { docker compose up --detach --wait --wait-timeout 400 "$@"; }
 
-# The tests' own engine has no registry.
-make_stand_ins() {
-  local mirror
-  if ! docker image inspect debian:trixie-slim; then
-    mirror=$(awk '/^URIs:/ {print $2; exit}' /etc/apt/sources.list.d/debian.sources)
-    mmdebstrap --quiet --variant=apt trixie "$work/debian.tar" "deb $mirror trixie main"
-    docker import "$work/debian.tar" debian:trixie-slim
-  fi
-  docker image inspect caddy:2.11 && return
-  install -D "$(command -v caddy)" "$work/caddy/caddy"
-  docker build --tag caddy:2.11 --file - "$work/caddy" << END
-FROM debian:trixie-slim
-COPY caddy /usr/bin/
-RUN apt-get update && apt-get install --yes libcap2-bin && setcap cap_net_bind_service=+ep /usr/bin/caddy
-END
-}
-
 make_certificate() {
   mkdir -p "$work/tls/authorities"
   openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 1 -subj /CN=peer.test \
@@ -144,7 +127,7 @@ if [ "$(id -u)" -ne 0 ] || [ ! -e "$tor_network" ] || ! hash tor-gencert caddy g
   skip "the overrides need root, tor, caddy, ngtcp2-client, and the folder ../shared"
 fi
 prepare
-if [ "${DOCKER_HOST:-}" = "unix://$cache/engine/docker.sock" ]; then check "more base images" make_stand_ins; fi
+add_caddy_image
 [ "${1:-}" = --no-build ] || check "the images build" docker compose build
 check "a certificate" make_certificate
 check "another machine" start_outsider

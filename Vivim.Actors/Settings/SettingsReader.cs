@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
 using System.Globalization;
+using System.Net;
+using System.Net.Sockets;
 using Vivim.Protocol;
 using Vivim.Protocol.Input;
 
@@ -160,6 +162,10 @@ public sealed class SettingsReader
             : throw Wrong(
                 key, values[key], $"a duration from {min.TotalMilliseconds}ms to {max.TotalSeconds}s with its unit, e.g. 500ms or 2s");
 
+    /// <summary>Reads a list of IP addresses and networks.</summary>
+    /// <exception cref="SettingsException">An item is neither.</exception>
+    public IReadOnlyList<IPNetwork> Networks(string key) => [.. List(key).Select(text => ParseNetwork(key, text))];
+
     /// <summary>Reads US dollars a day, as millionths.</summary>
     /// <exception cref="SettingsException">The value is not such an amount.</exception>
     public long DailyBudget(string key)
@@ -216,6 +222,19 @@ public sealed class SettingsReader
         {
             foreach (var key in settings) values.TryAdd($"{SettingsFile.Agents}.{name}.{key[Defaults.Length..]}", "");
         }
+    }
+
+    private IPNetwork ParseNetwork(string key, string text)
+    {
+        // IPAddress also reads "8080" as an IPv4 address.
+        if (text.AsSpan().ContainsAny('.', ':') && IPAddress.TryParse(text, out var one))
+        {
+            return new IPNetwork(one, one.AddressFamily == AddressFamily.InterNetwork ? 32 : 128);
+        }
+
+        return IPNetwork.TryParse(text, out var network)
+            ? network
+            : throw Wrong(key, text, "IP addresses or networks, such as 127.0.0.1 or 10.0.0.0/8");
     }
 
     private string? SourceOfSecret(string key) =>

@@ -94,7 +94,7 @@ internal sealed class OpenAiRequest(HttpContext http, AiMemory memory, InputLimi
     {
         var read = await http.Request.Body.ReadAsync(into, http.RequestAborted);
         if (read < ReadingPace.CallBytes) return read;
-        input.Refund(address, read);
+        input.Refund(CallSource.PayerOf(http), read);
         await memory.Pace(address, read, http.RequestAborted);
         return read;
     }

@@ -12,14 +12,32 @@ namespace Vivim.Gateway.Callers;
 
 /// <summary>Stands before every endpoint, of gRPC and of HTTP: finds out who calls, and lets in only who may.</summary>
 internal sealed class CallerGate(Offers offers, TokenGate tokens, CallRates rates, LimitTally tally, ILogger<CallerGate> log)
+    : ICallerLookup
 {
     private static readonly TimeSpan GreetLimit = TimeSpan.FromSeconds(2);
 
-    /// <summary>Whether a call carries an operator's valid token, for the places that the limits keep for operators.</summary>
     public bool IsOperators(HttpContext http) =>
         offers.Find<NetworkIdentity>() is { } network
         && tokens.HolderOf(http.Request.Headers.Authorization, network) is { } holder
         && tokens.IsOperator(holder, network);
+
+    public async Task<Did?> FindPerson(HttpContext http)
+    {
+        if (PublicMethods.NameOf(http.GetEndpoint()) is not { } method || Has<ForAnyKeyAttribute>(http)) return null;
+        if (!Has<ForPersonsAttribute>(http) && NeedsValidToken(http, method)) return null;
+        try
+        {
+            var caller = await Greet(http, CreateAnonymous(http));
+            if (caller.Kind != CallerKind.Person) return null;
+            http.Features.Set(new FoundPerson(caller));
+            return caller.Did;
+        }
+        catch (Exception e)
+        {
+            log.LogDebug(e, "a caller of {Method} was not looked up; its admission tries again", method);
+            return null;
+        }
+    }
 
     /// <summary>Serves a call, or refuses it before its request is read.</summary>
     public async Task Serve(HttpContext http, RequestDelegate next)
@@ -30,6 +48,8 @@ internal sealed class CallerGate(Offers offers, TokenGate tokens, CallRates rate
             await ServeWhileAdmitted(http, next, key, AdmittedMethods.Rights[method]);
         else await next(http);
     }
+
+    private static Caller CreateAnonymous(HttpContext http) => new(CallerKind.Anonymous, CallSource.Of(http).Address, null);
 
     private static bool Has<TMark>(HttpContext http)
         where TMark : Attribute => http.GetEndpoint()?.Metadata.GetMetadata<TMark>() is not null;
@@ -62,11 +82,12 @@ internal sealed class CallerGate(Offers offers, TokenGate tokens, CallRates rate
     /// <summary>A call that is refused for its token counts against its address.</summary>
     private async ValueTask<CallRefusedException?> Admit(HttpContext http, string method)
     {
-        var caller = new Caller(CallerKind.Anonymous, CallerAddress.Of(http.Connection.RemoteIpAddress), null);
+        var caller = CreateAnonymous(http);
         CallRefusedException? refusal = null;
         try
         {
-            caller = await (NeedsValidToken(http, method) ? Require(http, method, caller) : Greet(http, caller));
+            caller = http.Features.Get<FoundPerson>()?.Caller
+                ?? await (NeedsValidToken(http, method) ? Require(http, method, caller) : Greet(http, caller));
             http.Features.Set(caller);
         }
         catch (Exception e)
@@ -130,6 +151,10 @@ internal sealed class CallerGate(Offers offers, TokenGate tokens, CallRates rate
         var found = await offers.Require<IChain>().Identities.Find(anonymous.Origin, key, prove: false, cancellation);
         var isPerson = found.Value.AcceptsTokenOf(key.Key, found.Height + 1);
         var device = found.Value.Devices.FirstOrDefault(one => one.Key == key.Key);
-        return isPerson ? anonymous with { Kind = CallerKind.Person, Did = found.Value.Did, Device = device } : anonymous;
+        if (!isPerson || found.Value.Did is not { } person) return anonymous;
+        return new Caller(CallerKind.Person, anonymous.Address.For(person), person) { Device = device };
     }
+
+    /// <summary>Saves the admission a second lookup.</summary>
+    private sealed record FoundPerson(Caller Caller);
 }

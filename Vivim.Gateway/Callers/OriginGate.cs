@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 using Vivim.Gateway.Configuration;
 using Vivim.Gateway.Errors;
+using Vivim.Gateway.Limits;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 
@@ -11,7 +12,7 @@ namespace Vivim.Gateway.Callers;
 internal sealed class SameOriginAttribute : Attribute;
 
 /// <summary>
-/// Refuses the requests of other sites' pages. Such a page names its site in <c>Origin</c>.
+/// Refuses other sites' pages whatever <see cref="CrossOrigin"/> does not allow them. Such a page names its site in <c>Origin</c>.
 /// If it has pointed its name at this node, as in DNS rebinding, it names its site in <c>Host</c>.
 /// </summary>
 internal sealed class OriginGate(NodeSettings settings)
@@ -29,6 +30,10 @@ internal sealed class OriginGate(NodeSettings settings)
         return next(http);
     }
 
+    /// <summary>Whether a page of another origin has sent a request.</summary>
+    public static bool IsForeign(HttpRequest request) =>
+        request.Headers.Origin.ToString() is { Length: > 0 } origin && !IsOriginOf(request.Headers.Host.ToString(), origin);
+
     /// <summary>Serves a request, or refuses it before its body is read.</summary>
     public Task Serve(HttpContext http, RequestDelegate next) =>
         IsGuarded(http) && Validate(http.Request) is { } refusal ? EarlyRefusal.Write(http, refusal) : next(http);
@@ -42,17 +47,26 @@ internal sealed class OriginGate(NodeSettings settings)
         if (!names.Has(host)) return Refuse(ErrorReason.HostRefused, $"{Quote(host)} is no name of this node");
 
         var origin = request.Headers.Origin.ToString();
-        return origin.Length == 0 || IsOriginOf(authority, origin)
+        return !IsForeign(request) || settings.AllowedOrigins.Contains(origin) || PublicReads.Includes(request)
             ? null
             : Refuse(ErrorReason.OriginRefused, $"a page of {Quote(origin)} has called {Quote(authority)}");
     }
 
     private static bool IsGuarded(HttpContext http)
     {
-        // No browser speaks HTTP/2 without TLS, so none reaches the gRPC port.
-        if (http.Features.Get<IHttp2StreamIdFeature>() is not null) return false;
+        if (!MayBeBrowser(http)) return false;
         return http.Features.Get<SameOriginAttribute>() is not null
             || http.GetEndpoint()?.Metadata.GetMetadata<SameOriginAttribute>() is not null;
+    }
+
+    /// <summary>No browser speaks HTTP/2 without TLS, so only a proxy brings one to the gRPC port.</summary>
+    private static bool MayBeBrowser(HttpContext http)
+    {
+        var headers = http.Request.Headers;
+        if (http.Features.Get<IHttp2StreamIdFeature>() is null || CallSource.IsFromProxy(http)) return true;
+        if (headers.Origin.Count > 0 || headers.ContainsKey("Sec-Fetch-Site")) return true;
+        // A browser's POST always has an Origin.
+        return CallSource.Of(http).IsForwarded && !HttpMethods.IsPost(http.Request.Method);
     }
 
     /// <summary>The scheme may differ, because a proxy ends TLS.</summary>

@@ -72,6 +72,8 @@ internal static class PublicMethods
         "ANY /mcp",
         "GET /",
         .. WebRoutes.Views.Concat(WebRoutes.Files).Select(route => $"GET {route}"),
+        $"GET,HEAD {WebRoutes.Feed}",
+        "GET,HEAD /robots.txt",
         "GET /status",
         "GET /status.css",
         "GET /status.js",

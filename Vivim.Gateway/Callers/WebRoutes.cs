@@ -3,6 +3,9 @@ namespace Vivim.Gateway.Callers;
 /// <summary>The public route patterns of the web app. A catch-all would hide the API's ROUTE_UNKNOWN.</summary>
 internal static class WebRoutes
 {
+    /// <summary>The route of a profile's Atom feed.</summary>
+    public const string Feed = "/profile/{did}/feed.atom";
+
     private static readonly string[] FirstSegments =
     [
         "public", "search", "notifications", "friends", "join", "sign-in", "outbox", "settings", "profile", "post",

@@ -1,3 +1,4 @@
+using System.Net;
 using Vivim.Actors.Settings;
 
 namespace Vivim.Gateway.Configuration;
@@ -41,6 +42,9 @@ internal sealed record LimitSettings
     /// <summary>How long a write may wait for its caller to read.</summary>
     public required TimeSpan StalledAfter { get; init; }
 
+    /// <summary>The reverse proxies whose X-Forwarded-For names the caller.</summary>
+    public required IReadOnlyList<IPNetwork> TrustedProxies { get; init; }
+
     /// <exception cref="SettingsException">A value is not possible.</exception>
     public static LimitSettings From(SettingsReader reader) => new()
     {
@@ -56,5 +60,6 @@ internal sealed record LimitSettings
         MaxMessageBytes = (int)reader.Bytes("limits.max-message-bytes", 65_536, 64 << 20),
         FirstCallWithin = reader.Duration("limits.first-call-within", TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(10)),
         StalledAfter = reader.Duration("limits.stalled-after", TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(10)),
+        TrustedProxies = reader.Networks("limits.trusted-proxies"),
     };
 }

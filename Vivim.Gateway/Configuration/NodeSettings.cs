@@ -51,6 +51,9 @@ internal sealed record NodeSettings
     /// <summary>Where people reach this operator, or null if that is not set.</summary>
     public required Uri? Site { get; init; }
 
+    /// <summary>The origins whose pages may call whatever the node's own may, as browsers spell them.</summary>
+    public required IReadOnlyList<string> AllowedOrigins { get; init; }
+
     /// <summary>The clock is ahead by this much: for tests of clock skew.</summary>
     public required TimeSpan ClockOffset { get; init; }
 
@@ -95,6 +98,7 @@ internal sealed record NodeSettings
                 : throw reader.Wrong("operators", reader.Text("operators"), "did:keys (Ed25519), separated by commas, or nothing"),
             Names = [.. reader.List("names").Select(name => ReadName(reader, name)).Union(site is null ? [] : [site.IdnHost])],
             Site = site,
+            AllowedOrigins = [.. reader.List("http.allowed-origins").Select(origin => ReadOrigin(reader, origin))],
             ClockOffset = reader.Duration("testing.clock-offset", TimeSpan.Zero, TimeSpan.FromDays(7)),
         };
         settings.CheckPairs();
@@ -107,6 +111,11 @@ internal sealed record NodeSettings
             ? ascii
             : throw reader.Wrong(
                 "names", name, "host names or addresses without a port, separated by commas, or nothing");
+
+    private static string ReadOrigin(SettingsReader reader, string origin) =>
+        PublicUrl.ParseOrigin(origin)?.GetLeftPart(UriPartial.Authority)
+        ?? throw reader.Wrong(
+            "http.allowed-origins", origin, "URLs without a path or a wildcard, such as https://app.example, or nothing");
 
     private static HostPort ReadEndpoint(SettingsReader reader, string section, bool insecureBind)
     {

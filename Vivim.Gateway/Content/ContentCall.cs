@@ -28,6 +28,7 @@ internal sealed class ContentCall(HttpContext http)
     private static readonly string[] FileHeaders = ["Cache-Control", "Content-Disposition", "Content-Length", "Content-Range", "ETag"];
 
     private readonly Caller caller = http.Features.GetRequiredFeature<Caller>();
+    private readonly CallerAddress payer = CallSource.PayerOf(http);
     private readonly ContentLimiter limiter = http.RequestServices.GetRequiredService<ContentLimiter>();
     private readonly InputLimiter input = http.RequestServices.GetRequiredService<InputLimiter>();
     private ContentLimiter.Transfer? transfer;
@@ -110,7 +111,7 @@ internal sealed class ContentCall(HttpContext http)
     /// <summary>Moves accepted bytes of an upload from the address's general pace to its pace for content.</summary>
     public ValueTask Received(int bytes)
     {
-        input.Refund(caller.Address, bytes - ReadingPace.CallBytes);
+        input.Refund(payer, bytes - ReadingPace.CallBytes);
         transfer?.Moved(bytes);
         return Pace(Math.Max(bytes, Light));
     }

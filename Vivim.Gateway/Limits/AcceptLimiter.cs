@@ -36,10 +36,11 @@ internal sealed class AcceptLimiter(LimitSettings settings, LimitTally tally) : 
     /// <returns>False if the socket must be closed at once.</returns>
     public bool TryAccept(CallerAddress address)
     {
-        using var lease = rates.AttemptAcquire(address);
+        // A proxy may connect for each call, so one caller could use up its rate.
+        using var lease = address.IsProxy ? null : rates.AttemptAcquire(address);
         lock (gate)
         {
-            if (lease.IsAcquired && sockets.TryTake(address, 1, Divisor)) return true;
+            if (lease is not { IsAcquired: false } && sockets.TryTake(address, 1, Divisor)) return true;
         }
 
         tally.Connection("too-fast");

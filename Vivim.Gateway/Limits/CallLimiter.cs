@@ -20,7 +20,14 @@ internal sealed class CallLimiter(
     private const long Divisor = 8;
 
     private readonly Lock gate = new();
-    private readonly FairShares shares = new(settings.MaxCalls);
+
+    /// <summary>A proxy may open a connection for each call, so no caller's share of calls may exceed that of connections.</summary>
+    private readonly FairShares shares =
+        new(settings.TrustedProxies.Count == 0 ? settings.MaxCalls : Math.Min(settings.MaxCalls, settings.MaxConnections));
+
+    /// <summary>The calls that have no place yet, because their tokens are being looked up.</summary>
+    private readonly FairShares lookups = new(settings.MaxCalls);
+
     private readonly HashSet<CallUnderWay> underWay = [];
     private int extra;
 
@@ -35,23 +42,25 @@ internal sealed class CallLimiter(
 
     /// <summary>Serves a call, where the limits have a place for it.</summary>
     /// <param name="refuse">Answers a call that is not served.</param>
-    /// <param name="isOperators">Whether a call is an operator's; asked where it is beyond the limits.</param>
-    public async Task Serve(HttpContext http, RequestDelegate next, Func<LimitRefusal, Task> refuse, Func<bool> isOperators)
+    public async Task Serve(HttpContext http, RequestDelegate next, Func<LimitRefusal, Task> refuse, ICallerLookup callers)
     {
         var place = http.Features.GetRequiredFeature<ConnectionPlace>();
-        if (!connections.TryBegin(place, isOperators))
+        var address = await FindShare(http, callers);
+        var isOperators = () => callers.IsOperators(http);
+        if (!connections.TryBegin(place, place.Address.IsProxy ? null : address.Person, isOperators))
         {
             // The connection stays until its first call is overdue. Closing it now could reset it before the caller has read the refusal.
             await Refuse(LimitRefusal.Connections, refuse);
             return;
         }
 
-        var isStream = CallForm.IsStream(http);
+        // A proxy opens another connection when one is full.
+        var isStream = CallForm.IsStream(http) && !place.Address.IsProxy;
         try
         {
             if (isStream && place.BeginStream() > settings.MaxStreamsPerConnection)
                 await Refuse(LimitRefusal.Streams(settings.MaxStreamsPerConnection), refuse);
-            else await ServeBegun(http, place.Address, next, refuse, isOperators);
+            else await ServeBegun(http, address, next, refuse, isOperators);
         }
         finally
         {
@@ -66,6 +75,26 @@ internal sealed class CallLimiter(
         List<CallUnderWay> calls;
         lock (gate) calls = [.. underWay];
         foreach (var call in calls.Where(call => call.EndIfStalled(settings.StalledAfter))) tally.Call("stalled");
+    }
+
+    /// <summary>Returns the share of the signed-in person, or else that of the address.</summary>
+    private async ValueTask<CallerAddress> FindShare(HttpContext http, ICallerLookup callers)
+    {
+        var address = CallSource.Of(http).Address;
+        if (address.IsOwnMachine || http.Request.Headers.Authorization.Count == 0) return address;
+        lock (gate)
+        {
+            if (!lookups.TryTake(address, 1, Divisor)) return address;
+        }
+
+        try
+        {
+            return await callers.FindPerson(http) is { } person ? address.For(person) : address;
+        }
+        finally
+        {
+            lock (gate) lookups.Give(address, 1);
+        }
     }
 
     private async Task ServeBegun(

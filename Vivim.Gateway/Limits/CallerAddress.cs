@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Net;
 using System.Net.Sockets;
+using Vivim.Protocol.Keys;
 
 namespace Vivim.Gateway.Limits;
 
@@ -25,8 +26,26 @@ internal readonly record struct CallerAddress
     /// </summary>
     public static CallerAddress OwnMachine { get; } = Of(IPAddress.Loopback);
 
+    /// <summary>All trusted proxies together. They hold connections, while the calls on those count for the callers.</summary>
+    public static CallerAddress Proxies { get; } = new() { IsProxy = true };
+
+    /// <summary>Whether this is <see cref="Proxies"/>.</summary>
+    public bool IsProxy { get; private init; }
+
+    /// <summary>The signed-in person who has a separate share at this address, or null.</summary>
+    public Did? Person { get; private init; }
+
+    /// <summary>The address without its <see cref="Person"/>.</summary>
+    public CallerAddress Network => this with { Person = null };
+
     /// <summary>Whether this is <see cref="OwnMachine"/>.</summary>
     public bool IsOwnMachine => this == OwnMachine;
+
+    /// <summary>Returns a person's share at this address. The own machine keeps its larger one.</summary>
+    public CallerAddress For(Did person) => IsOwnMachine ? this : this with { Person = person };
+
+    /// <summary>Turns the own machine into the stranger 0.0.0.0.</summary>
+    public CallerAddress DropPrivileges() => IsOwnMachine ? default : this;
 
     /// <summary>An IPv4 address, or an IPv6 network such as 2001:db8:0:1::/64.</summary>
     public override string ToString()

@@ -1,4 +1,5 @@
 using Vivim.Protocol;
+using Vivim.Protocol.Keys;
 
 namespace Vivim.Gateway.Limits;
 
@@ -26,6 +27,12 @@ internal sealed class ConnectionPlace(CallerAddress address, TimeSpan opened, Ac
 
     /// <summary>Where the connection comes from.</summary>
     public CallerAddress Address => address;
+
+    /// <summary>The person whose share holds the place, because the address had none left.</summary>
+    public Did? Person { get; internal set; }
+
+    /// <summary>Whose share holds the place.</summary>
+    public CallerAddress Holder => Person is { } person ? address.For(person) : address;
 
     /// <summary>Ends the connection.</summary>
     public Action Close => close;
@@ -108,25 +115,32 @@ internal sealed class ConnectionBook(int total)
 
     /// <summary>Gives a connection on trial the regular place that a new connection would get now, if there is one.</summary>
     /// <returns>The idle connection that must be closed for it, or null.</returns>
-    public ConnectionPlace? Reconsider(ConnectionPlace place) =>
-        place.Kind == PlaceKind.Trial && extra.Contains(place) ? EnterRegular(place)?.GaveWay : null;
+    public ConnectionPlace? Reconsider(ConnectionPlace place, Did? person = null)
+    {
+        if (place.Kind != PlaceKind.Trial || !extra.Contains(place)) return null;
+        place.Person = person;
+        return EnterRegular(place)?.GaveWay;
+    }
 
     /// <summary>A connection has ended. Says nothing where it has left before.</summary>
     public void Leave(ConnectionPlace place)
     {
-        if (extra.Remove(place) || !regular.TryGetValue(place.Address, out var places) || !places.Remove(place)) return;
-        if (places.Count == 0) regular.Remove(place.Address);
-        shares.Give(place.Address, 1);
+        if (extra.Remove(place) || !regular.TryGetValue(place.Holder, out var places) || !places.Remove(place)) return;
+        if (places.Count == 0) regular.Remove(place.Holder);
+        shares.Give(place.Holder, 1);
     }
 
-    /// <summary>Those that have made no call in time; one that is refused counts for none.</summary>
+    /// <summary>Those that have made no call in time; one that is refused counts for none. A proxy may keep spare ones.</summary>
     public IReadOnlyList<ConnectionPlace> Overdue(TimeSpan now, TimeSpan limit) =>
-        [.. regular.Values.SelectMany(places => places).Concat(extra).Where(place => !place.HasCalled && now - place.Opened >= limit)];
+    [
+        .. regular.Where(entry => !entry.Key.IsProxy).SelectMany(entry => entry.Value).Concat(extra)
+            .Where(place => !place.HasCalled && now - place.Opened >= limit),
+    ];
 
     private Entry? EnterRegular(ConnectionPlace place)
     {
-        if (shares.Fits(place.Address, 1, Divisor)) return new Entry(Add(place), null);
-        if (GivesWay(place.Address) is not { } other) return null;
+        if (shares.Fits(place.Holder, 1, Divisor)) return new Entry(Add(place), null);
+        if (GivesWay(place.Holder) is not { } other) return null;
         Leave(other);
         return new Entry(Add(place), other);
     }
@@ -135,8 +149,8 @@ internal sealed class ConnectionBook(int total)
     {
         extra.Remove(place);
         place.Kind = PlaceKind.Regular;
-        shares.Charge(place.Address, 1);
-        if (!regular.TryGetValue(place.Address, out var places)) regular[place.Address] = places = [];
+        shares.Charge(place.Holder, 1);
+        if (!regular.TryGetValue(place.Holder, out var places)) regular[place.Holder] = places = [];
         places.Add(place);
         return place;
     }
@@ -151,8 +165,9 @@ internal sealed class ConnectionBook(int total)
         return idle.FirstOrDefault(place => place is not null);
     }
 
+    /// <summary>A proxy's new connection is about to carry somebody's call, so it does not go first.</summary>
     private ConnectionPlace? Idle(CallerAddress address) =>
-        regular[address].Where(place => place.IsIdle).OrderBy(place => place.HasCalled).ThenBy(place => place.IdleSince).FirstOrDefault();
+        regular[address].Where(place => place.IsIdle).MinBy(place => (place.HasCalled || address.IsProxy, place.IdleSince));
 
     private Entry EnterOnTrial(ConnectionPlace place, TimeSpan now)
     {

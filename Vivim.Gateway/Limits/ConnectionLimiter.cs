@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http.Features;
 using Vivim.Gateway.Configuration;
+using Vivim.Protocol.Keys;
 
 namespace Vivim.Gateway.Limits;
 
@@ -31,15 +32,20 @@ internal sealed class ConnectionLimiter(
     }
 
     /// <summary>The address that the limits charge for a connection.</summary>
-    public static CallerAddress AddressOf(ConnectionContext connection) =>
-        CallerAddress.Of((connection.RemoteEndPoint as IPEndPoint)?.Address);
+    public static CallerAddress AddressOf(ConnectionContext connection, LimitSettings settings)
+    {
+        var remote = (connection.RemoteEndPoint as IPEndPoint)?.Address;
+        var isProxy = remote is not null && settings.TrustedProxies.Any(proxy => proxy.Contains(remote));
+        return isProxy ? CallerAddress.Proxies : CallerAddress.Of(remote);
+    }
 
     /// <summary>Serves a connection for as long as it has a place.</summary>
     public async Task Serve(ConnectionContext connection, ConnectionDelegate next)
     {
-        var address = AddressOf(connection);
+        var address = AddressOf(connection, settings);
         var pool = connection.Features.GetRequiredFeature<IMemoryPoolFeature>().MemoryPool;
-        var memory = new CountedMemory(pool, address, bytes, clock, TrimSoon);
+        // Nobody can tell whose a block of a proxy is, so each of its calls is charged in advance.
+        var memory = new CountedMemory(pool, address, address.IsProxy ? null : bytes, clock, TrimSoon);
         if (Enter(address, memory, connection) is not { } place) return;
         connection.Features.Set(place);
         connection.Features.Set<IMemoryPoolFeature>(new CountedMemoryFeature(memory));
@@ -60,12 +66,13 @@ internal sealed class ConnectionLimiter(
     }
 
     /// <summary>A call of a connection begins.</summary>
+    /// <param name="person">Who makes the call, if that is a signed-in person.</param>
     /// <param name="isOperators">Asked where the connection is on trial.</param>
     /// <returns>False where it is on trial, and not an operator's.</returns>
-    public bool TryBegin(ConnectionPlace place, Func<bool> isOperators)
+    public bool TryBegin(ConnectionPlace place, Did? person, Func<bool> isOperators)
     {
         ConnectionPlace? idle;
-        lock (gate) idle = book.Reconsider(place);
+        lock (gate) idle = book.Reconsider(place, person);
         if (idle is not null) End(idle, "gave-way");
         if (place.Kind == PlaceKind.Trial && !isOperators()) return false;
         lock (gate) place.Begin();
@@ -87,7 +94,8 @@ internal sealed class ConnectionLimiter(
         {
             silent = book.Overdue(Now, settings.FirstCallWithin);
             var kept = memories.Where(entry => entry.Value.HasKept(2 * settings.StalledAfter)).Select(entry => entry.Key);
-            stalled = [.. kept.Except(silent)];
+            // A proxy's connection may also carry the calls of others.
+            stalled = [.. kept.Except(silent).Where(place => !place.Address.IsProxy || place.IsIdle)];
         }
 
         foreach (var place in silent) End(place, "silent");

@@ -92,7 +92,8 @@ internal sealed class ContentLimiter(LimitSettings settings, LimitTally tally, T
     /// <summary>The memory of one upload or download.</summary>
     internal sealed class Transfer(ContentLimiter limiter, CallerAddress address, Action end) : IDisposable
     {
-        public CallerAddress Address => address;
+        /// <summary>Without the person, or many identities could end the transfers of other addresses.</summary>
+        public CallerAddress Address => address.Network;
 
         public Action End => end;
 

@@ -7,12 +7,13 @@ namespace Vivim.Gateway.Limits;
 /// Charges it to the connection's address, and knows how long its oldest block has been kept: whatever a service has done, here it shows
 /// what a caller leaves with the node. Thread-safe.
 /// </summary>
+/// <param name="bytes">Null charges nobody.</param>
 /// <param name="keepsTooMuch">
 /// Called when the address makes the server hold more than its share of memory. The callback runs under a server lock, so it must not close
 /// a connection.
 /// </param>
 internal sealed class CountedMemory(
-    MemoryPool<byte> inner, CallerAddress address, BytesInFlight bytes, TimeProvider clock, Action keepsTooMuch)
+    MemoryPool<byte> inner, CallerAddress address, BytesInFlight? bytes, TimeProvider clock, Action keepsTooMuch)
     : MemoryPool<byte>
 {
     /// <summary>
@@ -33,8 +34,8 @@ internal sealed class CountedMemory(
     {
         var block = new Block(this, inner.Rent(minBufferSize), clock.GetTimestamp());
         // Charged first: whoever closes meanwhile gives back only what is charged.
-        var isWithinShare = bytes.Keep(address, block.Charge);
-        if (!TryAdd(block)) bytes.Release(address, block.Charge);
+        var isWithinShare = bytes?.Keep(address, block.Charge) ?? true;
+        if (!TryAdd(block)) bytes?.Release(address, block.Charge);
         else if (!isWithinShare) keepsTooMuch();
         return block;
     }
@@ -57,7 +58,7 @@ internal sealed class CountedMemory(
             Bytes = 0;
         }
 
-        if (left > 0) bytes.Release(address, left);
+        if (left > 0) bytes?.Release(address, left);
     }
 
     /// <summary>The memory itself is the server's.</summary>
@@ -84,7 +85,7 @@ internal sealed class CountedMemory(
             Bytes -= block.Charge;
         }
 
-        bytes.Release(address, block.Charge);
+        bytes?.Release(address, block.Charge);
     }
 
     private sealed class Block(CountedMemory owner, IMemoryOwner<byte> memory, long rented) : IMemoryOwner<byte>

@@ -19,6 +19,7 @@ internal sealed class FairShares(long total, long negligible = 0)
     private const long OwnWeight = 4;
 
     private readonly Dictionary<CallerAddress, long> held = [];
+    private readonly Dictionary<CallerAddress, long> heldByPeople = [];
 
     /// <summary>How much there is.</summary>
     public long Total => total;
@@ -37,6 +38,15 @@ internal sealed class FairShares(long total, long negligible = 0)
     public bool Fits(CallerAddress address, long amount, long divisor)
     {
         if (Free(address) < amount) return false;
+        if (address.IsProxy) return true;
+
+        // Identities are cheap, so the people at one address together leave as much as they hold.
+        if (address.Person is not null && heldByPeople.TryGetValue(address.Network, out var together)
+            && together > negligible && together + amount > Free(address) - amount)
+        {
+            return false;
+        }
+
         var before = Held(address);
         return before <= negligible || (before + amount) * divisor <= (Free(address) - amount) * Weight(address);
     }
@@ -57,7 +67,8 @@ internal sealed class FairShares(long total, long negligible = 0)
     public void Charge(CallerAddress address, long amount)
     {
         Used += amount;
-        held[address] = Held(address) + amount;
+        Add(held, address, amount);
+        if (address.Person is not null) Add(heldByPeople, address.Network, amount);
     }
 
     /// <summary>Gives back what was taken.</summary>
@@ -66,13 +77,18 @@ internal sealed class FairShares(long total, long negligible = 0)
     {
         var left = Held(address) - amount;
         if (left < 0) throw new InvalidOperationException($"{amount} are given back of {left + amount}");
-        Used -= amount;
-        if (left == 0) held.Remove(address);
-        else held[address] = left;
+        Charge(address, -amount);
     }
 
     /// <summary>How many times a stranger's share an address may have.</summary>
     public static long Weight(CallerAddress address) => address.IsOwnMachine ? OwnWeight : 1;
+
+    private static void Add(Dictionary<CallerAddress, long> sums, CallerAddress address, long amount)
+    {
+        var sum = sums.GetValueOrDefault(address) + amount;
+        if (sum == 0) sums.Remove(address);
+        else sums[address] = sum;
+    }
 
     /// <summary>What is free for an address; less than 0 where more is held than there is.</summary>
     private long Free(CallerAddress address) => total - Used - (address.IsOwnMachine ? 0 : total / Kept);

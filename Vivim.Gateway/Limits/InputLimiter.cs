@@ -118,6 +118,9 @@ internal sealed class InputLimiter(LimitSettings settings, LimitTally tally, Tim
         return pace.Wait(address, cancellation);
     }
 
+    /// <summary>Charges an address with bytes that were read for it from a proxy.</summary>
+    public void Charge(CallerAddress address, long bytes) => pace.Charge(address, bytes);
+
     /// <summary>Takes back the charge for bytes that turned out to be cheap to decode.</summary>
     public void Refund(CallerAddress address, long bytes) => pace.Charge(address, -Math.Max(0, bytes));
 

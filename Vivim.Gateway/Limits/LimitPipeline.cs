@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Grpc.AspNetCore.Server;
 using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Vivim.Gateway.Configuration;
@@ -17,7 +18,8 @@ internal static class LimitPipeline
     /// </summary>
     private const int SocketBufferBytes = 64 * 1024;
 
-    private const int RequestWindowBytes = 256 * 1024;
+    /// <summary>The most unread bytes of one HTTP/2 request.</summary>
+    public const int RequestWindowBytes = 256 * 1024;
 
     private const int MaxHeaderBytes = 8 * 1024;
 
@@ -83,6 +85,13 @@ internal static class LimitPipeline
         limits.Http2.InitialConnectionWindowSize = RequestWindowBytes;
         limits.Http2.InitialStreamWindowSize = RequestWindowBytes;
         limits.Http2.KeepAlivePingDelay = PingDelay;
+        if (settings.TrustedProxies.Count == 0) return;
+
+        // One caller's unread request must not use up the window of a shared connection, which is refilled when half is read.
+        var windows = 2L * limits.Http2.MaxStreamsPerConnection * RequestWindowBytes;
+        limits.Http2.InitialConnectionWindowSize = (int)Math.Min(windows, int.MaxValue);
+        // This would close a slow reader's connection. The limits end only its call.
+        limits.MinResponseDataRate = null;
     }
 
     /// <summary>Serves connections of one protocol, within the limits.</summary>
@@ -94,18 +103,21 @@ internal static class LimitPipeline
         var limiter = listen.ApplicationServices.GetRequiredService<ConnectionLimiter>();
         listen.Use(next => connection => limiter.Serve(connection, next));
         var input = listen.ApplicationServices.GetRequiredService<InputLimiter>();
-        listen.Use(next => connection => input.Serve(connection, protocol, next));
+        listen.Use(next => connection => connection.Features.GetRequiredFeature<ConnectionPlace>().Address.IsProxy
+            ? next(connection)
+            : input.Serve(connection, protocol, next));
     }
 
-    /// <summary>Serves calls within the limits.</summary>
+    /// <summary>Serves calls within the limits. Each needs its <see cref="CallSource"/>.</summary>
     /// <param name="refuse">Answers a call that is not served.</param>
-    /// <param name="isOperators">Whether a call is an operator's.</param>
-    public static void UseLimits(this WebApplication app, Func<HttpContext, LimitRefusal, Task> refuse, Func<HttpContext, bool> isOperators)
+    public static void UseLimits(this WebApplication app, Func<HttpContext, LimitRefusal, Task> refuse, ICallerLookup callers)
     {
-        app.Use(app.Services.GetRequiredService<InputLimiter>().Serve);
+        var input = app.Services.GetRequiredService<InputLimiter>();
+        app.UseWhen(http => !CallSource.IsFromProxy(http), direct => direct.Use(input.Serve));
         app.Use(WithoutCharset);
         var limiter = app.Services.GetRequiredService<CallLimiter>();
-        app.Use((http, next) => limiter.Serve(http, next, refusal => refuse(http, refusal), () => isOperators(http)));
+        app.Use((http, next) => limiter.Serve(http, next, refusal => refuse(http, refusal), callers));
+        app.UseWhen(CallSource.IsFromProxy, proxied => proxied.Use(new ProxiedInput(input, refuse).Serve));
     }
 
     /// <summary>

@@ -30,7 +30,7 @@ internal sealed class MessageLimiter(InputLimiter input) : Interceptor
         private static readonly int LeastBytes = typeof(T) == typeof(SubmitRequest) ? ReadingPace.TransactionBytes : ReadingPace.CallBytes;
 
         // The server reuses the context after the call, and a stream's stage may still be reading then.
-        private readonly CallerAddress address = http.Features.GetRequiredFeature<ConnectionPlace>().Address;
+        private readonly CallerAddress address = CallSource.PayerOf(http);
         private readonly CancellationToken aborted = http.RequestAborted;
 
         public T Current => inner.Current;

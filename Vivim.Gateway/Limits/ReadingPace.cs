@@ -37,7 +37,8 @@ internal sealed class ReadingPace(long bytesPerSecond, TimeProvider clock)
     {
         var now = clock.GetElapsedTime(begun);
         var cost = TimeSpan.FromSeconds((double)bytes / (bytesPerSecond * FairShares.Weight(address)));
-        lock (gate) paidAt[address] = (paidAt.TryGetValue(address, out var paid) && paid > now ? paid : now) + cost;
+        var payer = address.Network;
+        lock (gate) paidAt[payer] = (paidAt.TryGetValue(payer, out var paid) && paid > now ? paid : now) + cost;
     }
 
     /// <summary>Forgets the addresses that owe nothing.</summary>
@@ -52,6 +53,6 @@ internal sealed class ReadingPace(long bytesPerSecond, TimeProvider clock)
 
     private TimeSpan Debt(CallerAddress address)
     {
-        lock (gate) return paidAt.GetValueOrDefault(address) - clock.GetElapsedTime(begun);
+        lock (gate) return paidAt.GetValueOrDefault(address.Network) - clock.GetElapsedTime(begun);
     }
 }

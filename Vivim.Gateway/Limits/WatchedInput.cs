@@ -3,7 +3,7 @@ using System.IO.Pipelines;
 
 namespace Vivim.Gateway.Limits;
 
-/// <summary>A connection's input, whose bytes the limits see once, before the server does.</summary>
+/// <summary>The input of a connection or a call, whose bytes the limits see once, before the server does.</summary>
 /// <param name="pause">Delays a read. It throws to end the connection.</param>
 /// <param name="watch">Gets the new bytes. It throws to end the connection.</param>
 internal sealed class WatchedInput(PipeReader input, Func<ValueTask> pause, Action<ReadOnlySequence<byte>> watch) : PipeReader
@@ -12,6 +12,9 @@ internal sealed class WatchedInput(PipeReader input, Func<ValueTask> pause, Acti
 
     // What the server has not consumed comes again at the start of the next read.
     private long seenBytes;
+
+    /// <summary>Called by each read that has reached the end of the input.</summary>
+    public Action? OnEnd { get; init; }
 
     public override async ValueTask<ReadResult> ReadAsync(CancellationToken cancellationToken = default)
     {
@@ -55,5 +58,6 @@ internal sealed class WatchedInput(PipeReader input, Func<ValueTask> pause, Acti
     {
         buffer = result.Buffer;
         if (buffer.Length > seenBytes) watch(buffer.Slice(seenBytes));
+        if (result.IsCompleted) OnEnd?.Invoke();
     }
 }

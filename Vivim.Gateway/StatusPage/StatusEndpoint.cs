@@ -2,7 +2,6 @@ using Microsoft.AspNetCore.Http.HttpResults;
 using Vivim.Actors.Parts;
 using Vivim.Ai.Keys;
 using Vivim.Chain.Queries;
-using Vivim.Gateway.Callers;
 using Vivim.Gateway.Clustering;
 using Vivim.Gateway.Health;
 using Vivim.Gateway.Limits;
@@ -48,7 +47,7 @@ internal static class StatusEndpoint
     private static Results<ServerSentEventsResult<string>, ProblemHttpResult> Stream(
         HttpContext http, IReadiness readiness, Offers offers, IHostApplicationLifetime lifetime, StatusViewers viewers)
     {
-        var address = CallerAddress.Of(http.Connection.RemoteIpAddress);
+        var address = CallSource.Of(http).Address;
         if (!readiness.IsReady || offers.Find<ClusterNodes>() is not { } nodes || offers.Find<IChain>() is not { } chain)
             return Refused(ErrorReason.NotReady.Remedy);
         if (!viewers.TryOpen(address))

@@ -19,7 +19,7 @@ internal static class WebApp
     {
         var files = Load(Path.Combine(AppContext.BaseDirectory, "web"), app.Logger);
         var sameOrigin = new SameOriginAttribute();
-        foreach (var route in WebRoutes.Views) app.MapGet(route, ServeIndex).WithMetadata(sameOrigin);
+        foreach (var route in WebRoutes.Views) app.MapGet(route, ServeView).WithMetadata(sameOrigin);
         foreach (var route in WebRoutes.Files) app.MapGet(route, ServeFile).WithMetadata(sameOrigin);
 
         // Monitors may ask for this route under any name, so a foreign request gets the status page, not a refusal.
@@ -27,6 +27,9 @@ internal static class WebApp
             gate.Validate(http.Request) is null ? ServeIndex(http) : StatusEndpoint.ServePage(http.Response));
 
         IResult ServeIndex(HttpContext http) => Serve(http, files.GetValueOrDefault(Index));
+
+        async Task ServeView(HttpContext http) =>
+            await Serve(http, files.GetValueOrDefault(Index), await LinkPreview.CreateTags(http)).ExecuteAsync(http);
 
         IResult ServeFile(HttpContext http) => Serve(http, files.GetValueOrDefault(http.Request.Path.Value ?? ""));
     }
@@ -44,7 +47,7 @@ internal static class WebApp
             .ToDictionary(file => file.UrlPath);
     }
 
-    private static IResult Serve(HttpContext http, WebFile? file)
+    private static IResult Serve(HttpContext http, WebFile? file, string tags = "")
     {
         if (file is null) return TypedResults.NotFound();
         var headers = http.Response.Headers;
@@ -55,6 +58,6 @@ internal static class WebApp
         headers["Cross-Origin-Resource-Policy"] = "same-origin";
         // A lookup of a link's host would tell its owner that somebody reads the post.
         headers["X-DNS-Prefetch-Control"] = "off";
-        return file.Serve(http);
+        return tags.Length == 0 ? file.Serve(http) : file.ServeWithTags(http, tags);
     }
 }

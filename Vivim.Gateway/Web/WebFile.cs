@@ -1,5 +1,6 @@
 using System.IO.Compression;
 using System.Security.Cryptography;
+using System.Text;
 using Microsoft.AspNetCore.StaticFiles;
 using Microsoft.Net.Http.Headers;
 using Vivim.Protocol;
@@ -50,6 +51,14 @@ internal sealed class WebFile
         var isAsset = UrlPath.StartsWith("/assets/", StringComparison.Ordinal);
         headers.CacheControl = isAsset ? "max-age=31536000, immutable" : "no-cache";
         return TypedResults.Bytes(sendsBrotli ? GetCompressed() : plain, contentType, entityTag: tag);
+    }
+
+    /// <summary>Answers with this HTML page, with further tags in its head.</summary>
+    public IResult ServeWithTags(HttpContext http, string tags)
+    {
+        http.Response.Headers.CacheControl = "no-cache";
+        var page = Encoding.UTF8.GetString(plain).Replace("</head>", $"{tags}</head>", StringComparison.Ordinal);
+        return TypedResults.Text(page, contentType);
     }
 
     private static string ContentTypeOf(string path)

@@ -149,7 +149,7 @@ public sealed record ErrorReason(string Name, StatusCode Code, string Remedy)
     public static readonly ErrorReason HostRefused =
         Row(StatusCode.PermissionDenied, "call the node by its address, or have its operator add the name to the setting names");
     public static readonly ErrorReason OriginRefused =
-        Row(StatusCode.PermissionDenied, "only the node's own pages may call this; a proxy must pass the Host header on unchanged");
+        Row(StatusCode.PermissionDenied, "add the page's origin to vivim.http.allowed-origins; a proxy must pass the Host header on unchanged");
     public static readonly ErrorReason NotAnswered =
         Temporary(StatusCode.Unavailable, "a part of the node did not answer in time: try again shortly");
     public static readonly ErrorReason DatabaseUnavailable =

@@ -4,11 +4,7 @@
 # UDP 4441 to 4444 are published on every IPv4 address. docs/operations/transports.md explains the variables.
 
 x-caddy: &caddy
-  image: caddy:2.11
-  command: [caddy, run, --config, /etc/caddy/Caddyfile]
-  logging:
-    driver: json-file
-    options: { max-size: 10m, max-file: "5" }
+  extends: { file: deploy/caddy/service.yml, service: caddy }
   configs:
     - source: caddy
       target: /etc/caddy/Caddyfile
@@ -22,14 +18,6 @@ x-caddy: &caddy
     test: [CMD-SHELL, "cat /proc/net/udp* | grep -q ':115B '"]
     interval: 10s
     timeout: 5s
-  restart: unless-stopped
-  user: "1654:1654"
-  read_only: true
-  tmpfs: /tmp
-  cap_drop: [ALL]
-  # The image's program has this file capability, and does not start without it.
-  cap_add: [NET_BIND_SERVICE]
-  security_opt: [no-new-privileges:true]
 
 x-caddy-environment: &caddy-environment
   PEER_PORT: "4443"

@@ -26,7 +26,11 @@ install_for() {
       install_node
       prepare "install MCP's clients, Inspector and conformance runner" 10 install_mcp_tools
       ;;
-    chat | web) install_web ;;
+    chat) install_web ;;
+    web)
+      install_debian python3-feedparser
+      install_web
+      ;;
     cluster) install_debian postgresql prometheus ;;
     transports)
       install_debian tor ngtcp2-client iproute2 iptables python3

@@ -4,7 +4,7 @@
 
 soak_parts=(
   actors nodes crashes clusters floods tor web webrtc work properties histories simulator mutants operations readme
-  guides hosts releases compose overrides operators packages kubernetes faults-{1..3} alerts-{1..4}
+  guides hosts releases compose overrides public operators packages kubernetes faults-{1..3} alerts-{1..4}
 )
 
 # run_soak PART...: the part "faults-2" is the call `soak_faults 2`.
@@ -127,6 +127,14 @@ soak_overrides() {
   install_debian tor ngtcp2-client iproute2 openssl bc
   install_conda caddy=2.11.2
   step "HTTP/3, TURN and Tor under compose" 29 tests/compose-overrides.sh
+}
+
+soak_public() {
+  install_docker
+  install_debian pebble openssl
+  install_conda caddy=2.11.2
+  install_web || return
+  step "the public front under compose" 29 run_web_tool tests/compose-public.sh
 }
 
 soak_operators() {

@@ -75,6 +75,27 @@ find_engine() {
   check "base images" "$tools/base-images.sh" "$cache/images"
 }
 
+# The tests' own engine has no registry.
+make_stand_ins() {
+  local mirror
+  if ! docker image inspect debian:trixie-slim; then
+    mirror=$(awk '/^URIs:/ {print $2; exit}' /etc/apt/sources.list.d/debian.sources)
+    mmdebstrap --quiet --variant=apt trixie "$work/debian.tar" "deb $mirror trixie main"
+    docker import "$work/debian.tar" debian:trixie-slim
+  fi
+  docker image inspect caddy:2.11 && return
+  install -D "$(command -v caddy)" "$work/caddy/caddy"
+  docker build --tag caddy:2.11 --file - "$work/caddy" << END
+FROM debian:trixie-slim
+COPY caddy /usr/bin/
+RUN apt-get update && apt-get install --yes libcap2-bin && setcap cap_net_bind_service=+ep /usr/bin/caddy
+END
+}
+
+add_caddy_image() {
+  if [ "${DOCKER_HOST:-}" = "unix://$cache/engine/docker.sock" ]; then check "more base images" make_stand_ins; fi
+}
+
 # vivim N ARG...: the command line, at the node on port 808N.
 vivim() { dotnet "$cli" --node "http://127.0.0.1:808$1" "${@:2}"; }
 

@@ -121,6 +121,21 @@ public sealed class ConnectionBookTests
         Assert.NotNull(book.Enter(Caller(250), ConnectionBook.TrialTime, () => { }).GaveWay);
     }
 
+    [Fact]
+    public void A_person_gets_a_place_at_an_address_that_has_none_left()
+    {
+        var book = new ConnectionBook(Total);
+        ConnectionPlace place;
+        while ((place = book.Enter(Caller(1), TimeSpan.Zero, () => { }).Place!).Kind == PlaceKind.Regular) place.Begin();
+        var others = book.Count - 1;
+
+        book.Reconsider(place, new Person("ann").Did);
+
+        Assert.Equal(PlaceKind.Regular, place.Kind);
+        book.Leave(place);
+        Assert.Equal(others, book.Count);
+    }
+
     private static void Enters(ConnectionBook book, List<ConnectionPlace> places, CallerAddress address, TimeSpan now)
     {
         var entry = book.Enter(address, now, () => { });

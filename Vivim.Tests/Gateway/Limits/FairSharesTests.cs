@@ -9,6 +9,19 @@ public sealed class FairSharesTests
     private const long Total = 1_024;
     private const long Divisor = 8;
 
+    [Fact]
+    public void Any_number_of_people_at_one_address_leave_half_to_others()
+    {
+        var shares = new FairShares(Total);
+        var people = Enumerable.Range(0, 50).Select(number => Caller(1).For(new Person($"{number}").Did)).ToList();
+
+        foreach (var person in people.SelectMany(person => Enumerable.Repeat(person, 200))) shares.TryTake(person, 1, Divisor);
+
+        Assert.Equal((Total - (Total / 16)) / 2, shares.Used);
+        shares.Give(people[0], 1);
+        Assert.True(shares.TryTake(people[^1], 1, Divisor));
+    }
+
     /// <summary>Whatever is taken, charged and given back in whatever order.</summary>
     [SeededProperty(cases: 500)]
     public void What_is_held_adds_up_and_no_address_takes_more_than_its_part_of_what_is_free(byte[] steps)

@@ -41,8 +41,6 @@ public sealed class WebAppTests(WebAppTests.Node node) : IClassFixture<WebAppTes
     [InlineData("/post/1", HttpStatusCode.Forbidden)]
     [InlineData("/icon.svg", HttpStatusCode.Forbidden)]
     [InlineData("/status", HttpStatusCode.Forbidden)]
-    [InlineData("/v1/people", HttpStatusCode.Forbidden)]
-    [InlineData("/v1/posts:batchGet", HttpStatusCode.Forbidden)]
     [InlineData("/", HttpStatusCode.OK)]
     [InlineData("/status.js", HttpStatusCode.OK)]
     [InlineData("/healthz", HttpStatusCode.OK)]
@@ -66,7 +64,7 @@ public sealed class WebAppTests(WebAppTests.Node node) : IClassFixture<WebAppTes
         using var http = new HttpClient { BaseAddress = node.Gateway.Http.BaseAddress };
         http.DefaultRequestHeaders.Add(header, value);
 
-        using var answer = await CallAsync(http, "/vivim.v1.Chain/GetStatus", []);
+        using var answer = await CallAsync(http, "/vivim.v1.Chain/Submit", []);
 
         Assert.Contains(reason, ReasonIn(answer), StringComparison.Ordinal);
     }

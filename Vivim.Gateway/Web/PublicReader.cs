@@ -1,0 +1,50 @@
+using Vivim.Actors.Parts;
+using Vivim.Protocol;
+using Vivim.Protocol.Feeds;
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.V1;
+using Vivim.Social.Feeds;
+
+namespace Vivim.Gateway.Web;
+
+/// <summary>
+/// Reads what other sites may show of a post or a person. They cannot warn their readers, so any label hides.
+/// Refuses as <see cref="FeedQueries"/> does.
+/// </summary>
+internal sealed class PublicReader(
+    Offered<FeedQueries> feeds, Offered<PeopleQueries> people, Offered<PersonLabels> labels, Offered<Preferences> preferences)
+{
+    /// <summary>The most posts in a list.</summary>
+    public const int MaxPosts = 20;
+
+    /// <summary>Finds a post. Returns null if it is unknown or must not show.</summary>
+    /// <param name="origin">Whose turn the read takes.</param>
+    public async Task<FeedPost?> FindPost(string origin, Hash256 id, CancellationToken cancellation)
+    {
+        var viewer = await preferences.Value.ViewerOf(null, origin, cancellation);
+        var posts = await feeds.Value.FindPosts(viewer, [id], cancellation);
+        return (await Show(viewer, posts, cancellation)).SingleOrDefault();
+    }
+
+    /// <summary>Finds a person's profile. Returns null if there is none, or it must not show.</summary>
+    public async Task<PersonProfile?> FindProfile(string origin, Did person, CancellationToken cancellation)
+    {
+        var viewer = await preferences.Value.ViewerOf(null, origin, cancellation);
+        var profile = (await people.Value.GetProfiles(viewer, [person], cancellation)).SingleOrDefault();
+        return profile?.Document is null || await labels.Value.HasAny(viewer, person, cancellation) ? null : profile.ToMessage();
+    }
+
+    /// <summary>Lists those of a person's newest posts that may show.</summary>
+    public async Task<List<FeedPost>> ListPosts(string origin, Did person, CancellationToken cancellation)
+    {
+        var viewer = await preferences.Value.ViewerOf(null, origin, cancellation);
+        var page = await feeds.Value.Posts(viewer, new Feed(FeedKind.Profile, person.Identifier), null, MaxPosts, cancellation);
+        return await Show(viewer, page.Items, cancellation);
+    }
+
+    private Task<List<FeedPost>> Show(Viewer viewer, IEnumerable<PostView> posts, CancellationToken cancellation)
+    {
+        var shown = posts.Where(post => post is { Document: not null, Record.IsDeleted: false, Labels.Count: 0 });
+        return people.Value.NameAuthors(viewer, [.. shown], cancellation);
+    }
+}

@@ -1,0 +1,34 @@
+using Vivim.Actors.Settings;
+using Vivim.Agents.Grants;
+
+namespace Vivim.Tests.Gateway.Configuration;
+
+/// <summary>The settings of a node that serves the public.</summary>
+public sealed class PublicUrlTests
+{
+    [Theory]
+    [InlineData("https://Vivim.Example/", "vivim.example", "https://vivim.example/mcp")]
+    [InlineData("https://bücher.example:8443", "xn--bcher-kva.example", "https://xn--bcher-kva.example:8443/mcp")]
+    [InlineData("http://[2001:db8::1]", "2001:db8::1", "http://[2001:db8::1]/mcp")]
+    public void The_public_url_gives_a_name_and_the_mcp_address(string url, string name, string mcp)
+    {
+        var settings = TestSettings.Of(("public-url", url), ("names", "other.example"));
+
+        Assert.Equal(["other.example", name], settings.Names);
+        Assert.Equal(mcp, GrantSettings.From(settings.Reader).Url);
+    }
+
+    [Theory]
+    [InlineData("public-url", "vivim.example")]
+    [InlineData("public-url", "https://vivim.example/app")]
+    [InlineData("public-url", "https://https://vivim.example")]
+    [InlineData("http.allowed-origins", "https://*.example")]
+    [InlineData("http.allowed-origins", "null")]
+    [InlineData("limits.trusted-proxies", "caddy")]
+    public void A_wrong_value_is_named(string key, string value)
+    {
+        var error = Assert.Throws<SettingsException>(() => TestSettings.Of((key, value)));
+
+        Assert.Contains($"{key} = \"{value}\"", error.Message, StringComparison.Ordinal);
+    }
+}

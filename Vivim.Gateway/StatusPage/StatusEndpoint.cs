@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Http.HttpResults;
 using Vivim.Actors.Parts;
 using Vivim.Ai.Keys;
 using Vivim.Chain.Queries;
+using Vivim.Gateway.Callers;
 using Vivim.Gateway.Clustering;
 using Vivim.Gateway.Health;
 using Vivim.Gateway.Limits;

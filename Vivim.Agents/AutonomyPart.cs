@@ -80,6 +80,7 @@ public sealed class AutonomyPart : INodePart
 
         yield return NodeStage.Stores;
         var tables = node.Tables.Open(AgentData.Tables, sql => RestoredAgents.Stop(new AgentTables(sql, node.Clock)));
+        node.Holdings.AddOwners(tables, GrantTable.Owners);
         var store = new AgentStore(tables, node.Clock);
 
         yield return NodeStage.Sync;

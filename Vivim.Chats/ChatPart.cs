@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 using Vivim.Actors.Parts;
+using Vivim.Actors.Residents;
 using Vivim.Actors.Settings;
 using Vivim.Actors.Stores;
 using Vivim.Agents.Assistants;
@@ -41,13 +42,16 @@ public sealed class ChatPart : INodePart
 
         yield return NodeStage.Stores;
         var store = node.Tables.Open(ChatData.Tables);
+        var total = new TotalQuota("chat.total-bytes", "assistants' threads", limits.TotalBytes);
+        node.Holdings.AddTotal(total, store, ChatData.Sizes);
+        node.Holdings.AddOwners(store, ChatData.Owners);
 
         // The entities need the assistant, which the AI part offers in this stage.
         yield return NodeStage.Workers;
-        await Serve(node, limits, store);
+        await Serve(node, limits, store, total);
     }
 
-    private static async Task Serve(PartContext node, ChatLimits limits, TableStore store)
+    private static async Task Serve(PartContext node, ChatLimits limits, TableStore store, TotalQuota total)
     {
         var offers = node.Offers;
         var chain = offers.Require<IChain>();
@@ -57,6 +61,10 @@ public sealed class ChatPart : INodePart
         var workers = offers.Require<IAiWorkers>();
         var assistant = offers.Require<IAssistant>();
         assistant.DeclareBudget(limits.Config.AiOptions, limits.TotalDailyMicros);
+
+        // The keys' ledger enforces this total, so it is only shown.
+        var budget = new TotalQuota("chat.total-daily-budget", "today's answers", limits.TotalDailyMicros);
+        node.Holdings.Totals.Add(new CountedTotal(budget, step => assistant.ReadSpent(step.Cancellation)));
         var tools = new ChatTools(offers.Require<IAssistantTools>(), limits.Config.ToolOptions, workers);
         var turns = workers.Define<V1.AnswerJob, V1.MessageRecord>(
             AiWorkerType.Assistant,
@@ -67,7 +75,7 @@ public sealed class ChatPart : INodePart
 
         var threads = offers.Add(new ThreadReader(region, store, node.Clock));
         var disk = node.Database is DatabaseSettings.PostgreSql ? null : offers.Require<IDiskRoom>();
-        offers.Add(new NodeChat(region, threads, assistant, tools, limits, chain, disk));
+        offers.Add(new NodeChat(region, threads, assistant, tools, limits, chain, disk) { Total = total });
         offers.Add(new Consultant(region, assistant, workers, limits));
     }
 }

@@ -132,6 +132,10 @@ public sealed partial class VivimClient : IDisposable
     public AdmissionOperator OperateAdmissions(SigningKey key) =>
         new(new TokenCalls(this, key, time), new V1.Admissions.AdmissionsClient(channel));
 
+    /// <summary>Asks or decides who lives at the node's operator, with a person's key, an operator's, or none.</summary>
+    public ResidentClient Residents(SigningKey? key = null) =>
+        new(new TokenCalls(this, key, time), new V1.Residents.ResidentsClient(channel));
+
     /// <summary>Administers the node's cluster with an operator's key.</summary>
     public ClusterOperator Operate(SigningKey key) => new(
         new TokenCalls(this, key, time),

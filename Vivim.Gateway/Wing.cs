@@ -14,11 +14,13 @@ using Vivim.Gateway.Governing;
 using Vivim.Gateway.Mailboxes;
 using Vivim.Gateway.Mcp;
 using Vivim.Gateway.Peers;
+using Vivim.Gateway.Residents;
 using Vivim.Gateway.Syncing;
 using Vivim.Gateway.Telemetry;
 using Vivim.Governance;
 using Vivim.Messaging;
 using Vivim.Replicas;
+using Vivim.Residents;
 using Vivim.Social;
 using Vivim.Transport;
 using Vivim.Trust;
@@ -37,6 +39,9 @@ internal sealed record Wing(INodePart Part, Action<IEndpointRouteBuilder> Map, A
         new(new ChainPart(), ChainServices.Map),
         new(new GovernancePart(), app => app.MapGrpcService<GovernanceService>()),
         new(new TrustPart(), MapTrust),
+
+        // Its tables are restored before people's data, from which another node would begin to fill them.
+        new(new ResidentsPart(), app => app.MapGrpcService<ResidentsService>()),
         new(new SocialPart(), SocialServices.Map, ContentServices.Configure),
         new(new MessagingPart(), MessagingService.Map, MessagingService.Configure),
         new(new ReplicasPart(), SyncService.Map, SyncService.Configure),

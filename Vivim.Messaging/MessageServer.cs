@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Logging;
 using Vivim.Actors.Loops;
 using Vivim.Actors.Peers;
+using Vivim.Actors.Residents;
 using Vivim.Actors.Telemetry;
 using Vivim.Messaging.Calls;
 using Vivim.Messaging.Entities;
@@ -20,6 +21,8 @@ namespace Vivim.Messaging;
 internal sealed record MessageHost(
     IChainState Chain,
     IBlockList Blocks,
+    IResidents Residents,
+    TotalQuota Total,
     PeerRouter Peers,
     bool HasMembers,
     IDiskRoom? Disk,
@@ -125,6 +128,8 @@ internal sealed class MessageServer
         new(host.Chain, entities, host.Blocks, settings.Quotas, context.Clock)
         {
             Disk = host.Disk,
+            Total = host.Total,
+            Recipients = new PushRecipients(host.Residents, routes, context.Store),
             Routes = routes,
             Store = context.Store,
             Stored = host.Meter.CreateCounter<long>("vivim.messages.entries", description: "Entries appended to circles"),

@@ -16,6 +16,9 @@ internal sealed record MessageSettings(TimeSpan Keep, Quotas Quotas, long MaxArc
     /// <summary>How long a node keeps an entry without its payload. It is at least <see cref="Keep"/>.</summary>
     public required TimeSpan KeepHeaders { get; init; }
 
+    /// <summary>What all logs may take together.</summary>
+    public required long TotalBytes { get; init; }
+
     /// <summary>The section <c>chat.messages</c>.</summary>
     public required ChatMessageOptions Options { get; init; }
 
@@ -52,6 +55,7 @@ internal sealed record MessageSettings(TimeSpan Keep, Quotas Quotas, long MaxArc
             new WorkerSection(reader, "gc").ReadSchedule("message-upkeep", "message-schedule"))
         {
             KeepHeaders = keepHeaders > keep ? keepHeaders : keep,
+            TotalBytes = reader.Bytes("messages.total-bytes", 0, MaxBytes),
             Options = new ChatMessageOptions
             {
                 AllowEditing = reader.Flag("chat.messages.allow-editing"),

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 using Vivim.Actors.Loops;
 using Vivim.Actors.Parts;
+using Vivim.Actors.Residents;
 using Vivim.Actors.Settings;
 using Vivim.Chain.Queries;
 using Vivim.Messaging.Calls;
@@ -41,6 +42,9 @@ public sealed class MessagingPart : INodePart
 
         yield return NodeStage.Stores;
         var store = node.Tables.Open(MessageData.Tables);
+        var total = new TotalQuota("messages.total-bytes", "messages", settings.TotalBytes);
+        node.Holdings.AddTotal(total, store, MessageData.Sizes);
+        node.Holdings.Owners.Add(token => store.Read(MailboxTable.ListOwners, token));
 
         yield return NodeStage.Cluster;
         var calls = new PeerCalls(node.Peers, node.Measure("peer-requests"), node.Clock);
@@ -50,17 +54,7 @@ public sealed class MessagingPart : INodePart
         var entities = await EntityRegions.Start(node.System, context);
 
         yield return NodeStage.Workers;
-        var host = new MessageHost(
-            new ChainState(node.Offers.Require<IChain>()),
-            node.Offers.Require<IBlockList>(),
-            node.Peers,
-            HasMembers: !node.Cluster.IsAlone,
-            node.Database is DatabaseSettings.PostgreSql ? null : node.Offers.Require<IDiskRoom>(),
-            node.Meter,
-            node.Measure("pushes"),
-            node.Loggers.CreateLogger<MessagingPart>(),
-            node.Stopping);
-        var server = new MessageServer(host, settings, context, entities, calls);
+        var server = new MessageServer(CreateHost(node, total), settings, context, entities, calls);
 
         // A backup without the home key would come back as another operator.
         if (node.IsFounder) await server.Messaging.GetHome(cancellation);
@@ -88,4 +82,17 @@ public sealed class MessagingPart : INodePart
         node.Offers.Add<IMessenger>(new Messenger(server.Messaging, node.Offers.Require<IChain>(), node.Clock));
         node.GcJobs.Add(new GcJob(settings.Upkeep, server.Prune));
     }
+
+    private static MessageHost CreateHost(PartContext node, TotalQuota total) => new(
+        new ChainState(node.Offers.Require<IChain>()),
+        node.Offers.Require<IBlockList>(),
+        node.Offers.Require<IResidents>(),
+        total,
+        node.Peers,
+        HasMembers: !node.Cluster.IsAlone,
+        node.Database is DatabaseSettings.PostgreSql ? null : node.Offers.Require<IDiskRoom>(),
+        node.Meter,
+        node.Measure("pushes"),
+        node.Loggers.CreateLogger<MessagingPart>(),
+        node.Stopping);
 }

@@ -1,3 +1,4 @@
+using Vivim.Actors.Residents;
 using Vivim.Actors.Settings;
 using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
@@ -7,7 +8,7 @@ using Vivim.Replicas.Logs;
 namespace Vivim.Replicas;
 
 /// <summary>The sections <c>sync</c> and <c>workers.graphsync</c> of hocon/vivim.conf.</summary>
-internal sealed record ReplicaSettings(LogQuota Quota, WorkerConfig GraphSync, Schedule GraphSchedule)
+internal sealed record ReplicaSettings(LogQuota Quota, long TotalBytes, WorkerConfig GraphSync, Schedule GraphSchedule)
 {
     /// <summary>A comparison by ranges holds all of one person's ids in memory.</summary>
     private const long MaxBytes = 1L << 30;
@@ -21,6 +22,7 @@ internal sealed record ReplicaSettings(LogQuota Quota, WorkerConfig GraphSync, S
         var worker = new WorkerSection(reader, GraphSyncWorker.TypeName);
         return new ReplicaSettings(
             new LogQuota(reader.Bytes("sync.max-bytes", 0, MaxBytes), (int)reader.Number("sync.max-logs", 1, MaxLogs)),
+            reader.Bytes("sync.total-bytes", 0, TotalQuota.MaxBytes),
             worker.ReadConfig(),
             worker.ReadSchedule(GraphSyncWorker.JobName));
     }

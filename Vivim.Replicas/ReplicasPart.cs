@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Vivim.Actors.Parts;
+using Vivim.Actors.Residents;
 using Vivim.Actors.Settings;
 using Vivim.Actors.Workers;
 using Vivim.Chain.Queries;
@@ -34,6 +35,9 @@ public sealed class ReplicasPart : INodePart
         yield return NodeStage.Stores;
         var store = node.Tables.Open(LogData.Tables);
         var scanner = node.Own(new LogScanner(store.Connect()));
+        var total = new TotalQuota("sync.total-bytes", "synced logs", settings.TotalBytes);
+        node.Holdings.AddTotal(total, store, LogData.Sizes);
+        node.Holdings.AddOwners(store, LogData.Owners);
 
         yield return NodeStage.Cluster;
         var lane = new GraphLane(node.Peers, node.Measure("peer-requests"), node.Clock);
@@ -41,7 +45,11 @@ public sealed class ReplicasPart : INodePart
         yield return NodeStage.Workers;
         var chain = node.Offers.Require<IChain>();
         var disk = node.Database is DatabaseSettings.PostgreSql ? null : node.Offers.Require<IDiskRoom>();
-        node.Offers.Add(new OperatorReplicas(store, scanner, chain, disk, settings.Quota, node.Clock));
+        node.Offers.Add(new OperatorReplicas(store, scanner, chain, disk, settings.Quota, node.Clock)
+        {
+            Residents = node.Offers.Require<IResidents>(),
+            Total = total,
+        });
 
         var projection = node.Offers.Require<IFollowProjection>();
         var follows = new FollowRelation(projection);

@@ -54,6 +54,7 @@ public sealed class SocialPart : INodePart
             new ContentStores(settings, folder, database, claims, node.Clock) { Queries = node.Measure("queries") });
         // With another table the node still serves its files. Only the gc refuses to work, and says why.
         await stores.AdoptClaims(cancellation);
+        stores.AddTo(node.Holdings);
         var labelers = new FollowedLabelers(FeedSettings.From(node.Settings).Labelers);
         node.Offers.Add<IFollowedLabelers>(labelers);
 

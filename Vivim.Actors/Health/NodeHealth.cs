@@ -20,6 +20,7 @@ public sealed class NodeHealth(TimeProvider clock, ILogger log) : IAsyncDisposab
     private readonly Lock gate = new();
     private readonly HealthBook book = new(Lifetime);
     private readonly List<Task> watching = [];
+    private readonly List<Func<string?>> warningSources = [];
     private readonly CancellationTokenSource stopping = new();
     private readonly long begun = clock.GetTimestamp();
     private volatile string? waitingFor = "the node is starting";
@@ -41,6 +42,12 @@ public sealed class NodeHealth(TimeProvider clock, ILogger log) : IAsyncDisposab
 
     /// <summary>Lists public sentences about work that keeps failing. They do not affect readiness.</summary>
     public Func<IEnumerable<string>> ListOutages { get; set; } = () => [];
+
+    /// <summary>Adds the source of a further <see cref="Warning"/>. It must not block.</summary>
+    public void AddWarning(Func<string?> source)
+    {
+        lock (gate) warningSources.Add(source);
+    }
 
     /// <summary>Starts running these probes too.</summary>
     /// <returns>A task that completes when each probe has answered or failed once.</returns>
@@ -69,7 +76,8 @@ public sealed class NodeHealth(TimeProvider clock, ILogger log) : IAsyncDisposab
         {
             var report = book.Read(clock.GetElapsedTime(begun));
             if (waiting is not null) report = new ProbeReport([new ProbeResult("start", waiting), .. report.Results]);
-            return report with { Warnings = [.. warning is { } text ? ListOutages().Prepend(text) : ListOutages()] };
+            var warnings = warningSources.Select(source => source()).Prepend(warning).OfType<string>();
+            return report with { Warnings = [.. warnings, .. ListOutages()] };
         }
     }
 

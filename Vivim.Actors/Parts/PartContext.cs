@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Vivim.Actors.Health;
 using Vivim.Actors.Loops;
 using Vivim.Actors.Peers;
+using Vivim.Actors.Residents;
 using Vivim.Actors.Settings;
 using Vivim.Actors.Telemetry;
 using Vivim.Actors.Workers;
@@ -94,6 +95,9 @@ public sealed class PartContext(TimeProvider clock, ILoggerFactory loggers) : IA
 
     /// <summary>Runs the loops of the parts and of their workers.</summary>
     public LoopRuntime Loops => loops ??= new LoopRuntime(Meters, MaxBusyLoops, clock, Stopping);
+
+    /// <summary>A part adds what it stores for people, in <see cref="NodeStage.Stores"/>.</summary>
+    public Holdings Holdings { get; } = new();
 
     /// <summary>A part adds its own jobs in <see cref="NodeStage.Workers"/>.</summary>
     public List<GcJob> GcJobs { get; } = [];

@@ -9,6 +9,8 @@ namespace Vivim.Agents.Persistence;
 /// <summary>What people have granted to their AI clients.</summary>
 internal sealed class GrantTable(Sql sql, AgentTables tables)
 {
+    public const string Owners = "SELECT DISTINCT owner FROM agent_grant";
+
     /// <summary>A grant ends when it expires, or earlier. <c>is_live</c> is 1 while its key exists.</summary>
     public const string Schema = """
         CREATE TABLE IF NOT EXISTS agent_grant (

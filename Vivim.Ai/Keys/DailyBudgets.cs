@@ -27,6 +27,13 @@ internal sealed class DailyBudgets(KeyLedger ledger)
 
     public DailyBudget? Find(string key) => byKey.GetValueOrDefault(key);
 
+    /// <summary>Reads what a budget has spent and reserved today, in millionths of a dollar.</summary>
+    public async Task<long> ReadSpent(string name, CancellationToken cancellation)
+    {
+        var daily = (await ledger.Keys(cancellation)).GetValueOrDefault(name)?.Key.Allowance(ApiKeyMeter.MicrosPerDay);
+        return daily?.RenewsAtMs > ledger.NowMs ? daily.Used : 0;
+    }
+
     /// <summary>If a key is a budget's, creates it, or brings its limit in line with the settings.</summary>
     public async Task Apply(string name, CancellationToken cancellation)
     {

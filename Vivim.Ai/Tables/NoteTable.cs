@@ -13,6 +13,8 @@ internal sealed class NoteTable(SqlDatabase database)
     /// <summary>The most notes of all owners together.</summary>
     public const int MaxInAll = 200_000;
 
+    public const string Owners = "SELECT DISTINCT owner FROM ai_note";
+
     internal const string Schema = """
         CREATE TABLE IF NOT EXISTS ai_note (
           owner TEXT NOT NULL, id TEXT NOT NULL, at_ms BIGINT NOT NULL, text TEXT NOT NULL, PRIMARY KEY (owner, id));

@@ -33,6 +33,8 @@ internal sealed class Assistant(ModelAccess models, ModelGate gate, AiStores sto
         models.Budgets.Declare(new DailyBudget("all people's assistants", dailyMicros, order));
     }
 
+    public Task<long> ReadSpent(CancellationToken cancellation) => models.Budgets.ReadSpent(ChatKey, cancellation);
+
     public Task RequireNoStop(CancellationToken cancellation) => gate.RequireOpen(new("", "", CallPurpose.Chat), cancellation);
 
     public async Task<string> FindModel(PersonOrder order, CancellationToken cancellation) =>

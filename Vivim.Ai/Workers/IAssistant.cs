@@ -51,6 +51,9 @@ public interface IAssistant
     /// <summary>Names the model and the daily budget that all people share. Call it while the node starts.</summary>
     void DeclareBudget(ChatAiOptions options, long dailyMicros);
 
+    /// <summary>Reads what is spent of that budget today, in millionths of a dollar.</summary>
+    Task<long> ReadSpent(CancellationToken cancellation);
+
     /// <summary>Throws AGENTS_STOPPED during the emergency stop. Call it before a model's tool runs.</summary>
     Task RequireNoStop(CancellationToken cancellation);
 

@@ -1,4 +1,5 @@
 using System.Text;
+using Vivim.Actors.Residents;
 using Vivim.Ai.Calls;
 using Vivim.Ai.Workers;
 using Vivim.Chain.Queries;
@@ -51,6 +52,9 @@ public sealed class NodeChat
         this.disk = disk;
     }
 
+    /// <summary>What all people's threads may take together.</summary>
+    public required TotalQuota Total { get; init; }
+
     /// <summary>Says what the operator allows a person.</summary>
     public async Task<GetChatConfigResponse> GetConfig(Did person, CancellationToken cancellation)
     {
@@ -77,7 +81,10 @@ public sealed class NodeChat
         Require(Encoding.UTF8.GetByteCount(request.Text) <= MaxTextBytes, $"a message has at most {MaxTextBytes} bytes");
         Require(request.Id.Length <= MaxRequestIdLength, $"an id has at most {MaxRequestIdLength} characters");
         disk?.RequireRoom(request.CalculateSize());
-        return (await Send(person, new ChatCommand { Send = request }, cancellation)).Thread.Thread;
+        Total.RequireRoom(request.CalculateSize());
+        var reply = await Send(person, new ChatCommand { Send = request }, cancellation);
+        Total.Add(request.CalculateSize());
+        return reply.Thread.Thread;
     }
 
     /// <summary>Has the running answer stopped.</summary>

@@ -12,6 +12,9 @@ internal sealed record ChatLimits(
     /// <summary>The largest budget: a million dollars a day.</summary>
     public const long MaxMicros = 1_000_000L * 1_000_000;
 
+    /// <summary>The size of all people's threads at which questions are refused.</summary>
+    public long TotalBytes { get; init; }
+
     /// <summary>The budget of a thread's prompt.</summary>
     public long MaxInputTokens { get; init; }
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Vivim.Actors.Residents;
 using Vivim.Actors.Settings;
 using Vivim.Protocol;
 using Vivim.Protocol.V1;
@@ -35,6 +36,7 @@ internal static class ChatSettings
             (uint)reader.Number("chat.daily-calls", 0, 1_000_000),
             reader.Bytes("chat.threads.max-bytes", 0, 1L << 40))
         {
+            TotalBytes = reader.Bytes("chat.total-bytes", 0, TotalQuota.MaxBytes),
             MaxInputTokens = reader.Number("chat.ai.max-input-tokens", 1_000, 1_000_000),
         };
     }

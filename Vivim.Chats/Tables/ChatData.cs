@@ -6,6 +6,9 @@ namespace Vivim.Chats.Tables;
 /// <summary>The tables of people's assistants, and where they lie on a lone node, in a cluster and in a backup.</summary>
 internal static class ChatData
 {
+    public const string Owners = "SELECT DISTINCT owner FROM chat_thread";
+    public const string Sizes = "SELECT owner, sum(length(record)) FROM chat_message WHERE owner > @p0 GROUP BY owner";
+
     public static readonly Schema Schema = new(new Migration(1, ChatTables.Schema));
 
     public static readonly PartTables Tables = new(

@@ -106,6 +106,7 @@ internal static class CommandGroups
         new("Operate a cluster",
         [
             ClusterCommands.Build(runner),
+            ResidentCommands.Build(runner),
             NodeCommands.Build(runner),
             OperatorCommands.Build(runner),
             PeerCommands.Build(runner),

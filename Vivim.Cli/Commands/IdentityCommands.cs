@@ -62,12 +62,17 @@ internal static class IdentityCommands
             Description = "Write the recovery code to this new file, instead of showing it",
             HelpName = "FILE",
         };
-        var command = new Command("register", "Register an identity for the key that --key names, and make its recovery code") { target };
+        var link = new Option<string?>("--invitation") { Description = "The operator's invitation link", HelpName = "LINK" };
+        var command = new Command("register", "Register an identity for the key that --key names, and make its recovery code")
+        {
+            target, link,
+        };
         return vivim.Run(command, (context, cancellationToken) =>
-            RegisterAsync(context, context.Arguments.GetValue(target), cancellationToken));
+            RegisterAsync(context, context.Arguments.GetValue(target), context.Arguments.GetValue(link), cancellationToken));
     }
 
-    private static async Task<int> RegisterAsync(CommandContext context, FileInfo? target, CancellationToken cancellationToken)
+    private static async Task<int> RegisterAsync(
+        CommandContext context, FileInfo? target, string? invitation, CancellationToken cancellationToken)
     {
         using var key = context.OpenKey();
         OutputFile.RequireNew(target);
@@ -78,6 +83,7 @@ internal static class IdentityCommands
         if (present.Found && !(Did.TryParse(present.Did, out var earlier) && code?.IsFor(earlier) == true))
             throw new CommandFailedException("KEY_IN_USE", $"this key signs for {present.Did} already; make another key");
 
+        if (!present.Found) await JoinCommands.CheckNewcomerAsync(context, invitation, cancellationToken);
         code ??= RecoveryFile.Create(undelivered, recoveryKey => Person.DidOf(key.PublicKey, recoveryKey));
         using var recovery = code.RotationKey();
         var did = Person.DidOf(key.PublicKey, recovery.PublicKey);
@@ -92,6 +98,9 @@ internal static class IdentityCommands
             ("recovery code", shown ?? $"in {target}"));
         context.Terminal.Remark($"Keep the recovery code away from this machine. Only that code can replace a lost or stolen key.");
         undelivered.Delete();
+
+        // This comes last, so that a link which has ended meanwhile does not cost the recovery code.
+        if (invitation is not null) await context.Client.Residents(key).MoveInAsync(invitation, cancellationToken);
         return ExitCodes.Success;
     }
 

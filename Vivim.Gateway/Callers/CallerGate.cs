@@ -126,6 +126,7 @@ internal sealed class CallerGate(Offers offers, TokenGate tokens, CallRates rate
         if (Has<ForAnyKeyAttribute>(http)) return anonymous with { Key = tokens.RequireHolder(call, network) };
         if (!Has<ForPersonsAttribute>(http)) return await RequireAdministrator(call, anonymous, network, http.RequestAborted);
         var caller = await Recognize(anonymous, tokens.RequireHolder(call, network), network, http.RequestAborted);
+        await ResidentMethods.Require(offers, method, caller, http.RequestAborted);
         return caller.Kind == CallerKind.Anonymous ? throw ErrorReason.NotAPerson.Because() : caller;
     }
 

@@ -48,6 +48,8 @@ internal static class PublicMethods
         "/vivim.v1.Trust/GetScore",
         "/vivim.v1.Trust/GetClaims",
         "/vivim.v1.Trust/ResolveDomain",
+        "/vivim.v1.Residents/GetOperatorTerms",
+        "/vivim.v1.Residents/CheckMoveIn",
         "/vivim.v1.Social/ReadFacts",
         "/vivim.v1.Social/ListPosts",
         "/vivim.v1.Social/BatchGetPosts",

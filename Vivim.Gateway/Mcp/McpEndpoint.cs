@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Options;
 using ModelContextProtocol.Server;
 using Vivim.Actors.Parts;
+using Vivim.Actors.Residents;
 using Vivim.Agents.Grants;
 using Vivim.Gateway.Callers;
 using Vivim.Gateway.Errors;
@@ -29,6 +30,7 @@ internal sealed class McpEndpoint : IAsyncDisposable
     private const int ServerError = -32000;
 
     private readonly Offered<GrantAuthenticator> grants;
+    private readonly Offered<IResidents> residents;
     private readonly GrantRates rates;
     private readonly ILogger<McpEndpoint> log;
     private readonly McpTransport transport;
@@ -37,12 +39,14 @@ internal sealed class McpEndpoint : IAsyncDisposable
     public McpEndpoint(
         Offered<GrantAuthenticator> grants,
         Offered<GovernanceQueries> governance,
+        Offered<IResidents> residents,
         GrantRates rates,
         IEnumerable<IConfigureOptions<McpServerOptions>> additions,
         IHostApplicationLifetime host,
         ILogger<McpEndpoint> log)
     {
         this.grants = grants;
+        this.residents = residents;
         this.rates = rates;
         this.log = log;
         var server = new SocialServer(Explain, () => governance.Value);
@@ -69,6 +73,7 @@ internal sealed class McpEndpoint : IAsyncDisposable
         {
             var caller = await Authenticate(http);
             rates.Charge(caller.Grant);
+            await residents.Value.Require(caller.Owner, http.RequestAborted);
             if (!HttpMethods.IsPost(http.Request.Method))
             {
                 // The server sends nothing unasked, so it has no stream to GET. Sessions need no DELETE.

@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using Vivim.Actors.Residents;
 using Vivim.Actors.Stores;
 using Vivim.Messaging.Entities;
 using Vivim.Messaging.Operators;
@@ -41,6 +42,10 @@ internal sealed class EntryIntake(
     /// <summary>The disk that holds the logs, or null if they are in PostgreSQL.</summary>
     public required IDiskRoom? Disk { get; init; }
 
+    public required TotalQuota Total { get; init; }
+
+    public required PushRecipients Recipients { get; init; }
+
     public required Routes Routes { get; init; }
 
     public required TableStore Store { get; init; }
@@ -65,6 +70,7 @@ internal sealed class EntryIntake(
         var body = entry.Body;
         var size = entry.Message.CalculateSize();
         Disk?.RequireRoom(size);
+        RequireTotal([entry], size);
         await RequireKey(entry, origin, cancellation);
         if (body.Grant is { } grant) await RequireFriends(entry.Sender, grant, origin, cancellation);
         var command = new CircleCommand { Circle = body.Circle, Home = home, Append = entry.Message };
@@ -85,6 +91,7 @@ internal sealed class EntryIntake(
             : await ChargeAndSend(charge, command, cancellation);
         if (answer.IsRepeat) return answer.Sequence;
 
+        Total.Add(size);
         (IsOfNotices(entry) ? StoredNotices : Stored).Add(1);
         if (recipient is not null && !body.PayloadHash.IsEmpty) await AcceptRecipient(body, cancellation);
         return answer.Sequence;
@@ -102,9 +109,15 @@ internal sealed class EntryIntake(
             throw ErrorReason.InvalidArgument.Because("the home's clock is more than a day ahead");
         }
 
-        if (push.Slice.After != push.Slice.Through) await RequireMailbox(push, self, cancellation);
+        if (push.Slice.After != push.Slice.Through)
+        {
+            await RequireMailbox(push, self, cancellation);
+            await Recipients.RequireResident(push, entries, self, cancellation);
+        }
+
         var size = push.CalculateSize();
         Disk?.RequireRoom(size);
+        RequireTotal(entries, size);
         var charge = ChargeOperator(push.Proof.Home, isStranger, size);
         charge.Charge.Requests = entries.Count(entry => entry.Body.Create is not null);
         if (entries.Count > 0 && entries.TrueForAll(IsOfNotices)) charge.Owner += NoticesSuffix;
@@ -117,7 +130,9 @@ internal sealed class EntryIntake(
         }
 
         await NoteBlocked(command, entries, cancellation);
-        return (await ChargeAndSend(charge, command, cancellation)).Sequence;
+        var answer = await ChargeAndSend(charge, command, cancellation);
+        if (!answer.IsRepeat) Total.Add(size);
+        return answer.Sequence;
     }
 
     /// <summary>Names in a command the senders whom the recipient of their direct messages has blocked.</summary>
@@ -153,6 +168,13 @@ internal sealed class EntryIntake(
         { Change.Action: RosterAction.Invite } => body.Change.Persons.Count,
         _ => 0,
     };
+
+    /// <summary>A full operator must keep nobody in a circle.</summary>
+    private void RequireTotal(List<CircleEntry> entries, int size)
+    {
+        if (entries.TrueForAll(entry => entry.Body.Change?.Action is RosterAction.Leave or RosterAction.Remove)) return;
+        Total.RequireRoom(size);
+    }
 
     private MailboxCommand ChargeOperator(string home, bool isStranger, int size)
     {

@@ -25,6 +25,15 @@ internal static class MailboxTable
         row => new MailboxRow(row.GetInt64(0), MailboxRecord.Parser.ParseFrom((byte[])row[1])),
         owner).SingleOrDefault() ?? new MailboxRow(0, new MailboxRecord());
 
+    /// <summary>Lists those who have used a device here. An outsider's row holds only their quota.</summary>
+    public static List<string> ListOwners(Sql sql) =>
+    [
+        .. sql.Query(
+            "SELECT owner, record FROM mailbox",
+            row => MailboxRecord.Parser.ParseFrom((byte[])row[1]).KeyPackages.Count > 0 ? row.GetString(0) : null)
+            .OfType<string>(),
+    ];
+
     public static List<Contact> ListContacts(Sql sql, string owner) => sql.Query(
         "SELECT person, is_accepted FROM mailbox_contact WHERE owner = @p0",
         row => new Contact { Person = row.GetString(0), IsAccepted = row.GetInt64(1) != 0 },

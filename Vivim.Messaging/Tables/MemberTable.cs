@@ -93,6 +93,10 @@ internal static class MemberTable
             $"{SelectOfPerson} AND m.circle > @p1 {kinds} ORDER BY m.circle LIMIT @p2", ReadRow, person, after, limit);
     }
 
+    /// <summary>Lists a circle's present members.</summary>
+    public static List<string> ListPresent(Sql sql, string circle) =>
+        sql.Query("SELECT person FROM circle_member WHERE circle = @p0 AND until = 0", row => row.GetString(0), circle);
+
     /// <summary>Lists some of the circles that a person has not left.</summary>
     public static List<string> ListCircles(Sql sql, string person, int limit) => sql.Query(
         "SELECT circle FROM circle_member WHERE person = @p0 AND until = 0 LIMIT @p1", row =>

@@ -6,6 +6,13 @@ namespace Vivim.Messaging.Tables;
 /// <summary>The tables of circles and mailboxes, and where they lie on a lone node, in a cluster and in a backup.</summary>
 internal static class MessageData
 {
+    /// <summary>A circle's own column of bytes does not shrink with the retention.</summary>
+    public const string Sizes = """
+        SELECT c.id, (
+          SELECT coalesce(sum(length(signature) + length(body) + length(payload)), 0) FROM circle_entry WHERE circle = c.id)
+        FROM circle c WHERE c.id > @p0
+        """;
+
     public static readonly Schema Schema = new(
         new Migration(
             1,

@@ -199,6 +199,12 @@ public sealed record ErrorReason(string Name, StatusCode Code, string Remedy)
     public static readonly ErrorReason AdmissionsLimited = Row(StatusCode.ResourceExhausted, "revoke an admission first");
     public static readonly ErrorReason NotAPerson =
         Row(StatusCode.PermissionDenied, "sign the token with an identity's signing key, or a device that may use tokens");
+    public static readonly ErrorReason NotAResident =
+        Row(StatusCode.PermissionDenied, "ask the operator for an invitation, or use another operator");
+    public static readonly ErrorReason InvitationInvalid =
+        Row(StatusCode.FailedPrecondition, "copy the whole link, or ask the operator for a new one");
+    public static readonly ErrorReason ResidentsLimited =
+        Row(StatusCode.ResourceExhausted, "use another operator; this one must raise its limit, or revoke an invitation");
     public static readonly ErrorReason MemberUnknown = Row(StatusCode.NotFound, "take a name that Show lists; the message has them");
     public static readonly ErrorReason ActorUnknown = Row(StatusCode.NotFound, "take a path that the hierarchy without a start lists");
     public static readonly ErrorReason RegionUnknown = Row(StatusCode.NotFound, "the message lists the types there are");

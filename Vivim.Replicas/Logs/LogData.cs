@@ -7,6 +7,9 @@ namespace Vivim.Replicas.Logs;
 /// <summary>Where people's logs lie on a lone node, in a cluster and in a backup.</summary>
 internal static class LogData
 {
+    public const string Owners = "SELECT person FROM sync_summary";
+    public const string Sizes = "SELECT person, bytes FROM sync_summary WHERE person > @p0";
+
     public static readonly Schema Schema = new(new Migration(1, OperationTable.Schema));
 
     public static readonly PartTables Tables = new(

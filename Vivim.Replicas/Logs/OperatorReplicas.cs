@@ -1,3 +1,4 @@
+using Vivim.Actors.Residents;
 using Vivim.Actors.Stores;
 using Vivim.Chain.Queries;
 using Vivim.Protocol.Errors;
@@ -46,6 +47,12 @@ public sealed class OperatorReplicas
         this.quota = quota;
         this.clock = clock;
     }
+
+    /// <summary>Who may store logs here.</summary>
+    public required IResidents Residents { get; init; }
+
+    /// <summary>What all of them may store together.</summary>
+    public required TotalQuota Total { get; init; }
 
     /// <summary>Compares digests.</summary>
     public Task<StateExchange> ExchangeState(
@@ -105,6 +112,7 @@ public sealed class OperatorReplicas
     private async Task<ApplyChangesResponse> Store(
         LogOwner owner, List<Operation> operations, CancellationToken cancellation)
     {
+        await Residents.Require(owner.Person, cancellation);
         if (!owner.HasSigningKey) await RequirePresentKeys(owner, operations, cancellation);
         disk?.RequireRoom(operations.Sum(operation => operation.Message.CalculateSize()));
         return await store.Write(
@@ -113,7 +121,14 @@ public sealed class OperatorReplicas
                 store.Writer.Exclude(sql, $"sync {owner.Person}");
                 var table = new OperationTable(sql, owner.Person.ToString());
                 var stored = table.Add(operations);
-                if (stored.Added.Count > 0) RequireQuota(table);
+                if (stored.Added.Count > 0)
+                {
+                    RequireQuota(table);
+                    var bytes = stored.Added.Sum(operation => operation.Message.CalculateSize());
+                    Total.RequireRoom(bytes);
+                    Total.Add(bytes);
+                }
+
                 return new ApplyChangesResponse
                 {
                     Added = (uint)stored.Added.Count,

@@ -1,4 +1,5 @@
 using Vivim.Actors.Dispatch;
+using Vivim.Actors.Residents;
 using Vivim.Actors.Telemetry;
 using Vivim.Protocol.Errors;
 using Vivim.Storage.Content;
@@ -36,10 +37,21 @@ internal sealed class ContentStores(
 
     public UploadTable Uploads { get; } = new(database);
 
+    /// <summary>What all people together may claim.</summary>
+    public TotalQuota Total { get; } = new("storage.total-bytes", "files", settings.TotalBytes);
+
     /// <summary>The bytes that content may still take. The rest of the disk belongs to the chain.</summary>
     public long SpareBytes => Math.Max(0, folder.FreeBytes - settings.MinFreeBytes);
 
     public Quota QuotaOf(ContentCaller caller) => caller.IsOperator ? Quota.Unlimited : settings.Quota;
+
+    /// <summary>Tells the node who has files or preferences here, and how to count the files.</summary>
+    public void AddTo(Holdings holdings)
+    {
+        holdings.Owners.Add(cancellation => Claims(table => table.ListOwners(), cancellation));
+        holdings.Owners.Add(cancellation => Preferences(table => table.ListOwners(), cancellation));
+        holdings.Totals.Add(new CountedTotal(Total, step => Claims(table => table.SumStoredBytes(), step.Cancellation)));
+    }
 
     /// <summary>Uses the claims.</summary>
     public Task<T> Claims<T>(Func<ClaimTable, T> work, CancellationToken cancellation) =>

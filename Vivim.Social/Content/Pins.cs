@@ -39,6 +39,8 @@ public sealed class Pins
         RequireReason(reason);
         var reader = await sources.OpenFor(caller, cid, cancellation);
         var pin = new Pin(caller.Owner, cid, reader.Tree.Size, reason);
+        var isNew = await stores.Claims(claims => claims.WantedSize(cid), cancellation) is null;
+        if (isNew && !caller.IsOperator) stores.Total.RequireRoom(pin.Size);
         if (reason == ClaimTable.ReceivedReason)
         {
             // An operator's own pins have no limit, but what others send them must have one.
@@ -49,7 +51,7 @@ public sealed class Pins
             await stores.Claims(claims => claims.Add(pin, stores.QuotaOf(caller)), cancellation);
         }
 
-
+        if (isNew) stores.Total.Add(pin.Size);
         if (reader.IsForeign) await replication.Import(caller, reader, cancellation);
         // If no holder confirms, the pin stays: another call of this owner may rely on the same row.
         var survey = await Confirm(cid);
@@ -65,6 +67,10 @@ public sealed class Pins
         owner is null || owner == caller.Owner || caller.IsOperator
             ? stores.Claims(claims => claims.Remove(owner ?? caller.Owner, cid, stores.Settings.Grace), cancellation)
             : throw ErrorReason.NotAnOperator.Because("only an operator may remove the pin of another owner");
+
+    /// <summary>Removes all pins of a person who may store no more, and returns their number.</summary>
+    public Task<int> RemoveAll(string owner, CancellationToken cancellation) =>
+        stores.Claims(claims => claims.RemoveOwner(owner), cancellation);
 
     /// <summary>Removes the caller's pin of a file, if they have it only because it has come with a message.</summary>
     public Task<bool> RemoveReceived(ContentCaller caller, Cid cid, CancellationToken cancellation) =>

@@ -112,6 +112,23 @@ public sealed class ClaimTable(SqlDatabase database, TimeProvider clock)
     /// <summary>The number of pins of all owners, and the sum of their sizes in bytes.</summary>
     public (long Pins, long Bytes) Total() => database.Query($"{Totals} WHERE {IsPin}", row => (row.GetInt64(1), row.GetInt64(0)))[0];
 
+    /// <summary>The bytes of all claimed files, each once, and of open uploads. A download stores nothing.</summary>
+    public long SumStoredBytes() => database.Query(
+        $"""
+        SELECT CAST(coalesce(sum(size), 0) AS BIGINT) FROM (
+          SELECT max(size) AS size FROM claim WHERE ({IsPin} OR expires_at_ms > @p0) AND name NOT LIKE 'download %'
+          GROUP BY name) AS claimed
+        """,
+        row => row.GetInt64(0),
+        Now)[0];
+
+    /// <summary>Lists everybody who has a pin.</summary>
+    public List<string> ListOwners() =>
+        database.Query($"SELECT DISTINCT owner FROM claim WHERE {IsPin}", row => row.GetString(0));
+
+    /// <summary>Deletes an owner's pins, and returns their number.</summary>
+    public int RemoveOwner(string owner) => database.Execute($"DELETE FROM claim WHERE owner = @p0 AND {IsPin}", owner);
+
     /// <summary>An owner's pin of a file, or null.</summary>
     public Pin? Find(string owner, Cid cid) => Read($"{Pins} AND owner = @p0 AND name = @p1", owner, cid.ToString()).SingleOrDefault();
 

@@ -37,6 +37,9 @@ public sealed class PreferenceTable(SqlDatabase database)
         row => new V1.Preference { Kind = (V1.PreferenceKind)row.GetInt32(0), Name = row.GetString(1), Value = row.GetString(2) },
         owner);
 
+    /// <summary>Lists everybody who has a preference.</summary>
+    public List<string> ListOwners() => database.Query("SELECT DISTINCT owner FROM preference", row => row.GetString(0));
+
     /// <summary>The names of a person's preferences of one kind.</summary>
     public List<string> ListNames(string owner, V1.PreferenceKind kind) =>
         database.Query(

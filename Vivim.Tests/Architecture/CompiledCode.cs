@@ -13,6 +13,7 @@ internal static class CompiledCode
     [
         "Vivim.Protocol", "Vivim.Ledger", "Vivim.Client", "Vivim.Storage", "Vivim.Mls", "Vivim.Sync", "Vivim.Devices",
         "Vivim.WebRtc", "Vivim.Actors", "Vivim.Transport", "Vivim.Chain", "Vivim.Governance", "Vivim.Trust",
+        "Vivim.Residents",
         "Vivim.Social", "Vivim.Messaging", "Vivim.Replicas", "Vivim.Ai", "Vivim.Agents", "Vivim.Chats", "Vivim.Mcp",
         "Vivim.Gateway", "Vivim.Cli", "Vivim.Simulator", "Vivim.Faults",
     ];

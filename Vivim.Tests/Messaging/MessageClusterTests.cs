@@ -3,6 +3,7 @@ using Npgsql;
 using Vivim.Client;
 using Vivim.Faults.Network;
 using Vivim.Messaging.Tables;
+using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 using Vivim.Tests.Gateway;
 using Vivim.Tests.Gateway.Clustering;
@@ -58,6 +59,20 @@ public sealed class MessageClusterTests(PreparedNetwork prepared) : IClassFixtur
         Assert.DoesNotContain("secret ", tables, StringComparison.Ordinal);
         Assert.DoesNotContain(Convert.ToHexStringLower("secret "u8), tables, StringComparison.Ordinal);
         await AssertRepairsAfterRetention(alice, bob, circles[0]);
+        using var operatorKey = SigningKey.ReadFrom(Path.Combine(prepared.Network, "keys", "operator.key"));
+        await AssertSharesResidents(first.Client.Residents(operatorKey), bob);
+    }
+
+    /// <summary>Covers the statements of residents, invitations and totals on PostgreSQL.</summary>
+    private static async Task AssertSharesResidents(ResidentClient residents, TestDevice atOtherNode)
+    {
+        var invited = await residents.InviteAsync(uses: 1, TimeSpan.FromHours(1));
+        Assert.True((await residents.RevokeAsync(invited.Link)).IsRevoked);
+        Assert.Equal(2, (await residents.ListAsync()).Residents.Count);
+
+        await residents.RemoveAsync(atOtherNode.Did, "spam", unpin: true);
+        var own = atOtherNode.Client.Residents(atOtherNode.Key);
+        await Eventually.Async(async () => (await own.GetOwnAsync()).State == ResidenceState.Removed);
     }
 
     /// <summary>Covers the statements of receipts, former stays and retention on PostgreSQL.</summary>

@@ -84,6 +84,33 @@ public sealed class TwoOperatorTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task An_outsider_reaches_residents_and_a_removed_member_cuts_off_nobody_else()
+    {
+        using var carol = await TestDevice.Register(bob.Client, folder);
+        await Task.WhenAll(alice.Sync(), bob.Sync(), carol.Sync());
+        var circle = await alice.CreateCircle(CircleKind.Public);
+        foreach (var member in new[] { bob, carol }) await member.Change(circle, RosterAction.Join);
+
+        // A push names the member with the lowest DID.
+        var removed = new[] { bob, carol }.MinBy(one => $"{one.Did}", StringComparer.Ordinal)!;
+        var resident = removed == bob ? carol : bob;
+        var second = bob.Client.Residents(nodes[1]!.OperatorKey);
+        await second.RemoveAsync(removed.Did, "spam");
+        await second.RemoveAsync(alice.Did, "lives elsewhere");
+        await alice.Client.Residents(nodes[0]!.OperatorKey).RemoveAsync(resident.Did, "lives elsewhere");
+
+        await alice.Send(removed, "refused");
+        await alice.Send(resident, "direct");
+        await resident.Send(circle, "as a guest");
+        await Receives(alice, circle, "as a guest");
+        await alice.Send(circle, "to all");
+        await Receives(resident, $"{alice.Did}", "direct");
+        await Receives(resident, circle, "as a guest", "to all");
+        await removed.Sync();
+        Assert.Empty(removed.Texts($"{alice.Did}"));
+    }
+
+    [Fact]
     public async Task A_first_use_reads_while_the_chain_stands_and_names_the_mailbox_later()
     {
         var carol = await TestDevice.Register(alice.Client, folder);

@@ -155,7 +155,8 @@ internal sealed class PrivateFeed : IDisposable
     private static async Task<V1.GetMailboxResponse?> FindMailboxAsync(
         CommandContext context, SigningKey key, CancellationToken cancellationToken)
     {
-        ErrorReason[] unable = [ErrorReason.MethodUnknown, ErrorReason.NotAPerson, ErrorReason.SignerNotAuthorized];
+        ErrorReason[] unable =
+            [ErrorReason.MethodUnknown, ErrorReason.NotAPerson, ErrorReason.NotAResident, ErrorReason.SignerNotAuthorized];
         try
         {
             return await context.Client.Messaging(key).GetMailboxAsync("", cancellationToken);

@@ -201,8 +201,10 @@ public sealed class Uploads : IDisposable
         if (open is { OfOwner: >= MaxOfOwner } or { OfOrigin: >= MaxOfOrigin } or { InAll: >= MaxInAll })
             throw ErrorReason.UploadsLimited.Because();
         stores.RequireRoom(upload.Size);
+        if (quota != Quota.Unlimited && upload.Size <= quota.Bytes) stores.Total.RequireRoom(upload.Size);
         await stores.Claims(
             claims => claims.Reserve(upload.Owner, Reservation(upload.Id), upload.Size, upload.ExpiresAtMs, quota), cancellation);
+        stores.Total.Add(upload.Size);
         await stores.Disk.Run(
             () =>
             {

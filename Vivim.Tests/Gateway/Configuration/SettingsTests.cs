@@ -18,6 +18,7 @@ using Vivim.Governance.Workers;
 using Vivim.Messaging;
 using Vivim.Protocol.Keys;
 using Vivim.Replicas;
+using Vivim.Residents;
 using Vivim.Social.Content;
 using Vivim.Social.Feeds;
 using Vivim.Tests.Protocol;
@@ -82,6 +83,11 @@ public sealed class SettingsTests : IDisposable
         ["messages.daily-operator-bytes"] = "1GiB",
         ["messages.max-archive-bytes"] = "1GiB",
         ["sync.max-bytes"] = "1GiB",
+        ["sync.total-bytes"] = "1GiB",
+        ["storage.total-bytes"] = "1GiB",
+        ["messages.total-bytes"] = "1GiB",
+        ["chat.total-bytes"] = "1GiB",
+        ["residents.policy"] = "closed",
         ["log-level"] = "DEBUG",
         ["http.host"] = "127.0.0.2",
         ["http.allowed-origins"] = "https://app.example",
@@ -458,6 +464,7 @@ public sealed class SettingsTests : IDisposable
         null => "null",
         string text => text,
         SettingsReader reader => Describe(ChainSettings.From(reader)) + Describe(ContentSettings.From(reader))
+            + Describe(ResidentSettings.From(reader))
             + Describe(ModerationSettings.From(reader)) + Describe(ReputationSettings.From(reader))
             + Describe(AutonomySettings.From(reader)) + Describe(NetworkHealthBehavior.ReadGracePeriod(reader))
             + Describe(GrantSettings.From(reader)) + Describe(MessageSettings.From(reader))

@@ -1,3 +1,4 @@
+using Vivim.Actors.Residents;
 using Vivim.Chain.Queries;
 using Vivim.Client;
 using Vivim.Devices.Keys;
@@ -48,7 +49,7 @@ internal sealed class HistoryPerson(string name, SigningKey signingKey, SigningK
 /// <summary>
 /// Stands in for the chain and the block lists. A change is certified at once, so no history waits for a block.
 /// </summary>
-internal sealed class HistoryChain : IChainState, IBlockList
+internal sealed class HistoryChain : IChainState, IBlockList, IResidents
 {
     private readonly List<(ulong Height, string Person)> moves = [];
 
@@ -92,6 +93,10 @@ internal sealed class HistoryChain : IChainState, IBlockList
         Task.FromResult<MovePage?>(new MovePage(
             [.. moves.Where(move => move.Height >= from.Height).Select(move => move.Person)],
                 new EventCursor(Height + 1, 0)));
+
+    public Task<bool> MayLiveHere(Did person, CancellationToken cancellation) => Task.FromResult(true);
+
+    public Task Require(Did person, CancellationToken cancellation) => Task.CompletedTask;
 
     public Task<bool> IsBlocked(Did person, Did other, CancellationToken cancellation) =>
         Task.FromResult(this[$"{person}"].Blocked.Any(one => one.Did == other));

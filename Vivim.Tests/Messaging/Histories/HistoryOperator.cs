@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using Akka.Actor;
 using Microsoft.Extensions.Logging.Abstractions;
 using Vivim.Actors.Peers;
+using Vivim.Actors.Residents;
 using Vivim.Actors.Stores;
 using Vivim.Messaging;
 using Vivim.Messaging.Entities;
@@ -60,7 +61,8 @@ internal sealed class HistoryOperator(string path, PublicKey peerKey, HistoryCha
         router = new PeerRouter();
         router.ConnectOutsiders(this);
         var host = new MessageHost(
-            chain, chain, router, HasMembers: false, Disk: null, meter, TestMeter.Create(), NullLogger.Instance, default);
+            chain, chain, chain, new TotalQuota("total", "messages", TotalQuota.MaxBytes), router, HasMembers: false,
+            Disk: null, meter, TestMeter.Create(), NullLogger.Instance, default);
         Server = new MessageServer(
             host, stage.Settings, context, new EntityRegions(_ => entities), new PeerCalls(router, TestMeter.Create(), clock));
     }

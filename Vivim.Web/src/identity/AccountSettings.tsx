@@ -9,6 +9,8 @@ import { Copyable } from "../ui/copyable.tsx";
 import { Skeleton } from "../ui/skeleton.tsx";
 import { useAccess } from "./access.ts";
 import { Devices } from "./Devices.tsx";
+import { OperatorCard } from "./OperatorCard.tsx";
+import { ResidenceNotice } from "./Residence.tsx";
 import { SignOutButton } from "./SignOutButton.tsx";
 
 /** The account's part of the settings: its DID, its devices, its replica, its AI clients, and moving. */
@@ -35,6 +37,8 @@ export default function AccountSettings(): ReactNode {
       </Card>
       <SyncSettings />
       <AiClients role={role} />
+      <OperatorCard />
+      <ResidenceNotice />
       <MoveSettings role={role} />
     </div>
   );

@@ -1,18 +1,38 @@
 import { useMutation } from "@tanstack/react-query";
-import { type ReactNode, useState } from "react";
+import { type ReactNode, useEffect, useState } from "react";
 import { Redirect } from "wouter";
+import { captureInvitation } from "../node/residents.ts";
 import { generateAccount } from "./account.ts";
 import { NameStep } from "./NameStep.tsx";
 import { PendingSession } from "./PendingSession.tsx";
 import { RecoveryCodeStep } from "./RecoveryCodeStep.tsx";
 import { RequireKeySupport } from "./RequireKeySupport.tsx";
+import { AcceptInvitation, RequireWelcome } from "./Residence.tsx";
 import { useSession } from "./session.ts";
 
 /** /join: creates an account, or resumes a session that the chain has yet to confirm. */
 export default function JoinPage(): ReactNode {
   const session = useSession();
-  if (session?.isConfirmed) return <Redirect to="/" replace />;
-  return <RequireKeySupport>{session ? <PendingSession /> : <JoinSteps />}</RequireKeySupport>;
+  const [invitation, setInvitation] = useState(captureInvitation);
+  useEffect(() => {
+    // A link that is pasted over /join loads no new page.
+    const capture = () => setInvitation(captureInvitation());
+    addEventListener("hashchange", capture);
+    return () => removeEventListener("hashchange", capture);
+  }, []);
+
+  if (session?.isConfirmed) return invitation ? <AcceptInvitation /> : <Redirect to="/" replace />;
+  return (
+    <RequireKeySupport>
+      {session ? (
+        <PendingSession />
+      ) : (
+        <RequireWelcome invitation={invitation}>
+          <JoinSteps />
+        </RequireWelcome>
+      )}
+    </RequireKeySupport>
+  );
 }
 
 function JoinSteps(): ReactNode {

@@ -9,7 +9,7 @@ import { People } from "../gen/vivim/v1/people_pb.js";
 import { Social } from "../gen/vivim/v1/social_pb.js";
 import { type Key, signToken } from "../protocol/signing.ts";
 import { fetchAndSyncClock, toNodeTime } from "./clock.ts";
-import { getReason } from "./errors.ts";
+import { getReason, throwLoadError } from "./errors.ts";
 
 const CALL_TIMEOUT_MS = 30_000;
 const TOKEN_LIFETIME_MS = 120_000;
@@ -26,6 +26,18 @@ const retryOnClockSkew: Interceptor = (next) => async (request) => {
   }
 };
 
+/** An invitation needs an account, so the first write uses it: that of a new profile, or one after a sign-in. */
+const retryAsResident: Interceptor = (next) => async (request) => {
+  try {
+    return await next(request);
+  } catch (error) {
+    if (getReason(error) !== "NOT_A_RESIDENT" || request.stream || request.service.name === "Residents") throw error;
+    const { moveIn } = await import("./residents.ts").catch(throwLoadError);
+    await moveIn();
+    return next(request);
+  }
+};
+
 /** Creates a transport whose calls carry a token of the key, if there is one. */
 export function createTransport(getKey: () => Key | undefined | Promise<Key>): Transport {
   const authorize: Interceptor = (next) => async (request) => {
@@ -36,7 +48,7 @@ export function createTransport(getKey: () => Key | undefined | Promise<Key>): T
   return createGrpcWebTransport({
     baseUrl: "/",
     fetch: fetchAndSyncClock,
-    interceptors: [retryOnClockSkew, authorize],
+    interceptors: [retryAsResident, retryOnClockSkew, authorize],
     defaultTimeoutMs: CALL_TIMEOUT_MS,
   });
 }
@@ -57,11 +69,11 @@ export const anonymousTransport = createTransport(() => undefined);
 /** Names the signed-in person once the chain knows the key, because feeds refuse its token until then. */
 export const viewerTransport = createTransport(() => (device.session?.isConfirmed ? device.session.key : undefined));
 
-// The outbox may upload the first profile after the registration, but before the session is confirmed.
-const uploadTransport = createTransport(() => device.session?.key);
+/** The outbox may upload the first profile after the registration, but before the session is confirmed. */
+export const sessionTransport = createTransport(() => device.session?.key);
 
 export const chain = createClient(Chain, anonymousTransport);
-export const content = createClient(Content, uploadTransport);
+export const content = createClient(Content, sessionTransport);
 export const graph = createClient(Graph, anonymousTransport);
 export const people = createClient(People, viewerTransport);
 export const social = createClient(Social, viewerTransport);

@@ -1,0 +1,48 @@
+using Vivim.Actors.Loops;
+using Vivim.Actors.Stores;
+using Vivim.Storage.Tables;
+
+namespace Vivim.Actors.Residents;
+
+/// <summary>A total, and how to count it in the tables.</summary>
+public sealed record CountedTotal(TotalQuota Quota, Func<LoopStep, Task<long>> Count);
+
+/// <summary>What the parts hold for people. A part adds owners in the stage Stores, and totals by Workers.</summary>
+public sealed class Holdings
+{
+    private const int PageSize = 64;
+
+    /// <summary>
+    /// Each lists the DIDs of those who have data that only a resident can store. They become residents at the start.
+    /// </summary>
+    public List<Func<CancellationToken, Task<List<string>>>> Owners { get; } = [];
+
+    /// <summary>The totals that the node counts and shows.</summary>
+    public List<CountedTotal> Totals { get; } = [];
+
+    /// <summary>Adds the owners that a query lists.</summary>
+    public void AddOwners(TableStore store, string query) =>
+        Owners.Add(cancellation => store.Read(sql => sql.Query(query, row => row.GetString(0)), cancellation));
+
+    /// <summary>Adds a total that is counted in pages, so that no other read waits for long.</summary>
+    /// <param name="query">Selects a key after <c>@p0</c> and its bytes, without an order or a limit.</param>
+    public void AddTotal(TotalQuota quota, TableStore store, string query) =>
+        Totals.Add(new CountedTotal(quota, step => Sum(store, query, step)));
+
+    private static async Task<long> Sum(TableStore store, string query, LoopStep step)
+    {
+        var total = 0L;
+        var after = "";
+        while (await store.Read(ReadPage, step.Cancellation) is [.., var last] page)
+        {
+            total += page.Sum(row => row.Bytes);
+            after = last.Key;
+            await step.Yield();
+        }
+
+        return total;
+
+        List<(string Key, long Bytes)> ReadPage(Sql sql) =>
+            sql.Query($"{query} ORDER BY 1 LIMIT {PageSize}", row => (row.GetString(0), row.GetInt64(1)), after);
+    }
+}

@@ -54,7 +54,8 @@ openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 1 -su
   echo "}"
 } > "$work/nginx.conf"
 nginx -e "$work/nginx.log" -c "$work/nginx.conf" &
-dotnet "$gateway" --data "$work/data" --http-port "$http" --grpc-port "$grpc" > "$work/node.log" 2>&1 &
+VIVIM_LIMITS_TRUSTED_PROXIES=127.0.0.2 \
+  dotnet "$gateway" --data "$work/data" --http-port "$http" --grpc-port "$grpc" > "$work/node.log" 2>&1 &
 
 export SSL_CERT_FILE=$work/public.crt XDG_CONFIG_HOME=$work no_proxy=localhost
 get() { curl -sS --cacert "$SSL_CERT_FILE" "https://localhost:$https$1" "${@:2}"; }
@@ -75,6 +76,10 @@ vivim id register --key alice > /dev/null
 [ "$(vivim cluster leader --key "$work/data/keys/operator.key")" = local ]
 echo "PASS  a transaction and an operator's call by gRPC over TLS"
 
+get /v1/preferences -4 --interface 127.0.0.7 -H 'X-Forwarded-For: 192.0.2.1' -o /dev/null
+curl -sS -4 --interface 127.0.0.8 -H 'X-Forwarded-For: 192.0.2.1' --cacert "$SSL_CERT_FILE" -o /dev/null \
+  -H 'Content-Type: application/grpc' -X POST "https://localhost:$grpcs/vivim.v1.Cluster/ListNodes"
+
 head -c 3000000 /dev/urandom > "$work/file"
 cid=$(vivim content put "$work/file" --key alice --json | grep -o '"cid":"[^"]*' | cut -d '"' -f 4)
 get "/v1/files/$cid" --fail | cmp - "$work/file"
@@ -84,3 +89,7 @@ echo "PASS  a file of 3 MB goes up by gRPC and comes down by HTTP"
 get '/v1/events?watch=true&from=1:0' -N -H 'Accept: text/event-stream' --max-time 5 > "$work/events.log" 2>&1 || true
 grep -q IDENTITY_REGISTERED "$work/events.log"
 echo "PASS  events arrive while their stream is open"
+
+grep -q 'at 127.0.0.7 may not call' "$work/node.log"
+grep -q 'at 127.0.0.8 may not call' "$work/node.log"
+echo "PASS  the log has the callers' own addresses, by HTTP and by gRPC"

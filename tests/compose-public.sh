@@ -11,6 +11,7 @@ cd "$(dirname "$0")/.."
 
 export COMPOSE_FILE=deploy/public/compose.yml:$work/local.yml:$work/lone.yml
 export DOMAIN=vivim.test BIND=127.0.0.1 CADDY_OPTIONS='acme_ca https://pebble:14000/dir' FRONT_NET=10.213.45
+export VIVIM_OPERATOR_RULES='No advertising.'
 visitor_address=$FRONT_NET.9
 acme=$work/acme
 
@@ -93,6 +94,10 @@ serves_grpc() {
 # The doctor dials the node's announced address.
 serves_peers() { within 120 says '^websocket +works' at "$1" net doctor; }
 
+serves_browsers() {
+  PUBLIC_CONTAINER=$(docker compose ps --quiet node) npm --prefix Vivim.Web run e2e -- public.spec
+}
+
 survives_recreation() {
   docker compose stop pebble
   up --force-recreate node caddy
@@ -127,19 +132,23 @@ fails_over() {
   done
 }
 
-if ! hash pebble caddy; then
+if ! hash pebble caddy chromium npm; then
   rm -r "$work"
-  skip "the public front needs pebble and caddy"
+  skip "the public front needs pebble, caddy, chromium and npm"
 fi
 prepare
 add_caddy_image
 [ "${1:-}" = --no-build ] || check "the image builds" docker compose build
 DOMAIN='' check "a domain is required" says 'DOMAIN is missing' docker compose config
+check "a registration has a price" says 'WORK_BITS: "22"' docker compose config
+# At that price, an unlucky browser would exceed the test's timeouts.
+export VIVIM_GENESIS_REGISTRATION_WORK_BITS=14
 check "a local certificate authority" start_pebble
 check "up, with a certificate by ACME" up
 check "the app and MCP over HTTPS, without the metrics" serves_http
 check "gRPC, with the caller's address in the log" serves_grpc
 check "peers over wss" serves_peers node
+check "a browser joins by invitation and posts, and a moderator takes the reported post down" serves_browsers
 check "new containers have the data and the certificate" survives_recreation
 check "a backup and the keys restore the node" restores
 check "down" down

@@ -86,8 +86,7 @@ internal sealed class CallerGate(Offers offers, TokenGate tokens, CallRates rate
         CallRefusedException? refusal = null;
         try
         {
-            caller = http.Features.Get<FoundPerson>()?.Caller
-                ?? await (NeedsValidToken(http, method) ? Require(http, method, caller) : Greet(http, caller));
+            caller = await (NeedsValidToken(http, method) ? Require(http, method, caller) : Greet(http, caller));
             http.Features.Set(caller);
         }
         catch (Exception e)
@@ -105,6 +104,7 @@ internal sealed class CallerGate(Offers offers, TokenGate tokens, CallRates rate
     /// </summary>
     private async ValueTask<Caller> Greet(HttpContext http, Caller anonymous)
     {
+        if (http.Features.Get<FoundPerson>() is { } found) return found.Caller;
         if (Has<OwnTokenAttribute>(http) || offers.Find<NetworkIdentity>() is not { } network) return anonymous;
         if (tokens.HolderOf(http.Request.Headers.Authorization, network) is not { } holder) return anonymous;
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted);
@@ -125,7 +125,8 @@ internal sealed class CallerGate(Offers offers, TokenGate tokens, CallRates rate
         var network = offers.Require<NetworkIdentity>();
         if (Has<ForAnyKeyAttribute>(http)) return anonymous with { Key = tokens.RequireHolder(call, network) };
         if (!Has<ForPersonsAttribute>(http)) return await RequireAdministrator(call, anonymous, network, http.RequestAborted);
-        var caller = await Recognize(anonymous, tokens.RequireHolder(call, network), network, http.RequestAborted);
+        var caller = http.Features.Get<FoundPerson>()?.Caller
+            ?? await Recognize(anonymous, tokens.RequireHolder(call, network), network, http.RequestAborted);
         await ResidentMethods.Require(offers, method, caller, http.RequestAborted);
         return caller.Kind == CallerKind.Anonymous ? throw ErrorReason.NotAPerson.Because() : caller;
     }
@@ -156,6 +157,6 @@ internal sealed class CallerGate(Offers offers, TokenGate tokens, CallRates rate
         return new Caller(CallerKind.Person, anonymous.Address.For(person), person) { Device = device };
     }
 
-    /// <summary>Saves the admission a second lookup.</summary>
+    /// <summary>Saves the admission a second lookup, but none of its checks.</summary>
     private sealed record FoundPerson(Caller Caller);
 }

@@ -73,7 +73,8 @@ internal static class PublicMethods
         // This needs a grant's token, which McpEndpoint checks before it reads the request.
         "ANY /mcp",
         "GET /",
-        .. WebRoutes.Views.Concat(WebRoutes.Files).Select(route => $"GET {route}"),
+        .. WebRoutes.Views.Select(route => $"GET,HEAD {route}"),
+        .. WebRoutes.Files.Select(route => $"GET {route}"),
         $"GET,HEAD {WebRoutes.Feed}",
         "GET,HEAD /robots.txt",
         "GET /status",

@@ -19,7 +19,7 @@ internal static class WebApp
     {
         var files = Load(Path.Combine(AppContext.BaseDirectory, "web"), app.Logger);
         var sameOrigin = new SameOriginAttribute();
-        foreach (var route in WebRoutes.Views) app.MapGet(route, ServeView).WithMetadata(sameOrigin);
+        foreach (var route in WebRoutes.Views) app.MapMethods(route, ["GET", "HEAD"], ServeView).WithMetadata(sameOrigin);
         foreach (var route in WebRoutes.Files) app.MapGet(route, ServeFile).WithMetadata(sameOrigin);
 
         // Monitors may ask for this route under any name, so a foreign request gets the status page, not a refusal.

@@ -1,7 +1,7 @@
 # A public node behind Caddy, with automatic TLS. docs/operations/public.md explains it. In this folder:
 #   echo DOMAIN=vivim.example > .env
 #   docker compose up -d --build --wait
-#   docker compose exec node vivim status
+#   docker compose exec node vivim resident invite
 
 name: vivim-public
 

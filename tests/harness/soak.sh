@@ -31,7 +31,7 @@ soak_nodes() {
 soak_web() {
   install_debian postgresql
   install_web || return
-  suite "the web app's other tests in Chromium" 29 run_playwright --grep @soak --grep-invert "(calls|release)\.spec"
+  suite "the web app's other tests in Chromium" 29 run_playwright --grep @soak --grep-invert "(calls|public|release)\.spec"
 }
 
 soak_webrtc() {

@@ -102,7 +102,7 @@ public sealed class LimitsTests
     public async Task Two_thousand_connections_that_do_nothing_keep_nobody_out_and_write_no_line_each()
     {
         using var files = new NodeFiles();
-        await using var node = await NodeProcess.StartAsync(files, Patient);
+        await using var node = await NodeProcess.StartAsync(files, $"{Patient}\n limits.max-connections = 1024");
         var lines = node.Output.Count;
         var idle = new List<Socket>();
         try

@@ -4,6 +4,8 @@ using Grpc.Core;
 using Grpc.Net.Client;
 using Microsoft.Extensions.DependencyInjection;
 using Vivim.Gateway.Limits;
+using Vivim.Protocol.Keys;
+using Vivim.Residents;
 
 namespace Vivim.Tests.Gateway.Web;
 
@@ -66,6 +68,21 @@ public sealed class ProxyTests(PublicNode node) : IDisposable
         await other.RequestStream.WriteAsync(large);
         Assert.True(await other.ResponseStream.MoveNext());
         Assert.DoesNotContain(answers, answer => answer.IsCompleted);
+    }
+
+    [Fact]
+    public async Task A_person_with_a_share_must_still_be_a_resident()
+    {
+        using var key = SigningKey.Generate();
+        using var proxy = node.CreateProxy(1);
+        await node.Client.As(key).RegisterAsync();
+        await node.Gateway.Node.Offers.Require<ResidentRegistry>()
+            .SetState(Vivim.Client.Person.DidOf(key.PublicKey), Vivim.Protocol.V1.ResidenceState.Removed, "a test");
+
+        using var answer = await PublicNode.SendAsync(
+            proxy, "POST /tus", (Forwarded, "192.0.2.8"), ("Authorization", node.Gateway.By(key)[0].Value));
+
+        Assert.Contains("NOT_A_RESIDENT", await answer.Content.ReadAsStringAsync(), StringComparison.Ordinal);
     }
 
     [Theory]

@@ -19,6 +19,7 @@ COPY Vivim.Governance/Vivim.Governance.csproj Vivim.Governance/
 COPY Vivim.Trust/Vivim.Trust.csproj Vivim.Trust/
 COPY Vivim.Social/Vivim.Social.csproj Vivim.Social/
 COPY Vivim.Chats/Vivim.Chats.csproj Vivim.Chats/
+COPY Vivim.Moderation/Vivim.Moderation.csproj Vivim.Moderation/
 COPY Vivim.Messaging/Vivim.Messaging.csproj Vivim.Messaging/
 COPY Vivim.Sync/Vivim.Sync.csproj Vivim.Sync/
 COPY Vivim.Replicas/Vivim.Replicas.csproj Vivim.Replicas/

@@ -116,7 +116,7 @@ public sealed class AutonomyPart : INodePart
             HashCodeMessageExtractor.Create(Shards, message => (message as WakeAgent)?.Name));
         StartDuties(node, settings, runtime, anchorer);
         offers.Add<IEmergencyStop>(offers.Add(new AgentControl(runtime, reasoner)));
-        offers.Add(new DecisionReview(runtime));
+        offers.Add<IDecisionReview>(offers.Add(new DecisionReview(runtime)));
         offers.Add(new TaskAssignments(runtime));
         offers.Add(new AgentAuditor(
             runtime, offers.Require<IChain>(), offers.Require<ApiKeys>(), settings.AnchorInterval));

@@ -136,6 +136,10 @@ public sealed partial class VivimClient : IDisposable
     public ResidentClient Residents(SigningKey? key = null) =>
         new(new TokenCalls(this, key, time), new V1.Residents.ResidentsClient(channel));
 
+    /// <summary>Reports, appeals or moderates with a key, which the caller keeps alive.</summary>
+    public ModerationClient Moderation(SigningKey key) =>
+        new(new TokenCalls(this, key, time), new V1.Moderation.ModerationClient(channel));
+
     /// <summary>Administers the node's cluster with an operator's key.</summary>
     public ClusterOperator Operate(SigningKey key) => new(
         new TokenCalls(this, key, time),

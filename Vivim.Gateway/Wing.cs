@@ -13,12 +13,14 @@ using Vivim.Gateway.Feeds;
 using Vivim.Gateway.Governing;
 using Vivim.Gateway.Mailboxes;
 using Vivim.Gateway.Mcp;
+using Vivim.Gateway.Moderating;
 using Vivim.Gateway.Peers;
 using Vivim.Gateway.Residents;
 using Vivim.Gateway.Syncing;
 using Vivim.Gateway.Telemetry;
 using Vivim.Governance;
 using Vivim.Messaging;
+using Vivim.Moderation;
 using Vivim.Replicas;
 using Vivim.Residents;
 using Vivim.Social;
@@ -49,6 +51,7 @@ internal sealed record Wing(INodePart Part, Action<IEndpointRouteBuilder> Map, A
         new(new AutonomyPart(), MapAutonomy, ConfigureAutonomy),
         new(new ChatPart(), ChatService.Map, ChatService.Configure),
         new(new AdmissionsPart(), app => app.MapGrpcService<AdmissionsService>()),
+        new(new ModerationPart(), ModerationServices.Map, ModerationServices.Configure),
     ];
 
     private static void MapTrust(IEndpointRouteBuilder app)

@@ -15,7 +15,9 @@ using Vivim.Social.Content.Sources;
 using Vivim.Social.Content.Workers;
 using Vivim.Social.Feeds;
 using Vivim.Social.Projections;
+using Vivim.Social.Review;
 using Vivim.Social.Tables;
+using Vivim.Social.Takedowns;
 using Vivim.Storage.Content;
 
 namespace Vivim.Social;
@@ -25,7 +27,8 @@ namespace Vivim.Social;
 /// It offers <see cref="NodeContent"/>, <see cref="FeedQueries"/>, <see cref="PeopleQueries"/> and <see cref="Preferences"/>.
 /// Other parts get <see cref="IPostIndex"/>, <see cref="ISocialReader"/>, <see cref="IPostFileStore"/>,
 /// <see cref="IDiskRoom"/>, <see cref="IBlockList"/>, <see cref="IFollowProjection"/> and, before any feed is served,
-/// <see cref="IFollowedLabelers"/>.
+/// <see cref="IFollowedLabelers"/>. Moderation gets <see cref="ITakedownFilter"/>, <see cref="IContentReview"/> and
+/// <see cref="ITargetFiles"/>.
 /// </summary>
 public sealed class SocialPart : INodePart
 {
@@ -47,6 +50,8 @@ public sealed class SocialPart : INodePart
         yield return NodeStage.Stores;
         var folder = new ContentFolder(node.Folder.FullPath);
         var database = node.Own(Open(folder));
+        // Small files lie in this database, and a purge must leave no copy of them.
+        database.Execute("PRAGMA secure_delete = ON");
         node.Databases.Add(folder.Database);
         var claims = node.Tables.Open(ContentDatabase.SharedSchema, SocialData.Export, database);
         SocialData.PlanBackup(node.Backup, folder, claims);
@@ -57,6 +62,7 @@ public sealed class SocialPart : INodePart
         stores.AddTo(node.Holdings);
         var labelers = new FollowedLabelers(FeedSettings.From(node.Settings).Labelers);
         node.Offers.Add<IFollowedLabelers>(labelers);
+        node.Offers.Add<ITakedownFilter>(stores.Takedowns);
 
         yield return NodeStage.Cluster;
         var channel = new PeerChannel<ContentMessage>(node.Peers, ContentPeers.Lane, sent => sent.ToBytes(), ContentMessage.FromBytes);
@@ -85,7 +91,8 @@ public sealed class SocialPart : INodePart
         var (settings, chain, clock) = (FeedSettings.From(node.Settings), node.Offers.Require<IChain>(), node.Clock);
         var (path, log) = (node.Folder.PathOf(SocialData.Feeds), node.Loggers.CreateLogger<FeedDatabase>());
         var store = node.Own(new FeedStore(new FeedDatabase(
-            path, chain.Genesis.Hash, clock, damage => log.LogWarning("{File} is built again: {Cause}", path, damage.Message))));
+            path, chain.Genesis.Hash, clock, damage => log.LogWarning("{File} is built again: {Cause}", path, damage.Message),
+            stores.Takedowns)));
         content.Deleted.IsOfDeletedPost = store.IsOfDeletedPost;
         content.Texts.Find = store.FindDocument;
         var facts = new ChainFacts(chain, "feeds");
@@ -100,6 +107,8 @@ public sealed class SocialPart : INodePart
         node.Offers.Add<ISocialReader>(new SocialReader(queries, people, preferences));
         node.Offers.Add(new PersonLabels(store));
         node.Offers.Add<IPostIndex>(new PostIndex(store, queries));
+        node.Offers.Add<IContentReview>(new ContentReview(store, queries, content, labelers));
+        node.Offers.Add<ITargetFiles>(new TargetFiles(store, queries, stores, content));
         node.Offers.Add<IFollowProjection>(new FollowProjection(store, posts));
         var releases = new FileReleases(posts, facts, store, content.Posts, clock);
         if (!node.Cluster.IsAlone) node.StartLoop(releases.ForgetLoop);

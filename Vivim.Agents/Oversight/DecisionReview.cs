@@ -12,7 +12,7 @@ namespace Vivim.Agents.Oversight;
 /// Lets people read, approve, deny, override and rate decisions, as agents.proto describes.
 /// <c>by</c> is the calling operator's DID. Thread-safe.
 /// </summary>
-public sealed class DecisionReview
+public sealed class DecisionReview : IDecisionReview
 {
     private readonly AgentRuntime runtime;
 

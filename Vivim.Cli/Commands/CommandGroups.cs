@@ -1,6 +1,7 @@
 using Vivim.Cli.Commands.Chats;
 using Vivim.Cli.Commands.Governing;
 using Vivim.Cli.Commands.Messages;
+using Vivim.Cli.Commands.Moderating;
 using Vivim.Cli.Commands.Syncing;
 using Vivim.Cli.Demo;
 using Vivim.Cli.Usage;
@@ -96,6 +97,7 @@ internal static class CommandGroups
             ValidatorCommands.Build(runner),
         ]),
         new("Govern the chain", [WalletCommands.Build(runner), GovernanceCommands.Build(runner), StakeCommands.Build(runner)]),
+        new("Moderate", [QueueCommands.Build(runner), TakedownCommands.Build(runner)]),
         new("Use AI and oversee agents",
         [
             AiCommands.Build(runner),

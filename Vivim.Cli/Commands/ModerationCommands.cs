@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Vivim.Cli.Commands.Moderating;
 using Vivim.Protocol;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Input;
@@ -34,9 +35,36 @@ internal static class ModerationCommands
     {
         var reasons = Enum.GetValues<V1.ReportReason>().Skip(1).ToDictionary(reason => KebabCase.Of($"{reason}"));
         var (target, reason) = (SocialArguments.Target(), new Argument<string>("REASON").AcceptOnlyFromAmong([.. reasons.Keys]));
-        var command = new Command("report", "Ask labelers to look at a post or a person. Everybody can see your report") { target, reason };
-        return vivim.Act(command, async (person, context, cancellationToken) => context.Terminal.ShowReceipt(await person.ReportAsync(
-            await context.TargetAsync(target, cancellationToken), reasons[context.Arguments.GetRequiredValue(reason)], cancellationToken)));
+        var isPrivate = new Option<bool>("--private") { Description = "Tell only your operator's moderators. TARGET may be a CID" };
+        var comment = new Option<string>("--comment") { Description = "More about a private report", HelpName = "TEXT" };
+        var command = new Command("report", "Report a post or a person. Without --private, everybody can see your report")
+        {
+            target, reason, isPrivate, comment,
+        };
+        command.Validators.Add(result =>
+        {
+            if (result.GetResult(comment) is not null && !result.GetValue(isPrivate)) result.AddError("--comment needs --private");
+        });
+        return vivim.Act(command, async (person, context, cancellationToken) =>
+        {
+            var why = reasons[context.Arguments.GetRequiredValue(reason)];
+            if (!context.Arguments.GetValue(isPrivate))
+            {
+                var id = await context.TargetAsync(target, cancellationToken);
+                context.Terminal.ShowReceipt(await person.ReportAsync(id, why, cancellationToken));
+                return;
+            }
+
+            using var key = context.OpenKey();
+            var request = new V1.SubmitReportRequest
+            {
+                Target = await context.ResolveTargetAsync(target, cancellationToken),
+                Reason = why,
+                Comment = context.Arguments.GetValue(comment) ?? "",
+            };
+            var report = await context.Client.Moderation(key).SubmitReportAsync(request, cancellationToken);
+            context.Terminal.Show(new { report.Id }, ("report", report.Id));
+        });
     }
 
     public static Command Appeal(CommandRunner vivim)

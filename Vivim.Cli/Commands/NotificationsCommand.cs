@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text.Json.Serialization;
 using Vivim.Cli.Commands.Messages;
+using Vivim.Cli.Commands.Moderating;
 using Vivim.Cli.Keys;
 using Vivim.Client;
 using Vivim.Devices;
@@ -49,6 +50,7 @@ internal static class NotificationsCommand
 
             WriteEnd(page, notifications.Count, answer.NextPageToken);
         });
+        await TakedownCommands.RemarkOwnAsync(context, cancellationToken);
         if (!context.Arguments.GetValue(MarkRead)) return;
         if (feed is not null) await feed.Device.Notifications.MarkReadAsync(own, cancellationToken);
         if (answer.Notifications is [var newest, ..])

@@ -27,14 +27,21 @@ internal static class OperatorCommands
         {
             Description = "The browser may also approve and deny the agents' decisions, and set or end the emergency stop",
         };
+        var moderate = new Option<bool>("--moderate") { Description = "The browser may also read reports, and take content down" };
+        var moderateOnly = new Option<bool>("--moderate-only") { Description = "The browser may moderate, and nothing else" };
         var name = new Option<string>("--name") { Description = "Whose browser it is, for the list", HelpName = "TEXT" };
         var command = new Command("admit", "Let a browser watch the cluster and restart workers")
         {
-            code, lifetime, readOnly, oversee, name,
+            code, lifetime, readOnly, oversee, moderate, moderateOnly, name,
         };
         command.Validators.Add(result =>
         {
             if (result.GetValue(readOnly) && result.GetValue(oversee)) result.AddError("--read-only excludes --oversee-agents");
+            if (result.GetValue(readOnly) && result.GetValue(moderate)) result.AddError("--read-only excludes --moderate");
+            if (result.GetValue(moderateOnly) && (result.GetValue(readOnly) || result.GetValue(oversee)))
+            {
+                result.AddError("--moderate-only excludes --read-only and --oversee-agents");
+            }
         });
         return Operate(vivim, command, async (admissions, context, cancellationToken) =>
         {
@@ -42,6 +49,8 @@ internal static class OperatorCommands
             List<V1.OperatorRight> rights = [V1.OperatorRight.View];
             if (!arguments.GetValue(readOnly)) rights.Add(V1.OperatorRight.RestartWorkers);
             if (arguments.GetValue(oversee)) rights.Add(V1.OperatorRight.OverseeAgents);
+            if (arguments.GetValue(moderate)) rights.Add(V1.OperatorRight.Moderate);
+            if (arguments.GetValue(moderateOnly)) rights = [V1.OperatorRight.Moderate];
             var admission = await admissions.AdmitAsync(
                 arguments.GetRequiredValue(code),
                 rights,

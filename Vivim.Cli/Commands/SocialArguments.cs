@@ -15,13 +15,17 @@ internal static class SocialArguments
     public static async Task<Hash256> TargetAsync(this CommandContext context, Argument<string> target, CancellationToken cancellationToken)
     {
         var text = context.Arguments.GetRequiredValue(target);
-        var digits = PastedText.CleanCode(text).TrimEnd('…');
-        if (IdArgument.IsId(digits) || (IdArgument.IsPrefix(digits) && !context.Keys.Contains(text)))
-        {
-            return await new TypedId(V1.IdKind.Post, digits).ResolveAsync(context, cancellationToken);
-        }
+        return context.ParsePost(text) is { } post
+            ? await post.ResolveAsync(context, cancellationToken)
+            : (await context.ResolveAsync(text, cancellationToken)).Identifier;
+    }
 
-        return (await context.ResolveAsync(text, cancellationToken)).Identifier;
+    /// <summary>Reads a target as a post's id or its start. Null if it names something else.</summary>
+    public static TypedId? ParsePost(this CommandContext context, string text)
+    {
+        var digits = PastedText.CleanCode(text).TrimEnd('…');
+        var isPost = IdArgument.IsId(digits) || (IdArgument.IsPrefix(digits) && !context.Keys.Contains(text));
+        return isPost ? new TypedId(V1.IdKind.Post, digits) : null;
     }
 
     public static Option<bool> Undo(string description) => new("--undo") { Description = description };

@@ -32,5 +32,13 @@ internal static class AdmittedMethods
         ["/vivim.v1.Agents/DenyDecision"] = OperatorRight.OverseeAgents,
         ["/vivim.v1.Agents/StopAllAgents"] = OperatorRight.OverseeAgents,
         ["/vivim.v1.Agents/ResumeAgents"] = OperatorRight.OverseeAgents,
+        ["/vivim.v1.Moderation/AddTakedown"] = OperatorRight.Moderate,
+        ["/vivim.v1.Moderation/LiftTakedown"] = OperatorRight.Moderate,
+        ["/vivim.v1.Moderation/ListTakedowns"] = OperatorRight.Moderate,
+        ["/vivim.v1.Moderation/ListQueue"] = OperatorRight.Moderate,
+        ["/vivim.v1.Moderation/DismissReports"] = OperatorRight.Moderate,
+        ["/vivim.v1.Moderation/RejectAppeal"] = OperatorRight.Moderate,
+        ["/vivim.v1.Moderation/DecideProposal"] = OperatorRight.Moderate,
+        ["/vivim.v1.Moderation/ReadEvidence"] = OperatorRight.Moderate,
     }.ToFrozenDictionary();
 }

@@ -123,6 +123,13 @@ public sealed record ErrorReason(string Name, StatusCode Code, string Remedy)
         Row(StatusCode.FailedPrecondition, "send the parts that GetUploadSession shows as missing");
     public static readonly ErrorReason ContentUnknown =
         Row(StatusCode.NotFound, "no node that answers holds the file: check the CID, or upload the file");
+    public static readonly ErrorReason TakenDown =
+        Row(StatusCode.FailedPrecondition, "its author sees the reason, and how to appeal, with: vivim takedown mine");
+    public static readonly ErrorReason TakedownUnknown = Row(StatusCode.NotFound, "see the targets with: vivim takedown list");
+    public static readonly ErrorReason TakedownConflict = Row(StatusCode.FailedPrecondition, "the message names the obstacle");
+    public static readonly ErrorReason ReportUnknown = Row(StatusCode.NotFound, "see the ids with: vivim moderation queue");
+    public static readonly ErrorReason ReportsLimited =
+        Row(StatusCode.ResourceExhausted, "wait for the moderators, or write to the operator's contact");
     public static readonly ErrorReason ContentUnavailable =
         Temporary(StatusCode.Unavailable, "no node sent the right bytes: try again later, and tell the operator");
 

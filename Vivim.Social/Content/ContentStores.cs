@@ -2,6 +2,7 @@ using Vivim.Actors.Dispatch;
 using Vivim.Actors.Residents;
 using Vivim.Actors.Telemetry;
 using Vivim.Protocol.Errors;
+using Vivim.Social.Takedowns;
 using Vivim.Storage.Content;
 using Vivim.Storage.Tables;
 
@@ -20,6 +21,8 @@ internal sealed class ContentStores(
 
     /// <summary>Measures the uses of claims and preferences, or is null.</summary>
     public ActivityMeter? Queries { get; init; }
+
+    public TakedownFilter Takedowns { get; } = new();
 
     public ContentSettings Settings => settings;
 

@@ -27,7 +27,7 @@ public sealed class NodeContent : IDisposable
         this.stores = stores;
         Deleted = new DeletedFiles(stores);
         var outsiders = new OutsiderClient(peers, peers.Clock);
-        sources = new ContentSources(local, peers, Deleted, outsiders, new PublicFiles(stores, outsiders));
+        sources = new ContentSources(local, peers, Deleted, outsiders, new PublicFiles(stores, outsiders), stores.Takedowns);
         Replication = new Replication(stores, sources);
         Pins = new Pins(stores, sources, Replication);
         Uploads = new Uploads(stores, local, Pins);
@@ -50,6 +50,8 @@ public sealed class NodeContent : IDisposable
 
     internal DeletedFiles Deleted { get; }
 
+    internal ContentSources Sources => sources;
+
     internal FeedTexts Texts => sources.Texts;
 
     internal PublicFiles Public => sources.Public;
@@ -67,9 +69,11 @@ public sealed class NodeContent : IDisposable
     /// <returns>Null if this node has no such file, or only that of a deleted post.</returns>
     public async Task<ContentReader?> OpenFileWith(Cid block, bool asksOthers, CancellationToken cancellation)
     {
+        stores.Takedowns.RequireReadable(block);
         await foreach (var own in local.ListIndexesWith(block, cancellation))
         {
-            var reader = new ContentReader(own, local, asksOthers ? peers.Sources : []);
+            if (!stores.Takedowns.Allows(own.Tree.Cid)) continue;
+            var reader = new ContentReader(own, local, asksOthers ? peers.Sources : []).Obey(stores.Takedowns);
             if (!await Deleted.IsWithheld(reader.Tree.Cid, cancellation)) return reader;
         }
 
@@ -87,8 +91,9 @@ public sealed class NodeContent : IDisposable
     /// <returns>Null if no present post or profile has the file.</returns>
     public async Task<ContentReader?> OpenPublic(ContentCaller caller, Cid file, CancellationToken cancellation)
     {
+        stores.Takedowns.RequireReadable(file);
         if ((await Public.FindUse(file, cancellation)).Authors.Count == 0) return null;
-        if (await Public.OpenWhole(file, cancellation) is { } cached) return cached;
+        if (await Public.OpenWhole(file, cancellation) is { } cached) return cached.Obey(stores.Takedowns);
         using var turn = await Public.TakeTurn(caller.Origin, cancellation);
         return await sources.Open(file, Reach.Strangers, cancellation);
     }

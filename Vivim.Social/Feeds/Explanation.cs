@@ -1,4 +1,7 @@
+using Vivim.Protocol;
 using Vivim.Protocol.Feeds;
+using Vivim.Protocol.State;
+using Vivim.Social.Takedowns;
 
 namespace Vivim.Social.Feeds;
 
@@ -18,6 +21,20 @@ public sealed record Explanation(bool IsShown, IReadOnlyList<Finding> Findings)
         new(isShown,
             [.. Find(post, viewer), .. ignored.Select(label => new Finding("LABEL_IGNORED", $"{Describe(label)}; {NotFollowed}"))]);
 
+    /// <summary>Only the author learns the reason of a takedown, since it may repeat what the post has said.</summary>
+    internal Explanation WithTakedowns(TakedownList takedowns, Hash256 id, PostRecord post, Viewer viewer)
+    {
+        if (takedowns.FindReason(id, post.Author, post.Latest.Files.Document) is { } reason)
+        {
+            var detail = viewer.Filter.Reader == post.Author ? $"{TakedownList.Notice}: {reason}" : TakedownList.Notice;
+            return Hidden("TAKEN_DOWN", detail);
+        }
+
+        var files = post.Latest.Files.Attachments.Where(takedowns.Files.Contains)
+            .Select(file => new Finding("FILE_TAKEN_DOWN", $"the operator has taken its file {file} down"));
+        return this with { Findings = [.. Findings, .. files] };
+    }
+
     private static IEnumerable<Finding> Find(PostView view, Viewer viewer)
     {
         var (post, filter) = (view.Record, viewer.Filter);
@@ -36,7 +53,7 @@ public sealed record Explanation(bool IsShown, IReadOnlyList<Finding> Findings)
             yield return new("BYTES_MISSING", view.Problem ?? "the node is fetching its text");
     }
 
-    private static string Describe(FoundLabel label)
+    internal static string Describe(FoundLabel label)
     {
         var (value, reason, evidence, policy, appeal) = label.Record;
         return $"{label.Labeler} labeled {(label.IsOnAuthor ? "its author" : "it")} '{value}' under policy {policy}: {reason}"

@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Vivim.Protocol.Content;
 using Vivim.Protocol.Feeds;
 using Vivim.Protocol.V1;
 
@@ -23,15 +24,7 @@ public static class FeedMessages
             Text = document?.Text ?? "",
             Language = document?.Language ?? "",
             Salt = ByteString.CopyFrom(document?.Salt.ToArray() ?? []),
-            Attachments =
-            {
-                attachments.Select((cid, i) => new FeedAttachment
-                {
-                    Cid = $"{cid}",
-                    MediaType = document?.Captions[i].MediaType ?? "",
-                    Alt = document?.Captions[i].Alt ?? "",
-                }),
-            },
+            Attachments = { ToMessages(attachments, document) },
             Mentions = { post.IsDeleted ? [] : post.Mentions.Select(mention => $"{mention}") },
             ReplyTo = $"{post.ReplyTo?.Id}",
             ReplyToAuthor = $"{post.ReplyTo?.Author}",
@@ -76,4 +69,12 @@ public static class FeedMessages
         IsShown = explanation.IsShown,
         Findings = { explanation.Findings.Select(finding => new PostFinding { Reason = finding.Reason, Detail = finding.Detail }) },
     };
+
+    internal static IEnumerable<FeedAttachment> ToMessages(IEnumerable<Cid> attachments, Document? document) =>
+        attachments.Select((cid, i) => new FeedAttachment
+        {
+            Cid = $"{cid}",
+            MediaType = document?.Captions[i].MediaType ?? "",
+            Alt = document?.Captions[i].Alt ?? "",
+        });
 }

@@ -164,7 +164,8 @@ public sealed class FeedQueries
                 var reader = new FeedReader(feeds, viewer.Filter);
                 var own = new FeedRange(post.Created, post.Created.Next(), IsOldestFirst: true, Limit: 1);
                 var isShown = reader.Posts(new Feed(FeedKind.Public), own).Count > 0;
-                return Explanation.Of(isShown, reader.ViewOf(post), reader.IgnoredLabels(id, post.Author), viewer);
+                return Explanation.Of(isShown, reader.ViewOf(post), reader.IgnoredLabels(id, post.Author), viewer)
+                    .WithTakedowns(store.Takedowns.Current, id, post, viewer);
             },
             cancellation);
 

@@ -7,7 +7,7 @@ using Vivim.Social.Tables;
 namespace Vivim.Social.Feeds;
 
 /// <summary>
-/// The posts that are not deleted, whatever their labels, for other parts.
+/// The posts that are neither deleted nor taken down, whatever their labels, for other parts.
 /// A read sees every block that the node has committed, or is refused with FEED_BEHIND.
 /// </summary>
 public interface IPostIndex

@@ -3,6 +3,7 @@ using Vivim.Protocol.Content;
 using Vivim.Protocol.Errors;
 using Vivim.Social.Content.Cache;
 using Vivim.Social.Tables;
+using Vivim.Social.Takedowns;
 
 namespace Vivim.Social.Projections;
 
@@ -26,6 +27,8 @@ internal sealed class FeedStore(FeedDatabase database) : IDisposable
 
     /// <summary>Completes when a projection may have to begin again: it was discarded, or the file was replaced.</summary>
     public Task NextReset => Volatile.Read(ref reset).Task;
+
+    public TakedownFilter Takedowns => database.Takedowns;
 
     public void SignalReset() => Interlocked.Exchange(ref reset, NewSignal()).SetResult();
 
@@ -54,6 +57,9 @@ internal sealed class FeedStore(FeedDatabase database) : IDisposable
             return database.Write(work);
         },
         cancellation);
+
+    /// <inheritdoc cref="FeedDatabase.Purge"/>
+    public Task Purge(CancellationToken cancellation) => writer.Run(database.Purge, cancellation);
 
     /// <summary>Reads for a caller at an address.</summary>
     public Task<T> Read<T>(string origin, Func<FeedConnection, T> work, CancellationToken cancellation) =>

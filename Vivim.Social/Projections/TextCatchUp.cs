@@ -36,7 +36,7 @@ internal sealed class TextCatchUp(FeedStore store, TextIndex texts, OutsiderClie
     {
         var nowMs = outsiders.Clock.GetUtcNow().ToUnixTimeMilliseconds();
         var batch = await store.ReadForWorker(feeds => TextTables.Postponed(feeds, after, nowMs, BatchSize), cancellation);
-        await Task.WhenAll(batch.Select(async text =>
+        await Task.WhenAll(batch.Where(text => !text.IsTakenDown(store.Takedowns)).Select(async text =>
         {
             texts.Expect(text);
             var bytes = await outsiders.ReadDocument(text.Revision.Files.Document, neighbour, cancellation);

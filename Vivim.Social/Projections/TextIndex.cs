@@ -200,6 +200,7 @@ internal sealed class TextIndex(FeedStore store, IPostContent content, TimeProvi
     /// <returns>What to write about the document.</returns>
     private async Task<Action<FeedConnection>> Fetch(MissingText missing, byte[]? own, CancellationToken cancellation)
     {
+        if (missing.IsTakenDown(store.Takedowns)) return feeds => TextTables.TryWithhold(feeds, missing);
         var cid = missing.Revision.Files.Document;
         try
         {

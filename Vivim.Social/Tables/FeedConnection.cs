@@ -2,6 +2,7 @@ using Microsoft.Data.Sqlite;
 using Vivim.Protocol;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
+using Vivim.Social.Takedowns;
 using Vivim.Storage.Sqlite;
 
 namespace Vivim.Social.Tables;
@@ -15,7 +16,17 @@ internal sealed class FeedConnection : IDisposable
     private readonly Dictionary<string, SqliteCommand> statements = [];
     private readonly Dictionary<Hash256, long> names = [];
 
-    internal FeedConnection(SqliteConnection connection) => Connection = connection;
+    internal FeedConnection(SqliteConnection connection, TakedownFilter takedowns)
+    {
+        Connection = connection;
+        Takedowns = takedowns;
+        // Functions instead of a table, so that a takedown holds at once, and also while the file is rebuilt.
+        connection.CreateFunction("has_takedowns", () => takedowns.Current.Reasons.Count > 0, isDeterministic: true);
+        connection.CreateFunction(
+            "is_taken_down", (byte[]? hash) => hash is not null && takedowns.Current.Reasons.ContainsKey(new Hash256(hash)));
+    }
+
+    internal TakedownFilter Takedowns { get; }
 
     internal SqliteConnection Connection { get; }
 

@@ -4,6 +4,7 @@ using Vivim.Ledger.Storage;
 using Vivim.Protocol;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Errors;
+using Vivim.Social.Takedowns;
 using Vivim.Storage.Schemas;
 using Vivim.Storage.Sqlite;
 
@@ -51,9 +52,11 @@ internal sealed class FeedDatabase : IDisposable
     /// <summary>Opens the file. It replaces one that is damaged, has other tables, or belongs to another chain.</summary>
     /// <param name="onDamage">Is told why the file has to be replaced.</param>
     /// <exception cref="InvalidDataException">Not even a new file can be written.</exception>
-    public FeedDatabase(string path, Hash256 genesis, TimeProvider clock, Action<Exception>? onDamage = null)
+    public FeedDatabase(
+        string path, Hash256 genesis, TimeProvider clock, Action<Exception>? onDamage = null, TakedownFilter? takedowns = null)
     {
         (this.path, this.genesis, this.clock, this.onDamage) = (path, genesis, clock, onDamage);
+        Takedowns = takedowns ?? new TakedownFilter();
         DataDamage.Tolerate(path);
         try
         {
@@ -66,10 +69,19 @@ internal sealed class FeedDatabase : IDisposable
         }
     }
 
+    /// <summary>What all reads leave out.</summary>
+    public TakedownFilter Takedowns { get; }
+
     /// <summary>Commits all of the work, or none. A power loss may take back the last commits, which the projections then repeat.</summary>
     public T Write<T>(Func<FeedConnection, T> work)
     {
         lock (writing) return Watch(() => Invariant.Present(writer, "the feeds are open").Transact(work));
+    }
+
+    /// <summary>Empties the write-ahead log, which holds copies of erased texts.</summary>
+    public void Purge()
+    {
+        lock (writing) writer?.Connection.Execute("PRAGMA wal_checkpoint(TRUNCATE)");
     }
 
     /// <summary>Replaces the file with an empty one if a read or a write has found damage.</summary>
@@ -95,7 +107,7 @@ internal sealed class FeedDatabase : IDisposable
             if (isDamaged) throw ErrorReason.FeedBehind.Because();
             return Watch(() =>
             {
-                if (!readers.TryTake(out reader)) reader = new FeedConnection(SqliteDatabase.OpenReader(path));
+                if (!readers.TryTake(out reader)) reader = new FeedConnection(SqliteDatabase.OpenReader(path), Takedowns);
                 return reader.Transact(connection => InTime(connection, work));
             });
         }
@@ -146,7 +158,7 @@ internal sealed class FeedDatabase : IDisposable
 
     private void Open()
     {
-        writer = new FeedConnection(SqliteDatabase.OpenWriter(path, Schema));
+        writer = new FeedConnection(SqliteDatabase.OpenWriter(path, Schema), Takedowns);
         writer.Connection.Execute("PRAGMA synchronous = NORMAL; PRAGMA secure_delete = ON;");
         writer.Execute("INSERT OR IGNORE INTO chain VALUES ($0)", genesis.ToArray());
         if (writer.Query("SELECT 1 FROM chain", static _ => true).Count > 1) throw new InvalidDataException($"{path} is another chain's");

@@ -28,6 +28,7 @@ internal sealed class FeedReader
 
     private static readonly string PostIsSeen =
         $"{IsSeen("p.author")} AND {HasNoLabel("p.id")} "
+        + $"AND {TakedownSql.Allows("p.id")} AND {TakedownSql.AllowsText("p.cursor")} "
         + $"AND (p.author = {Reader} OR (p.parent_author NOT IN {Blocked} AND p.quote_author NOT IN {Blocked}))";
 
     private static readonly string NearHome = $"""
@@ -84,7 +85,7 @@ internal sealed class FeedReader
     public List<Did> FindPeople(string match, int limit) => Query(
         $"""
         SELECT hash FROM name_search CROSS JOIN profile p ON p.cursor = name_search.rowid CROSS JOIN name ON id = p.person
-        WHERE name_search MATCH $5 AND {IsSeen("p.person")}
+        WHERE name_search MATCH $5 AND {IsSeen("p.person")} AND {TakedownSql.AllowsText("p.cursor")}
         ORDER BY EXISTS (SELECT 1 FROM follow WHERE follower = {Reader} AND followee = p.person) DESC, length(words), p.height, hash
         LIMIT $6
         """,
@@ -123,7 +124,8 @@ internal sealed class FeedReader
             row[3] is byte[] post ? new Hash256(post) : null),
         feeds.Find(person.Identifier), FeedConnection.NumberOf(range.Before), range.Limit, JsonSerializer.Serialize(silenced));
 
-    private static string IsSeen(string person) => $"{person} NOT IN {Muted} AND {HasNoLabel(person)}";
+    private static string IsSeen(string person) =>
+        $"{person} NOT IN {Muted} AND {HasNoLabel(person)} AND {TakedownSql.Allows(person)}";
 
     private static string HasNoLabel(string target) =>
         $"NOT EXISTS (SELECT 1 FROM label l WHERE l.target = {target} AND l.labeler IN {Labelers} AND l.value NOT IN {Passed})";

@@ -62,8 +62,17 @@ internal static class PeopleTables
         PutSide(feeds, friendship.One, friendship.Other, friendship.Record)
         + PutSide(feeds, friendship.Other, friendship.One, friendship.Record) > 0;
 
-    /// <summary>Reads a profile. An unknown person has an empty one.</summary>
+    /// <summary>Reads a profile. It is empty if the person is unknown, or it is taken down.</summary>
     public static ProfileView ReadProfile(FeedConnection feeds, Did person)
+    {
+        var profile = ReadStoredProfile(feeds, person);
+        var isTakenDown = profile.Revision is { } revision
+            && feeds.Takedowns.Current.FindReason(null, person, revision.Files.Document) is not null;
+        return isTakenDown ? new ProfileView(person, null, null, IsPending: false) : profile;
+    }
+
+    /// <summary>Reads a profile, even if it is taken down.</summary>
+    public static ProfileView ReadStoredProfile(FeedConnection feeds, Did person)
     {
         var found = feeds.Query(
             """
@@ -99,6 +108,7 @@ internal static class PeopleTables
 
         var key = TextTables.FirstProfileKey + person;
         TextTables.Replace(feeds, key, isWanted: true);
+        feeds.Takedowns.MarkChanged(profile.Person.Identifier);
         ProfileFileTable.Replace(feeds, person, profile.Record);
         feeds.Execute("REPLACE INTO profile VALUES ($0, $1, $2, $3)", key, person, (long)profile.Record.Height, record);
     }

@@ -124,6 +124,8 @@ internal static class PostTables
     {
         var (cursor, name, record) = (FeedConnection.NumberOf(post.Created), feeds.Name(id), post.ToBytes());
         if (feeds.Query("SELECT 1 FROM post WHERE cursor = $0 AND record = $1", _ => 1, cursor, record).Count > 0) return 0;
+        feeds.Takedowns.MarkChanged(id);
+        feeds.Takedowns.MarkChanged(post.Author.Identifier);
         TextTables.Replace(feeds, cursor, isWanted: !post.IsDeleted);
         feeds.Execute(
             "REPLACE INTO post VALUES ($0, $1, $2, $3, $4, $5, $6, $7, $8, $9)",

@@ -4,6 +4,7 @@ using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
+using Vivim.Social.Takedowns;
 using Vivim.Storage.Sqlite;
 
 namespace Vivim.Social.Tables;
@@ -16,6 +17,12 @@ internal sealed record MissingText(long Key, Did Author, Revision Revision, byte
 {
     /// <summary>Whether the text is a profile's.</summary>
     public bool IsProfile => Key >= TextTables.FirstProfileKey;
+
+    /// <summary>The id of the post, or null for a profile.</summary>
+    public Hash256? Post { get; init; }
+
+    public bool IsTakenDown(TakedownFilter takedowns) =>
+        takedowns.Current.FindReason(Post, Author, Revision.Files.Document) is not null;
 }
 
 /// <summary>The documents of posts and profiles, their full-text indexes, and the queue of documents to fetch.</summary>
@@ -60,7 +67,7 @@ internal static class TextTables
         "cursor = $0 AND $1 = coalesce((SELECT record FROM post WHERE cursor = $0), (SELECT record FROM profile WHERE cursor = $0))";
 
     private const string Missing = """
-        SELECT missing.cursor, coalesce(post.record, profile.record), attempts, name.hash
+        SELECT missing.cursor, coalesce(post.record, profile.record), attempts, name.hash, (SELECT hash FROM name WHERE id = post.id)
         FROM missing LEFT JOIN post USING (cursor) LEFT JOIN profile USING (cursor) LEFT JOIN name ON name.id = profile.person
         """;
 
@@ -85,6 +92,7 @@ internal static class TextTables
     /// <returns>Whether it is stored.</returns>
     public static bool Store(FeedConnection feeds, MissingText text, byte[] document, string words)
     {
+        if (TryWithhold(feeds, text)) return false;
         if (feeds.Execute($"DELETE FROM missing WHERE {IsUnchanged}", text.Key, text.Record) == 0) return false;
         feeds.Execute("INSERT INTO document VALUES ($0, $1)", text.Key, document);
         feeds.Execute(
@@ -144,6 +152,28 @@ internal static class TextTables
     public static void Postpone(FeedConnection feeds, MissingText text, string? problem, long dueAtMs) => feeds.Execute(
         $"UPDATE missing SET problem = $2, due_at_ms = $3, attempts = attempts + 1 WHERE {IsUnchanged}",
         text.Key, text.Record, (object?)problem ?? DBNull.Value, dueAtMs);
+
+    /// <summary>Stops looking for a document, if it is taken down.</summary>
+    public static bool TryWithhold(FeedConnection feeds, MissingText text)
+    {
+        if (!text.IsTakenDown(feeds.Takedowns)) return false;
+        Postpone(feeds, text, TakedownList.Notice, long.MaxValue);
+        return true;
+    }
+
+    /// <summary>Looks again for the withheld documents whose takedowns have ended.</summary>
+    public static void RequeueLifted(FeedConnection feeds)
+    {
+        var withheld = feeds.Query($"{Missing} WHERE due_at_ms = {long.MaxValue} AND problem = $0", Read, TakedownList.Notice);
+        foreach (var text in withheld.Where(text => !text.IsTakenDown(feeds.Takedowns))) Replace(feeds, text.Key, isWanted: true);
+    }
+
+    /// <summary>Erases a document and its words.</summary>
+    public static void Erase(FeedConnection feeds, Hash256 digest)
+    {
+        var keys = feeds.Query("SELECT cursor FROM document_digest WHERE digest = $0", row => row.GetInt64(0), digest.ToArray());
+        foreach (var key in keys) Replace(feeds, key, isWanted: true);
+    }
 
     /// <summary>Throws all documents away, and queues them to be fetched again.</summary>
     public static int Requeue(FeedConnection feeds)
@@ -207,6 +237,6 @@ internal static class TextTables
             return new MissingText(key, new Did(DidMethod.Vivim, new Hash256(person)), Revision.FromBytes(record), record, attempts);
 
         var post = PostRecord.FromBytes(record);
-        return new MissingText(key, post.Author, post.Latest, record, attempts);
+        return new MissingText(key, post.Author, post.Latest, record, attempts) { Post = new Hash256((byte[])row[4]) };
     }
 }

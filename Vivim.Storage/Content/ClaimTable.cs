@@ -129,6 +129,14 @@ public sealed class ClaimTable(SqlDatabase database, TimeProvider clock)
     /// <summary>Deletes an owner's pins, and returns their number.</summary>
     public int RemoveOwner(string owner) => database.Execute($"DELETE FROM claim WHERE owner = @p0 AND {IsPin}", owner);
 
+    /// <summary>Lists some of the owners who have pinned a file.</summary>
+    public List<string> ListOwners(Cid cid, int limit) =>
+        Read($"{Pins} AND name = @p0 ORDER BY owner LIMIT @p1", cid.ToString(), limit).ConvertAll(pin => pin.Owner);
+
+    /// <summary>Deletes all pins of files whose bytes are erased.</summary>
+    public void DeletePins(IEnumerable<Cid> files) => database.Transact(sql =>
+        sql.ExecuteEach($"DELETE FROM claim WHERE {IsPin} AND name = @p0", files.Select(file => new object[] { $"{file}" })));
+
     /// <summary>An owner's pin of a file, or null.</summary>
     public Pin? Find(string owner, Cid cid) => Read($"{Pins} AND owner = @p0 AND name = @p1", owner, cid.ToString()).SingleOrDefault();
 

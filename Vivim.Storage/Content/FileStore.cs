@@ -130,6 +130,9 @@ public sealed class FileStore(ContentDatabase database, string folder)
         database.Transact(sql => sql.Execute("DELETE FROM block WHERE file = @p0; DELETE FROM file WHERE cid = @p0", cid.ToString()));
     }
 
+    /// <inheritdoc cref="Tables.SqlDatabase.Purge"/>
+    public void Purge() => database.Purge();
+
     private List<ContentFile> Read(string clause, params object[] values) => database.Query(
         $"SELECT cid, size, media_type FROM file {clause}",
         row => new ContentFile(Cid.Parse(row.GetString(0)), row.GetInt64(1), row.GetString(2)),

@@ -86,12 +86,14 @@ internal sealed class PublicFiles(ContentStores stores, OutsiderClient outsiders
     /// <summary>Copies a file for a neighbour that cannot dial. The request goes no further, so it cannot circle.</summary>
     public async Task FetchFor(PeerId neighbour, Cid file)
     {
+        if (!stores.Takedowns.Allows(file)) return;
         using var timeout = new CancellationTokenSource(OutsiderClient.FetchLimit, outsiders.Clock);
         var cancellation = timeout.Token;
         using var asking = await delegated.Asks.Take(neighbour.Value, cancellation);
         if (asking is null || cache.MaxFileBytes == 0 || await FindUse(file, cancellation) is not { IsCacheable: true } use) return;
         await delegated.Pace().WaitAsync(cancellation);
         if (await OpenNow(file, use, () => Search(file, use.Authors, cancellation), cancellation) is not { } reader) return;
+        reader.Obey(stores.Takedowns);
         delegated.Charge(reader.Tree.LeafSize(0));
         if (reader.Tree.Size > Math.Min(MaxDelegatedBytes, cache.MaxFileBytes)) return;
 
@@ -102,6 +104,9 @@ internal sealed class PublicFiles(ContentStores stores, OutsiderClient outsiders
             delegated.Charge((await reader.ReadLeaf(leaf, cancellation)).Length);
         }
     }
+
+    /// <summary>Erases a copy. Blocks the thread.</summary>
+    public void Erase(Cid file) => cache.Remove(file);
 
     /// <summary>Checks the next copies in turn.</summary>
     public async Task Purge(CancellationToken cancellation)
@@ -135,7 +140,7 @@ internal sealed class PublicFiles(ContentStores stores, OutsiderClient outsiders
 
         void Keep()
         {
-            if (bytes.Length <= stores.SpareBytes) cache.Add(tree, leaf, bytes);
+            if (bytes.Length <= stores.SpareBytes && stores.Takedowns.Allows(tree.Cid)) cache.Add(tree, leaf, bytes);
         }
     }
 

@@ -64,6 +64,7 @@ internal sealed class OutsiderServer(ContentSources sources, IPostContent posts,
         {
             if (turn is null) return;
             await share.Pace();
+            sources.Takedowns.RequireReadable(file);
             // Anybody can attach a present post's text to a post and delete that, so the feeds' texts are never withheld.
             var text = await sources.Texts.Read(file, CancellationToken.None);
             if (text is null && await sources.Deleted.IsWithheld(file, CancellationToken.None))

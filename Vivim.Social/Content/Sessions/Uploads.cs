@@ -64,11 +64,10 @@ public sealed class Uploads : IDisposable
         Use(caller, id, (_, file) => Task.FromResult(new UploadWriter(stores, file)), cancellation);
 
     /// <summary>Stores the file and pins it for the caller. Calling again is harmless, after success or a crash at any step.</summary>
-    /// <exception cref="CallRefusedException">SESSION_UNKNOWN or UPLOAD_INCOMPLETE.</exception>
+    /// <exception cref="CallRefusedException">SESSION_UNKNOWN, UPLOAD_INCOMPLETE or TAKEN_DOWN.</exception>
     public async Task<ContentFile> Complete(ContentCaller caller, string id, CancellationToken cancellation)
     {
-        var (upload, stored) = await Use(
-            caller, id, async (found, file) => (found, file.Exists ? await Store(found, file, cancellation) : null), cancellation);
+        var (upload, stored) = await StoreOrAbort(caller, id, cancellation);
         if (stored is not null)
         {
             await pins.Confirm(stored.Cid);
@@ -172,6 +171,7 @@ public sealed class Uploads : IDisposable
     private async Task<Upload> Create(ContentCaller caller, NewUpload wanted, Quota quota, CancellationToken cancellation)
     {
         Pins.RequireReason(wanted.Reason);
+        stores.Takedowns.RequireStorable(caller.Owner);
         if (wanted.Size > UnixFs.MaxFileBytes) throw ErrorReason.InvalidArgument.Because($"a file has at most {UnixFs.MaxFileBytes} bytes");
         if (Encoding.UTF8.GetByteCount(wanted.Key) > MaxKeyBytes)
             throw ErrorReason.InvalidArgument.Because($"a key has at most {MaxKeyBytes} bytes");
@@ -245,12 +245,29 @@ public sealed class Uploads : IDisposable
         });
     }
 
+    /// <summary>Bytes that are taken down must not stay in a session.</summary>
+    private async Task<(Upload Upload, ContentFile? Stored)> StoreOrAbort(
+        ContentCaller caller, string id, CancellationToken cancellation)
+    {
+        try
+        {
+            return await Use(
+                caller, id, async (found, file) => (found, file.Exists ? await Store(found, file, cancellation) : null), cancellation);
+        }
+        catch (CallRefusedException e) when (e.Reason == ErrorReason.TakenDown)
+        {
+            await Abort(caller, id, CancellationToken.None);
+            throw;
+        }
+    }
+
     /// <summary>The pin comes first, so that no gc sees the file without it. The session knows its CID before its part file goes.</summary>
     private async Task<ContentFile> Store(Upload upload, UploadFile file, CancellationToken cancellation)
     {
         if (upload.Concat == Partial)
             throw ErrorReason.UploadIncomplete.Because("a partial upload is no file: join it with a final upload");
         var tree = await file.Use(parts => parts.Tree(), cancellation) ?? throw ErrorReason.UploadIncomplete.Because();
+        stores.Takedowns.RequireStorable(upload.Owner, tree.Cid);
         var pin = new Pin(upload.Owner, tree.Cid, tree.Size, upload.Reason);
         await stores.Claims(claims => claims.Add(pin, Quota.Unlimited, Reservation(upload.Id)), cancellation);
         await stores.Disk.Run(() => stores.Uploads.Complete(upload, tree.Cid), CancellationToken.None);

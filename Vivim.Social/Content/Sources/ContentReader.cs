@@ -4,6 +4,7 @@ using System.Runtime.CompilerServices;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Errors;
 using Vivim.Social.Content.Outsiders;
+using Vivim.Social.Takedowns;
 using Vivim.Storage.Content;
 
 namespace Vivim.Social.Content.Sources;
@@ -31,6 +32,7 @@ public sealed class ContentReader
     private readonly BitArray verified;
     private readonly FileIndex? own;
     private readonly OutsiderFile? foreign;
+    private TakedownFilter? takedowns;
 
     internal ContentReader(
         FileTree tree, IEnumerable<ILeafSource> holders, IEnumerable<ILeafSource> lastResort, List<RefusedSender>? refused = null)
@@ -127,6 +129,13 @@ public sealed class ContentReader
         return bytes;
     }
 
+    /// <summary>Makes the reader fail once its file is taken down, since a session can outlast a takedown.</summary>
+    internal ContentReader Obey(TakedownFilter filter)
+    {
+        takedowns = filter;
+        return this;
+    }
+
     internal static string WrongLeaf(int leaf) => $"leaf {leaf} does not have its hash";
 
     internal static CallRefusedException Unavailable(string what, IReadOnlyList<RefusedSender> refused) =>
@@ -135,6 +144,7 @@ public sealed class ContentReader
 
     private async Task Fill(int leaf, byte[] buffer, CancellationToken cancellation)
     {
+        takedowns?.RequireReadable(Tree.Cid);
         var into = buffer.AsMemory(0, Tree.LeafSize(leaf));
         foreach (var source in SourcesFor(leaf))
         {

@@ -3,19 +3,23 @@ using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Errors;
 using Vivim.Social.Content.Cache;
 using Vivim.Social.Content.Outsiders;
+using Vivim.Social.Takedowns;
 using Vivim.Storage.Content;
 
 namespace Vivim.Social.Content.Sources;
 
 /// <summary>Finds files on this node, on the other members, in the feeds, in the cache, and on outsiders.</summary>
 internal sealed class ContentSources(
-    LocalSource local, ContentPeers peers, DeletedFiles deleted, OutsiderClient outsiders, PublicFiles publicFiles)
+    LocalSource local, ContentPeers peers, DeletedFiles deleted, OutsiderClient outsiders, PublicFiles publicFiles,
+    TakedownFilter takedowns)
 {
     public LocalSource Local => local;
 
     public ContentPeers Peers => peers;
 
     public DeletedFiles Deleted => deleted;
+
+    public TakedownFilter Takedowns => takedowns;
 
     public FeedTexts Texts { get; } = new();
 
@@ -41,7 +45,17 @@ internal sealed class ContentSources(
     public Task<ContentReader> OpenFor(ContentCaller caller, Cid file, CancellationToken cancellation) =>
         Open(file, Reach.Strangers, caller.Owner, cancellation);
 
+    /// <summary>Opens a file of the cluster although it is taken down, so that a moderator can decide an appeal.</summary>
+    public Task<ContentReader> OpenForReview(Cid file, CancellationToken cancellation) =>
+        Locate(file, Reach.Cluster, reader: null, cancellation);
+
     private async Task<ContentReader> Open(Cid file, Reach reach, string? reader, CancellationToken cancellation)
+    {
+        takedowns.RequireReadable(file);
+        return (await Locate(file, reach, reader, cancellation)).Obey(takedowns);
+    }
+
+    private async Task<ContentReader> Locate(Cid file, Reach reach, string? reader, CancellationToken cancellation)
     {
         if (await deleted.IsWithheld(file, cancellation)) return await OpenWithheld(file, reach, reader, cancellation);
         if (await local.IndexOf(file, holding => holding == Holding.Whole, cancellation) is { } own)

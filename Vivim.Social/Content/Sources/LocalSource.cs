@@ -97,10 +97,20 @@ internal sealed class LocalSource(string name, ContentStores stores) : IContentS
         lock (gate)
         {
             if (!unwantedSince.TryGetValue(file.Cid, out var since) || stores.Clock.GetElapsedTime(since) < grace) return false;
-            store.Delete(file.Cid);
-            unwantedSince.Remove(file.Cid);
-            Total = (Total.Files - 1, Total.Bytes - file.Size);
+            Delete(file.Cid);
             return true;
+        }
+    }
+
+    /// <summary>Deletes a file, if it is here. Blocks the thread.</summary>
+    public void Delete(Cid cid)
+    {
+        lock (gate)
+        {
+            if (store.Find(cid) is not { } file) return;
+            store.Delete(cid);
+            unwantedSince.Remove(cid);
+            Total = (Total.Files - 1, Total.Bytes - file.Size);
         }
     }
 }

@@ -118,6 +118,7 @@ internal sealed class Replication(ContentStores stores, ContentSources sources) 
 
     private async Task<int> Replicate(List<(Cid Cid, long Size)> files, CancellationToken cancellation)
     {
+        files = files.FindAll(file => stores.Takedowns.Allows(file.Cid));
         if (files.Count == 0) return 0;
         var (survey, copied) = (await sources.Survey(files.ConvertAll(file => file.Cid), keep: false, cancellation), 0);
         foreach (var (file, size) in files)

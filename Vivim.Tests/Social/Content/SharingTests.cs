@@ -8,6 +8,7 @@ using Vivim.Protocol.Peers;
 using Vivim.Social.Content.Cache;
 using Vivim.Social.Content.Outsiders;
 using Vivim.Social.Content.Sources;
+using Vivim.Social.Takedowns;
 
 namespace Vivim.Tests.Social.Content;
 
@@ -64,6 +65,24 @@ public sealed class SharingTests : IDisposable
         Assert.Equal(isPublic, here[1].Content.Public.CachedBytes > 0);
         Assert.Equal(isPublic, await here[1].Content.OpenPublic(ContentCluster.Ann, Large.Cid, default) is not null);
         Assert.Equal(0, middle[1].Content.Public.CachedBytes);
+    }
+
+    [Fact]
+    public async Task A_takedown_ends_open_downloads_and_no_neighbour_gets_the_file_or_has_it_fetched()
+    {
+        await Task.WhenAll(middle[1].Put(Large), middle[1].Put(Text), origin[1].Put(Small));
+        var (_, open) = await middle[1].Content.Downloads.Create(ContentCluster.Bob, Large.Cid, default);
+        var filter = middle[1].Content.Sources.Takedowns;
+
+        filter.Apply(TakedownList.Empty with { Files = new HashSet<Cid> { Large.Cid, Small.Cid, Text.Cid } });
+
+        await ContentCluster.Refused(ErrorReason.ContentUnknown, () => open.ReadLeaf(1, default));
+        await Assert.ThrowsAsync<CallRefusedException>(() => here[1].Get(Large));
+        await Assert.ThrowsAsync<CallRefusedException>(() => here[1].Get(Small));
+        Assert.Null(await here[1].Content.Posts.Fetch(Text.Cid, Author, Reach.Strangers, default));
+        Assert.Equal(0, middle[1].Content.Public.CachedBytes);
+        filter.Apply(TakedownList.Empty);
+        await Task.WhenAll(here[1].Get(Large), here[1].Get(Small));
     }
 
     [Fact]

@@ -3,6 +3,7 @@ import { Link, useLocation } from "wouter";
 import { Composer } from "../compose/Composer.tsx";
 import { device, getViewer } from "../device/device.ts";
 import { AccessNotice } from "../identity/AccessNotice.tsx";
+import { TakedownNotice } from "../moderation/TakedownNotice.tsx";
 import { Suggestions } from "../people/Suggestions.tsx";
 import { getSearchHref } from "../search/query.ts";
 import { SearchBox } from "../search/SearchBox.tsx";
@@ -57,6 +58,7 @@ export function Shell({ children }: { children: ReactNode }): ReactNode {
         <RulesNotice />
         <LossNotice />
         {getViewer() && <AccessNotice />}
+        {getViewer() && <TakedownNotice />}
         <ErrorBoundary resetKey={path}>
           <Suspense fallback={<ListSkeleton />}>{children}</Suspense>
         </ErrorBoundary>

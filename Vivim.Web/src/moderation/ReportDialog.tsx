@@ -1,10 +1,15 @@
 import { useMutation } from "@tanstack/react-query";
 import { type ReactNode, useState } from "react";
 import { ReportReason } from "../gen/vivim/v1/transaction_pb.js";
+import { throwLoadError } from "../node/errors.ts";
 import { enqueue } from "../outbox/outbox.ts";
+import { identifierOf } from "../protocol/did.ts";
+import { fromHex } from "../protocol/encoding.ts";
 import { ErrorAlert } from "../ui/alert.tsx";
 import { Button } from "../ui/button.tsx";
 import { Dialog, DialogFooter } from "../ui/dialog.tsx";
+import { Field } from "../ui/field.tsx";
+import { Textarea } from "../ui/textarea.tsx";
 import { toast } from "../ui/toast.tsx";
 
 const REASONS = [
@@ -15,24 +20,33 @@ const REASONS = [
   { value: ReportReason.OTHER, label: "Something else" },
 ];
 
-type Props = { title: string; target: Uint8Array; onClose: () => void };
+type Props = {
+  title: string;
+  /** A post's id, or a DID. */
+  target: string;
+  onClose: () => void;
+};
 
-/** Asks labelers to look at a post or a person. `target` is the post's id or the DID's identifier. */
+/** Reports a post or a person to this operator's moderators, and on request also to all labelers. */
 export function ReportDialog({ title, target, onClose }: Props): ReactNode {
   const [reason, setReason] = useState<ReportReason>();
+  const [comment, setComment] = useState("");
+  const [isPublic, setPublic] = useState(false);
   const report = useMutation({
-    mutationFn: () => enqueue(title, { case: "report", value: { target, reason } }),
+    async mutationFn() {
+      const { moderation } = await import("./client.ts").catch(throwLoadError);
+      await moderation.submitReport({ target, reason, comment });
+      if (!isPublic) return;
+      const id = target.startsWith("did:") ? identifierOf(target) : fromHex(target);
+      await enqueue(title, { case: "report", value: { target: id, reason } });
+    },
     onSuccess() {
-      toast("Your report is on its way.");
+      toast("The moderators have your report.");
       onClose();
     },
   });
   return (
-    <Dialog
-      title={title}
-      description="Reports are public. Everybody, including this person, can see that you sent one."
-      onClose={onClose}
-    >
+    <Dialog title={title} description="Your report goes privately to this operator’s moderators." onClose={onClose}>
       <fieldset className="grid gap-2">
         <legend className="sr-only">Reason</legend>
         {REASONS.map(({ value, label }) => (
@@ -51,6 +65,19 @@ export function ReportDialog({ title, target, onClose }: Props): ReactNode {
           </label>
         ))}
       </fieldset>
+      <Field label="Comment (optional)">
+        <Textarea dir="auto" rows={2} value={comment} onChange={(event) => setComment(event.target.value)} />
+      </Field>
+      <label className="flex items-center gap-3 text-sm">
+        <input
+          type="checkbox"
+          className="size-4 shrink-0 accent-primary"
+          checked={isPublic}
+          onChange={(event) => setPublic(event.target.checked)}
+        />
+        Also report in public, for other operators. Everybody, including this person, then sees your name and the
+        reason.
+      </label>
       <ErrorAlert error={report.error} />
       <DialogFooter>
         <Button variant="secondary" onClick={onClose}>

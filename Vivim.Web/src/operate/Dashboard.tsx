@@ -7,20 +7,22 @@ import { cn } from "../ui/cn.ts";
 import { Logo } from "../ui/logo.tsx";
 import { watchEvents } from "./event-stream.ts";
 import { formatTime } from "./format.ts";
-import { SECTIONS } from "./sections.ts";
+import { listSections, type Section } from "./sections.ts";
 
 /** The navigation, and the panels of the section that the address names. */
 export function Dashboard({ admission }: { admission: Admission }): ReactNode {
   const [path] = useLocation();
-  const section = SECTIONS.find((one) => one.path === path);
+  const sections = listSections(admission.rights);
+  const section = sections.find((one) => one.path === path);
 
-  useEffect(() => watchEvents(), []);
+  const canView = admission.rights.includes(OperatorRight.VIEW);
+  useEffect(() => (canView ? watchEvents() : undefined), [canView]);
 
-  if (!section) return <Redirect to="/operate" replace />;
+  if (!section) return <Redirect to={sections[0]?.path ?? "/"} replace />;
   return (
     <div className="flex min-h-dvh flex-col bg-muted/50 md:flex-row dark:bg-background">
       <title>{`${section.title} · VIVIM`}</title>
-      <Sidebar currentPath={path} />
+      <Sidebar sections={sections} currentPath={path} />
       <main className="mx-auto w-full max-w-7xl min-w-0 space-y-4 p-4 md:p-6">
         <div className="flex flex-wrap items-center gap-x-3 gap-y-1">
           <h1 className="me-auto text-2xl font-extrabold tracking-tight">{section.title}</h1>
@@ -47,7 +49,7 @@ export function Dashboard({ admission }: { admission: Admission }): ReactNode {
   );
 }
 
-function Sidebar({ currentPath }: { currentPath: string }): ReactNode {
+function Sidebar({ sections, currentPath }: { sections: Section[]; currentPath: string }): ReactNode {
   return (
     <header className="shrink-0 border-b bg-card p-3 md:w-56 md:border-e md:border-b-0">
       <div className="sticky top-3 space-y-3">
@@ -58,7 +60,7 @@ function Sidebar({ currentPath }: { currentPath: string }): ReactNode {
           <p className="min-w-0 text-sm text-muted-foreground md:w-full">{device.genesis.chainId}</p>
         </div>
         <nav aria-label="Dashboard" className="flex overflow-x-auto md:flex-col md:gap-1">
-          {SECTIONS.map(({ path, title, icon: Icon }) => (
+          {sections.map(({ path, title, icon: Icon }) => (
             <Link
               key={path}
               href={path}

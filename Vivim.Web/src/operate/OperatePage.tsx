@@ -1,11 +1,11 @@
 import { type ReactNode, useState } from "react";
-import { OperatorRight } from "../gen/vivim/v1/admissions_pb.js";
 import { RequireKeySupport } from "../identity/RequireKeySupport.tsx";
 import { Alert, ErrorAlert } from "../ui/alert.tsx";
 import { Copyable } from "../ui/copyable.tsx";
 import { Screen, Waiting } from "../ui/screen.tsx";
 import { Dashboard } from "./Dashboard.tsx";
 import { useAdmission } from "./queries.ts";
+import { listSections } from "./sections.ts";
 
 /** /operate: the dashboard, for as long as an operator has admitted this browser. */
 export default function OperatePage(): ReactNode {
@@ -21,7 +21,7 @@ function AdmissionGate(): ReactNode {
   const [wasAdmitted, setWasAdmitted] = useState(false);
 
   if (!isFetched) return null;
-  if (data?.admission?.rights.includes(OperatorRight.VIEW)) {
+  if (data?.admission && listSections(data.admission.rights).length > 0) {
     if (!wasAdmitted) setWasAdmitted(true);
     return <Dashboard admission={data.admission} />;
   }
@@ -41,6 +41,10 @@ function AdmissionGate(): ReactNode {
             <code className="whitespace-nowrap">--oversee-agents</code> to approve and stop agents, or{" "}
             <code className="whitespace-nowrap">--read-only</code> to forbid restarts. The code is the fingerprint of a
             key that stays in this browser.
+          </p>
+          <p className="text-sm text-muted-foreground">
+            For reports and takedowns, add <code className="whitespace-nowrap">--moderate</code>. A moderator who needs
+            nothing else gets <code className="whitespace-nowrap">--moderate-only --for 90d</code>.
           </p>
           <Waiting>The dashboard opens as soon as you are admitted.</Waiting>
         </>

@@ -1,5 +1,8 @@
-import { Bot, Cog, Gauge, ListTree, type LucideIcon, Wallet } from "lucide-react";
+import { Bot, Cog, Flag, Gauge, ListTree, type LucideIcon, Wallet } from "lucide-react";
 import type { ComponentType } from "react";
+import { OperatorRight } from "../gen/vivim/v1/admissions_pb.js";
+import { QueuePanel } from "./moderation/QueuePanel.tsx";
+import { TakedownsPanel } from "./moderation/TakedownsPanel.tsx";
 import { AgentsPanel } from "./panels/AgentsPanel.tsx";
 import { BlocksPanel } from "./panels/BlocksPanel.tsx";
 import { BudgetsPanel } from "./panels/BudgetsPanel.tsx";
@@ -16,10 +19,11 @@ import { TreePanel } from "./panels/TreePanel.tsx";
 import { ValidatorsPanel } from "./panels/ValidatorsPanel.tsx";
 import { WorkersPanel } from "./panels/WorkersPanel.tsx";
 
-type Section = { path: string; title: string; icon: LucideIcon; panels: ComponentType[] };
+/** A page of the dashboard. Without a right of its own, it needs VIEW. */
+export type Section = { path: string; title: string; icon: LucideIcon; panels: ComponentType[]; right?: OperatorRight };
 
 /** The dashboard's pages. Only the open page's panels poll. */
-export const SECTIONS: Section[] = [
+const SECTIONS: Section[] = [
   {
     path: "/operate",
     title: "Overview",
@@ -35,4 +39,16 @@ export const SECTIONS: Section[] = [
     panels: [EmergencyStopPanel, OpenDecisionsPanel, AgentsPanel, RecentDecisionsPanel],
   },
   { path: "/operate/ai", title: "AI spending", icon: Wallet, panels: [BudgetsPanel, CostsPanel] },
+  {
+    path: "/operate/moderation",
+    title: "Moderation",
+    icon: Flag,
+    panels: [QueuePanel, TakedownsPanel],
+    right: OperatorRight.MODERATE,
+  },
 ];
+
+/** The pages that a browser with these rights may open. */
+export function listSections(rights: OperatorRight[]): Section[] {
+  return SECTIONS.filter(({ right = OperatorRight.VIEW }) => rights.includes(right));
+}

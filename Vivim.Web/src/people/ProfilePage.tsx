@@ -14,7 +14,6 @@ import { chain } from "../node/clients.ts";
 import { prove } from "../node/facts.ts";
 import { usePendingEntries } from "../outbox/pending.ts";
 import { Feed } from "../posts/Feed.tsx";
-import { identifierOf } from "../protocol/did.ts";
 import { parseAccount, stateKey } from "../protocol/records.ts";
 import { formatCount } from "../text/format.ts";
 import { formatName, formatPerson } from "../text/plain.ts";
@@ -180,9 +179,7 @@ function ProfileMenu({ profile }: { profile: PersonProfile }): ReactNode {
         </DropdownMenuItem>
         <ModerationItems person={profile} reportLabel="Report account" onReport={() => setReporting(true)} />
       </DropdownMenu>
-      {isReporting && (
-        <ReportDialog title="Report account" target={identifierOf(profile.did)} onClose={() => setReporting(false)} />
-      )}
+      {isReporting && <ReportDialog title="Report account" target={profile.did} onClose={() => setReporting(false)} />}
     </>
   );
 }

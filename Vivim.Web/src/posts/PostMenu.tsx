@@ -65,7 +65,7 @@ export function PostMenu({ post, canAct, canEdit }: Props): ReactNode {
           onClose={close}
         />
       )}
-      {dialog === "report" && <ReportDialog title="Report post" target={fromHex(post.id)} onClose={close} />}
+      {dialog === "report" && <ReportDialog title="Report post" target={post.id} onClose={close} />}
     </>
   );
 }

@@ -125,5 +125,7 @@ export function PostBody({ post, verification, edit, textClassName, children }: 
 
 /** Says why a post is not there. */
 export function describeAbsence(post: FeedPost | null): string {
-  return post ? "This post has been deleted." : "This post is unknown here, or hidden by a mute, a block or a label.";
+  return post
+    ? "This post has been deleted."
+    : "This post is unknown here, taken down, or hidden by a mute, a block or a label.";
 }

@@ -83,6 +83,7 @@ test("a report reaches the chain, and mutes and blocks can be undone @soak", asy
   const post = findPost(reader, "Buy my ladders");
   await chooseOption(post, "Report post");
   await reader.getByLabel("Spam").check();
+  await reader.getByLabel("Also report in public").check();
   await findButton(reader, "Send report").click();
   await expect(findButton(post, "Post options")).toBeFocused();
 

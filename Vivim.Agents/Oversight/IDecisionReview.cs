@@ -1,0 +1,16 @@
+using Vivim.Protocol.V1;
+
+namespace Vivim.Agents.Oversight;
+
+/// <summary>Reads and settles the agents' decisions, for other parts. <c>by</c> names who decides.</summary>
+public interface IDecisionReview
+{
+    /// <summary>Lists decisions, newest first.</summary>
+    Task<ListDecisionsResponse> List(ListDecisionsRequest request, CancellationToken cancellation);
+
+    /// <summary>Permits one run of a call.</summary>
+    Task<Decision> Approve(ApproveDecisionRequest request, string by);
+
+    /// <summary>Closes a decision that has not begun, or is in doubt.</summary>
+    Task<Decision> Deny(DenyDecisionRequest request, string by);
+}

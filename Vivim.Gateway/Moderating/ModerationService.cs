@@ -1,0 +1,85 @@
+using Grpc.Core;
+using Microsoft.AspNetCore.Mvc;
+using Vivim.Actors.Admissions;
+using Vivim.Actors.Parts;
+using Vivim.Actors.Residents;
+using Vivim.Gateway.Callers;
+using Vivim.Gateway.Content;
+using Vivim.Gateway.Rpc;
+using Vivim.Moderation.Reports;
+using Vivim.Moderation.Review;
+using Vivim.Moderation.Takedowns;
+using Vivim.Protocol.Errors;
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.V1;
+
+namespace Vivim.Gateway.Moderating;
+
+/// <summary>vivim.v1.Moderation. Its .proto file describes each call.</summary>
+[SameOrigin]
+internal sealed class ModerationService(
+    Offered<TakedownControl> takedowns, Offered<TakedownAppeals> appeals, Offered<ReportIntake> reports, Offered<QueueReview> queue,
+    Offered<ProposalReview> proposals, Offered<AdmissionRegistry> admissions, Offered<IResidents> residents)
+    : Protocol.V1.Moderation.ModerationBase
+{
+    [ForPersons]
+    public override async Task<SubmitReportResponse> SubmitReport(SubmitReportRequest request, ServerCallContext context)
+    {
+        var reporter = RequirePerson(context);
+        await residents.Value.Require(reporter, context.CancellationToken);
+        return await reports.Value.Submit(request, reporter, context.CancellationToken);
+    }
+
+    [ForPersons]
+    public override Task<ListTakedownsResponse> ListOwnTakedowns(ListOwnTakedownsRequest request, ServerCallContext context) =>
+        appeals.Value.ListOwn(context.Caller().Name, context.CancellationToken);
+
+    [ForPersons]
+    public override Task<Takedown> AppealTakedown(AppealTakedownRequest request, ServerCallContext context) =>
+        appeals.Value.Appeal(request, $"{RequirePerson(context)}");
+
+    public override async Task<TakedownResult> AddTakedown(AddTakedownRequest request, ServerCallContext context) =>
+        await takedowns.Value.Add(request, await NameModerator(context), context.CancellationToken);
+
+    public override async Task<TakedownResult> LiftTakedown(LiftTakedownRequest request, ServerCallContext context) =>
+        await takedowns.Value.Lift(request, await NameModerator(context), context.CancellationToken);
+
+    public override async Task<TakedownResult> PurgeTakedown(PurgeTakedownRequest request, ServerCallContext context) =>
+        await takedowns.Value.Purge(request, await NameModerator(context), context.CancellationToken);
+
+    public override Task<ListTakedownsResponse> ListTakedowns(ListTakedownsRequest request, ServerCallContext context) =>
+        takedowns.Value.List(request, context.CancellationToken);
+
+    public override Task<ListQueueResponse> ListQueue(ListQueueRequest request, ServerCallContext context) =>
+        queue.Value.List(request.Offset, context.CancellationToken);
+
+    public override async Task<DismissReportsResponse> DismissReports(DismissReportsRequest request, ServerCallContext context)
+    {
+        await queue.Value.Dismiss(request.Ids, await NameModerator(context));
+        return new DismissReportsResponse();
+    }
+
+    public override async Task<Takedown> RejectAppeal(RejectAppealRequest request, ServerCallContext context) =>
+        await appeals.Value.Reject(request, await NameModerator(context));
+
+    public override Task<Decision> DecideProposal(DecideProposalRequest request, ServerCallContext context) =>
+        proposals.Value.Decide(request, context.Caller().Name, context.CancellationToken);
+
+    public override async Task<ReadEvidenceResponse> ReadEvidence(ReadEvidenceRequest request, ServerCallContext context)
+    {
+        await context.KeepBytes(ReportIntake.MaxPictureBytes);
+        return await queue.Value.ReadEvidence(ContentCall.CidOf(request.Cid), context.CancellationToken);
+    }
+
+    private static Did RequirePerson(ServerCallContext context) =>
+        context.Caller() is { Kind: CallerKind.Person, Did: { } person } ? person : throw ErrorReason.NotAPerson.Because();
+
+    /// <summary>The log outlasts an admission, after which a browser's key would tell nobody anything.</summary>
+    private async Task<string> NameModerator(ServerCallContext context)
+    {
+        var caller = context.Caller();
+        if (caller is not { Kind: CallerKind.Admitted, Did: { } key }) return caller.Name;
+        var admission = await admissions.Value.Find(key, context.CancellationToken);
+        return admission is null ? caller.Name : $"{admission.Code} {admission.Name}".TrimEnd();
+    }
+}

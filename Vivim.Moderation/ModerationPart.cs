@@ -1,0 +1,84 @@
+using System.Runtime.CompilerServices;
+using Akka.Cluster;
+using Microsoft.Extensions.Logging;
+using Vivim.Actors;
+using Vivim.Actors.Loops;
+using Vivim.Actors.Parts;
+using Vivim.Actors.Settings;
+using Vivim.Agents.Oversight;
+using Vivim.Chain.Queries;
+using Vivim.Moderation.Reports;
+using Vivim.Moderation.Requests;
+using Vivim.Moderation.Review;
+using Vivim.Moderation.Tables;
+using Vivim.Moderation.Takedowns;
+using Vivim.Social.Review;
+using Vivim.Social.Takedowns;
+
+namespace Vivim.Moderation;
+
+/// <summary>
+/// Takedowns, private reports and their queue, as a part of a node (docs/guides/moderation.md). It offers
+/// <see cref="TakedownControl"/>, <see cref="TakedownAppeals"/>, <see cref="ReportIntake"/>, <see cref="QueueReview"/>
+/// and <see cref="ProposalReview"/>.
+/// </summary>
+public sealed class ModerationPart : INodePart
+{
+    /// <inheritdoc/>
+    public PartDeclaration Declaration { get; } = new("moderation")
+    {
+        Tables = ModerationData.Tables,
+    };
+
+    /// <summary>The part has no settings.</summary>
+    public void CheckSettings(SettingsReader settings)
+    {
+    }
+
+    /// <inheritdoc/>
+    public async IAsyncEnumerable<NodeStage> Start(PartContext node, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        var offers = node.Offers;
+        var log = node.Loggers.CreateLogger<ModerationPart>();
+
+        yield return NodeStage.Stores;
+        var tables = node.Tables.Open(ModerationData.Tables, _ => log.LogWarning(
+            "takedowns, purges and reports from after the backup are lost: check vivim takedown list, and repeat what it lacks"));
+        var store = new ModerationStore(tables, node.Clock);
+        var filter = offers.Require<ITakedownFilter>();
+        filter.Suspend();
+
+        yield return NodeStage.Sync;
+        var watch = node.Own(new TakedownWatch(node.Cluster.NodeName, store, filter, offers.Require<ITargetFiles>));
+        await watch.Load(cancellation);
+
+        yield return NodeStage.Serve;
+        var targets = new TargetResolver(offers.Require<IChain>());
+        var content = offers.Require<IContentReview>();
+        var spread = new TakedownSpread(store, watch, () => ListNodes(node), node.Clock);
+        offers.Add(new TakedownControl(store, targets, offers.Require<ITargetFiles>(), spread, log));
+        offers.Add(new TakedownAppeals(store, log));
+        var intake = offers.Add(new ReportIntake(store, targets, content, log));
+        var proposals = offers.Add(new ProposalReview(offers.Require<IDecisionReview>()));
+        var queue = offers.Add(new QueueReview(store, content, filter, proposals, log));
+        foreach (var loop in watch.Loops) node.StartLoop(loop);
+        node.StartLoop(intake.ExpiryLoop);
+        MeasureQueue(node, queue);
+    }
+
+    private static IEnumerable<string> ListNodes(PartContext node) =>
+        NodeRoles.HostsIn(Cluster.Get(node.System).State.Members.SelectMany(member => member.Roles));
+
+    /// <summary>Only whole days are public, so that nobody can tell from the metrics when a report arrives.</summary>
+    private static void MeasureQueue(PartContext node, QueueReview queue)
+    {
+        var overdue = 0;
+        node.Meter.CreateObservableGauge(
+            "vivim.moderation.overdue", () => overdue, description: "Items of the moderation queue from before yesterday (UTC)");
+        node.StartLoop(Loop.Every(TimeSpan.FromMinutes(1), "moderation-overdue", async cancellation =>
+        {
+            var today = node.Clock.GetUtcNow().ToUnixTimeMilliseconds() / TimeSpan.MillisecondsPerDay;
+            overdue = (await queue.ListWaiting(cancellation)).Count(item => item.CreatedMs / TimeSpan.MillisecondsPerDay < today - 1);
+        }));
+    }
+}

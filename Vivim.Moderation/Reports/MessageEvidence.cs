@@ -1,0 +1,42 @@
+using Vivim.Protocol.Errors;
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.V1;
+using Vivim.Social.Takedowns;
+
+namespace Vivim.Moderation.Reports;
+
+/// <summary>Checks the private messages of a report.</summary>
+internal static class MessageEvidence
+{
+    private const int MaxMessages = 50;
+    private const int MaxPictures = 50;
+    private const int MaxTextBytes = 256 << 10;
+
+    /// <summary>Validates the messages, and replaces what the reporter claims of their proofs.</summary>
+    /// <exception cref="CallRefusedException">INVALID_ARGUMENT.</exception>
+    public static void Validate(Target target, IList<ReportedMessage> messages)
+    {
+        if (messages.Count == 0) return;
+        Require(messages.Count <= MaxMessages, $"a report has at most {MaxMessages} messages");
+        Require(messages.Any(one => one.Author == target.Name), "the target must be the author of one of the messages");
+        var pictures = messages.SelectMany(message => message.Pictures).ToList();
+        var pictureBytes = pictures.Sum(picture => picture.Data.Length);
+        Require(
+            pictures.Count <= MaxPictures && pictureBytes <= ReportIntake.MaxPictureBytes,
+            $"a report has at most {MaxPictures} pictures, with {ReportIntake.MaxPictureBytes >> 20} MiB together");
+        Require(
+            messages.Sum(message => message.CalculateSize()) - pictureBytes <= MaxTextBytes,
+            $"the messages of a report have at most {MaxTextBytes >> 10} KiB together: select fewer");
+        foreach (var message in messages)
+        {
+            Require(Did.TryParse(message.Author, out var did) && did.Method == DidMethod.Vivim, "an author is a did:vivim");
+            message.SentAtMs = Math.Clamp(message.SentAtMs, 0, DateTimeOffset.MaxValue.ToUnixTimeMilliseconds());
+            message.IsProven = false;
+        }
+    }
+
+    private static void Require(bool holds, string rule)
+    {
+        if (!holds) throw ErrorReason.InvalidArgument.Because(rule);
+    }
+}

@@ -1,0 +1,136 @@
+using Google.Protobuf;
+using Microsoft.Extensions.Logging;
+using Vivim.Moderation.Reports;
+using Vivim.Moderation.Tables;
+using Vivim.Moderation.Takedowns;
+using Vivim.Protocol.Content;
+using Vivim.Protocol.Errors;
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.V1;
+using Vivim.Social.Review;
+using Vivim.Social.Takedowns;
+
+namespace Vivim.Moderation.Review;
+
+/// <summary>The one queue of reports, appeals and proposals, as moderation.proto describes.</summary>
+public sealed class QueueReview
+{
+    /// <summary>A page takes no further item once it has this size.</summary>
+    private const int PageBytes = 1 << 20;
+
+    private const int PageSize = 20;
+
+    private readonly ModerationStore store;
+    private readonly IContentReview content;
+    private readonly ITakedownFilter filter;
+    private readonly ProposalReview proposals;
+    private readonly ILogger log;
+
+    internal QueueReview(ModerationStore store, IContentReview content, ITakedownFilter filter, ProposalReview proposals, ILogger log)
+    {
+        this.store = store;
+        this.content = content;
+        this.filter = filter;
+        this.proposals = proposals;
+        this.log = log;
+    }
+
+    /// <summary>Lists a page of the queue, oldest first.</summary>
+    public async Task<ListQueueResponse> List(uint offset, CancellationToken cancellation)
+    {
+        var waiting = await ListWaiting(cancellation);
+        var page = new ListQueueResponse { Total = (uint)waiting.Count };
+        foreach (var item in waiting.Skip(int.CreateSaturating(offset)).Take(PageSize))
+        {
+            await Describe(item, cancellation);
+            page.Items.Add(item);
+            if (page.CalculateSize() >= PageBytes) break;
+        }
+
+        var files = page.Items.SelectMany(ListContents).SelectMany(one => one.Attachments).Select(file => file.Cid);
+        page.WithheldFiles.AddRange(files.Distinct().Where(cid => filter.Current.Files.Contains(Cid.Parse(cid))));
+        var persons = page.Items.SelectMany(ListPersons).Where(did => did.Length > 0).Select(did => Did.Parse(did));
+        page.Names.Add(await content.GetNames([.. persons], cancellation));
+        return page;
+    }
+
+    /// <summary>Closes all of some reports, or none.</summary>
+    public async Task Dismiss(IReadOnlyList<string> ids, string by)
+    {
+        if (ids.Count is 0 or > ReportTable.MaxPerItem)
+        {
+            throw ErrorReason.InvalidArgument.Because($"name 1 to {ReportTable.MaxPerItem} reports, not {ids.Count}");
+        }
+
+        await store.Write(tables =>
+        {
+            foreach (var id in ids)
+            {
+                var isClosed = id.All(char.IsAsciiHexDigit) && tables.Reports.Close(id, tables.NowMs);
+                if (!isClosed) throw ErrorReason.ReportUnknown.Because($"there is no report '{id}'");
+            }
+
+            return true;
+        });
+        log.LogInformation("{Moderator} has dismissed the reports {Ids}", by, string.Join(' ', ids));
+    }
+
+    /// <summary>Reads a picture of a reported message, or a file that is taken down.</summary>
+    public async Task<ReadEvidenceResponse> ReadEvidence(Cid file, CancellationToken cancellation)
+    {
+        var bytes = await store.Read(tables => tables.Reports.FindPicture(file), cancellation);
+        if (bytes is null && !filter.Current.Files.Contains(file))
+        {
+            throw ErrorReason.ContentUnknown.Because($"no report and no takedown has {file}");
+        }
+
+        bytes ??= await content.ReadFile(file, ReportIntake.MaxPictureBytes, cancellation);
+        return new ReadEvidenceResponse { Data = UnsafeByteOperations.UnsafeWrap(bytes), MediaType = MediaType.Of(bytes) };
+    }
+
+    /// <summary>Lists all items, with only the target in their subjects.</summary>
+    internal async Task<List<QueueItem>> ListWaiting(CancellationToken cancellation)
+    {
+        var reported = await store.Read(tables => tables.Reports.ListTargets(), cancellation);
+        var items = reported.ConvertAll(one => new QueueItem { CreatedMs = one.SinceMs, Subject = new() { Target = one.Target } });
+        foreach (var takedown in await store.Read(tables => tables.Takedowns.ListAppealed(), cancellation))
+        {
+            var sinceMs = takedown.ListOpenAppeals().Min(appeal => appeal.CreatedMs);
+            items.Add(new() { CreatedMs = sinceMs, Subject = new() { Target = takedown.Target }, Appealed = takedown });
+        }
+
+        foreach (var decision in await proposals.ListWaiting(cancellation))
+        {
+            var post = Target.Parse(ProposalReview.GetPost(decision));
+            if (filter.Current.Reasons.ContainsKey(post.Hash)) continue;
+            items.Add(new() { CreatedMs = decision.CreatedMs, Subject = new() { Target = post.Name }, Proposal = decision });
+        }
+
+        return [.. items.OrderBy(item => item.CreatedMs).ThenBy(item => item.Subject.Target, StringComparer.Ordinal)];
+    }
+
+    private static IEnumerable<ReviewedContent> ListContents(QueueItem item) =>
+        [item.Subject, .. item.Context, .. item.Reports.Select(report => report.Snapshot).OfType<ReviewedContent>()];
+
+    private static IEnumerable<string> ListPersons(QueueItem item) =>
+    [
+        .. ListContents(item).Select(one => one.Author),
+        .. item.Reports.Select(report => report.Reporter),
+        .. item.Reports.SelectMany(report => report.Messages).Select(message => message.Author),
+        .. item.Appealed?.Appeals.Select(appeal => appeal.Author) ?? [],
+    ];
+
+    private async Task Describe(QueueItem item, CancellationToken cancellation)
+    {
+        var target = Target.Parse(item.Subject.Target);
+        item.Subject = await content.Describe(target, cancellation);
+        item.Context.AddRange(await content.DescribeContext(target, cancellation));
+        if (item.Proposal is not null) return;
+        item.Reports.AddRange(await store.Read(
+            tables => item.Appealed is null ? tables.Reports.ListOpen(target) : tables.Reports.ListClosed(target), cancellation));
+        foreach (var report in item.Reports.Where(report => LooksSame(report.Snapshot, item.Subject))) report.Snapshot = null;
+    }
+
+    private static bool LooksSame(ReviewedContent one, ReviewedContent other) =>
+        one.Text == other.Text && one.Attachments.Equals(other.Attachments);
+}

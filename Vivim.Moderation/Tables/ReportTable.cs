@@ -1,0 +1,103 @@
+using Google.Protobuf;
+using Vivim.Protocol.Content;
+using Vivim.Protocol.V1;
+using Vivim.Social.Takedowns;
+using Vivim.Storage.Tables;
+
+namespace Vivim.Moderation.Tables;
+
+/// <summary>What reports take.</summary>
+internal sealed record ReportUsage(long Reports, long Bytes);
+
+/// <summary>A target with open reports, and the time of the first.</summary>
+internal sealed record ReportedTarget(string Target, long SinceMs);
+
+/// <summary>The private reports of a cluster.</summary>
+internal sealed class ReportTable(Sql sql)
+{
+    /// <summary>The most reports of one item of the queue.</summary>
+    public const int MaxPerItem = 200;
+
+    /// <summary>An open report has 0 as its closing time. Its size includes its pictures.</summary>
+    public const string Schema = """
+        CREATE TABLE IF NOT EXISTS report (
+          id TEXT PRIMARY KEY, target TEXT NOT NULL, author TEXT NOT NULL, reporter TEXT NOT NULL, created_ms BIGINT NOT NULL,
+          closed_ms BIGINT NOT NULL, size BIGINT NOT NULL, record BYTEA NOT NULL);
+        CREATE INDEX IF NOT EXISTS report_by_target ON report (target);
+        CREATE INDEX IF NOT EXISTS report_by_state ON report (closed_ms, reporter, size);
+        CREATE TABLE IF NOT EXISTS report_picture (
+          cid TEXT NOT NULL, report TEXT NOT NULL, bytes BYTEA NOT NULL, PRIMARY KEY (report, cid));
+        CREATE INDEX IF NOT EXISTS report_by_picture ON report_picture (cid);
+        """;
+
+    private const int MaxBytesPerItem = 512 << 10;
+    private const string IsAbout = "(target = @p0 OR author = @p0)";
+
+    public bool IsOpen(string id) => sql.Number("SELECT count(*) FROM report WHERE id = @p0 AND closed_ms = 0", id) > 0;
+
+    /// <summary>Adds a report, in place of a closed one with its id. Its pictures get rows of their own.</summary>
+    public void Add(PrivateReport report)
+    {
+        Delete("id = @p0", report.Id);
+        var record = report.Clone();
+        foreach (var picture in record.Messages.SelectMany(message => message.Pictures))
+        {
+            picture.Cid = $"{Cid.Of(CidCodec.Raw, picture.Data.Span)}";
+            sql.Execute(
+                "INSERT INTO report_picture VALUES (@p0, @p1, @p2) ON CONFLICT DO NOTHING",
+                picture.Cid, report.Id, picture.Data.ToByteArray());
+            picture.Data = ByteString.Empty;
+        }
+
+        sql.Execute(
+            "INSERT INTO report VALUES (@p0, @p1, @p2, @p3, @p4, 0, @p5, @p6)",
+            report.Id, report.Target, report.Snapshot.Author, report.Reporter, report.CreatedMs, report.CalculateSize(),
+            record.ToByteArray());
+    }
+
+    /// <summary>Measures the open reports of a reporter, or with an empty name those of all.</summary>
+    public ReportUsage MeasureOpen(string reporter = "") => sql.Query(
+        "SELECT count(*), CAST(coalesce(sum(size), 0) AS BIGINT) FROM report WHERE closed_ms = 0 AND @p0 IN ('', reporter)",
+        row => new ReportUsage(row.GetInt64(0), row.GetInt64(1)),
+        reporter)[0];
+
+    public List<ReportedTarget> ListTargets() => sql.Query(
+        "SELECT target, min(created_ms) FROM report WHERE closed_ms = 0 GROUP BY target",
+        row => new ReportedTarget(row.GetString(0), row.GetInt64(1)));
+
+    /// <summary>The oldest open reports of a target, as far as they fit into an item of the queue.</summary>
+    public List<PrivateReport> ListOpen(Target target) => List("target = @p0 AND closed_ms = 0", target);
+
+    /// <summary>As <see cref="ListOpen"/>, for the closed reports of a target, and for a person those of their posts.</summary>
+    public List<PrivateReport> ListClosed(Target target) => List($"{IsAbout} AND closed_ms > 0", target);
+
+    public byte[]? FindPicture(Cid cid) =>
+        sql.Query("SELECT bytes FROM report_picture WHERE cid = @p0 LIMIT 1", row => (byte[])row[0], $"{cid}").SingleOrDefault();
+
+    /// <returns>False if there is no such report.</returns>
+    public bool Close(string id, long nowMs) => sql.Execute("UPDATE report SET closed_ms = @p1 WHERE id = @p0", id, nowMs) > 0;
+
+    /// <summary>Closes the reports of a target, and for a person those of their posts.</summary>
+    public void CloseAll(Target target, long nowMs) =>
+        sql.Execute($"UPDATE report SET closed_ms = @p1 WHERE {IsAbout} AND closed_ms = 0", target.Name, nowMs);
+
+    public void DeleteAll(Target target) => Delete(IsAbout, target.Name);
+
+    /// <returns>Their number.</returns>
+    public int DeleteClosedBefore(long timeMs) => Delete("closed_ms BETWEEN 1 AND @p0", timeMs);
+
+    private List<PrivateReport> List(string condition, Target target) => sql.Query(
+        $"""
+        SELECT record FROM report JOIN (
+          SELECT id, sum(length(record)) OVER (ORDER BY created_ms, id) AS bytes FROM report WHERE {condition}) sizes USING (id)
+        WHERE bytes <= {MaxBytesPerItem} ORDER BY bytes LIMIT {MaxPerItem}
+        """,
+        row => PrivateReport.Parser.ParseFrom((byte[])row[0]),
+        target.Name);
+
+    private int Delete(string condition, object value)
+    {
+        sql.Execute($"DELETE FROM report_picture WHERE report IN (SELECT id FROM report WHERE {condition})", value);
+        return sql.Execute($"DELETE FROM report WHERE {condition}", value);
+    }
+}

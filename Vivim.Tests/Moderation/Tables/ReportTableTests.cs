@@ -1,0 +1,37 @@
+using Google.Protobuf;
+using Vivim.Moderation.Tables;
+using Vivim.Protocol;
+using Vivim.Protocol.Content;
+using Vivim.Protocol.V1;
+using Vivim.Social.Takedowns;
+
+namespace Vivim.Tests.Moderation.Tables;
+
+public sealed class ReportTableTests
+{
+    [Fact]
+    public void Only_closed_reports_expire_and_a_picture_stays_while_any_report_has_it()
+    {
+        using var folder = new TemporaryFolder();
+        using var database = ModerationData.Tables.OpenFile(folder.PathOf("moderation.db"));
+        var target = Target.Of(Hash256.Zero);
+        var picture = new ReportedPicture { Data = ByteString.CopyFromUtf8("picture") };
+        var message = new ReportedMessage { Text = new string('a', 200_000), Pictures = { picture } };
+        var cid = Cid.Of(CidCodec.Raw, picture.Data.Span);
+        database.Transact(sql =>
+        {
+            var table = new ReportTable(sql);
+            foreach (var id in "abc") table.Add(new() { Id = $"{id}", Target = target.Name, Snapshot = new(), Messages = { message } });
+            Assert.Equal(["a", "b"], table.ListOpen(target).Select(report => report.Id));
+
+            table.Close("a", nowMs: 10);
+            table.Close("b", nowMs: 30);
+
+            Assert.Equal(1, table.DeleteClosedBefore(20));
+            Assert.Equal("c", Assert.Single(table.ListOpen(target)).Id);
+            Assert.NotNull(table.FindPicture(cid));
+            table.DeleteAll(target);
+            Assert.Null(table.FindPicture(cid));
+        });
+    }
+}

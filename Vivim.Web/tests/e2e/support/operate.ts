@@ -3,7 +3,7 @@ import { expect, readCopyable } from "../fixtures.ts";
 import type { TestNode } from "./node.ts";
 
 /** Runs the command that the page shows, waits for the dashboard, and returns the browser's code. */
-export async function admit(page: Page, node: TestNode, ...options: string[]): Promise<string> {
+export async function admit(page: Page, node: Pick<TestNode, "cli">, ...options: string[]): Promise<string> {
   const command = await readCopyable(page, "Command");
   const code = command.replace("vivim operator admit ", "");
   await node.cli("operator", "admit", code, ...options);

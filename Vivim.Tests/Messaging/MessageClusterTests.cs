@@ -1,10 +1,12 @@
 using System.Text;
 using Npgsql;
+using Vivim.Chats.Tables;
 using Vivim.Client;
 using Vivim.Faults.Network;
 using Vivim.Messaging.Tables;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
+using Vivim.Storage.Content;
 using Vivim.Tests.Gateway;
 using Vivim.Tests.Gateway.Clustering;
 
@@ -60,10 +62,19 @@ public sealed class MessageClusterTests(PreparedNetwork prepared) : IClassFixtur
         Assert.DoesNotContain(Convert.ToHexStringLower("secret "u8), tables, StringComparison.Ordinal);
         await AssertRepairsAfterRetention(alice, bob, circles[0]);
         using var operatorKey = SigningKey.ReadFrom(Path.Combine(prepared.Network, "keys", "operator.key"));
+        AssertCountsTotals();
         await AssertSharesResidents(first.Client.Residents(operatorKey), bob);
     }
 
-    /// <summary>Covers the statements of residents, invitations and totals on PostgreSQL.</summary>
+    private void AssertCountsTotals()
+    {
+        using var database = prepared.OpenTables(MessageData.Tables.SharedSchema);
+        Assert.Contains(database.Query(MessageData.Sizes, row => row.GetInt64(1), ""), bytes => bytes > 0);
+        Assert.Empty(database.Query(ChatData.Sizes, row => row.GetInt64(1), ""));
+        Assert.Equal(0, new ClaimTable(database, TimeProvider.System).SumStoredBytes());
+    }
+
+    /// <summary>Covers the statements of residents and invitations on PostgreSQL.</summary>
     private static async Task AssertSharesResidents(ResidentClient residents, TestDevice atOtherNode)
     {
         var invited = await residents.InviteAsync(uses: 1, TimeSpan.FromHours(1));

@@ -1,5 +1,8 @@
+using System.Security.Cryptography;
+using Google.Protobuf;
 using Vivim.Client;
 using Vivim.Devices.Crypto;
+using Vivim.Devices.Events;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.V1;
 
@@ -28,6 +31,9 @@ public sealed class Attachments
         file.Position = 0;
         var length = await file.ReadAtLeastAsync(header, header.Length, throwOnEndOfStream: false, cancellation);
         file.Position = 0;
+        var mediaType = MediaType.Of(header.AsSpan(0, length));
+        var hash = MessageRules.Classify(mediaType) == MessageType.Image ? await SHA256.HashDataAsync(file, cancellation) : [];
+        file.Position = 0;
 
         var key = Aead.GenerateKey();
         await using var ciphertext = CreateScratchFile();
@@ -39,7 +45,8 @@ public sealed class Attachments
             Cid = uploaded.File.Cid.ToString(),
             Key = key,
             Size = (ulong)size,
-            MediaType = MediaType.Of(header.AsSpan(0, length)),
+            MediaType = mediaType,
+            Hash = ByteString.CopyFrom(hash),
             Name = name,
         };
     }

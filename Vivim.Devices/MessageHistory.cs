@@ -89,6 +89,10 @@ public sealed class MessageHistory
         return View([root, .. replies.OrderBy(row => row.Record.Sequence)]);
     }
 
+    /// <summary>Lists the event of a message and those of its edits, oldest first. It is empty if nobody has written it.</summary>
+    public IReadOnlyList<MessageEvent> ListVersions(SocialMessage message) =>
+        store.Read(sql => EventTable.Find(sql, message.Id) is { } row ? MessageView.ListVersions(sql, row) : []);
+
     /// <summary>Whether the device knows an archive of its person at another operator than the given one.</summary>
     public bool HasArchiveElsewhere(string home) => store.ListCircles().Select(store.ReadCircle)
         .Any(state => state.Roster?.Terms is { Kind: CircleKind.Archive } terms && terms.Home != home);

@@ -12,6 +12,7 @@ using Vivim.Moderation.Requests;
 using Vivim.Moderation.Review;
 using Vivim.Moderation.Tables;
 using Vivim.Moderation.Takedowns;
+using Vivim.Replicas.Graph;
 using Vivim.Social.Review;
 using Vivim.Social.Takedowns;
 
@@ -58,7 +59,8 @@ public sealed class ModerationPart : INodePart
         var spread = new TakedownSpread(store, watch, () => ListNodes(node), node.Clock);
         offers.Add(new TakedownControl(store, targets, offers.Require<ITargetFiles>(), spread, log));
         offers.Add(new TakedownAppeals(store, log));
-        var intake = offers.Add(new ReportIntake(store, targets, content, log));
+        var authors = new AuthorKeys(offers.Require<IChain>(), offers.Require<IDeviceProofs>());
+        var intake = offers.Add(new ReportIntake(store, targets, content, authors, log));
         var proposals = offers.Add(new ProposalReview(offers.Require<IDecisionReview>()));
         var queue = offers.Add(new QueueReview(store, content, filter, proposals, log));
         foreach (var loop in watch.Loops) node.StartLoop(loop);

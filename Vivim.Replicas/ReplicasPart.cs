@@ -58,6 +58,7 @@ public sealed class ReplicasPart : INodePart
         var friendServer = new GraphServer(friendships, chain, node.Clock, node.Stopping);
         var peers = new GraphPeers(node.System, node.Peers);
         var devices = node.Offers.Add(new DeviceProofs(chain, lane, peers, node.Clock));
+        node.Offers.Add<IDeviceProofs>(devices);
         lane.Listen(async (from, frame) => frame.DeviceRequest is { } request
             ? new() { DeviceAnswer = await devices.Answer(from, request) }
             : new() { Answer = await ServerOf(frame.Request.IsOfFriendships).Answer(frame.Request) });

@@ -3,6 +3,7 @@ using Vivim.Client;
 using Vivim.Devices.Events;
 using Vivim.Devices.Store;
 using Vivim.Protocol;
+using Vivim.Protocol.Circles;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
 
@@ -23,6 +24,7 @@ internal sealed class Outbox(DeviceSession session, LogWriter writer, GroupWrite
         sent.Salt = DeviceSession.GenerateSalt();
         sent.Sender = session.Self;
         sent.TimestampMs = session.NowMs;
+        sent.Proof = MessageProof.Sign(sent, session.Options.Key, session.Options.Genesis.ChainId);
         MessageRules.Validate(sent, session.IsAgent);
         OperatorOptions.Enforce(session.MessageOptions, sent);
         var bytes = sent.ToByteString();

@@ -56,6 +56,15 @@ internal static class MessageView
         return message;
     }
 
+    /// <summary>Lists the events whose texts <see cref="Read"/> shows.</summary>
+    public static List<MessageEvent> ListVersions(Sql sql, EventRow row)
+    {
+        if (row.IsSystem || row.Event.Message is not { IsDeleted: false, Call: null } message) return [];
+        if (message.Poll is not null) return [row.Event];
+        var changes = EventTable.ListChanges(sql, row.Record).Select(change => change.Event);
+        return [row.Event, .. changes.Where(change => change.Edit is not null && change.Sender == row.Event.Sender)];
+    }
+
     public static MessageDelivery ReadDelivery(Sql sql, EventRow row)
     {
         var record = row.Record;

@@ -249,6 +249,7 @@ internal static class EventTable
     private static void WriteErased(Sql sql, EventRow row)
     {
         JournalTable.DropPayload(sql, row.Record);
+        row.Event.Proof = ByteString.Empty;
         Write(sql, new EventRow(new ReceivedEvent(row.Record) { Event = row.Event.ToByteString() }, EventStage.Archived));
     }
 

@@ -41,6 +41,7 @@ internal sealed class Messenger(IMessaging messaging, IChain chain, TimeProvider
             TimestampMs = clock.GetUtcNow().ToUnixTimeMilliseconds(),
             Message = new SocialMessage { Type = MessageType.AiResponse, Content = new() { Text = text, Ai = name } },
         };
+        sent.Proof = MessageProof.Sign(sent, act.Key, chain.Genesis.ChainId);
         await Append(act, "message", id, Seal, cancellation);
         return isCircle ? Conversation.OfCircle(id) : recipient;
 

@@ -1,3 +1,5 @@
+using Google.Protobuf;
+using Vivim.Protocol.Circles;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
@@ -12,7 +14,7 @@ internal static class MessageEvidence
     private const int MaxPictures = 50;
     private const int MaxTextBytes = 256 << 10;
 
-    /// <summary>Validates the messages, and replaces what the reporter claims of their proofs.</summary>
+    /// <summary>Validates the messages.</summary>
     /// <exception cref="CallRefusedException">INVALID_ARGUMENT.</exception>
     public static void Validate(Target target, IList<ReportedMessage> messages)
     {
@@ -31,7 +33,26 @@ internal static class MessageEvidence
         {
             Require(Did.TryParse(message.Author, out var did) && did.Method == DidMethod.Vivim, "an author is a did:vivim");
             message.SentAtMs = Math.Clamp(message.SentAtMs, 0, DateTimeOffset.MaxValue.ToUnixTimeMilliseconds());
-            message.IsProven = false;
+        }
+    }
+
+    /// <summary>Replaces the proofs of valid messages, and whatever the reporter claims of them, by the node's verdicts.</summary>
+    public static async Task Verify(IList<ReportedMessage> messages, AuthorKeys keys, CancellationToken cancellation)
+    {
+        var bySigner = messages.ToLookup(message => (message.Author, Key: MessageProof.Verify(message, keys.ChainId)));
+        foreach (var signed in bySigner)
+        {
+            var (author, signer) = signed.Key;
+            var found = signer is { } key ? await keys.Find(Did.Parse(author), key, cancellation) : null;
+            foreach (var message in signed)
+            {
+                message.IsProven = found is not null;
+                message.IsByFormerKey = found is { IsFormer: true };
+                message.IsByAgent = found is { IsAgent: true };
+
+                // A leaked table or backup then proves nothing to others.
+                message.Proof = ByteString.Empty;
+            }
         }
     }
 

@@ -29,13 +29,16 @@ public sealed class ReportIntake
     private readonly ModerationStore store;
     private readonly TargetResolver targets;
     private readonly IContentReview content;
+    private readonly AuthorKeys authors;
     private readonly ILogger log;
 
-    internal ReportIntake(ModerationStore store, TargetResolver targets, IContentReview content, ILogger log)
+    internal ReportIntake(
+        ModerationStore store, TargetResolver targets, IContentReview content, AuthorKeys authors, ILogger log)
     {
         this.store = store;
         this.targets = targets;
         this.content = content;
+        this.authors = authors;
         this.log = log;
     }
 
@@ -51,6 +54,7 @@ public sealed class ReportIntake
 
         var target = await targets.Resolve(request.Target, cancellation);
         MessageEvidence.Validate(target, request.Messages);
+        await MessageEvidence.Verify(request.Messages, authors, cancellation);
         var report = new PrivateReport
         {
             Target = target.Name,

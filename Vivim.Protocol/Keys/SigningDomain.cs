@@ -47,6 +47,9 @@ public sealed class SigningDomain
     /// <summary>For a person's vote in a poll (docs/spec/messages.md).</summary>
     public static readonly SigningDomain PollVote = new("vivim/poll-vote/v1");
 
+    /// <summary>For an author's word on a private message, which a report can show (docs/spec/messages.md).</summary>
+    public static readonly SigningDomain MessageProof = new("vivim/message-proof/v1");
+
     /// <summary>For a person's approval of an assistant's tool call (docs/spec/chat.md).</summary>
     public static readonly SigningDomain ToolApproval = new("vivim/tool-approval/v1");
 

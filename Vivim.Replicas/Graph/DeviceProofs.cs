@@ -19,7 +19,7 @@ namespace Vivim.Replicas.Graph;
 /// Finds the <see cref="DeviceProof"/> of a key in this node's blocks, or at its peers if it lacks the early ones.
 /// The state forgets a removed device, but the rosters that it has signed must stay verifiable. Thread-safe.
 /// </summary>
-public sealed class DeviceProofs
+public sealed class DeviceProofs : IDeviceProofs
 {
     /// <summary>The most peers of each kind that one lookup asks.</summary>
     private const int MaxKnownPeers = 64, MaxStrangers = 8;

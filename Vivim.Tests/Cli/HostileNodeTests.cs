@@ -70,6 +70,7 @@ public sealed class HostileNodeTests : IDisposable
         ["messages decline"] = [Examples.Bob.Did.ToString()],
         ["messages edit"] = [Id, "hello"],
         ["messages delete"] = [Id],
+        ["messages report"] = ["spam", Id, "--yes"],
         ["messages react"] = [Id],
         ["messages save"] = [Id, "-o", "unused"],
         ["messages restore"] = ["--recovery", CodeFile],

@@ -88,6 +88,11 @@ public sealed class DeviceVectorTests
             one.IsValid, Polls.Verify(one.Poll, one.Person, PollVote.Parser.ParseFrom(one.Vote), Published.ChainId)));
 
     [Fact]
+    public void Reports_prove_only_what_their_author_has_signed() => Assert.All(Published.Disclosures, one => Assert.Equal(
+        one.IsProven ? Cast.Alice.Key.PublicKey : null,
+        MessageProof.Verify(ReportedMessage.Parser.ParseFrom(one.Reported), Published.ChainId)));
+
+    [Fact]
     public void Events_pass_or_break_the_rule_that_they_are_made_for() => Assert.All(
         Published.Events,
         one => Expect(one.Error, () => MessageRules.Validate(MessageEvent.Parser.ParseFrom(one.Event), one.IsByAgent)));

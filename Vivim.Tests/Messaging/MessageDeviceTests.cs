@@ -7,6 +7,7 @@ using Vivim.Devices.Events;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Identities;
+using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 
 namespace Vivim.Tests.Messaging;
@@ -15,6 +16,44 @@ namespace Vivim.Tests.Messaging;
 [SystemTest(SystemPart.Messages)]
 public sealed class MessageDeviceTests(MessageNode node) : IClassFixture<MessageNode>
 {
+    [Fact]
+    public async Task A_report_proves_posts_and_messages_of_former_keys_from_the_archive_and_no_forgery()
+    {
+        var alice = await node.Install();
+        var bob = await node.Install();
+        using var phone = await alice.AddDevice();
+        using var bobsNext = await bob.AddDevice();
+        using var program = await alice.AddDevice(purpose: "posting");
+        using var nextKey = SigningKey.Generate();
+        await alice.Befriend(bob);
+        SocialMessage[] sent =
+        [
+            await bob.Send(alice, "context"),
+            await phone.Send(bob, "by a device"),
+            await alice.Send(Conversation.OfFriends(alice.Did), "for friends"),
+        ];
+        await bob.Sync();
+        await bobsNext.Sync();
+        await (await alice.Act()).RemoveDeviceAsync(phone.Key.PublicKey);
+        await (await alice.Act()).RotateAsync(nextKey, [nextKey.PublicKey]);
+
+        var events = sent.SelectMany(bobsNext.Device.History.ListVersions).ToList();
+        foreach (var forger in new[] { bob, program })
+        {
+            events.Add(new MessageEvent(events[1]) { Proof = MessageProof.Sign(events[1], forger.Key, node.ChainId) });
+        }
+
+        var request = new SubmitReportRequest { Target = $"{alice.Did}", Reason = ReportReason.Abuse };
+        request.Messages.Add(events.Select(one => MessageProof.Disclose(one, withText: true, [])));
+        request.Messages.Add(new ReportedMessage(request.Messages[1]) { Text = "changed", IsProven = true });
+        await node.Client.Moderation(bobsNext.Key).SubmitReportAsync(request);
+
+        var queue = await node.Client.Moderation(node.Gateway.OperatorKey).ListQueueAsync(new());
+        var judged = Assert.Single(queue.Items).Reports[0].Messages;
+        Assert.Equal([true, true, true, false, false, false], judged.Select(one => one.IsProven));
+        Assert.Equal([false, true, true], judged.Take(3).Select(one => one.IsByFormerKey));
+    }
+
     [Fact]
     public async Task A_message_waits_for_a_newcomer_and_no_file_of_the_node_has_its_text()
     {

@@ -2,6 +2,7 @@
 import { deepEqual, equal, ok, rejects, throws } from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
+import { toBinary } from "@bufbuild/protobuf";
 import {
   CircleRole,
   CircleTermsSchema,
@@ -11,14 +12,18 @@ import {
   SignedEntrySchema,
 } from "../src/gen/vivim/v1/circle_pb.js";
 import { MessageEventSchema, PollVoteSchema } from "../src/gen/vivim/v1/message_pb.js";
+import { ReportedMessageSchema } from "../src/gen/vivim/v1/moderation_pb.js";
 import { parse } from "../src/messages/bytes.ts";
 import { fromHex, Invalid, toHex } from "../src/protocol/encoding.ts";
+import { keyFromSeed } from "../src/protocol/signing.ts";
 import { device } from "./support/fake-device.ts";
 
 const { deriveCircleId, verifyEntry } = await import("../src/messages/circles/entry.ts");
 const { applyEntry } = await import("../src/messages/circles/roster.ts");
 const { open, unlock } = await import("../src/messages/crypto/boxes.ts");
+const { getAttachments, signEvent } = await import("../src/messages/crypto/proof.ts");
 const { verifyCredential, verifyVote } = await import("../src/messages/crypto/signatures.ts");
+const { disclose } = await import("../src/messages/disclosure.ts");
 const { validateEvent } = await import("../src/messages/events/rules.ts");
 const { deriveOpener } = await import("../src/messages/openers.ts");
 
@@ -28,7 +33,7 @@ type Step = { entry: string; members?: string; banned?: string; hash?: string; r
 
 const vectors: {
   chainId: string;
-  persons: Cases<{ did: string }>;
+  persons: Cases<{ did: string; seed: string }>;
   circleIds: Cases<{ terms: string; creator: string; id: string }>;
   entries: Cases<{ entry: string; id?: string; error?: string }>;
   histories: Cases<{ steps: Cases<Step> }>;
@@ -36,6 +41,7 @@ const vectors: {
   keyedBoxes: Cases<Box>;
   credentials: Cases<{ identity: string; installation: string; person?: string; key?: string }>;
   votes: Cases<{ poll: string; person: string; vote: string; isValid?: boolean }>;
+  disclosures: Cases<{ event: string; withText?: boolean; picture?: string; reported: string; isProven?: boolean }>;
   events: Cases<{ event: string; isByAgent?: boolean; error?: string }>;
 } = JSON.parse(readFileSync(new URL("../../docs/spec/vectors/messages.json", import.meta.url), "utf8"));
 
@@ -109,6 +115,19 @@ test("votes verify only as they were signed", () =>
   checkAll(vectors.votes, ({ poll, person, vote, isValid = false }) =>
     equal(verifyVote(poll, person, parse(PollVoteSchema, decode(vote))), isValid),
   ));
+
+test("events get the same proofs, and reports disclose the same bytes", async () => {
+  const [alice] = vectors.persons;
+  ok(alice);
+  device.session = { did: alice.did, key: await keyFromSeed(decode(alice.seed)), isConfirmed: true };
+  await checkAll(vectors.disclosures, async ({ event, withText = false, picture, reported, isProven }) => {
+    const sent = parse(MessageEventSchema, decode(event));
+    const attachment = getAttachments(sent).at(-1);
+    const pictures = attachment && picture ? [{ attachment, data: decode(picture) }] : [];
+    equal(toHex(toBinary(ReportedMessageSchema, disclose(sent, withText, pictures))), toHex(decode(reported)));
+    if (isProven) equal(toHex(await signEvent(sent)), toHex(sent.proof));
+  });
+});
 
 test("events pass, or are refused", () =>
   checkAll(vectors.events, ({ event, isByAgent = false, error }) => {

@@ -6,7 +6,8 @@ namespace Vivim.Cli.Commands.Messages;
 /// <summary><c>vivim messages edit|delete|react|save</c>.</summary>
 internal static class MessageActions
 {
-    public static Command[] Build(CommandRunner vivim) => [Edit(vivim), Delete(vivim), React(vivim), Save(vivim)];
+    public static Command[] Build(CommandRunner vivim) =>
+        [Edit(vivim), Delete(vivim), React(vivim), Save(vivim), MessageReport.Build(vivim)];
 
     private static Command Edit(CommandRunner vivim)
     {

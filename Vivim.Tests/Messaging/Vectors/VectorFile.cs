@@ -17,6 +17,7 @@ internal sealed partial record VectorFile(
     List<BoxVector> KeyedBoxes,
     List<CredentialVector> Credentials,
     List<VoteVector> Votes,
+    List<DisclosureVector> Disclosures,
     List<EventVector> Events)
 {
     private static readonly JsonSerializerOptions Layout = new()
@@ -39,6 +40,7 @@ internal sealed partial record VectorFile(
         BoxVectors.MakeKeyed(),
         SignatureVectors.MakeCredentials(),
         SignatureVectors.MakeVotes(),
+        DisclosureVectors.Make(),
         EventVectors.Make());
 
     public static VectorFile Parse(string json) => JsonSerializer.Deserialize<VectorFile>(json, Layout)!;
@@ -96,5 +98,10 @@ internal sealed record CredentialVector(
     string Name, byte[] Identity, byte[] Installation, string? Person = null, string? Key = null);
 
 internal sealed record VoteVector(string Name, string Poll, string Person, byte[] Vote, bool IsValid);
+
+/// <param name="Picture">The file of the event's last attachment, if the report has it.</param>
+/// <param name="IsProven">If so, Alice has signed the event.</param>
+internal sealed record DisclosureVector(
+    string Name, byte[] Event, bool WithText, byte[]? Picture, byte[] Reported, bool IsProven);
 
 internal sealed record EventVector(string Name, byte[] Event, bool IsByAgent, string? Error);

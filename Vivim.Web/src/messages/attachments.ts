@@ -21,7 +21,10 @@ export async function uploadFile({ file, ...described }: FileDraft): Promise<Mes
   const ciphertext = await encryptFile(file, key);
   const cid = await cidOf(ciphertext);
   await upload(ciphertext, cid, "message");
-  return create(MessageAttachmentSchema, { ...described, cid, key, size: BigInt(file.size) });
+  const hash = described.mediaType.startsWith("image/")
+    ? new Uint8Array(await crypto.subtle.digest("SHA-256", await file.arrayBuffer()))
+    : undefined;
+  return create(MessageAttachmentSchema, { ...described, cid, key, hash, size: BigInt(file.size) });
 }
 
 /** Fetches and decrypts a file. Throws Invalid if it does not match its CID or its key. */

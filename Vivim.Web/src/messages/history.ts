@@ -2,7 +2,7 @@
 import { requireSession } from "../device/device.ts";
 import { publish } from "../device/tabs.ts";
 import { CircleKind, CircleRole, type Roster } from "../gen/vivim/v1/circle_pb.js";
-import { MessageType, type ReceivedEvent, type SocialMessage } from "../gen/vivim/v1/message_pb.js";
+import { type MessageEvent, MessageType, type ReceivedEvent, type SocialMessage } from "../gen/vivim/v1/message_pb.js";
 import { MailboxStatus } from "../gen/vivim/v1/messaging_pb.js";
 import { isChat } from "./circles/entry.ts";
 import { listJoined, roleOf, without } from "./circles/roster.ts";
@@ -62,6 +62,21 @@ export async function findMessage(id: string): Promise<Message | undefined> {
   const database = await getDatabase();
   const row = await database.get("events", id);
   return row && !isExpired(row) ? (await view(database, [row]))[0] : undefined;
+}
+
+/** Lists the event of a message and those of its edits, oldest first. It is empty if nobody has written it. */
+export async function listVersions(message: Message): Promise<MessageEvent[]> {
+  const reading = (await getDatabase()).transaction(STORES);
+  const events = reading.objectStore("events");
+  const row = await events.get(message.id);
+  if (!row || message.isDeleted || message.call || message.type === MessageType.SYSTEM) return [];
+  const lineage = await listLineage(reading, row.record.conversation);
+  const edits = (message.poll ? [] : await events.index("target").getAll(message.id))
+    .filter(({ record }) => lineage.includes(record.conversation))
+    .sort((a, b) => Number(a.record.sequence - b.record.sequence))
+    .map(({ record }) => decodeEvent(record))
+    .filter(({ action, sender }) => action.case === "edit" && sender === message.sender);
+  return [decodeEvent(row.record), ...edits];
 }
 
 /** Lists the calls among a conversation's last messages that have begun after a time, oldest first. */

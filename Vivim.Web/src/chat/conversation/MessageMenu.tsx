@@ -1,16 +1,19 @@
-import { Copy, Ellipsis, Pencil, Reply, Trash2 } from "lucide-react";
-import { type ReactNode, useState } from "react";
+import { Copy, Ellipsis, Flag, Pencil, Reply, Trash2 } from "lucide-react";
+import { lazy, type ReactNode, Suspense, useState } from "react";
 import { requireSession } from "../../device/device.ts";
 import { DeliveryState } from "../../gen/vivim/v1/message_pb.js";
 import type { ChatMessageOptions } from "../../gen/vivim/v1/messaging_pb.js";
 import type { Message } from "../../messages/events/view.ts";
 import { deleteMessage, editMessage, react } from "../../messages/operations.ts";
+import { throwLoadError } from "../../node/errors.ts";
 import { Button } from "../../ui/button.tsx";
 import { copyText } from "../../ui/clipboard.ts";
 import { ConfirmDialog } from "../../ui/confirm-dialog.tsx";
 import { DropdownMenu, DropdownMenuItem } from "../../ui/dropdown-menu.tsx";
 import { toastError } from "../../ui/toast.tsx";
 import { EditDialog } from "../EditDialog.tsx";
+
+const ChoiceDialog = lazy(() => import("../report/ChoiceDialog.tsx").catch(throwLoadError));
 
 const EMOJIS = ["👍", "❤️", "😂", "🎉", "😢"];
 
@@ -19,7 +22,7 @@ type Props = { message: Message; options?: ChatMessageOptions; onReply?: (messag
 
 /** What the user may do with a message or a private post. */
 export function MessageMenu({ message, options, onReply }: Props): ReactNode {
-  const [dialog, setDialog] = useState<"edit" | "delete">();
+  const [dialog, setDialog] = useState<"edit" | "delete" | "report">();
   const onClose = () => setDialog(undefined);
   const self = requireSession().did;
   const isOwn = message.sender === self;
@@ -72,7 +75,18 @@ export function MessageMenu({ message, options, onReply }: Props): ReactNode {
             Delete
           </DropdownMenuItem>
         )}
+        {!isOwn && !message.call && (
+          <DropdownMenuItem onSelect={() => setDialog("report")}>
+            <Flag />
+            Report
+          </DropdownMenuItem>
+        )}
       </DropdownMenu>
+      {dialog === "report" && (
+        <Suspense>
+          <ChoiceDialog message={message} onClose={onClose} />
+        </Suspense>
+      )}
       {dialog === "edit" && (
         <EditDialog
           text={message.content.text}

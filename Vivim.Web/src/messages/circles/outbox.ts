@@ -7,6 +7,7 @@ import { type ChatMessageOptions, MailboxStatus } from "../../gen/vivim/v1/messa
 import { toNodeTime } from "../../node/clock.ts";
 import { ensure, Invalid, sha256, toHex } from "../../protocol/encoding.ts";
 import { randomBytes } from "../bytes.ts";
+import { signEvent } from "../crypto/proof.ts";
 import { readRecord, Stage } from "../database.ts";
 import { findCircle, isOfFriends } from "../events/conversation.ts";
 import { MAX_EVENT_BYTES, validateEvent } from "../events/rules.ts";
@@ -33,6 +34,7 @@ export async function enqueueEvent(conversation: string, draft: EventDraft): Pro
   sent.salt = randomBytes(SALT_BYTES);
   sent.sender = requireSession().did;
   sent.timestampMs = BigInt(Date.now());
+  sent.proof = await signEvent(sent);
   const event = toBinary(MessageEventSchema, sent);
   try {
     ensure(event.length <= MAX_EVENT_BYTES, `a message has at most ${MAX_EVENT_BYTES} bytes in all`);

@@ -215,6 +215,7 @@ async function erase(transaction: Transaction, record: ReceivedEvent): Promise<v
   } else {
     return;
   }
+  event.proof = EMPTY;
   const marker = { ...record, event: toBinary(MessageEventSchema, event) };
   await transaction.objectStore("events").put(createRow(marker, Stage.archived));
   await transaction.objectStore("translations").delete(record.id);

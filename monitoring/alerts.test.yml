@@ -60,6 +60,18 @@ tests:
           - { labels: '{alertname="RulesMissing"}', value: 1 }
       - { expr: ALERTS, eval_time: 4m, exp_samples: [] }
 
+  - name: an overdue report fires and resolves
+    interval: 1m
+    input_series:
+      - { series: vivim_block_age_seconds, values: "1x5" }
+      - { series: vivim_moderation_overdue, values: "1x2 0x2" }
+    promql_expr_test:
+      - expr: count(ALERTS{alertstate="firing"}) by (alertname)
+        eval_time: 1m
+        exp_samples:
+          - { labels: '{alertname="ModerationOverdue"}', value: 1 }
+      - { expr: ALERTS, eval_time: 4m, exp_samples: [] }
+
   - name: a degraded worker, a failing part and an old undelivered message fire and resolve
     interval: 1m
     input_series:

@@ -109,6 +109,10 @@ groups:
         for: 5m
         annotations:
           summary: "a message has waited {{ $value | humanizeDuration }} for another operator, whom the log names"
+      - alert: ModerationOverdue
+        expr: max(vivim_moderation_overdue) > 0
+        annotations:
+          summary: "{{ $value }} reports, appeals or proposals have waited more than a day for a moderator"
       - alert: TaskInDoubt
         expr: vivim_worker_in_doubt_tasks > 0
         annotations:

@@ -73,7 +73,7 @@ public sealed class ReportIntake
         return new SubmitReportResponse { Id = report.Id };
     }
 
-    internal async Task EraseExpired(CancellationToken cancellation)
+    private async Task EraseExpired(CancellationToken cancellation)
     {
         var erased = await store.Write(tables => tables.Reports.DeleteClosedBefore(tables.NowMs - (long)Retention.TotalMilliseconds));
         if (erased > 0) await store.Purge(cancellation);

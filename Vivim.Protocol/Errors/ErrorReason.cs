@@ -124,7 +124,8 @@ public sealed record ErrorReason(string Name, StatusCode Code, string Remedy)
     public static readonly ErrorReason ContentUnknown =
         Row(StatusCode.NotFound, "no node that answers holds the file: check the CID, or upload the file");
     public static readonly ErrorReason TakenDown =
-        Row(StatusCode.FailedPrecondition, "its author sees the reason, and how to appeal, with: vivim takedown mine");
+        Row(StatusCode.FailedPrecondition, "see why your account is taken down, and how to appeal, with: vivim takedown mine");
+    public static readonly ErrorReason FileTakenDown = Row(StatusCode.FailedPrecondition, "leave the file out, or ask the operator");
     public static readonly ErrorReason TakedownUnknown = Row(StatusCode.NotFound, "see the targets with: vivim takedown list");
     public static readonly ErrorReason TakedownConflict = Row(StatusCode.FailedPrecondition, "the message names the obstacle");
     public static readonly ErrorReason ReportUnknown = Row(StatusCode.NotFound, "see the ids with: vivim moderation queue");

@@ -60,7 +60,7 @@ internal sealed class TakedownFilter : ITakedownFilter
         if (!Allows(file)) throw ErrorReason.ContentUnknown.Because($"the operator has taken {file} down");
     }
 
-    /// <exception cref="CallRefusedException">TAKEN_DOWN.</exception>
+    /// <exception cref="CallRefusedException">TAKEN_DOWN or FILE_TAKEN_DOWN.</exception>
     public void RequireStorable(string owner, Cid? file = null)
     {
         if (Did.TryParse(owner, out var person) && person.Method == DidMethod.Vivim
@@ -71,7 +71,7 @@ internal sealed class TakedownFilter : ITakedownFilter
 
         if (file is { } cid && current.Files.Contains(cid))
         {
-            throw ErrorReason.TakenDown.Because($"this operator has taken the file {cid} down");
+            throw ErrorReason.FileTakenDown.Because($"this operator has taken the file {cid} down");
         }
     }
 }

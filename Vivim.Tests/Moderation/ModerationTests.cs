@@ -6,6 +6,7 @@ using Vivim.Protocol.Keys;
 using Vivim.Protocol.Tokens;
 using Vivim.Protocol.V1;
 using Vivim.Tests.Gateway.Ai;
+using Vivim.Tests.Gateway.Content;
 
 namespace Vivim.Tests.Moderation;
 
@@ -29,7 +30,7 @@ public sealed class ModerationTests(ModeratedNode node) : IClassFixture<Moderate
         foreach (var file in files) Assert.False(await node.ServesAsync(file));
         Assert.False(await node.FindsAsync("aardvark"));
         Assert.True(await node.FindsAsync("bittern"));
-        Assert.Equal("TAKEN_DOWN", await AiNode.ReasonAsync(other.DraftAsync("again", large)));
+        Assert.Equal("FILE_TAKEN_DOWN", await AiNode.ReasonAsync(other.DraftAsync("again", large)));
         Assert.Empty(await node.Process.Client.Content(other.Key).ListUploadsAsync());
         Assert.Contains("notice 17", await ExplainAsync(author));
         Assert.DoesNotContain("notice 17", await ExplainAsync(other));
@@ -145,6 +146,26 @@ public sealed class ModerationTests(ModeratedNode node) : IClassFixture<Moderate
         Assert.False(await node.ServesAsync(Cid.Parse(queued.Pictures[0].Cid)));
         await node.RunAsync("moderation", "dismiss", report.Id);
         Assert.Null(await node.FindItemAsync(author.Did));
+    }
+
+    [Fact]
+    public async Task An_account_moves_in_without_the_file_that_is_taken_down_here()
+    {
+        var vivim = new CommandLine(node.Files.PathOf("mover"));
+        var picture = new SampleFile(500, seed: 7);
+        await File.WriteAllBytesAsync(node.Files.PathOf("picture"), picture.Bytes);
+        await vivim.RegisterAsync(node.Process);
+        await vivim.DoAsync(node.Process, "post", "heron", "--attach", node.Files.PathOf("picture"));
+        await vivim.DoAsync(node.Process, "account", "export", node.Files.PathOf("export"));
+        await node.RunAsync("takedown", "add", $"{picture.Cid}", "--reason", "notice 19");
+        await node.RunAsync("takedown", "purge", $"{picture.Cid}");
+
+        var (exitCode, _, error) = await vivim.RunAsync(node.Process, "account", "import", node.Files.PathOf("export"));
+
+        Assert.True(exitCode == 0, error);
+        Assert.Contains("has taken it down", error);
+        Assert.Contains("vivim takedown mine", (await vivim.RunAsync(node.Process, "notifications")).Error);
+        Assert.Contains("notice 19", (await vivim.RunAsync(node.Process, "takedown", "mine")).Output);
     }
 
     [Theory]

@@ -1,4 +1,5 @@
 using Vivim.Cli.Commands.Messages;
+using Vivim.Cli.Commands.Moderating;
 using Vivim.Cli.Output;
 using Vivim.Client;
 using Vivim.Devices;
@@ -54,6 +55,7 @@ internal static class AccountExport
         folder.Complete(manifest, logs);
         new MovedAccount(published, files.Count, preferences.Count, replica.ReadStatus(), missing)
             .Show(context.Terminal);
+        await TakedownCommands.RemarkOwnAsync(context, cancellationToken);
     }
 
     /// <summary>An operator that no longer takes a person's changes must not keep them from leaving.</summary>

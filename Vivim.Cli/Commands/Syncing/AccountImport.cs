@@ -6,6 +6,7 @@ using Vivim.Devices.Replicas;
 using Vivim.Protocol;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Encoding;
+using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 
 namespace Vivim.Cli.Commands.Syncing;
@@ -33,7 +34,12 @@ internal static class AccountImport
         var files = ChooseFiles(folder, manifest, published);
 
         var content = context.Client.Content(key);
-        await UploadAsync(context, content, folder, files, cancellationToken);
+        foreach (var refused in await UploadAsync(context, content, folder, files, cancellationToken))
+        {
+            files.Remove(refused);
+            context.Terminal.Warn($"{refused} is left out, because this operator has taken it down");
+        }
+
         var missing = await FileCollector.CollectAsync(context.Terminal, content, published, cancellationToken);
         var feeds = context.Client.Feeds(key);
         foreach (var preference in manifest.Preferences)
@@ -97,7 +103,8 @@ internal static class AccountImport
         return chosen;
     }
 
-    private static Task<bool> UploadAsync(
+    /// <returns>The files that this operator has taken down.</returns>
+    private static Task<List<Cid>> UploadAsync(
         CommandContext context,
         ContentClient content,
         AccountFolder folder,
@@ -105,12 +112,21 @@ internal static class AccountImport
         CancellationToken cancellationToken) =>
         ProgressBars.RunAsync(context.Terminal, async report =>
         {
+            List<Cid> refused = [];
             foreach (var (number, (cid, reason)) in files.Index())
             {
-                await FileCollector.PinAsync(content, cid, folder.FileOf(cid).FullName, reason, cancellationToken);
+                try
+                {
+                    await FileCollector.PinAsync(content, cid, folder.FileOf(cid).FullName, reason, cancellationToken);
+                }
+                catch (VivimException e) when (e.Reason == ErrorReason.FileTakenDown.Name)
+                {
+                    refused.Add(cid);
+                }
+
                 report("files", number + 1, files.Count);
             }
 
-            return true;
+            return refused;
         });
 }

@@ -11,7 +11,7 @@ namespace Vivim.Cli.Commands.Syncing;
 internal static class FileCollector
 {
     /// <summary>Pins each file that the operator does not yet keep for the person. It can be repeated.</summary>
-    /// <returns>The files that are not to be had, or do not fit the quota.</returns>
+    /// <returns>The files that are not to be had, are taken down, or do not fit the quota.</returns>
     public static async Task<List<Cid>> CollectAsync(
         Terminal terminal, ContentClient content, PublishedFiles published, CancellationToken cancellationToken)
     {
@@ -27,6 +27,10 @@ internal static class FileCollector
                 {
                     var reason = pins.GetValueOrDefault(cid)?.Reason ?? published.Files[cid];
                     await PinAsync(content, cid, published.Copies.Find(cid), reason, cancellationToken);
+                }
+                catch (VivimException e) when (e.Reason == ErrorReason.FileTakenDown.Name)
+                {
+                    missing.Add(cid);
                 }
                 catch (VivimException e) when (IsLacking(e) || e.Reason == ErrorReason.StorageQuotaExceeded.Name)
                 {

@@ -64,7 +64,7 @@ public sealed class Uploads : IDisposable
         Use(caller, id, (_, file) => Task.FromResult(new UploadWriter(stores, file)), cancellation);
 
     /// <summary>Stores the file and pins it for the caller. Calling again is harmless, after success or a crash at any step.</summary>
-    /// <exception cref="CallRefusedException">SESSION_UNKNOWN, UPLOAD_INCOMPLETE or TAKEN_DOWN.</exception>
+    /// <exception cref="CallRefusedException">SESSION_UNKNOWN, UPLOAD_INCOMPLETE, TAKEN_DOWN or FILE_TAKEN_DOWN.</exception>
     public async Task<ContentFile> Complete(ContentCaller caller, string id, CancellationToken cancellation)
     {
         var (upload, stored) = await StoreOrAbort(caller, id, cancellation);
@@ -254,7 +254,7 @@ public sealed class Uploads : IDisposable
             return await Use(
                 caller, id, async (found, file) => (found, file.Exists ? await Store(found, file, cancellation) : null), cancellation);
         }
-        catch (CallRefusedException e) when (e.Reason == ErrorReason.TakenDown)
+        catch (CallRefusedException e) when (e.Reason == ErrorReason.TakenDown || e.Reason == ErrorReason.FileTakenDown)
         {
             await Abort(caller, id, CancellationToken.None);
             throw;

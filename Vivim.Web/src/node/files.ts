@@ -43,6 +43,9 @@ async function fetchFile(cid: string, maxBytes: number, cancel: AbortSignal, cac
   if (RETRYABLE_STATUSES.includes(response.status) && !(await response.text()).includes("CONTENT_UNAVAILABLE")) {
     throwUnavailable(`HTTP ${response.status}`);
   }
+  if (response.status === 404 && (await response.text()).includes("the operator has taken")) {
+    throw new Error("The operator has taken this file down.");
+  }
   if (!response.ok || !response.body) throw new Error("The node does not have this file.");
 
   const reader = response.body.getReader();

@@ -44,8 +44,6 @@ test("a moderator takes a reported post down, and grants its author's appeal @so
   await page.reload();
   await expect(item).toContainText("That is my band's name");
   await expect(picture).toHaveJSProperty("naturalWidth", 80);
-  await page.screenshot({ path: "/tmp/q.png", fullPage: true });
-  await author.screenshot({ path: "/tmp/a.png" });
   await findButton(item, "Grant appeal").click();
   await confirmWithReason(page, "Lift", "");
   await reader.reload();

@@ -9,7 +9,7 @@ using Vivim.Tests.Messaging;
 namespace Vivim.Tests.Residents;
 
 /// <summary>Residents by the command line, against a whole node.</summary>
-[SystemTest(SystemPart.Messages)]
+[SoakTest(SoakPart.Clusters)]
 public sealed class ResidentCommandTests : IAsyncLifetime, IDisposable
 {
     private const string AsOperator = "--key @data/keys/operator.key";

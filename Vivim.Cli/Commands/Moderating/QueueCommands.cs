@@ -58,6 +58,9 @@ internal static class QueueCommands
             {
                 var proof = message.IsProven ? "proven" : "unproven";
                 page.Line($"  message of {message.Author} ({proof}, pictures: {message.Pictures.Count})");
+                if (message.IsEdit) page.Line($"  it is an edit");
+                if (message.IsByFormerKey) page.Line($"  its key has since been replaced or removed, perhaps after a theft");
+                if (message.IsByAgent) page.Line($"  an AI has sent it with the author's permission");
                 page.Quote(message.Text);
             }
         }

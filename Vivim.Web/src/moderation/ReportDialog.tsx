@@ -1,6 +1,6 @@
 import { useMutation } from "@tanstack/react-query";
 import { type ReactNode, useState } from "react";
-import { ReportReason } from "../gen/vivim/v1/transaction_pb.js";
+import type { ReportReason } from "../gen/vivim/v1/transaction_pb.js";
 import { throwLoadError } from "../node/errors.ts";
 import { enqueue } from "../outbox/outbox.ts";
 import { identifierOf } from "../protocol/did.ts";
@@ -11,14 +11,7 @@ import { Dialog, DialogFooter } from "../ui/dialog.tsx";
 import { Field } from "../ui/field.tsx";
 import { Textarea } from "../ui/textarea.tsx";
 import { toast } from "../ui/toast.tsx";
-
-const REASONS = [
-  { value: ReportReason.SPAM, label: "Spam" },
-  { value: ReportReason.ABUSE, label: "Abuse or harassment" },
-  { value: ReportReason.ILLEGAL, label: "Illegal content" },
-  { value: ReportReason.MISLEADING, label: "Misleading, or impersonation" },
-  { value: ReportReason.OTHER, label: "Something else" },
-];
+import { REASONS } from "./reasons.ts";
 
 type Props = {
   title: string;

@@ -3,6 +3,7 @@ import { type ReactNode, useMemo, useState } from "react";
 import type { ReportedMessage } from "../../gen/vivim/v1/moderation_pb.js";
 import { ReportReason } from "../../gen/vivim/v1/transaction_pb.js";
 import { moderation } from "../../moderation/client.ts";
+import { REASONS } from "../../moderation/reasons.ts";
 import { Name } from "../../people/Name.tsx";
 import { BlobImage } from "../../pictures/BlobImage.tsx";
 import { formatDateTime } from "../../text/format.ts";
@@ -38,11 +39,11 @@ export function ReviewStep({ target, messages, onBack, onClose }: Props): ReactN
       </section>
       <Field label="Reason">
         <Select value={reason} onChange={(event) => setReason(Number(event.target.value))}>
-          <option value={ReportReason.ABUSE}>Abuse or harassment</option>
-          <option value={ReportReason.SPAM}>Spam</option>
-          <option value={ReportReason.ILLEGAL}>Illegal content</option>
-          <option value={ReportReason.MISLEADING}>Misleading, or impersonation</option>
-          <option value={ReportReason.OTHER}>Something else</option>
+          {REASONS.map(({ value, label }) => (
+            <option key={value} value={value}>
+              {label}
+            </option>
+          ))}
         </Select>
       </Field>
       <Field label="Comment (optional)">

@@ -71,12 +71,15 @@ export function ReportView({ report }: { report: PrivateReport }): ReactNode {
       {report.messages.map((message, index) => (
         <div key={index} className="space-y-2 rounded-xl border p-3">
           <p>
-            A private message of <PersonLink did={message.author} />, {formatDateTime(message.sentAtMs)}{" "}
-            <Badge variant={message.isProven ? "success" : "warning"}>
+            {message.isEdit ? "An edited" : "A"} private message of <PersonLink did={message.author} />,{" "}
+            {formatDateTime(message.sentAtMs)}{" "}
+            <Badge variant={message.isProven && !message.isByFormerKey ? "success" : "warning"}>
               {message.isProven ? "Author proven" : "Unproven"}
             </Badge>
           </p>
           {!message.isProven && <p className="text-muted-foreground">The reporter could have made this up.</p>}
+          {message.isByFormerKey && <p>Its key has since been replaced or removed, perhaps after a theft.</p>}
+          {message.isByAgent && <p>An AI has sent it with the author’s permission.</p>}
           <Statement text={message.text} />
           {message.pictures.map(({ cid }, number) => (
             <WithheldPicture key={number} cid={cid} />

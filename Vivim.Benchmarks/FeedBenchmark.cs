@@ -217,7 +217,7 @@ internal sealed class FeedBenchmark(
 
     private Task<bool> Indexed() => Task.FromResult(cluster.Nodes.All(node =>
     {
-        using var feeds = new FeedConnection(Storage.Sqlite.SqliteDatabase.OpenReader(Path.Combine(node.Data, FeedDatabase.FileName)));
+        using var feeds = new FeedConnection(Storage.Sqlite.SqliteDatabase.OpenReader(Path.Combine(node.Data, FeedDatabase.FileName)), takedowns: new());
         return feeds.Query("SELECT 1 FROM missing LIMIT 1", _ => 1).Count == 0;
     }));
 

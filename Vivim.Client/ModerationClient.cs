@@ -72,7 +72,7 @@ public sealed class ModerationClient
         V1.DecideProposalRequest request, CancellationToken cancellationToken = default) =>
         calls.CallAsync(o => moderation.DecideProposalAsync(request, o), cancellationToken);
 
-    /// <summary>Reads a picture of a reported message, or a file that is taken down.</summary>
+    /// <summary>Reads a picture that a report keeps, or a file that is taken down.</summary>
     public Task<V1.ReadEvidenceResponse> ReadEvidenceAsync(
         V1.ReadEvidenceRequest request, CancellationToken cancellationToken = default) =>
         calls.CallAsync(o => moderation.ReadEvidenceAsync(request, o), cancellationToken);

@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using System.Runtime.CompilerServices;
+using Microsoft.Extensions.Logging;
 using Vivim.Actors.Loops;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Residents;
@@ -37,7 +38,12 @@ public sealed class ResidentsPart : INodePart
         yield return NodeStage.Stores;
 
         // A restored link may have been used up or revoked since the backup.
-        var store = node.Tables.Open(ResidentData.Tables, InvitationTable.RevokeAll);
+        var store = node.Tables.Open(ResidentData.Tables, sql =>
+        {
+            InvitationTable.RevokeAll(sql);
+            node.Loggers.CreateLogger<ResidentsPart>().LogWarning(
+                "all invitations are revoked, and joins and removals from after the backup are lost: check vivim resident list");
+        });
         node.Holdings.Totals.Add(new CountedTotal(
             new TotalQuota("residents.max-people", "residents", settings.MaxPeople),
             step => store.Read(ResidentTable.CountPresent, step.Cancellation)));

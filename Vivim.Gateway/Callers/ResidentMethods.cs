@@ -6,7 +6,7 @@ using Vivim.Residents;
 namespace Vivim.Gateway.Callers;
 
 /// <summary>
-/// The methods by which a person stores something here or uses a model. Reading and deleting are not among them, so that
+/// The methods by which a person stores something here or uses a model. Reading and unpinning are not among them, so that
 /// a removed person can leave with their data. Sync and MCP check for themselves.
 /// </summary>
 internal static class ResidentMethods

@@ -1,9 +1,11 @@
 using Vivim.Actors.Parts;
 using Vivim.Protocol;
+using Vivim.Protocol.Content;
 using Vivim.Protocol.Feeds;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 using Vivim.Social.Feeds;
+using Vivim.Social.Takedowns;
 
 namespace Vivim.Gateway.Web;
 
@@ -12,7 +14,8 @@ namespace Vivim.Gateway.Web;
 /// Refuses as <see cref="FeedQueries"/> does.
 /// </summary>
 internal sealed class PublicReader(
-    Offered<FeedQueries> feeds, Offered<PeopleQueries> people, Offered<PersonLabels> labels, Offered<Preferences> preferences)
+    Offered<FeedQueries> feeds, Offered<PeopleQueries> people, Offered<PersonLabels> labels, Offered<Preferences> preferences,
+    Offered<ITakedownFilter> takedowns)
 {
     /// <summary>The most posts in a list.</summary>
     public const int MaxPosts = 20;
@@ -31,7 +34,9 @@ internal sealed class PublicReader(
     {
         var viewer = await preferences.Value.ViewerOf(null, origin, cancellation);
         var profile = (await people.Value.GetProfiles(viewer, [person], cancellation)).SingleOrDefault();
-        return profile?.Document is null || await labels.Value.HasAny(viewer, person, cancellation) ? null : profile.ToMessage();
+        if (profile?.Document is null || await labels.Value.HasAny(viewer, person, cancellation)) return null;
+        var shown = profile.ToMessage();
+        return IsTakenDown(shown.Picture) ? new PersonProfile(shown) { Picture = "", PictureMediaType = "" } : shown;
     }
 
     /// <summary>Lists those of a person's newest posts that may show.</summary>
@@ -42,9 +47,17 @@ internal sealed class PublicReader(
         return await Show(viewer, page.Items, cancellation);
     }
 
-    private Task<List<FeedPost>> Show(Viewer viewer, IEnumerable<PostView> posts, CancellationToken cancellation)
+    private bool IsTakenDown(string file) => Cid.TryParse(file, out var cid) && takedowns.Value.Current.Files.Contains(cid);
+
+    private async Task<List<FeedPost>> Show(Viewer viewer, IEnumerable<PostView> posts, CancellationToken cancellation)
     {
         var shown = posts.Where(post => post is { Document: not null, Record.IsDeleted: false, Labels.Count: 0 });
-        return people.Value.NameAuthors(viewer, [.. shown], cancellation);
+        var named = await people.Value.NameAuthors(viewer, [.. shown], cancellation);
+        foreach (var files in named.Select(post => post.Attachments))
+        {
+            foreach (var file in files.Where(one => IsTakenDown(one.Cid)).ToList()) files.Remove(file);
+        }
+
+        return named;
     }
 }

@@ -4,6 +4,7 @@ using Vivim.Actors.Loops;
 using Vivim.Moderation.Requests;
 using Vivim.Moderation.Tables;
 using Vivim.Protocol;
+using Vivim.Protocol.Content;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
@@ -44,7 +45,7 @@ public sealed class ReportIntake
 
     internal Loop ExpiryLoop => Loop.Every(TimeSpan.FromMinutes(10), "report-expiry", EraseExpired);
 
-    /// <summary>Stores a report with its target's present text, so that an edit or a deletion hides nothing.</summary>
+    /// <summary>Stores a report with its target's text and pictures, so that an edit or a deletion hides nothing.</summary>
     public async Task<SubmitReportResponse> Submit(SubmitReportRequest request, Did reporter, CancellationToken cancellation)
     {
         if (request.Reason == ReportReason.Unspecified || !Enum.IsDefined(request.Reason))
@@ -68,9 +69,38 @@ public sealed class ReportIntake
         if (await store.Write(tables => TryAdd(tables, report, reporter)))
         {
             log.LogInformation("report {Id} waits for a moderator", report.Id);
+            await KeepPictures(report, cancellation);
         }
 
         return new SubmitReportResponse { Id = report.Id };
+    }
+
+    /// <summary>Copies what the cluster holds of the target's files, as far as they fit. The report stands without them.</summary>
+    private async Task KeepPictures(PrivateReport report, CancellationToken cancellation)
+    {
+        foreach (var file in report.Snapshot.Attachments.Select(attachment => Cid.Parse(attachment.Cid)))
+        {
+            if (await store.Read(tables => tables.Reports.HasPicture(file, mustBeOpen: true), cancellation)) continue;
+            try
+            {
+                var bytes = await content.ReadFile(file, MaxPictureBytes, cancellation);
+                await store.Write(tables => TryAddPicture(tables.Reports, report, file, bytes));
+            }
+            catch (CallRefusedException e)
+            {
+                log.LogInformation("report {Id} keeps no copy of a file: {Cause}", report.Id, e.Reason.Name);
+            }
+        }
+    }
+
+    /// <summary>Copies take at most half of each limit, so that reported messages still fit.</summary>
+    private static bool TryAddPicture(ReportTable reports, PrivateReport report, Cid file, byte[] bytes)
+    {
+        var fits = reports.IsOpen(report.Id)
+            && reports.MeasureOpen(report.Reporter).Bytes + bytes.Length <= MaxOfReporter.Bytes / 2
+            && reports.MeasureOpen().Bytes + bytes.Length <= MaxInAll.Bytes / 2;
+        if (fits) reports.AddPicture(report.Id, file, bytes);
+        return fits;
     }
 
     private async Task EraseExpired(CancellationToken cancellation)

@@ -47,8 +47,7 @@ public sealed class QueueReview
             if (page.CalculateSize() >= PageBytes) break;
         }
 
-        var files = page.Items.SelectMany(ListContents).SelectMany(one => one.Attachments).Select(file => file.Cid);
-        page.WithheldFiles.AddRange(files.Distinct().Where(cid => filter.Current.Files.Contains(Cid.Parse(cid))));
+        page.WithheldFiles.AddRange(await ListWithheldFiles(page.Items, cancellation));
         var persons = page.Items.SelectMany(ListPersons).Where(did => did.Length > 0).Select(did => Did.Parse(did));
         page.Names.Add(await content.GetNames([.. persons], cancellation));
         return page;
@@ -75,7 +74,7 @@ public sealed class QueueReview
         log.LogInformation("{Moderator} has dismissed the reports {Ids}", by, string.Join(' ', ids));
     }
 
-    /// <summary>Reads a picture of a reported message, or a file that is taken down.</summary>
+    /// <summary>Reads a picture that a report keeps, or a file that is taken down.</summary>
     public async Task<ReadEvidenceResponse> ReadEvidence(Cid file, CancellationToken cancellation)
     {
         var bytes = await store.Read(tables => tables.Reports.FindPicture(file), cancellation);
@@ -102,7 +101,7 @@ public sealed class QueueReview
         foreach (var decision in await proposals.ListWaiting(cancellation))
         {
             var post = Target.Parse(ProposalReview.GetPost(decision));
-            if (filter.Current.Reasons.ContainsKey(post.Hash)) continue;
+            if (await content.IsTakenDown(post.Hash, cancellation)) continue;
             items.Add(new() { CreatedMs = decision.CreatedMs, Subject = new() { Target = post.Name }, Proposal = decision });
         }
 
@@ -119,6 +118,19 @@ public sealed class QueueReview
         .. item.Reports.SelectMany(report => report.Messages).Select(message => message.Author),
         .. item.Appealed?.Appeals.Select(appeal => appeal.Author) ?? [],
     ];
+
+    /// <summary>The files that are taken down, and the copies of those that an author has removed since a report.</summary>
+    private async Task<List<string>> ListWithheldFiles(IReadOnlyList<QueueItem> items, CancellationToken cancellation)
+    {
+        var takenDown = FilesOf(items.SelectMany(ListContents)).Where(filter.Current.Files.Contains);
+        var earlier = FilesOf(items.SelectMany(item => item.Reports).Select(report => report.Snapshot).OfType<ReviewedContent>());
+        var copied = await store.Read(
+            tables => earlier.FindAll(file => tables.Reports.HasPicture(file, mustBeOpen: false)), cancellation);
+        return [.. takenDown.Union(copied).Select(file => $"{file}")];
+
+        static List<Cid> FilesOf(IEnumerable<ReviewedContent> contents) =>
+            [.. contents.SelectMany(one => one.Attachments).Select(file => Cid.Parse(file.Cid)).Distinct()];
+    }
 
     private async Task Describe(QueueItem item, CancellationToken cancellation)
     {

@@ -31,6 +31,7 @@ internal sealed class ReportTable(Sql sql)
         """;
 
     private const int MaxBytesPerItem = 512 << 10;
+    private const string InsertPicture = "INSERT INTO report_picture VALUES (@p0, @p1, @p2) ON CONFLICT DO NOTHING";
     private const string IsAbout = "(target = @p0 OR author = @p0)";
 
     public bool IsOpen(string id) => sql.Number("SELECT count(*) FROM report WHERE id = @p0 AND closed_ms = 0", id) > 0;
@@ -43,9 +44,7 @@ internal sealed class ReportTable(Sql sql)
         foreach (var picture in record.Messages.SelectMany(message => message.Pictures))
         {
             picture.Cid = $"{Cid.Of(CidCodec.Raw, picture.Data.Span)}";
-            sql.Execute(
-                "INSERT INTO report_picture VALUES (@p0, @p1, @p2) ON CONFLICT DO NOTHING",
-                picture.Cid, report.Id, picture.Data.ToByteArray());
+            sql.Execute(InsertPicture, picture.Cid, report.Id, picture.Data.ToByteArray());
             picture.Data = ByteString.Empty;
         }
 
@@ -54,6 +53,20 @@ internal sealed class ReportTable(Sql sql)
             report.Id, report.Target, report.Snapshot.Author, report.Reporter, report.CreatedMs, report.CalculateSize(),
             record.ToByteArray());
     }
+
+    /// <summary>Keeps a file of a report's target with the report.</summary>
+    public void AddPicture(string report, Cid cid, byte[] bytes)
+    {
+        sql.Execute(InsertPicture, $"{cid}", report, bytes);
+        sql.Execute("UPDATE report SET size = size + @p1 WHERE id = @p0", report, bytes.Length);
+    }
+
+    public bool HasPicture(Cid cid, bool mustBeOpen) => sql.Number(
+        "SELECT count(*) FROM report_picture p JOIN report ON id = p.report WHERE cid = @p0 AND closed_ms <= @p1",
+        $"{cid}", mustBeOpen ? 0 : long.MaxValue) > 0;
+
+    public void DeletePictures(IEnumerable<Cid> files) =>
+        sql.ExecuteEach("DELETE FROM report_picture WHERE cid = @p0", files.Select(file => new object[] { $"{file}" }));
 
     /// <summary>Measures the open reports of a reporter, or with an empty name those of all.</summary>
     public ReportUsage MeasureOpen(string reporter = "") => sql.Query(

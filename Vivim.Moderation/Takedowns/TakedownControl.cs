@@ -53,7 +53,8 @@ public sealed class TakedownControl
             takedown.Record("added", by, tables.NowMs, reason);
             tables.Takedowns.AddAuthors(takedown.Id, survey.Authors);
             tables.Takedowns.AddFiles(takedown.Id, survey.Files.Select(file => file.Cid));
-            if (request.KeepSharedFiles) tables.Takedowns.RemoveFiles(takedown.Id, shared.Select(file => file.Cid));
+            var kept = survey.Files.Where(file => request.KeepSharedFiles && file.UsedBy.Count + file.WithheldUsers.Count > 0);
+            tables.Takedowns.RemoveFiles(takedown.Id, kept.Select(file => file.Cid));
             tables.Reports.CloseAll(target, tables.NowMs);
             return tables.Takedowns.Save(takedown);
         });
@@ -82,8 +83,12 @@ public sealed class TakedownControl
     {
         var target = Target.Parse(request.Target);
         var covered = await store.Read(tables => tables.Takedowns.ListFiles(target), cancellation);
+        covered.ExceptWith(await store.Read(tables => tables.Takedowns.ListAllFiles(onlyPurged: true), cancellation));
         var survey = await files.Survey(target, known: new HashSet<Cid>(), cancellation);
-        var shared = survey.Files.Where(file => file.UsedBy.Count > 0 && covered.Contains(file.Cid)).ToList();
+        var shared = survey.Files
+            .Select(file => file with { UsedBy = [.. file.UsedBy, .. file.WithheldUsers] })
+            .Where(file => file.UsedBy.Count > 0 && covered.Contains(file.Cid))
+            .ToList();
         if (shared is [var first, ..] && !request.IncludeSharedFiles && target.Kind != TargetKind.File)
         {
             throw ErrorReason.TakedownConflict.Because(
@@ -99,6 +104,7 @@ public sealed class TakedownControl
             takedown.Record("purged", by, tables.NowMs);
             tables.Takedowns.MarkPurged(takedown.Id);
             tables.Reports.DeleteAll(target);
+            tables.Reports.DeletePictures(tables.Takedowns.ListFiles(target));
             return tables.Takedowns.Save(takedown);
         });
         await store.Purge(CancellationToken.None);

@@ -89,7 +89,10 @@ internal sealed class TakedownWatch(string node, ModerationStore store, ITakedow
     {
         var known = await store.Read(tables => tables.Takedowns.ListFiles(target), cancellation);
         var survey = await getFiles().Survey(target, known, cancellation);
-        var added = survey.Files.Where(file => file.UsedBy.Count == 0).Select(file => file.Cid).ToList();
+        var added = survey.Files
+            .Where(file => file.UsedBy.Count == 0 && (file.WithheldUsers.Count == 0 || !filter.Current.Files.Contains(file.Cid)))
+            .Select(file => file.Cid)
+            .ToList();
         if (added.Count == 0) return;
         await store.Write(tables =>
             tables.Takedowns.Find(target) is { } takedown && tables.Takedowns.AddFiles(takedown.Id, added) > 0

@@ -37,7 +37,7 @@ public sealed class Pins
     public async Task<PinState> Add(ContentCaller caller, Cid cid, string reason, CancellationToken cancellation)
     {
         RequireReason(reason);
-        if (reason != ClaimTable.ReceivedReason) stores.Takedowns.RequireStorable(caller.Owner);
+        stores.Takedowns.RequireStorable(caller.Owner);
         var reader = await sources.OpenFor(caller, cid, cancellation);
         var pin = new Pin(caller.Owner, cid, reader.Tree.Size, reason);
         var isNew = await stores.Claims(claims => claims.WantedSize(cid), cancellation) is null;

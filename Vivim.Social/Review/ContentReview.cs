@@ -24,6 +24,9 @@ public interface IContentReview
     /// <summary>Describes what a post replies to and quotes, a person's newest posts, or where a file is used.</summary>
     Task<List<ReviewedContent>> DescribeContext(Target target, CancellationToken cancellation);
 
+    /// <summary>Whether a takedown covers a post, its text or its author.</summary>
+    Task<bool> IsTakenDown(Hash256 id, CancellationToken cancellation);
+
     /// <summary>Reads the names in some persons' profiles, by DID.</summary>
     Task<Dictionary<string, string>> GetNames(IReadOnlyList<Did> persons, CancellationToken cancellation);
 
@@ -55,6 +58,10 @@ internal sealed class ContentReview(FeedStore store, FeedQueries queries, NodeCo
 
     public Task<List<ReviewedContent>> DescribeContext(Target target, CancellationToken cancellation) =>
         store.Read(Caller, feeds => DescribeContext(feeds, target).ToList(), cancellation);
+
+    public async Task<bool> IsTakenDown(Hash256 id, CancellationToken cancellation) =>
+        await store.Read(Caller, feeds => PostTables.Find(feeds, id), cancellation) is { } post
+        && store.Takedowns.Current.FindReason(id, post.Author, post.Latest.Files.Document) is not null;
 
     public Task<Dictionary<string, string>> GetNames(IReadOnlyList<Did> persons, CancellationToken cancellation) => store.Read(
         Caller,

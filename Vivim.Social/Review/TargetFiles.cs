@@ -12,7 +12,8 @@ namespace Vivim.Social.Review;
 
 /// <summary>A text or a file of a target.</summary>
 /// <param name="UsedBy">Some other posts that have it, and persons whose profiles or pins do.</param>
-public sealed record TargetFile(Cid Cid, IReadOnlyList<string> UsedBy);
+/// <param name="WithheldUsers">Those that are taken down themselves, and may still win an appeal.</param>
+public sealed record TargetFile(Cid Cid, IReadOnlyList<string> UsedBy, IReadOnlyList<string> WithheldUsers);
 
 /// <summary>What a takedown of a target would cover.</summary>
 /// <param name="Authors">The DIDs of those who may see its reason and appeal.</param>
@@ -67,7 +68,8 @@ internal sealed class TargetFiles(FeedStore store, FeedQueries queries, ContentS
                 // Attaching another's text, or pinning another's file, does not make it one's own.
                 var isForeign = users.Exists(user => user.IsText) || (usedBy.Count > 0 && !published.Contains(file));
                 if (target.Kind == TargetKind.File) authors.UnionWith([.. publishers, .. owners]);
-                if (target.Kind == TargetKind.File || !isForeign) found.Add(new TargetFile(file, usedBy));
+                else if (isForeign) continue;
+                found.Add(new TargetFile(file, usedBy, [.. users.Where(IsTakenDown).Select(user => user.Target.Name)]));
             }
         }
 
@@ -102,7 +104,11 @@ internal sealed class TargetFiles(FeedStore store, FeedQueries queries, ContentS
     {
         if (target.Kind != TargetKind.Person) return [];
         var pins = await stores.Claims(claims => claims.List(target.Name, after: null, int.MaxValue), cancellation);
-        return [.. pins.Where(pin => pin.Reason != ClaimTable.ReceivedReason).Select(pin => pin.Cid)];
+        return await stores.Disk.Run(() => pins.FindAll(IsOwn).ConvertAll(pin => pin.Cid), cancellation);
+
+        // The client chooses the reason. But what has really come with a message is encrypted, and so has no type.
+        bool IsOwn(Pin pin) =>
+            pin.Reason != ClaimTable.ReceivedReason || stores.Files.Find(pin.Cid) is { MediaType: not MediaType.Unknown };
     }
 
     private Task<T> Read<T>(Func<FeedConnection, T> read, CancellationToken cancellation) => store.ReadForWorker(

@@ -34,6 +34,11 @@ public sealed class ModerationTests(ModeratedNode node) : IClassFixture<Moderate
         Assert.Empty(await node.Process.Client.Content(other.Key).ListUploadsAsync());
         Assert.Contains("notice 17", await ExplainAsync(author));
         Assert.DoesNotContain("notice 17", await ExplainAsync(other));
+        using var http = new HttpClient();
+        Assert.DoesNotContain($"{shared.Cid}", await http.GetStringAsync(new Uri(node.Process.Http, $"/post/{copy}")));
+        using var preview = await http.GetAsync(new Uri(node.Process.Http, $"/post/{post}"));
+        Assert.DoesNotContain("aardvark", await preview.Content.ReadAsStringAsync());
+        await node.RunAsync("takedown", "add", copy, "--reason", "may be appealed");
         Assert.Contains("--include-shared", await node.RunAsync("takedown", "purge", post));
 
         await node.RunAsync("takedown", "add", $"{shared.Cid}", "--reason", "notice 18");
@@ -71,6 +76,8 @@ public sealed class ModerationTests(ModeratedNode node) : IClassFixture<Moderate
         await real.Person.SetProfileAsync(await real.DraftAsync("Dora", portrait));
         await fake.Person.SetProfileAsync(await fake.DraftAsync("Dora dromedary", portrait));
         await fake.DraftAsync("", unposted);
+        using var disguised = new MemoryStream("a hidden dromedary"u8.ToArray());
+        await node.Process.Client.Content(fake.Key).PutAsync(disguised, reason: "received attachment");
         var post = await fake.PostAsync("a dromedary");
         await Eventually.Async(() => node.FindsAsync("dromedary"));
         await real.Moderation.SubmitReportAsync(new() { Target = post, Reason = ReportReason.Misleading });
@@ -99,11 +106,14 @@ public sealed class ModerationTests(ModeratedNode node) : IClassFixture<Moderate
         using var key = SigningKey.Generate();
         await node.RunAsync("operator", "admit", AdmissionCode.Of(Did.OfKey(key.PublicKey)), "--moderate-only");
         var moderator = node.Process.Client.Moderation(key);
-        var post = await author.PostAsync("you egret");
+        var picture = new SampleFile(500, seed: 8);
+        var post = await author.PostAsync("you egret", picture);
         var report = new SubmitReportRequest { Target = post, Reason = ReportReason.Abuse, Comment = "'; --\0" };
         Assert.Equal(await reader.Moderation.SubmitReportAsync(report), await reader.Moderation.SubmitReportAsync(report));
         await author.Person.DeleteAsync(Hash256.FromHex(post));
         Assert.Equal("you egret", Assert.Single((await node.FindItemAsync(post))!.Reports).Snapshot.Text);
+        Assert.Contains($"{picture.Cid}", (await moderator.ListQueueAsync(new())).WithheldFiles);
+        Assert.Equal(picture.Bytes, (await moderator.ReadEvidenceAsync(new() { Cid = $"{picture.Cid}" })).Data.ToByteArray());
 
         await moderator.AddTakedownAsync(new() { Target = post, Reason = "insult" });
         var appeal = new AppealTakedownRequest { Target = post, Text = "a fine bird" };

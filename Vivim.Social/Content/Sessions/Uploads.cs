@@ -295,6 +295,7 @@ public sealed class Uploads : IDisposable
         var current = await stores.Disk.Run(() => stores.Uploads.Find(upload.Id), CancellationToken.None);
         if (current?.ExpiresAtMs != upload.ExpiresAtMs) return 0;
         await stores.Claims(claims => claims.Release(upload.Owner, Reservation(upload.Id)), CancellationToken.None);
+        if (current.Cid is null && current.ExpiresAtMs > stores.NowMs) stores.Total.Add(-upload.Size);
         return await stores.Disk.Run(
             () =>
             {

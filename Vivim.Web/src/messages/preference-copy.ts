@@ -9,6 +9,7 @@ import { warnOfLoss } from "./loss-warnings.ts";
 import { commit, getDatabase } from "./store.ts";
 
 const FINAL_REASONS = ["INVALID_ARGUMENT", "PREFERENCES_LIMITED"];
+const RESIDENCE_REASONS = ["NOT_A_RESIDENT", "RESIDENTS_LIMITED"];
 
 const keyOf = ({ kind, name }: Preference) => `${kind} ${name}`;
 const listChanges = () => social.listPreferences({ withChanges: true });
@@ -27,7 +28,13 @@ export function syncPreferences(imported: Preference[] = []): Promise<Preference
     const lost = listNewer(answer.hasChanges ? [...own, ...imported] : imported, answer.preferences);
     if (lost.length > 0) {
       // Removals come first, since they make room.
-      for (const change of lost.sort((a, b) => a.value.length - b.value.length)) await restore(change);
+      try {
+        for (const change of lost.sort((a, b) => a.value.length - b.value.length)) await restore(change);
+      } catch (error) {
+        // The copy holds until the user lives here again, or takes it elsewhere with an export.
+        if (imported.length > 0 || !RESIDENCE_REASONS.includes(reasonOf(error) ?? "")) throw error;
+        return [...new Map([...answer.preferences, ...lost].map((change) => [keyOf(change), change])).values()];
+      }
       publish("preferencesChanged", null);
       answer = await listChanges();
     }

@@ -5,7 +5,7 @@ import { throwLoadError } from "../node/errors.ts";
 import { enqueue } from "../outbox/outbox.ts";
 import { identifierOf } from "../protocol/did.ts";
 import { fromHex } from "../protocol/encoding.ts";
-import { ErrorAlert } from "../ui/alert.tsx";
+import { Alert, ErrorAlert } from "../ui/alert.tsx";
 import { Button } from "../ui/button.tsx";
 import { Dialog, DialogFooter } from "../ui/dialog.tsx";
 import { Field } from "../ui/field.tsx";
@@ -25,13 +25,17 @@ export function ReportDialog({ title, target, onClose }: Props): ReactNode {
   const [reason, setReason] = useState<ReportReason>();
   const [comment, setComment] = useState("");
   const [isPublic, setPublic] = useState(false);
+  const [isPublished, setPublished] = useState(false);
   const report = useMutation({
     async mutationFn() {
+      // The public report goes first, since the chain takes it even if this operator refuses the private one.
+      if (isPublic && !isPublished) {
+        const id = target.startsWith("did:") ? identifierOf(target) : fromHex(target);
+        await enqueue(title, { case: "report", value: { target: id, reason } });
+        setPublished(true);
+      }
       const { moderation } = await import("./client.ts").catch(throwLoadError);
       await moderation.submitReport({ target, reason, comment });
-      if (!isPublic) return;
-      const id = target.startsWith("did:") ? identifierOf(target) : fromHex(target);
-      await enqueue(title, { case: "report", value: { target: id, reason } });
     },
     onSuccess() {
       toast("The moderators have your report.");
@@ -71,6 +75,7 @@ export function ReportDialog({ title, target, onClose }: Props): ReactNode {
         Also report in public, for other operators. Everybody, including this person, then sees your name and the
         reason.
       </label>
+      {isPublished && report.isError && <Alert>Your public report is on its way, but the private one is not.</Alert>}
       <ErrorAlert error={report.error} />
       <DialogFooter>
         <Button variant="secondary" onClick={onClose}>

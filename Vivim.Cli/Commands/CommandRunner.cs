@@ -5,6 +5,7 @@ using Vivim.Cli.Output;
 using Vivim.Client;
 using Vivim.Protocol;
 using Vivim.Protocol.Encoding;
+using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Proofs;
 using Vivim.Storage.Backups;
@@ -93,6 +94,10 @@ internal sealed class CommandRunner(KeyStore keys, Func<ParseResult, Terminal> t
                 var exitCode = await body(context, cancellationToken);
                 terminal.FlushWarnings();
                 return exitCode;
+            }
+            catch (VivimException e) when (e.Reason == ErrorReason.MethodUnknown.Name)
+            {
+                terminal.Fail(e.Reason, $"this node lacks that feature, and probably runs an earlier release. It says: {e.Message}");
             }
             catch (VivimException e)
             {

@@ -45,8 +45,12 @@ public sealed class AdmissionTests : IAsyncLifetime, IDisposable
     public async Task Each_right_opens_its_own_methods_and_no_other()
     {
         string[] own = ["/vivim.v1.Admissions/GetOwnAdmission"];
-        var all = AdmittedMethods.Rights.Keys.Concat(own).ToHashSet();
+        var moderating = AdmittedMethods.Rights.Keys.Where(name => name.Contains(".Moderation/", StringComparison.Ordinal)).ToList();
+        var all = AdmittedMethods.Rights.Keys.Except(moderating).Concat(own).ToHashSet();
         Assert.Equal(own, await FindAllowedMethodsAsync());
+
+        await Operator.AdmitAsync(Code, [V1.OperatorRight.Moderate], Hour);
+        Assert.Equal(moderating.Concat(own).ToHashSet(), await FindAllowedMethodsAsync());
 
         await Operator.AdmitAsync(Code, [V1.OperatorRight.View, V1.OperatorRight.RestartWorkers], Hour);
         var withoutOversight = await FindAllowedMethodsAsync();

@@ -95,13 +95,9 @@ internal sealed class CommandRunner(KeyStore keys, Func<ParseResult, Terminal> t
                 terminal.FlushWarnings();
                 return exitCode;
             }
-            catch (VivimException e) when (e.Reason == ErrorReason.MethodUnknown.Name)
-            {
-                terminal.Fail(e.Reason, $"this node lacks that feature, and probably runs an earlier release. It says: {e.Message}");
-            }
             catch (VivimException e)
             {
-                terminal.Fail(e.Reason, e.Message);
+                terminal.Fail(e.Reason, Describe(e));
             }
             catch (CommandFailedException e)
             {
@@ -141,4 +137,8 @@ internal sealed class CommandRunner(KeyStore keys, Func<ParseResult, Terminal> t
         });
         return command;
     }
+
+    private static string Describe(VivimException failure) => failure.Reason == ErrorReason.MethodUnknown.Name
+        ? $"this node lacks that feature, and probably runs an earlier release. It says: {failure.Message}"
+        : failure.Message;
 }

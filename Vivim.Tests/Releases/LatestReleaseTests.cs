@@ -7,13 +7,14 @@ using Vivim.Tests.Gateway.Clustering;
 namespace Vivim.Tests.Releases;
 
 /// <summary>This build reads all that the latest release stored on nodes and devices, and works beside its devices.</summary>
-[SystemTest(SystemPart.Release)]
+[SoakTest(SoakPart.Releases)]
 public sealed class LatestReleaseTests(PreparedNetwork prepared) : IClassFixture<PreparedNetwork>
 {
     private string grantToken = "";
     private Dictionary<string, HashSet<string>> metrics = [];
 
     [ReleaseFact]
+    [SystemTest(SystemPart.Release)]
     public async Task A_lone_nodes_folder_and_its_backup_open_whole()
     {
         await using var data = await ReleasedData.CreateAsync(Release.Latest);

@@ -5,14 +5,17 @@ using Akka.Event;
 namespace Vivim.Actors.Loops;
 
 /// <summary>
-/// Owns loops that have no worker, or whose worker is not hosted yet. It fails with their fault, so its supervisor
-/// restarts them.
+/// Owns loops that have no worker, or whose worker is not hosted yet or has lost its journal. It fails with their
+/// fault, so its supervisor restarts them.
 /// </summary>
 internal sealed class LoopActor(LoopHost host, IReadOnlyList<Loop> loops) : UntypedActor
 {
-    protected override void PreStart() => host.RunUntilAdopted(loops).PipeTo(Self, success: fault => new Ended(fault));
+    private readonly Task adoption = host.Adopted;
 
-    protected override void PostStop() => host.StopUnlessAdopted();
+    protected override void PreStart() =>
+        host.RunUntilAdopted(loops, adoption).PipeTo(Self, success: fault => new Ended(fault));
+
+    protected override void PostStop() => host.StopUnlessAdopted(adoption);
 
     protected override void OnReceive(object message)
     {

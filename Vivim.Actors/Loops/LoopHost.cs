@@ -11,9 +11,11 @@ public sealed class LoopHost(LoopRuntime runtime, string part, string owner, Loo
 {
     private readonly Lock gate = new();
     private readonly ConcurrentDictionary<string, ActivityMeter> meters = new(StringComparer.Ordinal);
-    private readonly TaskCompletionSource adopted = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private TaskCompletionSource adopted = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Run? current;
     private Task ended = Task.CompletedTask;
+    private bool isReleased;
+    private bool isRemoved;
 
     /// <summary>What keeps failing, and why. Null if nothing does.</summary>
     public string? Problem => meters.Values.Select(meter => meter.Outage.Problem).Max(StringComparer.Ordinal);
@@ -29,12 +31,14 @@ public sealed class LoopHost(LoopRuntime runtime, string part, string owner, Loo
     /// <summary>Completes when a worker has taken the loops over from their <see cref="LoopActor"/>.</summary>
     internal Task Adopted => adopted.Task;
 
-    /// <summary>Runs the loops. If they are running already, it adopts them without an interruption.</summary>
+    /// <summary>Runs the loops. If they have started early, it adopts them without an interruption.</summary>
     /// <returns>The first fault, which stops them all.</returns>
     public Task<Exception> Start(IReadOnlyList<Loop> loops)
     {
         lock (gate)
         {
+            Reclaim();
+            isRemoved = false;
             adopted.TrySetResult();
             return StartIfStopped(loops);
         }
@@ -51,17 +55,43 @@ public sealed class LoopHost(LoopRuntime runtime, string part, string owner, Loo
         }
     }
 
+    /// <summary>Frees a worker's stopped loops for a <see cref="LoopActor"/>, until the next <see cref="Start"/>.</summary>
+    /// <returns>False if the worker does not own them, or is removed.</returns>
+    internal bool TryRelease()
+    {
+        lock (gate)
+        {
+            if (isRemoved || !Adopted.IsCompleted) return false;
+            adopted = new(TaskCreationOptions.RunContinuationsAsynchronously);
+            isReleased = true;
+            return true;
+        }
+    }
+
+    /// <summary>Keeps the loops stopped until the next <see cref="Start"/>.</summary>
+    internal void Remove()
+    {
+        lock (gate)
+        {
+            Reclaim();
+            isRemoved = true;
+        }
+
+        ClearMeters();
+    }
+
+    /// <param name="adoption">The <see cref="Adopted"/> of the caller's start. A later release has its own.</param>
     /// <returns>The first fault, or null once a worker has adopted the loops.</returns>
-    internal async Task<Exception?> RunUntilAdopted(IReadOnlyList<Loop> loops)
+    internal async Task<Exception?> RunUntilAdopted(IReadOnlyList<Loop> loops, Task adoption)
     {
         Task<Exception> fault;
         lock (gate)
         {
-            if (Adopted.IsCompleted) return null;
+            if (adoption.IsCompleted) return null;
             fault = StartIfStopped(loops);
         }
 
-        return await Task.WhenAny(Adopted, fault).ConfigureAwait(false) == fault ? await fault : null;
+        return await Task.WhenAny(adoption, fault).ConfigureAwait(false) == fault ? await fault : null;
     }
 
     /// <summary>Replaces the limits, from the next step on.</summary>
@@ -71,11 +101,11 @@ public sealed class LoopHost(LoopRuntime runtime, string part, string owner, Loo
         Limits = changed;
     }
 
-    internal void StopUnlessAdopted()
+    internal void StopUnlessAdopted(Task adoption)
     {
         lock (gate)
         {
-            if (!Adopted.IsCompleted) _ = Stop();
+            if (!adoption.IsCompleted) _ = Stop();
         }
     }
 
@@ -92,6 +122,15 @@ public sealed class LoopHost(LoopRuntime runtime, string part, string owner, Loo
             meter.Outage.End("no longer runs on this node");
             meter.Backlog = 0;
         }
+    }
+
+    /// <summary>Released loops are those of another instance of the worker, so they end instead of being adopted.</summary>
+    private void Reclaim()
+    {
+        if (!isReleased) return;
+        isReleased = false;
+        StopUnlessAdopted(Adopted);
+        adopted.SetResult();
     }
 
     private Task<Exception> StartIfStopped(IReadOnlyList<Loop> loops)

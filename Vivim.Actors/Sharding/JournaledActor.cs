@@ -28,6 +28,9 @@ public abstract class JournaledActor : ReceivePersistentActor
     /// <summary>The unique id of this incarnation. Work begun in one incarnation may complete during the next.</summary>
     protected string Incarnation { get; } = Guid.NewGuid().ToString("n");
 
+    /// <summary>Whether a failure, such as that of the journal, is stopping this actor.</summary>
+    protected bool HasFailed { get; private set; }
+
     /// <summary>The message that stops this entity gracefully, as when it moves to another node.</summary>
     protected virtual object EndMessage => PoisonPill.Instance;
 
@@ -98,6 +101,7 @@ public abstract class JournaledActor : ReceivePersistentActor
 
     private void TellEnd(Exception cause)
     {
+        HasFailed = true;
         RestartPauses.Of(Context.System).Failed(PersistenceId);
         Context.System.EventStream.Publish(new ActorFailed(Self, cause, Directive.Stop));
     }

@@ -38,7 +38,10 @@ public abstract class ServiceWorker
     /// </summary>
     public virtual string? Node => null;
 
-    /// <summary>The background work, which runs exactly while the worker does. It overlaps all other calls.</summary>
+    /// <summary>
+    /// The background work, which runs while the worker does, and overlaps all other calls. While the journal is away, a
+    /// host-bound worker's loops run on an instance that gets no other call.
+    /// </summary>
     public virtual IReadOnlyList<Loop> Loops => [];
 
     /// <summary>Acquires the worker's resources. If this method throws, the worker fails and is restarted.</summary>

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using Vivim.Actors.Loops;
 using Vivim.Actors.Sharding;
 using Vivim.Actors.Supervision;
 
@@ -345,7 +346,20 @@ public sealed partial class WorkerActor
         _ = Quietly(former.Stop, "did not let go");
     }
 
-    /// <summary>Cancels the loops, unless they still belong to the actor that has started them early.</summary>
+    /// <summary>
+    /// Only tasks need the journal, and the node needs its peers and feeds during an outage too. A worker that can move
+    /// is left down, since its loops could otherwise run on two nodes.
+    /// </summary>
+    private void RunLoopsWithoutJournal()
+    {
+        if (settings.Registry.HostOf(Id) is null || settings.Loops.Stopping.IsCancellationRequested) return;
+        if (worker.Loops.Count == 0 || !loops.TryRelease()) return;
+        var released = settings.Registry.Create(config).Loops;
+        log.Info("the loops of worker {0} go on without its journal", Id);
+        Context.System.ActorOf(Props.Create(() => new LoopActor(loops, released)), $"loops-{config.WorkerType}-{Incarnation}");
+    }
+
+    /// <summary>Cancels the loops, unless a <see cref="LoopActor"/> owns them.</summary>
     private void StopLoops()
     {
         if (loops.Adopted.IsCompleted) _ = loops.Stop();

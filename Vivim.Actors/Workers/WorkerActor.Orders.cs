@@ -34,7 +34,7 @@ public sealed partial class WorkerActor
         loops.SetLimits(new LoopLimits(config.Timeout, config.Priority, config.MaxCpuPercent));
         if (!order.IsRemoved) return;
 
-        loops.ClearMeters();
+        loops.Remove();
         Signal(WorkerSignal.Stop, "");
         Signal(WorkerSignal.Drained, $"removed by {order.By}; to run it again: vivim workers restart {Id} --reset");
     }

@@ -115,6 +115,7 @@ public sealed partial class WorkerActor : JournaledActor, IWithTimers
         // The next instance continues from the journal. This instance only releases its resources.
         LetGo();
         if (isLeaving) loops.ClearMeters();
+        else if (HasFailed) RunLoopsWithoutJournal();
         Context.System.EventStream.Publish(new WorkerGone(Id));
         base.PostStop();
     }

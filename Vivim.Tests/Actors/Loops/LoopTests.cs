@@ -159,15 +159,15 @@ public sealed class LoopTests : IAsyncLifetime, IDisposable
     {
         var host = Host(new());
         Loop[] loops = [new("work", Rest)];
-        var early = host.RunUntilAdopted(loops);
+        var early = host.RunUntilAdopted(loops, host.Adopted);
         await Until(() => Meter.Calls == 1);
 
         var run = host.Start(loops);
         Assert.Null(await early);
-        host.StopUnlessAdopted();
+        host.StopUnlessAdopted(host.Adopted);
         Assert.Same(run, host.Start(loops));
         await host.Stop();
-        Assert.Null(await host.RunUntilAdopted(loops));
+        Assert.Null(await host.RunUntilAdopted(loops, host.Adopted));
         Assert.Equal(1, Meter.Calls);
     }
 

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Akka.Actor;
 using Microsoft.Data.Sqlite;
 using Vivim.Actors.Dispatch;
@@ -418,6 +419,38 @@ public sealed class WorkerActorTests : ActorTests
 
         await Asked<WorkerReport>(new OrderWorker("test-0", WorkerOrdered.None));
         Assert.Equal(TaskPhase.Done, await Settled("test-0"));
+    }
+
+    [Fact]
+    public async Task A_host_bound_workers_loops_go_on_without_its_journal_until_it_takes_them_back()
+    {
+        var runs = new ConcurrentQueue<CancellationToken>();
+        effects.Step = step =>
+        {
+            runs.Enqueue(step.Cancellation);
+            return step.Idle(Task.Delay(Timeout.Infinite, step.Cancellation));
+        };
+        Host(partitions: 0);
+        await Running("test-here");
+        await AwaitRuns(begun: 1, running: 1);
+
+        JournalFaults.Of("tasks").Next = () => JournalFault.Fail;
+        region.Tell(new RestartWorker("test-here", "a test"));
+        await AwaitRuns(begun: 2, running: 1);
+
+        JournalFaults.Of("tasks").Next = () => JournalFault.None;
+        await Running("test-here");
+        await AwaitRuns(begun: 3, running: 1);
+
+        // The worker learns of this removal only from its journal.
+        JournalFaults.Of("tasks").Next = () => JournalFault.StoreAndFail;
+        region.Tell(new OrderWorker("test-here", new(IsRemoved: true, [], "proposal 1")));
+        await AwaitRuns(begun: 4, running: 1);
+        await Eventually.Async(async () => (await Report("test-here")).State == WorkerState.Stopped);
+        await AwaitRuns(begun: 4, running: 0);
+
+        Task AwaitRuns(int begun, int running) => Eventually.Async(
+            () => Task.FromResult(runs.Count == begun && runs.Count(run => !run.IsCancellationRequested) == running));
     }
 
     [Fact]

@@ -208,6 +208,7 @@ public sealed class AutonomyPart : INodePart
     private static void StartDuties(PartContext node, AutonomySettings settings, AgentRuntime runtime, LogAnchorer anchorer)
     {
         var cluster = Cluster.Get(node.System);
+        StartDuty(node, "agent-stops", _ => runtime.Guard.StorePending(), SweepInterval);
         StartDuty(node, "agent-monitor", new OversightMonitor(runtime, node.Meter).Refresh, SweepInterval);
         StartDuty(node, "agent-coordinator", OnLeader(new AgentCoordinator(runtime).Sweep), SweepInterval);
         StartDuty(node, "agent-log-anchorer", OnLeader(anchorer.AnchorNewEntries), settings.AnchorInterval);

@@ -1,3 +1,4 @@
+using System.Data.Common;
 using Microsoft.Extensions.Logging;
 using Vivim.Agents.Decisions;
 using Vivim.Agents.Persistence;
@@ -23,16 +24,44 @@ internal sealed class DecisionRunner(AgentRuntime runtime, Incarnation incarnati
     public async Task<List<Decision>> RunDue(CancellationToken cancellation)
     {
         List<Decision> finished = [];
+        if (runtime.UnloggedOutcomes.TryGetValue(Agent.Name, out var settle))
+        {
+            if (await runtime.Store.Write(settle) is { } settled) finished.Add(settled);
+            runtime.UnloggedOutcomes.TryRemove(KeyValuePair.Create(Agent.Name, settle));
+        }
+
         foreach (var due in await runtime.Store.Read(tables => tables.Decisions.ListRunnable(Agent.Name), cancellation))
         {
             cancellation.ThrowIfCancellationRequested();
-            if (await runtime.Store.Write(tables => TryStart(tables, due.Id)) is not { } started) continue;
-            var outcome = await new ToolAttempt(runtime, Agent, started).Run();
-            finished.Add(await runtime.Store.Write(tables => Finish(tables, started, outcome)));
+            if (await Run(due.Id) is { } decision) finished.Add(decision);
         }
 
         return finished;
     }
+
+    private async Task<Decision?> Run(long id)
+    {
+        Decision? attempt = null;
+        var outcome = new AttemptOutcome(AttemptEnd.NotBegun, "the database was away");
+        try
+        {
+            // The start may be stored although its commit fails.
+            if (await runtime.Store.Write(tables => attempt = TryStart(tables, id)) is not { } started) return null;
+            outcome = await new ToolAttempt(runtime, Agent, started).Run();
+            return await runtime.Store.Write(tables => Finish(tables, started, outcome));
+        }
+        catch (DbException) when (attempt is { } open)
+        {
+            // This node knows what has happened, so no person needs to find that out.
+            runtime.UnloggedOutcomes[Agent.Name] = tables => IsUnsettled(tables, open) ? Finish(tables, open, outcome) : null;
+            throw;
+        }
+    }
+
+    /// <summary>The deadline tells a start that was never stored from another node's start with the same number.</summary>
+    private static bool IsUnsettled(AgentTables tables, Decision started) =>
+        tables.Decisions.Find(started.Id) is { State: DecisionState.Started } stored
+        && stored.Attempts == started.Attempts && stored.DueMs == started.DueMs;
 
     private Decision? TryStart(AgentTables tables, long id)
     {

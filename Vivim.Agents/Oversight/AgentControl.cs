@@ -1,7 +1,9 @@
+using System.Data.Common;
 using Microsoft.Extensions.Logging;
 using Vivim.Actors.Parts;
 using Vivim.Agents.Decisions;
 using Vivim.Agents.Definitions;
+using Vivim.Agents.Forms.V1;
 using Vivim.Agents.Persistence;
 using Vivim.Agents.Reasoning;
 using Vivim.Agents.Runtime;
@@ -17,6 +19,9 @@ namespace Vivim.Agents.Oversight;
 /// </summary>
 public sealed class AgentControl : IEmergencyStop
 {
+    /// <summary>A database that hangs must not keep a stop from the running calls.</summary>
+    private static readonly TimeSpan CommitTimeout = TimeSpan.FromSeconds(5);
+
     private readonly AgentRuntime runtime;
     private readonly Reasoner reasoner;
 
@@ -40,6 +45,7 @@ public sealed class AgentControl : IEmergencyStop
     /// <summary>Starts an agent, and gives it an identity if it has none.</summary>
     public async Task<Agent> Start(string name, string by, CancellationToken cancellation)
     {
+        await runtime.Guard.StorePending();
         await runtime.Keys.EnsureCreated(runtime.Registry.Require(name).Name, cancellation);
         await runtime.Store.Write(tables =>
         {
@@ -62,18 +68,8 @@ public sealed class AgentControl : IEmergencyStop
     {
         if (AgentDefinition.IsDelegate(request.Name)) return await RevokeGrant(request, by, cancellation);
         var name = runtime.Registry.Require(request.Name).Name;
-        await runtime.Store.Write(tables =>
-        {
-            if (!tables.Agents.Get(name).Running) return;
-            tables.Agents.Update(name, record => record.Running = false);
-            tables.Log.Append(new()
-            {
-                Kind = DecisionLogKind.AgentStopped,
-                Agent = name,
-                By = by,
-                Detail = Shorten(request.Reason),
-            });
-        });
+        var order = new PendingStop { Agent = name, By = by, Reason = Shorten(request.Reason) };
+        await AwaitCommit(runtime.Store.Write(tables => tables.Agents.Stop(name, by, order.Reason)), order);
         runtime.Region.Wake(name);
         await runtime.Guard.Enforce(name, cancellation);
         return await Get(name, cancellation);
@@ -82,8 +78,11 @@ public sealed class AgentControl : IEmergencyStop
     /// <summary>Begins the emergency stop, and returns once nobody whom it covers can begin a call.</summary>
     public async Task<EmergencyStop> StopAll(StopAllAgentsRequest request, string by, CancellationToken cancellation)
     {
-        var stop = await runtime.Store.Write(
-            tables => tables.Agents.SetStop(isStopped: true, by, Shorten(request.Reason), request.IncludePrograms));
+        var order = new PendingStop { By = by, Reason = Shorten(request.Reason), IncludesPrograms = request.IncludePrograms };
+        var commit = runtime.Store.Write(
+            tables => tables.Agents.SetStop(isStopped: true, by, order.Reason, order.IncludesPrograms));
+        await AwaitCommit(commit, order);
+        var stop = await commit;
         await Task.WhenAll(
             runtime.Guard.Enforce(agent: "", cancellation),
             stop.IncludesPrograms ? runtime.Guard.Enforce(StopGuard.Programs, cancellation) : Task.CompletedTask);
@@ -107,10 +106,29 @@ public sealed class AgentControl : IEmergencyStop
     /// <summary>Ends the emergency stop, if it holds.</summary>
     public async Task<EmergencyStop> Resume(string by)
     {
+        await runtime.Guard.StorePending();
         var stop = await runtime.Store.Write(tables =>
             tables.Agents.ReadStop() is { Stopped: false } ended ? ended : tables.Agents.SetStop(isStopped: false, by, reason: ""));
         runtime.Log.LogInformation("{Operator} has resumed the agents", by);
         return stop;
+    }
+
+    /// <summary>A stop that the database does not take holds all the same. It is not durable, so it is not acknowledged.</summary>
+    private async Task AwaitCommit(Task commit, PendingStop order)
+    {
+        order.AtMs = runtime.Clock.GetUtcNow().ToUnixTimeMilliseconds();
+        try
+        {
+            await commit.WaitAsync(CommitTimeout, runtime.Clock);
+        }
+        catch (Exception e) when (e is DbException or TimeoutException)
+        {
+            runtime.Log.LogWarning("the stop by {Operator} holds, but is not stored yet: {Cause}", order.By, e.Message);
+            await runtime.Guard.EnforcePending(order);
+            throw ErrorReason.DatabaseUnavailable.Because(
+                "the stop holds on the nodes that can be reached, and they store it when the database is back. "
+                + "If they all restart before that, it is lost: repeat it until it succeeds");
+        }
     }
 
     /// <summary>Only a grant's owner could start its delegate again, so stopping one revokes the grant.</summary>

@@ -64,6 +64,28 @@ internal sealed class AgentTable(Sql sql, LogTable log, long nowMs)
             : throw ErrorReason.AgentsStopped.Because($"the agent {name} is stopped");
     }
 
+    /// <summary>Stops an agent if it is running, and logs that.</summary>
+    public void Stop(string name, string by, string reason)
+    {
+        if (!Get(name).Running) return;
+        Update(name, record => record.Running = false);
+        log.Append(new() { Kind = DecisionLogKind.AgentStopped, Agent = name, By = by, Detail = reason });
+    }
+
+    /// <summary>Stores a stop late. Every node does so, and none may overrule a resume that has come since.</summary>
+    public void StorePending(PendingStop stop)
+    {
+        if (stop.Agent.Length > 0)
+        {
+            Stop(stop.Agent, stop.By, stop.Reason);
+            return;
+        }
+
+        var last = ReadStop();
+        var isSettled = last.Stopped ? last.IncludesPrograms || !stop.IncludesPrograms : last.AtMs > stop.AtMs;
+        if (!isSettled) SetStop(isStopped: true, stop.By, stop.Reason, stop.IncludesPrograms);
+    }
+
     /// <summary>Begins or ends the emergency stop, and logs it.</summary>
     public EmergencyStop SetStop(bool isStopped, string by, string reason, bool includePrograms = false)
     {

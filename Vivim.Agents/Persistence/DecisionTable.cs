@@ -70,8 +70,10 @@ internal sealed class DecisionTable(Sql sql, LogTable log, long nowMs)
             (int)decision.State, decision.DueMs, nowMs, LearningCore.Score(decision.Feedback), log.Head.Sequence);
     }
 
+    public Decision? Find(long id) => Select("id = @p0", id).FirstOrDefault();
+
     /// <exception cref="CallRefusedException">DECISION_UNKNOWN.</exception>
-    public Decision Require(long id) => Select("id = @p0", id).FirstOrDefault()
+    public Decision Require(long id) => Find(id)
         ?? throw ErrorReason.DecisionUnknown.Because($"there is no decision {id}; see: vivim agents log");
 
     /// <summary>Lists decisions, newest first.</summary>

@@ -1,5 +1,7 @@
+using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Vivim.Agents.Persistence;
+using Vivim.Protocol.V1;
 
 namespace Vivim.Agents.Runtime;
 
@@ -15,4 +17,8 @@ internal sealed record AgentRuntime(
     AgentRegion Region,
     TimeProvider Clock,
     ILogger Log,
-    CancellationToken Stopping);
+    CancellationToken Stopping)
+{
+    /// <summary>For each agent, the write that settles an attempt which the database's outage has left open.</summary>
+    public ConcurrentDictionary<string, Func<AgentTables, Decision?>> UnloggedOutcomes { get; } = new();
+}

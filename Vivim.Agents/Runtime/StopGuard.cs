@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
 using System.Text;
+using Google.Protobuf;
 using Vivim.Actors.Messaging;
+using Vivim.Agents.Forms.V1;
 using Vivim.Agents.Persistence;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
@@ -20,6 +22,7 @@ internal sealed class StopGuard : IDisposable
     public const string Programs = ":programs";
 
     private const string Topic = "agents-stopped";
+    private const string PendingTopic = "agents-stop-pending";
     private const int MaxReads = 3;
 
     private static readonly TimeSpan PermitLifetime = TimeSpan.FromSeconds(2);
@@ -28,10 +31,12 @@ internal sealed class StopGuard : IDisposable
     private static readonly TimeSpan Margin = TimeSpan.FromSeconds(1);
 
     private readonly ConcurrentDictionary<string, CancellationTokenSource> interrupts = new();
+    private readonly ConcurrentDictionary<string, PendingStop> pending = new();
     private readonly AgentStore store;
     private readonly WorkerBus bus;
     private readonly TimeProvider clock;
     private readonly IDisposable subscription;
+    private readonly IDisposable pendingSubscription;
     private volatile StopReading? lastReading;
 
     public StopGuard(AgentStore store, WorkerBus bus, TimeProvider clock)
@@ -39,7 +44,8 @@ internal sealed class StopGuard : IDisposable
         this.store = store;
         this.bus = bus;
         this.clock = clock;
-        subscription = bus.Subscribe(Topic, Interrupt);
+        subscription = Subscribe(Topic, payload => Interrupt(Encoding.UTF8.GetString(payload.Span)));
+        pendingSubscription = Subscribe(PendingTopic, payload => Keep(PendingStop.Parser.ParseFrom(payload.Span)));
     }
 
     /// <summary>Throws unless the agent may begin a call right now.</summary>
@@ -69,26 +75,67 @@ internal sealed class StopGuard : IDisposable
     /// <param name="agent">Empty for all but <see cref="Programs"/>.</param>
     public Task Enforce(string agent, CancellationToken cancellation)
     {
-        bus.Publish(Topic, new WorkerMessage(
-            Id: $"{Guid.NewGuid():n}",
-            From: "oversight",
-            To: WorkerMessage.Everyone,
-            Type: Topic,
-            Encoding.UTF8.GetBytes(agent),
-            MessagePriority.High,
-            PermitLifetime,
-            CorrelationId: null,
-            clock.GetUtcNow()));
+        Publish(Topic, Encoding.UTF8.GetBytes(agent));
         return Task.Delay(PermitLifetime + Margin, clock, cancellation);
     }
 
-    public void Dispose() => subscription.Dispose();
+    /// <summary>
+    /// Follows a stop's failed commit. The nodes that can be reached cancel its calls, and store it before their next permit.
+    /// </summary>
+    public Task EnforcePending(PendingStop stop)
+    {
+        Publish(PendingTopic, stop.ToByteArray());
+        return Keep(stop);
+    }
+
+    /// <summary>Stores the stops that have come while the database was away.</summary>
+    public async Task StorePending()
+    {
+        foreach (var entry in pending)
+        {
+            await store.Write(tables => tables.Agents.StorePending(entry.Value));
+            pending.TryRemove(entry);
+        }
+    }
+
+    public void Dispose()
+    {
+        subscription.Dispose();
+        pendingSubscription.Dispose();
+    }
+
+    private void Publish(string topic, byte[] payload) => bus.Publish(topic, new WorkerMessage(
+        Id: $"{Guid.NewGuid():n}",
+        From: "oversight",
+        To: WorkerMessage.Everyone,
+        Type: topic,
+        payload,
+        MessagePriority.High,
+        PermitLifetime,
+        CorrelationId: null,
+        clock.GetUtcNow()));
+
+    private IDisposable Subscribe(string topic, Func<ReadOnlyMemory<byte>, Task> handle) =>
+        bus.Subscribe(topic, async (message, _) =>
+        {
+            await handle(message.Payload);
+            return ReadOnlyMemory<byte>.Empty;
+        });
+
+    private async Task Keep(PendingStop stop)
+    {
+        // Under a key of its own, so that a later, narrower stop does not let the programs go.
+        pending[stop.IncludesPrograms ? Programs : stop.Agent] = stop;
+        await Interrupt(stop.Agent);
+        if (stop.IncludesPrograms) await Interrupt(Programs);
+    }
 
     /// <summary>A read that has outlasted its permit proves nothing, and is repeated.</summary>
     private async Task<T> ReadInTime<T>(Func<long, Task<T>> read)
     {
         for (var attempt = 0; attempt < MaxReads; attempt++)
         {
+            await StorePending();
             var requestedAt = clock.GetTimestamp();
             var result = await read(requestedAt);
             if (clock.GetElapsedTime(requestedAt) < PermitLifetime) return result;
@@ -97,16 +144,13 @@ internal sealed class StopGuard : IDisposable
         throw ErrorReason.DatabaseUnavailable.Because("the database was too slow to rule out a stop");
     }
 
-    private async Task<ReadOnlyMemory<byte>> Interrupt(WorkerMessage message, CancellationToken cancellation)
+    private async Task Interrupt(string named)
     {
         lastReading = null;
-        var named = Encoding.UTF8.GetString(message.Payload.Span);
         foreach (var agent in named.Length == 0 ? interrupts.Keys.Except([Programs]) : [named])
         {
             if (interrupts.TryRemove(agent, out var interrupt)) await interrupt.CancelAsync();
         }
-
-        return ReadOnlyMemory<byte>.Empty;
     }
 
     private sealed record StopReading(EmergencyStop Stop, long RequestedAt);

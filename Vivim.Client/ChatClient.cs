@@ -39,11 +39,8 @@ public sealed class ChatClient
         string thread, ulong after, CancellationToken cancellationToken = default)
     {
         var request = new V1.WatchChatThreadRequest { Thread = thread, After = after };
-        return ResumableStream.ReadAsync(OpenAsync, endless: false, calls.Node, time, cancellationToken);
-
-        async ValueTask<AsyncServerStreamingCall<V1.ChatUpdate>> OpenAsync(CancellationToken token) =>
-            service.WatchChatThread(
-                request, await calls.HeadersAsync(token).ConfigureAwait(false), cancellationToken: token);
+        return ResumableStream.ReadAsync(
+            calls.BeginAsync, o => service.WatchChatThread(request, o), endless: false, time, cancellationToken);
     }
 
     /// <summary>Stores a question, and begins its answer. With an id, it is safe to repeat.</summary>
@@ -73,8 +70,8 @@ public sealed class ChatClient
     public async IAsyncEnumerable<V1.ConsultUpdate> ConsultAsync(
         V1.ConsultRequest request, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
-        var headers = await calls.HeadersAsync(cancellationToken).ConfigureAwait(false);
-        using var call = service.Consult(request, headers, cancellationToken: cancellationToken);
+        var attempt = await calls.BeginAsync(cancellationToken).ConfigureAwait(false);
+        using var call = service.Consult(request, attempt.Options);
         while (await MoveNextAsync().ConfigureAwait(false)) yield return call.ResponseStream.Current;
 
         async Task<bool> MoveNextAsync()
@@ -86,7 +83,7 @@ public sealed class ChatClient
             catch (RpcException e)
             {
                 cancellationToken.ThrowIfCancellationRequested();
-                throw VivimException.From(e, calls.Node);
+                throw attempt.Fail(e);
             }
         }
     }

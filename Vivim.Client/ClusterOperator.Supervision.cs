@@ -33,8 +33,8 @@ public sealed partial class ClusterOperator
     private async IAsyncEnumerable<T> StreamAsync<T>(
         Func<CallOptions, AsyncServerStreamingCall<T>> open, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var headers = await calls.HeadersAsync(cancellationToken).ConfigureAwait(false);
-        using var call = open(new CallOptions(headers, cancellationToken: cancellationToken));
+        var attempt = await calls.BeginAsync(cancellationToken).ConfigureAwait(false);
+        using var call = open(attempt.Options);
         while (true)
         {
             try
@@ -47,7 +47,7 @@ public sealed partial class ClusterOperator
             }
             catch (RpcException e)
             {
-                throw VivimException.From(e, calls.Node);
+                throw attempt.Fail(e);
             }
 
             yield return call.ResponseStream.Current;

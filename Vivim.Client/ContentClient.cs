@@ -25,7 +25,8 @@ public delegate void TransferProgress(long doneBytes, long totalBytes);
 
 /// <summary>
 /// Stores and reads files with the key of a person or an operator. It trusts the node with no byte. A transfer needs about 1 MiB of memory.
-/// A broken transfer throws <see cref="VivimException"/>, and a second call continues it. Safe for concurrent use. Does not own the key.
+/// A broken transfer throws <see cref="VivimException"/>, and a second call continues it. A client with several
+/// addresses does that by itself. Safe for concurrent use. Does not own the key.
 /// </summary>
 public sealed class ContentClient
 {
@@ -59,7 +60,13 @@ public sealed class ContentClient
     /// <summary>
     /// As <see cref="PutAsync"/>, for a view that reads from another stream. That original must not change.
     /// </summary>
-    internal async Task<Uploaded> PutViewAsync(
+    internal Task<Uploaded> PutViewAsync(
+        Stream file, Stream original, string key, bool resume, string reason, TransferProgress? progress,
+        CancellationToken cancellationToken) =>
+        calls.RunSessionAsync(
+            () => UploadAsync(file, original, key, resume, reason, progress, cancellationToken), cancellationToken);
+
+    private async Task<Uploaded> UploadAsync(
         Stream file, Stream original, string key, bool resume, string reason, TransferProgress? progress,
         CancellationToken cancellationToken)
     {
@@ -111,8 +118,12 @@ public sealed class ContentClient
     /// <param name="target">
     /// Must be readable and seekable. Its leaves that are already right stay. <see cref="Stream.Null"/> only verifies.
     /// </param>
-    public async Task<Downloaded> GetAsync(
-        Cid cid, Stream target, TransferProgress? progress = null, CancellationToken cancellationToken = default)
+    public Task<Downloaded> GetAsync(
+        Cid cid, Stream target, TransferProgress? progress = null, CancellationToken cancellationToken = default) =>
+        calls.RunSessionAsync(() => DownloadAsync(cid, target, progress, cancellationToken), cancellationToken);
+
+    private async Task<Downloaded> DownloadAsync(
+        Cid cid, Stream target, TransferProgress? progress, CancellationToken cancellationToken)
     {
         var session = await OpenAsync(cid, cancellationToken).ConfigureAwait(false);
         try
@@ -154,8 +165,12 @@ public sealed class ContentClient
     /// <returns>
     /// The leaf's bytes, and the proof, which anybody can check with <see cref="LeafProof.Verify(Cid, V1.ContentVerification)"/>.
     /// </returns>
-    public async Task<(byte[] Bytes, V1.ContentVerification Proof)> ProveLeafAsync(
-        Cid cid, int leaf, V1.ContentEncoding encoding = default, CancellationToken cancellationToken = default)
+    public Task<(byte[] Bytes, V1.ContentVerification Proof)> ProveLeafAsync(
+        Cid cid, int leaf, V1.ContentEncoding encoding = default, CancellationToken cancellationToken = default) =>
+        calls.RunSessionAsync(() => FetchLeafAsync(cid, leaf, encoding, cancellationToken), cancellationToken);
+
+    private async Task<(byte[] Bytes, V1.ContentVerification Proof)> FetchLeafAsync(
+        Cid cid, int leaf, V1.ContentEncoding encoding, CancellationToken cancellationToken)
     {
         var session = await OpenAsync(cid, cancellationToken).ConfigureAwait(false);
         var request = new V1.ProveLeafRequest { SessionId = session.SessionId, Leaf = (uint)leaf, Encoding = encoding };
@@ -250,8 +265,8 @@ public sealed class ContentClient
         var leaves = new List<Hash256>();
         var missing = Bitmap.Missing(session.Parts, Part.Count(size)).ToHashSet();
         var sent = missing.Sum(part => (long)Part.Size(size, part));
-        var headers = await calls.HeadersAsync(cancellationToken).ConfigureAwait(false);
-        using var call = content.UploadChunks(headers, cancellationToken: cancellationToken);
+        var attempt = await calls.BeginAsync(cancellationToken).ConfigureAwait(false);
+        using var call = content.UploadChunks(attempt.Options);
         var receipts = CountReceiptsAsync();
         try
         {
@@ -291,7 +306,7 @@ public sealed class ContentClient
             var done = size - sent;
             progress?.Invoke(done, size);
             for (var left = missing.Count;
-                await NextAsync(call.ResponseStream, cancellationToken).ConfigureAwait(false);
+                await NextAsync(attempt, call.ResponseStream, cancellationToken).ConfigureAwait(false);
                 left--)
             {
                 if (left == 0) throw Wrong("it sends more receipts than it has received parts");
@@ -304,8 +319,8 @@ public sealed class ContentClient
     private async Task<bool> TryReceiveAsync(string session, LeafTarget target, CancellationToken cancellationToken)
     {
         var (request, before) = (new V1.DownloadChunksRequest { SessionId = session, Leaves = target.Present }, target.MissingBytes);
-        var headers = await calls.HeadersAsync(cancellationToken).ConfigureAwait(false);
-        using var call = content.DownloadChunks(request, headers, cancellationToken: cancellationToken);
+        var attempt = await calls.BeginAsync(cancellationToken).ConfigureAwait(false);
+        using var call = content.DownloadChunks(request, attempt.Options);
         try
         {
             foreach (var leaf in target.Missing)
@@ -314,7 +329,7 @@ public sealed class ContentClient
                 for (var at = 0; at == 0 || at < bytes.Length; at += Part.Bytes)
                 {
                     var part = bytes[at..Math.Min(bytes.Length, at + Part.Bytes)];
-                    var hasPart = await NextAsync(call.ResponseStream, cancellationToken).ConfigureAwait(false);
+                    var hasPart = await NextAsync(attempt, call.ResponseStream, cancellationToken).ConfigureAwait(false);
                     if (!hasPart || call.ResponseStream.Current.Data.Length != part.Length)
                         throw Wrong($"leaf {leaf} does not have its size");
                     call.ResponseStream.Current.Data.Memory.CopyTo(part);
@@ -332,7 +347,7 @@ public sealed class ContentClient
         }
     }
 
-    private async Task<bool> NextAsync<T>(IAsyncStreamReader<T> stream, CancellationToken cancellationToken)
+    private async Task<bool> NextAsync<T>(CallAttempt attempt, IAsyncStreamReader<T> stream, CancellationToken cancellationToken)
     {
         try
         {
@@ -346,7 +361,7 @@ public sealed class ContentClient
         catch (RpcException e)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            throw VivimException.From(e, calls.Node);
+            throw attempt.Fail(e);
         }
     }
 

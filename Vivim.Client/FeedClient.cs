@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using Grpc.Core;
 using Vivim.Protocol;
 using Vivim.Protocol.Transactions;
 using V1 = Vivim.Protocol.V1;
@@ -37,7 +36,8 @@ public sealed class FeedClient
         [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
         var request = new V1.FeedEventsRequest { Feed = feed, Subject = subject, From = $"{from}", Watch = watch };
-        var stream = ResumableStream.ReadAsync(OpenAsync, watch, calls.Node, time, cancellationToken);
+        var stream = ResumableStream.ReadAsync(
+            calls.BeginAsync, o => social.FeedEvents(new(request) { From = $"{from}" }, o), watch, time, cancellationToken);
         await foreach (var item in stream.ConfigureAwait(false))
         {
             if (item.Post is null) from = EventCursor.Parse(item.Progress);
@@ -47,12 +47,6 @@ public sealed class FeedClient
                 yield return item.Post;
             }
         }
-
-        async ValueTask<AsyncServerStreamingCall<V1.FeedEvent>> OpenAsync(CancellationToken token) =>
-            social.FeedEvents(
-                new(request) { From = $"{from}" },
-                await calls.HeadersAsync(token).ConfigureAwait(false),
-                cancellationToken: token);
     }
 
     /// <summary>Says why the person does or does not see a post at this node.</summary>

@@ -1,4 +1,3 @@
-using Grpc.Core;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Client;
@@ -66,7 +65,8 @@ internal sealed class MessagingClient(TokenCalls calls, V1.Messaging.MessagingCl
         calls.CallAsync(o => service.GetMailboxAsync(request, o), cancellationToken);
 
     public IAsyncEnumerable<V1.MailboxSignal> WatchMailboxAsync(CancellationToken cancellationToken = default) =>
-        ResumableStream.ReadAsync(OpenSignalsAsync, endless: true, calls.Node, time, cancellationToken);
+        ResumableStream.ReadAsync(
+            calls.BeginAsync, o => service.WatchMailbox(new(), o), endless: true, time, cancellationToken);
 
     public Task AnswerContactAsync(V1.AnswerContactRequest request, CancellationToken cancellationToken = default) =>
         calls.CallAsync(o => service.AnswerContactAsync(request, o), cancellationToken);
@@ -100,7 +100,4 @@ internal sealed class MessagingClient(TokenCalls calls, V1.Messaging.MessagingCl
     public Task<V1.ListPublicCirclesResponse> ListPublicCirclesAsync(
         string pageToken = "", CancellationToken cancellationToken = default) =>
         calls.CallAsync(o => service.ListPublicCirclesAsync(new() { PageToken = pageToken }, o), cancellationToken);
-
-    private async ValueTask<AsyncServerStreamingCall<V1.MailboxSignal>> OpenSignalsAsync(CancellationToken token) =>
-        service.WatchMailbox(new(), await calls.HeadersAsync(token).ConfigureAwait(false), cancellationToken: token);
 }

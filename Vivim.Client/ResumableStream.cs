@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Grpc.Core;
+using Vivim.Protocol.Errors;
 
 namespace Vivim.Client;
 
@@ -18,16 +19,19 @@ internal static class ResumableStream
     /// The node refused the call, was unreachable for 5 minutes, or sent nothing for <see cref="StallLimit"/>.
     /// </exception>
     public static async IAsyncEnumerable<T> ReadAsync<T>(
-        Func<CancellationToken, ValueTask<AsyncServerStreamingCall<T>>> open,
+        Func<CancellationToken, ValueTask<CallAttempt>> begin,
+        Func<CallOptions, AsyncServerStreamingCall<T>> open,
         bool endless,
-        Uri node,
         TimeProvider time,
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var backoff = new Backoff(time);
+        var attempt = await begin(cancellationToken).ConfigureAwait(false);
+        var hasDelivered = false;
         while (true)
         {
-            using var call = await open(cancellationToken).ConfigureAwait(false);
+            using var call = open(attempt.Options);
+            var node = attempt.Node.Address;
             var failure = new VivimException(
                 VivimException.Unreachable, $"the node at {node.OriginalString} ends the stream again and again; look at its log");
             while (true)
@@ -49,18 +53,39 @@ internal static class ResumableStream
                 }
                 catch (RpcException e)
                 {
-                    failure = VivimException.From(e, node);
-                    if (!failure.IsTransient) throw failure;
+                    failure = attempt.Fail(e);
+                    // The cursor is from another node, which this one may not have caught up with.
+                    var isBehind = hasDelivered && IsInFuture(failure) && attempt.TryAvoidNode();
+                    if (!failure.IsTransient && !isBehind) throw failure;
                     break;
                 }
 
                 if (!more && !endless) yield break;
                 if (!more) break;
                 backoff.Progress();
+                hasDelivered = true;
                 yield return call.ResponseStream.Current;
             }
 
             if (!await backoff.TryWaitAsync(cancellationToken, failure.RetryAfter).ConfigureAwait(false)) throw failure;
+            attempt = await AwaitNodeAsync(begin, backoff, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Begins an attempt, and waits while none of several nodes serves.</summary>
+    public static async Task<CallAttempt> AwaitNodeAsync(
+        Func<CancellationToken, ValueTask<CallAttempt>> begin, Backoff backoff, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            try
+            {
+                return await begin(cancellationToken).ConfigureAwait(false);
+            }
+            catch (VivimException e) when (e.IsTransient)
+            {
+                if (!await backoff.TryWaitAsync(cancellationToken).ConfigureAwait(false)) throw;
+            }
         }
     }
 
@@ -69,4 +94,7 @@ internal static class ResumableStream
         "STREAM_STALLED",
         $"the node at {node.OriginalString} has found nothing for {StallLimit.TotalMinutes:0} minutes "
         + "and does not come to an end: ask another one");
+
+    private static bool IsInFuture(VivimException failure) =>
+        failure.Reason == ErrorReason.CursorInFuture.Name || failure.Reason == ErrorReason.HeightInFuture.Name;
 }

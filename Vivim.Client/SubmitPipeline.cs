@@ -18,8 +18,8 @@ public sealed class SubmitPipeline : IDisposable
     /// <summary>The maximum number of unanswered transactions, whether sent or about to be sent.</summary>
     public const int MaxUnanswered = 4_096;
 
-    private readonly Func<CancellationToken, AsyncDuplexStreamingCall<V1.SubmitRequest, V1.SubmitManyResponse>> open;
-    private readonly Uri node;
+    private readonly Func<CallOptions, AsyncDuplexStreamingCall<V1.SubmitRequest, V1.SubmitManyResponse>> open;
+    private readonly NodeSelector nodes;
     private readonly Backoff backoff;
     private readonly Channel<TransactionEnvelope> input = Channel.CreateBounded<TransactionEnvelope>(MaxUnanswered);
     private readonly SemaphoreSlim places = new(MaxUnanswered);
@@ -28,10 +28,12 @@ public sealed class SubmitPipeline : IDisposable
     private TimeSpan? retryAfter;
 
     internal SubmitPipeline(
-        Func<CancellationToken, AsyncDuplexStreamingCall<V1.SubmitRequest, V1.SubmitManyResponse>> open, Uri node, Backoff backoff)
+        Func<CallOptions, AsyncDuplexStreamingCall<V1.SubmitRequest, V1.SubmitManyResponse>> open,
+        NodeSelector nodes,
+        Backoff backoff)
     {
         this.open = open;
-        this.node = node;
+        this.nodes = nodes;
         this.backoff = backoff;
     }
 
@@ -48,7 +50,7 @@ public sealed class SubmitPipeline : IDisposable
                     yield return submission;
                 if (IsFinished()) break;
                 if (await backoff.TryWaitAsync(cancellationToken, retryAfter).ConfigureAwait(false)) continue;
-                var message = $"the node at {node.OriginalString} has answered no transaction for too long; look at its log";
+                var message = $"the node at {nodes.Current.OriginalString} has answered no transaction for too long; look at its log";
                 throw new VivimException(VivimException.Unreachable, message);
             }
         }
@@ -90,11 +92,12 @@ public sealed class SubmitPipeline : IDisposable
     private async IAsyncEnumerable<Submission> StreamOnceAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        using var call = open(stop.Token);
+        var attempt = await ResumableStream.AwaitNodeAsync(nodes.BeginAsync, backoff, stop.Token).ConfigureAwait(false);
+        using var call = open(attempt.Options);
         var sending = SendAsync(call.RequestStream, stop.Token);
         try
         {
-            while (await AnsweredAsync(call.ResponseStream, cancellationToken).ConfigureAwait(false) is { } submission)
+            while (await AnsweredAsync(attempt, call.ResponseStream, cancellationToken).ConfigureAwait(false) is { } submission)
             {
                 backoff.Progress();
                 yield return submission;
@@ -132,7 +135,8 @@ public sealed class SubmitPipeline : IDisposable
     }
 
     /// <summary>The next answer; null at the stream's end or when the connection broke.</summary>
-    private async Task<Submission?> AnsweredAsync(IAsyncStreamReader<V1.SubmitManyResponse> responses, CancellationToken cancellationToken)
+    private async Task<Submission?> AnsweredAsync(
+        CallAttempt attempt, IAsyncStreamReader<V1.SubmitManyResponse> responses, CancellationToken cancellationToken)
     {
         retryAfter = null;
         try
@@ -145,7 +149,7 @@ public sealed class SubmitPipeline : IDisposable
         }
         catch (RpcException e)
         {
-            var failure = VivimException.From(e, node);
+            var failure = attempt.Fail(e);
             if (!failure.IsTransient) throw failure;
             retryAfter = failure.RetryAfter;
             return null;

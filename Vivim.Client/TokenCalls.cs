@@ -30,27 +30,36 @@ internal sealed class TokenCalls(VivimClient client, SigningKey? key, TimeProvid
         if (key is null) return await client.CallAsync(call, cancellationToken).ConfigureAwait(false);
         var chainId = token?.ChainId ?? await ChainIdAsync(cancellationToken).ConfigureAwait(false);
         // Retries can outlast a token, so each attempt gets its own headers.
-        return await client.CallAsync(o => call(o.WithHeaders(CreateHeaders(key, chainId))), cancellationToken)
+        return await client.CallAsync(call, limit: null, attempt => Authorize(attempt, key, chainId), cancellationToken)
             .ConfigureAwait(false);
     }
 
-    /// <summary>The metadata of a call.</summary>
-    public async Task<Metadata> HeadersAsync(CancellationToken cancellationToken) =>
-        key is null
-            ? []
-            : CreateHeaders(key, token?.ChainId ?? await ChainIdAsync(cancellationToken).ConfigureAwait(false));
+    /// <inheritdoc cref="VivimClient.RunSessionAsync"/>
+    public Task<T> RunSessionAsync<T>(Func<Task<T>> run, CancellationToken cancellationToken) =>
+        client.RunSessionAsync(run, cancellationToken);
 
-    private Metadata CreateHeaders(SigningKey signer, string chainId)
+    /// <summary>Chooses the node for a stream, and adds the token.</summary>
+    public async ValueTask<CallAttempt> BeginAsync(CancellationToken cancellationToken)
+    {
+        if (key is null) return await client.Selector.BeginAsync(cancellationToken).ConfigureAwait(false);
+        var chainId = token?.ChainId ?? await ChainIdAsync(cancellationToken).ConfigureAwait(false);
+        var attempt = await client.Selector.BeginAsync(cancellationToken).ConfigureAwait(false);
+        Authorize(attempt, key, chainId);
+        return attempt;
+    }
+
+    private void Authorize(CallAttempt attempt, SigningKey signer, string chainId)
     {
         var now = time.GetUtcNow().ToUnixTimeMilliseconds();
+        var host = CallerToken.NodeOf(attempt.Node.Address);
         var current = token;
-        if (current is null || now < current.IssuedAtMs || current.ExpiresAtMs - now < Reserve.TotalMilliseconds)
+        if (current?.Node != host || now < current.IssuedAtMs || current.ExpiresAtMs - now < Reserve.TotalMilliseconds)
         {
-            current = CallerToken.Sign(chainId, CallerToken.NodeOf(Node), signer, now, Lifetime);
+            current = CallerToken.Sign(chainId, host, signer, now, Lifetime);
             token = current;
         }
 
-        return new() { { "authorization", $"Bearer {current.ToText()}" } };
+        attempt.Headers.Add("authorization", $"Bearer {current.ToText()}");
     }
 
     /// <summary>

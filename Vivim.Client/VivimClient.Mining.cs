@@ -38,11 +38,7 @@ public sealed partial class VivimClient
         await GetStatusAsync(cancellationToken).ConfigureAwait(false);
         var mining = new V1.Mining.MiningClient(channel);
         var stream = ResumableStream.ReadAsync(
-            ct => ValueTask.FromResult(mining.WatchHeads(new(), cancellationToken: ct)),
-            endless: true,
-            Node,
-            time,
-            cancellationToken);
+            Selector.BeginAsync, o => mining.WatchHeads(new(), o), endless: true, time, cancellationToken);
         await foreach (var move in stream.ConfigureAwait(false)) yield return move;
     }
 

@@ -20,9 +20,9 @@ public sealed partial class VivimClient
         await GetStatusAsync(cancellationToken).ConfigureAwait(false);
         var next = Math.Max(from, 1);
         var stream = ResumableStream.ReadAsync(
-            ct => ValueTask.FromResult(
-                chain.StreamBlocks(new() { FromHeight = next, Watch = watch, OmitLegacyReceipts = true }, cancellationToken: ct)),
-            watch, Node, time, cancellationToken);
+            Selector.BeginAsync,
+            o => chain.StreamBlocks(new() { FromHeight = next, Watch = watch, OmitLegacyReceipts = true }, o),
+            watch, time, cancellationToken);
         await foreach (var block in stream.ConfigureAwait(false))
         {
             if (block.Height < next) continue;
@@ -65,8 +65,9 @@ public sealed partial class VivimClient
         await GetStatusAsync(cancellationToken).ConfigureAwait(false);
         var waitingSince = time.GetTimestamp();
         var stream = ResumableStream.ReadAsync(
-            ct => ValueTask.FromResult(chain.SubscribeEvents(new(request) { From = $"{from}" }, cancellationToken: ct)),
-            watch, Node, time, cancellationToken);
+            Selector.BeginAsync,
+            o => chain.SubscribeEvents(new(request) { From = $"{from}" }, o),
+            watch, time, cancellationToken);
         await foreach (var item in stream.ConfigureAwait(false))
         {
             // A node could keep sending progress markers forever.

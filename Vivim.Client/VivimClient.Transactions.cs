@@ -40,7 +40,7 @@ public sealed partial class VivimClient
         SubmitAsync(transaction, Backoff.DefaultLimit, cancellationToken);
 
     /// <summary>
-    /// Submits a transaction with a chosen retry period. Use this overload to fail over to another node with the same bytes.
+    /// Submits a transaction with a chosen retry period. Another operator may be given the same bytes afterwards.
     /// </summary>
     /// <param name="patience">How long to retry if the node does not answer. Zero makes a single attempt.</param>
     public Task<V1.SubmitResponse> SubmitAsync(
@@ -57,7 +57,7 @@ public sealed partial class VivimClient
     public async IAsyncEnumerable<Submission> SubmitManyAsync(
         IAsyncEnumerable<TransactionEnvelope> transactions, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
-        using var pipeline = new SubmitPipeline(ct => chain.SubmitMany(cancellationToken: ct), Node, new Backoff(time));
+        using var pipeline = new SubmitPipeline(chain.SubmitMany, Selector, new Backoff(time));
         await foreach (var submission in pipeline.RunAsync(transactions, cancellationToken).ConfigureAwait(false))
             yield return submission;
     }

@@ -1,7 +1,5 @@
 using System.Net;
-using System.Net.Sockets;
 using Grpc.Core;
-using Grpc.Net.Client;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using V1 = Vivim.Protocol.V1;
@@ -9,9 +7,10 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Client;
 
 /// <summary>
-/// A connection to one node. Results that are <c>V1</c> messages are the node's unverified claims. Verified results use the types of
-/// <c>Vivim.Protocol</c>. Safe for concurrent use. Every method throws <see cref="VivimException"/> if the node refuses the call or does
-/// not answer. A client can have 200 streams open. For more, connect again.
+/// A connection to one node, or to any node of one cluster. Results that are <c>V1</c> messages are the node's unverified
+/// claims. Verified results use the types of <c>Vivim.Protocol</c>. Safe for concurrent use. Every method throws
+/// <see cref="VivimException"/> if the node refuses the call or does not answer. A client can have 200 streams open.
+/// For more, connect again.
 /// </summary>
 public sealed partial class VivimClient : IDisposable
 {
@@ -27,21 +26,23 @@ public sealed partial class VivimClient : IDisposable
     /// </summary>
     internal const int RoomRetries = 5;
 
-    /// <summary>The largest message that the client accepts, in bytes. It fits the largest block with its receipts.</summary>
-    private const int MaxMessageSize = 64 << 20;
+    /// <summary>The default patience with several nodes. It outlasts a failover of their database.</summary>
+    private static readonly TimeSpan ClusterPatience = TimeSpan.FromMinutes(1);
 
-    private readonly GrpcChannel channel;
+    private readonly CallInvoker channel;
     private readonly TimeProvider time;
-    private readonly TimeSpan patience;
+    private readonly TimeSpan? patience;
     private readonly V1.Chain.ChainClient chain;
     private readonly V1.Identity.IdentityClient identity;
     private readonly V1.Graph.GraphClient graph;
     private ulong minHeight;
 
-    private VivimClient(Uri node, GrpcChannel channel, TimeProvider time, TimeSpan patience)
+    private VivimClient(IReadOnlyList<Uri> nodes, IPAddress? source, TimeProvider time, TimeSpan? patience)
     {
-        Node = node;
-        this.channel = channel;
+        var pingInterval = TimeSpan.FromSeconds(nodes.Count > 1 ? 5 : 10);
+        Nodes = nodes;
+        Selector = new([.. nodes.Select(node => new NodeChannel(node, source, pingInterval))], () => MinHeight, time);
+        channel = Selector.Invoker;
         this.time = time;
         this.patience = patience;
         chain = new V1.Chain.ChainClient(channel);
@@ -49,8 +50,11 @@ public sealed partial class VivimClient : IDisposable
         graph = new V1.Graph.GraphClient(channel);
     }
 
-    /// <summary>The address given to <see cref="Connect"/>.</summary>
-    public Uri Node { get; }
+    /// <summary>The address that calls go to at present.</summary>
+    public Uri Node => Selector.Current;
+
+    /// <summary>All addresses of this client.</summary>
+    public IReadOnlyList<Uri> Nodes { get; }
 
     /// <summary>
     /// Reads answer from this height or a later one, or else fail with NODE_BEHIND. Each receipt that this client awaits raises it.
@@ -59,6 +63,11 @@ public sealed partial class VivimClient : IDisposable
     /// </summary>
     public ulong MinHeight => Interlocked.Read(ref minHeight);
 
+    internal NodeSelector Selector { get; }
+
+    /// <summary>By default, a client that has never reached a node fails at once, as one that is offline should.</summary>
+    private TimeSpan Patience => patience ?? (Selector.HasAnswered ? ClusterPatience : TimeSpan.Zero);
+
     /// <summary>Creates a client. The first call opens the connection.</summary>
     /// <param name="node">The node's address, or null for <see cref="DefaultNode"/>. <c>http://</c> means HTTP/2 without TLS.</param>
     /// <param name="patience">
@@ -66,28 +75,25 @@ public sealed partial class VivimClient : IDisposable
     /// no capacity for a call.
     /// </param>
     /// <param name="source">The local address to call from, or null to let the system choose.</param>
-    public static VivimClient Connect(Uri? node = null, TimeSpan? patience = null, TimeProvider? time = null, IPAddress? source = null)
+    public static VivimClient Connect(
+        Uri? node = null, TimeSpan? patience = null, TimeProvider? time = null, IPAddress? source = null) =>
+        ConnectToCluster([node ?? DefaultNode], patience, time, source);
+
+    /// <summary>
+    /// Creates a client that calls the first ready node, and moves to another when that one fails. Streams go on from their
+    /// cursors. A call that must not happen twice is not repeated: it fails with <see cref="VivimException.OutcomeUnknown"/>.
+    /// Calls fail with NODES_DIFFER if the nodes have different chains or operators.
+    /// </summary>
+    /// <param name="nodes">Nodes of one cluster. With a single address, this is <see cref="Connect"/>.</param>
+    /// <param name="patience">How long a call outlasts an outage. Null means a minute, once any node has answered.</param>
+    /// <param name="source">The local address to call from, or null to let the system choose.</param>
+    /// <exception cref="ArgumentException">There is no address.</exception>
+    public static VivimClient ConnectToCluster(
+        IEnumerable<Uri> nodes, TimeSpan? patience = null, TimeProvider? time = null, IPAddress? source = null)
     {
-        node ??= DefaultNode;
-        var handler = new SocketsHttpHandler
-        {
-            // It includes the TLS handshake, for which a busy machine has needed more than 5 s.
-            ConnectTimeout = TimeSpan.FromSeconds(15),
-            KeepAlivePingDelay = TimeSpan.FromSeconds(10),
-            KeepAlivePingTimeout = TimeSpan.FromSeconds(10),
-            EnableMultipleHttp2Connections = true,
-            UseProxy = !node.IsLoopback,
-            ConnectCallback = source is null ? null : (to, cancellationToken) => OpenAsync(source, to.DnsEndPoint, cancellationToken),
-        };
-        var options = new GrpcChannelOptions
-        {
-            HttpHandler = new StreamReplayGuard(handler),
-            DisposeHttpClient = true,
-            MaxReceiveMessageSize = MaxMessageSize,
-            InitialReconnectBackoff = TimeSpan.FromMilliseconds(100),
-            MaxReconnectBackoff = TimeSpan.FromSeconds(1),
-        };
-        return new VivimClient(node, GrpcChannel.ForAddress(node, options), time ?? TimeProvider.System, patience ?? TimeSpan.Zero);
+        IReadOnlyList<Uri> distinct = [.. nodes.Distinct()];
+        if (distinct.Count == 0) throw new ArgumentException("A client needs at least one address.", nameof(nodes));
+        return new VivimClient(distinct, source, time ?? TimeProvider.System, patience);
     }
 
     /// <summary>Raises <see cref="MinHeight"/> to a height that the caller knows from elsewhere, such as another node.</summary>
@@ -171,26 +177,35 @@ public sealed partial class VivimClient : IDisposable
     public PeerOperator OperatePeers(SigningKey key) => new(new TokenCalls(this, key, time), new V1.Peers.PeersClient(channel));
 
     /// <summary>Closes the connection, and ends the calls under way.</summary>
-    public void Dispose() => channel.Dispose();
+    public void Dispose() => Selector.Dispose();
 
     /// <summary>Makes a call, and retries it for as long as the client's patience allows.</summary>
     internal Task<T> CallAsync<T>(Func<CallOptions, AsyncUnaryCall<T>> call, CancellationToken cancellationToken) =>
-        CallAsync(call, patience, cancellationToken);
+        CallAsync(call, limit: null, cancellationToken);
 
     /// <summary>
-    /// Retries a call until the node answers, for at most <paramref name="limit"/> plus one last attempt.
+    /// Retries a call until a node answers, for at most <paramref name="limit"/> plus one last attempt.
     /// If the node has no capacity, retries after the delay that it asks for, <see cref="RoomRetries"/> times even without patience.
     /// </summary>
-    private async Task<T> CallAsync<T>(Func<CallOptions, AsyncUnaryCall<T>> call, TimeSpan limit, CancellationToken cancellationToken)
+    /// <param name="limit">Null for the client's patience.</param>
+    /// <param name="authorize">Adds a token to an attempt.</param>
+    internal async Task<T> CallAsync<T>(
+        Func<CallOptions, AsyncUnaryCall<T>> call,
+        TimeSpan? limit,
+        Action<CallAttempt>? authorize,
+        CancellationToken cancellationToken)
     {
-        var backoff = new Backoff(time, limit);
+        Backoff? backoff = null;
         var roomBackoff = new Backoff(time);
-        for (var attempt = 0; ; attempt++)
+        for (var retries = 0; ; retries++)
         {
+            CallAttempt? attempt = null;
+            VivimException failure;
             try
             {
-                using var pending =
-                    call(new CallOptions(deadline: time.GetUtcNow().UtcDateTime + CallTimeout, cancellationToken: cancellationToken));
+                attempt = await Selector.BeginAsync(cancellationToken).ConfigureAwait(false);
+                authorize?.Invoke(attempt);
+                using var pending = call(attempt.Options.WithDeadline(time.GetUtcNow().UtcDateTime + CallTimeout));
                 return await pending.ResponseAsync.ConfigureAwait(false);
             }
             catch (RpcException e) when (cancellationToken.IsCancellationRequested)
@@ -199,31 +214,57 @@ public sealed partial class VivimClient : IDisposable
             }
             catch (RpcException e)
             {
-                var failure = VivimException.From(e, Node);
-                if (!failure.IsTransient) throw failure;
-                if (await backoff.TryWaitAsync(cancellationToken, failure.RetryAfter).ConfigureAwait(false)) continue;
-                // On an idle chain, the block that certifies MinHeight can take longer than one call may wait.
-                var isDue = failure.IsNoRoom || (failure.Reason == ErrorReason.NotYetCertified.Name && MinHeight > 0);
-                if (!isDue || attempt >= RoomRetries) throw failure;
-                if (!await roomBackoff.TryWaitAsync(cancellationToken, failure.RetryAfter).ConfigureAwait(false))
-                    throw failure;
+                failure = attempt!.Fail(e);
+            }
+            catch (VivimException e) when (e.IsTransient)
+            {
+                failure = e;
+            }
+
+            backoff ??= new Backoff(time, limit ?? Patience);
+            if (MayRepeat(attempt, failure)
+                && await backoff.TryWaitAsync(cancellationToken, failure.RetryAfter).ConfigureAwait(false))
+            {
+                continue;
+            }
+
+            // On an idle chain, the block that certifies MinHeight can take longer than one call may wait.
+            var isDue = failure.IsNoRoom || (failure.Reason == ErrorReason.NotYetCertified.Name && MinHeight > 0);
+            if (!isDue || retries >= RoomRetries) throw failure;
+            if (!await roomBackoff.TryWaitAsync(cancellationToken, failure.RetryAfter).ConfigureAwait(false)) throw failure;
+        }
+    }
+
+    /// <summary>Runs calls that share a session at one node. With several nodes, it begins again if that node is lost.</summary>
+    internal async Task<T> RunSessionAsync<T>(Func<Task<T>> run, CancellationToken cancellationToken)
+    {
+        Backoff? backoff = null;
+        var moves = 0;
+        while (true)
+        {
+            var before = Node;
+            try
+            {
+                return await run().ConfigureAwait(false);
+            }
+            catch (VivimException e) when (Selector.HasSeveral && (e.IsOutage || e.Reason == ErrorReason.SessionUnknown.Name))
+            {
+                backoff ??= new Backoff(time, Patience);
+                // In a rolling restart, a long transfer can lose each node once.
+                if (Node != before && ++moves <= Nodes.Count) backoff.Progress();
+                if (!await backoff.TryWaitAsync(cancellationToken, e.RetryAfter).ConfigureAwait(false)) throw;
             }
         }
     }
 
-    private static async ValueTask<Stream> OpenAsync(IPAddress source, EndPoint node, CancellationToken cancellationToken)
+    private Task<T> CallAsync<T>(
+        Func<CallOptions, AsyncUnaryCall<T>> call, TimeSpan? limit, CancellationToken cancellationToken) =>
+        CallAsync(call, limit, authorize: null, cancellationToken);
+
+    /// <param name="attempt">Null if no node was found to call.</param>
+    private bool MayRepeat(CallAttempt? attempt, VivimException failure)
     {
-        var socket = new Socket(source.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        try
-        {
-            socket.Bind(new IPEndPoint(source, 0));
-            await socket.ConnectAsync(node, cancellationToken).ConfigureAwait(false);
-            return new NetworkStream(socket, ownsSocket: true);
-        }
-        catch
-        {
-            socket.Dispose();
-            throw;
-        }
+        if (!Selector.HasSeveral || attempt is null) return failure.IsTransient;
+        return failure.IsNoRoom || (failure.IsOutage && (attempt.IsRepeatable || failure.IsUnsent));
     }
 }

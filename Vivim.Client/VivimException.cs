@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using Grpc.Core;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
@@ -9,6 +10,9 @@ public sealed class VivimException : Exception
 {
     /// <summary>The reason when no node answered at all.</summary>
     public const string Unreachable = "NODE_UNREACHABLE";
+
+    /// <summary>The reason when a client's addresses belong to different chains or operators.</summary>
+    public const string NodesDiffer = "NODES_DIFFER";
 
     /// <summary>The reasons that a node gives when it has no capacity for a call (docs/spec/errors.md).</summary>
     private static readonly string[] NoRoom = ["CONNECTIONS_LIMITED", "CALLS_LIMITED", "ANSWERS_LIMITED", "RATE_LIMITED"];
@@ -38,6 +42,18 @@ public sealed class VivimException : Exception
     /// <summary>True if the node had no capacity for the call and executed none of it.</summary>
     internal bool IsNoRoom => NoRoom.Contains(Reason);
 
+    /// <summary>True if the node or its cluster cannot serve for now. A failure of a provider or a peer is no outage.</summary>
+    internal bool IsOutage => OutcomeUnknown && Reason is not
+        ("CONTENT_UNAVAILABLE" or "HOME_UNREACHABLE" or "NOT_YET_CERTIFIED" or "PROVIDER_BROKE_OFF" or "PROVIDER_UNAVAILABLE");
+
+    /// <summary>True if something that all nodes share has failed, so that another node is unlikely to do better.</summary>
+    internal bool IsClusterOutage => Reason is "DATABASE_UNAVAILABLE" or "OUTCOME_UNKNOWN" or "POOL_SILENT" or "WORKER_AWAY";
+
+    /// <summary>True if no connection was made, so that the request has reached no node.</summary>
+    internal bool IsUnsent => (InnerException as RpcException)?.Status.DebugException
+        is SocketException { SocketErrorCode: SocketError.ConnectionRefused or SocketError.HostNotFound }
+        or HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError };
+
     /// <summary>Reads why the node has refused or dropped a transaction.</summary>
     public static VivimException From(Protocol.V1.Refused refused) => new(refused.Reason, refused.Message)
     {
@@ -45,6 +61,9 @@ public sealed class VivimException : Exception
         Metadata = ErrorMetadata.FromMap(refused.Metadata),
         RetryAfter = refused.RetryDelayMs == 0 ? null : TimeSpan.FromMilliseconds(Math.Min(refused.RetryDelayMs, int.MaxValue)),
     };
+
+    /// <summary>None of several nodes serves. An earlier attempt of the call may have reached one.</summary>
+    internal static VivimException ForNoNode(string message) => new(Unreachable, message) { OutcomeUnknown = true };
 
     /// <summary>Reads a failed call's status and its google.rpc.ErrorInfo.</summary>
     /// <param name="node">The node that was called.</param>

@@ -49,7 +49,7 @@ internal static class ChainCommands
         };
         context.Terminal.Show(
             view,
-            ("node", $"{context.Node.OriginalString}, version {status.NodeVersion}"),
+            ("node", $"{context.Client.Node.OriginalString}, version {status.NodeVersion}"),
             ("health", Health(status)),
             ("warning", status.Warnings.Count == 0 ? null : status.Warnings),
             ("risks", report.Lines),

@@ -33,10 +33,10 @@ internal sealed class CommandContext : IDisposable
         Keys = keys;
         this.readerGone = readerGone;
         People = new People(keys);
-        Node = arguments.GetValue(GlobalOptions.Node)!;
+        Nodes = arguments.GetValue(GlobalOptions.Node)!;
         client = new Lazy<VivimClient>(() =>
         {
-            var connected = VivimClient.Connect(Node);
+            var connected = VivimClient.ConnectToCluster(Nodes);
             connected.CheckpointFolder = keys.Folder;
             return connected;
         });
@@ -50,7 +50,7 @@ internal sealed class CommandContext : IDisposable
 
     public People People { get; }
 
-    public Uri Node { get; }
+    public IReadOnlyList<Uri> Nodes { get; }
 
     public VivimClient Client => client.Value;
 
@@ -103,7 +103,7 @@ internal sealed class CommandContext : IDisposable
         if (Keys.Contains(OperatorKey)) return Keys.Open(OperatorKey);
         var own = ReadNodesAddress();
         // Another user may listen on another port of this machine, and would use the token at this folder's node.
-        if (Node.IsLoopback && own == $"{Node.Host}:{Node.Port}" && File.Exists(NodesOperatorKey))
+        if (Nodes.All(node => node.IsLoopback && own == $"{node.Host}:{node.Port}") && File.Exists(NodesOperatorKey))
             return KeyStore.OpenFile(NodesOperatorKey);
         var remedy = own is null
             ? "repeat the command in the folder in which you started the node"
@@ -116,8 +116,8 @@ internal sealed class CommandContext : IDisposable
     }
 
     /// <summary>Whether the command calls a node on this machine that is the user's usual one, or that of ./data.</summary>
-    public bool IsOwnNode() => Node.IsLoopback
-        && (Arguments.GetResult(GlobalOptions.Node) is not { Implicit: false } || ReadNodesAddress() == $"{Node.Host}:{Node.Port}");
+    public bool IsOwnNode() => Nodes.All(node => node.IsLoopback
+        && (Arguments.GetResult(GlobalOptions.Node) is not { Implicit: false } || ReadNodesAddress() == $"{node.Host}:{node.Port}"));
 
     /// <summary>
     /// Makes a client for an operator's calls; the caller disposes it. All programs of this machine, a proxy too, share the node's limits
@@ -125,8 +125,9 @@ internal sealed class CommandContext : IDisposable
     /// </summary>
     public VivimClient ConnectAsOperator()
     {
-        var isShared = OperatingSystem.IsLinux() && Node.Host == "127.0.0.1";
-        return VivimClient.Connect(Node, source: isShared ? new IPAddress([127, 128, .. RandomNumberGenerator.GetBytes(2)]) : null);
+        var isShared = OperatingSystem.IsLinux() && Nodes.All(node => node.Host == "127.0.0.1");
+        return VivimClient.ConnectToCluster(
+            Nodes, source: isShared ? new IPAddress([127, 128, .. RandomNumberGenerator.GetBytes(2)]) : null);
     }
 
     /// <summary>

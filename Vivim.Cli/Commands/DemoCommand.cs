@@ -45,7 +45,7 @@ internal static class DemoCommand
             Action<DemoStep> show = step => Show(context.Terminal, step);
             using DemoScript demo = context.Arguments.GetValue(which) switch
             {
-                "social" => new SocialDemo(context.Node, context.Arguments.GetValue(reader) ?? context.Node, open, show),
+                "social" => new SocialDemo(context.Nodes[0], context.Arguments.GetValue(reader) ?? context.Nodes[0], open, show),
                 "agents" => new AgentsDemo(file?.FullName ?? GatewayProcess.Find(), open, show),
                 "governance" => new GovernanceDemo(file?.FullName ?? GatewayProcess.Find(), open, show),
                 _ => new DemoRun(file?.FullName ?? GatewayProcess.Find(), open, show),

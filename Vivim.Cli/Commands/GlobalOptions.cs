@@ -10,6 +10,7 @@ namespace Vivim.Cli.Commands;
 internal static class GlobalOptions
 {
     private const string DefaultKey = "default";
+    private const string HasUser = "a node's address has no user and no password: leave out what stands before the @";
 
     public static readonly Option<bool> Json = new("--json")
     {
@@ -17,12 +18,13 @@ internal static class GlobalOptions
         Recursive = true,
     };
 
-    public static readonly Option<Uri> Node = new("--node")
+    public static readonly Option<Uri[]> Node = new("--node")
     {
-        Description = "The node's gRPC address (environment: VIVIM_NODE)",
+        Description = "The node's gRPC address, or several of one cluster between commas (environment: VIVIM_NODE)",
         HelpName = "URI",
         Recursive = true,
-        CustomParser = ParseNode,
+        Arity = ArgumentArity.ExactlyOne,
+        CustomParser = static result => ParseNodes(result.Tokens[0].Value, result),
         DefaultValueFactory = NodeOfEnvironment,
     };
 
@@ -41,10 +43,29 @@ internal static class GlobalOptions
     /// <summary>Reads a node's address, or adds an error to the result.</summary>
     public static Uri? ParseNode(ArgumentResult result) => ParseNode(result.Tokens[0].Value, result);
 
-    private static Uri NodeOfEnvironment(ArgumentResult result) =>
+    private static Uri[] NodeOfEnvironment(ArgumentResult result) =>
         Environment.GetEnvironmentVariable("VIVIM_NODE") is { Length: > 0 } text
-            ? ParseNode(text, result) ?? VivimClient.DefaultNode
-            : VivimClient.DefaultNode;
+            ? ParseNodes(text, result) ?? [VivimClient.DefaultNode]
+            : [VivimClient.DefaultNode];
+
+    private static Uri[]? ParseNodes(string text, ArgumentResult result)
+    {
+        // A comma may be inside a password, no part of which may be quoted.
+        if (text.Contains('@', StringComparison.Ordinal) && text.Contains(',', StringComparison.Ordinal))
+        {
+            result.AddError(HasUser);
+            return null;
+        }
+
+        var nodes = new List<Uri>();
+        foreach (var address in text.Split(',', StringSplitOptions.TrimEntries))
+        {
+            if (ParseNode(address, result) is not { } node) return null;
+            nodes.Add(node);
+        }
+
+        return [.. nodes];
+    }
 
     private static Uri? ParseNode(string text, ArgumentResult result)
     {
@@ -54,7 +75,7 @@ internal static class GlobalOptions
         if (isAddress)
         {
             // Not quoted: it would be in every log that keeps what this prints.
-            result.AddError("a node's address has no user and no password: leave out what stands before the @");
+            result.AddError(HasUser);
             return null;
         }
 

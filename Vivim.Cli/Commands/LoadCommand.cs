@@ -94,7 +94,7 @@ internal static class LoadCommand
     private static async Task<int> RunAsync(CommandContext context, ParsedGraph parsed, CancellationToken cancellationToken)
     {
         await context.Client.GetStatusAsync(cancellationToken);
-        using var patient = VivimClient.Connect(context.Node, Backoff.DefaultLimit);
+        using var patient = VivimClient.ConnectToCluster(context.Nodes, Backoff.DefaultLimit);
         var load = new GraphLoad(patient, parsed.Graph, TimeProvider.System);
         var result = await ProgressBars.RunAsync(context.Terminal, report => load.RunAsync(report, cancellationToken));
         context.Terminal.Show(

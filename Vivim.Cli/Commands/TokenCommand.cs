@@ -19,7 +19,9 @@ internal static class TokenCommand
             using var key = context.Arguments.GetValue(asOperator) ? context.OpenOperatorKey() : context.OpenKey();
             var status = await context.Client.GetStatusAsync(cancellationToken);
             var nowMs = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
-            var signed = CallerToken.Sign(status.ChainId, CallerToken.NodeOf(context.Node), key, nowMs, CallerToken.MaxLifetime);
+            var node = context.Client.Node;
+            if (context.Nodes.Count > 1) context.Terminal.Remark($"The token is for {node.OriginalString}.");
+            var signed = CallerToken.Sign(status.ChainId, CallerToken.NodeOf(node), key, nowMs, CallerToken.MaxLifetime);
             var token = signed.ToText();
             context.Terminal.ShowLine(new { token, signed.ExpiresAtMs }, $"{token}");
             return ExitCodes.Success;

@@ -72,6 +72,9 @@ internal sealed class FakeNode : IAsyncDisposable
     /// <summary>Breaks the connection under a call, as a killed node does.</summary>
     public static void Break(ServerCallContext context) => context.GetHttpContext().Abort();
 
+    /// <summary>Closes the port, and breaks all connections.</summary>
+    public Task StopAsync() => application.StopAsync(new CancellationToken(canceled: true));
+
     public async ValueTask DisposeAsync()
     {
         Client.Dispose();

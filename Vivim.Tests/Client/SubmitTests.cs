@@ -64,8 +64,11 @@ public sealed class SubmitTests
     public async Task A_write_that_never_ends_does_not_outlive_its_call()
     {
         var stuck = new StuckCall();
+        using var client = VivimClient.Connect(Nowhere);
         using var pipeline = new SubmitPipeline(
-            _ => new(stuck, stuck, Task.FromResult(new Metadata()), () => default, () => [], () => { }), Nowhere, new(TimeProvider.System));
+            _ => new(stuck, stuck, Task.FromResult(new Metadata()), () => default, () => [], () => { }),
+            client.Selector,
+            new(TimeProvider.System));
 
         var submitting = pipeline.RunAsync(TransactionsAsync(1), CancellationToken.None).ToListAsync().AsTask();
 

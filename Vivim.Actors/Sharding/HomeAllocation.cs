@@ -3,11 +3,13 @@ using System.Text;
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Cluster.Sharding;
+using Akka.Util;
 
 namespace Vivim.Actors.Sharding;
 
 /// <summary>
 /// Runs each shard on its home, the member with the shard's role. While the home is not up, the shard runs on another member.
+/// That is one with the newest version, because a rolling upgrade will stop the others.
 /// Working shards move back one at a time.
 /// Rendezvous hashing chooses the substitute, so shards with the same name stay together across all regions that use this strategy.
 /// </summary>
@@ -43,6 +45,7 @@ public sealed class HomeAllocation(Cluster cluster, Func<string, string?> roleOf
         var members = Up();
         return regions.OrderByDescending(region =>
             members.TryGetValue(AddressOf(region), out var member) ? (member.HasRole(role) ? 2 : 1) : 0)
+            .ThenByDescending(region => members.GetValueOrDefault(AddressOf(region))?.AppVersion ?? AppVersion.Zero)
             .ThenBy(region => Weight(shard, AddressOf(region))).First();
     }
 

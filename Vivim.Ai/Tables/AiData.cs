@@ -8,8 +8,8 @@ internal static class AiData
 {
     public static readonly Schema Schema = new(
         new Migration(1, KeyTable.Schema + CallTable.Schema + BatchTable.Schema + JobTable.Schema + NoteTable.Schema),
-        new Migration(2, RestoreTable.Schema),
-        new Migration(3, ItemTable.Schema));
+        new Migration(2, RestoreTable.Schema) { IsAdditive = true },
+        new Migration(3, ItemTable.Schema) { IsAdditive = true });
 
     /// <summary>Jobs stay out: they hold prompts, and their tasks are in no backup.</summary>
     public static readonly PartTables Tables = new(

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Google.Protobuf;
 using Vivim.Actors.Parts;
 using Vivim.Chain.Queries;
+using Vivim.Gateway.Clustering;
 using Vivim.Gateway.Health;
 using Vivim.Gateway.Rpc;
 using Vivim.Protocol;
@@ -10,7 +11,8 @@ using Vivim.Protocol.V1;
 namespace Vivim.Gateway.Chain;
 
 /// <summary>What everybody asks again and again, as messages. The large ones are made once and shared: nobody may change them.</summary>
-internal sealed class StatusAnswers(Offered<IChain> chain, IReadiness readiness, TimeProvider clock)
+internal sealed class StatusAnswers(
+    Offered<IChain> chain, Offered<ClusterIdentity> cluster, IReadiness readiness, TimeProvider clock)
 {
     private readonly ConditionalWeakTable<ValidatorList, ListValidatorsResponse> lists = [];
     private GetGenesisResponse? genesis;
@@ -38,6 +40,7 @@ internal sealed class StatusAnswers(Offered<IChain> chain, IReadiness readiness,
         answer.NetworkHeight = Math.Max(answer.Height, status.Sync?.NetworkHeight ?? 0);
         answer.CatchUpMs = status.Sync?.Remaining is { } remaining ? (long)remaining.TotalMilliseconds : -1;
         answer.Mining = chain.Value.Heads?.View.ToMessage();
+        answer.ClusterId = cluster.Value.Id;
         answer.NodeVersion = ProgramVersion.Full;
         var health = readiness.Health;
         answer.Problems.AddRange(health.Problems);

@@ -4,6 +4,7 @@ using Npgsql;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
 using Vivim.Gateway.Node;
+using Vivim.Storage.Tables;
 
 namespace Vivim.Gateway.Init;
 
@@ -39,18 +40,31 @@ internal static class JournalTables
     /// <exception cref="StartException">The tables cannot be made.</exception>
     public static async Task Make(DatabaseSettings.PostgreSql shared, IReadOnlyList<INodePart> parts, CancellationToken cancellation)
     {
-        using var database = NodeJournals.Open(shared);
-        using var system = ActorSystem.Create("vivim-init", AkkaConfiguration.OfJournals(database, parts));
-        foreach (var group in NodeJournals.GroupsOf(parts)) await Start(system, $"vivim-journals.{group}", shared);
-        await system.Terminate();
         await using var connection = new NpgsqlConnection(shared.ConnectionString);
         await connection.OpenAsync(cancellation);
-        var triggers = NodeJournals.GroupsOf(parts).Select(group =>
+        // Even DDL that changes nothing locks its table, and running validators would wait behind it.
+        var missing = NodeJournals.GroupsOf(parts).Where(group => !IsComplete(connection, group)).ToList();
+        if (missing.Count > 0)
+        {
+            using var database = NodeJournals.Open(shared);
+            using var system = ActorSystem.Create("vivim-init", AkkaConfiguration.OfJournals(database, parts));
+            foreach (var group in missing) await Start(system, $"vivim-journals.{group}", shared);
+            await system.Terminate();
+        }
+
+        var triggers = missing.Select(group =>
             $"DROP TRIGGER IF EXISTS grows ON {group}_journal; "
             + $"CREATE TRIGGER grows BEFORE INSERT ON {group}_journal FOR EACH ROW EXECUTE FUNCTION vivim_journal_grows();");
         await using var command = new NpgsqlCommand(Growing + string.Join('\n', triggers), connection);
         await command.ExecuteNonQueryAsync(cancellation);
     }
+
+    private static bool IsComplete(NpgsqlConnection connection, string group) => new Sql(connection, null).Number(
+        """
+        SELECT count(*) FROM pg_trigger
+        WHERE tgname = 'grows' AND tgenabled = 'O' AND tgrelid = to_regclass(@p0) AND to_regclass(@p0 || '_tags') IS NOT NULL
+        """,
+        $"{group}_journal") > 0;
 
     /// <summary>A journal answers when its tables are there.</summary>
     private static async Task Start(ActorSystem system, string journal, DatabaseSettings.PostgreSql shared)

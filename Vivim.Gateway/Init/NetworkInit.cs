@@ -115,9 +115,11 @@ internal static class NetworkInit
     private static async Task<bool> MakeTables(
         DatabaseSettings.PostgreSql database, GenesisFile genesis, IReadOnlyList<INodePart> parts, CancellationToken cancellation)
     {
+        using var gate = new NodeData(parts).CreateGate(database);
+        await gate.Enter(cancellation);
         var isNew = await NodeRegistry.Adopt(database, genesis, cancellation);
         await JournalTables.Make(database, parts, cancellation);
-        new NodeData(parts).Migrate(database);
+        gate.Migrate(cancellation);
         return isNew;
     }
 
@@ -168,7 +170,7 @@ internal static class NetworkInit
         try
         {
             var server = await DatabaseServer.Require(database, CancellationToken.None);
-            new NodeData(settings.Parts).RequireKnown(database);
+            using (var gate = new NodeData(settings.Parts).CreateGate(database)) await gate.Enter(CancellationToken.None);
             using var signers = PostgresSignerStore.Open(database.ConnectionString);
             var done = await run(database, new SharedNetwork(settings.Reader, signers));
             return string.Join("\nWarning: ", [done, .. server.Warnings(), .. settings.ListWarnings()]);

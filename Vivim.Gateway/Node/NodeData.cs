@@ -1,4 +1,3 @@
-using Npgsql;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
 using Vivim.Actors.Workers;
@@ -17,7 +16,7 @@ namespace Vivim.Gateway.Node;
 internal sealed class NodeData(IReadOnlyList<INodePart> parts)
 {
     private readonly List<SharedSchema> sharedSchemas =
-        [NodeRegistry.Schema, .. parts.SelectMany(part => part.Declaration.SharedSchemas)];
+        [NodeRegistry.Schema, UpgradeGate.Schema, .. parts.SelectMany(part => part.Declaration.SharedSchemas)];
 
     /// <summary>Every SQLite file that a node may have.</summary>
     public IReadOnlyList<DatabaseFile> Files { get; } =
@@ -48,22 +47,8 @@ internal sealed class NodeData(IReadOnlyList<INodePart> parts)
         ChecksumUpgrade.Run(folder.FullPath, outdated, cancellation);
     }
 
-    /// <summary>Checks the versions of all tables in PostgreSQL.</summary>
-    /// <exception cref="NewerSchemaException">A newer release has migrated a table.</exception>
-    public void RequireKnown(DatabaseSettings.PostgreSql database)
-    {
-        using var source = NpgsqlDataSource.Create(database.ConnectionString);
-        using var connection = source.OpenConnection();
-        foreach (var schema in sharedSchemas) schema.RequireKnown(connection);
-    }
-
-    /// <summary>Creates or migrates all declared tables in PostgreSQL.</summary>
-    public void Migrate(DatabaseSettings.PostgreSql database)
-    {
-        using var source = NpgsqlDataSource.Create(database.ConnectionString);
-        using var connection = source.OpenConnection();
-        foreach (var schema in sharedSchemas) schema.Migrate(connection);
-    }
+    /// <summary>Creates the gate that checks and migrates all declared tables in PostgreSQL.</summary>
+    public UpgradeGate CreateGate(DatabaseSettings.PostgreSql database) => new(database, sharedSchemas, NodeRelease.Current);
 
     /// <summary>Tells an operator what is damaged, and what to do.</summary>
     public string Describe(DataDamagedException damage) =>

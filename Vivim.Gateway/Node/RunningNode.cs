@@ -139,7 +139,11 @@ internal sealed class RunningNode(
         if (settings.Database is not DatabaseSettings.PostgreSql shared) return;
         foreach (var warning in (await DatabaseServer.Require(shared, cancellation)).Warnings())
             loggers.CreateLogger<DatabaseServer>().LogWarning("{Warning}", warning);
-        data.RequireKnown(shared);
+        using var gate = data.CreateGate(shared);
+        await gate.Enter(cancellation);
+        // The tables must stay as they are if the node's own files are refused.
+        data.CheckFiles(node.Folder);
+        if (gate.IsPrepared) gate.Migrate(cancellation);
     }
 
     private async Task TakeName(CancellationToken cancellation)
@@ -147,7 +151,15 @@ internal sealed class RunningNode(
         if (settings is { Cluster.IsAlone: false, Database: DatabaseSettings.PostgreSql shared })
         {
             var genesis = Offers.Require<NetworkIdentity>().Genesis;
+            // Another release may have started since the first check.
+            using var gate = data.CreateGate(shared);
+            await gate.Enter(cancellation);
             registry = node.OwnAsync(await NodeRegistry.Register(shared, settings.Cluster, genesis, cancellation));
+            Offers.Add(gate.Record(settings.Cluster.Name));
+        }
+        else if (Offers.Find<NetworkIdentity>() is { } network)
+        {
+            Offers.Add(ClusterIdentity.ForLoneNode(network.Operator));
         }
     }
 

@@ -31,7 +31,7 @@ public sealed class TableExport(string name, Schema schema, IReadOnlyList<string
             source.Use(connection =>
             {
                 using var snapshot = source.BeginSnapshot(connection);
-                foreach (var table in tables) RowCopy.Copy(connection, export, table, cancellation);
+                foreach (var table in tables) RowCopy.CopyKnownColumns(connection, export, table, cancellation);
                 return true;
             });
             transaction.Commit();

@@ -9,6 +9,12 @@ public sealed record Migration(int Version, string Sql)
     public string PostgresSql { get; init; } = Sql;
 
     /// <summary>
+    /// Whether nodes of the former release can go on during and after this step. It may then only create tables, index
+    /// these, and add columns that old inserts can leave out. Any other step of a cluster needs a full stop.
+    /// </summary>
+    public bool IsAdditive { get; init; } = Version == 1;
+
+    /// <summary>
     /// Whether opening a SQLite file skips this step and all later ones. Its store applies it when it first needs it, and until then an
     /// older release can still open the file.
     /// </summary>

@@ -22,6 +22,9 @@ public sealed class Schema
     /// <summary>The newest version.</summary>
     public int Version => Migrations.Count;
 
+    /// <summary>The oldest version whose programs can use the newest tables, because all later steps only add.</summary>
+    internal int OldestCompatible => Migrations.LastOrDefault(migration => !migration.IsAdditive)?.Version ?? 1;
+
     /// <summary>Lists the migrations that a database still needs.</summary>
     /// <param name="version">The database's version.</param>
     /// <param name="database">Names the database in the error.</param>

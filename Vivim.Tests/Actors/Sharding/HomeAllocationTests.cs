@@ -28,6 +28,25 @@ public sealed class HomeAllocationTests : IAsyncLifetime
         Assert.Equal(["gc"], await allocation.Rebalance(regions, ["a", "feed"]));
     }
 
+    [Fact]
+    public async Task A_shard_without_its_home_goes_to_the_newest_version()
+    {
+        var old = await members.JoinAsync("old", "akka.cluster { roles = [old], app-version = \"0.9.0\" }");
+        var next = await members.JoinAsync("next", "akka.cluster.app-version = \"0.10.0\"");
+        var allocation = new HomeAllocation(Cluster.Get(next), shard => shard);
+        var oldRegion = ((ExtendedActorSystem)next).Provider.ResolveActorRef($"{Cluster.Get(old).SelfAddress}/user/region");
+        var nextRegion = next.ActorOf(Props.Empty);
+        var regions = new[] { oldRegion, nextRegion }.ToImmutableDictionary(region => region, IImmutableList<string> (_) => []);
+        await Eventually.Async(() =>
+            Task.FromResult(Cluster.Get(next).State.Members.Count(member => member.Status == MemberStatus.Up) == 2));
+
+        Assert.Same(oldRegion, await allocation.AllocateShard(nextRegion, "old", regions));
+        for (var shard = 0; shard < 20; shard++)
+        {
+            Assert.Same(nextRegion, await allocation.AllocateShard(oldRegion, $"{shard}", regions));
+        }
+    }
+
     /// <summary>During a rolling restart, the coordinator's node does not know the shards of a new validator.</summary>
     [Fact]
     public async Task An_unknown_shard_goes_to_the_region_that_asks_for_it_and_stays_there()

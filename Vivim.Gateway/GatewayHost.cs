@@ -170,6 +170,9 @@ internal static class GatewayHost
         {
             ResponseWriter = (http, report) => http.Response.WriteAsync($"{report.Entries.Values.Single().Description}\n"),
         });
+        app.MapGet("/servez", (NodeHost host) => host.ShouldServe
+            ? Results.Text("ok")
+            : Results.Text(string.Join('\n', host.Health.Problems), statusCode: StatusCodes.Status503ServiceUnavailable));
         app.MapNodeMetrics(EarlyRefusal.Write);
         app.MapStatusPage();
         app.MapWebApp();

@@ -103,7 +103,9 @@ public sealed class SocialPart : INodePart
         StartSharing(node, content, store, texts);
         var queries = node.Offers.Add(new FeedQueries(store, facts, posts, notifications, settings.Patience, clock));
         var people = node.Offers.Add(new PeopleQueries(store, queries));
-        var preferences = node.Offers.Add(new Preferences(stores, settings, labelers));
+        var cache = node.Pools is null ? null : new PreferenceCache(stores);
+        if (cache is not null) node.StartLoop(cache.Loop);
+        var preferences = node.Offers.Add(new Preferences(stores, settings, labelers) { Cache = cache });
         node.Offers.Add<ISocialReader>(new SocialReader(queries, people, preferences));
         node.Offers.Add(new PersonLabels(store));
         node.Offers.Add<IPostIndex>(new PostIndex(store, queries));

@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Logging;
-using Npgsql;
 using Vivim.Actors.Settings;
 using Vivim.Actors.Stores;
 using Vivim.Protocol;
@@ -14,7 +13,6 @@ namespace Vivim.Actors.Parts;
 public sealed class NodeTables(PartContext node)
 {
     private readonly List<Action> imports = [];
-    private NpgsqlDataSource? pool;
 
     /// <summary>Opens declared tables, in the stage Stores. They have their restored rows from the stage Sync on.</summary>
     /// <param name="adjustRestored">Changes restored rows before anybody can see them.</param>
@@ -45,12 +43,8 @@ public sealed class NodeTables(PartContext node)
     /// </summary>
     public void ImportRestored() => imports.ForEach(import => import());
 
-    private SharedDatabase? OpenShared(SharedSchema schema)
-    {
-        if (node.Database is not DatabaseSettings.PostgreSql settings) return null;
-        pool ??= node.Own(NpgsqlDataSource.Create(settings.GetConnectionString(ConnectionPool.Tables)));
-        return new SharedDatabase(pool, schema);
-    }
+    private SharedDatabase? OpenShared(SharedSchema schema) =>
+        node.Pools is { } pools ? new SharedDatabase(pools.Get(ConnectionPool.Tables), schema) : null;
 
     private void Import(TableExport export, SqlDatabase target, Action<Sql>? adjust)
     {

@@ -34,4 +34,7 @@ public sealed class Offered<T>(Offers offers)
 {
     /// <exception cref="CallRefusedException">NOT_READY: the node is starting or stopping.</exception>
     public T Value => offers.Require<T>();
+
+    /// <inheritdoc cref="Offers.Find"/>
+    public T? Find() => offers.Find<T>();
 }

@@ -5,6 +5,7 @@ using Vivim.Actors.Loops;
 using Vivim.Actors.Peers;
 using Vivim.Actors.Residents;
 using Vivim.Actors.Settings;
+using Vivim.Actors.Stores;
 using Vivim.Actors.Telemetry;
 using Vivim.Actors.Workers;
 using Vivim.Protocol;
@@ -33,6 +34,9 @@ public sealed class PartContext(TimeProvider clock, ILoggerFactory loggers) : IA
 
     /// <summary>Where the journals are.</summary>
     public required DatabaseSettings Database { get; init; }
+
+    /// <summary>The connections to PostgreSQL, from <see cref="NodeStage.Stores"/> on. Null with SQLite.</summary>
+    public DatabasePools? Pools { get; set; }
 
     /// <summary>How many of the workers' loops work at the same time.</summary>
     public required int MaxBusyLoops { get; init; }

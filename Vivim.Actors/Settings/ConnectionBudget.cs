@@ -1,4 +1,3 @@
-
 namespace Vivim.Actors.Settings;
 
 /// <summary>A pool of PostgreSQL connections. A node opens each once, and none can borrow from another.</summary>
@@ -24,8 +23,8 @@ public sealed record ConnectionBudget(int Total = 50)
     /// <summary>The smallest budget.</summary>
     public const int Minimum = 20;
 
-    /// <summary>The connections outside the pools: one locks the node's name, and one the founding of a cluster.</summary>
-    public const int Unpooled = 2;
+    /// <summary>The connections outside the pools: for the node's name, a cluster's founding, and the primary's check.</summary>
+    public const int Unpooled = 3;
 
     /// <summary>The journal writes three batches at once, and also recovers and deletes.</summary>
     private const int Consensus = 4;

@@ -13,6 +13,7 @@ public abstract record DatabaseSettings
     public sealed record Sqlite : DatabaseSettings;
 
     /// <summary>One PostgreSQL database for all nodes of a cluster.</summary>
+    /// <param name="Host">One server or several, separated by commas. Each may have its own port.</param>
     public sealed record PostgreSql(string Host, int Port, string Name, string User, string Password) : DatabaseSettings
     {
         /// <summary>The timeout for a statement or a connection attempt, in seconds.</summary>
@@ -25,7 +26,9 @@ public abstract record DatabaseSettings
         public string? Authority { get; init; }
 
         /// <summary>The database's location, for messages. It never contains the password.</summary>
-        public string Place => $"{Host}:{Port}/{Name}";
+        public string Place => $"{string.Join(',', Hosts)}/{Name}";
+
+        private List<string> Hosts => DatabaseHosts.Parse(Host, Port) ?? [Host];
 
         /// <summary>The location of the signer rows, for messages.</summary>
         public string SignerPlace => $"the table signer of {Place}";
@@ -42,7 +45,9 @@ public abstract record DatabaseSettings
         /// </summary>
         public string GetConnectionString(ConnectionPool pool) => new NpgsqlConnectionStringBuilder
         {
-            Host = Host,
+            // Npgsql splits no port off a single Unix socket.
+            Host = Hosts.Count > 1 || Host[0] is not ('/' or '@') ? string.Join(',', Hosts) : Host,
+            TargetSessionAttributes = Hosts.Count > 1 ? "primary" : "any",
             Port = Port,
             Database = Name,
             Username = User,
@@ -75,7 +80,7 @@ public abstract record DatabaseSettings
     public static DatabaseSettings From(SettingsReader reader) => reader.OneOf("database.provider", "sqlite", "postgresql") == "sqlite"
         ? new Sqlite()
         : new PostgreSql(
-            Text(reader, "database.host"),
+            ReadHosts(reader),
             (int)reader.Number("database.port", 1, 65_535),
             Text(reader, "database.name"),
             Text(reader, "database.user"),
@@ -84,6 +89,14 @@ public abstract record DatabaseSettings
             Authority = ReadAuthority(reader),
             Budget = new((int)reader.Number("database.max-connections", ConnectionBudget.Minimum, 1_000)),
         };
+
+    private static string ReadHosts(SettingsReader reader)
+    {
+        var text = Text(reader, "database.host");
+        return DatabaseHosts.Parse(text, defaultPort: 1) is null
+            ? throw reader.Wrong("database.host", text, "hosts separated by commas, such as \"db1, db2:5433\"")
+            : text;
+    }
 
     private static string? ReadAuthority(SettingsReader reader) => reader.Text("database.tls.authority") switch
     {

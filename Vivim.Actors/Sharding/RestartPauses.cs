@@ -34,6 +34,9 @@ public sealed class RestartPauses(TimeProvider clock) : IExtension
         failed.AddOrUpdate(persistenceId, new Failures(1, now), (_, before) => new Failures(before.InRow + 1, now));
     }
 
+    /// <summary>Ends all pauses, because the database has returned.</summary>
+    public void Reset() => failed.Clear();
+
     /// <summary>
     /// Returns the remaining pause of a starting entity. There is no pause after the first failure, then 1 s, 2 s, and so on.
     /// </summary>

@@ -56,7 +56,10 @@ internal sealed class CatchUp(ActorSystem system, ChainActors actors, bool hasPe
     {
         var others = Others();
         if (others.Count == 0 && !hasPeers) return null;
-        var silent = others.Count(member => actors.Known.HeightOf(new PeerId(member.Address.ToString())) is null);
+        var heights = others.ConvertAll(member => actors.Known.HeightOf(new PeerId(member.Address.ToString())));
+        // Where nobody is ahead, nobody has a snapshot to wait for.
+        if (!hasPeers && heights.TrueForAll(height => height <= actors.Heights.Current)) return null;
+        var silent = heights.Count(height => height is null);
         var snapshots = await actors.StateSync.Ask<StateSyncStatus>(new ReadStateSync(), AskLimit, cancellation);
         var progress = await actors.Sync.Ask<SyncProgress>(new ReadSyncProgress(), AskLimit, cancellation);
         if (snapshots.Ended is null && !progress.IsCutOff)

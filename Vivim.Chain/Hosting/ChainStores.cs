@@ -35,9 +35,9 @@ internal sealed record ChainStores(Network Network, ISignerStore Signers, NodeLe
     {
         var folder = node.Folder;
         var shared = node.Database as DatabaseSettings.PostgreSql;
-        ISignerStore signers = shared is null
+        ISignerStore signers = node.Pools is not { } pools
             ? node.Own(new SqliteSignerStore(folder.PathOf(ChainFiles.Signer)))
-            : node.Own(PostgresSignerStore.Open(shared.GetConnectionString(ConnectionPool.Signer)));
+            : PostgresSignerStore.Open(pools.Get(ConnectionPool.Signer));
         var network = node.Own(isRecovery
             ? new NetworkFolder(settings.Network).Read(settings.Genesis, folder.IsRestored && shared is null)
             : ReadNetwork(node, settings, signers, shared?.SignerPlace ?? folder.PathOf(ChainFiles.Signer)));

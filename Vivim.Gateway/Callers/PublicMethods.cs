@@ -84,6 +84,7 @@ internal static class PublicMethods
         "GET /metrics",
         "GET /healthz",
         "ANY /readyz",
+        "GET /servez",
     ];
 
     /// <summary>An endpoint as the list spells it; null for the framework's answer to a method that does not exist.</summary>

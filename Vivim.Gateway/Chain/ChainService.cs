@@ -1,6 +1,7 @@
 using Akka.Streams;
 using Grpc.Core;
 using Vivim.Actors.Parts;
+using Vivim.Actors.Stores;
 using Vivim.Chain.Pool;
 using Vivim.Chain.Queries;
 using Vivim.Gateway.Callers;
@@ -18,7 +19,7 @@ using Vivim.Protocol.V1;
 namespace Vivim.Gateway.Chain;
 
 /// <summary>Implements the gRPC service vivim.v1.Chain. Vivim.Protocol/protos/vivim/v1/chain.proto documents each call.</summary>
-internal sealed class ChainService(Offered<IChain> chain, Offered<IMaterializer> streams, StatusAnswers status)
+internal sealed class ChainService(Offered<IChain> chain, Offered<DatabasePools> database, Offered<IMaterializer> streams, StatusAnswers status)
     : Protocol.V1.Chain.ChainBase
 {
     /// <summary>What a subscription keeps of events that its reader has not taken.</summary>
@@ -39,13 +40,13 @@ internal sealed class ChainService(Offered<IChain> chain, Offered<IMaterializer>
         Task.FromResult(status.Genesis);
 
     public override Task<SubmitResponse> Submit(SubmitRequest request, ServerCallContext context) =>
-        new Submission(chain.Value, context.Caller().Origin).Submit(request.Transaction, context.CancellationToken);
+        CreateSubmission(context).Submit(request.Transaction, context.CancellationToken);
 
     public override Task SubmitMany(
         IAsyncStreamReader<SubmitRequest> requestStream,
         IServerStreamWriter<SubmitManyResponse> responseStream,
         ServerCallContext context) =>
-        new Submission(chain.Value, context.Caller().Origin).SubmitMany(requestStream, responseStream, streams.Value, context);
+        CreateSubmission(context).SubmitMany(requestStream, responseStream, streams.Value, context);
 
     public override async Task<SimulateResponse> Simulate(SimulateRequest request, ServerCallContext context)
     {
@@ -180,4 +181,7 @@ internal sealed class ChainService(Offered<IChain> chain, Offered<IMaterializer>
         Pending = known?.Pending?.ToMessage(),
         Inclusion = chain.Value.Heads?.View.FindInclusion(id),
     };
+
+    private Submission CreateSubmission(ServerCallContext context) =>
+        new(chain.Value, context.Caller().Origin, database.Find());
 }

@@ -2,6 +2,7 @@ using Akka;
 using Akka.Streams;
 using Akka.Streams.Dsl;
 using Grpc.Core;
+using Vivim.Actors.Stores;
 using Vivim.Chain.Pool;
 using Vivim.Chain.Queries;
 using Vivim.Gateway.Rpc;
@@ -14,7 +15,8 @@ namespace Vivim.Gateway.Chain;
 
 /// <summary>The transactions of one call, and their outcomes as messages, in order.</summary>
 /// <param name="origin">The address that they come from.</param>
-internal sealed class Submission(IChain chain, string origin)
+/// <param name="database">Null with SQLite.</param>
+internal sealed class Submission(IChain chain, string origin, DatabasePools? database)
 {
     /// <summary>Batches of one stream under way at once; the client is read no faster.</summary>
     private const int BatchesUnderWay = 8;
@@ -23,6 +25,8 @@ internal sealed class Submission(IChain chain, string origin)
     private readonly string trace = Correlation.TraceParent;
 
     private static readonly TimeSpan GroupingDelay = TimeSpan.FromMilliseconds(5);
+
+    private bool LacksPrimary => database is { Primary.Host: null };
 
     /// <summary>Submits one.</summary>
     /// <exception cref="CallRefusedException">It is refused, or its outcome is unknown.</exception>
@@ -84,7 +88,9 @@ internal sealed class Submission(IChain chain, string origin)
         IReadOnlyList<SubmittedMessage> messages, CancellationToken cancellation)
     {
         var envelopes = messages.Select(message => message.Envelope).OfType<TransactionEnvelope>().ToList();
-        var outcomes = await chain.Submissions.Submit(origin, envelopes, trace, cancellation);
+        var outcomes = LacksPrimary
+            ? new SubmitOutcome?[envelopes.Count]
+            : await chain.Submissions.Submit(origin, envelopes, trace, cancellation);
         var heights = outcomes.Select(outcome => outcome?.Receipt?.Height).OfType<ulong>();
         var times = await chain.Blocks.TimesOf(origin, heights, cancellation);
         var answers = new Queue<SubmitManyResponse>(envelopes.Zip(outcomes, (envelope, outcome) => ToResponse(envelope, outcome, times)));
@@ -93,7 +99,10 @@ internal sealed class Submission(IChain chain, string origin)
 
     private SubmitManyResponse ToResponse(TransactionEnvelope envelope, SubmitOutcome? outcome, Dictionary<ulong, long> times)
     {
-        const string unknown = "the pool did not answer in time, the transaction may or may not be taken: send the same bytes again";
+        // An earlier attempt may have been taken, so the outcome is unknown in both cases.
+        var unknown = LacksPrimary
+            ? "the cluster's database has no primary at the moment: send the same bytes again shortly"
+            : "the pool did not answer in time, the transaction may or may not be taken: send the same bytes again";
         var id = (outcome?.TransactionId ?? envelope.IdOn(chain.Genesis.ChainId)).ToString();
         if (outcome is null) return new() { Refused = ErrorReason.OutcomeUnknown.Because(unknown).ToMessage(id) };
         if (outcome.Refusal is { } refusal) return Refuse(refusal, id);

@@ -39,7 +39,7 @@ internal sealed record DatabaseServer(
                 + "To make it synchronous, name it in synchronous_standby_names";
         if (TrustsAnyStandby)
             yield return "synchronous_standby_names has a *, so a backup program may confirm a commit that the standby lacks. "
-                + "Name the standby there instead";
+                + "Name the standby there instead. Under Patroni, it only means that no standby is synchronous yet";
     }
 
     /// <summary>Asks the server about itself.</summary>

@@ -1,7 +1,9 @@
+using System.Net.Sockets;
 using Npgsql;
 using Vivim.Actors.Loops;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
+using Vivim.Actors.Stores;
 using Vivim.Protocol.Genesis;
 using Vivim.Storage.Postgres;
 using Vivim.Storage.Schemas;
@@ -19,24 +21,23 @@ internal sealed class NodeRegistry : IAsyncDisposable
         CREATE TABLE IF NOT EXISTS network (only_one boolean PRIMARY KEY CHECK (only_one), chain_id text NOT NULL, genesis text NOT NULL);
         CREATE TABLE IF NOT EXISTS node (name text PRIMARY KEY, host text NOT NULL, port integer NOT NULL, is_up boolean NOT NULL);
         """)));
-
-    private const string LockOfName = "hashtextextended('vivim node ' || name, 0)";
     private static readonly TimeSpan KeepInterval = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan NamesLimit = TimeSpan.FromSeconds(1);
 
-    private readonly DatabaseSettings.PostgreSql database;
-    private readonly string connectionString;
+    /// <summary>How long a running member may take to lock its name at a new primary.</summary>
+    private static readonly TimeSpan RelockTimeout = TimeSpan.FromSeconds(30);
+
+    private readonly PostgresPool pool;
     private readonly ClusterSettings self;
-    private NpgsqlConnection connection;
+    private readonly NameLock nameLock;
     private volatile IReadOnlyList<(string Name, HostPort Address)> names = [];
     private volatile bool isUp;
 
-    private NodeRegistry(DatabaseSettings.PostgreSql database, string connectionString, ClusterSettings self, NpgsqlConnection connection)
+    private NodeRegistry(DatabasePools pools, ClusterSettings self)
     {
-        this.database = database;
-        this.connectionString = connectionString;
         this.self = self;
-        this.connection = connection;
+        pool = pools.Get(ConnectionPool.General);
+        nameLock = new NameLock(pools, self.Name);
     }
 
     /// <summary>The names of all nodes that have started and were not forgotten, as the database has told last.</summary>
@@ -62,51 +63,41 @@ internal sealed class NodeRegistry : IAsyncDisposable
     /// <summary>Takes the node's name. The name is kept until the registry is disposed.</summary>
     /// <exception cref="StartException">The name is taken, or the database belongs to another chain or to none.</exception>
     public static async Task<NodeRegistry> Register(
-        DatabaseSettings.PostgreSql database,
-        ClusterSettings self,
-        GenesisFile genesis,
-        CancellationToken cancellation)
+        DatabasePools pools, ClusterSettings self, GenesisFile genesis, CancellationToken cancellation)
     {
-        // Not from the pool: its lock lives as long as it does.
-        var address = new NpgsqlConnectionStringBuilder(
-            database.ConnectionString)
-        { Pooling = false, ApplicationName = $"vivim {self.Name}" }.ConnectionString;
-        var holder = new NpgsqlConnection(address);
+        var registry = new NodeRegistry(pools, self);
         try
         {
-            await holder.OpenAsync(cancellation);
-            await CheckChain(holder, database, genesis, cancellation);
-            if (!await TryLock(holder, self.Name, cancellation)) throw new StartException(NameTaken(self.Name));
-            var registry = new NodeRegistry(database, address, self, holder);
+            await using (var opened = await registry.pool.OpenAsync(cancellation))
+            {
+                await CheckChain(opened, pools.Settings, genesis, cancellation);
+            }
+
+            if (!await registry.nameLock.Hold(cancellation)) throw new StartException(NameTaken(self.Name));
             await registry.Write(cancellation);
             return registry;
         }
         catch
         {
-            await holder.DisposeAsync();
+            await registry.DisposeAsync();
             throw;
         }
     }
 
     /// <summary>The addresses of the other nodes that are members of the cluster now, or that are founding it.</summary>
-    public async Task<IReadOnlyList<HostPort>> OthersUp(CancellationToken cancellation)
-    {
-        var up = await Select($"""
-            is_up AND EXISTS (
-              SELECT 1 FROM pg_locks WHERE locktype = 'advisory' AND granted AND objsubid = 1
-                AND database = (SELECT oid FROM pg_database WHERE datname = current_database())
-                AND (classid::bigint << 32 | objid::bigint) = {LockOfName})
-            """, cancellation);
-        return [.. up.Where(node => node.Name != self.Name).Select(node => node.Address)];
-    }
+    public async Task<IReadOnlyList<HostPort>> OthersUp(CancellationToken cancellation) =>
+        await SelectOthers($"is_up AND {NameLock.IsHeld}", cancellation);
+
+    /// <summary>Lists the addresses of all nodes that hold their names.</summary>
+    public async Task<List<HostPort>> ListRunning(CancellationToken cancellation) =>
+        [.. (await Select(NameLock.IsHeld, cancellation)).Select(node => node.Address)];
 
     /// <summary>Marks this node as up if no other node is. Of several nodes that try at once, only one succeeds.</summary>
     /// <returns>The other nodes that are up. If there are none, this node may found the cluster.</returns>
     public async Task<IReadOnlyList<HostPort>> TryFound(CancellationToken cancellation)
     {
-        // Closing the connection releases the lock.
-        await using var turn = new NpgsqlConnection(connectionString);
-        await turn.OpenAsync(cancellation);
+        await AwaitRelocks(cancellation);
+        await using var turn = await nameLock.OpenSession(cancellation);
         await using var wait = new NpgsqlCommand("SELECT pg_advisory_lock(hashtextextended('vivim founder', 0))", turn);
         await wait.ExecuteNonQueryAsync(cancellation);
         var others = await OthersUp(cancellation);
@@ -135,8 +126,7 @@ internal sealed class NodeRegistry : IAsyncDisposable
     /// <exception cref="NpgsqlException">The database is away, or takes no writes.</exception>
     public async Task Forget(string name, CancellationToken cancellation)
     {
-        await using var pooled = new NpgsqlConnection(database.ConnectionString);
-        await pooled.OpenAsync(cancellation);
+        await using var pooled = await pool.OpenAsync(cancellation);
         await using var command = new NpgsqlCommand("DELETE FROM node WHERE name = $1", pooled);
         command.Parameters.AddWithValue(name);
         await command.ExecuteNonQueryAsync(cancellation);
@@ -153,8 +143,7 @@ internal sealed class NodeRegistry : IAsyncDisposable
     /// <exception cref="NpgsqlException">The database is away, or takes no writes.</exception>
     public async Task ProveWrite(CancellationToken cancellation)
     {
-        await using var pooled = new NpgsqlConnection(database.ConnectionString);
-        await pooled.OpenAsync(cancellation);
+        await using var pooled = await pool.OpenAsync(cancellation);
         await using var command = new NpgsqlCommand("UPDATE node SET is_up = is_up WHERE name = $1", pooled);
         command.Parameters.AddWithValue(self.Name);
         await command.ExecuteNonQueryAsync(cancellation);
@@ -168,11 +157,12 @@ internal sealed class NodeRegistry : IAsyncDisposable
 
         async Task Check(CancellationToken cancellation)
         {
-            if (!await HasName(cancellation)) onLost(NameTaken(self.Name));
+            if (!await nameLock.Hold(cancellation)) onLost(NameTaken(self.Name));
+            names = await Select("true", cancellation);
         }
     }
 
-    public ValueTask DisposeAsync() => connection.DisposeAsync();
+    public ValueTask DisposeAsync() => nameLock.DisposeAsync();
 
     private static string NameTaken(string name) =>
         $"another node runs under the name {name} (vivim.cluster.name): give every node a name of its own, or stop the other one";
@@ -195,25 +185,36 @@ internal sealed class NodeRegistry : IAsyncDisposable
         }
     }
 
-    private static async Task<bool> TryLock(NpgsqlConnection holder, string name, CancellationToken cancellation)
+    private static async Task<bool> IsListening(HostPort address, CancellationToken cancellation)
     {
-        await using var command =
-            new NpgsqlCommand($"SELECT pg_try_advisory_lock({LockOfName}) FROM (SELECT $1::text AS name) AS self", holder);
-        command.Parameters.AddWithValue(name);
-        return await command.ExecuteScalarAsync(cancellation) is true;
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        timeout.CancelAfter(KeepInterval);
+        using var client = new TcpClient();
+        var connecting = client.ConnectAsync(address.Host, address.Port, timeout.Token).AsTask();
+        await connecting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return connecting.IsCompletedSuccessfully;
     }
+
+    /// <summary>A failover ends all locks. Members that still listen get time to lock again, or a second cluster would form.</summary>
+    private async Task AwaitRelocks(CancellationToken cancellation)
+    {
+        for (var waited = TimeSpan.Zero; waited < RelockTimeout; waited += KeepInterval)
+        {
+            if (await OthersUp(cancellation) is not []) return;
+            var unlocked = (await SelectOthers("is_up", cancellation)).Except([self.Address]);
+            var listening = await Task.WhenAll(unlocked.Select(address => IsListening(address, cancellation)));
+            if (!listening.Contains(true)) return;
+            await Task.Delay(KeepInterval, cancellation);
+        }
+    }
+
+    private async Task<List<HostPort>> SelectOthers(string condition, CancellationToken cancellation) =>
+        [.. (await Select(condition, cancellation)).Where(node => node.Name != self.Name).Select(node => node.Address)];
 
     private async Task<List<(string Name, HostPort Address)>> Select(string condition, CancellationToken cancellation)
     {
-        await using var other = new NpgsqlConnection(database.ConnectionString);
-        await other.OpenAsync(cancellation);
-        return await Select(other, condition, cancellation);
-    }
-
-    private static async Task<List<(string Name, HostPort Address)>> Select(
-        NpgsqlConnection opened, string condition, CancellationToken cancellation)
-    {
-        await using var command = new NpgsqlCommand($"SELECT name, host, port FROM node WHERE {condition} ORDER BY name", opened);
+        await using var other = await pool.OpenAsync(cancellation);
+        await using var command = new NpgsqlCommand($"SELECT name, host, port FROM node WHERE {condition} ORDER BY name", other);
         await using var reader = await command.ExecuteReaderAsync(cancellation);
         var nodes = new List<(string, HostPort)>();
         while (await reader.ReadAsync(cancellation))
@@ -223,8 +224,7 @@ internal sealed class NodeRegistry : IAsyncDisposable
 
     private async Task Write(CancellationToken cancellation)
     {
-        await using var other = new NpgsqlConnection(database.ConnectionString);
-        await other.OpenAsync(cancellation);
+        await using var other = await pool.OpenAsync(cancellation);
         await using var command = new NpgsqlCommand(
             "INSERT INTO node (name, host, port, is_up) VALUES ($1, $2, $3, $4) "
             + "ON CONFLICT (name) DO UPDATE SET host = $2, port = $3, is_up = $4",
@@ -234,29 +234,5 @@ internal sealed class NodeRegistry : IAsyncDisposable
         command.Parameters.AddWithValue(self.Address.Port);
         command.Parameters.AddWithValue(isUp);
         await command.ExecuteNonQueryAsync(cancellation);
-    }
-
-    /// <summary>Returns false if another node holds the name, and throws while the database is unreachable.</summary>
-    private async Task<bool> HasName(CancellationToken cancellation)
-    {
-        try
-        {
-            if (connection.State == System.Data.ConnectionState.Open)
-            {
-                // Any query proves the connection. This one also keeps the expected nodes fresh.
-                names = await Select(connection, "true", cancellation);
-                return true;
-            }
-
-            await connection.DisposeAsync();
-            connection = new NpgsqlConnection(connectionString);
-            await connection.OpenAsync(cancellation);
-            return await TryLock(connection, self.Name, cancellation);
-        }
-        catch (Exception e) when (e is NpgsqlException or TimeoutException)
-        {
-            await connection.CloseAsync();
-            throw;
-        }
     }
 }

@@ -35,8 +35,6 @@ internal static class JournalTables
 
     private const string HighestNumberQuery = "SELECT max(sequence_number) FROM %I WHERE persistence_id = $1";
 
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
-
     /// <exception cref="StartException">The tables cannot be made.</exception>
     public static async Task Make(DatabaseSettings.PostgreSql shared, IReadOnlyList<INodePart> parts, CancellationToken cancellation)
     {
@@ -48,7 +46,7 @@ internal static class JournalTables
         {
             using var database = NodeJournals.Open(shared);
             using var system = ActorSystem.Create("vivim-init", AkkaConfiguration.OfJournals(database, parts));
-            foreach (var group in missing) await Start(system, $"vivim-journals.{group}", shared);
+            foreach (var group in missing) await Start(system, group, shared);
             await system.Terminate();
         }
 
@@ -67,20 +65,10 @@ internal static class JournalTables
         $"{group}_journal") > 0;
 
     /// <summary>A journal answers when its tables are there.</summary>
-    private static async Task Start(ActorSystem system, string journal, DatabaseSettings.PostgreSql shared)
+    private static async Task Start(ActorSystem system, string group, DatabaseSettings.PostgreSql shared)
     {
-        using var inbox = Inbox.Create(system);
-        Persistence.Instance.Apply(system).JournalFor(journal).Tell(new ReplayMessages(0, 0, 0, "init", inbox.Receiver), inbox.Receiver);
-        try
-        {
-            if (await inbox.ReceiveAsync(Limit) is RecoverySuccess) return;
-        }
-        catch (TimeoutException)
-        {
-            // Said below, as when the answer is another.
-        }
-
+        if (await NodeJournals.Start(system, group, CancellationToken.None)) return;
         throw new StartException(
-            $"the tables of {journal} cannot be made in {shared.Place}: see that {shared.User} may create tables there");
+            $"the tables of vivim-journals.{group} cannot be made in {shared.Place}: see that {shared.User} may create tables there");
     }
 }

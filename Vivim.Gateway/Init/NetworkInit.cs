@@ -1,6 +1,7 @@
 using Npgsql;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
+using Vivim.Actors.Stores;
 using Vivim.Ai.Secrets;
 using Vivim.Chain.Hosting;
 using Vivim.Chain.Stores;
@@ -163,15 +164,17 @@ internal static class NetworkInit
     private static async Task<string> WithDatabase(
         NodeSettings settings, Func<DatabaseSettings.PostgreSql, SharedNetwork, Task<string>> run)
     {
-        if (settings.Database is not DatabaseSettings.PostgreSql database)
+        if (settings.Database is not DatabaseSettings.PostgreSql shared)
             throw new StartException(
                 "init prepares a cluster, which shares a database: "
                 + "set vivim.database.provider = postgresql; a node on its own prepares itself");
         try
         {
+            using var pools = await DatabasePools.Connect(shared, CancellationToken.None);
+            var database = pools.AtPrimary;
             var server = await DatabaseServer.Require(database, CancellationToken.None);
             using (var gate = new NodeData(settings.Parts).CreateGate(database)) await gate.Enter(CancellationToken.None);
-            using var signers = PostgresSignerStore.Open(database.ConnectionString);
+            var signers = PostgresSignerStore.Open(pools.Get(ConnectionPool.Signer));
             var done = await run(database, new SharedNetwork(settings.Reader, signers));
             return string.Join("\nWarning: ", [done, .. server.Warnings(), .. settings.ListWarnings()]);
         }
@@ -181,7 +184,7 @@ internal static class NetworkInit
         }
         catch (NpgsqlException e)
         {
-            throw DatabaseRefusal.Of(database, e);
+            throw DatabaseRefusal.Of(shared, e);
         }
     }
 }

@@ -34,6 +34,9 @@ internal sealed class NodeHost : IReadiness, IHealthCheck, IAsyncDisposable
 
     public ProbeReport Health => IsStopping ? ProbeReport.Of("stop", "the node is stopping") : Node.Health.Read();
 
+    /// <summary>Whether a load balancer should use this node: it is ready, or it has started and no member is ready.</summary>
+    public bool ShouldServe => IsReady && (Health.IsHealthy || !Node.Members.IsAnotherReady);
+
     private bool IsStopping => lifetime.ApplicationStopping.IsCancellationRequested;
 
     public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)

@@ -1,7 +1,15 @@
+using Akka.Actor;
+using Akka.Actor.Setup;
 using Akka.Configuration;
+using Akka.Persistence;
 using Akka.Persistence.Sql;
+using Akka.Persistence.Sql.Config;
+using LinqToDB;
+using LinqToDB.DataProvider.PostgreSQL;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
+using Vivim.Actors.Stores;
+using Vivim.Actors.Telemetry;
 using Vivim.Actors.Workers;
 using Vivim.Storage.Sqlite;
 
@@ -10,6 +18,8 @@ namespace Vivim.Gateway.Node;
 /// <summary>Where a node's journals are: its own files, or the database of its cluster.</summary>
 internal abstract class NodeJournals : IDisposable
 {
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(60);
+
     // A connection to each file keeps its log in place, so that a log which is gone was taken away.
     private readonly List<IDisposable> journals = [];
 
@@ -32,6 +42,36 @@ internal abstract class NodeJournals : IDisposable
         .WithFallback(own.GetConfig("vivim-journal-defaults"))
         .WithFallback(SqlPersistence.DefaultConfiguration.GetConfig("akka.persistence.journal.sql"))
         .Root.AtKey(group).Root.AtKey("vivim-journals");
+
+    /// <summary>Makes the journals use a node's pools, so that they follow the primary.</summary>
+    public static ActorSystemSetup UsePools(ActorSystemSetup setup, DatabasePools pools, IEnumerable<INodePart> parts)
+    {
+        var byGroup = GroupsOf(parts).ToDictionary(group => group, group => pools.Get(Shared.GetPool(group)));
+        var provider = PostgreSQLTools.GetDataProvider(PostgreSQLVersion.v15);
+        var options = new MultiDataOptionsSetup();
+        foreach (var (group, pool) in byGroup)
+        {
+            options.AddDataOptions(
+                group, new DataOptions().UseProvider(provider.Name).UseConnectionFactory(provider, _ => pool.Create()));
+        }
+
+        return setup.And(options).And(new JournalPoolsSetup(byGroup));
+    }
+
+    /// <summary>Starts a journal with an empty recovery, and returns whether that has succeeded.</summary>
+    public static async Task<bool> Start(ActorSystem system, string group, CancellationToken cancellation)
+    {
+        var journal = Persistence.Instance.Apply(system).JournalFor($"vivim-journals.{group}");
+        try
+        {
+            var answer = await journal.Ask<object>(sender => new ReplayMessages(0, 0, 0, "init", sender), StartTimeout, cancellation);
+            return answer is RecoverySuccess;
+        }
+        catch (AskTimeoutException)
+        {
+            return false;
+        }
+    }
 
     public void Dispose() => journals.ForEach(journal => journal.Dispose());
 
@@ -67,6 +107,10 @@ internal abstract class NodeJournals : IDisposable
         protected override Config PlaceOf(string group) => ConfigurationFactory.ParseString($"""
             provider-name = "PostgreSQL.15"
             connection-string = {Quoted(settings.GetConnectionString(GetPool(group)))}
+            plugin-id = "{group}"
+            use-clone-connection = false
+            # Without a primary, calls fail at once anyway. An open breaker would only delay the recovery.
+            circuit-breaker.max-failures = {int.MaxValue}
             # The plugin records a process as the writer, so an actor that moves away and back would look like two alternating writers. A
             # stale writer is kept out because the tables only grow.
             replay-filter.mode = off
@@ -77,7 +121,7 @@ internal abstract class NodeJournals : IDisposable
             {'}'}
             """);
 
-        private static ConnectionPool GetPool(string group) =>
+        public static ConnectionPool GetPool(string group) =>
             group == "consensus" ? ConnectionPool.Consensus : ConnectionPool.General;
     }
 }

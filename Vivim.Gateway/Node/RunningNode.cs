@@ -6,6 +6,8 @@ using Vivim.Actors.Health;
 using Vivim.Actors.Logging;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
+using Vivim.Actors.Sharding;
+using Vivim.Actors.Stores;
 using Vivim.Actors.Supervision;
 using Vivim.Actors.Telemetry;
 using Vivim.Actors.Workers;
@@ -51,6 +53,8 @@ internal sealed class RunningNode(
 
     public NodeHealth Health => node.Health;
 
+    public MemberReadiness Members { get; } = new(clock);
+
     public PartMeters Meters => node.Meters;
 
     /// <summary>Returns when the node serves. A node whose start has failed must be disposed too.</summary>
@@ -64,9 +68,11 @@ internal sealed class RunningNode(
         try
         {
             var nodes = await Open(starting, parts, cancellation);
+            var journals = WarmUpJournals(cancellation);
             await Join(nodes, cancellation);
             node.Tables.ImportRestored();
             await starting.Run(NodeStage.Sync);
+            await journals;
             await starting.Run(NodeStage.Entities);
             await starting.Run(NodeStage.Workers);
             Offers.Add(await NodeWorkers.Host(node.System, new WorkerRegistry(settings.Cluster.NodeName, node.WorkerTypes), node.Loops));
@@ -136,7 +142,9 @@ internal sealed class RunningNode(
 
     private async Task CheckDatabase(CancellationToken cancellation)
     {
-        if (settings.Database is not DatabaseSettings.PostgreSql shared) return;
+        if (settings.Database is not DatabaseSettings.PostgreSql database) return;
+        node.Pools = Offers.Add(node.Own(await DatabasePools.Connect(database, cancellation)));
+        var shared = node.Pools.AtPrimary;
         foreach (var warning in (await DatabaseServer.Require(shared, cancellation)).Warnings())
             loggers.CreateLogger<DatabaseServer>().LogWarning("{Warning}", warning);
         using var gate = data.CreateGate(shared);
@@ -148,13 +156,13 @@ internal sealed class RunningNode(
 
     private async Task TakeName(CancellationToken cancellation)
     {
-        if (settings is { Cluster.IsAlone: false, Database: DatabaseSettings.PostgreSql shared })
+        if (!settings.Cluster.IsAlone && node.Pools is { } pools)
         {
             var genesis = Offers.Require<NetworkIdentity>().Genesis;
             // Another release may have started since the first check.
-            using var gate = data.CreateGate(shared);
+            using var gate = data.CreateGate(pools.AtPrimary);
             await gate.Enter(cancellation);
-            registry = node.OwnAsync(await NodeRegistry.Register(shared, settings.Cluster, genesis, cancellation));
+            registry = node.OwnAsync(await NodeRegistry.Register(pools, settings.Cluster, genesis, cancellation));
             Offers.Add(gate.Record(settings.Cluster.Name));
         }
         else if (Offers.Find<NetworkIdentity>() is { } network)
@@ -171,6 +179,7 @@ internal sealed class RunningNode(
         var config = AkkaConfiguration.Of(settings.LogLevel, settings.Cluster, journals, parts)
             .WithFallback(AkkaConfiguration.OfPetabridgeCmd(settings.Pbm));
         var setup = ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(config));
+        if (node.Pools is not null) setup = NodeJournals.UsePools(setup, node.Pools, parts);
         if (settings.Cluster.Tls is { } pem)
         {
             var tls = RemotingTls.Of(pem, settings.Cluster.Address.Host, clock);
@@ -185,6 +194,7 @@ internal sealed class RunningNode(
         system.EventStream.Subscribe<NodeFault>(system.ActorOf(Props.Create(() => new FaultBridge(end)), "host-bridge"));
         system.ActorOf(Props.Create(() => new LogKeeper(log, name)), LogKeeper.Name);
         node.DependOn("peers", node.Peers.ConnectMembers(system));
+        if (node.Pools is not null) node.StartLoop(new PrimaryWatch(node, node.Pools).Loop);
         if (registry is not null) node.StartLoop(registry.KeepName(end));
         var nodes = new ClusterNodes(system, settings.Cluster, registry);
         NodeMetrics.Watch(node, tally, nodes);
@@ -204,15 +214,33 @@ internal sealed class RunningNode(
     private async Task Join(ClusterNodes nodes, CancellationToken cancellation)
     {
         var before = Health.WaitingFor;
-        if (registry is not null) Health.WaitingFor = "the node is joining its cluster";
+        if (registry is not null)
+        {
+            Health.WaitingFor = "the node is joining its cluster";
+            await ShardRegions.StartReplicator(node.System);
+        }
+
         node.IsFounder = await ClusterMembership.Join(
             node.System, settings.Cluster, registry, loggers.CreateLogger<RunningNode>(), cancellation);
         Health.WaitingFor = before;
         _ = EndWithActors();
+        if (registry is not null)
+        {
+            Members.Start(node);
+            node.StartLoop(new DeadMembers(node.System, registry).Loop);
+        }
+
         Offers.Add(nodes);
         Offers.Add<IExpectedNodes>(nodes);
         Offers.Add<IMaterializer>(node.System.Materializer());
         Offers.Add(node.Meter);
+    }
+
+    /// <summary>A journal's first use compiles its queries. On a busy machine, shards that moved here would time out meanwhile.</summary>
+    private async Task WarmUpJournals(CancellationToken cancellation)
+    {
+        if (registry is null) return;
+        foreach (var group in NodeJournals.GroupsOf(parts)) await NodeJournals.Start(node.System, group, cancellation);
     }
 
     private async Task BecomeReady()

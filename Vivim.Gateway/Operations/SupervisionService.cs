@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Grpc.Core;
 using Vivim.Actors.Parts;
+using Vivim.Actors.Sharding;
 using Vivim.Actors.Supervision;
 using Vivim.Gateway.Callers;
 using Vivim.Gateway.Clustering;
@@ -52,7 +53,7 @@ internal sealed class SupervisionService(Offered<ClusterNodes> nodes, OperatorSt
     {
         var node = nodes.Value;
         var sharding = ClusterSharding.Get(node.System);
-        var types = sharding.ShardTypeNames;
+        var types = sharding.ShardTypeNames.Remove(ShardRegions.Bootstrap);
         if (!types.Contains(request.Type))
         {
             var known = string.Join(", ", types.Order(StringComparer.Ordinal));

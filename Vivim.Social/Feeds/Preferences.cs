@@ -25,6 +25,9 @@ public sealed class Preferences
         this.labelers = labelers;
     }
 
+    /// <summary>Null where the table is the node's own.</summary>
+    internal PreferenceCache? Cache { get; init; }
+
     public Task<List<Preference>> List(Did person, string origin, CancellationToken cancellation) =>
         turns.Run(origin, () => stores.Preferences(table => table.List($"{person}"), cancellation), cancellation);
 
@@ -35,7 +38,7 @@ public sealed class Preferences
     /// <summary>How a person wants to see things now. A visitor, who is null, has no preferences.</summary>
     public async Task<Viewer> ViewerOf(Did? person, string origin, CancellationToken cancellation)
     {
-        var preferences = person is { } known ? await List(known, origin, cancellation) : [];
+        var preferences = person is { } known ? await ListOrRecall(known, origin, cancellation) : [];
         return new(person, preferences, settings with { Labelers = labelers.All }) { Origin = origin };
     }
 
@@ -61,6 +64,7 @@ public sealed class Preferences
         {
             if (preference.Kind == PreferenceKind.Read) table.Change($"{person}", preference.Kind, preference.Name, MoveOn);
             else table.Set($"{person}", preference, stores.NowMs);
+            Cache?.Put($"{person}", table.List($"{person}"));
             return true;
         }
 
@@ -68,4 +72,7 @@ public sealed class Preferences
             ? preference.Value
             : $"{new[] { present, preference.Value }.Where(mark => mark.Length > 0).Max(EventCursor.Parse)}";
     }
+
+    private Task<List<Preference>> ListOrRecall(Did person, string origin, CancellationToken cancellation) =>
+        Cache?.Read($"{person}", token => List(person, origin, token), cancellation) ?? List(person, origin, cancellation);
 }

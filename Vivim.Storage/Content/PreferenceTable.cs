@@ -1,3 +1,4 @@
+using System.Data.Common;
 using Vivim.Protocol.Errors;
 using Vivim.Storage.Tables;
 using V1 = Vivim.Protocol.V1;
@@ -34,8 +35,17 @@ public sealed class PreferenceTable(SqlDatabase database)
     /// <summary>All preferences of a person.</summary>
     public List<V1.Preference> List(string owner) => database.Query(
         "SELECT kind, name, value FROM preference WHERE owner = @p0 ORDER BY kind, name",
-        row => new V1.Preference { Kind = (V1.PreferenceKind)row.GetInt32(0), Name = row.GetString(1), Value = row.GetString(2) },
+        ReadPreference,
         owner);
+
+    /// <summary>Lists all preferences by their owners, or returns null if there are too many.</summary>
+    public ILookup<string, V1.Preference>? ListAll(int maxRows) => database.Read(sql =>
+    {
+        if (sql.Number("SELECT count(*) FROM preference") > maxRows) return null;
+        var rows = sql.Query(
+            "SELECT kind, name, value, owner FROM preference", row => KeyValuePair.Create(row.GetString(3), ReadPreference(row)));
+        return rows.ToLookup(row => row.Key, row => row.Value);
+    });
 
     /// <summary>Lists everybody who has a preference.</summary>
     public List<string> ListOwners() => database.Query("SELECT DISTINCT owner FROM preference", row => row.GetString(0));
@@ -92,6 +102,9 @@ public sealed class PreferenceTable(SqlDatabase database)
         sql.Execute("INSERT INTO preference_change VALUES (@p0, @p1, @p2, @p3)", [.. named, changedMs]);
         if (preference.Value.Length == 0) ForgetOldestRemoval(sql, owner);
     });
+
+    private static V1.Preference ReadPreference(DbDataReader row) =>
+        new() { Kind = (V1.PreferenceKind)row.GetInt32(0), Name = row.GetString(1), Value = row.GetString(2) };
 
     /// <summary>Keeps a person's removals at <see cref="MaxCount"/>.</summary>
     private static void ForgetOldestRemoval(Sql sql, string owner) => sql.Execute(

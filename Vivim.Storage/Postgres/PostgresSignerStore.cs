@@ -10,33 +10,24 @@ namespace Vivim.Storage.Postgres;
 /// Stores signer rows in a PostgreSQL database shared by a cluster's nodes. A validator has one row, whichever node runs it. If two writers
 /// race, the second finds that the row's version has changed.
 /// </summary>
-public sealed class PostgresSignerStore : ISignerStore, IDisposable
+public sealed class PostgresSignerStore : ISignerStore
 {
     /// <summary>The table.</summary>
     public static readonly SharedSchema Schema = new("signer", new Schema(new Migration(
         1, "CREATE TABLE IF NOT EXISTS signer (key bytea PRIMARY KEY, version bigint NOT NULL, row bytea NOT NULL)")));
 
-    private readonly NpgsqlDataSource source;
+    private readonly PostgresPool pool;
 
-    private PostgresSignerStore(NpgsqlDataSource source) => this.source = source;
+    private PostgresSignerStore(PostgresPool pool) => this.pool = pool;
 
     /// <summary>Opens the store.</summary>
-    /// <param name="connectionString">Asks for synchronous commits: a row must survive the database's crash.</param>
+    /// <param name="pool">Asks for synchronous commits: a row must survive the database's crash. The caller disposes of it.</param>
     /// <exception cref="NpgsqlException">The database cannot be used.</exception>
-    public static PostgresSignerStore Open(string connectionString)
+    public static PostgresSignerStore Open(PostgresPool pool)
     {
-        var store = new PostgresSignerStore(NpgsqlDataSource.Create(connectionString));
-        try
-        {
-            using var connection = store.source.OpenConnection();
-            Schema.Migrate(connection);
-            return store;
-        }
-        catch
-        {
-            store.Dispose();
-            throw;
-        }
+        using var connection = pool.Open();
+        Schema.Migrate(connection);
+        return new PostgresSignerStore(pool);
     }
 
     /// <remarks>
@@ -45,7 +36,9 @@ public sealed class PostgresSignerStore : ISignerStore, IDisposable
     /// </remarks>
     public SignerRow? Load(PublicKey key)
     {
-        using var command = source.CreateCommand("UPDATE signer SET version = version WHERE key = $1 RETURNING row");
+        using var connection = pool.Open();
+        using var command = new NpgsqlCommand(
+            "UPDATE signer SET version = version WHERE key = $1 RETURNING row", connection);
         command.Parameters.AddWithValue(key.Bytes.ToArray());
         using var reader = command.ExecuteReader();
         var row = reader.Read() ? reader.GetFieldValue<byte[]>(0) : null;
@@ -56,7 +49,8 @@ public sealed class PostgresSignerStore : ISignerStore, IDisposable
 
     public IReadOnlyList<PublicKey> Keys()
     {
-        using var command = source.CreateCommand("SELECT key FROM signer ORDER BY key");
+        using var connection = pool.Open();
+        using var command = new NpgsqlCommand("SELECT key FROM signer ORDER BY key", connection);
         using var reader = command.ExecuteReader();
         var keys = new List<PublicKey>();
         while (reader.Read()) keys.Add(new PublicKey(reader.GetFieldValue<byte[]>(0)));
@@ -65,7 +59,9 @@ public sealed class PostgresSignerStore : ISignerStore, IDisposable
 
     public void Create(PublicKey key, SignerRow row)
     {
-        using var command = source.CreateCommand("INSERT INTO signer (key, version, row) VALUES ($1, $2, $3)");
+        using var connection = pool.Open();
+        using var command = new NpgsqlCommand(
+            "INSERT INTO signer (key, version, row) VALUES ($1, $2, $3)", connection);
         command.Parameters.AddWithValue(key.Bytes.ToArray());
         command.Parameters.AddWithValue((long)row.Version);
         command.Parameters.AddWithValue(row.ToBytes());
@@ -74,13 +70,13 @@ public sealed class PostgresSignerStore : ISignerStore, IDisposable
 
     public bool CompareAndSet(PublicKey key, ulong expectedVersion, SignerRow row)
     {
-        using var command = source.CreateCommand("UPDATE signer SET version = $1, row = $2 WHERE key = $3 AND version = $4");
+        using var connection = pool.Open();
+        using var command = new NpgsqlCommand(
+            "UPDATE signer SET version = $1, row = $2 WHERE key = $3 AND version = $4", connection);
         command.Parameters.AddWithValue((long)row.Version);
         command.Parameters.AddWithValue(row.ToBytes());
         command.Parameters.AddWithValue(key.Bytes.ToArray());
         command.Parameters.AddWithValue((long)expectedVersion);
         return command.ExecuteNonQuery() == 1;
     }
-
-    public void Dispose() => source.Dispose();
 }

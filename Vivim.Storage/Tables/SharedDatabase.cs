@@ -8,15 +8,15 @@ namespace Vivim.Storage.Tables;
 /// <summary>Tables in the PostgreSQL database that a cluster's nodes share.</summary>
 public sealed class SharedDatabase : SqlDatabase
 {
-    private readonly NpgsqlDataSource source;
+    private readonly PostgresPool pool;
 
     /// <summary>Creates or migrates the tables.</summary>
-    /// <param name="source">The pool of all parts' tables. The caller disposes of it.</param>
+    /// <param name="pool">The pool of all parts' tables. The caller disposes of it.</param>
     /// <exception cref="NpgsqlException">The database cannot be used.</exception>
-    public SharedDatabase(NpgsqlDataSource source, SharedSchema schema)
+    public SharedDatabase(PostgresPool pool, SharedSchema schema)
     {
-        this.source = source;
-        using var connection = source.OpenConnection();
+        this.pool = pool;
+        using var connection = pool.Open();
         schema.Migrate(connection);
     }
 
@@ -25,11 +25,16 @@ public sealed class SharedDatabase : SqlDatabase
     {
     }
 
-    internal override T Use<T>(Func<DbConnection, T> work)
+    /// <inheritdoc/>
+    /// <remarks>The commit needs a timeout of its own, on which <see cref="PostgresPool.UseConfirmed"/> relies.</remarks>
+    public override int Execute(string text, params object[] values)
     {
-        using var connection = source.OpenConnection();
-        return work(connection);
+        var changed = 0;
+        Transact(sql => changed = sql.Execute(text, values));
+        return changed;
     }
+
+    internal override T Use<T>(Func<DbConnection, T> work) => pool.UseConfirmed(work);
 
     internal override DbTransaction BeginSnapshot(DbConnection connection) =>
         connection.BeginTransaction(IsolationLevel.RepeatableRead);

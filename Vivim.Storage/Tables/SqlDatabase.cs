@@ -15,7 +15,8 @@ public abstract class SqlDatabase : IDisposable
     public T Read<T>(Func<Sql, T> read) => Use(connection => read(new Sql(connection, null)));
 
     /// <summary>Runs a statement, and returns the number of changed rows.</summary>
-    public int Execute(string text, params object[] values) => Use(connection => new Sql(connection, null).Execute(text, values));
+    public virtual int Execute(string text, params object[] values) =>
+        Use(connection => new Sql(connection, null).Execute(text, values));
 
     /// <summary>Commits all of the work durably, or none of it if it throws.</summary>
     public void Transact(Action<Sql> work) => Use(connection =>

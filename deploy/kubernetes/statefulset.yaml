@@ -63,14 +63,14 @@ spec:
             - { name: http, containerPort: 8080 }
             - { name: grpc, containerPort: 8081 }
             - { name: cluster, containerPort: 4053 }
-          # Only readiness asks /readyz: a restart helps neither a node that catches up nor one without its database.
+          # Only readiness asks /servez: a restart helps neither a node that catches up nor one without its database.
           startupProbe:
             httpGet: { path: /healthz, port: http }
             periodSeconds: 5
             timeoutSeconds: 5
             failureThreshold: 60
           readinessProbe:
-            httpGet: { path: /readyz, port: http }
+            httpGet: { path: /servez, port: http }
             periodSeconds: 5
             timeoutSeconds: 5
           livenessProbe:

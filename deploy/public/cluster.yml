@@ -14,7 +14,7 @@ services:
       HTTP_NODES: node1:8080 node2:8080 node3:8080 node4:8080
       GRPC_NODES: node1:8081 node2:8081 node3:8081 node4:8081
       PEER_NODE: node1:4002
-      HEALTH_PATH: /readyz
+      HEALTH_PATH: /servez
     ports: ["${BIND:-0.0.0.0}:4442-4444:4442-4444"]
     configs:
       - source: cluster-front

@@ -1,6 +1,9 @@
 using System.Globalization;
+using System.Net;
+using System.Net.Sockets;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
+using Vivim.Actors.Stores;
 using Vivim.Chain.Hosting;
 using Vivim.Chain.Networks;
 using Vivim.Faults.Network;
@@ -162,7 +165,7 @@ public sealed class ClusterStartTests(PreparedNetwork prepared) : IClassFixture<
     [PostgresFact]
     public async Task The_registry_tells_who_is_up_and_forgets_who_is_gone()
     {
-        var database = prepared.Settings;
+        using var database = await DatabasePools.Connect(prepared.Settings, CancellationToken.None);
         var genesis = new NetworkFolder(prepared.Network).Read(ChainSettings.From(TestSettings.Of().Reader).Genesis).Genesis;
         var first = await NodeRegistry.Register(database, Named("first", 1), genesis, CancellationToken.None);
         await using var second = await NodeRegistry.Register(database, Named("second", 2), genesis, CancellationToken.None);
@@ -179,11 +182,31 @@ public sealed class ClusterStartTests(PreparedNetwork prepared) : IClassFixture<
     public async Task Of_many_nodes_that_name_themselves_first_only_one_founds_the_cluster()
     {
         var genesis = new NetworkFolder(prepared.Network).Read(ChainSettings.From(TestSettings.Of().Reader).Genesis).Genesis;
+        using var database = await DatabasePools.Connect(prepared.Settings, CancellationToken.None);
         var rivals = await Task.WhenAll(Enumerable.Range(1, 8).Select(number =>
-            NodeRegistry.Register(prepared.Settings, Named($"rival{number}", number), genesis, CancellationToken.None)));
+            NodeRegistry.Register(database, Named($"rival{number}", number), genesis, CancellationToken.None)));
         var found = await Task.WhenAll(rivals.Select(rival => rival.TryFound(CancellationToken.None)));
         foreach (var rival in rivals) await rival.DisposeAsync();
         Assert.Single(found, others => others.Count == 0);
+    }
+
+    [PostgresFact]
+    public async Task A_member_that_has_yet_to_lock_its_name_again_prevents_a_second_cluster()
+    {
+        var genesis = new NetworkFolder(prepared.Network).Read(ChainSettings.From(TestSettings.Of().Reader).Genesis).Genesis;
+        using var database = await DatabasePools.Connect(prepared.Settings, default);
+        var member = Named("member", FreePort.Next());
+        using var remoting = new TcpListener(IPAddress.Loopback, member.Address.Port);
+        remoting.Start();
+        await prepared.Server.QueryAsync($"INSERT INTO node VALUES ('member', '127.0.0.1', {member.Address.Port}, true)", default);
+        await using var seed = await NodeRegistry.Register(database, Named("seed", 1), genesis, default);
+
+        var founding = seed.TryFound(default);
+        using var probe = await remoting.AcceptTcpClientAsync().WaitAsync(TimeSpan.FromMinutes(1));
+        await using var relocked = new NameLock(database, member.Name);
+        await relocked.Hold(default);
+
+        Assert.Equal([member.Address], await founding);
     }
 
     private static ClusterSettings Named(string name, int port) => TestSettings.Of(

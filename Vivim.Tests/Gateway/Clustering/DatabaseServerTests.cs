@@ -1,14 +1,17 @@
 using Npgsql;
 using Vivim.Actors.Admissions;
 using Vivim.Actors.Parts;
+using Vivim.Actors.Settings;
 using Vivim.Actors.Stores;
 using Vivim.Ai.Tables;
+using Vivim.Faults.Network;
 using Vivim.Gateway.Clustering;
 using Vivim.Ledger.Storage;
 using Vivim.Messaging.Tables;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Keys;
 using Vivim.Storage.Postgres;
+using Vivim.Storage.Tables;
 using Vivim.Tests.Actors.Stores;
 using Vivim.Tests.Messaging.Operators;
 using V1 = Vivim.Protocol.V1;
@@ -23,29 +26,80 @@ public sealed class DatabaseServerTests(PreparedNetwork prepared) : IClassFixtur
     [PostgresFact]
     public async Task A_row_that_the_standby_lacks_is_neither_confirmed_nor_loaded()
     {
-        // Without a pool, no connection outlives the server's restarts.
-        var address = new NpgsqlConnectionStringBuilder(prepared.Settings.ConnectionString) { Pooling = false };
-        using var patient = PostgresSignerStore.Open(address.ConnectionString);
-        address.CommandTimeout = 3;
-        using var store = PostgresSignerStore.Open(address.ConnectionString);
+        using var pool = new PostgresPool(prepared.Settings.ConnectionString + ";Command Timeout=3");
+        var store = PostgresSignerStore.Open(pool);
+        using var tables = new SharedDatabase(pool, PostgresSignerStore.Schema);
         using var key = SigningKey.Generate();
-        patient.Create(key.PublicKey, SignerRow.Initial);
+        store.Create(key.PublicKey, SignerRow.Initial);
         // From PostgreSQL 17 on, a row of this size reaches the client before its commit is confirmed.
         using var large = SigningKey.Generate();
-        await prepared.Server.QueryAsync(
-            $"INSERT INTO signer VALUES ('\\x{large.PublicKey}', 0, repeat('x', 30000)::bytea)", CancellationToken.None);
+        await Query($"INSERT INTO signer VALUES ('\\x{large.PublicKey}', 0, repeat('x', 30000)::bytea)");
         var next = SignerRow.Initial with { Version = 1, Height = 1 };
+        var version = $"SELECT version FROM signer WHERE key = '\\x{key.PublicKey}'";
+        Assert.Equal(0, tables.Read(sql => sql.Number(version)));
+        // Each failure below needs a connection from before the outage, since a new one would not even open.
+        Enumerable.Range(0, 5).Select(_ => pool.Open()).ToList().ForEach(connection => connection.Dispose());
 
-        await With("synchronous_standby_names", "absent", async () =>
+        await NameStandby("absent");
+        try
         {
             Assert.Throws<NpgsqlException>(() => store.Record(key.PublicKey, next));
             // The primary shows the row although no standby has it.
-            var visible = $"SELECT version FROM signer WHERE key = '\\x{key.PublicKey}'";
-            await Eventually.Async(async () => await prepared.Server.QueryAsync(visible, CancellationToken.None) is ["1"]);
-            Assert.Throws<NpgsqlException>(() => store.Load(key.PublicKey));
-            Assert.Throws<NpgsqlException>(() => store.Load(large.PublicKey));
-        });
-        Assert.Equal(next.Version, patient.Require(key.PublicKey).Version);
+            await Eventually.Async(async () => await Query(version) is ["1"]);
+            await Task.WhenAll(
+                AssertFails(() => store.Load(key.PublicKey)),
+                AssertFails(() => store.Load(large.PublicKey)),
+                AssertFails(() => tables.Read(sql => sql.Number(version))),
+                AssertFails(() => tables.Transact(_ => throw new InvalidDataException("a refusal"))));
+            Assert.Throws<NpgsqlException>(pool.Open);
+        }
+        finally
+        {
+            await NameStandby("");
+        }
+
+        Assert.Equal(next.Version, store.Require(key.PublicKey).Version);
+        Assert.Equal(1, tables.Read(sql => sql.Number(version)));
+
+        static Task AssertFails(Action use) => Assert.ThrowsAsync<NpgsqlException>(() => Task.Run(use));
+
+        Task<IReadOnlyList<string>> Query(string sql) => prepared.Server.QueryAsync(sql, CancellationToken.None);
+
+        async Task NameStandby(string name)
+        {
+            await Query($"ALTER SYSTEM SET synchronous_standby_names = '{name}'");
+            await Query("SELECT pg_reload_conf()");
+            await Eventually.Async(async () => string.Concat(await Query("SHOW synchronous_standby_names")) == name);
+            // The checkpointer is the process that puts this setting into effect.
+            await Query("CHECKPOINT");
+        }
+    }
+
+    [PostgresFact]
+    public async Task Pools_and_the_name_follow_the_primary_past_a_dead_host_and_through_an_outage()
+    {
+        var settings = prepared.Settings with { Host = $"127.0.0.1:{FreePort.Next()}, 127.0.0.1" };
+        using var pools = await DatabasePools.Connect(settings, default);
+        var pool = pools.Get(ConnectionPool.Signer);
+        var store = PostgresSignerStore.Open(pool);
+        await using var name = new NameLock(pools, "mine");
+        await using var rival = new NameLock(pools, "mine");
+        Assert.True(await name.Hold(default));
+        Assert.False(await pools.Follow(default));
+
+        await prepared.Server.StopAsync(default);
+        var failure = await Record.ExceptionAsync(() => pools.Follow(default));
+        await prepared.Server.StartAsync(default);
+        var refusal = DatabaseRefusal.Of(settings, Assert.IsType<NpgsqlException>(failure));
+        Assert.Matches($"no host is the primary: .*connect to 127.0.0.1:{settings.Port}", refusal.Message);
+        Assert.Matches("no primary", Assert.Throws<NpgsqlException>(store.Keys).Message);
+
+        Assert.True(await pools.Follow(default));
+        Assert.NotEmpty(store.Keys());
+        await Assert.ThrowsAnyAsync<NpgsqlException>(() => name.Hold(default));
+        Assert.True(await name.Hold(default));
+        Assert.False(await rival.Hold(default));
+        Assert.True(await name.Hold(default));
     }
 
     [PostgresFact]

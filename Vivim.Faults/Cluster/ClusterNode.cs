@@ -68,11 +68,17 @@ internal sealed class ClusterNode : IAsyncDisposable
     }
 
     /// <summary>Whether /readyz answers 200.</summary>
-    public async Task<bool> IsReadyAsync(CancellationToken cancellationToken)
+    public Task<bool> IsReadyAsync(CancellationToken cancellationToken) => SucceedsAsync(Address.Ready, cancellationToken);
+
+    /// <summary>Whether /servez answers 200.</summary>
+    public Task<bool> IsServingAsync(CancellationToken cancellationToken) =>
+        SucceedsAsync(new Uri(Address.Ready, "/servez"), cancellationToken);
+
+    private async Task<bool> SucceedsAsync(Uri check, CancellationToken cancellationToken)
     {
         try
         {
-            using var answer = await http.GetAsync(Address.Ready, cancellationToken);
+            using var answer = await http.GetAsync(check, cancellationToken);
             return answer.IsSuccessStatusCode;
         }
         catch (Exception e) when (e is HttpRequestException or OperationCanceledException && !cancellationToken.IsCancellationRequested)

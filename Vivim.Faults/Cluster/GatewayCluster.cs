@@ -37,7 +37,7 @@ internal sealed class GatewayCluster(IReadOnlyList<ClusterNode> nodes, string? n
 
     /// <summary>Writes settings, genesis, keys and signer rows; starts nothing.</summary>
     public static async Task<GatewayCluster> CreateAsync(
-        ClusterShape shape, WorkFolder folder, INodeNetwork network, PostgresServer database, CancellationToken cancellationToken)
+        ClusterShape shape, WorkFolder folder, INodeNetwork network, IClusterDatabase database, CancellationToken cancellationToken)
     {
         var gateway = BuiltProgram.Gateway();
         var shared = folder.PathOf("network");

@@ -13,7 +13,7 @@ internal sealed record NodeSettingsFile(
     NodeAddress Address,
     IReadOnlyList<NodeAddress> Seeds,
     string DatabaseHost,
-    PostgresServer Database)
+    IClusterDatabase Database)
 {
     public TimeSpan ClockOffset { get; init; }
 
@@ -45,8 +45,8 @@ internal sealed record NodeSettingsFile(
               }
               database {
                 provider = "postgresql"
-                host = "{{DatabaseHost}}"
-                port = {{Database.Port}}
+                host = "{{string.Join(", ", Database.Ports.Skip(1).Select(port => $"{DatabaseHost}:{port}").Prepend(DatabaseHost))}}"
+                port = {{Database.Ports[0]}}
                 name = "{{PostgresServer.Database}}"
                 user = "{{PostgresServer.User}}"
                 password-file = "{{Database.PasswordFile}}"

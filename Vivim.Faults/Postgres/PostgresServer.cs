@@ -6,7 +6,7 @@ using Vivim.Faults.Processes;
 namespace Vivim.Faults.Postgres;
 
 /// <summary>A private PostgreSQL server in a temporary folder. A test can stop, kill, freeze, dump and restore it.</summary>
-internal sealed class PostgresServer : IAsyncDisposable
+internal sealed class PostgresServer : IClusterDatabase
 {
     public const string User = "vivim";
 
@@ -32,6 +32,8 @@ internal sealed class PostgresServer : IAsyncDisposable
 
     public int Port { get; }
 
+    public IReadOnlyList<int> Ports => [Port];
+
     /// <summary>Readable by its owner alone.</summary>
     public string PasswordFile => Path.Combine(folder, "password");
 
@@ -54,10 +56,7 @@ internal sealed class PostgresServer : IAsyncDisposable
     {
         if (Missing is { } missing) throw new FaultsException(missing);
         var server = new PostgresServer(folder, addresses, FreePort.Next());
-        await File.WriteAllTextAsync(server.PasswordFile, Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(16)), cancellationToken);
-        await SystemProgram.RunAsync(["chmod", "600", server.PasswordFile], cancellationToken: cancellationToken);
-        if (SystemProgram.IsRoot)
-            await SystemProgram.RunAsync(["chown", "-R", $"{Account}:", folder], cancellationToken: cancellationToken);
+        await PrepareFolderAsync(server.PasswordFile, cancellationToken);
         await server.RunAsync(
             "initdb",
             [
@@ -69,6 +68,16 @@ internal sealed class PostgresServer : IAsyncDisposable
         await server.StartAsync(cancellationToken);
         await server.RunAsync("createdb", [.. server.Connection, Database], cancellationToken);
         return server;
+    }
+
+    /// <summary>Writes a new password, and gives its folder to the account that runs the server.</summary>
+    public static async Task PrepareFolderAsync(string passwordFile, CancellationToken cancellation)
+    {
+        await File.WriteAllTextAsync(passwordFile, Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(16)), cancellation);
+        await SystemProgram.RunAsync(["chmod", "600", passwordFile], cancellationToken: cancellation);
+        if (!SystemProgram.IsRoot) return;
+        await SystemProgram.RunAsync(
+            ["chown", "-R", $"{Account}:", Path.GetDirectoryName(passwordFile)!], cancellationToken: cancellation);
     }
 
     /// <summary>Starts it and waits until it takes connections.</summary>
@@ -169,13 +178,13 @@ internal sealed class PostgresServer : IAsyncDisposable
             new Dictionary<string, string>(StringComparer.Ordinal) { ["PGPASSWORD"] = File.ReadAllText(PasswordFile) },
             cancellationToken);
 
-    private static string[] AsServer(string program, IReadOnlyList<string> arguments)
+    internal static string[] AsServer(string program, IReadOnlyList<string> arguments)
     {
         string[] account = SystemProgram.IsRoot ? ["setpriv", $"--reuid={Account}", $"--regid={Account}", "--clear-groups"] : [];
         return [.. account, Program(program) ?? program, .. arguments];
     }
 
-    private static string? Program(string name) =>
+    internal static string? Program(string name) =>
         SystemProgram.Find(name, Directory.Exists("/usr/lib/postgresql") ? Directory.GetDirectories("/usr/lib/postgresql")
             .OrderByDescending(f => f, StringComparer.Ordinal).Select(f => Path.Combine(f, "bin")) : []);
 }

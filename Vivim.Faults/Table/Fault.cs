@@ -16,6 +16,9 @@ internal enum FaultNeeds
 
     /// <summary>Mounting a small disk.</summary>
     Root,
+
+    /// <summary>Three database servers under Patroni, instead of one.</summary>
+    Patroni,
 }
 
 /// <summary>One thing that goes wrong, under load.</summary>
@@ -34,6 +37,7 @@ internal sealed record Fault(string Number, string Name, FaultNeeds Needs, Func<
     {
         FaultNeeds.Network => NamespaceNetwork.Missing,
         FaultNeeds.Root => SystemProgram.IsRoot ? null : "mounting a small disk needs root",
+        FaultNeeds.Patroni => PatroniCluster.Missing,
         _ => null,
     };
 

@@ -27,7 +27,7 @@ internal sealed class FaultRun : IAsyncDisposable
 
     private readonly WorkFolder folder;
     private readonly INodeNetwork network;
-    private readonly PostgresServer? database;
+    private readonly IClusterDatabase? database;
     private readonly Action<string> say;
     private readonly List<string> notes = [];
     private readonly List<string> failures = [];
@@ -37,7 +37,7 @@ internal sealed class FaultRun : IAsyncDisposable
     private FaultRun(
         WorkFolder folder,
         INodeNetwork network,
-        PostgresServer? database,
+        IClusterDatabase? database,
         GatewayCluster cluster,
         BlockWatch watch,
         SteadyTraffic traffic,
@@ -56,7 +56,11 @@ internal sealed class FaultRun : IAsyncDisposable
         Cancellation = cancellation;
     }
 
-    public PostgresServer Database => database ?? throw new InvalidOperationException("lone nodes have no database server");
+    public PostgresServer Database => database as PostgresServer ?? throw new InvalidOperationException("there is no single server");
+
+    public PatroniCluster Patroni => database as PatroniCluster ?? throw new InvalidOperationException("there is no Patroni");
+
+    public WorkFolder Folder => folder;
 
     public GatewayCluster Cluster { get; }
 
@@ -85,7 +89,7 @@ internal sealed class FaultRun : IAsyncDisposable
                 ? await NamespaceNetwork.CreateAsync(nodes, cancellation)
                 : new LoopbackNetwork(nodes);
             made.Push(between);
-            PostgresServer? server = null;
+            IClusterDatabase? server = null;
             GatewayCluster cluster;
             if (fault.Operators is { } operators)
             {
@@ -93,8 +97,11 @@ internal sealed class FaultRun : IAsyncDisposable
             }
             else
             {
-                server = await PostgresServer.CreateAsync(folder.Folder("postgres"), [between.HostAddress], cancellation);
+                server = fault.Needs == FaultNeeds.Patroni
+                    ? new PatroniCluster(folder.Folder("postgres"), between.HostAddress)
+                    : await PostgresServer.CreateAsync(folder.Folder("postgres"), [between.HostAddress], cancellation);
                 made.Push(server);
+                if (server is PatroniCluster patroni) await patroni.StartAsync(cancellation);
                 cluster = await GatewayCluster.CreateAsync(fault.Shape, folder, between, server, cancellation);
             }
 
@@ -198,7 +205,7 @@ internal sealed class FaultRun : IAsyncDisposable
         {
             await step();
         }
-        catch (FaultsException e)
+        catch (Exception e) when (e is FaultsException or VivimException)
         {
             say($"FAILED: {e.Message}");
             failures.Add(e.Message);

@@ -54,11 +54,24 @@ internal static class FaultTable
         {
             Operators = Operators.FourAndFollower,
         },
-        new("18", "kill -9 of an API key's node under 100 parallel calls", FaultNeeds.Nothing, BudgetFault.SurviveAsync)
-        {
-            Shape = new ClusterShape(Settings: BudgetFault.Settings),
-        },
+        WithBudget("18a", "kill -9 of an API key's node under 100 parallel calls", busyLoopsPerCore: 0),
+        WithBudget("18b", "the same, beside four busy loops a core", busyLoopsPerCore: 4),
+        WithPatroni("19a", "the database's primary killed, then started again", FailoverFaults.KillAsync),
+        WithPatroni("19b", "the database's primary frozen, then woken as a second primary", FailoverFaults.FreezeAsync),
+        WithPatroni("19c", "the primary's server crashed, then the synchronous standby frozen", FailoverFaults.CrashAsync),
     ];
+
+    private static Fault WithBudget(string number, string name, int busyLoopsPerCore) =>
+        new(number, name, FaultNeeds.Nothing, run => BudgetFault.SurviveAsync(run, busyLoopsPerCore))
+        {
+            Shape = new ClusterShape(Settings: CappedKey.Settings),
+        };
+
+    private static Fault WithPatroni(string number, string name, Func<FaultRun, Task> make) =>
+        new(number, name, FaultNeeds.Patroni, run => FailoverLoad.RunAsync(run, make))
+        {
+            Shape = new ClusterShape(Settings: CappedKey.Settings),
+        };
 
     private static async Task DownAsync(FaultRun run, ClusterNode node)
     {

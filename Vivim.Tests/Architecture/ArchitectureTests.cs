@@ -39,7 +39,7 @@ public sealed class ArchitectureTests
             "Vivim.Mls" => [],
             "Vivim.Ai" => ["Vivim.Protocol", "Vivim.Ledger", "Vivim.Storage", "Vivim.Actors", "Vivim.Chain"],
             "Vivim.WebRtc" => ["Vivim.Protocol"],
-            "Vivim.Faults" => ["Vivim.Protocol", "Vivim.Ledger", "Vivim.Client"],
+            "Vivim.Faults" => ["Vivim.Protocol", "Vivim.Ledger", "Vivim.Client", "Vivim.Devices"],
             "Vivim.Simulator" => ["Vivim.Protocol", "Vivim.Ledger", "Vivim.Chain"],
             _ => Layers.TakeWhile(name => name != project),
         };

@@ -155,7 +155,7 @@ soak_kubernetes() {
 }
 
 soak_faults() {
-  install_debian postgresql iproute2 iptables
+  install_debian postgresql iproute2 iptables patroni python3-etcd etcd-server
   step "the fault table, part $1" 29 run_table_part "$1" "$(count_parts faults)"
 }
 

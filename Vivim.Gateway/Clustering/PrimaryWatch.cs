@@ -16,8 +16,12 @@ internal sealed class PrimaryWatch(PartContext node, DatabasePools pools)
     private readonly ILogger log = node.Loggers.CreateLogger<PrimaryWatch>();
     private string? lastHost = pools.Primary.Host;
 
-    /// <summary>Runs the checks.</summary>
-    public Loop Loop => Loop.Every(Interval, "primary-watch", Check) with { RunsWhileStopping = true };
+    /// <summary>Starts the checks.</summary>
+    public void Start()
+    {
+        pools.Primary.Silenced += (_, _) => meter.Fail($"{lastHost} or its synchronous standby is silent", isLasting: true);
+        node.StartLoop(Loop.Every(Interval, "primary-watch", Check) with { RunsWhileStopping = true });
+    }
 
     private async Task Check(CancellationToken cancellation)
     {

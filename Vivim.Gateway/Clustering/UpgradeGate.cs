@@ -21,13 +21,6 @@ internal sealed class UpgradeGate : IDisposable
         CREATE TABLE IF NOT EXISTS cluster_identity (only_one boolean PRIMARY KEY CHECK (only_one), id text NOT NULL);
         """)));
 
-    /// <summary>The lock by which <see cref="NodeRegistry"/> keeps a name, in every release.</summary>
-    private const string HoldsName = """
-        hashtextextended('vivim node ' || name, 0) IN (
-          SELECT classid::bigint << 32 | objid::bigint FROM pg_locks WHERE locktype = 'advisory' AND granted AND objsubid = 1
-            AND database = (SELECT oid FROM pg_database WHERE datname = current_database()))
-        """;
-
     /// <summary>The lock's holder may be migrating a large table.</summary>
     private const int LockTimeoutSeconds = 600;
 
@@ -109,7 +102,7 @@ internal sealed class UpgradeGate : IDisposable
     private void RequireCompatible(Dictionary<string, NodeRelease> recorded, List<SharedSchema> breaking)
     {
         const string Remedy = "Nothing is changed: stop all nodes first (docs/operations/upgrade.md)";
-        var running = sql.Query($"SELECT name FROM node WHERE {HoldsName} ORDER BY name", row => row.GetString(0));
+        var running = sql.Query($"SELECT name FROM node WHERE {NameLock.IsHeld} ORDER BY name", row => row.GetString(0));
         var foreign = running.GroupBy(name => recorded.GetValueOrDefault(name, NodeRelease.Unrecorded))
             .Where(nodes => !release.CanJoin(nodes.Key))
             .Select(nodes => $"{nodes.Key} on {string.Join(", ", nodes)}")

@@ -194,7 +194,7 @@ internal sealed class RunningNode(
         system.EventStream.Subscribe<NodeFault>(system.ActorOf(Props.Create(() => new FaultBridge(end)), "host-bridge"));
         system.ActorOf(Props.Create(() => new LogKeeper(log, name)), LogKeeper.Name);
         node.DependOn("peers", node.Peers.ConnectMembers(system));
-        if (node.Pools is not null) node.StartLoop(new PrimaryWatch(node, node.Pools).Loop);
+        if (node.Pools is not null) new PrimaryWatch(node, node.Pools).Start();
         if (registry is not null) node.StartLoop(registry.KeepName(end));
         var nodes = new ClusterNodes(system, settings.Cluster, registry);
         NodeMetrics.Watch(node, tally, nodes);

@@ -22,6 +22,9 @@ public sealed class PostgresPrimary(string connectionString) : IDisposable
     private int searches;
     private volatile string? host;
 
+    /// <summary>Raised when the primary is given up for its silence, well before <see cref="Check"/> returns.</summary>
+    public event EventHandler? Silenced;
+
     /// <summary>The primary's host and port, or null while none is known. Thread-safe.</summary>
     public string? Host => host;
 
@@ -66,7 +69,12 @@ public sealed class PostgresPrimary(string connectionString) : IDisposable
         var barrier = ReplicationBarrier.PassAsync(connection);
         await barrier.WaitAsync(timeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         // Npgsql takes a second timeout to cancel a statement on a frozen server. No new work may begin meanwhile.
-        if (!barrier.IsCompleted) host = null;
+        if (!barrier.IsCompleted)
+        {
+            host = null;
+            Silenced?.Invoke(this, EventArgs.Empty);
+        }
+
         await barrier.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return barrier.IsCompletedSuccessfully && host is not null;
     }

@@ -18,6 +18,8 @@ bootstrap:
       # A former primary discards its unconfirmed commits, and returns as a standby.
       use_pg_rewind: true
       remove_data_directory_on_rewind_failure: true
+      # A new primary would create its slots two seconds late, and all commits would wait for that.
+      use_slots: false
       parameters:
         # A node may open 50 connections, and 20 remain for Patroni, init, dumps and operators.
         max_connections: 220
@@ -27,9 +29,8 @@ bootstrap:
         wal_receiver_timeout: 10s
         # After a promotion, commits wait until a standby has connected.
         wal_retrieve_retry_interval: 500ms
-        # A member that lags must not fill the primary's disk.
-        max_slot_wal_keep_size: 4GB
-        wal_keep_size: 1GB
+        # A member that has missed more than this needs `patronictl reinit`.
+        wal_keep_size: 2GB
   initdb:
     - encoding: UTF8
     - locale: C

@@ -10,7 +10,7 @@ internal enum SystemPart
 }
 
 /// <summary>The parts of <c>./test.sh soak</c> that have xunit tests.</summary>
-internal enum SoakPart { Actors, Nodes, Crashes, Clusters, Floods, Tor, WebRtc, Work, Releases, Histories }
+internal enum SoakPart { Actors, Nodes, Crashes, Clusters, Outages, Floods, Tor, WebRtc, Work, Releases, Histories }
 
 /// <summary>
 /// Moves a test from the quick tier to the system tier, because it needs a node or another program.

@@ -28,6 +28,9 @@ internal sealed class OutsideWorld(WebApplication server) : IAsyncDisposable
 
     public ConcurrentQueue<JsonNode> Prompts { get; } = new();
 
+    /// <summary>The doors whose caller has gone while they were held.</summary>
+    public ConcurrentQueue<string> Abandoned { get; } = new();
+
     public CreateApiKeyRequest ProviderKey => new()
     {
         Key = new() { Name = "scripted", Provider = "openai", Address = $"{server.Urls.Single()}/v1", AllowsPrivateAddress = true },
@@ -90,7 +93,12 @@ internal sealed class OutsideWorld(WebApplication server) : IAsyncDisposable
     {
         var door = $"{input["arguments"]!["door"]}";
         effects.Enqueue(new Effect(tool, door, $"{input["idempotencyKey"]}"));
-        if (held.TryGetValue(door, out var hold)) await hold.Task.WaitAsync(aborted);
+        if (held.TryGetValue(door, out var hold))
+        {
+            await hold.Task.WaitAsync(aborted).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!hold.Task.IsCompleted) Abandoned.Enqueue(door);
+        }
+
         var fails = door.StartsWith("fails-once", StringComparison.Ordinal) && ListEffects(door).Count == 1;
         return fails ? Results.InternalServerError() : Results.Json(new { door });
     }

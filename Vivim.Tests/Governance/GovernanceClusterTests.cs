@@ -39,8 +39,8 @@ public sealed class GovernanceClusterTests(PreparedNetwork prepared) : IClassFix
         await StartCluster();
         using var key = SigningKey.ReadFrom(Path.Combine(Keys, "operator.key"));
         var recipient = new Person("recipient").KeyDid;
-        await Pass(new() { AllocateBudget = new() { Recipient = $"{recipient}", Amount = Budget } });
-        await Pass(new() { AddWorker = new() { WorkerId = "assistant-2" } });
+        await Client.Pass(prepared.Network, new() { AllocateBudget = new() { Recipient = $"{recipient}", Amount = Budget } });
+        await Client.Pass(prepared.Network, new() { AddWorker = new() { WorkerId = "assistant-2" } });
         var host = (await Client.OperateWorkers(key).ListAsync()).Workers.Single(worker => worker.WorkerId == Worker).Node;
 
         // The first is executed, and the second is queued or on its way.
@@ -69,20 +69,6 @@ public sealed class GovernanceClusterTests(PreparedNetwork prepared) : IClassFix
                 files[^1], name, isFirst
                     ? seed
                     : FreePort.Next(), more: $"governance.workers.accept = assistant\n{joining}"));
-        }
-    }
-
-    private async Task Pass(V1.SubmitProposal proposal)
-    {
-        proposal.Title = "a title";
-        proposal.Deposit = (await Client.GetGovernanceAsync()).NextDeposit;
-        ulong? id = null;
-        foreach (var file in Directory.GetFiles(Keys, "validator*.key"))
-        {
-            using var key = SigningKey.ReadFrom(file);
-            var validator = Client.AsValidator(key);
-            id ??= (await validator.ProposeAsync(proposal)).Id;
-            await validator.VoteAsync(id.Value, V1.VoteChoice.Yes);
         }
     }
 

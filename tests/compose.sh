@@ -24,16 +24,6 @@ graph=${1:-}
 export COMPOSE_FILE=docker-compose.yml:$work/busy.yml
 echo 'services: { node2: { environment: { VIVIM_WORKERS_GC_SCHEDULE: every 5s } } }' > "$work/busy.yml"
 
-# Makes a context whose Dockerfile copies this checkout's programs, in place of the instructions that compile them.
-reuse_build() {
-  local configuration=${TEST_CONFIGURATION:-release}
-  local options=(--no-build -c "${configuration^}" -p:UseAppHost=false -nodeReuse:false)
-  dotnet publish Vivim.Gateway "${options[@]}" -o "$work/image/app"
-  dotnet publish Vivim.Cli "${options[@]}" -o "$work/image/app/cli"
-  sed '/^COPY global.json /,/dotnet publish Vivim.Cli /c COPY app /app' Dockerfile > "$work/image/Dockerfile"
-  echo "services: { init: { build: '$work/image' } }" > "$work/built.yml"
-}
-
 logs() { docker compose logs --tail 40; }
 
 down() { docker compose down --volumes --timeout 5; }

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # usage: deploy.sh GATEWAY.dll CLI.dll
 # Checks the files in deploy/: systemd reads the unit, and the command line and curl use a real node through nginx over TLS.
-# Compose also renders the overrides for Petabridge.Cmd, Tor and coturn.
+# Compose also renders the overrides for Petabridge.Cmd, Tor, coturn and Patroni.
 set -Eeuo pipefail
 cd "$(dirname "$0")/.."
 gateway=$1 cli=$2
@@ -37,6 +37,17 @@ if "${compose[@]}" version --short 2> /dev/null | grep -qv '^1\.'; then
   [[ $(render_turn '' c0ffee 2>&1 || true) == *'VIVIM_TURN_HOST is missing'* ]]
   [[ $(render_turn turn.example.org '' 2>&1 || true) == *'VIVIM_ICE_SECRET is missing'* ]]
   echo "PASS  the TURN override confines coturn, publishes its ports, and needs a host and a secret"
+  # render_patroni PASSWORD FILES
+  render_patroni() {
+    DATABASE_ADMIN_PASSWORD=$1 COMPOSE_FILE=docker-compose.yml:$2 DOMAIN=vivim.example VIVIM_DATABASE_PASSWORD=beef \
+      "${compose[@]}" config --format json
+  }
+  patroni=deploy/patroni/compose.yml
+  for files in $patroni $patroni:deploy/public/cluster.yml deploy/public/cluster.yml:$patroni; do
+    render_patroni c0ffee "$files" | python3 tests/patroni_override.py c0ffee
+  done
+  [[ $(render_patroni '' $patroni 2>&1 || true) == *'DATABASE_ADMIN_PASSWORD is missing'* ]]
+  echo "PASS  the Patroni override keeps etcd and its own password from the nodes, also behind the public front"
 else
   echo "SKIPPED: the overrides need Docker Compose 2 or later"
 fi

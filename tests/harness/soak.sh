@@ -4,7 +4,8 @@
 
 soak_parts=(
   actors nodes crashes clusters floods tor web webrtc work properties histories simulator mutants operations readme
-  guides hosts releases compose overrides public operators packages kubernetes faults-{1..3} alerts-{1..4}
+  outages guides hosts releases compose overrides failover public operators packages kubernetes
+  faults-{1..3} alerts-{1..4}
 )
 
 # run_soak PART...: the part "faults-2" is the call `soak_faults 2`.
@@ -50,6 +51,11 @@ soak_crashes() {
 soak_clusters() {
   install_debian postgresql prometheus bubblewrap curl iproute2 iptables socat
   run_soak_tests Clusters
+}
+
+soak_outages() {
+  install_debian postgresql bubblewrap curl
+  run_soak_tests Outages
 }
 
 soak_floods() { run_soak_tests Floods; }
@@ -127,6 +133,12 @@ soak_overrides() {
   install_debian tor ngtcp2-client iproute2 openssl bc
   install_conda caddy=2.11.2
   step "HTTP/3, TURN and Tor under compose" 29 tests/compose-overrides.sh
+}
+
+soak_failover() {
+  install_docker
+  install_debian openssl
+  step "Patroni under compose" 29 tests/compose-failover.sh
 }
 
 soak_public() {

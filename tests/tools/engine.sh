@@ -76,13 +76,17 @@ find_engine() {
 }
 
 # The tests' own engine has no registry.
-make_stand_ins() {
+make_debian_image() {
   local mirror
   if ! docker image inspect debian:trixie-slim; then
     mirror=$(awk '/^URIs:/ {print $2; exit}' /etc/apt/sources.list.d/debian.sources)
     mmdebstrap --quiet --variant=apt trixie "$work/debian.tar" "deb $mirror trixie main"
     docker import "$work/debian.tar" debian:trixie-slim
   fi
+}
+
+make_caddy_image() {
+  make_debian_image
   docker image inspect caddy:2.11 && return
   install -D "$(command -v caddy)" "$work/caddy/caddy"
   docker build --tag caddy:2.11 --file - "$work/caddy" << END
@@ -92,8 +96,23 @@ RUN apt-get update && apt-get install --yes libcap2-bin && setcap cap_net_bind_s
 END
 }
 
-add_caddy_image() {
-  if [ "${DOCKER_HOST:-}" = "unix://$cache/engine/docker.sock" ]; then check "more base images" make_stand_ins; fi
+# add_stand_in FUNCTION
+add_stand_in() {
+  if [ "${DOCKER_HOST:-}" = "unix://$cache/engine/docker.sock" ]; then check "more base images" "$1"; fi
+}
+
+add_debian_image() { add_stand_in make_debian_image; }
+
+add_caddy_image() { add_stand_in make_caddy_image; }
+
+# Makes a context whose Dockerfile copies this checkout's programs, in place of the instructions that compile them.
+reuse_build() {
+  local configuration=${TEST_CONFIGURATION:-release}
+  local options=(--no-build -c "${configuration^}" -p:UseAppHost=false -nodeReuse:false)
+  dotnet publish Vivim.Gateway "${options[@]}" -o "$work/image/app"
+  dotnet publish Vivim.Cli "${options[@]}" -o "$work/image/app/cli"
+  sed '/^COPY global.json /,/dotnet publish Vivim.Cli /c COPY app /app' Dockerfile > "$work/image/Dockerfile"
+  echo "services: { init: { build: '$work/image' } }" > "$work/built.yml"
 }
 
 # vivim N ARG...: the command line, at the node on port 808N.

@@ -78,6 +78,7 @@ public sealed class PartsCluster : IAsyncLifetime, IDisposable
         finally
         {
             await Database.StartAsync(CancellationToken.None);
+            await AwaitDatabase();
         }
     }
 
@@ -92,6 +93,17 @@ public sealed class PartsCluster : IAsyncLifetime, IDisposable
         finally
         {
             await Database.ThawAsync();
+            await AwaitDatabase();
+        }
+    }
+
+    /// <summary>A node refuses calls that need the database until it has confirmed the primary.</summary>
+    private async Task AwaitDatabase()
+    {
+        foreach (var node in Nodes)
+        {
+            using var patient = VivimClient.Connect(node.Grpc, patience: TimeSpan.FromSeconds(90));
+            await patient.OperateAgents(Key).ListAgentsAsync(new());
         }
     }
 

@@ -41,9 +41,9 @@ internal sealed class TokenCalls(VivimClient client, SigningKey? key, TimeProvid
     /// <summary>Chooses the node for a stream, and adds the token.</summary>
     public async ValueTask<CallAttempt> BeginAsync(CancellationToken cancellationToken)
     {
-        if (key is null) return await client.Selector.BeginAsync(cancellationToken).ConfigureAwait(false);
+        if (key is null) return await client.BeginAsync(cancellationToken).ConfigureAwait(false);
         var chainId = token?.ChainId ?? await ChainIdAsync(cancellationToken).ConfigureAwait(false);
-        var attempt = await client.Selector.BeginAsync(cancellationToken).ConfigureAwait(false);
+        var attempt = await client.BeginAsync(cancellationToken).ConfigureAwait(false);
         Authorize(attempt, key, chainId);
         return attempt;
     }

@@ -235,6 +235,10 @@ public sealed partial class VivimClient : IDisposable
         }
     }
 
+    /// <summary>Chooses the node for a stream, and waits for one for as long as the client's patience allows.</summary>
+    internal Task<CallAttempt> BeginAsync(CancellationToken cancellationToken) =>
+        ResumableStream.AwaitNodeAsync(Selector.BeginAsync, new Backoff(time, Patience), cancellationToken);
+
     /// <summary>Runs calls that share a session at one node. With several nodes, it begins again if that node is lost.</summary>
     internal async Task<T> RunSessionAsync<T>(Func<Task<T>> run, CancellationToken cancellationToken)
     {

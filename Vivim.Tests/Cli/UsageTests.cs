@@ -29,6 +29,8 @@ public sealed class UsageTests : IDisposable
     [InlineData("keys new ann", "try 'vivim key new'")]
     [InlineData("friend lsit", "try 'vivim friend list'")]
     [InlineData("register", "try 'vivim id register'")]
+    [InlineData("key list --node http://127.0.0.1:1,second", "'second' is not a node's address")]
+    [InlineData("key list --node http://ann:se,cret@127.0.0.1:1", "no user and no password")]
     [InlineData("thread abc", "the first 6")]
     public async Task A_slip_is_refused_with_what_was_meant(string line, string advice)
     {

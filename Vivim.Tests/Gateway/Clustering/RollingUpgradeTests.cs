@@ -1,3 +1,5 @@
+using System.Diagnostics;
+using System.Security.Cryptography;
 using Vivim.Chain.Pool;
 using Vivim.Client;
 using Vivim.Faults.Cluster;
@@ -79,6 +81,26 @@ public sealed class RollingUpgradeTests(PreparedNetwork prepared) : IClassFixtur
         }
 
         await traffic.FinishAsync();
+        await AssertUploadOutlastsFrozenNodeAsync(client, key);
+    }
+
+    private async Task AssertUploadOutlastsFrozenNodeAsync(VivimClient client, SigningKey key)
+    {
+        using var file = new MemoryStream(RandomNumberGenerator.GetBytes(3 << 20));
+        Uri? frozen = null;
+
+        var uploaded = await client.Content(key).PutAsync(file, progress: FreezeOnce);
+
+        Assert.NotEqual(frozen, client.Node);
+        Assert.Equal(file.Length, (await client.Content(key).GetAsync(uploaded.File.Cid, Stream.Null)).Size);
+
+        void FreezeOnce(long done, long total)
+        {
+            if (frozen is not null) return;
+            frozen = client.Node;
+            using var signal = Process.Start("kill", ["-STOP", $"{nodes[Array.IndexOf(grpcPorts, frozen.Port)]!.Id}"]);
+            signal.WaitForExit();
+        }
     }
 
     private static async Task<List<string>> ListPartitionsAsync(ClusterOperator cluster, string name)

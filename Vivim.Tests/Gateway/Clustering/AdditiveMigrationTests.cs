@@ -7,13 +7,17 @@ namespace Vivim.Tests.Gateway.Clustering;
 /// <summary>An additive migration runs under live traffic, and nodes of the former release go on with its tables.</summary>
 public sealed class AdditiveMigrationTests
 {
-    private const string NewTable = @"^CREATE TABLE (?:IF NOT EXISTS )?(\w+) ?\(";
-    private const string NewIndex = @"^CREATE (?:UNIQUE )?INDEX (?:IF NOT EXISTS )?\w+ ON (\w+)";
-    private const string NewRows = @"^INSERT INTO (\w+)";
+    private const string NewTable = @"^CREATE TABLE (?:IF NOT EXISTS )?(?<table>\w+) ?\(";
+    private const string NewIndex = @"^CREATE (?:UNIQUE )?INDEX (?:IF NOT EXISTS )?\w+ ON (?<table>\w+)";
+    private const string NewRows = @"^INSERT INTO (?<table>\w+)";
 
     /// <summary>A constant default rewrites no row.</summary>
     private const string NewColumn = @"^ALTER TABLE \w+ ADD COLUMN (IF NOT EXISTS )?\w+ (TEXT|INTEGER|BIGINT|BYTEA|BOOLEAN|REAL)"
         + @"(( NOT NULL)? DEFAULT (-?\d+|'[^']*'|TRUE|FALSE))?$";
+
+    private const RegexOptions Options = RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture;
+
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(1);
 
     [Fact]
     public void Migrations_that_are_marked_additive_only_add()
@@ -45,7 +49,7 @@ public sealed class AdditiveMigrationTests
         HashSet<string> earlier = [""];
         foreach (var migration in schema.Migrations)
         {
-            var statements = Regex.Replace(migration.PostgresSql, @"(\s|--.*)+", " ")
+            var statements = Regex.Replace(migration.PostgresSql, @"(\s|--.*)+", " ", Options, Limit)
                 .Split(';', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
             var created = statements.Select(statement => FindTable(statement, NewTable)).Where(earlier.Add).ToHashSet();
             if (!migration.IsAdditive) continue;
@@ -56,12 +60,12 @@ public sealed class AdditiveMigrationTests
     private static bool OnlyAdds(string statement, HashSet<string> created)
     {
         string[] forms = [NewTable, NewIndex, NewRows];
-        var references = Regex.Matches(statement, @"REFERENCES (\w+)", RegexOptions.IgnoreCase);
-        if (references.Any(match => !created.Contains(match.Groups[1].Value))) return false;
+        var references = Regex.Matches(statement, @"REFERENCES (?<table>\w+)", Options, Limit);
+        if (references.Any(match => !created.Contains(match.Groups["table"].Value))) return false;
         return forms.Any(form => created.Contains(FindTable(statement, form)))
-            || Regex.IsMatch(statement, NewColumn, RegexOptions.IgnoreCase);
+            || Regex.IsMatch(statement, NewColumn, Options, Limit);
     }
 
     private static string FindTable(string statement, string form) =>
-        Regex.Match(statement, form, RegexOptions.IgnoreCase).Groups[1].Value;
+        Regex.Match(statement, form, Options, Limit).Groups["table"].Value;
 }

@@ -28,7 +28,8 @@ public abstract record DatabaseSettings
         /// <summary>The database's location, for messages. It never contains the password.</summary>
         public string Place => $"{string.Join(',', Hosts)}/{Name}";
 
-        private List<string> Hosts => DatabaseHosts.Parse(Host, Port) ?? [Host];
+        /// <summary>The servers, each as <c>host:port</c>.</summary>
+        public IReadOnlyList<string> Hosts => DatabaseHosts.Parse(Host, Port) ?? [Host];
 
         /// <summary>The location of the signer rows, for messages.</summary>
         public string SignerPlace => $"the table signer of {Place}";

@@ -26,6 +26,9 @@ public sealed class DatabasePools : IDisposable
     /// <summary>Says which server is the primary.</summary>
     public PostgresPrimary Primary { get; }
 
+    /// <summary>Whether a primary is known.</summary>
+    public bool HasPrimary => Primary.Host is not null;
+
     /// <summary>Finds the primary.</summary>
     /// <exception cref="System.Data.Common.DbException">There is none.</exception>
     public static async Task<DatabasePools> Connect(DatabaseSettings.PostgreSql settings, CancellationToken cancellation)

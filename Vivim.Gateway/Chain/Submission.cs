@@ -26,7 +26,7 @@ internal sealed class Submission(IChain chain, string origin, DatabasePools? dat
 
     private static readonly TimeSpan GroupingDelay = TimeSpan.FromMilliseconds(5);
 
-    private bool LacksPrimary => database is { Primary.Host: null };
+    private bool LacksPrimary => database is { HasPrimary: false };
 
     /// <summary>Submits one.</summary>
     /// <exception cref="CallRefusedException">It is refused, or its outcome is unknown.</exception>

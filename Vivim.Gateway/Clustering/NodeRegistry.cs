@@ -43,6 +43,9 @@ internal sealed class NodeRegistry : IAsyncDisposable
     /// <summary>The names of all nodes that have started and were not forgotten, as the database has told last.</summary>
     public IEnumerable<string> Expected => names.Select(node => node.Name);
 
+    /// <summary>Hears why a founder waits.</summary>
+    public ILogger? Log { get; set; }
+
     /// <summary>Writes down which chain the database belongs to; the tables are made where they are absent.</summary>
     /// <returns>Whether the database belonged to no chain before.</returns>
     /// <exception cref="StartException">It belongs to another chain.</exception>
@@ -204,6 +207,11 @@ internal sealed class NodeRegistry : IAsyncDisposable
             var unlocked = (await SelectOthers("is_up", cancellation)).Except([self.Address]);
             var listening = await Task.WhenAll(unlocked.Select(address => IsListening(address, cancellation)));
             if (!listening.Contains(true)) return;
+            if (waited == TimeSpan.Zero)
+            {
+                Log?.LogWarning("a former member's port is open: waiting up to a minute for it before forming a cluster");
+            }
+
             await Task.Delay(KeepInterval, cancellation);
         }
     }

@@ -1,6 +1,7 @@
 using Npgsql;
 using Vivim.Actors.Loops;
 using Vivim.Actors.Parts;
+using Vivim.Actors.Settings;
 using Vivim.Actors.Sharding;
 using Vivim.Actors.Stores;
 using Vivim.Actors.Telemetry;
@@ -11,6 +12,7 @@ namespace Vivim.Gateway.Clustering;
 internal sealed class PrimaryWatch(PartContext node, DatabasePools pools)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan StandbyInterval = TimeSpan.FromSeconds(5);
 
     private readonly ActivityMeter meter = node.Measure("database-primary");
     private readonly ILogger log = node.Loggers.CreateLogger<PrimaryWatch>();
@@ -21,6 +23,26 @@ internal sealed class PrimaryWatch(PartContext node, DatabasePools pools)
     {
         pools.Primary.Silenced += (_, _) => meter.Fail($"{lastHost} or its synchronous standby is silent", isLasting: true);
         node.StartLoop(Loop.Every(Interval, "primary-watch", Check) with { RunsWhileStopping = true });
+        if (pools.Settings.Hosts.Count == 1) return;
+        var standbys = node.Measure("database-standbys");
+        node.StartLoop(Loop.Every(StandbyInterval, "standby-watch", async cancellation =>
+        {
+            if (await FindStandbyProblem(pools, cancellation) is { } problem) standbys.Fail(problem);
+            else standbys.Succeed();
+        }));
+    }
+
+    /// <summary>Says why the next failover is at risk, or returns null.</summary>
+    public static async Task<string?> FindStandbyProblem(DatabasePools database, CancellationToken cancellation)
+    {
+        await using var connection = await database.Get(ConnectionPool.General).OpenAsync(cancellation);
+        await using var command = new NpgsqlCommand(
+            "SELECT current_setting('synchronous_standby_names') = '', count(*) FROM pg_stat_replication", connection);
+        await using var row = await command.ExecuteReaderAsync(cancellation);
+        await row.ReadAsync(cancellation);
+        if (row.GetBoolean(0)) return "commits wait for no standby, so a failover could make a validator sign twice";
+        var expected = database.Settings.Hosts.Count - 1;
+        return row.GetInt64(1) < expected ? $"only {row.GetInt64(1)} of {expected} standbys follow the primary" : null;
     }
 
     private async Task Check(CancellationToken cancellation)

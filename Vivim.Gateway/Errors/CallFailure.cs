@@ -40,6 +40,8 @@ internal static class CallFailure
         SqliteException { SqliteErrorCode: SqliteFull } or IOException { HResult: NoSpaceLeft } =>
             ErrorReason.DiskFull.Because($"the disk of the node is full: {Elsewhere}"),
         DbException => ErrorReason.DatabaseUnavailable.Because(),
+        // Npgsql wraps the error of its socket.
+        _ when exception is DbException => ErrorReason.DatabaseUnavailable.Because(),
         OutOfMemoryException => ErrorReason.OutOfMemory.Because($"the node has no memory for this call: {ErrorReason.OutOfMemory.Remedy}"),
         OperationCanceledException or AbruptTerminationException => ErrorReason.NotReady.Because(),
         AskTimeoutException or TimeoutException => ErrorReason.NotAnswered.Because(),

@@ -163,6 +163,7 @@ internal sealed class RunningNode(
             using var gate = data.CreateGate(pools.AtPrimary);
             await gate.Enter(cancellation);
             registry = node.OwnAsync(await NodeRegistry.Register(pools, settings.Cluster, genesis, cancellation));
+            registry.Log = loggers.CreateLogger<NodeRegistry>();
             Offers.Add(gate.Record(settings.Cluster.Name));
         }
         else if (Offers.Find<NetworkIdentity>() is { } network)

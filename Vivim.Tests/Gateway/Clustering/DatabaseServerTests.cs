@@ -86,6 +86,7 @@ public sealed class DatabaseServerTests(PreparedNetwork prepared) : IClassFixtur
         await using var rival = new NameLock(pools, "mine");
         Assert.True(await name.Hold(default));
         Assert.False(await pools.Follow(default));
+        Assert.Matches("wait for no standby", await PrimaryWatch.FindStandbyProblem(pools, default));
 
         await prepared.Server.StopAsync(default);
         var failure = await Record.ExceptionAsync(() => pools.Follow(default));

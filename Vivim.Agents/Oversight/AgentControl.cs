@@ -55,6 +55,7 @@ public sealed class AgentControl : IEmergencyStop
             {
                 record.Running = true;
                 record.Owner = by;
+                record.StartedMs = runtime.Clock.GetUtcNow().ToUnixTimeMilliseconds();
             });
             var identity = $"as {AgentKeys.FindDid(tables, name)}";
             tables.Log.Append(new() { Kind = DecisionLogKind.AgentStarted, Agent = name, By = by, Detail = identity });

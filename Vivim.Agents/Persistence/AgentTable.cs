@@ -72,12 +72,12 @@ internal sealed class AgentTable(Sql sql, LogTable log, long nowMs)
         log.Append(new() { Kind = DecisionLogKind.AgentStopped, Agent = name, By = by, Detail = reason });
     }
 
-    /// <summary>Stores a stop late. Every node does so, and none may overrule a resume that has come since.</summary>
+    /// <summary>Stores a stop late. Every node does so, and none may overrule a start or resume that has come since.</summary>
     public void StorePending(PendingStop stop)
     {
         if (stop.Agent.Length > 0)
         {
-            Stop(stop.Agent, stop.By, stop.Reason);
+            if (Get(stop.Agent).StartedMs <= stop.AtMs) Stop(stop.Agent, stop.By, stop.Reason);
             return;
         }
 

@@ -23,6 +23,22 @@ public sealed class AgentStoreTests : IDisposable
         folder.Dispose();
     }
 
+    [Theory]
+    [InlineData(9, true)]
+    [InlineData(10, false)]
+    public async Task A_stop_that_is_stored_late_yields_only_to_a_later_start(long stoppedMs, bool isRunning)
+    {
+        await store.Write(tables => tables.Agents.Update("x", record =>
+        {
+            record.Running = true;
+            record.StartedMs = 10;
+        }));
+
+        await store.Write(tables => tables.Agents.StorePending(new() { Agent = "x", AtMs = stoppedMs }));
+
+        Assert.Equal(isRunning, await store.Read(tables => tables.Agents.Get("x").Running, default));
+    }
+
     [Fact]
     public async Task A_write_that_throws_leaves_no_gap_and_spares_its_group()
     {

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using Grpc.Core;
+using Vivim.Protocol.Errors;
 using Vivim.Protocol.Transactions;
 using V1 = Vivim.Protocol.V1;
 
@@ -154,6 +155,9 @@ public sealed class SubmitPipeline : IDisposable
             retryAfter = failure.RetryAfter;
             return null;
         }
+
+        // A node without its database says so inside a healthy stream. Another node may still have it.
+        if (responses.Current.Refused?.Reason == ErrorReason.OutcomeUnknown.Name && attempt.TryAvoidNode()) return null;
 
         TransactionEnvelope transaction;
         lock (gate)

@@ -269,6 +269,8 @@ public sealed partial class VivimClient : IDisposable
     private bool MayRepeat(CallAttempt? attempt, VivimException failure)
     {
         if (!Selector.HasSeveral || attempt is null) return failure.IsTransient;
+        // Only the default patience is limited to outages.
+        if (patience is not null && attempt.IsRepeatable) return failure.IsTransient;
         return failure.IsNoRoom || (failure.IsOutage && (attempt.IsRepeatable || failure.IsUnsent));
     }
 }

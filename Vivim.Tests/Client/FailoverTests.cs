@@ -67,6 +67,28 @@ public sealed class FailoverTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task An_explicit_patience_also_covers_the_failure_of_a_third_party()
+    {
+        using var patient = VivimClient.ConnectToCluster(client.Nodes, TimeSpan.FromMinutes(1), new NoGrace());
+        first.Calls.Failures.Enqueue(ErrorReason.HomeUnreachable);
+
+        await patient.Operate(Examples.Alice.Key).ShowAsync();
+
+        Assert.Equal(2, first.Calls.TokenHosts.Count);
+    }
+
+    [Fact]
+    public async Task Streamed_transactions_leave_a_node_that_has_lost_its_database()
+    {
+        first.Outcome = new() { Refused = new() { Reason = ErrorReason.OutcomeUnknown.Name } };
+
+        var outcomes = await client.SubmitManyAsync(SubmitTests.TransactionsAsync(5)).ToListAsync();
+
+        Assert.Equal(5, outcomes.Count);
+        Assert.All(outcomes, outcome => Assert.NotNull(outcome.Accepted));
+    }
+
+    [Fact]
     public async Task A_write_in_doubt_is_not_repeated()
     {
         first.Calls.Failures.Enqueue(ErrorReason.NotReady);
@@ -199,6 +221,16 @@ public sealed class FailoverTests : IAsyncLifetime
 
         /// <summary>For each stream, the height of its last event, and how it ends.</summary>
         public Queue<(ulong Height, ErrorReason? Failure)> Streams { get; } = [];
+
+        public SubmitManyResponse Outcome { get; set; } = new() { Accepted = new() };
+
+        public override async Task SubmitMany(
+            IAsyncStreamReader<SubmitRequest> requestStream,
+            IServerStreamWriter<SubmitManyResponse> responseStream,
+            ServerCallContext context)
+        {
+            while (await requestStream.MoveNext(context.CancellationToken)) await responseStream.WriteAsync(Outcome);
+        }
 
         public override Task<GetStatusResponse> GetStatus(GetStatusRequest request, ServerCallContext context) =>
             Task.FromResult(Status);

@@ -75,7 +75,7 @@ public sealed class SubmitTests
         await Assert.ThrowsAsync<VivimException>(() => submitting.WaitAsync(TimeSpan.FromMinutes(1)));
     }
 
-    private static async IAsyncEnumerable<TransactionEnvelope> TransactionsAsync(int count)
+    internal static async IAsyncEnumerable<TransactionEnvelope> TransactionsAsync(int count)
     {
         using var key = SigningKey.Generate();
         for (var nonce = 0; nonce < count; nonce++)

@@ -28,7 +28,8 @@ public sealed class Outage(string subject, ILogger log, TimeProvider clock)
         {
             if (++failuresInRow == 1) begun = clock.GetTimestamp();
             if (problem is null && failuresInRow < Threshold && !isLasting) return;
-            if (problem is null) log.LogWarning("{Subject} is failing: {Cause}", subject, cause);
+            // The event's name keeps the log from counting this as a repeat of another subject's outage.
+            if (problem is null) log.LogWarning(new EventId(0, subject), "{Subject} is failing: {Cause}", subject, cause);
             problem = $"{subject} is failing: {cause}";
         }
     }

@@ -16,8 +16,13 @@ internal static class FailoverFaults
     public static async Task KillAsync(FaultRun run)
     {
         var former = await FailOverAsync(run, primary => primary.SignalAsync("KILL"));
+        await Wait.UntilAsync(IsLossReportedAsync, Timeout, "a node reports the missing standby", run.Cancellation);
         former.Start();
         await AwaitReturnAsync(run, former);
+
+        async Task<bool> IsLossReportedAsync() =>
+            (await File.ReadAllTextAsync(run.Cluster[1].Logs.Last(), run.Cancellation))
+            .Contains("only 1 of 2 standbys", StringComparison.Ordinal);
     }
 
     /// <summary>Freezes the primary's machine. Its server wakes before its Patroni, so for a while there are two primaries.</summary>

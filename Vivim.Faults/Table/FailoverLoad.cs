@@ -20,7 +20,8 @@ internal sealed class FailoverLoad(FaultRun run, CappedKey capped, Correspondent
         await using var provider = await FakeProvider.StartAsync(run.HostAddress);
         var capped = new CappedKey(run, provider);
         await capped.CreateAsync();
-        using var ann = await Correspondent.RegisterAsync(run.Cluster[1].Client, run.Folder, run.Cancellation);
+        using var everywhere = VivimClient.ConnectToCluster(run.Cluster.Nodes.Select(node => node.Client.Node));
+        using var ann = await Correspondent.RegisterAsync(everywhere, run.Folder, run.Cancellation);
         using var bob = await Correspondent.RegisterAsync(run.Cluster[2].Client, run.Folder, run.Cancellation);
         using var reader = await Correspondent.RegisterAsync(run.Cluster[3].Client, run.Folder, run.Cancellation);
         await reader.MuteAsync(ann, run.Cancellation);

@@ -3,7 +3,7 @@ namespace Vivim.Gateway.Logging;
 /// <summary>What makes two log records equal in kind, whatever values are in them.</summary>
 /// <param name="Template">The message before its values are put in.</param>
 /// <param name="Failure">The type of the exception; empty where there is none.</param>
-internal readonly record struct LogKind(string Category, LogLevel Level, string Template, string Failure);
+internal readonly record struct LogKind(string Category, LogLevel Level, string Template, string Failure, string? EventName = null);
 
 /// <summary>How often a kind of record came that was not written.</summary>
 /// <param name="Message">The last of them.</param>

@@ -66,7 +66,8 @@ internal sealed class SparingLoggerFactory : ILoggerFactory
             if (!inner.IsEnabled(logLevel)) return;
             if (logLevel >= LogLevel.Warning || exception is not null)
             {
-                var kind = new LogKind(category, logLevel, TemplateOf(state), exception?.GetBaseException().GetType().FullName ?? "");
+                var failure = exception?.GetBaseException().GetType().FullName ?? "";
+                var kind = new LogKind(category, logLevel, TemplateOf(state), failure, eventId.Name);
                 if (!factory.Admit(kind, formatter(state, exception))) return;
             }
 

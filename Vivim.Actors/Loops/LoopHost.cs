@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Akka.Actor;
 using Vivim.Actors.Telemetry;
 
 namespace Vivim.Actors.Loops;
@@ -54,6 +55,10 @@ public sealed class LoopHost(LoopRuntime runtime, string part, string owner, Loo
             return ended;
         }
     }
+
+    /// <summary>Runs loops under a top-level <see cref="LoopActor"/>, which outlives any worker's actor.</summary>
+    internal void Supervise(ActorSystem system, IReadOnlyList<Loop> loops, string name) =>
+        system.ActorOf(Props.Create(() => new LoopActor(this, loops)), name);
 
     /// <summary>Frees a worker's stopped loops for a <see cref="LoopActor"/>, until the next <see cref="Start"/>.</summary>
     /// <returns>False if the worker does not own them, or is removed.</returns>

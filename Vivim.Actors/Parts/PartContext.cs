@@ -137,11 +137,11 @@ public sealed class PartContext(TimeProvider clock, ILoggerFactory loggers) : IA
     {
         AddWorkers(new WorkerType(config, Partitions: 0, _ => create()));
         var id = new WorkerId(config.WorkerType, Cluster.NodeName).ToString();
-        Supervise($"early-{config.WorkerType}", workerTypes[^1].GetLoopHost(Loops, id), create().Loops);
+        workerTypes[^1].GetLoopHost(Loops, id).Supervise(System, create().Loops, $"early-{config.WorkerType}");
     }
 
     /// <summary>Starts a loop that belongs to no worker, under an actor of its name.</summary>
-    public void StartLoop(Loop loop) => Supervise(loop.Name, Loops.GetHost(Part, loop.Name, DutyLimits), [loop]);
+    public void StartLoop(Loop loop) => Loops.GetHost(Part, loop.Name, DutyLimits).Supervise(System, [loop], loop.Name);
 
     /// <summary>Returns the meter of one of the starting part's activities.</summary>
     public ActivityMeter Measure(string activity) => Meters.Get(Part, activity);
@@ -159,7 +159,4 @@ public sealed class PartContext(TimeProvider clock, ILoggerFactory loggers) : IA
         while (ownedAsync.TryPop(out var slow)) await slow.DisposeAsync();
         while (owned.TryPop(out var resource)) resource.Dispose();
     }
-
-    private void Supervise(string name, LoopHost host, IReadOnlyList<Loop> supervised) =>
-        System.ActorOf(Props.Create(() => new LoopActor(host, supervised)), name);
 }

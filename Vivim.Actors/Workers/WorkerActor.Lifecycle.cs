@@ -356,7 +356,7 @@ public sealed partial class WorkerActor
         if (worker.Loops.Count == 0 || !loops.TryRelease()) return;
         var released = settings.Registry.Create(config).Loops;
         log.Info("the loops of worker {0} go on without its journal", Id);
-        Context.System.ActorOf(Props.Create(() => new LoopActor(loops, released)), $"loops-{config.WorkerType}-{Incarnation}");
+        loops.Supervise(Context.System, released, $"loops-{config.WorkerType}-{Incarnation}");
     }
 
     /// <summary>Cancels the loops, unless a <see cref="LoopActor"/> owns them.</summary>

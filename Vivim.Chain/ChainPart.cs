@@ -46,6 +46,7 @@ public sealed class ChainPart : INodePart
     public async IAsyncEnumerable<NodeStage> Start(PartContext node, [EnumeratorCancellation] CancellationToken cancellation)
     {
         var settings = ChainSettings.From(node.Settings);
+        ChainStores.OfferGenesis(node, settings);
 
         yield return NodeStage.Stores;
         var stores = ChainStores.Open(node, settings, isRecovery: false, cancellation);

@@ -24,6 +24,7 @@ public sealed class SignerRecoveryPart(RecoveryOptions options, Action<string> t
     public async IAsyncEnumerable<NodeStage> Start(PartContext node, [EnumeratorCancellation] CancellationToken cancellation)
     {
         var settings = ChainSettings.From(node.Settings);
+        ChainStores.OfferGenesis(node, settings);
 
         yield return NodeStage.Stores;
         var stores = ChainStores.Open(node, settings, isRecovery: true, cancellation);

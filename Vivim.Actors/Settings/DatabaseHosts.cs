@@ -11,7 +11,10 @@ internal static class DatabaseHosts
         var hosts = text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
             .Select(host => ParseOne(host, defaultPort))
             .ToList();
-        return hosts.Count == 0 || hosts.Contains(null) ? null : [.. hosts.OfType<string>().Distinct()];
+        if (hosts.Count == 0 || hosts.Contains(null)) return null;
+        List<string> distinct = [.. hosts.OfType<string>().Distinct()];
+        // A pool names the primary alone, and Npgsql splits no port off a single socket.
+        return distinct.Count > 1 && distinct.Exists(IsSocket) ? null : distinct;
     }
 
     private static string? ParseOne(string host, int defaultPort)

@@ -95,7 +95,7 @@ public abstract record DatabaseSettings
     {
         var text = Text(reader, "database.host");
         return DatabaseHosts.Parse(text, defaultPort: 1) is null
-            ? throw reader.Wrong("database.host", text, "hosts separated by commas, such as \"db1, db2:5433\"")
+            ? throw reader.Wrong("database.host", text, "one socket, or hosts separated by commas, such as \"db1, db2:5433\"")
             : text;
     }
 

@@ -13,7 +13,7 @@ public sealed class DatabasePools : IDisposable
         Settings = settings;
         Primary = primary;
         pools = Enum.GetValues<ConnectionPool>()
-            .ToDictionary(pool => pool, pool => new PostgresPool(settings.GetConnectionString(pool), primary));
+            .ToDictionary(pool => pool, pool => new PostgresPool(settings.GetConnectionString(pool), primary.RequireHost));
     }
 
     /// <summary>The settings, with all hosts.</summary>

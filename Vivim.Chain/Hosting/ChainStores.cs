@@ -28,6 +28,13 @@ internal sealed record ChainStores(Network Network, ISignerStore Signers, NodeLe
     /// <summary>Null unless the chain is mined.</summary>
     public SqliteBranchStore? Branches { get; private init; }
 
+    /// <summary>Offers a cluster's genesis before the stores open, so that the host migrates no other chain's database.</summary>
+    public static void OfferGenesis(PartContext node, ChainSettings settings)
+    {
+        var files = new NetworkFolder(settings.Network);
+        if (!node.Cluster.IsAlone && files.HasGenesis) node.Offers.Add(files.ReadGenesis());
+    }
+
     /// <summary>Opens all of them. At the first start of a node on its own it makes a network.</summary>
     /// <param name="isRecovery">Whether signer rows may be missing, because the caller makes them and runs no validator.</param>
     /// <exception cref="StartException">Something is missing, or does not belong to the rest.</exception>

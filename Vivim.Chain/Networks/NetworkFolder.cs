@@ -199,6 +199,27 @@ internal sealed class NetworkFolder(string folder)
         return new Network(genesis, validators, Did.OfKey(operatorKey.PublicKey));
     }
 
+    /// <exception cref="StartException">It is missing or damaged.</exception>
+    public GenesisFile ReadGenesis()
+    {
+        try
+        {
+            return GenesisFile.FromJson(RegularFile.Read(GenesisFilePath, GenesisFile.MaxSize));
+        }
+        catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
+        {
+            throw GenesisMissing();
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new StartException($"the genesis {GenesisFilePath} cannot be read: {e.Message.TrimEnd('.')}");
+        }
+        catch (InvalidDataException e)
+        {
+            throw new StartException($"{GenesisFilePath}: {e.Message}");
+        }
+    }
+
     private void RequireNoGap()
     {
         if (HasGap()) throw KeyMissing("DID");
@@ -260,26 +281,6 @@ internal sealed class NetworkFolder(string folder)
         catch (Exception e) when (e is InvalidDataException or IOException or UnauthorizedAccessException)
         {
             throw new StartException($"the folder {files.FullPath} cannot be used: {e.Message}");
-        }
-    }
-
-    private GenesisFile ReadGenesis()
-    {
-        try
-        {
-            return GenesisFile.FromJson(RegularFile.Read(GenesisFilePath, GenesisFile.MaxSize));
-        }
-        catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
-        {
-            throw GenesisMissing();
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            throw new StartException($"the genesis {GenesisFilePath} cannot be read: {e.Message.TrimEnd('.')}");
-        }
-        catch (InvalidDataException e)
-        {
-            throw new StartException($"{GenesisFilePath}: {e.Message}");
         }
     }
 

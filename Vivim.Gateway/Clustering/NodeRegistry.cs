@@ -53,7 +53,7 @@ internal sealed class NodeRegistry : IAsyncDisposable
     {
         await using var opened = new NpgsqlConnection(database.ConnectionString);
         await opened.OpenAsync(cancellation);
-        Schema.Migrate(opened);
+        Schema.Migrate(opened, cancellation);
         await using var insert =
             new NpgsqlCommand("INSERT INTO network (only_one, chain_id, genesis) VALUES (true, $1, $2) ON CONFLICT DO NOTHING", opened);
         insert.Parameters.AddWithValue(genesis.ChainId);
@@ -61,6 +61,13 @@ internal sealed class NodeRegistry : IAsyncDisposable
         var isNew = await insert.ExecuteNonQueryAsync(cancellation) == 1;
         await CheckChain(opened, database, genesis, cancellation);
         return isNew;
+    }
+
+    /// <exception cref="StartException">The database belongs to another chain, or is not prepared.</exception>
+    public static async Task RequireChain(DatabasePools pools, GenesisFile genesis, CancellationToken cancellation)
+    {
+        await using var opened = await pools.Get(ConnectionPool.General).OpenAsync(cancellation);
+        await CheckChain(opened, pools.Settings, genesis, cancellation);
     }
 
     /// <summary>Takes the node's name. The name is kept until the registry is disposed.</summary>
@@ -71,11 +78,7 @@ internal sealed class NodeRegistry : IAsyncDisposable
         var registry = new NodeRegistry(pools, self);
         try
         {
-            await using (var opened = await registry.pool.OpenAsync(cancellation))
-            {
-                await CheckChain(opened, pools.Settings, genesis, cancellation);
-            }
-
+            await RequireChain(pools, genesis, cancellation);
             if (!await registry.nameLock.Hold(cancellation)) throw new StartException(NameTaken(self.Name));
             await registry.Write(cancellation);
             return registry;

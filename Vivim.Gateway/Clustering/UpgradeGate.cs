@@ -24,6 +24,8 @@ internal sealed class UpgradeGate : IDisposable
     /// <summary>The lock's holder may be migrating a large table.</summary>
     private const int LockTimeoutSeconds = 600;
 
+    private static readonly TimeSpan QuietWait = TimeSpan.FromSeconds(10);
+
     private readonly NpgsqlConnection connection;
     private readonly Sql sql;
     private readonly IReadOnlyList<SharedSchema> schemas;
@@ -42,6 +44,9 @@ internal sealed class UpgradeGate : IDisposable
     /// <summary>How long a running node may need to take its name again, after the database has failed over.</summary>
     public TimeSpan ReturnLimit { get; init; } = TimeSpan.FromSeconds(15);
 
+    /// <summary>Hears of a long wait for the lock.</summary>
+    public ILogger? Log { get; init; }
+
     /// <summary>Whether <c>init</c> has run.</summary>
     public bool IsPrepared => HasTable("node");
 
@@ -51,21 +56,21 @@ internal sealed class UpgradeGate : IDisposable
     public async Task Enter(CancellationToken cancellation)
     {
         await connection.OpenAsync(cancellation);
-        await using var wait = new NpgsqlCommand("SELECT pg_advisory_lock(hashtext('vivim'), hashtext('upgrade'))", connection);
-        wait.CommandTimeout = LockTimeoutSeconds;
-        await wait.ExecuteNonQueryAsync(cancellation);
-
+        await TakeLock(cancellation);
         var breaking = schemas.Where(schema => schema.ListPending(connection).Any(step => !step.IsAdditive)).ToList();
         if (!IsPrepared) return;
         var recorded = ReadReleases();
         RequireCompatible(recorded, breaking);
 
         var absent = recorded.Keys.Where(name => breaking.Count > 0 || !release.CanJoin(recorded[name])).ToArray();
-        if (absent.Length == 0) return;
+        // Nodes of b4d60a0c record no release.
+        var mayReturn = absent.Length > 0 || (breaking.Count > 0 && sql.Number("SELECT count(*) FROM node WHERE is_up") > 0);
+        if (!mayReturn) return;
         await Task.Delay(ReturnLimit, cancellation);
         RequireCompatible(recorded, breaking);
         // Later starts need not wait for these nodes again.
         foreach (var name in absent) sql.Execute("DELETE FROM node_release WHERE name = @p0", name);
+        if (breaking.Count > 0) sql.Execute($"UPDATE node SET is_up = false WHERE NOT {NameLock.IsHeld}");
     }
 
     /// <summary>Creates or migrates all tables.</summary>
@@ -95,6 +100,16 @@ internal sealed class UpgradeGate : IDisposable
     }
 
     public void Dispose() => connection.Dispose();
+
+    private async Task TakeLock(CancellationToken cancellation)
+    {
+        await using var wait = new NpgsqlCommand("SELECT pg_advisory_lock(hashtext('vivim'), hashtext('upgrade'))", connection);
+        wait.CommandTimeout = LockTimeoutSeconds;
+        Task locking = wait.ExecuteNonQueryAsync(cancellation);
+        await locking.WaitAsync(QuietWait, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!locking.IsCompleted) Log?.LogInformation("waiting for another node or `init`, which checks or migrates the database");
+        await locking;
+    }
 
     private bool HasTable(string name) =>
         sql.Number("SELECT count(*) FROM pg_class WHERE relname = @p0 AND pg_table_is_visible(oid)", name) > 0;

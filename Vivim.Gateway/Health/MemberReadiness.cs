@@ -19,9 +19,13 @@ internal sealed class MemberReadiness(TimeProvider clock)
     private static readonly TimeSpan Lifetime = 5 * Interval;
 
     private readonly ConcurrentDictionary<Address, long> readyAt = new();
+    private volatile bool isUnproven;
 
-    /// <summary>Whether another member has recently said that it is ready.</summary>
-    public bool IsAnotherReady => readyAt.Values.Any(at => clock.GetElapsedTime(at) < Lifetime);
+    /// <summary>
+    /// Whether this node should serve although it is unready: no other member is ready, and it has been ready itself.
+    /// One that never was may run a bad release, whose rollout must halt.
+    /// </summary>
+    public bool IsNeeded => !isUnproven && readyAt.Values.All(at => clock.GetElapsedTime(at) >= Lifetime);
 
     /// <summary>Starts to exchange readiness with the other members.</summary>
     public void Start(PartContext node)
@@ -29,8 +33,13 @@ internal sealed class MemberReadiness(TimeProvider clock)
         var mediator = DistributedPubSub.Get(node.System).Mediator;
         var listener = node.System.ActorOf(Props.Create(() => new Listener(this)), "readiness-listener");
         mediator.Tell(new Subscribe(Topic, listener), listener);
-        node.StartLoop(Loop.Tick(
-            Interval, Topic, _ => mediator.Tell(new Publish(Topic, node.Health.Read().IsHealthy ? Ready : "unready"), listener)));
+        isUnproven = true;
+        node.StartLoop(Loop.Tick(Interval, Topic, _ =>
+        {
+            var isReady = node.Health.Read().IsHealthy;
+            if (isReady) isUnproven = false;
+            mediator.Tell(new Publish(Topic, isReady ? Ready : "unready"), listener);
+        }));
     }
 
     private void Record(Address member, bool isReady)

@@ -48,7 +48,8 @@ internal sealed class NodeData(IReadOnlyList<INodePart> parts)
     }
 
     /// <summary>Creates the gate that checks and migrates all declared tables in PostgreSQL.</summary>
-    public UpgradeGate CreateGate(DatabaseSettings.PostgreSql database) => new(database, sharedSchemas, NodeRelease.Current);
+    public UpgradeGate CreateGate(DatabaseSettings.PostgreSql database, ILogger? log = null) =>
+        new(database, sharedSchemas, NodeRelease.Current) { Log = log };
 
     /// <summary>Tells an operator what is damaged, and what to do.</summary>
     public string Describe(DataDamagedException damage) =>

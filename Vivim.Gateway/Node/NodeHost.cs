@@ -34,8 +34,8 @@ internal sealed class NodeHost : IReadiness, IHealthCheck, IAsyncDisposable
 
     public ProbeReport Health => IsStopping ? ProbeReport.Of("stop", "the node is stopping") : Node.Health.Read();
 
-    /// <summary>Whether a load balancer should use this node: it is ready, or it has started and no member is ready.</summary>
-    public bool ShouldServe => IsReady && (Health.IsHealthy || !Node.Members.IsAnotherReady);
+    /// <summary>Whether a load balancer should use this node: it is ready, or it has been and no member is now.</summary>
+    public bool ShouldServe => IsReady && (Health.IsHealthy || Node.Members.IsNeeded);
 
     private bool IsStopping => lifetime.ApplicationStopping.IsCancellationRequested;
 

@@ -16,6 +16,7 @@ using Vivim.Gateway.Configuration;
 using Vivim.Gateway.Health;
 using Vivim.Gateway.Metrics;
 using Vivim.Protocol;
+using Vivim.Protocol.Genesis;
 using Vivim.Storage.Sqlite;
 
 namespace Vivim.Gateway.Node;
@@ -147,11 +148,13 @@ internal sealed class RunningNode(
         var shared = node.Pools.AtPrimary;
         foreach (var warning in (await DatabaseServer.Require(shared, cancellation)).Warnings())
             loggers.CreateLogger<DatabaseServer>().LogWarning("{Warning}", warning);
-        using var gate = data.CreateGate(shared);
+        using var gate = data.CreateGate(shared, loggers.CreateLogger<UpgradeGate>());
         await gate.Enter(cancellation);
-        // The tables must stay as they are if the node's own files are refused.
+        // The tables must stay as they are if the node's own files are refused, or are of another chain.
         data.CheckFiles(node.Folder);
-        if (gate.IsPrepared) gate.Migrate(cancellation);
+        if (!gate.IsPrepared) return;
+        if (Offers.Find<GenesisFile>() is { } genesis) await NodeRegistry.RequireChain(node.Pools, genesis, cancellation);
+        gate.Migrate(cancellation);
     }
 
     private async Task TakeName(CancellationToken cancellation)
@@ -160,7 +163,7 @@ internal sealed class RunningNode(
         {
             var genesis = Offers.Require<NetworkIdentity>().Genesis;
             // Another release may have started since the first check.
-            using var gate = data.CreateGate(pools.AtPrimary);
+            using var gate = data.CreateGate(pools.AtPrimary, loggers.CreateLogger<UpgradeGate>());
             await gate.Enter(cancellation);
             registry = node.OwnAsync(await NodeRegistry.Register(pools, settings.Cluster, genesis, cancellation));
             registry.Log = loggers.CreateLogger<NodeRegistry>();

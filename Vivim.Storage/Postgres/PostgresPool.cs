@@ -7,8 +7,8 @@ using Npgsql;
 namespace Vivim.Storage.Postgres;
 
 /// <summary>A pool of connections that follows the primary. Thread-safe.</summary>
-/// <param name="primary">Replaces the string's hosts. Null for a command that need not outlast a failover.</param>
-public sealed class PostgresPool(string connectionString, PostgresPrimary? primary = null) : IDisposable
+/// <param name="findPrimary">Returns the host that replaces the string's hosts.</param>
+public sealed class PostgresPool(string connectionString, Func<string> findPrimary) : IDisposable
 {
     private readonly ConcurrentDictionary<string, Lazy<Server>> servers = new(StringComparer.Ordinal);
 
@@ -58,12 +58,11 @@ public sealed class PostgresPool(string connectionString, PostgresPrimary? prima
         foreach (var server in servers.Values) server.Value.Source.Dispose();
     }
 
-    private Server GetServer() => servers.GetOrAdd(primary?.RequireHost() ?? "", host => new(() => Connect(host))).Value;
+    private Server GetServer() => servers.GetOrAdd(findPrimary(), host => new(() => Connect(host))).Value;
 
     private Server Connect(string host)
     {
-        var builder = new NpgsqlDataSourceBuilder(
-            host.Length == 0 ? connectionString : PostgresPrimary.WithHosts(connectionString, [host]).ConnectionString);
+        var builder = new NpgsqlDataSourceBuilder(PostgresPrimary.WithHosts(connectionString, [host]).ConnectionString);
         // A server that has restarted shows its unconfirmed commits at once, but only to new connections.
         builder.UsePhysicalConnectionInitializer(ReplicationBarrier.Pass, ReplicationBarrier.PassAsync);
         return new Server(builder.Build());

@@ -77,7 +77,8 @@ public sealed class ClusterAmongOperatorsTests : IAsyncLifetime
             ("database.password-file", server.PasswordFile),
         ];
         var settings = TestSettings.Of(shared);
-        using var pool = new PostgresPool(((DatabaseSettings.PostgreSql)settings.Database).ConnectionString);
+        var postgres = (DatabaseSettings.PostgreSql)settings.Database;
+        using var pool = new PostgresPool(postgres.ConnectionString, postgres.Hosts.Single);
         var signers = PostgresSignerStore.Open(pool);
         foreach (var key in keys[..2]) signers.Create(key.PublicKey, SignerRow.Initial);
         await NetworkInit.Run(settings, TestSettings.Parts, TimeProvider.System, CancellationToken.None);

@@ -70,8 +70,12 @@ public sealed class ClusterStartTests(PreparedNetwork prepared) : IClassFixture<
         var init = await prepared.InitAsync(files, other);
         Assert.Equal(1, init.Code);
         Assert.Contains("belongs to the chain", init.Error, StringComparison.Ordinal);
+        // A migration would create this table again.
+        await prepared.Server.QueryAsync("DELETE FROM node; DROP TABLE node_release", default);
         await RefusesAsync(
             prepared.Node(files, "node9", FreePort.Next(), network: other), "belongs to the chain", "vivim.network and vivim.database");
+        Assert.Empty(await prepared.Server.QueryAsync("SELECT 1 FROM pg_class WHERE relname = 'node_release'", default));
+        Assert.Equal(0, (await prepared.InitAsync(files, prepared.Network)).Code);
     }
 
     [PostgresFact]

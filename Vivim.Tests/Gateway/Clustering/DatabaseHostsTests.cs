@@ -18,6 +18,7 @@ public sealed class DatabaseHostsTests
     [InlineData("db1:70000")]
     [InlineData("postgres://db:5432")]
     [InlineData(",")]
+    [InlineData("/run/postgresql, db2")]
     public void A_malformed_list_is_refused_by_name(string text) =>
         Assert.Matches("database.host.*separated by commas", Assert.Throws<SettingsException>(() => Read(text)).Message);
 

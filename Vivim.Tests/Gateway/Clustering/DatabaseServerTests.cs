@@ -26,7 +26,7 @@ public sealed class DatabaseServerTests(PreparedNetwork prepared) : IClassFixtur
     [PostgresFact]
     public async Task A_row_that_the_standby_lacks_is_neither_confirmed_nor_loaded()
     {
-        using var pool = new PostgresPool(prepared.Settings.ConnectionString + ";Command Timeout=3");
+        using var pool = new PostgresPool(prepared.Settings.ConnectionString + ";Command Timeout=3", prepared.Settings.Hosts.Single);
         var store = PostgresSignerStore.Open(pool);
         using var tables = new SharedDatabase(pool, PostgresSignerStore.Schema);
         using var key = SigningKey.Generate();

@@ -47,7 +47,7 @@ public sealed class PreparedNetwork : IAsyncLifetime, IDisposable
 
     /// <summary>Opens tables without a pool, so that no connection stays behind.</summary>
     internal SharedDatabase OpenTables(SharedSchema schema, string database = PostgresServer.Database) =>
-        new(new PostgresPool((Settings with { Name = database }).ConnectionString + ";Pooling=false"), schema);
+        new(new PostgresPool((Settings with { Name = database }).ConnectionString + ";Pooling=false", Settings.Hosts.Single), schema);
 
     internal string Database(string? host = null, int? port = null, string? passwordFile = null) => $$"""
         database {

@@ -91,11 +91,11 @@ internal sealed class UpgradeTraffic(VivimClient client) : IAsyncDisposable
         Assert.Equal(TransactionState.Committed, read.State);
     }
 
-    private Task SetPreferenceAsync()
+    private async Task SetPreferenceAsync()
     {
         using var stranger = SigningKey.Generate();
         muted.Add($"{Vivim.Client.Person.DidOf(stranger.PublicKey)}");
-        return client.Feeds(key).PreferAsync(PreferenceKind.Mute, muted[^1], "on", stop.Token);
+        await client.Feeds(key).PreferAsync(PreferenceKind.Mute, muted[^1], "on", stop.Token);
     }
 
     private async Task UploadAsync()

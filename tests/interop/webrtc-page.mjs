@@ -99,10 +99,11 @@ class Link {
       else this.#fail(`${error.errorDetail} ${error.sctpCauseCode ?? ""} ${error.message}`);
     };
     channel.onclose = () => this.#end();
-    channel.onopen = () => {
+    // On a busy machine, Chromium may fire this event twice for a channel that the other end has opened.
+    channel.addEventListener("open", () => {
       stats.channels++;
       this.#opened.resolve(true);
-    };
+    }, { once: true });
   }
 
   #receive(data) {

@@ -50,6 +50,9 @@ internal sealed class ChainEntities(PartContext node, ChainSettings settings, En
 
     private static readonly TimeSpan KeepInterval = TimeSpan.FromSeconds(1);
 
+    /// <summary>While validators share a node, as after a cluster's start, losing that node can cost the quorum.</summary>
+    private static readonly TimeSpan ValidatorRebalanceInterval = TimeSpan.FromSeconds(1);
+
     /// <summary>To count costs the pool nothing, so that it is asked again soon; a start waits for it while partitions move.</summary>
     private static readonly TimeSpan CountPatience = TimeSpan.FromSeconds(1);
 
@@ -104,6 +107,8 @@ internal sealed class ChainEntities(PartContext node, ChainSettings settings, En
         var keys = needs.Validators.Values.ToDictionary(key => key.PublicKey);
         var roles = needs.Validators.ToDictionary(key => ValidatorEntity.IdOf(key.Value.PublicKey), key => NodeRoles.Home(key.Key));
         var homes = new AbleAllocation(new HomeAllocation(Cluster.Get(system), shard => roles.GetValueOrDefault(shard)), KeepsUp);
+        var sharding = ShardRegions.Settings(system);
+        sharding = sharding.WithTuningParameters(sharding.TuningParameters.WithRebalanceInterval(ValidatorRebalanceInterval));
         var making = new BlockMakerSettings(needs.Ledger, needs.Pool.Region, settings.ReapDeadline)
         {
             // The rest of the timeout is for storing and sending the block.
@@ -114,7 +119,7 @@ internal sealed class ChainEntities(PartContext node, ChainSettings settings, En
         var makers = await Sharding.StartAsync(
             BlockMakerRegion,
             id => Props.Create(() => new BlockMaker(ValidatorEntity.KeyOf(id), making)),
-            ShardRegions.Settings(system),
+            sharding,
             new ShardPerEntity(message => message is IBlockMakerMessage to ? ValidatorEntity.IdOf(to.Validator) : null),
             new ObservedAllocation(BlockMakerRegion, homes, system),
             PoisonPill.Instance);
@@ -128,7 +133,7 @@ internal sealed class ChainEntities(PartContext node, ChainSettings settings, En
             ValidatorDelivery.Region,
             id => Props.Create(() => new ValidatorActor(keys[ValidatorEntity.KeyOf(id)], validating))
                 .WithDispatcher(ValidatorActor.Dispatcher),
-            ShardRegions.Settings(system),
+            sharding,
             new ShardPerEntity(message => message is IValidatorMessage to ? ValidatorEntity.IdOf(to.Validator) : null),
             new ObservedAllocation(ValidatorDelivery.Region, homes, system),
             new LeaveNode());

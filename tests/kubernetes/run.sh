@@ -204,12 +204,13 @@ expect_events
 pass "a fifth pod joins without a validator, and serves the first post"
 
 as_postgres pg_ctl -D pg -m fast -w stop
-eventually has_ready_pods 0
 # Longer than the liveness probe would tolerate.
 sleep 65
+has_ready_pods 5
+says "before the restarts" vivim feed --key alice
 start_database
 await_rollout
 eventually has_members 5
 vivim post "after the outage" --key alice
 expect_events
-pass "without the database, the pods are unready but stay alive"
+pass "without the database, the pods stay alive, and the Service serves feeds"

@@ -12,6 +12,8 @@ missing=()
 compgen -G '/usr/lib/postgresql/*/bin/initdb' > /dev/null || command -v initdb > /dev/null || missing+=(postgresql)
 command -v ip > /dev/null || missing+=(iproute2)
 command -v iptables > /dev/null || [ -x /usr/sbin/iptables ] || missing+=(iptables)
+[ "${1:-}" = alerts ] || command -v patroni > /dev/null || missing+=(patroni python3-etcd)
+[ "${1:-}" = alerts ] || command -v etcd > /dev/null || missing+=(etcd-server)
 [ "${1:-}" != alerts ] || command -v prometheus > /dev/null || missing+=(prometheus)
 if [ ${#missing[@]} -gt 0 ]; then
   if [ "$(id -u)" -eq 0 ] && command -v apt-get > /dev/null; then

@@ -21,7 +21,10 @@ public sealed class StallWatch : ReceiveActor, IWithTimers
     /// </param>
     /// <param name="needsOthers">Whether the chain needs votes that must come from other operators.</param>
     /// <param name="extension">Added to the limit, which was chosen for the interval of empty blocks in the genesis.</param>
-    public StallWatch(TimeSpan limit, Func<bool> needsOthers, Func<TimeSpan> extension)
+    /// <param name="isDatabaseAway">
+    /// Whether the cluster's database has no primary. The node then serves reads, which it could not do after a restart.
+    /// </param>
+    public StallWatch(TimeSpan limit, Func<bool> needsOthers, Func<TimeSpan> extension, Func<bool> isDatabaseAway)
     {
         const int ticks = 20;
         interval = limit / ticks;
@@ -30,8 +33,9 @@ public sealed class StallWatch : ReceiveActor, IWithTimers
         Receive<ValidatorReport>(report => reports[report.Validator] = report.Text);
         Receive<Tick>(_ =>
         {
+            quietTicks = isDatabaseAway() ? 0 : quietTicks + 1;
             var allowed = ticks + (int)Math.Ceiling(extension() / interval);
-            if (++quietTicks != allowed) return;
+            if (quietTicks != allowed) return;
             var said = reports.Count == 0
                 ? "no validator has reported"
                 : string.Join("; ", reports.OrderBy(r => r.Key).Select(r => $"{Did.OfKey(r.Key)}: {r.Value}"));

@@ -143,7 +143,8 @@ internal sealed class ChainEntities(PartContext node, ChainSettings settings, En
         Keep("validator-keeper", validators, [.. own.Select(key => new WakeValidator(key))]);
         // A node without validators commits what others decide; it is not its fault when they do not.
         Func<bool> needsOthers = () => hasPeers && foreign.AreNeeded;
-        var watch = Props.Create(() => new StallWatch(settings.StallLimit, needsOthers, needs.IdleGrowth));
+        Func<bool> isDatabaseAway = () => node.Pools is { HasPrimary: false };
+        var watch = Props.Create(() => new StallWatch(settings.StallLimit, needsOthers, needs.IdleGrowth, isDatabaseAway));
         if (keys.Count > 0) system.ActorOf(watch, "stall-watch");
     }
 

@@ -40,15 +40,14 @@ internal static class OutageTable
             Meanwhile = run => run.WaitAsync(30),
         },
         new(
-            new("database", "kill -9 of PostgreSQL, until the node cannot start", FaultNeeds.Nothing, run => run.Database.KillAsync())
+            new("database", "kill -9 of PostgreSQL, and later of the node", FaultNeeds.Nothing, run => run.Database.KillAsync())
             {
-                Shape = new ClusterShape(Nodes: 1, Settings: "consensus.stall-limit = 130s"),
+                Shape = new ClusterShape(Nodes: 1, Settings: "consensus.stall-limit = 60s"),
             },
             ["JournalFailing", "DatabaseDown", "NodeNotReady", "ChainStands"],
             run => run.Database.StartAsync(run.Cancellation))
         {
-            Meanwhile = run => Wait.UntilAsync(
-                () => Task.FromResult(run.Cluster[1].Restarts >= 5), GatewayCluster.ReadyLimit, "node1 fails in a loop", run.Cancellation),
+            Meanwhile = RestartWithoutDatabaseAsync,
         },
         new(
             new("slow", $"PostgreSQL needs {DelaySeconds} s for a write of the pool or a signer", FaultNeeds.Nothing, SlowDownAsync)
@@ -102,6 +101,17 @@ internal static class OutageTable
         GatewayCluster.ReadyLimit,
         "`vivim nodes list` shows node3 as missing",
         run.Cancellation);
+
+    /// <summary>The alerts need twice the stall limit to fire, and the node must still serve reads then.</summary>
+    private static async Task RestartWithoutDatabaseAsync(FaultRun run)
+    {
+        var node = run.Cluster[1];
+        if (node.Restarts > 0) throw new FaultsException($"{node.Name} has ended by itself");
+        await node.Client.GetBlockAsync(1, run.Cancellation);
+        await node.KillAsync();
+        await Wait.UntilAsync(
+            () => Task.FromResult(node.Restarts >= 5), GatewayCluster.ReadyLimit, $"{node.Name} fails in a loop", run.Cancellation);
+    }
 
     /// <summary>The frozen node keeps its place in the database, so the other must join it and may not found a cluster.</summary>
     private static async Task StickAsync(FaultRun run)

@@ -17,13 +17,15 @@ public sealed class StallWatchTests : TestKit
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
 
+    private readonly IActorRef watch;
     private TimeSpan extension;
+    private volatile bool isDatabaseAway;
 
     public StallWatchTests()
         : base("akka.scheduler.implementation = \"Akka.TestKit.TestScheduler, Akka.TestKit\"")
     {
         Sys.EventStream.Subscribe(TestActor, typeof(NodeFault));
-        var watch = Sys.ActorOf(Props.Create(() => new StallWatch(Limit, () => false, () => extension)));
+        watch = Sys.ActorOf(Props.Create(() => new StallWatch(Limit, () => false, () => extension, () => isDatabaseAway)));
         // It listens once it has answered.
         watch.Ask<ActorIdentity>(new Identify(null)).Wait();
     }
@@ -73,6 +75,24 @@ public sealed class StallWatchTests : TestKit
 
         Assert.Equal("the next second", (await ExpectMsgAsync<NodeFault>(Patience)).Reason);
         Assert.Contains("no validator has reported", (await ExpectMsgAsync<NodeFault>(Patience)).Reason, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_node_outlasts_its_database_and_has_its_whole_time_afterwards()
+    {
+        Pass(Limit / 2);
+        isDatabaseAway = true;
+        Pass(3 * Limit);
+        await watch.Ask<ActorIdentity>(new Identify(null));
+        isDatabaseAway = false;
+
+        Pass(Limit - TimeSpan.FromSeconds(1));
+        await watch.Ask<ActorIdentity>(new Identify(null));
+        Sys.EventStream.Publish(new NodeFault("the next second"));
+        Pass(TimeSpan.FromSeconds(1));
+
+        Assert.Equal("the next second", (await ExpectMsgAsync<NodeFault>(Patience)).Reason);
+        Assert.Contains("for 20 s", (await ExpectMsgAsync<NodeFault>(Patience)).Reason, StringComparison.Ordinal);
     }
 
     /// <summary>Second by second, which is how often the watch looks.</summary>

@@ -3,7 +3,8 @@
 #
 #   tests/compose-failover.sh [--no-build] [move|fail]
 #
-# move: adds the override to a running cluster. fail: starts with it, kills the primary, and switches over. Both by default.
+# move: adds the override to a running cluster. fail: starts with it, kills the primary, switches over, and replaces
+# the nodes one at a time. Both by default.
 # The image gets the programs that this checkout has built. --no-build uses the images that the engine has.
 # tools/engine.sh finds or starts the engine, and says what the output and the exit code mean.
 set -euo pipefail
@@ -109,6 +110,27 @@ switches_over() {
   list_starts | cmp - "$work/starts"
 }
 
+# The commands of docs/operations/upgrade.md. Compose replaces a container only if its image has changed.
+replace_nodes() {
+  local node
+  printf 'FROM vivim\nLABEL upgraded=%s\n' "$RANDOM" | docker build --tag vivim -
+  docker compose run --rm --no-deps -T init
+  for node in node{1..4}; do up --no-deps "$node"; done
+}
+
+upgrades_under_posts() {
+  local nodes=http://127.0.0.1:8081,http://127.0.0.1:8082,http://127.0.0.1:8083,http://127.0.0.1:8084 posts=0 upgrade
+  replace_nodes &
+  upgrade=$!
+  while kill -0 $upgrade 2> /dev/null; do
+    posts=$((posts + 1))
+    dotnet "$cli" --node $nodes post "Upgrade $posts" --key bob
+  done
+  wait $upgrade
+  [ -z "$(list_starts | comm -12 - "$work/starts")" ]
+  [ $posts -ge 4 ]
+}
+
 is_maintained() {
   within 60 both_stream
   docker compose exec -T db1 patronictl reinit vivim "$(find_member Replica)" --force --wait | grep Success
@@ -148,6 +170,7 @@ if [ "${1:-fail}" = fail ]; then
   check "blocks resume after the primary and an etcd member are killed" primary_dies
   check "the old primary returns as a standby" primary_returns
   check "blocks resume after a switchover, and no node has restarted" switches_over
+  check "the nodes are replaced one at a time, and no post fails" upgrades_under_posts
   check "a standby is copied anew, a setting changes, and a dump is made" is_maintained
   check "blocks resume after all servers were stopped" database_restarts
   check "the chain verifies" chain_is_sound

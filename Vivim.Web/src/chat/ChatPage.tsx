@@ -11,6 +11,7 @@ import { dismissAbsence, hasLockedArchive } from "../messages/history.ts";
 import { sync } from "../messages/operations.ts";
 import { startJob } from "../moving/jobs.ts";
 import { JobStatus } from "../moving/JobStatus.tsx";
+import { describeDelay } from "../node/errors.ts";
 import { pluralize } from "../text/format.ts";
 import { Alert, ErrorAlert } from "../ui/alert.tsx";
 import { Button } from "../ui/button.tsx";
@@ -135,6 +136,13 @@ function DeviceNotices(): ReactNode {
           move here with your posts and files
         </button>
         . To bring your messages and blocks too, download an export there, and move with it in Settings.
+      </Alert>
+    );
+  }
+  if (reason === "DATABASE_UNAVAILABLE") {
+    return (
+      <Alert variant="warning" className="m-2">
+        {describeDelay(error)} Messages wait until it is back.
       </Alert>
     );
   }

@@ -1,7 +1,7 @@
 import { useMutation } from "@tanstack/react-query";
 import { type ReactNode, type SubmitEvent, useState } from "react";
 import { Link } from "wouter";
-import { describeError } from "../node/errors.ts";
+import { describeDelay, describeError } from "../node/errors.ts";
 import { Alert } from "../ui/alert.tsx";
 import { Button } from "../ui/button.tsx";
 import { Field } from "../ui/field.tsx";
@@ -17,7 +17,7 @@ export function Recover(): ReactNode {
   const recover = useMutation({
     mutationFn: () =>
       recoverAccount(code, {
-        onRetry: (error) => setDelay(describeError(error)),
+        onRetry: (error) => setDelay(describeDelay(error)),
         onProgress(text) {
           setDelay("");
           setProgress(text);

@@ -34,6 +34,12 @@ const EXPLANATIONS: Record<string, string> = {
   DOMAIN_UNKNOWN: "You have not claimed a domain.",
 };
 
+/** The node's own sentences for these say "try again", after which a person would send everything twice. */
+const DELAYS: Record<string, string> = {
+  DATABASE_UNAVAILABLE: "The node's database is away for now.",
+  OUTCOME_UNKNOWN: "The node has not confirmed this yet.",
+};
+
 /** The reason for which the node has refused a call. Undefined for any other error. */
 export function getReason(error: unknown): string | undefined {
   return error instanceof ConnectError ? error.findDetails(ErrorInfoSchema)[0]?.reason : undefined;
@@ -55,6 +61,11 @@ export function describeError(error: unknown): string {
     return EXPLANATIONS[reason] ?? `The node refused: ${error.rawMessage}`;
   }
   return error instanceof Error ? error.message : String(error);
+}
+
+/** Describes a temporary failure of work that the app repeats by itself. */
+export function describeDelay(error: unknown): string {
+  return DELAYS[getReason(error) ?? ""] ?? describeError(error);
 }
 
 /** Turns the code of a failed transaction into a sentence for the user. */

@@ -2,7 +2,7 @@
 import { openDatabase } from "../device/database.ts";
 import { requireSession } from "../device/device.ts";
 import { publish, runAsLeader, subscribe } from "../device/tabs.ts";
-import { describeError } from "../node/errors.ts";
+import { describeDelay, describeError } from "../node/errors.ts";
 import { backOff } from "../node/retry.ts";
 import { deliver } from "./delivery.ts";
 import { listEntries, type StoredEntry, updateEntry } from "./outbox.ts";
@@ -36,7 +36,7 @@ async function send({ id, entry }: StoredEntry): Promise<void> {
     const height = await deliver(entry, {
       key: requireSession().key,
       signal: discarded.signal,
-      onRetry: (error) => publish("delayed", { id, reason: describeError(error) }),
+      onRetry: (error) => publish("delayed", { id, reason: describeDelay(error) }),
       onProgress: (text) => publish("progressed", { id, summary: entry.summary, text }),
       async save() {
         if (!(await updateEntry(id, () => entry))) throw new Error("The entry has been discarded.");

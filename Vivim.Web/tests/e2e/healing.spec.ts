@@ -1,25 +1,11 @@
-import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { createAccount, expect, expectAccessible, test as base } from "./fixtures.ts";
+import { createAccount, expect, expectAccessible } from "./fixtures.ts";
 import { choose, createCircle, expectState, findMessage, openChat, registerAtCli, say } from "./support/chat.ts";
-import { TestCluster } from "./support/cluster.ts";
+import { test } from "./support/cluster.ts";
 import { findButton, openView } from "./support/social.ts";
 
 const PHOTO = join(import.meta.dirname, "support/gps-photo.jpg");
 const MENU = "Conversation options";
-
-const test = base.extend<{ cluster: TestCluster }>({
-  // The usual lone node need not start.
-  baseURL: "",
-  // eslint-disable-next-line no-empty-pattern -- Playwright reads a fixture's dependencies from this pattern.
-  cluster: async ({}, use, testInfo) => {
-    const cluster = new TestCluster();
-    await use(cluster);
-    await cluster.dispose();
-    if (testInfo.status === testInfo.expectedStatus) return;
-    for (const [i, { log }] of cluster.nodes.entries()) await writeFile(testInfo.outputPath(`node${i}.log`), log);
-  },
-});
 
 test("a browser heals a circle after its cluster's database is restored, and follows its moves @soak", async ({
   cluster,

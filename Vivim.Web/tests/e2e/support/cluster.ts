@@ -1,9 +1,11 @@
 import { execFile } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { chmodSync, existsSync, globSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
+import { test as base } from "../fixtures.ts";
 import { findFreePort, TestNode } from "./node.ts";
 
 const TIMEOUT_MS = 60_000;
@@ -12,6 +14,20 @@ const PATH = [process.env.PATH, ...globSync("/usr/lib/postgresql/*/bin")].join("
 /** PostgreSQL does not run as root. */
 const IS_ROOT = process.getuid?.() === 0;
 const AS_SERVER = IS_ROOT ? ["setpriv", "--reuid", "postgres", "--regid", "postgres", "--init-groups"] : [];
+
+/** The usual `test`, with a cluster in place of the node. */
+export const test = base.extend<{ cluster: TestCluster }>({
+  // The usual lone node need not start.
+  baseURL: "",
+  // eslint-disable-next-line no-empty-pattern -- Playwright reads a fixture's dependencies from this pattern.
+  cluster: async ({}, use, testInfo) => {
+    const cluster = new TestCluster();
+    await use(cluster);
+    await cluster.dispose();
+    if (testInfo.status === testInfo.expectedStatus) return;
+    for (const [i, { log }] of cluster.nodes.entries()) await writeFile(testInfo.outputPath(`node${i}.log`), log);
+  },
+});
 
 /** One operator's two nodes and their PostgreSQL, on loopback and in temporary folders. */
 export class TestCluster {
@@ -50,12 +66,19 @@ export class TestCluster {
     await this.#start();
   }
 
+  /** Ends the database as a crash would. */
+  async stopDatabase(): Promise<void> {
+    await this.#run(...AS_SERVER, "pg_ctl", "-D", "pg/data", "-m", "immediate", "stop");
+  }
+
+  async startDatabase(): Promise<void> {
+    await this.#run(...AS_SERVER, "pg_ctl", "-D", "pg/data", "-l", "pg/log", "-o", "-k ''", "-w", "start");
+  }
+
   /** Ends all processes and deletes their files. */
   async dispose(): Promise<void> {
     await Promise.all(this.nodes.map((node) => node.dispose()));
-    if (existsSync(join(this.#folder, "pg/data/postmaster.pid"))) {
-      await this.#run(...AS_SERVER, "pg_ctl", "-D", "pg/data", "-m", "immediate", "stop");
-    }
+    if (existsSync(join(this.#folder, "pg/data/postmaster.pid"))) await this.stopDatabase();
     rmSync(this.#folder, { recursive: true, force: true });
   }
 
@@ -72,7 +95,7 @@ export class TestCluster {
     this.#port = await findFreePort();
     const access = ["-U", "vivim", "--pwfile", "pg/password", "--auth", "scram-sha-256"];
     await this.#run(...AS_SERVER, "initdb", "-D", "pg/data", "-E", "UTF8", "--no-sync", ...access);
-    await this.#run(...AS_SERVER, "pg_ctl", "-D", "pg/data", "-l", "pg/log", "-o", "-k ''", "-w", "start");
+    await this.startDatabase();
     await this.#run("createdb", "vivim");
   }
 

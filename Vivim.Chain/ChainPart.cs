@@ -61,7 +61,10 @@ public sealed class ChainPart : INodePart
         yield return NodeStage.Sync;
         var entities = new ChainEntities(node, settings, new EntityNeeds(
             stores.Network.Proposers, stores.Signers, stores.Reader, actors.Ledger, actors.Verifiers, actors.Pool, actors.Known,
-            actors.Foreign, actors.Gossip, () => actors.IdleGrowth, actors.Mining?.Heads));
+            actors.Foreign, actors.Gossip, () => actors.IdleGrowth, actors.Mining?.Heads)
+        {
+            Capacity = actors.Capacity,
+        });
         node.StartWorkerEarly(settings.StateSync.Config, () => new StateSyncWorker(actors.StateSync));
         await entities.ReachPool();
         var chain = node.Offers.Add<IChain>(new OfferedChain(node, stores, actors));

@@ -34,6 +34,7 @@ public sealed class ChainSerializer(ExtendedActorSystem system) : ManifestSerial
                 Id = m.RequestId.IsEmpty ? Guid.NewGuid() : new Guid(m.RequestId.Span),
                 TraceParent = TransactionTrace.Checked(m.TraceParent),
                 Origin = m.Origin,
+                Calls = [.. m.Calls.Select(call => new SubmitCall(call.Origin, TransactionTrace.Checked(call.TraceParent)))],
             }),
         Form<TransactionsAdmitted, V1.Envelopes>(
             "admitted/1",
@@ -46,7 +47,11 @@ public sealed class ChainSerializer(ExtendedActorSystem system) : ManifestSerial
             "reap/1",
             V1.Reap.Parser,
             Write,
-            m => new Reap(m.Partition, m.MaxTransactions, m.MaxBytes) { Head = m.Head.IsEmpty ? null : Hash(m.Head) }),
+            m => new Reap(m.Partition, m.MaxTransactions, m.MaxBytes)
+            {
+                Head = m.Head.IsEmpty ? null : Hash(m.Head),
+                Shares = Math.Max(1, m.Shares),
+            }),
         Form<FindTransactions, V1.FindTransactions>(
             "find/2", V1.FindTransactions.Parser, Write, m => new FindTransactions(m.Partition, [.. m.TransactionIds.Select(Hash)])),
         Form<ReadTransactions, V1.FindTransactions>(
@@ -155,6 +160,7 @@ public sealed class ChainSerializer(ExtendedActorSystem system) : ManifestSerial
         message.RequestId = ByteString.CopyFrom(submission.Id.ToByteArray());
         message.TraceParent = submission.TraceParent;
         message.Origin = submission.Origin;
+        message.Calls.AddRange(submission.Calls.Select(call => new V1.SubmitCall { Origin = call.Origin, TraceParent = call.TraceParent }));
         return message;
     }
 
@@ -164,6 +170,7 @@ public sealed class ChainSerializer(ExtendedActorSystem system) : ManifestSerial
         MaxTransactions = reap.MaxTransactions,
         MaxBytes = reap.MaxBytes,
         Head = reap.Head is { } head ? Bytes(head) : ByteString.Empty,
+        Shares = reap.Shares,
     };
 
     private static V1.Envelopes Write(Reaped reaped)
@@ -272,12 +279,13 @@ public sealed class ChainSerializer(ExtendedActorSystem system) : ManifestSerial
         Receipt = outcome.Receipt is { } receipt ? ByteString.CopyFrom(StoredReceipts.Encode([receipt])) : ByteString.Empty,
         Refusal = Write(outcome.Refusal),
         Pending = Write(outcome.Pending),
+        Ahead = outcome.Ahead,
     };
 
     private static SubmitOutcomes Read(V1.SubmitOutcomes message) => new([.. message.Outcomes.Select(Read)]);
 
     internal static SubmitOutcome Read(V1.SubmitOutcome item) =>
-        new(Hash(item.TransactionId), ReadReceipt(item.Receipt), Read(item.Refusal)) { Pending = Read(item.Pending) };
+        new(Hash(item.TransactionId), ReadReceipt(item.Receipt), Read(item.Refusal)) { Pending = Read(item.Pending), Ahead = item.Ahead };
 
     private static V1.Refusal? Write(Refusal? refusal) => refusal is null
         ? null

@@ -109,6 +109,9 @@ public sealed class NodeLedger
     /// <summary>The state after the tip.</summary>
     public IStateReader State => state;
 
+    /// <summary>The values that <see cref="ReadAndShare"/> has read. Unlike all else here, any thread may use them.</summary>
+    public SharedValues Shared { get; } = new();
+
     public long KeyCount => state.KeyCount;
 
     /// <summary>How many registrations the next block may include.</summary>
@@ -235,6 +238,7 @@ public sealed class NodeLedger
         var setChange = finality is Finality.Certified { Certificate: var certificate }
             ? FindSetChange(block.Header, certificate)
             : null;
+        Shared.Advance(block.Header.Height, result.Changes.Keys);
         chain.Append(record, [.. transactions.Select(t => t.Id)], WriteSet.Encode(result.Changes), setChange);
         headPath = nextPath;
         if (setChange is not null) nextPath = SetChangePath.Extend(nextPath, setChange);
@@ -258,6 +262,9 @@ public sealed class NodeLedger
             : Engine.Prove(head, Tip, chain) ?? throw new ProofPrunedException(LastCertified, Tip.Height);
         return file with { Entries = [.. keys.Select(key => new ProofEntry.State(state.Prove(ProvableHeight, key)))] };
     }
+
+    /// <summary>Runs a read of the latest state, and lets other threads repeat it through <see cref="Shared"/>.</summary>
+    public T ReadAndShare<T>(Func<IStateReader, T> read) => Shared.ReadAndKeep(state, Tip.Height, read);
 
     /// <summary>A key's value in the certified state, or null.</summary>
     /// <exception cref="ProofPrunedException">As for <see cref="Prove"/>.</exception>
@@ -292,6 +299,7 @@ public sealed class NodeLedger
     {
         if (manifest.Height <= Tip.Height)
             throw new InvalidOperationException($"the snapshot of height {manifest.Height} is not above {Tip.Height}");
+        Shared.Clear();
         chain.BeginReplacing();
         values.Replace(manifest.Height, rows);
         // From what is stored, so that it is also the proof that the store can be read again.

@@ -14,9 +14,15 @@ public sealed class PeerChannel<T>
     /// <summary>Declares the channel's lane. Do this by the stage Cluster, because the link then tells its peers what it speaks.</summary>
     /// <param name="decode">Throws <see cref="MalformedException"/> if the bytes are not a valid message. The sender is penalized.</param>
     public PeerChannel(PeerRouter router, PeerLane lane, Func<T, byte[]> encode, Func<ReadOnlySpan<byte>, T> decode)
+        : this(router, lane.Channel, encode, decode) => router.Declare(lane);
+
+    /// <summary>Creates a channel between the members of the cluster. It has no lane, so no outsider can use it.</summary>
+    public PeerChannel(PeerRouter router, string memberChannel, Func<T, byte[]> encode, Func<ReadOnlySpan<byte>, T> decode)
     {
-        (this.router, name, this.encode, this.decode) = (router, lane.Channel, encode, decode);
-        router.Declare(lane);
+        this.router = router;
+        this.encode = encode;
+        this.decode = decode;
+        name = memberChannel;
     }
 
     /// <summary>Whether a peer is neither a member nor protected. Anybody can make any number of strangers.</summary>

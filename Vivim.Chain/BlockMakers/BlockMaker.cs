@@ -23,6 +23,9 @@ public sealed record BlockMakerSettings(IActorRef Ledger, IActorRef Pool, TimeSp
     /// <summary>The time for decoding the candidates, and again for choosing among them. The rest waits for a later block.</summary>
     public TimeSpan StepDeadline { get; init; } = TimeSpan.MaxValue;
 
+    /// <summary>Bounds a block by what the node commits within an interval.</summary>
+    public BlockCapacity Capacity { get; init; } = new();
+
     /// <summary>Measures <see cref="StepDeadline"/> and the partitions' answers.</summary>
     public TimeProvider Clock { get; init; } = TimeProvider.System;
 }
@@ -143,15 +146,15 @@ public sealed class BlockMaker : JournaledActor
         // A lone validator has no round to lose.
         var (parameters, deadline) = (tip.System.Parameters, tip.Validators.Count == 1 ? TimeSpan.MaxValue : settings.StepDeadline);
         var timeout = reapTimeout.Next();
-        var reaped = await Task.WhenAll(Enumerable.Range(0, PoolPartitions.Count).Select(partition =>
-            Reap(new Reap(partition, (int)parameters.MaxBlockTransactions, parameters.MaxBlockBytes), timeout)));
+        var maxTransactions = settings.Capacity.GetTransactions(parameters);
+        var reaped = await PoolReaper.Collect(maxTransactions, parameters.MaxBlockBytes, reap => Reap(reap, timeout));
         var candidates = new List<Transaction>();
-        foreach (var envelope in InTime(InTurns(reaped), deadline))
+        foreach (var envelope in InTime(PoolReaper.Interleave(reaped), deadline))
         {
             if (Transaction.TryDecode(envelope, out var transaction, out _)) candidates.Add(transaction);
         }
 
-        var byFee = FeeOrder.Sort(candidates, parameters.MaxBlockTransactions, parameters.MaxBlockBytes);
+        var byFee = FeeOrder.Sort(candidates, maxTransactions, parameters.MaxBlockBytes).Take(maxTransactions);
         var block = await settings.Ledger.Read(ledger => ledger.Tip.Height + 1 == request.Height
             ? ledger.Assemble(
                 InTime(byFee, deadline), request.Evidence, request.Round, request.TimeMs, validator, request.ParentCertificate)
@@ -168,22 +171,6 @@ public sealed class BlockMaker : JournaledActor
     {
         var begun = settings.Clock.GetTimestamp();
         return candidates.TakeWhile((_, index) => index < MinCandidates || settings.Clock.GetElapsedTime(begun) < deadline);
-    }
-
-    /// <summary>
-    /// Takes one transaction from each partition in turn, so that no partition fills a block while another has transactions. The order
-    /// within a partition is preserved.
-    /// </summary>
-    internal static IEnumerable<TransactionEnvelope> InTurns(IReadOnlyList<Reaped> reaped)
-    {
-        var longest = reaped.Max(partition => partition.Transactions.Count);
-        for (var i = 0; i < longest; i++)
-        {
-            foreach (var partition in reaped)
-            {
-                if (i < partition.Transactions.Count) yield return partition.Transactions[i];
-            }
-        }
     }
 
     private static List<TracedTransaction> TracedIn(Block block, Reaped[] reaped)

@@ -1,5 +1,6 @@
 using Akka.Event;
 using Vivim.Actors.Peers;
+using Vivim.Chain.CompactBlocks;
 using Vivim.Chain.Drops;
 using Vivim.Ledger.Execution;
 using Vivim.Protocol.Consensus;
@@ -14,8 +15,15 @@ namespace Vivim.Chain.Consensus;
 /// </summary>
 /// <param name="own">The keys of this cluster's validators. Each delegates to this node.</param>
 /// <param name="sequence">The number in this cluster's delegations. A higher one revokes them.</param>
+/// <param name="recent">The envelopes for rebuilding compact blocks.</param>
 internal sealed class ForeignValidators(
-    PeerRouter router, IReadOnlyList<SigningKey> own, ulong sequence, Func<ChainTip> tip, TimeProvider clock, ILoggingAdapter log)
+    PeerRouter router,
+    IReadOnlyList<SigningKey> own,
+    ulong sequence,
+    Func<ChainTip> tip,
+    RecentEnvelopes recent,
+    TimeProvider clock,
+    ILoggingAdapter log)
 {
     /// <summary>How often <see cref="Tick"/> is to be called.</summary>
     public static readonly TimeSpan TickInterval = TimeSpan.FromSeconds(1);
@@ -31,6 +39,8 @@ internal sealed class ForeignValidators(
     private readonly HashSet<PublicKey> ownKeys = [.. own.Select(key => key.PublicKey)];
     private readonly PeerChannel<AddressedMessage> blocks =
         ChannelOf(router, new PeerLane("consensus", AddressBytes + ConsensusMessage.MaxSize) { MessagesPerSecond = 100 });
+
+    private readonly CompactRelay compact = new(router, recent, AddressBytes + ConsensusMessage.MaxSize, clock);
 
     private readonly PeerChannel<AddressedMessage> votes =
         ChannelOf(router, new PeerLane("votes", AddressBytes + 1_024) { MessagesPerSecond = 2_000 });
@@ -52,10 +62,16 @@ internal sealed class ForeignValidators(
         speakers.Listen(OnDelegations);
         blocks.ListenAndHold(OnMessage);
         votes.ListenAndHold(OnMessage);
+        compact.Listen(IsSpeaker, OnMessage);
 
         Task OnMessage(PeerId peer, AddressedMessage addressed)
         {
-            if (With(now => core.SpeaksFor(peer, addressed.From, now))) return deliver(addressed);
+            if (With(now => core.SpeaksFor(peer, addressed.From, now)))
+            {
+                if (addressed.Message is ConsensusMessage.Proposed { Block: { } block }) compact.Accept(peer, block);
+                return deliver(addressed);
+            }
+
             log.LogDrop(peer, addressed.Message, DropReason.NotASpeaker);
             if (IsForeign(addressed.From) && With(_ => core.IsImpostor(peer)))
                 votes.Penalize(peer, Penalty.Minor, $"spoke for the validator {Did.OfKey(addressed.From)} without a delegation");
@@ -67,6 +83,7 @@ internal sealed class ForeignValidators(
     public void Tick()
     {
         lock (gate) core.Tick(IsForeign);
+        compact.Prune(IsSpeaker, tip().Height);
         if (router.Outsiders is not { } link) return;
         if (delegations is not [var first, ..] || Math.Abs(NowMs + DelegationMs - first.EndMs) > RenewalMs)
             delegations = [.. own.Select(key => Delegation.Sign(link.Self, sequence, NowMs + DelegationMs, tip().ChainId, key))];
@@ -86,7 +103,7 @@ internal sealed class ForeignValidators(
         foreach (var recipients in Routes(Validators()).Where(all => all.Intersect(addressed.To).Any()))
         {
             if (With(now => core.MaySend(recipients.Key.Peer, block, now)))
-                _ = Task.Run(() => Send(blocks, recipients.Key, addressed with { To = [.. recipients] }));
+                _ = Task.Run(() => SendBlock(recipients.Key, addressed with { To = [.. recipients] }));
         }
     }
 
@@ -119,6 +136,12 @@ internal sealed class ForeignValidators(
     {
         if (route.Via is { } member) channel.SendVia(member, route.Peer, message);
         else channel.Send(route.Peer, message);
+    }
+
+    /// <summary>A peer's request for missing envelopes would reach the member that holds the connection, which lacks the block.</summary>
+    private void SendBlock(Route route, AddressedMessage addressed)
+    {
+        if (route.Via is not null || !compact.TrySend(route.Peer, addressed)) Send(blocks, route, addressed);
     }
 
     private IEnumerable<PublicKey> Validators() => tip().Validators.Keys;

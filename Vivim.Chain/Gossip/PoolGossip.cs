@@ -30,7 +30,7 @@ internal sealed class PoolGossip : IDisposable
     private static readonly PeerLane Lane = new("pool", PoolMessage.MaxSize) { MessagesPerSecond = 400, Concurrency = 8 };
 
     private readonly Lock gate = new();
-    private readonly List<PoolEntry> waiting = [];
+    private readonly TimedBatch<PoolEntry> announcements;
 
     /// <summary>Strangers take turns, because their questions share the partitions' mailboxes with the block makers'.</summary>
     private readonly CallerTurns strangers = new(atOnce: 1);
@@ -43,7 +43,6 @@ internal sealed class PoolGossip : IDisposable
     private readonly TimeProvider clock;
     private readonly ForeignValidators foreign;
     private readonly PoolRoute pool;
-    private readonly ITimer timer;
 
     public PoolGossip(PeerRouter router, ForeignValidators foreign, PoolRoute pool, string chainId, TimeProvider clock)
     {
@@ -52,7 +51,7 @@ internal sealed class PoolGossip : IDisposable
         this.clock = clock;
         topic = router.Gossip is { } gossip ? new AnnouncementTopic(gossip, chainId, clock) : null;
         peers = new PeerChannel<PoolMessage>(router, Lane, static message => message.ToBytes(), PoolMessage.FromBytes);
-        timer = clock.CreateTimer(_ => Flush(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        announcements = new TimedBatch<PoolEntry>(BatchDelay, clock, Send);
     }
 
     /// <summary>Begins to answer peers.</summary>
@@ -71,17 +70,10 @@ internal sealed class PoolGossip : IDisposable
     }
 
     /// <inheritdoc cref="PoolSettings.Announce"/>
-    public void Announce(int partition, IEnumerable<Hash256> ids)
-    {
-        lock (gate)
-        {
-            var wasEmpty = waiting.Count == 0;
-            waiting.AddRange(ids.Select(id => new PoolEntry((byte)partition, id)));
-            if (wasEmpty && waiting.Count > 0) timer.Change(BatchDelay, Timeout.InfiniteTimeSpan);
-        }
-    }
+    public void Announce(int partition, IEnumerable<Hash256> ids) =>
+        announcements.Add([.. ids.Select(id => new PoolEntry((byte)partition, id))]);
 
-    public void Dispose() => timer.Dispose();
+    public void Dispose() => announcements.Dispose();
 
     /// <exception cref="MalformedException">An entry names a partition that does not exist.</exception>
     private static Task<T[]> ByPartition<T>(IReadOnlyList<PoolEntry> entries, Func<int, List<Hash256>, Task<T>> ask) =>
@@ -93,17 +85,10 @@ internal sealed class PoolGossip : IDisposable
     private static bool IsWanted(PoolTransactionState known) =>
         known.State == PoolState.Unknown || known.Dropped is { Reason: not RefusalReason.DroppedByOperator };
 
-    private void Flush()
+    private void Send(List<PoolEntry> entries)
     {
-        List<PoolEntry[]> messages;
-        lock (gate)
-        {
-            messages = [.. waiting.Chunk(PoolMessage.MaxItems)];
-            waiting.Clear();
-        }
-
-        foreach (var entries in messages) foreign.SendToAll(peers, new PoolMessage.Announce(entries));
-        if (topic is not null && !foreign.ReachesQuorum()) topic.Publish(messages.SelectMany(entries => entries));
+        foreach (var some in entries.Chunk(PoolMessage.MaxItems)) foreign.SendToAll(peers, new PoolMessage.Announce(some));
+        if (topic is not null && !foreign.ReachesQuorum()) topic.Publish(entries);
     }
 
     private async Task PullUnknown(PeerId from, IReadOnlyList<PoolEntry> entries)

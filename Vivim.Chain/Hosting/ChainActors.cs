@@ -5,6 +5,7 @@ using Microsoft.Extensions.Logging;
 using Vivim.Actors.Health;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Supervision;
+using Vivim.Chain.CompactBlocks;
 using Vivim.Chain.Consensus;
 using Vivim.Chain.Gossip;
 using Vivim.Chain.Ledger;
@@ -15,6 +16,7 @@ using Vivim.Chain.Recovery;
 using Vivim.Chain.StateSync;
 using Vivim.Chain.Sync;
 using Vivim.Ledger.Execution;
+using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Genesis;
 
@@ -43,6 +45,8 @@ internal sealed class ChainActors
         Heights.Advance(stores.Ledger.Tip.Height);
         Known = new KnownHeights(Heights, clock);
         Accepted = new AcceptedTransactions(clock);
+        var recent = new RecentEnvelopes(clock);
+        Recent = node.Peers.Outsiders is not null && stores.Branches is null ? recent : null;
         system.ActorOf(Props.Create(() => new CommitBridge(this)), "commit-bridge");
         system.ActorOf(Props.Create(() => new ClockWatch(clock)), "clock-watch");
 
@@ -56,9 +60,12 @@ internal sealed class ChainActors
         Func<ChainTip, bool> leads = at => at.Validators.HasQuorumAmong(leaders);
         if (leads(tip)) snapshots = snapshots with { LeastAheadHeights = int.MaxValue };
         var flushHeights = stores.Branches is null ? snapshots.EveryHeights : MinedFlushHeights;
-        var ledger = Props.Create(() => new LedgerActor(stores.Ledger, verified, settings.KeepBlocks, flushHeights));
+        var ledger = Props.Create(() => new LedgerActor(stores.Ledger, verified, settings.KeepBlocks, flushHeights, Capacity));
         Ledger = system.ActorOf(ledger.WithDispatcher(LedgerActor.Dispatcher), "ledger");
-        var verifier = Props.Create(() => new SignatureVerifier(genesis.ChainId, verified)).WithDispatcher(SignatureVerifier.Dispatcher);
+        var trustsMembers = !node.Cluster.IsAlone && node.Cluster.Tls is not null && !settings.VerifiesAllSignatures;
+        Action<Hash256>? vouch = trustsMembers ? node.Own(new SignatureVouching(node.Peers, verified, clock)).Vouch : null;
+        var verifier = Props.Create(() => new SignatureVerifier(genesis.ChainId, verified, vouch))
+            .WithDispatcher(SignatureVerifier.Dispatcher);
         var router = new RoundRobinPool(Environment.ProcessorCount).WithSupervisorStrategy(new ObservedStrategy());
         Verifiers = system.ActorOf(verifier.WithRouter(router), "verifiers");
 
@@ -70,7 +77,7 @@ internal sealed class ChainActors
             ?? system.ActorOf(Props.Create(() => new SyncActor(Ledger, stores.Reader, peers, StateSync, Known, leads)), "sync");
 
         Foreign = new ForeignValidators(
-            node.Peers, [.. stores.Network.Proposers.Values], settings.DelegationSequence, () => tip, clock, system.Log);
+            node.Peers, [.. stores.Network.Proposers.Values], settings.DelegationSequence, () => tip, recent, clock, system.Log);
         Signers = new SignerChannels(node.Peers);
         Gossip = hasPeers ? node.Own(new PoolGossip(node.Peers, Foreign, Pool, genesis.ChainId, clock)) : null;
         if (node.Peers.Gossip is { } topics && Mining is null)
@@ -112,6 +119,11 @@ internal sealed class ChainActors
     /// <summary>Null if the node has neither a link nor members, whose links it could use.</summary>
     public PoolGossip? Gossip { get; }
 
+    /// <summary>Null unless the node exchanges proposals with other operators.</summary>
+    public RecentEnvelopes? Recent { get; }
+
+    public BlockCapacity Capacity { get; } = new();
+
     public PoolRoute Pool { get; } = new();
 
     public HeightSignal Heights { get; } = new();
@@ -149,6 +161,7 @@ internal sealed class ChainActors
             // The receipts first: a caller that the height wakes finds them told.
             told.Waits.OnCommitted(committed.Receipts);
             told.Heights.Advance(committed.Tip.Height);
+            told.Recent?.Remove(committed.Receipts);
         });
 
         protected override void PreStart() => Context.System.EventStream.Subscribe<BlockCommitted>(Self);

@@ -10,6 +10,7 @@ using Vivim.Chain.BlockMakers;
 using Vivim.Chain.Branches;
 using Vivim.Chain.Consensus;
 using Vivim.Chain.Gossip;
+using Vivim.Chain.Ledger;
 using Vivim.Chain.Pool;
 using Vivim.Chain.Sync;
 using Vivim.Chain.Workers;
@@ -34,7 +35,11 @@ internal sealed record EntityNeeds(
     ForeignValidators Foreign,
     PoolGossip? Gossip,
     Func<TimeSpan> IdleGrowth,
-    HeadSignal? Heads = null);
+    HeadSignal? Heads = null)
+{
+    /// <summary>What the node's ledger commits within an interval.</summary>
+    public BlockCapacity Capacity { get; init; } = new();
+}
 
 /// <summary>The sharded entities of the chain, of which each node of a cluster hosts its part, and their keepers.</summary>
 internal sealed class ChainEntities(PartContext node, ChainSettings settings, EntityNeeds needs)
@@ -114,6 +119,7 @@ internal sealed class ChainEntities(PartContext node, ChainSettings settings, En
             // The rest of the timeout is for storing and sending the block.
             LongestReapDeadline = settings.Timeouts.Propose * 3 / 8,
             StepDeadline = settings.Timeouts.Propose / 8,
+            Capacity = needs.Capacity,
             Clock = node.Clock,
         };
         var makers = await Sharding.StartAsync(

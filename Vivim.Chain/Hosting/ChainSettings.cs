@@ -13,6 +13,12 @@ namespace Vivim.Chain.Hosting;
 /// <summary>The settings of the chain's part, checked. hocon/vivim.conf documents each.</summary>
 internal sealed record ChainSettings
 {
+    /// <summary>A new chain's block limit: room for 20,000 follows. A proposer stays below what its node can execute in time.</summary>
+    private const uint BlockBytes = 5 << 20;
+
+    /// <summary>The limit for a mined chain, where a large block travels slowly and so causes forks.</summary>
+    private const uint MinedBlockBytes = 2 << 20;
+
     /// <summary>Folder of the genesis and the keys.</summary>
     public required string Network { get; init; }
 
@@ -32,6 +38,9 @@ internal sealed record ChainSettings
 
     /// <summary>Of the delegations that this cluster's validators sign.</summary>
     public required ulong DelegationSequence { get; init; }
+
+    /// <summary>Whether the node verifies even the signatures that another member has verified.</summary>
+    public required bool VerifiesAllSignatures { get; init; }
 
     public required long HistoryBytes { get; init; }
 
@@ -78,6 +87,7 @@ internal sealed record ChainSettings
             StallLimit = reader.Duration("consensus.stall-limit", TimeSpan.FromSeconds(10), TimeSpan.FromDays(1)),
             SignerCheckHeights = (uint)reader.Number("consensus.signer-check-heights", 0, 100),
             DelegationSequence = (ulong)reader.Number("consensus.delegation-sequence", 0, long.MaxValue),
+            VerifiesAllSignatures = reader.Flag("ledger.verify-all-signatures"),
             HistoryBytes = reader.Bytes("ledger.history-bytes", 0, 8L << 30),
             TreeBytes = reader.Bytes("ledger.tree-bytes", 64 << 10, 64L << 30),
             KeepBlocks = (ulong)reader.Number("ledger.keep-blocks", 0, long.MaxValue),
@@ -104,6 +114,7 @@ internal sealed record ChainSettings
         {
             BlockIntervalMs = (uint)reader.Duration("genesis.block-interval", shortest, TimeSpan.FromMinutes(10)).TotalMilliseconds,
             EmptyBlockIntervalMs = (uint)reader.Duration("genesis.empty-block-interval", shortest, TimeSpan.FromHours(1)).TotalMilliseconds,
+            MaxBlockBytes = reader.Text("genesis.engine") == GenesisFile.WorkEngine ? MinedBlockBytes : BlockBytes,
             QuotaWindowHeights = (uint)reader.Number("genesis.quota-window-heights", 1, uint.MaxValue),
             QuotaActions = (uint)reader.Number("genesis.quota-actions", 1, uint.MaxValue),
             RegistrationWorkBits = (uint)reader.Number("genesis.registration-work-bits", 0, 32),

@@ -16,7 +16,7 @@ internal sealed class OfferedChain : IChain
         // Half of the processors are left to the chain's own work.
         var atOnce = Math.Max(1, Environment.ProcessorCount / 2);
         var (scans, reads) = (new CallerTurns(atOnce), new CallerTurns(atOnce));
-        var state = new StateReads(actors.Ledger, reads);
+        var state = new StateReads(actors.Ledger, reads, stores.Ledger.Shared);
         var pool = new PoolLookup(find => actors.Pool.Region.AskPool<TransactionsFound>(find, PoolLimit, CancellationToken.None));
         Genesis = stores.Network.Genesis;
         Identities = new IdentityQueries(state);
@@ -36,7 +36,12 @@ internal sealed class OfferedChain : IChain
         Events = new EventQuery(stores.Scanned, scans, actors.Heights, actors.Known, node.Clock);
         Status = new StatusQuery(actors.Ledger, actors.Sync, actors.Pool, stores.Reader, node.Clock);
         Sending = new SenderQueries(state, Blocks, actors.Pool, node.Clock);
-        Submissions = new Submissions(Genesis.ChainId, () => actors.Parameters, actors.Pool, actors.Heights, actors.Known, actors.Accepted);
+        Submissions = new Submissions(
+            Genesis.ChainId, () => actors.Parameters, actors.Pool, actors.Heights, actors.Known, actors.Accepted, node.Clock)
+        {
+            Recent = actors.Recent,
+        };
+        BackPressure = new BackPressure(() => actors.Tip, actors.Capacity, actors.Heights, node.Clock);
         Senders = new PoolSenders(actors.Pool);
     }
 
@@ -63,6 +68,8 @@ internal sealed class OfferedChain : IChain
     public SenderQueries Sending { get; }
 
     public Submissions Submissions { get; }
+
+    public BackPressure BackPressure { get; }
 
     public PoolSenders Senders { get; }
 }

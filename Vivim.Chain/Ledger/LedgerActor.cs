@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Akka.Actor;
 using Akka.Event;
 using Vivim.Actors.Health;
@@ -33,14 +34,21 @@ public sealed class LedgerActor : ReceiveActor
     private readonly BlockPreverifier preverifier;
     private readonly ulong keepBlocks;
     private readonly ulong snapshotEvery;
+    private readonly BlockCapacity? capacity;
     private Task<LedgerState.Flush>? flushing;
+
+    /// <summary>The longest validation of a block at the height under way.</summary>
+    private TimeSpan validationTime;
 
     /// <param name="keepBlocks">Heights to keep; 0 keeps all.</param>
     /// <param name="snapshotEvery">
     /// The state is also flushed at every multiple of this height, so that a snapshot can be taken there. 0 disables these flushes.
     /// </param>
-    public LedgerActor(NodeLedger ledger, VerifiedSignatures verified, ulong keepBlocks, ulong snapshotEvery = 0)
+    /// <param name="capacity">Is told how long each block took.</param>
+    public LedgerActor(
+        NodeLedger ledger, VerifiedSignatures verified, ulong keepBlocks, ulong snapshotEvery = 0, BlockCapacity? capacity = null)
     {
+        this.capacity = capacity;
         this.ledger = ledger;
         this.verified = verified;
         this.keepBlocks = keepBlocks;
@@ -79,7 +87,11 @@ public sealed class LedgerActor : ReceiveActor
 
     private void Judge(Block block)
     {
-        if (HasNextRules()) Sender.Tell(new BlockJudged(ledger.Judge(block, IsSigned)));
+        if (!HasNextRules()) return;
+        var begun = Stopwatch.GetTimestamp();
+        Sender.Tell(new BlockJudged(ledger.Judge(block, IsSigned)));
+        var elapsed = Stopwatch.GetElapsedTime(begun);
+        if (elapsed > validationTime) validationTime = elapsed;
     }
 
     private void Answer(ReadLedger message)
@@ -102,6 +114,7 @@ public sealed class LedgerActor : ReceiveActor
 
         IReadOnlyList<Receipt> receipts;
         IReadOnlyList<LedgerEvent> events;
+        var begun = Stopwatch.GetTimestamp();
         try
         {
             (_, receipts, events) = ledger.Commit(message.Block, message.Finality, IsSigned);
@@ -112,6 +125,8 @@ public sealed class LedgerActor : ReceiveActor
             throw;
         }
 
+        capacity?.Observe(receipts.Count, validationTime + Stopwatch.GetElapsedTime(begun));
+        validationTime = TimeSpan.Zero;
         if (!HasNextRules()) return;
         var nonces = NextNonces(message.Block, receipts);
         var committed = new BlockCommitted(

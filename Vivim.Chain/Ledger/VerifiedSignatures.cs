@@ -4,7 +4,8 @@ using Vivim.Protocol.Transactions;
 namespace Vivim.Chain.Ledger;
 
 /// <summary>
-/// Remembers the envelopes whose signature this node has verified, so that a block of known transactions costs no second verification.
+/// Remembers the envelopes whose signature is known to be right, so that a block of known transactions costs no second
+/// verification. It names them by their leaf hashes, because an id does not cover the signature.
 /// Bounded, in two generations. Thread-safe.
 /// </summary>
 public sealed class VerifiedSignatures(int capacity = 200_000)
@@ -15,7 +16,8 @@ public sealed class VerifiedSignatures(int capacity = 200_000)
 
     /// <summary>Whether the envelope's signature is right. It verifies only a signature that it does not remember.</summary>
     /// <param name="chainId">The node's chain, the same in every call.</param>
-    public bool Verify(TransactionEnvelope envelope, string chainId)
+    /// <param name="onVerified">Gets the leaf hash if this very call has verified the signature.</param>
+    public bool Verify(TransactionEnvelope envelope, string chainId, Action<Hash256>? onVerified = null)
     {
         var hash = envelope.GetLeafHash();
         lock (gate)
@@ -24,12 +26,28 @@ public sealed class VerifiedSignatures(int capacity = 200_000)
         }
 
         if (!envelope.SignatureVerifies(chainId)) return false;
+        lock (gate) Add(hash);
+        onVerified?.Invoke(hash);
+        return true;
+    }
+
+    /// <summary>Remembers envelopes that another member of the cluster has verified.</summary>
+    internal void Trust(IEnumerable<Hash256> leafHashes)
+    {
         lock (gate)
         {
-            if (young.Count >= capacity / 2) (old, young) = (young, []);
-            young.Add(hash);
+            foreach (var hash in leafHashes) Add(hash);
+        }
+    }
+
+    private void Add(in Hash256 hash)
+    {
+        if (young.Count >= capacity / 2)
+        {
+            old = young;
+            young = [];
         }
 
-        return true;
+        young.Add(hash);
     }
 }

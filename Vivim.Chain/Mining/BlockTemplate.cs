@@ -23,14 +23,14 @@ internal sealed record BlockTemplate(Hash256 Parent, IReadOnlyList<TransactionEn
         var current = view.Tip.System.Parameters;
         var maxCount = (int)Math.Min(current.MaxBlockTransactions, genesis.MaxBlockTransactions);
         var maxBytes = (long)Math.Min(current.MaxBlockBytes, genesis.MaxBlockBytes);
-        var reaped = await Task.WhenAll(Enumerable.Range(0, PoolPartitions.Count).Select(ReapPartition));
-        return new BlockTemplate(view.Head.BlockId, Select([.. BlockMaker.InTurns(reaped)], maxCount, maxBytes));
+        var reaped = await PoolReaper.Collect(maxCount, maxBytes, ReapPartition);
+        return new BlockTemplate(view.Head.BlockId, Select([.. PoolReaper.Interleave(reaped)], maxCount, maxBytes));
 
-        async Task<Reaped> ReapPartition(int partition)
+        async Task<Reaped> ReapPartition(Reap reap)
         {
             try
             {
-                return await pool.Ask<Reaped>(new Reap(partition, maxCount, maxBytes) { Head = view.Head.BlockId }, timeout);
+                return await pool.Ask<Reaped>(reap with { Head = view.Head.BlockId }, timeout);
             }
             catch (AskTimeoutException)
             {

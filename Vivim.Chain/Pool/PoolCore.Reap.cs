@@ -9,8 +9,8 @@ namespace Vivim.Chain.Pool;
 // Which transactions the next block gets, and in which order.
 public sealed partial class PoolCore
 {
-    /// <summary>Transactions of one sender taken in a turn, so that nobody fills a block while others wait.</summary>
-    private const int TurnLength = 16;
+    /// <summary>The most transactions of one sender in a turn, so that nobody fills a block while others wait.</summary>
+    private const int MaxTurnLength = 16;
 
     /// <summary>
     /// What the next block could include: durable, and nonces without gaps. The highest fees get up to half of it, and
@@ -19,7 +19,8 @@ public sealed partial class PoolCore
     /// <param name="branch">
     /// On a mined chain, the blocks before that one. Their transactions wait here until they are final.
     /// </param>
-    public IReadOnlyList<TransactionEnvelope> Reap(int maxTransactions, long maxBytes, BranchView? branch = null)
+    /// <param name="shares">See <see cref="Pool.Reap.Shares"/>.</param>
+    public IReadOnlyList<TransactionEnvelope> Reap(int maxTransactions, long maxBytes, BranchView? branch = null, int shares = 1)
     {
         var reaped = new List<TransactionEnvelope>();
         // A sender goes to the back only when its block is final. Until then, those with less on the branch come first.
@@ -30,7 +31,13 @@ public sealed partial class PoolCore
         var registrationsLeft = tip.RegistrationsLeft - working.Sum(CountMinedRegistrations);
         var height = branch is null ? tip.NextHeight : branch.Head.Height + 1;
         var blocked = new HashSet<Did>();
-        foreach (var transaction in ListCandidates(working, maxTransactions, maxBytes))
+        var paying = FeeOrder.Select([.. working.SelectMany(ListPaying)], maxTransactions, maxBytes);
+        var share = ((maxTransactions - 1) / shares) + 1;
+        maxTransactions = (int)Math.Min(maxTransactions, (long)paying.Count + share);
+        maxBytes = Math.Min(maxBytes, paying.Sum(transaction => (long)transaction.Envelope.Size) + (maxBytes / shares));
+        // Turns are shorter when many wait, so that a sender who has just come gets into this block.
+        var turnLength = Math.Clamp(share / Math.Max(1, working.Count), 1, MaxTurnLength);
+        foreach (var transaction in ListCandidates(working, paying, turnLength))
         {
             var isRegistration = transaction.Action is RegisterIdentityAction;
             if ((isRegistration && registrationsLeft <= 0) || transaction.ExpiryHeight < height)
@@ -49,6 +56,10 @@ public sealed partial class PoolCore
 
         return reaped;
     }
+
+    /// <summary>About how many ready transactions a sender's last one waits for, while senders take turns.</summary>
+    public int CountAhead(in Did sender) =>
+        (int)Math.Min(space.Ready, (long)(senders.GetValueOrDefault(sender)?.Ready ?? 0) * senders.Count);
 
     /// <summary>
     /// Ends the turns of the senders whose transactions a mined block has skipped. They would otherwise fill every
@@ -71,9 +82,8 @@ public sealed partial class PoolCore
     private static int CountMinedRegistrations(Turn turn) =>
         turn.Sender.Transactions.Take(turn.From).Count(transaction => transaction.Action is RegisterIdentityAction);
 
-    private static IEnumerable<Transaction> ListCandidates(List<Turn> working, int maxTransactions, long maxBytes)
+    private static IEnumerable<Transaction> ListCandidates(List<Turn> working, IReadOnlyList<Transaction> first, int turnLength)
     {
-        var first = FeeOrder.Select([.. working.SelectMany(ListPaying)], maxTransactions, maxBytes);
         foreach (var transaction in first) yield return transaction;
 
         var taken = first.CountBy(transaction => transaction.Sender).ToDictionary();
@@ -82,12 +92,12 @@ public sealed partial class PoolCore
         while (inTurn.TryDequeue(out var turn))
         {
             var index = turn.From;
-            for (; index < turn.From + TurnLength && turn.Sender.IsReapable(index); index++)
+            for (; index < turn.From + turnLength && turn.Sender.IsReapable(index); index++)
             {
                 yield return turn.Sender[index].Transaction;
             }
 
-            if (index == turn.From + TurnLength) inTurn.Enqueue(turn with { From = index });
+            if (index == turn.From + turnLength) inTurn.Enqueue(turn with { From = index });
         }
     }
 

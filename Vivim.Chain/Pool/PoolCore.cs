@@ -95,6 +95,23 @@ public sealed partial class PoolCore(string chainId, PoolLimits limits, PoolTip 
         SkipTo(sequenceNr);
     }
 
+    /// <summary>Lets blocks take a transaction that was just admitted from another operator, without a journal entry.</summary>
+    public void MarkPulled(in Hash256 id)
+    {
+        var waiting = byId[id];
+        Settle(waiting);
+        Change(waiting.Queue, () => waiting.IsPulled = true);
+    }
+
+    /// <summary>Takes over a pulled transaction that a client has sent too. This node may acknowledge only what it has journalled.</summary>
+    /// <returns>The transaction to journal, or null if it was not pulled.</returns>
+    public Transaction? AdoptPulled(in Hash256 id)
+    {
+        if (!byId.TryGetValue(id, out var waiting) || !waiting.IsPulled) return null;
+        Change(waiting.Queue, () => waiting.IsPulled = false);
+        return waiting.Transaction;
+    }
+
     /// <summary>
     /// The waiting transactions journalled up to a sequence number. Once they are rewritten, those entries can be deleted.
     /// </summary>

@@ -23,7 +23,7 @@ public interface IPoolMessage
 
 /// <summary>
 /// Submits at most <see cref="MaxTransactions"/> transactions, all belonging to this partition. The partition replies with
-/// <see cref="SubmitOutcomes"/> once every accepted transaction is durable.
+/// <see cref="SubmitOutcomes"/> once every accepted transaction is durable, or at once for those of a peer.
 /// </summary>
 /// <param name="Height">The last height that who sends this may have seen: the partition's node may be behind, and waits for it.</param>
 public sealed record SubmitTransactions(int Partition, IReadOnlyList<TransactionEnvelope> Transactions, ulong Height) : IPoolMessage
@@ -32,6 +32,9 @@ public sealed record SubmitTransactions(int Partition, IReadOnlyList<Transaction
 
     /// <summary>Begins the <see cref="Origin"/> of transactions that were pulled from another operator.</summary>
     public const string PeerOrigin = "peer";
+
+    /// <summary>The <see cref="Origin"/> of a message that has <see cref="Calls"/>.</summary>
+    public const string SharedOrigin = "single calls";
 
     /// <summary>Lets the partition recognize a retry. It ignores retries until it has answered the request.</summary>
     public Guid Id { get; init; } = Guid.NewGuid();
@@ -45,13 +48,25 @@ public sealed record SubmitTransactions(int Partition, IReadOnlyList<Transaction
     /// Kept in memory only.
     /// </summary>
     public string Origin { get; init; } = "";
+
+    /// <summary>Where each transaction came from, if single calls share this message. Otherwise it is empty.</summary>
+    public IReadOnlyList<SubmitCall> Calls { get; init; } = [];
+
+    /// <summary>Whether the transactions were pulled from another operator, so that no client waits for this node's word.</summary>
+    public bool IsFromPeer => Origin.StartsWith(PeerOrigin, StringComparison.Ordinal);
 }
+
+/// <summary>One of the single calls that share a <see cref="SubmitTransactions"/>, with the fields of the same names.</summary>
+public sealed record SubmitCall(string Origin, string TraceParent);
 
 /// <summary>What became of one submitted transaction: pending, committed with a receipt, or refused.</summary>
 public sealed record SubmitOutcome(Hash256 TransactionId, Receipt? Receipt, Refusal? Refusal)
 {
     /// <summary>When a block can include it. Null unless it is pending.</summary>
     public PendingState? Pending { get; init; }
+
+    /// <summary>About how many transactions of its partition will be in blocks before it. 0 unless it is pending.</summary>
+    public int Ahead { get; init; }
 }
 
 /// <summary>An outcome per submitted transaction, in order.</summary>
@@ -64,6 +79,12 @@ public sealed record Reap(int Partition, int MaxTransactions, long MaxBytes) : I
     /// For a miner, the block that it builds on. A partition whose node has another head answers with nothing.
     /// </summary>
     public Hash256? Head { get; init; }
+
+    /// <summary>
+    /// How many partitions divide the block. Transactions that go first for their fee come on top of the partition's share,
+    /// because they compete with those of all partitions.
+    /// </summary>
+    public int Shares { get; init; } = 1;
 }
 
 /// <summary>Transactions ordered so that each sender's nonces are consecutive.</summary>

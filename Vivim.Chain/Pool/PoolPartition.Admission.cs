@@ -31,10 +31,8 @@ public sealed partial class PoolPartition
 
     private static readonly TimeSpan LoneBatchDelay = TimeSpan.FromMilliseconds(5);
 
+    /// <summary>What clients have submitted since the last journal write.</summary>
     private readonly List<Transaction> batch = [];
-
-    /// <summary>The part of the batch that clients have submitted. The operator that had the rest first has announced it.</summary>
-    private readonly List<Hash256> unannounced = [];
 
     private readonly List<DroppedTransaction> dropped = [];
     private readonly List<Answer> answers = [];
@@ -69,7 +67,7 @@ public sealed partial class PoolPartition
         : INoSerializationVerificationNeeded;
 
     /// <summary>What is to be told when it is durable.</summary>
-    private sealed record Answer(Guid RequestId, IActorRef To, SubmitOutcomes Outcomes, string TraceParent, DateTimeOffset Begun);
+    private sealed record Answer(SubmitTransactions Request, IActorRef To, SubmitOutcomes Outcomes, DateTimeOffset Begun);
 
     /// <summary>The senders of a batch as of a height, by transaction id.</summary>
     private sealed record SenderView(ulong Height, IReadOnlyDictionary<Hash256, SenderState> Senders);
@@ -211,11 +209,21 @@ public sealed partial class PoolPartition
 
     private void Admit(Checked message)
     {
-        if (batch.Count + message.Transactions.Count > MaxBatch) Flush();
-        viewHeight = Math.Max(viewHeight, message.View.Height);
-        var outcomes = message.Transactions.Select(checkedOne => Admit(checkedOne, message)).ToList();
         var request = message.Request;
-        answers.Add(new Answer(request.Id, message.ReplyTo, new SubmitOutcomes(outcomes), request.TraceParent, message.Begun));
+        if (!request.IsFromPeer && batch.Count + message.Transactions.Count > MaxBatch) Flush();
+        viewHeight = Math.Max(viewHeight, message.View.Height);
+        var hadWork = core.HasWork;
+        var outcomes = message.Transactions.Select((_, index) => Admit(message, index)).ToList();
+        var answer = new Answer(request, message.ReplyTo, new SubmitOutcomes(outcomes), message.Begun);
+        if (request.IsFromPeer)
+        {
+            if (!hadWork) AnnounceWork();
+            if (dropped.Count > 0) Flush();
+            Acknowledge([answer]);
+            return;
+        }
+
+        answers.Add(answer);
         if (batch.Count >= MaxBatch) Flush();
         else if (!Timers.IsTimerActive(nameof(FlushBatch)))
             Timers.StartSingleTimer(nameof(FlushBatch), new FlushBatch(), GetBatchDelay());
@@ -228,19 +236,33 @@ public sealed partial class PoolPartition
     private TimeSpan GetBatchDelay() =>
         wasBatchShared || settings.BatchDelay < LoneBatchDelay ? settings.BatchDelay : LoneBatchDelay;
 
-    private SubmitOutcome Admit(CheckedTransaction checkedOne, Checked message)
+    private SubmitOutcome Admit(Checked message, int index)
     {
+        var checkedOne = message.Transactions[index];
         if (checkedOne.Transaction is not { } transaction) return new SubmitOutcome(checkedOne.Id, null, checkedOne.Refusal);
         var sender = message.View.Senders[transaction.Id];
         if (message.Receipts.GetValueOrDefault(transaction.Id) is { } receipt) return new SubmitOutcome(transaction.Id, receipt, null);
-        var admission = core.Admit(transaction, sender, message.Request.Origin);
-        if (admission.Admit) batch.Add(transaction);
-        if (admission.Admit && !message.Request.Origin.StartsWith(SubmitTransactions.PeerOrigin, StringComparison.Ordinal))
-            unannounced.Add(transaction.Id);
+        var request = message.Request;
+        var admission = core.Admit(transaction, sender, request.Calls.Count > 0 ? request.Calls[index].Origin : request.Origin);
         dropped.AddRange(admission.Dropped);
-        return new SubmitOutcome(transaction.Id, null, admission.Refusal)
+        if (admission.Refusal is not null) return new SubmitOutcome(transaction.Id, null, admission.Refusal);
+        if (request.IsFromPeer)
         {
-            Pending = admission.Refusal is null ? core.PendingOf(transaction.Id) : null,
+            if (admission.Admit) core.MarkPulled(transaction.Id);
+        }
+        else if (admission.Admit)
+        {
+            batch.Add(transaction);
+        }
+        else if (core.AdoptPulled(transaction.Id) is { } pulled)
+        {
+            batch.Add(pulled);
+        }
+
+        return new SubmitOutcome(transaction.Id, null, null)
+        {
+            Pending = core.PendingOf(transaction.Id),
+            Ahead = core.CountAhead(transaction.Sender),
         };
     }
 
@@ -261,14 +283,13 @@ public sealed partial class PoolPartition
         Timers.Cancel(nameof(FlushBatch));
         var waiting = answers.ToList();
         answers.Clear();
-        wasBatchShared = waiting.Count > 1;
+        wasBatchShared = waiting.Count > 1 || waiting.Exists(answer => answer.Request.Calls.Count > 1);
         if (batch.Count > 0)
         {
-            var (ids, news) = (batch.Select(t => t.Id).ToList(), unannounced.ToList());
+            var ids = batch.ConvertAll(transaction => transaction.Id);
             var admitted = new TransactionsAdmitted([.. batch.Select(t => t.Envelope)], viewHeight + 1);
             batch.Clear();
-            unannounced.Clear();
-            PersistAsync(admitted, _ => OnAdmitted(ids, news));
+            PersistAsync(admitted, _ => OnAdmitted(ids));
         }
 
         // After the batch: what goes may have come with it.
@@ -277,12 +298,12 @@ public sealed partial class PoolPartition
         if (waiting.Count > 0) DeferAsync(waiting, Acknowledge);
     }
 
-    private void OnAdmitted(List<Hash256> ids, List<Hash256> news)
+    private void OnAdmitted(List<Hash256> ids)
     {
         var hadWork = core.HasWork;
         core.MarkDurable(ids, LastSequenceNr);
         if (!hadWork) AnnounceWork();
-        settings.Announce?.Invoke(partition, news);
+        settings.Announce?.Invoke(partition, ids);
     }
 
     private void Acknowledge(List<Answer> waiting)
@@ -290,19 +311,21 @@ public sealed partial class PoolPartition
         foreach (var answer in waiting)
         {
             answer.To.Tell(answer.Outcomes);
-            unanswered.Remove(answer.RequestId);
-            if (TransactionTrace.IsSampled(answer.TraceParent) || (answer.TraceParent.Length > 0 && log.IsDebugEnabled)) Trace(answer);
+            var request = answer.Request;
+            unanswered.Remove(request.Id);
+            Trace(request.TraceParent, answer.Outcomes.Outcomes, answer.Begun);
+            foreach (var (call, outcome) in request.Calls.Zip(answer.Outcomes.Outcomes)) Trace(call.TraceParent, [outcome], answer.Begun);
         }
     }
 
     /// <summary>Starts tracing admitted transactions. This runs after the acknowledgement, so no caller waits for it.</summary>
-    private void Trace(Answer answer)
+    private void Trace(string traceParent, IReadOnlyList<SubmitOutcome> outcomes, DateTimeOffset begun)
     {
-        var outcomes = answer.Outcomes.Outcomes;
+        if (!TransactionTrace.IsSampled(traceParent) && !(traceParent.Length > 0 && log.IsDebugEnabled)) return;
         var admitted = outcomes.Where(outcome => outcome.Refusal is null && outcome.Receipt is null)
             .Select(outcome => outcome.TransactionId).ToList();
         var span = TransactionTrace.Record(
-            "pool admit", answer.TraceParent, answer.Begun,
+            "pool admit", traceParent, begun,
             new("vivim.partition", partition), new("vivim.admitted", admitted.Count), new("vivim.submitted", outcomes.Count));
         foreach (var id in admitted) traced.Add(id, span, core);
         log.Debug(

@@ -226,7 +226,7 @@ public sealed partial class PoolPartition : JournaledActor, IWithTimers
     {
         var branch = settings.Heads?.Current;
         var isOnBranch = branch is null || (branch.Head.BlockId == reap.Head && core.Height >= branch.Tip.Height);
-        return isOnBranch ? core.Reap(reap.MaxTransactions, reap.MaxBytes, branch) : [];
+        return isOnBranch ? core.Reap(reap.MaxTransactions, reap.MaxBytes, branch, reap.Shares) : [];
     }
 
     /// <summary>Repeats only what has been next in line for a whole interval. While blocks take transactions, little has.</summary>

@@ -18,6 +18,9 @@ internal sealed class PoolSpace(PoolLimits limits)
     /// <summary>Those of them that parked transactions take.</summary>
     public int Parked { get; private set; }
 
+    /// <summary>Transactions that the next block could include.</summary>
+    public int Ready { get; private set; }
+
     /// <summary>Registrations that follow their sender's committed nonce without a gap.</summary>
     public int Registrations { get; private set; }
 
@@ -90,6 +93,7 @@ internal sealed class PoolSpace(PoolLimits limits)
     {
         Taken += sign * queue.Places;
         Parked += sign * queue.ParkedPlaces;
+        Ready += sign * queue.Ready;
         Registrations += sign * queue.Registrations;
         working += queue.HasWork ? sign : 0;
     }

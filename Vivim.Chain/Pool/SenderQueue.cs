@@ -73,8 +73,8 @@ internal sealed class SenderQueue
 
     public IEnumerable<Transaction> Transactions => byNonce.Values.Select(waiting => waiting.Transaction);
 
-    /// <summary>Whether the transaction at an index is ready and durable.</summary>
-    public bool IsReapable(int index) => index < Ready && this[index].SequenceNr > 0;
+    /// <summary>Whether the transaction at an index is ready, and durable here or at another operator.</summary>
+    public bool IsReapable(int index) => index < Ready && this[index] is { SequenceNr: > 0 } or { IsPulled: true };
 
     public bool Contains(ulong nonce) => byNonce.ContainsKey(nonce);
 

@@ -22,18 +22,27 @@ public sealed class SignatureVerifier : ReceiveActor
     /// <summary>The dispatcher it runs on.</summary>
     public const string Dispatcher = "vivim-dispatchers.verification";
 
-    public SignatureVerifier(string chainId, VerifiedSignatures verified) =>
-        Receive<CheckTransactions>(message =>
-            Sender.Tell(new TransactionsChecked([.. message.Transactions.Select(envelope => Check(envelope, chainId, verified))])));
+    private readonly string chainId;
+    private readonly VerifiedSignatures verified;
+    private readonly Action<Hash256>? vouch;
 
-    private static CheckedTransaction Check(TransactionEnvelope envelope, string chainId, VerifiedSignatures verified)
+    /// <param name="vouch">Gets the leaf hash of each envelope that this actor has verified itself.</param>
+    public SignatureVerifier(string chainId, VerifiedSignatures verified, Action<Hash256>? vouch = null)
+    {
+        this.chainId = chainId;
+        this.verified = verified;
+        this.vouch = vouch;
+        Receive<CheckTransactions>(message => Sender.Tell(new TransactionsChecked([.. message.Transactions.Select(Check)])));
+    }
+
+    private CheckedTransaction Check(TransactionEnvelope envelope)
     {
         if (!Transaction.TryDecode(envelope, out var transaction, out var refusal))
             return new CheckedTransaction(envelope.IdOn(chainId), null, refusal);
         if (transaction.ChainId != chainId)
             return new CheckedTransaction(envelope.IdOn(chainId), null, Refusal.WrongChain(transaction.ChainId, chainId));
         var id = transaction.Id;
-        return verified.Verify(envelope, chainId)
+        return verified.Verify(envelope, chainId, vouch)
             ? new CheckedTransaction(id, transaction, null)
             : new CheckedTransaction(
                 id, null, new Refusal(RefusalReason.BadSignature, "the signature does not verify for this signer, body and chain"));

@@ -21,8 +21,11 @@ internal sealed class WaitingTransaction(Transaction transaction, SenderQueue qu
 
     public bool IsRegistration => Transaction.Action is RegisterIdentityAction;
 
-    /// <summary>The journal's sequence number; 0 while the write is under way.</summary>
+    /// <summary>The journal's sequence number; 0 while the write is under way, or if there is none.</summary>
     public long SequenceNr { get; set; }
+
+    /// <summary>Whether it is in memory only, because another operator has acknowledged it and announces it again.</summary>
+    public bool IsPulled { get; set; }
 
     /// <summary>
     /// The journal's entry that says that this transaction was dropped before, needed until another says that it waits; 0 for none.

@@ -47,6 +47,9 @@ public interface IChain
     /// <summary>Takes transactions.</summary>
     Submissions Submissions { get; }
 
+    /// <summary>Slows clients while the pool has a backlog.</summary>
+    BackPressure BackPressure { get; }
+
     /// <summary>Who waits in the pool, for operators.</summary>
     PoolSenders Senders { get; }
 }

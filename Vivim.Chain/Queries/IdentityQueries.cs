@@ -1,4 +1,5 @@
 using Vivim.Ledger.Execution;
+using Vivim.Ledger.State;
 using Vivim.Protocol;
 using Vivim.Protocol.Identities;
 using Vivim.Protocol.Keys;
@@ -37,11 +38,11 @@ public sealed class IdentityQueries(StateReads reads)
 
     /// <summary>The identity with a did:vivim, or the identity that a did:key signs for.</summary>
     public Task<StateAnswer<FoundIdentity>> Find(string caller, Did did, bool prove, CancellationToken cancellation) =>
-        reads.Read(caller, prove, state => Find(state, did), cancellation);
+        ReadIdentities(caller, prove, state => Find(state, did), cancellation);
 
     /// <summary>Several identities at one height, in order.</summary>
     public Task<StateAnswer<List<FoundIdentity>>> Find(string caller, IEnumerable<Did> dids, bool prove, CancellationToken cancellation) =>
-        reads.Read(caller, prove, state => dids.Select(did => Find(state, did)).ToList(), cancellation);
+        ReadIdentities(caller, prove, state => dids.Select(did => Find(state, did)).ToList(), cancellation);
 
     /// <summary>Up to 100 key operations of a did:vivim, from a number on.</summary>
     public Task<StateAnswer<KeyLogPage>> KeyLog(string caller, Did did, uint from, bool prove, CancellationToken cancellation) =>
@@ -60,7 +61,10 @@ public sealed class IdentityQueries(StateReads reads)
         string caller, IEnumerable<Did> dids, bool prove, CancellationToken cancellation) =>
         reads.Read(caller, prove, state => dids.Select(did => Account(state, did)).ToList(), cancellation);
 
-    private static FoundIdentity Find(StateView state, Did did)
+    private Task<StateAnswer<T>> ReadIdentities<T>(string caller, bool prove, Func<IStateReader, T> read, CancellationToken cancellation) =>
+        prove ? reads.Read(caller, prove, read, cancellation) : reads.ReadShared(caller, read, cancellation);
+
+    private static FoundIdentity Find(IStateReader state, Did did)
     {
         if (did.Method == DidMethod.Key)
         {

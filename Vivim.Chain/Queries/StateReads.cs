@@ -15,8 +15,16 @@ namespace Vivim.Chain.Queries;
 public sealed record StateAnswer<T>(T Value, ulong Height, ProofFile? Proof);
 
 /// <summary>Reads the state on the ledger's thread, in turns between callers.</summary>
-public sealed class StateReads(IActorRef ledger, CallerTurns turns)
+/// <param name="shared">The ledger's <see cref="NodeLedger.Shared"/>.</param>
+public sealed class StateReads(IActorRef ledger, CallerTurns turns, SharedValues? shared = null)
 {
+    /// <summary>Reads the latest state, without the ledger if the same values were read before. For what every call asks.</summary>
+    /// <param name="read">Must cope with absent values, and may run twice.</param>
+    internal Task<StateAnswer<T>> ReadShared<T>(string caller, Func<IStateReader, T> read, CancellationToken cancellation) =>
+        shared is not null && shared.TryRead(read, out var value, out var height)
+            ? Task.FromResult(new StateAnswer<T>(value, height, Proof: null))
+            : Read(caller, prove: false, state => state.ReadAndShare(read), cancellation);
+
     /// <param name="prove">Reads the last certified state and proves it; else reads the latest.</param>
     /// <exception cref="CallRefusedException">NOT_YET_CERTIFIED.</exception>
     internal async Task<StateAnswer<T>> Read<T>(string caller, bool prove, Func<StateView, T> read, CancellationToken cancellation)
@@ -60,6 +68,9 @@ internal sealed class StateView(NodeLedger ledger, bool prove) : IStateReader
         keys.AddRange(rows.Select(row => row.Key));
         return (rows, found.Count > size);
     }
+
+    /// <inheritdoc cref="NodeLedger.ReadAndShare"/>
+    public T ReadAndShare<T>(Func<IStateReader, T> read) => ledger.ReadAndShare(read);
 
     /// <inheritdoc cref="NodeLedger.Simulate"/>
     public ExecutionResult Simulate(Transaction transaction, long timeMs) => ledger.Simulate(transaction, timeMs);

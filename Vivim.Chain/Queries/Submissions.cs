@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Vivim.Chain.CompactBlocks;
 using Vivim.Chain.Ledger;
 using Vivim.Chain.Metrics;
 using Vivim.Chain.Pool;
@@ -11,7 +12,13 @@ namespace Vivim.Chain.Queries;
 
 /// <summary>Brings transactions to their pool partitions, and the outcomes back.</summary>
 public sealed class Submissions(
-    string chainId, Func<ChainParameters> present, PoolRoute pool, HeightSignal heights, KnownHeights known, AcceptedTransactions accepted)
+    string chainId,
+    Func<ChainParameters> present,
+    PoolRoute pool,
+    HeightSignal heights,
+    KnownHeights known,
+    AcceptedTransactions accepted,
+    TimeProvider clock)
 {
     /// <summary>The most transactions of one call.</summary>
     public const int MaxBatch = SubmitTransactions.MaxTransactions;
@@ -26,6 +33,15 @@ public sealed class Submissions(
     private static readonly TimeSpan PoolLimit = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan LongestDelay = TimeSpan.FromDays(1);
 
+    private readonly SingleSubmissions[] singles =
+    [
+        .. Enumerable.Range(0, PoolPartitions.Count).Select(_ => new SingleSubmissions(
+            message => pool.Region.AskPool<SubmitOutcomes>(message, PoolLimit, CancellationToken.None), clock)),
+    ];
+
+    /// <summary>Keeps the envelopes that pass here, for compact blocks. Null without other operators.</summary>
+    internal RecentEnvelopes? Recent { get; init; }
+
     /// <summary>A refusal as its caller gets it. The delay is the time to its retry height, at the fastest pace of blocks.</summary>
     public CallRefusedException Explain(Refusal refusal)
     {
@@ -34,7 +50,7 @@ public sealed class Submissions(
         return ErrorReason.All[refusal.Code].Because(refusal.Message, refusal.Metadata, delay);
     }
 
-    /// <summary>Submits at most <see cref="MaxBatch"/> transactions. A transaction that is not refused is durable.</summary>
+    /// <summary>Submits at most <see cref="MaxBatch"/> transactions. One that is not refused is durable, unless a peer has sent it.</summary>
     /// <param name="caller">The address that they come from.</param>
     /// <param name="trace">The call's W3C traceparent, or nothing.</param>
     /// <returns>The outcomes, in order. Null where the partition did not answer: the same bytes can be sent again.</returns>
@@ -49,6 +65,7 @@ public sealed class Submissions(
             else outcomes[index] = new SubmitOutcome(envelope.IdOn(chainId), null, refusal);
         }
 
+        Recent?.Add(decoded.Select(item => item.Transaction));
         await Task.WhenAll(decoded.GroupBy(item => PoolPartitions.Of(item.Transaction.Sender)).Select(async group =>
         {
             foreach (var item in group) accepted.StartTimer(item.Transaction.Id);
@@ -57,7 +74,8 @@ public sealed class Submissions(
                 TraceParent = trace,
                 Origin = caller,
             };
-            foreach (var (item, outcome) in group.Zip(await AskPartition(message, cancellation)))
+            var isSingle = envelopes.Count == 1 && !message.IsFromPeer;
+            foreach (var (item, outcome) in group.Zip(await AskPartition(message, isSingle, cancellation)))
             {
                 // What is committed already, or never will be, has nothing to wait for.
                 if (outcome.Receipt is not null || outcome.Refusal is not null) accepted.Forget(item.Transaction.Id);
@@ -69,11 +87,14 @@ public sealed class Submissions(
 
     /// <summary>Asks for all once more where the next block may be on its way here: the same bytes again do no harm.</summary>
     /// <returns>No outcomes where the partition does not answer.</returns>
-    private async Task<IReadOnlyList<SubmitOutcome>> AskPartition(SubmitTransactions message, CancellationToken cancellation)
+    private async Task<IReadOnlyList<SubmitOutcome>> AskPartition(SubmitTransactions message, bool isSingle, CancellationToken cancellation)
     {
         try
         {
-            var first = (await pool.Region.AskPool<SubmitOutcomes>(message, PoolLimit, cancellation)).Outcomes;
+            var asking = isSingle
+                ? singles[message.Partition].Submit(message).WaitAsync(cancellation)
+                : pool.Region.AskPool<SubmitOutcomes>(message, PoolLimit, cancellation);
+            var first = (await asking).Outcomes;
             var isEarly = first.Any(outcome => outcome.Refusal is { } refusal && EarlyReasons.Contains(refusal.Reason));
             if (!isEarly || !await known.Reach(message.Height + 1, cancellation)) return first;
             var atNextHeight = message with { Id = Guid.NewGuid(), Height = message.Height + 1 };

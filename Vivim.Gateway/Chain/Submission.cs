@@ -18,13 +18,19 @@ namespace Vivim.Gateway.Chain;
 /// <param name="database">Null with SQLite.</param>
 internal sealed class Submission(IChain chain, string origin, DatabasePools? database)
 {
-    /// <summary>Batches of one stream under way at once; the client is read no faster.</summary>
-    private const int BatchesUnderWay = 8;
+    /// <summary>Batches of one stream under way at once; the client is read no faster. They keep the verifiers busy during a commit.</summary>
+    private const int BatchesUnderWay = 16;
 
     // Taken in the call itself: what a stream does runs elsewhere.
     private readonly string trace = Correlation.TraceParent;
 
     private static readonly TimeSpan GroupingDelay = TimeSpan.FromMilliseconds(5);
+
+    /// <summary>How long a backlog may delay a single call's answer. A client that gave up would send the transaction again.</summary>
+    private static readonly TimeSpan MaxCallDelay = TimeSpan.FromSeconds(2);
+
+    /// <summary>How long it may delay the answers of a stream. A chain that stands still must not hold them for ever.</summary>
+    private static readonly TimeSpan MaxStreamDelay = TimeSpan.FromSeconds(10);
 
     private bool LacksPrimary => database is { HasPrimary: false };
 
@@ -32,7 +38,7 @@ internal sealed class Submission(IChain chain, string origin, DatabasePools? dat
     /// <exception cref="CallRefusedException">It is refused, or its outcome is unknown.</exception>
     public async Task<SubmitResponse> Submit(SignedTransaction? message, CancellationToken cancellation)
     {
-        var response = (await SubmitBatch([SubmittedMessage.Of(message)], cancellation))[0];
+        var response = (await SubmitBatch([SubmittedMessage.Of(message)], MaxCallDelay, cancellation))[0];
         if (response.ResultCase == SubmitManyResponse.ResultOneofCase.Accepted) return response.Accepted;
         var refused = response.Refused;
         throw ErrorReason.All[refused.Reason].Because(
@@ -52,7 +58,8 @@ internal sealed class Submission(IChain chain, string origin, DatabasePools? dat
             .SelectAsync(BatchesUnderWay, async group =>
             {
                 IReadOnlyList<SubmittedMessage> batch = [.. group];
-                return (Messages: batch, Responses: await WhileThere(() => SubmitBatch(batch, cancellation), [], cancellation));
+                var answers = await WhileThere(() => SubmitBatch(batch, MaxStreamDelay, cancellation), [], cancellation);
+                return (Messages: batch, Responses: answers);
             })
             .SelectAsync(1, batch => WhileThere(() => Answer(batch.Messages, batch.Responses), NotUsed.Instance, cancellation))
             .RunWith(Sink.Ignore<NotUsed>(), streams);
@@ -85,12 +92,18 @@ internal sealed class Submission(IChain chain, string origin, DatabasePools? dat
     }
 
     private async Task<IReadOnlyList<SubmitManyResponse>> SubmitBatch(
-        IReadOnlyList<SubmittedMessage> messages, CancellationToken cancellation)
+        IReadOnlyList<SubmittedMessage> messages, TimeSpan maxDelay, CancellationToken cancellation)
     {
         var envelopes = messages.Select(message => message.Envelope).OfType<TransactionEnvelope>().ToList();
         var outcomes = LacksPrimary
             ? new SubmitOutcome?[envelopes.Count]
             : await chain.Submissions.Submit(origin, envelopes, trace, cancellation);
+        if (outcomes.Max(outcome => outcome?.Ahead) is > 0 and var ahead)
+        {
+            var size = (int)envelopes.Average(envelope => envelope.Size);
+            await chain.BackPressure.Wait(ahead, size, maxDelay, cancellation);
+        }
+
         var heights = outcomes.Select(outcome => outcome?.Receipt?.Height).OfType<ulong>();
         var times = await chain.Blocks.TimesOf(origin, heights, cancellation);
         var answers = new Queue<SubmitManyResponse>(envelopes.Zip(outcomes, (envelope, outcome) => ToResponse(envelope, outcome, times)));

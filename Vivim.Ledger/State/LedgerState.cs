@@ -1,3 +1,4 @@
+using Vivim.Ledger.Caching;
 using Vivim.Ledger.Storage;
 using Vivim.Protocol;
 using Vivim.Protocol.Proofs;
@@ -28,7 +29,7 @@ public sealed class LedgerState : IStateReader
     private readonly long treeBudget;
     private readonly long historyBudget;
     private readonly uint minHistory;
-    private readonly ValueCache cache = new(capacity: 50_000);
+    private readonly BoundedCache<byte[], byte[]?> cache = new(capacity: 50_000, KeyComparer.Instance);
     private readonly Queue<Undo> history = new();
     private Dictionary<byte[], byte[]?> unflushed = new(KeyComparer.Instance);
     private Dictionary<Hash256, byte[]> unflushedNewKeys = [];

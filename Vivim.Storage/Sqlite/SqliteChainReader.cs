@@ -37,6 +37,9 @@ public sealed class SqliteChainReader : IChainReader, IDisposable
     /// <summary>A scan comes back for every few events of a block, and most scans are at the newest block.</summary>
     private (ulong Height, byte[]? Events) lastRead;
 
+    /// <summary>Every open stream asks for the summary of each new block.</summary>
+    private (ulong Height, byte[]? Summary) lastSummary;
+
     /// <summary>All receipts of a block ask for its time.</summary>
     private (ulong Height, long? TimeMs) lastTime;
 
@@ -125,6 +128,7 @@ public sealed class SqliteChainReader : IChainReader, IDisposable
         const ulong blocks = EventSummary.SectionBlocks;
         lock (gate)
         {
+            if (from == to) return ReadSummary(from) is { } summary && !filter.MayMatch(summary) ? from + 1 : from;
             if (from % blocks == 0 && from + blocks - 1 <= to)
             {
                 var next = Skip(sectionSummaries, filter, from / blocks, (to + 1) / blocks - 1) * blocks;
@@ -203,6 +207,14 @@ public sealed class SqliteChainReader : IChainReader, IDisposable
         return change.Header.Height < height
             ? change
             : throw new MalformedException($"the set change of height {change.Header.Height} is stored below {height}");
+    }
+
+    private byte[]? ReadSummary(ulong height)
+    {
+        if (lastSummary.Height == height && lastSummary.Summary is not null) return lastSummary.Summary;
+        using var row = blockSummaries.With((long)height, (long)height).ExecuteReader();
+        lastSummary = (height, row.Read() ? row.GetFieldValue<byte[]>(1) : null);
+        return lastSummary.Summary;
     }
 
     private BlockRecord? ReadRecord(ulong height)

@@ -1,7 +1,7 @@
-using System.Security.Cryptography;
 using Microsoft.Data.Sqlite;
 using Vivim.Ledger.State;
 using Vivim.Ledger.Storage;
+using Vivim.Protocol;
 using Vivim.Storage.Schemas;
 
 namespace Vivim.Storage.Sqlite;
@@ -113,7 +113,7 @@ public sealed class SqliteStateStore : IStateStore, IDisposable
         foreach (var (key, value) in changes.OrderBy(c => c.Key, KeyComparer.Instance))
         {
             if (value is null) delete.With(key).ExecuteNonQuery();
-            else put.With(key, SHA256.HashData(key), value).ExecuteNonQuery();
+            else put.With(key, Hash256.Of(key).ToArray(), value).ExecuteNonQuery();
         }
 
         if (pages.Count > 0) WritePages(pages);
@@ -128,7 +128,7 @@ public sealed class SqliteStateStore : IStateStore, IDisposable
         using var transaction = writer.BeginTransaction();
         DeleteAll();
         using var put = writer.Statement("INSERT INTO state (key, hash, value) VALUES ($0, $1, $2)", 3);
-        foreach (var (key, value) in rows) put.With(key, SHA256.HashData(key), value).ExecuteNonQuery();
+        foreach (var (key, value) in rows) put.With(key, Hash256.Of(key).ToArray(), value).ExecuteNonQuery();
         WriteHeight(height);
         transaction.Commit();
     }

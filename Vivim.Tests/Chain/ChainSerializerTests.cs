@@ -75,7 +75,7 @@ public sealed class ChainSerializerTests : SerializerTests
         typeof(ConsensusTimeouts), typeof(Vivim.Chain.Recovery.RecoveryOptions),
         typeof(SubmitOutcome), typeof(PoolTip), typeof(PoolSender), typeof(DroppedTransaction), typeof(SignerRow), typeof(Standing),
         typeof(ConsensusTimer), typeof(PendingState), typeof(Vivim.Actors.Peers.PeerLane), typeof(Vivim.Actors.Peers.PeerGreeting),
-        typeof(TracedTransaction), typeof(PoolTransactionState), typeof(NodeQuestions), typeof(RingPage<>), typeof(LogRecord),
+        typeof(SubmitCall), typeof(TracedTransaction), typeof(PoolTransactionState), typeof(NodeQuestions), typeof(RingPage<>), typeof(LogRecord),
         typeof(LogFilter), typeof(Vivim.Actors.Stores.EntityWrite),
         typeof(Vivim.Actors.Peers.GossipMessage), typeof(Vivim.Actors.Peers.GossipTopic),
         typeof(Vivim.Actors.Peers.OperatorLinkState),
@@ -156,15 +156,17 @@ public sealed class ChainSerializerTests : SerializerTests
             {
                 TraceParent = Maybe(TraceParent) ?? "",
                 Origin = Maybe(() => $"192.0.2.{random.Next(256)}") ?? "",
+                Calls = List(() => new SubmitCall($"192.0.2.{random.Next(256)}", Maybe(TraceParent) ?? "")),
             },
             new TransactionsAdmitted(List(Envelope), NextHeight: 7),
             new Reaped(List(Envelope)) { Traced = List(() => new TracedTransaction(Hash(), TraceParent())) },
-            new SubmitOutcomes(List(() => new SubmitOutcome(Hash(), Maybe(Receipt), Maybe(Refusal)) { Pending = Maybe(Pending) })),
+            new SubmitOutcomes(List(() =>
+                new SubmitOutcome(Hash(), Maybe(Receipt), Maybe(Refusal)) { Pending = Maybe(Pending), Ahead = Int() })),
             new FindNonce(Int(), new Did(DidMethod.Vivim, Hash())),
             new AdmissionSimulated(new SubmitOutcome(Hash(), null, Maybe(Refusal)) { Pending = Maybe(Pending) }, U64()),
             new NonceFound(U64(), Int(), U64()),
             new SimulateAdmission(Int(), Follow(), new AccountRecord(U64(), U64(), 1, 2, 3), "192.0.2.1"),
-            new Reap(Int(), Int(), (long)U64()),
+            new Reap(Int(), Int(), (long)U64()) { Shares = random.Next(1, 9) },
             new FindTransactions(Int(), List(Hash)),
             new ReadTransactions(Int(), List(Hash)),
             new TransactionsFound(List(() =>

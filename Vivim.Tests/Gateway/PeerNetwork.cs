@@ -22,6 +22,7 @@ internal sealed class PeerNetwork(int seed)
     private readonly Dictionary<int, PeerRouter> nodes = [];
     private readonly HashSet<(int From, int To)> cuts = [];
     private readonly HashSet<Vote> votes = [];
+    private readonly HashSet<(int To, string Channel)> heard = [];
 
     /// <summary>Of a hundred messages.</summary>
     public int LossPercent { get; set; }
@@ -40,6 +41,27 @@ internal sealed class PeerNetwork(int seed)
 
     /// <summary>The part that links a node to this network, as a transport would.</summary>
     public INodePart LinkOf(int node) => new Link(this, node);
+
+    /// <summary>Adds a peer that is no node, for a test that speaks through its router.</summary>
+    public PeerRouter Join(int number)
+    {
+        var router = new PeerRouter();
+        router.ConnectOutsiders(new Link(this, number));
+        lock (gate) nodes[number] = router;
+        return router;
+    }
+
+    /// <summary>Whether a peer was sent anything on a channel.</summary>
+    public bool HasHeard(int number, string channel)
+    {
+        lock (gate) return heard.Contains((number, channel));
+    }
+
+    /// <summary>A vote that a validator has sent, or null.</summary>
+    public Vote? FindVote(PublicKey validator, VoteType type)
+    {
+        lock (gate) return votes.FirstOrDefault(vote => vote.Validator == validator && vote.Type == type);
+    }
 
     public void Leave(int node)
     {
@@ -80,6 +102,7 @@ internal sealed class PeerNetwork(int seed)
             foreach (var (to, router) in nodes.Where(to => to.Key != from && (envelope.Peer.IsGroup || envelope.Peer == IdOf(to.Key))))
             {
                 if (cuts.Contains((from, to)) || random.Next(100) < LossPercent) continue;
+                heard.Add((to, envelope.Channel));
                 // What is late is overtaken.
                 for (var times = random.Next(100) < DuplicatePercent ? 2 : 1; times > 0; times--)
                     _ = Deliver(router, arriving, random.Next(3) == 0 ? LongestDelay * random.NextDouble() : TimeSpan.Zero);

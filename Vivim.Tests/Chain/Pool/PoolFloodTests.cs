@@ -264,6 +264,6 @@ public sealed class PoolFloodTests
         var second = Enumerable.Range(0, 2).Select(nonce => FloodedPool.Follow(2, (ulong)nonce).Envelope).ToList();
         Assert.Equal(
             [first[0], second[0], first[1], second[1], first[2]],
-            Vivim.Chain.BlockMakers.BlockMaker.InTurns([new Reaped(first), new Reaped([]), new Reaped(second)]));
+            Vivim.Chain.BlockMakers.PoolReaper.Interleave([new Reaped(first), new Reaped([]), new Reaped(second)]));
     }
 }

@@ -8,7 +8,7 @@ namespace Vivim.Tests.Gateway.Clustering;
 
 /// <summary>
 /// Three processes on PostgreSQL, with agents, listeners, and so little memory for the tree that it is soon paged.
-/// The first has the validators, and is the others' bootstrap peer.
+/// The first has the validators, and is the others' bootstrap peer. One of those trusts no member's signature checks.
 /// </summary>
 public sealed class PartsCluster : IAsyncLifetime, IDisposable
 {
@@ -48,7 +48,8 @@ public sealed class PartsCluster : IAsyncLifetime, IDisposable
             cluster.seed-nodes = "127.0.0.1:{seed}", cluster.home-of = ""
             peers.bootstrap = "{await ReadAddress(Nodes[0].Client.OperatePeers(Key))}"
             """;
-        await Task.WhenAll(Add(FreePort.Next(), joining), Add(FreePort.Next(), joining));
+        await Task.WhenAll(
+            Add(FreePort.Next(), joining), Add(FreePort.Next(), $"{joining}\nledger.verify-all-signatures = true"));
     }
 
     public async Task DisposeAsync()

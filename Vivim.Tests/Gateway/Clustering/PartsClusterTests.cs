@@ -5,6 +5,7 @@ using Vivim.Protocol.Keys;
 using Vivim.Protocol.Peers;
 using Vivim.Protocol.V1;
 using Vivim.Tests.Governance;
+using Vivim.Tests.Releases;
 using Xunit.Abstractions;
 
 namespace Vivim.Tests.Gateway.Clustering;
@@ -54,6 +55,19 @@ public sealed partial class PartsClusterTests(PartsCluster cluster, ITestOutputH
 
         await AssertProvenEverywhere(people[0], people[1]);
         await AssertProvenEverywhere(people[2], people[3]);
+    }
+
+    [PostgresFact]
+    public async Task Members_vouch_for_signatures_except_to_the_one_that_verifies_all()
+    {
+        await Nodes[0].RegisterPeopleAsync(100);
+
+        foreach (var (node, start) in Nodes.Zip(cluster.Starts))
+        {
+            var trusts = !start.Settings!.Contains("verify-all-signatures", StringComparison.Ordinal);
+            await Eventually.Async(async () =>
+                trusts == (await MetricNames.ScrapeAsync(node)).ContainsKey("vivim_signatures_vouched_total counter"));
+        }
     }
 
     [PostgresFact]

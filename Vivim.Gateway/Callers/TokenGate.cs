@@ -18,14 +18,13 @@ internal sealed record TokenCall(string? Authorization, IPAddress Remote, string
 /// The gate checks every token, so a stranger's refused calls cannot shut out an operator at that address.
 /// It logs each refusal while <see cref="RefusalLogBudget"/> has a line left.
 /// </summary>
-/// <remarks>
-/// The gate checks form, chain and time before the signature. A signature takes about 60 µs, less than the call itself.
-/// </remarks>
+/// <remarks>The gate checks form, chain and time before the signature, and a valid token's signature only once.</remarks>
 internal sealed class TokenGate(NodeSettings settings, TimeProvider clock, ILogger<TokenGate> log)
 {
     private const string Scheme = "Bearer ";
 
     private readonly RefusalLogBudget budget = new();
+    private readonly VerifiedTokens verified = new();
     private readonly NodeNames names = NodeNames.Of(settings);
 
     private long Now => clock.GetUtcNow().ToUnixTimeMilliseconds();
@@ -36,7 +35,7 @@ internal sealed class TokenGate(NodeSettings settings, TimeProvider clock, ILogg
     /// <summary>The did:key of a valid token for this node; null for any other. Nothing is logged: the call needs no token.</summary>
     public Did? HolderOf(string? authorization, NetworkIdentity network) =>
         TextOf(authorization) is { } text
-        && CallerToken.TryVerify(text, network.Genesis.ChainId, Now, out var token, out _)
+        && verified.TryVerify(text, network.Genesis.ChainId, Now, out var token, out _)
         && names.Has(token.Node)
             ? token.Caller
             : null;
@@ -64,7 +63,7 @@ internal sealed class TokenGate(NodeSettings settings, TimeProvider clock, ILogg
     {
         var text = TextOf(call.Authorization)
             ?? throw Refuse(call, ErrorReason.TokenMissing, "this needs a token, as metadata 'authorization: Bearer TOKEN'");
-        return CallerToken.TryVerify(text, network.Genesis.ChainId, Now, out var token, out var refusal)
+        return verified.TryVerify(text, network.Genesis.ChainId, Now, out var token, out var refusal)
             ? token
             : throw Refuse(call, ErrorReason.All[refusal.Code], refusal.Message);
     }

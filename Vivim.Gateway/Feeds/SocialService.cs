@@ -3,6 +3,8 @@ using Grpc.Core;
 using Vivim.Actors.Parts;
 using Vivim.Chain.Queries;
 using Vivim.Gateway.Callers;
+using Vivim.Gateway.Json;
+using Vivim.Gateway.Limits;
 using Vivim.Gateway.Rpc;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Feeds;
@@ -36,9 +38,9 @@ internal sealed class SocialService(
         await ReachPosts(request.MinHeight, context);
         var feed = await FeedOf(request.Feed, request.Subject, viewer, context.CancellationToken);
         await context.TakeBytes(size * PostBytes);
-        var page = await feeds.Value.Posts(viewer, feed, at, size, context.CancellationToken);
-        var posts = await ToMessages(page.Items, viewer, context.CancellationToken);
-        return new ListPostsResponse { Posts = { posts }, NextPageToken = $"{page.Next}" };
+        var page = await people.Value.ListPosts(viewer, feed, at, size, context.CancellationToken);
+        var http = context.GetHttpContext();
+        return context.Caller().Did is null && CallForm.IsJson(http) ? await SharedJson.Answer(http, page) : page;
     }
 
     [OptionalToken]

@@ -26,7 +26,7 @@ internal static class JsonForms
 
     /// <summary>The transcoder has no public way to change how it reads. If it renames this property, no node starts.</summary>
     [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "get_UnarySerializerOptions")]
-    private static extern JsonSerializerOptions SerializerOf(GrpcJsonTranscodingOptions json);
+    public static extern JsonSerializerOptions SerializerOf(GrpcJsonTranscodingOptions json);
 
     /// <summary>Reads standard and URL-safe base64, each with or without padding (RFC 4648 §4, §5). Writes the standard form.</summary>
     private sealed class AnyBase64 : JsonConverter<ByteString>

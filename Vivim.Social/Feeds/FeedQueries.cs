@@ -54,6 +54,9 @@ public sealed class FeedQueries
 
     public FeedLag Lag => new(posts.Lag, notifications.Lag);
 
+    /// <summary>Whether the posts of every stored block are projected.</summary>
+    internal bool IsCurrent => posts.Height >= chain.StoredHeight;
+
     /// <summary>The feed of the posts that have all words of a text.</summary>
     /// <exception cref="CallRefusedException">INVALID_ARGUMENT.</exception>
     public static Feed Search(string text) => new(FeedKind.Search, Match: SearchWords.QueryOf(text));
@@ -109,7 +112,7 @@ public sealed class FeedQueries
         bool TryReadAll(FeedConnection feeds)
         {
             if (feeds.PositionOf(posts.Name) is not { IsConsistent: true }) throw ErrorReason.FeedBehind.Because();
-            found = [.. ids.Select(new FeedReader(feeds, viewer.Filter).FindPost).OfType<PostView>()];
+            found = new FeedReader(feeds, viewer.Filter).FindPosts(ids);
             return !found.Exists(post => post.IsPending);
         }
     }

@@ -13,11 +13,13 @@ public sealed class PeopleQueries
 {
     private readonly FeedStore store;
     private readonly FeedQueries posts;
+    private readonly VisitorPages visitorPages;
 
     internal PeopleQueries(FeedStore store, FeedQueries posts)
     {
         this.store = store;
         this.posts = posts;
+        visitorPages = new VisitorPages(store);
     }
 
     /// <summary>Reads the profiles of some persons, in their order.</summary>
@@ -39,6 +41,19 @@ public sealed class PeopleQueries
     {
         var profiles = await ReadProfiles(viewer.Origin, [.. persons.Distinct()], mustBeFilled: false, cancellation);
         return profiles.ToDictionary(profile => profile.Person, profile => profile.Name);
+    }
+
+    /// <summary>Reads a page of a feed, with the names of its authors. Visitors share their answers, so nobody may change one.</summary>
+    /// <param name="at">The previous page's token, or null for the first page.</param>
+    public Task<ListPostsResponse> ListPosts(Viewer viewer, Feed feed, EventCursor? at, int size, CancellationToken cancellation)
+    {
+        return viewer.Filter.Reader is null ? visitorPages.Get(viewer, new PageKey(feed, at, size), posts.IsCurrent, Read) : Read();
+
+        async Task<ListPostsResponse> Read()
+        {
+            var page = await posts.Posts(viewer, feed, at, size, cancellation);
+            return new ListPostsResponse { Posts = { await NameAuthors(viewer, page.Items, cancellation) }, NextPageToken = $"{page.Next}" };
+        }
     }
 
     /// <summary>Turns posts into messages, with the names of their authors.</summary>
@@ -87,7 +102,7 @@ public sealed class PeopleQueries
             if (match is not null) TextTables.RequireIndexed(feeds);
             var reader = new FeedReader(feeds, viewer.Filter);
             var found = match is null ? reader.ListNewestPeople(limit) : reader.FindPeople(match, limit);
-            return found.ConvertAll(one => PeopleTables.ReadProfile(feeds, one));
+            return PeopleTables.ReadProfiles(feeds, found);
         }
     }
 
@@ -118,14 +133,15 @@ public sealed class PeopleQueries
     private async Task<List<ProfileView>> ReadProfiles(
         string origin, IReadOnlyList<Did> persons, bool mustBeFilled, CancellationToken cancellation)
     {
+        if (!mustBeFilled && PeopleTables.FindCachedProfiles(store.Views, store.Takedowns.Current, persons) is { } cached) return cached;
         List<ProfileView> profiles = [];
-        if (persons.Count > 0 || mustBeFilled) await posts.WaitForNames(origin, TryReadAll, cancellation);
+        await posts.WaitForNames(origin, TryReadAll, cancellation);
         return profiles;
 
         bool TryReadAll(FeedConnection feeds)
         {
             if (mustBeFilled) RequireFilled(feeds);
-            profiles = [.. persons.Select(person => PeopleTables.ReadProfile(feeds, person))];
+            profiles = PeopleTables.ReadProfiles(feeds, persons);
             return !profiles.Exists(profile => profile.IsPending);
         }
     }

@@ -126,14 +126,6 @@ internal sealed class SocialReader(FeedQueries feeds, PeopleQueries people, Pref
     private Task<Viewer> GetViewer(Reader reader, CancellationToken cancellation) =>
         preferences.ViewerOf(reader.Person, reader.Origin, cancellation);
 
-    private async Task<ListPostsResponse> ReadPage(
-        Viewer viewer, Feed feed, PageRequest page, CancellationToken cancellation)
-    {
-        var found = await feeds.Posts(viewer, feed, page.At, page.Size, cancellation);
-        return new ListPostsResponse
-        {
-            Posts = { await people.NameAuthors(viewer, found.Items, cancellation) },
-            NextPageToken = $"{found.Next}",
-        };
-    }
+    private Task<ListPostsResponse> ReadPage(Viewer viewer, Feed feed, PageRequest page, CancellationToken cancellation) =>
+        people.ListPosts(viewer, feed, page.At, page.Size, cancellation);
 }

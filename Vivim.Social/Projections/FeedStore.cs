@@ -11,7 +11,9 @@ namespace Vivim.Social.Projections;
 internal sealed class FeedStore(FeedDatabase database) : IDisposable
 {
     private readonly BlockingThreads writer = new("feeds writer", 1);
-    private readonly BlockingThreads readers = new("feeds reader", 2);
+
+    /// <summary>Each has a connection of its own. With two or more, no address can keep the others waiting.</summary>
+    private readonly BlockingThreads readers = new("feeds reader", Math.Clamp(Environment.ProcessorCount, 2, 16));
 
     /// <summary>A search can cost much more than a page, so searches wait only for each other.</summary>
     private readonly BlockingThreads searcher = new("feeds searcher", 1);
@@ -29,6 +31,8 @@ internal sealed class FeedStore(FeedDatabase database) : IDisposable
     public Task NextReset => Volatile.Read(ref reset).Task;
 
     public TakedownFilter Takedowns => database.Takedowns;
+
+    public ViewCache Views => database.Views;
 
     public void SignalReset() => Interlocked.Exchange(ref reset, NewSignal()).SetResult();
 

@@ -45,12 +45,16 @@ internal static class AttributionTables
         feeds.Query("SELECT 1 FROM agent_device WHERE person = $0 LIMIT 1", static _ => true, feeds.Find(person)).Count > 0;
 
     /// <summary>Attributes the post of a POSTED event to its signer, if that was an agent's device at the time.</summary>
-    public static void Attribute(FeedConnection feeds, LedgerEvent posted, PublicKey signer) => feeds.Execute(
-        """
-        REPLACE INTO attribution SELECT $0, name FROM (
-          SELECT name FROM agent_device WHERE person = $1 AND key = $2 AND cursor < $3 ORDER BY cursor DESC LIMIT 1)
-        WHERE name IS NOT NULL
-        """,
-        feeds.Name(posted.TransactionId), feeds.Name(posted.Actor), signer.Bytes.ToArray(),
-        FeedConnection.NumberOf(posted.Cursor));
+    public static void Attribute(FeedConnection feeds, LedgerEvent posted, PublicKey signer)
+    {
+        var post = feeds.Name(posted.TransactionId);
+        feeds.Changes.MarkPost(post);
+        feeds.Execute(
+            """
+            REPLACE INTO attribution SELECT $0, name FROM (
+              SELECT name FROM agent_device WHERE person = $1 AND key = $2 AND cursor < $3 ORDER BY cursor DESC LIMIT 1)
+            WHERE name IS NOT NULL
+            """,
+            post, feeds.Name(posted.Actor), signer.Bytes.ToArray(), FeedConnection.NumberOf(posted.Cursor));
+    }
 }

@@ -30,6 +30,15 @@ internal sealed class FeedConnection : IDisposable
 
     internal SqliteConnection Connection { get; }
 
+    /// <summary>The cache that this connection's reads may use. Null for the writer, which sees uncommitted rows.</summary>
+    internal ViewCache? Views { get; init; }
+
+    /// <summary>The version of <see cref="Views"/> before the present transaction began.</summary>
+    internal long ViewVersion { get; private set; }
+
+    /// <summary>What the present transaction has changed of the cached views.</summary>
+    internal ViewChanges Changes { get; } = new();
+
     public void Dispose()
     {
         foreach (var statement in statements.Values) statement.Dispose();
@@ -72,6 +81,8 @@ internal sealed class FeedConnection : IDisposable
     /// <summary>Runs work in one transaction, which sees one state of the file.</summary>
     internal T Transact<T>(Func<FeedConnection, T> work)
     {
+        ViewVersion = Views?.Version ?? 0;
+        Changes.Clear();
         Execute("BEGIN");
         try
         {

@@ -72,10 +72,33 @@ internal sealed class FeedDatabase : IDisposable
     /// <summary>What all reads leave out.</summary>
     public TakedownFilter Takedowns { get; }
 
+    /// <summary>The views that reads have built.</summary>
+    public ViewCache Views { get; } = new();
+
     /// <summary>Commits all of the work, or none. A power loss may take back the last commits, which the projections then repeat.</summary>
     public T Write<T>(Func<FeedConnection, T> work)
     {
-        lock (writing) return Watch(() => Invariant.Present(writer, "the feeds are open").Transact(work));
+        var hasChangedViews = false;
+        lock (writing)
+        {
+            try
+            {
+                return Watch(() => Invariant.Present(writer, "the feeds are open").Transact(WorkAndEvict));
+            }
+            finally
+            {
+                if (hasChangedViews) Views.EndCommit();
+            }
+        }
+
+        T WorkAndEvict(FeedConnection feeds)
+        {
+            var result = work(feeds);
+            if (feeds.Changes.IsEmpty) return result;
+            Views.BeginCommit(feeds.Changes.Resolve(feeds));
+            hasChangedViews = true;
+            return result;
+        }
     }
 
     /// <summary>Empties the write-ahead log, which holds copies of erased texts.</summary>
@@ -107,7 +130,7 @@ internal sealed class FeedDatabase : IDisposable
             if (isDamaged) throw ErrorReason.FeedBehind.Because();
             return Watch(() =>
             {
-                if (!readers.TryTake(out reader)) reader = new FeedConnection(SqliteDatabase.OpenReader(path), Takedowns);
+                if (!readers.TryTake(out reader)) reader = new FeedConnection(SqliteDatabase.OpenReader(path), Takedowns) { Views = Views };
                 return reader.Transact(connection => InTime(connection, work));
             });
         }
@@ -172,6 +195,8 @@ internal sealed class FeedDatabase : IDisposable
         try
         {
             Close();
+            Views.BeginCommit(stale: null);
+            Views.EndCommit();
             SqliteDatabase.Delete(path);
             Open();
             isDamaged = false;

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Vivim.Protocol;
-using Vivim.Protocol.Content;
 using Vivim.Protocol.Feeds;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
@@ -9,12 +8,10 @@ using Vivim.Protocol.V1;
 namespace Vivim.Social.Tables;
 
 /// <summary>Reads feeds, counts and notifications for one reader. All use the same two conditions, so they hide the same things.</summary>
-internal sealed class FeedReader
+internal sealed partial class FeedReader
 {
     /// <summary>A count looks at no more rows.</summary>
     public const int MaxCount = 1_000;
-
-    private const int MaxReactions = 8, MaxLabels = 16;
 
     /// <summary>
     /// A home page looks at so many of the newest posts for each followed person. That costs about as much as one look by author.
@@ -22,14 +19,15 @@ internal sealed class FeedReader
     private const int NearPostsPerFollowee = 8;
 
     // The first four parameters of every statement are JSON arrays, and the fifth is the reader.
+    // Conditions test for an empty array first, because each use of one builds a temporary index.
     private const string Muted = "(SELECT value FROM json_each($0))", Blocked = "(SELECT value FROM json_each($1))";
     private const string Labelers = "(SELECT value FROM json_each($2))", Passed = "(SELECT value FROM json_each($3))";
     private const string Reader = "$4";
 
-    private static readonly string PostIsSeen =
+    private static string PostIsSeen =>
         $"{IsSeen("p.author")} AND {HasNoLabel("p.id")} "
         + $"AND {TakedownSql.Allows("p.id")} AND {TakedownSql.AllowsText("p.cursor")} "
-        + $"AND (p.author = {Reader} OR (p.parent_author NOT IN {Blocked} AND p.quote_author NOT IN {Blocked}))";
+        + $"AND ($1 = '[]' OR p.author = {Reader} OR (p.parent_author NOT IN {Blocked} AND p.quote_author NOT IN {Blocked}))";
 
     private static readonly string NearHome = $"""
         (SELECT cursor, id, author, parent_author, quote_author, is_deleted FROM post WHERE cursor >= $6 AND cursor < $7
@@ -37,36 +35,25 @@ internal sealed class FeedReader
         WHERE NOT p.is_deleted AND (p.author = $5 OR EXISTS (SELECT 1 FROM follow WHERE follower = $5 AND followee = p.author))
         """;
 
-    private static readonly string ViewStatement = $"""
-        SELECT own.id, own.author, name.hash, own.record, document.bytes, missing.problem, {CountOf("parent")}, {CountOf("quote")},
-          EXISTS (SELECT 1 FROM reaction WHERE post = own.id), (SELECT emoji FROM reaction WHERE post = own.id AND person = {Reader}),
-          (SELECT device FROM attribution WHERE post = own.id)
-        FROM post own CROSS JOIN name ON name.id = own.id LEFT JOIN document USING (cursor) LEFT JOIN missing USING (cursor)
-        WHERE own.cursor = $5
-        """;
-
-    /// <summary>
-    /// Keyboards differ in the variation selectors that they add to an emoji. The spelling in colour stands for all.
-    /// </summary>
-    private static readonly string ReactionStatement = $"""
-        SELECT coalesce(max(emoji) FILTER (WHERE instr(emoji, char(0xFE0F))), min(emoji)), count(*)
-        FROM (SELECT * FROM reaction WHERE post = $5 LIMIT {MaxCount}) r WHERE {IsSeen("r.person")}
-        GROUP BY replace(replace(emoji, char(0xFE0F), ''), char(0xFE0E), '') ORDER BY 2 DESC, 1 LIMIT {MaxReactions}
-        """;
-
     private readonly FeedConnection feeds;
     private readonly object[] filter;
+    private readonly long readerId;
+
+    /// <summary>Null for a reader with mutes or blocks, whose counts differ from everybody else's.</summary>
+    private readonly ViewContext? sharedContext;
 
     public FeedReader(FeedConnection feeds, FeedFilter hidden)
     {
         this.feeds = feeds;
-        var readerId = hidden.Reader is { } reader ? feeds.Find(reader.Identifier) : 0;
+        readerId = hidden.Reader is { } reader ? feeds.Find(reader.Identifier) : 0;
         var passed = JsonSerializer.Serialize(hidden.Passed);
-        filter = [NamesOf(hidden.Muted), NamesOf(hidden.Blocked), NamesOf(hidden.Labelers), passed, readerId];
+        var labelers = NamesOf(hidden.Labelers);
+        filter = [NamesOf(hidden.Muted), NamesOf(hidden.Blocked), labelers, passed, readerId];
+        if (hidden is { Muted.Count: 0, Blocked.Count: 0 }) sharedContext = new ViewContext(feeds.Takedowns.Current, labelers, passed);
     }
 
     /// <summary>The posts of a feed that the reader sees.</summary>
-    public List<PostView> Posts(Feed feed, FeedRange range) => (feed.Kind switch
+    public List<PostView> Posts(Feed feed, FeedRange range) => ReadViews(feed.Kind switch
     {
         FeedKind.Home => Home(feeds.Find(feed.Subject), range),
         FeedKind.Profile => Select("post p WHERE p.author = $5 AND NOT p.is_deleted", feeds.Find(feed.Subject), range),
@@ -74,12 +61,16 @@ internal sealed class FeedReader
         FeedKind.Search =>
             Select("search CROSS JOIN post p ON p.cursor = search.rowid WHERE search MATCH $5", feed.Match, range, "search.rowid"),
         _ => Select("post p WHERE NOT p.is_deleted", 0, range),
-    }).ConvertAll(ViewOf);
+    });
 
-    /// <summary>Finds a post that the reader sees, or the marker of a deleted one.</summary>
-    public PostView? FindPost(Hash256 id) =>
-        Query($"SELECT p.cursor FROM post p WHERE p.id = $5 AND {PostIsSeen}", row => row.GetInt64(0), feeds.Find(id))
-            .ConvertAll(ViewOf).SingleOrDefault();
+    /// <summary>Finds posts that the reader sees, or the markers of deleted ones, in order.</summary>
+    public List<PostView> FindPosts(IEnumerable<Hash256> ids) => ReadViews(Query(
+        $"""
+        SELECT p.cursor FROM json_each($5) wanted CROSS JOIN name ON name.hash = unhex(wanted.value) CROSS JOIN post p ON p.id = name.id
+        WHERE {PostIsSeen} ORDER BY wanted.key
+        """,
+        row => row.GetInt64(0),
+        JsonSerializer.Serialize(ids.Select(id => $"{id}"))));
 
     /// <summary>Finds persons by an FTS5 query for their names: first those whom the reader follows, then the shortest names.</summary>
     public List<Did> FindPeople(string match, int limit) => Query(
@@ -102,12 +93,13 @@ internal sealed class FeedReader
         limit);
 
     /// <summary>A post of the projection, whether the reader would see it or not.</summary>
-    public PostView ViewOf(PostRecord post) => ViewOf(FeedConnection.NumberOf(post.Created));
+    public PostView ViewOf(PostRecord post) => ReadViews([FeedConnection.NumberOf(post.Created)])[0];
 
     /// <summary>
     /// A few of the labels on a post or its author that have no effect, because the operator does not follow their labelers.
     /// </summary>
-    public List<FoundLabel> IgnoredLabels(Hash256 id, Did author) => Labels(feeds.Find(id), feeds.Find(author.Identifier), "NOT IN");
+    public List<FoundLabel> IgnoredLabels(Hash256 id, Did author) =>
+        ReadLabels([feeds.Find(id)], [feeds.Find(author.Identifier)], "NOT IN")[0];
 
     /// <summary>A person's notifications, newest first.</summary>
     /// <param name="silenced">The kinds to leave out.</param>
@@ -125,20 +117,11 @@ internal sealed class FeedReader
         feeds.Find(person.Identifier), FeedConnection.NumberOf(range.Before), range.Limit, JsonSerializer.Serialize(silenced));
 
     private static string IsSeen(string person) =>
-        $"{person} NOT IN {Muted} AND {HasNoLabel(person)} AND {TakedownSql.Allows(person)}";
+        $"($0 = '[]' OR {person} NOT IN {Muted}) AND {HasNoLabel(person)} AND {TakedownSql.Allows(person)}";
 
     private static string HasNoLabel(string target) =>
-        $"NOT EXISTS (SELECT 1 FROM label l WHERE l.target = {target} AND l.labeler IN {Labelers} AND l.value NOT IN {Passed})";
-
-    private static string CountOf(string column) =>
-        $"(SELECT count(*) FROM (SELECT * FROM post WHERE {column} = own.id AND {column} > 0 LIMIT {MaxCount}) p "
-        + $"WHERE NOT p.is_deleted AND {PostIsSeen})";
-
-    private static bool IsSameEmoji(string one, string? other) =>
-        other is not null && WithoutSelectors(one).SequenceEqual(WithoutSelectors(other));
-
-    private static IEnumerable<char> WithoutSelectors(string emoji) =>
-        emoji.Where(unit => unit is not ('\uFE0E' or '\uFE0F'));
+        "($2 = '[]' OR NOT EXISTS ("
+        + $"SELECT 1 FROM label l WHERE l.target = {target} AND l.labeler IN {Labelers} AND l.value NOT IN {Passed}))";
 
     private static Did PersonOf(object hash) => new(DidMethod.Vivim, new Hash256((byte[])hash));
 
@@ -160,38 +143,6 @@ internal sealed class FeedReader
         + $"ORDER BY {cursor} {(range.IsOldestFirst ? "ASC" : "DESC")} LIMIT $8",
         row => row.GetInt64(0),
         subject, FeedConnection.NumberOf(range.From), FeedConnection.NumberOf(range.Before), range.Limit);
-
-    private PostView ViewOf(long cursor)
-    {
-        var (id, author, hasReactions, view) = Query(
-            ViewStatement,
-            row => (row.GetInt64(0), row.GetInt64(1), row.GetBoolean(8), new PostView(
-                new Hash256((byte[])row[2]), PostRecord.FromBytes((byte[])row[3]),
-                row[4] is byte[] bytes ? Document.FromBytes(bytes) : null,
-                row[5] as string)
-            {
-                Replies = row.GetInt32(6),
-                Quotes = row.GetInt32(7),
-                OwnReaction = row[9] as string,
-                Through = row[10] as string,
-            }),
-            cursor)[0];
-        var reactions = hasReactions && !view.Record.IsDeleted
-            ? Query(ReactionStatement, row => (Emoji: row.GetString(0), Count: row.GetInt32(1)), id)
-            : [];
-        return view with
-        {
-            Reactions = reactions,
-            OwnReaction = reactions.Find(counted => IsSameEmoji(counted.Emoji, view.OwnReaction)).Emoji ?? view.OwnReaction,
-            Labels = filter[2] is "[]" ? [] : Labels(id, author, "IN"),
-        };
-    }
-
-    private List<FoundLabel> Labels(long post, long author, string among) => Query(
-        "SELECT (SELECT hash FROM name WHERE id = labeler), target = $6, record FROM label "
-        + $"WHERE target IN ($5, $6) AND labeler {among} {Labelers} LIMIT {MaxLabels}",
-        row => new FoundLabel(PersonOf(row[0]), row.GetBoolean(1), LabelRecord.FromBytes((byte[])row[2])),
-        post, author);
 
     private string NamesOf(IReadOnlyCollection<Did> persons) => persons.Count == 0 ? "[]" : feeds.Query(
         "SELECT json_group_array(id) FROM name WHERE hash IN (SELECT unhex(value) FROM json_each($0))",

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Vivim.Protocol;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Feeds;
@@ -5,6 +6,7 @@ using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
 using Vivim.Protocol.V1;
+using Vivim.Social.Takedowns;
 
 namespace Vivim.Social.Tables;
 
@@ -37,6 +39,7 @@ internal static class PeopleTables
     /// <summary>Empties the tables before a copy of the whole state, which also fills them.</summary>
     public static void Clear(FeedConnection feeds)
     {
+        feeds.Changes.MarkAll();
         feeds.Execute("DELETE FROM profile");
         feeds.Execute("DELETE FROM profile_file");
         feeds.Execute("DELETE FROM friendship");
@@ -62,32 +65,19 @@ internal static class PeopleTables
         PutSide(feeds, friendship.One, friendship.Other, friendship.Record)
         + PutSide(feeds, friendship.Other, friendship.One, friendship.Record) > 0;
 
-    /// <summary>Reads a profile. It is empty if the person is unknown, or it is taken down.</summary>
-    public static ProfileView ReadProfile(FeedConnection feeds, Did person)
+    /// <summary>Reads profiles in order. One is empty if the person is unknown, or it is taken down.</summary>
+    public static List<ProfileView> ReadProfiles(FeedConnection feeds, IReadOnlyList<Did> persons) =>
+        ReadStoredProfiles(feeds, persons).ConvertAll(profile => Censor(profile, feeds.Takedowns.Current));
+
+    /// <summary>As <see cref="ReadProfiles"/>, from the cache alone. Null unless it has them all.</summary>
+    public static List<ProfileView>? FindCachedProfiles(ViewCache views, TakedownList takedowns, IReadOnlyList<Did> persons)
     {
-        var profile = ReadStoredProfile(feeds, person);
-        var isTakenDown = profile.Revision is { } revision
-            && feeds.Takedowns.Current.FindReason(null, person, revision.Files.Document) is not null;
-        return isTakenDown ? new ProfileView(person, null, null, IsPending: false) : profile;
+        var found = persons.Select(views.FindProfile).OfType<ProfileView>().ToList();
+        return found.Count == persons.Count ? found.ConvertAll(profile => Censor(profile, takedowns)) : null;
     }
 
     /// <summary>Reads a profile, even if it is taken down.</summary>
-    public static ProfileView ReadStoredProfile(FeedConnection feeds, Did person)
-    {
-        var found = feeds.Query(
-            """
-            SELECT record, document.bytes, missing.cursor IS NOT NULL AND missing.problem IS NULL
-            FROM profile LEFT JOIN document USING (cursor) LEFT JOIN missing USING (cursor)
-            WHERE person = (SELECT id FROM name WHERE hash = $0)
-            """,
-            row => new ProfileView(
-                person,
-                Revision.FromBytes((byte[])row[0]),
-                row[1] is byte[] bytes ? Document.FromBytes(bytes) : null,
-                IsPending: row.GetBoolean(2)),
-            person.Identifier.ToArray());
-        return found.SingleOrDefault() ?? new ProfileView(person, null, null, IsPending: false);
-    }
+    public static ProfileView ReadStoredProfile(FeedConnection feeds, Did person) => ReadStoredProfiles(feeds, [person])[0];
 
     /// <summary>Lists a person's friendships of one state, newest first.</summary>
     public static List<Friend> ListFriends(FeedConnection feeds, Did person, FriendState state, FeedRange range) =>
@@ -99,6 +89,42 @@ internal static class PeopleTables
             row => new Friend(
                 new Did(DidMethod.Vivim, new Hash256((byte[])row[0])), FeedConnection.CursorOf(row.GetInt64(1))),
             feeds.Find(person.Identifier), (int)state, FeedConnection.NumberOf(range.Before), range.Limit);
+
+    private static ProfileView CreateEmpty(Did person) => new(person, null, null, IsPending: false);
+
+    private static ProfileView Censor(ProfileView profile, TakedownList takedowns) =>
+        profile.Revision is { } revision && takedowns.FindReason(null, profile.Person, revision.Files.Document) is not null
+            ? CreateEmpty(profile.Person)
+            : profile;
+
+    private static List<ProfileView> ReadStoredProfiles(FeedConnection feeds, IReadOnlyList<Did> persons)
+    {
+        var profiles = persons.Select(person => feeds.Views?.FindProfile(person)).ToList();
+        var uncached = Enumerable.Range(0, persons.Count).Where(i => profiles[i] is null).ToList();
+        if (uncached.Count == 0) return profiles!;
+
+        var stored = feeds.Query(
+            """
+            SELECT wanted.key, record, document.bytes, missing.cursor IS NOT NULL AND missing.problem IS NULL
+            FROM json_each($0) wanted CROSS JOIN name ON hash = unhex(wanted.value) CROSS JOIN profile ON person = name.id
+              LEFT JOIN document USING (cursor) LEFT JOIN missing USING (cursor)
+            """,
+            row => new ProfileView(
+                persons[uncached[row.GetInt32(0)]],
+                Revision.FromBytes((byte[])row[1]),
+                row[2] is byte[] bytes ? Document.FromBytes(bytes) : null,
+                IsPending: row.GetBoolean(3)),
+            JsonSerializer.Serialize(uncached.Select(i => $"{persons[i].Identifier}")));
+        foreach (var i in uncached)
+        {
+            var profile = stored.Find(one => one.Person == persons[i]) ?? CreateEmpty(persons[i]);
+            // Changes are marked by a person's did:vivim alone.
+            if (!profile.IsPending && profile.Person.Method == DidMethod.Vivim) feeds.Views?.AddProfile(profile, feeds.ViewVersion);
+            profiles[i] = profile;
+        }
+
+        return profiles!;
+    }
 
     private static void PutProfile(FeedConnection feeds, SocialFact.Profile profile)
     {

@@ -49,20 +49,8 @@ internal static class PostTables
             edge.Since is null ? "DELETE FROM follow WHERE follower = $0 AND followee = $1" : "REPLACE INTO follow VALUES ($0, $1)",
             feeds.Name(edge.Follower),
             feeds.Name(edge.Followee)),
-        SocialFact.Reaction reaction => feeds.Execute(
-            reaction.Record is null ? "DELETE FROM reaction WHERE post = $0 AND person = $1" : "REPLACE INTO reaction VALUES ($0, $1, $2)",
-            feeds.Name(reaction.PostId),
-            feeds.Name(reaction.Person),
-            reaction.Record?.Emoji ?? ""),
-        SocialFact.Label label => feeds.Execute(
-            label.Record is null
-                ? "DELETE FROM label WHERE target = $0 AND labeler = $1 AND slot = $2"
-                : "REPLACE INTO label VALUES ($0, $1, $2, $3, $4)",
-            feeds.Name(label.Target),
-            feeds.Name(label.Labeler),
-            unchecked((long)label.Slot),
-            label.Record?.Value ?? "",
-            label.Record?.ToBytes() ?? []),
+        SocialFact.Reaction reaction => PutReaction(feeds, reaction),
+        SocialFact.Label label => PutLabel(feeds, label),
         _ => 0,
     };
 
@@ -143,6 +131,32 @@ internal static class PostTables
         return Use(feeds, id, post.Latest.Files.Attachments);
 
         long NameOf(Hash256? hash) => hash is { } present ? feeds.Name(present) : 0;
+    }
+
+    private static int PutReaction(FeedConnection feeds, SocialFact.Reaction reaction)
+    {
+        var post = feeds.Name(reaction.PostId);
+        feeds.Changes.MarkPost(post);
+        return feeds.Execute(
+            reaction.Record is null ? "DELETE FROM reaction WHERE post = $0 AND person = $1" : "REPLACE INTO reaction VALUES ($0, $1, $2)",
+            post,
+            feeds.Name(reaction.Person),
+            reaction.Record?.Emoji ?? "");
+    }
+
+    private static int PutLabel(FeedConnection feeds, SocialFact.Label label)
+    {
+        // A label on a person changes the counts of every post that they have answered.
+        feeds.Changes.MarkAll();
+        return feeds.Execute(
+            label.Record is null
+                ? "DELETE FROM label WHERE target = $0 AND labeler = $1 AND slot = $2"
+                : "REPLACE INTO label VALUES ($0, $1, $2, $3, $4)",
+            feeds.Name(label.Target),
+            feeds.Name(label.Labeler),
+            unchecked((long)label.Slot),
+            label.Record?.Value ?? "",
+            label.Record?.ToBytes() ?? []);
     }
 
     private static int Use(FeedConnection feeds, Hash256 post, IEnumerable<Cid> files) => files.Sum(file => feeds.Execute(

@@ -94,6 +94,7 @@ internal static class TextTables
     {
         if (TryWithhold(feeds, text)) return false;
         if (feeds.Execute($"DELETE FROM missing WHERE {IsUnchanged}", text.Key, text.Record) == 0) return false;
+        feeds.Changes.MarkText(text.Key);
         feeds.Execute("INSERT INTO document VALUES ($0, $1)", text.Key, document);
         feeds.Execute(
             "REPLACE INTO document_digest VALUES ($0, $1)", text.Key, text.Revision.Files.Document.Digest.ToArray());
@@ -149,9 +150,13 @@ internal static class TextTables
 
     /// <summary>Records why a document is still missing, and when to look again.</summary>
     /// <param name="problem">Null if readers should go on waiting for the document.</param>
-    public static void Postpone(FeedConnection feeds, MissingText text, string? problem, long dueAtMs) => feeds.Execute(
-        $"UPDATE missing SET problem = $2, due_at_ms = $3, attempts = attempts + 1 WHERE {IsUnchanged}",
-        text.Key, text.Record, (object?)problem ?? DBNull.Value, dueAtMs);
+    public static void Postpone(FeedConnection feeds, MissingText text, string? problem, long dueAtMs)
+    {
+        feeds.Changes.MarkText(text.Key);
+        feeds.Execute(
+            $"UPDATE missing SET problem = $2, due_at_ms = $3, attempts = attempts + 1 WHERE {IsUnchanged}",
+            text.Key, text.Record, (object?)problem ?? DBNull.Value, dueAtMs);
+    }
 
     /// <summary>Stops looking for a document, if it is taken down.</summary>
     public static bool TryWithhold(FeedConnection feeds, MissingText text)
@@ -206,6 +211,7 @@ internal static class TextTables
 
     internal static void Clear(FeedConnection feeds)
     {
+        feeds.Changes.MarkAll();
         // Dropping the index is much faster than erasing each of its entries.
         feeds.Execute("DROP TABLE search");
         feeds.Execute("DROP TABLE name_search");
@@ -216,6 +222,7 @@ internal static class TextTables
     /// <summary>Removes a text, and queues its new document if it has one.</summary>
     internal static void Replace(FeedConnection feeds, long cursor, bool isWanted)
     {
+        feeds.Changes.MarkText(cursor);
         if (feeds.Execute("DELETE FROM document WHERE cursor = $0", cursor) > 0)
         {
             feeds.Execute($"DELETE FROM {IndexOf(cursor)} WHERE rowid = $0", cursor);

@@ -1,0 +1,126 @@
+using System.Text.Json;
+using Microsoft.Data.Sqlite;
+using Vivim.Protocol;
+using Vivim.Protocol.Content;
+using Vivim.Protocol.Feeds;
+using Vivim.Protocol.State;
+
+namespace Vivim.Social.Tables;
+
+// Turns the cursors of a page into views, with at most three statements for a page of any size.
+internal sealed partial class FeedReader
+{
+    private const int MaxReactions = 8;
+    private const int MaxLabels = 16;
+
+    /// <summary>
+    /// Keyboards differ in the variation selectors that they add to an emoji. The spelling in colour stands for all.
+    /// </summary>
+    private static readonly string ReactionCounts = $"""
+        SELECT json_group_array(json_array(emoji, total) ORDER BY total DESC, emoji) FROM (
+          SELECT coalesce(max(emoji) FILTER (WHERE instr(emoji, char(0xFE0F))), min(emoji)) emoji, count(*) total
+          FROM (SELECT * FROM reaction WHERE post = own.id LIMIT {MaxCount}) r WHERE {IsSeen("r.person")}
+          GROUP BY replace(replace(r.emoji, char(0xFE0F), ''), char(0xFE0E), '') ORDER BY 2 DESC, 1 LIMIT {MaxReactions})
+        """;
+
+    private static readonly string ViewStatement = $"""
+        SELECT own.cursor, own.id, own.author, name.hash, own.record, document.bytes, missing.problem,
+          {CountOf("parent")}, {CountOf("quote")}, (SELECT device FROM attribution WHERE post = own.id),
+          CASE WHEN EXISTS (SELECT 1 FROM reaction WHERE post = own.id) THEN ({ReactionCounts}) END
+        FROM post own CROSS JOIN name ON name.id = own.id LEFT JOIN document USING (cursor) LEFT JOIN missing USING (cursor)
+        WHERE own.cursor IN (SELECT value FROM json_each($5))
+        """;
+
+    private static string CountOf(string column) =>
+        $"(SELECT count(*) FROM (SELECT * FROM post WHERE {column} = own.id AND {column} > 0 LIMIT {MaxCount}) p "
+        + $"WHERE NOT p.is_deleted AND {PostIsSeen})";
+
+    private static bool IsSameEmoji(string one, string other) => WithoutSelectors(one).SequenceEqual(WithoutSelectors(other));
+
+    private static IEnumerable<char> WithoutSelectors(string emoji) =>
+        emoji.Where(unit => unit is not ('\uFE0E' or '\uFE0F'));
+
+    private static ViewRow ReadViewRow(SqliteDataReader row)
+    {
+        var record = PostRecord.FromBytes((byte[])row[4]);
+        var document = row[5] is byte[] bytes ? Document.FromBytes(bytes) : null;
+        var reactions = row[10] as string;
+        var view = new PostView(new Hash256((byte[])row[3]), record, document, row[6] as string)
+        {
+            Replies = row.GetInt32(7),
+            Quotes = row.GetInt32(8),
+            Through = row[9] as string,
+            Reactions = reactions is null || record.IsDeleted ? [] : ParseReactions(reactions),
+        };
+        return new ViewRow(row.GetInt64(0), row.GetInt64(2), new StoredView(view, row.GetInt64(1), reactions is not null));
+    }
+
+    private static List<(string Emoji, int Count)> ParseReactions(string json)
+    {
+        using var pairs = JsonDocument.Parse(json);
+        return [.. pairs.RootElement.EnumerateArray().Select(pair => (pair[0].GetString()!, pair[1].GetInt32()))];
+    }
+
+    private List<PostView> ReadViews(List<long> cursors)
+    {
+        var views = new Dictionary<long, StoredView>(cursors.Count);
+        foreach (var cursor in cursors)
+        {
+            if (sharedContext is not null && feeds.Views?.FindPost(cursor, sharedContext, feeds.ViewVersion) is { } cached)
+            {
+                views[cursor] = cached;
+            }
+        }
+
+        foreach (var (cursor, _, stored) in BuildViews(cursors.FindAll(cursor => !views.ContainsKey(cursor))))
+        {
+            views[cursor] = stored;
+            if (sharedContext is not null) feeds.Views?.AddPost(cursor, sharedContext, stored, feeds.ViewVersion);
+        }
+
+        return AddOwnReactions(cursors.ConvertAll(cursor => views[cursor]));
+    }
+
+    private List<ViewRow> BuildViews(List<long> cursors)
+    {
+        if (cursors.Count == 0) return [];
+        var rows = Query(ViewStatement, ReadViewRow, JsonSerializer.Serialize(cursors));
+        if (filter[2] is "[]") return rows;
+        var labels = ReadLabels(rows.ConvertAll(row => row.Stored.Row), rows.ConvertAll(row => row.Author), "IN");
+        return [.. rows.Zip(labels, (row, found) => row with { Stored = row.Stored with { View = row.Stored.View with { Labels = found } } })];
+    }
+
+    private List<PostView> AddOwnReactions(List<StoredView> page)
+    {
+        var reacted = page.Where(stored => stored.HasReactions).Select(stored => stored.Row).ToList();
+        if (readerId == 0 || reacted.Count == 0) return page.ConvertAll(stored => stored.View);
+        var own = feeds.Query(
+            "SELECT post, emoji FROM reaction WHERE person = $0 AND post IN (SELECT value FROM json_each($1))",
+            row => KeyValuePair.Create(row.GetInt64(0), row.GetString(1)),
+            readerId,
+            JsonSerializer.Serialize(reacted)).ToDictionary();
+        return page.ConvertAll(stored => own.TryGetValue(stored.Row, out var emoji)
+            ? stored.View with { OwnReaction = stored.View.Reactions.FirstOrDefault(one => IsSameEmoji(one.Emoji, emoji)).Emoji ?? emoji }
+            : stored.View);
+    }
+
+    /// <summary>For each post, some of the labels on it or on its author.</summary>
+    /// <param name="among">IN for the followed labelers, or NOT IN for all others.</param>
+    private List<List<FoundLabel>> ReadLabels(List<long> posts, List<long> authors, string among)
+    {
+        var found = Query(
+            $"""
+            SELECT wanted.key, (SELECT hash FROM name WHERE id = labeler), target = wanted.value ->> 1, record
+            FROM json_each($5) wanted CROSS JOIN label WHERE (target, labeler, slot) IN (
+              SELECT target, labeler, slot FROM label
+              WHERE target IN (wanted.value ->> 0, wanted.value ->> 1) AND labeler {among} {Labelers} LIMIT {MaxLabels})
+            """,
+            row => KeyValuePair.Create(
+                row.GetInt32(0), new FoundLabel(PersonOf(row[1]), row.GetBoolean(2), LabelRecord.FromBytes((byte[])row[3]))),
+            JsonSerializer.Serialize(posts.Zip(authors, (post, author) => new[] { post, author })));
+        var byPost = found.ToLookup(label => label.Key, label => label.Value);
+        return [.. posts.Select((_, index) => byPost[index].ToList())];
+    }
+
+    private sealed record ViewRow(long Cursor, long Author, StoredView Stored);
+}

@@ -31,6 +31,12 @@ public interface IMessagingClient
     Task<V1.AppendEntryResponse> AppendEntryAsync(
         V1.AppendEntryRequest request, CancellationToken cancellationToken = default);
 
+    /// <summary>Appends several messages to a circle's log, all or none. It is safe to repeat.</summary>
+    /// <remarks>An implementation that does not override it refuses with METHOD_UNKNOWN, as an older home does.</remarks>
+    Task<V1.AppendEntriesResponse> AppendEntriesAsync(
+        V1.AppendEntriesRequest request, CancellationToken cancellationToken = default) =>
+        Task.FromException<V1.AppendEntriesResponse>(new VivimException("METHOD_UNKNOWN", "this client appends no batches"));
+
     /// <summary>Hands entries back to a home that has lost them. It is safe to repeat.</summary>
     /// <remarks>An implementation that does not override it refuses them all.</remarks>
     Task<V1.RestoreEntriesResponse> RestoreEntriesAsync(
@@ -82,6 +88,10 @@ internal sealed class MessagingClient(TokenCalls calls, V1.Messaging.MessagingCl
     public Task<V1.AppendEntryResponse> AppendEntryAsync(
         V1.AppendEntryRequest request, CancellationToken cancellationToken = default) =>
         calls.CallAsync(o => service.AppendEntryAsync(request, o), cancellationToken);
+
+    public Task<V1.AppendEntriesResponse> AppendEntriesAsync(
+        V1.AppendEntriesRequest request, CancellationToken cancellationToken = default) =>
+        calls.CallAsync(o => service.AppendEntriesAsync(request, o), cancellationToken);
 
     public Task<V1.RestoreEntriesResponse> RestoreEntriesAsync(
         V1.RestoreEntriesRequest request, CancellationToken cancellationToken = default) =>

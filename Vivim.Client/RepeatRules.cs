@@ -14,7 +14,8 @@ internal static class RepeatRules
         "ActorHierarchy", "AuditAgents", "CheckMoveIn", "CompleteDid", "CompleteId", "ExchangeState", "Leader", "Ping",
         "ProveLeaf", "Recall", "RegionStats", "ResolveConflicts", "ResolveDid", "ResolveDomain", "Simulate", "Status",
 
-        "AddPin", "AddResident", "AddTakedown", "Admit", "AnswerContact", "AppendEntry", "ApplyChanges", "CompleteUpload",
+        "AddPin", "AddResident", "AddTakedown", "Admit", "AnswerContact", "AppendEntries", "AppendEntry", "ApplyChanges",
+        "CompleteUpload",
         "Exchange", "MergeCrdt", "MoveIn", "PublishKeyPackage", "RestoreEntries", "RevokeGrant", "SetChatBudget",
         "SetLimits", "SetPreference", "StopAgent", "StopAllAgents", "StopChatAnswer", "Submit", "SubmitReport",
         "SubmitTask",

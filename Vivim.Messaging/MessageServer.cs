@@ -65,6 +65,7 @@ internal sealed class MessageServer
             context.Store, links, (request, origin, token) => restorer.Restore(request, endorser: null, origin, token));
         var relay = new Relay(context.Store, home, routes, links, context.Clock)
         {
+            Work = context.Signals.Subscribe(),
             Replicas = replicas,
             Dialer = Dialer,
             Keep = settings.Keep,

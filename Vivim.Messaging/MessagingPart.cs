@@ -66,7 +66,11 @@ public sealed class MessagingPart : INodePart
                 description: "Connected operators to which no entry waits to be pushed");
 
             // The lanes outlast a restart of the loop, so that the fault of one interrupts no other operator's pushes.
-            node.StartLoop(Loop.Every(Relay.Interval, "message-relay", _ => relay.Run(node.Stopping)));
+            node.StartLoop(new Loop("message-relay", async step =>
+            {
+                await relay.Run(node.Stopping);
+                await step.Idle(relay.WaitForWork(step.Cancellation));
+            }));
         }
 
         node.Meter.CreateObservableGauge(

@@ -20,9 +20,32 @@ internal sealed class GroupWriter(DeviceSession session, LogWriter writer)
 {
     private const int MaxLeaves = 1_000;
 
+    private const int MaxBatchEntries = 64;
+
+    /// <summary>A batch takes no further event beyond this. Boxes for members without a leaf make it larger.</summary>
+    private const int MaxBatchBytes = 128 << 10;
+
     /// <param name="sent">Null to only renew the group.</param>
-    public Task WriteAsync(LocalCircle circle, EventRow? sent, CancellationToken cancellation) =>
-        writer.AppendAsync(circle, () => BuildAsync(circle, sent, cancellation), cancellation);
+    public Task WriteAsync(LocalCircle circle, EventRow? sent, CancellationToken cancellation) => writer.AppendAsync(
+        circle, async () => CreateDraft(circle, await PrepareAsync(circle, cancellation), sent), cancellation);
+
+    /// <summary>Sends the first of some events as one batch, to a circle that this device has just written to.</summary>
+    /// <returns>How many the home has taken. It is 0 if the group needs a commit, or the home has refused the batch.</returns>
+    public async Task<int> WriteBatchAsync(LocalCircle circle, IEnumerable<EventRow> waiting, CancellationToken cancellation)
+    {
+        if (circle.State is not { Pending: null, IsRewound: false }) return 0;
+        var epoch = await PrepareAsync(circle, cancellation);
+        if (!ReferenceEquals(epoch.Group, circle.Group)) return 0;
+        List<EntryDraft> drafts = [];
+        var bytes = 0;
+        foreach (var row in waiting.Take(MaxBatchEntries).TakeWhile(_ => bytes < MaxBatchBytes))
+        {
+            drafts.Add(CreateDraft(circle, epoch, row));
+            bytes += drafts[^1].Payload!.CalculateSize();
+        }
+
+        return await writer.TryAppendAsync(circle, drafts, cancellation) ? drafts.Count : 0;
+    }
 
     /// <summary>
     /// Commits all packages, or else those that do not clash with an earlier one, as a malicious one may.
@@ -57,7 +80,7 @@ internal sealed class GroupWriter(DeviceSession session, LogWriter writer)
         }
     }
 
-    private async Task<EntryDraft> BuildAsync(LocalCircle circle, EventRow? sent, CancellationToken cancellation)
+    private async Task<PreparedEpoch> PrepareAsync(LocalCircle circle, CancellationToken cancellation)
     {
         var state = circle.State;
         if (circle.Readers is not { } roster || roster.RoleOf(session.Self) < CircleRole.Member)
@@ -71,11 +94,17 @@ internal sealed class GroupWriter(DeviceSession session, LogWriter writer)
             Epoch = state.Epoch,
             Recipient = circle.Kind == CircleKind.Direct ? roster.PeerOf(session.Self) : "",
         };
-        var effects = new PendingEntry { Committer = session.Opening };
         var group = ReconcileOrRestart(circle, members, packet, out var leafless);
 
         // Members who have not yet followed a move or a merge must not have to wait for a resend.
         leafless.AddRange(await session.Directory.LoadAsync([.. RosterMerge.ListReturning(state)], cancellation));
+        return new PreparedEpoch(group, packet, roster, members, leafless);
+    }
+
+    private EntryDraft CreateDraft(LocalCircle circle, PreparedEpoch epoch, EventRow? sent)
+    {
+        var (group, packet, roster, members, leafless) = epoch;
+        var effects = new PendingEntry { Committer = session.Opening };
         var payload = sent is null ? null : Encrypt(circle, group, sent, leafless);
         if (ReferenceEquals(group, circle.Group)) circle.IsGroupChanged = true;
         else effects.NextGroup = ByteString.CopyFrom(group.Serialize());
@@ -172,4 +201,9 @@ internal sealed class GroupWriter(DeviceSession session, LogWriter writer)
         payload.Sealed = Boxes.Seal(circle.Id, session.Self, plaintext.Span, keys);
         return payload;
     }
+
+    /// <summary>The group in which the next messages are encrypted.</summary>
+    /// <param name="Packet">Has the commit that leads to the group, if it is not the circle's present one.</param>
+    private sealed record PreparedEpoch(
+        MlsGroup Group, CirclePacket Packet, Roster Roster, List<Addressee> Members, List<Addressee> Leafless);
 }

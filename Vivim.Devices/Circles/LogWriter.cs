@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Google.Protobuf;
 using Vivim.Client;
 using Vivim.Devices.Store;
 using Vivim.Devices.V1;
@@ -37,7 +38,7 @@ internal sealed class LogWriter(DeviceSession session, LogReader reader)
         try
         {
             var creation = new EntryBody { Create = terms, Succession = succession };
-            await SignAsync(circle, new EntryDraft(creation), terms.Home, cancellation);
+            await SignAsync(circle, [new EntryDraft(creation)], terms.Home, cancellation);
             await SubmitAsync(circle, cancellation);
         }
         catch (VivimException e) when (e.Reason == ErrorReason.CircleExists.Name)
@@ -59,20 +60,9 @@ internal sealed class LogWriter(DeviceSession session, LogReader reader)
         for (var attempt = 1; ; attempt++)
         {
             await SettleAsync(circle, cancellation);
-            if (circle.State.Pending is not null)
-            {
-                throw new VivimException(
-                    ErrorReason.HomeUnreachable.Name, "the circle's operator has not yet delivered your last entry here");
-            }
-
-            if (circle.State.IsRewound)
-            {
-                throw new VivimException(
-                    ErrorReason.HomeUnreachable.Name, "the circle's operator has not yet delivered its whole log here");
-            }
-
+            RequireSettled(circle);
             var draft = await build();
-            await SignAsync(circle, draft, home ?? circle.State.Roster.Terms.Home, cancellation);
+            await SignAsync(circle, [draft], home ?? circle.State.Roster.Terms.Home, cancellation);
             try
             {
                 return await SubmitAsync(circle, cancellation);
@@ -82,6 +72,38 @@ internal sealed class LogWriter(DeviceSession session, LogReader reader)
                 var pauseMs = RandomNumberGenerator.GetInt32(Math.Min(MaxPauseMs, 20 * attempt));
                 await Task.Delay(TimeSpan.FromMilliseconds(pauseMs), session.Options.Clock, cancellation);
             }
+        }
+    }
+
+    /// <summary>Appends messages as one batch, to a circle that was just read.</summary>
+    /// <returns>False if the home has taken none of them, as an older one does.</returns>
+    public async Task<bool> TryAppendAsync(LocalCircle circle, IReadOnlyList<EntryDraft> drafts, CancellationToken cancellation)
+    {
+        await SignAsync(circle, drafts, circle.State.Roster.Terms.Home, cancellation);
+        try
+        {
+            await SubmitAsync(circle, cancellation);
+            return true;
+        }
+        catch (VivimException e) when (IsFinal(e) && circle.State.Pending is null)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Refuses to write while the log lacks what this device has written or read before.</summary>
+    public static void RequireSettled(LocalCircle circle)
+    {
+        if (circle.State.Pending is not null)
+        {
+            throw new VivimException(
+                ErrorReason.HomeUnreachable.Name, "the circle's operator has not yet delivered your last entry here");
+        }
+
+        if (circle.State.IsRewound)
+        {
+            throw new VivimException(
+                ErrorReason.HomeUnreachable.Name, "the circle's operator has not yet delivered its whole log here");
         }
     }
 
@@ -105,7 +127,8 @@ internal sealed class LogWriter(DeviceSession session, LogReader reader)
         catch (VivimException e) when (circle.State.Pending is null)
         {
             // An event is still in the outbox, and will be encrypted anew.
-            if (!IsWorthRebuilding(e)) session.Report.Warnings.Add($"an earlier entry has failed: {e.Message}");
+            var isQuiet = IsWorthRebuilding(e) || e.Reason == ErrorReason.MethodUnknown.Name;
+            if (!isQuiet) session.Report.Warnings.Add($"an earlier entry has failed: {e.Message}");
         }
 
         return await reader.ReadAsync(circle, cancellation);
@@ -126,10 +149,16 @@ internal sealed class LogWriter(DeviceSession session, LogReader reader)
         _ => false,
     };
 
-    private async Task SignAsync(LocalCircle circle, EntryDraft draft, string home, CancellationToken cancellation)
+    private async Task SignAsync(LocalCircle circle, IReadOnlyList<EntryDraft> drafts, string home, CancellationToken cancellation)
     {
         // Reading may have renewed the installation, and a leaf without a package would soon be removed.
         await session.Installation.PublishAsync(session.Service, session.Home, isForced: false, cancellation);
+        circle.State.Pending = PendingEntries.Chain([.. drafts.Select(draft => Sign(circle, draft, home))]);
+        session.Save(circle);
+    }
+
+    private PendingEntry Sign(LocalCircle circle, EntryDraft draft, string home)
+    {
         var body = draft.Body;
         body.Circle = circle.Id;
         body.Sender = session.Self;
@@ -138,38 +167,55 @@ internal sealed class LogWriter(DeviceSession session, LogReader reader)
         body.Height = session.Chain[session.Self].Identity.Height;
         if (body.Create is null && body.RosterHash.IsEmpty) body.RosterHash = circle.State.Roster.Hash;
         var signed = CircleEntry.Sign(body, draft.Payload, session.Options.Key, session.ChainId);
-        circle.State.Pending = new PendingEntry(draft.Effects ?? new PendingEntry())
+        return new PendingEntry(draft.Effects ?? new PendingEntry())
         {
             Request = new AppendEntryRequest { Entry = signed, Home = home },
         };
-        session.Save(circle);
     }
 
     private async Task<ulong> SubmitAsync(LocalCircle circle, CancellationToken cancellation)
     {
         var state = circle.State;
         var wasAcknowledged = state.Pending.Sequence > 0;
+        var sequence = state.Pending.Sequence;
         if (!wasAcknowledged)
         {
             try
             {
-                var answer = await session.Service.AppendEntryAsync(state.Pending.Request, cancellation);
-                state.Pending.Stamp = answer.Stamp;
-                PendingEntries.Acknowledge(session, circle, answer.Sequence);
-                session.Save(circle);
+                sequence = await SendAsync(circle, cancellation);
             }
             catch (VivimException e) when (IsFinal(e))
             {
                 if (e.Reason == ErrorReason.EntryReplayed.Name) session.Installation.Renew();
+
+                // Readers skip only so many keys of a sender, so a batch that has used some up is followed by a commit.
+                if (state.Pending.Following.Count > 0) state.Committer = ByteString.Empty;
                 state.Pending = null;
                 session.Save(circle);
                 throw;
             }
         }
 
-        var sequence = state.Pending.Sequence;
         await AwaitEchoAsync(circle, wasAcknowledged ? await HandBackAsync(circle, cancellation) : sequence, cancellation);
         return sequence;
+    }
+
+    /// <returns>The sequence of the pending entry, or of the last one of its batch.</returns>
+    private async Task<ulong> SendAsync(LocalCircle circle, CancellationToken cancellation)
+    {
+        var pending = circle.State.Pending;
+        if (pending.Following.Count > 0)
+        {
+            var entries = pending.Following.Prepend(pending).Select(entry => entry.Request.Entry);
+            var batch = new AppendEntriesRequest { Entries = { entries }, Home = pending.Request.Home };
+            return (await session.Service.AppendEntriesAsync(batch, cancellation)).Sequence;
+        }
+
+        var answer = await session.Service.AppendEntryAsync(pending.Request, cancellation);
+        pending.Stamp = answer.Stamp;
+        PendingEntries.Acknowledge(session, circle, answer.Sequence);
+        session.Save(circle);
+        return answer.Sequence;
     }
 
     /// <summary>Offers an acknowledged entry again, since the home may have lost it before this device has read it.</summary>
@@ -195,7 +241,12 @@ internal sealed class LogWriter(DeviceSession session, LogReader reader)
             if (isLocal || state.Cursor >= latest)
             {
                 const string Problem = "the circle's operator has acknowledged an entry that its log lacks";
-                if (state.Pending.Event is { } lost) session.Store.Stage(sql => DeliveryTable.Fail(sql, lost.Id, Problem));
+                // The events of a batch are still in the outbox.
+                if (state.Pending is { Sequence: > 0, Event: { } lost })
+                {
+                    session.Store.Stage(sql => DeliveryTable.Fail(sql, lost.Id, Problem));
+                }
+
                 // If it had a commit, the reader has noticed.
                 state.Pending = null;
                 session.Save(circle);

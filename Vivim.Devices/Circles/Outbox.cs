@@ -61,7 +61,7 @@ internal sealed class Outbox(DeviceSession session, LogWriter writer, GroupWrite
     public static bool TryWithdraw(DeviceStore store, string id)
     {
         if (store.Read(sql => EventTable.Find(sql, id)) is not { Stage: EventStage.Outbox } row) return false;
-        if (store.ListCircles(row.Record.Conversation).Any(circle => store.ReadCircle(circle).Pending?.Event?.Id == id))
+        if (store.ListCircles(row.Record.Conversation).Any(circle => PendingEntries.Carries(store.ReadCircle(circle).Pending, id)))
         {
             return false;
         }
@@ -104,13 +104,7 @@ internal sealed class Outbox(DeviceSession session, LogWriter writer, GroupWrite
     private async Task FlushAsync(string conversation, CancellationToken cancellation)
     {
         var circle = await OpenAsync(conversation, cancellation);
-        // Opening has settled the entry of an earlier operation, which may have been one of these.
-        foreach (var row in session.Store.Read(EventTable.ListOutbox).Where(row => row.Record.Conversation == conversation))
-        {
-            if (circle.Kind == CircleKind.Friends) await audiences.PostAsync(circle, row, cancellation);
-            else await groups.WriteAsync(circle, row, cancellation);
-        }
-
+        await SendWaitingAsync(circle, conversation, cancellation);
         if (!session.HasNotices && circle.State.Roster.Members.Any(member => member.Role == CircleRole.Invited))
         {
             session.Report.Warnings.Add("invited people who have not joined will not get this: your operator cannot resend");
@@ -129,6 +123,33 @@ internal sealed class Outbox(DeviceSession session, LogWriter writer, GroupWrite
             if (answered.State.Status != MailboxStatus.Request) continue;
             answered.State.Status = MailboxStatus.Active;
             session.Save(answered);
+        }
+    }
+
+    /// <summary>The first event goes alone, with the commit that the group may need. The others follow in batches.</summary>
+    private async Task SendWaitingAsync(LocalCircle circle, string conversation, CancellationToken cancellation)
+    {
+        // Opening has settled the entries of an earlier operation, which may have been some of these.
+        var waiting = session.Store.Read(EventTable.ListOutbox).FindAll(row => row.Record.Conversation == conversation);
+        var mayBatch = circle.Kind != CircleKind.Friends;
+        for (var sent = 0; sent < waiting.Count;)
+        {
+            // Until the log shows a batch, its events must neither be sent again nor overtaken.
+            if (circle.State.Pending is { Sequence: 0, Event: not null }) LogWriter.RequireSettled(circle);
+            if (mayBatch && sent > 0 && waiting.Count - sent > 1)
+            {
+                var batched = await groups.WriteBatchAsync(circle, waiting.Skip(sent), cancellation);
+                sent += batched;
+                mayBatch = batched > 0;
+            }
+            else if (circle.Kind == CircleKind.Friends)
+            {
+                await audiences.PostAsync(circle, waiting[sent++], cancellation);
+            }
+            else
+            {
+                await groups.WriteAsync(circle, waiting[sent++], cancellation);
+            }
         }
     }
 

@@ -1,4 +1,5 @@
 using Vivim.Devices.Store;
+using Vivim.Devices.V1;
 using Vivim.Protocol.V1;
 
 namespace Vivim.Devices.Circles;
@@ -6,6 +7,14 @@ namespace Vivim.Devices.Circles;
 /// <summary>What happens to a device when its own entry has arrived.</summary>
 internal static class PendingEntries
 {
+    /// <summary>Makes the first of some entries the pending one, which the others follow. Null if there is none.</summary>
+    public static PendingEntry? Chain(IReadOnlyList<PendingEntry> entries) =>
+        entries.Count == 0 ? null : new PendingEntry(entries[0]) { Following = { entries.Skip(1) } };
+
+    /// <summary>Whether an event may have left in a pending entry or its batch.</summary>
+    public static bool Carries(PendingEntry? pending, string eventId) =>
+        pending is not null && pending.Following.Prepend(pending).Any(entry => entry.Event?.Id == eventId);
+
     /// <summary>The home has the entry, so its event leaves the outbox.</summary>
     public static void Acknowledge(DeviceSession session, LocalCircle circle, ulong sequence)
     {
@@ -29,6 +38,6 @@ internal static class PendingEntries
             state.NeedsRestart = false;
         }
 
-        state.Pending = null;
+        state.Pending = Chain(state.Pending.Following);
     }
 }

@@ -22,6 +22,7 @@ internal static class ResidentMethods
         "/vivim.v1.Social/SetPreference",
         PublishKeyPackage,
         "/vivim.v1.Messaging/AnswerContact",
+        "/vivim.v1.Messaging/AppendEntries",
         "/vivim.v1.Messaging/AppendEntry",
         "/vivim.v1.Messaging/GetIceServers",
         "/vivim.v1.Ai/Remember",

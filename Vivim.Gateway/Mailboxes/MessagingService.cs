@@ -66,6 +66,9 @@ internal sealed class MessagingService(Offered<NodeMessaging> messaging, IHostAp
     public override Task<AppendEntryResponse> AppendEntry(AppendEntryRequest request, ServerCallContext context) =>
         messaging.Value.AppendEntry(Admit(context), request, context.CancellationToken);
 
+    public override Task<AppendEntriesResponse> AppendEntries(AppendEntriesRequest request, ServerCallContext context) =>
+        messaging.Value.AppendEntries(Admit(context), request, context.CancellationToken);
+
     public override async Task<RestoreEntriesResponse> RestoreEntries(
         RestoreEntriesRequest request, ServerCallContext context)
     {

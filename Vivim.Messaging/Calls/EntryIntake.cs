@@ -33,6 +33,8 @@ internal sealed class EntryIntake(
     /// <summary>What replaying a replica's rosters costs of its home's quota, since a tiny push can ask for that.</summary>
     private const int ReplayBytes = 256 << 10;
 
+    private const int MaxBatchEntries = 64;
+
     /// <summary>Ends the name under which a person's or an operator's notices are charged.</summary>
     private const string NoticesSuffix = "#notices";
 
@@ -61,23 +63,53 @@ internal sealed class EntryIntake(
     public MailboxCommand Charge(Did person, int size) =>
         new() { Owner = person.ToString(), Charge = new Usage { Entries = 1, Bytes = size }, Quota = quotas.OfPerson };
 
-    /// <summary>Appends an entry to a circle of this home.</summary>
-    /// <param name="origin">Whose turn the read of the chain takes.</param>
-    /// <returns>The entry's sequence, once it is durable.</returns>
-    public async Task<ulong> Append(CircleEntry entry, string home, string origin, CancellationToken cancellation)
+    /// <summary>Verifies the entries of a batch, and that they may form one.</summary>
+    /// <exception cref="MalformedException">They may not.</exception>
+    public List<CircleEntry> Verify(AppendEntriesRequest batch)
     {
-        if (entry.LacksPayload) throw ErrorReason.InvalidArgument.Because("the entry lacks its payload");
+        if (batch.Entries.Count is 0 or > MaxBatchEntries || batch.Entries.Sum(entry => entry.CalculateSize()) > CircleEntry.MaxBytes)
+        {
+            throw new MalformedException($"a batch has 1 to {MaxBatchEntries} entries, and at most {CircleEntry.MaxBytes} bytes");
+        }
+
+        List<CircleEntry> entries = [.. batch.Entries.Select(Verify)];
+        if (!entries.TrueForAll(entry => entry is { Body: { Packet: not null, PayloadHash.IsEmpty: false }, BeginsEpoch: false }))
+        {
+            throw new MalformedException("a batch holds only packets with a payload and without a commit");
+        }
+
+        return entries.Zip(entries.Skip(1), CanFollow).All(follows => follows)
+            ? entries
+            : throw new MalformedException("a batch's entries have one circle, one installation and rising counters");
+
+        static bool CanFollow(CircleEntry first, CircleEntry next) =>
+            next.Body.Circle == first.Body.Circle && next.Sender == first.Sender && next.Source == first.Source
+            && next.Body.Counter > first.Body.Counter;
+    }
+
+    /// <summary>Appends one entry, or a verified batch, to a circle of this home.</summary>
+    /// <param name="origin">Whose turn the read of the chain takes.</param>
+    /// <returns>The last entry's sequence, once all are durable.</returns>
+    public async Task<ulong> Append(List<CircleEntry> entries, string home, string origin, CancellationToken cancellation)
+    {
+        if (entries.Exists(one => one.LacksPayload)) throw ErrorReason.InvalidArgument.Because("the entry lacks its payload");
+
+        // The entries of a batch agree in all that is checked here.
+        var entry = entries.MaxBy(one => one.Body.Height)!;
         var body = entry.Body;
-        var size = entry.Message.CalculateSize();
+        var size = entries.Sum(one => one.Message.CalculateSize());
         Disk?.RequireRoom(size);
-        RequireTotal([entry], size);
+        RequireTotal(entries, size);
         await RequireKey(entry, origin, cancellation);
         if (body.Grant is { } grant) await RequireFriends(entry.Sender, grant, origin, cancellation);
-        var command = new CircleCommand { Circle = body.Circle, Home = home, Append = entry.Message };
+        var command = new CircleCommand { Circle = body.Circle, Home = home };
+        if (entries.Count == 1) command.Append = entry.Message;
+        else command.AppendBatch = new EntryBatch { Entries = { entries.Select(one => one.Message) } };
         var recipient = FindRecipient(body);
         // The sender is not told, as the entry is stored all the same.
-        await NoteBlocked(command, [entry], cancellation);
+        await NoteBlocked(command, entries, cancellation);
         var charge = Charge(entry.Sender, size);
+        charge.Charge.Entries = entries.Count;
         charge.Charge.Requests = CountRequests(body);
         if (IsOfNotices(entry))
         {
@@ -92,7 +124,7 @@ internal sealed class EntryIntake(
         if (answer.IsRepeat) return answer.Sequence;
 
         Total.Add(size);
-        (IsOfNotices(entry) ? StoredNotices : Stored).Add(1);
+        (IsOfNotices(entry) ? StoredNotices : Stored).Add(entries.Count);
         if (recipient is not null && !body.PayloadHash.IsEmpty) await AcceptRecipient(body, cancellation);
         return answer.Sequence;
     }

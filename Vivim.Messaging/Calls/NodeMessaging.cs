@@ -171,9 +171,20 @@ public sealed class NodeMessaging : IMessaging
         Validate(() => CircleFields.ParseKey(request.Home, "a circle's home"));
         if (entry.Sender != caller.Person) throw ErrorReason.CircleForbidden.Because("the entry is another person's");
         if (request.Home != await home.GetName(cancellation)) return await operators.Append(request, cancellation);
-        var sequence = await intake.Append(entry, request.Home, caller.Origin, cancellation);
+        var sequence = await intake.Append([entry], request.Home, caller.Origin, cancellation);
         var stamps = await home.GetStamps(cancellation);
         return new AppendEntryResponse { Sequence = sequence, Stamp = stamps.Issue(request.Entry, sequence) };
+    }
+
+    /// <summary>Appends a batch of the caller's messages here, or at the circle's home.</summary>
+    public async Task<AppendEntriesResponse> AppendEntries(
+        Reader caller, AppendEntriesRequest request, CancellationToken cancellation)
+    {
+        var entries = Validate(() => intake.Verify(request));
+        Validate(() => CircleFields.ParseKey(request.Home, "a circle's home"));
+        if (entries[0].Sender != caller.Person) throw ErrorReason.CircleForbidden.Because("the entries are another person's");
+        if (request.Home != await home.GetName(cancellation)) return await operators.Append(request, cancellation);
+        return new AppendEntriesResponse { Sequence = await intake.Append(entries, request.Home, caller.Origin, cancellation) };
     }
 
     /// <summary>Hands lost entries back to their circle's home.</summary>

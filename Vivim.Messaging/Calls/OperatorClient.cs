@@ -36,6 +36,16 @@ internal sealed class OperatorClient(
             _ => throw RefuseUnreachable(),
         };
 
+    /// <summary>Passes a batch on to its circle's home. An older home refuses it with METHOD_UNKNOWN.</summary>
+    public async Task<AppendEntriesResponse> Append(AppendEntriesRequest request, CancellationToken cancellation) =>
+        await dialer.Ask(request.Home, new PeerRequest { AppendBatch = request }, PeerServer.AppendTimeout, cancellation) switch
+        {
+            { HasSequence: true } answer => new AppendEntriesResponse { Sequence = answer.Sequence },
+            { Refusal: { } refusal } when FinalReasons.Contains(refusal.Reason) || refusal.Reason == ErrorReason.MethodUnknown.Name =>
+                throw refusal.ToException(),
+            _ => throw RefuseUnreachable(),
+        };
+
     /// <summary>Passes lost entries on to their circle's home. An older home takes none.</summary>
     public async Task<RestoreEntriesResponse> Restore(RestoreEntriesRequest request, CancellationToken cancellation) =>
         await dialer.Ask(request.Home, new PeerRequest { Restore = request }, PeerServer.AppendTimeout, cancellation) switch

@@ -47,6 +47,10 @@ internal sealed class PeerServer(
             { Push: { } push } => new PeerAnswer { Sequence = await Replicate(from, push) },
             { PushNotices: { } push } => new PeerAnswer { Sequence = await Replicate(from, push) },
             { Append: { } append } => await Append(from, append),
+            { AppendBatch: { } batch } => new PeerAnswer
+            {
+                Sequence = await intake.Append(intake.Verify(batch), await home.GetName(Stopping), NameOrigin(from), Stopping),
+            },
             { Restore: { } restore } => new PeerAnswer { Restored = await Restore(from, restore) },
             { Compare: { } asked } =>
                 new PeerAnswer { Heads = await Replicas.Answer(await RequireHome(from, asked.Proof), asked, Stopping) },
@@ -89,7 +93,7 @@ internal sealed class PeerServer(
             throw ErrorReason.CircleForbidden.Because("create a circle at your own operator");
         }
 
-        var sequence = await intake.Append(entry, await home.GetName(Stopping), NameOrigin(from), Stopping);
+        var sequence = await intake.Append([entry], await home.GetName(Stopping), NameOrigin(from), Stopping);
         return new PeerAnswer { Sequence = sequence, Stamp = (await home.GetStamps(Stopping)).Issue(request.Entry, sequence) };
     }
 

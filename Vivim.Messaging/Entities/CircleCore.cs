@@ -34,12 +34,14 @@ internal sealed class CircleCore(
     /// <summary>The Unix milliseconds at which a sequence was given out.</summary>
     public static long GetTimeMs(ulong sequence) => (long)(sequence / 1_000);
 
-    /// <returns>The sequence of the appended entry, or the head of the replica.</returns>
+    /// <returns>The sequence of the last appended entry, or the head of the replica.</returns>
     /// <exception cref="CallRefusedException">Nothing has changed.</exception>
     public ulong Handle(CircleCommand command, long nowMs)
     {
         if (roster is not null && roster.Terms.Home != command.Home) throw RefuseHome();
-        return command.Replicate is { } slice ? Replicate(command, slice) : Append(command, nowMs);
+        if (command.Replicate is { } slice) return Replicate(command, slice);
+        IEnumerable<SignedEntry> entries = command.AppendBatch?.Entries ?? [command.Append];
+        return Append([.. entries.Select(CircleEntry.Decode)], command, nowMs);
     }
 
     /// <summary>
@@ -85,14 +87,29 @@ internal sealed class CircleCore(
 
     private static CallRefusedException RefuseHome() => ErrorReason.CircleUnknown.Because("the circle has another home");
 
-    private ulong Append(CircleCommand command, long nowMs)
+    /// <param name="entries">One entry, or an <see cref="EntryBatch"/>. So none depends on another, and all can be checked first.</param>
+    private ulong Append(List<CircleEntry> entries, CircleCommand command, long nowMs)
     {
-        var entry = CircleEntry.Decode(command.Append);
-        if (sources.TryGetValue(entry.Source, out var last) && entry.Body.Counter <= last.Counter)
+        if (sources.TryGetValue(entries[0].Source, out var last) && entries[0].Body.Counter <= last.Counter)
         {
-            return last.EntryId == entry.Id.ToString() ? last.Sequence : throw ErrorReason.EntryReplayed.Because();
+            return last.EntryId == entries[^1].Id.ToString() ? last.Sequence : throw ErrorReason.EntryReplayed.Because();
         }
 
+        var size = entries.Sum(entry => entry.Message.CalculateSize());
+        var rosters = entries.ConvertAll(entry => Validate(entry, command, size));
+        foreach (var (entry, next) in entries.Zip(rosters))
+        {
+            Record(entry, new LoggedEntry { Sequence = Math.Max(position.Head + 1, SequenceAt(nowMs)) }, next, command);
+        }
+
+        Remember(entries[^1], position.Head);
+        return position.Head;
+    }
+
+    /// <param name="size">The bytes that the command adds to the log.</param>
+    /// <returns>The roster after the entry.</returns>
+    private Roster Validate(CircleEntry entry, CircleCommand command, int size)
+    {
         var next = RosterCore.Apply(roster, entry);
         if (next.Terms.Home != command.Home) throw RefuseHome();
         if (entry.Body.Packet is { } packet && packet.Epoch != position.Epoch)
@@ -102,15 +119,12 @@ internal sealed class CircleCore(
 
         // A full archive must still let new devices in.
         var maxBytes = entry.Body.Grant is null ? maxArchiveBytes : 2 * maxArchiveBytes;
-        if (next.Terms.Kind == CircleKind.Archive && position.Bytes + entry.Message.CalculateSize() > maxBytes)
+        if (next.Terms.Kind == CircleKind.Archive && position.Bytes + size > maxBytes)
         {
             throw ErrorReason.MessageQuotaExceeded.Because($"your archive is full: it has {position.Bytes} bytes");
         }
 
-        var sequence = Math.Max(position.Head + 1, SequenceAt(nowMs));
-        Record(entry, new LoggedEntry { Sequence = sequence }, next, command);
-        Remember(entry, sequence);
-        return sequence;
+        return next;
     }
 
     private ulong Replicate(CircleCommand command, LogSlice slice)

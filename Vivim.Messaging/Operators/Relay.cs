@@ -14,8 +14,8 @@ namespace Vivim.Messaging.Operators;
 /// </summary>
 internal sealed class Relay(TableStore store, HomeKey home, Routes routes, OperatorLinks links, TimeProvider clock)
 {
-    /// <summary>How often <see cref="Run"/> should be called.</summary>
-    public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);
+    /// <summary>How often it looks for new connections and routes, which send no signal.</summary>
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);
 
     private static readonly TimeSpan ScanInterval = TimeSpan.FromMinutes(1);
 
@@ -27,6 +27,9 @@ internal sealed class Relay(TableStore store, HomeKey home, Routes routes, Opera
     private readonly ConcurrentDictionary<string, long> changed = new(StringComparer.Ordinal);
     private readonly Dictionary<string, RelayLane> lanes = new(StringComparer.Ordinal);
     private long lastScan = clock.GetTimestamp();
+
+    /// <summary>Wakes it when a log has grown, or a lane can take more.</summary>
+    public required ChangeSignals.Subscription Work { get; init; }
 
     public required OperatorDialer Dialer { get; init; }
 
@@ -48,7 +51,11 @@ internal sealed class Relay(TableStore store, HomeKey home, Routes routes, Opera
         if (!links.IsEnabled) return;
         var due = clock.GetTimestamp() + (isWrittenHere ? 0 : (long)(StandbyDelay.TotalSeconds * clock.TimestampFrequency));
         foreach (var circle in topics.Where(CircleFields.IsId)) changed.TryAdd(circle, due);
+        if (isWrittenHere) Work.Wake();
     }
+
+    /// <summary>Completes when <see cref="Run"/> should be called again.</summary>
+    public Task WaitForWork(CancellationToken cancellation) => Work.Wait(Interval, clock, cancellation);
 
     /// <summary>Hands the due work to one lane for each connected operator, and waits for none of them.</summary>
     public async Task Run(CancellationToken cancellation)
@@ -70,6 +77,7 @@ internal sealed class Relay(TableStore store, HomeKey home, Routes routes, Opera
                 Stamps = await home.GetStamps(cancellation),
                 Replicas = Replicas,
                 Pushes = Pushes,
+                OnRoundEnded = Work.Wake,
                 Outage = new Outage($"pushing to the operator {name}", Log, clock),
             };
         }

@@ -46,6 +46,9 @@ internal sealed class RelayLane(string self, string @operator, TableStore store,
 
     public required Outage Outage { get; init; }
 
+    /// <summary>Is called when <see cref="Continue"/> can start the next round.</summary>
+    public required Action OnRoundEnded { get; init; }
+
     /// <summary>Whether the operator has all that this lane knows of.</summary>
     public bool IsIdle => pushing is { IsCompletedSuccessfully: true, Result: true } && !needsScan && due.Count == 0;
 
@@ -64,6 +67,7 @@ internal sealed class RelayLane(string self, string @operator, TableStore store,
         if (!needsScan && due.Count == 0) return;
 
         pushing = PushRound(needsScan ? null : [.. due.Values], cancellation);
+        pushing.ConfigureAwait(false).GetAwaiter().OnCompleted(OnRoundEnded);
         needsScan = false;
         due.Clear();
     }

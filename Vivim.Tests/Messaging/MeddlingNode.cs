@@ -16,6 +16,10 @@ internal sealed class MeddlingNode(IMessagingClient node) : IMessagingClient
     public Func<AppendEntryRequest, Func<Task<AppendEntryResponse>>, Task<AppendEntryResponse>> OnAppend { get; set; } =
         (_, append) => append();
 
+    /// <summary>As <see cref="OnAppend"/>, for a batch.</summary>
+    public Func<AppendEntriesRequest, Func<Task<AppendEntriesResponse>>, Task<AppendEntriesResponse>> OnBatch { get; set; } =
+        (_, append) => append();
+
     public List<SignedEntry> Appended { get; } = [];
 
     public Task<GetMailboxResponse> GetMailboxAsync(string pageToken = "", CancellationToken cancellationToken = default) =>
@@ -48,6 +52,10 @@ internal sealed class MeddlingNode(IMessagingClient node) : IMessagingClient
         Appended.Add(request.Entry);
         return OnAppend(request, () => Honest.AppendEntryAsync(request, cancellationToken));
     }
+
+    public Task<AppendEntriesResponse> AppendEntriesAsync(
+        AppendEntriesRequest request, CancellationToken cancellationToken = default) =>
+        OnBatch(request, () => Honest.AppendEntriesAsync(request, cancellationToken));
 
     public Task<RestoreEntriesResponse> RestoreEntriesAsync(
         RestoreEntriesRequest request, CancellationToken cancellationToken = default) =>

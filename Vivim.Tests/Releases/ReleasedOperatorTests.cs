@@ -1,5 +1,6 @@
 using Vivim.Faults.Network;
 using Vivim.Protocol.Keys;
+using Vivim.Protocol.Peers;
 using Vivim.Protocol.V1;
 using Vivim.Tests.Cli;
 using Vivim.Tests.Gateway;
@@ -48,6 +49,25 @@ public sealed class ReleasedOperatorTests
             await Eventually.Async(async () => (await alice.Read(bob)).SequenceEqual(texts));
         }
 
+        // The released home refuses a batch, and so gets its messages singly.
+        var circle = await bob.CreateCircle(CircleKind.Private);
+        await bob.Change(circle, RosterAction.Invite, alice);
+        await Eventually.Async(async () =>
+        {
+            await alice.Sync();
+            return alice.Device.History.ListCircles().Any(known => known.Conversation == circle);
+        });
+        await alice.Change(circle, RosterAction.Join);
+        var batches = 0;
+        alice.Node.OnBatch = (_, append) =>
+        {
+            batches++;
+            return append();
+        };
+        await BatchTests.WriteOffline(alice, circle);
+        await Eventually.Async(async () => (await alice.Read(circle)).Count > 0 && (await bob.Read(circle)).SequenceEqual(BatchTests.Texts));
+        Assert.Equal(1, batches);
+
         Assert.All([alice, bob], device => Assert.Equal([DeliveryState.Sent], ListStates(device)));
         await released.StopAsync();
         await using var upgraded = await NodeProcess.StartAsync(start);
@@ -61,6 +81,56 @@ public sealed class ReleasedOperatorTests
                 return ListStates(device) is [DeliveryState.Delivered];
             });
         }
+    }
+
+    /// <summary>Each has half of the power, so no block commits unless both have received it.</summary>
+    [ReleaseFact]
+    public async Task A_released_validator_gets_whole_blocks_and_compact_ones_after_its_upgrade()
+    {
+        using NodeFiles currentFiles = new(), releasedFiles = new();
+        var founding = new NodeStart(currentFiles) { Settings = "genesis { validators = 2, block-interval = 500ms }" };
+        await using (var founder = await NodeProcess.StartAsync(founding with { Assembly = Release.Latest.Gateway }))
+        {
+            await founder.StopAsync();
+        }
+
+        MoveSecondValidator(currentFiles.Data, releasedFiles.Data);
+        using var peerKey = SigningKey.Generate();
+        peerKey.WriteTo(Path.Combine(currentFiles.Data, "keys", PeerFile.KeyName(null)));
+        var address = $"/ip4/127.0.0.1/tcp/{FreePort.Next()}";
+        var start = new NodeStart(releasedFiles) { Settings = $"peers.connect = \"{address}/p2p/{PeerId.Of(peerKey.PublicKey)}\"" };
+        await using var current = NodeProcess.Launch(new NodeStart(currentFiles) { Settings = $"peers.listen = \"{address}\"" });
+        await using var released = await NodeProcess.StartAsync(start with { Assembly = Release.Latest.Gateway });
+        await current.ReadyAsync();
+
+        for (var i = 0; i < 3; i++) await Task.WhenAll(current.RegisterPeopleAsync(150), released.RegisterPeopleAsync(150));
+        Assert.False(await HasRebuiltBlocks(current));
+        var peers = (await new CliProcess(releasedFiles).RunAsync(released, "peers list"))["peers"]!.AsArray();
+        Assert.Equal("0", $"{Assert.Single(peers)!["score"]}");
+
+        await released.StopAsync();
+        await using var upgraded = await NodeProcess.StartAsync(start);
+        await Eventually.Async(async () =>
+        {
+            await Task.WhenAll(current.RegisterPeopleAsync(150), upgraded.RegisterPeopleAsync(150));
+            return await HasRebuiltBlocks(upgraded);
+        });
+
+        static async Task<bool> HasRebuiltBlocks(NodeProcess node) =>
+            (await MetricNames.ScrapeAsync(node)).ContainsKey("vivim_blocks_compact_total counter");
+    }
+
+    /// <summary>Gives another folder the chain, the signer rows, and the second validator's key as its only one.</summary>
+    private static void MoveSecondValidator(string from, string to)
+    {
+        Directory.CreateDirectory(Path.Combine(to, "keys"));
+        foreach (var file in Directory.GetFiles(from, "*.db*").Append(Path.Combine(from, "genesis")))
+        {
+            File.Copy(file, Path.Combine(to, Path.GetFileName(file)));
+        }
+
+        File.Copy(Path.Combine(from, "keys", "operator.key"), Path.Combine(to, "keys", "operator.key"));
+        File.Move(Path.Combine(from, "keys", "validator-2.key"), Path.Combine(to, "keys", "validator.key"));
     }
 
     private static List<DeliveryState> ListStates(TestDevice device) =>

@@ -70,6 +70,20 @@ internal sealed class HistoryConnection(HistoryPerson person, Func<SignedEntry, 
         });
     }
 
+    public Task<AppendEntriesResponse> AppendEntriesAsync(
+        AppendEntriesRequest request, CancellationToken cancellationToken = default)
+    {
+        foreach (var entry in request.Entries) OnSubmit(entry);
+        if (AppendsLeft-- == 0) CallsLeft = 0;
+        return Call(async () =>
+        {
+            var answer = await Node.AppendEntries(caller, request, cancellationToken);
+            var first = answer.Sequence - (ulong)request.Entries.Count + 1;
+            foreach (var (i, entry) in request.Entries.Index()) await stored(entry, first + (ulong)i);
+            return answer;
+        });
+    }
+
     public Task<RestoreEntriesResponse> RestoreEntriesAsync(
         RestoreEntriesRequest request, CancellationToken cancellationToken = default) => Call(async () =>
     {

@@ -49,7 +49,9 @@ internal sealed class HistoryDevice(string name, HistoryPerson person, string pa
     }
 
     /// <summary>Returns the event in the entry that the device is appending, which the model cannot decrypt.</summary>
-    public ReceivedEvent? PeekPending(string circle) => observer!.ReadCircle(circle).Pending?.Event;
+    public ReceivedEvent? PeekPending(string circle, SignedEntry entry) => observer!.ReadCircle(circle).Pending is { } pending
+        ? pending.Following.Prepend(pending).FirstOrDefault(one => one.Request.Entry.Body == entry.Body)?.Event
+        : null;
 
     /// <summary>Whether it holds an event. Changes are not listed to users.</summary>
     public bool Holds(string id) => observer!.Read(sql => EventTable.Find(sql, id)) is { Stage: not EventStage.Outbox };

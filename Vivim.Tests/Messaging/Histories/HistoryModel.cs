@@ -154,7 +154,7 @@ internal sealed class HistoryModel(HistoryChain chain, TimeProvider clock)
         {
             CheckNotice(writer.Person, body, EntryPayload.Parser.ParseFrom(entry.Payload).Sealed, isCurrent);
         }
-        else if (body.Packet is not null && writer.PeekPending(body.Circle) is { } record)
+        else if (body.Packet is not null && writer.PeekPending(body.Circle, entry) is { } record)
         {
             var peer = body.Packet.Recipient.Length > 0 ? chain[body.Packet.Recipient] : null;
             var sent = MessageEvent.Parser.ParseFrom(record.Event);

@@ -115,7 +115,7 @@ internal static class ChainBenchmark
         return (latencies[latencies.Count / 2], latencies[latencies.Count * 99 / 100], interval);
     }
 
-    private static async IAsyncEnumerable<TransactionEnvelope> Pace(
+    internal static async IAsyncEnumerable<TransactionEnvelope> Pace(
         List<TransactionEnvelope> follows, long[] submitted, double perSecond, [EnumeratorCancellation] CancellationToken cancellation)
     {
         var clock = Stopwatch.StartNew();
@@ -127,7 +127,7 @@ internal static class ChainBenchmark
         }
     }
 
-    private static async Task Submit(VivimClient client, IAsyncEnumerable<TransactionEnvelope> follows, CancellationToken cancellation)
+    internal static async Task Submit(VivimClient client, IAsyncEnumerable<TransactionEnvelope> follows, CancellationToken cancellation)
     {
         await foreach (var answer in client.SubmitManyAsync(follows, cancellation))
         {

@@ -83,28 +83,30 @@ internal sealed class FeedBenchmark(
         };
     }
 
+    /// <summary>The documents in the feeds of a node's data folder.</summary>
+    public static long CountTexts(string data) => QueryFeeds(data, "SELECT count(*) FROM document");
+
+    private static long QueryFeeds(string data, string sql)
+    {
+        var connection = Storage.Sqlite.SqliteDatabase.OpenReader(Path.Combine(data, FeedDatabase.FileName));
+        using var feeds = new FeedConnection(connection, takedowns: new());
+        return feeds.Query(sql, row => row.GetInt64(0))[0];
+    }
+
     /// <summary>Submits as fast as the cluster takes it. Then measures how much later the feed and the index have everything.</summary>
     private async Task<object> Commit()
     {
-        await using var watch = new CommitWatch(Node.Client, (await Node.Client.GetStatusAsync(cancellation)).Height + 1);
-        var (clock, sent) = (Stopwatch.StartNew(), 0);
-        foreach (var chunk in load.Posts.Chunk(5_000))
-        {
-            await watch.WaitFor(sent - 6_000, Limit);
-            await Submit(chunk.ToAsyncEnumerable());
-            sent += chunk.Length;
-        }
-
-        await watch.WaitFor(sent, Limit);
+        var clock = Stopwatch.StartNew();
+        await load.Commit(Node.Client, Limit, cancellation);
         commitSeconds = clock.Elapsed.TotalSeconds;
         var feedLagSeconds = await Seconds(() => Projected(load.Posts[^1]));
         var indexLagSeconds = Math.Round(feedLagSeconds + await Seconds(Indexed), 1);
-        return new { perSecond = (int)(sent / commitSeconds), feedLagSeconds, indexLagSeconds };
+        return new { perSecond = (int)(load.Posts.Count / commitSeconds), feedLagSeconds, indexLagSeconds };
     }
 
     private async Task<object> ReadWhileBusy()
     {
-        var (sending, times) = (Submit(Reactions()), new List<double>());
+        var (sending, times) = (ChainBenchmark.Submit(Node.Client, Reactions(), cancellation), new List<double>());
         while (!sending.IsCompleted)
         {
             var begun = Stopwatch.GetTimestamp();
@@ -205,21 +207,10 @@ internal sealed class FeedBenchmark(
                 $"read {found.Count} posts, {found.Distinct().Count()} different, instead of {wanted.Count}");
     }
 
-    private async Task Submit(IAsyncEnumerable<TransactionEnvelope> transactions)
-    {
-        await foreach (var submission in Node.Client.SubmitManyAsync(transactions, cancellation))
-        {
-            if (submission.Refused is { } refused) throw new InvalidOperationException($"{refused.Reason}: {refused.Message}");
-        }
-    }
-
     private async Task<bool> Projected(TransactionEnvelope post) => (await Feeds.ExplainAsync(post.IdOn(chainId), cancellation)).IsShown;
 
-    private Task<bool> Indexed() => Task.FromResult(cluster.Nodes.All(node =>
-    {
-        using var feeds = new FeedConnection(Storage.Sqlite.SqliteDatabase.OpenReader(Path.Combine(node.Data, FeedDatabase.FileName)), takedowns: new());
-        return feeds.Query("SELECT 1 FROM missing LIMIT 1", _ => 1).Count == 0;
-    }));
+    private Task<bool> Indexed() =>
+        Task.FromResult(cluster.Nodes.All(node => QueryFeeds(node.Data, "SELECT EXISTS (SELECT 1 FROM missing)") == 0));
 
     private async Task<double> Seconds(Func<Task<bool>> holds)
     {

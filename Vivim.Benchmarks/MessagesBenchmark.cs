@@ -1,15 +1,11 @@
 using System.Diagnostics;
-using System.Security.Cryptography;
 using Akka.Actor;
 using Google.Protobuf;
 using Vivim.Client;
-using Vivim.Faults.Cluster;
-using Vivim.Faults.Network;
 using Vivim.Faults.Processes;
 using Vivim.Messaging.Entities;
 using Vivim.Messaging.Tables;
 using Vivim.Messaging.V1;
-using Vivim.Protocol.Circles;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 
@@ -115,70 +111,12 @@ internal static class MessagesBenchmark
     private static async Task<T> WithNode<T>(Func<VivimClient, Author, int, Task<T>> measure)
     {
         await using var folder = await WorkFolder.CreateAsync(null);
-        var settings = folder.PathOf("node.conf");
-        var port = FreePort.Next();
-        await File.WriteAllLinesAsync(settings, [$"vivim.grpc.port = {port}", .. Settings]);
-        string[] arguments = ["--data", folder.PathOf("data"), "--http-port", $"{FreePort.Next()}", "--config", settings];
-        using var node = LoggedProcess.Start([.. BuiltProgram.Gateway(), .. arguments], folder.PathOf("node.log"));
-        try
-        {
-            await Wait.UntilAsync(
-                () => Task.FromResult(File.Exists(folder.PathOf("data/address"))), TimeSpan.FromMinutes(
-                    2), "the node serves", default);
-            using var client = VivimClient.Connect(new Uri($"http://127.0.0.1:{port}"), patience: TimeSpan.FromSeconds(30));
-            using var key = SigningKey.Generate();
-            var person = client.As(key);
-            await person.RegisterAsync();
-            var service = client.Messaging(key);
-            var author = new Author(
-                key, person.Did, (await client.GetStatusAsync()).ChainId, (await service.GetMailboxAsync()).Home);
-            return await measure(client, author, node.Id);
-        }
-        finally
-        {
-            await node.KillAsync();
-        }
-    }
-
-    private sealed record Author(SigningKey Key, Did Person, string ChainId, string Home);
-
-    /// <summary>Signs a circle's entries. Random bytes stand for the ciphertext of a text of 200 bytes.</summary>
-    private sealed class CircleWriter
-    {
-        private readonly Author author;
-        private readonly CircleTerms terms;
-        private ulong counter;
-
-        public CircleWriter(Author author)
-        {
-            this.author = author;
-            terms = new CircleTerms
-            {
-                Kind = CircleKind.Private,
-                Home = author.Home,
-                Name = "circle",
-                Salt = Draw(CircleFields.SaltSize),
-            };
-            Id = CircleId.Derive(terms, $"{author.Person}");
-        }
-
-        public string Id { get; }
-
-        public SignedEntry SignCreation() => Sign(new EntryBody { Create = terms }, payload: null);
-
-        public SignedEntry SignMessage() => Sign(
-            new EntryBody { Packet = new CirclePacket(), RosterHash = ByteString.CopyFrom(Convert.FromHexString(Id)) },
-            new EntryPayload { PrivateMessage = Draw(500) });
-
-        private static ByteString Draw(int size) => ByteString.CopyFrom(RandomNumberGenerator.GetBytes(size));
-
-        private SignedEntry Sign(EntryBody body, EntryPayload? payload)
-        {
-            body.Circle = Id;
-            body.Sender = $"{author.Person}";
-            body.Installation = ByteString.CopyFrom(author.Key.PublicKey.Bytes);
-            body.Counter = ++counter;
-            return CircleEntry.Sign(body, payload, author.Key, author.ChainId);
-        }
+        await using var node = await BenchmarkNode.Start(folder.Root, Settings);
+        var client = node.Client;
+        using var key = SigningKey.Generate();
+        var person = client.As(key);
+        await person.RegisterAsync();
+        var home = (await client.Messaging(key).GetMailboxAsync()).Home;
+        return await measure(client, new Author(key, person.Did, (await client.GetStatusAsync()).ChainId, home), node.ProcessId);
     }
 }

@@ -73,6 +73,40 @@ internal sealed class PostLoad
         transaction.Commit();
     }
 
+    /// <summary>Writes the documents' pins into the content.db of a node that has no cluster.</summary>
+    public void Pin(string database)
+    {
+        using var connection = SqliteDatabase.OpenWriter(database);
+        using var transaction = connection.BeginTransaction();
+        using var insert = new SqliteCommand("INSERT INTO claim VALUES ($owner, $cid, $size, $reason, NULL)", connection, transaction);
+        foreach (var (cid, bytes) in Documents)
+        {
+            insert.Parameters.Clear();
+            insert.Parameters.AddWithValue("$owner", $"{Document.FromBytes(bytes).Author}");
+            insert.Parameters.AddWithValue("$cid", $"{cid}");
+            insert.Parameters.AddWithValue("$size", bytes.Length);
+            insert.Parameters.AddWithValue("$reason", PostFiles.PinReason);
+            insert.ExecuteNonQuery();
+        }
+
+        transaction.Commit();
+    }
+
+    /// <summary>Submits the posts as fast as they are committed, and waits for the last.</summary>
+    public async Task Commit(VivimClient client, TimeSpan limit, CancellationToken cancellation)
+    {
+        await using var watch = new CommitWatch(client, (await client.GetStatusAsync(cancellation)).Height + 1);
+        var sent = 0;
+        foreach (var chunk in Posts.Chunk(5_000))
+        {
+            await watch.WaitFor(sent - 6_000, limit);
+            await ChainBenchmark.Submit(client, chunk.ToAsyncEnumerable(), cancellation);
+            sent += chunk.Length;
+        }
+
+        await watch.WaitFor(sent, limit);
+    }
+
     /// <summary>Writes the documents' pins into the cluster's database.</summary>
     public void Pin(PostgresServer server, string host)
     {

@@ -67,6 +67,12 @@ object? report = args switch
         await ClusterStateSyncBenchmark.Run(graph, keep.FirstOrDefault(), CancellationToken.None),
     ["cluster"] => await ClusterBenchmark.Run(null, CancellationToken.None),
     ["cluster", var rate] when int.TryParse(rate, out var paced) && paced > 0 => await ClusterBenchmark.Run(paced, CancellationToken.None),
+    ["load"] => await LoadBenchmark.RunNode(),
+    ["load", "cluster"] => await LoadBenchmark.RunCluster(),
+    ["pages"] => await PagesBenchmark.Run(),
+    ["community", var graph, .. { Length: <= 1 } keep] => await CommunityBenchmark.Run(graph, keep.FirstOrDefault(), only: null),
+    ["community", var graph, var keep, var people] when int.TryParse(people, out var count) && count > 0 =>
+        await CommunityBenchmark.Run(graph, keep, count),
     ["operators"] => await OperatorsBenchmark.Run(CancellationToken.None),
     _ => null,
 };
@@ -74,7 +80,7 @@ if (report is null)
 {
     await Console.Error.WriteLineAsync(
         "usage: dotnet run -c Release --project Vivim.Benchmarks -- chain [PER-SECOND]|consensus|cluster [PER-SECOND]|operators|web-streams|"
-        + "agents|chat [first-token]|"
+        + "agents|chat [first-token]|community GRAPH-FILE [FOLDER-TO-KEEP [PEOPLE]]|load [cluster]|pages|"
         + "checksums|gossip|mcp|messages [receipts]|reach|sync|work|state [KEYS]|upgrade RELEASE-FOLDER GRAPH-FILE|"
         + "rings GRAPH-FILE [RANDOM-SEED]|graph-file GRAPH-FILE|"
         + "governance [GRAPH-FILE]|ai PORTKEY-FILE|content|transport [websocket|http3|webrtc]|"

@@ -1,0 +1,179 @@
+using System.Diagnostics;
+using Vivim.Cli.Load;
+using Vivim.Client;
+using Vivim.Faults.Processes;
+using Vivim.Protocol;
+using Vivim.Protocol.V1;
+using Vivim.Storage.Content;
+
+namespace Vivim.Benchmarks;
+
+/// <summary>What a node does with a number of people. A reaction and a post count until their receipts.</summary>
+internal sealed record CommunityLevel(
+    int People, LatencyReport Reads, LatencyReport Messages, LatencyReport Reactions, LatencyReport Posts, int EndedStreams)
+{
+    /// <summary>The node's highest resident set so far.</summary>
+    public double PeakRssMb { get; init; }
+
+    /// <summary>Of one core.</summary>
+    public double NodeCpuPercent { get; init; }
+
+    public bool IsCarried =>
+        Reads.P99Ms <= 200 && EndedStreams == 0 && Messages.P99Ms is not null && Reactions.P99Ms is not null && Posts.P99Ms is not null;
+}
+
+/// <summary>
+/// How many people one node carries. It holds the real graph and 200,000 posts, and more and more people open the app.
+/// Their calls leave on a schedule, whatever the answers do, and each counts from the moment at which it was due.
+/// </summary>
+internal sealed class CommunityBenchmark(BenchmarkNode node, IReadOnlyList<Author> authors) : IDisposable
+{
+    private const int Posts = 200_000;
+
+    /// <summary>The mean seconds between one person's calls of each kind.</summary>
+    private const double ReadSeconds = 20;
+    private const double MessageSeconds = 120;
+    private const double ReactionSeconds = 180;
+    private const double PostSeconds = 900;
+
+    private static readonly int[] Levels = [500, 1_000, 1_500, 2_000, 3_000, 4_000, 5_000, 7_000];
+    private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan Duration = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan SeedLimit = TimeSpan.FromMinutes(20);
+    private static readonly string[] Settings =
+        ["vivim.limits.max-connections = 16384", "vivim.limits.max-calls = 32768", "vivim.limits.max-bytes-in-flight = 1073741824"];
+
+    private readonly CancellationTokenSource closing = new();
+    private readonly List<CommunityMember> members = [];
+    private readonly Random random = new(1);
+
+    /// <summary>The posts that people have last seen, to which they react.</summary>
+    private volatile IReadOnlyList<FeedPost> seen = [];
+
+    /// <param name="keep">A folder for the node, which later runs then need not fill. Null for a temporary one.</param>
+    /// <param name="only">The one number of people to measure, or null to rise until the node fails.</param>
+    public static async Task<object> Run(string graphFile, string? keep, int? only)
+    {
+        await using var work = await WorkFolder.CreateAsync(null);
+        var folder = Directory.CreateDirectory(keep ?? work.Root).FullName;
+        using var text = File.OpenText(graphFile);
+        var graph = GraphFile.Parse(text);
+        var people = new GraphPeople(graph);
+        if (!Directory.Exists(Path.Combine(folder, "data"))) await Seed(folder, graph, people);
+
+        await using var node = await BenchmarkNode.Start(folder, Settings);
+        var keys = Enumerable.Range(0, people.Count).Select(people.KeyOf).ToList();
+        var chainId = (await node.Client.GetStatusAsync()).ChainId;
+        var home = (await node.Client.Messaging(keys[0]).GetMailboxAsync()).Home;
+        using var benchmark = new CommunityBenchmark(node, [.. keys.Select((key, i) => new Author(key, people.DidOf(i), chainId, home))]);
+        List<CommunityLevel> levels = [];
+        foreach (var count in only is { } one ? [one] : Levels)
+        {
+            if (levels is [.., { IsCarried: false }, { IsCarried: false }]) break;
+            levels.Add(await benchmark.Measure(count));
+        }
+
+        var best = levels.FindLast(level => level.IsCarried);
+        return new { people = best?.People ?? 0, peakRssMb = best?.PeakRssMb, levels, cores = Environment.ProcessorCount };
+    }
+
+    public void Dispose()
+    {
+        closing.Cancel();
+        members.ForEach(member => member.Dispose());
+        foreach (var author in authors) author.Key.Dispose();
+        closing.Dispose();
+    }
+
+    /// <summary>Fills a node, and ends it, so that the memory of the bulk load does not count.</summary>
+    private static async Task Seed(string folder, FollowGraph graph, GraphPeople people)
+    {
+        await using var node = await BenchmarkNode.Start(folder, ["vivim.limits.calls-per-second = 100000"]);
+        await new GraphLoad(node.Client, graph, TimeProvider.System).RunAsync(static (_, _, _) => { }, default);
+        var load = new PostLoad(graph, people, (await node.Client.GetStatusAsync()).ChainId, Posts);
+        var content = new ContentFolder(node.Data).Database;
+        load.Store(content);
+        load.Pin(content);
+        await load.Commit(node.Client, SeedLimit, default);
+        await Wait.UntilAsync(
+            () => Task.FromResult(FeedBenchmark.CountTexts(node.Data) == Posts), SeedLimit, "the feeds have all texts", default);
+    }
+
+    private static async Task Time(Task call, long due, Latencies? latencies)
+    {
+        try
+        {
+            await call;
+            latencies?.Add(Stopwatch.GetElapsedTime(due));
+        }
+        catch (VivimException e)
+        {
+            latencies?.AddFailure(e.Reason);
+        }
+    }
+
+    private async Task<CommunityLevel> Measure(int count)
+    {
+        await Join(count);
+        await Read(members[0], FeedKind.Public);
+        await Apply(WarmUp, null, null, null, null);
+        using var process = Process.GetProcessById(node.ProcessId);
+        var cpuBefore = process.TotalProcessorTime;
+        var begun = Stopwatch.GetTimestamp();
+        Latencies reads = new(), messages = new(), reactions = new(), posts = new();
+        await Apply(Duration, reads, messages, reactions, posts);
+        process.Refresh();
+        var ended = members.Sum(member => member.EndedStreams);
+        return new CommunityLevel(count, reads.Report(), messages.Report(), reactions.Report(), posts.Report(), ended)
+        {
+            PeakRssMb = Math.Round(ChainBenchmark.PeakRssMb(node.ProcessId)),
+            NodeCpuPercent = Math.Round(100 * ((process.TotalProcessorTime - cpuBefore) / Stopwatch.GetElapsedTime(begun))),
+        };
+    }
+
+    /// <summary>Beyond the graph's people, the first ones open a second app.</summary>
+    private async Task Join(int count)
+    {
+        var joining = Enumerable.Range(members.Count, count - members.Count)
+            .Select(number => new CommunityMember(node.Grpc, number, authors[number % authors.Count]))
+            .ToList();
+        members.AddRange(joining);
+        var height = (await node.Client.GetStatusAsync()).Height;
+        var options = new ParallelOptions { MaxDegreeOfParallelism = 8 };
+        await Parallel.ForEachAsync(joining, options, async (member, _) => await member.Open(height, closing.Token));
+    }
+
+    /// <summary>Makes calls as a Poisson process, and waits for the last answer.</summary>
+    private async Task Apply(TimeSpan duration, Latencies? reads, Latencies? messages, Latencies? reactions, Latencies? posts)
+    {
+        const double perPerson = (1 / ReadSeconds) + (1 / MessageSeconds) + (1 / ReactionSeconds) + (1 / PostSeconds);
+        List<Task> calls = [];
+        var start = Stopwatch.GetTimestamp();
+        for (var at = 0.0; at < duration.TotalSeconds; at -= Math.Log(1 - random.NextDouble()) / (perPerson * members.Count))
+        {
+            var due = start + (long)(at * Stopwatch.Frequency);
+            while (Stopwatch.GetTimestamp() < due) await Task.Delay(1);
+            var member = members[random.Next(members.Count)];
+            calls.Add((random.NextDouble() * perPerson) switch
+            {
+                < 1 / ReadSeconds => Time(Read(member, random.Next(5) == 0 ? FeedKind.Public : FeedKind.Home), due, reads),
+                < (1 / ReadSeconds) + (1 / MessageSeconds) => Time(member.SendMessage(), due, messages),
+                < perPerson - (1 / PostSeconds) => Time(React(member), due, reactions),
+                _ => Time(member.Post($"w{random.Next()} of a person who is here now"), due, posts),
+            });
+        }
+
+        await Task.WhenAll(calls);
+    }
+
+    private async Task Read(CommunityMember member, FeedKind feed)
+    {
+        if ((await member.Read(feed)).Posts is [_, ..] page) seen = page;
+    }
+
+    private Task React(CommunityMember member)
+    {
+        var page = seen;
+        return member.React(Hash256.FromHex(page[random.Next(page.Count)].Id), $"{random.Next(1_000)}");
+    }
+}

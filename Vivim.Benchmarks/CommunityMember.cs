@@ -1,0 +1,70 @@
+using System.Net;
+using Vivim.Client;
+using Vivim.Protocol;
+using Vivim.Protocol.Transactions;
+using Vivim.Protocol.V1;
+
+namespace Vivim.Benchmarks;
+
+/// <summary>A person with an open app: an address, a connection, the streams of events and of the mailbox, and a circle.</summary>
+internal sealed class CommunityMember : IDisposable
+{
+    private const uint PageSize = 20;
+
+    private readonly Author author;
+    private readonly VivimClient client;
+    private readonly FeedClient feeds;
+    private readonly IMessagingClient messaging;
+    private readonly Person person;
+    private readonly CircleWriter circle;
+    private readonly List<Task> streams = [];
+    private Task lastMessage = Task.CompletedTask;
+    private ulong readUpTo;
+
+    /// <param name="number">Gives it its address.</param>
+    public CommunityMember(Uri node, int number, Author author)
+    {
+        this.author = author;
+        client = VivimClient.Connect(node, source: new IPAddress([127, 1, (byte)(number / 250), (byte)(1 + (number % 250))]));
+        feeds = client.Feeds(author.Key);
+        messaging = client.Messaging(author.Key);
+        person = client.As(author.Key);
+        circle = new CircleWriter(author);
+    }
+
+    public int EndedStreams => streams.Count(stream => stream.IsCompleted);
+
+    /// <summary>Creates the circle, and opens the streams until the token is cancelled.</summary>
+    public async Task Open(ulong height, CancellationToken closing)
+    {
+        await messaging.AppendEntryAsync(new() { Entry = circle.SignCreation(), Home = author.Home }, closing);
+        var events = client.EventsAsync(new EventCursor(height + 1, 0), subjects: [author.Person], watch: true, cancellationToken: closing);
+        streams.Add(events.CountAsync(closing).AsTask());
+        streams.Add(messaging.WatchMailboxAsync(closing).CountAsync(closing).AsTask());
+    }
+
+    /// <summary>Reads the first page of a feed.</summary>
+    public Task<ListPostsResponse> Read(FeedKind feed) => feeds.ListAsync(feed, pageSize: PageSize);
+
+    /// <summary>Reacts, and waits for the receipt.</summary>
+    public Task React(Hash256 post, string emoji) => person.ReactAsync(post, emoji);
+
+    /// <summary>Uploads a text, posts it, and waits for the receipt.</summary>
+    public Task Post(string text) => person.PostAsync(new Draft(text));
+
+    /// <summary>Appends a message after the previous one, and reads it back as a device does. Calls must not overlap.</summary>
+    public Task SendMessage()
+    {
+        lastMessage = SendAfter(lastMessage);
+        return lastMessage;
+    }
+
+    public void Dispose() => client.Dispose();
+
+    private async Task SendAfter(Task previous)
+    {
+        await previous.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
+        await messaging.AppendEntryAsync(new() { Entry = circle.SignMessage(), Home = author.Home });
+        readUpTo = (await messaging.ReadEntriesAsync(new() { Circle = circle.Id, After = readUpTo })).Next;
+    }
+}

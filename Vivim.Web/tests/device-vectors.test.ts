@@ -76,16 +76,16 @@ test("circles have their ids", () =>
   ));
 
 test("entries verify, or are refused", () =>
-  checkAll(vectors.entries, ({ entry, id, error }) => {
-    if (error) throws(() => verify(entry), Invalid);
-    else equal(toHex(verify(entry).id), id);
+  checkAll(vectors.entries, async ({ entry, id, error }) => {
+    if (error) await rejects(async () => verify(entry), Invalid);
+    else equal(toHex((await verify(entry)).id), id);
   }));
 
 test("histories lead to their rosters and refusals", () =>
   checkAll(vectors.histories, ({ steps }) => {
     let roster: Roster | undefined;
-    return checkAll(steps, ({ entry, members, banned = "", hash, refusal }) => {
-      const verified = verify(entry);
+    return checkAll(steps, async ({ entry, members, banned = "", hash, refusal }) => {
+      const verified = await verify(entry);
       if (refusal) return throws(() => applyEntry(roster, verified), Invalid);
       roster = applyEntry(roster, verified);
       const listed = roster.members.map(({ person, role }) => `${nameOf(person)}:${CircleRole[role]}`.toLowerCase());

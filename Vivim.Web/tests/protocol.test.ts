@@ -21,7 +21,7 @@ import {
   stateKey,
 } from "../src/protocol/records.ts";
 import { formatCode, parseCode, rotationKey } from "../src/protocol/recovery.ts";
-import { isSignedBy } from "../src/protocol/signature.ts";
+import { isSignedBy, isSignedByAsync } from "../src/protocol/signature.ts";
 import { keyFromSeed, signToken, signTransaction } from "../src/protocol/signing.ts";
 import { NEEDS_VECTORS, VECTORS } from "./support/shared.ts";
 
@@ -162,14 +162,16 @@ test("the verifier refuses a proof with a changed byte, even if the checksum mat
   }
 });
 
-test("of the speccheck signatures only number 3 is good, as for libsodium", NEEDS_VECTORS, () => {
+test("of the speccheck signatures only number 3 is good, as for libsodium", NEEDS_VECTORS, async () => {
   const speccheck = `${VECTORS}/ed25519-speccheck/cases.json`;
   const cases: Record<"pub_key" | "message" | "signature", string>[] = JSON.parse(readFileSync(speccheck, "utf8"));
-  const verdicts = cases.map((one) => isSignedBy(fromHex(one.pub_key), fromHex(one.message), fromHex(one.signature)));
-  deepEqual(
-    verdicts,
-    Array.from({ length: 12 }, (_, i) => i === 3),
-  );
+  for (const check of [isSignedBy, isSignedByAsync]) {
+    const verdicts = cases.map((one) => check(fromHex(one.pub_key), fromHex(one.message), fromHex(one.signature)));
+    deepEqual(
+      await Promise.all(verdicts),
+      Array.from({ length: 12 }, (_, i) => i === 3),
+    );
+  }
 });
 
 test("a file has the CID that ipfs-unixfs-importer gives it", async () => {

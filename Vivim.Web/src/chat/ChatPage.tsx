@@ -22,7 +22,7 @@ import { AssistantThread } from "./assistant/AssistantThread.tsx";
 import { ChatList } from "./ChatList.tsx";
 import { ConversationThread } from "./conversation/ConversationThread.tsx";
 import { NewChatMenu } from "./NewChatMenu.tsx";
-import { useRecord } from "./queries.ts";
+import { useIsCatchingUp, useRecord } from "./queries.ts";
 
 const MAX_WARNINGS = 3;
 
@@ -41,6 +41,7 @@ export default function ChatPage({ segment = "" }: { segment?: string }): ReactN
       <JobStatus job="move" className="m-2" />
       <LockedArchiveNotice />
       <AbsenceNotice />
+      <CatchingUpNotice />
       <div className="flex min-h-0 grow">
         <nav
           aria-label="Chats"
@@ -105,6 +106,12 @@ function AbsenceNotice(): ReactNode {
       </button>
     </Alert>
   );
+}
+
+/** The newest messages show first, so what stands above them is incomplete for a while. */
+function CatchingUpNotice(): ReactNode {
+  if (!useIsCatchingUp()) return null;
+  return <Alert className="m-2">Older messages are still loading. What you write is sent once they are here.</Alert>;
 }
 
 /** Says why this browser cannot receive, and what it has refused. */

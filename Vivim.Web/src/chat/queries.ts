@@ -50,6 +50,11 @@ export function useMessageOptions(): ChatMessageOptions | undefined {
   return useRecord("options");
 }
 
+/** Whether this browser shows the newest messages of a log, and has yet to read earlier ones. */
+export function useIsCatchingUp(): boolean {
+  return useRecord("preview") !== undefined;
+}
+
 /** One of the device's single records. Undefined while it loads, and if there is none. */
 export function useRecord<K extends keyof Records>(name: K): Records[K] | undefined {
   const read = async () => (await readRecord(await getDatabase(), name)) ?? null;

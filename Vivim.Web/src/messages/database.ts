@@ -184,6 +184,9 @@ export type EventRow = {
   expiry?: number;
 };
 
+/** A message that shows before its log is read up to it, with the changes that follow it there. */
+export type PreviewRow = EventRow & { changes: EventRow[] };
+
 /** This reader's translation of one text of a message. */
 export type Translation = { language: string; source: string; text: string | undefined };
 
@@ -214,6 +217,8 @@ export type Records = {
   refillThrough: bigint;
   /** The ids of the messages whose notifications are read. A mark by time would swallow one that arrives late. */
   readNotifications: string[];
+  /** The newest messages of long logs. It is there, if only empty, until this device has caught up. */
+  preview: PreviewRow[];
 };
 
 interface Schema extends DBSchema {

@@ -23,6 +23,11 @@ export function isOfCircle(error: unknown): boolean {
   return error instanceof ConnectError || error instanceof Invalid || error instanceof Refusal;
 }
 
+/** As `isOfCircle`, but not a failure of the called node, which every other step would meet too. */
+export function isTolerable(error: unknown): boolean {
+  return isOfCircle(error) && !(error instanceof ConnectError && reasonOf(error) === undefined);
+}
+
 /** Whether the same step may succeed later. */
 export function isPassing(error: unknown): boolean {
   return isRetryable(error) || ["HOME_UNREACHABLE", "NODE_BEHIND", "NOT_YET_CERTIFIED"].includes(reasonOf(error) ?? "");

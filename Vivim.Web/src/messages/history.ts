@@ -11,6 +11,7 @@ import {
   type ConversationState,
   type Database,
   type EventRow,
+  type PreviewRow,
   type Reading,
   readRecord,
   Stage,
@@ -25,6 +26,7 @@ import { commit, getDatabase } from "./store.ts";
 import { listConfirmers } from "./tables/delivery.ts";
 import { getGapState } from "./tables/gaps.ts";
 import { findNewest, listFormer, listLineage } from "./tables/lineage.ts";
+import { joinChanges, listPreview } from "./tables/preview.ts";
 
 /** A direct conversation or a named circle. A direct one has no roster before its first entry. */
 export type Conversation = ConversationState & {
@@ -60,7 +62,9 @@ export function listMessages(conversation: string, limit: number, before?: bigin
 /** Finds a message by its id. */
 export async function findMessage(id: string): Promise<Message | undefined> {
   const database = await getDatabase();
-  const row = await database.get("events", id);
+  const row =
+    (await database.get("events", id)) ??
+    (await listPreview(database.transaction(STORES))).find(({ record }) => record.id === id);
   return row && !isExpired(row) ? (await view(database, [row]))[0] : undefined;
 }
 
@@ -245,12 +249,18 @@ async function listLast(
   const database = await getDatabase();
   const reading = database.transaction(STORES);
   const rows: EventRow[] = [];
-  for (const one of await listLineage(reading, conversation)) {
+  const [lineage, preview] = await Promise.all([listLineage(reading, conversation), listPreview(reading)]);
+  for (const one of lineage) {
     const end = rows.length + limit;
     const range = IDBKeyRange.bound([one], [one, Number(before ?? Infinity)], false, true);
     for await (const { value } of reading.objectStore("events").index("message").iterate(range, "prev")) {
       if (!isExpired(value) && isWanted(value) && rows.push(value) === end) break;
     }
+  }
+  const stored = new Set(rows.map(({ record }) => record.id));
+  for (const row of preview) {
+    const { id, conversation: own, sequence } = row.record;
+    if (lineage.includes(own) && sequence < (before ?? Infinity) && !stored.has(id) && isWanted(row)) rows.push(row);
   }
   rows.sort((a, b) => Number(b.record.sequence - a.record.sequence));
   return view(database, rows.slice(0, limit).reverse());
@@ -278,14 +288,11 @@ async function view(database: Database, rows: EventRow[]): Promise<Message[]> {
   return messages.filter((message) => message !== undefined);
 }
 
-async function viewOne(reading: Reading, row: EventRow, lineage: string[]): Promise<Message | undefined> {
+async function viewOne(reading: Reading, row: EventRow | PreviewRow, lineage: string[]): Promise<Message | undefined> {
   const { id } = row.record;
-  const message = viewMessage(
-    row,
-    await reading.objectStore("events").index("target").getAll(id),
-    lineage,
-    requireSession().did,
-  );
+  const stored = await reading.objectStore("events").index("target").getAll(id);
+  const changes = "changes" in row ? joinChanges(row, stored) : stored;
+  const message = changes && viewMessage(row, changes, lineage, requireSession().did);
   if (message?.type === MessageType.SYSTEM) {
     message.gap = getGapState(await reading.objectStore("gaps").get(id));
   } else if (message?.sender === requireSession().did) {

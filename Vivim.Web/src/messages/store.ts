@@ -6,6 +6,9 @@ import { type Database, openMessages, STORES, type Transaction } from "./databas
 /** A change may await only its transaction, which would otherwise end early. */
 export type Change = (transaction: Transaction) => Promise<unknown>;
 
+type Subject = string | bigint;
+type Subjected = { change: Change; subjects: Subject[] };
+
 /** The Web Lock under which operations take turns, across tabs. */
 export const LOCK = "messages";
 
@@ -47,12 +50,37 @@ export function changeSet(
 /** The changes of one operation. */
 export class Staging {
   #changes: Change[] = [];
+  /** The changes with subjects that end the list. */
+  #batch: Subjected[] | undefined;
 
-  add(change: Change): void {
-    this.#changes.push(change);
+  /**
+   * Changes take effect in their order. One that names all its subjects, such as an event's id and its sequence, runs
+   * beside its neighbours with other subjects, which saves most round trips to the database.
+   */
+  add(change: Change, ...subjects: Subject[]): void {
+    if (subjects.length === 0) {
+      this.#batch = undefined;
+      this.#changes.push(change);
+    } else if (this.#batch) {
+      this.#batch.push({ change, subjects });
+    } else {
+      const batch = (this.#batch = [{ change, subjects }]);
+      this.#changes.push((transaction) => runBatch(transaction, batch));
+    }
   }
 
   commit(): Promise<void> {
+    this.#batch = undefined;
     return commit(...this.#changes.splice(0));
   }
+}
+
+function runBatch(transaction: Transaction, batch: Subjected[]): Promise<unknown> {
+  const latest = new Map<Subject, Promise<unknown>>();
+  const runs = batch.map(({ change, subjects }) => {
+    const run = Promise.all(subjects.map((subject) => latest.get(subject))).then(() => change(transaction));
+    for (const subject of subjects) latest.set(subject, run);
+    return run;
+  });
+  return Promise.all(runs);
 }

@@ -25,7 +25,7 @@ import { EmptyState, QueryFallback } from "../../ui/list.tsx";
 import { toastError } from "../../ui/toast.tsx";
 import { AiBadge } from "../ChatIdentity.tsx";
 import { getChatHref } from "../address.ts";
-import { useConversations, useMessageOptions, useMessages } from "../queries.ts";
+import { useConversations, useIsCatchingUp, useMessageOptions, useMessages } from "../queries.ts";
 import { ChatComposer, getText, LoadEarlier, moveDraft, restoreDraft, ThreadFrame } from "../ThreadFrame.tsx";
 import { stopTranslating, useTranslations } from "./assistance.ts";
 import { ConversationHeader } from "./ConversationHeader.tsx";
@@ -48,6 +48,7 @@ export function ConversationThread({ id }: { id: string }): ReactNode {
   const [parent, setParent] = useState<Message>();
   const [uploads, setUploads] = useState(0);
   const options = useMessageOptions();
+  const isCatchingUp = useIsCatchingUp();
   const translating = useTranslations(messages, conversation?.language);
   const isMember = conversation !== undefined && conversation.role >= CircleRole.MEMBER && !conversation.isShutOut;
   const canWrite = !findCircle(id) || isMember;
@@ -129,7 +130,7 @@ export function ConversationThread({ id }: { id: string }): ReactNode {
       {!canWrite && conversations && !conversation?.isRequest && <OutsiderNote conversation={conversation} />}
     </>
   );
-  const empty = messages.length === 0 && (
+  const empty = messages.length === 0 && !isCatchingUp && (
     <EmptyState icon={Lock} title="No messages yet">
       Only the people in this conversation can read what you write.
     </EmptyState>

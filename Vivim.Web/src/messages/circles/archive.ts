@@ -7,6 +7,8 @@ import { decodeEvent, getStageRange } from "../events/table.ts";
 import { reasonOf } from "../failures.ts";
 import { shareArchive } from "./audience-writer.ts";
 import { rereadArchive } from "./log-reader.ts";
+import { openNewestSegments } from "./look-ahead.ts";
+import { readPage } from "./pages.ts";
 import type { Session } from "./session.ts";
 
 const SEGMENT_EVENTS = 500;
@@ -23,7 +25,11 @@ export async function unlockArchive(session: Session): Promise<void> {
   let known: number;
   do {
     known = archiveKeys.length;
-    for (const circle of archives.filter(({ state }) => state.hasLockedEntries)) await rereadArchive(session, circle);
+    for (const circle of archives.filter(({ state }) => state.hasLockedEntries)) {
+      const first = await readPage(session, circle, 0n);
+      if (first) await openNewestSegments(session, circle, 0n, first);
+      await rereadArchive(session, circle);
+    }
   } while (archiveKeys.length > known);
   session.installation.clearNewKeys();
 }

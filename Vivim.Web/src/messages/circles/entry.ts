@@ -17,7 +17,7 @@ import {
 import { isDid, keyOf } from "../../protocol/did.ts";
 import { ensure, equal, sha256, text, toHex, u8, u32 } from "../../protocol/encoding.ts";
 import { EMPTY, parse } from "../bytes.ts";
-import { signAsDevice, verifySignature } from "../crypto/signatures.ts";
+import { signAsDevice, verifySignatureAsync } from "../crypto/signatures.ts";
 import { isId } from "../events/conversation.ts";
 
 /** A well-formed entry whose signature verifies. The chain has yet to say that its key is the sender's. */
@@ -109,7 +109,7 @@ export async function signEntry(body: EntryBody, content: EntryPayload | undefin
 }
 
 /** Decodes an entry, and verifies its signature and its payload's hash. Throws Invalid. */
-export function verifyEntry(signed: SignedEntry | undefined): Entry {
+export async function verifyEntry(signed: SignedEntry | undefined): Promise<Entry> {
   ensure(signed, "the entry is missing");
   const body = parse(EntryBodySchema, signed.body);
   validateBody(body);
@@ -119,7 +119,7 @@ export function verifyEntry(signed: SignedEntry | undefined): Entry {
     ensure(isSmall, "the notice is too large");
   }
   ensure(
-    verifySignature(DOMAIN, signed.body, keyOf(body.key), signed.signature),
+    await verifySignatureAsync(DOMAIN, signed.body, keyOf(body.key), signed.signature),
     "the entry's signature does not verify",
   );
   const { payload } = signed;

@@ -1,15 +1,12 @@
 // Follows a circle's log, and trusts no entry because a node has sent it: docs/spec/messages.md#reading.
-import type { ReadEntriesResponse } from "../../gen/vivim/v1/messaging_pb.js";
-import { ensure } from "../../protocol/encoding.ts";
-import { EMPTY } from "../bytes.ts";
-import { MAX_SEQUENCE } from "../events/rules.ts";
-import { reasonOf } from "../failures.ts";
+import type { LoggedEntry } from "../../gen/vivim/v1/circle_pb.js";
+import { chunk, EMPTY } from "../bytes.ts";
 import { handBack } from "../healing/hand-back.ts";
 import { beginJournal, noteLoss } from "../healing/log-rewinder.ts";
-import { messaging } from "../service.ts";
 import { readBacklogEntry, readEntry, rereadEntry } from "./entry-reader.ts";
-import { isNamed, type Logged, verifyEntry } from "./entry.ts";
+import { isNamed } from "./entry.ts";
 import type { LocalCircle } from "./local-circle.ts";
+import { type Page, readPage, verifyEntries } from "./pages.ts";
 import { alignRoster } from "./roster-follower.ts";
 import { isInRoster } from "./roster.ts";
 import type { Session } from "./session.ts";
@@ -18,8 +15,8 @@ import type { Session } from "./session.ts";
 const MAX_POLLS = 20;
 const POLL_PAUSE_MS = 100;
 
-/** Undefined if the node has no such circle for this person. */
-type Page = ReadEntriesResponse | undefined;
+/** The entries of one transaction, for whose end the views have to wait. */
+const BATCH_ENTRIES = 100;
 
 /** Reads up to the head, and heals a log that has gone back. Returns false if the node has no such circle for the user. */
 export async function readLog(session: Session, circle: LocalCircle): Promise<boolean> {
@@ -40,7 +37,7 @@ export async function readBacklog(session: Session, circle: LocalCircle): Promis
   const { backlog = [] } = circle.state;
   for (let range = backlog[0]; range; range = backlog[0]) {
     const page = await readPage(session, circle, range.after, true);
-    for (const entry of await decodePage(session, circle, page)) {
+    for (const entry of await verifyEntries(session, circle, page?.entries ?? [])) {
       if (entry.position > range.after && entry.position < range.before) await readBacklogEntry(session, circle, entry);
     }
     if (page?.hasGoneBack && range.after > 0n) range.after = 0n;
@@ -57,10 +54,23 @@ export async function rereadArchive(session: Session, circle: LocalCircle): Prom
     const page = await readPage(session, circle, after);
     if (!page || page.next <= after) break;
     after = page.next;
-    for (const entry of await decodePage(session, circle, page)) await rereadEntry(session, circle, entry);
+    for (const entry of await verifyEntries(session, circle, page.entries)) await rereadEntry(session, circle, entry);
     await session.staging.commit();
   }
   await session.save(circle);
+}
+
+/** Applies the entries that follow the cursor. The caller saves the circle. */
+export async function applyEntries(session: Session, circle: LocalCircle, entries: LoggedEntry[]): Promise<void> {
+  const { state } = circle;
+  for (const entry of await verifyEntries(session, circle, entries)) {
+    if (entry.position <= state.cursor) {
+      session.refuse("it is out of order");
+      continue;
+    }
+    await readEntry(session, circle, entry);
+    state.cursor = entry.position;
+  }
 }
 
 /** Applies a page at a time, and returns the last one. */
@@ -70,13 +80,9 @@ async function readToHead(session: Session, circle: LocalCircle): Promise<Page> 
     const before = state.cursor;
     const page = await readPage(session, circle, before);
     if (!page) return undefined;
-    for (const entry of await decodePage(session, circle, page)) {
-      if (entry.position <= state.cursor) {
-        session.refuse("it is out of order");
-        continue;
-      }
-      await readEntry(session, circle, entry);
-      state.cursor = entry.position;
+    for (const [i, batch] of chunk(page.entries, BATCH_ENTRIES).entries()) {
+      if (i > 0) await session.save(circle);
+      await applyEntries(session, circle, batch);
     }
     if (page.next > state.cursor) state.cursor = page.next;
     if (state.cursor > before) await session.save(circle);
@@ -117,29 +123,4 @@ async function align(session: Session, circle: LocalCircle, end: Page): Promise<
     circle.state.epoch = end.epoch;
   }
   if (isChanged || hasMissedCommit) await session.save(circle);
-}
-
-async function readPage(session: Session, { id }: LocalCircle, after: bigint, sinceInvitation = false): Promise<Page> {
-  try {
-    return await messaging.readEntries({ circle: id, after, sinceInvitation, withHealing: session.hasHealing });
-  } catch (error) {
-    if (reasonOf(error) === "CIRCLE_UNKNOWN") return undefined;
-    throw error;
-  }
-}
-
-async function decodePage(session: Session, circle: LocalCircle, page: Page): Promise<Logged[]> {
-  const entries: Logged[] = [];
-  for (const { sequence: position, originalSequence, entry: signed, isPruned, stamp } of page?.entries ?? []) {
-    await session.check(async () => {
-      const entry = verifyEntry(signed);
-      ensure(entry.body.circle === circle.id, "it belongs to another circle");
-      ensure(position <= MAX_SEQUENCE, "its sequence is no time");
-      ensure(originalSequence <= position, "it is restored before its time");
-      const isRestored = originalSequence > 0n;
-      entries.push({ ...entry, position, sequence: originalSequence || position, isRestored, isPruned, stamp });
-    });
-  }
-  await session.chain.loadMissing(entries.map(({ body }) => body.sender));
-  return entries;
 }

@@ -8,7 +8,7 @@ import { equal } from "../../protocol/encoding.ts";
 import { readRecord } from "../database.ts";
 import { isId, ofFriends } from "../events/conversation.ts";
 import { listOutbox } from "../events/table.ts";
-import { reasonOf, Refusal } from "../failures.ts";
+import { isTolerable, reasonOf, Refusal } from "../failures.ts";
 import { isHomeDue } from "../healing/absent-homes.ts";
 import { findOldest } from "../healing/journal.ts";
 import { linkAll } from "../healing/successors.ts";
@@ -20,12 +20,13 @@ import { messaging } from "../service.ts";
 import { pruneJournal } from "../tables/journal.ts";
 import { unlockArchive, updateArchive } from "./archive.ts";
 import { ROSTER_UNPROVEN } from "./entry-reader.ts";
-import { isNamed } from "./entry.ts";
+import { isChat, isNamed } from "./entry.ts";
 import { keepGroupsUp } from "./group-upkeep.ts";
 import { announceKeyChanges } from "./key-changes.ts";
 import type { LocalCircle } from "./local-circle.ts";
 import { readBacklog, readLog } from "./log-reader.ts";
 import { openCircle, settle } from "./log-writer.ts";
+import { lookAhead } from "./look-ahead.ts";
 import { retry } from "./outbox.ts";
 import { tryMerge } from "./roster-writer.ts";
 import { isInRoster, roleOf } from "./roster.ts";
@@ -162,11 +163,15 @@ async function readAll(session: Session): Promise<Set<string>> {
   let items = await listMailbox();
   if (await healUnlisted(session, items)) items = await listMailbox();
   const incomplete = new Set<string>();
+  const long = await showNewest(session, items);
+  // A short log need not wait for a long one.
+  items.sort((a, b) => Number(long.has(a)) - Number(long.has(b)));
 
   async function readEach(isDue: (kind: CircleKind) => boolean): Promise<boolean> {
     let isComplete = true;
     for (const item of items.filter(({ kind }) => isDue(kind))) {
       if (!(await session.tolerate("A conversation cannot be read", () => readItem(session, item)))) isComplete = false;
+      if (long.size > 0) session.showChanges();
       const { state } = await session.getCircle(item.circle);
       if (state.cursor >= item.head) continue;
       if (state.roster) incomplete.add(state.conversation);
@@ -181,6 +186,7 @@ async function readAll(session: Session): Promise<Set<string>> {
   const hasOthers = await readEach((kind) => kind !== CircleKind.ARCHIVE && kind !== CircleKind.NOTICES);
   if (session.installation.state.hasNewKeys) await unlockArchive(session);
   await readEach((kind) => kind === CircleKind.NOTICES);
+  await endCatchingUp(session);
   await confirmListed(session, items);
   session.staging.add((transaction) => pruneJournal(transaction, findOldest(), Date.now()));
   if (hasArchives && hasOthers) {
@@ -188,6 +194,36 @@ async function readAll(session: Session): Promise<Set<string>> {
     await noteSynchronization(session);
   }
   return incomplete;
+}
+
+/** Looks ahead in the archives and the chats that have grown, the latest first. Returns those that are long. */
+async function showNewest(session: Session, items: MailboxItem[]): Promise<Set<MailboxItem>> {
+  const latest = items.toSorted((a, b) => Number(b.head - a.head));
+  const archives = latest.filter(({ kind }) => kind === CircleKind.ARCHIVE);
+  const long = new Set<MailboxItem>();
+  for (const item of [...archives, ...latest.filter(({ kind }) => isChat(kind))]) {
+    const circle = await session.getCircle(item.circle);
+    const { cursor, retryAtMs } = circle.state;
+    if (item.head <= cursor || item.status === MailboxStatus.HIDDEN || Date.now() < retryAtMs) continue;
+    // A new device's grant comes after the segments, and the chats are read after the archive.
+    const mustWait = item.kind === CircleKind.ARCHIVE ? cursor === 0n : archives.some((one) => long.has(one));
+    try {
+      await followStatus(session, circle, item);
+      if (await lookAhead(session, circle, mustWait)) long.add(item);
+    } catch (error) {
+      // Reading the log meets the same failure, and reports it.
+      if (!isTolerable(error)) throw error;
+    }
+  }
+  return long;
+}
+
+/** Drops the preview, also one that an interrupted operation has left. */
+async function endCatchingUp(session: Session): Promise<void> {
+  session.pages.clear();
+  if (!(await readRecord(session.database, "preview"))) return;
+  session.staging.add((transaction) => transaction.objectStore("records").delete("preview"));
+  session.hasChanged = true;
 }
 
 /** After a very long absence, not even a placeholder can tell of a message. */

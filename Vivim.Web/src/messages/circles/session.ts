@@ -1,5 +1,4 @@
 // One operation's view of the store, which it has locked. After a failure, its memory may be ahead of the store.
-import { ConnectError } from "@connectrpc/connect";
 import { requireSession } from "../../device/device.ts";
 import { publish } from "../../device/tabs.ts";
 import { CircleKind } from "../../gen/vivim/v1/circle_pb.js";
@@ -12,7 +11,7 @@ import { type Database, type Gap, readRecord, Stage } from "../database.ts";
 import { findCircle, ofCircle } from "../events/conversation.ts";
 import { describeGap } from "../events/system-messages.ts";
 import { addEvent, decodeEvent, openGap } from "../events/table.ts";
-import { causeOf, isOfCircle, reasonOf } from "../failures.ts";
+import { causeOf, isTolerable } from "../failures.ts";
 import { ChainKeys } from "../keys/chain-keys.ts";
 import { Installation } from "../keys/installation.ts";
 import { listBlocked } from "../preference-copy.ts";
@@ -20,6 +19,7 @@ import { getDatabase, LOCK, Staging } from "../store.ts";
 import { toSlotKey } from "../tables/gaps.ts";
 import { hasGrantedKey } from "./granted-keys.ts";
 import { LocalCircle } from "./local-circle.ts";
+import { PageCache } from "./pages.ts";
 import type { Verified } from "./payload-reader.ts";
 import { getConversation } from "./roster.ts";
 
@@ -38,6 +38,7 @@ export class Session {
   readonly staging: Staging;
   readonly installation: Installation;
   readonly chain: ChainKeys;
+  readonly pages = new PageCache();
   /** Why entries were refused, and what could not be done. */
   readonly warnings: string[] = [];
   /** Whether a reader of what was sent is at an operator that cannot be reached now. */
@@ -59,16 +60,16 @@ export class Session {
   readonly #circles = new Map<string, LocalCircle>();
   #blocked: Set<string> | undefined;
 
-  private constructor(database: Database, staging: Staging, installation: Installation) {
+  protected constructor(database: Database, staging: Staging, installation: Installation, chain: ChainKeys) {
     this.database = database;
     this.staging = staging;
     this.installation = installation;
-    this.chain = new ChainKeys(staging);
+    this.chain = chain;
   }
 
   static async begin(): Promise<Session> {
     const staging = new Staging();
-    return new Session(await getDatabase(), staging, await Installation.load(staging));
+    return new Session(await getDatabase(), staging, await Installation.load(staging), new ChainKeys(staging));
   }
 
   /** Whether an AI uses this device. Its keys must have been loaded. */
@@ -133,7 +134,9 @@ export class Session {
   add(record: ReceivedEvent, stage: Stage): void {
     const { expiresMs, action } = decodeEvent(record);
     if (expiresMs > 0n && expiresMs <= Date.now() && action.case !== "signal") return;
-    this.staging.add((transaction) => addEvent(transaction, record, stage));
+    // An edit or a deletion also touches its target, and that one's other changes.
+    const subjects = action.case === "message" ? [record.id, record.sequence] : [];
+    this.staging.add((transaction) => addEvent(transaction, record, stage), ...subjects);
     const isOfCall = action.case === "signal" || (action.case === "message" && action.value.call !== undefined);
     if (isOfCall && stage === Stage.delivered) {
       this.staging.add((transaction) => transaction.objectStore("records").put(Date.now(), "callSeenMs"));
@@ -158,7 +161,7 @@ export class Session {
       // The user's own events come only from the archive.
       dueMs: sender === this.self ? undefined : 0,
     };
-    this.staging.add((transaction) => openGap(transaction, gap, placeholder));
+    this.staging.add((transaction) => openGap(transaction, gap, placeholder), gap.id, entry.sequence);
   }
 
   /** Warns of an entry that the device skips. */
@@ -210,7 +213,7 @@ export class Session {
       await step();
       return true;
     } catch (error) {
-      if (!isOfCircle(error) || (error instanceof ConnectError && reasonOf(error) === undefined)) throw error;
+      if (!isTolerable(error)) throw error;
       this.warnings.push(`${failure}: ${causeOf(error)}`);
       return false;
     }

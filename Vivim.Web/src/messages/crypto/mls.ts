@@ -1,5 +1,7 @@
 // The part of ts-mls that circles use: docs/spec/messages.md#mls. Each function throws Invalid for what it refuses.
 import { ed25519 } from "@noble/curves/ed25519.js";
+import { expand } from "@noble/hashes/hkdf.js";
+import { sha256 } from "@noble/hashes/sha2.js";
 import * as mls from "ts-mls";
 import { defaultClientConfig } from "ts-mls/clientConfig.js";
 import { makeKeyPackageRef, verifyKeyPackage } from "ts-mls/keyPackage.js";
@@ -7,6 +9,7 @@ import { unprotectPrivateMessage } from "ts-mls/messageProtection.js";
 import { type RatchetTree, removeLeafNode } from "ts-mls/ratchetTree.js";
 import { toLeafIndex } from "ts-mls/treemath.js";
 import { ensure, equal, Invalid, toHex } from "../../protocol/encoding.ts";
+import { isSignedByAsync } from "../../protocol/signature.ts";
 import { EMPTY } from "../bytes.ts";
 import type { PackageState } from "../database.ts";
 
@@ -58,7 +61,12 @@ const CAPABILITIES: mls.Capabilities = {
   credentials: ["basic"],
 };
 
-const loadingSuite = mls.getCiphersuiteImpl(mls.getCiphersuiteFromName(SUITE));
+/** Each message takes five short derivations and a signature. ts-mls would import a key into WebCrypto for each. */
+const loadingSuite = mls.getCiphersuiteImpl(mls.getCiphersuiteFromName(SUITE)).then((suite): mls.CiphersuiteImpl => ({
+  ...suite,
+  kdf: { ...suite.kdf, expand: async (secret, info, length) => expand(sha256, secret, info, length) },
+  signature: { ...suite.signature, verify: isSignedByAsync },
+}));
 
 const nowSeconds = () => BigInt(Math.floor(Date.now() / 1000));
 

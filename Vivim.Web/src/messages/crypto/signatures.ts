@@ -3,7 +3,7 @@ import { device, requireSession } from "../../device/device.ts";
 import type { PollVote } from "../../gen/vivim/v1/message_pb.js";
 import { didKey, didVivim, identifierOf, keyOf } from "../../protocol/did.ts";
 import { concat, frame, text, u32 } from "../../protocol/encoding.ts";
-import { isSignedBy } from "../../protocol/signature.ts";
+import { isSignedBy, isSignedByAsync } from "../../protocol/signature.ts";
 import { sign } from "../../protocol/signing.ts";
 
 /** A person, and the did:key that vouches for one of their leaves. */
@@ -25,6 +25,16 @@ export function verifySignature(domain: string, body: Uint8Array, key: Uint8Arra
   return (
     signature.length === SIGNATURE_BYTES && isSignedBy(key, frame(domain, device.genesis.chainId, body), signature)
   );
+}
+
+/** As `verifySignature`, for the many entries of a log. */
+export function verifySignatureAsync(
+  domain: string,
+  body: Uint8Array,
+  key: Uint8Array,
+  signature: Uint8Array,
+): Promise<boolean> {
+  return isSignedByAsync(key, frame(domain, device.genesis.chainId, body), signature);
 }
 
 /** Returns the identity of an MLS credential for an installation of this browser. */

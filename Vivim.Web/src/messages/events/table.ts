@@ -169,7 +169,8 @@ function isSignal({ record }: EventRow): boolean {
   return decodeEvent(record).action.case === "signal";
 }
 
-function createRow(record: ReceivedEvent, stage: Stage): EventRow {
+/** Derives the keys of an event's indexes. */
+export function createRow(record: ReceivedEvent, stage: Stage): EventRow {
   const { action, expiresMs } = decodeEvent(record);
   const order = Number(record.sequence);
   const row: EventRow = { record, stage };

@@ -8,7 +8,7 @@ import { hashAfter, RosterTree } from "../circles/roster-tree.ts";
 import { getConversation } from "../circles/roster.ts";
 import type { Session } from "../circles/session.ts";
 import { findCarried, isErased } from "../events/table.ts";
-import { getDatabase } from "../store.ts";
+import { type Change, getDatabase } from "../store.ts";
 import { addToJournal, listLasting } from "../tables/journal.ts";
 
 /** As long as a node keeps a message by default. */
@@ -48,10 +48,11 @@ export class Journal {
     this.#staged.add(toHex(id));
     if (changesRoster(body) && (await this.getRosters()).add(logged)) this.#rosterHashes.set(sequence, roster.hash);
     const conversation = getConversation(roster, self);
-    staging.add(async (transaction) => {
+    const change: Change = async (transaction) => {
       const carried = await findCarried(transaction, { conversation, sender: body.sender, sequence });
       await addToJournal(transaction, logged, conversation, carried && isErased(carried) ? EMPTY : signed.payload);
-    });
+    };
+    staging.add(change, toHex(id), sequence);
   }
 
   /** Returns the roster that an entry names, or for a restored packet at least that of its time. */

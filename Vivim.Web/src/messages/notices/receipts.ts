@@ -26,7 +26,7 @@ export async function oweReceipt(session: Session, record: ReceivedEvent, event:
   if (expiresMs > 0n && expiresMs <= Date.now()) return;
   const circle = findCircle(conversation);
   if (circle && !hasReceipts((await session.getCircle(circle)).state.roster)) return;
-  session.staging.add((transaction) => transaction.objectStore("owed").put({ id, conversation, sender }));
+  session.staging.add((transaction) => transaction.objectStore("owed").put({ id, conversation, sender }), id);
 }
 
 /** Repeating the last batch lets the nodes delete it, so a lively chat stores few notices. */

@@ -1,0 +1,109 @@
+// A node that serves logs, and the devices that write them. Import it dynamically, after fake-device.ts.
+import { mock } from "node:test";
+import { create, type MessageInitShape } from "@bufbuild/protobuf";
+import { ed25519 } from "@noble/curves/ed25519.js";
+import type { Session } from "../../src/device/database.ts";
+import {
+  type CircleKind,
+  CircleTermsSchema,
+  EntryBodySchema,
+  EntryPayloadSchema,
+  type LoggedEntry,
+  LoggedEntrySchema,
+} from "../../src/gen/vivim/v1/circle_pb.js";
+import {
+  GetMailboxResponseSchema,
+  MailboxStatus,
+  ReadEntriesResponseSchema,
+} from "../../src/gen/vivim/v1/messaging_pb.js";
+import { randomBytes } from "../../src/messages/bytes.ts";
+import { beginsEpoch, deriveCircleId, signEntry } from "../../src/messages/circles/entry.ts";
+import { Refusal } from "../../src/messages/failures.ts";
+import { ChainKeys } from "../../src/messages/keys/chain-keys.ts";
+import { messaging } from "../../src/messages/service.ts";
+import { didKey } from "../../src/protocol/did.ts";
+import { fromHex } from "../../src/protocol/encoding.ts";
+import { device } from "./fake-device.ts";
+
+/** The entries of a page. */
+export const PAGE_ENTRIES = 120;
+
+/** The node's operator. */
+export const HOME = didKey(randomBytes(32));
+
+const logs: FakeLog[] = [];
+
+/** A circle of the user's mailbox, to which one installation writes. */
+export class FakeLog {
+  readonly id: string;
+  readonly kind: CircleKind;
+  readonly writer: Session;
+  readonly seed = randomBytes(32);
+  readonly installation = ed25519.getPublicKey(this.seed);
+  readonly entries: LoggedEntry[] = [];
+  epoch = 0n;
+
+  private constructor(id: string, kind: CircleKind, writer: Session) {
+    this.id = id;
+    this.kind = kind;
+    this.writer = writer;
+  }
+
+  static async create(kind: CircleKind, writer: Session, peer = ""): Promise<FakeLog> {
+    const terms = create(CircleTermsSchema, { kind, home: HOME, peer });
+    const log = new FakeLog(deriveCircleId(terms, writer.did), kind, writer);
+    await log.append({ case: "create", value: terms });
+    logs.push(log);
+    return log;
+  }
+
+  get head(): bigint {
+    return this.entries.at(-1)?.sequence ?? 0n;
+  }
+
+  /** Runs a step that signs with the writer's key. */
+  async asWriter<T>(step: () => Promise<T>): Promise<T> {
+    const user = device.session;
+    device.session = this.writer;
+    return step().finally(() => (device.session = user));
+  }
+
+  async append(
+    content: MessageInitShape<typeof EntryBodySchema>["content"],
+    payload?: MessageInitShape<typeof EntryPayloadSchema>,
+  ): Promise<LoggedEntry> {
+    const body = create(EntryBodySchema, {
+      circle: this.id,
+      sender: this.writer.did,
+      key: didKey(this.writer.key.publicKey),
+      installation: this.installation,
+      counter: BigInt(this.entries.length + 1),
+      rosterHash: this.entries.length > 0 ? fromHex(this.id) : undefined,
+      content,
+    });
+    const entry = await this.asWriter(() => signEntry(body, payload && create(EntryPayloadSchema, payload)));
+    const logged = create(LoggedEntrySchema, { sequence: (this.head || BigInt(Date.now()) * 1_000n) + 1n, entry });
+    this.entries.push(logged);
+    if (beginsEpoch(body)) this.epoch = logged.sequence;
+    return logged;
+  }
+}
+
+/** Answers the calls of a synchronisation that only reads. The chain vouches for every key. */
+export function serveLogs(): void {
+  mock.method(ChainKeys.prototype, "loadMissing", async () => undefined);
+  mock.method(ChainKeys.prototype, "verify", async () => ({ isAgent: false, isFormer: false }));
+  mock.method(messaging, "publishKeyPackage", async () => undefined);
+  mock.method(messaging, "listKeyPackages", () => Promise.reject(new Refusal("MALFORMED", "the node takes no writes")));
+  mock.method(messaging, "getMailbox", async () => {
+    const items = logs.map(({ id, kind, head }) => ({ circle: id, kind, head, status: MailboxStatus.REQUEST }));
+    return create(GetMailboxResponseSchema, { items });
+  });
+  mock.method(messaging, "readEntries", async ({ circle, after }: { circle: string; after: bigint }) => {
+    const log = logs.find(({ id }) => id === circle);
+    if (!log) throw new Refusal("MALFORMED", "the node has no such log");
+    const entries = log.entries.filter(({ sequence }) => sequence > after).slice(0, PAGE_ENTRIES);
+    const next = entries.at(-1)?.sequence ?? after;
+    return create(ReadEntriesResponseSchema, { entries, next, hasMore: next < log.head, epoch: log.epoch });
+  });
+}

@@ -37,8 +37,15 @@ export type InstallationState = {
 /** What this device does once its entry is in the log. */
 export type Effects = { nextGroup?: Uint8Array; committer?: string; event?: ReceivedEvent; archived?: string[] };
 
-/** An entry that may have left, and has not come back in the log. It has a `sequence` once the home has taken it. */
-export type PendingEntry = Effects & { request: AppendEntryRequest; sequence?: bigint; stamp?: Uint8Array };
+/** An entry that may have left, and has not come back in the log. */
+export type PendingEntry = Effects & {
+  request: AppendEntryRequest;
+  /** Set once the home has acknowledged it. */
+  sequence?: bigint;
+  stamp?: Uint8Array;
+  /** The rest of its batch. A batch is never acknowledged: its events stay in the outbox until the log shows them. */
+  following?: PendingEntry[];
+};
 
 /** The key with which this installation writes to its friends or its archive, and who may have it. */
 export type Audience = {
@@ -279,7 +286,7 @@ export const STORES = [
 ] as const;
 
 /** The version of the database. Opening a later one closes it in the tabs of an earlier app. */
-export const VERSION = 4;
+export const VERSION = 5;
 
 /** A connection. */
 export type Database = IDBPDatabase<Schema>;
@@ -300,6 +307,7 @@ export async function openMessages(publicKey: Uint8Array): Promise<Database> {
       if (oldVersion < 2) createDeliveryStores(opened, transaction);
       if (oldVersion < 3) createHealingStores(opened);
       if (oldVersion < 4) transaction.objectStore("events").createIndex("thread", "thread");
+      // Version 5 changes no data. It shuts out the tabs that would take a pending batch for its first entry.
       // Opening reports the failure, and the earlier version stays whole.
       migrate(transaction, oldVersion).catch(() => transaction.error ?? transaction.abort());
     },

@@ -13,6 +13,7 @@ import {
   recover,
   registerAtCli,
   say,
+  sayOffline,
   startProvider,
 } from "./support/chat.ts";
 import { hasArchivedAll, imitateSafariStorage, readEpoch, spoilGroup } from "./support/message-store.ts";
@@ -432,6 +433,23 @@ test("history opens without the node, and a waiting message fails after a remova
   await ann.getByRole("menuitem", { name: "Delete" }).click();
   await findButton(ann, "Delete").click();
   await expect(findMessage(ann, /./)).toHaveText([/Glad to be here/]);
+});
+
+test("messages that were written offline leave as one batch, and arrive in order @soak", async ({ join }) => {
+  const [ann, ben] = await Promise.all([join("Ann Batch"), join("Ben Batch")]);
+  await openView(ann, "Chat");
+  await createCircle(ann, "Tunnel", [await readDid(ben)]);
+  await openView(ben, "Chat");
+  await openChat(ben, "Tunnel");
+  await findButton(ben, "Join").click();
+  await expect(ann.getByRole("log")).toContainText("joined");
+
+  const texts = [1, 2, 3, 4, 5].map((n) => `Offline ${n}`);
+  expect(await sayOffline(ann, texts)).toEqual(["0"]);
+  for (const page of [ann, ben]) {
+    await expect(findMessage(page, /./)).toHaveText(texts.map((text) => new RegExp(text)));
+    await expect(page.getByRole("alert")).toHaveCount(0);
+  }
 });
 
 test("a post to friends has a placeholder in the feed until its author sends it again @soak", async ({

@@ -1,6 +1,7 @@
 // Browser profiles that the released app has written, opened by this app after the node's upgrade.
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { Code } from "@connectrpc/connect";
 import { type BrowserContext, chromium, type Page, type Route } from "@playwright/test";
 import { ListHeadersRequestSchema } from "../../src/gen/vivim/v1/mining_pb.js";
 import { createAccount, expect, readDid, recordViolations, test as base } from "./fixtures.ts";
@@ -13,6 +14,7 @@ import {
   findMessage,
   openChat,
   say,
+  sayOffline,
 } from "./support/chat.ts";
 import { decode } from "./support/grpc-web.ts";
 import { CURRENT, locateRelease, TestNode } from "./support/node.ts";
@@ -176,7 +178,7 @@ test(`a profile of ${RELEASE} opens whole, and goes on posting and messaging @so
   await expect(ann.getByText("Admitted until")).toBeVisible();
 });
 
-test(`this app chats through a node of ${RELEASE}, which has no notices @soak`, async ({ openBrowser }) => {
+test(`this app chats through a node of ${RELEASE}, which has no notices or batches @soak`, async ({ openBrowser }) => {
   // An earlier test leaves the node upgraded, so this one has its own.
   const old = new TestNode();
   old.programs = RELEASED;
@@ -201,6 +203,9 @@ test(`this app chats through a node of ${RELEASE}, which has no notices @soak`, 
     await exchange(ann, ben, "Soup");
     await expect(findMessage(ben, /./)).toHaveText([/Soup\?/, /Soup!/]);
     await expectState(ann, "Soup?", "Sent");
+    const texts = [1, 2, 3, 4, 5].map((n) => `Offline ${n}`);
+    expect(await sayOffline(ann, texts)).toEqual([`${Code.Unimplemented}`]);
+    await expect(findMessage(ben, "Offline")).toContainText(texts);
     for (const page of [ann, ben]) await expect(page.getByRole("alert")).toHaveCount(0);
   } finally {
     await old.dispose();

@@ -1,6 +1,6 @@
 // A node that serves logs, and the devices that write them. Import it dynamically, after fake-device.ts.
 import { mock } from "node:test";
-import { create, type MessageInitShape } from "@bufbuild/protobuf";
+import { create, fromBinary, type MessageInitShape } from "@bufbuild/protobuf";
 import { ed25519 } from "@noble/curves/ed25519.js";
 import type { Session } from "../../src/device/database.ts";
 import {
@@ -10,6 +10,7 @@ import {
   EntryPayloadSchema,
   type LoggedEntry,
   LoggedEntrySchema,
+  type SignedEntry,
 } from "../../src/gen/vivim/v1/circle_pb.js";
 import {
   GetMailboxResponseSchema,
@@ -17,7 +18,7 @@ import {
   ReadEntriesResponseSchema,
 } from "../../src/gen/vivim/v1/messaging_pb.js";
 import { randomBytes } from "../../src/messages/bytes.ts";
-import { beginsEpoch, deriveCircleId, signEntry } from "../../src/messages/circles/entry.ts";
+import { beginsEpoch, deriveCircleId, isNamed, SALT_BYTES, signEntry } from "../../src/messages/circles/entry.ts";
 import { Refusal } from "../../src/messages/failures.ts";
 import { ChainKeys } from "../../src/messages/keys/chain-keys.ts";
 import { messaging } from "../../src/messages/service.ts";
@@ -50,7 +51,8 @@ export class FakeLog {
   }
 
   static async create(kind: CircleKind, writer: Session, peer = ""): Promise<FakeLog> {
-    const terms = create(CircleTermsSchema, { kind, home: HOME, peer });
+    const named = isNamed(kind) ? { name: "Lunch", salt: randomBytes(SALT_BYTES) } : {};
+    const terms = create(CircleTermsSchema, { kind, home: HOME, peer, ...named });
     const log = new FakeLog(deriveCircleId(terms, writer.did), kind, writer);
     await log.append({ case: "create", value: terms });
     logs.push(log);
@@ -81,10 +83,14 @@ export class FakeLog {
       rosterHash: this.entries.length > 0 ? fromHex(this.id) : undefined,
       content,
     });
-    const entry = await this.asWriter(() => signEntry(body, payload && create(EntryPayloadSchema, payload)));
+    return this.add(await this.asWriter(() => signEntry(body, payload && create(EntryPayloadSchema, payload))));
+  }
+
+  /** Takes an entry without checking it. */
+  add(entry: SignedEntry): LoggedEntry {
     const logged = create(LoggedEntrySchema, { sequence: (this.head || BigInt(Date.now()) * 1_000n) + 1n, entry });
     this.entries.push(logged);
-    if (beginsEpoch(body)) this.epoch = logged.sequence;
+    if (beginsEpoch(fromBinary(EntryBodySchema, entry.body))) this.epoch = logged.sequence;
     return logged;
   }
 }

@@ -1,6 +1,7 @@
 // Encrypts to a direct or named circle: docs/spec/messages.md#before-each-send. The same entry first makes the MLS
 // group equal to the roster and the chain.
-import { CircleRole } from "../../gen/vivim/v1/circle_pb.js";
+import { create, toBinary } from "@bufbuild/protobuf";
+import { CircleRole, EntryPayloadSchema, type Roster } from "../../gen/vivim/v1/circle_pb.js";
 import type { ReceivedEvent } from "../../gen/vivim/v1/message_pb.js";
 import { equal, fromHex, Invalid, toHex } from "../../protocol/encoding.ts";
 import { chunk } from "../bytes.ts";
@@ -14,36 +15,77 @@ import { Refusal } from "../failures.ts";
 import { listReturning } from "../healing/roster-merge.ts";
 import { type Addressee, convertKey, loadAddressees } from "../keys/directory.ts";
 import type { LocalCircle } from "./local-circle.ts";
-import { append, type Draft } from "./log-writer.ts";
+import { append, type Draft, tryAppendBatch } from "./log-writer.ts";
 import { getPeer, listJoined, roleOf } from "./roster.ts";
 import { OPENING, type Session } from "./session.ts";
 
 /** The group to encrypt in, the commit that leads to it, and the members who have no leaf there. */
 type Reconciled = { group: mls.Group; staged?: mls.Staged; isRestart: boolean; leafless: Addressee[] };
 
+/** The group in which the next messages are encrypted, and their readers. */
+type PreparedEpoch = Reconciled & { roster: Roster; members: Addressee[] };
+
 const MAX_LEAVES = 1_000;
+
+const MAX_BATCH_ENTRIES = 64;
+
+/** A batch takes no further event beyond this. Boxes for members without a leaf make it larger. */
+const MAX_BATCH_BYTES = 128 * 1024;
 
 /** Sends an event. Without one, it only renews the group. */
 export async function writeToGroup(session: Session, circle: LocalCircle, record?: ReceivedEvent): Promise<void> {
-  await append(session, circle, () => build(session, circle, record));
+  await append(session, circle, async () => createDraft(session, circle, await prepare(session, circle), record));
 }
 
-async function build(session: Session, circle: LocalCircle, record: ReceivedEvent | undefined): Promise<Draft> {
+/**
+ * Sends the first of some events as one batch, to a circle that this device has just written to. Returns how many the
+ * home has taken, which is 0 if the group needs a commit, or the home has refused the batch.
+ */
+export async function writeBatchToGroup(
+  session: Session,
+  circle: LocalCircle,
+  waiting: ReceivedEvent[],
+): Promise<number> {
+  if (circle.state.pending || circle.state.isRewound) return 0;
+  const epoch = await prepare(session, circle);
+  if (epoch.staged) return 0;
+  const drafts: Draft[] = [];
+  let bytes = 0;
+  for (const record of waiting.slice(0, MAX_BATCH_ENTRIES)) {
+    const draft = await createDraft(session, circle, epoch, record);
+    drafts.push(draft);
+    bytes += toBinary(EntryPayloadSchema, create(EntryPayloadSchema, draft.payload)).length;
+    if (bytes >= MAX_BATCH_BYTES) break;
+  }
+  return (await tryAppendBatch(session, circle, drafts)) ? drafts.length : 0;
+}
+
+async function prepare(session: Session, circle: LocalCircle): Promise<PreparedEpoch> {
   const roster = circle.readers;
   if (!roster || roleOf(roster, session.self) < CircleRole.MEMBER) {
     throw new Refusal("CIRCLE_FORBIDDEN", "Only the circle's members may write to it.");
   }
   const members = await loadAddressees(session.chain, listJoined(roster));
-  const { staged, isRestart, leafless, ...reconciled } = await reconcileOrRestart(session, circle, members);
+  const reconciled = await reconcileOrRestart(session, circle, members);
   // Members who have not yet followed a move or a merge must not have to wait for a resend.
-  leafless.push(...(await loadAddressees(session.chain, listReturning(circle.state))));
-  let { group } = reconciled;
+  reconciled.leafless.push(...(await loadAddressees(session.chain, listReturning(circle.state))));
+  return { ...reconciled, roster, members };
+}
+
+/** Advances the epoch's group, so that the next draft takes the next key. */
+async function createDraft(
+  session: Session,
+  circle: LocalCircle,
+  epoch: PreparedEpoch,
+  record: ReceivedEvent | undefined,
+): Promise<Draft> {
+  const { staged, isRestart, leafless, roster, members } = epoch;
   const effects: Effects = { committer: OPENING };
   let payload: Draft["payload"];
   const event = record && decodeEvent(record);
   if (record && event) {
-    const encrypted = await mls.encrypt(group, record.event);
-    group = encrypted.next;
+    const encrypted = await mls.encrypt(epoch.group, record.event);
+    epoch.group = encrypted.next;
     // Somebody who has never opened their messages has no key package, but keys on the chain.
     const keys = leafless.flatMap((member) =>
       member.sealingKeys.flatMap((key) => [convertKey(key)].filter((one) => !!one)),
@@ -57,8 +99,8 @@ async function build(session: Session, circle: LocalCircle, record: ReceivedEven
     // Another home has its own links, of which this operator knows nothing.
     if (roster.terms?.home === session.home) session.reportUnreachable(members);
   }
-  if (staged) effects.nextGroup = mls.encodeGroup(group);
-  else circle.group = group;
+  if (staged) effects.nextGroup = mls.encodeGroup(epoch.group);
+  else circle.group = epoch.group;
 
   const packet = {
     epoch: circle.state.epoch,

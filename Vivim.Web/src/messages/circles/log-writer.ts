@@ -1,6 +1,7 @@
 // Appends entries: docs/spec/messages.md#the-outbox. An entry is durable here before it leaves, and the same bytes are
 // sent until the home has answered.
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
+import { Code, ConnectError } from "@connectrpc/connect";
 import {
   CircleKind,
   type CircleTerms,
@@ -17,7 +18,7 @@ import { markFailed } from "../tables/delivery.ts";
 import { deriveCircleId, isAudience, signEntry } from "./entry.ts";
 import type { LocalCircle } from "./local-circle.ts";
 import { readLog } from "./log-reader.ts";
-import { acknowledge } from "./pending-entries.ts";
+import { abandon, acknowledge, chainEntries, listEntries } from "./pending-entries.ts";
 import type { Session } from "./session.ts";
 
 /** An entry before it is signed. */
@@ -36,6 +37,7 @@ const POLL_PAUSE_MS = 50;
 
 const pause = (delayMs: number) => new Promise((resolve) => setTimeout(resolve, delayMs));
 const isWorthRebuilding = (error: unknown) => ["CIRCLE_CONFLICT", "ENTRY_REPLAYED"].includes(reasonOf(error) ?? "");
+const isFinal = (error: unknown) => !isRetryable(error) && reasonOf(error) !== undefined;
 
 /** Reads a circle that only needs its terms to exist, and creates it if the home lacks it. */
 export async function openCircle(session: Session, terms: CircleTerms, succession?: Succession): Promise<LocalCircle> {
@@ -43,7 +45,7 @@ export async function openCircle(session: Session, terms: CircleTerms, successio
   if (await settle(session, circle)) return circle;
   try {
     const draft: Draft = { body: { content: { case: "create", value: terms }, succession } };
-    await submit(session, circle, await sign(session, circle, draft, terms.home));
+    await submit(session, circle, await storePending(session, circle, [draft], terms.home));
   } catch (error) {
     if (reasonOf(error) !== "CIRCLE_EXISTS") throw error;
     await readLog(session, circle);
@@ -60,13 +62,8 @@ export async function append(
 ): Promise<bigint> {
   for (let attempt = 1; ; attempt++) {
     await settle(session, circle);
-    if (circle.state.pending) {
-      throw new Refusal("HOME_UNREACHABLE", "The circle's operator has not yet delivered your last entry here.");
-    }
-    if (circle.state.isRewound) {
-      throw new Refusal("HOME_UNREACHABLE", "The circle's operator has not yet delivered its whole log here.");
-    }
-    const pending = await sign(session, circle, await build(), home ?? circle.home);
+    requireSettled(circle);
+    const pending = await storePending(session, circle, [await build()], home ?? circle.home);
     try {
       return await submit(session, circle, pending);
     } catch (error) {
@@ -76,13 +73,37 @@ export async function append(
   }
 }
 
+/** Appends messages as one batch, to a circle that was just read. Returns false if the home has refused them all. */
+export async function tryAppendBatch(session: Session, circle: LocalCircle, drafts: Draft[]): Promise<boolean> {
+  const pending = await storePending(session, circle, drafts, circle.home);
+  let sequence: bigint;
+  try {
+    sequence = await send(session, circle, pending);
+  } catch (error) {
+    if (isFinal(error)) return false;
+    throw error;
+  }
+  await awaitEcho(session, circle, sequence);
+  return true;
+}
+
+/** Refuses to write while the log lacks what this device has written or read before. */
+export function requireSettled({ state }: LocalCircle): void {
+  if (state.pending) {
+    throw new Refusal("HOME_UNREACHABLE", "The circle's operator has not yet delivered your last entry here.");
+  }
+  if (state.isRewound) {
+    throw new Refusal("HOME_UNREACHABLE", "The circle's operator has not yet delivered its whole log here.");
+  }
+}
+
 /** Reads the log, and learns the fate of an entry that an earlier operation has left open. Returns as `readLog`. */
 export async function settle(session: Session, circle: LocalCircle): Promise<boolean> {
   const exists = await readLog(session, circle);
   const { pending } = circle.state;
   if (!pending || circle.state.successor) return exists;
   if (isBuiltAnew(session, circle, pending)) {
-    circle.state.pending = undefined;
+    abandon(circle);
     await session.save(circle);
     return exists;
   }
@@ -91,7 +112,8 @@ export async function settle(session: Session, circle: LocalCircle): Promise<boo
   } catch (error) {
     if (circle.state.pending || !isOfCircle(error)) throw error;
     // An event is still in the outbox, and will be encrypted anew.
-    if (!isWorthRebuilding(error)) session.warnings.push(`An earlier entry has failed: ${causeOf(error)}`);
+    const isQuiet = isWorthRebuilding(error) || reasonOf(error) === "METHOD_UNKNOWN";
+    if (!isQuiet) session.warnings.push(`An earlier entry has failed: ${causeOf(error)}`);
   }
   return readLog(session, circle);
 }
@@ -105,10 +127,26 @@ function isBuiltAnew({ home }: Session, { kind }: LocalCircle, { request }: Pend
   return (kind === CircleKind.DIRECT || isAudience(kind)) && !!request.entry?.payload.length && request.home !== home;
 }
 
+/** Signs an entry or a batch, and makes it durable together with the circle's group. */
+async function storePending(
+  session: Session,
+  circle: LocalCircle,
+  drafts: Draft[],
+  home: string,
+): Promise<PendingEntry> {
+  // Reading may have renewed the installation, and a leaf without a package would soon be removed.
+  await session.installation.publish(session.home);
+  const entries: PendingEntry[] = [];
+  for (const draft of drafts) entries.push(await sign(session, circle, draft, home));
+  const pending = chainEntries(entries);
+  if (!pending) throw new RangeError("A batch needs an entry.");
+  circle.state.pending = pending;
+  await session.save(circle);
+  return pending;
+}
+
 async function sign(session: Session, circle: LocalCircle, draft: Draft, home: string): Promise<PendingEntry> {
   const { installation } = session;
-  // Reading may have renewed the installation, and a leaf without a package would soon be removed.
-  await installation.publish(session.home);
   const body = create(EntryBodySchema, draft.body);
   body.circle = circle.id;
   body.sender = session.self;
@@ -118,32 +156,35 @@ async function sign(session: Session, circle: LocalCircle, draft: Draft, home: s
   body.height = session.chain.get(session.self).height;
   if (body.content.case !== "create" && body.rosterHash.length === 0) body.rosterHash = circle.roster.hash;
   const entry = await signEntry(body, draft.payload && create(EntryPayloadSchema, draft.payload));
-  const pending = { ...draft.effects, request: create(AppendEntryRequestSchema, { entry, home }) };
-  circle.state.pending = pending;
-  await session.save(circle);
-  return pending;
+  return { ...draft.effects, request: create(AppendEntryRequestSchema, { entry, home }) };
 }
 
 async function submit(session: Session, circle: LocalCircle, pending: PendingEntry): Promise<bigint> {
   const wasAcknowledged = pending.sequence !== undefined;
   const sequence = pending.sequence ?? (await send(session, circle, pending));
-  const latest = wasAcknowledged ? await offerAgain(session, circle, pending) : sequence;
+  await awaitEcho(session, circle, wasAcknowledged ? await offerAgain(session, circle, pending) : sequence);
+  return sequence;
+}
+
+/** Reads the log until it shows what is pending, which it must by the sequence `latest`. */
+async function awaitEcho(session: Session, circle: LocalCircle, latest: bigint): Promise<void> {
   const { state } = circle;
   for (let poll = 0; poll < MAX_POLLS; poll++) {
     await readLog(session, circle);
-    if (!state.pending) break;
+    const { pending } = state;
+    if (!pending) break;
     if (pending.request.home === session.home || state.cursor >= latest) {
       const problem = "The circle's operator has acknowledged an entry that its log lacks.";
-      const lost = pending.event;
+      // The events of a batch are still in the outbox.
+      const lost = pending.sequence === undefined ? undefined : pending.event;
       if (lost) session.staging.add((transaction) => markFailed(transaction, lost.id, problem));
       // If it had a commit, the reader has noticed.
-      state.pending = undefined;
+      abandon(circle);
       await session.save(circle);
       throw new Refusal("ENTRY_LOST", problem);
     }
     await pause(POLL_PAUSE_MS);
   }
-  return sequence;
 }
 
 /**
@@ -158,18 +199,31 @@ async function offerAgain(session: Session, { id, state }: LocalCircle, pending:
   return refused > 0 || state.isShutOut ? 0n : head;
 }
 
+/** Returns the sequence of the entry, or of the last one of its batch. */
 async function send(session: Session, circle: LocalCircle, pending: PendingEntry): Promise<bigint> {
   let sequence: bigint;
   try {
+    if (pending.following) return await sendBatch(pending);
     ({ sequence, stamp: pending.stamp } = await messaging.appendEntry(pending.request));
   } catch (error) {
-    if (isRetryable(error) || reasonOf(error) === undefined) throw error;
+    if (!isFinal(error)) throw error;
     if (reasonOf(error) === "ENTRY_REPLAYED") await session.installation.renew();
-    circle.state.pending = undefined;
+    abandon(circle);
     await session.save(circle);
     throw error;
   }
   acknowledge(session, pending, sequence);
   await session.save(circle);
   return sequence;
+}
+
+async function sendBatch(pending: PendingEntry): Promise<bigint> {
+  const entries = listEntries(pending).flatMap(({ request }) => request.entry ?? []);
+  try {
+    return (await messaging.appendEntries({ entries, home: pending.request.home })).sequence;
+  } catch (error) {
+    // A proxy that does not know the route gives no reason, and the conversation would wait for good.
+    const isUnknown = error instanceof ConnectError && error.code === Code.Unimplemented;
+    throw isUnknown ? new Refusal("METHOD_UNKNOWN", "The circle's operator takes no batches.") : error;
+  }
 }

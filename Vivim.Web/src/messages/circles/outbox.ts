@@ -18,9 +18,10 @@ import { markFailed } from "../tables/delivery.ts";
 import { findNewest } from "../tables/lineage.ts";
 import { postToFriends } from "./audience-writer.ts";
 import { SALT_BYTES } from "./entry.ts";
-import { writeToGroup } from "./group-writer.ts";
+import { writeBatchToGroup, writeToGroup } from "./group-writer.ts";
 import type { LocalCircle } from "./local-circle.ts";
-import { openCircle, settle } from "./log-writer.ts";
+import { openCircle, requireSettled, settle } from "./log-writer.ts";
+import { listEntries } from "./pending-entries.ts";
 import { SHUT_OUT, tryMerge } from "./roster-writer.ts";
 import type { Session } from "./session.ts";
 
@@ -65,7 +66,8 @@ export async function enqueueEvent(conversation: string, draft: EventDraft): Pro
 export async function tryWithdraw(id: string): Promise<boolean> {
   const database = await getDatabase();
   if ((await database.get("events", id))?.stage !== Stage.outbox) return false;
-  if ((await database.getAll("circles")).some(({ pending }) => pending?.event?.id === id)) return false;
+  const entries = (await database.getAll("circles")).flatMap(({ pending }) => listEntries(pending));
+  if (entries.some(({ event }) => event?.id === id)) return false;
   await commit((transaction) => removeEvent(transaction, id));
   return true;
 }
@@ -73,11 +75,7 @@ export async function tryWithdraw(id: string): Promise<boolean> {
 /** Sends what waits for a conversation. */
 export async function flush(session: Session, conversation: string): Promise<void> {
   const circle = await openConversation(session, conversation);
-  // Opening has settled the entry of an earlier operation, which may have been one of these.
-  for (const record of await listOutbox(session.database)) {
-    if (record.conversation !== conversation) continue;
-    await (circle.kind === CircleKind.FRIENDS ? postToFriends : writeToGroup)(session, circle, record);
-  }
+  await sendWaiting(session, circle, conversation);
   // The node takes an answer for accepting a request.
   for (const answered of await session.listCircles()) {
     if (answered.state.conversation !== conversation || answered.state.status !== MailboxStatus.REQUEST) continue;
@@ -101,6 +99,27 @@ export async function retry(session: Session, conversation: string): Promise<voi
     await session.staging.commit();
     session.hasChanged = true;
     session.warnings.push(`A message that waited has failed: ${causeOf(error)}`);
+  }
+}
+
+/** The first event goes alone, with the commit that the group may need. The others follow in batches. */
+async function sendWaiting(session: Session, circle: LocalCircle, conversation: string): Promise<void> {
+  // Opening has settled the entries of an earlier operation, which may have been some of these.
+  const waiting = (await listOutbox(session.database)).filter((record) => record.conversation === conversation);
+  const isPost = circle.kind === CircleKind.FRIENDS;
+  let mayBatch = !isPost;
+  for (let sent = 0, next = waiting[0]; next; next = waiting[sent]) {
+    // Until the log shows a batch, its events must neither be sent again nor overtaken.
+    const { pending } = circle.state;
+    if (pending?.event && pending.sequence === undefined) requireSettled(circle);
+    if (mayBatch && sent > 0 && waiting.length - sent > 1) {
+      const batched = await writeBatchToGroup(session, circle, waiting.slice(sent));
+      sent += batched;
+      mayBatch = batched > 0;
+    } else {
+      await (isPost ? postToFriends : writeToGroup)(session, circle, next);
+      sent++;
+    }
   }
 }
 

@@ -4,6 +4,23 @@ import { markArchived } from "../events/table.ts";
 import type { LocalCircle } from "./local-circle.ts";
 import type { Session } from "./session.ts";
 
+/** Makes the first of some entries the pending one, which the others follow. */
+export function chainEntries([first, ...following]: PendingEntry[]): PendingEntry | undefined {
+  return first && following.length > 0 ? { ...first, following } : first;
+}
+
+/** Lists a pending entry and the rest of its batch. */
+export function listEntries(pending: PendingEntry | undefined): PendingEntry[] {
+  return pending ? [pending, ...(pending.following ?? [])] : [];
+}
+
+/** Gives up the pending entry or batch. The caller saves the circle. */
+export function abandon({ state }: LocalCircle): void {
+  // Readers skip only so many keys of a sender, so a batch that has used some up is followed by a commit.
+  if (state.pending?.following) state.committer = undefined;
+  state.pending = undefined;
+}
+
 /** The home has the entry, so its event leaves the outbox. */
 export function acknowledge(session: Session, pending: PendingEntry, sequence: bigint): void {
   pending.sequence = sequence;
@@ -26,5 +43,5 @@ export function complete(
     circle.state.committer = pending.committer;
     circle.state.needsRestart = false;
   }
-  circle.state.pending = undefined;
+  circle.state.pending = chainEntries(pending.following ?? []);
 }

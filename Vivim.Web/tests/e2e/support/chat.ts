@@ -54,6 +54,23 @@ export async function say(page: Page, text: string): Promise<void> {
   await page.keyboard.press("Enter");
 }
 
+/** Writes into the open chat while offline. Returns the statuses of the batches with which the messages then leave. */
+export async function sayOffline(page: Page, texts: string[]): Promise<string[]> {
+  const statuses: string[] = [];
+  await page.context().setOffline(true);
+  for (const text of texts) {
+    await say(page, text);
+    await expectState(page, text, "Waiting");
+  }
+  page.on("response", (response) => {
+    // Only a refusal has its status in the headers.
+    if (response.url().endsWith("/AppendEntries")) statuses.push(response.headers()["grpc-status"] ?? "0");
+  });
+  await page.context().setOffline(false);
+  for (const text of texts) await expectState(page, text, /^(Sent|Delivered)/);
+  return statuses;
+}
+
 /** Asks the assistant in a new thread. */
 export async function askAssistant(page: Page, text: string): Promise<void> {
   await page.goto("/chat/assistant");

@@ -1,0 +1,312 @@
+// Waiting messages leave in batches: docs/spec/messages.md#the-outbox.
+import "fake-indexeddb/auto";
+import { deepEqual, equal, ok, rejects } from "node:assert/strict";
+import { beforeEach, mock, test } from "node:test";
+import { create, fromBinary } from "@bufbuild/protobuf";
+import { Code, ConnectError } from "@connectrpc/connect";
+import { openDB } from "idb";
+import { getMessagesName } from "../src/device/database.ts";
+import { ErrorInfoSchema } from "../src/gen/google/rpc/error_details_pb.js";
+import { CircleKind, EntryBodySchema, EntryPayloadSchema, type SignedEntry } from "../src/gen/vivim/v1/circle_pb.js";
+import { MessageEventSchema } from "../src/gen/vivim/v1/message_pb.js";
+import { type AppendEntryRequest, ReadEntriesResponseSchema } from "../src/gen/vivim/v1/messaging_pb.js";
+import { randomBytes } from "../src/messages/bytes.ts";
+import type { Group } from "../src/messages/crypto/mls.ts";
+import { openMessages, readRecord, STORES } from "../src/messages/database.ts";
+import { didKey } from "../src/protocol/did.ts";
+import { toHex } from "../src/protocol/encoding.ts";
+import { keyFromSeed } from "../src/protocol/signing.ts";
+import { device } from "./support/fake-device.ts";
+import { createPerson, say } from "./support/messages.ts";
+import { mls } from "./support/patched-mls.ts";
+
+const { FakeLog, HOME, serveLogs } = await import("./support/fake-log.ts");
+const { enqueueEvent, flush, tryWithdraw } = await import("../src/messages/circles/outbox.ts");
+const { Session } = await import("../src/messages/circles/session.ts");
+const { issueCredential } = await import("../src/messages/crypto/signatures.ts");
+const { ofCircle } = await import("../src/messages/events/conversation.ts");
+const { listOutbox } = await import("../src/messages/events/table.ts");
+const { reasonOf } = await import("../src/messages/failures.ts");
+const { listMessages } = await import("../src/messages/history.ts");
+const { ChainKeys } = await import("../src/messages/keys/chain-keys.ts");
+const { messaging } = await import("../src/messages/service.ts");
+const { getDatabase } = await import("../src/messages/store.ts");
+
+type Log = Awaited<ReturnType<typeof FakeLog.create>>;
+
+const count = (last: number) => Array.from({ length: last }, (_, i) => `${i + 1}`);
+const TEXTS = count(5);
+
+const keys = new Map<string, string>();
+const packages = new Map<string, Uint8Array>();
+const user = await signIn();
+
+/** The log of the running test. */
+let log: Log;
+/** The size of each batch that the node was offered. */
+let batches: number[];
+/** Stands between the device and a home that takes batches. */
+let onBatch: (append: () => bigint) => bigint | Promise<bigint>;
+let warnings: string[];
+
+device.session = user;
+serveLogs();
+mock.method(Session.prototype, "listBlocked", async () => new Set());
+mock.method(ChainKeys.prototype, "load", async () => undefined);
+mock.method(ChainKeys.prototype, "get", (person: string) => {
+  const key = keys.get(person);
+  return { signingKey: key, keys: new Map([[key, { isAgent: false }]]), unproven: new Set(), height: 1n };
+});
+mock.method(messaging, "listKeyPackages", async ({ persons }: { persons: string[] }) => ({
+  persons: persons.map((person) => ({ keyPackages: [packages.get(person)].filter(Boolean), isUnknown: false })),
+}));
+mock.method(messaging, "publishKeyPackage", async ({ keyPackage }: { keyPackage: Uint8Array }) =>
+  packages.set(user.did, keyPackage),
+);
+mock.method(messaging, "appendEntry", async ({ entry }: AppendEntryRequest) => ({
+  sequence: appendAtHome(entry ? [entry] : []),
+}));
+mock.method(messaging, "appendEntries", async ({ entries }: { entries: SignedEntry[] }) => {
+  batches.push(entries.length);
+  return { sequence: await onBatch(() => appendAtHome(entries)) };
+});
+const database = await getDatabase();
+
+beforeEach(() => {
+  batches = [];
+  warnings = [];
+  onBatch = (append) => append();
+});
+
+async function signIn() {
+  const session = { did: createPerson(), key: await keyFromSeed(randomBytes(32)), isConfirmed: true };
+  keys.set(session.did, didKey(session.key.publicKey));
+  return session;
+}
+
+function refuse(code: Code, reason?: string): never {
+  const details = reason ? [{ desc: ErrorInfoSchema, value: { reason } }] : [];
+  throw new ConnectError(reason ?? "no answer", code, undefined, details);
+}
+
+/** Takes all entries or none. The end of the log may be repeated. */
+function appendAtHome(entries: SignedEntry[]): bigint {
+  const find = ({ body }: SignedEntry) => log.entries.find(({ entry }) => entry && toHex(entry.body) === toHex(body));
+  const known = entries.map(find);
+  if (known[0]) return known.at(-1)?.sequence ?? refuse(Code.AlreadyExists, "ENTRY_REPLAYED");
+  for (const { content } of entries.map(({ body }) => fromBinary(EntryBodySchema, body))) {
+    if (content.case === "packet" && content.value.epoch !== log.epoch) refuse(Code.Aborted, "CIRCLE_CONFLICT");
+  }
+  for (const entry of entries) log.add(entry);
+  return log.head;
+}
+
+/** One operation, which knows only what earlier ones have stored. */
+async function send(conversation: string, home = HOME): Promise<void> {
+  const session = await Session.begin();
+  Object.assign(session, { home });
+  await flush(session, conversation).finally(() => warnings.push(...session.warnings));
+  await session.staging.commit();
+}
+
+async function enqueue(conversation: string, texts: string[]): Promise<string[]> {
+  const ids: string[] = [];
+  for (const text of texts) ids.push(await enqueueEvent(conversation, { action: say(text) }));
+  return ids;
+}
+
+/** A direct conversation in which some messages wait. */
+async function writeOffline(texts = TEXTS) {
+  const peer = await signIn();
+  log = await FakeLog.create(CircleKind.DIRECT, peer, user.did);
+  const own = await mls.createPackage(await log.asWriter(() => issueCredential(log.installation)), log.seed);
+  packages.set(peer.did, own.encoded);
+  const ids = await enqueue(peer.did, texts);
+  let group: Group | undefined;
+  let cursor = 0;
+  const seen: string[] = [];
+
+  /** Returns what the peer has decrypted. An asterisk marks a message with a commit. */
+  async function read(): Promise<string[]> {
+    for (const { entry } of log.entries.slice(cursor)) {
+      ok(entry);
+      const { content, sender } = fromBinary(EntryBodySchema, entry.body);
+      if (content.case !== "packet" || sender === peer.did) continue;
+      const { welcome, commit } = content.value;
+      if (welcome.length > 0) group = await mls.join(welcome, [own], log.seed);
+      else if (group && commit.length > 0) group = (await mls.processCommit(group, commit)).next;
+      ok(group);
+      const { next, data } = await mls.decrypt(group, fromBinary(EntryPayloadSchema, entry.payload).privateMessage);
+      group = next;
+      const { action } = fromBinary(MessageEventSchema, data);
+      ok(action.case === "message");
+      seen.push(`${action.value.content?.text}${welcome.length + commit.length > 0 ? "*" : ""}`);
+    }
+    cursor = log.entries.length;
+    return seen;
+  }
+
+  async function commitAsPeer(): Promise<void> {
+    await read();
+    ok(group);
+    const { next, commit } = await mls.commit(group, [], []);
+    group = next;
+    await log.append({ case: "packet", value: { epoch: log.epoch, recipient: user.did, commit } });
+  }
+
+  return { peer: peer.did, ids, read, commitAsPeer };
+}
+
+async function expectSent(conversation: string, texts = TEXTS): Promise<void> {
+  const messages = (await listMessages(conversation, 1_000)).filter(({ sender }) => sender === user.did);
+  deepEqual(messages.map(({ content }) => content.text).slice(-texts.length), texts);
+  deepEqual(await listOutbox(database), []);
+  equal((await database.get("circles", log.id))?.pending, undefined);
+  deepEqual(warnings, []);
+}
+
+test("the first message goes alone, and the others in batches of 64", async () => {
+  const texts = count(70);
+  const { peer, read } = await writeOffline(texts);
+  await send(peer);
+
+  deepEqual(batches, [64, 5]);
+  deepEqual(await read(), ["1*", ...texts.slice(1)]);
+  await expectSent(peer, texts);
+});
+
+test("a batch whose answer is lost arrives once, and cannot be withdrawn meanwhile", async () => {
+  const { peer, ids, read } = await writeOffline();
+  onBatch = (append) => {
+    append();
+    refuse(Code.Unavailable);
+  };
+  await rejects(send(peer), /no answer/);
+  equal((await listOutbox(database)).length, 4);
+  for (const id of ids) equal(await tryWithdraw(id), false);
+  await send(peer);
+
+  deepEqual(batches, [4]);
+  deepEqual(await read(), ["1*", "2", "3", "4", "5"]);
+  await expectSent(peer);
+});
+
+for (const reason of ["METHOD_UNKNOWN", undefined]) {
+  test(`a home that answers ${reason ?? "a bare UNIMPLEMENTED"} gets a commit, and the messages singly`, async () => {
+    const { peer, read } = await writeOffline();
+    onBatch = () => refuse(Code.Unimplemented, reason);
+    await send(peer);
+
+    deepEqual(batches, [4]);
+    deepEqual(await read(), ["1*", "2*", "3", "4", "5"]);
+    await expectSent(peer);
+  });
+}
+
+test("an old home's refusal of an earlier operation's batch warns of nothing", async () => {
+  const { peer, read } = await writeOffline();
+  onBatch = () => refuse(Code.Unavailable);
+  await rejects(send(peer), /no answer/);
+  onBatch = () => refuse(Code.Unimplemented, "METHOD_UNKNOWN");
+  await send(peer);
+
+  deepEqual(await read(), ["1*", "2*", "3*", "4", "5"]);
+  await expectSent(peer);
+});
+
+test("a batch that a commit has overtaken is encrypted anew, in order", async () => {
+  const { peer, read, commitAsPeer } = await writeOffline();
+  onBatch = async (append) => {
+    await commitAsPeer();
+    return append();
+  };
+  await send(peer);
+
+  deepEqual(batches, [4]);
+  deepEqual(await read(), ["1*", "2*", "3", "4", "5"]);
+  await expectSent(peer);
+});
+
+test("a batch whose tab closes before it leaves is sent as it was stored, ahead of later messages", async () => {
+  const { peer, read } = await writeOffline();
+  onBatch = () => Promise.reject(new Error("closed"));
+  await rejects(send(peer), /closed/);
+  const stored = (await database.get("circles", log.id))?.pending?.following?.at(-1)?.request.entry;
+  onBatch = (append) => append();
+  await enqueue(peer, ["6"]);
+  await send(peer);
+
+  deepEqual(log.entries.at(-2)?.entry, stored);
+  deepEqual(await read(), ["1*", "2", "3", "4", "5", "6"]);
+  await expectSent(peer, count(6));
+});
+
+test("a tab that closes when it has read half of its batch leaves the rest to the next", async (context) => {
+  const { peer, read } = await writeOffline();
+  onBatch = (append) => {
+    const after = log.head;
+    const sequence = append();
+    context.mock.method(messaging, "readEntries", async (request: { after: bigint }) => {
+      if (request.after > after) throw new Error("closed");
+      const entries = log.entries.slice(-4, -2);
+      return create(ReadEntriesResponseSchema, { entries, next: after + 2n, hasMore: true, epoch: log.epoch });
+    });
+    return sequence;
+  };
+  await rejects(send(peer), /closed/);
+  context.mock.restoreAll();
+  equal((await listOutbox(database)).length, 2);
+  const { seed } = (await readRecord(database, "installation")) ?? {};
+  await send(peer);
+
+  deepEqual(batches, [4]);
+  deepEqual(await read(), ["1*", "2", "3", "4", "5"]);
+  deepEqual((await readRecord(database, "installation"))?.seed, seed);
+  await expectSent(peer);
+});
+
+test("a batch that the home acknowledges and loses stays in the outbox, and has not failed", async () => {
+  const { peer, read } = await writeOffline();
+  onBatch = () => log.head + 4n;
+  await rejects(send(peer), (error) => reasonOf(error) === "ENTRY_LOST");
+  equal(await database.count("failures"), 0);
+  onBatch = (append) => append();
+  await send(peer);
+
+  deepEqual(await read(), ["1*", "2*", "3", "4", "5"]);
+  await expectSent(peer);
+});
+
+test("nothing is encrypted twice while another operator has yet to deliver the batch", async (context) => {
+  const elsewhere = didKey(randomBytes(32));
+  log = await FakeLog.create(CircleKind.PRIVATE, user);
+  const conversation = ofCircle(log.id);
+  await enqueue(conversation, TEXTS);
+  context.mock.method(globalThis, "setTimeout", (callback: () => void) => setImmediate(callback));
+  let deliver = () => 0n;
+  onBatch = (append) => {
+    deliver = append;
+    return log.head + 4n;
+  };
+  await send(conversation, elsewhere);
+  await enqueue(conversation, ["6"]);
+  await rejects(send(conversation, elsewhere), (error) => reasonOf(error) === "HOME_UNREACHABLE");
+  deepEqual(batches, [4, 4]);
+  deliver();
+  await send(conversation, elsewhere);
+
+  equal(log.entries.filter(({ entry }) => entry?.payload.length).length, 6);
+  await expectSent(conversation, count(6));
+});
+
+test("a store from before batches opens with its pending entry", async () => {
+  const publicKey = randomBytes(32);
+  const state = { id: "circle", pending: { request: { home: HOME }, sequence: 7n } };
+  const earlier = await openDB(getMessagesName(publicKey), 4, {
+    upgrade: (opened) => STORES.forEach((name) => opened.createObjectStore(name, { keyPath: "id" })),
+  });
+  await earlier.put("circles", state);
+  earlier.close();
+
+  deepEqual(await (await openMessages(publicKey)).get("circles", state.id), state);
+});

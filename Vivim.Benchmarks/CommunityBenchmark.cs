@@ -174,6 +174,6 @@ internal sealed class CommunityBenchmark(BenchmarkNode node, IReadOnlyList<Autho
     private Task React(CommunityMember member)
     {
         var page = seen;
-        return member.React(Hash256.FromHex(page[random.Next(page.Count)].Id), $"{random.Next(1_000)}");
+        return member.React(Hash256.FromHex(page[random.Next(page.Count)].Id), $"{Random.Shared.Next(1_000_000)}");
     }
 }

@@ -147,7 +147,11 @@ public sealed class BlockMaker : JournaledActor
         var (parameters, deadline) = (tip.System.Parameters, tip.Validators.Count == 1 ? TimeSpan.MaxValue : settings.StepDeadline);
         var timeout = reapTimeout.Next();
         var maxTransactions = settings.Capacity.GetTransactions(parameters);
-        var reaped = await PoolReaper.Collect(maxTransactions, parameters.MaxBlockBytes, reap => Reap(reap, timeout));
+        var reapBegun = settings.Clock.GetTimestamp();
+        var reaped = await PoolReaper.Collect(
+            maxTransactions,
+            parameters.MaxBlockBytes,
+            reap => Reap(reap, reap.Shares == PoolPartitions.Count ? timeout : timeout - settings.Clock.GetElapsedTime(reapBegun)));
         var candidates = new List<Transaction>();
         foreach (var envelope in InTime(PoolReaper.Interleave(reaped), deadline))
         {
@@ -183,6 +187,8 @@ public sealed class BlockMaker : JournaledActor
 
     private async Task<Reaped> Reap(Reap reap, TimeSpan timeout)
     {
+        // A second request gets only what the first has left of the time.
+        if (timeout <= TimeSpan.Zero) return new Reaped([]);
         try
         {
             return await AskTimed(reap, timeout + LateAnswerLimit).WaitAsync(timeout);

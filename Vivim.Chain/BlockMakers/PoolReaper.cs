@@ -22,9 +22,9 @@ internal static class PoolReaper
         var reaped = await Task.WhenAll(requests.Select(ask));
         var isFull = reaped.Sum(one => one.Transactions.Count) >= FullEnough * maxTransactions
             || reaped.Sum(CountBytes) >= FullEnough * maxBytes;
-        if (isFull) return reaped;
-
         var busy = requests.FindAll(request => FillsShare(reaped[request.Partition], request));
+        if (isFull || busy.Count == PoolPartitions.Count) return reaped;
+
         await Task.WhenAll(busy.Select(async request =>
         {
             var more = await ask(request with { Shares = busy.Count });

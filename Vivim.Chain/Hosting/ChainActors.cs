@@ -62,12 +62,7 @@ internal sealed class ChainActors
         var flushHeights = stores.Branches is null ? snapshots.EveryHeights : MinedFlushHeights;
         var ledger = Props.Create(() => new LedgerActor(stores.Ledger, verified, settings.KeepBlocks, flushHeights, Capacity));
         Ledger = system.ActorOf(ledger.WithDispatcher(LedgerActor.Dispatcher), "ledger");
-        var trustsMembers = !node.Cluster.IsAlone && node.Cluster.Tls is not null && !settings.VerifiesAllSignatures;
-        Action<Hash256>? vouch = trustsMembers ? node.Own(new SignatureVouching(node.Peers, verified, clock)).Vouch : null;
-        var verifier = Props.Create(() => new SignatureVerifier(genesis.ChainId, verified, vouch))
-            .WithDispatcher(SignatureVerifier.Dispatcher);
-        var router = new RoundRobinPool(Environment.ProcessorCount).WithSupervisorStrategy(new ObservedStrategy());
-        Verifiers = system.ActorOf(verifier.WithRouter(router), "verifiers");
+        Verifiers = StartVerifiers(node, settings, genesis.ChainId, verified);
 
         var peers = SyncActor.ChannelOn(node.Peers);
         var stateSync = Props.Create(() => new StateSyncActor(snapshots, Ledger, stores.Reader, peers, clock));
@@ -138,6 +133,15 @@ internal sealed class ChainActors
     private TimeSpan LongestPause =>
         TimeSpan.FromMilliseconds(
             tip.Mined is { } mined ? 20L * mined.Rules.Parameters.IntervalMs : Parameters.EmptyBlockIntervalMs);
+
+    private static IActorRef StartVerifiers(PartContext node, ChainSettings settings, string chainId, VerifiedSignatures verified)
+    {
+        var trustsMembers = !node.Cluster.IsAlone && node.Cluster.Tls is not null && !settings.VerifiesAllSignatures;
+        Action<Hash256>? vouch = trustsMembers ? node.Own(new SignatureVouching(node.Peers, verified, node.Clock)).Vouch : null;
+        var verifier = Props.Create(() => new SignatureVerifier(chainId, verified, vouch)).WithDispatcher(SignatureVerifier.Dispatcher);
+        var router = new RoundRobinPool(Environment.ProcessorCount).WithSupervisorStrategy(new ObservedStrategy());
+        return node.System.ActorOf(verifier.WithRouter(router), "verifiers");
+    }
 
     /// <summary>The ledger executes blocks and answers reads.</summary>
     private static Probe LedgerProbe(IActorRef ledger) => new("ledger", "the ledger does not answer", async cancellation =>

@@ -6,6 +6,7 @@ using Vivim.Ledger;
 using Vivim.Ledger.Execution;
 using Vivim.Ledger.State;
 using Vivim.Ledger.Storage;
+using Vivim.Protocol;
 using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
@@ -35,10 +36,11 @@ public sealed class LedgerActor : ReceiveActor
     private readonly ulong keepBlocks;
     private readonly ulong snapshotEvery;
     private readonly BlockCapacity? capacity;
-    private Task<LedgerState.Flush>? flushing;
 
-    /// <summary>The longest validation of a block at the height under way.</summary>
-    private TimeSpan validationTime;
+    /// <summary>How long the valid blocks of the height under way took to validate, by their ids.</summary>
+    private readonly Dictionary<Hash256, TimeSpan> validationTimes = [];
+
+    private Task<LedgerState.Flush>? flushing;
 
     /// <param name="keepBlocks">Heights to keep; 0 keeps all.</param>
     /// <param name="snapshotEvery">
@@ -89,9 +91,9 @@ public sealed class LedgerActor : ReceiveActor
     {
         if (!HasNextRules()) return;
         var begun = Stopwatch.GetTimestamp();
-        Sender.Tell(new BlockJudged(ledger.Judge(block, IsSigned)));
-        var elapsed = Stopwatch.GetElapsedTime(begun);
-        if (elapsed > validationTime) validationTime = elapsed;
+        var problem = ledger.Judge(block, IsSigned);
+        if (problem is null) validationTimes.TryAdd(block.Id, Stopwatch.GetElapsedTime(begun));
+        Sender.Tell(new BlockJudged(problem));
     }
 
     private void Answer(ReadLedger message)
@@ -125,8 +127,8 @@ public sealed class LedgerActor : ReceiveActor
             throw;
         }
 
-        capacity?.Observe(receipts.Count, validationTime + Stopwatch.GetElapsedTime(begun));
-        validationTime = TimeSpan.Zero;
+        capacity?.Observe(receipts.Count, validationTimes.GetValueOrDefault(message.Block.Id) + Stopwatch.GetElapsedTime(begun));
+        validationTimes.Clear();
         if (!HasNextRules()) return;
         var nonces = NextNonces(message.Block, receipts);
         var committed = new BlockCommitted(

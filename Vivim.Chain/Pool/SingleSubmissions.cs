@@ -11,7 +11,14 @@ internal sealed class SingleSubmissions(Func<SubmitTransactions, Task<SubmitOutc
     /// <summary>How long calls wait for the previous answer, which may be lost with a partition that moves.</summary>
     internal static readonly TimeSpan MaxWait = TimeSpan.FromMilliseconds(250);
 
+    /// <summary>
+    /// An address's further calls go alone, under its own name. The partition takes a shared message for one address's,
+    /// so a flood in it would use up everybody's share.
+    /// </summary>
+    internal const int MaxCallsOfOrigin = 64;
+
     private readonly Lock gate = new();
+    private readonly OriginShares unanswered = new();
     private readonly Queue<Call> waiting = new();
     private bool isSending;
 
@@ -19,14 +26,20 @@ internal sealed class SingleSubmissions(Func<SubmitTransactions, Task<SubmitOutc
     public Task<SubmitOutcomes> Submit(SubmitTransactions request)
     {
         var call = new Call(request);
-        bool isFirst;
+        bool isShared, isFirst;
         lock (gate)
         {
-            waiting.Enqueue(call);
-            isFirst = !isSending;
-            isSending = true;
+            isShared = !unanswered.HasHadItsShare(request.Origin, MaxCallsOfOrigin);
+            isFirst = isShared && !isSending;
+            if (isShared)
+            {
+                unanswered.Add(request.Origin);
+                waiting.Enqueue(call);
+                isSending = true;
+            }
         }
 
+        if (!isShared) return ask(request);
         if (isFirst) _ = SendAll();
         return call.Answer.Task;
     }
@@ -60,6 +73,8 @@ internal sealed class SingleSubmissions(Func<SubmitTransactions, Task<SubmitOutc
         {
             foreach (var call in calls) call.Answer.TrySetException(e);
         }
+
+        lock (gate) calls.ForEach(call => unanswered.GiveBack(call.Request.Origin));
     }
 
     private List<Call> TakeCalls()

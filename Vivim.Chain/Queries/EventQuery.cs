@@ -48,6 +48,8 @@ public sealed class EventQuery(IChainReader chain, CallerTurns turns, HeightSign
     /// <summary>Work of one turn; the step that passes it ends the turn.</summary>
     private static readonly TimeSpan Slice = TimeSpan.FromMilliseconds(10);
 
+    private readonly EventWatchers watchers = new(chain, heights, clock);
+
     /// <summary>
     /// Reads items up to the newest event or, when watching, until cancelled. The scan holds no turn while the reader consumes the results.
     /// Whenever it reaches the newest event, it reports its progress.
@@ -78,7 +80,7 @@ public sealed class EventQuery(IChainReader chain, CallerTurns turns, HeightSign
 
             yield return new EventItem(null, told = scan.Next);
             if (!watch) yield break;
-            await heights.Passes(newest, KeepAlive, clock, cancellation);
+            await watchers.Wait(filter, newest, KeepAlive, cancellation);
         }
     }
 

@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using Google.Protobuf;
 using Vivim.Client;
 using Vivim.Devices.Store;
 using Vivim.Devices.V1;
@@ -80,15 +79,18 @@ internal sealed class LogWriter(DeviceSession session, LogReader reader)
     public async Task<bool> TryAppendAsync(LocalCircle circle, IReadOnlyList<EntryDraft> drafts, CancellationToken cancellation)
     {
         await SignAsync(circle, drafts, circle.State.Roster.Terms.Home, cancellation);
+        ulong last;
         try
         {
-            await SubmitAsync(circle, cancellation);
-            return true;
+            last = await SendOrDropAsync(circle, cancellation);
         }
-        catch (VivimException e) when (IsFinal(e) && circle.State.Pending is null)
+        catch (VivimException e) when (IsFinal(e))
         {
             return false;
         }
+
+        await AwaitEchoAsync(circle, last, cancellation);
+        return true;
     }
 
     /// <summary>Refuses to write while the log lacks what this device has written or read before.</summary>
@@ -115,7 +117,7 @@ internal sealed class LogWriter(DeviceSession session, LogReader reader)
         if (circle.State is not { Pending: not null, Successor: "" }) return exists;
         if (IsBuiltAnew(circle))
         {
-            circle.State.Pending = null;
+            PendingEntries.Drop(circle.State);
             session.Save(circle);
             return exists;
         }
@@ -175,29 +177,25 @@ internal sealed class LogWriter(DeviceSession session, LogReader reader)
 
     private async Task<ulong> SubmitAsync(LocalCircle circle, CancellationToken cancellation)
     {
-        var state = circle.State;
-        var wasAcknowledged = state.Pending.Sequence > 0;
-        var sequence = state.Pending.Sequence;
-        if (!wasAcknowledged)
-        {
-            try
-            {
-                sequence = await SendAsync(circle, cancellation);
-            }
-            catch (VivimException e) when (IsFinal(e))
-            {
-                if (e.Reason == ErrorReason.EntryReplayed.Name) session.Installation.Renew();
-
-                // Readers skip only so many keys of a sender, so a batch that has used some up is followed by a commit.
-                if (state.Pending.Following.Count > 0) state.Committer = ByteString.Empty;
-                state.Pending = null;
-                session.Save(circle);
-                throw;
-            }
-        }
-
+        var wasAcknowledged = circle.State.Pending.Sequence > 0;
+        var sequence = wasAcknowledged ? circle.State.Pending.Sequence : await SendOrDropAsync(circle, cancellation);
         await AwaitEchoAsync(circle, wasAcknowledged ? await HandBackAsync(circle, cancellation) : sequence, cancellation);
         return sequence;
+    }
+
+    private async Task<ulong> SendOrDropAsync(LocalCircle circle, CancellationToken cancellation)
+    {
+        try
+        {
+            return await SendAsync(circle, cancellation);
+        }
+        catch (VivimException e) when (IsFinal(e))
+        {
+            if (e.Reason == ErrorReason.EntryReplayed.Name) session.Installation.Renew();
+            PendingEntries.Drop(circle.State);
+            session.Save(circle);
+            throw;
+        }
     }
 
     /// <returns>The sequence of the pending entry, or of the last one of its batch.</returns>
@@ -248,7 +246,7 @@ internal sealed class LogWriter(DeviceSession session, LogReader reader)
                 }
 
                 // If it had a commit, the reader has noticed.
-                state.Pending = null;
+                PendingEntries.Drop(state);
                 session.Save(circle);
                 throw new VivimException("ENTRY_LOST", Problem);
             }

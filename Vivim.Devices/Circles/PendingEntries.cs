@@ -1,3 +1,4 @@
+using Google.Protobuf;
 using Vivim.Devices.Store;
 using Vivim.Devices.V1;
 using Vivim.Protocol.V1;
@@ -14,6 +15,15 @@ internal static class PendingEntries
     /// <summary>Whether an event may have left in a pending entry or its batch.</summary>
     public static bool Carries(PendingEntry? pending, string eventId) =>
         pending is not null && pending.Following.Prepend(pending).Any(entry => entry.Event?.Id == eventId);
+
+    /// <summary>
+    /// Gives the pending entry up, with its batch. Readers skip only so many keys of a sender, so a commit follows a batch.
+    /// </summary>
+    public static void Drop(CircleState state)
+    {
+        if (state.Pending?.Following.Count > 0) state.Committer = ByteString.Empty;
+        state.Pending = null;
+    }
 
     /// <summary>The home has the entry, so its event leaves the outbox.</summary>
     public static void Acknowledge(DeviceSession session, LocalCircle circle, ulong sequence)

@@ -19,6 +19,9 @@ internal sealed class ContentStores(
     /// <summary>Apart from the disk's threads, so that the node still serves its files while the cluster's database hangs.</summary>
     private readonly BlockingThreads claimThreads = new("content claims", 2);
 
+    /// <summary>Every read of a feed waits for these, so they must not queue behind a pass over all pins.</summary>
+    private readonly BlockingThreads preferenceThreads = new("preferences", 2);
+
     /// <summary>Measures the uses of claims and preferences, or is null.</summary>
     public ActivityMeter? Queries { get; init; }
 
@@ -58,7 +61,7 @@ internal sealed class ContentStores(
 
     /// <summary>Uses the claims.</summary>
     public Task<T> Claims<T>(Func<ClaimTable, T> work, CancellationToken cancellation) =>
-        Query(() => work(claimTable), cancellation);
+        Query(claimThreads, () => work(claimTable), cancellation);
 
     /// <summary>Uses the claims.</summary>
     public Task Claims(Action<ClaimTable> work, CancellationToken cancellation) => Claims(
@@ -71,7 +74,7 @@ internal sealed class ContentStores(
 
     /// <summary>Uses the preferences, which lie beside the claims.</summary>
     public Task<T> Preferences<T>(Func<PreferenceTable, T> work, CancellationToken cancellation) =>
-        Query(() => work(new PreferenceTable(claims)), cancellation);
+        Query(preferenceThreads, () => work(new PreferenceTable(claims)), cancellation);
 
     /// <exception cref="CallRefusedException">DISK_FULL.</exception>
     public void RequireRoom(long bytes)
@@ -105,11 +108,12 @@ internal sealed class ContentStores(
     {
         Disk.Dispose();
         claimThreads.Dispose();
+        preferenceThreads.Dispose();
     }
 
-    private Task<T> Query<T>(Func<T> work, CancellationToken cancellation)
+    private Task<T> Query<T>(BlockingThreads threads, Func<T> work, CancellationToken cancellation)
     {
-        var running = claimThreads.Run(work, cancellation);
+        var running = threads.Run(work, cancellation);
         return Queries?.Track(running) ?? running;
     }
 }

@@ -13,10 +13,8 @@ internal sealed partial class FeedReader
     /// <summary>A count looks at no more rows.</summary>
     public const int MaxCount = 1_000;
 
-    /// <summary>
-    /// A home page looks at so many of the newest posts for each followed person. That costs about as much as one look by author.
-    /// </summary>
-    private const int NearPostsPerFollowee = 8;
+    /// <summary>A home page first takes so many times its size from the index of authors, since some posts may be hidden.</summary>
+    private const int CandidatesPerPost = 2;
 
     // The first four parameters of every statement are JSON arrays, and the fifth is the reader.
     // Conditions test for an empty array first, because each use of one builds a temporary index.
@@ -29,11 +27,7 @@ internal sealed partial class FeedReader
         + $"AND {TakedownSql.Allows("p.id")} AND {TakedownSql.AllowsText("p.cursor")} "
         + $"AND ($1 = '[]' OR p.author = {Reader} OR (p.parent_author NOT IN {Blocked} AND p.quote_author NOT IN {Blocked}))";
 
-    private static readonly string NearHome = $"""
-        (SELECT cursor, id, author, parent_author, quote_author, is_deleted FROM post WHERE cursor >= $6 AND cursor < $7
-          ORDER BY cursor DESC LIMIT (SELECT {NearPostsPerFollowee} * count(*) FROM follow WHERE follower = $5)) p
-        WHERE NOT p.is_deleted AND (p.author = $5 OR EXISTS (SELECT 1 FROM follow WHERE follower = $5 AND followee = p.author))
-        """;
+    private const string IsFollowed = "author IN (SELECT followee FROM follow WHERE follower = $5 UNION ALL SELECT $5)";
 
     private readonly FeedConnection feeds;
     private readonly object[] filter;
@@ -123,24 +117,34 @@ internal sealed partial class FeedReader
         "($2 = '[]' OR NOT EXISTS ("
         + $"SELECT 1 FROM label l WHERE l.target = {target} AND l.labeler IN {Labelers} AND l.value NOT IN {Passed}))";
 
+    private static string GetOrder(FeedRange range) => range.IsOldestFirst ? "ASC" : "DESC";
+
     private static Did PersonOf(object hash) => new(DidMethod.Vivim, new Hash256((byte[])hash));
 
     /// <summary>
-    /// A reader who follows many fills a page from the newest posts alone. Only otherwise does this look at each followed person's posts.
+    /// Finds the next posts of the followed persons in the index alone, and only then reads their rows. Reading rows as it
+    /// goes would take a page of the file for each followed person. That is needed only if most candidates are hidden.
     /// </summary>
     private List<long> Home(long reader, FeedRange range)
     {
-        const string byAuthor =
-            "post p WHERE NOT p.is_deleted AND p.author IN (SELECT followee FROM follow WHERE follower = $5 UNION ALL SELECT $5)";
-        if (range.IsOldestFirst) return Select(byAuthor, reader, range);
-        var near = Select(NearHome, reader, range);
-        return near.Count == range.Limit ? near : Select(byAuthor, reader, range);
+        var limit = CandidatesPerPost * range.Limit;
+        var candidates = Query(
+            $"SELECT cursor FROM post INDEXED BY post_by_author WHERE {IsFollowed} AND cursor >= $6 AND cursor < $7 "
+            + $"ORDER BY cursor {GetOrder(range)} LIMIT $8",
+            row => row.GetInt64(0),
+            reader, FeedConnection.NumberOf(range.From), FeedConnection.NumberOf(range.Before), limit);
+        if (candidates.Count == 0) return [];
+        var page = Select(
+            "post p WHERE p.cursor IN (SELECT value FROM json_each($5)) AND NOT p.is_deleted", JsonSerializer.Serialize(candidates), range);
+        return page.Count == range.Limit || candidates.Count < limit
+            ? page
+            : Select($"post p WHERE NOT p.is_deleted AND p.{IsFollowed}", reader, range);
     }
 
     /// <param name="source">Tables and conditions, with the post as <c>p</c> and the subject as <c>$5</c>.</param>
     private List<long> Select(string source, object subject, FeedRange range, string cursor = "p.cursor") => Query(
         $"SELECT p.cursor FROM {source} AND {cursor} >= $6 AND {cursor} < $7 AND {PostIsSeen} "
-        + $"ORDER BY {cursor} {(range.IsOldestFirst ? "ASC" : "DESC")} LIMIT $8",
+        + $"ORDER BY {cursor} {GetOrder(range)} LIMIT $8",
         row => row.GetInt64(0),
         subject, FeedConnection.NumberOf(range.From), FeedConnection.NumberOf(range.Before), range.Limit);
 

@@ -146,8 +146,7 @@ internal static class PostTables
 
     private static int PutLabel(FeedConnection feeds, SocialFact.Label label)
     {
-        // A label on a person changes the counts of every post that they have answered.
-        feeds.Changes.MarkAll();
+        feeds.Changes.MarkLabeler(feeds.Name(label.Labeler));
         return feeds.Execute(
             label.Record is null
                 ? "DELETE FROM label WHERE target = $0 AND labeler = $1 AND slot = $2"

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Vivim.Ledger.Caching;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Feeds;
@@ -32,6 +33,11 @@ internal sealed class ViewCache
     private readonly BoundedCache<long, CachedPost> posts = new(PostBytes, weigh: post => Weigh(post.Stored.View.Document));
     private readonly BoundedCache<Did, ProfileView> profiles = new(ProfileBytes, weigh: profile => Weigh(profile.Document));
 
+    /// <summary>The labelers that any view has heeded. Anybody may label, and the others must not empty the cache.</summary>
+    private readonly HashSet<long> labelers = [];
+
+    private string lastLabelers = "[]";
+
     /// <summary>Rises before and after each commit that changes a view, so it is odd during one.</summary>
     private long version;
 
@@ -57,7 +63,10 @@ internal sealed class ViewCache
     {
         lock (gate)
         {
-            if (IsCurrent(readVersion)) posts.Add(cursor, new CachedPost(stored, context, readVersion));
+            if (!IsCurrent(readVersion)) return;
+            if (context.Labelers != lastLabelers) labelers.UnionWith(JsonSerializer.Deserialize<long[]>(context.Labelers)!);
+            lastLabelers = context.Labelers;
+            posts.Add(cursor, new CachedPost(stored, context, readVersion));
         }
     }
 
@@ -82,7 +91,7 @@ internal sealed class ViewCache
         lock (gate)
         {
             version++;
-            if (stale is null)
+            if (stale is null || labelers.Overlaps(stale.Labelers))
             {
                 posts.Clear();
                 profiles.Clear();

@@ -6,7 +6,8 @@ namespace Vivim.Social.Tables;
 
 /// <summary>The views that a transaction makes stale.</summary>
 /// <param name="Posts">By their cursors' numbers.</param>
-internal sealed record StaleViews(List<long> Posts, List<Did> Profiles);
+/// <param name="Labelers">Whose labels have changed, by their numbers in the table of names.</param>
+internal sealed record StaleViews(List<long> Posts, List<Did> Profiles, List<long> Labelers);
 
 /// <summary>Collects what a transaction changes of the views in <see cref="ViewCache"/>. Every write to their tables must mark.</summary>
 internal sealed class ViewChanges
@@ -16,15 +17,19 @@ internal sealed class ViewChanges
 
     private readonly HashSet<long> texts = [];
     private readonly HashSet<long> posts = [];
+    private readonly HashSet<long> labelers = [];
     private bool isAll;
 
-    public bool IsEmpty => !isAll && texts.Count + posts.Count == 0;
+    public bool IsEmpty => !isAll && texts.Count + posts.Count + labelers.Count == 0;
 
     /// <summary>Marks a post or a profile, by the key of its text. A post's parent and its quoted post count it, so they change too.</summary>
     public void MarkText(long key) => Mark(texts, key);
 
     /// <summary>Marks a post alone, by its number in the table of names.</summary>
     public void MarkPost(long row) => Mark(posts, row);
+
+    /// <summary>Marks all views that heed a labeler. A label on a person changes the counts of every post that they have answered.</summary>
+    public void MarkLabeler(long row) => Mark(labelers, row);
 
     public void MarkAll() => isAll = true;
 
@@ -47,13 +52,14 @@ internal sealed class ViewChanges
             row => new Did(DidMethod.Vivim, new Hash256((byte[])row[0])),
             keys,
             TextTables.FirstProfileKey);
-        return new StaleViews([.. texts, .. related], persons);
+        return new StaleViews([.. texts, .. related], persons, [.. labelers]);
     }
 
     public void Clear()
     {
         texts.Clear();
         posts.Clear();
+        labelers.Clear();
         isAll = false;
     }
 

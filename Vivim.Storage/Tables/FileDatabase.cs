@@ -11,8 +11,7 @@ public class FileDatabase(string path, Schema schema) : SqlDatabase
     private readonly Lock gate = new();
     private readonly SqliteConnection connection = SqliteDatabase.OpenWriter(path, schema);
 
-    /// <summary>The connection frees them when it closes.</summary>
-    private protected override Dictionary<string, DbCommand> Compiled { get; } = [];
+    private protected override StatementCache Compiled { get; } = new();
 
     public override void Dispose()
     {

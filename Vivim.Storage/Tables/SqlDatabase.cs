@@ -9,14 +9,14 @@ public abstract class SqlDatabase : IDisposable
 
     /// <summary>Reads rows. Parameters are named <c>@p0</c>, <c>@p1</c> and so on.</summary>
     public List<T> Query<T>(string text, Func<DbDataReader, T> read, params object[] values) =>
-        Use(connection => new Sql(connection, null).Query(text, read, values));
+        Use(connection => new Sql(connection, null) { Compiled = Compiled }.Query(text, read, values));
 
     /// <summary>Runs several queries on one connection. Each may see a later moment.</summary>
-    public T Read<T>(Func<Sql, T> read) => Use(connection => read(new Sql(connection, null)));
+    public T Read<T>(Func<Sql, T> read) => Use(connection => read(new Sql(connection, null) { Compiled = Compiled }));
 
     /// <summary>Runs a statement, and returns the number of changed rows.</summary>
     public virtual int Execute(string text, params object[] values) =>
-        Use(connection => new Sql(connection, null).Execute(text, values));
+        Use(connection => new Sql(connection, null) { Compiled = Compiled }.Execute(text, values));
 
     /// <summary>Commits all of the work durably, or none of it if it throws.</summary>
     public void Transact(Action<Sql> work) => Use(connection =>
@@ -27,8 +27,8 @@ public abstract class SqlDatabase : IDisposable
         return true;
     });
 
-    /// <summary>The statements of <see cref="Sql.ExecuteEach"/> by their text, if there is only one connection.</summary>
-    private protected virtual Dictionary<string, DbCommand>? Compiled => null;
+    /// <summary>The compiled statements, if there is only one connection.</summary>
+    private protected virtual StatementCache? Compiled => null;
 
     internal abstract T Use<T>(Func<DbConnection, T> work);
 
@@ -48,27 +48,22 @@ public abstract class SqlDatabase : IDisposable
 public sealed class Sql(DbConnection connection, DbTransaction? transaction)
 {
     /// <summary>Where the connection keeps its compiled statements, or null.</summary>
-    internal Dictionary<string, DbCommand>? Compiled { get; init; }
+    internal StatementCache? Compiled { get; init; }
 
     /// <inheritdoc cref="SqlDatabase.Query"/>
-    public List<T> Query<T>(string text, Func<DbDataReader, T> read, params object[] values)
+    public List<T> Query<T>(string text, Func<DbDataReader, T> read, params object[] values) => Run(text, values, command =>
     {
-        using var command = Command(text, values);
         using var rows = command.ExecuteReader();
         var found = new List<T>();
         while (rows.Read()) found.Add(read(rows));
         return found;
-    }
+    });
 
     /// <summary>Reads the first column of the first row.</summary>
     public long Number(string text, params object[] values) => Query(text, row => row.GetInt64(0), values)[0];
 
     /// <inheritdoc cref="SqlDatabase.Execute"/>
-    public int Execute(string text, params object[] values)
-    {
-        using var command = Command(text, values);
-        return command.ExecuteNonQuery();
-    }
+    public int Execute(string text, params object[] values) => Run(text, values, static command => command.ExecuteNonQuery());
 
     /// <summary>
     /// Runs one statement for each row of values, and compiles it only once. Its text must be a constant.
@@ -77,31 +72,50 @@ public sealed class Sql(DbConnection connection, DbTransaction? transaction)
     public int ExecuteEach(string text, IEnumerable<object[]> rows)
     {
         if (rows.ToList() is not [var first, ..] all) return 0;
-        var command = Compiled?.GetValueOrDefault(text) ?? Command(text, first);
-        Compiled?[text] = command;
-        using var own = Compiled is null ? command : null;
-        command.Transaction = transaction;
-        var changed = 0;
-        foreach (var values in all)
+        return Run(Compiled, text, first, command => all.Sum(values =>
         {
-            foreach (var (i, value) in values.Index()) command.Parameters[i].Value = value;
-            changed += command.ExecuteNonQuery();
-        }
-
-        return changed;
+            Bind(command, values);
+            return command.ExecuteNonQuery();
+        }));
     }
 
-    private DbCommand Command(string text, object[] values)
+    private static void Bind(DbCommand command, object[] values)
     {
-        var command = connection.CreateCommand();
-        (command.CommandText, command.Transaction) = (text, transaction);
-        foreach (var (i, value) in values.Index())
+        for (var i = 0; i < values.Length; i++) command.Parameters[i].Value = values[i];
+    }
+
+    /// <summary>A text without parameters is not kept: it may be a PRAGMA, which takes effect when it is compiled.</summary>
+    private T Run<T>(string text, object[] values, Func<DbCommand, T> run) => Run(values.Length > 0 ? Compiled : null, text, values, run);
+
+    private T Run<T>(StatementCache? cache, string text, object[] values, Func<DbCommand, T> run)
+    {
+        var command = cache?.Take(text) ?? connection.CreateCommand();
+        var isKept = false;
+        try
+        {
+            Prepare(command, text, values);
+            var result = run(command);
+            isKept = cache is not null;
+            cache?.Return(command);
+            return result;
+        }
+        finally
+        {
+            if (!isKept) command.Dispose();
+        }
+    }
+
+    private void Prepare(DbCommand command, string text, object[] values)
+    {
+        if (command.CommandText != text) command.CommandText = text;
+        command.Transaction = transaction;
+        while (command.Parameters.Count < values.Length)
         {
             var parameter = command.CreateParameter();
-            (parameter.ParameterName, parameter.Value) = ($"@p{i}", value);
+            parameter.ParameterName = $"@p{command.Parameters.Count}";
             command.Parameters.Add(parameter);
         }
 
-        return command;
+        Bind(command, values);
     }
 }

@@ -55,7 +55,7 @@ internal sealed class ContentSweep(
             var withPin = await stores.Claims(claims => files.FindAll(file => claims.WantedSize(file) is not null), cancellation);
             var survey = await sources.Survey(withPin, keep: false, cancellation);
             files = withPin.FindAll(file => !IsSurplus(file, survey));
-            return page.FindAll(file => !files.Contains(file.Cid));
+            return [.. page.ExceptBy(files, file => file.Cid)];
         }
         finally
         {

@@ -64,7 +64,7 @@ public sealed class CompactRelayTests
     }
 
     [Fact]
-    public void A_request_beyond_the_block_and_a_block_that_grows_beyond_the_limit_are_malformed()
+    public void A_request_beyond_the_block_and_a_block_that_repeats_a_hash_are_malformed()
     {
         receiver.Relay.Accept(proposer.Self, block);
         receiver.Recent.Add(transactions.Select(TestChain.Decode));
@@ -72,11 +72,11 @@ public sealed class CompactRelayTests
         var sent = (CompactMessage.Proposal)CompactMessage.FromBytes(proposer.Sent[0].Bytes.Span);
 
         receiver.Send(new PeerEnvelope(proposer.Self, "compact", new CompactMessage.Missing(block.Id, [64]).ToBytes()));
-        var repeated = sent with { Entries = [.. Enumerable.Repeat(sent.Entries[0], CompactMessage.MaxEntries)] };
+        var repeated = sent with { Entries = [.. Enumerable.Repeat(sent.Entries[0], 2)] };
         proposer.Send(new PeerEnvelope(receiver.Self, "compact", repeated.ToBytes()));
 
         Assert.Contains("has no transaction 64", Assert.Single(proposer.Penalties), StringComparison.Ordinal);
-        Assert.Contains("more bytes than a block", Assert.Single(receiver.Penalties), StringComparison.Ordinal);
+        Assert.Contains("names a transaction twice", Assert.Single(receiver.Penalties), StringComparison.Ordinal);
         Assert.Single(receiver.Delivered);
     }
 

@@ -47,6 +47,22 @@ public sealed class SingleSubmissionsTests
         await Assert.ThrowsAsync<TimeoutException>(() => lost);
     }
 
+    [Fact]
+    public async Task A_flood_from_one_address_goes_under_its_own_name()
+    {
+        var flood = Request(1);
+        for (var i = 0; i <= SingleSubmissions.MaxCallsOfOrigin; i++) _ = singles.Submit(flood);
+        _ = singles.Submit(Request(2));
+
+        var first = await NextQuestion();
+        Assert.Same(flood, (await NextQuestion()).Message);
+        first.Accept();
+
+        var shared = (await NextQuestion()).Message;
+        Assert.Equal(SingleSubmissions.MaxCallsOfOrigin, shared.Calls.Count);
+        Assert.Equal("192.0.2.2", shared.Calls[^1].Origin);
+    }
+
     private static SubmitTransactions Request(ulong number) =>
         new(0, [new Person($"person {number}").Register()], number) { Origin = $"192.0.2.{number}" };
 

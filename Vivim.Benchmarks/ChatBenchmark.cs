@@ -20,7 +20,7 @@ internal sealed record OpenChatsReport(int Chats, long BeforeMb, long AfterMb);
 /// <summary>The median time to open a thread.</summary>
 /// <param name="AssistantMs">The node's answer with the last page of an assistant's thread.</param>
 /// <param name="BrowserMs">From the start of a page load until an encrypted conversation shows its last message.</param>
-/// <param name="FirstLoadMs">The one load before those, in which the browser fetches the newest messages. It catches up during the others.</param>
+/// <param name="FirstLoadMs">The load before those, which fetches the newest messages. The rest follow during the others.</param>
 internal sealed record OpenThreadReport(int Messages, double AssistantMs, double BrowserMs, double FirstLoadMs);
 
 /// <summary>What open chats cost a node, and whether a long thread opens as fast as a short one.</summary>

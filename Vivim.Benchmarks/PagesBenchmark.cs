@@ -52,7 +52,11 @@ internal static class PagesBenchmark
     private static async Task<double> MeasureRate(Uri url)
     {
         const string label = "Requests/sec:";
-        var start = new ProcessStartInfo("wrk", ["-t1", "-c12", "-d5s", $"{url}"]) { RedirectStandardOutput = true, UseShellExecute = false };
+        var start = new ProcessStartInfo("wrk", ["-t1", "-c12", "-d5s", $"{url}"])
+        {
+            RedirectStandardOutput = true,
+            UseShellExecute = false,
+        };
         using var wrk = Process.Start(start)!;
         var output = await wrk.StandardOutput.ReadToEndAsync();
         var rate = output.Split('\n').FirstOrDefault(line => line.StartsWith(label, StringComparison.Ordinal));

@@ -151,7 +151,8 @@ internal sealed class CompactRelay(PeerRouter router, RecentEnvelopes recent, in
         foreach (var (index, entry) in proposal.Entries.Index())
         {
             // No valid block does this, and it would make a large block of a small message.
-            if (entry.Envelope is null && !named.Add(entry.LeafHash)) throw new MalformedException("a compact block names a transaction twice");
+            if (entry.Envelope is null && !named.Add(entry.LeafHash))
+                throw new MalformedException("a compact block names a transaction twice");
             if ((entry.Envelope ?? recent.Find(entry.LeafHash)) is { } envelope) transactions.Add(envelope);
             else missing.Add(index);
         }

@@ -103,7 +103,7 @@ public sealed partial class PoolCore(string chainId, PoolLimits limits, PoolTip 
         Change(waiting.Queue, () => waiting.IsPulled = true);
     }
 
-    /// <summary>Takes over a pulled transaction that a client has sent too. This node may acknowledge only what it has journalled.</summary>
+    /// <summary>Takes over a pulled transaction that a client has sent too. A node acknowledges only what it has journalled.</summary>
     /// <returns>The transaction to journal, or null if it was not pulled.</returns>
     public Transaction? AdoptPulled(in Hash256 id)
     {

@@ -50,7 +50,7 @@ public sealed class Submissions(
         return ErrorReason.All[refusal.Code].Because(refusal.Message, refusal.Metadata, delay);
     }
 
-    /// <summary>Submits at most <see cref="MaxBatch"/> transactions. One that is not refused is durable, unless a peer has sent it.</summary>
+    /// <summary>Submits at most <see cref="MaxBatch"/> transactions. An accepted one is durable, unless a peer has sent it.</summary>
     /// <param name="caller">The address that they come from.</param>
     /// <param name="trace">The call's W3C traceparent, or nothing.</param>
     /// <returns>The outcomes, in order. Null where the partition did not answer: the same bytes can be sent again.</returns>

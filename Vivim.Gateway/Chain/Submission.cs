@@ -18,7 +18,7 @@ namespace Vivim.Gateway.Chain;
 /// <param name="database">Null with SQLite.</param>
 internal sealed class Submission(IChain chain, string origin, DatabasePools? database)
 {
-    /// <summary>Batches of one stream under way at once; the client is read no faster. They keep the verifiers busy during a commit.</summary>
+    /// <summary>Batches of one stream in flight; the client is read no faster. They keep the verifiers busy during a commit.</summary>
     private const int BatchesUnderWay = 16;
 
     // Taken in the call itself: what a stream does runs elsewhere.

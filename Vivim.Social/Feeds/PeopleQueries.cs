@@ -52,7 +52,8 @@ public sealed class PeopleQueries
         async Task<ListPostsResponse> Read()
         {
             var page = await posts.Posts(viewer, feed, at, size, cancellation);
-            return new ListPostsResponse { Posts = { await NameAuthors(viewer, page.Items, cancellation) }, NextPageToken = $"{page.Next}" };
+            var named = await NameAuthors(viewer, page.Items, cancellation);
+            return new ListPostsResponse { Posts = { named }, NextPageToken = $"{page.Next}" };
         }
     }
 

@@ -87,7 +87,11 @@ internal sealed partial class FeedReader
         var rows = Query(ViewStatement, ReadViewRow, JsonSerializer.Serialize(cursors));
         if (filter[2] is "[]") return rows;
         var labels = ReadLabels(rows.ConvertAll(row => row.Stored.Row), rows.ConvertAll(row => row.Author), "IN");
-        return [.. rows.Zip(labels, (row, found) => row with { Stored = row.Stored with { View = row.Stored.View with { Labels = found } } })];
+        return
+        [
+            .. rows.Zip(labels, (row, found) =>
+                row with { Stored = row.Stored with { View = row.Stored.View with { Labels = found } } }),
+        ];
     }
 
     private List<PostView> AddOwnReactions(List<StoredView> page)

@@ -22,13 +22,13 @@ internal sealed class ViewChanges
 
     public bool IsEmpty => !isAll && texts.Count + posts.Count + labelers.Count == 0;
 
-    /// <summary>Marks a post or a profile, by the key of its text. A post's parent and its quoted post count it, so they change too.</summary>
+    /// <summary>Marks a post or a profile, by the key of its text. A post's parent and quoted post count it, so they change.</summary>
     public void MarkText(long key) => Mark(texts, key);
 
     /// <summary>Marks a post alone, by its number in the table of names.</summary>
     public void MarkPost(long row) => Mark(posts, row);
 
-    /// <summary>Marks all views that heed a labeler. A label on a person changes the counts of every post that they have answered.</summary>
+    /// <summary>Marks all views that heed a labeler. A label on a person changes the counts of the posts they answered.</summary>
     public void MarkLabeler(long row) => Mark(labelers, row);
 
     public void MarkAll() => isAll = true;

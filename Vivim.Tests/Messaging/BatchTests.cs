@@ -10,6 +10,9 @@ namespace Vivim.Tests.Messaging;
 [SystemTest(SystemPart.Messages)]
 public sealed class BatchTests(MessageNode node) : IClassFixture<MessageNode>
 {
+    /// <summary>A reason after which the device keeps its entries, and sends the same bytes again.</summary>
+    private const string Transient = "RATE_LIMITED";
+
     internal static readonly string[] Texts = ["1", "2", "3", "4", "5", "6"];
 
     private readonly List<AppendEntriesRequest> batches = [];
@@ -22,14 +25,14 @@ public sealed class BatchTests(MessageNode node) : IClassFixture<MessageNode>
         {
             batches.Add(request);
             await append();
-            throw new VivimException(ErrorReason.HomeUnreachable.Name, "the answer is lost");
+            throw new VivimException(Transient, "the answer is lost");
         };
 
         await alice.Sync();
         var last = (await alice.Node.Honest.AppendEntriesAsync(Assert.Single(batches))).Sequence;
         await (await alice.Open()).Sync();
 
-        Assert.Equal(Texts.Length - 2, batches[0].Entries.Count);
+        Assert.Equal(Texts.Length - 1, batches[0].Entries.Count);
         Assert.Equal(["hello", .. Texts], await bob.Read(alice));
         var own = alice.Device.History.List(new() { Conversation = $"{bob.Did}" });
         Assert.DoesNotContain(own, message => message.IsPending);
@@ -68,7 +71,7 @@ public sealed class BatchTests(MessageNode node) : IClassFixture<MessageNode>
 
         await alice.Sync();
 
-        Assert.Equal(["1", "2", "between", .. Texts[2..]], await bob.Read(circle));
+        Assert.Equal(["1", "between", .. Texts[1..]], await bob.Read(circle));
     }
 
     [Fact]
@@ -78,7 +81,7 @@ public sealed class BatchTests(MessageNode node) : IClassFixture<MessageNode>
         alice.Node.OnBatch = (request, _) =>
         {
             batches.Add(request);
-            throw new VivimException(ErrorReason.HomeUnreachable.Name, "the home is away");
+            throw new VivimException(Transient, "the home is busy");
         };
         await alice.Sync();
         var chainId = (await alice.Client.GetStatusAsync()).ChainId;
@@ -102,7 +105,7 @@ public sealed class BatchTests(MessageNode node) : IClassFixture<MessageNode>
     private static async Task<IReadOnlyList<LoggedEntry>> ReadLog(TestDevice device, AppendEntriesRequest batch) =>
         (await device.Node.ReadEntriesAsync(new() { Circle = CircleEntry.Decode(batch.Entries[0]).Body.Circle })).Entries;
 
-    /// <summary>The first message is pending afterwards, and the others are in the outbox.</summary>
+    /// <summary>Leaves all texts in the outbox. The first will go alone, to learn whether the home is back.</summary>
     internal static async Task WriteOffline(TestDevice device, string conversation)
     {
         device.Node.OnAppend = (_, _) => throw new VivimException(ErrorReason.HomeUnreachable.Name, "the home is away");

@@ -2,6 +2,7 @@ using Vivim.Faults.Network;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Peers;
 using Vivim.Protocol.V1;
+using Vivim.Storage.Sqlite;
 using Vivim.Tests.Cli;
 using Vivim.Tests.Gateway;
 using Vivim.Tests.Messaging;
@@ -65,7 +66,8 @@ public sealed class ReleasedOperatorTests
             return append();
         };
         await BatchTests.WriteOffline(alice, circle);
-        await Eventually.Async(async () => (await alice.Read(circle)).Count > 0 && (await bob.Read(circle)).SequenceEqual(BatchTests.Texts));
+        await Eventually.Async(async () =>
+            (await alice.Read(circle)).Count > 0 && (await bob.Read(circle)).SequenceEqual(BatchTests.Texts));
         Assert.Equal(1, batches);
 
         Assert.All([alice, bob], device => Assert.Equal([DeliveryState.Sent], ListStates(device)));
@@ -120,7 +122,7 @@ public sealed class ReleasedOperatorTests
             (await MetricNames.ScrapeAsync(node)).ContainsKey("vivim_blocks_compact_total counter");
     }
 
-    /// <summary>Gives another folder the chain, the signer rows, and the second validator's key as its only one.</summary>
+    /// <summary>Gives another folder the chain, and moves the second validator's key and signer row there.</summary>
     private static void MoveSecondValidator(string from, string to)
     {
         Directory.CreateDirectory(Path.Combine(to, "keys"));
@@ -131,6 +133,15 @@ public sealed class ReleasedOperatorTests
 
         File.Copy(Path.Combine(from, "keys", "operator.key"), Path.Combine(to, "keys", "operator.key"));
         File.Move(Path.Combine(from, "keys", "validator-2.key"), Path.Combine(to, "keys", "validator.key"));
+        foreach (var folder in new[] { from, to })
+        {
+            using var key = SigningKey.ReadFrom(Path.Combine(folder, "keys", "validator.key"));
+            using var signers = SqliteDatabase.OpenWriter(Path.Combine(folder, "signer.db"));
+            using var command = signers.CreateCommand();
+            command.CommandText = "DELETE FROM signer WHERE key <> $key";
+            command.Parameters.AddWithValue("$key", key.PublicKey.Bytes.ToArray());
+            Assert.Equal(1, command.ExecuteNonQuery());
+        }
     }
 
     private static List<DeliveryState> ListStates(TestDevice device) =>

@@ -12,7 +12,8 @@ public sealed class CompactRelayTests
 {
     private readonly SetTime clock = new(DateTimeOffset.UnixEpoch);
     private readonly TestChain chain = new();
-    private readonly List<TransactionEnvelope> transactions = [.. Enumerable.Range(0, 64).Select(i => new Person($"person {i}").Register())];
+    private readonly List<TransactionEnvelope> transactions =
+        [.. Enumerable.Range(0, 64).Select(i => new Person($"person {i}").Register())];
     private readonly Node proposer;
     private readonly Node receiver;
     private readonly Block block;

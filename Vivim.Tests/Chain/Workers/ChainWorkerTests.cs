@@ -203,7 +203,8 @@ public sealed class ChainWorkerTests : ActorTests
         var verifier = Sys.ActorOf(Props.Create(() => new SignatureVerifier(Genesis.ChainId, Verified)));
         var known = new KnownHeights(new HeightSignal(), TimeProvider.System);
         var tip = new TestChain().Ledger.Tip;
-        var foreign = new ForeignValidators(node.Peers, validators, sequence: 0, () => tip, new(TimeProvider.System), TimeProvider.System, Sys.Log);
+        var foreign = new ForeignValidators(
+            node.Peers, validators, sequence: 0, () => tip, new(TimeProvider.System), TimeProvider.System, Sys.Log);
         var numbered = validators.Index().ToDictionary(key => key.Index + 1, key => key.Item);
         var needs = new EntityNeeds(
             numbered, signers, ChainReader, Ledger, verifier, route, known, foreign, Gossip: null, () => TimeSpan.Zero);

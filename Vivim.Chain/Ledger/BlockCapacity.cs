@@ -15,8 +15,11 @@ public sealed class BlockCapacity
     /// <summary>A smaller block shows its fixed costs rather than those of its transactions.</summary>
     private const int MinObserved = MinTransactions / 2;
 
-    /// <summary>The share of an interval for the ledger. The rest is for building the block and voting on it.</summary>
-    private const double LedgerShare = 0.6;
+    /// <summary>
+    /// The share of an interval for the ledger. The rest is for building the block and voting on it.
+    /// A smaller share leaves cores idle under overload, and a larger one keeps a quiet sender waiting for over three intervals.
+    /// </summary>
+    private const double LedgerShare = 0.7;
 
     private double msPerTransaction;
 

@@ -30,6 +30,6 @@ internal static class CallForm
     /// <returns>Null where the endpoint has no gRPC method.</returns>
     private static bool? HasMethodsOwnPath(HttpContext http) =>
         http.GetEndpoint() is RouteEndpoint endpoint && endpoint.Metadata.GetMetadata<GrpcMethodMetadata>() is { } method
-            ? endpoint.RoutePattern.RawText?.TrimStart('/') == method.Method.FullName.TrimStart('/')
+            ? endpoint.RoutePattern.RawText.AsSpan().TrimStart('/').SequenceEqual(method.Method.FullName.AsSpan().TrimStart('/'))
             : null;
 }

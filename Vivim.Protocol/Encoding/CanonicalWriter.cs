@@ -9,11 +9,22 @@ namespace Vivim.Protocol.Encoding;
 /// </summary>
 public sealed class CanonicalWriter
 {
+    [ThreadStatic]
+    private static CanonicalWriter? scratch;
+
     private readonly ArrayBufferWriter<byte> buffer;
 
     /// <summary>Starts with an empty buffer, which grows as needed.</summary>
     /// <param name="capacity">The expected size in bytes, to avoid growing the buffer.</param>
     public CanonicalWriter(int capacity = 256) => buffer = new ArrayBufferWriter<byte>(Math.Max(1, capacity));
+
+    /// <summary>An empty writer that this thread reuses. It is for bytes that are hashed or verified at once, and not kept.</summary>
+    internal static CanonicalWriter GetScratch()
+    {
+        scratch ??= new CanonicalWriter();
+        scratch.Clear();
+        return scratch;
+    }
 
     /// <summary>What has been written so far; valid until the next write.</summary>
     public ReadOnlySpan<byte> Written => buffer.WrittenSpan;
@@ -78,7 +89,9 @@ public sealed class CanonicalWriter
     /// <summary>A 16-bit length in bytes, then UTF-8.</summary>
     public CanonicalWriter Text(string text)
     {
-        var bytes = System.Text.Encoding.UTF8.GetBytes(text);
-        return U16(checked((ushort)bytes.Length)).Raw(bytes);
+        var length = checked((ushort)System.Text.Encoding.UTF8.GetByteCount(text));
+        U16(length);
+        if (length > 0) buffer.Advance(System.Text.Encoding.UTF8.GetBytes(text, buffer.GetSpan(length)));
+        return this;
     }
 }

@@ -90,7 +90,9 @@ public readonly record struct Did(DidMethod Method, Hash256 Identifier)
         Span<byte> bytes = stackalloc byte[MaxLength];
         if (!Base32.FileCoin.TryDecode(text.AsSpan(VivimPrefix.Length), bytes, out var written) || written != Hash256.Size) return false;
         did = new Did(DidMethod.Vivim, new Hash256(bytes[..written]));
-        return did.ToString() == text;
+        Span<char> canonical = stackalloc char[MaxLength];
+        return Base32.FileCoin.TryEncode(bytes[..written], canonical, padding: false, out var length)
+            && text.AsSpan(VivimPrefix.Length).SequenceEqual(canonical[..length]);
     }
 
     /// <summary>The canonical spelling, which <see cref="Parse"/> reads.</summary>

@@ -69,5 +69,9 @@ public sealed class SigningDomain
 
     /// <summary>The exact bytes to sign or verify for <paramref name="body"/> on the chain <paramref name="chainId"/>.</summary>
     public byte[] Frame(string chainId, ReadOnlySpan<byte> body) =>
-        new CanonicalWriter(Name.Length + chainId.Length + body.Length + 4).Text(Name).Text(chainId).Raw(body).ToArray();
+        WriteFrame(new CanonicalWriter(Name.Length + chainId.Length + body.Length + 4), chainId, body).ToArray();
+
+    /// <summary>Writes a <see cref="Frame"/>.</summary>
+    internal CanonicalWriter WriteFrame(CanonicalWriter writer, string chainId, ReadOnlySpan<byte> body) =>
+        writer.Text(Name).Text(chainId).Raw(body);
 }

@@ -56,18 +56,18 @@ public sealed record TransactionEnvelope(ReadOnlyMemory<byte> Body, PublicKey Si
     };
 
     /// <summary>The transaction's id on a chain: SHA-256 of the signed bytes; it excludes the signature.</summary>
-    public Hash256 IdOn(string chainId) => Hash256.Of(SigningDomain.Transaction.Frame(chainId, Body.Span));
+    public Hash256 IdOn(string chainId) => Hash256.Of(GetSignedBytes(chainId));
 
     /// <summary>
     /// Whether <see cref="Signer"/> signed the body for the chain. It does not check that the key may sign for the sender.
     /// </summary>
-    public bool SignatureVerifies(string chainId) => Signer.Verifies(SigningDomain.Transaction.Frame(chainId, Body.Span), Signature);
+    public bool SignatureVerifies(string chainId) => Signer.Verifies(GetSignedBytes(chainId), Signature);
 
     /// <summary>The envelope's leaf in the transaction root. Unlike the id, it covers the signer and the signature.</summary>
     public Hash256 GetLeafHash()
     {
         if (hasLeafHash) return leafHash;
-        var writer = new CanonicalWriter(Size);
+        var writer = CanonicalWriter.GetScratch();
         Encode(writer);
         leafHash = MerkleTree.LeafHash(writer.Written);
         hasLeafHash = true;
@@ -88,4 +88,7 @@ public sealed record TransactionEnvelope(ReadOnlyMemory<byte> Body, PublicKey Si
 
     /// <inheritdoc/>
     public override int GetHashCode() => Signature.GetHashCode();
+
+    private ReadOnlySpan<byte> GetSignedBytes(string chainId) =>
+        SigningDomain.Transaction.WriteFrame(CanonicalWriter.GetScratch(), chainId, Body.Span).Written;
 }

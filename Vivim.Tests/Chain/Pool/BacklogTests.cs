@@ -82,7 +82,7 @@ public sealed class BacklogTests
 
         capacity.Observe(10_000, TimeSpan.FromSeconds(2));
         capacity.Observe(3, TimeSpan.FromSeconds(2));
-        Assert.Equal(3_000, capacity.GetTransactions(parameters));
+        Assert.Equal(3_500, capacity.GetTransactions(parameters));
         capacity.Observe(3_000, TimeSpan.FromMinutes(1));
         Assert.Equal(BlockCapacity.MinTransactions, capacity.GetTransactions(parameters));
 

@@ -31,7 +31,7 @@ internal static class AbsentHomes
         }
         catch (VivimException e) when (e.Reason == ErrorReason.HomeUnreachable.Name)
         {
-            if (home != session.Home && state.Pending is not { Sequence: > 0 }) session.AwayHomes.Add(home);
+            if (home != session.Home && !PendingEntries.IsAccepted(state.Pending)) session.AwayHomes.Add(home);
         }
 
         var nowMs = session.NowMs;

@@ -191,6 +191,8 @@ internal sealed class LogWriter(DeviceSession session, LogReader reader)
         }
         catch (VivimException e) when (IsFinal(e))
         {
+            // A home checks the quota before it sees that a batch is a repeat.
+            if (circle.State.Pending.IsBatchAccepted && e.Reason == ErrorReason.MessageQuotaExceeded.Name) RequireSettled(circle);
             if (e.Reason == ErrorReason.EntryReplayed.Name) session.Installation.Renew();
             PendingEntries.Drop(circle.State);
             session.Save(circle);
@@ -202,16 +204,19 @@ internal sealed class LogWriter(DeviceSession session, LogReader reader)
     private async Task<ulong> SendAsync(LocalCircle circle, CancellationToken cancellation)
     {
         var pending = circle.State.Pending;
-        if (pending.Following.Count > 0)
-        {
-            var entries = pending.Following.Prepend(pending).Select(entry => entry.Request.Entry);
-            var batch = new AppendEntriesRequest { Entries = { entries }, Home = pending.Request.Home };
-            return (await session.Service.AppendEntriesAsync(batch, cancellation)).Sequence;
-        }
-
+        if (pending.Following.Count > 0) return await SendBatchAsync(circle, [pending, .. pending.Following], cancellation);
         var answer = await session.Service.AppendEntryAsync(pending.Request, cancellation);
         pending.Stamp = answer.Stamp;
         PendingEntries.Acknowledge(session, circle, answer.Sequence);
+        session.Save(circle);
+        return answer.Sequence;
+    }
+
+    private async Task<ulong> SendBatchAsync(LocalCircle circle, List<PendingEntry> batch, CancellationToken cancellation)
+    {
+        var request = new AppendEntriesRequest { Entries = { batch.Select(entry => entry.Request.Entry) }, Home = batch[0].Request.Home };
+        var answer = await session.Service.AppendEntriesAsync(request, cancellation);
+        foreach (var entry in batch) entry.IsBatchAccepted = true;
         session.Save(circle);
         return answer.Sequence;
     }

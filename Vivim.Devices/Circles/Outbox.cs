@@ -194,6 +194,8 @@ internal sealed class Outbox(DeviceSession session, LogWriter writer, GroupWrite
 
         var circle = session.GetCircle(id);
         var state = circle.State;
+        // The events of an accepted batch are still in the outbox, and must not fail with those that never left.
+        if (state is { IsLeaving: true, Pending.IsBatchAccepted: true }) LogWriter.RequireSettled(circle);
         if (state.IsLeaving) throw new VivimException(ErrorReason.CircleForbidden.Name, "you have left the circle");
         var exists = await writer.SettleAsync(circle, cancellation);
         if (state.IsShutOut)

@@ -16,6 +16,9 @@ internal static class PendingEntries
     public static bool Carries(PendingEntry? pending, string eventId) =>
         pending is not null && pending.Following.Prepend(pending).Any(entry => entry.Event?.Id == eventId);
 
+    /// <summary>Whether the home has answered that it has an entry, alone or in a batch.</summary>
+    public static bool IsAccepted(PendingEntry? pending) => pending is { Sequence: > 0 } or { IsBatchAccepted: true };
+
     /// <summary>
     /// Gives the pending entry up, with its batch. Readers skip only so many keys of a sender, so a commit follows a batch.
     /// </summary>

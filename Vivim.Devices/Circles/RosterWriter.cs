@@ -33,7 +33,7 @@ internal static class RosterWriter
         {
             // The home learns of it if it ever returns.
             state.IsLeaving = true;
-            if (state.Pending is { Event: not null, Sequence: 0 }) PendingEntries.Drop(state);
+            if (state.Pending?.Event is not null && !PendingEntries.IsAccepted(state.Pending)) PendingEntries.Drop(state);
             session.Save(circle);
         }
     }

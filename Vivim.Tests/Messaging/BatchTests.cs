@@ -75,6 +75,33 @@ public sealed class BatchTests(MessageNode node) : IClassFixture<MessageNode>
     }
 
     [Fact]
+    public async Task An_accepted_batch_outlasts_a_full_quota_and_leaving_until_the_log_shows_it()
+    {
+        var alice = await node.Install();
+        var bob = await node.Install();
+        var circle = await bob.CreateCircle(CircleKind.Private, alice);
+        await WriteOffline(alice, circle);
+        alice.Node.OnBatch = (request, _) =>
+        {
+            batches.Add(request);
+            alice.Node.OnRead = (_, _) => throw new VivimException(ErrorReason.HomeUnreachable.Name, "the log is late");
+            return Task.FromResult(new AppendEntriesResponse { Sequence = ulong.MaxValue });
+        };
+        await alice.Sync();
+        alice.Node.OnRead = (_, _) => { };
+        alice.Node.OnBatch = (_, _) => throw new VivimException(ErrorReason.MessageQuotaExceeded.Name, "the batch has used it up");
+
+        await alice.Change(circle, RosterAction.Leave);
+        await alice.Sync();
+        await alice.Node.Honest.AppendEntriesAsync(Assert.Single(batches));
+        await alice.Sync();
+
+        var own = alice.Device.History.List(new() { Conversation = circle }).Where(message => message.Delivery is not null);
+        Assert.Equal(Texts.Select(_ => DeliveryState.Sent), own.Select(message => message.Delivery.State));
+        Assert.Equal(Texts, await bob.Read(circle));
+    }
+
+    [Fact]
     public async Task A_home_takes_nothing_of_a_batch_with_one_wrong_entry()
     {
         var (alice, _) = await WriteOffline();

@@ -291,7 +291,9 @@ test("nothing is encrypted twice while another operator has yet to deliver the b
   await send(conversation, elsewhere);
   await enqueue(conversation, ["6"]);
   await rejects(send(conversation, elsewhere), (error) => reasonOf(error) === "HOME_UNREACHABLE");
-  deepEqual(batches, [4, 4]);
+  onBatch = () => refuse(Code.ResourceExhausted, "MESSAGE_QUOTA_EXCEEDED");
+  await rejects(send(conversation, elsewhere), (error) => reasonOf(error) === "HOME_UNREACHABLE");
+  deepEqual(batches, [4, 4, 4]);
   deliver();
   await send(conversation, elsewhere);
 

@@ -24,7 +24,8 @@ const { synchronize } = await import("../src/messages/circles/mailbox.ts");
 const { Session } = await import("../src/messages/circles/session.ts");
 const { lock, seal } = await import("../src/messages/crypto/boxes.ts");
 const { issueCredential } = await import("../src/messages/crypto/signatures.ts");
-const { findMessage, listConversations, listMessages } = await import("../src/messages/history.ts");
+const { findMessage, listCompleteMessages, listConversations, listMessages, listVersions } =
+  await import("../src/messages/history.ts");
 const { getDatabase, Staging } = await import("../src/messages/store.ts");
 
 type Action = MessageInitShape<typeof MessageEventSchema>["action"];
@@ -115,6 +116,13 @@ test("a long chat shows its end first, and an interrupted catch-up loses nothing
   ok(listed?.isRequest && listed.last?.id === last && (await findMessage(last)) && (await isCatchingUp()));
   equal(await database.get("events", last), undefined);
   equal((await database.get("circles", log.id))?.group, undefined);
+  await rejects(listCompleteMessages(sender, 10), /still loading/);
+  const reported = await findMessage(edited);
+  ok(reported);
+  deepEqual(
+    (await listVersions(reported)).map(({ action }) => action.case),
+    ["message", "edit"],
+  );
 
   // The stored messages now overlap the previewed ones.
   await syncUntil(log, 2 * PAGE_ENTRIES);
@@ -123,6 +131,7 @@ test("a long chat shows its end first, and an interrupted catch-up loses nothing
   await sync();
   deepEqual(await show(sender), ["deleted", "also edited", ...count(3, LONG - 3), "edited", "deleted", `${LONG}!`]);
   equal(await isCatchingUp(), false);
+  equal((await listCompleteMessages(sender, 10)).length, 10);
   ok(await database.get("owed", last));
   await send(say("later"));
   await sync();

@@ -7,7 +7,7 @@ import { getShownName } from "../messages/circles/roster.ts";
 import { ofCircle } from "../messages/events/conversation.ts";
 import { CONSENT_OPTIONS, MAX_SHARED } from "../messages/events/rules.ts";
 import type { Message } from "../messages/events/view.ts";
-import { listMessages } from "../messages/history.ts";
+import { listCompleteMessages } from "../messages/history.ts";
 import { sendMessage } from "../messages/operations.ts";
 import { toNodeTime } from "../node/clock.ts";
 import { utf8 } from "../protocol/encoding.ts";
@@ -44,7 +44,7 @@ export async function shareQuotes(quotes: Quote[], circle: string): Promise<void
 /** Shares a conversation in which only the user has written. Otherwise it asks the others, and returns false. */
 export async function shareOrAsk(conversation: string, roster: Roster): Promise<boolean> {
   const { circle } = roster;
-  const messages = (await listMessages(conversation, MAX_SHARED)).filter(isQuotable);
+  const messages = (await listCompleteMessages(conversation, MAX_SHARED)).filter(isQuotable);
   if (messages.every(({ sender }) => sender === requireSession().did)) {
     await shareQuotes(messages.map(quote), circle);
     return true;
@@ -59,7 +59,7 @@ export async function shareOrAsk(conversation: string, roster: Roster): Promise<
 export async function shareAllowed({ conversation, sender, sequence, poll }: Message): Promise<void> {
   if (!poll) return;
   const allowed = [sender, ...poll.votes.filter(({ option }) => option === ALLOW).map(({ person }) => person)];
-  const earlier = await listMessages(conversation, MAX_SHARED, sequence);
+  const earlier = await listCompleteMessages(conversation, MAX_SHARED, sequence);
   await shareQuotes(
     earlier.filter((one) => isQuotable(one) && allowed.includes(one.sender)).map(quote),
     poll.shareWith,

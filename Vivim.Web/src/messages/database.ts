@@ -45,6 +45,8 @@ export type PendingEntry = Effects & {
   stamp?: Uint8Array;
   /** The rest of its batch. A batch is never acknowledged: its events stay in the outbox until the log shows them. */
   following?: PendingEntry[];
+  /** The home has answered that it has the entry's batch. */
+  isBatchAccepted?: boolean;
 };
 
 /** The key with which this installation writes to its friends or its archive, and who may have it. */

@@ -59,23 +59,30 @@ export function listMessages(conversation: string, limit: number, before?: bigin
   return listLast(conversation, limit, () => true, before);
 }
 
+/** As `listMessages`, for what is passed on. It refuses while unread entries may lie between them, or delete them. */
+export async function listCompleteMessages(conversation: string, limit: number, before?: bigint): Promise<Message[]> {
+  if (await readRecord(await getDatabase(), "preview")) {
+    throw new Error("Older messages are still loading. Try again when they are here.");
+  }
+  return listMessages(conversation, limit, before);
+}
+
 /** Finds a message by its id. */
 export async function findMessage(id: string): Promise<Message | undefined> {
   const database = await getDatabase();
-  const row =
-    (await database.get("events", id)) ??
-    (await listPreview(database.transaction(STORES))).find(({ record }) => record.id === id);
+  const row = await findRow(database.transaction(STORES), id);
   return row && !isExpired(row) ? (await view(database, [row]))[0] : undefined;
 }
 
 /** Lists the event of a message and those of its edits, oldest first. It is empty if nobody has written it. */
 export async function listVersions(message: Message): Promise<MessageEvent[]> {
   const reading = (await getDatabase()).transaction(STORES);
-  const events = reading.objectStore("events");
-  const row = await events.get(message.id);
+  const row = await findRow(reading, message.id);
   if (!row || message.isDeleted || message.call || message.type === MessageType.SYSTEM) return [];
   const lineage = await listLineage(reading, row.record.conversation);
-  const edits = (message.poll ? [] : await events.index("target").getAll(message.id))
+  const changes = await listChanges(reading, row);
+  if (!changes) return [];
+  const edits = (message.poll ? [] : changes)
     .filter(({ record }) => lineage.includes(record.conversation))
     .sort((a, b) => Number(a.record.sequence - b.record.sequence))
     .map(({ record }) => decodeEvent(record))
@@ -273,6 +280,17 @@ async function listCircles(conversation: string): Promise<CircleState[]> {
   return (await reading.objectStore("circles").getAll()).filter((circle) => lineage.includes(circle.conversation));
 }
 
+async function findRow(reading: Reading, id: string): Promise<EventRow | PreviewRow | undefined> {
+  const stored = await reading.objectStore("events").get(id);
+  return stored ?? (await listPreview(reading)).find(({ record }) => record.id === id);
+}
+
+/** Returns undefined for a previewed message that is deleted. */
+async function listChanges(reading: Reading, row: EventRow | PreviewRow): Promise<EventRow[] | undefined> {
+  const stored = await reading.objectStore("events").index("target").getAll(row.record.id);
+  return "changes" in row ? joinChanges(row, stored) : stored;
+}
+
 function isExpired({ expiry }: EventRow): boolean {
   return expiry !== undefined && expiry <= Date.now();
 }
@@ -290,8 +308,7 @@ async function view(database: Database, rows: EventRow[]): Promise<Message[]> {
 
 async function viewOne(reading: Reading, row: EventRow | PreviewRow, lineage: string[]): Promise<Message | undefined> {
   const { id } = row.record;
-  const stored = await reading.objectStore("events").index("target").getAll(id);
-  const changes = "changes" in row ? joinChanges(row, stored) : stored;
+  const changes = await listChanges(reading, row);
   const message = changes && viewMessage(row, changes, lineage, requireSession().did);
   if (message?.type === MessageType.SYSTEM) {
     message.gap = getGapState(await reading.objectStore("gaps").get(id));

@@ -5,7 +5,7 @@ import { ConsultTask } from "../../gen/vivim/v1/chat_pb.js";
 import { MessageType } from "../../gen/vivim/v1/message_pb.js";
 import type { Translation } from "../../messages/database.ts";
 import type { Message } from "../../messages/events/view.ts";
-import { findMessage, listMessages, updateConversation } from "../../messages/history.ts";
+import { findMessage, listCompleteMessages, updateConversation } from "../../messages/history.ts";
 import { sendMessage } from "../../messages/operations.ts";
 import { commit, getDatabase } from "../../messages/store.ts";
 import { people } from "../../node/clients.ts";
@@ -124,7 +124,7 @@ async function translateBatch(batch: Message[], language: string): Promise<strin
 }
 
 async function listLines(conversation: string): Promise<{ author: string; text: string }[]> {
-  const readable = (await listMessages(conversation, MAX_HANDED_OVER)).filter(hasText);
+  const readable = (await listCompleteMessages(conversation, MAX_HANDED_OVER)).filter(hasText);
   const messages = takeLast(readable, MAX_HANDED_OVER, MAX_HANDED_OVER_BYTES, measure);
   if (messages.length === 0) return [];
   const { profiles } = await people.batchGetProfiles({ dids: [...new Set(messages.map(({ sender }) => sender))] });

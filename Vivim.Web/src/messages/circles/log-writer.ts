@@ -203,16 +203,22 @@ async function offerAgain(session: Session, { id, state }: LocalCircle, pending:
 async function send(session: Session, circle: LocalCircle, pending: PendingEntry): Promise<bigint> {
   let sequence: bigint;
   try {
-    if (pending.following) return await sendBatch(pending);
-    ({ sequence, stamp: pending.stamp } = await messaging.appendEntry(pending.request));
+    if (pending.following) sequence = await sendBatch(pending);
+    else ({ sequence, stamp: pending.stamp } = await messaging.appendEntry(pending.request));
   } catch (error) {
     if (!isFinal(error)) throw error;
+    // A home checks the quota before it sees that a batch is a repeat.
+    if (pending.isBatchAccepted && reasonOf(error) === "MESSAGE_QUOTA_EXCEEDED") requireSettled(circle);
     if (reasonOf(error) === "ENTRY_REPLAYED") await session.installation.renew();
     abandon(circle);
     await session.save(circle);
     throw error;
   }
-  acknowledge(session, pending, sequence);
+  if (pending.following) {
+    for (const entry of listEntries(pending)) entry.isBatchAccepted = true;
+  } else {
+    acknowledge(session, pending, sequence);
+  }
   await session.save(circle);
   return sequence;
 }

@@ -138,6 +138,8 @@ function findForbidden(options: ChatMessageOptions | undefined, { action }: Mess
 
 async function openNamed(session: Session, circle: LocalCircle): Promise<LocalCircle> {
   const { state } = circle;
+  // The events of an accepted batch are still in the outbox, and must not fail with those that never left.
+  if (state.isLeaving && state.pending?.isBatchAccepted) requireSettled(circle);
   if (state.isLeaving) throw new Refusal("CIRCLE_FORBIDDEN", "You have left the circle.");
   const exists = await settle(session, circle);
   if (state.isShutOut) throw new Refusal("CIRCLE_UNKNOWN", SHUT_OUT);

@@ -14,6 +14,11 @@ export function listEntries(pending: PendingEntry | undefined): PendingEntry[] {
   return pending ? [pending, ...(pending.following ?? [])] : [];
 }
 
+/** Whether the home has answered that it has an entry, alone or in a batch. */
+export function isAccepted(pending: PendingEntry | undefined): boolean {
+  return !!pending?.sequence || !!pending?.isBatchAccepted;
+}
+
 /** Gives up the pending entry or batch. The caller saves the circle. */
 export function abandon({ state }: LocalCircle): void {
   // Readers skip only so many keys of a sender, so a batch that has used some up is followed by a commit.

@@ -11,7 +11,7 @@ import { messaging } from "../service.ts";
 import { deriveCircleId, isName, isNamed, MAX_NAME_LENGTH, MAX_PERSONS } from "./entry.ts";
 import type { LocalCircle } from "./local-circle.ts";
 import { append, type Draft, openCircle, settle } from "./log-writer.ts";
-import { abandon } from "./pending-entries.ts";
+import { abandon, isAccepted } from "./pending-entries.ts";
 import { isInRoster, roleOf } from "./roster.ts";
 import type { Session } from "./session.ts";
 
@@ -47,7 +47,7 @@ export async function changeRoster(session: Session, id: string, change: RosterC
     if (!isAway || change.action !== RosterAction.LEAVE || !isInRoster(state.roster, session.self)) throw error;
     // The home learns of it if it ever returns.
     state.isLeaving = true;
-    if (state.pending?.event && !state.pending.sequence) abandon(circle);
+    if (state.pending?.event && !isAccepted(state.pending)) abandon(circle);
     await session.save(circle);
   }
 }

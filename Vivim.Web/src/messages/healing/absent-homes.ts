@@ -1,5 +1,6 @@
 // Spaces out the work that waits for a home, since it may be gone for good and each call may take seconds.
 import type { LocalCircle } from "../circles/local-circle.ts";
+import { isAccepted } from "../circles/pending-entries.ts";
 import type { Session } from "../circles/session.ts";
 import { reasonOf } from "../failures.ts";
 
@@ -24,7 +25,7 @@ export async function tryAtHome(session: Session, circle: LocalCircle, step: () 
     }
   } catch (error) {
     if (reasonOf(error) !== "HOME_UNREACHABLE") throw error;
-    if (home !== session.home && !state.pending?.sequence) session.awayHomes.add(home);
+    if (home !== session.home && !isAccepted(state.pending)) session.awayHomes.add(home);
   }
   const nowMs = Date.now();
   const sinceMs = state.away?.sinceMs ?? nowMs;

@@ -1,1 +1,0 @@
-import{n as e}from"./c3iebi93-rolldown-runtime.js";import{kt as t}from"./oh943lct-libraries.js";import{n}from"./djl1enkd-moderation_pb.js";import{Jn as r}from"./exdwkbkn-index.js";var i=e({moderation:()=>a}),a=t(n,r);export{a as n,i as t};

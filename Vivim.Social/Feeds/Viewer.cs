@@ -86,6 +86,9 @@ public sealed class Viewer
                 "a label's value, and 'hide', 'warn' or 'show'"),
             PreferenceKind.Read =>
                 (name == ReadMark && (value.Length == 0 || EventCursor.TryParse(value, out _)), $"'{ReadMark}', and a cursor"),
+            PreferenceKind.Push => (
+                PushNames.IsValid(name) && value is "" or "off",
+                $"one of {string.Join(", ", PushNames.Kinds)}, a did:vivim or circle:ID, and 'off'"),
             _ => (false, "a known kind"),
         };
         if (!isValid) throw ErrorReason.InvalidArgument.Because($"this preference needs {form}");

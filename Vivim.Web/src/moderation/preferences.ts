@@ -16,8 +16,8 @@ const MODES = {
   block: { kind: PreferenceKind.BLOCK, done: "Blocked", undone: "Unblocked" },
 };
 
-/** The DIDs that the user has muted or blocked, and the kinds of notification that are turned off. */
-export function useHiddenPeople(): UseQueryResult<Record<HideMode | "silenced", string[]>> {
+/** The DIDs that the user has muted or blocked, and the notifications, pushes and chats that are turned off. */
+export function useHiddenPeople(): UseQueryResult<Record<HideMode | "silenced" | "unpushed", string[]>> {
   return useQuery({
     queryKey: ["preferences"],
     async queryFn() {
@@ -27,20 +27,26 @@ export function useHiddenPeople(): UseQueryResult<Record<HideMode | "silenced", 
         mute: list(PreferenceKind.MUTE),
         block: list(PreferenceKind.BLOCK),
         silenced: list(PreferenceKind.NOTIFY),
+        unpushed: list(PreferenceKind.PUSH),
       };
     },
     enabled: getViewer() !== undefined,
   });
 }
 
+/** Sets a preference for all of the user's devices, or removes it if the value is empty. */
+export async function setPreference(kind: PreferenceKind, name: string, value: string): Promise<void> {
+  await social.setPreference({ kind, name, value });
+  // If the copy fails, the next synchronisation makes it.
+  await import("../messages/preference-copy.ts").then((copy) => copy.syncPreferences()).catch(console.warn);
+  publish("preferencesChanged", null);
+}
+
 /** Sets or lifts a mute or a block, and reports the outcome in a toast. */
 export async function setHidden(person: Person, mode: HideMode, isHidden: boolean): Promise<void> {
   const { kind, done, undone } = MODES[mode];
   try {
-    await social.setPreference({ kind, name: person.did, value: isHidden ? "on" : "" });
-    publish("preferencesChanged", null);
-    // If the copy fails, the next synchronisation makes it.
-    await import("../messages/preference-copy.ts").then((copy) => copy.syncPreferences()).catch(console.warn);
+    await setPreference(kind, person.did, isHidden ? "on" : "");
     toast(
       isHidden
         ? `${done} ${formatPerson(person)}. You can undo this in Settings.`

@@ -12,6 +12,7 @@ COPY Vivim.Storage/Vivim.Storage.csproj Vivim.Storage/
 COPY Vivim.Mls/Vivim.Mls.csproj Vivim.Mls/
 COPY Vivim.Devices/Vivim.Devices.csproj Vivim.Devices/
 COPY Vivim.Actors/Vivim.Actors.csproj Vivim.Actors/
+COPY Vivim.WebPush/Vivim.WebPush.csproj Vivim.WebPush/
 COPY Vivim.WebRtc/Vivim.WebRtc.csproj Vivim.WebRtc/
 COPY Vivim.Transport/Vivim.Transport.csproj Vivim.Transport/
 COPY Vivim.Chain/Vivim.Chain.csproj Vivim.Chain/

@@ -18,6 +18,7 @@ using Vivim.Gateway.Peers;
 using Vivim.Gateway.Residents;
 using Vivim.Gateway.Syncing;
 using Vivim.Gateway.Telemetry;
+using Vivim.Gateway.WebPush;
 using Vivim.Governance;
 using Vivim.Messaging;
 using Vivim.Moderation;
@@ -26,6 +27,7 @@ using Vivim.Residents;
 using Vivim.Social;
 using Vivim.Transport;
 using Vivim.Trust;
+using Vivim.WebPush;
 
 namespace Vivim.Gateway;
 
@@ -52,6 +54,7 @@ internal sealed record Wing(INodePart Part, Action<IEndpointRouteBuilder> Map, A
         new(new ChatPart(), ChatService.Map, ChatService.Configure),
         new(new AdmissionsPart(), app => app.MapGrpcService<AdmissionsService>()),
         new(new ModerationPart(), ModerationServices.Map, ModerationServices.Configure),
+        new(new WebPushPart(), app => app.MapGrpcService<WebPushService>()),
     ];
 
     private static void MapTrust(IEndpointRouteBuilder app)

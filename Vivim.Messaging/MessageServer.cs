@@ -4,6 +4,7 @@ using Vivim.Actors.Loops;
 using Vivim.Actors.Peers;
 using Vivim.Actors.Residents;
 using Vivim.Actors.Telemetry;
+using Vivim.Messaging.Arrivals;
 using Vivim.Messaging.Calls;
 using Vivim.Messaging.Entities;
 using Vivim.Messaging.Operators;
@@ -59,6 +60,7 @@ internal sealed class MessageServer
         {
             KeepHeaders = settings.KeepHeaders,
         };
+        Arrivals = new ArrivalReader(context, mailboxes, host.Blocks);
         var intake = CreateIntake(host, entities, routes);
         var restorer = CreateRestorer(host, entities, intake, home);
         var replicas = new ReplicaExchange(
@@ -92,6 +94,8 @@ internal sealed class MessageServer
     }
 
     public NodeMessaging Messaging { get; }
+
+    public ArrivalReader Arrivals { get; }
 
     public DeliveryMonitor Deliveries { get; }
 

@@ -5,6 +5,7 @@ using Vivim.Actors.Parts;
 using Vivim.Actors.Residents;
 using Vivim.Actors.Settings;
 using Vivim.Chain.Queries;
+using Vivim.Messaging.Arrivals;
 using Vivim.Messaging.Calls;
 using Vivim.Messaging.Delegates;
 using Vivim.Messaging.Entities;
@@ -19,7 +20,7 @@ namespace Vivim.Messaging;
 
 /// <summary>
 /// Circles and mailboxes, as a part of a node (docs/spec/messages.md). It offers <see cref="NodeMessaging"/>,
-/// <see cref="IOperatorFinder"/>, and the delegates' <see cref="IMessenger"/>.
+/// <see cref="IOperatorFinder"/>, <see cref="IArrivals"/>, and the delegates' <see cref="IMessenger"/>.
 /// </summary>
 public sealed class MessagingPart : INodePart
 {
@@ -82,6 +83,7 @@ public sealed class MessagingPart : INodePart
         if (server.Dialer.Loop is { } dialling) node.StartLoop(dialling);
         if (server.Visits is { } visits) node.StartLoop(visits);
         node.Offers.Add<IOperatorFinder>(server.Finder);
+        node.Offers.Add<IArrivals>(server.Arrivals);
         node.Offers.Add<IMessaging>(node.Offers.Add(server.Messaging));
         node.Offers.Add<IMessenger>(new Messenger(server.Messaging, node.Offers.Require<IChain>(), node.Clock));
         node.GcJobs.Add(new GcJob(settings.Upkeep, server.Prune));

@@ -19,6 +19,8 @@ export default defineConfig({
     locale: "en-US",
     // Axe would otherwise measure contrast in the middle of a fade.
     contextOptions: { reducedMotion: "reduce" },
+    // Each context would download the whole app, and no route sees what a worker serves. The tests of the worker allow it.
+    serviceWorkers: "block",
     screenshot: "only-on-failure",
     launchOptions: {
       executablePath: process.env.VIVIM_CHROMIUM ?? (existsSync(HEADLESS_SHELL) ? HEADLESS_SHELL : "/usr/bin/chromium"),

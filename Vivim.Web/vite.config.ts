@@ -1,13 +1,40 @@
 import tailwindcss from "@tailwindcss/vite";
 import react from "@vitejs/plugin-react";
 import { defineConfig } from "vite";
+import { VitePWA } from "vite-plugin-pwa";
 import { patchTsMls } from "./patch-ts-mls.ts";
 
 // Git looks for a file's earlier version by the end of its path, so the hash comes first.
 const FILE_NAME = "assets/[hash]-[name]";
 
+const installable = VitePWA({
+  strategies: "injectManifest",
+  srcDir: "src/service-worker",
+  filename: "service-worker.ts",
+  // The app registers it once somebody signs in, so that a visitor downloads only what they read.
+  injectRegister: false,
+  includeManifestIcons: false,
+  injectManifest: { rollupFormat: "iife", globPatterns: ["**/*.{html,js,css,svg,png}"] },
+  manifest: {
+    id: "/",
+    name: "VIVIM",
+    short_name: "VIVIM",
+    description: "A social network where you hold the key.",
+    start_url: "/?launch",
+    display: "standalone",
+    theme_color: "#0f766e",
+    background_color: "#ffffff",
+    icons: [
+      { src: "/icons/icon-192.png", sizes: "192x192", type: "image/png" },
+      { src: "/icons/icon-512.png", sizes: "512x512", type: "image/png" },
+      { src: "/icons/maskable.png", sizes: "512x512", type: "image/png", purpose: "maskable" },
+    ],
+    shortcuts: [{ name: "Chat", url: "/chat" }],
+  },
+});
+
 export default defineConfig({
-  plugins: [react(), tailwindcss(), patchTsMls()],
+  plugins: [react(), tailwindcss(), patchTsMls(), installable],
   worker: { format: "es" },
   server: {
     host: "127.0.0.1",

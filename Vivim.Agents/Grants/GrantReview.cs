@@ -8,6 +8,10 @@ using Vivim.Protocol.V1;
 
 namespace Vivim.Agents.Grants;
 
+/// <summary>The persons whose clients have newly asked for an approval.</summary>
+/// <param name="Through">The sequence of the decision log up to which the list is complete.</param>
+public sealed record AskedOwners(IReadOnlyList<string> Owners, long Through);
+
 /// <summary>
 /// Lets a person read, approve and deny what their clients ask for, as grants.proto describes.
 /// Another person's decision is DECISION_UNKNOWN. Thread-safe.
@@ -29,6 +33,15 @@ public sealed class GrantReview
     /// <summary>Shows one decision.</summary>
     public Task<GrantDecision> Get(long id, Did owner, CancellationToken cancellation) =>
         runtime.Store.ReadForCaller(tables => Describe(tables, RequireOwn(tables, id, $"{owner}")), cancellation);
+
+    /// <summary>Lists who has been asked after a sequence of the decision log, and has yet to answer.</summary>
+    public Task<AskedOwners> ListAskedOwners(long after, CancellationToken cancellation) => runtime.Agents.Store.Read(
+        tables =>
+        {
+            var head = tables.Log.Head.Sequence;
+            return new AskedOwners(head > after ? tables.Requests.ListAskedOwners(after, head) : [], head);
+        },
+        cancellation);
 
     /// <summary>Permits one run of a call.</summary>
     /// <param name="device">The device that approves, or null for the signing key. It must be permitted the act itself.</param>

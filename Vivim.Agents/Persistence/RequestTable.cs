@@ -47,6 +47,15 @@ internal sealed class RequestTable(Sql sql)
         row => row.GetInt64(0),
         owner, filter.Before == 0 ? long.MaxValue : filter.Before);
 
+    /// <summary>Lists the owners of the waiting decisions whose newest entry lies in a stretch of the log.</summary>
+    public List<string> ListAskedOwners(long after, long through) => sql.Query(
+        $"""
+        SELECT DISTINCT owner FROM agent_decision JOIN agent_request ON decision = id
+        WHERE {DecisionTable.IsOpen} AND state IN (@p0, @p1) AND sequence > @p2 AND sequence <= @p3
+        """,
+        row => row.GetString(0),
+        (int)DecisionState.AwaitingApproval, (int)DecisionState.InDoubt, after, through);
+
     /// <summary>Whether <see cref="EraseClosed"/> has something to do.</summary>
     public bool HasClosedArguments() =>
         sql.Query($"SELECT 1 FROM agent_request WHERE arguments <> '' AND NOT {IsOpen} LIMIT 1", _ => true).Count > 0;

@@ -31,6 +31,8 @@ internal static class PreferenceCommands
                 new { preferences }, page => preferences.ForEach(one => page.Line($"{one.kind,-7}{one.Name} {one.Value}")));
         }),
         Choose(vivim, V1.PreferenceKind.Notify, "Turn a kind of notification, such as reaction, on or off", "on", "off"),
+        Choose(
+            vivim, V1.PreferenceKind.Push, "Turn pushes on or off: message, call, mention, approval, a DID or circle:ID", "on", "off"),
         Choose(vivim, V1.PreferenceKind.Label, "Choose what a label, such as spam, does for you", "default", "hide", "warn", "show"),
     };
 

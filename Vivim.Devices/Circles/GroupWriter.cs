@@ -117,8 +117,17 @@ internal sealed class GroupWriter(DeviceSession session, LogWriter writer)
             if (roster.Terms.Home == session.Home) session.ReportUnreachable(members);
         }
 
-        return new EntryDraft(new EntryBody { Packet = packet, ExpiresMs = sent?.Event.ExpiresMs ?? 0 }, payload, effects);
+        // The drafts of a batch share the epoch's packet.
+        var hinted = new CirclePacket(packet) { PushHint = ChooseHint(sent?.Event) };
+        return new EntryDraft(new EntryBody { Packet = hinted, ExpiresMs = sent?.Event.ExpiresMs ?? 0 }, payload, effects);
     }
+
+    private static PushHint ChooseHint(MessageEvent? sent) => sent?.Message switch
+    {
+        null => PushHint.Silent,
+        { Call: not null } => PushHint.Call,
+        _ => PushHint.Message,
+    };
 
     /// <summary>A member can hand out a group that takes no further commit.</summary>
     private MlsGroup ReconcileOrRestart(

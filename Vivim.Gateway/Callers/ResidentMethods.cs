@@ -32,6 +32,7 @@ internal static class ResidentMethods
         "/vivim.v1.Chat/Consult",
         "/vivim.v1.Grants/CreateGrant",
         "/vivim.v1.Grants/ApproveGrantDecision",
+        "/vivim.v1.WebPush/SetPushSubscription",
     ];
 
     /// <summary>Refuses a person who calls one of these methods and may not live here.</summary>

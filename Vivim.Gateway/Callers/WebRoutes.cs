@@ -16,5 +16,6 @@ internal static class WebRoutes
     public static IEnumerable<string> Views => FirstSegments.Select(segment => $"/{segment}/{{**rest}}");
 
     /// <summary>The routes of the other built files.</summary>
-    public static IEnumerable<string> Files => ["/assets/{name}", "/icon.svg", "/licenses.txt"];
+    public static IEnumerable<string> Files =>
+        ["/assets/{name}", "/icons/{name}", "/icon.svg", "/licenses.txt", "/manifest.webmanifest", "/service-worker.js"];
 }

@@ -11,7 +11,7 @@ internal static class WebApp
     /// <summary>Pictures come as blobs, because the page checks their bytes first. Radix's dialogs inject styles.</summary>
     private const string Policy =
         "default-src 'none'; script-src 'self'; style-src 'self' 'unsafe-inline'; connect-src 'self'; "
-        + "img-src 'self' blob:; media-src 'self' blob:; font-src 'self'; worker-src 'self'; "
+        + "img-src 'self' blob:; media-src 'self' blob:; font-src 'self'; worker-src 'self'; manifest-src 'self'; "
         + "base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
     /// <summary>Maps <c>/</c> and <see cref="WebRoutes"/>.</summary>

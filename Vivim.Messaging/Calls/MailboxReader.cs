@@ -59,6 +59,14 @@ internal sealed class MailboxReader(TableStore store, IChainState chain, IBlockL
         return response;
     }
 
+    /// <summary>Returns the status with which a person's mailbox lists one circle.</summary>
+    public async Task<MailboxStatus> ReadStatus(
+        Reader reader, Membership circle, IReadOnlySet<string> blocked, CancellationToken cancellation)
+    {
+        var tie = circle.Kind.IsNamed() ? Tie.None : (await ReadTies(reader, [circle], cancellation))[0];
+        return Classify(circle, tie, blocked.Contains(circle.Member.Other));
+    }
+
     public async Task<ReadEntriesResponse> ReadEntries(
         Reader reader, ReadEntriesRequest request, CancellationToken cancellation)
     {

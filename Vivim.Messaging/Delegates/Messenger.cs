@@ -50,8 +50,9 @@ internal sealed class Messenger(IMessaging messaging, IChain chain, TimeProvider
             var roster = head.Roster;
             var peer = roster.Terms.Kind == CircleKind.Direct ? roster.PeerOf(sent.Sender) : "";
             var readers = await ListReaders([.. roster.ListJoined()], cancellation);
+            var packet = new CirclePacket { Epoch = head.Epoch, Recipient = peer, PushHint = PushHint.Message };
             return new Draft(
-                new EntryBody { Packet = new CirclePacket { Epoch = head.Epoch, Recipient = peer } },
+                new EntryBody { Packet = packet },
                 LeaflessSender.Seal(id, sent, readers, chain.Genesis.ChainId, clock.GetUtcNow()));
         }
     }

@@ -37,7 +37,12 @@ internal sealed class CircleActor(string circle, EntityContext context)
     protected override EntityWrite? TakeWrite(CircleCore core)
     {
         if (core.TakeCommit() is not { } commit) return null;
-        string[] topics = [circle, .. commit.Members.Select(one => one.Row.Person)];
-        return new EntityWrite(sql => CircleTable.Write(sql, commit), () => context.Signals.Publish(topics));
+        return new EntityWrite(sql => CircleTable.Write(sql, commit), () => Announce(commit));
+    }
+
+    private void Announce(CircleCommit commit)
+    {
+        context.Signals.Publish([circle, .. commit.Members.Select(one => one.Row.Person)]);
+        foreach (var arrival in commit.Arrivals) context.Arrivals.Writer.TryWrite(arrival);
     }
 }

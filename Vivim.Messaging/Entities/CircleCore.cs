@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Vivim.Messaging.Arrivals;
 using Vivim.Messaging.Tables;
 using Vivim.Messaging.V1;
 using Vivim.Protocol.Circles;
@@ -203,6 +204,8 @@ internal sealed class CircleCore(
             OriginalSequence = logged.OriginalSequence,
             Stamp = logged.Stamp,
         });
+        var isNews = logged.OriginalSequence == 0 && !command.Blocked.Contains(body.Sender);
+        if (isNews && Arrival.Find(entry, sequence, next.Terms.Kind) is { } arrival) changes.Arrivals.Add(arrival);
         if (isChanged) SetRoster(next, body.Sender, sequence);
         if (body.Grant is { } grant && next.Terms.Kind == CircleKind.Friends)
         {

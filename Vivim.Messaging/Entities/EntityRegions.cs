@@ -1,9 +1,11 @@
+using System.Threading.Channels;
 using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Google.Protobuf;
 using Vivim.Actors.Serialization;
 using Vivim.Actors.Sharding;
 using Vivim.Actors.Stores;
+using Vivim.Messaging.Arrivals;
 using Vivim.Messaging.V1;
 using Vivim.Protocol.Errors;
 
@@ -12,6 +14,10 @@ namespace Vivim.Messaging.Entities;
 /// <summary>What all circles and mailboxes of a node share.</summary>
 internal sealed record EntityContext(TableStore Store, ChangeSignals Signals, long MaxArchiveBytes, TimeProvider Clock)
 {
+    /// <summary>What this node's circles have made durable. If nobody keeps up, the oldest ones go.</summary>
+    public Channel<Arrival> Arrivals { get; } =
+        Channel.CreateBounded<Arrival>(new BoundedChannelOptions(50_000) { FullMode = BoundedChannelFullMode.DropOldest });
+
     public long NowMs => Clock.GetUtcNow().ToUnixTimeMilliseconds();
 }
 

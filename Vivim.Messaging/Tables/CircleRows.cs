@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Vivim.Messaging.Arrivals;
 using Vivim.Protocol.V1;
 
 namespace Vivim.Messaging.Tables;
@@ -88,6 +89,9 @@ internal sealed record CircleCommit(string Circle, ulong Before)
     public Roster? Roster { get; set; }
 
     public List<EntryRow> Entries { get; } = [];
+
+    /// <summary>The entries among them of which people may want to hear at once.</summary>
+    public List<Arrival> Arrivals { get; } = [];
 
     /// <summary>The notices to delete, if they are of these senders.</summary>
     public List<(ulong Sequence, string Sender)> Replaced { get; } = [];

@@ -213,6 +213,8 @@ public sealed record ErrorReason(string Name, StatusCode Code, string Remedy)
         Row(StatusCode.FailedPrecondition, "copy the whole link, or ask the operator for a new one");
     public static readonly ErrorReason ResidentsLimited =
         Row(StatusCode.ResourceExhausted, "use another operator; this one must raise its limit, or revoke an invitation");
+    public static readonly ErrorReason PushServiceRefused =
+        Row(StatusCode.FailedPrecondition, "use another browser, or ask the operator to list its push service");
     public static readonly ErrorReason MemberUnknown = Row(StatusCode.NotFound, "take a name that Show lists; the message has them");
     public static readonly ErrorReason ActorUnknown = Row(StatusCode.NotFound, "take a path that the hierarchy without a start lists");
     public static readonly ErrorReason RegionUnknown = Row(StatusCode.NotFound, "the message lists the types there are");

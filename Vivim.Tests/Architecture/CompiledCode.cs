@@ -15,7 +15,7 @@ internal static class CompiledCode
         "Vivim.WebRtc", "Vivim.Actors", "Vivim.Transport", "Vivim.Chain", "Vivim.Governance", "Vivim.Trust",
         "Vivim.Residents",
         "Vivim.Social", "Vivim.Messaging", "Vivim.Replicas", "Vivim.Ai", "Vivim.Agents", "Vivim.Chats", "Vivim.Mcp",
-        "Vivim.Moderation", "Vivim.Gateway", "Vivim.Cli", "Vivim.Simulator", "Vivim.Faults",
+        "Vivim.Moderation", "Vivim.WebPush", "Vivim.Gateway", "Vivim.Cli", "Vivim.Simulator", "Vivim.Faults",
     ];
 
     private static readonly Dictionary<string, string> Assemblies = Layers.Append("Vivim.Tests")

@@ -6,6 +6,9 @@ import { refreshAfter, startRefreshing } from "./app/refresh.ts";
 import { CallSlot } from "./calls/slot.tsx";
 import { device, getViewer, loadDevice } from "./device/device.ts";
 import { subscribe } from "./device/tabs.ts";
+import { resumeLastChat } from "./install/launch.ts";
+import { watchInstallOffer } from "./install/offer.ts";
+import { keepAppCached } from "./install/updates.ts";
 import { startMessages } from "./messages/summary.ts";
 import { fetchGenesis, watchChain } from "./node/chain.ts";
 import { loadMining } from "./node/facts.ts";
@@ -18,6 +21,7 @@ import { ErrorAlert } from "./ui/alert.tsx";
 import { preloadMenus } from "./ui/dropdown-menu.tsx";
 import { Screen } from "./ui/screen.tsx";
 import { Toaster } from "./ui/toast.tsx";
+import { startWebPush } from "./web-push/summary.ts";
 
 const root = createRoot(document.getElementById("root")!);
 
@@ -30,6 +34,7 @@ function showError(title: string, description: string, error: unknown): void {
 }
 
 async function start(): Promise<void> {
+  watchInstallOffer();
   await loadDevice(() =>
     retry(fetchGenesis, { onRetry: (error) => showError("Waiting for the node", "This page keeps trying.", error) }),
   );
@@ -44,6 +49,9 @@ async function start(): Promise<void> {
   if (getViewer()) preloadMenus();
   if (getViewer()) startMessages().catch(console.warn);
   if (getViewer()) startSync().catch(console.warn);
+  if (getViewer()) startWebPush().catch(console.warn);
+  keepAppCached().catch(console.warn);
+  resumeLastChat();
   startRefreshing();
   watchChain();
   watchNavigation();

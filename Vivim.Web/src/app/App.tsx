@@ -2,6 +2,7 @@ import { lazy, type ReactNode, Suspense } from "react";
 import { Route, Switch, useLocation } from "wouter";
 import { getViewer } from "../device/device.ts";
 import { useStore } from "../device/store.ts";
+import { UpdateNotice } from "../install/UpdateNotice.tsx";
 import { connection, lostCheckpoint } from "../node/chain.ts";
 import { throwLoadError } from "../node/errors.ts";
 import { OutboxPage } from "../outbox/OutboxPage.tsx";
@@ -39,6 +40,7 @@ export function App(): ReactNode {
   if (useStore(connection) === "other-chain") return <OtherChainScreen />;
   return (
     <ErrorBoundary resetKey={path}>
+      <UpdateNotice />
       <Suspense>
         <Switch>
           {lost && (

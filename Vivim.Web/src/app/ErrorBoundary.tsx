@@ -1,11 +1,18 @@
-import { TriangleAlert } from "lucide-react";
-import { Component, type ReactNode } from "react";
-import { describeError } from "../node/errors.ts";
+import { CloudOff, TriangleAlert } from "lucide-react";
+import { Component, type ReactNode, useEffect } from "react";
+import { chain } from "../node/clients.ts";
+import { describeError, LoadError } from "../node/errors.ts";
+import { retry } from "../node/retry.ts";
 import { Button } from "../ui/button.tsx";
 import { EmptyState } from "../ui/list.tsx";
 
 type Props = { resetKey: string; children: ReactNode };
 type State = { error?: unknown };
+
+const RELOADED_ITEM = "reloadedMs";
+
+/** A file that the node lacks must not keep the page reloading. */
+const RELOAD_SPACING_MS = 15_000;
 
 /** Contains a view that has crashed or failed to load, until `resetKey` changes. */
 export class ErrorBoundary extends Component<Props, State> {
@@ -22,10 +29,33 @@ export class ErrorBoundary extends Component<Props, State> {
   override render(): ReactNode {
     if (!this.state.error) return this.props.children;
     const reload = <Button onClick={() => location.reload()}>Reload</Button>;
+    if (this.state.error instanceof LoadError) return <Unloaded action={reload} />;
     return (
       <EmptyState icon={TriangleAlert} title="This page could not be shown" action={reload}>
         {describeError(this.state.error)}
       </EmptyState>
     );
   }
+}
+
+/** Stands for a view whose code has not come, and reloads the page as soon as the node answers. */
+function Unloaded({ action }: { action: ReactNode }): ReactNode {
+  useEffect(() => {
+    const stop = new AbortController();
+    retry(() => chain.getStatus({}, stop), stop)
+      .then(() => stop.signal.aborted || reloadOnce())
+      .catch(() => undefined);
+    return () => stop.abort();
+  }, []);
+  return (
+    <EmptyState icon={CloudOff} title="This page has not loaded" action={action}>
+      It opens once the node can be reached.
+    </EmptyState>
+  );
+}
+
+function reloadOnce(): void {
+  if (Math.abs(Date.now() - Number(sessionStorage.getItem(RELOADED_ITEM))) < RELOAD_SPACING_MS) return;
+  sessionStorage.setItem(RELOADED_ITEM, `${Date.now()}`);
+  location.reload();
 }

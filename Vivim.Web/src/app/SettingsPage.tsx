@@ -2,17 +2,19 @@ import { Landmark } from "lucide-react";
 import { lazy, type ReactNode } from "react";
 import { Link } from "wouter";
 import { device, getViewer } from "../device/device.ts";
+import { InstallCard } from "../install/InstallCard.tsx";
 import { HiddenPeople } from "../moderation/HiddenPeople.tsx";
 import { throwLoadError } from "../node/errors.ts";
 import { Button } from "../ui/button.tsx";
 import { Card, CardDescription, CardTitle } from "../ui/card.tsx";
 import { Copyable } from "../ui/copyable.tsx";
+import { PushSettings } from "../web-push/PushSettings.tsx";
 import { NodeLinks } from "./NodeLinks.tsx";
 import { Page } from "./Page.tsx";
 
 const AccountSettings = lazy(() => import("../identity/AccountSettings.tsx").catch(throwLoadError));
 
-/** The user's mutes, blocks and account, and the chain that the browser has pinned. */
+/** The user's notifications, mutes, blocks and account, and the chain that the browser has pinned. */
 export function SettingsPage(): ReactNode {
   return (
     <Page title="Settings">
@@ -26,6 +28,8 @@ export function SettingsPage(): ReactNode {
         </Button>
         {getViewer() && (
           <>
+            <PushSettings />
+            <InstallCard />
             <HiddenPeople mode="mute" />
             <HiddenPeople mode="block" />
             <AccountSettings />

@@ -2,6 +2,7 @@
 import { deleteDB } from "idb";
 import { type Genesis, parseGenesis } from "../protocol/genesis.ts";
 import { newKey } from "../protocol/signing.ts";
+import { endWebPush } from "../web-push/summary.ts";
 import {
   DURABLE,
   type Entry,
@@ -69,6 +70,7 @@ export async function confirmSession(): Promise<void> {
 
 /** Deletes the key, the pinned chain, the messages, the replica, the outbox and the drafts, and reloads every tab. */
 export async function eraseDevice(): Promise<void> {
+  await endWebPush();
   const key = device.session?.key.publicKey;
   if (key) await Promise.all([deleteDB(getMessagesName(key)), deleteDB(getReplicaName(key))]);
   if (device.genesis.work) await deleteDB(getCheckpointsName(device.genesis.hash));

@@ -14,6 +14,8 @@ type Messages = {
   deviceChanged: null;
   preferencesChanged: null;
   notificationsRead: null;
+  /** The user has turned this browser's notifications on or off. */
+  pushChanged: null;
   outboxChanged: null;
   /** Why an outbox entry has to wait. */
   delayed: { id: number; reason: string };

@@ -73,9 +73,10 @@ export function describeCode(code: string): string {
   return EXPLANATIONS[code] ?? `The chain refused this action: ${code}.`;
 }
 
-/** Explains a failed `import()`. An upgrade renames the app's files, and a browser may remember the failure. */
+/** A part of the app that has not loaded. A browser may remember the failure until the page is reloaded. */
+export class LoadError extends Error {}
+
+/** Explains a failed `import()`. */
 export function throwLoadError(cause: unknown): never {
-  throw new Error("A part of the app did not load. The node may have been upgraded, or be down. Reload the page.", {
-    cause,
-  });
+  throw new LoadError("A part of the app did not load. Reload the page once the node can be reached.", { cause });
 }

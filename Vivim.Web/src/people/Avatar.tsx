@@ -3,7 +3,7 @@ import { type ReactNode, useState } from "react";
 import { Link } from "wouter";
 import { getFileUrl } from "../node/files.ts";
 import { cn } from "../ui/cn.ts";
-import { useProfile } from "./queries.ts";
+import { useAppearance } from "./appearance.ts";
 
 type Props = { did: string; className?: string };
 
@@ -14,7 +14,7 @@ export function getHue(did: string): number {
 
 /** A person's picture, or else their initials. It is decoration: a name always stands beside it. */
 export function Avatar({ did, className }: Props): ReactNode {
-  const { data: profile } = useProfile(did);
+  const profile = useAppearance(did);
   const [brokenCid, setBrokenCid] = useState<string>();
   const classes = cn("size-11 shrink-0 rounded-full bg-muted object-cover", className);
   if (!profile) return <span className={cn(classes, "block")} />;

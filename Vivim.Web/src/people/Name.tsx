@@ -3,14 +3,14 @@ import type { ReactNode } from "react";
 import { Link } from "wouter";
 import { formatName, shortDid } from "../text/plain.ts";
 import { cn } from "../ui/cn.ts";
-import { useProfile } from "./queries.ts";
+import { useAppearance } from "./appearance.ts";
 
 /** `name` is shown until the profile has loaded. */
 type Props = { did: string; name?: string; isStacked?: boolean };
 
 /** A name and a short DID. A long name is cut, so that it cannot push the DID out of sight. */
 export function Name({ did, name, isStacked }: Props): ReactNode {
-  const shown = useProfile(did).data?.name ?? name;
+  const shown = useAppearance(did)?.name ?? name;
   return (
     <span className={cn("flex min-w-0", isStacked ? "flex-col items-start" : "items-baseline gap-1.5")}>
       <bdi className="max-w-full truncate font-semibold group-hover/name:underline">
@@ -34,7 +34,7 @@ export function NameLink(props: Props): ReactNode {
 
 /** A link to a person within a text. */
 export function Mention({ did }: { did: string }): ReactNode {
-  const name = useProfile(did).data?.name;
+  const name = useAppearance(did)?.name;
   return (
     <Link href={`/profile/${did}`} dir="ltr" title={did} className="font-medium text-primary hover:underline">
       @

@@ -1,8 +1,8 @@
 // Encrypts to a direct or named circle: docs/spec/messages.md#before-each-send. The same entry first makes the MLS
 // group equal to the roster and the chain.
 import { create, toBinary } from "@bufbuild/protobuf";
-import { CircleRole, EntryPayloadSchema, type Roster } from "../../gen/vivim/v1/circle_pb.js";
-import type { ReceivedEvent } from "../../gen/vivim/v1/message_pb.js";
+import { CircleRole, EntryPayloadSchema, PushHint, type Roster } from "../../gen/vivim/v1/circle_pb.js";
+import type { MessageEvent, ReceivedEvent } from "../../gen/vivim/v1/message_pb.js";
 import { equal, fromHex, Invalid, toHex } from "../../protocol/encoding.ts";
 import { chunk } from "../bytes.ts";
 import { seal } from "../crypto/boxes.ts";
@@ -108,8 +108,14 @@ async function createDraft(
     isRestart,
     commit: isRestart ? undefined : staged?.commit,
     welcome: staged?.welcome,
+    pushHint: chooseHint(event),
   };
   return { body: { content: { case: "packet", value: packet }, expiresMs: event?.expiresMs }, payload, effects };
+}
+
+function chooseHint(event: MessageEvent | undefined): PushHint {
+  if (event?.action.case !== "message") return PushHint.SILENT;
+  return event.action.value.call ? PushHint.CALL : PushHint.MESSAGE;
 }
 
 /** Brings the group into line, or restarts it: a member can hand out a group that takes no further commit. */

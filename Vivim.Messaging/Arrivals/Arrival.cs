@@ -1,0 +1,60 @@
+using Vivim.Messaging.Entities;
+using Vivim.Protocol.Circles;
+using Vivim.Protocol.V1;
+
+namespace Vivim.Messaging.Arrivals;
+
+/// <summary>What an entry is to its readers, as far as an operator can tell.</summary>
+public enum ArrivalKind
+{
+    /// <summary>Something to read.</summary>
+    Message,
+
+    /// <summary>The start of a call.</summary>
+    Call,
+
+    /// <summary>An invitation to the circle.</summary>
+    Invitation,
+}
+
+/// <summary>A new entry of a chat, of which its readers may want to hear at once.</summary>
+/// <param name="IsDirect">Whether the chat is that of two people.</param>
+public sealed record Arrival(string Circle, bool IsDirect, ulong Sequence, string Sender, ArrivalKind Kind)
+{
+    /// <summary>A call's signals last a minute. The rest allows for clocks.</summary>
+    private const long MaxSignalLifetimeMs = 90_000;
+
+    /// <summary>When the circle's home has taken the entry, in Unix milliseconds.</summary>
+    public long TimeMs => CircleCore.GetTimeMs(Sequence);
+
+    /// <summary>When the message expires, in Unix milliseconds, or 0.</summary>
+    public long ExpiresMs { get; init; }
+
+    /// <summary>Returns null for an entry that should wake nobody.</summary>
+    internal static Arrival? Find(CircleEntry entry, ulong sequence, CircleKind circle)
+    {
+        var body = entry.Body;
+        var isDirect = circle == CircleKind.Direct;
+        if ((!isDirect && !circle.IsNamed()) || Classify(entry, sequence, circle) is not { } kind) return null;
+        return new Arrival(body.Circle, isDirect, sequence, body.Sender, kind) { ExpiresMs = body.ExpiresMs };
+    }
+
+    private static ArrivalKind? Classify(CircleEntry entry, ulong sequence, CircleKind circle)
+    {
+        var body = entry.Body;
+        if (body.Change is { Action: RosterAction.Invite, IsMerge: false }) return ArrivalKind.Invitation;
+        if (body.Packet is null || entry.Message.Payload.IsEmpty) return null;
+        var mayBeSignal = body.ExpiresMs > 0 && body.ExpiresMs <= CircleCore.GetTimeMs(sequence) + MaxSignalLifetimeMs;
+        return body.Packet.PushHint switch
+        {
+            PushHint.Message => ArrivalKind.Message,
+
+            // Anybody can join a public circle, so its calls do not ring.
+            PushHint.Call => circle == CircleKind.Public ? ArrivalKind.Message : ArrivalKind.Call,
+
+            // To miss an older sender's message is worse than to be woken by their reaction.
+            PushHint.Unspecified when !mayBeSignal => ArrivalKind.Message,
+            _ => null,
+        };
+    }
+}

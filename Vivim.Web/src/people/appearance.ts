@@ -1,0 +1,60 @@
+// The names and pictures that this browser has last seen, so that its chats have them offline too.
+import { useEffect } from "react";
+import { getViewer } from "../device/device.ts";
+import { subscribe } from "../device/tabs.ts";
+import { useProfile } from "./queries.ts";
+
+/** What stands for a person in a list. `picture` is a CID, or empty. */
+export type Appearance = { name: string; picture: string };
+
+const ITEM = "appearances";
+const MAX_PEOPLE = 1_000;
+const SAVE_DELAY_MS = 500;
+
+/** The most recently shown person comes last. */
+let known: Map<string, Appearance> | undefined;
+let timer: number | undefined;
+
+// Signing out clears the storage, and nothing may be written after that.
+subscribe("deviceChanged", () => clearTimeout(timer));
+
+/** A person's name and picture: the node's, and until it answers those that were last seen. */
+export function useAppearance(did: string): Appearance | undefined {
+  const profile = useProfile(did).data;
+  useEffect(() => {
+    if (profile && getViewer()) remember(did, { name: profile.name, picture: profile.picture });
+  }, [did, profile]);
+  return profile ?? load().get(did);
+}
+
+function load(): Map<string, Appearance> {
+  known ??= read();
+  return known;
+}
+
+function read(): Map<string, Appearance> {
+  try {
+    return new Map(JSON.parse(localStorage.getItem(ITEM) ?? "[]") as [string, Appearance][]);
+  } catch {
+    return new Map();
+  }
+}
+
+function remember(did: string, appearance: Appearance): void {
+  const all = load();
+  all.delete(did);
+  all.set(did, appearance);
+  timer ??= window.setTimeout(save, SAVE_DELAY_MS);
+}
+
+function save(): void {
+  timer = undefined;
+  const own = load();
+  // Another tab may have seen other people.
+  const others = [...read()].filter(([did]) => !own.has(did));
+  try {
+    localStorage.setItem(ITEM, JSON.stringify([...others, ...own].slice(-MAX_PEOPLE)));
+  } catch {
+    // The storage is full. The names still come from the node.
+  }
+}

@@ -1,0 +1,61 @@
+// Keeps the subscription current while the app is open, and the notifications true to what is unread.
+import { navigate } from "wouter/use-browser-location";
+import { subscribe } from "../device/tabs.ts";
+import { getShownName } from "../messages/circles/roster.ts";
+import { coalesce } from "../messages/coalesce.ts";
+import { findCircle } from "../messages/events/conversation.ts";
+import { type Conversation, listConversations } from "../messages/history.ts";
+import { sync } from "../messages/operations.ts";
+import type { Alert } from "./alert.ts";
+import { refreshStatus } from "./control.ts";
+import { type WorkerMessage, writeShared } from "./shared.ts";
+import { appBadge, pushStatus } from "./summary.ts";
+
+/** Starts to follow the service worker, the node and the messages. */
+export function watchPushes(): void {
+  const refresh = coalesce(() => refreshStatus().catch(console.warn));
+  // A stream opens anew after a restore, which may have lost the subscription or the cluster's key.
+  subscribe("streamOpened", refresh);
+  subscribe("pushChanged", refresh);
+  void refresh();
+
+  // A phone cuts the streams of an app in the background, and they take a minute to notice.
+  const receive = coalesce(() => sync().catch(() => undefined));
+  document.addEventListener("visibilitychange", () => document.hidden || void Promise.all([receive(), refresh()]));
+  if (!("serviceWorker" in navigator)) return;
+  navigator.serviceWorker.onmessage = ({ data }: MessageEvent<WorkerMessage>) => {
+    if (data.kind === "open") navigate(data.path);
+    void receive();
+  };
+
+  const align = coalesce(() => alignWithChats().catch(console.warn));
+  subscribe("messagesChanged", align);
+  pushStatus.subscribe(() => void align());
+  appBadge.subscribe(() => void align());
+  subscribe("notificationsRead", () => closeNotifications(({ post }) => post !== undefined).catch(console.warn));
+}
+
+async function alignWithChats(): Promise<void> {
+  if (pushStatus.get()?.state !== "on") return;
+  const conversations = await listConversations();
+  const circles = conversations.filter(({ id }) => findCircle(id));
+  await writeShared({
+    names: Object.fromEntries(circles.map(({ id, roster }) => [id, getShownName(roster)])),
+    badge: { count: appBadge.get(), chats: conversations.filter(({ isUnread }) => isUnread).map(({ id }) => id) },
+  });
+  await closeNotifications((alert) => conversations.some((conversation) => isRead(alert, conversation)));
+}
+
+/** A push may be ahead of its message. */
+function isRead({ chat, timeMs }: Alert, { id, isUnread, last }: Conversation): boolean {
+  return chat === id && !isUnread && last !== undefined && last.sequence / 1_000n >= timeMs;
+}
+
+async function closeNotifications(isOver: (alert: Alert) => boolean): Promise<void> {
+  if (pushStatus.get()?.state !== "on") return;
+  const registration = await navigator.serviceWorker.getRegistration();
+  if (!registration?.active) return;
+  for (const notification of await registration.getNotifications()) {
+    if (isOver(notification.data as Alert)) notification.close();
+  }
+}

@@ -1,0 +1,74 @@
+// Turns this browser's notifications on and off.
+import { createClient } from "@connectrpc/connect";
+import { publish } from "../device/tabs.ts";
+import { WebPush } from "../gen/vivim/v1/web_push_pb.js";
+import { viewerTransport } from "../node/clients.ts";
+import { describeError, isRetryable } from "../node/errors.ts";
+import { eraseShared, readShared, writeShared } from "./shared.ts";
+import { subscribeToPushes } from "./subscription.ts";
+import { pushStatus } from "./summary.ts";
+
+/** Signing out must not wait long for a node that is away. The push service then tells it that the browser is gone. */
+const REMOVAL_TIMEOUT_MS = 3_000;
+
+/** The worker first downloads the whole app. */
+const WORKER_TIMEOUT_MS = 90_000;
+
+const service = createClient(WebPush, viewerTransport);
+
+const isSupported = () => "serviceWorker" in navigator && "PushManager" in window && "Notification" in window;
+
+/** Asks for the permission, and subscribes. Browsers allow that only in answer to a click. */
+export async function turnOn(): Promise<void> {
+  const permission = await Notification.requestPermission();
+  if (permission === "granted") {
+    await subscribeToPushes(await awaitWorker(), service);
+    await writeShared({ isOn: true });
+  }
+  publish("pushChanged", null);
+  if (permission === "default")
+    throw new Error("The browser has not allowed notifications. Try again, and allow them.");
+}
+
+/** Ends the subscription, and removes all that this browser keeps for it. */
+export async function turnOff(): Promise<void> {
+  if (!isSupported()) return;
+  await navigator.locks.request("web-push", async () => {
+    await eraseShared();
+    const registration = await navigator.serviceWorker.getRegistration();
+    if (!registration?.active) return;
+    for (const notification of await registration.getNotifications()) notification.close();
+    const subscription = await registration.pushManager.getSubscription();
+    if (!subscription) return;
+    // Either is enough.
+    await Promise.allSettled([
+      subscription.unsubscribe(),
+      service.removePushSubscription({}, { timeoutMs: REMOVAL_TIMEOUT_MS }),
+    ]);
+  });
+  publish("pushChanged", null);
+}
+
+/** Finds out whether notifications work, and gives the node the subscription again if they are on. */
+export async function refreshStatus(): Promise<void> {
+  if (!isSupported()) return pushStatus.set({ state: "unsupported" });
+  if (Notification.permission === "denied") return pushStatus.set({ state: "blocked" });
+  if (!(await readShared("isOn"))) return pushStatus.set({ state: "off" });
+  if (Notification.permission !== "granted") {
+    return pushStatus.set({ state: "off", problem: "The browser has taken back its permission." });
+  }
+  if (pushStatus.get()?.state !== "on") pushStatus.set({ state: "on" });
+  try {
+    await subscribeToPushes(await awaitWorker(), service);
+    pushStatus.set({ state: "on" });
+  } catch (error) {
+    if (!isRetryable(error)) pushStatus.set({ state: "on", problem: describeError(error) });
+  }
+}
+
+function awaitWorker(): Promise<ServiceWorkerRegistration> {
+  const { promise, reject } = Promise.withResolvers<never>();
+  const problem = new Error("This browser has not stored the app. Check that it lets this site keep data.");
+  const timer = setTimeout(reject, WORKER_TIMEOUT_MS, problem);
+  return Promise.race([navigator.serviceWorker.ready, promise]).finally(() => clearTimeout(timer));
+}

@@ -28,7 +28,7 @@ install_for() {
       ;;
     chat) install_web ;;
     web)
-      install_debian python3-feedparser
+      install_debian python3-feedparser zbar-tools
       install_web
       ;;
     cluster) install_debian postgresql prometheus ;;

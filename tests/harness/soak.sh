@@ -30,7 +30,7 @@ soak_nodes() {
 }
 
 soak_web() {
-  install_debian postgresql
+  install_debian postgresql zbar-tools
   install_web || return
   suite "the web app's other tests in Chromium" 29 run_playwright --grep @soak --grep-invert "(calls|public|release)\.spec"
 }

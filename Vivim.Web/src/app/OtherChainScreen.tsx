@@ -1,7 +1,7 @@
 import { type ReactNode, useState } from "react";
-import { device, eraseDevice } from "../device/device.ts";
+import { device } from "../device/device.ts";
+import { EraseDialog } from "../identity/EraseDialog.tsx";
 import { Button } from "../ui/button.tsx";
-import { ConfirmDialog } from "../ui/confirm-dialog.tsx";
 import { Copyable } from "../ui/copyable.tsx";
 import { Screen } from "../ui/screen.tsx";
 
@@ -9,7 +9,7 @@ import { Screen } from "../ui/screen.tsx";
 export function OtherChainScreen(): ReactNode {
   const [isAsking, setAsking] = useState(false);
   const warning = device.session
-    ? "This deletes your key, drafts and outbox. To return to your old account, you need its recovery code."
+    ? "This deletes your key, chats, drafts and outbox. To return to your old account, you need its recovery code."
     : "This browser forgets the old chain, and trusts the one that the node runs now.";
   return (
     <Screen
@@ -22,11 +22,10 @@ export function OtherChainScreen(): ReactNode {
         Reset this browser
       </Button>
       {isAsking && (
-        <ConfirmDialog
+        <EraseDialog
           title="Reset this browser?"
           description={warning}
           confirmLabel="Reset"
-          onConfirm={eraseDevice}
           onClose={() => setAsking(false)}
         />
       )}

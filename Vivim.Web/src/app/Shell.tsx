@@ -3,6 +3,9 @@ import { Link, useLocation } from "wouter";
 import { Composer } from "../compose/Composer.tsx";
 import { device, getViewer } from "../device/device.ts";
 import { AccessNotice } from "../identity/AccessNotice.tsx";
+import { EvictionNotice } from "../identity/EvictionNotice.tsx";
+import { rememberPlace } from "../identity/return-path.tsx";
+import { StorageWarning } from "../identity/StorageWarning.tsx";
 import { TakedownNotice } from "../moderation/TakedownNotice.tsx";
 import { Suggestions } from "../people/Suggestions.tsx";
 import { getSearchHref } from "../search/query.ts";
@@ -49,12 +52,14 @@ export function Shell({ children }: { children: ReactNode }): ReactNode {
         {device.session?.isConfirmed === false && (
           <Alert className="rounded-none">
             This browser is not signed in yet.{" "}
-            <Link href="/join" className="link">
+            <Link href="/join" className="link" onClick={rememberPlace}>
               Finish setting it up
             </Link>
             .
           </Alert>
         )}
+        <EvictionNotice className="m-3" />
+        {getViewer() && path === "/" && <StorageWarning canSnooze className="rounded-none" />}
         <RulesNotice />
         <LossNotice />
         {getViewer() && <AccessNotice />}

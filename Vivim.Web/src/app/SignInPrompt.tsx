@@ -2,6 +2,7 @@ import type { ReactNode } from "react";
 import { Link } from "wouter";
 import { getViewer } from "../device/device.ts";
 import { createStore, useStore } from "../device/store.ts";
+import { rememberPlace } from "../identity/return-path.tsx";
 import { Button } from "../ui/button.tsx";
 import { cn } from "../ui/cn.ts";
 import { Dialog } from "../ui/dialog.tsx";
@@ -29,10 +30,10 @@ export function SignInPrompt(): ReactNode {
   );
 }
 
-/** The two ways in for a visitor. */
+/** The two ways in for a visitor. Both lead back to this view, also if they open in a new tab. */
 export function AccountLinks({ className }: { className?: string }): ReactNode {
   return (
-    <div className={cn("flex gap-2 *:grow", className)}>
+    <div className={cn("flex gap-2 *:grow", className)} onClickCapture={rememberPlace} onPointerDown={rememberPlace}>
       <Button asChild>
         <Link href="/join" onClick={close}>
           Create account

@@ -34,7 +34,9 @@ export function stopTracks({ microphone, camera }: Tracks): void {
   camera?.stop();
 }
 
-async function openTrack(name: string, constraints: MediaStreamConstraints): Promise<MediaStreamTrack> {
+/** Opens one device, or throws a sentence for the user in which it has this name. */
+export async function openTrack(name: string, constraints: MediaStreamConstraints): Promise<MediaStreamTrack> {
+  if (!navigator.mediaDevices) throw new Error(`This browser lets no site use a ${name}.`);
   try {
     return (await navigator.mediaDevices.getUserMedia(constraints)).getTracks()[0]!;
   } catch (cause) {

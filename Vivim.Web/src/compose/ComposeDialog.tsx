@@ -150,7 +150,7 @@ function DraftDialog({ target, onClose }: Props): ReactNode {
       {isDiscarding && (
         <ConfirmDialog
           title="Discard this draft?"
-          description="To keep it for later, just close the composer."
+          description="Its text and pictures are deleted, also on your other devices. To keep it for later, just close the composer."
           confirmLabel="Discard"
           onConfirm={async () => finish()}
           onClose={() => setDiscarding(false)}

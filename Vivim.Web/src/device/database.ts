@@ -7,6 +7,9 @@ import type { Key, signTransaction } from "../protocol/signing.ts";
 /** `isConfirmed` turns true once a proof has shown that the key signs for the DID. */
 export type Session = { did: string; key: Key; isConfirmed: boolean };
 
+/** An account that is not registered yet. Only here is a recovery code ever stored. `recoveryKey` is its did:key. */
+export type Joining = { did: string; key: Key; name: string; recoveryKey: string; recoveryCode: string };
+
 /** An attachment without `file` is one that an earlier revision has uploaded. */
 export type Attachment = Caption & { cid: string; file?: Blob };
 
@@ -31,7 +34,7 @@ export type Entry = {
 
 interface Schema extends DBSchema {
   genesis: { key: "current"; value: string };
-  session: { key: "current"; value: Session };
+  session: { key: "current" | "joining"; value: Session | Joining };
   outbox: { key: number; value: Entry };
   /** The pictures of unsent drafts, by draft and CID. */
   pictures: { key: string; value: Blob };

@@ -1,5 +1,6 @@
 // This browser as a device: the genesis that it has pinned, and the key that it holds.
 import { deleteDB } from "idb";
+import { equal } from "../protocol/encoding.ts";
 import { type Genesis, parseGenesis } from "../protocol/genesis.ts";
 import { newKey } from "../protocol/signing.ts";
 import { endWebPush } from "../web-push/summary.ts";
@@ -9,9 +10,12 @@ import {
   getCheckpointsName,
   getMessagesName,
   getReplicaName,
+  type Joining,
   openDatabase,
   type Session,
 } from "./database.ts";
+import { eraseTrace, findTrace, leaveTrace } from "./eviction.ts";
+import { watchPersistence } from "./persistence.ts";
 import { publish } from "./tabs.ts";
 
 /** Set by `loadDevice` before the first view. Signing in or out reloads every tab. */
@@ -43,15 +47,40 @@ export async function loadDevice(fetchGenesis: () => Promise<string>): Promise<v
   const database = await openDatabase();
   const pinned = await database.get("genesis", "current");
   const json = pinned ?? (await fetchGenesis());
-  device = { genesis: parseGenesis(json), session: await database.get("session", "current") };
+  const session = (await database.get("session", "current")) as Session | undefined;
+  device = { genesis: parseGenesis(json), session };
   if (!pinned) await database.put("genesis", json, "current");
+  if (!session?.isConfirmed) return;
+  leaveTrace(session.did);
+  watchPersistence();
+}
+
+/** Returns the account that the user has begun to create, if any. */
+export async function readJoining(): Promise<Joining | undefined> {
+  return (await (await openDatabase()).get("session", "joining")) as Joining | undefined;
+}
+
+/** Deletes an account that was never registered, with its code. */
+export async function eraseJoining(): Promise<void> {
+  const joining = await readJoining();
+  if (!joining) return;
+  await (await openDatabase()).delete("session", "joining");
+  await deleteDB(getMessagesName(joining.key.publicKey));
+}
+
+/** Deletes the drafts that have outlasted an evicted key. */
+export function eraseLeftovers(): void {
+  for (const item of Object.keys(localStorage)) if (item.startsWith("draft")) localStorage.removeItem(item);
 }
 
 /** Stores a new key together with the entries that it is to send. Fails if another tab has begun a session. */
 export async function beginSession(session: Session, entries: Entry[] = []): Promise<void> {
   const database = await openDatabase();
+  const joining = await readJoining();
+  const isRegistering = joining && equal(joining.key.publicKey, session.key.publicKey);
   const transaction = database.transaction(["session", "outbox"], "readwrite", DURABLE);
   await Promise.all([
+    isRegistering && transaction.objectStore("session").delete("joining"),
     transaction.objectStore("session").add(session, "current"),
     ...entries.map((entry) => transaction.objectStore("outbox").add(entry)),
     transaction.done,
@@ -64,7 +93,11 @@ export async function beginSession(session: Session, entries: Entry[] = []): Pro
 /** Records that the chain knows the key, and reloads every tab as signed in. */
 export async function confirmSession(): Promise<void> {
   const database = await openDatabase();
-  await database.put("session", { ...requireSession(), isConfirmed: true }, "current");
+  const session = requireSession();
+  await eraseJoining();
+  // One person's drafts must not open in another's account.
+  if (findTrace()?.did !== session.did) eraseLeftovers();
+  await database.put("session", { ...session, isConfirmed: true }, "current");
   publish("deviceChanged", null);
 }
 
@@ -74,10 +107,15 @@ export async function eraseDevice(): Promise<void> {
   const key = device.session?.key.publicKey;
   if (key) await Promise.all([deleteDB(getMessagesName(key)), deleteDB(getReplicaName(key))]);
   if (device.genesis.work) await deleteDB(getCheckpointsName(device.genesis.hash));
+  await eraseJoining();
   const database = await openDatabase();
   const names = [...database.objectStoreNames];
   const transaction = database.transaction(names, "readwrite", DURABLE);
   await Promise.all([...names.map((name) => transaction.objectStore(name).clear()), transaction.done]);
-  localStorage.clear();
+  // Giving up an attempt to sign in again does not undo an eviction.
+  if (device.session?.isConfirmed !== false || !findTrace()) {
+    localStorage.clear();
+    eraseTrace();
+  }
   publish("deviceChanged", null);
 }

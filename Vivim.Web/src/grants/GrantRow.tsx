@@ -80,7 +80,8 @@ function RevokeDialog({ grant, hasSigningKey, onClose }: Props & { onClose: () =
     await refreshGrants();
   }
 
-  const effect = "Its token stops working within a few seconds. What it has posted stays.";
+  const effect =
+    "Its token stops working within a few seconds, and for good: the client needs a new grant. What it has posted stays.";
   return (
     <ConfirmDialog
       title={`Revoke ${grant.name}?`}

@@ -12,6 +12,9 @@ import { Devices } from "./Devices.tsx";
 import { OperatorCard } from "./OperatorCard.tsx";
 import { ResidenceNotice } from "./Residence.tsx";
 import { SignOutButton } from "./SignOutButton.tsx";
+import { StorageWarning } from "./StorageWarning.tsx";
+
+const ERASED = "This deletes your key, chats, drafts and bookmarks from this browser.";
 
 /** The account's part of the settings: its DID, its devices, its replica, its AI clients, and moving. */
 export default function AccountSettings(): ReactNode {
@@ -20,14 +23,15 @@ export default function AccountSettings(): ReactNode {
   const warning =
     role === "device" || role === "none"
       ? "To sign in again, you need an approval or your recovery code."
-      : "Only your recovery code can replace this key. Without the code, you lose control of your account for good.";
+      : "No other device holds your signing key. Only your recovery code can replace this key, which signs out all other devices. Without the code, you lose control of your account for good.";
   return (
     <div className="grid grid-cols-1 gap-4">
       <Card>
         <CardTitle>Account</CardTitle>
         <CardDescription>Anybody can take your name, but only you have this identifier.</CardDescription>
         <Copyable label="Your DID" value={requireSession().did} />
-        <SignOutButton label="Sign out" warning={warning} />
+        <StorageWarning />
+        <SignOutButton label="Sign out" warning={`${ERASED} ${warning}`} />
       </Card>
       <Card>
         <CardTitle>Devices</CardTitle>

@@ -1,11 +1,16 @@
 import { useQuery } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import { device, requireSession } from "../device/device.ts";
+import { Avatar } from "../people/Avatar.tsx";
+import { Name } from "../people/Name.tsx";
 import { deviceRequest } from "../protocol/signing.ts";
 import { ErrorAlert } from "../ui/alert.tsx";
 import { Copyable } from "../ui/copyable.tsx";
 import { Screen, Waiting } from "../ui/screen.tsx";
 import { APP_PERMISSIONS, formatPermission } from "./access.ts";
+import { DeviceCheck } from "./DeviceCheck.tsx";
+import { getRequestPath } from "./links.ts";
+import { QrCode } from "./QrCode.tsx";
 import { SignOutButton } from "./SignOutButton.tsx";
 
 const ALLOW_OPTIONS = APP_PERMISSIONS.map((permission) => `--allow ${formatPermission(permission)}`).join(" ");
@@ -20,14 +25,27 @@ export function ApprovalRequest({ error }: { error: unknown }): ReactNode {
   return (
     <Screen
       title="Approve this browser"
-      description="The request holds no secret, so you can send it to yourself in any way."
+      description="Scan this code with the device on which you created or last recovered your account: in Settings, choose “Approve a device”. A phone’s camera app works too."
     >
-      <p>
-        In the browser where you created or last recovered your account, open <strong>Settings</strong>, choose{" "}
-        <strong>Approve a device</strong>, and paste this request.
-      </p>
+      <div className="flex items-center gap-3">
+        <Avatar did={did} className="size-10" />
+        <Name did={did} isStacked />
+      </div>
       {request.data && (
         <>
+          <QrCode label="QR code of this request" text={location.origin + getRequestPath(request.data)} />
+          <DeviceCheck did={did} publicKey={key.publicKey}>
+            Approve only if your other device shows the same digits.
+          </DeviceCheck>
+        </>
+      )}
+      <Waiting>Waiting for your approval…</Waiting>
+      <ErrorAlert error={request.error ?? error} />
+      {request.data && (
+        <>
+          <p className="text-sm text-muted-foreground">
+            Without a camera, paste the request there. It holds no secret, so you can send it to yourself in any way.
+          </p>
           <Copyable label="Device request" value={request.data} className="break-all" />
           <details className="open:space-y-3">
             <summary className="text-sm font-medium text-muted-foreground">Approve from the command line</summary>
@@ -36,8 +54,6 @@ export function ApprovalRequest({ error }: { error: unknown }): ReactNode {
           </details>
         </>
       )}
-      <Waiting>Waiting for your approval…</Waiting>
-      <ErrorAlert error={request.error ?? error} />
       <SignOutButton label="Start over" warning="This request will no longer sign you in." />
     </Screen>
   );

@@ -1,5 +1,6 @@
 import { MonitorSmartphone, Plus } from "lucide-react";
 import { type ReactNode, useState } from "react";
+import { useStore } from "../device/store.ts";
 import { enqueue } from "../outbox/outbox.ts";
 import { Depth } from "../outbox/Depth.tsx";
 import { usePendingEntries } from "../outbox/pending.ts";
@@ -9,6 +10,7 @@ import { CardDescription } from "../ui/card.tsx";
 import { ConfirmDialog } from "../ui/confirm-dialog.tsx";
 import { Waiting } from "../ui/screen.tsx";
 import { type Access, formatPermission, type Role } from "./access.ts";
+import { linkedRequest } from "./approval.ts";
 import { ApproveDeviceDialog } from "./ApproveDeviceDialog.tsx";
 
 const ROLES: Record<Role, string> = {
@@ -21,10 +23,17 @@ const ROLES: Record<Role, string> = {
 /** The account's devices. Only the signing key can change them. */
 export function Devices({ access }: { access: Access }): ReactNode {
   const [isApproving, setApproving] = useState(false);
+  const linked = useStore(linkedRequest);
   const isChanging = usePendingEntries().some(
     ({ action }) => action.case === "addDevice" || action.case === "removeDevice",
   );
   const canChange = access.role === "signing-key";
+
+  function close(): void {
+    setApproving(false);
+    linkedRequest.set(undefined);
+  }
+
   return (
     <>
       <CardDescription>{ROLES[access.role]}</CardDescription>
@@ -41,7 +50,9 @@ export function Devices({ access }: { access: Access }): ReactNode {
           Approve a device
         </Button>
       )}
-      {isApproving && <ApproveDeviceDialog devices={access.devices} onClose={() => setApproving(false)} />}
+      {(isApproving || linked !== undefined) && (
+        <ApproveDeviceDialog devices={access.devices} linked={linked} onClose={close} />
+      )}
     </>
   );
 }
@@ -68,7 +79,7 @@ function DeviceRow({ device, canRevoke }: { device: Access["devices"][number]; c
       {isRevoking && (
         <ConfirmDialog
           title={`Revoke ${name}?`}
-          description="That device can no longer act for you. What it has posted stays."
+          description="That device can no longer act for you or get new messages, and what it has not sent yet is lost. What it has posted stays, and it keeps the messages that it has."
           confirmLabel="Revoke"
           onConfirm={() => enqueue(`Revoke the device ${name}`, { case: "removeDevice", value: { key } })}
           onClose={() => setRevoking(false)}

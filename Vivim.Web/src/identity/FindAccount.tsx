@@ -1,5 +1,5 @@
 import { useMutation } from "@tanstack/react-query";
-import { type ReactNode, useState } from "react";
+import { type ReactNode, useEffect, useState } from "react";
 import { Link } from "wouter";
 import { Avatar } from "../people/Avatar.tsx";
 import { usePeopleSearch } from "../people/queries.ts";
@@ -12,23 +12,34 @@ import { useDebounced } from "../ui/hooks.ts";
 import { Input } from "../ui/input.tsx";
 import { Screen } from "../ui/screen.tsx";
 import { requestApproval } from "./account.ts";
+import { parseAccountLink } from "./links.ts";
 
 const MAX_RESULTS = 20;
 const DEBOUNCE_MS = 150;
 
 /** Finds the account for which this browser asks to be approved. */
 export function FindAccount(): ReactNode {
-  const [typed, setTyped] = useState("");
+  const [linked] = useState(() => parseAccountLink(location.hash));
+  const [typed, setTyped] = useState(linked ?? "");
   const query = useDebounced(typed.trim(), DEBOUNCE_MS);
   const typedDid = parseDid(query);
   const search = usePeopleSearch(query && !typedDid ? query : undefined, MAX_RESULTS);
   // An account need not have a profile that the search could find.
   const accounts = typedDid ? [{ did: typedDid, name: "Continue with this DID" }] : search.data;
   const request = useMutation({ mutationFn: requestApproval });
+  const { mutate } = request;
+
+  useEffect(() => {
+    if (!linked) return;
+    // Starting over must not lead back to the same account.
+    history.replaceState(history.state, "", location.pathname);
+    mutate(linked);
+  }, [linked, mutate]);
+
   return (
     <Screen
       title="Find your account"
-      description="Several people can have one name. Settings on your other device shows your DID."
+      description="Several people can have one name. “Approve a device” in Settings on your other device shows a QR code that leads here."
     >
       <Field label="Your name or DID">
         <Input autoFocus type="search" value={typed} onChange={(event) => setTyped(event.target.value)} />

@@ -1,13 +1,14 @@
-import { useMutation } from "@tanstack/react-query";
+import { useMutation, useQuery } from "@tanstack/react-query";
 import { type ReactNode, useEffect, useState } from "react";
-import { Redirect } from "wouter";
+import { readJoining } from "../device/device.ts";
 import { captureInvitation } from "../node/residents.ts";
-import { generateAccount } from "./account.ts";
+import { prepareAccount } from "./joining.ts";
 import { NameStep } from "./NameStep.tsx";
 import { PendingSession } from "./PendingSession.tsx";
 import { RecoveryCodeStep } from "./RecoveryCodeStep.tsx";
 import { RequireKeySupport } from "./RequireKeySupport.tsx";
 import { AcceptInvitation, RequireWelcome } from "./Residence.tsx";
+import { ReturnToPlace } from "./return-path.tsx";
 import { useSession } from "./session.ts";
 
 /** /join: creates an account, or resumes a session that the chain has yet to confirm. */
@@ -21,7 +22,7 @@ export default function JoinPage(): ReactNode {
     return () => removeEventListener("hashchange", capture);
   }, []);
 
-  if (session?.isConfirmed) return invitation ? <AcceptInvitation /> : <Redirect to="/" replace />;
+  if (session?.isConfirmed) return invitation ? <AcceptInvitation /> : <ReturnToPlace />;
   return (
     <RequireKeySupport>
       {session ? (
@@ -36,19 +37,23 @@ export default function JoinPage(): ReactNode {
 }
 
 function JoinSteps(): ReactNode {
-  const [name, setName] = useState("");
-  const [step, setStep] = useState<"name" | "code">("name");
-  const account = useMutation({ mutationFn: generateAccount, gcTime: 0, throwOnError: true });
+  const stored = useQuery({
+    queryKey: ["joining"],
+    queryFn: async () => (await readJoining()) ?? null,
+    gcTime: 0,
+    staleTime: "static",
+    throwOnError: true,
+  });
+  const [isNaming, setNaming] = useState(false);
+  const prepare = useMutation({
+    mutationFn: prepareAccount,
+    onSuccess: () => setNaming(false),
+    gcTime: 0,
+    throwOnError: true,
+  });
+  const account = prepare.data ?? stored.data;
 
-  function showCode(chosenName: string): void {
-    setName(chosenName);
-    setStep("code");
-    // Going back must not replace a code that the user has already saved.
-    if (account.isIdle) account.mutate();
-  }
-
-  if (step === "code" && account.data) {
-    return <RecoveryCodeStep account={account.data} name={name} onBack={() => setStep("name")} />;
-  }
-  return <NameStep initialName={name} onContinue={showCode} />;
+  if (stored.isPending) return null;
+  if (!account || isNaming) return <NameStep initialName={account?.name ?? ""} onContinue={prepare.mutate} />;
+  return <RecoveryCodeStep account={account} isResumed={Boolean(stored.data)} onBack={() => setNaming(true)} />;
 }

@@ -5,6 +5,7 @@ import { Button } from "../ui/button.tsx";
 import { Field } from "../ui/field.tsx";
 import { Input } from "../ui/input.tsx";
 import { Screen } from "../ui/screen.tsx";
+import { EvictionNotice } from "./EvictionNotice.tsx";
 import { OperatorCard } from "./OperatorCard.tsx";
 
 const MAX_NAME_LENGTH = 64;
@@ -30,6 +31,7 @@ export function NameStep({ initialName, onContinue }: Props): ReactNode {
       title="Create your account"
       description="You need no email and no password. Your account is a key that stays in this browser."
     >
+      <EvictionNotice />
       <OperatorCard />
       <form onSubmit={submit} className="grid gap-5">
         <Field

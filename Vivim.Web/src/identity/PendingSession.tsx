@@ -1,6 +1,7 @@
 import { useMutation } from "@tanstack/react-query";
 import { type ReactNode, useEffect } from "react";
 import { confirmSession } from "../device/device.ts";
+import { requestPersistence } from "../device/persistence.ts";
 import { Depth } from "../outbox/Depth.tsx";
 import { retryEntry } from "../outbox/outbox.ts";
 import { useOutbox } from "../outbox/pending.ts";
@@ -28,7 +29,7 @@ export function PendingSession(): ReactNode {
   useEffect(() => {
     if (!isReady) return;
     // Some browsers ask the user, which must not hold up the page.
-    void navigator.storage.persist();
+    void requestPersistence();
     confirm();
   }, [isReady, confirm]);
 
@@ -57,7 +58,7 @@ export function PendingSession(): ReactNode {
       )}
       <SignOutButton
         label="Start over"
-        warning="If the chain has already accepted this key, you need your recovery code to get the account back."
+        warning="This deletes the new key. If the chain has already accepted it, you need your recovery code to get the account back."
       />
     </Screen>
   );

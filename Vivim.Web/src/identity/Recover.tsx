@@ -4,10 +4,11 @@ import { Link } from "wouter";
 import { describeDelay, describeError } from "../node/errors.ts";
 import { Alert } from "../ui/alert.tsx";
 import { Button } from "../ui/button.tsx";
+import { ConfirmDialog } from "../ui/confirm-dialog.tsx";
 import { Field } from "../ui/field.tsx";
 import { Screen, Waiting } from "../ui/screen.tsx";
 import { Textarea } from "../ui/textarea.tsx";
-import { recoverAccount } from "./account.ts";
+import { listRemovedDevices, recoverAccount } from "./account.ts";
 
 /** Signs in with the recovery code. */
 export function Recover(): ReactNode {
@@ -29,9 +30,18 @@ export function Recover(): ReactNode {
     },
   });
 
+  const removed = useMutation({
+    mutationFn: () => listRemovedDevices(code),
+    onSuccess(names) {
+      if (names.length === 0) recover.mutate();
+    },
+  });
+  const error = removed.error ?? recover.error;
+
   function submit(event: SubmitEvent): void {
     event.preventDefault();
-    recover.mutate();
+    recover.reset();
+    removed.mutate();
   }
 
   return (
@@ -43,7 +53,7 @@ export function Recover(): ReactNode {
         <Field
           label="Recovery code"
           hint="Case, spaces and hyphens do not matter."
-          error={recover.error ? describeError(recover.error) : undefined}
+          error={error ? describeError(error) : undefined}
         >
           <Textarea
             autoFocus
@@ -59,7 +69,7 @@ export function Recover(): ReactNode {
         </Field>
         <Alert variant="warning">
           <strong>This signs out all your other devices.</strong> It replaces your signing key, also one that the
-          command line holds. To keep them,{" "}
+          command line holds. What they have not sent yet is lost. To keep them,{" "}
           <Link href="/sign-in/approval" className="link">
             sign in by approval
           </Link>
@@ -69,11 +79,26 @@ export function Recover(): ReactNode {
           <Button asChild variant="secondary" size="lg">
             <Link href="/sign-in">Back</Link>
           </Button>
-          <Button type="submit" size="lg" className="grow" disabled={recover.isPending}>
+          <Button type="submit" size="lg" className="grow" disabled={removed.isPending || recover.isPending}>
             Recover account
           </Button>
         </div>
       </form>
+      {removed.data && removed.data.length > 0 && (
+        <ConfirmDialog
+          title="Sign out your other devices?"
+          description="The device with your signing key loses access, and so do these devices and AI clients. You have to approve each of them again."
+          confirmLabel="Sign them out"
+          onConfirm={async () => recover.mutate()}
+          onClose={removed.reset}
+        >
+          <ul className="list-inside list-disc font-semibold">
+            {removed.data.map((name, index) => (
+              <li key={index}>{name}</li>
+            ))}
+          </ul>
+        </ConfirmDialog>
+      )}
       {recover.isPending && <Waiting>{delay ? `${delay} Retrying…` : "Replacing your key…"}</Waiting>}
       {progress && <p className="text-sm text-muted-foreground tabular-nums">Keep this page open: {progress}</p>}
     </Screen>

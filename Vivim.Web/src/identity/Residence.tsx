@@ -1,7 +1,7 @@
 import { ConnectError } from "@connectrpc/connect";
 import { useMutation, useQuery } from "@tanstack/react-query";
 import { type ReactNode, useEffect } from "react";
-import { Link, Redirect } from "wouter";
+import { Link } from "wouter";
 import { ResidenceState } from "../gen/vivim/v1/residents_pb.js";
 import { getReason } from "../node/errors.ts";
 import { forgetInvitation, moveIn, operator, residents } from "../node/residents.ts";
@@ -9,6 +9,7 @@ import { Alert, ErrorAlert } from "../ui/alert.tsx";
 import { Button } from "../ui/button.tsx";
 import { Screen, Waiting } from "../ui/screen.tsx";
 import { OperatorCard } from "./OperatorCard.tsx";
+import { ReturnToPlace } from "./return-path.tsx";
 
 const REFUSALS = ["NOT_A_RESIDENT", "INVITATION_INVALID", "RESIDENTS_LIMITED"];
 
@@ -67,7 +68,7 @@ export function AcceptInvitation(): ReactNode {
     if (isResident) forgetInvitation();
   }, [isResident]);
 
-  if (isResident) return <Redirect to="/" replace />;
+  if (isResident) return <ReturnToPlace />;
   return (
     <Screen title="You are invited" description="Once you have accepted, you can move your account here in Settings.">
       <OperatorCard />

@@ -1,18 +1,23 @@
 import { ChevronRight, KeyRound, type LucideIcon, MonitorSmartphone } from "lucide-react";
 import type { ReactNode } from "react";
-import { Link, Redirect, Route, Switch } from "wouter";
+import { Link, Route, Switch, useRoute } from "wouter";
 import { Screen } from "../ui/screen.tsx";
 import { useAccess } from "./access.ts";
 import { FindAccount } from "./FindAccount.tsx";
+import { APPROVAL_PATH } from "./links.ts";
+import { OpenedRequest } from "./OpenedRequest.tsx";
 import { PendingSession } from "./PendingSession.tsx";
 import { Recover } from "./Recover.tsx";
 import { RequireKeySupport } from "./RequireKeySupport.tsx";
+import { ReturnToPlace } from "./return-path.tsx";
 import { useSession } from "./session.ts";
 import { SignOutButton } from "./SignOutButton.tsx";
 
 /** /sign-in: gets this browser a key for an existing account. */
 export default function SignInPage(): ReactNode {
   const session = useSession();
+  const [isApproving] = useRoute(APPROVAL_PATH);
+  if (isApproving) return <OpenedRequest />;
   if (session) return session.isConfirmed ? <ExistingSession /> : <PendingSession />;
   return (
     <RequireKeySupport>
@@ -28,7 +33,7 @@ export default function SignInPage(): ReactNode {
 function ExistingSession(): ReactNode {
   const access = useAccess();
   if (access.isPending) return null;
-  if (access.data?.role !== "none") return <Redirect to="/" replace />;
+  if (access.data?.role !== "none") return <ReturnToPlace />;
   return (
     <Screen
       title="This browser has lost access"
@@ -39,7 +44,10 @@ function ExistingSession(): ReactNode {
         If you did not expect this, somebody else may have your key or your recovery code. <code>vivim id history</code>{" "}
         lists the changes of your keys.
       </p>
-      <SignOutButton label="Remove the old key" warning="Your account and your posts stay." />
+      <SignOutButton
+        label="Remove the old key"
+        warning="This deletes the key, and this browser’s copy of your chats, drafts and bookmarks. Your account and your posts stay."
+      />
     </Screen>
   );
 }
@@ -48,7 +56,7 @@ function Methods(): ReactNode {
   return (
     <Screen title="Sign in" description="Each browser gets a key of its own for your account.">
       <Method href="/sign-in/approval" icon={MonitorSmartphone} title="Approve from another device">
-        Your other devices stay signed in.
+        Link this one by a QR code. Your other devices stay signed in.
       </Method>
       <Method href="/sign-in/recovery" icon={KeyRound} title="Use your recovery code">
         This signs out all your other devices.

@@ -1,62 +1,39 @@
-// The three ways in which a browser gets a key for an account: docs/spec/keys.md.
-import { create, toBinary } from "@bufbuild/protobuf";
+// How a browser gets a key for an account that exists: docs/spec/keys.md.
 import { beginSession, device } from "../device/device.ts";
 import type { KeyOperationEntry } from "../gen/vivim/v1/identity_pb.js";
-import { type RegisterIdentity, RegisterIdentitySchema } from "../gen/vivim/v1/transaction_pb.js";
 import { keepOpeners } from "../messages/openers.ts";
 import { openOffer } from "../moving/offer.ts";
-import { proveKeys } from "../node/facts.ts";
+import { prove, proveKeys } from "../node/facts.ts";
 import { identities } from "../node/identities.ts";
 import { deliver, type DeliveryOptions } from "../outbox/delivery.ts";
 import { createEntry } from "../outbox/entry.ts";
-import { didKey, didOf, identifierOf, keyOf } from "../protocol/did.ts";
+import { didKey, identifierOf, keyOf } from "../protocol/did.ts";
 import { ensure, equal, sha256, toHex, u8 } from "../protocol/encoding.ts";
-import { formatCode, parseCode, PREFIX_BYTES, rotationKey, rotationSeed, SECRET_BYTES } from "../protocol/recovery.ts";
+import { parseDevices, stateKey } from "../protocol/records.ts";
+import { parseCode, PREFIX_BYTES, rotationKey, rotationSeed } from "../protocol/recovery.ts";
 import { type Key, keyFromSeed, signConsent } from "../protocol/signing.ts";
-
-/** An account that exists only in memory. */
-export type NewAccount = {
-  did: string;
-  key: Key;
-  seed: Uint8Array;
-  recoveryCode: string;
-  registration: RegisterIdentity;
-};
 
 /** A seed is never stored: only the non-extractable keys that come from it. */
 const generateSeed = () => crypto.getRandomValues(new Uint8Array(32));
 
-/** Generates an account's keys. It stores and sends nothing, so the user can save the recovery code first. */
-export async function generateAccount(): Promise<NewAccount> {
-  const secret = crypto.getRandomValues(new Uint8Array(SECRET_BYTES));
-  const recoveryKey = await rotationKey(secret);
+/** Generates a key for this browser, and stores the form of it that opens sealed boxes. */
+export async function generateKey(): Promise<Key> {
   const seed = generateSeed();
-  const key = await keyFromSeed(seed);
-  const signingKey = didKey(key.publicKey);
-  const registration = create(RegisterIdentitySchema, {
-    signingKey,
-    rotationKeys: [didKey(recoveryKey.publicKey), signingKey],
-  });
-  const did = didOf(toBinary(RegisterIdentitySchema, registration));
-  return { did, key, seed, registration, recoveryCode: formatCode(secret, identifierOf(did)) };
-}
-
-/** Stores the key, and puts the registration and the profile into the outbox. */
-export async function registerAccount({ did, key, seed, registration }: NewAccount, name: string): Promise<void> {
   await keepOpeners(seed);
-  await beginSession({ did, key, isConfirmed: false }, [
-    createEntry("Create your account", registration.signingKey, { case: "registerIdentity", value: registration }),
-    createEntry("Set your name", did, { case: "setProfile", value: {} }, { text: name, attachments: [] }),
-  ]);
+  return keyFromSeed(seed);
 }
 
 /** Stores a new key, which the account's signing key has yet to approve. */
 export async function requestApproval(did: string): Promise<void> {
   const { signingKey } = await proveKeys(did);
   if (!signingKey) throw new Error("Nobody on this chain has that DID.");
-  const seed = generateSeed();
-  await keepOpeners(seed);
-  await beginSession({ did, key: await keyFromSeed(seed), isConfirmed: false });
+  await beginSession({ did, key: await generateKey(), isConfirmed: false });
+}
+
+/** Names the approved devices and AI clients that a recovery by this code would remove. */
+export async function listRemovedDevices(typedCode: string): Promise<string[]> {
+  const { value } = await prove(stateKey.devices(await completeDid(requireCode(typedCode).prefix)));
+  return parseDevices(value).map(({ name }) => name);
 }
 
 /** Makes a new key the signing key, which removes all devices. The code's key signs once and is not stored. */
@@ -64,10 +41,7 @@ export async function recoverAccount(
   typedCode: string,
   listeners: Pick<DeliveryOptions, "onRetry" | "onProgress">,
 ): Promise<void> {
-  const code = parseCode(typedCode);
-  if (!code) {
-    throw new Error("This code has a typing error. Check all 12 groups of 4 letters and digits.");
-  }
+  const code = requireCode(typedCode);
   const did = await completeDid(code.prefix);
   const recoveryKey = await rotationKey(code.secret);
   const sender = didKey(recoveryKey.publicKey);
@@ -98,6 +72,12 @@ export async function recoverAccount(
   await keepOpeners(seed, rotationSeed(code.secret));
   await beginSession({ did, key, isConfirmed: false });
   openOffer();
+}
+
+function requireCode(typedCode: string): { secret: Uint8Array; prefix: Uint8Array } {
+  const code = parseCode(typedCode);
+  if (!code) throw new Error("This code has a typing error. Check all 12 groups of 4 letters and digits.");
+  return code;
 }
 
 async function completeDid(prefix: Uint8Array): Promise<string> {

@@ -1,15 +1,17 @@
 import { useQuery } from "@tanstack/react-query";
-import type { ReactNode } from "react";
+import { type ReactNode, useState } from "react";
 import { Link } from "wouter";
 import { Alert } from "../ui/alert.tsx";
 import { isProfileElsewhere } from "./files.ts";
-import { startJob, useJob } from "./jobs.ts";
+import { useJob } from "./jobs.ts";
 import { JobStatus } from "./JobStatus.tsx";
+import { MoveDialog } from "./MoveDialog.tsx";
 import { closeOffer, isOfferOpen } from "./offer.ts";
 
 /** Offers the move to a user who has recovered the account at an operator that does not keep it. */
 export default function MoveOffer(): ReactNode {
   const { progress, report, error } = useJob("move");
+  const [isAsking, setAsking] = useState(false);
   const { data: isDue, refetch } = useQuery({
     queryKey: ["move-offer"],
     async queryFn() {
@@ -23,6 +25,7 @@ export default function MoveOffer(): ReactNode {
     void refetch();
   }
 
+  if (isAsking) return <MoveDialog onClose={() => setAsking(false)} />;
   if (progress !== undefined || report || error) return <JobStatus job="move" className="m-3" />;
   if (!isDue) return null;
   return (
@@ -35,7 +38,7 @@ export default function MoveOffer(): ReactNode {
         </Link>
         .
       </p>
-      <button type="button" className="link me-4" onClick={() => startJob("move")}>
+      <button type="button" className="link me-4" onClick={() => setAsking(true)}>
         Move here
       </button>
       <button type="button" className="link" onClick={decline}>

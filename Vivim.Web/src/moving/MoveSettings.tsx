@@ -4,9 +4,9 @@ import { Button } from "../ui/button.tsx";
 import { Card, CardDescription, CardTitle } from "../ui/card.tsx";
 import { Field } from "../ui/field.tsx";
 import { Input } from "../ui/input.tsx";
-import type { ExportSource } from "./import.ts";
 import { type Job, startJob, useJob } from "./jobs.ts";
 import { JobStatus } from "./JobStatus.tsx";
+import { MoveDialog } from "./MoveDialog.tsx";
 
 /** Moving to this operator, and taking the account away from it. */
 export function MoveSettings({ role }: { role: Role | undefined }): ReactNode {
@@ -30,7 +30,7 @@ export function MoveSettings({ role }: { role: Role | undefined }): ReactNode {
           files, preferences, drafts and bookmarks are unencrypted. It has no unsent or expiring messages, threads with
           your assistant, or grants.
         </CardDescription>
-        <JobControls job="export" label="Download export" />
+        <JobControls job="export" label="Download export" onStart={() => startJob("export")} />
       </Card>
     </>
   );
@@ -39,6 +39,7 @@ export function MoveSettings({ role }: { role: Role | undefined }): ReactNode {
 function MoveControls(): ReactNode {
   const [zip, setZip] = useState<File>();
   const [recoveryCode, setRecoveryCode] = useState("");
+  const [isAsking, setAsking] = useState(false);
   return (
     <>
       <Field label="Your export" hint="Optional. Choose only a file that you have downloaded yourself.">
@@ -60,22 +61,18 @@ function MoveControls(): ReactNode {
           />
         </Field>
       )}
-      <JobControls job="move" label="Move here" source={zip && { zip, recoveryCode }} />
+      <JobControls job="move" label="Move here" onStart={() => setAsking(true)} />
+      {isAsking && <MoveDialog source={zip && { zip, recoveryCode }} onClose={() => setAsking(false)} />}
     </>
   );
 }
 
-function JobControls({ job, label, source }: { job: Job; label: string; source?: ExportSource }): ReactNode {
+function JobControls({ job, label, onStart }: { job: Job; label: string; onStart: () => void }): ReactNode {
   const { progress } = useJob(job);
   return (
     <>
       <JobStatus job={job} />
-      <Button
-        variant="outline"
-        className="self-start"
-        disabled={progress !== undefined}
-        onClick={() => startJob(job, source)}
-      >
+      <Button variant="outline" className="self-start" disabled={progress !== undefined} onClick={onStart}>
         {label}
       </Button>
     </>

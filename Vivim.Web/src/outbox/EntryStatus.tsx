@@ -11,7 +11,7 @@ import { ConfirmDialog } from "../ui/confirm-dialog.tsx";
 import { Progress } from "../ui/progress.tsx";
 import { toastError } from "../ui/toast.tsx";
 import { Depth } from "./Depth.tsx";
-import { canDiscard, discardEntry, retryEntry } from "./outbox.ts";
+import { canDiscard, discardEntry, retryEntry, type StoredEntry } from "./outbox.ts";
 import type { PendingEntry } from "./pending.ts";
 
 /** How far an outbox entry has come, and what the user can do about it. */
@@ -31,7 +31,7 @@ export function EntryStatus({ pending }: { pending: PendingEntry }): ReactNode {
         {isWaiting ? `Waiting to send. ${delay ?? ""}` : "Sending…"} {!isWaiting && <Depth id={pending.id} />}
       </span>
       {uploads.length > 0 && !entry.signed && <UploadProgress uploads={uploads} />}
-      {(isWaiting || uploads.length > 0) && canDiscard(entry) && <DiscardButton id={pending.id} />}
+      {(isWaiting || uploads.length > 0) && canDiscard(entry) && <DiscardButton pending={pending} />}
     </div>
   );
 }
@@ -66,12 +66,12 @@ function Failure({ pending: { id, entry } }: { pending: PendingEntry }): ReactNo
           Copy text
         </Button>
       )}
-      <DiscardButton id={id} />
+      <DiscardButton pending={{ id, entry }} />
     </div>
   );
 }
 
-function DiscardButton({ id }: { id: number }): ReactNode {
+function DiscardButton({ pending: { id, entry } }: { pending: StoredEntry }): ReactNode {
   const [isAsking, setAsking] = useState(false);
   return (
     <>
@@ -81,11 +81,13 @@ function DiscardButton({ id }: { id: number }): ReactNode {
       {isAsking && (
         <ConfirmDialog
           title="Discard this?"
-          description="It is removed from the outbox, with its text and pictures."
+          description={`It is removed from the outbox${entry.content ? ", and its text and pictures are lost" : ""}.`}
           confirmLabel="Discard"
           onConfirm={() => discardEntry(id)}
           onClose={() => setAsking(false)}
-        />
+        >
+          <p className="overflow-hidden font-semibold">{entry.summary}</p>
+        </ConfirmDialog>
       )}
     </>
   );

@@ -8,6 +8,7 @@ import { formatDateTime } from "../text/format.ts";
 import { neutralizeBidi } from "../text/plain.ts";
 import { Alert, ErrorAlert } from "../ui/alert.tsx";
 import { Button } from "../ui/button.tsx";
+import { ConfirmDialog } from "../ui/confirm-dialog.tsx";
 import { Copyable } from "../ui/copyable.tsx";
 import { Dialog, DialogFooter } from "../ui/dialog.tsx";
 import { Field } from "../ui/field.tsx";
@@ -18,6 +19,7 @@ import { parseDomain } from "./domain-name.ts";
 export function DomainDialog({ claim, onClose }: { claim: DomainEntry | null; onClose: () => void }): ReactNode {
   // It outlives the form, which a claim's arrival replaces.
   const order = useOrder();
+  const [isWithdrawing, setWithdrawing] = useState(false);
   // A sent entry stays in the outbox until its effect has been fetched.
   const isSending = usePendingEntries().some(({ action }) => action.case === "claimDomain") || order.isPending;
   const send = (domain: string) => !isSending && order.mutate(createOrder(domain));
@@ -33,7 +35,7 @@ export function DomainDialog({ claim, onClose }: { claim: DomainEntry | null; on
       <RequireSigningKey deed="claim or withdraw a domain">
         {claim ? (
           <DialogFooter>
-            <Button variant="secondary" aria-disabled={isSending} onClick={() => send("")}>
+            <Button variant="secondary" aria-disabled={isSending} onClick={() => setWithdrawing(!isSending)}>
               {isSending ? "Sending…" : "Withdraw claim"}
             </Button>
             {claim.status === DomainStatus.LAPSED && !isSending && (
@@ -44,6 +46,15 @@ export function DomainDialog({ claim, onClose }: { claim: DomainEntry | null; on
           <ClaimForm isSending={isSending} onClaim={send} />
         )}
       </RequireSigningKey>
+      {isWithdrawing && (
+        <ConfirmDialog
+          title="Withdraw your claim?"
+          description="Your profile no longer shows the domain, and people no longer find you by it."
+          confirmLabel="Withdraw"
+          onConfirm={async () => send("")}
+          onClose={() => setWithdrawing(false)}
+        />
+      )}
     </Dialog>
   );
 }

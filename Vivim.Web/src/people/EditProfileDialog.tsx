@@ -1,6 +1,6 @@
 import { useMutation } from "@tanstack/react-query";
 import { Camera, UserRound } from "lucide-react";
-import type { ReactNode, SubmitEvent } from "react";
+import { type ReactNode, type SubmitEvent, useState } from "react";
 import { DraftThumbnail } from "../compose/DraftPictures.tsx";
 import { type DraftPicture, loadPicture, storePicture, useDraft } from "../compose/drafts.ts";
 import type { PersonProfile } from "../gen/vivim/v1/people_pb.js";
@@ -13,6 +13,7 @@ import { pluralize } from "../text/format.ts";
 import { cleanName, cleanText } from "../text/plain.ts";
 import { ErrorAlert } from "../ui/alert.tsx";
 import { Button } from "../ui/button.tsx";
+import { ConfirmDialog } from "../ui/confirm-dialog.tsx";
 import { Dialog, DialogFooter } from "../ui/dialog.tsx";
 import { Field } from "../ui/field.tsx";
 import { Input } from "../ui/input.tsx";
@@ -32,6 +33,9 @@ export function EditProfileDialog({ profile, onClose }: { profile: PersonProfile
     pictures: profile.picture ? [{ cid: profile.picture, mediaType: profile.pictureMediaType, alt: "" }] : [],
   }));
   const [picture] = draft.pictures;
+  const [isDiscarding, setDiscarding] = useState(false);
+  const isChanged =
+    draft.name !== profile.name || draft.about !== profile.about || (picture?.cid ?? "") !== profile.picture;
   const pick = useMutation({
     mutationFn: async (file: File) => storePicture(DRAFT_KEY, await preparePicture(file, PICTURE_SIDE)),
     onSuccess: (stored) => update({ pictures: [stored] }),
@@ -74,7 +78,7 @@ export function EditProfileDialog({ profile, onClose }: { profile: PersonProfile
         </Field>
         <ErrorAlert error={save.error} />
         <DialogFooter>
-          <Button variant="secondary" onClick={finish}>
+          <Button variant="secondary" onClick={isChanged ? () => setDiscarding(true) : finish}>
             Discard changes
           </Button>
           <Button type="submit" disabled={pick.isPending || save.isPending}>
@@ -82,6 +86,15 @@ export function EditProfileDialog({ profile, onClose }: { profile: PersonProfile
           </Button>
         </DialogFooter>
       </form>
+      {isDiscarding && (
+        <ConfirmDialog
+          title="Discard your changes?"
+          description="What you have written or chosen here is lost. To keep it for later, just close the editor."
+          confirmLabel="Discard"
+          onConfirm={async () => finish()}
+          onClose={() => setDiscarding(false)}
+        />
+      )}
     </Dialog>
   );
 }

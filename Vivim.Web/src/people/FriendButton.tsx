@@ -56,7 +56,7 @@ export function FriendButton({ person }: { person: Person }): ReactNode {
       {isEnding && (
         <ConfirmDialog
           title="End this friendship?"
-          description={`To be friends with ${name} again, one of you must accept a new request.`}
+          description={`You and ${name} no longer get each other’s posts for friends. To be friends again, one of you must accept a new request.`}
           confirmLabel="Unfriend"
           onConfirm={end}
           onClose={() => setEnding(false)}

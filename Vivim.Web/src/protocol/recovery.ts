@@ -26,6 +26,12 @@ export function formatCode(secret: Uint8Array, identifier: Uint8Array): string {
   return characters.replace(/.{4}(?!$)/g, "$&-");
 }
 
+/** Whether a text is a code's last two groups or more. Case, spaces, hyphens and look-alike letters do not matter. */
+export function isEndOfCode(typed: string, code: string): boolean {
+  const end = cleanCode(typed).replaceAll("-", "").toUpperCase().replaceAll("O", "0").replace(/[IL]/g, "1");
+  return end.length >= 8 && code.replaceAll("-", "").endsWith(end);
+}
+
 /** Returns undefined if the code has a typing error. */
 export function parseCode(code: string): { secret: Uint8Array; prefix: Uint8Array } | undefined {
   const characters = cleanCode(code).replaceAll("-", "");

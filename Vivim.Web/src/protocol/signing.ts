@@ -74,6 +74,13 @@ export async function deviceRequest(key: Key, chainId: string, did: string): Pro
   return `device:${base64urlnopad.encode(concat(key.publicKey, consent))}`;
 }
 
+/** The 25 digits, or 83 bits, that both screens show of a request: docs/spec/keys.md#linking. */
+export function deviceCheck(did: string, publicKey: Uint8Array): string {
+  const hash = sha256(text("vivim/device-check/v1"), identifierOf(did), publicKey);
+  const digits = `${BigInt(`0x${toHex(hash)}`) % 10n ** 25n}`.padStart(25, "0");
+  return digits.replace(/.{5}(?!$)/g, "$& ");
+}
+
 /** Parses a pasted device request. Returns undefined if the text is none. */
 export function parseDeviceRequest(request: string): { publicKey: Uint8Array; consent: Uint8Array } | undefined {
   // Smart punctuation joins two hyphens into one dash. The length tells whether it has.

@@ -16,6 +16,7 @@ async function join(url: string): Promise<string> {
   await page.goto(url);
   await page.getByLabel("Your name").fill("Reader");
   await page.getByRole("button", { name: "Continue" }).click();
+  await page.getByRole("button", { name: "Download as a file" }).click();
   await page.getByLabel("I have saved my recovery code").check();
   await page.getByRole("button", { name: "Create account" }).click();
   const address = await page.getByRole("link", { name: "Profile", exact: true }).getAttribute("href");

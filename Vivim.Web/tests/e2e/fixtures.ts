@@ -97,12 +97,21 @@ export async function recordViolations(context: BrowserContext, origin: string, 
 /** Goes through /join, and returns the recovery code. */
 export async function createAccount(page: Page, name: string): Promise<string> {
   await page.goto("/join");
+  const code = await fillInJoining(page, name);
+  await expect(page).toHaveURL("/");
+  return code;
+}
+
+/** Fills in both steps of an open /join, and returns the recovery code. */
+export async function fillInJoining(page: Page, name: string): Promise<string> {
   await page.getByLabel("Your name").fill(name);
   await page.getByRole("button", { name: "Continue" }).click();
   const code = await readCopyable(page, "Recovery code");
   await page.getByLabel("I have saved my recovery code").check();
+  // The released app does not ask for it.
+  const end = page.getByLabel("End of your saved code");
+  if (await end.isVisible()) await end.fill(code);
   await page.getByRole("button", { name: "Create account" }).click();
-  await expect(page).toHaveURL("/");
   return code;
 }
 

@@ -5,6 +5,7 @@ import {
   expect,
   expectAccessible,
   expectNonExtractable,
+  fillInJoining,
   readCopyable,
   readDid,
   readStored,
@@ -72,10 +73,7 @@ test("an interrupted registration resumes with a key that cannot be exported, an
 }) => {
   await page.route("**/vivim.v1.Chain/Submit", (route) => route.abort());
   await page.goto("/join");
-  await page.getByLabel("Your name").fill("Kira Novak");
-  await page.getByRole("button", { name: "Continue" }).click();
-  await page.getByLabel("I have saved my recovery code").check();
-  await page.getByRole("button", { name: "Create account" }).click();
+  await fillInJoining(page, "Kira Novak");
   await expect(page.getByText("The node cannot be reached. Retrying.")).toBeVisible();
   const did = await readDid(page);
   await page.goto("about:blank");

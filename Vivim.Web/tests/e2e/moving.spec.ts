@@ -27,11 +27,17 @@ async function downloadExport(page: Page): Promise<Buffer> {
   return readFileSync(await download.path());
 }
 
+async function moveHere(page: Page): Promise<void> {
+  await findButton(page, "Move here").click();
+  await expect(page.getByRole("alertdialog")).toContainText(/stays? behind/);
+  await findButton(page.getByRole("alertdialog"), "Move").click();
+}
+
 async function moveWith(page: Page, buffer: Buffer, code: string, outcome: string): Promise<void> {
   await openView(page, "Settings");
   await page.getByLabel("Your export").setInputFiles({ name: "account.zip", mimeType: "application/zip", buffer });
   await page.getByLabel("Recovery code").fill(code);
-  await findButton(page, "Move here").click();
+  await moveHere(page);
   await expect(page.getByRole("region", { name: "Move" })).toContainText(outcome);
 }
 
@@ -84,7 +90,7 @@ test("a person exports, outlives their operator, and imports at the command line
   await test.step("the move lists what is missing, and messages arrive", async () => {
     await old.stop();
     await recover(page, code);
-    await findButton(page, "Move here").click();
+    await moveHere(page);
     await expect(page.getByRole("list", { name: "Missing files" })).toContainText("Attachment of a post");
     await expect(page.getByText("come only with an export")).toBeVisible();
     await expectAccessible(page);
@@ -105,7 +111,7 @@ test("a person exports, outlives their operator, and imports at the command line
     await old.start();
     await openView(page, "Settings");
     await expect(async () => {
-      await findButton(page, "Move here").click();
+      await moveHere(page);
       await expect(page.getByText("This operator keeps 4 texts and files")).toBeVisible({ timeout: 10_000 });
     }).toPass({ timeout: 40_000 });
     // The home learns of the leaving at a later synchronisation.

@@ -168,6 +168,7 @@ test("only a verified domain is shown and found, and in A-labels @soak", async (
   await expect(about).toContainText(`Verified domain ${domain}`);
 
   await findButton(owner, "Withdraw claim").click();
+  await findButton(owner.getByRole("alertdialog"), "Withdraw").click();
   await expect(findButton(owner, "Claim")).toBeVisible();
   await page.goto(`/search?q=${domain}`);
   await expect(page.getByText("Nobody found")).toBeVisible();

@@ -39,6 +39,10 @@ export async function recover(page: Page, code: string): Promise<void> {
   await page.goto("/sign-in/recovery");
   await page.getByLabel("Recovery code").fill(code);
   await findButton(page, "Recover account").click();
+  // It asks only if the account has approved devices.
+  const confirm = findButton(page, "Sign them out");
+  await expect(confirm.or(page.getByRole("navigation", { name: "Main" }))).toBeVisible();
+  if (await confirm.isVisible()) await confirm.click();
   await expect(page).toHaveURL("/");
 }
 

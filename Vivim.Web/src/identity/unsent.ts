@@ -1,0 +1,30 @@
+// What erasing this browser would lose for good.
+import { listDraftKeys } from "../compose/drafts.ts";
+import { openDatabase } from "../device/database.ts";
+import { getViewer } from "../device/device.ts";
+import { Stage } from "../messages/database.ts";
+import { getDatabase } from "../messages/store.ts";
+import { readStatus } from "../sync/replica.ts";
+import { pluralize } from "../text/format.ts";
+
+/** Counts each kind that no node has yet, in lines such as "2 unsent messages". */
+export async function listUnsent(): Promise<string[]> {
+  const database = await openDatabase();
+  const counts: [count: number, one: string, many?: string][] = [
+    [await database.count("outbox"), "unsent action"],
+    [listDraftKeys().filter((key) => key.startsWith("chat/")).length, "draft in a chat", "drafts in chats"],
+    [await database.count("pictures"), "picture in a draft", "pictures in drafts"],
+  ];
+  if (getViewer()) {
+    counts.unshift([await countMessages(), "unsent message"]);
+    counts.push([(await readStatus()).pending, "change of a draft or bookmark", "changes of drafts or bookmarks"]);
+  }
+  return counts.filter(([count]) => count > 0).map((line) => pluralize(...line));
+}
+
+/** Those that have failed count too. Reactions, edits and the signals of calls do not. */
+async function countMessages(): Promise<number> {
+  const range = IDBKeyRange.bound([Stage.outbox], [Stage.outbox, Infinity]);
+  const rows = await (await getDatabase()).getAllFromIndex("events", "open", range);
+  return rows.filter(({ message }) => message).length;
+}

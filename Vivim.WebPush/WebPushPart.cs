@@ -55,9 +55,7 @@ public sealed class WebPushPart : INodePart
         var social = offers.Require<ISocialReader>();
         var client = node.Own(new PushClient(node.Clock));
         var filter = new AlertFilter(offers.Require<Preferences>(), offers.Require<IResidents>());
-        var sender = new PushSender(
-            registry, filter, client, node.Measure("deliveries"), node.Loggers.CreateLogger<WebPushPart>(), node.Clock);
-        node.Health.AddWarning(() => sender.Problem);
+        var sender = new PushSender(registry, filter, client, node.Measure, node.Loggers.CreateLogger<WebPushPart>(), node.Clock);
         node.StartLoop(sender.Loop);
         node.StartLoop(new ChatAlerts(offers.Require<IArrivals>(), registry, social, sender, node.Clock).Loop);
 

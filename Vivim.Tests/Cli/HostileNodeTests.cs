@@ -140,6 +140,7 @@ public sealed class HostileNodeTests : IDisposable
         ["mute"] = [Examples.Bob.Did.ToString()],
         ["preferences list"] = [],
         ["preferences notify"] = ["reply", "off"],
+        ["preferences push"] = ["call", "off"],
         ["preferences label"] = ["spam", "warn"],
         ["report"] = [Id, "spam"],
         ["label"] = [Id, "spam", "--reason", "ads"],

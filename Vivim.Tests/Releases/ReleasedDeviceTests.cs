@@ -1,5 +1,7 @@
 using Vivim.Tests.Cli;
 using Vivim.Tests.Gateway;
+using Vivim.Tests.Messaging;
+using Vivim.Tests.WebPush;
 
 namespace Vivim.Tests.Releases;
 
@@ -52,6 +54,28 @@ public sealed class ReleasedDeviceTests : IDisposable
         var (shown, warnings) = await OldCli.RunWithWarningsAsync(node, "search picnic --key bob");
         Assert.Contains("\"text\":\"picnic\"", shown, StringComparison.Ordinal);
         Assert.Empty(warnings);
+    }
+
+    [ReleaseFact]
+    public async Task A_released_senders_message_is_pushed_and_its_program_exports_a_muted_chat()
+    {
+        await using var service = await FakePushService.StartAsync();
+        await using var node = await NodeProcess.StartAsync(
+            Start with { Settings = $"{Start.Settings}, web-push.services = \"{service.Origin}\"" });
+        await RegisterAsync(node);
+        using var folder = new TemporaryFolder();
+        using var reader = await TestDevice.Register(node.Client, folder);
+        var browser = new TestBrowser(service, reader.Key, (await node.Client.GetStatusAsync()).ChainId);
+        await browser.Subscribe(node.Grpc);
+
+        await OldCli.RunAsync(node, $"message {reader.Did} hello --key ann");
+        await Cli.RunAsync(node, $"preferences push {reader.Did} off --key ann");
+        await OldCli.RunAsync(node, $"account export {folder.PathOf("export")} --key ann");
+        await Cli.RunAsync(node, $"preferences push {reader.Did} on --key ann");
+        await Cli.RunAsync(node, $"account import {folder.PathOf("export")} --key ann");
+
+        Assert.StartsWith("request ", await browser.Next(), StringComparison.Ordinal);
+        Assert.Contains($"{reader.Did}", $"{await OldCli.RunAsync(node, "preferences list --key ann")}", StringComparison.Ordinal);
     }
 
     private async Task RegisterAsync(NodeProcess node)

@@ -23,8 +23,11 @@ internal enum AlertKind
 /// <param name="TimeMs">When the cause has happened, in Unix milliseconds.</param>
 internal sealed record Alert(AlertKind Kind, long TimeMs)
 {
-    /// <summary>Payloads are padded to a multiple of this, so that their size tells a push service nothing.</summary>
-    private const int PayloadStepBytes = 1_024;
+    /// <summary>Payloads are padded to this, so that their size tells a push service nothing.</summary>
+    private const int PayloadBytes = 1_024;
+
+    /// <summary>In JSON, a character takes up to 12 bytes.</summary>
+    private const int MaxNameLength = 48;
 
     private const long LifetimeMs = TimeSpan.MillisecondsPerDay;
 
@@ -79,8 +82,9 @@ internal sealed record Alert(AlertKind Kind, long TimeMs)
     /// <summary>Encodes the JSON that the service worker reads.</summary>
     public string ToPayload()
     {
+        var name = Name is null ? null : string.Concat(Name.EnumerateRunes().Take(MaxNameLength));
+
         // The default encoder writes only ASCII, so characters are bytes.
-        var json = JsonSerializer.Serialize(this, Json);
-        return json.PadRight((json.Length + PayloadStepBytes - 1) / PayloadStepBytes * PayloadStepBytes);
+        return JsonSerializer.Serialize(this with { Name = name }, Json).PadRight(PayloadBytes);
     }
 }

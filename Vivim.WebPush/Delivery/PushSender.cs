@@ -13,8 +13,14 @@ namespace Vivim.WebPush.Delivery;
 /// Delivers this node's alerts. Each push service has a queue of its own, so that one's outage delays no other's
 /// pushes. Thread-safe.
 /// </summary>
+/// <param name="measure">Returns the meter of an activity.</param>
 internal sealed class PushSender(
-    SubscriptionRegistry registry, AlertFilter filter, PushClient client, ActivityMeter meter, ILogger log, TimeProvider clock)
+    SubscriptionRegistry registry,
+    AlertFilter filter,
+    PushClient client,
+    Func<string, ActivityMeter> measure,
+    ILogger log,
+    TimeProvider clock)
 {
     private static readonly RetryPolicy Retries =
         new(Attempts: 20, TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(5), JitterPercent: 25);
@@ -24,15 +30,11 @@ internal sealed class PushSender(
     private readonly Lock gate = new();
     private readonly LoopSignal signal = new();
 
-    private readonly Dictionary<PushService, Lane> lanes = registry.Services.ToDictionary(
-        service => service, service => new Lane(service.Name, new Outage($"the push service {service.Name}", log, clock)));
+    /// <summary>The metrics are public, so they number the services.</summary>
+    private readonly Dictionary<PushService, Lane> lanes = registry.Services.Index().ToDictionary(
+        listed => listed.Item, listed => new Lane(listed.Item.Name, measure($"service-{listed.Index + 1}")));
 
     public Loop Loop => new("web-push-sender", Step);
-
-    /// <summary>A sentence about the push services that keep failing, or null.</summary>
-    public string? Problem => lanes.Values.Select(lane => lane.Outage.Problem).OfType<string>().ToList() is [_, ..] problems
-        ? string.Join("; ", problems)
-        : null;
 
     private long NowMs => clock.GetUtcNow().ToUnixTimeMilliseconds();
 
@@ -51,8 +53,7 @@ internal sealed class PushSender(
                 if (lane.Queue.TryAdd(new PendingPush(subscription, alert), NowMs)) continue;
             }
 
-            meter.Count(hasFailed: true);
-            lane.Outage.Fail($"{PushQueue.MaxSlots} pushes wait, so further ones are dropped", isLasting: true);
+            lane.Meter.Fail($"{PushQueue.MaxSlots} pushes wait for {lane.Service}, so further ones are dropped", isLasting: true);
         }
 
         signal.Set();
@@ -66,10 +67,10 @@ internal sealed class PushSender(
             foreach (var lane in lanes.Values)
             {
                 foreach (var push in lane.Queue.Take(NowMs)) step.Fork(new object(), token => Deliver(lane, push, token));
-                if (lane.Queue.Backlog == 0) lane.Outage.End("has nothing left to deliver");
+                lane.Meter.Backlog = lane.Queue.Backlog;
+                if (lane.Queue.Backlog == 0) lane.Meter.Outage.End("has nothing left to deliver");
             }
 
-            meter.Backlog = lanes.Values.Sum(lane => lane.Queue.Backlog);
             nextMs = lanes.Values.Min(lane => lane.Queue.NextDueMs);
         }
 
@@ -91,7 +92,7 @@ internal sealed class PushSender(
         catch (Exception e) when (e is DbException or TimeoutException or CallRefusedException)
         {
             // The tables and the chain report their own outages.
-            meter.Count(hasFailed: true);
+            lane.Meter.Count(hasFailed: true);
         }
         finally
         {
@@ -114,14 +115,19 @@ internal sealed class PushSender(
 
     private void Report(Lane lane, PushResult result)
     {
-        meter.Count(hasFailed: result.Outcome is PushOutcome.Refused or PushOutcome.Unavailable);
-        if (result.Outcome == PushOutcome.Unavailable) lane.Outage.Fail(result.Cause);
-        else lane.Outage.End();
-
-        // Anybody can cause this with a made-up endpoint, so it is no outage.
-        if (result.Outcome == PushOutcome.Refused)
+        switch (result.Outcome)
         {
-            log.LogWarning("the push service {Service} has refused a push: {Cause}", lane.Service, result.Cause);
+            case PushOutcome.Unavailable:
+                lane.Meter.Fail($"the push service {lane.Service} takes no push: {result.Cause}");
+                break;
+            case PushOutcome.Refused:
+                // Anybody can cause this with a made-up endpoint, so it is no outage.
+                lane.Meter.Count(hasFailed: true);
+                log.LogWarning("the push service {Service} has refused a push: {Cause}", lane.Service, result.Cause);
+                break;
+            default:
+                lane.Meter.Succeed();
+                break;
         }
     }
 
@@ -140,7 +146,7 @@ internal sealed class PushSender(
         }
     }
 
-    private sealed record Lane(string Service, Outage Outage)
+    private sealed record Lane(string Service, ActivityMeter Meter)
     {
         public PushQueue Queue { get; } = new();
     }

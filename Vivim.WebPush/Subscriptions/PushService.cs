@@ -13,11 +13,16 @@ internal sealed record PushService(string Name, Uri Origin, bool IsWildcard)
     public const string Setting = "web-push.services";
 
     /// <exception cref="SettingsException">An item is invalid.</exception>
-    public static IReadOnlyList<PushService> ReadAll(SettingsReader reader) =>
-    [
-        .. reader.List(Setting).Distinct().Select(item => Parse(item) ?? throw reader.Wrong(
-            Setting, item, "hosts or origins, such as fcm.googleapis.com, *.push.apple.com or https://push.example:8443")),
-    ];
+    public static IReadOnlyList<PushService> ReadAll(SettingsReader reader)
+    {
+        var listed = reader.List(Setting).Distinct().Select(Require).ToList();
+
+        // A push would show the service the node's address together with its onion name.
+        return reader.OneOf("peers.privacy", "any", "prefer-tor", "tor-only") == "tor-only" ? [] : listed;
+
+        PushService Require(string item) => Parse(item) ?? throw reader.Wrong(
+            Setting, item, "hosts or origins, such as fcm.googleapis.com, *.push.apple.com or https://push.example:8443");
+    }
 
     /// <summary>Returns null for an invalid item.</summary>
     public static PushService? Parse(string item)

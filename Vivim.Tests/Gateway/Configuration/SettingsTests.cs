@@ -24,6 +24,7 @@ using Vivim.Social.Feeds;
 using Vivim.Tests.Protocol;
 using Vivim.Transport;
 using Vivim.Trust;
+using Vivim.WebPush.Subscriptions;
 
 namespace Vivim.Tests.Gateway.Configuration;
 
@@ -88,6 +89,7 @@ public sealed class SettingsTests : IDisposable
         ["messages.total-bytes"] = "1GiB",
         ["chat.total-bytes"] = "1GiB",
         ["residents.policy"] = "closed",
+        ["web-push.services"] = "push.example",
         ["log-level"] = "DEBUG",
         ["http.host"] = "127.0.0.2",
         ["http.allowed-origins"] = "https://app.example",
@@ -464,7 +466,7 @@ public sealed class SettingsTests : IDisposable
         null => "null",
         string text => text,
         SettingsReader reader => Describe(ChainSettings.From(reader)) + Describe(ContentSettings.From(reader))
-            + Describe(ResidentSettings.From(reader))
+            + Describe(ResidentSettings.From(reader)) + Describe(PushService.ReadAll(reader))
             + Describe(ModerationSettings.From(reader)) + Describe(ReputationSettings.From(reader))
             + Describe(AutonomySettings.From(reader)) + Describe(NetworkHealthBehavior.ReadGracePeriod(reader))
             + Describe(GrantSettings.From(reader)) + Describe(MessageSettings.From(reader))

@@ -121,7 +121,7 @@ public sealed class AutonomyPart : INodePart
         offers.Add(new AgentAuditor(
             runtime, offers.Require<IChain>(), offers.Require<ApiKeys>(), settings.AnchorInterval));
         offers.Add(new GrantControl(grants));
-        offers.Add(new GrantReview(grants));
+        offers.Add<IApprovalRequests>(offers.Add(new GrantReview(grants)));
         offers.Add(new GrantAuthenticator(grants));
     }
 

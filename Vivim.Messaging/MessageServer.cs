@@ -4,7 +4,6 @@ using Vivim.Actors.Loops;
 using Vivim.Actors.Peers;
 using Vivim.Actors.Residents;
 using Vivim.Actors.Telemetry;
-using Vivim.Messaging.Arrivals;
 using Vivim.Messaging.Calls;
 using Vivim.Messaging.Entities;
 using Vivim.Messaging.Operators;

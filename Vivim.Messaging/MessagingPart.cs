@@ -5,7 +5,6 @@ using Vivim.Actors.Parts;
 using Vivim.Actors.Residents;
 using Vivim.Actors.Settings;
 using Vivim.Chain.Queries;
-using Vivim.Messaging.Arrivals;
 using Vivim.Messaging.Calls;
 using Vivim.Messaging.Delegates;
 using Vivim.Messaging.Entities;

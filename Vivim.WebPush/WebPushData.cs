@@ -1,6 +1,6 @@
 using Vivim.Actors.Stores;
 using Vivim.Storage.Schemas;
-using Vivim.WebPush.Alerts;
+using Vivim.WebPush.Sources;
 using Vivim.WebPush.Subscriptions;
 
 namespace Vivim.WebPush;

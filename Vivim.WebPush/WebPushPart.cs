@@ -8,10 +8,11 @@ using Vivim.Actors.Residents;
 using Vivim.Actors.Settings;
 using Vivim.Agents.Grants;
 using Vivim.Chain.Queries;
-using Vivim.Messaging.Arrivals;
+using Vivim.Messaging.Calls;
 using Vivim.Social.Feeds;
 using Vivim.WebPush.Alerts;
 using Vivim.WebPush.Delivery;
+using Vivim.WebPush.Sources;
 using Vivim.WebPush.Subscriptions;
 
 namespace Vivim.WebPush;
@@ -54,13 +55,13 @@ public sealed class WebPushPart : INodePart
 
         var social = offers.Require<ISocialReader>();
         var client = node.Own(new PushClient(node.Clock));
-        var filter = new AlertFilter(offers.Require<Preferences>(), offers.Require<IResidents>());
+        var filter = new AlertFilter(social, offers.Require<IResidents>());
         var sender = new PushSender(registry, filter, client, node.Measure, node.Loggers.CreateLogger<WebPushPart>(), node.Clock);
         node.StartLoop(sender.Loop);
         node.StartLoop(new ChatAlerts(offers.Require<IArrivals>(), registry, social, sender, node.Clock).Loop);
 
-        var mentions = new MentionAlerts(chain, offers.Require<FeedQueries>(), social, registry, sender);
-        var approvals = new ApprovalAlerts(offers.Require<GrantReview>(), registry, sender, node.Clock);
+        var mentions = new MentionAlerts(chain, social, registry, sender);
+        var approvals = new ApprovalAlerts(offers.Require<IApprovalRequests>(), registry, sender, node.Clock);
         var cluster = Cluster.Get(node.System);
         Follow("web-push-chain", mentions.Advance);
         Follow("web-push-approvals", approvals.Advance);

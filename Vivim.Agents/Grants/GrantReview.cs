@@ -8,15 +8,11 @@ using Vivim.Protocol.V1;
 
 namespace Vivim.Agents.Grants;
 
-/// <summary>The persons whose clients have newly asked for an approval.</summary>
-/// <param name="Through">The sequence of the decision log up to which the list is complete.</param>
-public sealed record AskedOwners(IReadOnlyList<string> Owners, long Through);
-
 /// <summary>
 /// Lets a person read, approve and deny what their clients ask for, as grants.proto describes.
 /// Another person's decision is DECISION_UNKNOWN. Thread-safe.
 /// </summary>
-public sealed class GrantReview
+public sealed class GrantReview : IApprovalRequests
 {
     /// <summary>A page ends after the decision that brings its arguments to this length.</summary>
     private const int PageCharacters = 1 << 20;
@@ -34,7 +30,7 @@ public sealed class GrantReview
     public Task<GrantDecision> Get(long id, Did owner, CancellationToken cancellation) =>
         runtime.Store.ReadForCaller(tables => Describe(tables, RequireOwn(tables, id, $"{owner}")), cancellation);
 
-    /// <summary>Lists who has been asked after a sequence of the decision log, and has yet to answer.</summary>
+    /// <inheritdoc/>
     public Task<AskedOwners> ListAskedOwners(long after, CancellationToken cancellation) => runtime.Agents.Store.Read(
         tables =>
         {

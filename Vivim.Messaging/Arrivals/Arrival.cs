@@ -1,4 +1,3 @@
-using Vivim.Messaging.Entities;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.V1;
 
@@ -25,26 +24,26 @@ public sealed record Arrival(string Circle, bool IsDirect, ulong Sequence, strin
     private const long MaxSignalLifetimeMs = 90_000;
 
     /// <summary>When the circle's home has taken the entry, in Unix milliseconds.</summary>
-    public long TimeMs => CircleCore.GetTimeMs(Sequence);
+    public required long TimeMs { get; init; }
 
     /// <summary>When the message expires, in Unix milliseconds, or 0.</summary>
     public long ExpiresMs { get; init; }
 
     /// <summary>Returns null for an entry that should wake nobody.</summary>
-    internal static Arrival? Find(CircleEntry entry, ulong sequence, CircleKind circle)
+    internal static Arrival? Find(CircleEntry entry, ulong sequence, long timeMs, CircleKind circle)
     {
         var body = entry.Body;
         var isDirect = circle == CircleKind.Direct;
-        if ((!isDirect && !circle.IsNamed()) || Classify(entry, sequence, circle) is not { } kind) return null;
-        return new Arrival(body.Circle, isDirect, sequence, body.Sender, kind) { ExpiresMs = body.ExpiresMs };
+        if ((!isDirect && !circle.IsNamed()) || Classify(entry, timeMs, circle) is not { } kind) return null;
+        return new Arrival(body.Circle, isDirect, sequence, body.Sender, kind) { TimeMs = timeMs, ExpiresMs = body.ExpiresMs };
     }
 
-    private static ArrivalKind? Classify(CircleEntry entry, ulong sequence, CircleKind circle)
+    private static ArrivalKind? Classify(CircleEntry entry, long timeMs, CircleKind circle)
     {
         var body = entry.Body;
         if (body.Change is { Action: RosterAction.Invite, IsMerge: false }) return ArrivalKind.Invitation;
         if (body.Packet is null || entry.Message.Payload.IsEmpty) return null;
-        var mayBeSignal = body.ExpiresMs > 0 && body.ExpiresMs <= CircleCore.GetTimeMs(sequence) + MaxSignalLifetimeMs;
+        var mayBeSignal = body.ExpiresMs > 0 && body.ExpiresMs <= timeMs + MaxSignalLifetimeMs;
         return body.Packet.PushHint switch
         {
             PushHint.Message => ArrivalKind.Message,

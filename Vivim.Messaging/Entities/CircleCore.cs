@@ -205,7 +205,8 @@ internal sealed class CircleCore(
             Stamp = logged.Stamp,
         });
         var isNews = logged.OriginalSequence == 0 && !command.Blocked.Contains(body.Sender);
-        if (isNews && Arrival.Find(entry, sequence, next.Terms.Kind) is { } arrival) changes.Arrivals.Add(arrival);
+        var arrival = isNews ? Arrival.Find(entry, sequence, GetTimeMs(sequence), next.Terms.Kind) : null;
+        if (arrival is not null) changes.Arrivals.Add(arrival);
         if (isChanged) SetRoster(next, body.Sender, sequence);
         if (body.Grant is { } grant && next.Terms.Kind == CircleKind.Friends)
         {

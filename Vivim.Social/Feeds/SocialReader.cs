@@ -40,6 +40,12 @@ public interface ISocialReader
     /// <summary>Reads the reader's own notifications, newest first.</summary>
     Task<ListNotificationsResponse> ListNotifications(Reader reader, PageRequest page, CancellationToken cancellation);
 
+    /// <inheritdoc cref="FeedQueries.RequireNotifications"/>
+    Task RequireNotifications(ulong height, CancellationToken cancellation);
+
+    /// <summary>Reads the reader's own preferences, as the cluster's database has them now.</summary>
+    Task<List<Preference>> ListPreferences(Reader reader, CancellationToken cancellation);
+
     /// <summary>Reads the profiles of some persons, in their order.</summary>
     Task<List<PersonProfile>> GetProfiles(Reader reader, IReadOnlyList<Did> persons, CancellationToken cancellation);
 
@@ -92,6 +98,12 @@ internal sealed class SocialReader(FeedQueries feeds, PeopleQueries people, Pref
         var found = await feeds.Notifications(viewer, page.At, page.Size, cancellation);
         return await people.NameActors(viewer, found, cancellation);
     }
+
+    public Task RequireNotifications(ulong height, CancellationToken cancellation) =>
+        feeds.RequireNotifications(height, cancellation);
+
+    public Task<List<Preference>> ListPreferences(Reader reader, CancellationToken cancellation) =>
+        preferences.List(reader.Person, reader.Origin, cancellation);
 
     public async Task<List<PersonProfile>> GetProfiles(
         Reader reader, IReadOnlyList<Did> persons, CancellationToken cancellation)

@@ -61,7 +61,7 @@ public sealed class PushRuleTests
         var entry = new SampleCircle(kind).Sign(
             SampleCircle.Alice, body, new EntryPayload { PrivateMessage = ByteString.CopyFrom(1) });
 
-        Assert.Equal(expected, Arrival.Find(entry, NowMs * 1_000, kind)?.Kind);
+        Assert.Equal(expected, Arrival.Find(entry, 1, NowMs, kind)?.Kind);
     }
 
     [Fact]
@@ -72,8 +72,8 @@ public sealed class PushRuleTests
         var merge = circle.Change(
             SampleCircle.Alice, new RosterChange { Action = RosterAction.Invite, Persons = { $"{SampleCircle.Bob.Did}" }, IsMerge = true });
 
-        Assert.Null(Arrival.Find(renewal, 1, CircleKind.Invite));
-        Assert.Null(Arrival.Find(merge, 2, CircleKind.Invite));
+        Assert.Null(Arrival.Find(renewal, 1, NowMs, CircleKind.Invite));
+        Assert.Null(Arrival.Find(merge, 2, NowMs, CircleKind.Invite));
     }
 
     [Theory]

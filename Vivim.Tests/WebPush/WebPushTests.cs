@@ -11,10 +11,11 @@ using Vivim.Tests.Messaging;
 namespace Vivim.Tests.WebPush;
 
 /// <summary>To show that something is not pushed, a test causes a later push, and finds that to be the first.</summary>
-[SystemTest(SystemPart.Messages)]
+[SoakTest(SoakPart.Nodes)]
 public sealed class WebPushTests(PushNode node) : IClassFixture<PushNode>
 {
     [Fact]
+    [SystemTest(SystemPart.Messages)]
     public async Task Nothing_of_a_blocked_person_or_a_muted_chat_is_pushed()
     {
         var alice = await node.Register();
@@ -69,6 +70,7 @@ public sealed class WebPushTests(PushNode node) : IClassFixture<PushNode>
     [Theory]
     [InlineData(404)]
     [InlineData(410)]
+    [SystemTest(SystemPart.Messages)]
     public async Task A_subscription_that_is_gone_gets_no_further_push_and_its_browser_is_told(int status)
     {
         var alice = await node.Register();
@@ -88,6 +90,7 @@ public sealed class WebPushTests(PushNode node) : IClassFixture<PushNode>
     }
 
     [Fact]
+    [SystemTest(SystemPart.Messages)]
     public async Task A_removed_device_loses_its_subscription_and_one_without_messages_hears_only_of_posts()
     {
         var alice = await node.Register();
@@ -95,7 +98,7 @@ public sealed class WebPushTests(PushNode node) : IClassFixture<PushNode>
         using var phone = await alice.AddDevice();
         using var readerKey = SigningKey.Generate();
         var consent = KeyConsent.Sign(readerKey, alice.Did, (await node.Client.GetGenesisAsync()).ChainId);
-        await (await alice.Act()).AddDeviceAsync(new Device(readerKey.PublicKey, "reader", "", [Permission.Token], 0), consent);
+        await (await alice.Act()).AddDeviceAsync(new Device(readerKey.PublicKey, "reader", "posts", [Permission.Token], 0), consent);
         var removed = await node.Subscribe(phone);
         var reader = await node.Subscribe(new TestDevice(node.Client, readerKey, alice.Did, ""));
 
@@ -188,6 +191,7 @@ public sealed class WebPushTests(PushNode node) : IClassFixture<PushNode>
     }
 
     [Fact]
+    [SystemTest(SystemPart.Messages)]
     public async Task The_readers_own_operator_pushes_what_is_written_at_another_but_not_a_circles_past()
     {
         var peers = await node.Client.OperatePeers(node.Gateway.OperatorKey).ListAsync();

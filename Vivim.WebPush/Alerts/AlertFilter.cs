@@ -7,7 +7,7 @@ using Vivim.Social.Feeds;
 namespace Vivim.WebPush.Alerts;
 
 /// <summary>Decides whether a person wants an alert now. Thread-safe.</summary>
-internal sealed class AlertFilter(Preferences preferences, IResidents residents)
+internal sealed class AlertFilter(ISocialReader social, IResidents residents)
 {
     private static readonly string InvitationName = KebabCase.Of($"{NotificationKind.CircleInvitation}");
 
@@ -27,7 +27,7 @@ internal sealed class AlertFilter(Preferences preferences, IResidents residents)
     public async Task<bool> IsWanted(string person, Alert alert, CancellationToken cancellation)
     {
         var did = Did.Parse(person);
-        var chosen = await preferences.List(did, WebPushPart.Origin, cancellation);
+        var chosen = await social.ListPreferences(new Reader(did, WebPushPart.Origin), cancellation);
         return !chosen.Exists(preference => Forbids(preference, alert)) && await residents.MayLiveHere(did, cancellation);
     }
 }

@@ -1,11 +1,11 @@
 using System.Threading.Channels;
-using Vivim.Messaging.Calls;
+using Vivim.Messaging.Arrivals;
 using Vivim.Messaging.Entities;
 using Vivim.Messaging.Tables;
 using Vivim.Protocol.V1;
 using Vivim.Social.Feeds;
 
-namespace Vivim.Messaging.Arrivals;
+namespace Vivim.Messaging.Calls;
 
 /// <summary>The new entries of chats, for the one part that tells people of them. Thread-safe.</summary>
 public interface IArrivals

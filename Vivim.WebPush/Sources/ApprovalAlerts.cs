@@ -1,18 +1,20 @@
 using System.Globalization;
 using Vivim.Agents.Grants;
+using Vivim.WebPush.Alerts;
 using Vivim.WebPush.Delivery;
 using Vivim.WebPush.Subscriptions;
 
-namespace Vivim.WebPush.Alerts;
+namespace Vivim.WebPush.Sources;
 
 /// <summary>Follows the decision log, and makes alerts of the acts for which people's AI clients need an approval.</summary>
-internal sealed class ApprovalAlerts(GrantReview review, SubscriptionRegistry registry, PushSender sender, TimeProvider clock)
+internal sealed class ApprovalAlerts(
+    IApprovalRequests requests, SubscriptionRegistry registry, PushSender sender, TimeProvider clock)
 {
     /// <inheritdoc cref="SourceCursor.Move"/>
     public async Task<SourceProgress> Advance(string? cursor, CancellationToken cancellation)
     {
         var after = cursor is null ? long.MaxValue : long.Parse(cursor, CultureInfo.InvariantCulture);
-        var asked = await review.ListAskedOwners(after, cancellation);
+        var asked = await requests.ListAskedOwners(after, cancellation);
         var alert = new Alert(AlertKind.Approval, clock.GetUtcNow().ToUnixTimeMilliseconds());
         foreach (var browsers in await registry.List(asked.Owners, cancellation))
         {

@@ -5,16 +5,16 @@ using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
 using Vivim.Protocol.V1;
 using Vivim.Social.Feeds;
+using Vivim.WebPush.Alerts;
 using Vivim.WebPush.Delivery;
 using Vivim.WebPush.Subscriptions;
 
-namespace Vivim.WebPush.Alerts;
+namespace Vivim.WebPush.Sources;
 
 /// <summary>
 /// Follows the chain: makes alerts of the public posts that address a person, and drops the subscriptions of removed keys.
 /// </summary>
-internal sealed class MentionAlerts(
-    IChain chain, FeedQueries feeds, ISocialReader social, SubscriptionRegistry registry, PushSender sender)
+internal sealed class MentionAlerts(IChain chain, ISocialReader social, SubscriptionRegistry registry, PushSender sender)
 {
     private const int PageSize = 2_000;
 
@@ -42,7 +42,7 @@ internal sealed class MentionAlerts(
         await registry.DropRemoved(events[true].Select(item => $"{item.Event!.Actor}"), cancellation);
         var addressed = events[false].ToLookup(item => $"{item.Event!.Subject}");
         var subscribed = await registry.List(addressed.Select(group => group.Key), cancellation);
-        if (subscribed.Count > 0) await feeds.RequireNotifications(page.Events[^1].Event!.Height, cancellation);
+        if (subscribed.Count > 0) await social.RequireNotifications(page.Events[^1].Event!.Height, cancellation);
         foreach (var browsers in subscribed)
         {
             if (await FindLatest(browsers.Key, addressed[browsers.Key], cancellation) is { } alert)

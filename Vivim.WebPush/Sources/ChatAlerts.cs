@@ -1,14 +1,16 @@
 using Vivim.Actors.Loops;
 using Vivim.Messaging.Arrivals;
+using Vivim.Messaging.Calls;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Feeds;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 using Vivim.Social.Feeds;
+using Vivim.WebPush.Alerts;
 using Vivim.WebPush.Delivery;
 using Vivim.WebPush.Subscriptions;
 
-namespace Vivim.WebPush.Alerts;
+namespace Vivim.WebPush.Sources;
 
 /// <summary>Makes alerts of the entries that this node's circles store, as their home or as a replica.</summary>
 internal sealed class ChatAlerts(
@@ -58,7 +60,7 @@ internal sealed class ChatAlerts(
         for (var left = arrivals.Stored.Count; left > 0 && arrivals.Stored.TryRead(out var arrival); left--) all.Push(arrival);
 
         // Each invitation is for other people.
-        var latest = all.DistinctBy(one => one.Kind == ArrivalKind.Invitation ? one : one with { Sequence = 0, ExpiresMs = 0 });
+        var latest = all.DistinctBy(one => (one.Circle, one.Sender, one.Kind, one.Kind == ArrivalKind.Invitation ? one.Sequence : 0));
         return new Queue<Arrival>(latest.Reverse());
     }
 

@@ -60,7 +60,9 @@ internal static class DeviceCommands
             using var key = context.Keys.Create(context.Arguments.GetRequiredValue(name));
             context.Keys.Remember(key.PublicKey, did);
             var request = RequestPrefix + Base64Url.EncodeToString([.. key.PublicKey.Bytes, .. KeyConsent.Sign(key, did, chainId).Bytes]);
-            context.Terminal.ShowLine(new { did = $"{did}", keyDid = $"{Did.OfKey(key.PublicKey)}", request }, $"{request}");
+            var check = DeviceCheck.Derive(did, key.PublicKey);
+            context.Terminal.ShowLine(new { did = $"{did}", keyDid = $"{Did.OfKey(key.PublicKey)}", request, check }, $"{request}");
+            context.Terminal.Remark($"The device that approves it must show the check {check}.");
             context.Terminal.Remark($"On the machine with your signing key, run: vivim device approve NAME REQUEST --allow follow");
             context.Terminal.Remark($"Add --allow message if this device is to read and write your private messages.");
             return ExitCodes.Success;
@@ -98,6 +100,7 @@ internal static class DeviceCommands
             var device = new Device(
                 key, arguments.GetRequiredValue(name), recorded, [.. permissions], arguments.GetValue(last));
             ShowChange(context.Terminal, "added", key, await person.AddDeviceAsync(device, consent, cancellationToken));
+            context.Terminal.Remark($"Unless the device has shown the check {DeviceCheck.Derive(person.Did, key)}, remove it now.");
             if (!device.UsesMessages) return;
             using var own = context.OpenKey();
             await MailboxCommands.HandOverAsync(context, own, opener: null, cancellationToken);

@@ -4,6 +4,7 @@ using Vivim.Actors.Residents;
 using Vivim.Actors.Settings;
 using Vivim.Actors.Workers;
 using Vivim.Chain.Queries;
+using Vivim.Messaging.Calls;
 using Vivim.Replicas.Graph;
 using Vivim.Replicas.Logs;
 using Vivim.Social.Content;
@@ -49,6 +50,7 @@ public sealed class ReplicasPart : INodePart
         {
             Residents = node.Offers.Require<IResidents>(),
             Total = total,
+            SignalChange = node.Offers.Require<IMessaging>().SignalMailbox,
         });
 
         var projection = node.Offers.Require<IFollowProjection>();

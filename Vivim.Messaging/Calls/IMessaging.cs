@@ -22,6 +22,9 @@ public interface IMessaging
     /// <summary>Lists the circles that concern a person, also those that the person has left.</summary>
     Task<List<Roster>> ListRosters(Did person, CancellationToken cancellation);
 
+    /// <summary>Wakes the streams of a person's mailbox in the whole cluster, since their devices have something to fetch.</summary>
+    void SignalMailbox(Did person);
+
     /// <inheritdoc cref="NodeMessaging.GetPublicCircle"/>
     Task<PublicCircle> GetPublicCircle(GetPublicCircleRequest request, CancellationToken cancellation);
 

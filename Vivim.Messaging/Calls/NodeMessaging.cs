@@ -132,8 +132,11 @@ public sealed class NodeMessaging : IMessaging
         var command = intake.Charge(person, request.CalculateSize());
         command.Contact = new Contact { Person = request.Person, IsAccepted = request.IsAccepted };
         await entities.Send(command, cancellation);
-        context.Signals.Publish([command.Owner]);
+        SignalMailbox(person);
     }
+
+    /// <inheritdoc/>
+    public void SignalMailbox(Did person) => context.Signals.Publish([person.ToString()]);
 
     /// <summary>Replaces an installation's key package. Only devices decode it.</summary>
     public Task PublishKeyPackage(Did person, PublishKeyPackageRequest request, CancellationToken cancellation)

@@ -54,6 +54,9 @@ public sealed class OperatorReplicas
     /// <summary>What all of them may store together.</summary>
     public required TotalQuota Total { get; init; }
 
+    /// <summary>Tells a person's open devices that an operation is stored, so that they need not poll for read marks.</summary>
+    public required Action<Did> SignalChange { get; init; }
+
     /// <summary>Compares digests.</summary>
     public Task<StateExchange> ExchangeState(
         LogOwner owner, ExchangeStateRequest request, CancellationToken cancellation) =>
@@ -115,7 +118,7 @@ public sealed class OperatorReplicas
         await Residents.Require(owner.Person, cancellation);
         if (!owner.HasSigningKey) await RequirePresentKeys(owner, operations, cancellation);
         disk?.RequireRoom(operations.Sum(operation => operation.Message.CalculateSize()));
-        return await store.Write(
+        var answer = await store.Write(
             sql =>
             {
                 store.Writer.Exclude(sql, $"sync {owner.Person}");
@@ -138,6 +141,8 @@ public sealed class OperatorReplicas
                 };
             },
             cancellation);
+        if (answer.Added > 0) SignalChange(owner.Person);
+        return answer;
     }
 
     /// <summary>The state has no former keys. Their logs must still move, so the signing key vouches for them.</summary>

@@ -1,19 +1,17 @@
 // A push service may end a subscription while the app is closed. Nobody would then learn of another message.
 import { createClient } from "@connectrpc/connect";
 import { createGrpcWebTransport } from "@connectrpc/connect-web";
-import { openDatabase } from "../device/database.ts";
+import { openDatabase, type Session } from "../device/database.ts";
 import { WebPush } from "../gen/vivim/v1/web_push_pb.js";
 import { parseGenesis } from "../protocol/genesis.ts";
 import { signToken } from "../protocol/signing.ts";
-import { readShared } from "../web-push/shared.ts";
-import { subscribeToPushes } from "../web-push/subscription.ts";
+import { renewPushes } from "../web-push/subscription.ts";
 import { worker } from "./scope.ts";
 
 const TOKEN_LIFETIME_MS = 120_000;
 
 /** Subscribes anew, as the key that is signed in. */
 export async function renewSubscription(): Promise<void> {
-  if (!(await readShared("isOn"))) return;
   const database = await openDatabase();
   const [genesis, session] = await Promise.all([
     database.get("genesis", "current"),
@@ -24,7 +22,7 @@ export async function renewSubscription(): Promise<void> {
   const nodeTimeMs = Date.parse((await fetch("/icon.svg", { cache: "no-store" })).headers.get("date") ?? "");
   const host = location.hostname.replace(/^\[|]$/g, "");
   const { chainId } = parseGenesis(genesis);
-  const token = await signToken(session.key, chainId, host, nodeTimeMs || Date.now(), TOKEN_LIFETIME_MS);
+  const token = await signToken((session as Session).key, chainId, host, nodeTimeMs || Date.now(), TOKEN_LIFETIME_MS);
   const transport = createGrpcWebTransport({
     baseUrl: "/",
     interceptors: [
@@ -34,5 +32,5 @@ export async function renewSubscription(): Promise<void> {
       },
     ],
   });
-  await subscribeToPushes(worker.registration, createClient(WebPush, transport));
+  await renewPushes(worker.registration, createClient(WebPush, transport));
 }

@@ -2,10 +2,12 @@
 import { createClient } from "@connectrpc/connect";
 import { publish } from "../device/tabs.ts";
 import { WebPush } from "../gen/vivim/v1/web_push_pb.js";
+import { coalesce } from "../messages/coalesce.ts";
 import { viewerTransport } from "../node/clients.ts";
-import { describeError, isRetryable } from "../node/errors.ts";
-import { eraseShared, readShared, writeShared } from "./shared.ts";
-import { subscribeToPushes } from "./subscription.ts";
+import { describeError } from "../node/errors.ts";
+import { retry } from "../node/retry.ts";
+import { eraseShared, readShared } from "./shared.ts";
+import { PUSH_LOCK, renewPushes, startPushes } from "./subscription.ts";
 import { pushStatus } from "./summary.ts";
 
 /** Signing out must not wait long for a node that is away. The push service then tells it that the browser is gone. */
@@ -21,10 +23,7 @@ const isSupported = () => "serviceWorker" in navigator && "PushManager" in windo
 /** Asks for the permission, and subscribes. Browsers allow that only in answer to a click. */
 export async function turnOn(): Promise<void> {
   const permission = await Notification.requestPermission();
-  if (permission === "granted") {
-    await subscribeToPushes(await awaitWorker(), service);
-    await writeShared({ isOn: true });
-  }
+  if (permission === "granted") await startPushes(await awaitWorker(), service);
   publish("pushChanged", null);
   if (permission === "default")
     throw new Error("The browser has not allowed notifications. Try again, and allow them.");
@@ -33,7 +32,7 @@ export async function turnOn(): Promise<void> {
 /** Ends the subscription, and removes all that this browser keeps for it. */
 export async function turnOff(): Promise<void> {
   if (!isSupported()) return;
-  await navigator.locks.request("web-push", async () => {
+  await navigator.locks.request(PUSH_LOCK, async () => {
     await eraseShared();
     const registration = await navigator.serviceWorker.getRegistration();
     if (!registration?.active) return;
@@ -58,13 +57,14 @@ export async function refreshStatus(): Promise<void> {
     return pushStatus.set({ state: "off", problem: "The browser has taken back its permission." });
   }
   if (pushStatus.get()?.state !== "on") pushStatus.set({ state: "on" });
-  try {
-    await subscribeToPushes(await awaitWorker(), service);
-    pushStatus.set({ state: "on" });
-  } catch (error) {
-    if (!isRetryable(error)) pushStatus.set({ state: "on", problem: describeError(error) });
-  }
+  void renew();
 }
+
+/** A node that has just started opens streams before it takes subscriptions. */
+const renew = coalesce(async () => {
+  const problem = await retry(async () => renewPushes(await awaitWorker(), service)).catch(describeError);
+  if (pushStatus.get()?.state === "on") pushStatus.set({ state: "on", problem: problem ?? undefined });
+});
 
 function awaitWorker(): Promise<ServiceWorkerRegistration> {
   const { promise, reject } = Promise.withResolvers<never>();

@@ -2,26 +2,42 @@
 import type { Client } from "@connectrpc/connect";
 import type { WebPush } from "../gen/vivim/v1/web_push_pb.js";
 import { equal } from "../protocol/encoding.ts";
+import { readShared, writeShared } from "./shared.ts";
 
 type Service = Client<typeof WebPush>;
 
-/** Subscribes unless the browser has, and replaces a subscription that is for another key or that has ended. */
-export function subscribeToPushes({ pushManager }: ServiceWorkerRegistration, service: Service): Promise<void> {
-  return navigator.locks.request("web-push", async () => {
-    const { publicKey } = await service.getPushKey({});
-    if (publicKey.length === 0) throw new Error("Your operator sends no notifications.");
-    const present = await pushManager.getSubscription();
-    if (present && equal(toBytes(present.options.applicationServerKey), publicKey) && (await store(present, service))) {
-      return;
-    }
-    await present?.unsubscribe();
-    const made = await pushManager
-      .subscribe({ userVisibleOnly: true, applicationServerKey: publicKey.slice() })
-      .catch((cause: unknown) => {
-        throw new Error("This browser cannot reach its push service, or has that turned off.", { cause });
-      });
-    if (!(await store(made, service))) throw new Error("This browser's push service has ended the subscription.");
+/** The Web Lock under which the subscription changes. */
+export const PUSH_LOCK = "web-push";
+
+/** Subscribes, and notes that the user wants notifications. */
+export function startPushes({ pushManager }: ServiceWorkerRegistration, service: Service): Promise<void> {
+  return navigator.locks.request(PUSH_LOCK, async () => {
+    await subscribe(pushManager, service);
+    await writeShared({ isOn: true });
   });
+}
+
+/** Makes sure that the node has a working subscription, if the user still wants notifications. */
+export function renewPushes({ pushManager }: ServiceWorkerRegistration, service: Service): Promise<void> {
+  return navigator.locks.request(PUSH_LOCK, async () => {
+    if (await readShared("isOn")) await subscribe(pushManager, service);
+  });
+}
+
+/** Keeps the browser's subscription, unless it is for another key or has ended. */
+async function subscribe(manager: PushManager, service: Service): Promise<void> {
+  const { publicKey } = await service.getPushKey({});
+  if (publicKey.length === 0) throw new Error("Your operator sends no notifications.");
+  const present = await manager.getSubscription();
+  const hasKey = present && equal(toBytes(present.options.applicationServerKey), publicKey);
+  if (hasKey && (await store(present, service))) return;
+  await present?.unsubscribe();
+  const made = await manager
+    .subscribe({ userVisibleOnly: true, applicationServerKey: publicKey.slice() })
+    .catch((cause: unknown) => {
+      throw new Error("This browser cannot reach its push service, or has that turned off.", { cause });
+    });
+  if (!(await store(made, service))) throw new Error("This browser's push service has ended the subscription.");
 }
 
 /** Returns false if the push service has told the node that the subscription is gone. */

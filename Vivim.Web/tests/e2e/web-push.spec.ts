@@ -1,11 +1,11 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
-import type { Page } from "@playwright/test";
+import type { Page, Worker } from "@playwright/test";
 import { createAccount, expect, expectAccessible, readDid, test as base } from "./fixtures.ts";
 import { choose, findMessage, recover, registerAtCli, say } from "./support/chat.ts";
 import { McpClient } from "./support/mcp.ts";
 import { TestNode } from "./support/node.ts";
-import { deliver, listNotifications, PushService, type PushTarget } from "./support/push-service.ts";
+import { deliver, listNotifications, PushService, type PushTarget, renewInWorker } from "./support/push-service.ts";
 import { findButton } from "./support/social.ts";
 
 type Subscriber = { page: Page; did: string; code: string; target: PushTarget };
@@ -225,12 +225,22 @@ test("the app subscribes anew after its subscription has ended, or the operator 
 
   await node.stop();
   for (const suffix of ["", "-wal", "-shm"]) rmSync(join(node.folder, `data/webpush.db${suffix}`), { force: true });
-  const renewed = page.waitForResponse("**/SetPushSubscription");
+  const renewed = page.waitForResponse("**/SetPushSubscription", { timeout: 0 });
   await node.start();
   await renewed;
   expect(target.count).toBe(3);
   await hana.run("message", did, "Two");
   expect((await target.next()).alert.kind).toBe("message");
+});
+
+test("the worker subscribes anew while the app is closed @soak", async ({ subscriber, node }) => {
+  const { page, did, target } = await subscriber("Lea");
+  const max = await meet(node, "Max");
+  await closeApp(page);
+  const [worker] = page.context().serviceWorkers().slice(-1);
+  await renewInWorker(worker as Worker, target);
+  await max.run("message", did, "Hello");
+  expect((await target.next()).alert.kind).toBe("request");
 });
 
 test("after a recovery, only the new browser is woken @soak", async ({ subscriber, openBrowser, service, node }) => {

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { createServer, type IncomingHttpHeaders, type IncomingMessage } from "node:http";
 import type { AddressInfo } from "node:net";
 import { buffer } from "node:stream/consumers";
-import { type BrowserContext, expect, type Page } from "@playwright/test";
+import { type BrowserContext, expect, type Page, type Worker } from "@playwright/test";
 import ece from "http_ece";
 import type { Alert } from "../../../src/web-push/alert.ts";
 
@@ -22,6 +22,14 @@ export class PushTarget {
   readonly refusals: number[] = [];
   /** The pushes that no test has taken. */
   readonly pushes: Push[] = [];
+
+  /** Replaces the subscription. */
+  subscribe(origin: string, serverKey: Buffer): void {
+    const keys = createECDH("prime256v1");
+    keys.generateKeys();
+    this.subscription = { endpoint: `${origin}/push/${randomUUID()}`, keys, auth: randomBytes(16), serverKey };
+    this.count++;
+  }
 
   /** Waits for the next push. */
   async next(): Promise<Push> {
@@ -61,13 +69,7 @@ export class PushService {
     await context.grantPermissions(["notifications"]);
     await context.exposeFunction("callPushService", (action: string, serverKey: number[]) => {
       if (action === "unsubscribe") target.subscription = undefined;
-      if (action === "subscribe") {
-        const keys = createECDH("prime256v1");
-        keys.generateKeys();
-        const endpoint = `${origin}/push/${randomUUID()}`;
-        target.subscription = { endpoint, keys, auth: randomBytes(16), serverKey: Buffer.from(serverKey) };
-        target.count++;
-      }
+      if (action === "subscribe") target.subscribe(origin, Buffer.from(serverKey));
       return describe(target.subscription);
     });
     await context.addInitScript(replacePushManager);
@@ -112,6 +114,16 @@ export async function deliver(page: Page, { text }: Pick<Push, "text">): Promise
     data: text,
   });
   await tools.detach();
+}
+
+/** Replaces a subscription as a push service may, and waits until the worker has dealt with the event. */
+export async function renewInWorker(worker: Worker, target: PushTarget): Promise<void> {
+  const { endpoint, serverKey } = target.subscription as Subscription;
+  target.subscribe(new URL(endpoint).origin, serverKey);
+  await worker.evaluate(`
+    globalThis.callPushService = async () => (${JSON.stringify(describe(target.subscription))});
+    (${replacePushManager})();
+    new Promise((waitUntil) => dispatchEvent(Object.assign(new Event("pushsubscriptionchange"), { waitUntil })))`);
 }
 
 /** Lists the notifications on the screen, as "title: body" without the marks that isolate names. */

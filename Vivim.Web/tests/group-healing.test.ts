@@ -48,7 +48,7 @@ async function createBrowser() {
     self: signedIn.did,
     installation: { id, state: { seed, packages: [secrets], createdMs: Date.now() } },
     warnings: [],
-    add: (record: ReceivedEvent) => received.push(record),
+    receive: (record: ReceivedEvent) => received.push(record),
     noteUnreadable: (_: unknown, { sequence }: { sequence: bigint }) => gaps.push(sequence),
     getCircle: async () => circle,
   } as unknown as Session;

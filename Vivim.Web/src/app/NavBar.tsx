@@ -26,17 +26,22 @@ import { Button } from "../ui/button.tsx";
 import { cn } from "../ui/cn.ts";
 import { Logo } from "../ui/logo.tsx";
 import { AccountLinks } from "./SignInPrompt.tsx";
+import { useAppBadge } from "./unread.ts";
 
 /** The main navigation: a bottom bar on a phone, a rail of icons on a tablet, and a labeled column on a desktop. */
 export function NavBar(): ReactNode {
   const viewer = getViewer();
   const unread = useUnreadCount();
   const chats = useStore(unreadChats);
+  useAppBadge();
+  const [path] = useLocation();
   return (
     <header
       className={cn(
         "fixed inset-x-0 bottom-0 z-30 flex shrink-0 items-center bg-background max-sm:border-t",
         "sm:sticky sm:top-0 sm:h-dvh sm:flex-col sm:gap-3 sm:overflow-y-auto sm:p-3 xl:w-60 xl:items-stretch xl:pe-6",
+        // A phone's keyboard leaves an open chat no room for it.
+        path.startsWith("/chat/") && "max-sm:short:hidden",
       )}
     >
       <Link href="/" className="flex px-2 max-sm:hidden">

@@ -1,16 +1,16 @@
 import { ArrowLeft, Settings } from "lucide-react";
 import type { ReactNode } from "react";
 import { Link } from "wouter";
-import { useUnreadCount } from "../notifications/queries.ts";
 import { Button } from "../ui/button.tsx";
 import { goBack } from "./navigation.ts";
 import { StatusBadge } from "./StatusBadge.tsx";
+import { useUnreadTotal } from "./unread.ts";
 
 type Props = { title: string; documentTitle?: string; hasBack?: boolean; aside?: ReactNode; children: ReactNode };
 
 /** A view in the center column, below its sticky heading. */
 export function Page({ title, documentTitle = title, hasBack, aside, children }: Props): ReactNode {
-  const unread = useUnreadCount();
+  const { label: unread } = useUnreadTotal();
   return (
     <>
       <title>{`${unread && `(${unread}) `}${documentTitle} · VIVIM`}</title>

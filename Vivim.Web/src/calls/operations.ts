@@ -117,8 +117,8 @@ async function requireSeat(call: Message): Promise<Message> {
   return call;
 }
 
-/** An answered call is no news, unless a message has followed it. */
+/** An answered call is no news, and must not take an unread message along. */
 async function markAsRead({ id, conversation, sequence }: Message): Promise<void> {
-  const { last, isUnread } = (await findConversation(conversation)) ?? {};
-  if (isUnread && last?.id === id) await updateConversation(conversation, { readOrder: Number(sequence) });
+  const { last, unreadCount } = (await findConversation(conversation)) ?? {};
+  if (unreadCount === 1 && last?.id === id) await updateConversation(conversation, { readOrder: Number(sequence) });
 }

@@ -1,40 +1,56 @@
-// The picture and the name of a chat. Anybody can take any name, so the start of an id always stands beside it.
+// The picture and the name of a chat. Anybody can take any name, so a chat's header and a request also show its id.
 import { type LucideIcon, Sparkles, UsersRound } from "lucide-react";
 import type { ReactNode } from "react";
 import type { Roster } from "../gen/vivim/v1/circle_pb.js";
 import { getShownName } from "../messages/circles/roster.ts";
 import { findCircle } from "../messages/events/conversation.ts";
 import { Avatar } from "../people/Avatar.tsx";
-import { Name } from "../people/Name.tsx";
-import { excerpt, formatName, isolate } from "../text/plain.ts";
+import { useProfile } from "../people/queries.ts";
+import { excerpt, formatName, formatPerson, isolate, shortDid } from "../text/plain.ts";
 import { Badge } from "../ui/badge.tsx";
+import { cn } from "../ui/cn.ts";
 
 const SHORT_ID_LENGTH = 8;
 
 /** A round icon in the place of an avatar. */
-export function ChatIcon({ icon: Icon }: { icon: LucideIcon }): ReactNode {
+export function ChatIcon({ icon: Icon, className }: { icon: LucideIcon; className?: string }): ReactNode {
   return (
-    <span className="flex size-10 shrink-0 items-center justify-center rounded-full bg-accent text-primary">
+    <span
+      className={cn("flex size-10 shrink-0 items-center justify-center rounded-full bg-accent text-primary", className)}
+    >
       <Icon className="size-5" />
     </span>
   );
 }
 
 /** A person's avatar, or the icon of a circle. */
-export function ConversationIcon({ id }: { id: string }): ReactNode {
-  return findCircle(id) ? <ChatIcon icon={UsersRound} /> : <Avatar did={id} className="size-10" />;
+export function ConversationIcon({ id, className = "size-10" }: { id: string; className?: string }): ReactNode {
+  return findCircle(id) ? (
+    <ChatIcon icon={UsersRound} className={className} />
+  ) : (
+    <Avatar did={id} className={className} />
+  );
 }
 
 /** A person's name, or a circle's. */
 export function ConversationName({ id, roster }: { id: string; roster: Roster | undefined }): ReactNode {
-  const circle = findCircle(id);
-  if (!circle) return <Name did={id} />;
-  return (
-    <span className="flex min-w-0 items-baseline gap-1.5">
-      <bdi className="truncate font-semibold">{formatName(getShownName(roster) || "Circle")}</bdi>{" "}
-      <span className="shrink-0 text-xs text-muted-foreground">{circle.slice(0, SHORT_ID_LENGTH)}</span>
-    </span>
-  );
+  return findCircle(id) ? <bdi>{formatName(getShownName(roster) || "Circle")}</bdi> : <PersonName did={id} />;
+}
+
+/** A person's name alone. Their short DID stands in for one that is empty or not loaded. */
+export function PersonName({ did }: { did: string }): ReactNode {
+  const name = useProfile(did).data?.name;
+  return <bdi title={did}>{name ? formatName(name) : shortDid(did)}</bdi>;
+}
+
+/** A person's name with their short DID, for a question about them. */
+export function usePersonLabel(did: string): string {
+  return formatPerson({ did, name: useProfile(did).data?.name ?? "" });
+}
+
+/** The start of a person's or a circle's id. */
+export function formatShortId(conversation: string): string {
+  return findCircle(conversation)?.slice(0, SHORT_ID_LENGTH) ?? shortDid(conversation);
 }
 
 /** A circle's name as plain text. */

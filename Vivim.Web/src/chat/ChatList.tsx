@@ -1,95 +1,180 @@
-import { Sparkles } from "lucide-react";
-import type { ReactNode } from "react";
+import { Archive, BellOff, Sparkles } from "lucide-react";
+import { type ReactNode, useState } from "react";
 import { Link } from "wouter";
+import { requireSession } from "../device/device.ts";
 import { CircleRole } from "../gen/vivim/v1/circle_pb.js";
+import { getShownName } from "../messages/circles/roster.ts";
+import { findCircle } from "../messages/events/conversation.ts";
 import type { Conversation } from "../messages/history.ts";
-import { formatAge } from "../text/format.ts";
+import { getNodeTime } from "../node/clock.ts";
+import { useProfile } from "../people/queries.ts";
+import { formatRecent } from "../text/format.ts";
+import { createMatcher } from "../text/matcher.ts";
 import { excerpt } from "../text/plain.ts";
 import { Badge } from "../ui/badge.tsx";
 import { cn } from "../ui/cn.ts";
 import { ASSISTANT, getChatHref, ofThread } from "./address.ts";
 import { useThreads } from "./assistant/threads.ts";
-import { ChatIcon, ConversationIcon, ConversationName } from "./ChatIdentity.tsx";
+import { ChatIcon, ConversationIcon, ConversationName, formatShortId } from "./ChatIdentity.tsx";
+import { SearchField, SearchResults } from "./ChatSearch.tsx";
 import { describeMessage } from "./conversation/describe.ts";
+import { getTimeMs, isBubble } from "./conversation/layout.ts";
 import { useConversations } from "./queries.ts";
+import { UnreadBadge } from "./UnreadBadge.tsx";
 
-type Row = { target: string; icon: ReactNode; name: ReactNode; preview: string; timeMs?: number; isUnread?: boolean };
+const HEADING = "px-4 pt-3 pb-1 text-sm font-semibold text-muted-foreground";
 
-/** All chats by their last message. Strangers and invitations wait in a list of their own. */
+/** All chats by their last message, or the results of a search. Requests and archived chats have lists of their own. */
 export function ChatList({ current }: { current: string }): ReactNode {
   const conversations = useConversations().data ?? [];
-  const threads = useThreads().data ?? [];
-  const icon = <ChatIcon icon={Sparkles} />;
-  const rows: Row[] = [
-    ...conversations.filter(({ isRequest }) => !isRequest).map(toRow),
-    ...threads.map(({ id, title, updatedMs }) => ({
-      target: ofThread(id),
-      icon,
-      name: <AssistantName />,
-      preview: excerpt(title),
-      timeMs: Number(updatedMs),
-    })),
-  ].sort((a, b) => (b.timeMs ?? 0) - (a.timeMs ?? 0));
-  const requests = conversations.filter(({ isRequest }) => isRequest).map(toRow);
-  const start: Row = { target: ASSISTANT, icon, name: <AssistantName />, preview: "Start a new thread" };
+  const [query, setQuery] = useState("");
   return (
     <>
-      <Rows label="Your chats" rows={[start, ...rows]} current={current} />
-      {requests.length > 0 && (
+      <div className="px-3 pt-2 pb-1">
+        <SearchField label="Search chats" value={query} onChange={setQuery} />
+      </div>
+      {query.trim() ? (
         <>
-          <h2 className="border-t px-4 pt-3 pb-1 text-sm font-semibold text-muted-foreground">Requests</h2>
-          <Rows label="Requests" rows={requests} current={current} />
+          <ul aria-label="Your chats">
+            {conversations.map((one) => (
+              <ConversationRow key={one.id} conversation={one} current={current} query={query} />
+            ))}
+          </ul>
+          <h2 className={HEADING}>Messages</h2>
+          <SearchResults conversations={conversations.map(({ id }) => id)} query={query} />
         </>
+      ) : (
+        <Sections conversations={conversations.filter(({ isDeleted }) => !isDeleted)} current={current} />
       )}
     </>
   );
 }
 
-function toRow({ id, roster, role, last, isUnread }: Conversation): Row {
-  const state =
-    role === CircleRole.INVITED ? "You are invited" : role === CircleRole.UNSPECIFIED ? "You are no member" : "";
-  return {
-    target: id,
-    icon: <ConversationIcon id={id} />,
-    name: <ConversationName id={id} roster={roster} />,
-    preview: state || (last ? describeMessage(last) : "No messages"),
-    timeMs: last && Number(last.sequence / 1_000n),
-    isUnread,
-  };
-}
-
-function AssistantName(): ReactNode {
+function Sections({ conversations, current }: { conversations: Conversation[]; current: string }): ReactNode {
+  const threads = useThreads().data ?? [];
+  const {
+    archived = [],
+    requests = [],
+    chats = [],
+  } = Object.groupBy(conversations, ({ isArchived, isRequest }) =>
+    isArchived ? "archived" : isRequest ? "requests" : "chats",
+  );
+  const render = (one: Conversation) => <ConversationRow key={one.id} conversation={one} current={current} />;
+  const rows = [
+    ...chats.map((one) => ({ timeMs: one.last ? getTimeMs(one.last) : 0, row: render(one) })),
+    ...threads.map(({ id, title, updatedMs }) => {
+      const timeMs = Number(updatedMs);
+      const row = (
+        <AssistantRow key={id} target={ofThread(id)} current={current} preview={excerpt(title)} timeMs={timeMs} />
+      );
+      return { timeMs, row };
+    }),
+  ].sort((a, b) => b.timeMs - a.timeMs);
   return (
-    <span className="flex items-center gap-1.5 font-semibold">
-      Assistant <Badge variant="secondary">AI</Badge>
-    </span>
+    <>
+      {requests.length > 0 && (
+        <>
+          <h2 className={HEADING}>Requests</h2>
+          <ul aria-label="Requests" className="mb-1 border-b pb-1">
+            {requests.map(render)}
+          </ul>
+        </>
+      )}
+      <ul aria-label="Your chats">
+        {rows.map(({ row }) => row)}
+        <AssistantRow target={ASSISTANT} current={current} preview="Start a new thread" />
+      </ul>
+      {archived.length > 0 && (
+        <details className="mt-1 border-t">
+          <summary className="flex items-center gap-3 px-4 py-3 text-sm font-semibold text-muted-foreground -outline-offset-2 hover:bg-muted/60 [&::-webkit-details-marker]:hidden">
+            <Archive className="mx-2.5 size-5" />
+            Archived ({archived.length})
+          </summary>
+          <ul aria-label="Archived">{archived.map(render)}</ul>
+        </details>
+      )}
+    </>
   );
 }
 
-function Rows({ label, rows, current }: { label: string; rows: Row[]; current: string }): ReactNode {
+type ConversationProps = { conversation: Conversation; current: string; query?: string };
+
+/** With a query, it shows only if that matches its name. */
+function ConversationRow({ conversation, current, query }: ConversationProps): ReactNode {
+  const { id, roster, last, isRequest, isMuted, unreadCount } = conversation;
+  const profile = useProfile(id).data;
+  const name = findCircle(id) ? getShownName(roster) : (profile?.name ?? "");
+  if (query && !createMatcher(query)(name)) return null;
   return (
-    <ul aria-label={label}>
-      {rows.map(({ target, icon, name, preview, timeMs, isUnread }) => (
-        <li key={target}>
-          <Link
-            href={getChatHref(target)}
-            aria-current={target === current ? "page" : undefined}
-            className="flex items-center gap-3 px-4 py-2.5 -outline-offset-2 hover:bg-muted/60 aria-[current]:bg-muted"
-          >
-            {icon}
-            <span className="grid min-w-0 grow grid-cols-1">
-              {name}
-              <span className="flex items-center gap-2 text-sm text-muted-foreground">
-                <bdi className={cn("grow truncate", isUnread && "font-semibold text-foreground")}>{preview}</bdi>
-                {timeMs !== undefined && <span className="shrink-0 text-xs">{formatAge(timeMs, Date.now())}</span>}
-                {isUnread && (
-                  <span role="img" aria-label="unread" className="size-2.5 shrink-0 rounded-full bg-primary" />
-                )}
-              </span>
-            </span>
-          </Link>
-        </li>
-      ))}
-    </ul>
+    <Row
+      target={id}
+      current={current}
+      icon={<ConversationIcon id={id} />}
+      name={<ConversationName id={id} roster={roster} />}
+      // A stranger can take the name of a friend.
+      detail={isRequest ? formatShortId(id) : undefined}
+      preview={describeState(conversation)}
+      timeMs={last && getTimeMs(last)}
+      unreadCount={unreadCount}
+      isMuted={isMuted}
+    />
+  );
+}
+
+function describeState({ role, last, lastWritten, isUnread }: Conversation): string {
+  if (role === CircleRole.INVITED) return "You are invited";
+  if (role === CircleRole.UNSPECIFIED) return "You are no member";
+  const shown = (isUnread && lastWritten) || last;
+  if (!shown) return "No messages";
+  const isOwn = shown.sender === requireSession().did && isBubble(shown);
+  return `${isOwn ? "You: " : ""}${describeMessage(shown)}`;
+}
+
+type RowProps = {
+  target: string;
+  current: string;
+  icon: ReactNode;
+  name: ReactNode;
+  detail?: string;
+  preview: string;
+  timeMs?: number;
+  unreadCount?: number;
+  isMuted?: boolean;
+};
+
+function AssistantRow(props: Omit<RowProps, "icon" | "name">): ReactNode {
+  const name = (
+    <>
+      Assistant <Badge variant="secondary">AI</Badge>
+    </>
+  );
+  return <Row icon={<ChatIcon icon={Sparkles} />} name={name} {...props} />;
+}
+
+function Row({ target, current, icon, name, detail, preview, timeMs, unreadCount = 0, isMuted }: RowProps): ReactNode {
+  return (
+    <li>
+      <Link
+        href={getChatHref(target)}
+        aria-current={target === current ? "page" : undefined}
+        className="flex items-center gap-3 px-4 py-2.5 -outline-offset-2 hover:bg-muted/60 aria-[current]:bg-muted"
+      >
+        {icon}
+        <span className="grid min-w-0 grow grid-cols-1">
+          <span className="flex items-center gap-2">
+            <span className="grow truncate font-semibold">{name}</span>{" "}
+            {timeMs !== undefined && (
+              <span className="shrink-0 text-xs text-muted-foreground">{formatRecent(timeMs, getNodeTime())}</span>
+            )}
+          </span>
+          {detail && <span className="text-xs text-muted-foreground">{detail}</span>}
+          <span className="flex items-center gap-2 text-sm text-muted-foreground">
+            <bdi className={cn("grow truncate", unreadCount > 0 && "font-medium text-foreground")}>{preview}</bdi>{" "}
+            {isMuted && <BellOff role="img" aria-label="Muted" className="size-3.5 shrink-0" />}
+            <UnreadBadge count={unreadCount} isMuted={isMuted} />
+          </span>
+        </span>
+      </Link>
+    </li>
   );
 }

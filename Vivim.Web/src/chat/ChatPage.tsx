@@ -31,7 +31,7 @@ export default function ChatPage({ segment = "" }: { segment?: string }): ReactN
   // Some programs escape the colons of a shared link.
   const target = segment.replace(/%3a/gi, ":");
   return (
-    <div className="flex h-[calc(100dvh-3.5rem)] flex-col sm:h-dvh">
+    <div className={cn("flex h-[calc(100dvh-3.5rem-1px)] flex-col sm:h-dvh", target && "short:h-dvh")}>
       <div className={cn("shrink-0", target && "max-md:sr-only")}>
         <Page title="Chat" aside={<NewChatMenu />}>
           {null}
@@ -45,7 +45,7 @@ export default function ChatPage({ segment = "" }: { segment?: string }): ReactN
       <div className="flex min-h-0 grow">
         <nav
           aria-label="Chats"
-          className={cn("w-full shrink-0 overflow-y-auto md:w-72 md:border-e", target && "max-md:hidden")}
+          className={cn("w-full shrink-0 overflow-y-auto md:w-72 md:border-e lg:w-80", target && "max-md:hidden")}
         >
           <ChatList current={target} />
         </nav>

@@ -1,4 +1,4 @@
-// What the chats with people and with the assistant share: the header, the scrolling list and the composer.
+// What the chats with people and with the assistant share: the header, the composer and its draft.
 import {
   type AppendMessage,
   type AssistantRuntime,
@@ -8,19 +8,22 @@ import {
   ThreadPrimitive,
 } from "@assistant-ui/react";
 import { ArrowDown, ArrowLeft, ArrowUp, Square } from "lucide-react";
-import { type ReactNode, useEffect } from "react";
+import { type KeyboardEvent, type ReactNode, type Ref, useEffect } from "react";
 import { Link } from "wouter";
 import { Button } from "../ui/button.tsx";
+import { isTouchDevice } from "../ui/touch.ts";
+import { FileDropZone } from "./FileDropZone.tsx";
 
 type Props = {
   runtime: AssistantRuntime;
   /** Names the unsent text, which survives a reload. */
   draftKey: string;
   header: ReactNode;
-  /** Stands above the first message. */
-  intro: ReactNode;
-  renderMessage: (message: MessageState) => ReactNode;
   footer: ReactNode;
+  /** Takes the files that are dropped or pasted. */
+  onFiles?: (files: File[]) => void;
+  /** The scrolling messages. */
+  children: ReactNode;
 };
 
 /** The open composers, by the item of their draft. */
@@ -43,6 +46,11 @@ export async function restoreDraft(draftKey: string, text: string, files: File[]
   for (const file of files) await composer.addAttachment(file);
 }
 
+/** Forgets the unsent text of a chat. */
+export function discardDraft(draftKey: string): void {
+  localStorage.removeItem(getDraftItem(draftKey));
+}
+
 /** Takes the unsent text of a chat along to its new address. */
 export async function moveDraft(from: string, to: string): Promise<void> {
   const item = getDraftItem(from);
@@ -52,61 +60,92 @@ export async function moveDraft(from: string, to: string): Promise<void> {
   if (text && text !== localStorage.getItem(getDraftItem(to))) await restoreDraft(to, text);
 }
 
-/** A chat that fills its pane, and follows its end unless the user scrolls away. */
-export function ThreadFrame({ runtime, draftKey, header, intro, renderMessage, footer }: Props): ReactNode {
+/** A chat that fills its pane. */
+export function ThreadFrame({ runtime, draftKey, header, footer, onFiles, children }: Props): ReactNode {
   useEffect(() => keepDraft(runtime, getDraftItem(draftKey)), [runtime, draftKey]);
   return (
     <AssistantRuntimeProvider runtime={runtime}>
-      <ThreadPrimitive.Root className="flex min-h-0 grow flex-col">
-        <div className="flex h-14 shrink-0 items-center gap-3 border-b px-4">
-          <Button asChild variant="ghost" size="icon" className="-mx-2 md:hidden">
-            <Link href="/chat" aria-label="All chats">
-              <ArrowLeft />
-            </Link>
-          </Button>
-          {header}
-        </div>
-        <ThreadPrimitive.Viewport
-          role="log"
-          aria-label="Messages"
-          tabIndex={0}
-          className="relative flex min-h-0 grow flex-col gap-3 overflow-y-auto px-4 pt-3 -outline-offset-2"
-        >
-          {intro}
-          <ThreadPrimitive.Messages>{({ message }) => renderMessage(message)}</ThreadPrimitive.Messages>
-          <div className="sticky bottom-0 mt-auto flex h-0 justify-start">
-            <ThreadPrimitive.ScrollToBottom asChild>
-              <Button
-                variant="outline"
-                size="icon"
-                aria-label="Scroll to the end"
-                className="-mt-12 shadow-md disabled:invisible"
-              >
-                <ArrowDown />
-              </Button>
-            </ThreadPrimitive.ScrollToBottom>
+      <FileDropZone onFiles={onFiles}>
+        <ThreadPrimitive.Root className="flex min-h-0 grow flex-col">
+          <div className="flex h-14 shrink-0 items-center gap-2.5 border-b px-4">
+            <Button asChild variant="ghost" size="icon" className="-ms-3 -me-2 md:hidden">
+              <Link href="/chat" aria-label="All chats">
+                <ArrowLeft />
+              </Link>
+            </Button>
+            {header}
           </div>
-        </ThreadPrimitive.Viewport>
-        <div className="grid shrink-0 grid-cols-1 gap-2 border-t p-3">{footer}</div>
-      </ThreadPrimitive.Root>
+          {children}
+          <div className="grid shrink-0 grid-cols-1 gap-2 px-2 pt-1 pb-2 sm:px-3 sm:pb-3">{footer}</div>
+        </ThreadPrimitive.Root>
+      </FileDropZone>
     </AssistantRuntimeProvider>
   );
 }
 
-type ComposerProps = { placeholder: string; isRunning?: boolean; children?: ReactNode };
+/** `intro` stands above the first message. */
+type LogProps = { intro: ReactNode; renderMessage: (message: MessageState) => ReactNode };
 
-/** Enter sends, and Shift+Enter begins a line. `children` stand before the text. */
-export function ChatComposer({ placeholder, isRunning, children }: ComposerProps): ReactNode {
+/** The messages of a thread with the assistant. It follows their end unless the user scrolls away. */
+export function ThreadLog({ intro, renderMessage }: LogProps): ReactNode {
   return (
-    <ComposerPrimitive.Root className="flex items-end gap-1 rounded-3xl border border-input p-1 focus-within:border-primary">
+    <ThreadPrimitive.Viewport
+      role="log"
+      aria-label="Messages"
+      tabIndex={0}
+      className="relative flex min-h-0 grow flex-col gap-3 overflow-y-auto px-4 pt-3 -outline-offset-2"
+    >
+      {intro}
+      <ThreadPrimitive.Messages>{({ message }) => renderMessage(message)}</ThreadPrimitive.Messages>
+      <div className="sticky bottom-0 mt-auto flex h-0 justify-start">
+        <ThreadPrimitive.ScrollToBottom asChild>
+          <Button
+            variant="outline"
+            size="icon"
+            aria-label="Scroll to the end"
+            className="-mt-12 shadow-md disabled:invisible"
+          >
+            <ArrowDown />
+          </Button>
+        </ThreadPrimitive.ScrollToBottom>
+      </div>
+    </ThreadPrimitive.Viewport>
+  );
+}
+
+type ComposerProps = {
+  placeholder: string;
+  isRunning?: boolean;
+  inputRef?: Ref<HTMLTextAreaElement>;
+  onEscape?: () => void;
+  /** They stand before the text. */
+  children?: ReactNode;
+};
+
+/** Enter sends, and Shift+Enter begins a line. A touch keyboard has no Shift+Enter, so there Enter begins a line. */
+export function ChatComposer({ placeholder, isRunning, inputRef, onEscape, children }: ComposerProps): ReactNode {
+  const isTouch = isTouchDevice();
+
+  function handleKeyDown({ key, nativeEvent }: KeyboardEvent): void {
+    if (key === "Escape" && !nativeEvent.isComposing) onEscape?.();
+  }
+
+  return (
+    <ComposerPrimitive.Root className="flex items-end rounded-3xl border border-input p-0.5 focus-within:border-primary">
       {children}
       <ComposerPrimitive.Input
+        ref={inputRef}
         aria-label="Message"
         dir="auto"
         placeholder={placeholder}
-        maxRows={8}
+        maxRows={6}
+        // A phone's keyboard would cover what the user has come to read.
+        autoFocus={!isTouch}
+        submitMode={isTouch ? "ctrlEnter" : "enter"}
+        addAttachmentOnPaste={false}
         cancelOnEscape={false}
-        className="min-w-0 grow resize-none self-center px-2.5 py-1.5 text-base outline-none"
+        onKeyDown={handleKeyDown}
+        className="min-w-0 grow resize-none self-center px-1.5 py-1.5 text-base outline-none first:ps-3.5"
       />
       {isRunning ? (
         <ComposerPrimitive.Cancel asChild>
@@ -116,7 +155,8 @@ export function ChatComposer({ placeholder, isRunning, children }: ComposerProps
         </ComposerPrimitive.Cancel>
       ) : (
         <ComposerPrimitive.Send asChild>
-          <Button size="icon" aria-label="Send">
+          {/* The focus stays in the text box, and with it a phone's keyboard. */}
+          <Button size="icon" aria-label="Send" onMouseDown={(event) => event.preventDefault()}>
             <ArrowUp />
           </Button>
         </ComposerPrimitive.Send>

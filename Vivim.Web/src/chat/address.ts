@@ -6,6 +6,17 @@ export const ASSISTANT = "assistant";
 /** The address of a conversation, or of an assistant's target. */
 export const getChatHref = (target: string): string => `/chat/${target}`;
 
+/** The address that opens a message's conversation at that message. */
+export function getMessageHref({ conversation, sequence }: { conversation: string; sequence: bigint }): string {
+  return `${getChatHref(conversation)}?at=${sequence}`;
+}
+
+/** Returns the sequence that the query of such an address names. */
+export function findPlace(search: string): bigint | undefined {
+  const place = new URLSearchParams(search).get("at") ?? "";
+  return /^\d{1,18}$/.test(place) ? BigInt(place) : undefined;
+}
+
 /** The target of one of the assistant's threads. */
 export const ofThread = (id: string): string => `${ASSISTANT}:${id}`;
 

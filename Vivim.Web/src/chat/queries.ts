@@ -1,10 +1,17 @@
 // The views' reads of this browser's messages. The device invalidates the key "messages" after each change.
-import { keepPreviousData, useQuery, type UseQueryResult } from "@tanstack/react-query";
+import { useQuery, type UseQueryResult } from "@tanstack/react-query";
 import { CircleRole } from "../gen/vivim/v1/circle_pb.js";
 import type { ChatMessageOptions } from "../gen/vivim/v1/messaging_pb.js";
 import { readRecord, type Records } from "../messages/database.ts";
 import type { Message } from "../messages/events/view.ts";
-import { type Conversation, findMessage, listConversations, listMessages, listReplies } from "../messages/history.ts";
+import {
+  type ChatSettings,
+  type Conversation,
+  findMessage,
+  listConversations,
+  listReplies,
+  readSettings,
+} from "../messages/history.ts";
 import { AGENT_MESSAGES_PURPOSE, usesMessages } from "../messages/keys/records.ts";
 import { getDatabase } from "../messages/store.ts";
 import { prove } from "../node/facts.ts";
@@ -25,14 +32,9 @@ export function useJoinedCircles(): Conversation[] | undefined {
   );
 }
 
-/** A conversation's last messages, oldest first. */
-export function useMessages(conversation: string, limit: number): UseQueryResult<Message[]> {
-  return useQuery({
-    queryKey: ["messages", "list", conversation, limit],
-    queryFn: () => listMessages(conversation, limit),
-    placeholderData: keepPreviousData,
-    gcTime: 0,
-  });
+/** What the user has chosen for a conversation. Undefined while it loads. */
+export function useSettings(conversation: string): ChatSettings | undefined {
+  return useQuery({ queryKey: ["messages", "settings", conversation], queryFn: () => readSettings(conversation) }).data;
 }
 
 /** One message. Null if this browser lacks it. */

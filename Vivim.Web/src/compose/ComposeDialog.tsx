@@ -7,6 +7,7 @@ import { describeError } from "../node/errors.ts";
 import { Avatar } from "../people/Avatar.tsx";
 import { PictureInput } from "../pictures/PictureInput.tsx";
 import { PICTURE_SIDE, preparePicture } from "../pictures/prepare.ts";
+import { listTransferredFiles } from "../pictures/transfer.ts";
 import { QuotedPost } from "../posts/QuotedPost.tsx";
 import { MAX_ATTACHMENTS } from "../protocol/document.ts";
 import { ErrorAlert } from "../ui/alert.tsx";
@@ -77,11 +78,11 @@ function DraftDialog({ target, onClose }: Props): ReactNode {
     if (canSubmit && !event.repeat) submit.mutate(draft);
   }
 
-  function handleFiles(event: ClipboardEvent | DragEvent, { files, types }: DataTransfer): void {
-    // Office programs put a picture of the copied text beside the text itself.
-    if (files.length === 0 || types.includes("text/rtf")) return;
+  function handleFiles(event: ClipboardEvent | DragEvent, transfer: DataTransfer): void {
+    const files = listTransferredFiles(transfer);
+    if (files.length === 0) return;
     event.preventDefault();
-    attach.mutate([...files]);
+    attach.mutate(files);
   }
 
   return (

@@ -1,16 +1,18 @@
 // Keeps the device level with the mailbox while the app is open. One tab holds the stream for all.
 import { RING_MS } from "../calls/ringing.ts";
 import { runAsLeader, subscribe } from "../device/tabs.ts";
-import { toNodeTime } from "../node/clock.ts";
-import { isRetryable, throwLoadError } from "../node/errors.ts";
+import { getNodeTime, watchClock } from "../node/clock.ts";
+import { isClockSkew, isRetryable, throwLoadError } from "../node/errors.ts";
 import { queryClient } from "../node/query-client.ts";
 import { backOff, retry } from "../node/retry.ts";
 import { coalesce } from "./coalesce.ts";
 import { readRecord, VERSION } from "./database.ts";
+import { eraseExpired, findNextExpiry } from "./expiry.ts";
 import { claimFirstMailbox } from "./first-claim.ts";
 import { type Conversation, listCalls, listConversations, listPosts } from "./history.ts";
 import { forgetShownUse } from "./keys/installation.ts";
 import { dismissLosses } from "./loss-warnings.ts";
+import { carryMutes } from "./mutes.ts";
 import { listNotifications } from "./notifications.ts";
 import { sync } from "./operations.ts";
 import { syncPreferences } from "./preference-copy.ts";
@@ -24,9 +26,15 @@ const IDLE_TIMEOUT_MS = 75_000;
 /** A key that may not use messages stays so, and a mailbox rarely moves. */
 const REFUSED_PAUSE_MS = 60_000;
 
+/** A timer takes no delay of many weeks. */
+const MAX_DELAY_MS = 86_400_000;
+
+let expiryTimer: number | undefined;
+
 /** Starts to receive, and keeps this tab's views current. */
 export function watchMailbox(): void {
   subscribe("messagesChanged", refresh);
+  watchClock(refresh);
   void refresh();
   // A tab of an earlier app has lost the database, but still holds its lock.
   runAsLeader(`mailbox/${VERSION}`, async () => {
@@ -35,7 +43,8 @@ export function watchMailbox(): void {
       try {
         await follow(() => (attempt = 0));
       } catch (error) {
-        if (!isRetryable(error)) {
+        // A refusal for the token's date has also told the node's time.
+        if (!isRetryable(error) && !isClockSkew(error)) {
           // A browser without messages can block people too.
           await Promise.all([syncPreferences().catch(console.warn), pauseAfterRefusal()]);
         }
@@ -86,7 +95,9 @@ async function refresh(): Promise<void> {
     const warnings = await readRecord(await getDatabase(), "lossWarnings");
     losses.set(warnings?.length ? { warnings, dismiss: () => dismissLosses(warnings) } : undefined);
     const [conversations, posts] = await Promise.all([listConversations(), listPosts()]);
-    unreadChats.set(conversations.filter(({ isUnread }) => isUnread).length);
+    unreadChats.set(conversations.filter((one) => one.isUnread && !one.isMuted && !one.isArchived).length);
+    carryMutes(conversations).catch(console.warn);
+    await refreshAtExpiry();
     privatePosts.set(
       posts.map(({ id, sender, sequence, content }) => ({
         id,
@@ -104,6 +115,14 @@ async function refresh(): Promise<void> {
   }
 }
 
+async function refreshAtExpiry(): Promise<void> {
+  const expiryMs = await findNextExpiry();
+  clearTimeout(expiryTimer);
+  if (expiryMs === undefined) return;
+  const expire = () => Promise.all([refresh(), eraseExpired()]).catch(console.warn);
+  expiryTimer = window.setTimeout(expire, Math.min(expiryMs - getNodeTime() + 1, MAX_DELAY_MS));
+}
+
 /** The chat's code could not load once the node is down, and the history in this browser must open then too. */
 async function loadChat(): Promise<void> {
   await Promise.all([import("../app/SecondaryRoutes.tsx"), import("../chat/ChatPage.tsx")]);
@@ -111,7 +130,7 @@ async function loadChat(): Promise<void> {
 
 /** The code of calls loads when the first one may ring. */
 async function loadCallsIfNeeded(conversations: Conversation[]): Promise<void> {
-  const afterMs = toNodeTime(Date.now()) - RING_MS;
+  const afterMs = getNodeTime() - RING_MS;
   const calls = await Promise.all(conversations.map((conversation) => listCalls(conversation, afterMs)));
   if (calls.flat().length > 0) (await import("../calls/CallLayer.tsx").catch(throwLoadError)).showCalls();
 }

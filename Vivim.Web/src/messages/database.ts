@@ -199,8 +199,25 @@ export type PreviewRow = EventRow & { changes: EventRow[] };
 /** This reader's translation of one text of a message. */
 export type Translation = { language: string; source: string; text: string | undefined };
 
-/** What the user has chosen or seen in a conversation. */
-export type ConversationState = { readOrder?: number; language?: string; summary?: { text: string; note: string } };
+/** What the user has chosen or seen in a conversation. Each `Order` is the sequence of a message. */
+export type ConversationState = {
+  /** How far the user has read, on any device. */
+  readOrder?: number;
+  /** How far they have read in this browser. */
+  seenOrder?: number;
+  /** The ids of the unread messages that have arrived below `seenOrder`. */
+  late?: string[];
+  /** How far the archive was filled before this device existed. It stands in for a missing `readOrder`. */
+  historyOrder?: number;
+  /** The chat is archived until a later message comes. */
+  archivedOrder?: number;
+  /** The messages so far are erased, and are not stored again. */
+  deletedOrder?: number;
+  /** After how many seconds the user's new messages expire. */
+  timerS?: number;
+  language?: string;
+  summary?: { text: string; note: string };
+};
 
 /** The single records, by name. */
 export type Records = {

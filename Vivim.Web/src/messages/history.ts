@@ -4,6 +4,7 @@ import { publish } from "../device/tabs.ts";
 import { CircleKind, CircleRole, type Roster } from "../gen/vivim/v1/circle_pb.js";
 import { type MessageEvent, MessageType, type ReceivedEvent, type SocialMessage } from "../gen/vivim/v1/message_pb.js";
 import { MailboxStatus } from "../gen/vivim/v1/messaging_pb.js";
+import { type Preference, PreferenceKind } from "../gen/vivim/v1/social_pb.js";
 import { isChat } from "./circles/entry.ts";
 import { listJoined, roleOf, without } from "./circles/roster.ts";
 import {
@@ -18,24 +19,39 @@ import {
   STORES,
 } from "./database.ts";
 import { mayAnswerIn } from "./events/readers.ts";
-import { isKeyChange } from "./events/system-messages.ts";
-import { decodeEvent } from "./events/table.ts";
+import { isKeyChange, isWritten } from "./events/system-messages.ts";
+import { decodeEvent, isExpired } from "./events/table.ts";
 import { type Message, viewDelivery, viewMessage } from "./events/view.ts";
 import { completeMerge } from "./healing/roster-merge.ts";
 import { commit, getDatabase } from "./store.ts";
 import { listConfirmers } from "./tables/delivery.ts";
 import { getGapState } from "./tables/gaps.ts";
-import { findNewest, listFormer, listLineage } from "./tables/lineage.ts";
+import { listLineage } from "./tables/lineage.ts";
+import { changeState, readState } from "./tables/marks.ts";
 import { joinChanges, listPreview } from "./tables/preview.ts";
+import { findUnread } from "./unread.ts";
+
+/** What the user has chosen for a conversation, which need not have begun. */
+export type ChatSettings = ConversationState & { isMuted: boolean; isBlocked: boolean };
 
 /** A direct conversation or a named circle. A direct one has no roster before its first entry. */
-export type Conversation = ConversationState & {
+export type Conversation = ChatSettings & {
   id: string;
   roster: Roster | undefined;
   role: CircleRole;
   isRequest: boolean;
   last: Message | undefined;
+  /** As `last`, without the lines that tell of a change. */
+  lastWritten: Message | undefined;
   isUnread: boolean;
+  /** It is exact up to `MAX_COUNTED`. */
+  unreadCount: number;
+  /** The read mark, or the user's last answer if that is further. */
+  readThrough: number;
+  /** No message has come since the user has archived it. */
+  isArchived: boolean;
+  /** No message has come since the user has deleted it. */
+  isDeleted: boolean;
   /** The conversations that a circle was before its owner moved it. */
   formerIds: string[];
   /** Who is still in the roster only because its home has lost their removal, or their leaving. */
@@ -48,6 +64,9 @@ export type Conversation = ConversationState & {
   isOwner: boolean;
 };
 
+/** Counting a conversation's unread messages ends here. */
+export const MAX_COUNTED = 100;
+
 /** The feed and the search look at this many private posts. */
 const MAX_POSTS = 500;
 
@@ -57,6 +76,28 @@ const CALL_SEARCH_DEPTH = 50;
 /** Lists a conversation's last messages, oldest first. Its cost does not depend on how many there are before. */
 export function listMessages(conversation: string, limit: number, before?: bigint): Promise<Message[]> {
   return listLast(conversation, limit, () => true, before);
+}
+
+/** Lists a conversation's first messages from a sequence on, oldest first. */
+export async function listMessagesFrom(conversation: string, from: bigint, limit: number): Promise<Message[]> {
+  const database = await getDatabase();
+  const reading = database.transaction(STORES);
+  const lineage = await listLineage(reading, conversation);
+  const rows = new Map<string, EventRow>();
+  for (const row of await listPreview(reading)) {
+    if (lineage.includes(row.record.conversation) && row.record.sequence >= from) rows.set(row.record.id, row);
+  }
+  for (const one of lineage) {
+    let count = 0;
+    const range = IDBKeyRange.bound([one, Number(from)], [one, Infinity]);
+    for await (const { value } of reading.objectStore("events").index("message").iterate(range)) {
+      if (isExpired(value)) continue;
+      rows.set(value.record.id, value);
+      if (++count === limit) break;
+    }
+  }
+  const sorted = [...rows.values()].sort((a, b) => Number(a.record.sequence - b.record.sequence));
+  return view(database, sorted.slice(0, limit));
 }
 
 /** As `listMessages`, for what is passed on. It refuses while unread entries may lie between them, or delete them. */
@@ -142,13 +183,25 @@ export async function listConversations(): Promise<Conversation[]> {
   const known = (await database.getAll("circles")).filter(
     ({ roster, successor }) => isChat(roster?.terms?.kind) && !successor,
   );
+  const preferences = (await readRecord(database, "preferences")) ?? [];
   const conversations: Conversation[] = [];
   // Two people at different operators have two circles.
   for (const circles of Map.groupBy(known, ({ conversation }) => conversation).values()) {
     const status = Math.max(...circles.map((circle) => circle.status));
-    if (circles[0] && status !== MailboxStatus.HIDDEN) conversations.push(await describe(database, circles[0], status));
+    if (!circles[0] || status === MailboxStatus.HIDDEN) continue;
+    const conversation = await describe(database, circles[0], status, preferences);
+    // The mailbox hides it too, from the next synchronisation on.
+    if (!conversation.isBlocked) conversations.push(conversation);
   }
   return conversations.sort((a, b) => Number((b.last?.sequence ?? 0n) - (a.last?.sequence ?? 0n)));
+}
+
+/** Reads what the user has chosen for a conversation. Mutes and blocks come from the copy of the preferences. */
+export async function readSettings(conversation: string): Promise<ChatSettings> {
+  const database = await getDatabase();
+  const preferences = (await readRecord(database, "preferences")) ?? [];
+  const reading = database.transaction(STORES);
+  return toSettings(await readState(reading, conversation), await listLineage(reading, conversation), preferences);
 }
 
 /** Lists the members of a conversation, or nobody if the user has hidden it or is cut off from it. */
@@ -176,11 +229,20 @@ export async function dismissAbsence(): Promise<void> {
 
 /** Changes what this browser remembers of a conversation. */
 export async function updateConversation(id: string, change: ConversationState): Promise<void> {
-  await commit(async (transaction) => {
-    const store = transaction.objectStore("conversations");
-    const newest = await findNewest(transaction, id);
-    await store.put({ ...(await store.get(newest)), ...change }, newest);
-  });
+  await commit((transaction) => changeState(transaction, id, () => change));
+  publish("messagesChanged", null);
+}
+
+/** Notes that the user has seen some unread messages, and has passed all before them. */
+export async function markRead(id: string, seen: Pick<Message, "id" | "sequence">[]): Promise<void> {
+  const order = seen.reduce((last, { sequence }) => Math.max(last, Number(sequence)), 0);
+  await commit((transaction) =>
+    changeState(transaction, id, ({ readOrder, historyOrder, seenOrder = 0, late = [] }) => ({
+      readOrder: Math.max(readOrder ?? historyOrder ?? 0, order),
+      seenOrder: Math.max(seenOrder, order),
+      late: late.filter((one) => !seen.some((message) => message.id === one)),
+    })),
+  );
   publish("messagesChanged", null);
 }
 
@@ -201,38 +263,50 @@ async function listThread(reading: Reading, id: string): Promise<EventRow[]> {
   );
 }
 
-async function describe(database: Database, circle: CircleState, status: MailboxStatus): Promise<Conversation> {
+function toSettings(state: ConversationState, lineage: string[], preferences: Preference[]): ChatSettings {
+  const isSet = (wanted: PreferenceKind) =>
+    preferences.some(({ kind, name, value }) => kind === wanted && value !== "" && lineage.includes(name));
+  return { ...state, isMuted: isSet(PreferenceKind.PUSH), isBlocked: isSet(PreferenceKind.BLOCK) };
+}
+
+async function describe(
+  database: Database,
+  circle: CircleState,
+  status: MailboxStatus,
+  preferences: Preference[],
+): Promise<Conversation> {
   const self = requireSession().did;
   const { conversation: id, merge, isLeaving = false, isShutOut = false } = circle;
   const roster = circle.roster && isLeaving ? without(circle.roster, [self]) : circle.roster;
   const role = roleOf(roster, self);
-  const [last, state, formerIds] = await Promise.all([
-    // A change of key shows in many conversations at once, and must not hide what was last said in each.
-    findLast(id, (message) => !isKeyChange(message)),
-    database.get("conversations", id),
-    listFormer(database.transaction(STORES), id),
-  ]);
-  // The lines of a move must not hide an unread message.
-  const news = formerIds.length > 0 && role !== CircleRole.INVITED ? await findLast(id, isWritten) : last;
-  const isNews = news !== undefined && news.sender !== self && (isWritten(news) || role === CircleRole.INVITED);
+  const isInvited = role === CircleRole.INVITED;
+  const reading = database.transaction(STORES);
+  const [state, lineage] = await Promise.all([readState(reading, id), listLineage(reading, id)]);
+  const { rows, readThrough } = await findUnread(reading, id, state, { limit: MAX_COUNTED, isInvited });
+  // A change of key shows in many conversations at once, and must not hide what was last said in each.
+  const last = await findLast(id, (message) => !isKeyChange(message));
+  const lastWritten = !last || isWritten(last) ? last : await findLast(id, isWritten);
+  const newsOrder = Number((isInvited ? last : lastWritten)?.sequence ?? 0n);
+  const isQuietSince = (mark = 0) => mark > 0 && newsOrder <= mark;
   return {
-    ...state,
+    ...toSettings(state, lineage, preferences),
     id,
     roster,
     role,
     last,
-    formerIds,
+    lastWritten,
+    formerIds: lineage.slice(1),
     isLeaving,
     isShutOut,
     excluded: merge?.excluded ?? [],
     isOwner: !isLeaving && roleOf(roster && completeMerge(roster, { merge }), self) === CircleRole.OWNER,
-    isRequest: role === CircleRole.INVITED || (status === MailboxStatus.REQUEST && !roster?.terms?.name),
-    isUnread: isNews && news.sequence > (state?.readOrder ?? 0),
+    isRequest: isInvited || (status === MailboxStatus.REQUEST && !roster?.terms?.name),
+    isUnread: rows.length > 0,
+    unreadCount: rows.length,
+    readThrough,
+    isArchived: isQuietSince(state.archivedOrder),
+    isDeleted: isQuietSince(state.deletedOrder),
   };
-}
-
-function isWritten({ type, metadata }: SocialMessage): boolean {
-  return type !== MessageType.SYSTEM || metadata?.action === "gap";
 }
 
 /** Finds the last of a conversation's messages that is wanted. */
@@ -257,6 +331,7 @@ async function listLast(
   const reading = database.transaction(STORES);
   const rows: EventRow[] = [];
   const [lineage, preview] = await Promise.all([listLineage(reading, conversation), listPreview(reading)]);
+  const { deletedOrder = 0 } = preview.length > 0 ? await readState(reading, conversation) : {};
   for (const one of lineage) {
     const end = rows.length + limit;
     const range = IDBKeyRange.bound([one], [one, Number(before ?? Infinity)], false, true);
@@ -267,7 +342,8 @@ async function listLast(
   const stored = new Set(rows.map(({ record }) => record.id));
   for (const row of preview) {
     const { id, conversation: own, sequence } = row.record;
-    if (lineage.includes(own) && sequence < (before ?? Infinity) && !stored.has(id) && isWanted(row)) rows.push(row);
+    const isInRange = sequence > deletedOrder && sequence < (before ?? Infinity);
+    if (lineage.includes(own) && isInRange && !stored.has(id) && isWanted(row)) rows.push(row);
   }
   rows.sort((a, b) => Number(b.record.sequence - a.record.sequence));
   return view(database, rows.slice(0, limit).reverse());
@@ -289,10 +365,6 @@ async function findRow(reading: Reading, id: string): Promise<EventRow | Preview
 async function listChanges(reading: Reading, row: EventRow | PreviewRow): Promise<EventRow[] | undefined> {
   const stored = await reading.objectStore("events").index("target").getAll(row.record.id);
   return "changes" in row ? joinChanges(row, stored) : stored;
-}
-
-function isExpired({ expiry }: EventRow): boolean {
-  return expiry !== undefined && expiry <= Date.now();
 }
 
 async function view(database: Database, rows: EventRow[]): Promise<Message[]> {

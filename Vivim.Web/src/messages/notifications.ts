@@ -2,9 +2,9 @@
 import { requireSession } from "../device/device.ts";
 import { publish } from "../device/tabs.ts";
 import { CircleRole } from "../gen/vivim/v1/circle_pb.js";
-import { MessageType, type SocialMessage } from "../gen/vivim/v1/message_pb.js";
 import { NotificationKind } from "../gen/vivim/v1/social_pb.js";
 import { readRecord } from "./database.ts";
+import { isInvitation } from "./events/system-messages.ts";
 import type { Message } from "./events/view.ts";
 import { type Conversation, findLast, listReplies } from "./history.ts";
 import { changeSet, commit, getDatabase } from "./store.ts";
@@ -38,9 +38,4 @@ export async function listNotifications(
 export async function markNotificationsRead(ids: string[]): Promise<void> {
   await commit(changeSet("readNotifications", (read) => [...read, ...ids].slice(-MAX_READ_MARKS)));
   publish("messagesChanged", null);
-}
-
-function isInvitation({ type, metadata }: SocialMessage, person: string): boolean {
-  const { action, persons } = metadata ?? {};
-  return type === MessageType.SYSTEM && action === "invite" && Array.isArray(persons) && persons.includes(person);
 }

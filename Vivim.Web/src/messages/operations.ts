@@ -5,6 +5,7 @@ import { publish } from "../device/tabs.ts";
 import { type CircleKind, CircleTermsSchema, RosterAction, RosterChangeSchema } from "../gen/vivim/v1/circle_pb.js";
 import { MessageType, SocialMessageSchema } from "../gen/vivim/v1/message_pb.js";
 import { MailboxStatus } from "../gen/vivim/v1/messaging_pb.js";
+import { getNodeTime } from "../node/clock.ts";
 import { didKey, isDid } from "../protocol/did.ts";
 import { Invalid } from "../protocol/encoding.ts";
 import { keepAttachments } from "./attachment-keeper.ts";
@@ -19,14 +20,16 @@ import { changeRoster, createSuccessor, requireRegistered, writeName } from "./c
 import { Session } from "./circles/session.ts";
 import { setStatus } from "./circles/statuses.ts";
 import { signVote } from "./crypto/signatures.ts";
+import { STORES } from "./database.ts";
 import { forAnswer } from "./events/conversation.ts";
 import { classify } from "./events/rules.ts";
-import { decodeEvent, removeEvent } from "./events/table.ts";
 import type { Message } from "./events/view.ts";
+import { eraseExpired } from "./expiry.ts";
 import { causeOf, isOfCircle, isPassing, Refusal } from "./failures.ts";
 import { syncPreferences } from "./preference-copy.ts";
 import { messaging } from "./service.ts";
-import { commit, getDatabase, LOCK } from "./store.ts";
+import { getDatabase, LOCK } from "./store.ts";
+import { readState } from "./tables/marks.ts";
 import { adoptHistory } from "./transfer/adopt.ts";
 import type { History } from "./transfer/format.ts";
 
@@ -54,8 +57,10 @@ export type ArchiveAccess = {
 
 /** Receives all new messages, sends those that wait, erases expired ones, updates the archive, and exchanges notices. */
 export async function sync(claim: Claim = "none"): Promise<void> {
+  // The first call also serves a device that the node refuses, and the second one that has only now learned the time.
   await eraseExpired();
   await run(claim, async (session) => {
+    await eraseExpired();
     await synchronize(session);
     // An older node would also remove the user's own pin of a file that a sender has named.
     if (session.hasHealing && !session.isAgent) void keepAttachments().catch(console.warn);
@@ -91,13 +96,14 @@ export function accessArchive(isWriting: boolean): Promise<ArchiveAccess> {
   });
 }
 
-/** Uploads the files, and sends a message or a post. A refused one leaves no file behind. */
+/** Uploads the files, and sends a post, or a message that follows its chat's timer. A refused one leaves no file behind. */
 export async function sendMessage(conversation: string, draft: MessageDraft, files: FileDraft[] = []): Promise<Sent> {
   const message = create(SocialMessageSchema, draft);
   try {
     for (const file of files) message.attachments.push(await uploadFile(file));
     message.type ||= files[0] ? classify(files[0].mediaType) : MessageType.TEXT;
-    return await send(conversation, { action: { case: "message", value: message } });
+    const expiresMs = message.isPost || message.call ? 0n : await findExpiry(conversation);
+    return await send(conversation, { action: { case: "message", value: message }, expiresMs });
   } catch (error) {
     void releaseFiles(message.attachments);
     throw error;
@@ -199,6 +205,11 @@ export async function send(conversation: string, draft: EventDraft): Promise<Sen
   }
 }
 
+async function findExpiry(conversation: string): Promise<bigint> {
+  const { timerS } = await readState((await getDatabase()).transaction(STORES), conversation);
+  return timerS ? BigInt(getNodeTime() + timerS * 1_000) : 0n;
+}
+
 async function withdraw(id: string): Promise<boolean> {
   const isWithdrawn = await navigator.locks.request(LOCK, () => tryWithdraw(id));
   if (isWithdrawn) publish("messagesChanged", null);
@@ -218,16 +229,4 @@ function run<T>(claim: Claim, operation: (session: Session) => Promise<T>): Prom
       if (session.warnings.length > 0) publish("messageWarnings", session.warnings);
     }
   });
-}
-
-async function eraseExpired(): Promise<void> {
-  const database = await getDatabase();
-  const rows = await database.getAllFromIndex("events", "expiry", IDBKeyRange.upperBound(Date.now()));
-  if (rows.length === 0) return;
-  await commit(async (transaction) => {
-    for (const { record } of rows) await removeEvent(transaction, record.id);
-  });
-  publish("messagesChanged", null);
-  const own = rows.map(({ record }) => decodeEvent(record)).filter(({ sender }) => sender === requireSession().did);
-  await releaseFiles(own.flatMap(({ action }) => (action.case === "message" ? action.value.attachments : [])));
 }

@@ -41,6 +41,8 @@ export function syncPreferences(imported: Preference[] = []): Promise<Preference
     const { preferences, hasChanges } = answer;
     if (hasChanges && (lost.length > 0 || listNewer(preferences, own).length > 0)) {
       await commit((transaction) => transaction.objectStore("records").put(preferences, "preferences"));
+      // The chats show their mutes and blocks from the copy.
+      publish("messagesChanged", null);
     }
     return preferences;
   });

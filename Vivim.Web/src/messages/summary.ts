@@ -12,7 +12,7 @@ export type PrivateNotification = { id: string; kind: NotificationKind; actor: s
 /** The notifications that no node knows of, newest first. */
 export const privateNotifications = createStore<PrivateNotification[]>([]);
 
-/** How many conversations have unread messages. */
+/** How many conversations have unread messages, without the muted and the archived ones. */
 export const unreadChats = createStore(0);
 
 /** The latest private posts, newest first. */

@@ -9,7 +9,7 @@ import { People } from "../gen/vivim/v1/people_pb.js";
 import { Social } from "../gen/vivim/v1/social_pb.js";
 import { type Key, signToken } from "../protocol/signing.ts";
 import { fetchAndSyncClock, toNodeTime } from "./clock.ts";
-import { getReason, throwLoadError } from "./errors.ts";
+import { getReason, isClockSkew, throwLoadError } from "./errors.ts";
 
 const CALL_TIMEOUT_MS = 30_000;
 const TOKEN_LIFETIME_MS = 120_000;
@@ -19,9 +19,7 @@ const retryOnClockSkew: Interceptor = (next) => async (request) => {
   try {
     return await next(request);
   } catch (error) {
-    const reason = getReason(error);
-    const isSkewed = reason === "TOKEN_EXPIRED" || reason === "TOKEN_NOT_YET_VALID";
-    if (!isSkewed || request.stream) throw error;
+    if (!isClockSkew(error) || request.stream) throw error;
     return next(request);
   }
 };

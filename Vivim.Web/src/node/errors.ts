@@ -52,6 +52,12 @@ export function isRetryable(error: unknown): boolean {
   return reason === undefined || RETRYABLE.includes(reason) || error.findDetails(RetryInfoSchema).length > 0;
 }
 
+/** Whether the node has refused a token for its date. */
+export function isClockSkew(error: unknown): boolean {
+  const reason = getReason(error);
+  return reason === "TOKEN_EXPIRED" || reason === "TOKEN_NOT_YET_VALID";
+}
+
 /** Turns an error into a sentence for the user. */
 export function describeError(error: unknown): string {
   if (error instanceof Invalid) return `The node's answer is wrong: ${error.message}.`;

@@ -1,12 +1,11 @@
-import { ChevronLeft, ChevronRight, Download } from "lucide-react";
-import { type KeyboardEvent, type ReactNode, useState } from "react";
+import { Download } from "lucide-react";
+import { type ReactNode, useState } from "react";
 import type { Attachment } from "../device/database.ts";
 import { getFileUrl } from "../node/files.ts";
-import { excerpt, neutralizeBidi } from "../text/plain.ts";
-import { Button } from "../ui/button.tsx";
+import { excerpt } from "../text/plain.ts";
 import { cn } from "../ui/cn.ts";
-import { Dialog } from "../ui/dialog.tsx";
 import { getExtension, getPlayer, isPicture } from "./formats.ts";
+import { Lightbox } from "./Lightbox.tsx";
 import { Picture } from "./Picture.tsx";
 
 /** A post's pictures and other files. The grid has a fixed shape, so that loading moves nothing. */
@@ -47,7 +46,14 @@ export function Attachments({ attachments }: { attachments: Attachment[] }): Rea
       {files.map((file) => (
         <AttachedFile key={`${attachments.indexOf(file)} ${file.cid}`} file={file} />
       ))}
-      {opened !== undefined && <Lightbox pictures={pictures} index={opened} onChange={setOpened} />}
+      {opened !== undefined && (
+        <Lightbox
+          pictures={pictures}
+          index={opened}
+          onChange={setOpened}
+          renderPicture={(picture, className) => <Picture picture={picture} className={className} />}
+        />
+      )}
     </>
   );
 }
@@ -86,44 +92,5 @@ function AttachedFile({ file }: { file: Attachment }): ReactNode {
         <bdi className="truncate text-muted-foreground">{excerpt(mediaType)}</bdi>
       </a>
     </div>
-  );
-}
-
-type LightboxProps = { pictures: Attachment[]; index: number; onChange: (index: number | undefined) => void };
-
-function Lightbox({ pictures, index, onChange }: LightboxProps): ReactNode {
-  const picture = pictures[index];
-  const move = (step: number) => onChange((index + step + pictures.length) % pictures.length);
-
-  function handleKeyDown({ key }: KeyboardEvent): void {
-    if (key === "ArrowLeft") move(-1);
-    if (key === "ArrowRight") move(1);
-  }
-
-  if (!picture) return null;
-  return (
-    <Dialog
-      title={`Picture ${index + 1} of ${pictures.length}`}
-      className="max-w-5xl"
-      onClose={() => onChange(undefined)}
-      onKeyDown={handleKeyDown}
-    >
-      <Picture key={picture.cid} picture={picture} className="h-[64dvh] rounded-xl object-contain" />
-      <div className="flex items-start gap-2">
-        <p dir="auto" className="grow overflow-hidden text-muted-foreground">
-          {neutralizeBidi(picture.alt)}
-        </p>
-        {pictures.length > 1 && (
-          <>
-            <Button variant="secondary" size="icon" aria-label="Previous picture" onClick={() => move(-1)}>
-              <ChevronLeft />
-            </Button>
-            <Button variant="secondary" size="icon" aria-label="Next picture" onClick={() => move(1)}>
-              <ChevronRight />
-            </Button>
-          </>
-        )}
-      </div>
-    </Dialog>
   );
 }

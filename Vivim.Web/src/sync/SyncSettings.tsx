@@ -16,7 +16,8 @@ export function SyncSettings(): ReactNode {
     <Card aria-label="Sync">
       <CardTitle>Sync</CardTitle>
       <CardDescription>
-        Drafts and bookmarks reach your other devices encrypted. Devices with the same changes show the same digest.
+        Drafts, bookmarks and what you have read reach your other devices encrypted. Devices with the same changes show
+        the same digest.
       </CardDescription>
       {status && (
         <>

@@ -34,6 +34,7 @@ export function watchReplica(): void {
   addEventListener("focus", () => void requestSync());
   refresh();
   void requestSync();
+  import("./chat-watcher.ts").then(({ watchChats }) => watchChats(requestSync), console.warn);
 }
 
 /** Saves the drafts and synchronises, in one tab at a time. It never rejects: Settings shows a failure. */

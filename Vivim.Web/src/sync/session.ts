@@ -64,6 +64,11 @@ export async function synchronizeReplica(): Promise<boolean> {
   return ownKey && (await inTurn(() => signPending(ownKey))) ? reconciler.run() : isEqual;
 }
 
+/** Asks for the operator's digest. Naming the own one spares it the vector clock. */
+export async function fetchDigest(own: Uint8Array): Promise<Uint8Array> {
+  return (await service.exchangeState({ digest: own })).digest;
+}
+
 /** Verifies and stores operations, and merges those that the keys open. */
 export async function storeOperations(batch: Signed[], keys: Uint8Array[]): Promise<void> {
   const attempts = await tryKeys(await verifyBatch(batch, getOwner(), getNowMs()), keys);

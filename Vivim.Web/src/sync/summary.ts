@@ -8,7 +8,7 @@ const load = () => import("./background.ts").catch(throwLoadError);
 /** The ids of the bookmarked posts. */
 export const bookmarkedPosts = createStore<ReadonlySet<string>>(new Set());
 
-/** Starts to synchronise drafts and bookmarks. */
+/** Starts to synchronise drafts, bookmarks and the state of the chats. */
 export async function startSync(): Promise<void> {
   (await load()).watchReplica();
 }

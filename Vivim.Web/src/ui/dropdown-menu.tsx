@@ -1,6 +1,6 @@
 // A feed shows only the buttons of its menus, so it does not wait for the code that opens and places them.
 import { Slot } from "radix-ui";
-import { type KeyboardEvent, type ReactNode, useState } from "react";
+import { type KeyboardEvent, type ReactNode, useEffect, useState } from "react";
 import { throwLoadError } from "../node/errors.ts";
 import type { ItemProps, MenuProps, Opening } from "./radix-menu.tsx";
 import { toastError } from "./toast.tsx";
@@ -21,10 +21,15 @@ export function DropdownMenu(props: MenuProps): ReactNode {
   // The real menu replaces the button, which would lose its focus. So that waits until the button is pressed.
   const [parts, setParts] = useState(loaded);
   const [opening, setOpening] = useState<Opening>();
+  const isWanted = props.open && !parts;
+  useEffect(() => {
+    if (isWanted) load().then(() => setParts(loaded), toastError);
+  }, [isWanted]);
   if (parts) return <parts.Menu opening={opening} {...props} />;
 
   function open(how: Opening): void {
     setOpening(how);
+    props.onOpenChange?.(true);
     load().then(() => setParts(loaded), toastError);
   }
 
@@ -44,4 +49,9 @@ export function DropdownMenu(props: MenuProps): ReactNode {
 /** One choice of a menu. */
 export function DropdownMenuItem(props: ItemProps): ReactNode {
   return loaded && <loaded.Item {...props} />;
+}
+
+/** The line between two groups of choices. */
+export function DropdownMenuSeparator(): ReactNode {
+  return <hr className="-mx-1 my-1" />;
 }

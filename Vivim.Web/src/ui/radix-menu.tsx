@@ -3,8 +3,9 @@ import { DropdownMenu as Radix } from "radix-ui";
 import { type ComponentProps, type ReactElement, type ReactNode, useCallback, useRef } from "react";
 import { cn } from "./cn.ts";
 
-/** `trigger` is the button that opens the menu. */
-export type MenuProps = ComponentProps<typeof Radix.Content> & { trigger: ReactElement };
+/** `trigger` is the button that opens the menu. With `open`, the caller decides when it is open. */
+export type MenuProps = ComponentProps<typeof Radix.Content> &
+  Pick<ComponentProps<typeof Radix.Root>, "open" | "onOpenChange"> & { trigger: ReactElement };
 
 /** The props of a choice. */
 export type ItemProps = ComponentProps<typeof Radix.Item>;
@@ -13,7 +14,14 @@ export type ItemProps = ComponentProps<typeof Radix.Item>;
 export type Opening = "pointer" | "keyboard";
 
 /** A menu. With `opening`, it is open from the start. */
-export function Menu({ trigger, opening, className, ...props }: MenuProps & { opening?: Opening }): ReactNode {
+export function Menu({
+  trigger,
+  opening,
+  open,
+  onOpenChange,
+  className,
+  ...props
+}: MenuProps & { opening?: Opening }): ReactNode {
   const needsFocus = useRef(opening === "keyboard");
   // Radix focuses the first item only if it has seen the key itself.
   const focusFirstItem = useCallback((content: HTMLElement | null) => {
@@ -22,7 +30,7 @@ export function Menu({ trigger, opening, className, ...props }: MenuProps & { op
     setTimeout(() => content.querySelector<HTMLElement>("[role^=menuitem]:not([data-disabled])")?.focus());
   }, []);
   return (
-    <Radix.Root modal={false} defaultOpen={opening !== undefined}>
+    <Radix.Root modal={false} defaultOpen={opening !== undefined} open={open} onOpenChange={onOpenChange}>
       <Radix.Trigger asChild>{trigger}</Radix.Trigger>
       <Radix.Portal>
         <Radix.Content
@@ -32,6 +40,7 @@ export function Menu({ trigger, opening, className, ...props }: MenuProps & { op
           collisionPadding={8}
           className={cn(
             "z-50 min-w-48 rounded-xl border bg-card p-1 shadow-lg outline-none motion-safe:animate-appear",
+            "max-h-(--radix-dropdown-menu-content-available-height) overflow-y-auto",
             className,
           )}
           {...props}

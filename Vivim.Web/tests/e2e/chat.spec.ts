@@ -1,7 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import { join as joinPath } from "node:path";
 import type { Page } from "@playwright/test";
-import { createAccount, expect, expectAccessible, expectNoOverflow, readCopyable, readDid, test } from "./fixtures.ts";
+import { createAccount, expect, readCopyable, readDid, test } from "./fixtures.ts";
 import {
   askAssistant,
   choose,
@@ -9,6 +9,7 @@ import {
   expectState,
   findCard,
   findMessage,
+  inspect,
   openChat,
   recover,
   registerAtCli,
@@ -22,13 +23,6 @@ import { findButton, findPost, openView } from "./support/social.ts";
 const OPERATOR = ["--key", "data/keys/operator.key"];
 const PHOTO = joinPath(import.meta.dirname, "support/gps-photo.jpg");
 const LOCKED_ARCHIVE = "an archive that this browser has no key for";
-
-/** Checks the page with axe, and leaves a screenshot in the test's folder. */
-async function inspect(page: Page, name: string): Promise<void> {
-  await page.screenshot({ path: test.info().outputPath(`${name}.png`) });
-  await expectAccessible(page);
-  await expectNoOverflow(page);
-}
 
 /** Creates an account whose archive has one message, closes its browser, and returns its recovery code. */
 async function archiveMessage(page: Page, name: string, address: string): Promise<string> {

@@ -33,6 +33,7 @@ test("a browser heals a circle after its cluster's database is restored, and fol
       .getByRole("listitem")
       .filter({ hasText: did.slice(10, 16) });
     await choose(member, "Member options", item);
+    if (item !== "Make admin") await findButton(page.getByRole("alertdialog"), item).click();
     await findButton(page.getByRole("dialog"), "Close").click();
     await expect(log).toContainText(line);
   }

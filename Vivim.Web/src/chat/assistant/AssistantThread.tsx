@@ -18,7 +18,7 @@ import { EditDialog } from "../EditDialog.tsx";
 import { chat, EMBEDDED, formatDollars, useChatConfig } from "../service.ts";
 import { ShareDialog } from "../ShareDialog.tsx";
 import { type Quote, shareQuotes } from "../sharing.ts";
-import { ChatComposer, getText, LoadEarlier, restoreDraft, ThreadFrame } from "../ThreadFrame.tsx";
+import { ChatComposer, getText, LoadEarlier, restoreDraft, ThreadFrame, ThreadLog } from "../ThreadFrame.tsx";
 import { Answer, convertMessage, Question } from "./AssistantMessage.tsx";
 import { NotesDialog } from "./NotesDialog.tsx";
 import { ask, loadEarlier, selectCurrent, useThread } from "./threads.ts";
@@ -82,17 +82,20 @@ export function AssistantThread({ id }: { id: string | undefined }): ReactNode {
         runtime={runtime}
         draftKey={id ?? ASSISTANT}
         header={<Header thread={id} messages={messages} />}
-        intro={
-          !id ? <Welcome /> : !query.data ? <QueryFallback query={query} rows={2} /> : first > 1n && <LoadEarlier />
-        }
-        renderMessage={renderMessage}
         footer={
           <>
             <ErrorAlert error={send.error} />
             <ChatComposer placeholder="Ask your assistant" isRunning={isRunning} />
           </>
         }
-      />
+      >
+        <ThreadLog
+          intro={
+            !id ? <Welcome /> : !query.data ? <QueryFallback query={query} rows={2} /> : first > 1n && <LoadEarlier />
+          }
+          renderMessage={renderMessage}
+        />
+      </ThreadFrame>
       {edited && (
         <EditDialog
           text={edited.text}

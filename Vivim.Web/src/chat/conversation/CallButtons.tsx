@@ -16,7 +16,7 @@ export function CallButtons({ conversation }: { conversation: string }): ReactNo
   }
 
   return (
-    <div className="-me-3 flex shrink-0">
+    <div className="flex shrink-0">
       <Button
         variant="ghost"
         size="icon"

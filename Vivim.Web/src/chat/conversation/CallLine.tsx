@@ -11,10 +11,11 @@ import { requireSession } from "../../device/device.ts";
 import { useStore } from "../../device/store.ts";
 import type { CallInfo } from "../../gen/vivim/v1/message_pb.js";
 import type { Message } from "../../messages/events/view.ts";
-import { Mention } from "../../people/Name.tsx";
-import { formatDateTime } from "../../text/format.ts";
+import { formatTime } from "../../text/format.ts";
 import { Button } from "../../ui/button.tsx";
 import { cn } from "../../ui/cn.ts";
+import { PersonName } from "../ChatIdentity.tsx";
+import { getTimeMs } from "./layout.ts";
 
 type Props = { message: Message; call: CallInfo; canJoin: boolean };
 
@@ -45,7 +46,7 @@ export function CallLine({ message, call, canJoin }: Props): ReactNode {
 
   return (
     <MessagePrimitive.Root asChild>
-      <article className="mx-auto flex max-w-full items-center gap-3 rounded-2xl border px-4 py-2 text-sm">
+      <article className="mx-auto flex w-fit max-w-full items-center gap-3 rounded-2xl border px-4 py-2 text-sm">
         <Icon className={cn("size-5 shrink-0", isMissed ? "text-destructive" : "text-primary")} />
         <div className="min-w-0">
           <p className="font-semibold">
@@ -53,7 +54,7 @@ export function CallLine({ message, call, canJoin }: Props): ReactNode {
             {isOngoing !== undefined && ` · ${isOngoing ? "Ongoing" : describeOutcome(call, isOwn)}`}
           </p>
           <p className="text-xs text-muted-foreground">
-            {isOwn ? "You" : <Mention did={message.sender} />} · {formatDateTime(message.sequence / 1_000n)}
+            {isOwn ? "You" : <PersonName did={message.sender} />} · {formatTime(getTimeMs(message))}
           </p>
         </div>
         {canJoin && !isHere && !!presence?.count && (

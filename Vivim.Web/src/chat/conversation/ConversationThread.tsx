@@ -1,60 +1,51 @@
-import {
-  type AppendMessage,
-  AttachmentPrimitive,
-  ComposerPrimitive,
-  type MessageState,
-  type ThreadMessageLike,
-  useExternalStoreRuntime,
-} from "@assistant-ui/react";
-import { Lock, Paperclip, X } from "lucide-react";
-import { type ReactNode, useEffect, useState } from "react";
+import { type AppendMessage, type ThreadMessageLike, useExternalStoreRuntime } from "@assistant-ui/react";
+import { Lock } from "lucide-react";
+import { type ReactNode, useCallback, useEffect, useRef, useState } from "react";
 import { navigate } from "wouter/use-browser-location";
 import { requireSession } from "../../device/device.ts";
 import { CircleRole } from "../../gen/vivim/v1/circle_pb.js";
-import { MessageType } from "../../gen/vivim/v1/message_pb.js";
 import { findCircle } from "../../messages/events/conversation.ts";
-import { isKeyChange } from "../../messages/events/system-messages.ts";
+import { isInvitation, isKeyChange } from "../../messages/events/system-messages.ts";
 import type { Message } from "../../messages/events/view.ts";
 import { type Conversation, updateConversation } from "../../messages/history.ts";
 import { sendMessage } from "../../messages/operations.ts";
 import { pluralize } from "../../text/format.ts";
 import { RichText } from "../../text/RichText.tsx";
 import { ErrorAlert } from "../../ui/alert.tsx";
-import { Button } from "../../ui/button.tsx";
 import { EmptyState, QueryFallback } from "../../ui/list.tsx";
-import { toastError } from "../../ui/toast.tsx";
-import { AiBadge } from "../ChatIdentity.tsx";
+import { toast, toastError } from "../../ui/toast.tsx";
 import { getChatHref } from "../address.ts";
-import { useConversations, useIsCatchingUp, useMessageOptions, useMessages } from "../queries.ts";
-import { ChatComposer, getText, LoadEarlier, moveDraft, restoreDraft, ThreadFrame } from "../ThreadFrame.tsx";
+import { AiBadge } from "../ChatIdentity.tsx";
+import { useConversations, useIsCatchingUp, useMessageOptions, useSettings } from "../queries.ts";
+import { getText, LoadEarlier, moveDraft, restoreDraft, ThreadFrame } from "../ThreadFrame.tsx";
 import { stopTranslating, useTranslations } from "./assistance.ts";
 import { ConversationHeader } from "./ConversationHeader.tsx";
+import type { Chat } from "./ConversationMenu.tsx";
 import { describeMessage } from "./describe.ts";
 import { attachmentAdapter, prepareFile } from "./files.ts";
+import { isBubble, type Row } from "./layout.ts";
+import { MessageComposer } from "./MessageComposer.tsx";
+import { MessageLog } from "./MessageLog.tsx";
 import { MessageRow } from "./MessageRow.tsx";
-import { Closable, ExcludedNote, InviteesNote, OutsiderNote, RequestBar } from "./notices.tsx";
+import { BlockedNote, Closable, ExcludedNote, InviteesNote, OutsiderNote, RequestBar } from "./notices.tsx";
+import { useTimeline } from "./timeline.ts";
 
-/** A conversation opens with this many messages, however many it has. */
-const PAGE_SIZE = 50;
 const NONE: Message[] = [];
 
 /** An encrypted conversation with a person or a circle. */
 export function ConversationThread({ id }: { id: string }): ReactNode {
   const conversations = useConversations().data;
-  const conversation = conversations?.find((one) => one.id === id);
-  const [limit, setLimit] = useState(PAGE_SIZE);
-  const query = useMessages(id, limit);
-  const messages = query.data ?? NONE;
+  const timeline = useTimeline(id);
+  const { messages = NONE, hasEarlier = false } = timeline.query.data ?? {};
+  const chat = useChat(id, messages);
+  const { conversation, settings, canWrite } = chat;
   const [parent, setParent] = useState<Message>();
   const [uploads, setUploads] = useState(0);
+  const input = useRef<HTMLTextAreaElement>(null);
   const options = useMessageOptions();
   const isCatchingUp = useIsCatchingUp();
   const translating = useTranslations(messages, conversation?.language);
-  const isMember = conversation !== undefined && conversation.role >= CircleRole.MEMBER && !conversation.isShutOut;
-  const canWrite = !findCircle(id) || isMember;
-  const hasEarlier = messages.length >= limit;
   const keyChanges = messages.filter(isKeyChange);
-  useMarkAsRead(conversation);
   useFollowMove(id, conversations);
 
   async function send(draft: AppendMessage): Promise<void> {
@@ -62,6 +53,8 @@ export function ConversationThread({ id }: { id: string }): ReactNode {
     const files = (draft.attachments ?? []).flatMap(({ file }) => file ?? []);
     const reply = parent && { replyTo: parent.id, threadId: parent.threadId || parent.id };
     setParent(undefined);
+    timeline.removeDivider();
+    timeline.showEnd();
     setUploads((count) => count + files.length);
     // Until its files are uploaded, a message is stored nowhere.
     const warn = (event: Event) => files.length > 0 && event.preventDefault();
@@ -79,81 +72,133 @@ export function ConversationThread({ id }: { id: string }): ReactNode {
   }
 
   const runtime = useExternalStoreRuntime({
-    messages,
+    messages: timeline.rows,
     convertMessage,
     isRunning: false,
     hasEarlier,
-    onLoadEarlier: async () => setLimit(limit + PAGE_SIZE),
+    onLoadEarlier: async () => timeline.loadEarlier(),
     onNew: async (draft: AppendMessage) => void send(draft),
-    adapters: options?.maxAttachments === 0 ? undefined : { attachments: attachmentAdapter },
+    adapters: { attachments: attachmentAdapter },
   });
 
-  function renderMessage({ metadata }: MessageState): ReactNode {
-    const message = metadata.custom.source as Message | undefined;
-    if (!message) return null;
+  async function attach(files: File[]): Promise<void> {
+    const { composer } = runtime.thread;
+    const limit = options?.maxAttachments ?? Infinity;
+    const room = Math.max(limit - composer.getState().attachments.length, 0);
+    if (files.length > room)
+      toast(`A message can have ${pluralize(limit, "file")}. Send the others with the next one.`);
+    input.current?.focus();
+    for (const file of files.slice(0, room)) await composer.addAttachment(file);
+  }
+
+  const startReply = useCallback((message: Message) => {
+    setParent(message);
+    input.current?.focus();
+  }, []);
+
+  function renderRow({ message, startsGroup, endsGroup }: Row): ReactNode {
     const found = translating.translations?.get(message.id);
-    const translation = found?.source === message.content.text ? found.text : undefined;
     // The user's own key vouches for what comes from their archive.
     const precedesKeyChange = keyChanges.some(
       ({ sender, sequence }) => sequence > message.sequence && [message.sender, requireSession().did].includes(sender),
     );
     return (
       <MessageRow
+        key={message.id}
         message={message}
-        translation={translation}
+        startsGroup={startsGroup}
+        endsGroup={endsGroup}
+        translation={found?.source === message.content.text ? found.text : undefined}
         options={canWrite ? options : undefined}
         isRequest={conversation?.isRequest}
         precedesKeyChange={precedesKeyChange}
-        onReply={setParent}
+        onReply={startReply}
       />
     );
   }
 
+  const canAttach = canWrite && options?.maxAttachments !== 0;
+  const onFiles = canAttach ? (files: File[]) => void attach(files).catch(toastError) : undefined;
   const footer = (
     <>
       {conversation && <AiNotices conversation={conversation} translating={translating} />}
       <ErrorAlert error={translating.error} />
       {uploads > 0 && (
-        <p role="status" className="text-sm text-muted-foreground">
+        <p role="status" className="px-1 text-sm text-muted-foreground">
           Sending {pluralize(uploads, "file")}…
         </p>
       )}
-      {conversation?.isRequest && <RequestBar id={id} />}
+      {conversation?.isRequest && <RequestBar chat={chat} />}
       {canWrite && conversation?.roster && <InviteesNote roster={conversation.roster} />}
       {canWrite && conversation && <ExcludedNote excluded={conversation.excluded} />}
-      {parent && (
+      {canWrite && parent && (
         <Closable label="Do not reply" onClose={() => setParent(undefined)}>
-          Replying to <bdi>{describeMessage(parent)}</bdi>
+          <p className="truncate">
+            Replying to <bdi>{describeMessage(parent)}</bdi>
+          </p>
         </Closable>
       )}
-      {canWrite && <Composer canAttach={options?.maxAttachments !== 0} />}
-      {!canWrite && conversations && !conversation?.isRequest && <OutsiderNote conversation={conversation} />}
+      {canWrite && (
+        <MessageComposer
+          placeholder={settings?.timerS ? "Disappearing message" : "Encrypted message"}
+          inputRef={input}
+          onFiles={onFiles}
+          onEscape={() => setParent(undefined)}
+        />
+      )}
+      {settings?.isBlocked && <BlockedNote person={id} />}
+      {!canWrite && findCircle(id) && conversations && !conversation?.isRequest && (
+        <OutsiderNote conversation={conversation} />
+      )}
     </>
   );
-  const empty = messages.length === 0 && !isCatchingUp && (
-    <EmptyState icon={Lock} title="No messages yet">
-      Only the people in this conversation can read what you write.
-    </EmptyState>
+  const isEmpty = timeline.query.isSuccess && messages.length === 0 && !isCatchingUp;
+  // Reading takes too short a time for a skeleton.
+  const intro = (
+    <>
+      {timeline.query.isLoadingError && <QueryFallback query={timeline.query} />}
+      {hasEarlier && <LoadEarlier />}
+      {isEmpty && (
+        <EmptyState icon={Lock} title="No messages yet">
+          Only the people in this conversation can read what you write.
+        </EmptyState>
+      )}
+    </>
   );
   return (
     <ThreadFrame
       runtime={runtime}
       draftKey={id}
-      header={<ConversationHeader id={id} conversation={conversation} canWrite={canWrite} />}
-      intro={!query.data ? <QueryFallback query={query} rows={2} /> : hasEarlier ? <LoadEarlier /> : empty}
-      renderMessage={renderMessage}
+      header={<ConversationHeader chat={chat} />}
       footer={footer}
-    />
+      onFiles={onFiles}
+    >
+      <MessageLog timeline={timeline} intro={intro} renderRow={renderRow} />
+    </ThreadFrame>
   );
 }
 
+function useChat(id: string, messages: Message[]): Chat {
+  const conversation = useConversations().data?.find((one) => one.id === id);
+  const settings = useSettings(id);
+  if (!findCircle(id)) {
+    const evidence = messages.findLast((one) => one.sender === id && isBubble(one) && !one.gap && !one.isDeleted);
+    return { id, conversation, settings, canWrite: !settings?.isBlocked, contact: id, evidence };
+  }
+  const { role = CircleRole.UNSPECIFIED, isShutOut } = conversation ?? {};
+  const invitation = messages.findLast((one) => role === CircleRole.INVITED && isInvitation(one, requireSession().did));
+  const canWrite = role >= CircleRole.MEMBER && !isShutOut;
+  return { id, conversation, settings, canWrite, contact: invitation?.sender, evidence: undefined };
+}
+
 /** assistant-ui knows only two sides, so the others stand on the assistant's. Its `custom.source` is the original. */
-function convertMessage(source: Message): ThreadMessageLike {
-  const side = source.sender === requireSession().did ? "user" : "assistant";
+function convertMessage(source: Row): ThreadMessageLike {
+  const { message } = source;
+  const side = message.sender === requireSession().did ? "user" : "assistant";
   return {
-    id: source.id,
-    role: source.type === MessageType.SYSTEM || source.call ? "system" : side,
-    content: [{ type: "text", text: source.content.text }],
+    id: message.id,
+    role: isBubble(message) ? side : "system",
+    content: [{ type: "text", text: message.content.text }],
     metadata: { custom: { source } },
   };
 }
@@ -166,19 +211,6 @@ function useFollowMove(id: string, conversations: Conversation[] | undefined): v
     void moveDraft(id, successor).catch(console.warn);
     navigate(getChatHref(successor), { replace: true });
   }, [id, successor]);
-}
-
-function useMarkAsRead(conversation: Conversation | undefined): void {
-  const id = conversation?.id;
-  const unread = conversation?.isUnread ? conversation.last?.sequence : undefined;
-  useEffect(() => {
-    if (id === undefined || unread === undefined) return undefined;
-    const mark = () =>
-      void (document.hidden || updateConversation(id, { readOrder: Number(unread) }).catch(console.warn));
-    mark();
-    document.addEventListener("visibilitychange", mark);
-    return () => document.removeEventListener("visibilitychange", mark);
-  }, [id, unread]);
 }
 
 type NoticesProps = { conversation: Conversation; translating: ReturnType<typeof useTranslations> };
@@ -204,36 +236,6 @@ function AiNotices({ conversation, translating: { translations, isFetching } }: 
           {failed > 0 && ` It could not translate ${pluralize(failed, "message")}.`}
         </Closable>
       )}
-    </>
-  );
-}
-
-function Composer({ canAttach }: { canAttach: boolean }): ReactNode {
-  return (
-    <>
-      <div className="flex flex-wrap gap-1 empty:hidden">
-        <ComposerPrimitive.Attachments>
-          {({ attachment }) => (
-            <AttachmentPrimitive.Root className="flex max-w-60 items-center rounded-full bg-muted ps-3 text-sm">
-              <bdi className="truncate">{attachment.name}</bdi>
-              <AttachmentPrimitive.Remove asChild>
-                <Button variant="ghost" size="icon" aria-label={`Remove ${attachment.name}`} className="[&_svg]:size-4">
-                  <X />
-                </Button>
-              </AttachmentPrimitive.Remove>
-            </AttachmentPrimitive.Root>
-          )}
-        </ComposerPrimitive.Attachments>
-      </div>
-      <ChatComposer placeholder="Write an encrypted message">
-        {canAttach && (
-          <ComposerPrimitive.AddAttachment asChild>
-            <Button variant="ghost" size="icon" aria-label="Attach files">
-              <Paperclip />
-            </Button>
-          </ComposerPrimitive.AddAttachment>
-        )}
-      </ChatComposer>
     </>
   );
 }

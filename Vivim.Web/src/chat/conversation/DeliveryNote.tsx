@@ -23,3 +23,15 @@ export function DeliveryNote({ delivery }: { delivery: MessageDelivery }): React
     </span>
   );
 }
+
+/** The icon alone, for the corner of a bubble. A screen reader and a tooltip get the words. */
+export function DeliveryMark({ delivery }: { delivery: MessageDelivery }): ReactNode {
+  const Icon = ICONS[delivery.state];
+  const words = describeDelivery(delivery);
+  return (
+    <span title={words} className={cn(delivery.state === DeliveryState.DELIVERED && "text-primary")}>
+      <Icon aria-hidden className="size-3.5" />
+      <span className="sr-only">{words}</span>
+    </span>
+  );
+}

@@ -1,6 +1,6 @@
 import { useMutation } from "@tanstack/react-query";
 import { Ellipsis } from "lucide-react";
-import type { ReactNode } from "react";
+import { type ReactNode, useState } from "react";
 import { requireSession } from "../../device/device.ts";
 import { CircleKind, type CircleMember, CircleRole, type Roster, RosterAction } from "../../gen/vivim/v1/circle_pb.js";
 import { roleOf } from "../../messages/circles/roster.ts";
@@ -11,9 +11,10 @@ import { RichText } from "../../text/RichText.tsx";
 import { ErrorAlert } from "../../ui/alert.tsx";
 import { Badge } from "../../ui/badge.tsx";
 import { Button } from "../../ui/button.tsx";
+import { ConfirmDialog } from "../../ui/confirm-dialog.tsx";
 import { Dialog } from "../../ui/dialog.tsx";
 import { DropdownMenu, DropdownMenuItem } from "../../ui/dropdown-menu.tsx";
-import { AiBadge } from "../ChatIdentity.tsx";
+import { AiBadge, usePersonLabel } from "../ChatIdentity.tsx";
 import { PersonPicker } from "../PersonPicker.tsx";
 import type { Agent } from "../queries.ts";
 
@@ -54,7 +55,7 @@ export function MembersDialog({ roster, members, agents, onClose }: Props): Reac
             </div>
             {roster && <Badge variant="secondary">{formatRole(role)}</Badge>}
             {own >= CircleRole.ADMIN && role < own && (
-              <MemberMenu member={{ person, role }} own={own} onChange={change.mutate} />
+              <MemberMenu circle={roster?.circle ?? ""} member={{ person, role }} own={own} onChange={change.mutate} />
             )}
             <div className="flex w-full flex-wrap gap-1 ps-12 empty:hidden">
               {agents
@@ -76,27 +77,72 @@ export function MembersDialog({ roster, members, agents, onClose }: Props): Reac
   );
 }
 
-type MenuProps = { member: Pick<CircleMember, "person" | "role">; own: CircleRole; onChange: (change: Change) => void };
+type MenuProps = {
+  circle: string;
+  member: Pick<CircleMember, "person" | "role">;
+  own: CircleRole;
+  onChange: (change: Change) => void;
+};
 
-function MemberMenu({ member, own, onChange }: MenuProps): ReactNode {
+type Question = { title: string; description: string; confirmLabel: string };
+
+function MemberMenu({ circle, member, own, onChange }: MenuProps): ReactNode {
+  const [asked, setAsked] = useState<{ change: Change; question: Question }>();
+  const name = usePersonLabel(member.person);
   const persons = [member.person];
   const canGiveRoles = own === CircleRole.OWNER && member.role >= CircleRole.MEMBER;
   const roles = canGiveRoles
     ? [CircleRole.MEMBER, CircleRole.ADMIN, CircleRole.OWNER].filter((role) => role !== member.role)
     : [];
+
+  function choose(change: Change): void {
+    const question = findQuestion(change, name, member.role);
+    if (question) setAsked({ change, question });
+    else onChange(change);
+  }
+
   const trigger = (
     <Button variant="ghost" size="icon" aria-label="Member options">
       <Ellipsis />
     </Button>
   );
   return (
-    <DropdownMenu trigger={trigger}>
-      {roles.map((role) => (
-        <DropdownMenuItem key={role} onSelect={() => onChange({ action: RosterAction.SET_ROLE, persons, role })}>
-          Make {formatRole(role)}
-        </DropdownMenuItem>
-      ))}
-      <DropdownMenuItem onSelect={() => onChange({ action: RosterAction.REMOVE, persons })}>Remove</DropdownMenuItem>
-    </DropdownMenu>
+    <>
+      <DropdownMenu trigger={trigger}>
+        {roles.map((role) => (
+          <DropdownMenuItem key={role} onSelect={() => choose({ action: RosterAction.SET_ROLE, persons, role })}>
+            Make {formatRole(role)}
+          </DropdownMenuItem>
+        ))}
+        <DropdownMenuItem onSelect={() => choose({ action: RosterAction.REMOVE, persons })}>Remove</DropdownMenuItem>
+      </DropdownMenu>
+      {asked && (
+        <ConfirmDialog
+          {...asked.question}
+          onConfirm={() => changeCircle(circle, asked.change)}
+          onClose={() => setAsked(undefined)}
+        />
+      )}
+    </>
   );
+}
+
+/** Only a change that takes rights from somebody asks first. */
+function findQuestion({ action, role }: Change, name: string, present: CircleRole): Question | undefined {
+  if (action === RosterAction.REMOVE) {
+    const lost =
+      present === CircleRole.INVITED
+        ? "They lose their invitation"
+        : "They keep the messages so far, get no further ones";
+    const description = `${lost}, and can come back only if an admin invites them again.`;
+    return { title: `Remove ${name}?`, description, confirmLabel: "Remove" };
+  }
+  if (role === CircleRole.OWNER) {
+    const description =
+      "You become an admin, and can no longer give roles or move the circle. The new owner can remove you, and only they can give the circle back.";
+    return { title: `Give this circle to ${name}?`, description, confirmLabel: "Make owner" };
+  }
+  if (role !== CircleRole.MEMBER) return undefined;
+  const description = "They can no longer remove members, rename the circle, or invite people to a private one.";
+  return { title: `Take the role of admin from ${name}?`, description, confirmLabel: "Make member" };
 }

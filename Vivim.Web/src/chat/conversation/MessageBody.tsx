@@ -9,7 +9,7 @@ import { excerpt, neutralizeBidi } from "../../text/plain.ts";
 import { RichText } from "../../text/RichText.tsx";
 import { AiBadge } from "../ChatIdentity.tsx";
 import { formatDollars } from "../service.ts";
-import { EncryptedFile } from "./EncryptedFile.tsx";
+import { EncryptedFiles } from "./EncryptedFiles.tsx";
 import { PollView } from "./PollView.tsx";
 
 type Props = { message: Message; translation?: string; canVote?: boolean };
@@ -20,7 +20,7 @@ export function MessageBody({ message, translation, canVote = false }: Props): R
   if (message.isDeleted) return <p className="text-muted-foreground italic">This message is deleted.</p>;
   const { prompt, cost_micros: cost } = metadata ?? {};
   return (
-    <div className="grid grid-cols-1 justify-items-start gap-1.5">
+    <div className="grid grid-cols-1 justify-items-start gap-1">
       {content.ai && (
         <p className="flex max-w-full flex-wrap items-center gap-x-2 text-xs text-muted-foreground">
           <AiBadge name={content.ai} />
@@ -28,11 +28,9 @@ export function MessageBody({ message, translation, canVote = false }: Props): R
           {typeof cost === "number" && formatDollars(cost)}
         </p>
       )}
+      {attachments.length > 0 && <EncryptedFiles files={attachments} />}
       <Text message={message} translation={translation} />
       {content.tool && <Tool tool={content.tool} isResult={message.type === MessageType.TOOL_RESULT} />}
-      {attachments.map((file, index) => (
-        <EncryptedFile key={index} file={file} />
-      ))}
       {poll && <PollView message={message} poll={poll} canVote={canVote} />}
       {shared.length > 0 && <Shared quotes={shared} />}
     </div>

@@ -1,27 +1,37 @@
 import { Copy, Ellipsis, Flag, Pencil, Reply, Trash2 } from "lucide-react";
-import { lazy, type ReactNode, Suspense, useState } from "react";
+import { type PointerEvent, type ReactNode, useRef, useState } from "react";
 import { requireSession } from "../../device/device.ts";
 import { DeliveryState } from "../../gen/vivim/v1/message_pb.js";
 import type { ChatMessageOptions } from "../../gen/vivim/v1/messaging_pb.js";
 import type { Message } from "../../messages/events/view.ts";
 import { deleteMessage, editMessage, react } from "../../messages/operations.ts";
-import { throwLoadError } from "../../node/errors.ts";
+import { formatDateTime } from "../../text/format.ts";
 import { Button } from "../../ui/button.tsx";
 import { copyText } from "../../ui/clipboard.ts";
+import { cn } from "../../ui/cn.ts";
 import { ConfirmDialog } from "../../ui/confirm-dialog.tsx";
 import { DropdownMenu, DropdownMenuItem } from "../../ui/dropdown-menu.tsx";
 import { toastError } from "../../ui/toast.tsx";
 import { EditDialog } from "../EditDialog.tsx";
-
-const ChoiceDialog = lazy(() => import("../report/ChoiceDialog.tsx").catch(throwLoadError));
+import { describeDelivery } from "./describe.ts";
+import { ReportPersonDialog } from "./dialogs.tsx";
 
 const EMOJIS = ["👍", "❤️", "😂", "🎉", "😢"];
 
-/** Without options, the user cannot write to the conversation. */
-type Props = { message: Message; options?: ChatMessageOptions; onReply?: (message: Message) => void };
+type Props = {
+  message: Message;
+  /** Without them, the user cannot write to the conversation. */
+  options?: ChatMessageOptions;
+  /** It takes over the focus. */
+  onReply?: (message: Message) => void;
+  /** For a menu that a touch on its message opens too. */
+  open?: boolean;
+  onOpenChange?: (isOpen: boolean) => void;
+  className?: string;
+};
 
 /** What the user may do with a message or a private post. */
-export function MessageMenu({ message, options, onReply }: Props): ReactNode {
+export function MessageMenu({ message, options, onReply, open, onOpenChange, className }: Props): ReactNode {
   const [dialog, setDialog] = useState<"edit" | "delete" | "report">();
   const onClose = () => setDialog(undefined);
   const self = requireSession().did;
@@ -30,14 +40,41 @@ export function MessageMenu({ message, options, onReply }: Props): ReactNode {
   const isFailed = message.delivery?.state === DeliveryState.FAILED;
   const allowed = isFailed ? undefined : options;
   const ownReaction = message.reactions.find(({ person }) => person === self)?.emoji;
+  const isReplying = useRef(false);
+
+  function reply(): void {
+    isReplying.current = true;
+    onReply?.(message);
+  }
+
+  function handleClosed(event: Event): void {
+    if (!isReplying.current) return;
+    isReplying.current = false;
+    // The closing menu may have taken the focus back. A phone's keyboard, though, opens only at the first call.
+    event.preventDefault();
+    onReply?.(message);
+  }
+
+  // The menu would open under a finger that only begins to scroll.
+  function handlePointerDown(event: PointerEvent): void {
+    if (onOpenChange && event.pointerType === "touch") event.preventDefault();
+  }
+
   const trigger = (
-    <Button variant="ghost" size="icon" aria-label="Message options" className="size-8 [&_svg]:size-4">
+    <Button
+      variant="ghost"
+      size="icon"
+      aria-label="Message options"
+      className={cn("size-8 [&_svg]:size-4", className)}
+      onPointerDown={handlePointerDown}
+      onPointerUp={({ pointerType }) => pointerType === "touch" && onOpenChange?.(!open)}
+    >
       <Ellipsis />
     </Button>
   );
   return (
     <>
-      <DropdownMenu trigger={trigger}>
+      <DropdownMenu trigger={trigger} open={open} onOpenChange={onOpenChange} onCloseAutoFocus={handleClosed}>
         {allowed?.allowReactions && (
           <div role="group" aria-label="React" className="flex">
             {EMOJIS.map((emoji) => (
@@ -54,15 +91,17 @@ export function MessageMenu({ message, options, onReply }: Props): ReactNode {
           </div>
         )}
         {allowed?.allowThreads && onReply && (
-          <DropdownMenuItem onSelect={() => onReply(message)}>
+          <DropdownMenuItem onSelect={reply}>
             <Reply />
             Reply
           </DropdownMenuItem>
         )}
-        <DropdownMenuItem onSelect={() => void copyText("Text", message.content.text)}>
-          <Copy />
-          Copy text
-        </DropdownMenuItem>
+        {message.content.text && (
+          <DropdownMenuItem onSelect={() => void copyText("Text", message.content.text)}>
+            <Copy />
+            Copy text
+          </DropdownMenuItem>
+        )}
         {isOwn && allowed?.allowEditing && !message.poll && (
           <DropdownMenuItem onSelect={() => setDialog("edit")}>
             <Pencil />
@@ -81,12 +120,13 @@ export function MessageMenu({ message, options, onReply }: Props): ReactNode {
             Report
           </DropdownMenuItem>
         )}
+        <div className="mt-1 border-t px-3 pt-2 pb-1 text-xs text-muted-foreground">
+          <p>{formatDateTime(message.sequence / 1_000n)}</p>
+          {message.delivery && !isFailed && <p>{describeDelivery(message.delivery)}</p>}
+          {message.expiresMs > 0n && <p>Expires {formatDateTime(message.expiresMs)}</p>}
+        </div>
       </DropdownMenu>
-      {dialog === "report" && (
-        <Suspense>
-          <ChoiceDialog message={message} onClose={onClose} />
-        </Suspense>
-      )}
+      {dialog === "report" && <ReportPersonDialog person={message.sender} message={message} onClose={onClose} />}
       {dialog === "edit" && (
         <EditDialog
           text={message.content.text}

@@ -1,29 +1,31 @@
 import { MessagePrimitive } from "@assistant-ui/react";
-import { KeyRound } from "lucide-react";
-import type { ReactNode } from "react";
+import { memo, type ReactNode, useState } from "react";
 import { requireSession } from "../../device/device.ts";
-import { DeliveryState, MessageType } from "../../gen/vivim/v1/message_pb.js";
+import { DeliveryState } from "../../gen/vivim/v1/message_pb.js";
 import type { ChatMessageOptions } from "../../gen/vivim/v1/messaging_pb.js";
-import { isKeyChange } from "../../messages/events/system-messages.ts";
+import { findCircle } from "../../messages/events/conversation.ts";
 import type { Message } from "../../messages/events/view.ts";
 import { AvatarLink } from "../../people/Avatar.tsx";
-import { Mention, NameLink } from "../../people/Name.tsx";
-import { isDid } from "../../protocol/did.ts";
-import { formatDateTime } from "../../text/format.ts";
-import { formatName } from "../../text/plain.ts";
+import { NameLink } from "../../people/Name.tsx";
 import { cn } from "../../ui/cn.ts";
+import { useTouchMenu } from "../../ui/touch.ts";
+import { PersonName } from "../ChatIdentity.tsx";
 import { EarlierTexts } from "../EarlierTexts.tsx";
-import { AiBadge } from "../ChatIdentity.tsx";
 import { CallLine } from "./CallLine.tsx";
 import { DeliveryNote } from "./DeliveryNote.tsx";
 import { GapNote } from "./GapNote.tsx";
+import { isBubble } from "./layout.ts";
 import { MessageBody } from "./MessageBody.tsx";
 import { MessageMenu } from "./MessageMenu.tsx";
-import { Parent, ReactionCounts } from "./MessageParts.tsx";
+import { Quote, ReactionCounts } from "./MessageParts.tsx";
+import { MessageStatus } from "./MessageStatus.tsx";
+import { SystemLine } from "./SystemLine.tsx";
 
 /** Without options, the user cannot write to the conversation. */
 type Props = {
   message: Message;
+  startsGroup: boolean;
+  endsGroup: boolean;
   translation?: string;
   options?: ChatMessageOptions;
   /** The user has yet to accept the conversation. */
@@ -33,100 +35,90 @@ type Props = {
   onReply: (message: Message) => void;
 };
 
-const VERBS: Record<string, string> = {
-  create: "created the circle",
-  invite: "invited",
-  join: "joined",
-  leave: "left",
-  remove: "removed",
-  rename: "renamed the circle to",
-  move: "moved the circle",
-  "lose-membership": "must be invited again, since the circle's operator has lost data",
-};
-
 /** One message of an encrypted conversation. */
-export function MessageRow({ message, translation, options, isRequest, precedesKeyChange, onReply }: Props): ReactNode {
-  if (isKeyChange(message)) return <KeyLine message={message} />;
-  if (message.type === MessageType.SYSTEM && !message.gap) return <SystemLine message={message} />;
+export const MessageRow = memo(function MessageRow(props: Props): ReactNode {
+  const { message, options } = props;
+  if (isBubble(message)) return <BubbleRow {...props} />;
   if (message.call) return <CallLine message={message} call={message.call} canJoin={options !== undefined} />;
+  return <SystemLine message={message} />;
+});
+
+function BubbleRow(props: Props): ReactNode {
+  const { message, startsGroup, endsGroup, translation, options, isRequest, precedesKeyChange, onReply } = props;
   const { sender, reactions, earlierTexts, delivery, gap } = message;
-  const isFailed = delivery?.state === DeliveryState.FAILED;
+  const [isMenuOpen, setMenuOpen] = useState(false);
+  const hasMenu = !message.isDeleted && !gap;
+  const touch = useTouchMenu(() => setMenuOpen(hasMenu));
   const isOwn = sender === requireSession().did;
-  const notes = [
-    message.isPost && "Post",
-    message.isPending && !isFailed ? "Not sent yet" : formatDateTime(message.sequence / 1_000n),
-    message.expiresMs > 0n && `expires ${formatDateTime(message.expiresMs)}`,
-    message.isByFormerKey && !precedesKeyChange && "signed or archived by a key that has since been removed",
-  ];
+  // Between two people, the side says who has written.
+  const isNamed = !isOwn && findCircle(message.conversation) !== undefined;
+  const name =
+    isNamed && startsGroup ? (
+      <div className="flex max-w-full text-xs">
+        <NameLink did={sender} />
+      </div>
+    ) : (
+      <span className="sr-only select-none">{isOwn ? "You" : <PersonName did={sender} />}: </span>
+    );
   return (
     <MessagePrimitive.Root asChild>
-      <article className={cn("flex items-start gap-2", isOwn && "flex-row-reverse")}>
-        {!isOwn && <AvatarLink did={sender} className="size-8" />}
-        <div className={cn("flex max-w-[80%] min-w-0 flex-col gap-0.5", isOwn ? "items-end" : "items-start")}>
-          <div className={cn("flex max-w-full text-sm", isOwn && "sr-only")}>
-            {isOwn ? "You" : <NameLink did={sender} />}
-          </div>
+      <article className={cn("group/message relative flex items-start gap-1.5", isOwn && "flex-row-reverse")}>
+        {isNamed && <div className="w-7 shrink-0">{startsGroup && <AvatarLink did={sender} className="size-7" />}</div>}
+        <div className={cn("flex max-w-[min(80%,34rem)] min-w-0 flex-col", isOwn ? "items-end" : "items-start")}>
           {gap ? (
-            <GapNote message={message} isRequest={isRequest} />
+            <>
+              {name}
+              <GapNote message={message} isRequest={isRequest} />
+            </>
           ) : (
             <div
+              {...touch}
               className={cn(
-                "max-w-full rounded-2xl px-3.5 py-2",
-                isOwn ? "rounded-se-md bg-accent" : "rounded-ss-md bg-muted",
+                "max-w-full rounded-[1.125rem] px-3 py-1.5 outline-transparent forced-colors:outline",
+                "pointer-coarse:select-none pointer-coarse:[-webkit-touch-callout:none]",
+                isOwn ? "bg-bubble" : "bg-muted",
+                !startsGroup && (isOwn ? "rounded-se-sm" : "rounded-ss-sm"),
+                !endsGroup && (isOwn ? "rounded-ee-sm" : "rounded-es-sm"),
+                isMenuOpen && "ring-2 ring-primary/50",
               )}
             >
-              {message.replyTo && <Parent id={message.replyTo} />}
-              <MessageBody message={message} translation={translation} canVote={options !== undefined} />
+              {name}
+              {message.replyTo && <Quote id={message.replyTo} conversation={message.conversation} />}
+              <div
+                className={cn(
+                  "flex gap-x-2 *:max-w-full",
+                  message.attachments.length > 0 ? "flex-col" : "flex-wrap items-end",
+                )}
+              >
+                <MessageBody message={message} translation={translation} canVote={options !== undefined} />
+                <MessageStatus message={message} />
+              </div>
             </div>
           )}
-          <ReactionCounts reactions={reactions} />
+          <ReactionCounts reactions={reactions} className="-mt-1 px-2" />
           {earlierTexts.length > 0 && <EarlierTexts texts={earlierTexts} />}
-          <p className={cn("text-xs text-muted-foreground", isOwn && "text-end")}>
-            {notes.filter(Boolean).join(" · ")}
-            {delivery && !message.isDeleted && (
-              <>
-                {" "}
-                · <DeliveryNote delivery={delivery} />
-              </>
-            )}
-          </p>
+          {delivery?.state === DeliveryState.FAILED && (
+            <p className="py-0.5 text-end text-xs">
+              <DeliveryNote delivery={delivery} />
+            </p>
+          )}
+          {message.isByFormerKey && !precedesKeyChange && (
+            <p className="py-0.5 text-xs text-muted-foreground">
+              signed or archived by a key that has since been removed
+            </p>
+          )}
         </div>
-        {!message.isDeleted && !gap && <MessageMenu message={message} options={options} onReply={onReply} />}
+        {hasMenu && (
+          <MessageMenu
+            message={message}
+            options={options}
+            open={isMenuOpen}
+            onOpenChange={setMenuOpen}
+            onReply={onReply}
+            className="opacity-0 group-hover/message:opacity-100 focus-visible:opacity-100 pointer-fine:aria-expanded:opacity-100"
+          />
+        )}
       </article>
-    </MessagePrimitive.Root>
-  );
-}
-
-function KeyLine({ message: { sender, sequence } }: { message: Message }): ReactNode {
-  return (
-    <MessagePrimitive.Root className="text-center text-sm text-muted-foreground">
-      <KeyRound aria-hidden className="me-1 inline size-4 align-[-0.2em]" />
-      {sender === requireSession().did ? "You" : <Mention did={sender} />} changed to a new key ·{" "}
-      <span className="whitespace-nowrap">{formatDateTime(sequence / 1_000n)}</span>
-    </MessagePrimitive.Root>
-  );
-}
-
-/** It stands outside the bubbles, so that no text can pass for a change of the members. */
-function SystemLine({ message: { sender, content, metadata } }: { message: Message }): ReactNode {
-  const { action, persons, role, name } = metadata ?? {};
-  const named = (Array.isArray(persons) ? persons : []).filter(
-    (one) => typeof one === "string" && isDid(one),
-  ) as string[];
-  return (
-    <MessagePrimitive.Root className="text-center text-sm text-muted-foreground">
-      <Mention did={sender} /> {content.ai && <AiBadge name={content.ai} />}{" "}
-      {VERBS[`${action}`] ?? `gave the role ${role} to`}{" "}
-      {action === "rename" && (
-        <q>
-          <bdi className="font-semibold">{formatName(`${name}`)}</bdi>
-        </q>
-      )}
-      {named.map((did) => (
-        <span key={did}>
-          <Mention did={did} />{" "}
-        </span>
-      ))}
     </MessagePrimitive.Root>
   );
 }

@@ -1,8 +1,7 @@
 // What stands between a conversation's messages and its composer.
 import { useMutation } from "@tanstack/react-query";
 import { X } from "lucide-react";
-import type { ReactNode } from "react";
-import { navigate } from "wouter/use-browser-location";
+import { type ReactNode, useState } from "react";
 import { CircleRole, type Roster, RosterAction } from "../../gen/vivim/v1/circle_pb.js";
 import { SHUT_OUT } from "../../messages/circles/roster-writer.ts";
 import { findCircle } from "../../messages/events/conversation.ts";
@@ -12,7 +11,10 @@ import { Mention } from "../../people/Name.tsx";
 import { pluralize } from "../../text/format.ts";
 import { Alert, ErrorAlert } from "../../ui/alert.tsx";
 import { Button } from "../../ui/button.tsx";
+import { PersonName } from "../ChatIdentity.tsx";
 import { useRecord } from "../queries.ts";
+import type { Chat } from "./ConversationMenu.tsx";
+import { BlockDialog, DeclineDialog, ReportPersonDialog, setBlocked } from "./dialogs.tsx";
 
 /** A line or a box that the user can close. */
 export function Closable({
@@ -73,7 +75,7 @@ export function OutsiderNote({ conversation }: { conversation: Conversation | un
   const { isLeaving, isShutOut } = conversation ?? {};
   if (isShutOut && !isLeaving) return <Alert variant="warning">{SHUT_OUT}</Alert>;
   return (
-    <p className="text-sm text-muted-foreground">
+    <p className="rounded-2xl bg-muted p-3 text-center text-sm">
       {isLeaving
         ? "You have left this circle. Its operator is away. Until it returns, the others and your other devices still list you."
         : "You are not in this circle."}
@@ -81,32 +83,59 @@ export function OutsiderNote({ conversation }: { conversation: Conversation | un
   );
 }
 
-/** Lets the user accept or decline a stranger's messages, or an invitation. */
-export function RequestBar({ id }: { id: string }): ReactNode {
-  const circle = findCircle(id);
-  const answer = useMutation({
-    mutationFn: (isAccepted: boolean) =>
-      circle
-        ? changeCircle(circle, { action: isAccepted ? RosterAction.JOIN : RosterAction.LEAVE })
-        : answerContact(id, isAccepted),
-    onSuccess: (_, isAccepted) => isAccepted || navigate("/chat"),
-  });
+/** Stands in the place of the text box while the user blocks the other person. */
+export function BlockedNote({ person }: { person: string }): ReactNode {
+  const unblock = useMutation({ mutationFn: () => setBlocked(person, false) });
   return (
-    <>
-      <div className="flex flex-wrap items-center gap-2">
-        <p className="grow text-sm">
-          {circle
-            ? "You are invited to this circle."
-            : "This person would like to write to you. Until you accept, nothing shows to them as delivered."}
-        </p>
-        <Button variant="secondary" size="sm" disabled={answer.isPending} onClick={() => answer.mutate(false)}>
-          Decline
-        </Button>
-        <Button size="sm" disabled={answer.isPending} onClick={() => answer.mutate(true)}>
+    <div className="grid grid-cols-1 justify-items-center gap-2 rounded-2xl bg-muted p-3 text-center text-sm">
+      <p>
+        You have blocked <PersonName did={person} />. Their messages and calls do not reach you.
+      </p>
+      <Button size="sm" disabled={unblock.isPending} onClick={() => unblock.mutate()}>
+        Unblock
+      </Button>
+      <ErrorAlert error={unblock.error} />
+    </div>
+  );
+}
+
+/** Lets the user accept or decline a stranger's messages or an invitation, or block and report who has sent it. */
+export function RequestBar({ chat: { id, contact, evidence } }: { chat: Chat }): ReactNode {
+  const circle = findCircle(id);
+  const [dialog, setDialog] = useState<"block" | "report" | "decline">();
+  const onClose = () => setDialog(undefined);
+  const accept = useMutation({
+    mutationFn: () => (circle ? changeCircle(circle, { action: RosterAction.JOIN }) : answerContact(id, true)),
+  });
+  const renderButton = (label: string, opened: typeof dialog) => (
+    <Button variant="outline" size="sm" disabled={accept.isPending} onClick={() => setDialog(opened)}>
+      {label}
+    </Button>
+  );
+  return (
+    <div className="grid grid-cols-1 gap-2 rounded-2xl bg-muted p-3">
+      <p className="text-center text-sm">
+        {!circle && "This person would like to write to you. Until you accept, nothing shows to them as delivered."}
+        {circle && "You are invited to this circle"}
+        {circle && contact && (
+          <>
+            {" "}
+            by <Mention did={contact} />
+          </>
+        )}
+      </p>
+      <div className="mx-auto flex w-full max-w-sm gap-1.5 *:grow *:px-2">
+        {contact && renderButton("Block", "block")}
+        {contact && renderButton("Report", "report")}
+        {renderButton("Decline", "decline")}
+        <Button size="sm" disabled={accept.isPending} onClick={() => accept.mutate()}>
           {circle ? "Join" : "Accept"}
         </Button>
       </div>
-      <ErrorAlert error={answer.error} />
-    </>
+      <ErrorAlert error={accept.error} />
+      {dialog === "block" && contact && <BlockDialog person={contact} onClose={onClose} />}
+      {dialog === "report" && contact && <ReportPersonDialog person={contact} message={evidence} onClose={onClose} />}
+      {dialog === "decline" && <DeclineDialog id={id} onClose={onClose} />}
+    </div>
   );
 }

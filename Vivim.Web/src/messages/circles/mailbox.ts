@@ -1,6 +1,7 @@
 // Brings this device level with its person's mailbox. A circle that fails does not hold up the others.
 import { CircleKind, CircleRole } from "../../gen/vivim/v1/circle_pb.js";
 import { type MailboxItem, MailboxStatus } from "../../gen/vivim/v1/messaging_pb.js";
+import { getNodeTime } from "../../node/clock.ts";
 import { prove, proveCertified } from "../../node/facts.ts";
 import { decodeBody } from "../../outbox/entry.ts";
 import { enqueue, listEntries, type StoredEntry } from "../../outbox/outbox.ts";
@@ -188,7 +189,7 @@ async function readAll(session: Session): Promise<Set<string>> {
   await readEach((kind) => kind === CircleKind.NOTICES);
   await endCatchingUp(session);
   await confirmListed(session, items);
-  session.staging.add((transaction) => pruneJournal(transaction, findOldest(), Date.now()));
+  session.staging.add((transaction) => pruneJournal(transaction, findOldest(), getNodeTime()));
   if (hasArchives && hasOthers) {
     session.installation.prune();
     await noteSynchronization(session);

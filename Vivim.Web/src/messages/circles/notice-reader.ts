@@ -7,12 +7,11 @@ import { parse } from "../bytes.ts";
 import type { Verified } from "./payload-reader.ts";
 import type { Session } from "./session.ts";
 import { open } from "../crypto/boxes.ts";
-import { type Slot, Stage, STORES, type Transaction } from "../database.ts";
+import { STORES, type Transaction } from "../database.ts";
 import { checkEvent } from "../events/check.ts";
 import { decodeEvent, removeEvent } from "../events/table.ts";
 import { addReceipt, PREFIX_BYTES } from "../tables/delivery.ts";
 import { findGap } from "../tables/gaps.ts";
-import { findNewest } from "../tables/lineage.ts";
 import { addRequests } from "../tables/requests.ts";
 import { validateNotice } from "../notices/limits.ts";
 import { oweReceipt } from "../notices/receipts.ts";
@@ -78,15 +77,6 @@ async function accept(session: Session, { body, standing }: Verified, resend: Re
     recipients: isMessage ? placeholder?.record.recipients : [],
     isByFormerKey: standing.isFormer,
   });
-  session.add(record, Stage.delivered);
-  if (isMessage) session.staging.add((transaction) => markUnread(transaction, slot));
+  session.receive(record, event);
   await oweReceipt(session, record, event);
-}
-
-/** The user may have seen the placeholder, but has not read the message. */
-async function markUnread(transaction: Transaction, { conversation, sequence }: Slot): Promise<void> {
-  const store = transaction.objectStore("conversations");
-  const newest = await findNewest(transaction, conversation);
-  const state = await store.get(newest);
-  if ((state?.readOrder ?? 0) >= sequence) await store.put({ ...state, readOrder: Number(sequence) - 1 }, newest);
 }

@@ -28,8 +28,16 @@ import type { Session } from "./session.ts";
 /** An event's action, and its expiry. */
 export type EventDraft = MessageInitShape<typeof MessageEventSchema>;
 
-/** Checks an event, stores it, and returns its id. It calls no node, and needs no turn. */
-export async function enqueueEvent(conversation: string, draft: EventDraft): Promise<string> {
+let lastEnqueued: Promise<unknown> = Promise.resolve();
+
+/** Checks an event, stores it, and returns its id. It calls no node, and needs no turn. Events keep the order of the calls. */
+export function enqueueEvent(conversation: string, draft: EventDraft): Promise<string> {
+  const enqueued = lastEnqueued.then(() => storeEvent(conversation, draft));
+  lastEnqueued = enqueued.catch(() => undefined);
+  return enqueued;
+}
+
+async function storeEvent(conversation: string, draft: EventDraft): Promise<string> {
   const database = await getDatabase();
   const sent = create(MessageEventSchema, draft);
   sent.salt = randomBytes(SALT_BYTES);

@@ -12,8 +12,10 @@ import {
   ArchiveSegmentSchema,
   AudienceKeysSchema,
   MessageEventSchema,
+  type ReceivedEvent,
   ReceivedEventSchema,
 } from "../../gen/vivim/v1/message_pb.js";
+import { toNodeTime } from "../../node/clock.ts";
 import { didKey } from "../../protocol/did.ts";
 import { ensure, Invalid, equal, sha256, toHex } from "../../protocol/encoding.ts";
 import { parse } from "../bytes.ts";
@@ -27,6 +29,7 @@ import { MAX_SEQUENCE, validateEvent } from "../events/rules.ts";
 import type { Standing } from "../keys/chain-keys.ts";
 import { readNotice } from "./notice-reader.ts";
 import { oweReceipt } from "../notices/receipts.ts";
+import { noteHistory } from "../tables/marks.ts";
 import { type Entry, isAudience } from "./entry.ts";
 import { isSigner } from "./group-follower.ts";
 import type { LocalCircle } from "./local-circle.ts";
@@ -40,6 +43,9 @@ const MAX_FRIEND_KEYS = 64;
 
 /** A sender may need this long to notice a new installation. */
 const NOTICE_MS = 5 * 60_000;
+
+/** The estimate of the node's time lags by up to this. */
+const CLOCK_SLACK_MS = 2_000;
 
 /** Reads an entry's payload. One that is not in its epoch is out of its place, and must not touch the group. */
 export async function readPayload(
@@ -109,7 +115,7 @@ async function readEvent(session: Session, entry: Verified, plaintext: Uint8Arra
     ...nameReaders(event, roster, session.self),
     isByFormerKey: standing.isFormer,
   });
-  session.add(record, Stage.delivered);
+  session.receive(record, event);
   await oweReceipt(session, record, event);
 }
 
@@ -152,6 +158,8 @@ async function readSegment(
     circle.state.hasLockedEntries = true;
     return;
   }
+  const createdMs = toNodeTime(session.installation.state.createdMs);
+  const history: ReceivedEvent[] = [];
   for (const record of parse(ArchiveSegmentSchema, plaintext).events) {
     try {
       ensure(record.id === toHex(sha256(record.event)), "it has another id");
@@ -168,5 +176,7 @@ async function readSegment(
       { ...record, event: record.event.slice(), readers: record.readers?.slice(), isByFormerKey },
       Stage.archived,
     );
+    if (record.sequence / 1_000n < createdMs + CLOCK_SLACK_MS) history.push(record);
   }
+  if (history.length > 0) session.staging.add((transaction) => noteHistory(transaction, history));
 }

@@ -2,9 +2,9 @@
 import { requireSession } from "../../device/device.ts";
 import { publish } from "../../device/tabs.ts";
 import { CircleKind } from "../../gen/vivim/v1/circle_pb.js";
-import type { ReceivedEvent } from "../../gen/vivim/v1/message_pb.js";
+import type { MessageEvent, ReceivedEvent } from "../../gen/vivim/v1/message_pb.js";
 import { MailboxStatus } from "../../gen/vivim/v1/messaging_pb.js";
-import { toNodeTime } from "../../node/clock.ts";
+import { getNodeTime } from "../../node/clock.ts";
 import { didKey } from "../../protocol/did.ts";
 import { Invalid } from "../../protocol/encoding.ts";
 import { type Database, type Gap, readRecord, Stage } from "../database.ts";
@@ -17,6 +17,7 @@ import { Installation } from "../keys/installation.ts";
 import { listBlocked } from "../preference-copy.ts";
 import { getDatabase, LOCK, Staging } from "../store.ts";
 import { toSlotKey } from "../tables/gaps.ts";
+import { noteIfLate } from "../tables/marks.ts";
 import { hasGrantedKey } from "./granted-keys.ts";
 import { LocalCircle } from "./local-circle.ts";
 import { PageCache } from "./pages.ts";
@@ -130,10 +131,10 @@ export class Session {
     this.hasChanged = true;
   }
 
-  /** Stages an event, unless it has expired. A call judges its signals itself, by the node's clock. */
+  /** Stages an event, unless it has expired. A call judges its signals itself. */
   add(record: ReceivedEvent, stage: Stage): void {
     const { expiresMs, action } = decodeEvent(record);
-    if (expiresMs > 0n && expiresMs <= Date.now() && action.case !== "signal") return;
+    if (expiresMs > 0n && expiresMs <= getNodeTime() && action.case !== "signal") return;
     // An edit or a deletion also touches its target, and that one's other changes.
     const subjects = action.case === "message" ? [record.id, record.sequence] : [];
     this.staging.add((transaction) => addEvent(transaction, record, stage), ...subjects);
@@ -143,10 +144,18 @@ export class Session {
     }
   }
 
+  /** Stages an event from its sender's log or notice, as opposed to one from the user's own history. */
+  receive(record: ReceivedEvent, { action, sender }: MessageEvent): void {
+    if (action.case === "message" && sender !== this.self) {
+      this.staging.add((transaction) => noteIfLate(transaction, record), record.id);
+    }
+    this.add(record, Stage.delivered);
+  }
+
   /** Stages a gap and its placeholder, unless the entry has expired or was not meant for the user. */
   noteUnreadable({ kind, state }: LocalCircle, entry: Verified): void {
     const { sender, key, expiresMs } = entry.body;
-    if (expiresMs > 0n && expiresMs <= toNodeTime(Date.now())) return;
+    if (expiresMs > 0n && expiresMs <= getNodeTime()) return;
     if (kind === CircleKind.FRIENDS && !hasGrantedKey(state, entry)) return;
     const placeholder = describeGap(entry, this.self);
     const slot = { conversation: placeholder.conversation, sender, sequence: entry.sequence };

@@ -23,6 +23,17 @@ export function isKeyChange({ type, metadata }: SocialMessage): boolean {
   return type === MessageType.SYSTEM && metadata?.action === KEY_CHANGE;
 }
 
+/** Whether a message invites a person to its circle. */
+export function isInvitation({ type, metadata }: SocialMessage, person: string): boolean {
+  const { action, persons } = metadata ?? {};
+  return type === MessageType.SYSTEM && action === "invite" && Array.isArray(persons) && persons.includes(person);
+}
+
+/** Whether somebody has written a message, even if only its placeholder is here. */
+export function isWritten({ type, metadata }: SocialMessage): boolean {
+  return type !== MessageType.SYSTEM || metadata?.action === "gap";
+}
+
 /** Tells a verified change of a roster, or of its name. */
 export function describeChange({ id, body, sequence, standing }: Verified): ReceivedEvent {
   const change = body.content.case === "change" ? body.content.value : undefined;

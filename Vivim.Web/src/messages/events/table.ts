@@ -7,6 +7,7 @@ import {
   type ReceivedEvent,
   SocialMessageSchema,
 } from "../../gen/vivim/v1/message_pb.js";
+import { getNodeTime } from "../../node/clock.ts";
 import { sha256, toHex } from "../../protocol/encoding.ts";
 import { EMPTY } from "../bytes.ts";
 import {
@@ -23,6 +24,7 @@ import { removeDelivery } from "../tables/delivery.ts";
 import { findGap } from "../tables/gaps.ts";
 import { dropPayload } from "../tables/journal.ts";
 import { linkLineage, listLineage } from "../tables/lineage.ts";
+import { changeState, joinStates, readState } from "../tables/marks.ts";
 
 /** A call's signal is erased after this time, whatever its sender's clock or this device's says. */
 const KEEP_SIGNAL_MS = 90_000;
@@ -55,6 +57,8 @@ export async function addEvent(transaction: Transaction, record: ReceivedEvent, 
     await events.put(known);
   }
   if (known && (known.stage >= stage || known.record.conversation !== record.conversation)) return;
+  const hasText = action.case === "message" || action.case === "edit";
+  if (!known && hasText && stage !== Stage.outbox && (await isInDeletedHistory(transaction, record))) return;
   const row = createRow(known?.stage === Stage.delivered ? known.record : record, stage);
   const target = row.target ?? record.id;
   const author = { sender, lineage: await listLineage(transaction, record.conversation) };
@@ -86,13 +90,16 @@ export async function continueConversation(transaction: Transaction, former: str
     }
   }
   const states = transaction.objectStore("conversations");
-  await states.put({ ...(await states.get(former)), ...(await states.get(newest)) }, newest);
+  await states.put(joinStates(await states.get(former), await states.get(newest)), newest);
   await states.delete(former);
+  const { deletedOrder } = await readState(transaction, newest);
+  if (deletedOrder) await removeThrough(transaction, lineage, deletedOrder);
 }
 
 /** Adds a gap with its placeholder, unless the device has the entry's event. */
 export async function openGap(transaction: Transaction, gap: Gap, placeholder: ReceivedEvent): Promise<void> {
   if ((await findCarried(transaction, gap.slot)) || (await findGap(transaction, gap.slot))) return;
+  if (await isInDeletedHistory(transaction, placeholder)) return;
   await addEvent(transaction, placeholder, Stage.archived);
   await transaction.objectStore("gaps").put(gap);
 }
@@ -129,6 +136,26 @@ export async function removeEvent(transaction: Transaction, id: string): Promise
   await releaseAttachments(transaction, id);
 }
 
+/** Removes a conversation's messages up to a sequence, and the failed ones. No log or archive brings them back. */
+export async function eraseHistory(transaction: Transaction, conversation: string, through: number): Promise<void> {
+  await changeState(transaction, conversation, ({ deletedOrder = 0 }) => ({
+    deletedOrder: Math.max(deletedOrder, through),
+    summary: undefined,
+  }));
+  const lineage = await listLineage(transaction, conversation);
+  await removeThrough(transaction, lineage, through);
+  for (const id of await transaction.objectStore("failures").getAllKeys()) {
+    const failed = await transaction.objectStore("events").get(id);
+    if (failed?.stage === Stage.outbox && lineage.includes(failed.record.conversation))
+      await removeEvent(transaction, id);
+  }
+}
+
+/** Whether an event's time is over, by the node's clock. */
+export function isExpired({ expiry }: EventRow): boolean {
+  return expiry !== undefined && expiry <= getNodeTime();
+}
+
 /** Notes that the archive has some events. */
 export async function markArchived(transaction: Transaction, ids: string[]): Promise<void> {
   const events = transaction.objectStore("events");
@@ -161,6 +188,22 @@ export async function listOutbox(database: Database): Promise<ReceivedEvent[]> {
   return rows.map(({ record }) => record).filter(({ id }) => !failed.has(id));
 }
 
+async function isInDeletedHistory(transaction: Reading, { conversation, sequence }: ReceivedEvent): Promise<boolean> {
+  const { deletedOrder } = await readState(transaction, conversation);
+  return deletedOrder !== undefined && Number(sequence) <= deletedOrder;
+}
+
+async function removeThrough(transaction: Transaction, lineage: string[], through: number): Promise<void> {
+  const index = transaction.objectStore("events").index("message");
+  for (const one of lineage) {
+    const rows = await index.getAll(IDBKeyRange.bound([one], [one, through]));
+    const records = rows.filter(({ stage }) => stage !== Stage.outbox).map(({ record }) => record);
+    await Promise.all(
+      records.flatMap((record) => [removeEvent(transaction, record.id), dropPayload(transaction, record)]),
+    );
+  }
+}
+
 function isSystem({ action }: MessageEvent): boolean {
   return action.case === "message" && action.value.type === MessageType.SYSTEM;
 }
@@ -184,7 +227,7 @@ export function createRow(record: ReceivedEvent, stage: Stage): EventRow {
   if (action.case === "message" && action.value.isPost) row.post = order;
   // What expires is never archived.
   if (stage === Stage.outbox || (stage === Stage.delivered && expiresMs === 0n)) row.open = [stage, order];
-  if (expiresMs > 0n) row.expiry = action.case === "signal" ? Date.now() + KEEP_SIGNAL_MS : Number(expiresMs);
+  if (expiresMs > 0n) row.expiry = action.case === "signal" ? getNodeTime() + KEEP_SIGNAL_MS : Number(expiresMs);
   return row;
 }
 

@@ -2,6 +2,7 @@
 import { create, toBinary } from "@bufbuild/protobuf";
 import { CircleRole } from "../../gen/vivim/v1/circle_pb.js";
 import { type Resend, ResendSchema } from "../../gen/vivim/v1/message_pb.js";
+import { getNodeTime } from "../../node/clock.ts";
 import { EMPTY } from "../bytes.ts";
 import { MAX_NOTICE_BYTES } from "../circles/entry.ts";
 import { roleOf } from "../circles/roster.ts";
@@ -33,7 +34,7 @@ export async function prepareAnswer(
   const record = await findCarried(transaction, slot);
   if (!record) return undefined;
   const { expiresMs } = decodeEvent(record);
-  if (expiresMs > 0n && expiresMs <= Date.now()) return undefined;
+  if (expiresMs > 0n && expiresMs <= getNodeTime()) return undefined;
   if (!isMeantFor(record, person) || (await isOnlyInvited(transaction, request))) return undefined;
   const isDeleted = isErased(record);
   if (!isDeleted && (await mayHideDeletion(transaction, slot))) return undefined;

@@ -1,6 +1,7 @@
 // Confirms to their senders the messages that this device has decrypted: docs/spec/delivery.md#receipts.
 import { CircleKind, type Roster } from "../../gen/vivim/v1/circle_pb.js";
 import type { MessageEvent, ReceivedEvent } from "../../gen/vivim/v1/message_pb.js";
+import { getNodeTime } from "../../node/clock.ts";
 import { concat, fromHex } from "../../protocol/encoding.ts";
 import { chunk } from "../bytes.ts";
 import type { Session } from "../circles/session.ts";
@@ -23,7 +24,7 @@ export async function oweReceipt(session: Session, record: ReceivedEvent, event:
   const { id, conversation } = record;
   const { action, sender, expiresMs } = event;
   if (action.case !== "message" || sender === session.self || isOfFriends(conversation)) return;
-  if (expiresMs > 0n && expiresMs <= Date.now()) return;
+  if (expiresMs > 0n && expiresMs <= getNodeTime()) return;
   const circle = findCircle(conversation);
   if (circle && !hasReceipts((await session.getCircle(circle)).state.roster)) return;
   session.staging.add((transaction) => transaction.objectStore("owed").put({ id, conversation, sender }), id);

@@ -6,8 +6,34 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { text as readText } from "node:stream/consumers";
 import { expect, type Locator, type Page } from "@playwright/test";
+import { expectAccessible, expectNoOverflow, readCopyable, readDid, test } from "../fixtures.ts";
 import type { TestNode } from "./node.ts";
 import { findButton } from "./social.ts";
+
+/** The options of a context that is a phone. */
+export const PHONE = { viewport: { width: 390, height: 780 }, isMobile: true, hasTouch: true };
+
+/** Checks the page with axe, and leaves a screenshot in the test's folder. */
+export async function inspect(page: Page, name: string): Promise<void> {
+  await page.screenshot({ path: test.info().outputPath(`${name}.png`) });
+  await expectAccessible(page);
+  await expectNoOverflow(page);
+}
+
+/** The open chat's text box. */
+export function findBox(page: Page): Locator {
+  return page.getByRole("textbox", { name: "Message", exact: true });
+}
+
+/** A chat's row in the list. */
+export function findChat(page: Page, text: string): Locator {
+  return page.getByRole("navigation", { name: "Chats" }).getByRole("link").filter({ hasText: text });
+}
+
+/** The count of unread messages in that row. */
+export function findUnread(page: Page, text: string): Locator {
+  return findChat(page, text).getByRole("img", { name: "unread" });
+}
 
 /** The open chat's messages that contain a text. */
 export function findMessage(page: Page, text: string | RegExp): Locator {
@@ -51,11 +77,68 @@ export function findCard(page: Page, title: string): Locator {
   return page.getByRole("region", { name: title }).last();
 }
 
-/** Types into the open chat, and presses Enter. */
+/** Types into the open chat, and sends it by Enter, or on a touch screen by the button. */
 export async function say(page: Page, text: string): Promise<void> {
-  await page.getByRole("textbox", { name: "Message", exact: true }).fill(text);
+  await findBox(page).fill(text);
   await expect(findButton(page, "Send")).toBeEnabled();
-  await page.keyboard.press("Enter");
+  if (await page.evaluate(() => matchMedia("(pointer: coarse)").matches)) await findButton(page, "Send").tap();
+  else await page.keyboard.press("Enter");
+}
+
+/** Says each text once the one before has left. */
+export async function sayAll(page: Page, texts: string[]): Promise<void> {
+  for (const text of texts) {
+    await say(page, text);
+    await expectState(page, text, /^(Sent|Delivered)/);
+  }
+}
+
+/** Opens a chat between two people on both sides, with one message that is accepted. */
+export async function startChat(first: Page, second: Page): Promise<void> {
+  const [firstDid, secondDid] = await Promise.all([readDid(first), readDid(second)]);
+  await Promise.all([first.goto(`/chat/${secondDid}`), second.goto(`/chat/${firstDid}`)]);
+  await say(first, "Good morning");
+  await findButton(second, "Accept").click();
+  await expect(findButton(second, "Accept")).toBeHidden();
+}
+
+/** Answers the open question, which must name what would be lost. */
+export async function confirm(page: Page, button: string, loss = ""): Promise<void> {
+  const question = page.getByRole("alertdialog");
+  await expect(question).toContainText(loss);
+  await findButton(question, button).click();
+  await expect(question).toBeHidden();
+}
+
+/** Makes the page believe that its tab is out of sight, or back. A headless browser hides none. */
+export async function setHidden(page: Page, isHidden: boolean): Promise<void> {
+  await page.evaluate((value) => {
+    Object.defineProperty(document, "hidden", { value, configurable: true });
+    document.dispatchEvent(new Event("visibilitychange"));
+  }, isHidden);
+}
+
+/** Whoever approves a new device: the page that has the signing key, or a function. */
+type Approver = Page | { did: string; approve: (request: string) => Promise<unknown> };
+
+/** Signs a blank page in as a further device. */
+export async function addDevice(approver: Approver, page: Page): Promise<void> {
+  const did = "did" in approver ? approver.did : await readDid(approver);
+  await page.goto("/sign-in/approval");
+  await page.getByLabel("Your name or DID").fill(did);
+  await page.getByRole("button", { name: new RegExp(`${did}|Continue with this DID`) }).click();
+  const request = await readCopyable(page, "Device request");
+  if ("approve" in approver) {
+    await approver.approve(request);
+  } else {
+    await approver.goto("/settings");
+    await findButton(approver, "Approve a device").click();
+    await approver.getByLabel("Device request").fill(request);
+    await approver.getByLabel("Device name").fill("phone");
+    await approver.getByLabel("shows the same digits").check();
+    await findButton(approver, "Approve").click();
+  }
+  await expect(page).toHaveURL("/");
 }
 
 /** Writes into the open chat while offline. Returns the statuses of the batches with which the messages then leave. */
@@ -83,7 +166,7 @@ export async function askAssistant(page: Page, text: string): Promise<void> {
 
 /** Opens a chat of the list. */
 export async function openChat(page: Page, name: string): Promise<void> {
-  await page.getByRole("navigation", { name: "Chats" }).getByRole("link").filter({ hasText: name }).click();
+  await findChat(page, name).click();
 }
 
 /** Chooses an item of a menu. */

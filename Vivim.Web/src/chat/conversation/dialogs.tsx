@@ -1,0 +1,126 @@
+// The questions before a step that loses messages or ends a contact. Each says what is lost.
+import { lazy, type ReactNode, Suspense, useState } from "react";
+import { navigate } from "wouter/use-browser-location";
+import { requireSession } from "../../device/device.ts";
+import { CircleKind, CircleRole, type Roster, RosterAction } from "../../gen/vivim/v1/circle_pb.js";
+import { PreferenceKind } from "../../gen/vivim/v1/social_pb.js";
+import { listJoined, roleOf } from "../../messages/circles/roster.ts";
+import { findCircle } from "../../messages/events/conversation.ts";
+import type { Message } from "../../messages/events/view.ts";
+import { answerContact, changeCircle, sync } from "../../messages/operations.ts";
+import { setPreference } from "../../moderation/preferences.ts";
+import { ReportDialog } from "../../moderation/ReportDialog.tsx";
+import { throwLoadError } from "../../node/errors.ts";
+import { requestSync } from "../../sync/background.ts";
+import { deleteChat } from "../../sync/chats.ts";
+import { ConfirmDialog } from "../../ui/confirm-dialog.tsx";
+import { usePersonLabel } from "../ChatIdentity.tsx";
+import { discardDraft } from "../ThreadFrame.tsx";
+
+const ChoiceDialog = lazy(() => import("../report/ChoiceDialog.tsx").catch(throwLoadError));
+
+type Closing = { onClose: () => void };
+
+/** Sets or lifts a block. The mailbox then hides the person's conversation, or lists it again. */
+export async function setBlocked(person: string, isBlocked: boolean): Promise<void> {
+  await setPreference(PreferenceKind.BLOCK, person, isBlocked ? "on" : "");
+  sync().catch(console.warn);
+}
+
+/** Asks before a block. */
+export function BlockDialog({ person, onClose }: Closing & { person: string }): ReactNode {
+  return (
+    <ConfirmDialog
+      title={`Block ${usePersonLabel(person)}?`}
+      description="You get no messages or calls from them, in circles either, and your chat with them leaves the list. What they send during the block is lost, even if you unblock them later. They are not told."
+      confirmLabel="Block"
+      onConfirm={() => setBlocked(person, true)}
+      onClose={onClose}
+    />
+  );
+}
+
+/** Reports a person, with messages of the user's choice if `message` is one of theirs. */
+export function ReportPersonDialog({
+  person,
+  message,
+  onClose,
+}: Closing & { person: string; message?: Message }): ReactNode {
+  // A message that arrives meanwhile must not change what the user has ticked.
+  const [reported] = useState(message);
+  if (!reported) return <ReportDialog title="Report account" target={person} onClose={onClose} />;
+  return (
+    <Suspense>
+      <ChoiceDialog message={reported} onClose={onClose} />
+    </Suspense>
+  );
+}
+
+/** Asks before a stranger's request or an invitation is declined. */
+export function DeclineDialog({ id, onClose }: Closing & { id: string }): ReactNode {
+  const circle = findCircle(id);
+
+  async function decline(): Promise<void> {
+    await (circle ? changeCircle(circle, { action: RosterAction.LEAVE }) : answerContact(id, false));
+    navigate("/chat");
+  }
+
+  return (
+    <ConfirmDialog
+      title={circle ? "Decline this invitation?" : "Decline this request?"}
+      description={
+        circle
+          ? "You lose the invitation, and the members see that you have left. Unless the circle is public, you need a new one to join."
+          : "This chat leaves the list, and you see no further messages from this person until you write to them. They are not told."
+      }
+      confirmLabel="Decline"
+      onConfirm={decline}
+      onClose={onClose}
+    />
+  );
+}
+
+/** Asks before the user leaves a circle. */
+export function LeaveDialog({ roster, onClose }: Closing & { roster: Roster }): ReactNode {
+  const role = roleOf(roster, requireSession().did);
+  const rights =
+    role === CircleRole.OWNER
+      ? "An admin or another member becomes its owner."
+      : role === CircleRole.ADMIN && "You lose your role as an admin.";
+  const isPublic = roster.terms?.kind === CircleKind.PUBLIC;
+  const effects =
+    listJoined(roster).length === 1
+      ? ["You are its last member, so the circle ends for good."]
+      : [rights, !isPublic && "To come back, you need a new invitation."];
+  return (
+    <ConfirmDialog
+      title="Leave this circle?"
+      description={["You keep its messages so far, and get no further ones.", ...effects].filter(Boolean).join(" ")}
+      confirmLabel="Leave"
+      onConfirm={() => changeCircle(roster.circle, { action: RosterAction.LEAVE })}
+      onClose={onClose}
+    />
+  );
+}
+
+/** Asks before a chat is deleted. `isMember` says that it is a circle in which the user stays. */
+export function DeleteDialog({ id, isMember, onClose }: Closing & { id: string; isMember: boolean }): ReactNode {
+  async function remove(): Promise<void> {
+    await deleteChat(id);
+    void requestSync();
+    discardDraft(id);
+    navigate("/chat", { replace: true });
+  }
+
+  const lost = findCircle(id) ? "messages, posts and files" : "messages and files";
+  const next = isMember ? "You stay in the circle, and its next message" : "A new message";
+  return (
+    <ConfirmDialog
+      title="Delete this chat?"
+      description={`Its ${lost} are erased in all your browsers, and you cannot get them back. The others keep theirs. ${next} starts the chat again.`}
+      confirmLabel="Delete"
+      onConfirm={remove}
+      onClose={onClose}
+    />
+  );
+}

@@ -1,0 +1,29 @@
+// A chat's mute is a preference at the operator, since the node must not push for that chat.
+import { PreferenceKind } from "../gen/vivim/v1/social_pb.js";
+import { setPreference } from "../moderation/preferences.ts";
+import { STORES } from "./database.ts";
+import type { Conversation } from "./history.ts";
+import { readPreferences } from "./preference-copy.ts";
+import { getDatabase } from "./store.ts";
+import { listLineage } from "./tables/lineage.ts";
+
+/** The moved circles whose mute this tab has tried to pass on. */
+const carried = new Set<string>();
+
+/** Mutes or unmutes a chat on all of the user's devices. It needs the node. */
+export async function setMuted(conversation: string, isMuted: boolean): Promise<void> {
+  const lineage = await listLineage((await getDatabase()).transaction(STORES), conversation);
+  for (const name of isMuted ? lineage.slice(0, 1) : lineage) {
+    await setPreference(PreferenceKind.PUSH, name, isMuted ? "off" : "");
+  }
+}
+
+/** Mutes the successors of muted circles, which the node knows under other ids. */
+export async function carryMutes(conversations: Conversation[]): Promise<void> {
+  for (const { id, isMuted, formerIds } of conversations) {
+    if (!isMuted || formerIds.length === 0 || carried.has(id)) continue;
+    carried.add(id);
+    const isNamed = (await readPreferences()).some(({ kind, name }) => kind === PreferenceKind.PUSH && name === id);
+    if (!isNamed) await setMuted(id, true);
+  }
+}

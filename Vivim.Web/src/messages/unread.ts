@@ -1,0 +1,74 @@
+// Decides which messages are unread: docs/reference/web.md#unread-messages.
+import { requireSession } from "../device/device.ts";
+import { type MessageEvent, MessageType, type SocialMessage } from "../gen/vivim/v1/message_pb.js";
+import { type ConversationState, type EventRow, type Reading, Stage } from "./database.ts";
+import { isInvitation, isWritten } from "./events/system-messages.ts";
+import { decodeEvent, isExpired } from "./events/table.ts";
+import { listLineage } from "./tables/lineage.ts";
+import { listPreview } from "./tables/preview.ts";
+
+/** `rows` has the oldest first. `readThrough` is the read mark, or the user's last answer if that is further. */
+export type Unread = { rows: EventRow[]; readThrough: number };
+
+/** `limit` ends the search once it has found so many. `isInvited` makes the user's invitation count. */
+type Options = { limit: number; isInvited: boolean };
+
+const orderOf = ({ record }: EventRow) => Number(record.sequence);
+
+/** Finds a conversation's unread messages. Its cost does not depend on how many are read. */
+export async function findUnread(
+  reading: Reading,
+  conversation: string,
+  { readOrder, historyOrder, deletedOrder = 0, late = [] }: ConversationState,
+  { limit, isInvited }: Options,
+): Promise<Unread> {
+  const events = reading.objectStore("events");
+  const lineage = await listLineage(reading, conversation);
+  const found = new Map<string, EventRow>();
+  let readThrough = Math.max(readOrder ?? historyOrder ?? 0, deletedOrder);
+
+  async function consider(row: EventRow): Promise<void> {
+    const event = decodeEvent(row.record);
+    if (isAnswer(row, event)) {
+      // An answer that has waited offline says nothing of what came meanwhile.
+      readThrough = Math.max(readThrough, Math.min(orderOf(row), Number(event.timestampMs) * 1_000));
+    } else if (await isNews(reading, row, event, isInvited)) {
+      found.set(row.record.id, row);
+    }
+  }
+
+  for (const row of await listPreview(reading)) {
+    if (lineage.includes(row.record.conversation) && orderOf(row) > readThrough) await consider(row);
+  }
+  for (const one of lineage) {
+    const range = IDBKeyRange.bound([one, readThrough], [one, Infinity], true);
+    for await (const { value } of events.index("message").iterate(range, "prev")) {
+      if (orderOf(value) <= readThrough || found.size >= limit) break;
+      await consider(value);
+    }
+  }
+  for (const row of await Promise.all(late.map((id) => events.get(id)))) if (row) await consider(row);
+  const rows = [...found.values()].filter((row) => orderOf(row) > readThrough || late.includes(row.record.id));
+  return { rows: rows.sort((a, b) => orderOf(a) - orderOf(b)), readThrough };
+}
+
+function toMessage({ action }: MessageEvent): SocialMessage | undefined {
+  return action.case === "message" ? action.value : undefined;
+}
+
+/** Who writes in a chat has read it. A post comes from the feed, and what expires would take its effect along. */
+function isAnswer({ stage }: EventRow, event: MessageEvent): boolean {
+  const message = toMessage(event);
+  if (!message || event.sender !== requireSession().did || stage === Stage.outbox) return false;
+  return isWritten(message) && !message.isPost && !message.content?.ai && event.expiresMs === 0n;
+}
+
+async function isNews(reading: Reading, row: EventRow, event: MessageEvent, isInvited: boolean): Promise<boolean> {
+  const self = requireSession().did;
+  const message = toMessage(event);
+  if (!message || event.sender === self || message.isDeleted || isExpired(row)) return false;
+  if (message.type !== MessageType.CALL) return isWritten(message) || (isInvited && isInvitation(message, self));
+  // One of the user's devices has answered or declined it.
+  const changes = await reading.objectStore("events").index("target").getAll(row.record.id);
+  return !changes.some(({ record }) => decodeEvent(record).sender === self);
+}

@@ -1,0 +1,62 @@
+// Decides when read marks leave this browser, and when it looks for those of the other devices.
+import { subscribe } from "../device/tabs.ts";
+import { coalesce } from "../messages/coalesce.ts";
+import { unreadChats } from "../messages/summary.ts";
+import { equal } from "../protocol/encoding.ts";
+import { applyChats, saveReadMarks } from "./chats.ts";
+import { toDigest } from "./digest.ts";
+import { readState } from "./replica.ts";
+import { fetchDigest } from "./session.ts";
+
+/** Scrolling moves a mark many times, and each operation stays in the log for ever. */
+const SAVE_DELAY_MS = 1_000;
+const SAVE_PAUSE_MS = 5_000;
+
+const POLL_MS = 3_000;
+const HIDDEN_POLL_MS = 10_000;
+
+/** Keeps the chats of this browser and of the user's other ones alike. */
+export function watchChats(requestSync: () => Promise<void>): void {
+  const apply = coalesce(() => applyChats().catch(console.warn));
+  let timer: number | undefined;
+  let savedMs = -Infinity;
+
+  async function save(): Promise<void> {
+    clearTimeout(timer);
+    timer = undefined;
+    if (!(await saveReadMarks().catch(console.warn))) return;
+    savedMs = performance.now();
+    await requestSync();
+  }
+
+  function schedule(): void {
+    timer ??= window.setTimeout(save, Math.max(SAVE_DELAY_MS, savedMs + SAVE_PAUSE_MS - performance.now()));
+  }
+
+  subscribe("replicaChanged", () => apply().then(schedule));
+  subscribe("messagesChanged", schedule);
+  // A phone may stop the page as soon as it is out of sight.
+  document.addEventListener("visibilitychange", () => document.hidden && timer !== undefined && void save());
+  void apply().then(schedule);
+  void poll(requestSync);
+}
+
+/** The replica has no stream. Comparing digests is one small call, made only while another device's change would show. */
+async function poll(requestSync: () => Promise<void>): Promise<never> {
+  let handled: Uint8Array = new Uint8Array();
+  for (;;) {
+    await new Promise((resolve) => setTimeout(resolve, document.hidden ? HIDDEN_POLL_MS : POLL_MS));
+    const showsChats = !document.hidden && location.pathname.startsWith("/chat");
+    if (!showsChats && unreadChats.get() === 0) continue;
+    try {
+      const own = toDigest(await readState());
+      const theirs = await fetchDigest(own);
+      // Digests that stay unequal, as with a full quota, must not start one synchronisation after another.
+      if (equal(theirs, own) || equal(theirs, handled)) continue;
+      handled = theirs;
+      await requestSync();
+    } catch {
+      // The node is away, or refuses this browser. The chat and Settings say so.
+    }
+  }
+}

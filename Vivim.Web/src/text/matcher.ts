@@ -1,0 +1,29 @@
+// Searching in this browser's own texts, whatever their case and their accents.
+
+const fold = (text: string) =>
+  text
+    .normalize("NFKD")
+    .replace(/[\u0300-\u036f\ufe0f]/g, "")
+    .toLowerCase()
+    .replaceAll("ß", "ss")
+    .replaceAll("ς", "σ")
+    .replaceAll("’", "'");
+
+const splitWords = (query: string) => fold(query).split(/\s+/).filter(Boolean);
+
+/** Returns a test of whether a text has all words of a query, also within longer words. A blank query matches nothing. */
+export function createMatcher(query: string): (text: string) => boolean {
+  const words = splitWords(query);
+  return (text) => {
+    const folded = fold(text);
+    return words.length > 0 && words.every((word) => folded.includes(word));
+  };
+}
+
+/** Drops the start of a text, so that the first match shows within a short line. */
+export function skipToMatch(text: string, query: string): string {
+  const wanted = splitWords(query);
+  const words = text.split(/\s+/);
+  const start = words.findIndex((word) => wanted.some((one) => fold(word).includes(one))) - 2;
+  return start > 0 ? `…${words.slice(start).join(" ")}` : text;
+}

@@ -1,0 +1,256 @@
+// What counts as unread, and how marks, deletions and timers travel through the replica.
+import "fake-indexeddb/auto";
+import { deepEqual, equal, ok } from "node:assert/strict";
+import { test } from "node:test";
+import type { MessageInitShape } from "@bufbuild/protobuf";
+import { CircleKind, CircleRole } from "../src/gen/vivim/v1/circle_pb.js";
+import {
+  CallOutcome,
+  type MessageEventSchema,
+  MessageType,
+  type ReceivedEvent,
+} from "../src/gen/vivim/v1/message_pb.js";
+import { MailboxStatus } from "../src/gen/vivim/v1/messaging_pb.js";
+import { randomBytes } from "../src/messages/bytes.ts";
+import { Stage } from "../src/messages/database.ts";
+import { fetchAndSyncClock, getNodeTime } from "../src/node/clock.ts";
+import { keyFromSeed } from "../src/protocol/signing.ts";
+import { device } from "./support/fake-device.ts";
+import { createId, createPerson, createRecord, createRoster, say } from "./support/messages.ts";
+
+const { enqueueEvent } = await import("../src/messages/circles/outbox.ts");
+const { Session } = await import("../src/messages/circles/session.ts");
+const { describeKeyChange } = await import("../src/messages/events/system-messages.ts");
+const { continueConversation, decodeEvent } = await import("../src/messages/events/table.ts");
+const { eraseExpired } = await import("../src/messages/expiry.ts");
+const { listConversations, listMessages, markRead, readSettings } = await import("../src/messages/history.ts");
+const { searchMessages } = await import("../src/messages/search.ts");
+const { commit } = await import("../src/messages/store.ts");
+const { noteHistory } = await import("../src/messages/tables/marks.ts");
+const { readWindow } = await import("../src/messages/window.ts");
+const { applyChats, deleteChat, saveReadMarks, setArchived, setTimer } = await import("../src/sync/chats.ts");
+const { getValue } = await import("../src/sync/register.ts");
+const { noteOutcome, openReplica, readEntry } = await import("../src/sync/replica.ts");
+
+type Fields = MessageInitShape<typeof MessageEventSchema>;
+
+const HOUR_MS = 3_600_000;
+const SELF = createPerson();
+
+device.session = { did: SELF, key: await keyFromSeed(randomBytes(32)), isConfirmed: true };
+const session = await Session.begin();
+await noteOutcome({ syncedMs: 1 });
+let sequence = 0n;
+
+async function createChat() {
+  const peer = createPerson();
+  const circle = await session.getCircle(createId());
+  circle.state.roster = createRoster(CircleKind.DIRECT, [peer, CircleRole.MEMBER], [SELF, CircleRole.MEMBER]);
+  circle.state.roster.terms!.peer = SELF;
+  circle.state.status = MailboxStatus.ACTIVE;
+  await session.save(circle);
+
+  function write(fields: Fields): ReceivedEvent {
+    sequence += 1_000n;
+    return createRecord({ sender: peer, timestampMs: sequence / 1_000n, ...fields }, { conversation: peer, sequence });
+  }
+
+  async function receive(record: ReceivedEvent): Promise<ReceivedEvent> {
+    session.receive(record, decodeEvent(record));
+    await session.staging.commit();
+    return record;
+  }
+
+  const show = async () => (await listConversations()).find(({ id }) => id === peer)!;
+  return {
+    id: peer,
+    write,
+    receive,
+    show,
+    add: (fields: Fields) => receive(write(fields)),
+    hear: (text: string) => receive(write({ action: say(text) })),
+    count: async () => (await show()).unreadCount,
+    listTexts: async () => (await listMessages(peer, 100)).map(({ content }) => content.text),
+    readMark: async () => getValue(await readEntry("reads", `chat:${peer}`)),
+  };
+}
+
+/** Stores concurrent writes of other devices. */
+async function receiveEntry(document: string, name: string, ...values: string[]): Promise<void> {
+  const live = values.map((value) => ({ id: createId(), clock: 1n, value }));
+  await (await openReplica()).put("registers", { key: [document, name, ""], live, replaced: new Set() });
+  await applyChats();
+}
+
+test("reactions, edits, lines and the user's own posts neither add to the count nor clear it", async () => {
+  const chat = await createChat();
+  const { id: target } = await chat.hear("one");
+  await chat.hear("two");
+  await chat.add({ action: { case: "react", value: { target, emoji: "👍" } } });
+  await chat.add({ action: { case: "edit", value: { target, text: "One" } } });
+  await chat.receive(describeKeyChange(chat.id, chat.id, "key", ++sequence));
+  for (const own of [{ isPost: true }, { content: { text: "Hm", ai: "helper" } }]) {
+    await chat.add({ sender: SELF, action: { case: "message", value: { type: MessageType.TEXT, ...own } } });
+  }
+  equal(await chat.count(), 2);
+
+  await chat.add({ action: { case: "delete", value: { target } } });
+  equal(await chat.count(), 1);
+});
+
+test("a call is unread until one of the user's devices has answered it", async () => {
+  const chat = await createChat();
+  await chat.hear("Call me");
+  const { id: target } = await chat.add({ action: { case: "message", value: { type: MessageType.CALL, call: {} } } });
+  equal(await chat.count(), 2);
+  await chat.add({ sender: SELF, action: { case: "report", value: { target, outcome: CallOutcome.ANSWERED } } });
+  equal(await chat.count(), 1);
+});
+
+test("an answer from another device reads what came before it was written", async () => {
+  const chat = await createChat();
+  const { sequence: first } = await chat.hear("Lunch?");
+  await chat.hear("Or dinner?");
+  await chat.add({ sender: SELF, action: say("Yes"), timestampMs: first / 1_000n });
+  equal(await chat.count(), 1);
+  await chat.add({ sender: SELF, action: say("Dinner") });
+  equal(await chat.count(), 0);
+});
+
+test("a message that arrives above what was seen here is unread, and one read elsewhere is not", async () => {
+  const chat = await createChat();
+  const late = chat.write({ action: say("resent") });
+  const seen = await chat.hear("seen");
+  await markRead(chat.id, [seen]);
+  await chat.receive(seen);
+  await chat.receive(late);
+  deepEqual((await readWindow(chat.id, { anchor: undefined, earlier: 5, later: 5 })).unread, [
+    { id: late.id, sequence: late.sequence },
+  ]);
+  await markRead(chat.id, [late]);
+  equal((await chat.show()).readOrder, Number(seen.sequence));
+
+  const readElsewhere = chat.write({ action: say("read on the laptop") });
+  await receiveEntry("reads", `chat:${chat.id}`, `${readElsewhere.sequence}:0`);
+  await chat.receive(readElsewhere);
+  equal(await chat.count(), 0);
+});
+
+test("a new device's history is read, unless a shared mark says otherwise", async () => {
+  const chat = await createChat();
+  const history = [await chat.hear("one"), await chat.hear("two")];
+  await commit((transaction) => noteHistory(transaction, history));
+  equal(await chat.count(), 0);
+  await receiveEntry("reads", `chat:${chat.id}`, "0:0", "no cursor", `${history[0]?.sequence}:0`);
+  equal(await chat.count(), 1);
+});
+
+test("a mark is shared once, and not if an answer says as much", async () => {
+  const chat = await createChat();
+  const first = await chat.hear("one");
+  await saveReadMarks();
+  equal(await chat.readMark(), "0:0");
+  await markRead(chat.id, [first]);
+  ok(await saveReadMarks());
+  ok(!(await saveReadMarks()));
+
+  await markRead(chat.id, [await chat.hear("two")]);
+  await chat.add({ sender: SELF, action: say("three") });
+  ok(!(await saveReadMarks()));
+  equal(await chat.readMark(), `${first.sequence}:0`);
+});
+
+test("a deleted chat takes nothing back from the archive, and only a written message revives it", async () => {
+  const chat = await createChat();
+  const old = await chat.hear("secret");
+  const edit = await chat.add({ action: { case: "edit", value: { target: old.id, text: "Secret" } } });
+  await chat.hear("last");
+  await setArchived(chat.id, true);
+  await deleteChat(chat.id);
+  for (const record of [old, edit]) session.add(record, Stage.archived);
+  await session.staging.commit();
+  for (const { id } of [old, edit]) equal(await session.database.get("events", id), undefined);
+
+  await chat.receive(describeKeyChange(chat.id, chat.id, "key", ++sequence));
+  const hidden = await chat.show();
+  ok(hidden.isDeleted && hidden.isArchived && !hidden.isUnread);
+  await chat.hear("again");
+  const revived = await chat.show();
+  ok(!revived.isDeleted && !revived.isArchived && revived.isUnread);
+});
+
+test("another device's deletion spares later messages, and a waiting one", async () => {
+  const chat = await createChat();
+  const { sequence: through } = await chat.hear("old");
+  await chat.hear("new");
+  await enqueueEvent(chat.id, { action: say("waiting") });
+  await receiveEntry("reads", `deleted:${chat.id}`, `${through}:0`);
+  deepEqual(await chat.listTexts(), ["new", "waiting"]);
+  await deleteChat(chat.id);
+  deepEqual(await chat.listTexts(), ["waiting"]);
+});
+
+test("a moved circle keeps its timer until its successor has one", async () => {
+  const [former, newest] = [`circle:${createId()}`, `circle:${createId()}`];
+  await setTimer(former, 3_600);
+  await commit((transaction) => continueConversation(transaction, former, newest));
+  equal((await readSettings(newest)).timerS, 3_600);
+  await setTimer(newest, 0);
+  equal((await readSettings(former)).timerS, 0);
+});
+
+test("messages that are written at once keep their order", async () => {
+  const chat = await createChat();
+  const texts = [..."abcdefgh"];
+  await Promise.all(texts.map((text) => enqueueEvent(chat.id, { action: say(text) })));
+  deepEqual(await chat.listTexts(), texts);
+});
+
+test("a window opens at the first unread message, however many follow", async () => {
+  const chat = await createChat();
+  for (const text of "ab") await markRead(chat.id, [await chat.hear(text)]);
+  for (const text of "cdef") await chat.hear(text);
+  const { messages, unread, hasEarlier, hasLater } = await readWindow(chat.id, {
+    anchor: undefined,
+    earlier: 1,
+    later: 2,
+  });
+  deepEqual(
+    [messages.map(({ content }) => content.text), unread.length, hasEarlier, hasLater],
+    [["b", "c", "d"], 4, true, true],
+  );
+});
+
+test("a search finds a message by its present words only", async () => {
+  const chat = await createChat();
+  const { id: target } = await chat.hear("Tea at the Café");
+  const find = async (query: string) => (await searchMessages([chat.id], query)).length;
+  equal(await find("CAFE tea"), 1);
+  await chat.add({ action: { case: "edit", value: { target, text: "Soup" } } });
+  await chat.add({ sender: SELF, action: { case: "edit", value: { target, text: "Forged" } } });
+  deepEqual([await find("tea"), await find("soup"), await find("forged")], [0, 1, 0]);
+});
+
+test("only the node's word erases an expiring message, whatever the device's clock does", async ({ mock }) => {
+  const chat = await createChat();
+  const startMs = Date.now();
+  let [deviceMs, nodeMs] = [startMs + 2 * HOUR_MS, startMs];
+  mock.method(Date, "now", () => deviceMs);
+  mock.method(performance, "now", () => 0);
+  mock.method(globalThis, "fetch", async () => new Response("", { headers: { date: new Date(nodeMs).toUTCString() } }));
+  await fetchAndSyncClock("/");
+  const { id } = await chat.add({ action: say("The gate is open"), expiresMs: BigInt(getNodeTime() + HOUR_MS) });
+  await eraseExpired();
+  equal(await chat.count(), 1);
+
+  deviceMs += 24 * HOUR_MS;
+  await eraseExpired();
+  await fetchAndSyncClock("/");
+  deepEqual(await chat.listTexts(), ["The gate is open"]);
+
+  nodeMs += 2 * HOUR_MS;
+  await fetchAndSyncClock("/");
+  equal(await chat.count(), 0);
+  await eraseExpired();
+  equal(await session.database.get("events", id), undefined);
+});

@@ -31,7 +31,7 @@ export async function findUnread(
     const event = decodeEvent(row.record);
     if (isAnswer(row, event)) {
       // An answer that has waited offline says nothing of what came meanwhile.
-      readThrough = Math.max(readThrough, Math.min(orderOf(row), Number(event.timestampMs) * 1_000));
+      readThrough = Math.max(readThrough, Math.min(orderOf(row), Number(event.timestampMs) * 1_000 + 999));
     } else if (await isNews(reading, row, event, isInvited)) {
       found.set(row.record.id, row);
     }

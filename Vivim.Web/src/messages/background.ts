@@ -18,7 +18,7 @@ import { sync } from "./operations.ts";
 import { syncPreferences } from "./preference-copy.ts";
 import { messaging } from "./service.ts";
 import { getDatabase } from "./store.ts";
-import { losses, privateNotifications, privatePosts, unreadChats } from "./summary.ts";
+import { losses, mailboxSignals, privateNotifications, privatePosts, unreadChats } from "./summary.ts";
 
 /** The node signals at least every 30 s. */
 const IDLE_TIMEOUT_MS = 75_000;
@@ -78,6 +78,7 @@ async function follow(onSynchronized: () => void): Promise<void> {
       timer = setTimeout(() => stop.abort(), IDLE_TIMEOUT_MS);
       last = synchronize();
       last.catch(() => stop.abort());
+      mailboxSignals.set(mailboxSignals.get() + 1);
     }
   } finally {
     clearTimeout(timer);

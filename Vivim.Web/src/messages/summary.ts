@@ -15,6 +15,9 @@ export const privateNotifications = createStore<PrivateNotification[]>([]);
 /** How many conversations have unread messages, without the muted and the archived ones. */
 export const unreadChats = createStore(0);
 
+/** Counts the signals of the mailbox, in the one tab that holds its stream. */
+export const mailboxSignals = createStore(0);
+
 /** The latest private posts, newest first. */
 export const privatePosts = createStore<PrivatePostRef[]>([]);
 

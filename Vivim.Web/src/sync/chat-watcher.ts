@@ -1,7 +1,7 @@
 // Decides when read marks leave this browser, and when it looks for those of the other devices.
 import { subscribe } from "../device/tabs.ts";
 import { coalesce } from "../messages/coalesce.ts";
-import { unreadChats } from "../messages/summary.ts";
+import { mailboxSignals } from "../messages/summary.ts";
 import { equal } from "../protocol/encoding.ts";
 import { applyChats, saveReadMarks } from "./chats.ts";
 import { toDigest } from "./digest.ts";
@@ -11,9 +11,6 @@ import { fetchDigest } from "./session.ts";
 /** Scrolling moves a mark many times, and each operation stays in the log for ever. */
 const SAVE_DELAY_MS = 1_000;
 const SAVE_PAUSE_MS = 5_000;
-
-const POLL_MS = 3_000;
-const HIDDEN_POLL_MS = 10_000;
 
 /** Keeps the chats of this browser and of the user's other ones alike. */
 export function watchChats(requestSync: () => Promise<void>): void {
@@ -38,25 +35,20 @@ export function watchChats(requestSync: () => Promise<void>): void {
   // A phone may stop the page as soon as it is out of sight.
   document.addEventListener("visibilitychange", () => document.hidden && timer !== undefined && void save());
   void apply().then(schedule);
-  void poll(requestSync);
+  mailboxSignals.subscribe(createFollower(requestSync));
 }
 
-/** The replica has no stream. Comparing digests is one small call, made only while another device's change would show. */
-async function poll(requestSync: () => Promise<void>): Promise<never> {
+/** The mailbox also signals when the replica has grown. Comparing digests is one small call, and tells which it was. */
+function createFollower(requestSync: () => Promise<void>): () => void {
   let handled: Uint8Array = new Uint8Array();
-  for (;;) {
-    await new Promise((resolve) => setTimeout(resolve, document.hidden ? HIDDEN_POLL_MS : POLL_MS));
-    const showsChats = !document.hidden && location.pathname.startsWith("/chat");
-    if (!showsChats && unreadChats.get() === 0) continue;
-    try {
-      const own = toDigest(await readState());
-      const theirs = await fetchDigest(own);
-      // Digests that stay unequal, as with a full quota, must not start one synchronisation after another.
-      if (equal(theirs, own) || equal(theirs, handled)) continue;
-      handled = theirs;
-      await requestSync();
-    } catch {
-      // The node is away, or refuses this browser. The chat and Settings say so.
-    }
-  }
+  const follow = coalesce(async () => {
+    const own = toDigest(await readState());
+    const theirs = await fetchDigest(own);
+    // Digests that stay unequal, as with a full quota, must not start a synchronisation at each signal.
+    if (equal(theirs, own) || equal(theirs, handled)) return;
+    handled = theirs;
+    await requestSync();
+  });
+  // If the node is away, the stream begins again with a signal.
+  return () => void follow().catch(() => undefined);
 }

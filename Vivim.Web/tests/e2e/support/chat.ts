@@ -135,7 +135,6 @@ export async function addDevice(approver: Approver, page: Page): Promise<void> {
     await findButton(approver, "Approve a device").click();
     await approver.getByLabel("Device request").fill(request);
     await approver.getByLabel("Device name").fill("phone");
-    await approver.getByLabel("shows the same digits").check();
     await findButton(approver, "Approve").click();
   }
   await expect(page).toHaveURL("/");

@@ -1,10 +1,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
-import { CallMachine, type Effect, isOpen } from "../src/calls/machine.ts";
+import { CallMachine, type Effect, isOpen, type PathEvent } from "../src/calls/machine.ts";
 import {
   createSessionKey,
   MAX_CANDIDATES,
+  mergeDrafts,
   type NegotiationDraft,
   openNegotiation,
   sealNegotiation,
@@ -55,6 +56,7 @@ function negotiate(person: string, draft: NegotiationDraft, fields: Partial<Sign
 function describe(effects: Effect[]): string[] {
   return effects.map((effect) => {
     if (effect.kind === "open") return `${effect.isOfferer ? "offer to" : "await"} ${effect.peer.person}`;
+    if (effect.kind === "restart") return `restart ${effect.person} ${effect.generation}`;
     if (effect.kind === "refuse") return `refuse ${effect.reason}`;
     if (effect.kind === "end") return `end ${effect.ending}`;
     if (effect.kind === "report") return `report ${CallOutcome[effect.outcome]} ${effect.durationS}`;
@@ -229,6 +231,71 @@ test("a path that never works or goes silent ends the call, and one that recover
   machine.changePath("ann", "interrupted", START_MS + 600_000);
   assert.deepEqual(tick(614_000), []);
   assert.deepEqual(tick(615_000), ["close ann", "end lost", "report ANSWERED 615"]);
+});
+
+/** Ben's machine, connected to one person whose app knows restarts. Ann offers to him, and he to Cleo. */
+function connect(person: "ann" | "cleo") {
+  const seated = seat(person, "ben");
+  const path = (event: PathEvent, afterMs: number) =>
+    describe(seated.machine.changePath(person, event, START_MS + afterMs));
+  const hear = (draft: NegotiationDraft, afterMs: number) => {
+    const timeMs = START_MS + afterMs;
+    return seated.receive([negotiate(person, draft, { timeMs, expiresMs: timeMs + SIGNAL_LIFETIME_MS })], timeMs);
+  };
+  hear({ ...(person === "ann" ? OFFER : ANSWER), canRestart: true }, 0);
+  path("connected", 0);
+  return { ...seated, path, hear };
+}
+
+test("the offerer restarts an interrupted path, waits for the answer, and tries again for a minute", () => {
+  const { path, hear, tick } = connect("cleo");
+  assert.deepEqual(path("interrupted", 1_000), ["restart cleo 1"]);
+  assert.deepEqual(hear({ wantsRestart: true }, 2_000), ["refuse stale"]);
+  assert.deepEqual(hear({ candidates: [CANDIDATE], generation: 1 }, 3_000), ["refuse malformed"]);
+  assert.deepEqual(tick(30_000), []);
+  assert.deepEqual(hear({ ...ANSWER, generation: 1 }, 30_000), ["negotiate cleo"]);
+  assert.deepEqual([tick(39_000), tick(40_000)], [[], ["restart cleo 2"]]);
+  assert.deepEqual([tick(60_000), tick(61_000)], [[], ["close cleo", "end lost", "report ANSWERED 61"]]);
+});
+
+test("the answerer asks for a restart, and stops once the path works", () => {
+  const { path, hear, tick } = connect("ann");
+  assert.deepEqual(path("interrupted", 1_000), ["restart ann 0"]);
+  // The offer of generation 1 was overtaken before it left.
+  const candidates = Array(MAX_CANDIDATES).fill(CANDIDATE);
+  assert.deepEqual(hear({ ...OFFER, candidates, generation: 2 }, 50_000), ["negotiate ann"]);
+  path("connected", 51_000);
+  assert.deepEqual(tick(600_000), []);
+});
+
+test("a change of network or a request restarts a path that seems to work, at most every 5 s", () => {
+  const { machine, hear, tick } = connect("cleo");
+  assert.deepEqual(describe(machine.changeNetwork(START_MS + 1_000)), ["restart cleo 1"]);
+  assert.deepEqual(describe(machine.changeNetwork(START_MS + 2_000)), []);
+  assert.deepEqual(tick(6_000), ["restart cleo 2"]);
+  assert.deepEqual(hear({ ...ANSWER, generation: 1 }, 7_000), ["refuse stale"]);
+  assert.deepEqual(hear({ ...ANSWER, generation: 2 }, 8_000), ["negotiate cleo"]);
+  assert.deepEqual(hear({ wantsRestart: true, generation: 2 }, 9_000), ["negotiate cleo"]);
+  assert.deepEqual([tick(11_000), tick(600_000)], [["restart cleo 3"], []]);
+});
+
+test("a restart cannot replace the certificate, come from the answerer, or reach an app that knows none", () => {
+  const forged = { case: "offer", value: SDP.replaceAll("AB:", "CD:") } as const;
+  assert.deepEqual(connect("ann").hear({ description: forged, generation: 1 }, 0), ["refuse malformed"]);
+  assert.deepEqual(connect("cleo").hear({ ...OFFER, generation: 1 }, 0), ["refuse malformed"]);
+  assert.deepEqual(connect("cleo").hear({ ...ANSWER, generation: 1 }, 0), ["refuse malformed"]);
+
+  const { machine, receive, tick } = seat("cleo", "ben");
+  receive([negotiate("cleo", ANSWER)]);
+  machine.changePath("cleo", "connected", START_MS);
+  assert.deepEqual([machine.changeNetwork(START_MS), machine.changePath("cleo", "interrupted", START_MS)], [[], []]);
+  assert.ok(tick(15_000).includes("end lost"));
+});
+
+test("negotiations that wait are joined within a generation, and replaced by a later one", () => {
+  const joined = mergeDrafts({ ...OFFER, canRestart: true }, { candidates: [CANDIDATE] });
+  assert.deepEqual([joined.description, joined.candidates?.length, joined.canRestart], [OFFER.description, 2, true]);
+  assert.deepEqual(mergeDrafts(joined, { ...ANSWER, generation: 1 }), { ...ANSWER, generation: 1 });
 });
 
 test("an onlooker sees a seat lapse", () => {

@@ -1,10 +1,11 @@
-import { Maximize2, Mic, MicOff, Minimize2, PhoneOff, Video, VideoOff } from "lucide-react";
+import { Maximize2, Mic, MicOff, Minimize2, PhoneOff, Settings2, Video, VideoOff } from "lucide-react";
 import { type ReactNode, useEffect, useRef, useState } from "react";
 import { useStore } from "../device/store.ts";
 import { describeError } from "../node/errors.ts";
 import { Button } from "../ui/button.tsx";
 import { cn } from "../ui/cn.ts";
 import type { Call, CallView } from "./call.ts";
+import { InputChoice } from "./InputChoice.tsx";
 import { callProblem } from "./operations.ts";
 import { readClock } from "./signals.ts";
 import { Tile } from "./Tile.tsx";
@@ -14,19 +15,21 @@ import { formatDuration } from "./words.ts";
 export function CallPanel({ call }: { call: Call }): ReactNode {
   const view = useStore(call.view);
   const [isLarge, setIsLarge] = useState(view?.own.video !== undefined);
+  const [isChoosing, setChoosing] = useState(false);
   const panel = useRef<HTMLElement>(null);
   // The button that has begun the call is gone or disabled by now.
   useEffect(() => panel.current?.focus(), []);
   if (!view) return null;
   const { own, peers, connectedMs } = view;
-  const setCamera = (isOn: boolean) => call.setCamera(isOn).catch((error) => callProblem.set(describeError(error)));
+  const setCamera = (isOn: boolean) =>
+    call.inputs.setCamera(isOn).catch((error) => callProblem.set(describeError(error)));
   return (
     <section
       ref={panel}
       tabIndex={-1}
       aria-label="Call"
       className={cn(
-        "flex flex-col gap-3 p-3 outline-none",
+        "flex flex-col gap-3 overflow-y-auto p-3 outline-none",
         isLarge ? "fixed inset-0 rounded-none!" : "max-h-[calc(100dvh-9rem)]",
       )}
       onKeyDown={({ key }) => key === "Escape" && setIsLarge(false)}
@@ -64,12 +67,13 @@ export function CallPanel({ call }: { call: Call }): ReactNode {
         ))}
         <Tile feed={own} isLarge={isLarge} />
       </ul>
+      {isChoosing && <InputChoice inputs={call.inputs} tracks={view.tracks} />}
       <div className="flex justify-center gap-3 *:size-12">
         <Button
           variant={own.isMuted ? "default" : "secondary"}
           size="icon"
           aria-label={own.isMuted ? "Unmute" : "Mute"}
-          onClick={() => call.setMuted(!own.isMuted)}
+          onClick={() => call.inputs.setMuted(!own.isMuted)}
         >
           {own.isMuted ? <MicOff /> : <Mic />}
         </Button>
@@ -80,6 +84,15 @@ export function CallPanel({ call }: { call: Call }): ReactNode {
           onClick={() => setCamera(!own.video)}
         >
           {own.video ? <Video /> : <VideoOff />}
+        </Button>
+        <Button
+          variant={isChoosing ? "default" : "secondary"}
+          size="icon"
+          aria-label="Choose devices"
+          aria-expanded={isChoosing}
+          onClick={() => setChoosing(!isChoosing)}
+        >
+          <Settings2 />
         </Button>
         <Button variant="destructive" size="icon" aria-label="Leave the call" onClick={() => call.leave()}>
           <PhoneOff />

@@ -38,7 +38,8 @@ export function Tile({ feed: { person, audio, video, isMuted }, state, isLarge }
           className={cn(
             "absolute inset-0 size-full",
             isLarge ? "object-contain" : "object-cover",
-            !state && "-scale-x-100",
+            // One sees oneself as in a mirror, but not what a phone's rear camera shows.
+            !state && video.getSettings().facingMode !== "environment" && "-scale-x-100",
           )}
         />
       ) : (

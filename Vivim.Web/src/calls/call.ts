@@ -8,14 +8,16 @@ import { coalesce } from "../messages/coalesce.ts";
 import type { Opener } from "../messages/database.ts";
 import type { Message } from "../messages/events/view.ts";
 import { listMembers } from "../messages/history.ts";
-import { send } from "../messages/operations.ts";
+import { send, sync } from "../messages/operations.ts";
 import { messaging } from "../messages/service.ts";
 import { describeError } from "../node/errors.ts";
 import { toHex } from "../protocol/encoding.ts";
+import { type InputHandlers, Inputs } from "./inputs.ts";
 import { Link } from "./link.ts";
 import { CallMachine, type Effect, type Peer } from "./machine.ts";
-import { openCamera, stopTracks, type Tracks } from "./media.ts";
-import { type NegotiationDraft, openNegotiation, sealNegotiation } from "./negotiation.ts";
+import type { Tracks } from "./media.ts";
+import { mergeDrafts, type NegotiationDraft, openNegotiation, sealNegotiation } from "./negotiation.ts";
+import { watchNetwork } from "./network.ts";
 import type { Party, Signal } from "./seats.ts";
 import { listSignals, readClock, sendSignal } from "./signals.ts";
 import { describeEnding, type Notice } from "./words.ts";
@@ -24,7 +26,7 @@ import { describeEnding, type Notice } from "./words.ts";
 export type Feed = { person: string; audio?: MediaStreamTrack; video?: MediaStreamTrack; isMuted: boolean };
 
 /** What the views show of a call. */
-export type CallView = { own: Feed; peers: (Peer & Feed)[]; connectedMs: number | undefined };
+export type CallView = { own: Feed; tracks: Tracks; peers: (Peer & Feed)[]; connectedMs: number | undefined };
 
 /** What a stay begins with. `message` is the call's line in its conversation. */
 export type CallOptions = {
@@ -33,10 +35,12 @@ export type CallOptions = {
   key: Opener;
   tracks: Tracks;
   ice: GetIceServersResponse;
+  onUnplugged: InputHandlers["onUnplugged"];
   onEnd: (notice: Notice) => void;
 };
 
 const TICK_MS = 1_000;
+const POLL_MS = 2_000;
 
 /** A TURN credential is replaced this long before it expires, for those who join later. */
 const CREDENTIAL_MARGIN_MS = 60_000;
@@ -45,6 +49,7 @@ const CREDENTIAL_MARGIN_MS = 60_000;
 export class Call {
   readonly message: Message;
   readonly isCaller: boolean;
+  readonly inputs: Inputs;
   readonly view = createStore<CallView | undefined>(undefined);
   readonly #key: Opener;
   readonly #self: Party;
@@ -54,29 +59,30 @@ export class Call {
   /** What waits to be sent, by person. */
   readonly #drafts = new Map<string, { to: Party; draft: NegotiationDraft }>();
   readonly #stopped = new AbortController();
-  #tracks: Tracks;
   #ice: GetIceServersResponse;
   #counter = 0;
   #seen = new Set<string>();
   #sending: Promise<unknown> = Promise.resolve();
   #isJoinDue = false;
   #areDraftsDue = false;
+  #isPolling = false;
   #failure: Notice | undefined;
 
-  constructor({ message, isCaller, key, tracks, ice, onEnd }: CallOptions) {
+  constructor({ message, isCaller, key, tracks, ice, onUnplugged, onEnd }: CallOptions) {
     this.message = message;
     this.isCaller = isCaller;
     this.#key = key;
-    this.#tracks = tracks;
     this.#ice = ice;
     this.#onEnd = onEnd;
     this.#self = { person: requireSession().did, session: toHex(key.publicKey) };
     this.#machine = new CallMachine({ call: message.id, self: this.#self, isCaller, startMs: readClock() });
 
     const { signal } = this.#stopped;
+    this.inputs = new Inputs(tracks, signal, { onChange: (changed) => this.#sendTracks(changed), onUnplugged });
     const tick = () => this.#apply(this.#machine.tick(readClock()));
-    const timer = setInterval(tick, TICK_MS);
-    signal.addEventListener("abort", () => clearInterval(timer));
+    const timers = [setInterval(tick, TICK_MS), setInterval(() => void this.#pollIfInterrupted(), POLL_MS)];
+    signal.addEventListener("abort", () => timers.forEach(clearInterval));
+    watchNetwork(() => this.#apply(this.#machine.changeNetwork(readClock())), signal);
     const read = coalesce(() => this.#read().catch(console.warn));
     signal.addEventListener("abort", subscribe("messagesChanged", read));
     addEventListener("pagehide", () => this.leave(), { signal });
@@ -87,23 +93,17 @@ export class Call {
     this.#apply(this.#machine.leave(readClock()));
   }
 
-  setMuted(isMuted: boolean): void {
-    this.#tracks.microphone.enabled = !isMuted;
-    this.#setTracks(this.#tracks);
-  }
-
-  /** Turns the camera on or off. Throws a sentence for the user if it does not start. */
-  async setCamera(isOn: boolean): Promise<void> {
-    const camera = isOn ? await openCamera() : undefined;
-    if (this.#stopped.signal.aborted) return camera?.stop();
-    this.#tracks.camera?.stop();
-    this.#setTracks({ microphone: this.#tracks.microphone, camera });
-  }
-
-  #setTracks(tracks: Tracks): void {
-    this.#tracks = tracks;
+  #sendTracks(tracks: Tracks): void {
     for (const link of this.#links.values()) link.setTracks(tracks);
     this.#show();
+  }
+
+  /** The mailbox's stream may have died with the path, and takes over a minute to notice. */
+  async #pollIfInterrupted(): Promise<void> {
+    if (this.#isPolling || !this.#machine.peers.some(({ state }) => state === "interrupted")) return;
+    this.#isPolling = true;
+    await sync().catch(console.debug);
+    this.#isPolling = false;
   }
 
   async #read(): Promise<void> {
@@ -133,6 +133,8 @@ export class Call {
         return this.#openLink(effect.peer, effect.isOfferer);
       case "negotiate":
         return this.#links.get(effect.person)?.negotiate(effect.negotiation);
+      case "restart":
+        return this.#links.get(effect.person)?.restart(effect.generation);
       case "close":
         this.#links.get(effect.person)?.close();
         this.#drafts.delete(effect.person);
@@ -145,7 +147,6 @@ export class Call {
         return console.debug(`A signal of ${effect.signal.person} is refused: ${effect.reason}.`);
       case "end":
         this.#stopped.abort();
-        stopTracks(this.#tracks);
         this.#enqueue(() => this.#send(CallSignalKind.LEAVE));
         return this.#onEnd(this.#failure ?? describeEnding(effect.ending, this.#ice.servers.length > 0));
     }
@@ -160,6 +161,7 @@ export class Call {
       const { expiresMs } = this.#ice;
       if (expiresMs === 0n || expiresMs > readClock() + CREDENTIAL_MARGIN_MS) return;
       this.#ice = await messaging.getIceServers({}).catch(() => this.#ice);
+      for (const link of this.#links.values()) link.setServers(this.#ice.servers);
     });
   }
 
@@ -167,7 +169,7 @@ export class Call {
     const { servers, isRelayOnly } = this.#ice;
     const configuration: RTCConfiguration = { iceServers: servers, iceTransportPolicy: isRelayOnly ? "relay" : "all" };
     try {
-      const link = new Link(configuration, this.#tracks, isOfferer, {
+      const link = new Link(configuration, this.inputs.tracks, isOfferer, {
         onNegotiation: (draft) => this.#addDraft(peer, draft),
         onPath: (event) => this.#apply(this.#machine.changePath(peer.person, event, readClock())),
         onMedia: () => this.#show(),
@@ -180,13 +182,8 @@ export class Call {
   }
 
   /** Every member reads every signal, so all that has gathered during one leaves as the next. */
-  #addDraft(to: Party, { description, candidates = [] }: NegotiationDraft): void {
-    const earlier = this.#drafts.get(to.person)?.draft;
-    const draft = {
-      description: earlier?.description ?? description,
-      candidates: [...(earlier?.candidates ?? []), ...candidates],
-    };
-    this.#drafts.set(to.person, { to, draft });
+  #addDraft(to: Party, draft: NegotiationDraft): void {
+    this.#drafts.set(to.person, { to, draft: mergeDrafts(this.#drafts.get(to.person)?.draft, draft) });
     if (this.#areDraftsDue) return;
     this.#areDraftsDue = true;
     this.#enqueue(() => this.#sendDrafts());
@@ -217,12 +214,12 @@ export class Call {
   }
 
   #show(): void {
-    const { microphone, camera } = this.#tracks;
+    const { tracks } = this.inputs;
     const peers = this.#machine.peers.map((peer) => {
       const link = this.#links.get(peer.person);
       return { ...peer, audio: link?.audio, video: link?.hasCamera ? link.video : undefined, isMuted: !!link?.isMuted };
     });
-    const own = { person: this.#self.person, video: camera, isMuted: !microphone.enabled };
-    this.view.set({ own, peers, connectedMs: this.#machine.connectedMs });
+    const own = { person: this.#self.person, video: tracks.camera, isMuted: !tracks.microphone.enabled };
+    this.view.set({ own, tracks, peers, connectedMs: this.#machine.connectedMs });
   }
 }

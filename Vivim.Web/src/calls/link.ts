@@ -1,8 +1,8 @@
-// The WebRTC connection to one other person. It is negotiated once, with room for video that a camera fills later.
+// The WebRTC connection to one other person. It has room for video from the start, so only an ICE restart negotiates again.
 import type { CallNegotiation } from "../gen/vivim/v1/message_pb.js";
 import type { PathEvent } from "./machine.ts";
 import type { Tracks } from "./media.ts";
-import { isCandidate, MAX_CANDIDATES, type NegotiationDraft } from "./negotiation.ts";
+import { isCandidate, MAX_CANDIDATES, mergeDrafts, type NegotiationDraft } from "./negotiation.ts";
 
 /** What a link tells its call. */
 export type LinkHandlers = {
@@ -26,12 +26,13 @@ export class Link {
   readonly #connection: RTCPeerConnection;
   readonly #channel: RTCDataChannel;
   readonly #handlers: LinkHandlers;
+  readonly #isOfferer: boolean;
   #tracks: Tracks;
   #switches = 0;
   /** Browsers take a connection's steps only in order. */
   #steps: Promise<unknown> = Promise.resolve();
-  #description: NegotiationDraft["description"];
-  #candidates: string[] = [];
+  #generation = 0;
+  #batch: NegotiationDraft | undefined;
   #candidateCount = 0;
   #batchTimer: number | undefined;
   #isClosed = false;
@@ -39,6 +40,7 @@ export class Link {
   constructor(configuration: RTCConfiguration, tracks: Tracks, isOfferer: boolean, handlers: LinkHandlers) {
     this.#tracks = tracks;
     this.#handlers = handlers;
+    this.#isOfferer = isOfferer;
     this.#connection = new RTCPeerConnection({ ...configuration, bundlePolicy: "max-bundle" });
     this.#connection.onicecandidate = ({ candidate }) => this.#addCandidate(candidate?.candidate ?? "");
     this.#connection.onconnectionstatechange = () => this.#reportPath();
@@ -55,7 +57,7 @@ export class Link {
     this.#channel.onclose = () => this.#reportPath();
     if (!isOfferer) return;
     for (const kind of ["audio", "video"]) this.#connection.addTransceiver(kind);
-    this.#enqueue(() => this.#describe("offer"));
+    this.#enqueue(() => this.#describe("offer", 0));
   }
 
   get isMuted(): boolean {
@@ -67,17 +69,34 @@ export class Link {
   }
 
   /** Applies what the machine has accepted. The browser then takes only the certificate that the description names. */
-  negotiate({ description, candidates }: CallNegotiation): void {
+  negotiate({ description, candidates, generation }: CallNegotiation): void {
     this.#enqueue(async () => {
       if (description.case)
         await this.#connection.setRemoteDescription({ type: description.case, sdp: description.value });
-      if (description.case === "offer") await this.#describe("answer");
-      if (description.case) this.#watchHandshake();
+      if (description.case === "offer") await this.#describe("answer", generation);
+      if (description.case && generation === 0) this.#watchHandshake();
       for (const candidate of candidates) {
         // One useless address does not spoil the others.
         await this.#connection.addIceCandidate({ candidate, sdpMLineIndex: 0 }).catch(console.warn);
       }
     });
+  }
+
+  /** Looks for a new path. Only one side ever offers, so two restarts cannot collide: the other side asks it to. */
+  restart(generation: number): void {
+    this.#enqueue(async () =>
+      this.#isOfferer ? this.#describe("offer", generation) : this.#addToBatch({ wantsRestart: true }),
+    );
+  }
+
+  /** Takes a renewed TURN credential, which a restart needs. */
+  setServers(iceServers: RTCIceServer[]): void {
+    try {
+      this.#connection.setConfiguration({ ...this.#connection.getConfiguration(), iceServers });
+    } catch (error) {
+      // Some browsers keep a connection's first servers.
+      console.warn(error);
+    }
   }
 
   /** Sends other tracks from now on, and tells the other side what is switched on. */
@@ -110,25 +129,30 @@ export class Link {
     }
   }
 
-  async #describe(type: "offer" | "answer"): Promise<void> {
+  async #describe(type: "offer" | "answer", generation: number): Promise<void> {
     await this.#attachTracks();
-    const description = await (type === "offer" ? this.#connection.createOffer() : this.#connection.createAnswer());
-    this.#description = { case: type, value: description.sdp ?? "" };
+    const description = await (type === "offer"
+      ? this.#connection.createOffer({ iceRestart: generation > 0 })
+      : this.#connection.createAnswer());
+    this.#generation = generation;
+    this.#candidateCount = 0;
+    // A later description repeats the candidates that were gathered before it.
+    const value = (description.sdp ?? "").replace(/^a=(candidate:|end-of-candidates).*\r?\n/gm, "");
+    this.#addToBatch({ description: { case: type, value }, canRestart: true });
     await this.#connection.setLocalDescription(description);
-    this.#scheduleBatch();
   }
 
   #addCandidate(candidate: string): void {
-    if (!isCandidate(candidate) || this.#candidateCount++ >= MAX_CANDIDATES) return;
-    this.#candidates.push(candidate);
-    this.#scheduleBatch();
+    if (isCandidate(candidate) && this.#candidateCount++ < MAX_CANDIDATES)
+      this.#addToBatch({ candidates: [candidate] });
   }
 
-  #scheduleBatch(): void {
+  #addToBatch(draft: NegotiationDraft): void {
     if (this.#isClosed) return;
+    this.#batch = mergeDrafts(this.#batch, { ...draft, generation: this.#generation });
     this.#batchTimer ??= window.setTimeout(() => {
-      this.#handlers.onNegotiation({ description: this.#description, candidates: this.#candidates.splice(0) });
-      this.#batchTimer = this.#description = undefined;
+      if (this.#batch) this.#handlers.onNegotiation(this.#batch);
+      this.#batchTimer = this.#batch = undefined;
     }, BATCH_MS);
   }
 

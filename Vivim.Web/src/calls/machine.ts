@@ -1,9 +1,10 @@
 // One device's stay in a call: docs/spec/calls.md. It has no clock, network or media, and returns what to do.
 import { type CallNegotiation, CallOutcome, CallSignalKind } from "../gen/vivim/v1/message_pb.js";
 import { Invalid } from "../protocol/encoding.ts";
-import { MAX_CANDIDATES, validateNegotiation } from "./negotiation.ts";
+import { MAX_CANDIDATES, readFingerprint, validateNegotiation } from "./negotiation.ts";
+import { Restarts } from "./restarts.ts";
 import { RING_MS } from "./ringing.ts";
-import { isFresh, type Party, Seats, type Signal } from "./seats.ts";
+import { isFresh, type Party, Seats, type Signal, SIGNAL_LIFETIME_MS } from "./seats.ts";
 
 /**
  * Why a connection has ended: the other side has left, has sent no description, was never reached, can no longer be
@@ -26,7 +27,10 @@ export type Peer = Party & {
   deadlineMs: number;
   /** The counter of their last negotiation, or 0 before their description. */
   counter: number;
+  /** How many they have named since their last description. */
   candidates: number;
+  fingerprint?: string;
+  restarts: Restarts;
 };
 
 /** What the machine asks of its device. */
@@ -34,6 +38,7 @@ export type Effect =
   | { kind: "join" }
   | { kind: "open"; peer: Party; isOfferer: boolean }
   | { kind: "negotiate"; person: string; negotiation: CallNegotiation }
+  | { kind: "restart"; person: string; generation: number }
   | { kind: "close"; person: string }
   | { kind: "report"; outcome: CallOutcome; durationS: number }
   | { kind: "refuse"; signal: Signal; reason: Refusal }
@@ -48,8 +53,11 @@ const CONNECT_MS = 28_000;
 /** A description passes through two outboxes and the log, which takes a busy device a while. */
 const DESCRIPTION_MS = 45_000;
 
-/** A browser notices silence after 5 to 7 s, so a dead path ends well within 30 s. */
+/** How long a path may be silent if the other side knows no restarts. A browser takes 5 to 7 s to notice. */
 const INTERRUPTED_MS = 15_000;
+
+/** With restarts, a device may be offline for as long as their signals last. */
+const RESTARTING_MS = SIGNAL_LIFETIME_MS;
 
 /** A person who moves to another device closes the old connection, perhaps before their new join has been read. */
 const CLOSING_MS = 5_000;
@@ -120,9 +128,15 @@ export class CallMachine {
       if (event === "closed" && peer.state !== "connecting") {
         Object.assign(peer, { state: "closing", deadlineMs: nowMs + CLOSING_MS });
       } else if (peer.state === "connected") {
-        Object.assign(peer, { state: "interrupted", deadlineMs: nowMs + INTERRUPTED_MS });
+        const patienceMs = peer.restarts.isSupported ? RESTARTING_MS : INTERRUPTED_MS;
+        Object.assign(peer, { state: "interrupted", deadlineMs: nowMs + patienceMs });
       }
     });
+  }
+
+  /** Takes the news that this device is on another network, where its candidates are of no use. */
+  changeNetwork(nowMs: number): Effect[] {
+    return this.#step(nowMs, () => this.#peers.forEach(({ restarts }) => restarts.want()));
   }
 
   /** Lets time pass. Call it at the start, and then every second. */
@@ -147,12 +161,18 @@ export class CallMachine {
     this.#seats.expire(nowMs);
     this.#matchPeersToSeats(nowMs);
     for (const peer of this.#peers.values()) {
-      if (!isOpen(peer) || nowMs < peer.deadlineMs) continue;
-      this.#drop(peer, peer.state === "connecting" && peer.counter === 0 ? "unresponsive" : undefined);
+      if (!isOpen(peer)) continue;
+      if (nowMs < peer.deadlineMs) this.#restartIfDue(peer, nowMs);
+      else this.#drop(peer, peer.state === "connecting" && peer.counter === 0 ? "unresponsive" : undefined);
     }
     const ending = this.#findEnding(nowMs);
     if (ending) this.#end(ending, nowMs);
     return this.#effects.splice(0);
+  }
+
+  #restartIfDue({ person, state, restarts }: Peer, nowMs: number): void {
+    if (state === "closing" || !restarts.tryBegin(state === "interrupted", nowMs)) return;
+    this.#effects.push({ kind: "restart", person, generation: restarts.generation });
   }
 
   #check(signal: Signal, reason: Refusal | undefined): boolean {
@@ -191,8 +211,10 @@ export class CallMachine {
     for (const party of this.#seats.list()) {
       if (party.person === self.person || this.#peers.has(party.person)) continue;
       const deadlineMs = nowMs + DESCRIPTION_MS;
-      this.#peers.set(party.person, { ...party, state: "connecting", deadlineMs, counter: 0, candidates: 0 });
-      this.#effects.push({ kind: "open", peer: party, isOfferer: this.#isOfferer(party) });
+      const isOfferer = this.#isOfferer(party);
+      const progress = { counter: 0, candidates: 0, restarts: new Restarts(isOfferer) };
+      this.#peers.set(party.person, { ...party, state: "connecting", deadlineMs, ...progress });
+      this.#effects.push({ kind: "open", peer: party, isOfferer });
     }
   }
 
@@ -200,26 +222,37 @@ export class CallMachine {
     return this.#stay.self.person < person;
   }
 
-  /** A connection takes one description, so its fingerprint can never be replaced. */
   #negotiate({ person, session, counter, negotiation }: Signal, nowMs: number): Refusal | undefined {
     const peer = this.#peers.get(person);
     if (this.#hasEnded || !negotiation || peer?.session !== session || !isOpen(peer)) return "other-session";
-    const { description, candidates } = negotiation;
-    if (counter <= peer.counter || (peer.counter > 0 && description.case)) return "replayed";
-    if (peer.counter === 0 && description.case !== (this.#isOfferer(peer) ? "answer" : "offer")) return "malformed";
-    if (peer.candidates + candidates.length > MAX_CANDIDATES) return "malformed";
-    try {
-      validateNegotiation(negotiation);
-    } catch (error) {
-      if (error instanceof Invalid) return "malformed";
-      throw error;
+    if (counter <= peer.counter) return "replayed";
+    const refusal = this.#checkOrder(peer, negotiation) ?? checkContent(peer, negotiation);
+    if (refusal) return refusal;
+    const { description, candidates, generation, canRestart, wantsRestart } = negotiation;
+    if (description.case) {
+      // The path can be tried only from now on.
+      if (peer.counter === 0 && peer.state === "connecting") peer.deadlineMs = nowMs + CONNECT_MS;
+      if (peer.counter === 0) peer.restarts.isSupported = canRestart;
+      peer.restarts.describe(generation, nowMs);
+      peer.fingerprint = readFingerprint(description.value);
+      peer.candidates = 0;
     }
-    // The path can be tried only from now on.
-    if (description.case && peer.state === "connecting") peer.deadlineMs = nowMs + CONNECT_MS;
     peer.counter = counter;
     peer.candidates += candidates.length;
+    if (wantsRestart && this.#isOfferer(peer)) peer.restarts.want();
     this.#effects.push({ kind: "negotiate", person, negotiation });
     return undefined;
+  }
+
+  /** Each generation begins with one description, and only an offer begins a later one. */
+  #checkOrder(peer: Peer, { description, generation }: CallNegotiation): Refusal | undefined {
+    const { restarts } = peer;
+    if (generation < restarts.generation) return "stale";
+    if (generation > restarts.generation) {
+      return restarts.isSupported && !this.#isOfferer(peer) && description.case === "offer" ? undefined : "malformed";
+    }
+    if (restarts.isDescribed) return description.case ? "replayed" : undefined;
+    return description.case === (this.#isOfferer(peer) ? "answer" : "offer") ? undefined : "malformed";
   }
 
   #connect(peer: Peer, nowMs: number): void {
@@ -255,4 +288,17 @@ export class CallMachine {
     const durationS = Math.max(0, Math.round((nowMs - (this.#connectedMs ?? nowMs)) / 1_000));
     this.#effects.push({ kind: "report", outcome: hasMet ? CallOutcome.ANSWERED : CallOutcome.DECLINED, durationS });
   }
+}
+
+/** A restart keeps the certificate, so the first fingerprint can never be replaced. */
+function checkContent(peer: Peer, negotiation: CallNegotiation): Refusal | undefined {
+  const { description, candidates } = negotiation;
+  try {
+    validateNegotiation(negotiation);
+  } catch (error) {
+    if (error instanceof Invalid) return "malformed";
+    throw error;
+  }
+  if (!description.case) return peer.candidates + candidates.length > MAX_CANDIDATES ? "malformed" : undefined;
+  return peer.fingerprint && peer.fingerprint !== readFingerprint(description.value) ? "malformed" : undefined;
 }

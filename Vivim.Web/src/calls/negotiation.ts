@@ -16,7 +16,7 @@ export type NegotiationDraft = MessageInitShape<typeof CallNegotiationSchema>;
 /** The one place where a box opens. */
 export type Route = { call: string; from: Party; to: Party };
 
-/** The most candidates that one side of a connection may name. */
+/** The most candidates that one side of a connection may name in one generation. */
 export const MAX_CANDIDATES = 48;
 
 const MAX_BOX_BYTES = 60 * 1024;
@@ -61,19 +61,39 @@ export async function openNegotiation(
 export const isCandidate = (candidate: string): boolean => CANDIDATE.test(candidate);
 
 /** Throws Invalid unless a negotiation is fit to be handed to the browser. */
-export function validateNegotiation({ description, candidates }: CallNegotiation): void {
-  ensure(description.case || candidates.length > 0, "it is empty");
+export function validateNegotiation({ description, candidates, wantsRestart }: CallNegotiation): void {
+  ensure(description.case || candidates.length > 0 || wantsRestart, "it is empty");
   ensure(candidates.length <= MAX_CANDIDATES && candidates.every(isCandidate), "its candidates are malformed");
   if (!description.case) return;
   ensure(utf8(description.value).length <= MAX_SDP_BYTES, "its description is too large");
-  const lines = description.value.split(/[\r\n]+/);
-  const select = (prefix: string) => lines.filter((line) => line.toLowerCase().startsWith(prefix));
+  const select = (prefix: string) => selectLines(description.value, prefix);
   const sections = select("m=").map((line) => line.replace(/^m=(\S+) \d+ (\S+).*$/, "$1 $2"));
   ensure(sections.sort().join() === SECTIONS, "it needs one section each for audio, video and data, over DTLS");
   const [fingerprint = "", ...others] = new Set(select("a=fingerprint"));
   ensure(FINGERPRINT.test(fingerprint) && others.length === 0, "it needs one SHA-2 fingerprint");
   // These would pass by the bound on candidates.
   ensure(select("a=candidate").length === 0, "its description has candidates");
+}
+
+/** Returns the one fingerprint of a valid description. */
+export function readFingerprint(sdp: string): string | undefined {
+  return selectLines(sdp, "a=fingerprint")[0]?.toLowerCase();
+}
+
+/** Joins two negotiations that wait to be sent. A later generation makes the earlier one useless. */
+export function mergeDrafts(earlier: NegotiationDraft | undefined, later: NegotiationDraft): NegotiationDraft {
+  if (!earlier || earlier.generation !== later.generation) return later;
+  return {
+    description: earlier.description ?? later.description,
+    candidates: [...(earlier.candidates ?? []), ...(later.candidates ?? [])],
+    generation: later.generation,
+    canRestart: earlier.canRestart || later.canRestart,
+    wantsRestart: earlier.wantsRestart || later.wantsRestart,
+  };
+}
+
+function selectLines(sdp: string, prefix: string): string[] {
+  return sdp.split(/[\r\n]+/).filter((line) => line.toLowerCase().startsWith(prefix));
 }
 
 function encodeRoute({ call, from, to }: Route): Uint8Array {

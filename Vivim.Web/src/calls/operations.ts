@@ -16,7 +16,7 @@ import { describeError } from "../node/errors.ts";
 import { toast } from "../ui/toast.tsx";
 import { Call } from "./call.ts";
 import { silence } from "./incoming.ts";
-import { openTracks, stopTracks } from "./media.ts";
+import { type Input, openTracks, stopTracks } from "./media.ts";
 import { createSessionKey } from "./negotiation.ts";
 import { listPresent, MAX_SEATS } from "./seats.ts";
 import { listSignals, readClock, sendSignal } from "./signals.ts";
@@ -74,7 +74,7 @@ async function enter(
     const [key, ice] = await Promise.all([createSessionKey(), messaging.getIceServers({})]);
     const { message, isCaller } = await findCall();
     currentCall.get()?.leave();
-    const call = new Call({ message, isCaller, key, tracks, ice, onEnd: finish });
+    const call = new Call({ message, isCaller, key, tracks, ice, onUnplugged: reportUnplugged, onEnd: finish });
     currentCall.set(call);
     callProblem.set(problem);
     markAsRead(message).catch(console.warn);
@@ -86,6 +86,11 @@ async function enter(
   } finally {
     isStarting.set(false);
   }
+}
+
+function reportUnplugged(input: Input, error?: unknown): void {
+  callProblem.set(error ? describeError(error) : "");
+  if (!error) toast(`The call now uses another ${input}.`);
 }
 
 function finish({ text, isProblem }: Notice): void {

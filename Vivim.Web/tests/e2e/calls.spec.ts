@@ -1,5 +1,5 @@
 import { test as base, expect, type Page } from "@playwright/test";
-import { expectAccessible, expectNoOverflow, readCopyable, readDid } from "./fixtures.ts";
+import { createAccount, expectAccessible, expectNoOverflow, readCopyable, readDid } from "./fixtures.ts";
 import {
   callAndAccept,
   expectPicture,
@@ -7,11 +7,15 @@ import {
   findCall,
   findPrompt,
   findTile,
+  hasReleasedApp,
   measureTone,
   meet,
   moveIn,
   readRemoteAddress,
+  readSentDevices,
+  serveReleasedApp,
   skipAudioProcessing,
+  unplugDevices,
 } from "./support/calls.ts";
 import { choose, createCircle, findMessage, openChat, registerAtCli, say } from "./support/chat.ts";
 import { findMissing, Internet, type InternetOptions } from "./support/internet.ts";
@@ -353,13 +357,112 @@ test("an answer stops the person's other device, which can then take the call ov
   await expectBothTones(ann, phone);
 });
 
-test("a dead path ends the call within 30 s @soak", async ({ openInternet }) => {
+test("a call survives new addresses on either side, and half a minute offline @soak", async ({ openInternet }) => {
+  const internet = await openInternet(CONE);
+  const [ann, ben] = await meet(internet);
+  await callAndAccept(ann, ben);
+  await expectBothTones(ann, ben);
+  const expectPath = async (page: Page, address: string) => {
+    await expect.poll(() => readRemoteAddress(page), { timeout: 45_000 }).toBe(address);
+    for (const one of [ann, ben]) await expect(findCall(one).getByRole("status")).toHaveText("Connected");
+    await expectBothTones(ann, ben);
+  };
+
+  await test.step("Ben goes from one network to another", async () => {
+    await internet.unplug(2);
+    await internet.plugIn(2, 22);
+    await expectPath(ann, "11.0.0.22");
+  });
+
+  await test.step("Ann's public address changes, which her browser does not report", async () => {
+    await internet.renumberRouter(1, 21);
+    await expectPath(ben, "11.0.0.21");
+  });
+
+  await test.step("Ann is offline for longer than a call without restarts waits", async () => {
+    await internet.unplug(1);
+    await expect(findCall(ben).getByRole("status")).toHaveText("Reconnecting…");
+    await expect(findCall(ann).getByRole("status")).toHaveText("Reconnecting…");
+    await ann.waitForTimeout(25_000);
+    await internet.plugIn(1, 31);
+    await expectPath(ben, "11.0.0.31");
+  });
+  await findButton(ann, "Mute").click();
+  await expect(findTile(ben, "Ann").getByRole("img", { name: "Muted" })).toBeVisible();
+});
+
+test("a relayed call survives a change of network @soak", async ({ openInternet }) => {
+  const internet = await openInternet({ nat: "symmetric", servers: "turn", isRelayOnly: true });
+  const [ann, ben] = await meet(internet);
+  await callAndAccept(ann, ben);
+  await expectBothTones(ann, ben);
+  await internet.unplug(2);
+  await expect(findCall(ann).getByRole("status")).toHaveText("Reconnecting…");
+  await internet.plugIn(2, 22);
+  await expect(findCall(ann).getByRole("status")).toHaveText("Connected");
+  await expectBothTones(ann, ben);
+});
+
+test("a call with the released app works, and is not restarted @soak", async ({ openInternet }) => {
+  test.skip(!hasReleasedApp(), "the git history lacks the release");
+  const internet = await openInternet(CONE);
+  const [ann, ben] = await Promise.all([moveIn(internet, 1, "Ann"), internet.openPage(2)]);
+  await serveReleasedApp(ben);
+  await createAccount(ben, "Ben");
+  await ann.goto(`/chat/${await readDid(ben)}`);
+  await say(ann, "May I call?");
+  await ben.goto(`/chat/${await readDid(ann)}`);
+  await callAndAccept(ben, ann);
+  await expectBothTones(ann, ben);
+  await expect(findButton(ben, "Choose devices")).toBeHidden();
+
+  await ann.evaluate(() => dispatchEvent(new Event("online")));
+  await findButton(ann, "Turn the camera on").click();
+  await expectPicture(findTile(ben, "Ann"));
+  await expectBothTones(ann, ben);
+  expect(await ann.evaluate(() => window.connections.map(({ signalingState }) => signalingState))).toEqual(["stable"]);
+});
+
+test("the microphone and the camera are switched, remembered, and replaced when unplugged @soak", async ({
+  openInternet,
+}) => {
+  const [ann, ben] = await meet(await openInternet({ ...CONE, hasSeveralCameras: true }), PHONE);
+  // The second of these cameras measures depth, which WebRTC does not send.
+  const chosen = ["Fake Audio Input 2", "fake_device_2"] as const;
+  await callAndAccept(ann, ben);
+  await expectTone(findTile(ann, "Ben"), 2);
+  await findButton(ben, "Turn the camera on").click();
+  await findButton(ben, "Mute").click();
+  await findButton(ben, "Choose devices").click();
+  await findCall(ben).getByLabel("Microphone", { exact: true }).selectOption({ label: chosen[0] });
+  await findCall(ben).getByLabel("Camera", { exact: true }).selectOption({ label: chosen[1] });
+  await expect.poll(() => readSentDevices(ben)).toEqual(chosen);
+  await expectPicture(findTile(ann, "Ben"));
+  expect(await measureTone(findTile(ann, "Ben"))).toBeUndefined();
+  await findButton(ben, "Unmute").click();
+  await expectTone(findTile(ann, "Ben"), 2);
+  await inspect(ben, "devices");
+  await findButton(ben, "Leave the call").click();
+  await expect(findCall(ann)).toBeHidden();
+
+  await ben.reload();
+  await findButton(ben, "Start a video call").click();
+  await findButton(findPrompt(ann), "Accept").click();
+  await expectPicture(findTile(ann, "Ben"));
+  expect(await readSentDevices(ben)).toEqual(chosen);
+  await unplugDevices(ben);
+  await expect(ben.getByText("The call now uses another")).toBeVisible();
+  await expect.poll(() => readSentDevices(ben)).toEqual(["Fake Default Audio Input", "fake_device_0"]);
+  await Promise.all([expectPicture(findTile(ann, "Ben")), expectTone(findTile(ann, "Ben"), 2)]);
+});
+
+test("a dead path ends the call, once restarts have found no other @soak", async ({ openInternet }) => {
   const internet = await openInternet(CONE);
   const [ann, ben] = await meet(internet);
   await callAndAccept(ann, ben);
   await expectBothTones(ann, ben);
   await internet.cutMedia(2);
-  const expectLoss = (page: Page) => expect(page.getByRole("alert")).toContainText("was lost", { timeout: 30_000 });
+  const expectLoss = (page: Page) => expect(page.getByRole("alert")).toContainText("was lost", { timeout: 80_000 });
   await Promise.all([ann, ben].map(expectLoss));
   await expect(findCall(ann)).toBeHidden();
 });

@@ -1,4 +1,7 @@
 // What a user does in a call, and what their browser then plays.
+import { execFileSync, spawnSync } from "node:child_process";
+import { extname } from "node:path";
+import { brotliDecompressSync } from "node:zlib";
 import { type BrowserContextOptions, expect, type Locator, type Page } from "@playwright/test";
 import { createAccount, readDid } from "../fixtures.ts";
 import { findMessage, openChat, say } from "./chat.ts";
@@ -13,6 +16,8 @@ declare global {
 }
 
 const TOLERANCE_HZ = 25;
+const RELEASED_APP = "b4d60a0c:Vivim.Web/dist";
+const MEDIA_TYPES: Record<string, string> = { ".js": "text/javascript", ".css": "text/css" };
 
 /** The panel of the call that a page is in. */
 export const findCall = (page: Page): Locator => page.getByRole("region", { name: "Call", exact: true });
@@ -54,6 +59,49 @@ export async function meet(internet: Internet, bensOptions?: BrowserContextOptio
   await say(ben, "Please do");
   await expect(findMessage(ann, "Please do")).toBeVisible();
   return [ann, ben];
+}
+
+/** Whether the git history reaches back to the release. */
+export const hasReleasedApp = (): boolean => spawnSync("git", ["cat-file", "-e", RELEASED_APP]).status === 0;
+
+/** Makes a page load the released app from now on, whose calls still go to this build's node. */
+export async function serveReleasedApp(page: Page): Promise<void> {
+  const read = (path: string) => brotliDecompressSync(execFileSync("git", ["show", `${RELEASED_APP}${path}.br`]));
+  await page.route("**/*", (route) => {
+    const { pathname } = new URL(route.request().url());
+    if (route.request().isNavigationRequest())
+      return route.fulfill({ contentType: "text/html", body: read("/index.html") });
+    if (!pathname.startsWith("/assets/")) return route.fallback();
+    return route.fulfill({ contentType: MEDIA_TYPES[extname(pathname)], body: read(pathname) });
+  });
+}
+
+/** The names of the microphone and the camera whose tracks a page's last connection sends. */
+export function readSentDevices(page: Page): Promise<(string | undefined)[]> {
+  return page.evaluate(() =>
+    window.connections
+      .at(-1)!
+      .getSenders()
+      .map(({ track }) => (track?.readyState === "live" ? track.label : undefined)),
+  );
+}
+
+/** Ends the tracks that a page sends, as unplugging does, and from then on refuses their devices. */
+export function unplugDevices(page: Page): Promise<void> {
+  return page.evaluate(() => {
+    const tracks = window.connections
+      .at(-1)!
+      .getSenders()
+      .flatMap(({ track }) => track ?? []);
+    const gone = tracks.map((track) => track.getSettings().deviceId ?? "");
+    const open = navigator.mediaDevices.getUserMedia.bind(navigator.mediaDevices);
+    navigator.mediaDevices.getUserMedia = (wanted) =>
+      open(JSON.parse(gone.reduce((text, id) => text.replace(id, "gone"), JSON.stringify(wanted))));
+    for (const track of tracks) {
+      track.stop();
+      track.dispatchEvent(new Event("ended"));
+    }
+  });
 }
 
 /** Turns off a page's echo cancellation and noise suppression, which one machine cannot do for four people. */
@@ -106,10 +154,10 @@ export async function expectPicture(tile: Locator): Promise<void> {
 }
 
 /** The address to which a page's last connection sends its media. */
-export function readRemoteAddress(page: Page): Promise<string> {
+export function readRemoteAddress(page: Page): Promise<string | undefined> {
   return page.evaluate(async () => {
     const stats = await window.connections.at(-1)!.getStats();
     const transport = [...stats.values()].find(({ type }) => type === "transport");
-    return stats.get(stats.get(transport.selectedCandidatePairId).remoteCandidateId).address;
+    return stats.get(stats.get(transport.selectedCandidatePairId)?.remoteCandidateId)?.address;
   });
 }

@@ -16,6 +16,8 @@ export type InternetOptions = {
   isRelayOnly?: boolean;
   /** Whether the second home uses another operator, whose node runs beside coturn. */
   hasTwoOperators?: boolean;
+  /** Whether each browser has three of Chromium's own test cameras, in place of one with a tiny film. */
+  hasSeveralCameras?: boolean;
 };
 
 /** A home behind a NAT. */
@@ -86,7 +88,25 @@ export class Internet {
 
   /** Makes a home's router drop all UDP. The node stays reachable. */
   async cutMedia(home: Home): Promise<void> {
-    await run("ip", [...this.#enter(`router${home}`), "iptables", "-I", "FORWARD", "-p", "udp", "-j", "DROP"]);
+    await this.#runIn(`router${home}`, "iptables -I FORWARD -p udp -j DROP");
+  }
+
+  /** Takes a home's device off its network. */
+  async unplug(home: Home): Promise<void> {
+    await this.#runIn(`home${home}`, "ip address flush dev lan");
+  }
+
+  /** Puts an unplugged device on another network: both its own address and its public one end in `number`. */
+  async plugIn(home: Home, number: number): Promise<void> {
+    await this.renumberRouter(home, number);
+    await this.#runIn(`home${home}`, `ip address add 192.168.${home}.${number}/24 dev lan`);
+    await this.#runIn(`home${home}`, `ip route add default via 192.168.${home}.1`);
+  }
+
+  /** Gives a home another public address, of which its device learns nothing. The NAT forgets its mappings. */
+  async renumberRouter(home: Home, number: number): Promise<void> {
+    await this.#runIn(`router${home}`, "ip address flush dev wan");
+    await this.#runIn(`router${home}`, `ip address add 11.0.0.${number}/24 dev wan`);
   }
 
   /** Ends everything, and leaves the logs of a failed test. */
@@ -114,6 +134,10 @@ export class Internet {
 
   #enter(host: string): string[] {
     return ["netns", "exec", `${this.#name}-${host}`];
+  }
+
+  async #runIn(host: string, command: string): Promise<void> {
+    await run("ip", [...this.#enter(host), ...command.split(" ")]);
   }
 
   #startTurn(): void {
@@ -145,8 +169,9 @@ export class Internet {
       "--no-proxy-server",
       "--disable-gpu",
       `--unsafely-treat-insecure-origin-as-secure=${this.nodeOf(home).url}`,
-      "--use-fake-device-for-media-stream",
-      `--use-file-for-fake-video-capture=${film}`,
+      ...(this.#options.hasSeveralCameras
+        ? ["--use-fake-device-for-media-stream=device-count=3,fps=5"]
+        : ["--use-fake-device-for-media-stream", `--use-file-for-fake-video-capture=${film}`]),
       `--use-file-for-fake-audio-capture=${tone}`,
     ];
     return chromium.launch({ executablePath, args });

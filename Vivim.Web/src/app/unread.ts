@@ -3,6 +3,7 @@ import { useEffect } from "react";
 import { useStore } from "../device/store.ts";
 import { unreadChats } from "../messages/summary.ts";
 import { useUnreadCount } from "../notifications/queries.ts";
+import { appBadge } from "../web-push/summary.ts";
 
 /** The unread chats and notifications together. `label` is such as "3" or "31+", and empty for none. */
 export function useUnreadTotal(): { count: number; label: string } {
@@ -15,6 +16,7 @@ export function useUnreadTotal(): { count: number; label: string } {
 export function useAppBadge(): void {
   const { count } = useUnreadTotal();
   useEffect(() => {
+    appBadge.set(count);
     if (!("setAppBadge" in navigator)) return undefined;
     // A count of 0 clears it. Safari refuses without the permission for notifications.
     const show = () => void navigator.setAppBadge(count).catch(() => undefined);

@@ -5,7 +5,7 @@ import type { Roster } from "../gen/vivim/v1/circle_pb.js";
 import { getShownName } from "../messages/circles/roster.ts";
 import { findCircle } from "../messages/events/conversation.ts";
 import { Avatar } from "../people/Avatar.tsx";
-import { useProfile } from "../people/queries.ts";
+import { useAppearance } from "../people/appearance.ts";
 import { excerpt, formatName, formatPerson, isolate, shortDid } from "../text/plain.ts";
 import { Badge } from "../ui/badge.tsx";
 import { cn } from "../ui/cn.ts";
@@ -39,13 +39,13 @@ export function ConversationName({ id, roster }: { id: string; roster: Roster | 
 
 /** A person's name alone. Their short DID stands in for one that is empty or not loaded. */
 export function PersonName({ did }: { did: string }): ReactNode {
-  const name = useProfile(did).data?.name;
+  const name = useAppearance(did)?.name;
   return <bdi title={did}>{name ? formatName(name) : shortDid(did)}</bdi>;
 }
 
 /** A person's name with their short DID, for a question about them. */
 export function usePersonLabel(did: string): string {
-  return formatPerson({ did, name: useProfile(did).data?.name ?? "" });
+  return formatPerson({ did, name: useAppearance(did)?.name ?? "" });
 }
 
 /** The start of a person's or a circle's id. */

@@ -7,7 +7,7 @@ import { getShownName } from "../messages/circles/roster.ts";
 import { findCircle } from "../messages/events/conversation.ts";
 import type { Conversation } from "../messages/history.ts";
 import { getNodeTime } from "../node/clock.ts";
-import { useProfile } from "../people/queries.ts";
+import { useAppearance } from "../people/appearance.ts";
 import { formatRecent } from "../text/format.ts";
 import { createMatcher } from "../text/matcher.ts";
 import { excerpt } from "../text/plain.ts";
@@ -102,7 +102,7 @@ type ConversationProps = { conversation: Conversation; current: string; query?: 
 /** With a query, it shows only if that matches its name. */
 function ConversationRow({ conversation, current, query }: ConversationProps): ReactNode {
   const { id, roster, last, isRequest, isMuted, unreadCount } = conversation;
-  const profile = useProfile(id).data;
+  const profile = useAppearance(id);
   const name = findCircle(id) ? getShownName(roster) : (profile?.name ?? "");
   if (query && !createMatcher(query)(name)) return null;
   return (

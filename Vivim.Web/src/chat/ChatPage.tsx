@@ -17,6 +17,7 @@ import { Alert, ErrorAlert } from "../ui/alert.tsx";
 import { Button } from "../ui/button.tsx";
 import { cn } from "../ui/cn.ts";
 import { EmptyState } from "../ui/list.tsx";
+import { PushPrompt } from "../web-push/PushPrompt.tsx";
 import { ASSISTANT, findThread, getChatHref } from "./address.ts";
 import { AssistantThread } from "./assistant/AssistantThread.tsx";
 import { ChatList } from "./ChatList.tsx";
@@ -47,6 +48,7 @@ export default function ChatPage({ segment = "" }: { segment?: string }): ReactN
           aria-label="Chats"
           className={cn("w-full shrink-0 overflow-y-auto md:w-72 md:border-e lg:w-80", target && "max-md:hidden")}
         >
+          <PushPrompt />
           <ChatList current={target} />
         </nav>
         <div className={cn("flex min-w-0 grow flex-col", !target && "max-md:hidden")}>{renderTarget(target)}</div>

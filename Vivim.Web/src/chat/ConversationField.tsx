@@ -2,7 +2,7 @@ import type { ReactNode } from "react";
 import { CircleRole } from "../gen/vivim/v1/circle_pb.js";
 import { findCircle } from "../messages/events/conversation.ts";
 import type { Conversation } from "../messages/history.ts";
-import { useProfile } from "../people/queries.ts";
+import { useAppearance } from "../people/appearance.ts";
 import { formatPerson } from "../text/plain.ts";
 import { Field } from "../ui/field.tsx";
 import { Select } from "../ui/select.tsx";
@@ -25,7 +25,7 @@ export function ConversationField({ value, onChange }: { value: string; onChange
 }
 
 function ConversationOption({ conversation: { id, roster } }: { conversation: Conversation }): ReactNode {
-  const name = useProfile(id).data?.name ?? "";
+  const name = useAppearance(id)?.name ?? "";
   return (
     <option value={id}>{findCircle(id) ? `Circle ${formatCircle(roster)}` : formatPerson({ did: id, name })}</option>
   );

@@ -1,5 +1,6 @@
 import { useMutation } from "@tanstack/react-query";
-import { type ReactNode, useState } from "react";
+import { type ReactNode, useEffect, useRef, useState } from "react";
+import { useLocationProperty } from "wouter/use-browser-location";
 import { type Decision, DecisionState } from "../gen/vivim/v1/agents_pb.js";
 import { formatTime } from "../operate/format.ts";
 import { DecisionBadge } from "../operate/panels/DecisionBadge.tsx";
@@ -23,11 +24,19 @@ type Props = { request: ClientRequest };
 export function Requests({ hasGrants }: { hasGrants: boolean }): ReactNode {
   const { data: open = [], error: openError, isSuccess } = useOpenRequests(hasGrants);
   const { data: closed = [], error: closedError } = useClosedRequests(hasGrants, open);
+  const heading = useRef<HTMLHeadingElement>(null);
+  // A notification leads here, to the end of a long page.
+  const isWanted = useLocationProperty(() => location.hash) === "#requests" && open.length > 0;
+  useEffect(() => {
+    if (isWanted) heading.current?.scrollIntoView();
+  }, [isWanted]);
   return (
     <>
       {(hasGrants || open.length > 0) && (
         <>
-          <h3 className="mt-1 text-sm font-bold">Open requests</h3>
+          <h3 ref={heading} className="mt-1 text-sm font-bold">
+            Open requests
+          </h3>
           {isSuccess && open.length === 0 && <p className="text-sm text-muted-foreground">No request is open.</p>}
           {open.length === MAX_OPEN_REQUESTS && (
             <p className="text-sm text-muted-foreground">These are the newest {MAX_OPEN_REQUESTS}.</p>

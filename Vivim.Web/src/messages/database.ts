@@ -330,7 +330,11 @@ export async function openMessages(publicKey: Uint8Array): Promise<Database> {
       // Opening reports the failure, and the earlier version stays whole.
       migrate(transaction, oldVersion).catch(() => transaction.error ?? transaction.abort());
     },
-    blocking: () => database.close(),
+    blocking(_, newVersion) {
+      database.close();
+      // A tab of a newer app takes the database over. Drafts and the outbox survive the reload.
+      if (newVersion !== null) location.reload();
+    },
   });
   return database;
 }

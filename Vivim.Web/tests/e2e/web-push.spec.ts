@@ -146,6 +146,9 @@ test("a stranger, a circle, a mention and an approval each have their words @soa
   await findButton(page, "Done").click();
   await new McpClient(node, token).callTool("create_post", { text: "A secret draft" });
   await expectShown("Approval needed: An AI client waits for you.");
+  await closeApp(page);
+  await page.goto("/settings#requests");
+  await expect(page.getByRole("heading", { name: "Open requests" })).toBeInViewport();
 
   await closeApp(page);
   await deliver(page, { text: "not JSON" });

@@ -2,7 +2,7 @@ import { CircleDashed } from "lucide-react";
 import type { ReactNode } from "react";
 import { requireSession } from "../../device/device.ts";
 import type { Message } from "../../messages/events/view.ts";
-import { useProfile } from "../../people/queries.ts";
+import { useAppearance } from "../../people/appearance.ts";
 import { formatName, isolate, shortDid } from "../../text/plain.ts";
 import { describeGap } from "./describe.ts";
 
@@ -11,7 +11,7 @@ type Props = { message: Message; isRequest?: boolean };
 /** Stands for what this browser cannot read. Its frame is one that no text can have. */
 export function GapNote({ message, isRequest = false }: Props): ReactNode {
   const { sender } = message;
-  const profile = useProfile(sender).data;
+  const profile = useAppearance(sender);
   const name = profile ? isolate(formatName(profile.name)) : shortDid(sender);
   return (
     <p className="flex max-w-full gap-2 rounded-2xl border border-dashed border-input px-3.5 py-2 text-sm text-muted-foreground">

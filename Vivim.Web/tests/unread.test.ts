@@ -145,6 +145,18 @@ test("a new device's history is read, unless a shared mark says otherwise", asyn
   equal(await chat.count(), 1);
 });
 
+test("the placeholders of a new device are no news while its archive is locked", async () => {
+  const chat = await createChat();
+  await chat.add({ action: { case: "message", value: { type: MessageType.SYSTEM, metadata: { action: "gap" } } } });
+  const archive = await session.getCircle(createId());
+  archive.state.roster = createRoster(CircleKind.ARCHIVE, [SELF, CircleRole.OWNER]);
+  for (const isLocked of [true, false]) {
+    archive.state.hasLockedEntries = isLocked;
+    await session.save(archive);
+    equal(await chat.count(), isLocked ? 0 : 1);
+  }
+});
+
 test("a mark is shared once, and not if an answer says as much", async () => {
   const chat = await createChat();
   const first = await chat.hear("one");

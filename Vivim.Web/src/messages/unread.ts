@@ -1,7 +1,9 @@
 // Decides which messages are unread: docs/reference/web.md#unread-messages.
 import { requireSession } from "../device/device.ts";
+import { CircleKind } from "../gen/vivim/v1/circle_pb.js";
 import { type MessageEvent, MessageType, type SocialMessage } from "../gen/vivim/v1/message_pb.js";
-import { type ConversationState, type EventRow, type Reading, Stage } from "./database.ts";
+import { toNodeTime } from "../node/clock.ts";
+import { type ConversationState, type EventRow, type InstallationState, type Reading, Stage } from "./database.ts";
 import { isInvitation, isWritten } from "./events/system-messages.ts";
 import { decodeEvent, isExpired } from "./events/table.ts";
 import { listLineage } from "./tables/lineage.ts";
@@ -26,6 +28,7 @@ export async function findUnread(
   const lineage = await listLineage(reading, conversation);
   const found = new Map<string, EventRow>();
   let readThrough = Math.max(readOrder ?? historyOrder ?? 0, deletedOrder);
+  let lockedOrder: Promise<number> | undefined;
 
   async function consider(row: EventRow): Promise<void> {
     const event = decodeEvent(row.record);
@@ -33,6 +36,8 @@ export async function findUnread(
       // An answer that has waited offline says nothing of what came meanwhile.
       readThrough = Math.max(readThrough, Math.min(orderOf(row), Number(event.timestampMs) * 1_000 + 999));
     } else if (await isNews(reading, row, event, isInvited)) {
+      const mayBeHistory = readOrder === undefined && toMessage(event)?.metadata?.action === "gap";
+      if (mayBeHistory && orderOf(row) < (await (lockedOrder ??= findLockedOrder(reading)))) return;
       found.set(row.record.id, row);
     }
   }
@@ -50,6 +55,14 @@ export async function findUnread(
   for (const row of await Promise.all(late.map((id) => events.get(id)))) if (row) await consider(row);
   const rows = [...found.values()].filter((row) => orderOf(row) > readThrough || late.includes(row.record.id));
   return { rows: rows.sort((a, b) => orderOf(a) - orderOf(b)), readThrough };
+}
+
+/** While a new device waits for the archive's key, all earlier messages are placeholders. Returns where those end. */
+async function findLockedOrder(reading: Reading): Promise<number> {
+  const circles = await reading.objectStore("circles").getAll();
+  const isLocked = circles.some((one) => one.roster?.terms?.kind === CircleKind.ARCHIVE && one.hasLockedEntries);
+  const installation = (await reading.objectStore("records").get("installation")) as InstallationState | undefined;
+  return isLocked && installation ? toNodeTime(installation.createdMs) * 1_000 : 0;
 }
 
 function toMessage({ action }: MessageEvent): SocialMessage | undefined {

@@ -7,6 +7,7 @@ import { listConversations, listMessages } from "../messages/history.ts";
 import { commit, getDatabase } from "../messages/store.ts";
 import { findNewest } from "../messages/tables/lineage.ts";
 import { changeState, readState } from "../messages/tables/marks.ts";
+import { getNodeTime } from "../node/clock.ts";
 import { type Entry, getValue, listValues } from "./register.ts";
 import { listEntries, readStatus, writeEntry } from "./replica.ts";
 
@@ -22,6 +23,8 @@ const FIELDS = {
 
 /** A deletion looks among this many of the last messages for one that has left the outbox. */
 const MAX_WAITING = 1_000;
+
+const MAX_SKEW_MS = 5 * 60_000;
 
 /** Hides a chat until its next message, or shows it again. */
 export async function setArchived(conversation: string, isArchived: boolean): Promise<void> {
@@ -40,7 +43,10 @@ export async function setTimer(conversation: string, timerS: number): Promise<vo
 export async function deleteChat(conversation: string): Promise<void> {
   const messages = await listMessages(conversation, MAX_WAITING);
   const { deletedOrder = 1 } = await readState((await getDatabase()).transaction(STORES), conversation);
-  const through = Math.max(deletedOrder, Number(messages.findLast(({ isPending }) => !isPending)?.sequence ?? 0n));
+  // Another operator may date a message far ahead, and a mark there would swallow all that is still to come.
+  const latest = (getNodeTime() + MAX_SKEW_MS) * 1_000;
+  const last = messages.findLast(({ isPending, sequence }) => !isPending && sequence <= latest);
+  const through = Math.max(deletedOrder, Number(last?.sequence ?? 0n));
   await write(conversation, "deletedOrder", through);
   await commit((transaction) => eraseHistory(transaction, conversation, through));
   publish("messagesChanged", null);

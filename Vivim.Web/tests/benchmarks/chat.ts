@@ -23,11 +23,13 @@ async function join(url: string): Promise<string> {
   return address?.split("/").at(-1) ?? "";
 }
 
-/** Loads a chat, and returns the milliseconds until it shows a text. */
+/** Loads a chat, and returns the milliseconds until it shows a text, or opens at its first unread message. */
 async function open(url: string, text: string): Promise<number> {
   await page.goto(url, { waitUntil: "commit" });
   const shown = await page.waitForFunction(
-    (text) => document.querySelector("[role=log]")?.textContent.includes(text) && performance.now(),
+    (text) =>
+      (document.querySelector("[role=log]")?.textContent.includes(text) || document.querySelector("[data-divider]")) &&
+      performance.now(),
     text,
   );
   return Number(await shown.jsonValue());

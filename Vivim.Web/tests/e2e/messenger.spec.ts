@@ -48,7 +48,7 @@ function countInSight(page: Page): Promise<number> {
   });
 }
 
-test("typing, pasting, replying and pictures work by keyboard and by touch", async ({ join }) => {
+test("typing, pasting, replying and pictures work by keyboard and by touch @soak", async ({ join }) => {
   const [desktop, phone] = await Promise.all([join("Ines Hands"), join("Olaf Hands", PHONE)]);
   await startChat(desktop, phone);
 

@@ -96,11 +96,15 @@ test("a chat opens at its first unread message, and only what is seen is read @s
 test("a long chat keeps the place for earlier messages, and a search leads far back @soak", async ({ join }) => {
   const [ines, olaf] = await Promise.all([join("Ines Long"), join("Olaf Long")]);
   await startChat(ines, olaf);
-  await say(ines, "Meet me at the Café Zürich");
+  await sayAll(ines, ["Meet me at the Café Zürich"]);
   await ines.context().setOffline(true);
   for (const text of number(130, "Point")) await say(ines, text);
   await ines.context().setOffline(false);
-  await expect(findMessage(olaf, "Point 130.")).toBeAttached();
+  await expect(findChat(olaf, "Point 130.")).toBeVisible();
+  // Later messages load as the reader scrolls on.
+  await findMessage(olaf, "Point 90.").scrollIntoViewIfNeeded();
+  await findMessage(olaf, "Point 130.").scrollIntoViewIfNeeded();
+  await expect(findUnread(olaf, "Point 130.")).toBeHidden();
   await ines.reload();
   await expect(findMessage(ines, "Point 130.")).toBeInViewport();
 

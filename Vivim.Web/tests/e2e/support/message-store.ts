@@ -26,7 +26,7 @@ export async function imitateSafariStorage(page: Page): Promise<void> {
 /** Whether the browser has events, and has put them all into the archive. */
 export async function hasArchivedAll(page: Page): Promise<boolean> {
   const store = await readStore<EventRow>(page, "events");
-  const stages = await store.evaluate(({ rows }) => rows.map(({ stage }) => stage));
+  const stages = await store.evaluate(({ rows }) => rows.filter(({ expiry }) => !expiry).map(({ stage }) => stage));
   return stages.length > 0 && stages.every((stage) => stage === ARCHIVED);
 }
 

@@ -3,7 +3,7 @@
 # shellcheck disable=SC2154 # install.sh sets latest_release.
 
 soak_parts=(
-  actors nodes crashes clusters floods tor web webrtc work properties histories simulator mutants operations readme
+  actors nodes crashes clusters floods tor web engines webrtc work properties histories simulator mutants operations readme
   outages guides hosts releases compose overrides failover public operators packages kubernetes
   faults-{1..3} alerts-{1..4}
 )
@@ -32,14 +32,21 @@ soak_nodes() {
 soak_web() {
   install_debian postgresql zbar-tools
   install_web || return
-  suite "the web app's other tests in Chromium" 29 run_playwright --grep @soak --grep-invert "(calls|public|release)\.spec"
+  suite "the web app's other tests in Chromium" 29 run_playwright --grep @soak --grep-invert "(calls|engines|public|release)\.spec"
+}
+
+soak_engines() {
+  install_debian firefox-esr webkit2gtk-driver xvfb xauth
+  install_conda geckodriver=0.37.1
+  install_web || return
+  suite "the web app in Firefox and WebKit" 15 run_playwright engines.spec
 }
 
 soak_webrtc() {
   install_debian coturn python3-aiortc iproute2 iptables curl
   install_web || return
   run_soak_tests WebRtc
-  suite "the other calls in Chromium" 20 run_playwright calls.spec --grep @soak
+  suite "the other calls in Chromium" 25 run_playwright calls.spec --grep @soak
 }
 
 soak_crashes() {

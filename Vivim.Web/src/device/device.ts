@@ -15,8 +15,10 @@ import {
   type Session,
 } from "./database.ts";
 import { eraseTrace, findTrace, leaveTrace } from "./eviction.ts";
+import { guardPageCache } from "./page-cache.ts";
 import { watchPersistence } from "./persistence.ts";
 import { publish } from "./tabs.ts";
+import { repairWebCrypto } from "./webcrypto.ts";
 
 /** Set by `loadDevice` before the first view. Signing in or out reloads every tab. */
 export let device: { genesis: Genesis; session: Session | undefined };
@@ -44,13 +46,14 @@ export async function canKeepKeys(): Promise<boolean> {
 
 /** The first visit pins the node's genesis. From then on, every proof must lead back to that genesis. */
 export async function loadDevice(fetchGenesis: () => Promise<string>): Promise<void> {
-  const database = await openDatabase();
+  const [database] = await Promise.all([openDatabase(), repairWebCrypto()]);
   const pinned = await database.get("genesis", "current");
   const json = pinned ?? (await fetchGenesis());
   const session = (await database.get("session", "current")) as Session | undefined;
   device = { genesis: parseGenesis(json), session };
   if (!pinned) await database.put("genesis", json, "current");
   if (!session?.isConfirmed) return;
+  guardPageCache();
   leaveTrace(session.did);
   watchPersistence();
 }

@@ -22,8 +22,7 @@ export function StorageWarning({ canSnooze, className }: { canSnooze?: boolean; 
     <Alert role="note" aria-label="Storage" className={className}>
       <p>This browser may delete your key and chats to free up storage. Installing the app helps.</p>
       <p aria-live="polite" className="not-empty:mt-1">
-        {isRefused &&
-          "The browser has said no. Choose “Install” or “Add to Home Screen” in its menu, and keep your recovery code safe."}
+        {isRefused && "The browser has said no. Settings says how to install the app. Keep your recovery code safe."}
       </p>
       <p className="mt-1 flex gap-4 font-semibold">
         <button type="button" className="link" onClick={async () => setRefused(!(await requestPersistence()))}>

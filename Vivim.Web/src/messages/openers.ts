@@ -15,7 +15,9 @@ const PKCS8_PREFIX = fromHex("302e020100300506032b656e04220420");
 
 const IV_BYTES = 12;
 
-const toPkcs8 = (seed: Uint8Array) => concat(PKCS8_PREFIX, ed25519.utils.toMontgomerySecret(seed));
+/** X25519 ignores the lowest bit: RFC 7748 §5. Setting it avoids a leading zero, which WebKitGTK cannot unwrap. */
+const avoidZero = (secret: Uint8Array) => secret.with(0, secret[0]! | 1);
+const toPkcs8 = (seed: Uint8Array) => concat(PKCS8_PREFIX, avoidZero(ed25519.utils.toMontgomerySecret(seed)));
 const toPublicKey = (seed: Uint8Array) => ed25519.utils.toMontgomery(ed25519.getPublicKey(seed));
 
 /** Derives the non-extractable key that opens what is sealed to an Ed25519 key. */

@@ -13,8 +13,8 @@ import { ConfirmDialog } from "../../ui/confirm-dialog.tsx";
 import { DropdownMenu, DropdownMenuItem } from "../../ui/dropdown-menu.tsx";
 import { toastError } from "../../ui/toast.tsx";
 import { EditDialog } from "../EditDialog.tsx";
+import { ReportPersonDialog } from "../report/ReportPersonDialog.tsx";
 import { describeDelivery } from "./describe.ts";
-import { ReportPersonDialog } from "./dialogs.tsx";
 
 const EMOJIS = ["👍", "❤️", "😂", "🎉", "😢"];
 

@@ -1,23 +1,18 @@
 // The questions before a step that loses messages or ends a contact. Each says what is lost.
-import { lazy, type ReactNode, Suspense, useState } from "react";
+import type { ReactNode } from "react";
 import { navigate } from "wouter/use-browser-location";
 import { requireSession } from "../../device/device.ts";
 import { CircleKind, CircleRole, type Roster, RosterAction } from "../../gen/vivim/v1/circle_pb.js";
 import { PreferenceKind } from "../../gen/vivim/v1/social_pb.js";
 import { listJoined, roleOf } from "../../messages/circles/roster.ts";
 import { findCircle } from "../../messages/events/conversation.ts";
-import type { Message } from "../../messages/events/view.ts";
 import { answerContact, changeCircle, sync } from "../../messages/operations.ts";
 import { setPreference } from "../../moderation/preferences.ts";
-import { ReportDialog } from "../../moderation/ReportDialog.tsx";
-import { throwLoadError } from "../../node/errors.ts";
 import { requestSync } from "../../sync/background.ts";
 import { deleteChat } from "../../sync/chats.ts";
 import { ConfirmDialog } from "../../ui/confirm-dialog.tsx";
 import { usePersonLabel } from "../ChatIdentity.tsx";
 import { discardDraft } from "../ThreadFrame.tsx";
-
-const ChoiceDialog = lazy(() => import("../report/ChoiceDialog.tsx").catch(throwLoadError));
 
 type Closing = { onClose: () => void };
 
@@ -37,22 +32,6 @@ export function BlockDialog({ person, onClose }: Closing & { person: string }): 
       onConfirm={() => setBlocked(person, true)}
       onClose={onClose}
     />
-  );
-}
-
-/** Reports a person, with messages of the user's choice if `message` is one of theirs. */
-export function ReportPersonDialog({
-  person,
-  message,
-  onClose,
-}: Closing & { person: string; message?: Message }): ReactNode {
-  // A message that arrives meanwhile must not change what the user has ticked.
-  const [reported] = useState(message);
-  if (!reported) return <ReportDialog title="Report account" target={person} onClose={onClose} />;
-  return (
-    <Suspense>
-      <ChoiceDialog message={reported} onClose={onClose} />
-    </Suspense>
   );
 }
 

@@ -13,8 +13,9 @@ import { Alert, ErrorAlert } from "../../ui/alert.tsx";
 import { Button } from "../../ui/button.tsx";
 import { PersonName } from "../ChatIdentity.tsx";
 import { useRecord } from "../queries.ts";
+import { ReportPersonDialog } from "../report/ReportPersonDialog.tsx";
 import type { Chat } from "./ConversationMenu.tsx";
-import { BlockDialog, DeclineDialog, ReportPersonDialog, setBlocked } from "./dialogs.tsx";
+import { BlockDialog, DeclineDialog, setBlocked } from "./dialogs.tsx";
 
 /** A line or a box that the user can close. */
 export function Closable({

@@ -19,16 +19,17 @@ internal sealed record OpenChatsReport(int Chats, long BeforeMb, long AfterMb);
 
 /// <summary>The median time to open a thread.</summary>
 /// <param name="AssistantMs">The node's answer with the last page of an assistant's thread.</param>
-/// <param name="BrowserMs">From the start of a page load until an encrypted conversation shows its last message.</param>
+/// <param name="BrowserMs">From the start of a page load until an encrypted conversation shows its messages.</param>
 /// <param name="FirstLoadMs">The load before those, which fetches the newest messages. The rest follow during the others.</param>
 internal sealed record OpenThreadReport(int Messages, double AssistantMs, double BrowserMs, double FirstLoadMs);
 
-/// <summary>What open chats cost a node, and whether a long thread opens as fast as a short one.</summary>
+/// <summary>What open chats cost a node, and how fast a thread opens: long or short, and offline.</summary>
 internal sealed class ChatBenchmark(WorkFolder folder, Uri http, Uri grpc, VivimClient client)
 {
     private const int Chats = 1_000;
     private const int WarmUpChats = 20;
     private const int Trials = 11;
+    private const int ShortThread = 50;
 
     private static readonly string[] Settings =
     [
@@ -36,7 +37,8 @@ internal sealed class ChatBenchmark(WorkFolder folder, Uri http, Uri grpc, Vivim
         $"vivim.limits.max-bytes-in-flight = {256 << 20}", "vivim.chat.daily-calls = 10000",
     ];
 
-    public static async Task<object> Run(bool onlyFirstToken)
+    /// <summary>Runs the whole benchmark, or only the named part.</summary>
+    public static async Task<object> Run(string? part)
     {
         await using var folder = await WorkFolder.CreateAsync(null);
         var settings = folder.PathOf("node.conf");
@@ -52,11 +54,15 @@ internal sealed class ChatBenchmark(WorkFolder folder, Uri http, Uri grpc, Vivim
                 () => Task.FromResult(File.Exists(addressFile)), TimeSpan.FromMinutes(2), "the node serves", default);
             using var client = VivimClient.Connect(grpc, patience: TimeSpan.FromSeconds(30));
             var benchmark = new ChatBenchmark(folder, http, grpc, client);
+            var operatorKey = folder.PathOf("data/keys/operator.key");
             return new
             {
-                open = onlyFirstToken ? null : await benchmark.MeasureOpenChats(node.Id),
-                threads = onlyFirstToken ? null : await benchmark.MeasureThreads(),
-                firstToken = await FirstTokenBenchmark.Measure(client, http, folder.PathOf("data/keys/operator.key")),
+                open = part is null ? await benchmark.MeasureOpenChats(node.Id) : null,
+                threads = part is null ? await benchmark.MeasureThreads() : null,
+                firstToken = part is null or "first-token"
+                    ? await FirstTokenBenchmark.Measure(client, http, operatorKey)
+                    : null,
+                offlineLaunchMs = part is null or "offline" ? await benchmark.MeasureOfflineLaunch(node) : (double?)null,
             };
         }
         finally
@@ -70,6 +76,9 @@ internal sealed class ChatBenchmark(WorkFolder folder, Uri http, Uri grpc, Vivim
         var sent = await chat.SendAsync(new SendChatMessageRequest { Thread = thread, Text = "What can you do?" });
         await chat.WatchThreadAsync(thread, after: sent.Last - 1).CountAsync();
     }
+
+    private static PeerProcess StartBrowser() =>
+        new("tests/interop/node_modules/.bin/node", "Vivim.Web/tests/benchmarks/chat.ts");
 
     private static async Task<long> ReadResidentMb(int processId)
     {
@@ -118,10 +127,24 @@ internal sealed class ChatBenchmark(WorkFolder folder, Uri http, Uri grpc, Vivim
 
     private async Task<List<OpenThreadReport>> MeasureThreads()
     {
-        using var browser = new PeerProcess("tests/interop/node_modules/.bin/node", "Vivim.Web/tests/benchmarks/chat.ts");
-        var reader = Did.Parse((await browser.Ask("join", new { url = new Uri(http, "/join") })).GetString()!);
-        return [await MeasureThread(browser, reader, messages: 50), await MeasureThread(browser, reader, messages: 5_000)];
+        using var browser = StartBrowser();
+        var reader = await Join(browser);
+        return [await MeasureThread(browser, reader, ShortThread), await MeasureThread(browser, reader, messages: 5_000)];
     }
+
+    /// <summary>Ends the node, so it runs last.</summary>
+    private async Task<double> MeasureOfflineLaunch(LoggedProcess node)
+    {
+        using var browser = StartBrowser();
+        await MeasureThread(browser, await Join(browser), ShortThread);
+        await browser.Ask("install", new { });
+        await node.KillAsync();
+        var start = new { url = new Uri(http, "/?launch"), text = $"message {ShortThread}." };
+        return await MeasureMedian(async () => (await browser.Ask("launch", start)).GetDouble());
+    }
+
+    private async Task<Did> Join(PeerProcess browser) =>
+        Did.Parse((await browser.Ask("join", new { url = new Uri(http, "/join") })).GetString()!);
 
     private async Task<OpenThreadReport> MeasureThread(PeerProcess browser, Did reader, int messages)
     {
@@ -133,7 +156,7 @@ internal sealed class ChatBenchmark(WorkFolder folder, Uri http, Uri grpc, Vivim
         // The browser reads only while it shows the app.
         await browser.Ask("open", new { url = "data:text/html,<p role=log>away", text = "away" });
         var options = new DeviceOptions(client, key, person.Did, await client.GetGenesisAsync());
-        using var device = await MessageDevice.OpenAsync(options, folder.PathOf($"{messages}/store.db"), default);
+        using var device = await MessageDevice.OpenAsync(options, folder.PathOf($"{Guid.NewGuid():n}/store.db"), default);
         for (var number = 1; number <= messages; number++)
         {
             var draft = new SocialMessage { Type = MessageType.Text, Content = new() { Text = $"message {number}." } };

@@ -31,8 +31,8 @@ object? report = args switch
     ["ai", var portkey] => await AiBenchmark.Run(portkey),
     ["messages", "receipts"] => await MessagesBenchmark.RunReceipts(),
     ["messages"] => new { node = await MessagesBenchmark.Run(), commits = await MlsCommitBenchmark.Run() },
-    ["chat"] => await ChatBenchmark.Run(onlyFirstToken: false),
-    ["chat", "first-token"] => await ChatBenchmark.Run(onlyFirstToken: true),
+    ["chat"] => await ChatBenchmark.Run(part: null),
+    ["chat", "first-token" or "offline"] => await ChatBenchmark.Run(args[1]),
     ["sync"] => await SyncBenchmark.Run(),
     ["mcp"] => await McpBenchmark.Run(),
     ["content"] => await ContentBenchmark.Run(CancellationToken.None),
@@ -80,7 +80,7 @@ if (report is null)
 {
     await Console.Error.WriteLineAsync(
         "usage: dotnet run -c Release --project Vivim.Benchmarks -- chain [PER-SECOND]|consensus|cluster [PER-SECOND]|operators|web-streams|"
-        + "agents|chat [first-token]|community GRAPH-FILE [FOLDER-TO-KEEP [PEOPLE]]|load [cluster]|pages|"
+        + "agents|chat [first-token|offline]|community GRAPH-FILE [FOLDER-TO-KEEP [PEOPLE]]|load [cluster]|pages|"
         + "checksums|gossip|mcp|messages [receipts]|reach|sync|work|state [KEYS]|upgrade RELEASE-FOLDER GRAPH-FILE|"
         + "rings GRAPH-FILE [RANDOM-SEED]|graph-file GRAPH-FILE|"
         + "governance [GRAPH-FILE]|ai PORTKEY-FILE|content|transport [websocket|http3|webrtc]|"

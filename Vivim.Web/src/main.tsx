@@ -1,6 +1,7 @@
 import { QueryClientProvider } from "@tanstack/react-query";
 import { createRoot } from "react-dom/client";
 import { App, preloadOnInput } from "./app/App.tsx";
+import { loadChat } from "./app/chat-view.ts";
 import { watchNavigation } from "./app/navigation.ts";
 import { refreshAfter, startRefreshing } from "./app/refresh.ts";
 import { CallSlot } from "./calls/slot.tsx";
@@ -38,6 +39,8 @@ async function start(): Promise<void> {
   await loadDevice(() =>
     retry(fetchGenesis, { onRetry: (error) => showError("Waiting for the node", "This page keeps trying.", error) }),
   );
+  resumeLastChat();
+  const chat = getViewer() && location.pathname.startsWith("/chat") ? loadChat().catch(console.warn) : undefined;
   // The outbox needs this part, which could not load once the node is down.
   if (device.genesis.work) loadMining().catch(console.warn);
   subscribe("deviceChanged", () => location.reload());
@@ -51,11 +54,12 @@ async function start(): Promise<void> {
   if (getViewer()) startSync().catch(console.warn);
   if (getViewer()) startWebPush().catch(console.warn);
   keepAppCached().catch(console.warn);
-  resumeLastChat();
   startRefreshing();
   watchChain();
   watchNavigation();
   preloadOnInput();
+  // From the worker's cache, the chat arrives sooner than a fallback would leave.
+  if (navigator.serviceWorker?.controller) await chat;
   root.render(
     <QueryClientProvider client={queryClient}>
       <CallSlot />

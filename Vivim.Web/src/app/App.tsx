@@ -8,6 +8,7 @@ import { throwLoadError } from "../node/errors.ts";
 import { OutboxPage } from "../outbox/OutboxPage.tsx";
 import { HomePage, PublicPage } from "../posts/FeedPages.tsx";
 import { preloadMenus } from "../ui/dropdown-menu.tsx";
+import { ChatView } from "./chat-view.ts";
 import { ErrorBoundary } from "./ErrorBoundary.tsx";
 import { OtherChainScreen } from "./OtherChainScreen.tsx";
 import { Shell } from "./Shell.tsx";
@@ -74,6 +75,7 @@ function SocialRoutes(): ReactNode {
       <Route path="/">{getViewer() ? <HomePage /> : <PublicPage />}</Route>
       <Route path="/public" component={PublicPage} />
       <Route path="/outbox" component={OutboxPage} />
+      {getViewer() && <Route path="/chat/:target?">{({ target }) => <ChatView segment={target} />}</Route>}
       <Route component={SecondaryRoutes} />
     </Switch>
   );

@@ -18,7 +18,6 @@ import { SettingsPage } from "./SettingsPage.tsx";
 import { AccountLinks } from "./SignInPrompt.tsx";
 
 const BookmarksPage = lazy(() => import("../sync/BookmarksPage.tsx").catch(throwLoadError));
-const ChatPage = lazy(() => import("../chat/ChatPage.tsx").catch(throwLoadError));
 const GovernPage = lazy(() => import("../govern/GovernPage.tsx").catch(throwLoadError));
 const TakedownsPage = lazy(() => import("../moderation/TakedownsPage.tsx").catch(throwLoadError));
 
@@ -36,7 +35,7 @@ export default function SecondaryRoutes(): ReactNode {
       <Route path="/notifications/takedowns">{requireAccount(<TakedownsPage />)}</Route>
       <Route path="/friends/:tab?">{({ tab }) => requireAccount(<FriendsPage tab={tab} />)}</Route>
       <Route path="/bookmarks">{requireAccount(<BookmarksPage />)}</Route>
-      <Route path="/chat/:target?">{({ target }) => requireAccount(<ChatPage segment={target} />)}</Route>
+      <Route path="/chat/:target?" component={AccountNeededPage} />
       <Route path="/govern/:segment?">{({ segment }) => <GovernPage segment={segment} />}</Route>
       <Route path="/settings" component={SettingsPage} />
       <Route component={NotFoundPage} />

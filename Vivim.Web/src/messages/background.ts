@@ -1,4 +1,5 @@
 // Keeps the device level with the mailbox while the app is open. One tab holds the stream for all.
+import { loadChat } from "../app/chat-view.ts";
 import { RING_MS } from "../calls/ringing.ts";
 import { runAsLeader, subscribe } from "../device/tabs.ts";
 import { getNodeTime, watchClock } from "../node/clock.ts";
@@ -109,6 +110,7 @@ async function refresh(): Promise<void> {
     );
     privateNotifications.set(await listNotifications(conversations, posts));
     await loadCallsIfNeeded(conversations);
+    // The chat's code could not load once the node is down, and the history in this browser must open then too.
     if (conversations.length > 0) await loadChat();
   } catch (error) {
     // The user has signed out in another tab, or a part of the app did not load.
@@ -122,11 +124,6 @@ async function refreshAtExpiry(): Promise<void> {
   if (expiryMs === undefined) return;
   const expire = () => Promise.all([refresh(), eraseExpired()]).catch(console.warn);
   expiryTimer = window.setTimeout(expire, Math.min(expiryMs - getNodeTime() + 1, MAX_DELAY_MS));
-}
-
-/** The chat's code could not load once the node is down, and the history in this browser must open then too. */
-async function loadChat(): Promise<void> {
-  await Promise.all([import("../app/SecondaryRoutes.tsx"), import("../chat/ChatPage.tsx")]);
 }
 
 /** The code of calls loads when the first one may ring. */

@@ -22,12 +22,12 @@ const NAME = "vivim-web-push";
 
 /** Reads a record. */
 export function readShared<K extends keyof Shared>(name: K): Promise<Shared[K] | undefined> {
-  return use(async (database) => (await database.get("records", name)) as Shared[K] | undefined);
+  return withDatabase(async (database) => (await database.get("records", name)) as Shared[K] | undefined);
 }
 
 /** Replaces some records, unless notifications are off and stay so. Nothing then outlasts a sign-out. */
 export function writeShared(records: Partial<Shared>): Promise<void> {
-  return use(async (database) => {
+  return withDatabase(async (database) => {
     const { store, done } = database.transaction("records", "readwrite");
     if (!records.isOn && !(await store.get("isOn"))) return;
     const writes = Object.entries(records).map(([name, value]) => store.put(value, name as keyof Shared));
@@ -37,11 +37,11 @@ export function writeShared(records: Partial<Shared>): Promise<void> {
 
 /** Deletes all records. */
 export function eraseShared(): Promise<void> {
-  return use((database) => database.clear("records"));
+  return withDatabase((database) => database.clear("records"));
 }
 
 /** A connection that a sleeping worker kept would block a later version of the database. */
-async function use<T>(work: (database: IDBPDatabase<Schema>) => Promise<T>): Promise<T> {
+async function withDatabase<T>(work: (database: IDBPDatabase<Schema>) => Promise<T>): Promise<T> {
   const database = await openDB<Schema>(NAME, 1, { upgrade: (opened) => void opened.createObjectStore("records") });
   return work(database).finally(() => database.close());
 }

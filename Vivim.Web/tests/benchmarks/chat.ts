@@ -2,14 +2,15 @@
 import { createInterface } from "node:readline";
 import { chromium } from "@playwright/test";
 
-type Command = { id: number; command: "join" | "open"; arguments: { url: string; text: string } };
+type Command = { id: number; command: keyof typeof COMMANDS; arguments: { url: string; text: string } };
 
 const browser = await chromium.launch({
   executablePath: process.env.VIVIM_CHROMIUM ?? "/usr/bin/chromium",
   args: ["--no-proxy-server"],
 });
-const page = await browser.newPage();
-page.setDefaultTimeout(280_000);
+const context = await browser.newContext();
+context.setDefaultTimeout(280_000);
+let page = await context.newPage();
 
 /** Creates an account, and returns its DID. */
 async function join(url: string): Promise<string> {
@@ -35,9 +36,28 @@ async function open(url: string, text: string): Promise<number> {
   return Number(await shown.jsonValue());
 }
 
+/** Waits until the service worker holds the app's files. */
+async function install(): Promise<boolean> {
+  await page.waitForFunction(() => navigator.serviceWorker.controller !== null);
+  return true;
+}
+
+/** Like `open`, in a new window, with the service worker stopped and the HTTP cache empty. */
+async function launch(url: string, text: string): Promise<number> {
+  await page.close();
+  page = await context.newPage();
+  const tools = await context.newCDPSession(page);
+  await tools.send("Network.clearBrowserCache");
+  await tools.send("ServiceWorker.enable");
+  await tools.send("ServiceWorker.stopAllWorkers");
+  return open(url, text);
+}
+
+const COMMANDS = { join, open, install, launch };
+
 for await (const line of createInterface(process.stdin)) {
   const { id, command, arguments: values }: Command = JSON.parse(line);
-  const result = await (command === "join" ? join(values.url) : open(values.url, values.text));
+  const result = await COMMANDS[command](values.url, values.text);
   console.log(JSON.stringify({ id, result }));
 }
 await browser.close();

@@ -1,1 +1,0 @@
-var e=`assistant`,t=e=>`/chat/${e}`,n=t=>`${e}:${t}`;function r(e){return/^assistant:([0-9a-f]{32})$/.exec(e)?.[1]}export{n as i,r as n,t as r,e as t};

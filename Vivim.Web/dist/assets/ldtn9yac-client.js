@@ -1,1 +1,0 @@
-import{n as e}from"./c3iebi93-rolldown-runtime.js";import{kt as t}from"./gr23umtl-libraries.js";import{n}from"./i6ebynaz-moderation_pb.js";import{Xn as r}from"./dq5juksf-index.js";var i=e({moderation:()=>a}),a=t(n,r);export{a as n,i as t};

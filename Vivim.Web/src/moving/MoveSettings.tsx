@@ -25,10 +25,10 @@ export function MoveSettings({ role }: { role: Role | undefined }): ReactNode {
       <Card aria-label="Export">
         <CardTitle>Export</CardTitle>
         <CardDescription>
-          A zip file for a move. Keep a recent one, since this app does not open once its operator is gone. Your
-          messages and circles in it open only with your recovery code or your present devices. Your public posts,
-          files, preferences, drafts and bookmarks are unencrypted. It has no unsent or expiring messages, threads with
-          your assistant, or grants.
+          A zip file for a move. Keep a recent one, since you can make none once your operator is gone. Your messages
+          and circles in it open only with your recovery code or your present devices. Your public posts, files,
+          preferences, drafts and bookmarks are unencrypted. It has no unsent or expiring messages, threads with your
+          assistant, or grants.
         </CardDescription>
         <JobControls job="export" label="Download export" onStart={() => startJob("export")} />
       </Card>

@@ -7,6 +7,9 @@ import type { Locator, Page } from "@playwright/test";
 import { expect, expectAccessible, expectNonExtractable, expectNoOverflow, readStored, test } from "./fixtures.ts";
 import { admit, findPanel } from "./support/operate.ts";
 
+// Settings of its own give this file a node of its own. The tree would show the kills of other files' tests as crashes.
+test.use({ nodeSettings: "# operate" });
+
 function findInTree(page: Page, worker: string): Locator {
   return page.getByRole("listitem", { name: `local/system/sharding/workers/${worker}/${worker}`, exact: true });
 }

@@ -65,7 +65,7 @@ public sealed class ReportIntake
             Messages = { request.Messages },
             Snapshot = await content.Describe(target, cancellation),
         };
-        report.Id = $"{Hash256.Of(report.ToByteArray())}"[..IdLength];
+        report.Id = ComputeId(report);
         if (await store.Write(tables => TryAdd(tables, report, reporter)))
         {
             log.LogInformation("report {Id} waits for a moderator", report.Id);
@@ -73,6 +73,15 @@ public sealed class ReportIntake
         }
 
         return new SubmitReportResponse { Id = report.Id };
+    }
+
+    /// <summary>Leaves out what changes while the target does not, so that a repeated report keeps its id.</summary>
+    private static string ComputeId(PrivateReport report)
+    {
+        var stable = report.Clone();
+        stable.Snapshot.Labels.Clear();
+        stable.Snapshot.Missing = "";
+        return $"{Hash256.Of(stable.ToByteArray())}"[..IdLength];
     }
 
     /// <summary>Copies what the cluster holds of the target's files, as far as they fit. The report stands without them.</summary>

@@ -47,10 +47,13 @@ internal sealed class ContentReview(FeedStore store, FeedQueries queries, NodeCo
         await queries.RequireCurrentPosts(cancellation);
         var described = await store.Read(Caller, feeds => Describe(feeds, target), cancellation);
         if (described.Missing.Length > 0 && Did.TryParse(described.Author, out var author)
-            && await FindUnindexed(target, author, cancellation) is { } document)
+            && await store.Read(Caller, feeds => FindRevision(feeds, target, author), cancellation) is { } revision
+            && await FindUnindexed(revision, author, cancellation) is { } document)
         {
             described.Text = document.Text;
             described.Missing = "";
+            described.Attachments.Clear();
+            described.Attachments.AddRange(FeedMessages.ToMessages(revision.Files.Attachments, document));
         }
 
         return described;
@@ -85,10 +88,17 @@ internal sealed class ContentReview(FeedStore store, FeedQueries queries, NodeCo
         return bytes;
     }
 
-    /// <summary>The feeds take in no text that is taken down, as after a restore or an edit. The cluster may still hold it.</summary>
-    private async Task<Document?> FindUnindexed(Target target, Did author, CancellationToken cancellation)
+    private static Revision? FindRevision(FeedConnection feeds, Target target, Did author) =>
+        PostTables.Find(feeds, target.Hash) switch
+        {
+            null => PeopleTables.ReadStoredProfile(feeds, author).Revision,
+            { IsDeleted: false } post => post.Latest,
+            _ => null,
+        };
+
+    /// <summary>The cluster may hold a text that the feeds lack, because it is new or taken down.</summary>
+    private async Task<Document?> FindUnindexed(Revision revision, Did author, CancellationToken cancellation)
     {
-        if (await store.Read(Caller, FindRevision, cancellation) is not { } revision) return null;
         try
         {
             return revision.Open(await ReadFile(revision.Files.Document, Document.MaxSize, cancellation), author);
@@ -97,13 +107,6 @@ internal sealed class ContentReview(FeedStore store, FeedQueries queries, NodeCo
         {
             return null;
         }
-
-        Revision? FindRevision(FeedConnection feeds) => PostTables.Find(feeds, target.Hash) switch
-        {
-            null => PeopleTables.ReadStoredProfile(feeds, author).Revision,
-            { IsDeleted: false } post => post.Latest,
-            _ => null,
-        };
     }
 
     private IEnumerable<ReviewedContent> DescribeContext(FeedConnection feeds, Target target)

@@ -141,6 +141,25 @@ public sealed class ModerationTests(ModeratedNode node) : IClassFixture<Moderate
     }
 
     [Fact]
+    public async Task A_report_is_the_same_before_and_after_the_feeds_take_in_its_text_but_not_after_an_edit()
+    {
+        using Poster author = await node.JoinAsync(), reader = await node.JoinAsync();
+        var post = await author.PostAsync("rude");
+        var report = new SubmitReportRequest { Target = post, Reason = ReportReason.Abuse };
+        // The takedown keeps the next text out of the feeds, as a slow fetch would.
+        await node.Operator.AddTakedownAsync(new() { Target = post, Reason = "rude" });
+        await author.Person.EditAsync(Hash256.FromHex(post), await author.DraftAsync("you ibis", new SampleFile(500, seed: 9)));
+        var first = await reader.Moderation.SubmitReportAsync(report);
+
+        await node.Operator.LiftTakedownAsync(new() { Target = post });
+        await Eventually.Async(() => node.FindsAsync("ibis"));
+
+        Assert.Equal(first, await reader.Moderation.SubmitReportAsync(report));
+        await author.Person.EditAsync(Hash256.FromHex(post), new Draft("you jackal"));
+        Assert.NotEqual(first, await reader.Moderation.SubmitReportAsync(report));
+    }
+
+    [Fact]
     public async Task The_largest_picture_of_a_reported_message_reaches_only_the_moderators()
     {
         using Poster author = await node.JoinAsync(), reader = await node.JoinAsync();

@@ -72,7 +72,9 @@ public sealed class SharedDataTests(PreparedNetwork prepared) : IClassFixture<Pr
         var calls = await QueryAsync("SELECT * FROM ai_call");
         await QueryAsync("DROP TABLE ai_key, ai_call, ai_batch, ai_job, ai_note; UPDATE preference SET name = 'cy'");
         var exports = Directory.GetFiles(Directory.GetDirectories(backups).Max()!, "*.export.db");
-        Assert.Equal(8, exports.Length);
+        Assert.Equal(
+            ["agents", "ai", "chat", "messages", "moderation", "residents", "social", "sync", "webpush"],
+            exports.Select(export => Path.GetFileName(export).Split('.')[0]).Order());
         foreach (var export in exports) File.Copy(export, Path.Combine(files.Data, Path.GetFileName(export)));
 
         await using var refilled = await NodeProcess.StartAsync(start);

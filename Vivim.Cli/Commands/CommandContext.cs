@@ -54,6 +54,9 @@ internal sealed class CommandContext : IDisposable
 
     public VivimClient Client => client.Value;
 
+    /// <summary>Whether the command has used <see cref="Client"/>.</summary>
+    public bool HasClient => client.IsValueCreated;
+
     /// <summary>Whether the command goes on with local data, because no node has answered.</summary>
     public bool IsOffline { get; set; }
 

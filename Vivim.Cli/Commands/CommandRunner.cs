@@ -91,7 +91,7 @@ internal sealed class CommandRunner(KeyStore keys, Func<ParseResult, Terminal> t
                     await terminal.ConfirmOrWarnAsync(doubt, cancellationToken);
                 }
 
-                var exitCode = await body(context, cancellationToken);
+                var exitCode = await ChainStall.ReportDuringAsync(body, context, cancellationToken);
                 terminal.FlushWarnings();
                 return exitCode;
             }

@@ -23,7 +23,7 @@ internal static class KeyHistoryCommand
             var genesis = context.Arguments.GetValue(prove) || file is not null
                 ? await GenesisCommand.TrustedOrNodesAsync(context, file, cancellationToken)
                 : null;
-            if (genesis is not null) await context.Client.AwaitCertifiedAsync(cancellationToken);
+            if (genesis is not null) await ChainStall.TryAwaitCertifiedAsync(context, cancellationToken);
             var history = await context.Client.GetKeyHistoryAsync(did, genesis, cancellationToken) ?? throw People.NotRegistered(did);
             var operations = history.Entries.Select(entry => ViewOf(entry, history));
             context.Terminal.Show(new { did = $"{did}", proven = genesis is not null, history.Height, operations }, text =>

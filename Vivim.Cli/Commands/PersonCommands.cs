@@ -57,7 +57,7 @@ internal static class PersonCommands
         return vivim.Run(new Command("show", "Show somebody's profile") { who }, async (context, cancellationToken) =>
         {
             var did = await context.ResolveForReadingAsync(context.Arguments.GetRequiredValue(who), cancellationToken);
-            var facts = await ProofCommands.LatestFactAsync(context, SocialKey.Profile(did), cancellationToken);
+            var facts = await ProofCommands.ReadFactAsync(context, SocialKey.Profile(did), cancellationToken);
             var revision = facts.ValueOf(SocialKey.Profile(did)) is { } value
                 ? Revision.FromBytes(value.Span)
                 : throw new CommandFailedException("NO_PROFILE", $"{did} has no profile");
@@ -152,7 +152,7 @@ internal static class PersonCommands
         {
             var other = await context.ResolveForReadingAsync(context.Arguments.GetRequiredValue(who), cancellationToken);
             var key = SocialKey.Friendship(person.Did, other);
-            var value = (await ProofCommands.LatestFactAsync(context, key, cancellationToken)).ValueOf(key);
+            var value = (await ProofCommands.ReadFactAsync(context, key, cancellationToken)).ValueOf(key);
             var state = (value is { } bytes ? FriendshipRecord.FromBytes(bytes.Span) : null) switch
             {
                 null => "not friends",

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Vivim.Cli.Commands.Governing;
 using Vivim.Cli.Output;
+using Vivim.Client;
 using Vivim.Protocol;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Genesis;
@@ -21,8 +22,18 @@ internal static class ProofCommands
     public static async Task<ProvenFacts> LatestFactAsync(CommandContext context, byte[] key, CancellationToken cancellationToken)
     {
         await context.Client.AwaitCertifiedAsync(cancellationToken);
-        return await context.Client.ProveFactsAsync([key], await context.Client.GetGenesisAsync(cancellationToken), cancellationToken);
+        return await ProveFactAsync(context.Client, key, cancellationToken);
     }
+
+    /// <summary>As <see cref="LatestFactAsync"/>, but on a stalled chain it warns and leaves out the last block.</summary>
+    public static async Task<ProvenFacts> ReadFactAsync(CommandContext context, byte[] key, CancellationToken cancellationToken)
+    {
+        await ChainStall.TryAwaitCertifiedAsync(context, cancellationToken);
+        return await ProveFactAsync(context.Client, key, cancellationToken);
+    }
+
+    private static async Task<ProvenFacts> ProveFactAsync(VivimClient client, byte[] key, CancellationToken cancellationToken) =>
+        await client.ProveFactsAsync([key], await client.GetGenesisAsync(cancellationToken), cancellationToken);
 
     private static Command Follow(CommandRunner vivim)
     {
@@ -95,7 +106,7 @@ internal static class ProofCommands
             OutputFile.RequireNew(file);
             var genesis = await GenesisCommand.TrustedOrNodesAsync(context, context.Arguments.GetValue(trusted), cancellationToken);
             var known = await ReadTrustedAsync(context.Arguments.GetValue(checkpoint), genesis);
-            await context.Client.AwaitCertifiedAsync(cancellationToken);
+            await ChainStall.TryAwaitCertifiedAsync(context, cancellationToken);
             var facts = await RefuseMalformedAsync(() => prove(context, genesis, cancellationToken));
             if (file is not null)
             {

@@ -83,7 +83,8 @@ internal static class MailboxCommands
     {
         using var key = context.OpenKey();
         var terminal = context.Terminal;
-        var published = await PublishedFiles.ProveAsync(context, device.Genesis, device.Person, [], cancellationToken);
+        var published = await PublishedFiles.ProveAsync(
+            context, device.Genesis, device.Person, [], onlyReads: false, cancellationToken);
         var missing = await FileCollector.CollectAsync(terminal, context.Client.Content(key), published, cancellationToken);
         var posts = published.Posts.Count;
         var files = published.Files.Count - missing.Count;

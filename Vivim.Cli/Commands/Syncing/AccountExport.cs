@@ -22,7 +22,8 @@ internal static class AccountExport
         folder.Begin();
         await TrySyncAsync(context.Terminal, replica, device, cancellationToken);
         var logs = replica.Export(device);
-        var published = await PublishedFiles.ProveAsync(context, device.Genesis, device.Person, [], cancellationToken);
+        var published = await PublishedFiles.ProveAsync(
+            context, device.Genesis, device.Person, [], onlyReads: true, cancellationToken);
         var content = context.Client.Content(key);
         var pins = await FileCollector.ListPinsAsync(content, cancellationToken);
         var wanted = pins.ToDictionary(pin => pin.Key, pin => pin.Value.Reason);

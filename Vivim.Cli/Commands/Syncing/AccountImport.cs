@@ -30,7 +30,7 @@ internal static class AccountImport
         }
 
         var published = await PublishedFiles.ProveAsync(
-            context, device.Genesis, device.Person, manifest.Posts.Select(Hash256.FromHex), cancellationToken);
+            context, device.Genesis, device.Person, manifest.Posts.Select(Hash256.FromHex), onlyReads: false, cancellationToken);
         var files = ChooseFiles(folder, manifest, published);
 
         var content = context.Client.Content(key);

@@ -31,6 +31,7 @@ internal sealed class PublishedFiles
     /// Proves the posts that the node lists, and those that the caller or this machine knows, since the chain has no
     /// list by author. Drops this machine's copies of the posts that another device has deleted.
     /// </summary>
+    /// <param name="onlyReads">Whether to warn and leave out the last block on a stalled chain, rather than wait.</param>
     /// <exception cref="Protocol.Proofs.ProofException">A proof is invalid.</exception>
     /// <exception cref="CommandFailedException">POST_UNKNOWN.</exception>
     public static async Task<PublishedFiles> ProveAsync(
@@ -38,21 +39,24 @@ internal sealed class PublishedFiles
         GenesisFile genesis,
         Did person,
         IEnumerable<Hash256> known,
+        bool onlyReads,
         CancellationToken cancellationToken)
     {
         var client = context.Client;
         var published = new PublishedFiles(new PublishedFolder(context.Keys, person));
         var ids = await ListAsync(client.PublicFeeds(), person, cancellationToken);
         ids.UnionWith(known);
-        await client.AwaitCertifiedAsync(cancellationToken);
+        var isCurrent = true;
+        if (onlyReads) isCurrent = await ChainStall.TryAwaitCertifiedAsync(context, cancellationToken);
+        else await client.AwaitCertifiedAsync(cancellationToken);
         List<(byte[] Key, string Reason, string Use)> earlier = [];
         foreach (var batch in ids.Union(published.Copies.ListPosts()).Chunk(KeysPerProof))
         {
             var facts = await client.ProveFactsAsync(batch.Select(id => SocialKey.Post(id)), genesis, cancellationToken);
             foreach (var id in batch)
             {
-                // The copy may be of another chain.
-                if (!ids.Contains(id) && facts.PostOf(id) is null) continue;
+                // The copy may be of another chain, and a listed post may be in the block that proofs lack.
+                if ((!ids.Contains(id) || !isCurrent) && facts.PostOf(id) is null) continue;
                 var post = facts.PostOf(id) ?? throw new CommandFailedException(
                     "POST_UNKNOWN", $"the chain has no post {id} at height {facts.Height}: wait until this node catches up");
                 if (post.IsDeleted) published.Copies.Remove(id);

@@ -34,7 +34,6 @@ public sealed class NatNodeTests : IAsyncLifetime, IAsyncDisposable
     }
 
     [NamespaceFact]
-    [SystemTest(SystemPart.Discovery)]
     public async Task Behind_symmetric_NATs_they_stay_on_the_relay()
     {
         var (relay, one, other) = await StartHomes("symmetric");

@@ -5,7 +5,7 @@ using Vivim.Tests.Ledger;
 namespace Vivim.Tests.Gateway;
 
 /// <summary>The steps of docs/operations/backup.md, with real programs.</summary>
-[SystemTest(SystemPart.Node)]
+[SoakTest(SoakPart.Crashes)]
 public sealed class RecoverCommandTests : IAsyncLifetime, IDisposable
 {
     private readonly NodeFiles files = new();
@@ -18,6 +18,7 @@ public sealed class RecoverCommandTests : IAsyncLifetime, IDisposable
     public void Dispose() => files.Dispose();
 
     [Fact]
+    [SystemTest(SystemPart.Node)]
     public async Task The_default_node_goes_on_from_a_backup_and_the_key_file()
     {
         var cli = new CliProcess(files);

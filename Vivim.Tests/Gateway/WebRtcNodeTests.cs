@@ -52,12 +52,12 @@ public sealed class WebRtcNodeTests(ITestOutputHelper output) : IAsyncLifetime, 
     [SystemTest(SystemPart.WebRtc)]
     public Task Chromium_and_aiortc_each_exchange_a_file_with_a_node() => Exchange(
         new Case(Stack.Chromium, NodeOffers: false, Loss: 0),
-        new Case(Stack.Chromium, NodeOffers: true, Loss: 0.02),
         new Case(Stack.Aiortc, NodeOffers: false, Loss: 0));
 
     [WebRtcFact]
     public Task They_do_so_in_the_other_roles_and_at_two_percent_loss() => Exchange(
         new Case(Stack.Chromium, NodeOffers: false, Loss: 0.02),
+        new Case(Stack.Chromium, NodeOffers: true, Loss: 0.02),
         new Case(Stack.Aiortc, NodeOffers: true, Loss: 0),
         new Case(Stack.Aiortc, NodeOffers: false, Loss: 0.02));
 

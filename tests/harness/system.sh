@@ -10,7 +10,7 @@ system_parts=(lint node ai mcp messages chat cluster work transports discovery w
 run_system() {
   local part filter='' scripts=()
   for part; do
-    if sed -n '/^internal enum SystemPart/,/}/p' Vivim.Tests/Tiers.cs | grep -qiw "$part"; then
+    if sed -n '/^internal enum SystemPart/,/}/p' Vivim.Tests/Tiers.cs | grep -qiw "$part" && [ "$part" != release ]; then
       filter+="|System=$part"
     fi
     if declare -F "system_$part" > /dev/null && [ "$part" != compose ]; then scripts+=("system_$part"); fi
@@ -65,6 +65,8 @@ system_readme() { step "the commands of the README and the tutorial" 15 tests/ne
 system_release() {
   step "the protos and routes are compatible with $latest_release" 2 tests/release.sh protos "$latest_release"
   step "the libraries keep the API of $latest_release" 5 tests/release.sh api "$latest_release"
+  # These take minutes, and the scripts would otherwise end long before the other xunit tests.
+  run_xunit "release tests" 20 System=Release
 }
 
 system_compose() { step "docker compose" 25 tests/compose.sh --short; }

@@ -18,7 +18,7 @@ using Vivim.Tests.Ledger;
 namespace Vivim.Tests.Chain.Mining;
 
 /// <summary>Whole nodes that really mine, on a network that a test can split.</summary>
-[SystemTest(SystemPart.Work)]
+[SoakTest(SoakPart.Work)]
 [Collection(ClusterCollection.Name)]
 public sealed class MinedNetworkTests : IAsyncLifetime
 {
@@ -44,6 +44,7 @@ public sealed class MinedNetworkTests : IAsyncLifetime
     }
 
     [Fact]
+    [SystemTest(SystemPart.Work)]
     public async Task Miners_that_are_split_and_healed_end_on_one_chain_with_each_transaction_once()
     {
         Prepare(depth: 40);
@@ -80,6 +81,7 @@ public sealed class MinedNetworkTests : IAsyncLifetime
     }
 
     [Fact]
+    [SystemTest(SystemPart.Work)]
     public async Task After_a_split_deeper_than_the_finality_depth_the_operator_adopts_and_nothing_is_lost()
     {
         TransactionEnvelope[] sent =
@@ -148,6 +150,7 @@ public sealed class MinedNetworkTests : IAsyncLifetime
     }
 
     [Fact]
+    [SystemTest(SystemPart.Work)]
     public async Task The_miner_and_the_branches_restart_after_a_crash_and_a_node_that_does_not_mine_follows()
     {
         Prepare(depth: 4);

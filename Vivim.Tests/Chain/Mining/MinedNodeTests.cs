@@ -11,7 +11,7 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Tests.Chain.Mining;
 
 /// <summary>The real gateway on a mined chain, through the command line and the client.</summary>
-[SystemTest(SystemPart.Work)]
+[SoakTest(SoakPart.Work)]
 public sealed class MinedNodeTests : IDisposable
 {
     private const string Quick = "genesis { engine = work, block-interval = 250ms, finality-depth = 4 }";
@@ -24,6 +24,7 @@ public sealed class MinedNodeTests : IDisposable
     public void Dispose() => files.Dispose();
 
     [Fact]
+    [SystemTest(SystemPart.Work)]
     public async Task A_proof_verifies_offline_from_the_genesis_or_from_a_checkpoint()
     {
         await using var node = await NodeProcess.StartAsync(files, Quick);
@@ -49,6 +50,7 @@ public sealed class MinedNodeTests : IDisposable
     }
 
     [Fact]
+    [SystemTest(SystemPart.Work)]
     public async Task A_client_sees_the_heads_and_a_transactions_depth_and_then_its_proven_receipt()
     {
         await using var node = await NodeProcess.StartAsync(
@@ -99,6 +101,7 @@ public sealed class MinedNodeTests : IDisposable
     }
 
     [Fact]
+    [SystemTest(SystemPart.Work)]
     public async Task A_chain_with_validators_has_no_heads_and_cannot_change_its_engine()
     {
         await using (var node = await NodeProcess.StartAsync(files))

@@ -121,7 +121,7 @@ test("joining and signing in lead back to the shared link, once @soak", async ({
   await expect(second).toHaveURL(`/chat/${friend}`);
 });
 
-test("storage that may be evicted is warned of, and an eviction is explained", async ({ page }) => {
+test("storage that may be evicted is warned of, and an eviction is explained @soak", async ({ page }) => {
   const code = await createAccount(page, "Vera Holm");
   await findButton(findWarning(page), "Ask to keep them").click();
   await expect(findWarning(page)).toContainText("The browser has said no");

@@ -50,7 +50,7 @@ async function approve(page: Page, newDevice: Page): Promise<void> {
   await expect(newDevice).toHaveURL("/");
 }
 
-test("a phone links by the laptop's QR code, and the laptop's camera reads the phone's", async ({
+test("a phone links by the laptop's QR code, and the laptop's camera reads the phone's @soak", async ({
   join,
   openBrowser,
 }) => {

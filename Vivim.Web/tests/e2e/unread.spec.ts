@@ -33,7 +33,7 @@ async function recordBadge(page: Page): Promise<() => Promise<string | null>> {
   return () => page.evaluate(() => sessionStorage.getItem("badge"));
 }
 
-test("unread messages show in the title, the badge and the list, until another device reads them", async ({
+test("unread messages show in the title, the badge and the list, until another device reads them @soak", async ({
   join,
   openBrowser,
 }) => {

@@ -1,5 +1,5 @@
 import { CloudOff, TriangleAlert } from "lucide-react";
-import { Component, type ReactNode, useEffect } from "react";
+import { Component, type ReactNode, useEffect, useState } from "react";
 import { chain } from "../node/clients.ts";
 import { describeError, LoadError } from "../node/errors.ts";
 import { retry } from "../node/retry.ts";
@@ -40,22 +40,24 @@ export class ErrorBoundary extends Component<Props, State> {
 
 /** Stands for a view whose code has not come, and reloads the page as soon as the node answers. */
 function Unloaded({ action }: { action: ReactNode }): ReactNode {
+  const [isMissing, setMissing] = useState(false);
   useEffect(() => {
     const stop = new AbortController();
     retry(() => chain.getStatus({}, stop), stop)
-      .then(() => stop.signal.aborted || reloadOnce())
+      .then(() => stop.signal.aborted || setMissing(!tryReload()))
       .catch(() => undefined);
     return () => stop.abort();
   }, []);
   return (
     <EmptyState icon={CloudOff} title="This page has not loaded" action={action}>
-      It opens once the node can be reached.
+      {isMissing ? "The node may have been upgraded. Reload in a moment." : "It opens once the node can be reached."}
     </EmptyState>
   );
 }
 
-function reloadOnce(): void {
-  if (Math.abs(Date.now() - Number(sessionStorage.getItem(RELOADED_ITEM))) < RELOAD_SPACING_MS) return;
+function tryReload(): boolean {
+  if (Math.abs(Date.now() - Number(sessionStorage.getItem(RELOADED_ITEM))) < RELOAD_SPACING_MS) return false;
   sessionStorage.setItem(RELOADED_ITEM, `${Date.now()}`);
   location.reload();
+  return true;
 }

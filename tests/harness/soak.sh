@@ -3,9 +3,9 @@
 # shellcheck disable=SC2154 # install.sh sets latest_release.
 
 soak_parts=(
-  actors nodes crashes clusters floods tor web engines webrtc work properties histories simulator mutants operations readme
+  actors nodes crashes clusters floods tor engines webrtc work properties histories simulator mutants operations readme
   outages guides hosts releases compose overrides failover public operators packages kubernetes
-  faults-{1..3} alerts-{1..4}
+  web-{1..2} faults-{1..3} alerts-{1..4}
 )
 
 # run_soak PART...: the part "faults-2" is the call `soak_faults 2`.
@@ -32,7 +32,8 @@ soak_nodes() {
 soak_web() {
   install_debian postgresql zbar-tools
   install_web || return
-  suite "the web app's other tests in Chromium" 29 run_playwright --grep @soak --grep-invert "(calls|engines|public|release)\.spec"
+  suite "the web app's other tests in Chromium, part $1" 29 run_playwright --shard "$1/$(count_parts web)" \
+    --grep @soak --grep-invert "(calls|engines|public|release)\.spec"
 }
 
 soak_engines() {

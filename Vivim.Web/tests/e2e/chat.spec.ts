@@ -395,9 +395,9 @@ test("a recovered account reads its archive, and a message waits for the node @s
 });
 
 test("history opens without the node, and a waiting message fails after a removal @soak", async ({ join, node }) => {
-  const [ann] = await Promise.all([join("Ann Fail"), registerAtCli(node, "gus")]);
+  const [ann] = await Promise.all([join("Ann Fail"), registerAtCli(node, "gil")]);
   const did = await readDid(ann);
-  const cli = (...command: string[]) => node.cli(...command, "--key", "gus");
+  const cli = (...command: string[]) => node.cli(...command, "--key", "gil");
   await cli("circle", "create", "Brief");
   await cli("circle", "invite", "brief", did);
   await openView(ann, "Chat");
@@ -409,9 +409,6 @@ test("history opens without the node, and a waiting message fails after a remova
   const chatCode = ann.waitForResponse(/-ChatPage\.js$/);
   await ann.goto("/");
   await (await chatCode).finished();
-  await ann.waitForFunction(() =>
-    performance.getEntriesByType("resource").some(({ name }) => name.includes("Secondary")),
-  );
   await ann.context().setOffline(true);
   await openView(ann, "Chat");
   await openChat(ann, "Glad to be here");

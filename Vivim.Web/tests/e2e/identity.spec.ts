@@ -160,14 +160,14 @@ test("a second browser signs in by approval, posts, and loses access when revoke
 });
 
 test("the command that the page shows approves it for an account of the CLI @soak", async ({ page, node }) => {
-  await node.cli("key", "new", "cleo");
-  const { did } = JSON.parse(await node.cli("id", "register", "--key", "cleo", "--json"));
+  await node.cli("key", "new", "clara");
+  const { did } = JSON.parse(await node.cli("id", "register", "--key", "clara", "--json"));
   await page.goto("/sign-in/approval");
   await page.getByLabel("Your name or DID").fill(did);
   await page.getByRole("button", { name: "Continue with this DID" }).click();
   await page.getByText("Approve from the command line").click();
   const command = await readCopyable(page, "Command");
-  await node.cli(...command.split(" ").slice(1), "--key", "cleo");
+  await node.cli(...command.split(" ").slice(1), "--key", "clara");
   await expect(page).toHaveURL("/");
   expect(await readDid(page)).toBe(did);
 });

@@ -123,7 +123,10 @@ test("a person exports, outlives their operator, and imports at the command line
     writeFileSync(joinPath(node.folder, "code"), code, { mode: 0o600 });
     await node.cli("id", "recover", "mona", "--recovery", "code");
     const imported = JSON.parse(await node.cli("account", "import", "vivim-account", "--key", "mona", "--json"));
-    expect(imported).toMatchObject({ posts: 1, files: 4, preferences: 1, operations: 1, missing: [] });
+    expect(imported).toMatchObject({ posts: 1, files: 4, preferences: 1, missing: [] });
+    // The other operations are read marks, whose number depends on timing.
+    expect(imported.operations).toBeGreaterThan(0);
+    expect(JSON.parse(await node.cli("bookmark", "list", "--key", "mona", "--json")).bookmarks).toHaveLength(1);
   });
 });
 

@@ -189,8 +189,11 @@ test("archive, timer and deletion follow to other devices, and a new message rev
     await confirm(laptop, "Delete", "erased in all your browsers");
     for (const page of [laptop, phone]) await expect(findChat(page, "Olaf Tidy")).toBeHidden();
     await say(olaf, "A new start");
+    await expect(findUnread(laptop, "A new start")).toBeVisible();
     await openChat(phone, "A new start");
     await expect(findMessage(phone, /./)).toHaveText([/A new start/]);
+    // The read mark has then reached the node.
+    await expect(findUnread(laptop, "A new start")).toBeHidden();
   });
 
   await test.step("the timer that one device sets holds on the other", async () => {
@@ -222,11 +225,11 @@ test("the command line's history is no news in a browser, and its replica takes 
   page,
   node,
 }) => {
-  const [ines, olaf] = [await registerAtCli(node, "ines"), await registerAtCli(node, "olaf")];
+  const [ines, oskar] = [await registerAtCli(node, "ines"), await registerAtCli(node, "oskar")];
   const cli = (...command: string[]) => node.cli(...command, "--key", "ines");
-  await cli("message", olaf, "Hello");
-  await node.cli("message", ines, "Read at the terminal", "--key", "olaf");
-  await cli("messages", olaf);
+  await cli("message", oskar, "Hello");
+  await node.cli("message", ines, "Read at the terminal", "--key", "oskar");
+  await cli("messages", oskar);
   await addDevice(
     { did: ines, approve: (request) => cli("device", "approve", "web", request, "--allow", "message") },
     page,
@@ -236,7 +239,7 @@ test("the command line's history is no news in a browser, and its replica takes 
   await expect(findChat(page, "Read at the terminal")).toBeVisible();
   await expect(findUnread(page, "Read at the terminal")).toBeHidden();
 
-  await node.cli("message", ines, "News", "--key", "olaf");
+  await node.cli("message", ines, "News", "--key", "oskar");
   await expect(findUnread(page, "News")).toHaveAccessibleName("1 unread");
   await openChat(page, "News");
   await choose(page, MENU, "Archive");

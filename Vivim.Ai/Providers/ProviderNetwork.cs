@@ -118,6 +118,8 @@ internal sealed class ProviderNetwork(ProviderProxy? proxy) : IDisposable
 
         private static async Task<IPAddress[]> TryResolve(string host, CancellationToken cancellation)
         {
+            // These names mean loopback everywhere (RFC 6761), so a slow lookup must not let them pass.
+            if ($".{host.TrimEnd('.')}".EndsWith(".localhost", StringComparison.OrdinalIgnoreCase)) return [IPAddress.Loopback];
             try
             {
                 return await Dns.GetHostAddressesAsync(host, cancellation).WaitAsync(LookupTimeout, cancellation);

@@ -211,6 +211,32 @@ test("a kind that is turned off is not pushed, and turning off or signing out en
   expect(target.pushes).toEqual([]);
 });
 
+test("kinds that are changed in a row stay as chosen while the node is slow @soak", async ({ subscriber }) => {
+  const { page } = await subscriber("Ines");
+  const calls = page.getByLabel("Calls", { exact: true });
+  const mentions = page.getByLabel("Mentions, replies and quotes");
+  const gate = Promise.withResolvers<void>();
+  let saved = 0;
+  page.on("response", (response) => {
+    if (response.url().endsWith("/SetPreference")) saved++;
+  });
+  await page.route("**/SetPreference", async (route) => {
+    await gate.promise;
+    await route.continue();
+  });
+
+  await calls.uncheck();
+  await mentions.uncheck();
+  await mentions.check();
+  await expect(calls).not.toBeChecked();
+
+  gate.resolve();
+  await expect.poll(() => saved).toBe(3);
+  await page.reload();
+  await expect(calls).not.toBeChecked();
+  await expect(mentions).toBeChecked();
+});
+
 test("the app subscribes anew after its subscription has ended, or the operator has lost its key @soak", async ({
   subscriber,
   node,

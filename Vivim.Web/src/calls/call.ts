@@ -14,7 +14,7 @@ import { describeError } from "../node/errors.ts";
 import { toHex } from "../protocol/encoding.ts";
 import { type InputHandlers, Inputs } from "./inputs.ts";
 import { Link } from "./link.ts";
-import { CallMachine, type Effect, type Peer } from "./machine.ts";
+import { CallMachine, type Effect, type Ending, type Peer } from "./machine.ts";
 import type { Tracks } from "./media.ts";
 import { mergeDrafts, type NegotiationDraft, openNegotiation, sealNegotiation } from "./negotiation.ts";
 import { watchNetwork } from "./network.ts";
@@ -36,7 +36,8 @@ export type CallOptions = {
   tracks: Tracks;
   ice: GetIceServersResponse;
   onUnplugged: InputHandlers["onUnplugged"];
-  onEnd: (notice: Notice) => void;
+  /** `isTooLate` means that it has joined a call whose last people were just leaving. */
+  onEnd: (notice: Notice, isTooLate: boolean) => void;
 };
 
 const TICK_MS = 1_000;
@@ -54,7 +55,7 @@ export class Call {
   readonly #key: Opener;
   readonly #self: Party;
   readonly #machine: CallMachine;
-  readonly #onEnd: (notice: Notice) => void;
+  readonly #onEnd: CallOptions["onEnd"];
   readonly #links = new Map<string, Link>();
   /** What waits to be sent, by person. */
   readonly #drafts = new Map<string, { to: Party; draft: NegotiationDraft }>();
@@ -146,10 +147,15 @@ export class Call {
       case "refuse":
         return console.debug(`A signal of ${effect.signal.person} is refused: ${effect.reason}.`);
       case "end":
-        this.#stopped.abort();
-        this.#enqueue(() => this.#send(CallSignalKind.LEAVE));
-        return this.#onEnd(this.#failure ?? describeEnding(effect.ending, this.#ice.servers.length > 0));
+        return this.#end(effect.ending);
     }
+  }
+
+  #end(ending: Ending): void {
+    this.#stopped.abort();
+    this.#enqueue(() => this.#send(CallSignalKind.LEAVE));
+    const isTooLate = ending === "over" && !this.isCaller && this.#machine.connectedMs === undefined;
+    this.#onEnd(this.#failure ?? describeEnding(ending, this.#ice.servers.length > 0), isTooLate);
   }
 
   #join(): void {

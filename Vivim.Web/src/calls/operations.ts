@@ -14,13 +14,15 @@ import { deleteMessage, sendMessage } from "../messages/operations.ts";
 import { messaging } from "../messages/service.ts";
 import { describeError } from "../node/errors.ts";
 import { toast } from "../ui/toast.tsx";
-import { Call } from "./call.ts";
+import { Call, type CallOptions } from "./call.ts";
 import { silence } from "./incoming.ts";
 import { type Input, openTracks, stopTracks } from "./media.ts";
 import { createSessionKey } from "./negotiation.ts";
 import { listPresent, MAX_SEATS } from "./seats.ts";
 import { listSignals, readClock, sendSignal } from "./signals.ts";
 import { describeEnding, type Notice } from "./words.ts";
+
+type Entrance = Pick<CallOptions, "message" | "isCaller">;
 
 /** The call that this tab is in. */
 export const currentCall = createStore<Call | undefined>(undefined);
@@ -36,15 +38,16 @@ export const callProblem = createStore("");
  * Returns undefined if that fails, and `callProblem` then says why.
  */
 export function startCall(conversation: string, hasVideo: boolean): Promise<Call | undefined> {
-  return enter(hasVideo, async () => {
+  async function findCall(): Promise<Entrance> {
     const ongoing = await findOngoing(conversation);
-    if (ongoing) return { message: await requireSeat(ongoing), isCaller: false };
-    const { id, isDelivered } = await sendMessage(conversation, { type: MessageType.CALL, call: { hasVideo } });
-    const message = await findMessage(id);
-    if (message && isDelivered) return { message, isCaller: true };
-    // It would otherwise arrive later, as a missed call.
-    if (message) deleteMessage(message).catch(console.warn);
-    throw new Error(describeEnding("unsent").text);
+    return ongoing ? { message: await requireSeat(ongoing), isCaller: false } : ring(conversation, hasVideo);
+  }
+
+  return enter(hasVideo, findCall, (notice, isTooLate) => {
+    if (!isTooLate) return finish(notice);
+    // Someone who calls back at once may still find the others' seats in the last call.
+    currentCall.set(undefined);
+    void enter(hasVideo, () => ring(conversation, hasVideo));
   });
 }
 
@@ -61,9 +64,19 @@ export async function declineCall(message: Message): Promise<void> {
   await sendSignal(message, { session, counter: 1, kind: CallSignalKind.DECLINE });
 }
 
+async function ring(conversation: string, hasVideo: boolean): Promise<Entrance> {
+  const { id, isDelivered } = await sendMessage(conversation, { type: MessageType.CALL, call: { hasVideo } });
+  const message = await findMessage(id);
+  if (message && isDelivered) return { message, isCaller: true };
+  // It would otherwise arrive later, as a missed call.
+  if (message) deleteMessage(message).catch(console.warn);
+  throw new Error(describeEnding("unsent").text);
+}
+
 async function enter(
   hasVideo: boolean,
-  findCall: () => Promise<{ message: Message; isCaller: boolean }>,
+  findCall: () => Promise<Entrance>,
+  onEnd: CallOptions["onEnd"] = finish,
 ): Promise<Call | undefined> {
   if (isStarting.get()) return undefined;
   isStarting.set(true);
@@ -74,7 +87,7 @@ async function enter(
     const [key, ice] = await Promise.all([createSessionKey(), messaging.getIceServers({})]);
     const { message, isCaller } = await findCall();
     currentCall.get()?.leave();
-    const call = new Call({ message, isCaller, key, tracks, ice, onUnplugged: reportUnplugged, onEnd: finish });
+    const call = new Call({ message, isCaller, key, tracks, ice, onUnplugged: reportUnplugged, onEnd });
     currentCall.set(call);
     callProblem.set(problem);
     markAsRead(message).catch(console.warn);

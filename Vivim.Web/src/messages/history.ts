@@ -280,12 +280,13 @@ async function describe(
   const roster = circle.roster && isLeaving ? without(circle.roster, [self]) : circle.roster;
   const role = roleOf(roster, self);
   const isInvited = role === CircleRole.INVITED;
-  const reading = database.transaction(STORES);
-  const [state, lineage] = await Promise.all([readState(reading, id), listLineage(reading, id)]);
-  const { rows, readThrough } = await findUnread(reading, id, state, { limit: MAX_COUNTED, isInvited });
   // A change of key shows in many conversations at once, and must not hide what was last said in each.
   const last = await findLast(id, (message) => !isKeyChange(message));
   const lastWritten = !last || isWritten(last) ? last : await findLast(id, isWritten);
+  // The unread come second, or a message that arrives in between would be the last one and seem read.
+  const reading = database.transaction(STORES);
+  const [state, lineage] = await Promise.all([readState(reading, id), listLineage(reading, id)]);
+  const { rows, readThrough } = await findUnread(reading, id, state, { limit: MAX_COUNTED, isInvited });
   const newsOrder = Number((isInvited ? last : lastWritten)?.sequence ?? 0n);
   const isQuietSince = (mark = 0) => mark > 0 && newsOrder <= mark;
   return {

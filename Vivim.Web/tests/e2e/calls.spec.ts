@@ -135,10 +135,11 @@ test("friends at two operators post, answer and are notified without the chat, a
   });
 
   await test.step("replies and an invitation notify", async () => {
-    await expect(ann).toHaveTitle(/^\(2\)/);
+    // Two notifications, and the chat with Ben. Ann has answered in Cleo's.
+    await expect(ann).toHaveTitle(/^\(3\)/);
     await openView(ann, "Notifications");
     await expect(findRow(ann, "Where to?")).toContainText("replied to you New");
-    await expect(ann).toHaveTitle(/^Notifications/);
+    await expect(ann).toHaveTitle(/^\(1\) Notifications/);
     await inspect(ann, "notifications");
     await openView(ann, "Chat");
     await createCircle(ann, "Movers", [bensDid]);
@@ -266,6 +267,26 @@ test("the command line shows a browser's call as one line @soak", async ({ openI
   await internet.node.cli("messages", "accept", await readDid(ann), "--key", "cleo");
   const shown = await internet.node.cli("messages", await readDid(ann), "--key", "cleo");
   expect(shown.match(/^[*|] .*/gm)).toEqual(["* video call, not answered"]);
+});
+
+test("calling back rings, even before the other side has left the last call @soak", async ({ openInternet }) => {
+  const [ann, ben] = await meet(await openInternet(CONE));
+  await callAndAccept(ann, ben);
+  await expectBothTones(ann, ben);
+  const gate = Promise.withResolvers<void>();
+  await ann.route("**/AppendEntr*", async (route) => {
+    await gate.promise;
+    await route.continue();
+  });
+  await findButton(ben, "Leave the call").click();
+  await expect(findCall(ann)).toBeHidden();
+
+  await findButton(ben, "Start an audio call").click();
+  await expect(findTile(ben, "Ann")).toBeVisible();
+  gate.resolve();
+
+  await findButton(findPrompt(ann), "Accept").click();
+  await expectBothTones(ann, ben);
 });
 
 test("a declined call says so, and the fourth in a row does not ring @soak", async ({ openInternet }) => {

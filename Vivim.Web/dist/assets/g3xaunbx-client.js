@@ -1,1 +1,0 @@
-import{n as e}from"./c3iebi93-rolldown-runtime.js";import{kt as t}from"./bzq45eau-libraries.js";import{n}from"./b9wjb8cn-moderation_pb.js";import{hr as r}from"./je1nuafs-index.js";var i=e({moderation:()=>a}),a=t(n,r);export{a as n,i as t};

@@ -2,13 +2,15 @@
 import { useEffect } from "react";
 import { useStore } from "../device/store.ts";
 import { unreadChats } from "../messages/summary.ts";
-import { useUnreadCount } from "../notifications/queries.ts";
+import { usePrivateNotifications, useUnreadCount } from "../notifications/queries.ts";
 import { appBadge } from "../web-push/summary.ts";
 
 /** The unread chats and notifications together. `label` is such as "3" or "31+", and empty for none. */
 export function useUnreadTotal(): { count: number; label: string } {
   const notifications = useUnreadCount();
-  const count = useStore(unreadChats) + (Number.parseInt(notifications) || 0);
+  // An invitation, or a reply to a private post, is both a notification and a chat's message.
+  const shared = usePrivateNotifications().filter(({ isRead, isInUnreadChat }) => isInUnreadChat && !isRead).length;
+  const count = useStore(unreadChats) + Math.max((Number.parseInt(notifications) || 0) - shared, 0);
   return { count, label: count > 0 ? `${count}${notifications.endsWith("+") ? "+" : ""}` : "" };
 }
 

@@ -10,7 +10,7 @@ import { coalesce } from "./coalesce.ts";
 import { readRecord, VERSION } from "./database.ts";
 import { eraseExpired, findNextExpiry } from "./expiry.ts";
 import { claimFirstMailbox } from "./first-claim.ts";
-import { type Conversation, listCalls, listConversations, listPosts } from "./history.ts";
+import { type Conversation, isCountedUnread, listCalls, listConversations, listPosts } from "./history.ts";
 import { forgetShownUse } from "./keys/installation.ts";
 import { dismissLosses } from "./loss-warnings.ts";
 import { carryMutes } from "./mutes.ts";
@@ -97,7 +97,7 @@ async function refresh(): Promise<void> {
     const warnings = await readRecord(await getDatabase(), "lossWarnings");
     losses.set(warnings?.length ? { warnings, dismiss: () => dismissLosses(warnings) } : undefined);
     const [conversations, posts] = await Promise.all([listConversations(), listPosts()]);
-    unreadChats.set(conversations.filter((one) => one.isUnread && !one.isMuted && !one.isArchived).length);
+    unreadChats.set(conversations.filter(isCountedUnread).length);
     carryMutes(conversations).catch(console.warn);
     await refreshAtExpiry();
     privatePosts.set(

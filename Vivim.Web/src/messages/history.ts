@@ -196,6 +196,11 @@ export async function listConversations(): Promise<Conversation[]> {
   return conversations.sort((a, b) => Number((b.last?.sequence ?? 0n) - (a.last?.sequence ?? 0n)));
 }
 
+/** Whether the title and the bar count a conversation. */
+export function isCountedUnread({ isUnread, isMuted, isArchived }: Conversation): boolean {
+  return isUnread && !isMuted && !isArchived;
+}
+
 /** Reads what the user has chosen for a conversation. Mutes and blocks come from the copy of the preferences. */
 export async function readSettings(conversation: string): Promise<ChatSettings> {
   const database = await getDatabase();

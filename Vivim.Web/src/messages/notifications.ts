@@ -6,7 +6,7 @@ import { NotificationKind } from "../gen/vivim/v1/social_pb.js";
 import { readRecord } from "./database.ts";
 import { isInvitation } from "./events/system-messages.ts";
 import type { Message } from "./events/view.ts";
-import { type Conversation, findLast, listReplies } from "./history.ts";
+import { type Conversation, findLast, isCountedUnread, listReplies } from "./history.ts";
 import { changeSet, commit, getDatabase } from "./store.ts";
 import type { PrivateNotification } from "./summary.ts";
 
@@ -23,14 +23,16 @@ export async function listNotifications(
   const replies = await listReplies(posts.map(({ id }) => id));
   const own = new Set([...posts, ...replies].filter(({ sender }) => sender === self).map(({ id }) => id));
   const read = new Set(await readRecord(await getDatabase(), "readNotifications"));
+  const unreadChats = new Set(conversations.filter(isCountedUnread).map(({ id }) => id));
   return [...invitations, ...replies.filter(({ sender, replyTo }) => sender !== self && own.has(replyTo))]
     .filter((message) => message !== undefined)
     .sort((a, b) => Number(b.sequence - a.sequence))
-    .map(({ id, sender, replyTo }) => ({
+    .map(({ id, conversation, sender, replyTo }) => ({
       id,
       kind: replyTo ? NotificationKind.REPLY : NotificationKind.CIRCLE_INVITATION,
       actor: sender,
       isRead: read.has(id),
+      isInUnreadChat: unreadChats.has(conversation),
     }));
 }
 

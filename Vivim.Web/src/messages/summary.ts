@@ -7,7 +7,14 @@ import { throwLoadError } from "../node/errors.ts";
 export type PrivatePostRef = { id: string; author: string; timeMs: bigint; text: string };
 
 /** An open invitation to a circle, or a reply in a private post's thread. `id` names its message. */
-export type PrivateNotification = { id: string; kind: NotificationKind; actor: string; isRead: boolean };
+export type PrivateNotification = {
+  id: string;
+  kind: NotificationKind;
+  actor: string;
+  isRead: boolean;
+  /** `unreadChats` counts its conversation. */
+  isInUnreadChat: boolean;
+};
 
 /** The notifications that no node knows of, newest first. */
 export const privateNotifications = createStore<PrivateNotification[]>([]);

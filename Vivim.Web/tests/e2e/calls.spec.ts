@@ -135,8 +135,8 @@ test("friends at two operators post, answer and are notified without the chat, a
   });
 
   await test.step("replies and an invitation notify", async () => {
-    // Two notifications, and the chat with Ben. Ann has answered in Cleo's.
-    await expect(ann).toHaveTitle(/^\(3\)/);
+    // Each reply counts once, although Ben's is also an unread chat.
+    await expect(ann).toHaveTitle(/^\(2\)/);
     await openView(ann, "Notifications");
     await expect(findRow(ann, "Where to?")).toContainText("replied to you New");
     await expect(ann).toHaveTitle(/^\(1\) Notifications/);

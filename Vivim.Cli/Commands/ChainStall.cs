@@ -1,3 +1,4 @@
+using Vivim.Cli.Output;
 using Vivim.Client;
 using V1 = Vivim.Protocol.V1;
 
@@ -28,15 +29,24 @@ internal static class ChainStall
         return false;
     }
 
-    /// <summary>Runs a command's body, and tells the user once if the chain stalls meanwhile.</summary>
+    /// <summary>
+    /// Runs a command's body, and tells the user once if the chain stalls meanwhile. A failed command's JSON is one
+    /// object, so with <c>--json</c> only the error of a stopped command tells of it.
+    /// </summary>
     public static async Task<int> ReportDuringAsync(
         CommandBody body, CommandContext context, CancellationToken cancellationToken)
     {
         using var done = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var report = context.Terminal.IsJson ? Task.CompletedTask : ReportAsync(context, done.Token);
+        string? stall = null;
+        var report = ReportAsync();
         try
         {
             return await body(context, cancellationToken);
+        }
+        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested && stall is not null)
+        {
+            var message = $"stopped before the end; what was sent may yet take effect. {stall}";
+            throw new CommandFailedException("CANCELLED", message);
         }
         finally
         {
@@ -44,15 +54,15 @@ internal static class ChainStall
             // The body reports a node's failures itself.
             await report.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
-    }
 
-    private static async Task ReportAsync(CommandContext context, CancellationToken cancellationToken)
-    {
-        // Most commands end sooner, and so make no further call.
-        await Task.Delay(PollInterval, cancellationToken);
-        if (!context.HasClient) return;
-        var status = await AwaitStallAsync(context.Client, cancellationToken);
-        context.Terminal.Remark($"Still waiting. {Describe(status)}.");
+        async Task ReportAsync()
+        {
+            // Most commands end sooner, and so make no further call.
+            await Task.Delay(PollInterval, done.Token);
+            if (!context.HasClient) return;
+            stall = Describe(await AwaitStallAsync(context.Client, done.Token));
+            context.Terminal.Remark($"Still waiting. {stall}.");
+        }
     }
 
     /// <summary>

@@ -138,7 +138,12 @@ internal sealed class CommandRunner(KeyStore keys, Func<ParseResult, Terminal> t
         return command;
     }
 
-    private static string Describe(VivimException failure) => failure.Reason == ErrorReason.MethodUnknown.Name
-        ? $"this node lacks that feature, and probably runs an earlier release. It says: {failure.Message}"
-        : failure.Message;
+    private static string Describe(VivimException failure)
+    {
+        if (failure.Reason == ErrorReason.MethodUnknown.Name)
+            return $"this node lacks that feature, and probably runs an earlier release. It says: {failure.Message}";
+        if (failure.Reason != ErrorReason.NonceConflict.Name) return failure.Message;
+        return "an earlier action of yours still waits for its block, so this one was refused. "
+            + "The earlier one may yet take effect: check before you repeat it. If this lasts, see: vivim status";
+    }
 }

@@ -46,5 +46,9 @@ public sealed class ChainStallTests
         Assert.False(writing.IsCompleted);
         await stop.CancelAsync();
         await writing;
+        Assert.Matches("may yet take effect.*the chain stands", $"{error}");
+
+        var next = await vivim.RunAsync(node, "post", "waits", "--json");
+        Assert.Matches("NONCE_CONFLICT.*an earlier action of yours still waits", next.Error);
     }
 }

@@ -7,8 +7,9 @@ import { cn } from "../ui/cn.ts";
 import { getExtension, getPlayer, isPicture } from "./formats.ts";
 import { Lightbox } from "./Lightbox.tsx";
 import { Picture } from "./Picture.tsx";
+import { PictureGrid } from "./PictureGrid.tsx";
 
-/** A post's pictures and other files. The grid has a fixed shape, so that loading moves nothing. */
+/** A post's pictures and other files. */
 export function Attachments({ attachments }: { attachments: Attachment[] }): ReactNode {
   const [opened, setOpened] = useState<number>();
   const [unsupported, setUnsupported] = useState<string[]>([]);
@@ -17,31 +18,11 @@ export function Attachments({ attachments }: { attachments: Attachment[] }): Rea
   return (
     <>
       {pictures.length > 0 && (
-        <div
-          className={cn(
-            "grid aspect-video auto-rows-fr gap-0.5 overflow-hidden rounded-xl border in-[blockquote]:max-w-56",
-            pictures.length > 1 && "grid-cols-2",
-          )}
-        >
-          {pictures.map((picture, index) => (
-            <button
-              key={attachments.indexOf(picture)}
-              type="button"
-              aria-haspopup="dialog"
-              onClick={() => setOpened(index)}
-              className={cn(
-                "relative overflow-hidden -outline-offset-2 focus-visible:p-1",
-                pictures.length === 3 && "first:row-span-2",
-              )}
-            >
-              <Picture
-                key={picture.cid}
-                picture={picture}
-                onUnsupported={() => setUnsupported((cids) => [...cids, picture.cid])}
-              />
-            </button>
-          ))}
-        </div>
+        <PictureGrid
+          pictures={pictures}
+          onOpen={setOpened}
+          onUnsupported={(cid) => setUnsupported((cids) => [...cids, cid])}
+        />
       )}
       {files.map((file) => (
         <AttachedFile key={`${attachments.indexOf(file)} ${file.cid}`} file={file} />

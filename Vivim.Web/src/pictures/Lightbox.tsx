@@ -5,6 +5,7 @@ import { useCloseOnBack } from "../ui/back.ts";
 import { Button } from "../ui/button.tsx";
 import { cn } from "../ui/cn.ts";
 import { Dialog } from "../ui/dialog.tsx";
+import { getLoadedSize, isLong } from "./size.ts";
 
 type Props<T> = {
   pictures: T[];
@@ -15,10 +16,11 @@ type Props<T> = {
   renderActions?: (picture: T) => ReactNode;
 };
 
-/** Shows the pictures of a post or a message on the whole screen. A tap zooms, and Back closes it. */
+/** Shows the pictures of a post or a message on the whole screen. A tap zooms, and a long picture scrolls. */
 export function Lightbox<T extends { alt: string }>(props: Props<T>): ReactNode {
   const { pictures, index, onChange, renderPicture, renderActions } = props;
   const [isZoomed, setZoomed] = useState(false);
+  const [isScrolling, setScrolling] = useState(false);
   const close = useCloseOnBack(() => onChange(undefined));
   const picture = pictures[index];
 
@@ -41,18 +43,23 @@ export function Lightbox<T extends { alt: string }>(props: Props<T>): ReactNode 
       onClose={close}
       onKeyDown={handleKeyDown}
     >
-      <div key={index} className="-mx-5 overflow-auto">
+      <div key={index} className="-mx-5 overflow-auto" onLoad={(event) => setScrolling(isLong(getLoadedSize(event)))}>
         <button
           type="button"
           aria-label="Zoom"
           aria-pressed={isZoomed}
           className={cn(
-            "block -outline-offset-2",
-            isZoomed ? "min-h-full w-[200%] cursor-zoom-out" : "size-full cursor-zoom-in",
+            "mx-auto block -outline-offset-2",
+            isZoomed ? "min-h-full w-[200%] cursor-zoom-out" : "w-full cursor-zoom-in",
+            !isZoomed && !isScrolling && "h-full",
+            isScrolling && (isZoomed ? "max-w-5xl" : "max-w-lg"),
           )}
           onClick={() => setZoomed(!isZoomed)}
         >
-          {renderPicture(picture, cn("w-full bg-transparent object-contain", isZoomed ? "h-auto" : "h-full"))}
+          {renderPicture(
+            picture,
+            cn("w-full bg-transparent object-contain", isZoomed || isScrolling ? "h-auto" : "h-full"),
+          )}
         </button>
       </div>
       <div className="flex items-start gap-2">

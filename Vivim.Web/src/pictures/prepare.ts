@@ -3,8 +3,9 @@ import type { Attachment } from "../device/database.ts";
 import { cidOf } from "../protocol/cid.ts";
 import { excerpt, isolate } from "../text/plain.ts";
 import { isHeic } from "./formats.ts";
+import { scaleDown } from "./size.ts";
 
-/** The longest side of a picture in a post or a message, in pixels. */
+/** The longest side of an ordinary picture in a post or a message, in pixels. */
 export const PICTURE_SIDE = 2_048;
 
 const MAX_SOURCE_MB = 50;
@@ -14,9 +15,8 @@ const JPEG_QUALITY = 0.86;
 /** Turns a picture upright, scales it down to `maxSide` pixels, and encodes it anew. */
 export async function preparePicture(source: File, maxSide: number): Promise<Required<Attachment>> {
   const bitmap = await decode(source);
-  const scale = Math.min(1, maxSide / Math.max(bitmap.width, bitmap.height));
-  const resize = (side: number) => Math.max(1, Math.round(side * scale));
-  const canvas = new OffscreenCanvas(resize(bitmap.width), resize(bitmap.height));
+  const { width, height } = scaleDown(bitmap, maxSide);
+  const canvas = new OffscreenCanvas(width, height);
   const context = canvas.getContext("2d");
   if (!context) throw new Error("This browser cannot process pictures.");
   context.imageSmoothingQuality = "high";

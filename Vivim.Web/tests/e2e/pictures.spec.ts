@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import type { Page } from "@playwright/test";
+import type { Locator, Page } from "@playwright/test";
 import { expect, readDid, test } from "./fixtures.ts";
 import { chooseOption, expectVerified, findButton, findPost, openView, submitText } from "./support/social.ts";
 
@@ -26,21 +26,26 @@ async function expectStrippedAndUpright(page: Page, url: string): Promise<void> 
   expect(decoded).toEqual({ width: 80, height: 120, isRedOnTop: true });
 }
 
-/** Pastes or drops one small picture for each color. */
-async function transferPictures(page: Page, how: "paste" | "drop", colors: string[]): Promise<void> {
+/** Pastes or drops one picture for each color. */
+async function transferPictures(
+  page: Page,
+  how: "paste" | "drop",
+  colors: string[],
+  size = { width: 8, height: 8 },
+): Promise<void> {
   await page.getByLabel("Post text").evaluate(
-    async (target, { how, colors }) => {
+    async (target, { how, colors, size }) => {
       const data = new DataTransfer();
       for (const color of colors) {
-        const context = new OffscreenCanvas(8, 8).getContext("2d")!;
+        const context = new OffscreenCanvas(size.width, size.height).getContext("2d")!;
         context.fillStyle = color;
-        context.fillRect(0, 0, 8, 8);
+        context.fillRect(0, 0, size.width, size.height);
         data.items.add(new File([await context.canvas.convertToBlob()], `${color}.png`, { type: "image/png" }));
       }
       const options = { bubbles: true, clipboardData: data, dataTransfer: data };
       target.dispatchEvent(how === "paste" ? new ClipboardEvent(how, options) : new DragEvent(how, options));
     },
-    { how, colors },
+    { how, colors, size },
   );
 }
 
@@ -89,4 +94,28 @@ test("photos are stored upright and without their GPS position", async ({ join }
     const avatar = page.getByRole("region", { name: "About" }).locator("img");
     await expectStrippedAndUpright(page, await avatar.evaluate((image: HTMLImageElement) => image.src));
   });
+});
+
+test("a portrait picture shows whole, and a long screenshot stays legible @soak", async ({ join }) => {
+  const page = await join("Rasmus", { viewport: { width: 390, height: 780 } });
+
+  async function postPicture(width: number, height: number): Promise<Locator> {
+    await findButton(page, "New post").click();
+    await transferPictures(page, "paste", ["teal"], { width, height });
+    await page.getByLabel("Alt text").waitFor();
+    await submitText(page, `Timetable of ${height}`);
+    const post = findPost(page, `Timetable of ${height}`);
+    await expectVerified(post);
+    return post.getByRole("img");
+  }
+
+  const portrait = await postPicture(1_080, 1_920);
+  await expect.poll(() => portrait.evaluate((image) => image.clientWidth / image.clientHeight)).toBeCloseTo(9 / 16, 1);
+
+  const long = await postPicture(1_080, 12_000);
+  await expect(long).toHaveJSProperty("naturalWidth", 1_024);
+  await expect(page.getByText("Long picture")).toBeVisible();
+  await long.click();
+  const viewed = page.getByRole("dialog").getByRole("img");
+  await expect.poll(() => viewed.evaluate((image) => image.clientHeight)).toBeGreaterThan(4_000);
 });

@@ -40,7 +40,11 @@ export function EncryptedFiles({ files }: { files: MessageAttachment[] }): React
             >
               <EncryptedPicture
                 file={file}
-                className={cn("object-cover", isAlbum ? "size-full" : "max-h-80 min-h-16 max-w-full min-w-24")}
+                className={
+                  isAlbum
+                    ? "size-full bg-background/60 object-contain"
+                    : "max-h-80 min-h-16 max-w-full min-w-32 object-cover object-top"
+                }
                 onError={() => setBroken((cids) => [...cids, file.cid])}
               />
             </button>

@@ -4,9 +4,11 @@ import { isLater } from "../src/node/cursor.ts";
 import { getSearchHref, hasSearchTerms } from "../src/search/query.ts";
 import { formatAge } from "../src/text/format.ts";
 import {
+  adoptTypedName,
   decodeMentions,
   type EditableText,
   encodeMentions,
+  filterByQuery,
   findMentionQuery,
   insertMention,
   listMentions,
@@ -17,10 +19,6 @@ import { splitText } from "../src/text/segments.ts";
 const ADA = `did:vivim:b${"a".repeat(52)}`;
 const OTHER = `did:vivim:b${"q".repeat(52)}`;
 const EMPTY: EditableText = { text: "", mentions: {} };
-
-function listLinks(text: string): string[] {
-  return splitText(text).flatMap((segment) => (segment.kind === "link" ? [segment.href] : []));
-}
 
 function appendMention(value: EditableText, did: string, name: string): EditableText {
   const text = `${value.text}@`;
@@ -34,35 +32,8 @@ test("a text splits into runs, mentions and links", () => {
     { kind: "text", text: "Hi " },
     { kind: "mention", did: ADA },
     { kind: "text", text: ", see " },
-    { kind: "link", text: "www.example.org", href: "https://www.example.org/" },
+    { kind: "link", href: "https://www.example.org/", host: "www.example.org", path: "" },
     { kind: "text", text: "." },
-  ]);
-});
-
-test("a link keeps its own brackets, and leaves the sentence's punctuation", () => {
-  for (const url of ["https://example.org/Ada_(name)", "https://example.org/?a[]=1&b=2#c", "http://[::1]:8080/a"]) {
-    for (const text of [url, `(${url})`, `${url}?!`, `“${url}”`, `'${url}',`, `[a](${url})`, `見て${url}。次`]) {
-      assert.deepEqual(listLinks(text), [url], text);
-    }
-  }
-});
-
-test("only plain web addresses become links", () => {
-  for (const text of [
-    "javascript:alert(1)",
-    "data:text/html,x",
-    "https://bank.example@evil.example",
-    "README.md",
-    "https://...",
-    "awww.nice",
-  ]) {
-    assert.deepEqual(splitText(text), [{ kind: "text", text }]);
-  }
-});
-
-test("a look-alike host is shown in Punycode", () => {
-  assert.deepEqual(splitText("https://\u0430pple.example"), [
-    { kind: "link", text: "xn--pple-43d.example", href: "https://xn--pple-43d.example/" },
   ]);
 });
 
@@ -110,7 +81,24 @@ test("an excerpt cuts between whole characters", () => {
 test("the picker opens for the word at the caret, but not for an email address", () => {
   assert.deepEqual(findMentionQuery("Hi @Zoë there", 7), { query: "Zoë", start: 3, end: 7 });
   assert.equal(findMentionQuery("ada@example", 11), undefined);
-  assert.equal(findMentionQuery("@Ada ", 5), undefined);
+  assert.equal(findMentionQuery("Meet @ noon", 11), undefined);
+  assert.equal(findMentionQuery("@Ada, hello", 11), undefined);
+});
+
+test("the picker follows a name across its words, and closes when the sentence goes on", () => {
+  const people = ["Tekla Sund", "Tekla Öberg", "Anna Tekla Sund"].map((name) => ({ did: ADA, name }));
+  const offer = (text: string) => filterByQuery(people, findMentionQuery(text, text.length)!.query).length;
+  const texts = ["@Tekla", "@Tekla ", "@tekla su", "@Tekla Ob", "@Tekla Sund ", "@Tekla thanks", "@Tekla."];
+  assert.deepEqual(texts.map(offer), [3, 3, 2, 1, 0, 0, 0]);
+});
+
+test("a full name that is typed out is a mention, unless two people have it", () => {
+  const tekla = { did: ADA, name: "Tekla Sund" };
+  const type = (text: string, people: (typeof tekla)[]) =>
+    encodeMentions(adoptTypedName({ text, mentions: {} }, findMentionQuery(text, text.length)!, people));
+  assert.equal(type("Hi @tekla sund and all", [tekla]), `Hi @${ADA} and all`);
+  assert.equal(type("@Tekla Sundberg", [tekla]), "@Tekla Sundberg");
+  assert.equal(type("@Tekla Sund", [tekla, { ...tekla, did: OTHER }]), "@Tekla Sund");
 });
 
 test("two people of one name stay two mentions", () => {

@@ -3,11 +3,20 @@ import { flushSync } from "react-dom";
 import { Avatar } from "../people/Avatar.tsx";
 import { Name } from "../people/Name.tsx";
 import { type Person, usePeopleSearch } from "../people/queries.ts";
-import { type EditableText, findMentionQuery, insertMention, type MentionQuery } from "../text/mentions.ts";
+import {
+  adoptTypedName,
+  type EditableText,
+  filterByQuery,
+  findMentionQuery,
+  insertMention,
+  type MentionQuery,
+  takeWords,
+} from "../text/mentions.ts";
 import { cn } from "../ui/cn.ts";
 import { useDebounced } from "../ui/hooks.ts";
 
 const MAX_OPTIONS = 5;
+const MAX_CANDIDATES = 50;
 const DEBOUNCE_MS = 120;
 
 type Props = { value: EditableText; placeholder: string; onChange: (value: EditableText) => void };
@@ -18,8 +27,8 @@ export function MentionTextarea({ value, placeholder, onChange }: Props): ReactN
   const listId = useId();
   const [mention, setMention] = useState<MentionQuery>();
   const [activeDid, setActiveDid] = useState<string>();
-  const { data: found = [] } = usePeopleSearch(useDebounced(mention?.query, DEBOUNCE_MS), MAX_OPTIONS);
-  const options = mention ? found : [];
+  const candidates = useCandidates(mention?.query);
+  const options = mention ? filterByQuery(candidates, mention.query).slice(0, MAX_OPTIONS) : [];
   const active = options.find(({ did }) => did === activeDid) ?? options[0];
 
   // A restored draft continues at its end.
@@ -27,6 +36,11 @@ export function MentionTextarea({ value, placeholder, onChange }: Props): ReactN
     const element = textarea.current;
     element?.setSelectionRange(element.value.length, element.value.length);
   }, []);
+
+  useEffect(() => {
+    const adopted = mention ? adoptTypedName(value, mention, candidates) : value;
+    if (adopted !== value) onChange(adopted);
+  });
 
   function handleChange({ value: text, selectionStart }: HTMLTextAreaElement): void {
     onChange({ text, mentions: value.mentions });
@@ -115,4 +129,12 @@ export function MentionTextarea({ value, placeholder, onChange }: Props): ReactN
       )}
     </div>
   );
+}
+
+/** What follows a name may be private. So the node gets its first word, and the second only if that finds too many. */
+function useCandidates(query: string | undefined): Person[] {
+  const settled = useDebounced(query, DEBOUNCE_MS);
+  const { data: broad = [] } = usePeopleSearch(settled && takeWords(settled, 1), MAX_CANDIDATES);
+  const narrower = settled && broad.length === MAX_CANDIDATES ? takeWords(settled, 2) : undefined;
+  return usePeopleSearch(narrower, MAX_CANDIDATES).data ?? broad;
 }

@@ -47,7 +47,7 @@ function Row({ post: id, note }: Bookmark): ReactNode {
   return (
     <div>
       {note && (
-        <p className="px-4 pt-3 text-sm whitespace-pre-wrap text-muted-foreground wrap-anywhere">
+        <p dir="auto" className="px-4 pt-3 text-sm whitespace-pre-wrap text-muted-foreground wrap-anywhere">
           Your note: <bdi>{note}</bdi>
         </p>
       )}

@@ -56,7 +56,9 @@ function renderSegment(segment: Segment, index: number): ReactNode {
     case "link":
       return (
         <a key={index} href={segment.href} dir="ltr" target="_blank" rel="noreferrer nofollow" className="link">
-          {segment.text}
+          {/* Apart, so that a right-to-left path cannot change places with the end of the host. */}
+          <bdi dir="ltr">{segment.host}</bdi>
+          {segment.path}
         </a>
       );
   }

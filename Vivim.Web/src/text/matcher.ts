@@ -20,6 +20,11 @@ export function createMatcher(query: string): (text: string) => boolean {
   };
 }
 
+/** Whether a text goes on with `words` from the start of one of its own words. */
+export function hasPhrase(text: string, words: string): boolean {
+  return ` ${fold(text)}`.includes(` ${fold(words)}`);
+}
+
 /** Drops the start of a text, so that the first match shows within a short line. */
 export function skipToMatch(text: string, query: string): string {
   const wanted = splitWords(query);

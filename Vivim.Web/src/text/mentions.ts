@@ -1,11 +1,12 @@
 // A post mentions a person as "@did:vivim:…", because names change and are not unique. Its writer sees "@Name".
 import { DID } from "../protocol/did.ts";
+import { hasPhrase } from "./matcher.ts";
 import { formatName, shortDid } from "./plain.ts";
 
 /** A text as its writer sees it. `mentions` maps labels such as "@Ada" to DIDs. */
 export type EditableText = { text: string; mentions: Record<string, string> };
 
-/** The "@word" that is being typed, and its place in the text. */
+/** The "@name" that is being typed, and its place in the text. */
 export type MentionQuery = { query: string; start: number; end: number };
 
 type Person = { did: string; name: string };
@@ -18,13 +19,33 @@ export function listMentions(text: string): string[] {
   return [...new Set(text.match(MENTION)?.map((mention) => mention.replace("@", "")))];
 }
 
-/** Finds the "@word" that ends at the caret. An email address is none. */
+/** Finds the "@name" that ends at the caret. It may have several words. An email address is none. */
 export function findMentionQuery(text: string, caret: number): MentionQuery | undefined {
-  const match = /(?<![\w/=@])@[\p{L}\p{M}\p{N}'-]{0,40}$/u.exec(text.slice(0, caret));
+  const match = /(?<![\w/=@])@(?![ .])[\p{L}\p{M}\p{N}\u200c'’. -]{0,64}$/u.exec(text.slice(0, caret));
   return match ? { query: match[0].slice(1), start: match.index, end: caret } : undefined;
 }
 
-/** Replaces the "@word" with a person's label. Returns the new text, and the caret after the label. */
+/** The first `count` words of a query. */
+export function takeWords(query: string, count: number): string {
+  return query.split(/[ .]+/, count).join(" ").trim();
+}
+
+/** Those whose name a query still spells. After its first word, it may just as well be the rest of the sentence. */
+export function filterByQuery<T extends Person>(people: T[], query: string): T[] {
+  return query === takeWords(query, 1) ? people : people.filter(({ name }) => hasPhrase(formatName(name), query));
+}
+
+/** Makes a mention of a name of several words that is typed out, if only one of these people has it. */
+export function adoptTypedName(value: EditableText, { query }: MentionQuery, people: Person[]): EditableText {
+  const [person, namesake] = people.filter(
+    ({ name }) => name.includes(" ") && `${query.toLowerCase()} `.startsWith(`${name.toLowerCase()} `),
+  );
+  if (!person || namesake) return value;
+  const label = `@${query.slice(0, person.name.length)}`;
+  return label in value.mentions ? value : { text: value.text, mentions: { ...value.mentions, [label]: person.did } };
+}
+
+/** Replaces the "@name" with a person's label. Returns the new text, and the caret after the label. */
 export function insertMention(
   { text, mentions }: EditableText,
   { start, end }: MentionQuery,

@@ -102,3 +102,22 @@ test("media from the command line are played or downloaded, and survive an edit 
   const [after] = await fetchPosts(page, did);
   expect(after).toMatchObject({ text: "Am Hafen, abends", language: "de", attachments: before?.attachments });
 });
+
+test("links, a full name and both directions read as they were typed", async ({ join }) => {
+  const [page] = await Promise.all([join("Yael"), join("Tekla Sund")]);
+  await findButton(page, "New post").click();
+  await page.getByLabel("Post text").pressSequentially("Thanks @Tekla Su");
+  await expect(page.getByRole("option", { name: "Tekla Sund" })).toBeVisible();
+  await page.keyboard.type("nd for");
+  await expect(page.getByRole("listbox")).toBeHidden();
+  await page.keyboard.insertText(
+    " example.com/ferry’s map and https://xn--e1afmkfd.xn--p1ai/%D0%BC%D0%B8%D1%80\n#שלום",
+  );
+  await page.keyboard.press("Control+Enter");
+  const post = findPost(page, "Thanks");
+  await expectVerified(post);
+  const text = post.getByRole("paragraph");
+  await expect(text.getByRole("link")).toHaveText([/^@Tekla Sund/, "example.com/ferry", "пример.рф/мир", "#שלום"]);
+  const [whole, hebrew] = await Promise.all([text.boundingBox(), text.getByRole("link").last().boundingBox()]);
+  expect(hebrew!.x + hebrew!.width).toBeCloseTo(whole!.x + whole!.width, 0);
+});

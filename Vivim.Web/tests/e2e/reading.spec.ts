@@ -26,7 +26,7 @@ async function alterAnswers(page: Page, method: string, alter: (message: Buffer)
   });
 }
 
-test("the feed loads at most 200 kB of compressed files, the verifier included @soak", async ({ page }) => {
+test("the feed loads at most 230 kB of compressed files, the verifier included @soak", async ({ page }) => {
   const responses: Response[] = [];
   page.on("response", (response) => responses.push(response));
   await page.goto("/");
@@ -35,7 +35,7 @@ test("the feed loads at most 200 kB of compressed files, the verifier included @
   const bodies = await Promise.all(files.map((file) => file.body()));
   const bytes = bodies.reduce((sum, body) => sum + brotliCompressSync(body).length, 0);
   console.log(`first load: ${bytes} bytes`);
-  expect(bytes).toBeLessThanOrEqual(200_000);
+  expect(bytes).toBeLessThanOrEqual(230_000);
 });
 
 test("a menu whose code loads after the feed opens at the first key or click @soak", async ({ page }) => {

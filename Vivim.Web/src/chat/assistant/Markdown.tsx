@@ -1,6 +1,7 @@
 import { MarkdownTextPrimitive } from "@assistant-ui/react-markdown";
 import type { ComponentProps, ReactNode } from "react";
 import remarkGfm from "remark-gfm";
+import { formatHost } from "../../text/hosts.ts";
 import { neutralizeBidi } from "../../text/plain.ts";
 
 const PLUGINS = [remarkGfm];
@@ -12,7 +13,12 @@ const COMPONENTS = {
     if (url?.protocol !== "https:" && url?.protocol !== "http:") return children;
     return (
       <a href={url.href} title={url.href} target="_blank" rel="noreferrer nofollow" className="link">
-        {children} {children !== href && <bdi className="text-xs">({url.host})</bdi>}
+        {children}{" "}
+        {children !== href && (
+          <bdi dir="ltr" className="text-xs">
+            ({formatHost(url)})
+          </bdi>
+        )}
       </a>
     );
   },

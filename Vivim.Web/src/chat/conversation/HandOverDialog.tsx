@@ -75,7 +75,7 @@ export function HandOverDialog({
         </Field>
       )}
       {streamed && (
-        <div className="overflow-hidden rounded-xl bg-muted p-3 whitespace-pre-wrap">
+        <div dir="auto" className="overflow-hidden rounded-xl bg-muted p-3 whitespace-pre-wrap">
           <AiBadge /> {neutralizeBidi(streamed)}
         </div>
       )}

@@ -3,6 +3,7 @@ import { Link, useLocation } from "wouter";
 import { Composer } from "../compose/Composer.tsx";
 import { device, getViewer } from "../device/device.ts";
 import { AccessNotice } from "../identity/AccessNotice.tsx";
+import { CodeReminder } from "../identity/CodeReminder.tsx";
 import { EvictionNotice } from "../identity/EvictionNotice.tsx";
 import { rememberPlace } from "../identity/return-path.tsx";
 import { StorageWarning } from "../identity/StorageWarning.tsx";
@@ -59,6 +60,7 @@ export function Shell({ children }: { children: ReactNode }): ReactNode {
           </Alert>
         )}
         <EvictionNotice className="m-3" />
+        {getViewer() && (path === "/" || path === "/settings") && <CodeReminder />}
         {getViewer() && path === "/" && <StorageWarning canSnooze className="rounded-none" />}
         <RulesNotice />
         <LossNotice />

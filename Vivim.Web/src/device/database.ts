@@ -4,10 +4,17 @@ import type { Caption } from "../protocol/document.ts";
 import { toHex } from "../protocol/encoding.ts";
 import type { Key, signTransaction } from "../protocol/signing.ts";
 
-/** `isConfirmed` turns true once a proof has shown that the key signs for the DID. */
-export type Session = { did: string; key: Key; isConfirmed: boolean };
+/** The account that this browser signs for. */
+export type Session = {
+  did: string;
+  key: Key;
+  /** It turns true once a proof has shown that the key signs for the DID. */
+  isConfirmed: boolean;
+  /** The recovery code of a new account, until the user has shown that they have a copy. */
+  uncheckedCode?: string;
+};
 
-/** An account that is not registered yet. Only here is a recovery code ever stored. `recoveryKey` is its did:key. */
+/** An account that is not registered yet. `recoveryKey` is the did:key of its code. */
 export type Joining = { did: string; key: Key; name: string; recoveryKey: string; recoveryCode: string };
 
 /** An attachment without `file` is one that an earlier revision has uploaded. */

@@ -104,6 +104,12 @@ export async function confirmSession(): Promise<void> {
   publish("deviceChanged", null);
 }
 
+/** Deletes the recovery code, of which the user now has a copy, and reloads every tab so that none holds it. */
+export async function eraseUncheckedCode(): Promise<void> {
+  await (await openDatabase()).put("session", { ...requireSession(), uncheckedCode: undefined }, "current");
+  publish("deviceChanged", null);
+}
+
 /** Deletes the key, the pinned chain, the messages, the replica, the outbox and the drafts, and reloads every tab. */
 export async function eraseDevice(): Promise<void> {
   await endWebPush();

@@ -20,10 +20,11 @@ export function prepareAccount(name: string): Promise<Joining> {
   });
 }
 
-/** Begins the session, which deletes the stored code, and puts the registration and the profile into the outbox. */
-export async function registerAccount({ did, key, recoveryKey, name }: Joining): Promise<void> {
+/** Begins the session, and puts the registration and the profile into the outbox. A checked code is deleted. */
+export async function registerAccount(account: Joining, isCodeChecked: boolean): Promise<void> {
+  const { did, key, recoveryKey, recoveryCode, name } = account;
   const registration = createRegistration(key, recoveryKey);
-  await beginSession({ did, key, isConfirmed: false }, [
+  await beginSession({ did, key, isConfirmed: false, uncheckedCode: isCodeChecked ? undefined : recoveryCode }, [
     createEntry("Create your account", registration.signingKey, { case: "registerIdentity", value: registration }),
     createEntry("Set your name", did, { case: "setProfile", value: {} }, { text: name, attachments: [] }),
   ]);

@@ -1,7 +1,7 @@
 // What erasing this browser would lose for good.
 import { listDraftKeys } from "../compose/drafts.ts";
 import { openDatabase } from "../device/database.ts";
-import { getViewer } from "../device/device.ts";
+import { device, getViewer } from "../device/device.ts";
 import { Stage } from "../messages/database.ts";
 import { getDatabase } from "../messages/store.ts";
 import { readStatus } from "../sync/replica.ts";
@@ -11,6 +11,7 @@ import { pluralize } from "../text/format.ts";
 export async function listUnsent(): Promise<string[]> {
   const database = await openDatabase();
   const counts: [count: number, one: string, many?: string][] = [
+    [device.session?.uncheckedCode ? 1 : 0, "recovery code whose copy you have not checked"],
     [await database.count("outbox"), "unsent action"],
     [listDraftKeys().filter((key) => key.startsWith("chat/")).length, "draft in a chat", "drafts in chats"],
     [await database.count("pictures"), "picture in a draft", "pictures in drafts"],

@@ -68,6 +68,7 @@ test("the recovery code outlasts a closed tab, is checked, and is then stored no
 
   await page.getByLabel("I have saved my recovery code").check();
   await expect(page.getByText(code)).toBeHidden();
+  await page.getByLabel("End of your saved code").fill(code.slice(0, 9));
   await findButton(page, "Create account").click();
   await expect(page.getByRole("alert")).toContainText("not how your code ends");
   await expectAccessible(page);
@@ -75,6 +76,34 @@ test("the recovery code outlasts a closed tab, is checked, and is then stored no
   await page.getByLabel("End of your saved code").fill(code.slice(-9).toLowerCase().replace("-", " "));
   await findButton(page, "Create account").click();
   await expect(page).toHaveURL("/search?q=ferry");
+  expect(await dumpStorage(page)).not.toContain(code);
+});
+
+test("a recovery code that was only ticked off stays until its copy is checked @soak", async ({ openBrowser }) => {
+  const page = await openBrowser(PHONE);
+  await page.goto("/join");
+  await page.getByLabel("Your name").fill("Odile Marchand");
+  await findButton(page, "Continue").click();
+  const code = await readCopyable(page, "Recovery code");
+  await page.getByLabel("I have saved my recovery code").check();
+  await findButton(page, "Create account").click();
+  const reminder = page.getByRole("note", { name: "Unchecked code" });
+  await expect(reminder).toBeVisible();
+
+  await openView(page, "Settings");
+  await findButton(page, "Sign out").click();
+  await expect(page.getByRole("alertdialog")).toContainText("recovery code whose copy you have not checked");
+  await findButton(page, "Cancel").click();
+  await findButton(reminder, "Check it now").click();
+  expect(await readCopyable(page, "Recovery code")).toBe(code);
+  await page.getByLabel("I have saved my recovery code").check();
+  await findButton(page, "Done").click();
+  await expect(page.getByRole("alert")).toContainText("not how your code ends");
+  await expectAccessible(page);
+  await page.getByLabel("End of your saved code").fill(code);
+  await Promise.all([page.waitForEvent("load"), findButton(page, "Done").click()]);
+  await expect(findButton(page, "Sign out")).toBeVisible();
+  await expect(reminder).toBeHidden();
   expect(await dumpStorage(page)).not.toContain(code);
 });
 

@@ -1,0 +1,22 @@
+import { useMutation } from "@tanstack/react-query";
+import type { ReactNode } from "react";
+import { eraseUncheckedCode } from "../device/device.ts";
+import { ErrorAlert } from "../ui/alert.tsx";
+import { Button } from "../ui/button.tsx";
+import { Dialog } from "../ui/dialog.tsx";
+import { SaveCodeForm } from "./SaveCodeForm.tsx";
+
+/** Makes up for the check of the recovery code that the user has put off when joining. */
+export default function CheckCodeDialog({ code, onClose }: { code: string; onClose: () => void }): ReactNode {
+  const erase = useMutation({ mutationFn: eraseUncheckedCode });
+  return (
+    <Dialog title="Check your saved code" onClose={onClose}>
+      <SaveCodeForm code={code} onSubmit={() => erase.mutate()}>
+        <ErrorAlert error={erase.error} />
+        <Button type="submit" size="lg" disabled={erase.isPending}>
+          Done
+        </Button>
+      </SaveCodeForm>
+    </Dialog>
+  );
+}

@@ -1,18 +1,5 @@
-import {
-  Bell,
-  Bookmark,
-  CircleUserRound,
-  Globe,
-  House,
-  Landmark,
-  type LucideIcon,
-  MessageCircle,
-  Search,
-  Settings,
-  SquarePen,
-  UsersRound,
-} from "lucide-react";
-import type { ReactNode } from "react";
+import { SquarePen } from "lucide-react";
+import type { MouseEvent, ReactNode } from "react";
 import { Link, useLocation } from "wouter";
 import { openComposer } from "../compose/Composer.tsx";
 import { getViewer } from "../device/device.ts";
@@ -25,14 +12,20 @@ import { Badge } from "../ui/badge.tsx";
 import { Button } from "../ui/button.tsx";
 import { cn } from "../ui/cn.ts";
 import { Logo } from "../ui/logo.tsx";
+import { RESUME, showPageStart } from "./navigation.ts";
+import { listOtherPlaces, listTabs, type Place } from "./places.ts";
 import { AccountLinks } from "./SignInPrompt.tsx";
 import { useAppBadge } from "./unread.ts";
+
+const FEED_PATH = /^\/(public|profile\/[^/]+)?$/;
 
 /** The main navigation: a bottom bar on a phone, a rail of icons on a tablet, and a labeled column on a desktop. */
 export function NavBar(): ReactNode {
   const viewer = getViewer();
-  const unread = useUnreadCount();
-  const chats = useStore(unreadChats);
+  const unread: Record<string, string> = {
+    "/notifications": useUnreadCount(),
+    "/chat": `${useStore(unreadChats) || ""}`,
+  };
   useAppBadge();
   const [path] = useLocation();
   return (
@@ -48,38 +41,41 @@ export function NavBar(): ReactNode {
         <Logo nameClassName="max-xl:sr-only" />
       </Link>
       <nav aria-label="Main" className="flex max-sm:grow sm:flex-col sm:gap-0.5">
-        {viewer && <NavLink href="/" icon={House} label="Home" />}
-        <NavLink href={viewer ? "/public" : "/"} icon={Globe} label="Public" />
-        <NavLink href="/search" icon={Search} label="Search" />
-        {viewer && (
-          <>
-            <NavLink href="/notifications" icon={Bell} label="Notifications" unread={unread} />
-            <NavLink href="/chat" icon={MessageCircle} label="Chat" unread={chats > 0 ? `${chats}` : ""} />
-            <NavLink href="/friends" icon={UsersRound} label="Friends" />
-            <NavLink href="/bookmarks" icon={Bookmark} label="Bookmarks" />
-            <NavLink href={`/profile/${viewer}`} icon={CircleUserRound} label="Profile" />
-          </>
-        )}
-        <NavLink href="/govern" icon={Landmark} label="Govern" className="max-sm:hidden" />
-        <NavLink href="/settings" icon={Settings} label="Settings" className="max-sm:hidden" />
+        {listTabs().map((place) => (
+          <NavLink key={place.href} {...place} unread={unread[place.href]} />
+        ))}
+        {listOtherPlaces().map((place) => (
+          <NavLink key={place.href} {...place} className="max-sm:hidden" />
+        ))}
       </nav>
       {viewer ? <ViewerControls did={viewer} /> : <Invitation />}
     </header>
   );
 }
 
-type NavLinkProps = { href: string; icon: LucideIcon; label: string; unread?: string; className?: string };
+type NavLinkProps = Place & { unread?: string; className?: string };
 
 function NavLink({ href, icon: Icon, label, unread, className }: NavLinkProps): ReactNode {
   const [path] = useLocation();
   const isCurrent = path === href || path.startsWith(`${href}/`);
+
+  // A press on the open tab leads to its top.
+  function handleClick(event: MouseEvent): void {
+    if (location.pathname + location.search !== href) return;
+    event.preventDefault();
+    showPageStart();
+  }
+
   return (
     <Link
       href={href}
+      state={RESUME}
       aria-current={isCurrent ? "page" : undefined}
-
+      onClick={handleClick}
       className={cn(
-        "flex h-14 grow items-center gap-4 rounded-full text-lg -outline-offset-2 max-xl:justify-center sm:h-12 sm:px-3 sm:hover:bg-muted",
+        "flex h-14 grow items-center rounded-full -outline-offset-2 max-xl:justify-center",
+        "max-sm:basis-0 max-sm:flex-col max-sm:gap-0.5 max-sm:text-[0.6875rem] max-sm:whitespace-nowrap",
+        "sm:h-12 sm:gap-4 sm:px-3 sm:text-lg sm:hover:bg-muted",
         isCurrent && "font-bold text-primary",
         className,
       )}
@@ -92,7 +88,7 @@ function NavLink({ href, icon: Icon, label, unread, className }: NavLinkProps): 
           </Badge>
         )}
       </span>
-      <span className="max-xl:sr-only">{label}</span>
+      <span className="sm:max-xl:sr-only">{label}</span>
       {unread && <span className="sr-only">{unread} unread</span>}
     </Link>
   );
@@ -107,8 +103,8 @@ function ViewerControls({ did }: { did: string }): ReactNode {
         onClick={() => openComposer({ kind: "new" })}
         className={cn(
           "max-xl:w-12 max-xl:px-0 max-sm:fixed max-sm:end-4 max-sm:bottom-18 max-sm:size-14 max-sm:shadow-lg",
-          // It would cover the chat's composer.
-          path.startsWith("/chat") && "max-sm:hidden",
+          // Elsewhere it would cover controls.
+          !FEED_PATH.test(path) && "max-sm:hidden",
         )}
       >
         <SquarePen />

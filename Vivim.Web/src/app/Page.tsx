@@ -1,8 +1,8 @@
-import { ArrowLeft, Settings } from "lucide-react";
+import { ArrowLeft } from "lucide-react";
 import type { ReactNode } from "react";
-import { Link } from "wouter";
 import { Button } from "../ui/button.tsx";
 import { goBack } from "./navigation.ts";
+import { PlacesMenu } from "./PlacesMenu.tsx";
 import { StatusBadge } from "./StatusBadge.tsx";
 import { useUnreadTotal } from "./unread.ts";
 
@@ -27,13 +27,7 @@ export function Page({ title, documentTitle = title, hasBack, aside, children }:
         </h1>
         {aside}
         <StatusBadge />
-        {!hasBack && (
-          <Button asChild variant="ghost" size="icon" className="-me-2 sm:hidden">
-            <Link href="/settings" aria-label="Settings">
-              <Settings />
-            </Link>
-          </Button>
-        )}
+        <PlacesMenu />
       </header>
       {children}
     </>

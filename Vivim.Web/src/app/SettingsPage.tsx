@@ -1,11 +1,8 @@
-import { Landmark } from "lucide-react";
 import { lazy, type ReactNode } from "react";
-import { Link } from "wouter";
 import { device, getViewer } from "../device/device.ts";
 import { InstallCard } from "../install/InstallCard.tsx";
 import { HiddenPeople } from "../moderation/HiddenPeople.tsx";
 import { throwLoadError } from "../node/errors.ts";
-import { Button } from "../ui/button.tsx";
 import { Card, CardDescription, CardTitle } from "../ui/card.tsx";
 import { Copyable } from "../ui/copyable.tsx";
 import { PushSettings } from "../web-push/PushSettings.tsx";
@@ -19,13 +16,6 @@ export function SettingsPage(): ReactNode {
   return (
     <Page title="Settings">
       <div className="grid grid-cols-1 gap-4 p-4">
-        {/* A phone's bottom bar has no room for this link. */}
-        <Button asChild variant="outline" className="sm:hidden">
-          <Link href="/govern">
-            <Landmark />
-            Govern: proposals and votes
-          </Link>
-        </Button>
         {getViewer() && (
           <>
             <PushSettings />

@@ -27,6 +27,8 @@ import { useIsCatchingUp, useRecord } from "./queries.ts";
 
 const MAX_WARNINGS = 3;
 
+let listPosition = 0;
+
 /** One list of people, circles and assistants, beside the open chat. A narrow screen shows one of the two. */
 export default function ChatPage({ segment = "" }: { segment?: string }): ReactNode {
   // Some programs escape the colons of a shared link.
@@ -45,6 +47,7 @@ export default function ChatPage({ segment = "" }: { segment?: string }): ReactN
       <CatchingUpNotice />
       <div className="flex min-h-0 grow">
         <nav
+          ref={keepListPosition}
           aria-label="Chats"
           className={cn("w-full shrink-0 overflow-y-auto md:w-72 md:border-e lg:w-80", target && "max-md:hidden")}
         >
@@ -55,6 +58,14 @@ export default function ChatPage({ segment = "" }: { segment?: string }): ReactN
       </div>
     </div>
   );
+}
+
+/** The list scrolls by itself, so the page's position does not cover it. */
+function keepListPosition(list: HTMLElement): () => void {
+  const note = () => (listPosition = list.scrollTop);
+  list.scrollTop = listPosition;
+  list.addEventListener("scroll", note);
+  return () => list.removeEventListener("scroll", note);
 }
 
 function renderTarget(target: string): ReactNode {

@@ -3,6 +3,7 @@ import { Link, useRoute } from "wouter";
 import { isOfferOpen } from "../moving/offer.ts";
 import { Alert } from "../ui/alert.tsx";
 import { useAccess } from "./access.ts";
+import { rememberPlace } from "./return-path.tsx";
 
 // An offer that fails to load must not take the app down.
 const MoveOffer = lazy(() => import("../moving/MoveOffer.tsx").catch(() => ({ default: (): ReactNode => null })));
@@ -22,7 +23,7 @@ export function AccessNotice(): ReactNode {
   return (
     <Alert variant="warning" className="m-3">
       This browser has lost access to your account.{" "}
-      <Link href="/sign-in" className="link font-semibold">
+      <Link href="/sign-in" className="link font-semibold" onClick={rememberPlace}>
         Sign in again
       </Link>
     </Alert>

@@ -4,15 +4,23 @@ import { Redirect } from "wouter";
 
 const ITEM = "return-path";
 
+/** The tab's own note comes first, and outlasts the removal of a lost key. The other reaches a new tab. */
+const getStorages = () => [sessionStorage, localStorage];
+
 /** Notes the open view, unless it is itself a part of joining or signing in. */
 export function rememberPlace(): void {
   if (/^\/(join|sign-in)(\/|$)/.test(location.pathname)) return;
-  localStorage.setItem(ITEM, location.pathname + location.search + location.hash);
+  for (const storage of getStorages()) storage.setItem(ITEM, location.pathname + location.search + location.hash);
 }
 
 /** Leads to the noted view, once, and otherwise to the start page. */
 export function ReturnToPlace(): ReactNode {
-  const [path] = useState(() => localStorage.getItem(ITEM) ?? "/");
-  useEffect(() => localStorage.removeItem(ITEM), []);
+  const [path] = useState(
+    () =>
+      getStorages()
+        .map((storage) => storage.getItem(ITEM))
+        .find(Boolean) ?? "/",
+  );
+  useEffect(() => getStorages().forEach((storage) => storage.removeItem(ITEM)), []);
   return <Redirect to={path} replace />;
 }

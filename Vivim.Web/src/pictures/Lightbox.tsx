@@ -1,7 +1,6 @@
 import { ChevronLeft, ChevronRight } from "lucide-react";
 import { type KeyboardEvent, type ReactNode, useState } from "react";
 import { neutralizeBidi } from "../text/plain.ts";
-import { useCloseOnBack } from "../ui/back.ts";
 import { Button } from "../ui/button.tsx";
 import { cn } from "../ui/cn.ts";
 import { Dialog } from "../ui/dialog.tsx";
@@ -21,7 +20,6 @@ export function Lightbox<T extends { alt: string }>(props: Props<T>): ReactNode 
   const { pictures, index, onChange, renderPicture, renderActions } = props;
   const [isZoomed, setZoomed] = useState(false);
   const [isScrolling, setScrolling] = useState(false);
-  const close = useCloseOnBack(() => onChange(undefined));
   const picture = pictures[index];
 
   function move(step: number): void {
@@ -40,7 +38,7 @@ export function Lightbox<T extends { alt: string }>(props: Props<T>): ReactNode 
     <Dialog
       title={`Picture ${index + 1} of ${pictures.length}`}
       className="on-black fixed inset-0 max-w-none grid-rows-[auto_minmax(0,1fr)_auto] gap-3 rounded-none border-0 pb-3"
-      onClose={close}
+      onClose={() => onChange(undefined)}
       onKeyDown={handleKeyDown}
     >
       <div key={index} className="-mx-5 overflow-auto" onLoad={(event) => setScrolling(isLong(getLoadedSize(event)))}>

@@ -1,13 +1,14 @@
 import { X } from "lucide-react";
 import { Dialog as Radix } from "radix-ui";
 import { type ComponentProps, type MouseEvent, type ReactNode, useState } from "react";
+import { useCloseOnBack } from "./back.ts";
 import { Button } from "./button.tsx";
 import { cn } from "./cn.ts";
 
 type Props = ComponentProps<typeof Radix.Content> & {
   title: string;
   description?: ReactNode;
-  /** Escape and the backdrop then do nothing, where a slip would lose something for good. */
+  /** Escape, Back and the backdrop then do nothing, where a slip would lose something for good. */
   needsButtonToClose?: boolean;
   onClose: () => void;
 };
@@ -24,6 +25,7 @@ export function Dialog({
   ...props
 }: Props): ReactNode {
   const [opener] = useState(findOpener);
+  useCloseOnBack(() => needsButtonToClose || onClose());
 
   function handleEscape(event: KeyboardEvent): void {
     // In an input method, Escape cancels only the word that is being composed.

@@ -1,6 +1,7 @@
 // The working parts of a menu. Only dropdown-menu.tsx uses them, and loads them apart from the first feed.
 import { DropdownMenu as Radix } from "radix-ui";
-import { type ComponentProps, type ReactElement, type ReactNode, useCallback, useRef } from "react";
+import { type ComponentProps, type ReactElement, type ReactNode, useCallback, useRef, useState } from "react";
+import { useCloseOnBack } from "./back.ts";
 import { cn } from "./cn.ts";
 
 /** `trigger` is the button that opens the menu. With `open`, the caller decides when it is open. */
@@ -22,6 +23,15 @@ export function Menu({
   className,
   ...props
 }: MenuProps & { opening?: Opening }): ReactNode {
+  const [isOpenByItself, setOpenByItself] = useState(opening !== undefined);
+  const isOpen = open ?? isOpenByItself;
+  useCloseOnBack(() => setOpen(false), isOpen);
+
+  function setOpen(value: boolean): void {
+    setOpenByItself(value);
+    onOpenChange?.(value);
+  }
+
   const needsFocus = useRef(opening === "keyboard");
   // Radix focuses the first item only if it has seen the key itself.
   const focusFirstItem = useCallback((content: HTMLElement | null) => {
@@ -30,7 +40,7 @@ export function Menu({
     setTimeout(() => content.querySelector<HTMLElement>("[role^=menuitem]:not([data-disabled])")?.focus());
   }, []);
   return (
-    <Radix.Root modal={false} defaultOpen={opening !== undefined} open={open} onOpenChange={onOpenChange}>
+    <Radix.Root modal={false} open={isOpen} onOpenChange={setOpen}>
       <Radix.Trigger asChild>{trigger}</Radix.Trigger>
       <Radix.Portal>
         <Radix.Content

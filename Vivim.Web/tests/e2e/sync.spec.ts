@@ -4,7 +4,7 @@ import { chooseOption, findButton, findPost, openView, publish } from "./support
 test("drafts and bookmarks move between the browser and the command line", async ({ join, node }) => {
   const page = await join("Sybil Sync", { viewport: { width: 360, height: 740 } });
   const laptop = async (...args: string[]) => JSON.parse(await node.cli(...args, "--key", "laptop", "--json"));
-  const openSettings = () => page.getByRole("main").getByRole("link", { name: "Settings" }).click();
+  const openSettings = () => openView(page, "Settings");
   const text = page.getByLabel("Post text");
   const audience = page.getByLabel("Audience");
   const other = page.getByRole("group", { name: "Another version" });

@@ -16,9 +16,13 @@ export function findRow(page: Page, text: string): Locator {
   return page.getByRole("main").getByRole("listitem").filter({ hasText: text });
 }
 
-/** Follows a link of the main navigation, without reloading. */
+/** Follows a link of the main navigation, or of the menu that a phone has for the rest, without reloading. */
 export async function openView(page: Page, name: string): Promise<void> {
-  await page.getByRole("navigation", { name: "Main" }).getByRole("link", { name }).click();
+  const isPhone = (page.viewportSize()?.width ?? Infinity) < 640;
+  if (isPhone && ["Friends", "Bookmarks", "Profile", "Govern", "Settings"].includes(name)) {
+    await findButton(page, "Menu").click();
+    await page.getByRole("menuitem", { name }).click();
+  } else await page.getByRole("navigation", { name: "Main" }).getByRole("link", { name }).click();
 }
 
 /** Replaces the open composer's text, and submits it. */

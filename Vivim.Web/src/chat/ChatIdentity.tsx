@@ -1,4 +1,4 @@
-// The picture and the name of a chat. Anybody can take any name, so a chat's header and a request also show its id.
+// The picture and the name of a chat.
 import { type LucideIcon, Sparkles, UsersRound } from "lucide-react";
 import type { ReactNode } from "react";
 import type { Roster } from "../gen/vivim/v1/circle_pb.js";
@@ -6,9 +6,15 @@ import { getShownName } from "../messages/circles/roster.ts";
 import { findCircle } from "../messages/events/conversation.ts";
 import { Avatar } from "../people/Avatar.tsx";
 import { useAppearance } from "../people/appearance.ts";
-import { excerpt, formatName, formatPerson, isolate, shortDid } from "../text/plain.ts";
+import { formatPerson } from "../people/known-names.ts";
+import { getSkeleton } from "../people/namesakes.ts";
+import { PersonId } from "../people/PersonId.tsx";
+import { excerpt, formatName, isolate, shortDid } from "../text/plain.ts";
 import { Badge } from "../ui/badge.tsx";
 import { cn } from "../ui/cn.ts";
+import { useConversations } from "./queries.ts";
+
+type IdProps = { id: string; isRequest?: boolean };
 
 const SHORT_ID_LENGTH = 8;
 
@@ -32,25 +38,43 @@ export function ConversationIcon({ id, className = "size-10" }: { id: string; cl
   );
 }
 
-/** A person's name, or a circle's. */
+/** A person's name, or a circle's. `ConversationId` belongs below it, where a long name cannot push it out of sight. */
 export function ConversationName({ id, roster }: { id: string; roster: Roster | undefined }): ReactNode {
-  return findCircle(id) ? <bdi>{formatName(getShownName(roster) || "Circle")}</bdi> : <PersonName did={id} />;
+  return findCircle(id) ? <bdi>{formatName(getShownName(roster) || "Circle")}</bdi> : <BareName did={id} />;
 }
 
-/** A person's name alone. Their short DID stands in for one that is empty or not loaded. */
+/** The id of a request, or of a chat whose name could be confused. */
+export function ConversationId({ id, isRequest }: IdProps): ReactNode {
+  return findCircle(id) ? <CircleId id={id} isRequest={isRequest} /> : <PersonId did={id} isStranger={isRequest} />;
+}
+
+function CircleId({ id, isRequest }: IdProps): ReactNode {
+  const circles = useConversations().data?.filter((one) => findCircle(one.id) && !one.isDeleted) ?? [];
+  const looks = new Map(circles.map((one) => [one.id, getSkeleton(getShownName(one.roster))]));
+  const hasNamesake = [...looks].some(([other, look]) => other !== id && look === looks.get(id));
+  if (!isRequest && !hasNamesake) return null;
+  return <span className="text-xs text-muted-foreground">{findCircle(id)?.slice(0, SHORT_ID_LENGTH)}</span>;
+}
+
+/** A person's name within a line, with an id if it needs one. */
 export function PersonName({ did }: { did: string }): ReactNode {
-  const name = useAppearance(did)?.name;
-  return <bdi title={did}>{name ? formatName(name) : shortDid(did)}</bdi>;
+  return (
+    <>
+      <BareName did={did} />
+      <PersonId did={did} />
+    </>
+  );
 }
 
-/** A person's name with their short DID, for a question about them. */
+/** Offline, the name may never load. */
+function BareName({ did }: { did: string }): ReactNode {
+  const name = useAppearance(did)?.name;
+  return <bdi title={did}>{name === undefined ? shortDid(did) : formatName(name)}</bdi>;
+}
+
+/** A person's name as plain text, for a sentence about them. */
 export function usePersonLabel(did: string): string {
   return formatPerson({ did, name: useAppearance(did)?.name ?? "" });
-}
-
-/** The start of a person's or a circle's id. */
-export function formatShortId(conversation: string): string {
-  return findCircle(conversation)?.slice(0, SHORT_ID_LENGTH) ?? shortDid(conversation);
 }
 
 /** A circle's name as plain text. */

@@ -15,7 +15,7 @@ import { Badge } from "../ui/badge.tsx";
 import { cn } from "../ui/cn.ts";
 import { ASSISTANT, getChatHref, ofThread } from "./address.ts";
 import { useThreads } from "./assistant/threads.ts";
-import { ChatIcon, ConversationIcon, ConversationName, formatShortId } from "./ChatIdentity.tsx";
+import { ChatIcon, ConversationIcon, ConversationId, ConversationName } from "./ChatIdentity.tsx";
 import { SearchField, SearchResults } from "./ChatSearch.tsx";
 import { describeMessage } from "./conversation/describe.ts";
 import { getTimeMs, isBubble } from "./conversation/layout.ts";
@@ -111,8 +111,7 @@ function ConversationRow({ conversation, current, query }: ConversationProps): R
       current={current}
       icon={<ConversationIcon id={id} />}
       name={<ConversationName id={id} roster={roster} />}
-      // A stranger can take the name of a friend.
-      detail={isRequest ? formatShortId(id) : undefined}
+      detail={<ConversationId id={id} isRequest={isRequest} />}
       preview={describeState(conversation)}
       timeMs={last && getTimeMs(last)}
       unreadCount={unreadCount}
@@ -135,7 +134,7 @@ type RowProps = {
   current: string;
   icon: ReactNode;
   name: ReactNode;
-  detail?: string;
+  detail?: ReactNode;
   preview: string;
   timeMs?: number;
   unreadCount?: number;
@@ -167,7 +166,7 @@ function Row({ target, current, icon, name, detail, preview, timeMs, unreadCount
               <span className="shrink-0 text-xs text-muted-foreground">{formatRecent(timeMs, getNodeTime())}</span>
             )}
           </span>
-          {detail && <span className="text-xs text-muted-foreground">{detail}</span>}
+          {detail}
           <span className="flex items-center gap-2 text-sm text-muted-foreground">
             <bdi className={cn("grow truncate", unreadCount > 0 && "font-medium text-foreground")}>{preview}</bdi>{" "}
             {isMuted && <BellOff role="img" aria-label="Muted" className="size-3.5 shrink-0" />}

@@ -14,7 +14,7 @@ import { ErrorAlert } from "../ui/alert.tsx";
 import { useDebounced } from "../ui/hooks.ts";
 import { Input } from "../ui/input.tsx";
 import { getMessageHref } from "./address.ts";
-import { ConversationName, PersonName } from "./ChatIdentity.tsx";
+import { ConversationId, ConversationName, PersonName } from "./ChatIdentity.tsx";
 import { describeMessage } from "./conversation/describe.ts";
 import { getTimeMs } from "./conversation/layout.ts";
 import { useConversations } from "./queries.ts";
@@ -93,6 +93,7 @@ function Result({ message, words, onChoose }: { message: Message; words: string;
             {formatRecent(getTimeMs(message), getNodeTime())}
           </span>
         </span>
+        {!onChoose && <ConversationId id={conversation} />}
         <bdi className="line-clamp-2 text-sm text-muted-foreground">
           {text ? `${content.ai && "AI: "}${text}` : describeMessage(message)}
         </bdi>

@@ -3,7 +3,7 @@ import { CircleRole } from "../gen/vivim/v1/circle_pb.js";
 import { findCircle } from "../messages/events/conversation.ts";
 import type { Conversation } from "../messages/history.ts";
 import { useAppearance } from "../people/appearance.ts";
-import { formatPerson } from "../text/plain.ts";
+import { formatPerson } from "../people/known-names.ts";
 import { Field } from "../ui/field.tsx";
 import { Select } from "../ui/select.tsx";
 import { formatCircle } from "./ChatIdentity.tsx";

@@ -3,6 +3,7 @@ import { requireSession } from "../device/device.ts";
 import { Avatar } from "../people/Avatar.tsx";
 import { Name } from "../people/Name.tsx";
 import { usePeopleSearch } from "../people/queries.ts";
+import { parseDid, parseShortDid } from "../protocol/did.ts";
 import { ErrorAlert } from "../ui/alert.tsx";
 import { Field } from "../ui/field.tsx";
 import { useDebounced } from "../ui/hooks.ts";
@@ -19,6 +20,8 @@ export function PersonPicker({ label, excluded, onPick }: Props): ReactNode {
   const query = useDebounced(typed.trim().replace(/^@/, ""), DEBOUNCE_MS);
   const search = usePeopleSearch(query || undefined, MAX_RESULTS);
   const found = search.data?.filter(({ did }) => did !== requireSession().did && !excluded.includes(did));
+  // Whoever has entered an id wants to see that it is the one found.
+  const isById = Boolean(parseDid(query) ?? parseShortDid(query));
 
   function pick(did: string): void {
     setTyped("");
@@ -47,7 +50,7 @@ export function PersonPicker({ label, excluded, onPick }: Props): ReactNode {
             onClick={() => pick(did)}
           >
             <Avatar did={did} className="size-8" />
-            <Name did={did} />
+            <Name did={did} isStranger={isById} />
           </button>
         ))}
     </div>

@@ -4,8 +4,8 @@ import { getViewer } from "../device/device.ts";
 import { publish } from "../device/tabs.ts";
 import { PreferenceKind } from "../gen/vivim/v1/social_pb.js";
 import { social } from "../node/clients.ts";
+import { formatPerson } from "../people/known-names.ts";
 import type { Person } from "../people/queries.ts";
-import { formatPerson } from "../text/plain.ts";
 import { toast, toastError } from "../ui/toast.tsx";
 
 /** A way to hide a person. */

@@ -104,6 +104,8 @@ function useSeenNotifications(isVisible: boolean): PrivateNotification[] {
     .filter(({ isRead }, index) => !isRead || index < MAX_READ_PRIVATE);
 }
 
+const REQUESTS = [NotificationKind.FRIEND_REQUEST, NotificationKind.CIRCLE_INVITATION];
+
 type RowProps = {
   notification: { kind: NotificationKind; actor: string; actorName?: string; isRead: boolean };
   children: ReactNode;
@@ -118,7 +120,7 @@ function Row({ notification: { kind, actor, actorName, isRead }, children }: Row
       <div className="grid grow grid-cols-1 gap-2">
         <div className="flex flex-wrap items-center justify-between gap-2">
           <div className="grid">
-            <NameLink did={actor} name={actorName} />
+            <NameLink did={actor} name={actorName} isStranger={REQUESTS.includes(kind)} />
             <p className="flex items-center gap-1.5 text-muted-foreground">
               <Icon
                 className={cn("size-4", kind === NotificationKind.REACTION ? "fill-current text-like" : "text-primary")}

@@ -3,10 +3,10 @@ import type { ReactNode } from "react";
 import { withAccount } from "../app/SignInPrompt.tsx";
 import { getViewer } from "../device/device.ts";
 import { enqueue } from "../outbox/outbox.ts";
-import { formatPerson } from "../text/plain.ts";
 import { Button } from "../ui/button.tsx";
 import { ignoreRepeatClicks } from "../ui/clicks.ts";
 import { toastError } from "../ui/toast.tsx";
+import { formatPerson } from "./known-names.ts";
 import type { Person } from "./queries.ts";
 import { useIsFollowing } from "./relations.ts";
 

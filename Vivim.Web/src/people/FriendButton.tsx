@@ -4,11 +4,11 @@ import { withAccount } from "../app/SignInPrompt.tsx";
 import { FriendshipStep } from "../gen/vivim/v1/transaction_pb.js";
 import type { Action } from "../outbox/entry.ts";
 import { enqueue } from "../outbox/outbox.ts";
-import { formatPerson } from "../text/plain.ts";
 import { Button } from "../ui/button.tsx";
 import { ignoreRepeatClicks } from "../ui/clicks.ts";
 import { ConfirmDialog } from "../ui/confirm-dialog.tsx";
 import { toastError } from "../ui/toast.tsx";
+import { formatPerson } from "./known-names.ts";
 import type { Person } from "./queries.ts";
 import { useFriendStatus } from "./relations.ts";
 

@@ -34,7 +34,11 @@ export function FriendsPage({ tab = "" }: { tab?: string }): ReactNode {
     <Page title="Friends">
       <Tabs label="Friends" tabs={tabs} />
       {profiles ? (
-        <PersonList people={profiles} renderAction={(person) => <FriendButton person={person} />} />
+        <PersonList
+          people={profiles}
+          areStrangers={state === FriendState.INCOMING}
+          renderAction={(person) => <FriendButton person={person} />}
+        />
       ) : (
         <QueryFallback query={query} />
       )}

@@ -1,24 +1,22 @@
-// Anybody can take any name, so a short DID always stands beside it.
 import type { ReactNode } from "react";
 import { Link } from "wouter";
-import { formatName, shortDid } from "../text/plain.ts";
+import { formatName } from "../text/plain.ts";
 import { cn } from "../ui/cn.ts";
 import { useAppearance } from "./appearance.ts";
+import { PersonId } from "./PersonId.tsx";
 
-/** `name` is shown until the profile has loaded. */
-type Props = { did: string; name?: string; isStacked?: boolean };
+/** `name` is shown until the profile has loaded. `isStranger` adds the id whatever the name. */
+type Props = { did: string; name?: string; isStacked?: boolean; isStranger?: boolean };
 
-/** A name and a short DID. A long name is cut, so that it cannot push the DID out of sight. */
-export function Name({ did, name, isStacked }: Props): ReactNode {
+/** A name, and an id if it needs one. The id moves to a line of its own before it would cut the name. */
+export function Name({ did, name, isStacked, isStranger }: Props): ReactNode {
   const shown = useAppearance(did)?.name ?? name;
   return (
-    <span className={cn("flex min-w-0", isStacked ? "flex-col items-start" : "items-baseline gap-1.5")}>
+    <span className={cn("flex min-w-0", isStacked ? "flex-col items-start" : "flex-wrap items-baseline gap-x-1.5")}>
       <bdi className="max-w-full truncate font-semibold group-hover/name:underline">
         {shown === undefined ? "…" : formatName(shown)}
-      </bdi>{" "}
-      <span title={did} className="shrink-0 text-xs text-muted-foreground">
-        {shortDid(did)}
-      </span>
+      </bdi>
+      <PersonId did={did} name={name} isStranger={isStranger} />
     </span>
   );
 }
@@ -33,17 +31,12 @@ export function NameLink(props: Props): ReactNode {
 }
 
 /** A link to a person within a text. */
-export function Mention({ did }: { did: string }): ReactNode {
+export function Mention({ did, isStranger }: Pick<Props, "did" | "isStranger">): ReactNode {
   const name = useAppearance(did)?.name;
   return (
     <Link href={`/profile/${did}`} dir="ltr" title={did} className="font-medium text-primary hover:underline">
-      @
-      {name && (
-        <>
-          <bdi>{formatName(name)}</bdi>{" "}
-        </>
-      )}
-      <span className="rounded bg-accent px-1 text-xs font-normal">{shortDid(did)}</span>
+      @<bdi>{name === undefined ? "…" : formatName(name)}</bdi>
+      <PersonId did={did} isStranger={isStranger} className="rounded bg-accent px-1 text-primary" />
     </Link>
   );
 }

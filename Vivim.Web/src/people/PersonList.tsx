@@ -5,7 +5,7 @@ import { FollowButton } from "./FollowButton.tsx";
 import { NameLink } from "./Name.tsx";
 import { type Person, useProfile } from "./queries.ts";
 
-type RowOptions = { isCompact?: boolean; renderAction?: (person: Person) => ReactNode };
+type RowOptions = { isCompact?: boolean; areStrangers?: boolean; renderAction?: (person: Person) => ReactNode };
 
 /** People with one action each, by default to follow them. A compact list leaves out their descriptions. */
 export function PersonList({ people, ...options }: RowOptions & { people: { did: string }[] }): ReactNode {
@@ -18,7 +18,7 @@ export function PersonList({ people, ...options }: RowOptions & { people: { did:
   );
 }
 
-function PersonRow({ did, isCompact, renderAction }: RowOptions & { did: string }): ReactNode {
+function PersonRow({ did, isCompact, areStrangers, renderAction }: RowOptions & { did: string }): ReactNode {
   const { data: profile } = useProfile(did);
   const person = profile ?? { did, name: "" };
   return (
@@ -26,7 +26,7 @@ function PersonRow({ did, isCompact, renderAction }: RowOptions & { did: string 
       <div className="flex flex-wrap items-center justify-end gap-x-3 gap-y-2">
         <AvatarLink did={did} className={isCompact ? "size-9" : undefined} />
         <div className="flex w-32 grow">
-          <NameLink did={did} isStacked />
+          <NameLink did={did} isStacked isStranger={areStrangers} />
         </div>
         {renderAction ? renderAction(person) : <FollowButton person={person} />}
       </div>

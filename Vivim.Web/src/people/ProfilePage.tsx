@@ -16,7 +16,7 @@ import { usePendingEntries } from "../outbox/pending.ts";
 import { Feed } from "../posts/Feed.tsx";
 import { parseAccount, stateKey } from "../protocol/records.ts";
 import { formatCount } from "../text/format.ts";
-import { formatName, formatPerson } from "../text/plain.ts";
+import { formatName } from "../text/plain.ts";
 import { RichText } from "../text/RichText.tsx";
 import { Alert, ErrorAlert } from "../ui/alert.tsx";
 import { Badge } from "../ui/badge.tsx";
@@ -29,9 +29,10 @@ import { Domain } from "./Domain.tsx";
 import { EditProfileDialog } from "./EditProfileDialog.tsx";
 import { FollowButton } from "./FollowButton.tsx";
 import { FriendButton } from "./FriendButton.tsx";
+import { formatPerson } from "./known-names.ts";
 import { useProfile } from "./queries.ts";
 import { proveFollow } from "./relations.ts";
-import { useScore } from "./trust.ts";
+import { useScore, useVerifiedDomain } from "./trust.ts";
 
 type AccountFacts = { isRegistered: boolean; followers: number; following: number; followsViewer: boolean };
 
@@ -81,6 +82,7 @@ async function isNewcomer(did: string): Promise<boolean> {
 
 function Header({ profile, account }: { profile: PersonProfile; account: AccountFacts | undefined }): ReactNode {
   const { did } = profile;
+  const hasDomain = useVerifiedDomain(did) !== undefined;
   const hue = getHue(did);
   return (
     <section aria-label="About" className="border-b">
@@ -112,7 +114,7 @@ function Header({ profile, account }: { profile: PersonProfile; account: Account
           <h2 className="overflow-hidden text-2xl font-extrabold tracking-tight">
             <bdi>{formatName(profile.name)}</bdi>
           </h2>
-          <p className="text-xs break-all text-muted-foreground select-all">{did}</p>
+          {!hasDomain && <p className="text-xs break-all text-muted-foreground select-all">{did}</p>}
           {account?.followsViewer && (
             <Badge variant="secondary" className="mt-2">
               Follows you

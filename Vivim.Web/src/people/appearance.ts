@@ -1,7 +1,8 @@
 // The names and pictures that this browser has last seen, so that its chats have them offline too.
-import { useEffect } from "react";
+import { useLayoutEffect } from "react";
 import { getViewer } from "../device/device.ts";
 import { subscribe } from "../device/tabs.ts";
+import { learnNames } from "./known-names.ts";
 import { useProfile } from "./queries.ts";
 
 /** What stands for a person in a list. `picture` is a CID, or empty. */
@@ -21,10 +22,18 @@ subscribe("deviceChanged", () => clearTimeout(timer));
 /** A person's name and picture: the node's, and until it answers those that were last seen. */
 export function useAppearance(did: string): Appearance | undefined {
   const profile = useProfile(did).data;
-  useEffect(() => {
-    if (profile && getViewer()) remember(did, { name: profile.name, picture: profile.picture });
+  // Before the first paint, so that a namesake never shows without an id.
+  useLayoutEffect(() => {
+    if (!profile) return;
+    learnNames([profile]);
+    if (getViewer()) remember(did, { name: profile.name, picture: profile.picture });
   }, [did, profile]);
   return profile ?? load().get(did);
+}
+
+/** Learns the names that earlier visits have shown. */
+export function recallNames(): void {
+  learnNames([...load()].map(([did, { name }]) => ({ did, name })));
 }
 
 function load(): Map<string, Appearance> {

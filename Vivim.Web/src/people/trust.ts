@@ -1,6 +1,6 @@
-// People's scores and domains. Both are the node's claims. The first feed does not load this file.
+// People's scores and domains. Both are the node's claims.
 import { createClient } from "@connectrpc/connect";
-import { skipToken, useQuery, type UseQueryResult } from "@tanstack/react-query";
+import { queryOptions, skipToken, useQuery, type UseQueryResult } from "@tanstack/react-query";
 import { getViewer } from "../device/device.ts";
 import { type DomainEntry, DomainStatus, type ResolveDomainResponse, Trust } from "../gen/vivim/v1/trust_pb.js";
 import { anonymousTransport } from "../node/clients.ts";
@@ -19,11 +19,23 @@ export function useScore(did: string): UseQueryResult<bigint> {
 /** The domain that a person claims, or null. The user's own is polled until it is verified. */
 export function useDomainClaim(did: string): UseQueryResult<DomainEntry | null> {
   return useQuery({
-    queryKey: ["domain-claim", did],
-    queryFn: async () => (await trust.getClaims({ did, minHeight: getMinHeight() })).domain ?? null,
+    ...queryClaim(did),
     staleTime: 0,
     refetchInterval: ({ state: { data } }) =>
       did === getViewer() && data && data.status !== DomainStatus.VERIFIED ? POLL_MS : false,
+  });
+}
+
+/** A person's domain, if it is verified. */
+export function useVerifiedDomain(did: string): string | undefined {
+  const { data: claim } = useQuery(queryClaim(did));
+  return claim?.status === DomainStatus.VERIFIED ? claim.domain : undefined;
+}
+
+function queryClaim(did: string) {
+  return queryOptions({
+    queryKey: ["domain-claim", did],
+    queryFn: async () => (await trust.getClaims({ did, minHeight: getMinHeight() })).domain ?? null,
   });
 }
 

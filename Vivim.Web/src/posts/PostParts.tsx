@@ -22,8 +22,8 @@ setInterval(() => clock.set(Date.now()), 30_000);
 type AuthorProps = { post: FeedPost; isStacked?: boolean; children?: ReactNode };
 
 /**
- * A post's author, the AI client that has signed it, if any, and then `children`. The client follows the short DID,
- * where no name can imitate it. The row around them must wrap if there is a client.
+ * A post's author, the AI client that has signed it, if any, and then `children`.
+ * The row around them must wrap if there is a client.
  */
 export function PostAuthor({ post, isStacked, children }: AuthorProps): ReactNode {
   const name = <NameLink did={post.author} name={post.authorName} isStacked={isStacked} />;

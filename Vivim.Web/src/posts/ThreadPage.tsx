@@ -7,7 +7,7 @@ import { getViewer } from "../device/device.ts";
 import { FeedKind } from "../gen/vivim/v1/social_pb.js";
 import { getReason } from "../node/errors.ts";
 import { PAGING } from "../node/paging.ts";
-import { formatPerson } from "../text/plain.ts";
+import { formatPerson } from "../people/known-names.ts";
 import { EmptyState, LoadMore, QueryFallback } from "../ui/list.tsx";
 import { findHiddenParents } from "./hidden-parents.ts";
 import { PendingPost, type UnsentPost, usePendingPosts } from "./PendingPost.tsx";

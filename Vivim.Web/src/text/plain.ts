@@ -49,8 +49,3 @@ export function formatName(name: string): string {
 export function isolate(text: string): string {
   return `\u2068${neutralizeBidi(text)}\u2069`;
 }
-
-/** A name with its short DID, for use in a sentence. */
-export function formatPerson({ did, name }: { did: string; name: string }): string {
-  return `${isolate(formatName(name))} (${shortDid(did)})`;
-}

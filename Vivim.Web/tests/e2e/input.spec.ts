@@ -117,7 +117,7 @@ test("links, a full name and both directions read as they were typed", async ({ 
   const post = findPost(page, "Thanks");
   await expectVerified(post);
   const text = post.getByRole("paragraph");
-  await expect(text.getByRole("link")).toHaveText([/^@Tekla Sund/, "example.com/ferry", "пример.рф/мир", "#שלום"]);
+  await expect(text.getByRole("link")).toHaveText(["@Tekla Sund", "example.com/ferry", "пример.рф/мир", "#שלום"]);
   const [whole, hebrew] = await Promise.all([text.boundingBox(), text.getByRole("link").last().boundingBox()]);
   expect(hebrew!.x + hebrew!.width).toBeCloseTo(whole!.x + whole!.width, 0);
 });

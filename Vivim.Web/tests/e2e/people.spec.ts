@@ -7,7 +7,7 @@ test("following by name fills the home feed, where new posts wait behind a butto
   await reader.getByRole("searchbox").fill("bjorn");
   await reader.keyboard.press("Enter");
   const row = findRow(reader, "Björn Falk");
-  await expect(row).toContainText((await readDid(writer)).slice(10, 27));
+  await expect(row.getByRole("link")).toHaveText("Björn Falk");
   await findButton(row, "Follow").click();
   await openView(reader, "Home");
   const first = findPost(reader, "The ferry is on time");
@@ -25,6 +25,33 @@ test("following by name fills the home feed, where new posts wait behind a butto
   await openView(writer, "Profile");
   await writer.getByRole("link", { name: "1 follower" }).click();
   await expect(findRow(writer, "Dalia")).toBeVisible();
+});
+
+test("an id shows only for a request, and for a name that could be confused @soak", async ({ join, node }) => {
+  const page = await join("Ragna Lie", { viewport: { width: 360, height: 740 } });
+  async function register(key: string, name: string): Promise<string> {
+    await node.cli("key", "new", key);
+    const { did } = JSON.parse(await node.cli("id", "register", "--key", key, "--json")) as { did: string };
+    await node.cli("profile", "set", name, "--key", key);
+    return did;
+  }
+  const friend = await register("solveig", "Solveig Margrethe Aune");
+  await node.cli("friend", "request", await readDid(page), "--key", "solveig");
+  await page.goto("/friends/requests");
+  await expect(findRow(page, "Solveig")).toContainText(friend.slice(10, 27));
+  await findButton(findRow(page, "Solveig"), "Accept request").click();
+  await page.getByRole("link", { name: "Your friends" }).click();
+  await expect(findRow(page, "Solveig").getByRole("link")).toHaveText("Solveig Margrethe Aune");
+
+  await test.step("a look-alike stands out in a browser that has not shown the friend", async () => {
+    const impostor = await register("impostor", "SoIveig Margrethe Aune");
+    await node.cli("post", "Lend me a hundred", "--key", "impostor");
+    await page.evaluate(() => localStorage.removeItem("appearances"));
+    await page.goto(`/profile/${impostor}`);
+    const post = findPost(page, "Lend me a hundred");
+    await expect(post).toContainText(impostor.slice(10, 27));
+    expect(await post.getByText("SoIveig").evaluate((name) => name.scrollWidth - name.clientWidth)).toBe(0);
+  });
 });
 
 test("a mention chosen by keyboard becomes a link and a notification @soak", async ({ join }) => {

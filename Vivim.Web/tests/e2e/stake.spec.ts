@@ -166,6 +166,16 @@ test("only a verified domain is shown and found, and in A-labels @soak", async (
   await expectAccessible(page);
   await found.getByRole("link", { name: "Carla" }).click();
   await expect(about).toContainText(`Verified domain ${domain}`);
+  await expect(about).not.toContainText("did:vivim:");
+
+  await test.step("the domain tells its owner from a namesake", async () => {
+    const namesake = await readDid(await join("Carla"));
+    await page.goto("/search?q=Carla");
+    const names = page.getByRole("main").getByRole("link", { name: "Carla" });
+    await expect(async () => {
+      expect((await names.allTextContents()).sort()).toEqual([`Carla ${namesake.slice(10, 27)}`, `Carla ${domain}`]);
+    }).toPass({ timeout: 30_000 });
+  });
 
   await findButton(owner, "Withdraw claim").click();
   await findButton(owner.getByRole("alertdialog"), "Withdraw").click();

@@ -7,7 +7,7 @@ import { CircleRole } from "../../gen/vivim/v1/circle_pb.js";
 import { findCircle } from "../../messages/events/conversation.ts";
 import { connection } from "../../node/chain.ts";
 import { formatDuration, pluralize } from "../../text/format.ts";
-import { AiBadge, ConversationIcon, ConversationName, formatShortId } from "../ChatIdentity.tsx";
+import { AiBadge, ConversationIcon, ConversationId, ConversationName } from "../ChatIdentity.tsx";
 import { useAgents } from "../queries.ts";
 import { CallButtons } from "./CallButtons.tsx";
 import { type Chat, ConversationMenu } from "./ConversationMenu.tsx";
@@ -46,11 +46,12 @@ export function ConversationHeader({ chat }: { chat: Chat }): ReactNode {
         </div>
         <p className="flex items-center gap-1 text-xs text-muted-foreground">
           <Lock className="size-3 shrink-0" />
-          <span className="truncate">
+          <span className="min-w-0 truncate has-[bdi]:whitespace-normal">
             {isDown && <span className="font-semibold text-warning sm:hidden">Offline · </span>}
-            <span className="max-lg:sr-only">End-to-end encrypted · </span>
-            {circle && `${pluralize(joined.length, "member")} · `}
-            {formatShortId(id)}
+            {/* A narrow screen has room for only one of them. */}
+            <span className="not-last:after:content-['_·_'] max-lg:not-last:sr-only">End-to-end encrypted</span>
+            {circle && <span className="not-last:after:content-['_·_']">{pluralize(joined.length, "member")}</span>}
+            <ConversationId id={id} isRequest={conversation?.isRequest} />
           </span>
         </p>
       </div>

@@ -121,7 +121,7 @@ export function RequestBar({ chat: { id, contact, evidence } }: { chat: Chat }):
         {circle && contact && (
           <>
             {" "}
-            by <Mention did={contact} />
+            by <Mention did={contact} isStranger />
           </>
         )}
       </p>

@@ -7,7 +7,7 @@ import { describeError } from "../../node/errors.ts";
 import { getFileUrl } from "../../node/files.ts";
 import { BlobImage } from "../../pictures/BlobImage.tsx";
 import { formatDateTime } from "../../text/format.ts";
-import { formatPerson, neutralizeBidi } from "../../text/plain.ts";
+import { formatName, neutralizeBidi, shortDid } from "../../text/plain.ts";
 import { Badge } from "../../ui/badge.tsx";
 import { useNearViewport } from "../../ui/hooks.ts";
 import { moderation } from "../clients.ts";
@@ -26,7 +26,7 @@ export function PersonLink({ did }: { did: string }): ReactNode {
   const { names } = use(QueueFacts);
   return (
     <a href={`/profile/${did}`} target="_blank" className="link">
-      {formatPerson({ did, name: names[did] ?? "" })}
+      <bdi>{formatName(names[did] ?? "")}</bdi> ({shortDid(did)})
     </a>
   );
 }

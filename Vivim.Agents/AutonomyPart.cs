@@ -82,6 +82,7 @@ public sealed class AutonomyPart : INodePart
         var tables = node.Tables.Open(AgentData.Tables, sql => RestoredAgents.Stop(new AgentTables(sql, node.Clock)));
         node.Holdings.AddOwners(tables, GrantTable.Owners);
         var store = new AgentStore(tables, node.Clock);
+        node.Holdings.Erasers.Add(store.Erase);
 
         yield return NodeStage.Sync;
         RestoredAgents.StopIfRestored(node, tables.Writer);

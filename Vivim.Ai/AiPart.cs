@@ -60,6 +60,7 @@ public sealed class AiPart : INodePart
         yield return NodeStage.Stores;
         var tables = node.Tables.Open(AiData.Tables, sql => RestoredKeys.LockAll(sql, log));
         node.Holdings.AddOwners(tables, NoteTable.Owners);
+        node.Holdings.AddEraser(tables, NoteTable.Erasure, JobTable.Erasure);
         var stores = new AiStores(tables);
         var witness = new KeyWitness(settings.Marks.Length > 0 ? settings.Marks : node.Folder.PathOf(KeyWitness.FileName));
         node.Backup.LeaveOut("the master key, without which the providers' API keys and the agents' keys stay sealed");

@@ -45,6 +45,7 @@ public sealed class ChatPart : INodePart
         var total = new TotalQuota("chat.total-bytes", "assistants' threads", limits.TotalBytes);
         node.Holdings.AddTotal(total, store, ChatData.Sizes);
         node.Holdings.AddOwners(store, ChatData.Owners);
+        node.Holdings.AddEraser(store, ChatData.Erasure);
 
         // The entities need the assistant, which the AI part offers in this stage.
         yield return NodeStage.Workers;

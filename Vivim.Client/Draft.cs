@@ -36,6 +36,9 @@ public sealed record Draft(string Text, string Language = "")
     /// <summary>At most 4. <see cref="Person.AttachAsync(Stream, AttachOptions, CancellationToken)"/> makes them.</summary>
     public IReadOnlyList<Attachment> Attachments { get; init; } = [];
 
+    /// <summary>Who may reply, if the draft begins a thread. It needs rules-version 4. Edits and profiles ignore it.</summary>
+    public Protocol.V1.ReplyLimit ReplyLimit { get; init; }
+
     /// <summary>Whether the draft has neither a visible character nor a file.</summary>
     public bool IsEmpty => Attachments.Count == 0 && PastedText.IsBlank(Text);
 

@@ -28,6 +28,14 @@ public sealed class FeedClient
                 new() { Feed = feed, Subject = subject, PageToken = pageToken, PageSize = pageSize, MinHeight = calls.MinHeight }, o),
             cancellationToken);
 
+    /// <summary>Finds a post. Returns null if it is unknown, or hidden from the person.</summary>
+    public async Task<V1.FeedPost?> FindAsync(Hash256 post, CancellationToken cancellationToken = default)
+    {
+        var request = new V1.BatchGetPostsRequest { Ids = { $"{post}" }, MinHeight = calls.MinHeight };
+        var found = await calls.CallAsync(o => social.BatchGetPostsAsync(request, o), cancellationToken).ConfigureAwait(false);
+        return found.Posts.FirstOrDefault();
+    }
+
     /// <summary>Streams the posts of a feed in order, each once. If the node becomes unreachable, retries for up to 5 minutes.</summary>
     /// <param name="from">The cursor to start at, inclusive.</param>
     /// <param name="watch">Whether to stay for new posts.</param>

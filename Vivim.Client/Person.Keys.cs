@@ -84,6 +84,14 @@ public sealed partial class Person
         ExecuteNextAsync(
             Did, new() { SetEndpoints = new() { Endpoints = { endpoints.Select(endpoint => endpoint.ToMessage()) } } }, cancellationToken);
 
+    /// <summary>
+    /// As the signing key, deletes the account, and waits for the receipt. It needs rules-version 4.
+    /// For 72 hours, <see cref="RotateAsync"/> by the recovery key undoes it. Then the nodes erase the account's data.
+    /// </summary>
+    /// <exception cref="VivimException">The node refused the transaction.</exception>
+    public Task<V1.TransactionReceipt> DeleteAccountAsync(CancellationToken cancellationToken = default) =>
+        ExecuteNextAsync(Did, new() { DeleteAccount = new() }, cancellationToken);
+
     private async Task<KeyHistory> HistoryAsync(CancellationToken cancellationToken) =>
         await client.GetKeyHistoryAsync(Did, genesis: null, cancellationToken).ConfigureAwait(false)
         ?? throw new VivimException(ErrorReason.SenderUnknown.Name, $"{Did} is not registered: register first");

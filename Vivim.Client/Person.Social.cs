@@ -65,9 +65,28 @@ public sealed partial class Person
             Mentions = { (mentions ?? []).Distinct().Select(did => $"{did}") },
             ReplyTo = BytesOf(replyTo),
             Quote = BytesOf(quote),
+            ReplyLimit = draft.ReplyLimit,
         };
         return PublishAsync(draft, files => new() { Post = new(post) { Files = files } }, cancellationToken);
     }
+
+    /// <summary>Passes a post on to the followers, as a quote without a text. Deleting that quote takes it back.</summary>
+    public Task<V1.TransactionReceipt> RepostAsync(Hash256 post, CancellationToken cancellationToken = default) =>
+        PostAsync(new Draft(""), quote: post, cancellationToken: cancellationToken);
+
+    /// <summary>Changes who may reply in an own thread. It needs rules-version 4, and everybody can see the choice.</summary>
+    /// <param name="post">The thread's first post.</param>
+    public Task<V1.TransactionReceipt> LimitRepliesAsync(
+        Hash256 post, V1.ReplyLimit limit, CancellationToken cancellationToken = default) =>
+        ExecuteNextAsync(Did, new() { LimitReplies = new() { Post = BytesOf(post), Limit = limit } }, cancellationToken);
+
+    /// <summary>Hides a reply in an own thread from all readers. It needs rules-version 4, and everybody can see the choice.</summary>
+    public Task<V1.TransactionReceipt> HideReplyAsync(Hash256 reply, CancellationToken cancellationToken = default) =>
+        ExecuteNextAsync(Did, new() { HideReply = new() { Reply = BytesOf(reply) } }, cancellationToken);
+
+    /// <summary>Shows a hidden reply again.</summary>
+    public Task<V1.TransactionReceipt> UnhideReplyAsync(Hash256 reply, CancellationToken cancellationToken = default) =>
+        ExecuteNextAsync(Did, new() { UnhideReply = new() { Reply = BytesOf(reply) } }, cancellationToken);
 
     /// <summary>
     /// Reads what a post says now. An edit of the result keeps the language, the attachments and their alt texts.

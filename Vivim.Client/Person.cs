@@ -227,6 +227,12 @@ public sealed partial class Person
         "ALREADY_LABELED" => "you have put that label there already",
         "LABEL_UNKNOWN" => "that labeler has no such label there; see: vivim why",
         "ALREADY_APPEALED" => "you have appealed that label already",
+        "REPLIES_LIMITED" => "the author of that thread has limited who can reply",
+        "NOT_FIRST_POST" => "that is a reply; name the first post of your thread",
+        "NOT_IN_OWN_THREAD" => "you can hide only other people's replies, in a thread that you have begun",
+        "ALREADY_HIDDEN" => "you have hidden that reply already",
+        "NOT_HIDDEN" => "that reply is not hidden",
+        "PERSON_DELETED" => "that person has deleted their account",
         _ => WhyGovernanceFailed(receipt),
     };
 

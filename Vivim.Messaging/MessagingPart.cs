@@ -45,6 +45,7 @@ public sealed class MessagingPart : INodePart
         var total = new TotalQuota("messages.total-bytes", "messages", settings.TotalBytes);
         node.Holdings.AddTotal(total, store, MessageData.Sizes);
         node.Holdings.Owners.Add(token => store.Read(MailboxTable.ListOwners, token));
+        node.Holdings.Erasers.Add(new MailboxEraser(store).Erase);
 
         yield return NodeStage.Cluster;
         var calls = new PeerCalls(node.Peers, node.Measure("peer-requests"), node.Clock);

@@ -39,6 +39,7 @@ public sealed class ReplicasPart : INodePart
         var total = new TotalQuota("sync.total-bytes", "synced logs", settings.TotalBytes);
         node.Holdings.AddTotal(total, store, LogData.Sizes);
         node.Holdings.AddOwners(store, LogData.Owners);
+        node.Holdings.AddEraser(store, LogData.Erasure);
 
         yield return NodeStage.Cluster;
         var lane = new GraphLane(node.Peers, node.Measure("peer-requests"), node.Clock);

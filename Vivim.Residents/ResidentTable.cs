@@ -13,6 +13,8 @@ internal static class ResidentTable
           reason TEXT NOT NULL);
         """;
 
+    public const string Erasure = "DELETE FROM resident WHERE person = @p0";
+
     private const string Select = "SELECT person, state, since_ms, invitation, reason FROM resident";
 
     /// <summary>Reads a residence, which has no state if the person has never lived here.</summary>

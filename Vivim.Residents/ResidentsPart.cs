@@ -47,6 +47,7 @@ public sealed class ResidentsPart : INodePart
         node.Holdings.Totals.Add(new CountedTotal(
             new TotalQuota("residents.max-people", "residents", settings.MaxPeople),
             step => store.Read(ResidentTable.CountPresent, step.Cancellation)));
+        node.Holdings.AddEraser(store, ResidentTable.Erasure);
 
         yield return NodeStage.Entities;
         var registry = new ResidentRegistry(store, settings, node.Clock);

@@ -94,6 +94,7 @@ public sealed class SocialPart : INodePart
             path, chain.Genesis.Hash, clock, damage => log.LogWarning("{File} is built again: {Cause}", path, damage.Message),
             stores.Takedowns)));
         content.Deleted.IsOfDeletedPost = store.IsOfDeletedPost;
+        content.Deleted.AreDeleted = store.AreDeleted;
         content.Texts.Find = store.FindDocument;
         var facts = new ChainFacts(chain, "feeds");
         var posts =
@@ -112,6 +113,8 @@ public sealed class SocialPart : INodePart
         node.Offers.Add<IContentReview>(new ContentReview(store, queries, content, labelers));
         node.Offers.Add<ITargetFiles>(new TargetFiles(store, queries, stores, content));
         node.Offers.Add<IFollowProjection>(new FollowProjection(store, posts));
+        var eraser = new ContentEraser(stores, content.Sources.Local);
+        node.StartLoop(new AccountErasure(posts, facts, store, eraser, node.Holdings, node.Loggers.CreateLogger<AccountErasure>()).Loop);
         var releases = new FileReleases(posts, facts, store, content.Posts, clock);
         if (!node.Cluster.IsAlone) node.StartLoop(releases.ForgetLoop);
         node.AddWorkers(new WorkerType(stores.Settings.Pins, Partitions: 1, _ => new PinWorker(stores, releases.Release)));

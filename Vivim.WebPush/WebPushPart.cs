@@ -45,6 +45,7 @@ public sealed class WebPushPart : INodePart
 
         yield return NodeStage.Stores;
         var store = node.Tables.Open(WebPushData.Tables);
+        node.Holdings.AddEraser(store, SubscriptionTable.Erasure);
 
         yield return NodeStage.Serve;
         var chain = offers.Require<IChain>();

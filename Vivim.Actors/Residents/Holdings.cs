@@ -7,7 +7,7 @@ namespace Vivim.Actors.Residents;
 /// <summary>A total, and how to count it in the tables.</summary>
 public sealed record CountedTotal(TotalQuota Quota, Func<LoopStep, Task<long>> Count);
 
-/// <summary>What the parts hold for people. A part adds owners in the stage Stores, and totals by Workers.</summary>
+/// <summary>What the parts hold for people. A part adds owners and erasers in the stage Stores, and totals by Workers.</summary>
 public sealed class Holdings
 {
     private const int PageSize = 64;
@@ -17,12 +17,25 @@ public sealed class Holdings
     /// </summary>
     public List<Func<CancellationToken, Task<List<string>>>> Owners { get; } = [];
 
+    /// <summary>
+    /// Each erases what a part has of a deleted account, by its DID. Every node runs them, and may repeat them.
+    /// </summary>
+    public List<Func<string, CancellationToken, Task>> Erasers { get; } = [];
+
     /// <summary>The totals that the node counts and shows.</summary>
     public List<CountedTotal> Totals { get; } = [];
 
     /// <summary>Adds the owners that a query lists.</summary>
     public void AddOwners(TableStore store, string query) =>
         Owners.Add(cancellation => store.Read(sql => sql.Query(query, row => row.GetString(0)), cancellation));
+
+    /// <summary>Adds an eraser that runs statements in one transaction, and then empties the write-ahead log.</summary>
+    /// <param name="statements">Each has the DID as <c>@p0</c>.</param>
+    public void AddEraser(TableStore store, params string[] statements) => Erasers.Add(async (person, cancellation) =>
+    {
+        await store.Write(sql => statements.Sum(statement => sql.Execute(statement, person)), cancellation);
+        await store.Run(store.Writer.Purge, cancellation);
+    });
 
     /// <summary>Adds a total that is counted in pages, so that no other read waits for long.</summary>
     /// <param name="query">Selects a key after <c>@p0</c> and its bytes, without an order or a limit.</param>

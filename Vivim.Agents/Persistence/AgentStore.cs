@@ -28,4 +28,11 @@ internal sealed class AgentStore(TableStore store, TimeProvider clock)
         work(tables);
         return true;
     });
+
+    /// <summary>Ends and forgets the grants of a deleted account. The log has only hashes of their calls.</summary>
+    public async Task Erase(string person, CancellationToken cancellation)
+    {
+        await Write(tables => tables.Grants.DeleteAll(person));
+        await store.Run(store.Writer.Purge, cancellation);
+    }
 }

@@ -91,6 +91,16 @@ internal sealed class GrantTable(Sql sql, AgentTables tables)
         tables.Agents.Delete(grant.Id);
     }
 
+    /// <summary>Ends and forgets all grants of a deleted account.</summary>
+    public void DeleteAll(string owner)
+    {
+        foreach (var record in List(owner))
+        {
+            if (record.Grant.State == GrantState.Active) End(record, GrantState.Revoked, owner, "the account is deleted");
+            Delete(record.Grant);
+        }
+    }
+
     private List<GrantRecord> Select(string condition, params object[] values) => sql.Query(
         $"SELECT record FROM agent_grant WHERE {condition}", row => GrantRecord.Parser.ParseFrom((byte[])row[0]), values);
 }

@@ -12,6 +12,8 @@ internal sealed class JobTable(SqlDatabase database)
           id TEXT PRIMARY KEY, owner TEXT NOT NULL, at_ms BIGINT NOT NULL, request BYTEA NOT NULL, outcome BYTEA);
         """;
 
+    public const string Erasure = "DELETE FROM ai_job WHERE owner = @p0";
+
     /// <summary>Adds a job, unless its id exists.</summary>
     /// <param name="owner">Whose notes the job may quote.</param>
     public void Add(string id, string owner, long atMs, byte[] request) =>

@@ -14,6 +14,7 @@ internal sealed class NoteTable(SqlDatabase database)
     public const int MaxInAll = 200_000;
 
     public const string Owners = "SELECT DISTINCT owner FROM ai_note";
+    public const string Erasure = "DELETE FROM ai_note WHERE owner = @p0";
 
     internal const string Schema = """
         CREATE TABLE IF NOT EXISTS ai_note (

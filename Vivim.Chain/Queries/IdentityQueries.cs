@@ -16,9 +16,12 @@ public sealed record FoundIdentity(Did? Did, IdentityRecord? Record)
 
     public IReadOnlyList<ServiceEndpoint> Endpoints { get; init; } = [];
 
+    /// <summary>Null unless the account is deleted in the latest state. No proof covers it.</summary>
+    public DeletionRecord? Deletion { get; init; }
+
     /// <summary>Whether a token by this key counts as the identity's token at a height.</summary>
     public bool AcceptsTokenOf(PublicKey key, ulong height) =>
-        Record?.SigningKey == key
+        (Record?.SigningKey == key && Deletion is null)
         || Devices.Any(device => device.Key == key && device.Permissions.Contains(Permission.Token) && device.IsValidAt(height));
 }
 
@@ -73,8 +76,10 @@ public sealed class IdentityQueries(StateReads reads)
         }
 
         if (state.Get(StateKey.Identity(did)) is not { } bytes) return new FoundIdentity(did, null);
+        var latest = (state as StateView)?.Unproven ?? state;
         return new FoundIdentity(did, IdentityRecord.FromBytes(bytes))
         {
+            Deletion = DeletionRecord.FromState(latest.Get(SocialKey.Deletion(did))),
             Devices = Device.FromState(state.Get(StateKey.Devices(did))),
             Endpoints = ServiceEndpoint.FromState(state.Get(StateKey.Endpoints(did))),
         };

@@ -9,6 +9,12 @@ internal static class ChatData
     public const string Owners = "SELECT DISTINCT owner FROM chat_thread";
     public const string Sizes = "SELECT owner, sum(length(record)) FROM chat_message WHERE owner > @p0 GROUP BY owner";
 
+    public static readonly string[] Erasure =
+    [
+        "DELETE FROM chat_account WHERE owner = @p0", "DELETE FROM chat_thread WHERE owner = @p0",
+        "DELETE FROM chat_message WHERE owner = @p0",
+    ];
+
     public static readonly Schema Schema = new(new Migration(1, ChatTables.Schema));
 
     public static readonly PartTables Tables = new(

@@ -60,6 +60,9 @@ internal sealed class CommandContext : IDisposable
     /// <summary>Whether the command goes on with local data, because no node has answered.</summary>
     public bool IsOffline { get; set; }
 
+    /// <summary>The key of --key, once the command has opened it.</summary>
+    public PublicKey? UsedKey { get; private set; }
+
     public string KeyName => Arguments.GetValue(GlobalOptions.Key)!;
 
     /// <summary>Whether the user has named a key, or has the default one.</summary>
@@ -67,7 +70,12 @@ internal sealed class CommandContext : IDisposable
 
     /// <summary>Reads the key to act with, by its name or, where there is a slash, from a file; the caller disposes it.</summary>
     /// <exception cref="CommandFailedException">There is none.</exception>
-    public SigningKey OpenKey() => OpenKey(KeyName);
+    public SigningKey OpenKey()
+    {
+        var key = OpenKey(KeyName);
+        UsedKey = key.PublicKey;
+        return key;
+    }
 
     /// <summary>As <see cref="OpenKey()"/>, for another key than that of --key.</summary>
     public SigningKey OpenKey(string name) =>
@@ -82,7 +90,7 @@ internal sealed class CommandContext : IDisposable
         {
             return await read(key);
         }
-        catch (VivimException e) when (!isNamed && e.Reason == ErrorReason.NotAPerson.Name)
+        catch (VivimException e) when (!isNamed && (e.Reason == ErrorReason.NotAPerson.Name || e.Reason == ErrorReason.AccountDeleted.Name))
         {
             return await read(null);
         }

@@ -31,6 +31,8 @@ internal static class CommandGroups
             PostCommands.Edit(runner),
             PostCommands.Delete(runner),
             PostCommands.React(runner),
+            RepostCommand.Build(runner),
+            ReplyCommands.Build(runner),
             ContentCommands.Build(runner),
             AnchorCommand.Build(runner),
         ]),
@@ -64,6 +66,7 @@ internal static class CommandGroups
         new("Choose what you see",
         [
             PreferenceCommands.Mute(runner),
+            PreferenceCommands.MuteWord(runner),
             PreferenceCommands.Block(runner, ChainCommands.ShowBlock(runner)),
             PreferenceCommands.Build(runner),
             ModerationCommands.Report(runner),

@@ -91,7 +91,8 @@ internal sealed class CommandRunner(KeyStore keys, Func<ParseResult, Terminal> t
                     await terminal.ConfirmOrWarnAsync(doubt, cancellationToken);
                 }
 
-                var exitCode = await ChainStall.ReportDuringAsync(body, context, cancellationToken);
+                var exitCode = await ChainStall.ReportDuringAsync(
+                    (_, token) => KeyWatch.WarnAfterAsync(body, context, token), context, cancellationToken);
                 terminal.FlushWarnings();
                 return exitCode;
             }

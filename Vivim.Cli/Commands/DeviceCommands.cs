@@ -99,6 +99,7 @@ internal static class DeviceCommands
                 : arguments.GetValue(purpose)!;
             var device = new Device(
                 key, arguments.GetRequiredValue(name), recorded, [.. permissions], arguments.GetValue(last));
+            new KnownChanges(context.Keys, person.Did).Add($"{Did.OfKey(key)}");
             ShowChange(context.Terminal, "added", key, await person.AddDeviceAsync(device, consent, cancellationToken));
             context.Terminal.Remark($"Unless the device has shown the check {DeviceCheck.Derive(person.Did, key)}, remove it now.");
             if (!device.UsesMessages) return;

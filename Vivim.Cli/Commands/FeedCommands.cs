@@ -3,6 +3,7 @@ using Vivim.Cli.Commands.Messages;
 using Vivim.Cli.Keys;
 using Vivim.Cli.Output;
 using Vivim.Client;
+using Vivim.Protocol;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands;
@@ -114,7 +115,7 @@ internal static class FeedCommands
         var answer = await feeds.ListAsync(kind, subject, arguments.GetValue(Token)!, (uint)arguments.GetValue(Limit), cancellationToken);
         context.Terminal.Show(new { answer.Posts, nextPage = NextOf(answer.NextPageToken) }, page =>
         {
-            foreach (var post in answer.Posts) Write(page, post);
+            foreach (var post in answer.Posts) Write(page, post, isOpen: kind == V1.FeedKind.Thread);
             WriteEnd(page, answer.Posts.Count, answer.NextPageToken);
         });
     }
@@ -127,27 +128,49 @@ internal static class FeedCommands
         else if (count == 0) page.Line($"Nothing.");
     }
 
-    public static void Write(Page page, V1.FeedPost post)
+    public static void Write(Page page, V1.FeedPost post) => Write(page, post, isOpen: false);
+
+    /// <param name="isOpen">Whether to show what lies behind a content warning.</param>
+    private static void Write(Page page, V1.FeedPost post, bool isOpen)
     {
         page.Line($"post {post.Id}");
         var through = post.Through.Length > 0 ? $", through {post.Through}," : "";
         var edited = post.Edits > 0 ? ", edited" : "";
         page.Line($"by {ShortDid.Label(post.Author, post.AuthorName)}{through} at {UtcTime.Of(post.TimeMs)}{edited}");
         if (post.ReplyTo.Length > 0) page.Line($"replies to {post.ReplyTo}");
-        if (post.Quote.Length > 0) page.Line($"quotes {post.Quote}");
+        if (post.Quote.Length > 0) page.Line($"{(post.IsRepost ? "reposts" : "quotes")} {post.Quote}");
+        if (post.IsHidden) page.Line($"hidden from other readers by the thread's author");
         foreach (var warning in post.Warnings) page.Line($"warning: {warning}");
+        if (post.ContentWarning.Length > 0 && !isOpen)
+        {
+            page.Line($"content warning, which 'vivim thread' opens: {post.ContentWarning}");
+        }
+        else
+        {
+            WriteContent(page, post);
+        }
+
+        if (post.ReplyLimit != V1.ReplyLimit.None && post.ReplyTo.Length == 0)
+        {
+            page.Line($"who may reply: {KebabCase.Of($"{post.ReplyLimit}")}");
+        }
+
+        if (post.Replies > 0) page.Line($"replies: {post.Replies}");
+        if (post.Reposts > 0) page.Line($"reposts: {post.Reposts}");
+        if (post.Quotes > post.Reposts) page.Line($"quotes: {post.Quotes - post.Reposts}");
+        foreach (var reaction in post.Reactions) page.Line($"reactions: {reaction.Count} × {reaction.Emoji}");
+        page.Line($"");
+    }
+
+    private static void WriteContent(Page page, V1.FeedPost post)
+    {
         if (post.IsDeleted) page.Line($"deleted");
         else if (post.Missing.Length > 0) page.Line($"no text: {post.Missing}");
-        else page.Quote(post.Text);
+        else if (!post.IsRepost) page.Quote(post.Text);
         foreach (var file in post.Attachments)
         {
             page.Line($"file {file.Cid}");
             page.Quote(file.Alt.Length > 0 ? $"{file.MediaType}: {file.Alt}" : file.MediaType);
         }
-
-        if (post.Replies > 0) page.Line($"replies: {post.Replies}");
-        if (post.Quotes > 0) page.Line($"quotes: {post.Quotes}");
-        foreach (var reaction in post.Reactions) page.Line($"reactions: {reaction.Count} × {reaction.Emoji}");
-        page.Line($"");
     }
 }

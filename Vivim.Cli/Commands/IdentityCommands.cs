@@ -20,7 +20,8 @@ internal static class IdentityCommands
         return new Command("id", "Identities on the chain")
         {
             Register(vivim), Invite(vivim), show, RotationCommands.Rotate(vivim), RotationCommands.Undo(vivim),
-            RotationCommands.Recover(vivim), KeyHistoryCommand.Build(vivim), DeviceCommands.List(vivim, "devices"), Endpoints(vivim),
+            RotationCommands.Recover(vivim), KeyHistoryCommand.Build(vivim), KeyWatch.Confirm(vivim),
+            DeviceCommands.List(vivim, "devices"), Endpoints(vivim),
         };
     }
 
@@ -143,10 +144,12 @@ internal static class IdentityCommands
                 followers = account.Followers,
                 following = account.Following,
                 height = account.Height,
+                deletedAtMs = identity.Deletion?.TimeMs,
             },
             ("did", identity.Did), ("signing key", identity.SigningKey), ("rotation keys", identity.RotationKeys),
             ("endpoints", identity.Endpoints.Count > 0 ? identity.Endpoints.Select(endpoint => $"{endpoint.Type}={endpoint.Uri}") : null),
             ("registered at", identity.RegistrationHeight),
+            ("deleted", identity.Deletion is { } deletion ? UtcTime.Of(deletion.TimeMs) : null),
             ("nonce", account.Nonce),
             ("quota left", $"{account.QuotaLeft}, renewed at height {account.QuotaRenewalHeight}"),
             ("followers", account.Followers), ("following", account.Following));

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Text.Json;
+using Vivim.Cli.Keys;
 using Vivim.Cli.Mcp;
 using Vivim.Cli.Output;
 using Vivim.Client;
@@ -44,6 +45,7 @@ internal static class McpCommands
             var owner = await context.PersonAsync(key, cancellationToken);
             var created = await context.Client.Grants(key).CreateAsync(
                 owner, terms.Read(context.Arguments), cancellationToken);
+            new KnownChanges(context.Keys, owner.Did).Add(created.Grant.Device);
             if (GrantPermissions.DerivePurpose(created.Grant.Tools) == Device.AgentMessagesPurpose)
             {
                 context.Terminal.Warn(

@@ -3,6 +3,7 @@ using System.Text.Json.Serialization;
 using Vivim.Cli.Commands.Messages;
 using Vivim.Cli.Commands.Moderating;
 using Vivim.Cli.Keys;
+using Vivim.Cli.Output;
 using Vivim.Client;
 using Vivim.Devices;
 using Vivim.Protocol;
@@ -32,7 +33,7 @@ internal static class NotificationsCommand
             : await PrivateFeed.TryOpenAsync(context, cancellationToken, mayClaim: true);
         var own = feed?.ListNotifications().OrderBy(one => one.IsRead).Take(limit).ToList() ?? [];
         var described = feed is null ? [] : await DescribeAsync(context, feed.Device, own, cancellationToken);
-        // The node's have no time by which to merge the two lists.
+        // A node of an earlier release gives no times by which to merge the two lists.
         List<Row> notifications =
         [
             .. described.Where(one => !one.IsRead),
@@ -45,7 +46,10 @@ internal static class NotificationsCommand
             {
                 var actor = ShortDid.Label(one.Actor, one.ActorName);
                 var subject = one is { Post: "", Audience: { } circle } ? $"{circle} ({one.AudienceName})" : one.Post;
-                page.Line($"{(one.IsRead ? "" : "new"),-4}{one.Kind,-14} {actor} {subject}");
+                var kind = one.Reposted is null ? one.Kind : "repost";
+                var details = string.Concat(
+                    one.Emoji is { } emoji ? $" {emoji}" : "", one.TimeMs is { } time ? $" at {UtcTime.Of(time)}" : "");
+                page.Line($"{(one.IsRead ? "" : "new"),-4}{kind,-14} {actor} {one.Reposted ?? subject}{details}");
             }
 
             WriteEnd(page, notifications.Count, answer.NextPageToken);
@@ -60,7 +64,12 @@ internal static class NotificationsCommand
     }
 
     private static Row Describe(V1.Notification one) =>
-        new(one.Cursor, KebabCase.Of($"{one.Kind}"), one.Actor, one.Post, one.IsRead, one.ActorName);
+        new(one.Cursor, KebabCase.Of($"{one.Kind}"), one.Actor, one.Post, one.IsRead, one.ActorName)
+        {
+            TimeMs = one.TimeMs == 0 ? null : one.TimeMs,
+            Emoji = one.Emoji.Length == 0 ? null : one.Emoji,
+            Reposted = one.Reposted.Length == 0 ? null : one.Reposted,
+        };
 
     private static async Task<List<Row>> DescribeAsync(
         CommandContext context, MessageDevice device, List<PrivateNotification> own, CancellationToken cancellation)
@@ -87,5 +96,14 @@ internal static class NotificationsCommand
 
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
         public string? AudienceName { get; init; }
+
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        public long? TimeMs { get; init; }
+
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        public string? Emoji { get; init; }
+
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        public string? Reposted { get; init; }
     }
 }

@@ -23,6 +23,8 @@ internal static class PostCommands
     public static readonly Option<string[]> Alts =
         new("--alt") { Description = "Describes each file, in their order", HelpName = "TEXT" };
     private static readonly Option<FileInfo[]> Files = new("--attach") { Description = "A file; up to 4 times", HelpName = "FILE" };
+    private static readonly Option<string> Warning =
+        new("--warning") { Description = "A content warning, behind which readers open the post", HelpName = "TEXT" };
 
     public static Argument<string> EmojiArgument() => new("EMOJI")
     {
@@ -38,7 +40,7 @@ internal static class PostCommands
         var quote = IdArgument.PostOption("--quote", "The post that this one quotes");
         var command = new Command("post", "Publish a post")
         {
-            text, Files, Alts, AttachmentUpload.KeepMetadata, Language, mentions, replyTo, quote,
+            text, Files, Alts, AttachmentUpload.KeepMetadata, Language, Warning, mentions, replyTo, quote, ReplyCommands.LimitOption,
             PrivatePosts.Audience, MessageDraft.Expires,
         };
         command.Validators.Add(result =>
@@ -60,6 +62,11 @@ internal static class PostCommands
                     throw new CommandFailedException("MALFORMED", "--mention and --quote are only for public posts");
                 }
 
+                if (arguments.GetResult(ReplyCommands.LimitOption) is not null)
+                {
+                    throw new CommandFailedException("MALFORMED", "--replies is only for public posts");
+                }
+
                 await PostPrivatelyAsync(context, arguments.GetValue(text) ?? "", answered, cancellationToken);
                 return;
             }
@@ -76,6 +83,7 @@ internal static class PostCommands
             await PrivatePosts.RequirePublicAsync(context, quoted, cancellationToken);
             var upload = new AttachmentUpload(context, person);
             var draft = await DraftAsync(context, context.Arguments.GetValue(text) ?? "", upload, cancellationToken);
+            draft = draft with { ReplyLimit = ReplyCommands.ParseLimit(arguments.GetValue(ReplyCommands.LimitOption)) };
             var receipt = await upload.PublishAsync(
                 () => person.PostAsync(draft, mentioned, parent, quoted, cancellationToken),
                 posted => Hash256.FromHex(posted.TransactionId));
@@ -91,7 +99,7 @@ internal static class PostCommands
             new Option<bool>("--detach") { Description = "Remove the post's attachments. To keep them, repeat --attach" };
         var command = new Command("edit", "Replace the text of your post. The earlier text stays provable")
         {
-            post, text, Files, Alts, AttachmentUpload.KeepMetadata, Language, detach,
+            post, text, Files, Alts, AttachmentUpload.KeepMetadata, Language, Warning, detach,
         };
         return vivim.Act(command, async (person, context, cancellationToken) =>
         {
@@ -113,7 +121,7 @@ internal static class PostCommands
                     throw new CommandFailedException("MALFORMED", "only the text of a private post can be edited");
                 }
 
-                var edited = await context.ReadTextAsync(context.Arguments.GetRequiredValue(text), cancellationToken);
+                var edited = await ReadTextAsync(context, context.Arguments.GetRequiredValue(text), cancellationToken);
                 return await device.EditAsync(message, edited, cancellationToken);
             }
         });
@@ -163,12 +171,15 @@ internal static class PostCommands
         CommandContext context, string text, TypedId? parent, CancellationToken cancellationToken)
     {
         var draft = new MessageDraft(
-            await context.ReadTextAsync(text, cancellationToken),
+            await ReadTextAsync(context, text, cancellationToken),
             context.Arguments.GetValue(Language) ?? "",
             context.Arguments.GetValue(Files) ?? [],
             context.Arguments.GetValue(Alts) ?? []);
         await PrivatePosts.PostAsync(context, draft, parent, cancellationToken);
     }
+
+    private static async Task<string> ReadTextAsync(CommandContext context, string text, CancellationToken cancellationToken) =>
+        new ContentWarning(context.Arguments.GetValue(Warning) ?? "", await context.ReadTextAsync(text, cancellationToken)).ToText();
 
     /// <summary>Checks the limits before it uploads anything.</summary>
     private static async Task<Draft> DraftAsync(
@@ -178,7 +189,7 @@ internal static class PostCommands
         var alts = context.Arguments.GetValue(Alts) ?? [];
         if (alts.Length > files.Length) throw new CommandFailedException("MALFORMED", "there are more alt texts than files");
         var draft = new Draft(
-            await context.ReadTextAsync(text, cancellationToken), context.Arguments.GetValue(Language) ?? "")
+            await ReadTextAsync(context, text, cancellationToken), context.Arguments.GetValue(Language) ?? "")
         {
             Attachments = [.. files.Select((_, i) => new Attachment(default, new Caption("", alts.ElementAtOrDefault(i) ?? "")))],
         };
@@ -215,7 +226,7 @@ internal static class PostCommands
         return null;
     }
 
-    /// <summary>Keeps the language, and the alt text of each file that stays, unless the user gives another.</summary>
+    /// <summary>Keeps the language, the content warning, and the alt text of each file that stays, unless the user gives another.</summary>
     private static Draft KeepUnchanged(CommandContext context, Draft draft, Draft earlier, AttachmentUpload upload)
     {
         var attachments = draft.Attachments.ToList();
@@ -234,6 +245,13 @@ internal static class PostCommands
             {
                 upload.Warn($"file {i + 1} differs from the earlier one, so it has no alt text: give one with --alt");
             }
+        }
+
+        var warning = ContentWarning.Parse(earlier.Text).Warning;
+        if (warning.Length > 0 && context.Arguments.GetResult(Warning) is null && ContentWarning.Parse(draft.Text).Warning.Length == 0)
+        {
+            context.Terminal.Remark($"The post keeps its content warning, which --warning '' removes: {warning}");
+            draft = draft with { Text = new ContentWarning(warning, draft.Text).ToText() };
         }
 
         return draft with { Attachments = attachments, Language = context.Arguments.GetValue(Language) ?? earlier.Language };

@@ -6,11 +6,26 @@ using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands;
 
-/// <summary><c>vivim mute|block|preferences</c>. Only the called operator and the person's own learn of these.</summary>
+/// <summary><c>vivim mute|mute-word|block|preferences</c>. Only the called operator and the person's own learn of these.</summary>
 internal static class PreferenceCommands
 {
     public static Command Mute(CommandRunner vivim) =>
         Person(vivim, V1.PreferenceKind.Mute, "Hide somebody from your feeds, counts, notifications and searches");
+
+    public static Command MuteWord(CommandRunner vivim)
+    {
+        var words = new Argument<string[]>("WORD") { Description = "A word, a hashtag or a phrase", Arity = ArgumentArity.OneOrMore };
+        var undo = SocialArguments.Undo("End it");
+        var command = new Command("mute-word", "Hide the posts with a word from your feeds, notifications and searches") { words, undo };
+        return vivim.Run(command, async (context, cancellationToken) =>
+        {
+            var word = string.Join(' ', context.Arguments.GetRequiredValue(words)).Trim().ToLowerInvariant();
+            var isOn = !context.Arguments.GetValue(undo);
+            await PreferAsync(context, V1.PreferenceKind.MuteWord, word, isOn ? "on" : "", cancellationToken);
+            context.Terminal.ShowLine(new { word, isOn }, $"mute-word {word}: {(isOn ? "on" : "off")}");
+            return ExitCodes.Success;
+        });
+    }
 
     /// <param name="show">The chain has blocks too, and its command shares the word.</param>
     public static Command Block(CommandRunner vivim, Command show)
@@ -28,7 +43,7 @@ internal static class PreferenceCommands
             var preferences = (await feeds.PreferencesAsync(cancellationToken))
                 .Select(one => new { kind = KebabCase.Of($"{one.Kind}"), one.Name, one.Value }).ToList();
             context.Terminal.Show(
-                new { preferences }, page => preferences.ForEach(one => page.Line($"{one.kind,-7}{one.Name} {one.Value}")));
+                new { preferences }, page => preferences.ForEach(one => page.Line($"{one.kind,-6} {one.Name} {one.Value}")));
         }),
         Choose(vivim, V1.PreferenceKind.Notify, "Turn a kind of notification, such as reaction, on or off", "on", "off"),
         Choose(

@@ -56,7 +56,11 @@ internal static class RotationCommands
             var did = await context.Client.FindAsync(code, cancellationToken)
                 ?? throw new CommandFailedException("NOT_REGISTERED", "this chain has no identity for that recovery code");
             using var key = code.RotationKey();
-            return await ReplaceAsync(context, did, key, choose, cancellationToken);
+            var isDeleted = (await context.Client.GetIdentityAsync(did, cancellationToken)).Deletion is not null;
+            // Any operation undoes a deletion, so an undo needs nothing else to undo.
+            var exitCode = await ReplaceAsync(context, did, key, isDeleted && choose == ForUndo ? ForRestore : choose, cancellationToken);
+            if (isDeleted) context.Terminal.Remark($"The deletion of the account is undone.");
+            return exitCode;
         });
     }
 
@@ -72,6 +76,9 @@ internal static class RotationCommands
         : history.Latest.Keys.RankOf(signer) is null
             ? throw new CommandFailedException("UNDO_TOO_LATE", "this recovery code has been replaced for good; see: vivim id history")
             : throw new CommandFailedException("NOTHING_TO_UNDO", "no weaker key has changed your keys lately; see: vivim id recover");
+
+    private static KeyLogEntry ForRestore(KeyHistory history, PublicKey signer) =>
+        history.UndoableBy(signer).Any() ? ForUndo(history, signer) : history.Latest;
 
     private static KeyLogEntry ForRecovery(KeyHistory history, PublicKey signer) =>
         !history.IsInControl(signer) && history.UndoableBy(signer).FirstOrDefault() is { } open ? throw UndoNeeded(open) : history.Latest;
@@ -126,6 +133,8 @@ internal static class RotationCommands
     {
         var (made, signingKey) = (history.Latest, Did.OfKey(history.Latest.Keys.SigningKey).ToString());
         context.Keys.Remember(made.Keys.SigningKey, history.Did);
+        // What came before no longer matters to the new key.
+        new KnownChanges(context.Keys, history.Did).Begin(history.Entries.Skip(1).Select(KnownChanges.NameOf));
         var undone = history.Entries.Where(entry => entry.UndoneBy == made.Number).Select(entry => entry.Number).ToList();
         var openUntilMs = made.IsOpen(history.TimeMs) ? made.OpenUntilMs : (long?)null;
         context.Terminal.Show(

@@ -123,7 +123,7 @@ public sealed class KeyStore(string folder)
 
     private string NoteOf(PublicKey key, string kind) => Path.Combine(Folder, $".{key}.{kind}");
 
-    private void CreateFolder()
+    internal void CreateFolder()
     {
         if (OperatingSystem.IsWindows()) Directory.CreateDirectory(Folder);
         else Directory.CreateDirectory(Folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);

@@ -151,6 +151,11 @@ internal sealed class CallerGate(Offers offers, TokenGate tokens, CallRates rate
     {
         if (tokens.IsOperator(key, network)) return anonymous with { Kind = CallerKind.Operator, Did = key };
         var found = await offers.Require<IChain>().Identities.Find(anonymous.Origin, key, prove: false, cancellation);
+        if (found.Value is { Deletion: { } deletion, Did: { } deleted })
+        {
+            throw ErrorReason.AccountDeleted.Because(deletion.Describe(deleted));
+        }
+
         var isPerson = found.Value.AcceptsTokenOf(key.Key, found.Height + 1);
         var device = found.Value.Devices.FirstOrDefault(one => one.Key == key.Key);
         if (!isPerson || found.Value.Did is not { } person) return anonymous;

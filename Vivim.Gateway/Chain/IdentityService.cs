@@ -104,6 +104,7 @@ internal sealed class IdentityService(Offered<IChain> chain, Offered<DeviceProof
         response.SigningKey = Messages.DidOf(record.SigningKey);
         response.RotationKeys.AddRange(record.RotationKeys.Select(Messages.DidOf));
         response.RegistrationHeight = record.RegistrationHeight;
+        response.Deletion = found.Deletion?.ToMessage();
         response.Devices.AddRange(found.Devices.Select(device => device.ToMessage()));
         response.Endpoints.AddRange(found.Endpoints.Select(endpoint => endpoint.ToMessage()));
         return response;

@@ -53,9 +53,15 @@ internal sealed class PublicReader(
     {
         var shown = posts.Where(post => post is { Document: not null, Record.IsDeleted: false, Labels.Count: 0 });
         var named = await people.Value.NameAuthors(viewer, [.. shown], cancellation);
-        foreach (var files in named.Select(post => post.Attachments))
+        foreach (var post in named)
         {
-            foreach (var file in files.Where(one => IsTakenDown(one.Cid)).ToList()) files.Remove(file);
+            // Another site cannot fold a text, so it gets only the warning.
+            var isFolded = post.ContentWarning.Length > 0;
+            if (isFolded) post.Text = $"Content warning: {post.ContentWarning}";
+            foreach (var file in post.Attachments.Where(one => isFolded || IsTakenDown(one.Cid)).ToList())
+            {
+                post.Attachments.Remove(file);
+            }
         }
 
         return named;

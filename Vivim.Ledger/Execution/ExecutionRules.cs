@@ -82,6 +82,12 @@ public sealed record ExecutionRules
     private static readonly ExecutionRules Version4 = Version3 with
     {
         Version = 4,
+        Actions =
+        [
+            .. Version3.Actions, new LimitRepliesRule(), new HideReplyRule(), new UnhideReplyRule(), new DeleteAccountRule(),
+        ],
+        LastReceiptCode = ReceiptCode.PersonDeleted,
+        HasReplyLimits = true,
         HasWorkerSettings = true,
         CapsAbsentKeys = true,
         BondsShareOfSupply = true,
@@ -110,6 +116,9 @@ public sealed record ExecutionRules
 
     /// <summary>Whether a proposal that adds or removes a worker may carry settings.</summary>
     internal bool HasWorkerSettings { get; private init; }
+
+    /// <summary>Whether a post may limit who replies.</summary>
+    internal bool HasReplyLimits { get; private init; }
 
     /// <summary>Whether elections keep blocking power from keys that are not signing.</summary>
     internal bool CapsAbsentKeys { get; private init; }

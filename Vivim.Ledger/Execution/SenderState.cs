@@ -26,6 +26,9 @@ public sealed record SenderState(AccountRecord Account, PublicKey? SigningKey, b
     /// <summary>The other keys that may sign for this did:vivim.</summary>
     public IReadOnlyList<Device> Devices { get; init; } = [];
 
+    /// <summary>Null unless this did:vivim has deleted its account.</summary>
+    public DeletionRecord? Deletion { get; init; }
+
     /// <summary>Why the identity's key log rules the transaction out. Null for every action except a key operation.</summary>
     public Refusal? KeyLogRefusal { get; init; }
 
@@ -45,6 +48,7 @@ public sealed record SenderState(AccountRecord Account, PublicKey? SigningKey, b
         if (SigningKey is null)
             return new Refusal(
                 RefusalReason.SenderUnknown, $"{transaction.Sender} is not registered: register, wait for the receipt, then send");
+        if (Deletion is not null) return new Refusal(RefusalReason.AccountDeleted, Deletion.Describe(transaction.Sender));
         if (transaction.Envelope.Signer == SigningKey) return KeyLogRefusal;
         return CheckDevice(transaction) is { } problem ? new Refusal(RefusalReason.SignerNotAuthorized, problem) : null;
     }
@@ -78,6 +82,7 @@ public sealed record SenderState(AccountRecord Account, PublicKey? SigningKey, b
         IsAuthority: false)
     {
         Devices = Device.FromState(state.Get(StateKey.Devices(person))),
+        Deletion = state.DeletionOf(person),
     };
 
     private string? CheckDevice(Transaction transaction)

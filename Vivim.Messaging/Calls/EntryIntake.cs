@@ -35,9 +35,6 @@ internal sealed class EntryIntake(
 
     private const int MaxBatchEntries = 64;
 
-    /// <summary>Ends the name under which a person's or an operator's notices are charged.</summary>
-    private const string NoticesSuffix = "#notices";
-
     /// <summary>Retention goes by the sequence, so a later one could keep an entry for ever.</summary>
     private static readonly TimeSpan MaxClockSkew = TimeSpan.FromDays(1);
 
@@ -102,6 +99,7 @@ internal sealed class EntryIntake(
         RequireTotal(entries, size);
         await RequireKey(entry, origin, cancellation);
         if (body.Grant is { } grant) await RequireFriends(entry.Sender, grant, origin, cancellation);
+        await RequireRecipient(body, origin, cancellation);
         var command = new CircleCommand { Circle = body.Circle, Home = home };
         if (entries.Count == 1) command.Append = entry.Message;
         else command.AppendBatch = new EntryBatch { Entries = { entries.Select(one => one.Message) } };
@@ -113,7 +111,7 @@ internal sealed class EntryIntake(
         charge.Charge.Requests = CountRequests(body);
         if (IsOfNotices(entry))
         {
-            charge.Owner += NoticesSuffix;
+            charge.Owner += MailboxTable.NoticesSuffix;
             charge.Quota = quotas.OfNotices;
         }
 
@@ -152,7 +150,7 @@ internal sealed class EntryIntake(
         RequireTotal(entries, size);
         var charge = ChargeOperator(push.Proof.Home, isStranger, size);
         charge.Charge.Requests = entries.Count(entry => entry.Body.Create is not null);
-        if (entries.Count > 0 && entries.TrueForAll(IsOfNotices)) charge.Owner += NoticesSuffix;
+        if (entries.Count > 0 && entries.TrueForAll(IsOfNotices)) charge.Owner += MailboxTable.NoticesSuffix;
         var command = new CircleCommand { Circle = push.Circle, Home = push.Proof.Home, Replicate = push.Slice };
         var end = await Store.Read(sql => CircleTable.FindEnd(sql, push.Circle), cancellation);
         if (end is not null && Branches.HasForked(end, push, entries))
@@ -184,7 +182,7 @@ internal sealed class EntryIntake(
     {
         var (identities, height) = await chain.FindIdentities(origin, [entry.Sender], cancellation);
         var identity = identities[0];
-        return identity.Record?.SigningKey == entry.Key
+        return (identity.Record?.SigningKey == entry.Key && identity.Deletion is null)
             || identity.Devices.Any(device => device.Key == entry.Key && device.UsesMessages && device.IsValidAt(height + 1));
     }
 
@@ -254,6 +252,15 @@ internal sealed class EntryIntake(
         {
             // The message is stored, so its sender must not see a refusal. The next one tries again.
         }
+    }
+
+    /// <summary>Nobody would ever read a direct message to a deleted account, so its sender must hear of that.</summary>
+    private async Task RequireRecipient(EntryBody body, string origin, CancellationToken cancellation)
+    {
+        var addressed = body.Create is { Kind: CircleKind.Direct } terms ? terms.Peer : body.Packet?.Recipient;
+        if (!Did.TryParse(addressed, out var recipient)) return;
+        var (identities, _) = await chain.FindIdentities(origin, [recipient], cancellation);
+        if (identities[0].Deletion is not null) throw ErrorReason.CircleForbidden.Because("this person has deleted their account");
     }
 
     /// <summary>Each person of a grant gets a lasting row.</summary>

@@ -139,6 +139,23 @@ internal static class EntryTable
         "DELETE FROM circle_entry WHERE circle = @p0 AND sequence = @p1 AND sender = @p2 AND class = @p3",
         [[circle, (long)sequence, sender, (long)EntryClass.Notice]]);
 
+    /// <summary>Does to a sender's entries in a log what the retention would, and deletes those of an archive.</summary>
+    /// <returns>Their number.</returns>
+    public static int EraseOfSender(Sql sql, string circle, string sender)
+    {
+        const string IsOfSender = "circle = @p0 AND sender = @p1";
+        var deleted = sql.Execute(
+            $"DELETE FROM circle_entry WHERE {IsOfSender} AND class IN ({(int)EntryClass.Archive}, {(int)EntryClass.Notice})",
+            circle,
+            sender);
+        return deleted + sql.Execute(
+            $"""
+            UPDATE circle_entry SET class = {(int)EntryClass.Header}, payload = CASE WHEN audience = '' THEN @p2 ELSE payload END
+            WHERE {IsOfSender} AND class = {(int)EntryClass.Packet}
+            """,
+            circle, sender, Array.Empty<byte>());
+    }
+
     /// <summary>Drops some of the expired payloads, and returns their number. The commits beside them stay.</summary>
     public static int DropExpired(Sql sql, long nowMs) => sql.Execute(
         $"""

@@ -14,6 +14,9 @@ internal sealed record MailboxCommit(string Owner, MailboxRow Row, IReadOnlyList
 /// <summary>Each person's key packages, use of the quota, and decisions about strangers.</summary>
 internal static class MailboxTable
 {
+    /// <summary>Ends the name under which a person's or an operator's notices are charged.</summary>
+    public const string NoticesSuffix = "#notices";
+
     internal const string Schema = """
         CREATE TABLE IF NOT EXISTS mailbox (owner TEXT PRIMARY KEY, version BIGINT NOT NULL, record BYTEA NOT NULL);
         CREATE TABLE IF NOT EXISTS mailbox_contact (
@@ -38,6 +41,11 @@ internal static class MailboxTable
         "SELECT person, is_accepted FROM mailbox_contact WHERE owner = @p0",
         row => new Contact { Person = row.GetString(0), IsAccepted = row.GetInt64(1) != 0 },
         owner);
+
+    /// <returns>The number of deleted rows.</returns>
+    public static int Delete(Sql sql, string owner) =>
+        sql.Execute("DELETE FROM mailbox WHERE owner IN (@p0, @p1)", owner, owner + NoticesSuffix)
+        + sql.Execute("DELETE FROM mailbox_contact WHERE owner = @p0", owner);
 
     /// <returns>False if another incarnation has written the mailbox. Nothing is written then.</returns>
     public static bool Write(Sql sql, MailboxCommit commit)

@@ -102,6 +102,15 @@ internal static class MemberTable
         "SELECT circle FROM circle_member WHERE person = @p0 AND until = 0 LIMIT @p1", row =>
             row.GetString(0), person, limit);
 
+    /// <summary>Lists all circles that a person is or was in.</summary>
+    public static List<string> ListAllCircles(Sql sql, string person) =>
+        sql.Query("SELECT circle FROM circle_member WHERE person = @p0", row => row.GetString(0), person);
+
+    /// <returns>The number of deleted rows.</returns>
+    public static int Delete(Sql sql, string person) =>
+        sql.Execute("DELETE FROM circle_member WHERE person = @p0", person)
+        + sql.Execute("DELETE FROM circle_stay WHERE person = @p0", person);
+
     private static Membership ReadRow(DbDataReader row) => new(
         row.GetString(0),
         (CircleKind)row.GetInt64(1),

@@ -59,6 +59,9 @@ internal static class RouteTable
         // One order on all nodes, so that their transactions cannot deadlock.
         routes.OrderBy(route => route.Key, StringComparer.Ordinal).Select(object[] (route) => [route.Key, route.Value]));
 
+    /// <returns>The number of deleted rows.</returns>
+    public static int Delete(Sql sql, string person) => sql.Execute("DELETE FROM circle_route WHERE person = @p0", person);
+
     public static List<Delivery> ListDueOfCircle(Sql sql, string home, string circle) =>
         sql.Query($"{SelectDue} AND c.id = @p1 GROUP BY c.id, r.operator", ReadRow, home, circle);
 

@@ -96,6 +96,10 @@ internal sealed class ReportTable(Sql sql)
 
     public void DeleteAll(Target target) => Delete(IsAbout, target.Name);
 
+    /// <summary>Deletes the reports that a person has made, and those about the person or their posts.</summary>
+    /// <returns>Their number.</returns>
+    public int DeleteOfPerson(string person) => Delete($"({IsAbout} OR reporter = @p0)", person);
+
     /// <returns>Their number.</returns>
     public int DeleteClosedBefore(long timeMs) => Delete("closed_ms BETWEEN 1 AND @p0", timeMs);
 

@@ -66,6 +66,21 @@ internal sealed class TakedownTable(Sql sql)
     public void SaveAppeal(Takedown takedown) =>
         sql.Execute("UPDATE takedown SET is_appealed = 1, record = @p1 WHERE id = @p0", takedown.Id, takedown.ToByteArray());
 
+    /// <summary>Removes an author's appeals from all takedowns, also the lifted ones.</summary>
+    /// <returns>Their number.</returns>
+    public int DeleteAppeals(string author)
+    {
+        var appealed = Read("id IN (SELECT takedown FROM takedown_author WHERE author = @p0)", author)
+            .FindAll(takedown => takedown.Appeals.Any(appeal => appeal.Author == author));
+        foreach (var takedown in appealed)
+        {
+            takedown.Appeals.Remove(takedown.Appeals.First(appeal => appeal.Author == author));
+            Save(takedown);
+        }
+
+        return appealed.Count;
+    }
+
     public void AddAuthors(long id, IEnumerable<string> authors) => sql.ExecuteEach(
         "INSERT INTO takedown_author VALUES (@p0, @p1) ON CONFLICT DO NOTHING", authors.Select(one => new object[] { one, id }));
 

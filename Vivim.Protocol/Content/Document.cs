@@ -24,6 +24,9 @@ public sealed record Document(Did Author, ulong Nonce, Hash256 Salt, string Text
 
     private const int MaxAltBytes = 1_500, MaxLanguageLength = 35, MaxMediaTypeBytes = 100;
 
+    /// <summary>Whether it has neither a text nor an attachment, as a repost's.</summary>
+    public bool IsEmpty => Text.Length == 0 && Captions.Count == 0;
+
     private static ReadOnlySpan<byte> Magic => "VIVIMDOC\u0001"u8;
 
     /// <summary>The bytes that the author uploads, and that the post names by their CID (docs/spec/social.md).</summary>

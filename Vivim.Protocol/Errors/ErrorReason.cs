@@ -47,6 +47,8 @@ public sealed record ErrorReason(string Name, StatusCode Code, string Remedy)
     public static readonly ErrorReason TooManyKeyOperations =
         Row(StatusCode.FailedPrecondition, "undo a thief's operations, or wait until the oldest of the last 16 is 72 hours old");
     public static readonly ErrorReason KeyInUse = Row(StatusCode.AlreadyExists, "make a new key");
+    public static readonly ErrorReason AccountDeleted =
+        Row(StatusCode.PermissionDenied, "within 72 hours of the deletion, the recovery code undoes it");
     public static readonly ErrorReason NotAnAuthority =
         Row(StatusCode.PermissionDenied, "only the did:key of a current validator may send this action");
     public static readonly ErrorReason NonceStale = Row(

@@ -26,6 +26,9 @@ public sealed record FeedFilter(
 {
     /// <summary>Who reads, or null for a visitor without a token.</summary>
     public Did? Reader { get; init; }
+
+    /// <summary>The muted words, each as it would occur among the tokens of the search index.</summary>
+    public IReadOnlyCollection<string> MutedPhrases { get; init; } = [];
 }
 
 /// <summary>A label on a post or on its author.</summary>
@@ -45,6 +48,27 @@ public sealed record PostView(Hash256 Id, PostRecord Record, Document? Document,
     /// <summary>The number of quotes that the reader sees. The node looks at 1,000 at most.</summary>
     public int Quotes { get; init; }
 
+    /// <summary>How many of the <see cref="Quotes"/> are reposts.</summary>
+    public int Reposts { get; init; }
+
+    /// <summary>The reader's repost of this post, or null.</summary>
+    public Hash256? OwnRepost { get; init; }
+
+    /// <summary>Whether the post only passes another on: it quotes, is no reply, and has no text and no file.</summary>
+    public bool IsRepost => Record is { Quote: not null, ReplyTo: null } && Document is { IsEmpty: true };
+
+    /// <summary>The author of its thread's first post. Null only while the node lacks that post.</summary>
+    public Did? ThreadAuthor { get; init; }
+
+    /// <summary>Who may reply in its thread.</summary>
+    public ReplyLimit ReplyLimit { get; init; }
+
+    /// <summary>Whether <see cref="ReplyLimit"/> keeps the reader from replying.</summary>
+    public bool IsReplyRefused { get; init; }
+
+    /// <summary>Whether its thread's author has hidden it.</summary>
+    public bool IsHidden { get; init; }
+
     /// <summary>The most frequent first.</summary>
     public IReadOnlyList<(string Emoji, int Count)> Reactions { get; init; } = [];
 
@@ -60,4 +84,14 @@ public sealed record PostView(Hash256 Id, PostRecord Record, Document? Document,
 
 /// <summary>Something that concerns a person.</summary>
 /// <param name="Post">The actor's post, or for a reaction the recipient's.</param>
-public sealed record NotificationView(EventCursor Cursor, NotificationKind Kind, Did Actor, Hash256? Post);
+public sealed record NotificationView(EventCursor Cursor, NotificationKind Kind, Did Actor, Hash256? Post)
+{
+    /// <summary>The block time of its cause, in milliseconds since 1970 (UTC). It is 0 if the node lacks the block.</summary>
+    public long TimeMs { get; init; }
+
+    /// <summary>The emoji of a reaction, or null.</summary>
+    public string? Emoji { get; init; }
+
+    /// <summary>The recipient's post, if the actor's is a repost of it.</summary>
+    public Hash256? Reposted { get; init; }
+}

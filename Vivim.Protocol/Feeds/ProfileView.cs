@@ -13,6 +13,9 @@ public sealed record ProfileView(Did Person, Revision? Revision, Document? Docum
     /// <summary>The most characters of a name. The rules cannot see a document, so readers cut a longer one.</summary>
     public const int MaxNameLength = 64;
 
+    /// <summary>Whether the person has deleted their account. The profile is empty then.</summary>
+    public bool IsDeleted { get; init; }
+
     /// <summary>The display name, or empty.</summary>
     public string Name => Document is null ? "" : NameOf(Document);
 

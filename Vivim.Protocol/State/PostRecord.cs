@@ -58,6 +58,16 @@ public sealed record PostRecord(
     /// <summary>Whether the author has deleted the post. Its record stays in the state.</summary>
     public bool IsDeleted => DeletionHeight > 0;
 
+    /// <summary>Whether a person may reply in the thread that this post begins.</summary>
+    /// <param name="isFollowed">Whether the author follows that person.</param>
+    public bool AcceptsReplyOf(in Did person, V1.ReplyLimit limit, bool isFollowed) => person == Author || limit switch
+    {
+        V1.ReplyLimit.None => true,
+        V1.ReplyLimit.Followed => isFollowed || Mentions.Contains(person),
+        V1.ReplyLimit.Mentioned => Mentions.Contains(person),
+        _ => false,
+    };
+
     /// <summary>The state value under <see cref="SocialKey.Post"/>.</summary>
     public byte[] ToBytes()
     {

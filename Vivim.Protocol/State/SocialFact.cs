@@ -32,6 +32,15 @@ public abstract record SocialFact
     /// <summary>A label on a post or a person. <see cref="SocialKey.SlotOf"/> derives the slot from the label's value.</summary>
     public sealed record Label(Hash256 Target, Did Labeler, ulong Slot, LabelRecord? Record) : SocialFact;
 
+    /// <summary>Who may reply in the thread that a post begins.</summary>
+    public sealed record ThreadLimit(Hash256 PostId, V1.ReplyLimit Limit) : SocialFact;
+
+    /// <summary>Whether a thread's author hides a reply.</summary>
+    public sealed record HiddenReply(Hash256 PostId, bool IsHidden) : SocialFact;
+
+    /// <summary>The deletion of an account.</summary>
+    public sealed record Deletion(Did Person, DeletionRecord? Record) : SocialFact;
+
     /// <summary>Reads a row whose key has one of <see cref="SocialKey.FactPrefixes"/>.</summary>
     /// <exception cref="MalformedException">The row is something else. Posts, revisions and profiles are never absent.</exception>
     public static SocialFact Of(byte[] key, byte[]? value)
@@ -46,6 +55,9 @@ public abstract record SocialFact
                 new Friendship(parts.Person(), parts.Person(), value is null ? null : FriendshipRecord.FromBytes(value)),
             SocialKey.ProfileTag => new Profile(parts.Person(), Revision.FromBytes(value)),
             SocialKey.LabelTag => new Label(parts.Hash(), parts.Person(), parts.U64(), value is null ? null : LabelRecord.FromBytes(value)),
+            SocialKey.ReplyLimitTag => new ThreadLimit(parts.Hash(), (V1.ReplyLimit)(value?[0] ?? 0)),
+            SocialKey.HiddenReplyTag => new HiddenReply(parts.Hash(), IsHidden: value is not null),
+            SocialKey.DeletionTag => new Deletion(parts.Person(), DeletionRecord.FromState(value)),
             _ => EdgeOf(StateKey.ParseEdge(key), value),
         };
 

@@ -4,7 +4,10 @@ using Vivim.Protocol.Transactions;
 
 namespace Vivim.Protocol.State;
 
-/// <summary>The state keys of posts, reactions, friendships, profiles, anchors and labels (docs/spec/social.md).</summary>
+/// <summary>
+/// The state keys of posts, threads, reactions, friendships, profiles, anchors, labels and deleted accounts
+/// (docs/spec/social.md).
+/// </summary>
 public static class SocialKey
 {
     /// <summary>The first byte of each kind of key.</summary>
@@ -13,9 +16,15 @@ public static class SocialKey
     /// <inheritdoc cref="PostTag"/>
     public const byte ProfileTag = (byte)'u', AnchorTag = (byte)'A', LabelTag = (byte)'l';
 
+    /// <inheritdoc cref="PostTag"/>
+    public const byte ReplyLimitTag = (byte)'O', HiddenReplyTag = (byte)'M', DeletionTag = (byte)'Z';
+
     /// <summary>The prefixes of all keys that <see cref="SocialFact.Of"/> reads.</summary>
     public static IReadOnlyList<byte[]> FactPrefixes =>
-        [[PostTag], [RevisionTag], [ReactionTag], [FriendshipTag], [LabelTag], [StateKey.EdgeTag], [ProfileTag]];
+    [
+        [PostTag], [RevisionTag], [ReactionTag], [FriendshipTag], [LabelTag], [StateKey.EdgeTag], [ProfileTag],
+        [ReplyLimitTag], [HiddenReplyTag], [DeletionTag],
+    ];
 
     /// <summary>A <see cref="PostRecord"/>.</summary>
     public static byte[] Post(in Hash256 id) => [PostTag, .. id.Bytes];
@@ -42,12 +51,22 @@ public static class SocialKey
     public static byte[] Label(in Hash256 target, in Did labeler, ulong slot) =>
         [LabelTag, .. target.Bytes, .. labeler.Identifier.Bytes, .. new CanonicalWriter(8).U64(slot).Written];
 
+    /// <summary>Who may reply in the thread that a post begins: a u8. Absent if everybody may.</summary>
+    public static byte[] ReplyLimit(in Hash256 post) => [ReplyLimitTag, .. post.Bytes];
+
+    /// <summary>The height at which a thread's author has hidden a reply: a u64. Absent if it is not hidden.</summary>
+    public static byte[] HiddenReply(in Hash256 reply) => [HiddenReplyTag, .. reply.Bytes];
+
+    /// <summary>A <see cref="DeletionRecord"/>.</summary>
+    public static byte[] Deletion(in Did person) => [DeletionTag, .. person.Identifier.Bytes];
+
     /// <summary>The first 8 bytes of SHA-256 of a label's value. An event has room for this number, but not for the value.</summary>
     public static ulong SlotOf(string value) => new CanonicalReader(Hash256.Of(System.Text.Encoding.ASCII.GetBytes(value)).Bytes).U64();
 
     /// <summary>Whether a key has one of the tags of this class.</summary>
     public static bool IsSocial(ReadOnlySpan<byte> key) =>
         key is [PostTag or RevisionTag or ReactionTag or FriendshipTag or ProfileTag or AnchorTag or LabelTag, ..]
+            or [ReplyLimitTag or HiddenReplyTag or DeletionTag, ..]
         && key.Length <= StateKey.MaxSize;
 
     /// <summary>The keys of the facts that an event has changed, except for follows.</summary>
@@ -61,6 +80,9 @@ public static class SocialKey
             LedgerEventType.ProfileSet => [Profile(happened.Actor)],
             LedgerEventType.Labeled or LedgerEventType.Unlabeled => [Label(target, happened.Actor, amount)],
             LedgerEventType.Appealed => [Label(target, happened.Subject, amount)],
+            LedgerEventType.RepliesLimited => [ReplyLimit(target)],
+            LedgerEventType.ReplyHidden or LedgerEventType.ReplyUnhidden => [HiddenReply(target)],
+            LedgerEventType.AccountDeleted or LedgerEventType.AccountRestored => [Deletion(happened.Actor)],
             _ => [],
         };
 }

@@ -172,6 +172,12 @@ public static class StateKey
                 return $"revision {new CanonicalReader(rest[32..]).U32()} of post {new Hash256(rest[..32])}";
             case [SocialKey.AnchorTag, .. { Length: 32 } id]:
                 return $"anchor {new Hash256(id)}";
+            case [SocialKey.ReplyLimitTag, .. { Length: 32 } id]:
+                return $"limit of replies to post {new Hash256(id)}";
+            case [SocialKey.HiddenReplyTag, .. { Length: 32 } id]:
+                return $"hiding of reply {new Hash256(id)}";
+            case [SocialKey.DeletionTag, .. { Length: 32 } id]:
+                return $"deletion of {new Did(DidMethod.Vivim, new Hash256(id))}";
             case [GovernanceKey.BalanceTag, (byte)DidMethod.Key or (byte)DidMethod.Vivim, .. { Length: 32 } id]:
                 return $"balance of {new Did((DidMethod)key[1], new Hash256(id))}";
             case [SigningKeyTag, .. { Length: 32 } id]:

@@ -213,6 +213,21 @@ public enum LedgerEventType : ushort
 
     /// <summary>The actor has unlinked the subject.</summary>
     KeyUnlinked = 65,
+
+    /// <summary>The actor has changed who may reply in the thread that the target begins. The amount is the limit.</summary>
+    RepliesLimited = 66,
+
+    /// <summary>The actor has hidden the target, a reply of the subject.</summary>
+    ReplyHidden = 67,
+
+    /// <summary>The actor shows the target again, a reply of the subject.</summary>
+    ReplyUnhidden = 68,
+
+    /// <summary>The actor has deleted its account. The amount is the last block time at which that can be undone.</summary>
+    AccountDeleted = 69,
+
+    /// <summary>A key operation has undone the deletion of the actor's account.</summary>
+    AccountRestored = 70,
 }
 
 /// <summary>
@@ -244,7 +259,8 @@ public sealed record LedgerEvent(ulong Height, uint Index, LedgerEventType Type,
     public EventCursor Cursor => new(Height, Index);
 
     /// <summary>Whether some key may no longer sign for the actor after this event.</summary>
-    public bool RevokesKey => Type is LedgerEventType.KeysRotated or LedgerEventType.DeviceRemoved;
+    public bool RevokesKey =>
+        Type is LedgerEventType.KeysRotated or LedgerEventType.DeviceRemoved or LedgerEventType.AccountDeleted;
 
     /// <summary>The type as clients see it, e.g. IDENTITY_REGISTERED.</summary>
     public string TypeName => UpperSnakeCase.Of(Type.ToString());

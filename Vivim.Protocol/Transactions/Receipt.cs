@@ -205,6 +205,24 @@ public enum ReceiptCode : ushort
 
     /// <summary>The sender has not linked the key.</summary>
     LinkUnknown = 66,
+
+    /// <summary>The thread's author does not let the sender reply.</summary>
+    RepliesLimited = 67,
+
+    /// <summary>The post is a reply, so it has no limit of its own.</summary>
+    NotFirstPost = 68,
+
+    /// <summary>The post is not another person's reply in a thread that the sender has begun.</summary>
+    NotInOwnThread = 69,
+
+    /// <summary>The reply is hidden already.</summary>
+    AlreadyHidden = 70,
+
+    /// <summary>The reply is not hidden.</summary>
+    NotHidden = 71,
+
+    /// <summary>The other person has deleted their account.</summary>
+    PersonDeleted = 72,
 }
 
 /// <summary>

@@ -97,6 +97,9 @@ public enum RefusalReason
 
     /// <summary>The parameter is unknown or fixed, or its value is out of bounds.</summary>
     ParameterInvalid,
+
+    /// <summary>The account is deleted. For 72 hours, its recovery code can undo that.</summary>
+    AccountDeleted,
 }
 
 /// <summary>The refusal of a transaction, with a readable message for its sender.</summary>

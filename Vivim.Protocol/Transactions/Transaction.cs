@@ -147,6 +147,10 @@ public sealed record Transaction(
             { AttestDomains: { } message } => AttestDomainsAction.Decode(message, out action),
             { LinkKey: { } message } => LinkKeyAction.Decode(message, out action),
             { UnlinkKey: { } message } => UnlinkKeyAction.Decode(message, out action),
+            { LimitReplies: { } message } => LimitRepliesAction.Decode(message, out action),
+            { HideReply: { } message } => HideReplyAction.Decode(message, out action),
+            { UnhideReply: { } message } => UnhideReplyAction.Decode(message, out action),
+            { DeleteAccount: not null } => DeleteAccountAction.Decode(out action),
             _ => Refusal.Malformed("the body names no action: set one"),
         };
     }

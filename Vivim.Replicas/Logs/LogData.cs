@@ -10,6 +10,12 @@ internal static class LogData
     public const string Owners = "SELECT person FROM sync_summary";
     public const string Sizes = "SELECT person, bytes FROM sync_summary WHERE person > @p0";
 
+    public static readonly string[] Erasure =
+    [
+        "DELETE FROM sync_summary WHERE person = @p0", "DELETE FROM sync_log WHERE person = @p0",
+        "DELETE FROM sync_operation WHERE person = @p0",
+    ];
+
     public static readonly Schema Schema = new(new Migration(1, OperationTable.Schema));
 
     public static readonly PartTables Tables = new(

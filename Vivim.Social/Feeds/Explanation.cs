@@ -21,6 +21,10 @@ public sealed record Explanation(bool IsShown, IReadOnlyList<Finding> Findings)
         new(isShown,
             [.. Find(post, viewer), .. ignored.Select(label => new Finding("LABEL_IGNORED", $"{Describe(label)}; {NotFollowed}"))]);
 
+    internal Explanation WithMutedWord(bool hasOne) => hasOne
+        ? this with { Findings = [.. Findings, new Finding("MUTED_WORD", "it has a word that you have muted, or quotes one")] }
+        : this;
+
     /// <summary>Only the author learns the reason of a takedown, since it may repeat what the post has said.</summary>
     internal Explanation WithTakedowns(TakedownList takedowns, Hash256 id, PostRecord post, Viewer viewer)
     {
@@ -39,6 +43,7 @@ public sealed record Explanation(bool IsShown, IReadOnlyList<Finding> Findings)
     {
         var (post, filter) = (view.Record, viewer.Filter);
         if (post.IsDeleted) yield return new("DELETED", $"its author deleted it at height {post.DeletionHeight}");
+        if (view.IsHidden) yield return new("HIDDEN", $"the author of its thread, {view.ThreadAuthor}, has hidden it");
         if (filter.Blocked.Contains(post.Author)) yield return new("BLOCKED", $"you have blocked its author, {post.Author}");
         else if (filter.Muted.Contains(post.Author)) yield return new("MUTED", $"you have muted its author, {post.Author}");
         var links = post.Author == filter.Reader ? [] : new[] { post.ReplyTo, post.Quote };

@@ -36,6 +36,15 @@ public static class FeedMessages
             Quotes = (uint)view.Quotes,
             Reactions = { view.Reactions.Select(reaction => new ReactionCount { Emoji = reaction.Emoji, Count = (uint)reaction.Count }) },
             OwnReaction = view.OwnReaction ?? "",
+            ContentWarning = ContentWarning.Parse(document?.Text ?? "").Warning,
+            IsRepost = view.IsRepost,
+            Reposts = (uint)view.Reposts,
+            OwnRepost = $"{view.OwnRepost}",
+            Thread = $"{post.Thread ?? id}",
+            ThreadAuthor = $"{view.ThreadAuthor}",
+            ReplyLimit = view.ReplyLimit,
+            IsReplyRefused = view.IsReplyRefused,
+            IsHidden = view.IsHidden,
             Warnings =
                 { view.Labels.Select(label => label.Record.Value).Where(value => viewer.EffectOf(value) == LabelEffect.Warn).Distinct() },
         };
@@ -50,6 +59,9 @@ public static class FeedMessages
         ActorName = actorName,
         Post = $"{view.Post}",
         IsRead = view.Cursor <= viewer.ReadUpTo,
+        TimeMs = view.TimeMs,
+        Emoji = view.Emoji ?? "",
+        Reposted = $"{view.Reposted}",
     };
 
     /// <summary>A profile.</summary>
@@ -61,6 +73,7 @@ public static class FeedMessages
         Picture = view is { Document: not null, Revision.Files.Attachments: [var picture, ..] } ? $"{picture}" : "",
         PictureMediaType = view.Document?.Captions is [var caption, ..] ? caption.MediaType : "",
         IsMissing = view is { Revision: not null, Document: null },
+        IsDeleted = view.IsDeleted,
     };
 
     /// <summary>Why a post is shown or hidden.</summary>

@@ -143,7 +143,7 @@ public sealed class FeedQueries
     public async Task<FeedPage<NotificationView>> Notifications(Viewer viewer, EventCursor? at, int size, CancellationToken cancellation)
     {
         await CatchUp([posts, notifications], at, cancellation);
-        return await store.Read(
+        var page = await store.Read(
             viewer.Origin,
             feeds =>
             {
@@ -152,6 +152,8 @@ public sealed class FeedQueries
                 return PageOf(found, notification => notification.Cursor, range);
             },
             cancellation);
+        var times = await chain.ReadTimes(viewer.Origin, page.Items.Select(one => one.Cursor.Height), cancellation);
+        return page with { Items = [.. page.Items.Select(one => one with { TimeMs = times[one.Cursor.Height] })] };
     }
 
     /// <summary>Why a reader does or does not see a post. Null if the projection does not have the post.</summary>
@@ -164,10 +166,16 @@ public sealed class FeedQueries
             feeds =>
             {
                 if (feeds.PositionOf(posts.Name) is not { IsConsistent: true } || PostTables.Find(feeds, id) is not { } post) return null;
+                if (DeletionTable.Contains(feeds, post.Author))
+                {
+                    return Explanation.Hidden("ACCOUNT_DELETED", "its author has deleted their account");
+                }
+
                 var reader = new FeedReader(feeds, viewer.Filter);
                 var own = new FeedRange(post.Created, post.Created.Next(), IsOldestFirst: true, Limit: 1);
                 var isShown = reader.Posts(new Feed(FeedKind.Public), own).Count > 0;
                 return Explanation.Of(isShown, reader.ViewOf(post), reader.IgnoredLabels(id, post.Author), viewer)
+                    .WithMutedWord(reader.HasMutedWord(post))
                     .WithTakedowns(store.Takedowns.Current, id, post, viewer);
             },
             cancellation);

@@ -13,6 +13,9 @@ namespace Vivim.Social.Feeds;
 /// </summary>
 public sealed class Preferences
 {
+    /// <summary>Each post of a page is compared with them all.</summary>
+    private const int MaxMutedWords = 200;
+
     private readonly ContentStores stores;
     private readonly FeedSettings settings;
     private readonly FollowedLabelers labelers;
@@ -62,6 +65,7 @@ public sealed class Preferences
 
         bool Write(PreferenceTable table)
         {
+            if (preference is { Kind: PreferenceKind.MuteWord, Value.Length: > 0 }) RequireRoom(table, person, preference.Name);
             if (preference.Kind == PreferenceKind.Read) table.Change($"{person}", preference.Kind, preference.Name, MoveOn);
             else table.Set($"{person}", preference, stores.NowMs);
             Cache?.Put($"{person}", table.List($"{person}"));
@@ -71,6 +75,13 @@ public sealed class Preferences
         string MoveOn(string present) => preference.Value.Length == 0
             ? preference.Value
             : $"{new[] { present, preference.Value }.Where(mark => mark.Length > 0).Max(EventCursor.Parse)}";
+    }
+
+    private static void RequireRoom(PreferenceTable table, Did person, string word)
+    {
+        if (table.ListNames($"{person}", PreferenceKind.MuteWord).Count(other => other != word) < MaxMutedWords) return;
+        throw ErrorReason.PreferencesLimited.Because(
+            $"a person has at most {MaxMutedWords} muted words: remove one", ErrorMetadata.OfLimit(MaxMutedWords, "muted words"));
     }
 
     private Task<List<Preference>> ListOrRecall(Did person, string origin, CancellationToken cancellation) =>

@@ -4,6 +4,7 @@ using Vivim.Protocol.Feeds;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
 using Vivim.Protocol.V1;
+using Vivim.Social.Projections;
 
 namespace Vivim.Social.Feeds;
 
@@ -26,6 +27,8 @@ public sealed class Viewer
     /// <summary>The name of the read mark of notifications.</summary>
     public const string ReadMark = "notifications";
 
+    private const int MaxPhraseLength = 100;
+
     private static readonly Dictionary<string, NotificationKind> Kinds =
         Enum.GetValues<NotificationKind>().Skip(1).ToDictionary(kind => KebabCase.Of($"{kind}"));
 
@@ -47,6 +50,7 @@ public sealed class Viewer
         Filter = new FeedFilter(muted, blocked, settings.Labelers, [.. labels.Keys.Where(value => EffectOf(value) != LabelEffect.Hide)])
         {
             Reader = person,
+            MutedPhrases = [.. byKind[PreferenceKind.MuteWord].Select(word => SearchWords.PhraseOf(word.Name)).OfType<string>()],
         };
         Silenced = [.. byKind[PreferenceKind.Notify].Select(kind => Kinds[kind.Name])];
         ReadUpTo = byKind[PreferenceKind.Read].Select(mark => EventCursor.Parse(mark.Value)).SingleOrDefault();
@@ -89,8 +93,14 @@ public sealed class Viewer
             PreferenceKind.Push => (
                 PushNames.IsValid(name) && value is "" or "off",
                 $"one of {string.Join(", ", PushNames.Kinds)}, a did:vivim or circle:ID, and 'off'"),
+            PreferenceKind.MuteWord => (
+                IsPhrase(name) && value is "" or "on",
+                $"1 to {MaxPhraseLength} characters on one line, with a letter, a digit or an emoji, and 'on'"),
             _ => (false, "a known kind"),
         };
         if (!isValid) throw ErrorReason.InvalidArgument.Because($"this preference needs {form}");
     }
+
+    private static bool IsPhrase(string text) =>
+        text.EnumerateRunes().Count() <= MaxPhraseLength && !text.Any(char.IsControl) && SearchWords.PhraseOf(text) is not null;
 }

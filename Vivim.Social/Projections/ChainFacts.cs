@@ -18,13 +18,17 @@ internal sealed class ChainFacts(IChain chain, string caller) : IFactSource
 
     private static readonly EventFilter Wanted = new([], Enum.GetValues<LedgerEventType>()
         .Where(type => type is LedgerEventType.Followed or LedgerEventType.Unfollowed
-            or (>= LedgerEventType.Posted and <= LedgerEventType.Appealed)));
+            or (>= LedgerEventType.Posted and <= LedgerEventType.Appealed)
+            or (>= LedgerEventType.RepliesLimited and <= LedgerEventType.AccountRestored)));
 
     public ulong Height => chain.State.Height;
 
     public ulong StoredHeight => chain.Blocks.Newest;
 
     public Task WaitAbove(ulong height, CancellationToken cancellation) => chain.State.WaitAbove(height, cancellation);
+
+    public Task<Dictionary<ulong, long>> ReadTimes(string origin, IEnumerable<ulong> heights, CancellationToken cancellation) =>
+        chain.Blocks.TimesOf(origin, heights, cancellation);
 
     public async Task<bool> IsLevel(CancellationToken cancellation) => (await chain.Status.Read(cancellation)).Sync?.IsLevel == true;
 

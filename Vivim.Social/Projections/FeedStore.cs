@@ -1,6 +1,7 @@
 using Vivim.Actors.Dispatch;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Errors;
+using Vivim.Protocol.Keys;
 using Vivim.Social.Content.Cache;
 using Vivim.Social.Tables;
 using Vivim.Social.Takedowns;
@@ -73,9 +74,15 @@ internal sealed class FeedStore(FeedDatabase database) : IDisposable
     public Task<T> Search<T>(string origin, Func<FeedConnection, T> work, CancellationToken cancellation) =>
         searchTurns.Run(origin, () => searcher.Run(() => database.Read(work), cancellation), cancellation);
 
-    /// <summary>Whether a deleted post names a file. If the database cannot tell, the file counts as one.</summary>
+    /// <summary>Whether a deleted post or account has a file. If the database cannot tell, the file counts as one.</summary>
     public Task<bool> IsOfDeletedPost(Cid file, CancellationToken cancellation) =>
-        LookUp(feeds => PostTables.IsOfDeletedPost(feeds, file), fallback: true, cancellation);
+        LookUp(feeds => PostTables.IsOfDeletedPost(feeds, file) || DeletionTable.HasFile(feeds, file), fallback: true, cancellation);
+
+    /// <summary>Whether all of some owners have deleted their accounts. If the database cannot tell, they have not.</summary>
+    public Task<bool> AreDeleted(List<string> owners, CancellationToken cancellation) => LookUp(
+        feeds => owners.TrueForAll(owner => Did.TryParse(owner, out var person) && DeletionTable.Contains(feeds, person)),
+        fallback: false,
+        cancellation);
 
     /// <summary>The document of a present post or profile. Null if the database lacks it, or cannot tell.</summary>
     public Task<byte[]?> FindDocument(Cid file, CancellationToken cancellation) =>

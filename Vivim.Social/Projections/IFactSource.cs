@@ -18,6 +18,10 @@ internal interface IFactSource
 
     Task WaitAbove(ulong height, CancellationToken cancellation);
 
+    /// <summary>Reads the times of blocks, in milliseconds since 1970. A block that the node lacks has 0.</summary>
+    /// <param name="origin">Whose turn the read takes.</param>
+    Task<Dictionary<ulong, long>> ReadTimes(string origin, IEnumerable<ulong> heights, CancellationToken cancellation);
+
     /// <summary>Whether this node has the blocks that the others have.</summary>
     Task<bool> IsLevel(CancellationToken cancellation);
 

@@ -38,12 +38,16 @@ internal sealed class PostProjection(IFactSource source, FeedStore store, IPostC
     {
         PostTables.Clear(feeds);
         PeopleTables.Clear(feeds);
+        ThreadTables.Clear(feeds);
+        DeletionTable.Clear(feeds);
     }
 
     protected override void Apply(FeedConnection feeds, SocialFact fact)
     {
         PostTables.Apply(feeds, fact);
         PeopleTables.Apply(feeds, fact);
+        ThreadTables.Apply(feeds, fact);
+        DeletionTable.Apply(feeds, fact);
         if (fact is SocialFact.Post post) Volatile.Write(ref newestPostHeight, Math.Max(newestPostHeight, post.Record.Created.Height));
     }
 

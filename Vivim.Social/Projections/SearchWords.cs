@@ -47,10 +47,19 @@ internal static partial class SearchWords
     {
         var runs = Split(text);
         if (text.Contains(NonJoiner, StringComparison.Ordinal)) runs.AddRange(Split(Separate(text)).Except(runs).ToList());
-        return string.Join(' ', runs.Select(run => run.Kind == RunKind.Unspaced
-            ? string.Join(' ', Pairs(run.Text).Append($"{run.Text.EnumerateRunes().Last()}"))
-            : Word(run.Text)));
+        return Join(runs);
     }
+
+    /// <summary>
+    /// How a phrase occurs among the tokens of a text, if those have a space at either end. Null if it has no word.
+    /// In a script without spaces, its last character may begin a pair.
+    /// </summary>
+    public static string? PhraseOf(string text) => Split(LinkStart.Replace(text, " ")) switch
+    {
+        [] => null,
+        [.., { Kind: RunKind.Unspaced }] runs => $" {Join(runs)}",
+        var runs => $" {Join(runs)} ",
+    };
 
     /// <summary>
     /// The FTS5 query for posts that have all words of a text. Tokens hold only letters and digits, so no syntax gets through.
@@ -61,6 +70,10 @@ internal static partial class SearchWords
     /// <summary>As <see cref="QueryOf"/>, but each word may be only a beginning. Null if the text has no word.</summary>
     public static string? PrefixQueryOf(string text) =>
         text.Length <= MaxQueryLength && Split(text).Count == 0 ? null : BuildQuery(text, wordSuffix: "*");
+
+    private static string Join(List<Run> runs) => string.Join(' ', runs.Select(run => run.Kind == RunKind.Unspaced
+        ? string.Join(' ', Pairs(run.Text).Append($"{run.Text.EnumerateRunes().Last()}"))
+        : Word(run.Text)));
 
     private static string BuildQuery(string text, string wordSuffix)
     {

@@ -1,5 +1,6 @@
 using Microsoft.Data.Sqlite;
 using Vivim.Protocol;
+using Vivim.Protocol.Content;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
 using Vivim.Social.Takedowns;
@@ -24,6 +25,7 @@ internal sealed class FeedConnection : IDisposable
         connection.CreateFunction("has_takedowns", () => takedowns.Current.Reasons.Count > 0, isDeterministic: true);
         connection.CreateFunction(
             "is_taken_down", (byte[]? hash) => hash is not null && takedowns.Current.Reasons.ContainsKey(new Hash256(hash)));
+        connection.CreateFunction("is_empty_document", (byte[] bytes) => Document.FromBytes(bytes).IsEmpty, isDeterministic: true);
     }
 
     internal TakedownFilter Takedowns { get; }

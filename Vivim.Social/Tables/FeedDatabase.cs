@@ -32,7 +32,8 @@ internal sealed class FeedDatabase : IDisposable
         new Migration(3, AttributionTables.Schema),
         new Migration(4, TextTables.ResetIndexes),
         new Migration(5, TextTables.DigestSchema),
-        new Migration(6, ProfileFileTable.Schema));
+        new Migration(6, ProfileFileTable.Schema),
+        new Migration(7, ThreadTables.Schema + DeletionTable.Schema + PostTables.QuoterIndex));
 
     private const int Interrupted = 9;
     private const int StepsPerCheck = 20_000;

@@ -4,10 +4,11 @@ using Vivim.Protocol;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Feeds;
 using Vivim.Protocol.State;
+using Vivim.Protocol.V1;
 
 namespace Vivim.Social.Tables;
 
-// Turns the cursors of a page into views, with at most three statements for a page of any size.
+// Turns the cursors of a page into views, with a few statements for a page of any size.
 internal sealed partial class FeedReader
 {
     private const int MaxReactions = 8;
@@ -26,14 +27,17 @@ internal sealed partial class FeedReader
     private static readonly string ViewStatement = $"""
         SELECT own.cursor, own.id, own.author, name.hash, own.record, document.bytes, missing.problem,
           {CountOf("parent")}, {CountOf("quote")}, (SELECT device FROM attribution WHERE post = own.id),
-          CASE WHEN EXISTS (SELECT 1 FROM reaction WHERE post = own.id) THEN ({ReactionCounts}) END
+          CASE WHEN EXISTS (SELECT 1 FROM reaction WHERE post = own.id) THEN ({ReactionCounts}) END,
+          {CountOf("quote", IsRepost)}, (SELECT value FROM reply_limit WHERE post = own.thread),
+          own.id IN (SELECT post FROM hidden_reply),
+          CASE WHEN own.parent > 0 THEN (SELECT hash FROM post first CROSS JOIN name n ON n.id = author WHERE first.id = own.thread) END
         FROM post own CROSS JOIN name ON name.id = own.id LEFT JOIN document USING (cursor) LEFT JOIN missing USING (cursor)
         WHERE own.cursor IN (SELECT value FROM json_each($5))
         """;
 
-    private static string CountOf(string column) =>
+    private static string CountOf(string column, string condition = "1") =>
         $"(SELECT count(*) FROM (SELECT * FROM post WHERE {column} = own.id AND {column} > 0 LIMIT {MaxCount}) p "
-        + $"WHERE NOT p.is_deleted AND {PostIsSeen})";
+        + $"WHERE NOT p.is_deleted AND {condition} AND NOT {IsHidden} AND {PostIsSeen})";
 
     private static bool IsSameEmoji(string one, string other) => WithoutSelectors(one).SequenceEqual(WithoutSelectors(other));
 
@@ -50,6 +54,10 @@ internal sealed partial class FeedReader
             Replies = row.GetInt32(7),
             Quotes = row.GetInt32(8),
             Through = row[9] as string,
+            Reposts = row.GetInt32(11),
+            ReplyLimit = (ReplyLimit)(row[12] as long? ?? 0),
+            IsHidden = row.GetBoolean(13),
+            ThreadAuthor = record.ReplyTo is null ? record.Author : row[14] is byte[] first ? PersonOf(first) : null,
             Reactions = reactions is null || record.IsDeleted ? [] : ParseReactions(reactions),
         };
         return new ViewRow(row.GetInt64(0), row.GetInt64(2), new StoredView(view, row.GetInt64(1), reactions is not null));
@@ -78,7 +86,7 @@ internal sealed partial class FeedReader
             if (sharedContext is not null) feeds.Views?.AddPost(cursor, sharedContext, stored, feeds.ViewVersion);
         }
 
-        return AddOwnReactions(cursors.ConvertAll(cursor => views[cursor]));
+        return AddRefusals(AddOwnReactions(AddOwnReposts(cursors.ConvertAll(cursor => views[cursor]))));
     }
 
     private List<ViewRow> BuildViews(List<long> cursors)
@@ -92,6 +100,40 @@ internal sealed partial class FeedReader
             .. rows.Zip(labels, (row, found) =>
                 row with { Stored = row.Stored with { View = row.Stored.View with { Labels = found } } }),
         ];
+    }
+
+    private List<StoredView> AddOwnReposts(List<StoredView> page)
+    {
+        var reposted = page.Where(stored => stored.View.Reposts > 0).Select(stored => stored.Row).ToList();
+        if (readerId == 0 || reposted.Count == 0) return page;
+        var own = feeds.Query(
+            $"""
+            SELECT p.quote, hash FROM post p INDEXED BY post_by_quoter CROSS JOIN name USING (id)
+            WHERE p.author = $0 AND p.quote IN (SELECT value FROM json_each($1)) AND {IsRepost} GROUP BY p.quote
+            """,
+            row => KeyValuePair.Create(row.GetInt64(0), new Hash256((byte[])row[1])),
+            readerId,
+            JsonSerializer.Serialize(reposted)).ToDictionary();
+        return page.ConvertAll(stored =>
+            own.TryGetValue(stored.Row, out var repost) ? stored with { View = stored.View with { OwnRepost = repost } } : stored);
+    }
+
+    private List<PostView> AddRefusals(List<PostView> page)
+    {
+        var limited = page.Where(post => post.ReplyLimit != ReplyLimit.None).DistinctBy(ThreadOf);
+        var closed = limited.Where(post => !MayReply(post)).Select(ThreadOf).ToHashSet();
+        return page.ConvertAll(post => closed.Contains(ThreadOf(post)) ? post with { IsReplyRefused = true } : post);
+
+        static Hash256 ThreadOf(PostView post) => post.Record.Thread ?? post.Id;
+    }
+
+    private bool MayReply(PostView post)
+    {
+        var first = post.Record.Thread is { } thread ? PostTables.Find(feeds, thread) : post.Record;
+        if (reader is not { } person || first is null) return false;
+        var follows = feeds.Query(
+            "SELECT 1 FROM follow WHERE follower = $0 AND followee = $1", _ => 1, feeds.Find(first.Author.Identifier), readerId);
+        return first.AcceptsReplyOf(person, post.ReplyLimit, isFollowed: follows.Count > 0);
     }
 
     private List<PostView> AddOwnReactions(List<StoredView> page)

@@ -7,7 +7,7 @@ using Vivim.Protocol.V1;
 
 namespace Vivim.Social.Tables;
 
-/// <summary>Reads feeds, counts and notifications for one reader. All use the same two conditions, so they hide the same things.</summary>
+/// <summary>Reads feeds, counts and notifications for one reader. All share their conditions, so they hide the same things.</summary>
 internal sealed partial class FeedReader
 {
     /// <summary>A count looks at no more rows.</summary>
@@ -22,6 +22,25 @@ internal sealed partial class FeedReader
     private const string Labelers = "(SELECT value FROM json_each($2))", Passed = "(SELECT value FROM json_each($3))";
     private const string Reader = "$4";
 
+    private const string IsHidden = "p.id IN (SELECT post FROM hidden_reply)";
+
+    /// <summary>The length spares reading the text of a quote. An empty document has at most 124 bytes.</summary>
+    private const string IsRepost =
+        "p.quote > 0 AND p.parent = 0 AND EXISTS (SELECT 1 FROM document d WHERE d.cursor = p.cursor "
+        + "AND CASE WHEN length(d.bytes) < 128 THEN is_empty_document(d.bytes) ELSE 0 END)";
+
+    /// <summary>The ninth parameter is <see cref="FeedFilter.MutedPhrases"/>. A quoted post's words count too.</summary>
+    private const string HasNoMutedWord =
+        $"($9 = '[]' OR p.author = {Reader} OR NOT EXISTS (SELECT 1 FROM search s CROSS JOIN json_each($9) phrase "
+        + "WHERE s.rowid IN (p.cursor, (SELECT cursor FROM post WHERE id = p.quote)) AND instr(' ' || s.words || ' ', phrase.value)))";
+
+    /// <summary>A list leaves out a hidden reply, except for its author.</summary>
+    private static string PostIsListed => $"{PostIsSeen} AND (p.author = {Reader} OR NOT {IsHidden}) AND {HasNoMutedWord}";
+
+    /// <summary>What the reader has asked for by its id. The thread's author gets a hidden reply too, to show it again.</summary>
+    private static string PostIsOpened =>
+        $"{PostIsSeen} AND (NOT {IsHidden} OR {Reader} IN (p.author, (SELECT author FROM post WHERE id = p.thread)))";
+
     private static string PostIsSeen =>
         $"{IsSeen("p.author")} AND {HasNoLabel("p.id")} "
         + $"AND {TakedownSql.Allows("p.id")} AND {TakedownSql.AllowsText("p.cursor")} "
@@ -31,7 +50,9 @@ internal sealed partial class FeedReader
 
     private readonly FeedConnection feeds;
     private readonly object[] filter;
+    private readonly Did? reader;
     private readonly long readerId;
+    private readonly string mutedPhrases;
 
     /// <summary>Null for a reader with mutes or blocks, whose counts differ from everybody else's.</summary>
     private readonly ViewContext? sharedContext;
@@ -39,7 +60,9 @@ internal sealed partial class FeedReader
     public FeedReader(FeedConnection feeds, FeedFilter hidden)
     {
         this.feeds = feeds;
-        readerId = hidden.Reader is { } reader ? feeds.Find(reader.Identifier) : 0;
+        reader = hidden.Reader;
+        readerId = reader is { } person ? feeds.Find(person.Identifier) : 0;
+        mutedPhrases = JsonSerializer.Serialize(hidden.MutedPhrases);
         var passed = JsonSerializer.Serialize(hidden.Passed);
         var labelers = NamesOf(hidden.Labelers);
         filter = [NamesOf(hidden.Muted), NamesOf(hidden.Blocked), labelers, passed, readerId];
@@ -51,7 +74,7 @@ internal sealed partial class FeedReader
     {
         FeedKind.Home => Home(feeds.Find(feed.Subject), range),
         FeedKind.Profile => Select("post p WHERE p.author = $5 AND NOT p.is_deleted", feeds.Find(feed.Subject), range),
-        FeedKind.Thread => Select("post p WHERE p.thread = $5", feeds.Find(feed.Subject), range),
+        FeedKind.Thread => Select("post p WHERE p.thread = $5", feeds.Find(feed.Subject), range, isThread: true),
         FeedKind.Search =>
             Select("search CROSS JOIN post p ON p.cursor = search.rowid WHERE search MATCH $5", feed.Match, range, "search.rowid"),
         _ => Select("post p WHERE NOT p.is_deleted", 0, range),
@@ -61,7 +84,7 @@ internal sealed partial class FeedReader
     public List<PostView> FindPosts(IEnumerable<Hash256> ids) => ReadViews(Query(
         $"""
         SELECT p.cursor FROM json_each($5) wanted CROSS JOIN name ON name.hash = unhex(wanted.value) CROSS JOIN post p ON p.id = name.id
-        WHERE {PostIsSeen} ORDER BY wanted.key
+        WHERE {PostIsOpened} ORDER BY wanted.key
         """,
         row => row.GetInt64(0),
         JsonSerializer.Serialize(ids.Select(id => $"{id}"))));
@@ -99,19 +122,34 @@ internal sealed partial class FeedReader
     /// <param name="silenced">The kinds to leave out.</param>
     public List<NotificationView> Notifications(Did person, FeedRange range, IEnumerable<NotificationKind> silenced) => Query(
         $"""
-        SELECT n.cursor, n.kind, (SELECT hash FROM name WHERE id = n.actor), (SELECT hash FROM name WHERE id = n.post)
+        SELECT n.cursor, n.kind, (SELECT hash FROM name WHERE id = n.actor), (SELECT hash FROM name WHERE id = n.post),
+          CASE n.kind WHEN {(int)NotificationKind.Reaction} THEN (SELECT emoji FROM reaction WHERE post = n.post AND person = n.actor) END,
+          CASE n.kind WHEN {(int)NotificationKind.Quote} THEN (
+            SELECT hash FROM post p CROSS JOIN name ON name.id = p.quote WHERE p.id = n.post AND {IsRepost}) END
         FROM notification n INDEXED BY notification_by_cursor
         WHERE n.recipient = $5 AND n.cursor < $6 AND n.kind NOT IN (SELECT value FROM json_each($8)) AND {IsSeen("n.actor")}
-          AND (n.post = 0 OR EXISTS (SELECT 1 FROM post p WHERE p.id = n.post AND NOT p.is_deleted AND {PostIsSeen}))
+          AND (n.post = 0 OR EXISTS (SELECT 1 FROM post p WHERE p.id = n.post AND NOT p.is_deleted AND {PostIsListed}))
         ORDER BY n.cursor DESC LIMIT $7
         """,
         row => new NotificationView(
             FeedConnection.CursorOf(row.GetInt64(0)), (NotificationKind)row.GetInt32(1), PersonOf(row[2]),
-            row[3] is byte[] post ? new Hash256(post) : null),
-        feeds.Find(person.Identifier), FeedConnection.NumberOf(range.Before), range.Limit, JsonSerializer.Serialize(silenced));
+            row[3] is byte[] post ? new Hash256(post) : null)
+        {
+            Emoji = row[4] as string,
+            Reposted = row[5] is byte[] reposted ? new Hash256(reposted) : null,
+        },
+        feeds.Find(person.Identifier), FeedConnection.NumberOf(range.Before), range.Limit, JsonSerializer.Serialize(silenced),
+        mutedPhrases);
+
+    /// <summary>Whether a post has a word that the reader has muted.</summary>
+    public bool HasMutedWord(PostRecord post) => Query(
+        $"SELECT 1 FROM post p WHERE p.cursor = $5 AND NOT {HasNoMutedWord}",
+        _ => 1,
+        FeedConnection.NumberOf(post.Created), 0, 0, 0, mutedPhrases).Count > 0;
 
     private static string IsSeen(string person) =>
-        $"($0 = '[]' OR {person} NOT IN {Muted}) AND {HasNoLabel(person)} AND {TakedownSql.Allows(person)}";
+        $"($0 = '[]' OR {person} NOT IN {Muted}) AND {HasNoLabel(person)} AND {TakedownSql.Allows(person)} "
+        + $"AND {person} NOT IN {DeletionTable.Persons}";
 
     private static string HasNoLabel(string target) =>
         "($2 = '[]' OR NOT EXISTS ("
@@ -125,28 +163,28 @@ internal sealed partial class FeedReader
     /// Finds the next posts of the followed persons in the index alone, and only then reads their rows. Reading rows as it
     /// goes would take a page of the file for each followed person. That is needed only if most candidates are hidden.
     /// </summary>
-    private List<long> Home(long reader, FeedRange range)
+    private List<long> Home(long follower, FeedRange range)
     {
         var limit = CandidatesPerPost * range.Limit;
         var candidates = Query(
             $"SELECT cursor FROM post INDEXED BY post_by_author WHERE {IsFollowed} AND cursor >= $6 AND cursor < $7 "
             + $"ORDER BY cursor {GetOrder(range)} LIMIT $8",
             row => row.GetInt64(0),
-            reader, FeedConnection.NumberOf(range.From), FeedConnection.NumberOf(range.Before), limit);
+            follower, FeedConnection.NumberOf(range.From), FeedConnection.NumberOf(range.Before), limit);
         if (candidates.Count == 0) return [];
         var page = Select(
             "post p WHERE p.cursor IN (SELECT value FROM json_each($5)) AND NOT p.is_deleted", JsonSerializer.Serialize(candidates), range);
         return page.Count == range.Limit || candidates.Count < limit
             ? page
-            : Select($"post p WHERE NOT p.is_deleted AND p.{IsFollowed}", reader, range);
+            : Select($"post p WHERE NOT p.is_deleted AND p.{IsFollowed}", follower, range);
     }
 
     /// <param name="source">Tables and conditions, with the post as <c>p</c> and the subject as <c>$5</c>.</param>
-    private List<long> Select(string source, object subject, FeedRange range, string cursor = "p.cursor") => Query(
-        $"SELECT p.cursor FROM {source} AND {cursor} >= $6 AND {cursor} < $7 AND {PostIsSeen} "
+    private List<long> Select(string source, object subject, FeedRange range, string cursor = "p.cursor", bool isThread = false) => Query(
+        $"SELECT p.cursor FROM {source} AND {cursor} >= $6 AND {cursor} < $7 AND {(isThread ? PostIsOpened : PostIsListed)} "
         + $"ORDER BY {cursor} {GetOrder(range)} LIMIT $8",
         row => row.GetInt64(0),
-        subject, FeedConnection.NumberOf(range.From), FeedConnection.NumberOf(range.Before), range.Limit);
+        subject, FeedConnection.NumberOf(range.From), FeedConnection.NumberOf(range.Before), range.Limit, mutedPhrases);
 
     private string NamesOf(IReadOnlyCollection<Did> persons) => persons.Count == 0 ? "[]" : feeds.Query(
         "SELECT json_group_array(id) FROM name WHERE hash IN (SELECT unhex(value) FROM json_each($0))",

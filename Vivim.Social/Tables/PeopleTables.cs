@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Microsoft.Data.Sqlite;
 using Vivim.Protocol;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Feeds;
@@ -82,9 +83,10 @@ internal static class PeopleTables
     /// <summary>Lists a person's friendships of one state, newest first.</summary>
     public static List<Friend> ListFriends(FeedConnection feeds, Did person, FriendState state, FeedRange range) =>
         feeds.Query(
-            """
+            $"""
             SELECT hash, cursor FROM friendship CROSS JOIN name ON id = other
-            WHERE person = $0 AND state = $1 AND cursor < $2 ORDER BY cursor DESC LIMIT $3
+            WHERE person = $0 AND state = $1 AND cursor < $2 AND other NOT IN {DeletionTable.Persons}
+            ORDER BY cursor DESC LIMIT $3
             """,
             row => new Friend(
                 new Did(DidMethod.Vivim, new Hash256((byte[])row[0])), FeedConnection.CursorOf(row.GetInt64(1))),
@@ -104,16 +106,13 @@ internal static class PeopleTables
         if (uncached.Count == 0) return profiles!;
 
         var stored = feeds.Query(
-            """
-            SELECT wanted.key, record, document.bytes, missing.cursor IS NOT NULL AND missing.problem IS NULL
-            FROM json_each($0) wanted CROSS JOIN name ON hash = unhex(wanted.value) CROSS JOIN profile ON person = name.id
+            $"""
+            SELECT wanted.key, record, document.bytes, missing.cursor IS NOT NULL AND missing.problem IS NULL,
+              name.id IN {DeletionTable.Persons}
+            FROM json_each($0) wanted CROSS JOIN name ON hash = unhex(wanted.value) LEFT JOIN profile ON person = name.id
               LEFT JOIN document USING (cursor) LEFT JOIN missing USING (cursor)
             """,
-            row => new ProfileView(
-                persons[uncached[row.GetInt32(0)]],
-                Revision.FromBytes((byte[])row[1]),
-                row[2] is byte[] bytes ? Document.FromBytes(bytes) : null,
-                IsPending: row.GetBoolean(3)),
+            row => ReadProfile(persons[uncached[row.GetInt32(0)]], row),
             JsonSerializer.Serialize(uncached.Select(i => $"{persons[i].Identifier}")));
         foreach (var i in uncached)
         {
@@ -124,6 +123,14 @@ internal static class PeopleTables
         }
 
         return profiles!;
+    }
+
+    private static ProfileView ReadProfile(Did person, SqliteDataReader row)
+    {
+        if (row.GetBoolean(4)) return CreateEmpty(person) with { IsDeleted = true };
+        if (row[1] is not byte[] record) return CreateEmpty(person);
+        var document = row[2] is byte[] bytes ? Document.FromBytes(bytes) : null;
+        return new ProfileView(person, Revision.FromBytes(record), document, IsPending: row.GetBoolean(3));
     }
 
     private static void PutProfile(FeedConnection feeds, SocialFact.Profile profile)

@@ -33,6 +33,9 @@ internal static class PostTables
           WITHOUT ROWID;
         """;
 
+    /// <summary>Finds a reader's own repost, however many others there are.</summary>
+    internal const string QuoterIndex = "CREATE INDEX IF NOT EXISTS post_by_quoter ON post (author, quote) WHERE quote > 0;";
+
     /// <summary>Empties the projection, and the texts of its posts.</summary>
     public static void Clear(FeedConnection feeds)
     {
@@ -82,9 +85,10 @@ internal static class PostTables
 
     /// <summary>A few of the persons whose present posts or profiles have a file, the longest known first.</summary>
     public static List<Did> ListAuthors(FeedConnection feeds, Cid file) => feeds.Query(
-        """
+        $"""
         SELECT hash FROM name WHERE id IN (
-          SELECT user FROM post_file WHERE cid = $0 AND user > 0 UNION SELECT person FROM profile_file WHERE cid = $0
+          SELECT user FROM post_file WHERE cid = $0 AND user > 0 AND user NOT IN {DeletionTable.Persons}
+          UNION SELECT person FROM profile_file WHERE cid = $0 AND person NOT IN {DeletionTable.Persons}
           ORDER BY 1 LIMIT 8)
         """,
         row => new Did(DidMethod.Vivim, new Hash256((byte[])row[0])),

@@ -104,7 +104,11 @@ internal static class TextTables
 
     /// <summary>The stored document with this SHA-256, or null. Only present posts and profiles have one.</summary>
     public static byte[]? Find(FeedConnection feeds, Hash256 digest) => feeds.Query(
-        "SELECT bytes FROM document_digest CROSS JOIN document USING (cursor) WHERE digest = $0 LIMIT 1",
+        $"""
+        SELECT bytes FROM document_digest CROSS JOIN document USING (cursor)
+          LEFT JOIN post USING (cursor) LEFT JOIN profile USING (cursor)
+        WHERE digest = $0 AND coalesce(author, person) NOT IN {DeletionTable.Persons} LIMIT 1
+        """,
         row => (byte[])row[0],
         digest.ToArray()).SingleOrDefault();
 
@@ -184,8 +188,11 @@ internal static class TextTables
     public static int Requeue(FeedConnection feeds)
     {
         Clear(feeds);
-        return feeds.Execute(
-            "INSERT INTO missing (cursor) SELECT cursor FROM post WHERE NOT is_deleted UNION ALL SELECT cursor FROM profile");
+        return feeds.Execute("""
+            WITH erased AS (SELECT person FROM deletion WHERE is_erased)
+            INSERT INTO missing (cursor) SELECT cursor FROM post WHERE NOT is_deleted AND author NOT IN erased
+            UNION ALL SELECT cursor FROM profile WHERE person NOT IN erased
+            """);
     }
 
     /// <summary>The number of documents that the node has not looked for yet.</summary>

@@ -129,6 +129,20 @@ public sealed class ClaimTable(SqlDatabase database, TimeProvider clock)
     /// <summary>Deletes an owner's pins, and returns their number.</summary>
     public int RemoveOwner(string owner) => database.Execute($"DELETE FROM claim WHERE owner = @p0 AND {IsPin}", owner);
 
+    /// <summary>
+    /// Turns all pins of a deleted account into reservations. So each node of a cluster still finds the files, to erase its copies.
+    /// </summary>
+    /// <returns>The files of the owner's former pins.</returns>
+    public List<Cid> RetireOwner(string owner, TimeSpan grace)
+    {
+        database.Execute(
+            "UPDATE claim SET reason = '', expires_at_ms = coalesce(expires_at_ms, @p1) WHERE owner = @p0",
+            owner,
+            Now + (long)grace.TotalMilliseconds);
+        var names = database.Query("SELECT name FROM claim WHERE owner = @p0", row => row.GetString(0), owner);
+        return [.. names.Where(name => Cid.TryParse(name, out _)).Select(Cid.Parse)];
+    }
+
     /// <summary>Lists some of the owners who have pinned a file.</summary>
     public List<string> ListOwners(Cid cid, int limit) =>
         Read($"{Pins} AND name = @p0 ORDER BY owner LIMIT @p1", cid.ToString(), limit).ConvertAll(pin => pin.Owner);

@@ -103,6 +103,12 @@ public sealed class PreferenceTable(SqlDatabase database)
         if (preference.Value.Length == 0) ForgetOldestRemoval(sql, owner);
     });
 
+    /// <summary>Deletes all that a person has set or removed.</summary>
+    /// <returns>The number of deleted rows.</returns>
+    public int DeleteOwner(string owner) =>
+        database.Execute("DELETE FROM preference WHERE owner = @p0", owner)
+        + database.Execute("DELETE FROM preference_change WHERE owner = @p0", owner);
+
     private static V1.Preference ReadPreference(DbDataReader row) =>
         new() { Kind = (V1.PreferenceKind)row.GetInt32(0), Name = row.GetString(1), Value = row.GetString(2) };
 

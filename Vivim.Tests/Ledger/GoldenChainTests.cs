@@ -1,3 +1,4 @@
+using Vivim.Ledger.Execution;
 using Vivim.Ledger.Storage;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Transactions;
@@ -33,6 +34,8 @@ public sealed class GoldenChainTests
         ["golden-chain-3/claims"] = ClaimStory.Make,
         ["golden-chain-4/workers"] = GovernanceStories.MakeWorkerSettings,
         ["golden-chain-4/absence"] = StakeStories.MakeAbsence,
+        ["golden-chain-4/threads"] = ThreadStory.MakeThreads,
+        ["golden-chain-4/deletion"] = ThreadStory.MakeDeletion,
     };
 
     public static TheoryData<string> Certified => [.. Stories.Keys];
@@ -104,6 +107,20 @@ public sealed class GoldenChainTests
         Assert.Equal(
             [ReceiptCode.CancelTooLate, ReceiptCode.TooManyCandidates],
             ListRange(ReceiptCode.AlreadyAllocated, ReceiptCode.LinkUnknown).Except(ListCodes(blocks)));
+    }
+
+    [Fact]
+    public void A_chain_of_version_3_refuses_the_social_actions_of_version_4_and_says_how_to_activate_it()
+    {
+        var chain = new TestChain(rulesVersion: 3);
+        var ann = new Identity(chain, "ann", "ann");
+        V1.TransactionBody[] actions = [ThreadStory.Deleting(), ThreadStory.Posting(new() { ReplyLimit = V1.ReplyLimit.Nobody })];
+
+        Assert.All(actions, action =>
+        {
+            var rules = new InclusionRules(chain.Ledger.State, chain.Ledger.Tip);
+            Assert.Contains("activate-rules 4", rules.TryInclude(TestChain.Decode(ann.Sign("ann", action)))?.Message);
+        });
     }
 
     /// <summary>First writes the files anew, if <c>VIVIM_WRITE_GOLDEN</c> names their version's folder.</summary>

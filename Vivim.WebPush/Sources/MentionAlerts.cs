@@ -18,7 +18,8 @@ internal sealed class MentionAlerts(IChain chain, ISocialReader social, Subscrip
 {
     private const int PageSize = 2_000;
 
-    private static readonly LedgerEventType[] Removals = [LedgerEventType.DeviceRemoved, LedgerEventType.KeysRotated];
+    private static readonly LedgerEventType[] Removals =
+        [LedgerEventType.DeviceRemoved, LedgerEventType.KeysRotated, LedgerEventType.AccountDeleted];
 
     private static readonly EventFilter Filter =
         new([], [LedgerEventType.Mentioned, LedgerEventType.Replied, LedgerEventType.Quoted, .. Removals]);

@@ -32,6 +32,8 @@ internal static class SubscriptionTable
           site TEXT NOT NULL, height BIGINT NOT NULL, PRIMARY KEY (person, device));
         """;
 
+    public const string Erasure = "DELETE FROM push_subscription WHERE person = @p0";
+
     private const string Columns = "person, device, endpoint, p256dh, auth, site, height";
     private const string IsLive = "length(auth) > 0";
     private const int MaxParameters = 256;

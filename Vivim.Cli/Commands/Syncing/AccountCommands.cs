@@ -23,13 +23,14 @@ internal sealed record MovedAccount(
     }
 }
 
-/// <summary><c>vivim account export|import</c>.</summary>
+/// <summary><c>vivim account export|import|delete</c>.</summary>
 internal static class AccountCommands
 {
-    public static Command Build(CommandRunner vivim) => new("account", "Move to another operator")
+    public static Command Build(CommandRunner vivim) => new("account", "Move to another operator, or leave")
     {
         Move(vivim, "export", "Copy your texts, files, preferences and logs into a new folder", AccountExport.RunAsync),
         Move(vivim, "import", "Check an export against the chain, and move it to this operator", AccountImport.RunAsync),
+        AccountDeletion.Build(vivim),
     };
 
     private static Command Move(

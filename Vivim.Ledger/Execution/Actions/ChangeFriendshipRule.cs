@@ -12,6 +12,11 @@ internal sealed class ChangeFriendshipRule : ActionRule<ChangeFriendshipAction>
     {
         var (person, other) = (transaction.Sender, action.Person);
         if (other == person || !block.State.IsRegistered(other)) return ReceiptCode.PersonUnknown;
+        if (action.Step is V1.FriendshipStep.Request or V1.FriendshipStep.Accept && block.State.IsDeleted(other))
+        {
+            return ReceiptCode.PersonDeleted;
+        }
+
         var key = SocialKey.Friendship(person, other);
         var present = block.State.Get(key) is { } bytes ? FriendshipRecord.FromBytes(bytes) : null;
         var isAsked = present is { IsAccepted: false } && present.Requester == other;

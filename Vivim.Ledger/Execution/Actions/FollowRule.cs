@@ -13,6 +13,7 @@ internal sealed class FollowRule : ActionRule<FollowAction>
         var (follower, followee) = (transaction.Sender, action.Followee);
         if (followee == follower) return ReceiptCode.SelfFollow;
         if (!state.IsRegistered(followee)) return ReceiptCode.FolloweeUnknown;
+        if (state.IsDeleted(followee)) return ReceiptCode.PersonDeleted;
         var edge = StateKey.Edge(follower, followee);
         if (state.Get(edge) is not null) return ReceiptCode.AlreadyFollowing;
         var happened = block.Emit(LedgerEventType.Followed, follower, followee, transaction.Id);

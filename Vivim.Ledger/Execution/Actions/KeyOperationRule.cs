@@ -39,11 +39,20 @@ internal sealed class KeyOperationRule : ActionRule<KeyOperationAction>
             return new(RefusalReason.PreviousUnknown, $"key operation {previous.UndoneBy} has undone key operation {number}");
         if (previous.Keys.RankOf(signer) is not { } rank)
             return new(RefusalReason.SignerNotAuthorized, $"the signer is not a rotation key of key operation {number} of {identity}");
+        if (CheckRestore(state, identity, signer, timeMs) is { } refusal) return refusal;
         if (IsInUse(operation, state)) return new(RefusalReason.KeyInUse, "the new signing key signs for an identity already");
         if (previous.Next > 0) return CheckUndo(Entry(state, identity, previous.Next), rank, timeMs);
         return IsOverLimit(state, identity, previous, rank, timeMs)
             ? new(RefusalReason.TooManyKeyOperations, $"{identity} has had {MaxPerWindow} key operations within 72 hours")
             : null;
+    }
+
+    /// <summary>Removes an identity's devices and endpoints, and frees the devices' keys.</summary>
+    public static void RemoveDevicesAndEndpoints(WriteSet state, in Did identity)
+    {
+        foreach (var device in Device.FromState(state.Get(StateKey.Devices(identity)))) state.Set(StateKey.SigningKey(device.Key), null);
+        state.Set(StateKey.Devices(identity), null);
+        state.Set(StateKey.Endpoints(identity), null);
     }
 
     protected override ReceiptCode Execute(KeyOperationAction action, Transaction transaction, BlockEffects block)
@@ -70,12 +79,31 @@ internal sealed class KeyOperationRule : ActionRule<KeyOperationAction>
         Write(entry);
         ReplaceKeys(state, identity, action.Keys);
         Emit(LedgerEventType.KeysRotated, entry, previous.Number);
+        if (state.IsDeleted(identity))
+        {
+            state.Set(SocialKey.Deletion(identity), null);
+            block.Emit(LedgerEventType.AccountRestored, identity, identity, transaction.Id);
+        }
+
         return ReceiptCode.Ok;
 
         void Write(KeyLogEntry one) => state.Set(StateKey.KeyLog(identity, one.Number), one.ToBytes());
 
         void Emit(LedgerEventType type, KeyLogEntry one, ulong extra) =>
             block.Emit(type, identity, Did.OfKey(one.Keys.SigningKey), transaction.Id, new EventDetail(default, one.Number, extra));
+    }
+
+    /// <summary>Any operation restores a deleted account. A key that was left on some device must not be enough for that.</summary>
+    private static Refusal? CheckRestore(IStateReader state, Did identity, PublicKey signer, long timeMs)
+    {
+        if (state.DeletionOf(identity) is not { } deletion) return null;
+        if (timeMs > deletion.OpenUntilMs)
+        {
+            return new(RefusalReason.UndoTooLate, $"{identity} was deleted more than 72 hours ago, so nobody can undo that");
+        }
+
+        var isSigningKey = SenderState.OfPerson(state, identity).SigningKey == signer;
+        return isSigningKey ? new(RefusalReason.AccountDeleted, deletion.Describe(identity)) : null;
     }
 
     private static Refusal? CheckUndo(KeyLogEntry first, int rank, long timeMs)
@@ -107,9 +135,7 @@ internal sealed class KeyOperationRule : ActionRule<KeyOperationAction>
     private static void ReplaceKeys(WriteSet state, in Did identity, IdentityKeys keys)
     {
         var record = IdentityRecord.FromBytes(Invariant.Present(state.Get(StateKey.Identity(identity)), "a key log has an identity"));
-        foreach (var device in Device.FromState(state.Get(StateKey.Devices(identity)))) state.Set(StateKey.SigningKey(device.Key), null);
-        state.Set(StateKey.Devices(identity), null);
-        state.Set(StateKey.Endpoints(identity), null);
+        RemoveDevicesAndEndpoints(state, identity);
         state.Set(StateKey.SigningKey(record.SigningKey), null);
         state.Set(StateKey.SigningKey(keys.SigningKey), identity.Identifier.ToArray());
         state.Set(StateKey.Identity(identity), (record with { SigningKey = keys.SigningKey, RotationKeys = keys.RotationKeys }).ToBytes());

@@ -1,12 +1,18 @@
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
 using Vivim.Protocol.Transactions.Actions;
+using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Ledger.Execution.Actions;
 
 /// <summary>A person publishes a post. The rules cannot see its files, which travel beside the chain.</summary>
 internal sealed class PostRule : ActionRule<PostAction>
 {
+    public override Refusal? Check(Transaction transaction, SenderState sender, BlockTerms terms) =>
+        transaction.Action is PostAction { ReplyLimit: not V1.ReplyLimit.None } && !terms.Rules.HasReplyLimits
+            ? new Refusal(RefusalReason.Malformed, $"a limit of replies needs rules-version 4; {terms.Rules.ActivationHint}")
+            : base.Check(transaction, sender, terms);
+
     protected override ReceiptCode Execute(PostAction action, Transaction transaction, BlockEffects block)
     {
         var (state, author, id) = (block.State, transaction.Sender, transaction.Id);
@@ -15,6 +21,9 @@ internal sealed class PostRule : ActionRule<PostAction>
         if (action.ReplyTo is not null && parent is not { IsDeleted: false }) return SocialState.WhyGone(parent);
         if (action.Quote is not null && quoted is not { IsDeleted: false }) return SocialState.WhyGone(quoted);
         if (!action.Mentions.All(mention => state.IsRegistered(mention))) return ReceiptCode.PersonUnknown;
+        if (parent is not null && state.IsDeleted(parent.Author)) return ReceiptCode.PersonDeleted;
+        if (quoted is not null && state.IsDeleted(quoted.Author)) return ReceiptCode.PersonDeleted;
+        if ((parent?.Thread ?? action.ReplyTo) is { } thread && !state.MayReply(author, thread)) return ReceiptCode.RepliesLimited;
 
         var post = new PostRecord(
             author,
@@ -29,6 +38,7 @@ internal sealed class PostRule : ActionRule<PostAction>
         if (post.ReplyTo is { } above) block.Emit(LedgerEventType.Replied, author, above.Author, id, new(above.Id, 0, 0));
         if (post.Quote is { } inside) block.Emit(LedgerEventType.Quoted, author, inside.Author, id, new(inside.Id, 0, 0));
         foreach (var mention in action.Mentions) block.Emit(LedgerEventType.Mentioned, author, mention, id, new(id, 0, 0));
+        if (action.ReplyLimit != V1.ReplyLimit.None) LimitRepliesRule.Apply(id, action.ReplyLimit, transaction, block);
         return ReceiptCode.Ok;
     }
 }

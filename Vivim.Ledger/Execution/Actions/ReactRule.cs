@@ -25,6 +25,7 @@ internal sealed class ReactRule : ActionRule<ReactAction>
     {
         var (post, key) = (block.State.Post(action.Post), SocialKey.Reaction(action.Post, transaction.Sender));
         if (post is not { IsDeleted: false }) return SocialState.WhyGone(post);
+        if (block.State.IsDeleted(post.Author)) return ReceiptCode.PersonDeleted;
         if (block.State.Get(key) is not null) return ReceiptCode.AlreadyReacted;
         var happened = block.Emit(LedgerEventType.Reacted, transaction.Sender, post.Author, transaction.Id, new(action.Post, 0, 0));
         block.State.Set(key, new ReactionRecord(post.Author, action.Emoji, happened.Cursor).ToBytes());

@@ -35,12 +35,16 @@ public static class TokenState
         did.Method == DidMethod.Key || state.Get(StateKey.Identity(did)) is not null;
 
     /// <summary>A key that signs for a person cannot register again, so that person gets its tokens.</summary>
+    internal static Did HolderOf(this IStateReader state, in Did recipient) =>
+        recipient.Method == DidMethod.Key && state.Get(StateKey.SigningKey(recipient.Key)) is { } person
+            ? new Did(DidMethod.Vivim, new Hash256(person))
+            : recipient;
+
+    /// <summary>Adds to the balance of the recipient's <see cref="HolderOf"/>.</summary>
     /// <returns>The DID whose balance has grown.</returns>
     internal static Did Credit(this WriteSet state, in Did recipient, ulong amount)
     {
-        var owner = recipient.Method == DidMethod.Key && state.Get(StateKey.SigningKey(recipient.Key)) is { } person
-            ? new Did(DidMethod.Vivim, new Hash256(person))
-            : recipient;
+        var owner = state.HolderOf(recipient);
         var key = GovernanceKey.Balance(owner);
         state.Set(key, TokenAmount.ToState(checked(TokenAmount.FromState(state.Get(key)) + amount)));
         return owner;

@@ -1,3 +1,4 @@
+using Vivim.Ledger.Execution.Actions;
 using Vivim.Protocol.Transactions;
 using Vivim.Protocol.Transactions.Actions;
 
@@ -10,6 +11,7 @@ internal sealed class TransferRule : TokenRule<TransferAction>
     {
         var (recipient, amount) = action.Payment;
         if (!block.State.CanReceive(recipient)) return ReceiptCode.PersonUnknown;
+        if (block.State.IsDeleted(block.State.HolderOf(recipient))) return ReceiptCode.PersonDeleted;
 
         block.State.Debit(transaction.Sender, amount);
         var owner = block.State.Credit(recipient, amount);

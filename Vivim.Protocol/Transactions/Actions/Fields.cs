@@ -55,6 +55,9 @@ internal static class Fields
             ? text
             : throw new MalformedException($"{what} has 1 to {maxBytes} bytes, and no control characters");
 
+    public static V1.ReplyLimit ReplyLimit(V1.ReplyLimit limit) =>
+        Enum.IsDefined(limit) ? limit : throw new MalformedException("the limit of replies is unknown");
+
     public static T Choice<T>(T value, string what)
         where T : struct, Enum =>
         Enum.IsDefined(value) && !value.Equals(default(T)) ? value : throw new MalformedException($"{what} is missing or unknown");

@@ -11,6 +11,9 @@ public sealed record PostAction(PostFiles Files, IReadOnlyList<Did> Mentions, Ha
     /// <summary>The most mentions of a post.</summary>
     public const int MaxMentions = 16;
 
+    /// <summary>Who may reply in the thread that this post begins.</summary>
+    public V1.ReplyLimit ReplyLimit { get; init; }
+
     /// <inheritdoc/>
     public override Permission? NeededPermission => Permission.Post;
 
@@ -21,6 +24,11 @@ public sealed record PostAction(PostFiles Files, IReadOnlyList<Did> Mentions, Ha
                 ? [.. message.Mentions.Select(mention => Fields.Person(mention, "a mention"))]
                 : throw new MalformedException($"a post has at most {MaxMentions} mentions, and none twice"),
             message.ReplyTo.IsEmpty ? null : Fields.Hash(message.ReplyTo, "a post's id"),
-            message.Quote.IsEmpty ? null : Fields.Hash(message.Quote, "a post's id")),
+            message.Quote.IsEmpty ? null : Fields.Hash(message.Quote, "a post's id"))
+        {
+            ReplyLimit = message.ReplyTo.IsEmpty || message.ReplyLimit == V1.ReplyLimit.None
+                ? Fields.ReplyLimit(message.ReplyLimit)
+                : throw new MalformedException("only a thread's first post can limit replies"),
+        },
         out action);
 }

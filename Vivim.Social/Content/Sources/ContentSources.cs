@@ -102,7 +102,7 @@ internal sealed class ContentSources(
         }
         catch (CallRefusedException e) when (e.Reason == ErrorReason.ContentUnknown)
         {
-            throw ErrorReason.ContentUnknown.Because($"{file} belongs to a deleted post");
+            throw ErrorReason.ContentUnknown.Because($"{file} belongs to a deleted post or account");
         }
     }
 

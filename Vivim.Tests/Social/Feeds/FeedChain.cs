@@ -20,7 +20,7 @@ internal sealed class FeedChain : IFactSource, IPostContent
 {
     private const int Piece = 3;
 
-    private readonly TestChain chain = new(rulesVersion: 2);
+    private readonly TestChain chain = new(rulesVersion: 4);
     private readonly List<LedgerEvent> events = [];
 
     public FeedChain(int persons)
@@ -74,7 +74,12 @@ internal sealed class FeedChain : IFactSource, IPostContent
     public Hash256 Post(Person author, string text, params Cid[] attachments) =>
         Send(author, new() { Post = new() { Files = Files(author, text, attachments) } }).TransactionId;
 
+    public long TimeOf(ulong height) => chain.Chain.TimeOf(height) ?? 0;
+
     public Task WaitAbove(ulong height, CancellationToken cancellation) => Task.CompletedTask;
+
+    public Task<Dictionary<ulong, long>> ReadTimes(string origin, IEnumerable<ulong> heights, CancellationToken cancellation) =>
+        Task.FromResult(heights.Distinct().ToDictionary(height => height, TimeOf));
 
     public Task<bool> IsLevel(CancellationToken cancellation) => Task.FromResult(!Lags);
 

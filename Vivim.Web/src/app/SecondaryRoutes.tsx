@@ -19,6 +19,7 @@ import { AccountLinks } from "./SignInPrompt.tsx";
 
 const BookmarksPage = lazy(() => import("../sync/BookmarksPage.tsx").catch(throwLoadError));
 const GovernPage = lazy(() => import("../govern/GovernPage.tsx").catch(throwLoadError));
+const LabelsPage = lazy(() => import("../moderation/LabelsPage.tsx").catch(throwLoadError));
 const TakedownsPage = lazy(() => import("../moderation/TakedownsPage.tsx").catch(throwLoadError));
 
 /** The views that the first feed does not need. They load together, as one file. */
@@ -32,6 +33,7 @@ export default function SecondaryRoutes(): ReactNode {
       <Route path="/profile/:did/:list?">{({ did, list }) => renderProfile(did, list)}</Route>
       <Route path="/profile">{requireAccount(<Redirect to={`/profile/${viewer}`} replace />)}</Route>
       <Route path="/notifications">{requireAccount(<NotificationsPage />)}</Route>
+      <Route path="/notifications/labels">{requireAccount(<LabelsPage />)}</Route>
       <Route path="/notifications/takedowns">{requireAccount(<TakedownsPage />)}</Route>
       <Route path="/friends/:tab?">{({ tab }) => requireAccount(<FriendsPage tab={tab} />)}</Route>
       <Route path="/bookmarks">{requireAccount(<BookmarksPage />)}</Route>

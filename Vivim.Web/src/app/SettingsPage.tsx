@@ -3,6 +3,7 @@ import { device, getViewer } from "../device/device.ts";
 import { InstallCard } from "../install/InstallCard.tsx";
 import { HiddenPeople } from "../moderation/HiddenPeople.tsx";
 import { throwLoadError } from "../node/errors.ts";
+import { ListSettings } from "../notifications/ListSettings.tsx";
 import { Card, CardDescription, CardTitle } from "../ui/card.tsx";
 import { Copyable } from "../ui/copyable.tsx";
 import { PushSettings } from "../web-push/PushSettings.tsx";
@@ -19,6 +20,7 @@ export function SettingsPage(): ReactNode {
         {getViewer() && (
           <>
             <PushSettings />
+            <ListSettings />
             <InstallCard />
             <HiddenPeople mode="mute" />
             <HiddenPeople mode="block" />

@@ -3,7 +3,7 @@ import { requireSession } from "../device/device.ts";
 import { Avatar } from "../people/Avatar.tsx";
 import { Name } from "../people/Name.tsx";
 import { usePeopleSearch } from "../people/queries.ts";
-import { parseDid, parseShortDid } from "../protocol/did.ts";
+import { parseDid, parseDidKey, parseShortDid } from "../protocol/did.ts";
 import { ErrorAlert } from "../ui/alert.tsx";
 import { Field } from "../ui/field.tsx";
 import { useDebounced } from "../ui/hooks.ts";
@@ -12,12 +12,14 @@ import { Input } from "../ui/input.tsx";
 const DEBOUNCE_MS = 150;
 const MAX_RESULTS = 6;
 
-type Props = { label: string; excluded: string[]; onPick: (did: string) => void };
+/** With `takesKeys`, a did:key can be picked too. */
+type Props = { label: string; excluded: string[]; takesKeys?: boolean; onPick: (did: string) => void };
 
 /** Finds another person by name or DID. */
-export function PersonPicker({ label, excluded, onPick }: Props): ReactNode {
+export function PersonPicker({ label, excluded, takesKeys, onPick }: Props): ReactNode {
   const [typed, setTyped] = useState("");
   const query = useDebounced(typed.trim().replace(/^@/, ""), DEBOUNCE_MS);
+  const key = takesKeys ? parseDidKey(typed) : undefined;
   const search = usePeopleSearch(query || undefined, MAX_RESULTS);
   const found = search.data?.filter(({ did }) => did !== requireSession().did && !excluded.includes(did));
   // Whoever has entered an id wants to see that it is the one found.
@@ -40,7 +42,12 @@ export function PersonPicker({ label, excluded, onPick }: Props): ReactNode {
         />
       </Field>
       <ErrorAlert error={search.error} />
-      {typed && found?.length === 0 && <p className="p-2 text-sm text-muted-foreground">Nobody found.</p>}
+      {key && (
+        <button type="button" className="rounded-xl p-2 text-start hover:bg-muted" onClick={() => pick(key)}>
+          <code className="text-xs wrap-anywhere">{key}</code>
+        </button>
+      )}
+      {typed && !key && found?.length === 0 && <p className="p-2 text-sm text-muted-foreground">Nobody found.</p>}
       {typed &&
         found?.map(({ did }) => (
           <button

@@ -31,6 +31,11 @@ const EXPLANATIONS: Record<string, string> = {
   TOO_MANY_DELEGATIONS: "An account has stake with at most 16 candidates, and at most 64 amounts that are unbonding.",
   STILL_UNBONDING: "Your tokens are still unbonding.",
   NOTHING_TO_WITHDRAW: "You have nothing to withdraw.",
+  LABEL_UNKNOWN: "The labeler has lifted this label.",
+  ALREADY_APPEALED: "You have already appealed against this label.",
+  UNDO_TOO_LATE: "The 72 hours in which this change could be undone are over.",
+  KEYS_CHANGED: "Your account's keys have changed meanwhile. Try again.",
+  TOO_MANY_KEY_OPERATIONS: "An account can change its keys at most 16 times in 72 hours.",
   DOMAIN_UNKNOWN: "You have not claimed a domain.",
 };
 
@@ -43,6 +48,12 @@ const DELAYS: Record<string, string> = {
 /** The reason for which the node has refused a call. Undefined for any other error. */
 export function getReason(error: unknown): string | undefined {
   return error instanceof ConnectError ? error.findDetails(ErrorInfoSchema)[0]?.reason : undefined;
+}
+
+/** Where the node's events begin, if it has refused a call for an earlier cursor. */
+export function getOldestCursor(error: unknown): string | undefined {
+  const info = error instanceof ConnectError ? error.findDetails(ErrorInfoSchema)[0] : undefined;
+  return info?.reason === "CURSOR_TOO_OLD" ? `${info.metadata.oldestHeight}:0` : undefined;
 }
 
 /** Whether the same call may succeed later. */

@@ -4,6 +4,7 @@ import { lazy, type ReactNode, Suspense, useEffect, useState, useSyncExternalSto
 import { Page } from "../app/Page.tsx";
 import { NotificationKind } from "../gen/vivim/v1/social_pb.js";
 import type { PrivateNotification } from "../messages/summary.ts";
+import { LabelsLink } from "../moderation/LabelsLink.tsx";
 import { throwLoadError } from "../node/errors.ts";
 import { AvatarLink } from "../people/Avatar.tsx";
 import { FollowButton } from "../people/FollowButton.tsx";
@@ -56,6 +57,7 @@ export function NotificationsPage(): ReactNode {
 
   return (
     <Page title="Notifications">
+      <LabelsLink />
       {notifications ? (
         <ul>
           {rows.map((one) =>

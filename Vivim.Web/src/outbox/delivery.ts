@@ -80,15 +80,17 @@ async function awaitReceipt(id: string): Promise<Outcome> {
 
 /**
  * A node could keep the refused bytes for later, so only a proof allows a second signature.
- * These very bytes may have used the nonce. For a post the state shows that. For stake it does not, so the user decides.
+ * These very bytes may have used the nonce. For a post the state shows that. For tokens it does not, so the user decides.
  * Any other action is harmless to repeat.
  */
 async function proveExpired({ id, transaction }: Signed): Promise<Outcome> {
   const body = decodeBody(transaction);
   const { nonce, height } = await proveNonce(body.sender);
   if (nonce <= body.nonce && height < body.expiryHeight) return { state: "pending" };
-  if (nonce > body.nonce && (body.action.case === "delegate" || body.action.case === "undelegate")) {
-    throw new Error("The node cannot tell what became of this action. Check your stake before you repeat it.");
+  if (nonce > body.nonce && ["transfer", "delegate", "undelegate"].includes(body.action.case ?? "")) {
+    throw new Error(
+      "The node cannot tell what became of this action. Check your balance and your stake before you repeat it.",
+    );
   }
   const post = await prove(stateKey.post(id), height);
   return post.value ? { state: "done", height } : { state: "expired" };

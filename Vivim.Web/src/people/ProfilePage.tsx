@@ -1,16 +1,18 @@
 import { useQuery } from "@tanstack/react-query";
-import { Copy, Ellipsis, EyeOff, Feather, UserRoundX } from "lucide-react";
-import { type ReactNode, useState } from "react";
+import { Coins, Copy, Ellipsis, EyeOff, Feather, UserRoundX } from "lucide-react";
+import { lazy, type ReactNode, Suspense, useState } from "react";
 import { Link } from "wouter";
 import { Page } from "../app/Page.tsx";
 import { getChatHref } from "../chat/address.ts";
 import { device, getViewer } from "../device/device.ts";
 import type { PersonProfile } from "../gen/vivim/v1/people_pb.js";
 import { FeedKind } from "../gen/vivim/v1/social_pb.js";
+import { LabelsLink } from "../moderation/LabelsLink.tsx";
 import { ModerationItems } from "../moderation/ModerationItems.tsx";
 import { useHiddenPeople } from "../moderation/preferences.ts";
 import { ReportDialog } from "../moderation/ReportDialog.tsx";
 import { chain } from "../node/clients.ts";
+import { throwLoadError } from "../node/errors.ts";
 import { prove } from "../node/facts.ts";
 import { usePendingEntries } from "../outbox/pending.ts";
 import { Feed } from "../posts/Feed.tsx";
@@ -33,6 +35,8 @@ import { formatPerson } from "./known-names.ts";
 import { useProfile } from "./queries.ts";
 import { proveFollow } from "./relations.ts";
 import { useScore, useVerifiedDomain } from "./trust.ts";
+
+const TransferDialog = lazy(() => import("../govern/TransferDialog.tsx").catch(throwLoadError));
 
 type AccountFacts = { isRegistered: boolean; followers: number; following: number; followsViewer: boolean };
 
@@ -58,6 +62,7 @@ export function ProfilePage({ did }: { did: string }): ReactNode {
     <Page title="Profile" documentTitle={formatPerson(profile.data)} hasBack>
       <Header profile={profile.data} account={account.data} />
       <ErrorAlert error={account.error} className="m-4" />
+      {did === getViewer() && <LabelsLink />}
       <Posts did={did} />
     </Page>
   );
@@ -165,7 +170,8 @@ function EditButton({ profile }: { profile: PersonProfile }): ReactNode {
 }
 
 function ProfileMenu({ profile }: { profile: PersonProfile }): ReactNode {
-  const [isReporting, setReporting] = useState(false);
+  const [dialog, setDialog] = useState<"report" | "transfer">();
+  const close = () => setDialog(undefined);
   return (
     <>
       <DropdownMenu
@@ -179,9 +185,16 @@ function ProfileMenu({ profile }: { profile: PersonProfile }): ReactNode {
           <Copy />
           Copy DID
         </DropdownMenuItem>
-        <ModerationItems person={profile} reportLabel="Report account" onReport={() => setReporting(true)} />
+        {getViewer() && profile.did !== getViewer() && (
+          <DropdownMenuItem onSelect={() => setDialog("transfer")}>
+            <Coins />
+            Send tokens
+          </DropdownMenuItem>
+        )}
+        <ModerationItems person={profile} reportLabel="Report account" onReport={() => setDialog("report")} />
       </DropdownMenu>
-      {isReporting && <ReportDialog title="Report account" target={profile.did} onClose={() => setReporting(false)} />}
+      {dialog === "report" && <ReportDialog title="Report account" target={profile.did} onClose={close} />}
+      <Suspense>{dialog === "transfer" && <TransferDialog recipient={profile.did} onClose={close} />}</Suspense>
     </>
   );
 }

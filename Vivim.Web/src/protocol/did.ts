@@ -30,6 +30,15 @@ export function keyOf(did: string): Uint8Array {
   return key;
 }
 
+/** Parses a pasted did:key. Returns undefined if the text is none. */
+export function parseDidKey(pasted: string): string | undefined {
+  try {
+    return didKey(keyOf(cleanCode(pasted)));
+  } catch {
+    return undefined;
+  }
+}
+
 const cleanDid = (pasted: string) => cleanCode(pasted).toLowerCase().replace(/^@/, "");
 
 /** Parses a pasted did:vivim, also in the form of a mention. Returns undefined if the text is none. */

@@ -1,7 +1,10 @@
 // Keys and values of the state: docs/spec/encoding.md#state and docs/spec/social.md#state.
 import { cidText } from "./cid.ts";
 import { didKey, didVivim, encodeDid, identifierOf } from "./did.ts";
-import { compare, concat, fromHex, Reader, toHex, u32, utf8 } from "./encoding.ts";
+import { compare, concat, fromHex, Reader, toHex, u32, u64, utf8 } from "./encoding.ts";
+
+/** The limit of the reason of a label, and of an appeal. */
+export const MAX_REASON_BYTES = 200;
 
 const ACCOUNT_BYTES = 28;
 
@@ -30,6 +33,9 @@ export type Friendship = { requester: string; isAccepted: boolean; cursor: Curso
 /** A key with limited rights. A `lastHeight` of 0 means that it does not expire. */
 export type DeviceRecord = { key: string; name: string; purpose: string; permissions: number[]; lastHeight: bigint };
 
+/** A label in force. `appeal` is the reason of its owner's appeal, or empty. */
+export type LabelRecord = { value: string; reason: string; appeal: string };
+
 /** A sender's counters. */
 export type Account = { nonce: bigint; quotaWindow: bigint; quotaUsed: number; followers: number; following: number };
 
@@ -47,6 +53,8 @@ export const stateKey = {
   post: (post: string): Uint8Array => buildKey("P", fromHex(post)),
   revision: (post: string, number: number): Uint8Array => buildKey("H", fromHex(post), u32(number)),
   reaction: (post: string, person: string): Uint8Array => buildKey("x", fromHex(post), identifierOf(person)),
+  label: (target: string, labeler: string, slot: bigint): Uint8Array =>
+    buildKey("l", fromHex(target), identifierOf(labeler), u64(slot)),
 };
 
 const readPerson = (reader: Reader) => didVivim(reader.hash());
@@ -88,6 +96,14 @@ export function parsePost(value: Uint8Array): PostRecord {
 export function parseFriendship(value: Uint8Array): Friendship {
   const reader = new Reader(value);
   return { requester: readPerson(reader), isAccepted: reader.flag(), cursor: readCursor(reader) };
+}
+
+/** Parses the value at `stateKey.label`. */
+export function parseLabel(bytes: Uint8Array): LabelRecord {
+  const reader = new Reader(bytes);
+  const [value, reason] = [reader.text(32), reader.text(MAX_REASON_BYTES)];
+  const [_evidence, _policyVersion] = [reader.optional(() => readCid(reader)), reader.u32()];
+  return { value, reason, appeal: reader.text(MAX_REASON_BYTES) };
 }
 
 /** Returns the signing key's did:key from the value at `stateKey.identity`. */

@@ -1,10 +1,9 @@
 import { useMutation } from "@tanstack/react-query";
-import { type ReactNode, useState } from "react";
+import type { ReactNode } from "react";
 import { useStore } from "../device/store.ts";
 import { PreferenceKind } from "../gen/vivim/v1/social_pb.js";
 import { isAppleMobile, isInstalled } from "../install/offer.ts";
-import { setPreference, useHiddenPeople } from "../moderation/preferences.ts";
-import { queryClient } from "../node/query-client.ts";
+import { KindSwitches } from "../notifications/KindSwitches.tsx";
 import { Alert, ErrorAlert } from "../ui/alert.tsx";
 import { Button } from "../ui/button.tsx";
 import { Card, CardDescription, CardTitle } from "../ui/card.tsx";
@@ -52,56 +51,11 @@ export function PushSettings(): ReactNode {
         </Button>
       )}
       <ErrorAlert error={change.error} />
-      {isOn && <Kinds />}
+      {isOn && (
+        <KindSwitches preference={PreferenceKind.PUSH} legend="On all your devices" kinds={KINDS}>
+          <p className="mt-1 text-muted-foreground">To silence one chat, mute it in its menu.</p>
+        </KindSwitches>
+      )}
     </Card>
-  );
-}
-
-function Kinds(): ReactNode {
-  const { data, error } = useHiddenPeople();
-  return (
-    <fieldset disabled={!data} className="grid grid-cols-1 text-sm">
-      <legend className="mb-1 font-semibold">On all your devices</legend>
-      {Object.entries(KINDS).map(([name, label]) => (
-        <Kind key={name} name={name} label={label} isPushed={!data?.unpushed.includes(name)} />
-      ))}
-      <p className="mt-1 text-muted-foreground">To silence one chat, mute it in its menu.</p>
-      <ErrorAlert error={error} className="mt-2" />
-    </fieldset>
-  );
-}
-
-type KindProps = { name: string; label: string; isPushed: boolean };
-
-function Kind({ name, label, isPushed }: KindProps): ReactNode {
-  // A mutation reports its variables only after the click, when React has already reset the box.
-  const [unsaved, setUnsaved] = useState<boolean>();
-  const change = useMutation({
-    // Changes within a scope are sent in order, so the last click wins.
-    scope: { id: `push-${name}` },
-    async mutationFn(isWanted: boolean) {
-      await setPreference(PreferenceKind.PUSH, name, isWanted ? "" : "off");
-      await queryClient.refetchQueries({ queryKey: ["preferences"] });
-    },
-  });
-
-  function choose(isWanted: boolean): void {
-    setUnsaved(isWanted);
-    change.mutate(isWanted, { onSettled: () => setUnsaved(undefined) });
-  }
-
-  return (
-    <>
-      <label className="flex cursor-pointer items-center gap-3 py-2">
-        <input
-          type="checkbox"
-          className="size-4 shrink-0 accent-primary"
-          checked={unsaved ?? isPushed}
-          onChange={({ target }) => choose(target.checked)}
-        />
-        {label}
-      </label>
-      <ErrorAlert error={change.error} />
-    </>
   );
 }

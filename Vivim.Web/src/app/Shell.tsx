@@ -7,6 +7,7 @@ import { CodeReminder } from "../identity/CodeReminder.tsx";
 import { EvictionNotice } from "../identity/EvictionNotice.tsx";
 import { rememberPlace } from "../identity/return-path.tsx";
 import { StorageWarning } from "../identity/StorageWarning.tsx";
+import { KeyNoticeSlot } from "../keys/slot.tsx";
 import { TakedownNotice } from "../moderation/TakedownNotice.tsx";
 import { Suggestions } from "../people/Suggestions.tsx";
 import { getSearchHref } from "../search/query.ts";
@@ -38,7 +39,7 @@ export function Shell({ children }: { children: ReactNode }): ReactNode {
         aria-labelledby="page-title"
         className={cn(
           "min-h-dvh w-full min-w-0 outline-none sm:border-x",
-          isChat ? "lg:max-w-242" : "pb-36 sm:max-w-150",
+          isChat ? "flex h-dvh flex-col lg:max-w-242" : "pb-36 sm:max-w-150",
         )}
       >
         {!isSecureContext && (
@@ -59,6 +60,7 @@ export function Shell({ children }: { children: ReactNode }): ReactNode {
             .
           </Alert>
         )}
+        {getViewer() && <KeyNoticeSlot />}
         <EvictionNotice className="m-3" />
         {getViewer() && (path === "/" || path === "/settings") && <CodeReminder />}
         {getViewer() && path === "/" && <StorageWarning canSnooze className="rounded-none" />}

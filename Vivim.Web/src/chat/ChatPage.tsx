@@ -34,7 +34,7 @@ export default function ChatPage({ segment = "" }: { segment?: string }): ReactN
   // Some programs escape the colons of a shared link.
   const target = segment.replace(/%3a/gi, ":");
   return (
-    <div className={cn("flex h-[calc(100dvh-3.5rem-1px)] flex-col sm:h-dvh", target && "short:h-dvh")}>
+    <div className={cn("flex min-h-[50dvh] flex-1 flex-col max-sm:mb-[calc(3.5rem+1px)]", target && "short:mb-0!")}>
       <div className={cn("shrink-0", target && "max-md:sr-only")}>
         <Page title="Chat" aside={<NewChatMenu />}>
           {null}

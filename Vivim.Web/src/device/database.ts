@@ -1,5 +1,6 @@
 // What the app keeps in IndexedDB.
 import { type DBSchema, type IDBPDatabase, openDB } from "idb";
+import type { Watch } from "../keys/alarms.ts";
 import type { Caption } from "../protocol/document.ts";
 import { toHex } from "../protocol/encoding.ts";
 import type { Key, signTransaction } from "../protocol/signing.ts";
@@ -16,6 +17,12 @@ export type Session = {
 
 /** An account that is not registered yet. `recoveryKey` is the did:key of its code. */
 export type Joining = { did: string; key: Key; name: string; recoveryKey: string; recoveryCode: string };
+
+/**
+ * The key that is to replace the session's. `isSent` says that a node may have the operation. A new recovery code is
+ * kept with its did:key, until it is in force.
+ */
+export type KeyChange = { key: Key; isSent: boolean; newCode?: { text: string; key: string } };
 
 /** An attachment without `file` is one that an earlier revision has uploaded. */
 export type Attachment = Caption & { cid: string; file?: Blob };
@@ -41,7 +48,7 @@ export type Entry = {
 
 interface Schema extends DBSchema {
   genesis: { key: "current"; value: string };
-  session: { key: "current" | "joining"; value: Session | Joining };
+  session: { key: "current" | "joining" | "key-change" | "watch"; value: Session | Joining | KeyChange | Watch };
   outbox: { key: number; value: Entry };
   /** The pictures of unsent drafts, by draft and CID. */
   pictures: { key: string; value: Blob };
@@ -55,6 +62,9 @@ export const getMessagesName = (publicKey: Uint8Array): string => `vivim-message
 
 /** Each key also keeps its replica of drafts and bookmarks apart. */
 export const getReplicaName = (publicKey: Uint8Array): string => `vivim-replica/${toHex(publicKey)}`;
+
+/** Whether a database holds some key's messages or replica. */
+export const isOfKey = (name: string): boolean => /^vivim-(messages|replica)\//.test(name);
 
 /** The verified checkpoints of a mined chain hold only for its genesis. */
 export const getCheckpointsName = (genesisHash: string): string => `vivim-checkpoints/${genesisHash}`;

@@ -9,7 +9,7 @@ import {
   type Entry,
   getCheckpointsName,
   getMessagesName,
-  getReplicaName,
+  isOfKey,
   type Joining,
   openDatabase,
   type Session,
@@ -113,8 +113,8 @@ export async function eraseUncheckedCode(): Promise<void> {
 /** Deletes the key, the pinned chain, the messages, the replica, the outbox and the drafts, and reloads every tab. */
 export async function eraseDevice(): Promise<void> {
   await endWebPush();
-  const key = device.session?.key.publicKey;
-  if (key) await Promise.all([deleteDB(getMessagesName(key)), deleteDB(getReplicaName(key))]);
+  // An interrupted change of key leaves the databases of two keys.
+  await Promise.all((await indexedDB.databases()).map(({ name = "" }) => isOfKey(name) && deleteDB(name)));
   if (device.genesis.work) await deleteDB(getCheckpointsName(device.genesis.hash));
   await eraseJoining();
   const database = await openDatabase();

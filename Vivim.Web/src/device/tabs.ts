@@ -12,6 +12,8 @@ type Messages = {
   sessionBegun: null;
   /** The user has signed in or out. */
   deviceChanged: null;
+  /** The user has answered a warning of a new key or device. */
+  keyNoticeAnswered: null;
   preferencesChanged: null;
   notificationsRead: null;
   /** The user has turned this browser's notifications on or off. */

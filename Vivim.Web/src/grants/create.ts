@@ -1,6 +1,7 @@
 // Makes a grant with this browser's signing key: docs/spec/grants.md#making-a-grant.
 import { device, requireSession } from "../device/device.ts";
 import { type Grant, GrantState } from "../gen/vivim/v1/grants_pb.js";
+import { expectDevice } from "../keys/watch.ts";
 import { AGENT_MESSAGES_PURPOSE } from "../messages/keys/records.ts";
 import { proveKeys } from "../node/facts.ts";
 import { decodeBody } from "../outbox/entry.ts";
@@ -28,6 +29,7 @@ export async function createGrant({ name, tools, level, lifetimeDays }: Terms, s
     // Only the key comes from the node, which thus cannot obtain more than the user has ticked.
     const purpose = needsMessages(tools) ? AGENT_MESSAGES_PURPOSE : AGENT_PURPOSE;
     const entry = { key: grant.device, name, purpose, permissions: derivePermissions(tools) };
+    await expectDevice(entry.key);
     await enqueueAndWait(`Add the device ${name}`, { case: "addDevice", value: { device: entry, consent } }, signal);
     return token;
   } catch (error) {

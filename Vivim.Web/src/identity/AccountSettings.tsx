@@ -1,6 +1,8 @@
 import type { ReactNode } from "react";
 import { requireSession } from "../device/device.ts";
+import { TokenSettings } from "../govern/TokenSettings.tsx";
 import { AiClients } from "../grants/AiClients.tsx";
+import { RecoverySettings } from "../keys/RecoverySettings.tsx";
 import { MoveSettings } from "../moving/MoveSettings.tsx";
 import { SyncSettings } from "../sync/SyncSettings.tsx";
 import { ErrorAlert } from "../ui/alert.tsx";
@@ -39,6 +41,8 @@ export default function AccountSettings(): ReactNode {
         {access.data && <Devices access={access.data} />}
         <ErrorAlert error={access.error} />
       </Card>
+      <RecoverySettings />
+      <TokenSettings />
       <SyncSettings />
       <AiClients role={role} />
       <OperatorCard />

@@ -2,6 +2,8 @@ import { useMutation } from "@tanstack/react-query";
 import { type ReactNode, useEffect } from "react";
 import { confirmSession } from "../device/device.ts";
 import { requestPersistence } from "../device/persistence.ts";
+import { startWatch } from "../keys/watch.ts";
+import { retry } from "../node/retry.ts";
 import { Depth } from "../outbox/Depth.tsx";
 import { retryEntry } from "../outbox/outbox.ts";
 import { useOutbox } from "../outbox/pending.ts";
@@ -15,11 +17,17 @@ import { SignOutButton } from "./SignOutButton.tsx";
 
 const POLL_MS = 1_000;
 
+async function signIn(): Promise<void> {
+  // If this fails, the first check notes what exists.
+  await retry(startWatch).catch(console.warn);
+  await confirmSession();
+}
+
 /** Waits until a proof shows that the stored key signs for its account, and then signs in. */
 export function PendingSession(): ReactNode {
   const access = useAccess(POLL_MS);
   const outbox = useOutbox();
-  const { mutate: confirm, error: confirmError } = useMutation({ mutationFn: confirmSession });
+  const { mutate: confirm, error: confirmError } = useMutation({ mutationFn: signIn });
 
   const role = access.data?.role;
   const sending = outbox.find(({ entry }) => entry.failure === undefined);

@@ -10,6 +10,7 @@ import { saveFile } from "../ui/save-file.ts";
 
 type Props = {
   code: string;
+  fileName?: string;
   /** Whether the user may go on without a download and without typing the code's end. */
   canPostpone?: boolean;
   onSubmit: (isChecked: boolean) => void;
@@ -22,7 +23,13 @@ const HINT = "Type its last 8 characters, or paste all of it.";
 const MISMATCH = "This is not how your code ends. Untick the box to see the code again.";
 
 /** Shows a recovery code, and checks that the user has a copy: a download, or its end typed back. */
-export function SaveCodeForm({ code, canPostpone = false, onSubmit, children }: Props): ReactNode {
+export function SaveCodeForm({
+  code,
+  fileName = FILE_NAME,
+  canPostpone = false,
+  onSubmit,
+  children,
+}: Props): ReactNode {
   const [isDownloaded, setDownloaded] = useState(false);
   const [isTicked, setTicked] = useState(false);
   const [typed, setTyped] = useState("");
@@ -31,7 +38,7 @@ export function SaveCodeForm({ code, canPostpone = false, onSubmit, children }: 
 
   function download(): void {
     // `vivim id recover --recovery` reads this file. A data: URL would show in the download history.
-    saveFile(new Blob([`${code}\n`], { type: "text/plain" }), FILE_NAME);
+    saveFile(new Blob([`${code}\n`], { type: "text/plain" }), fileName);
     setDownloaded(true);
   }
 
@@ -64,7 +71,7 @@ export function SaveCodeForm({ code, canPostpone = false, onSubmit, children }: 
         Download as a file
       </Button>
       <Alert variant="warning">
-        {isDownloaded && `Make sure that ${FILE_NAME} is in your downloads, and keep a copy off this device. `}
+        {isDownloaded && `Make sure that ${fileName} is in your downloads, and keep a copy off this device. `}
         Once you have downloaded or checked this code, you will not see it again. Anybody who has it can take over your
         account, so keep it in a password manager or on paper.
       </Alert>

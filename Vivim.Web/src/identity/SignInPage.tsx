@@ -1,6 +1,7 @@
 import { ChevronRight, KeyRound, type LucideIcon, MonitorSmartphone } from "lucide-react";
 import type { ReactNode } from "react";
 import { Link, Route, Switch, useRoute } from "wouter";
+import { KeyNoticeSlot } from "../keys/slot.tsx";
 import { Screen } from "../ui/screen.tsx";
 import { useAccess } from "./access.ts";
 import { FindAccount } from "./FindAccount.tsx";
@@ -39,11 +40,10 @@ function ExistingSession(): ReactNode {
       title="This browser has lost access"
       description="Its key was revoked or has expired, or the account was recovered elsewhere."
     >
+      <div className="-m-3 empty:hidden">
+        <KeyNoticeSlot />
+      </div>
       <p>Remove the old key, and then sign in by approval or with your recovery code.</p>
-      <p>
-        If you did not expect this, somebody else may have your key or your recovery code. <code>vivim id history</code>{" "}
-        lists the changes of your keys.
-      </p>
       <SignOutButton
         label="Remove the old key"
         warning="This deletes the key, and this browser’s copy of your chats, drafts and bookmarks. Your account and your posts stay."

@@ -1,6 +1,7 @@
 // Adds another device's key to the account.
 import { device, requireSession } from "../device/device.ts";
 import { createStore } from "../device/store.ts";
+import { expectDevice } from "../keys/watch.ts";
 import { MESSAGES_PURPOSE } from "../messages/keys/records.ts";
 import { enqueue } from "../outbox/outbox.ts";
 import { didKey } from "../protocol/did.ts";
@@ -37,5 +38,6 @@ export async function approveDevice({ publicKey, consent }: DeviceRequest, typed
     throw new Error("A device name has 1 to 32 characters: A to Z, digits, hyphens, dots or underscores.");
   }
   const entry = { key: didKey(publicKey), name, purpose: MESSAGES_PURPOSE, permissions: APP_PERMISSIONS };
+  await expectDevice(entry.key);
   await enqueue(`Approve the device ${name}`, { case: "addDevice", value: { device: entry, consent } });
 }

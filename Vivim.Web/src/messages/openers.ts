@@ -73,3 +73,16 @@ export async function keepOpeners(seed: Uint8Array, recoverySeed?: Uint8Array): 
     console.warn(error);
   }
 }
+
+/** Lends a recovery key's opener to a stored key, in the form that this browser has proven to read back. */
+export async function borrowOpener(publicKey: Uint8Array, recoverySeed: Uint8Array): Promise<void> {
+  const database = await openMessages(publicKey);
+  try {
+    const [own] = (await readRecord(database, "openers")) ?? [];
+    if (!own) return;
+    const borrowed = await ("privateKey" in own ? deriveOpener : deriveWrappedOpener)(recoverySeed);
+    await database.put("records", [own, { ...borrowed, isBorrowed: true }], "openers");
+  } finally {
+    database.close();
+  }
+}

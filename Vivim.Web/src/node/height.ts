@@ -9,10 +9,13 @@ function raise(height: bigint): void {
   if (height > minHeight) minHeight = height;
 }
 
-subscribe("sent", ({ height }) => {
+/** Makes this tab's reads and proofs include an action of the user. */
+export function raiseMinHeight(height: bigint): void {
   raise(height);
   if (height > sentHeight) sentHeight = height;
-});
+}
+
+subscribe("sent", ({ height }) => raiseMinHeight(height));
 subscribe("notified", raise);
 
 /** The height of the last transaction by or about the user. Every read must include it. */

@@ -39,7 +39,12 @@ let connection: Promise<IDBPDatabase<Schema>> | undefined;
 
 /** Returns the tab's one connection. It closes for good when the user signs out. */
 export function openReplica(): Promise<IDBPDatabase<Schema>> {
-  connection ??= openDB<Schema>(getReplicaName(requireSession().key.publicKey), 1, {
+  connection ??= connect(requireSession().key.publicKey);
+  return connection;
+}
+
+async function connect(publicKey: Uint8Array): Promise<IDBPDatabase<Schema>> {
+  const opened: IDBPDatabase<Schema> = await openDB<Schema>(getReplicaName(publicKey), 1, {
     upgrade(database) {
       database.createObjectStore("state");
       database.createObjectStore("operations");
@@ -48,9 +53,23 @@ export function openReplica(): Promise<IDBPDatabase<Schema>> {
       const heads = database.createObjectStore("heads", { keyPath: "id" });
       for (const index of ["log", "lockedBy"] as const) heads.createIndex(index, index);
     },
-    blocking: () => void connection?.then((database) => database.close()),
+    blocking: () => opened.close(),
   });
-  return connection;
+  return opened;
+}
+
+/** Copies the replica, with its waiting edits, to the key that replaces this browser's. That key begins a log of its own. */
+export async function inheritReplica(heirKey: Uint8Array): Promise<void> {
+  const [former, heir] = await Promise.all([openReplica(), connect(heirKey)]);
+  try {
+    for (const name of former.objectStoreNames) {
+      const [keys, rows] = await Promise.all([former.getAllKeys(name), former.getAll(name)]);
+      const { store, done } = heir.transaction(name, "readwrite", DURABLE);
+      await Promise.all([...rows.map((row, index) => store.put(row, store.keyPath ? undefined : keys[index])), done]);
+    }
+  } finally {
+    heir.close();
+  }
 }
 
 /** Writers take turns, across tabs, because no transaction outlasts encrypting. The work must not wait for the node. */

@@ -2,6 +2,7 @@
 import type { GetIdentityResponse } from "../../gen/vivim/v1/identity_pb.js";
 import { prove, proveCertified } from "../../node/facts.ts";
 import { identities } from "../../node/identities.ts";
+import { parseIdentity } from "../../protocol/key-history.ts";
 import { type DeviceRecord, parseDevices, parseSigningKey, stateKey } from "../../protocol/records.ts";
 import { chunk } from "../bytes.ts";
 import type { KnownKey } from "../database.ts";
@@ -9,7 +10,7 @@ import { Refusal } from "../failures.ts";
 import { getDatabase, type Staging } from "../store.ts";
 import { makeGapsDue } from "../tables/gaps.ts";
 import { proveFormerKey } from "./former-keys.ts";
-import { AGENT_MESSAGES_PURPOSE, parseRotationKeys, usesMessages } from "./records.ts";
+import { AGENT_MESSAGES_PURPOSE, usesMessages } from "./records.ts";
 
 /** What the chain says of a key that has signed for a person. A former key was theirs, and is no longer. */
 export type Standing = { isAgent: boolean; isFormer: boolean };
@@ -187,7 +188,7 @@ async function provePerson(person: string, minHeight: bigint): Promise<Proven> {
   const [identity, devices] = await Promise.all([read(stateKey.identity(person)), read(stateKey.devices(person))]);
   const height = identity.height < devices.height ? identity.height : devices.height;
   const signingKey = identity.value ? parseSigningKey(identity.value) : undefined;
-  const rotationKeys = identity.value ? parseRotationKeys(identity.value) : [];
+  const rotationKeys = identity.value ? parseIdentity(identity.value).rotationKeys : [];
   return { signingKey, rotationKeys, keys: listMessageKeys(signingKey, parseDevices(devices.value), height), height };
 }
 

@@ -1,17 +1,17 @@
 // Proves that a key which the state no longer has was once a person's, since logs outlive keys.
-import { ConnectError } from "@connectrpc/connect";
 import { device } from "../../device/device.ts";
-import { ErrorInfoSchema } from "../../gen/google/rpc/error_details_pb.js";
 import type { KeyOperationEntry } from "../../gen/vivim/v1/identity_pb.js";
 import { TransactionBodySchema } from "../../gen/vivim/v1/transaction_pb.js";
 import { chain } from "../../node/clients.ts";
 import { parseCursor } from "../../node/cursor.ts";
+import { getOldestCursor } from "../../node/errors.ts";
 import { awaitProvable, proveCertified, verify } from "../../node/facts.ts";
 import { identities } from "../../node/identities.ts";
 import { findTransaction } from "../../protocol/block.ts";
 import { equal, frame, fromHex, sha256 } from "../../protocol/encoding.ts";
+import { getOperationKey, parseOperation } from "../../protocol/key-history.ts";
 import { parse } from "../bytes.ts";
-import { AGENT_MESSAGES_PURPOSE, getOperationKey, parseOperationSigningKey, usesMessages } from "./records.ts";
+import { AGENT_MESSAGES_PURPOSE, usesMessages } from "./records.ts";
 
 /** Bounds the listing of a node that never ends it. */
 const MAX_OPERATIONS = 10_000;
@@ -22,9 +22,9 @@ export async function proveFormerKey(person: string, key: string): Promise<{ isA
   try {
     return await proveDevice(person, key, "");
   } catch (error) {
-    const info = error instanceof ConnectError ? error.findDetails(ErrorInfoSchema)[0] : undefined;
-    if (info?.reason !== "CURSOR_TOO_OLD") throw error;
-    return (await proveDevice(person, key, `${info.metadata.oldestHeight}:0`)) ?? proveByPeers(person, key);
+    const oldest = getOldestCursor(error);
+    if (!oldest) throw error;
+    return (await proveDevice(person, key, oldest)) ?? proveByPeers(person, key);
   }
 }
 
@@ -42,7 +42,7 @@ async function wasSigningKey(person: string, key: string): Promise<boolean> {
   for await (const { signingKey, number } of listKeyOperations(person)) {
     if (signingKey !== key) continue;
     const { value } = await proveCertified(getOperationKey(person, number));
-    return value !== null && parseOperationSigningKey(value) === key;
+    return value !== null && parseOperation(value).signingKey === key;
   }
   return false;
 }

@@ -28,6 +28,19 @@ export function forgetShownUse(): void {
   shownUseMs = 0;
 }
 
+/** The state of a store that has not been used yet. */
+export function createInstallationState(): InstallationState {
+  return {
+    seed: randomBytes(32),
+    createdMs: Date.now(),
+    counter: 0n,
+    packages: [],
+    publishedAt: "",
+    archiveKeys: [],
+    hasNewKeys: false,
+  };
+}
+
 /** One operation's view of the installation. Each change is staged. */
 export class Installation {
   /** The public signature key of its leaves. */
@@ -48,15 +61,7 @@ export class Installation {
   /** Reads the installation, or begins one. */
   static async load(staging: Staging): Promise<Installation> {
     const database = await getDatabase();
-    const state = (await readRecord(database, "installation")) ?? {
-      seed: randomBytes(32),
-      createdMs: Date.now(),
-      counter: 0n,
-      packages: [],
-      publishedAt: "",
-      archiveKeys: [],
-      hasNewKeys: false,
-    };
+    const state = (await readRecord(database, "installation")) ?? createInstallationState();
     const installation = new Installation(staging, state, (await readRecord(database, "openers")) ?? []);
     if (state.packages.length === 0) await installation.#addPackage();
     return installation;

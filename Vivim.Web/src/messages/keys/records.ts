@@ -1,6 +1,6 @@
 // The parts of the state that only messages read: docs/spec/encoding.md#state.
-import { didKey, identifierOf } from "../../protocol/did.ts";
-import { concat, Reader, u32, utf8 } from "../../protocol/encoding.ts";
+import { identifierOf } from "../../protocol/did.ts";
+import { concat, Reader, utf8 } from "../../protocol/encoding.ts";
 import type { DeviceRecord } from "../../protocol/records.ts";
 
 /** The purpose of a person's device that takes part in private messages. */
@@ -17,28 +17,6 @@ export function usesMessages(
   return (
     (purpose === MESSAGES_PURPOSE || purpose === AGENT_MESSAGES_PURPOSE) && (lastHeight === 0n || lastHeight > height)
   );
-}
-
-/** Returns the did:keys that may replace the keys, from the value at `stateKey.identity`. */
-export function parseRotationKeys(identity: Uint8Array): string[] {
-  const reader = new Reader(identity);
-  reader.hash();
-  reader.u64();
-  return Array.from({ length: reader.u8() }, () => didKey(reader.raw(32)));
-}
-
-/** The state's key of one of a person's key operations. */
-export function getOperationKey(person: string, number: number): Uint8Array {
-  return concat(utf8("K"), identifierOf(person), u32(number));
-}
-
-/** Returns the signing key that a key operation has set. */
-export function parseOperationSigningKey(value: Uint8Array): string {
-  const reader = new Reader(value);
-  reader.u32();
-  reader.u32();
-  reader.u8();
-  return didKey(reader.raw(32));
 }
 
 /** The state's key of a person's endpoints. */

@@ -1,0 +1,41 @@
+import { type ReactNode, type SubmitEvent, useState } from "react";
+import { Button } from "../ui/button.tsx";
+import { Dialog, DialogFooter } from "../ui/dialog.tsx";
+import { Waiting } from "../ui/screen.tsx";
+import { takeAccountBack } from "./change.ts";
+import { CodeField } from "./CodeField.tsx";
+import { SignOutWarning } from "./SignOutWarning.tsx";
+import { useSending } from "./useSending.ts";
+
+/** Shuts a thief out with the recovery code, as `vivim id undo` and `vivim id recover` do. */
+export default function UndoDialog({ onClose }: { onClose: () => void }): ReactNode {
+  const [code, setCode] = useState("");
+  const { send, status } = useSending((listeners) => takeAccountBack(code, listeners));
+
+  function submit(event: SubmitEvent): void {
+    event.preventDefault();
+    if (!send.isPending) send.mutate();
+  }
+
+  return (
+    <Dialog
+      title="Take your account back"
+      description="Your recovery code undoes what other keys have done to your keys in the last 72 hours, and replaces the stolen key. It does not leave this browser, and stays valid."
+      onClose={onClose}
+    >
+      <form onSubmit={submit} className="grid grid-cols-1 gap-4">
+        <CodeField label="Recovery code" value={code} error={send.error} onChange={setCode} />
+        <SignOutWarning />
+        {send.isPending && <Waiting>{status || "Replacing your keys…"}</Waiting>}
+        <DialogFooter>
+          <Button variant="secondary" onClick={onClose}>
+            Cancel
+          </Button>
+          <Button type="submit" disabled={send.isPending}>
+            Take it back
+          </Button>
+        </DialogFooter>
+      </form>
+    </Dialog>
+  );
+}

@@ -1,0 +1,68 @@
+// A thief who has a browser's signing key. The command line cannot play this one: it always makes a new key.
+import { create, fromJsonString, toBinary, toJson } from "@bufbuild/protobuf";
+import { expect, type Page } from "@playwright/test";
+import { GetStatusResponseSchema } from "../../../src/gen/vivim/v1/chain_pb.js";
+import { GetAccountResponseSchema, GetIdentityResponseSchema } from "../../../src/gen/vivim/v1/identity_pb.js";
+import {
+  DevicePermission,
+  SignedTransactionSchema,
+  TransactionBodySchema,
+} from "../../../src/gen/vivim/v1/transaction_pb.js";
+import type { Action } from "../../../src/outbox/entry.ts";
+import { didKey, keyOf } from "../../../src/protocol/did.ts";
+import { frame } from "../../../src/protocol/encoding.ts";
+import { hashKeys } from "../../../src/protocol/key-history.ts";
+import { encodeConsent, newKey, signConsent } from "../../../src/protocol/signing.ts";
+import { readDid, readStored } from "../fixtures.ts";
+
+type Thief = { addDevice: (name: string) => Promise<void>; displaceCode: () => Promise<void> };
+
+/** Signs with the page's stored key, past the app. The account must have had no key operation. */
+export async function copyKey(page: Page): Promise<Thief> {
+  const read = async (path: string) => (await page.request.get(`/v1/${path}`)).text();
+  const readStatus = async () => fromJsonString(GetStatusResponseSchema, await read("status"));
+  const did = await readDid(page);
+  const { chainId } = await readStatus();
+  const keys = fromJsonString(GetIdentityResponseSchema, await read(`identities/${did}`));
+  const session = await readStored<{ key: { privateKey: CryptoKey } }>(page, "vivim", "session");
+
+  async function sign(message: Uint8Array): Promise<Uint8Array> {
+    const signature = await session.evaluate(
+      async ({ key }, bytes) => [
+        ...new Uint8Array(await crypto.subtle.sign("Ed25519", key.privateKey, Uint8Array.from(bytes))),
+      ],
+      [...message],
+    );
+    return Uint8Array.from(signature);
+  }
+
+  async function send(sender: string, action: Action): Promise<void> {
+    const { nonce } = fromJsonString(GetAccountResponseSchema, await read(`accounts/${sender}`));
+    const expiryHeight = (await readStatus()).height + 100n;
+    const body = toBinary(
+      TransactionBodySchema,
+      create(TransactionBodySchema, { chainId, sender, nonce, expiryHeight, action }),
+    );
+    const signature = await sign(frame("vivim/transaction/v1", chainId, body));
+    const transaction = create(SignedTransactionSchema, { body, signer: keyOf(keys.signingKey), signature });
+    const response = await page.request.post("/v1/transactions", {
+      data: toJson(SignedTransactionSchema, transaction),
+    });
+    expect(response.ok(), await response.text()).toBe(true);
+  }
+
+  return {
+    async addDevice(name) {
+      const key = await newKey();
+      const device = { key: didKey(key.publicKey), name, purpose: "app", permissions: [DevicePermission.POST] };
+      await send(did, { case: "addDevice", value: { device, consent: await signConsent(key, chainId, did) } });
+    },
+    async displaceCode() {
+      const { signingKey } = keys;
+      const rotationKeys = [didKey((await newKey()).publicKey), signingKey];
+      const consent = await sign(encodeConsent(chainId, did));
+      const value = { identity: did, previous: 0, previousKeys: hashKeys(keys), signingKey, rotationKeys, consent };
+      await send(signingKey, { case: "keyOperation", value });
+    },
+  };
+}

@@ -7,6 +7,7 @@ import { requireSession } from "../device/device.ts";
 import type { Message } from "../messages/events/view.ts";
 import { MAX_RESULTS, searchMessages } from "../messages/search.ts";
 import { getNodeTime } from "../node/clock.ts";
+import { concealBody } from "../posts/content-warning.ts";
 import { formatRecent } from "../text/format.ts";
 import { skipToMatch } from "../text/matcher.ts";
 import { excerpt } from "../text/plain.ts";
@@ -75,7 +76,10 @@ export function SearchResults({ conversations, query, onChoose }: ResultsProps):
 function Result({ message, words, onChoose }: { message: Message; words: string; onChoose?: () => void }): ReactNode {
   const { conversation, sender, content, attachments } = message;
   const roster = useConversations().data?.find(({ id }) => id === conversation)?.roster;
-  const text = excerpt(skipToMatch([content.text, ...attachments.map(({ name }) => name)].join(" "), words), 160);
+  const text = excerpt(
+    skipToMatch([concealBody(content.text), ...attachments.map(({ name }) => name)].join(" "), words),
+    160,
+  );
   const author = sender === requireSession().did ? "You" : <PersonName did={sender} />;
   return (
     <li>

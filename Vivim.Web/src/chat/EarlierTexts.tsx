@@ -1,5 +1,5 @@
 import type { ReactNode } from "react";
-import { RichText } from "../text/RichText.tsx";
+import { FoldedText } from "../posts/FoldedText.tsx";
 
 /** The mark of an edited message, which opens its earlier texts. */
 export function EarlierTexts({ texts }: { texts: string[] }): ReactNode {
@@ -9,7 +9,7 @@ export function EarlierTexts({ texts }: { texts: string[] }): ReactNode {
       <ol aria-label="Earlier texts" className="grid grid-cols-1 gap-1 border-s-2 ps-2 text-sm">
         {texts.map((text, index) => (
           <li key={index}>
-            <RichText text={text} />
+            <FoldedText text={text} />
           </li>
         ))}
       </ol>

@@ -1,16 +1,28 @@
 import { type ReactNode, useState } from "react";
+import { WarningInput } from "../compose/WarningInput.tsx";
+import { splitWarning, writeWarned } from "../posts/content-warning.ts";
 import { ConfirmDialog } from "../ui/confirm-dialog.tsx";
 import { Textarea } from "../ui/textarea.tsx";
 
-type Props = { text: string; description: string; onSave: (text: string) => Promise<unknown>; onClose: () => void };
+/** With `hasWarningField`, the content warning is edited apart from the rest. */
+type Props = {
+  text: string;
+  description: string;
+  hasWarningField?: boolean;
+  onSave: (text: string) => Promise<unknown>;
+  onClose: () => void;
+};
 
 /** Asks for the new text of a message. */
-export function EditDialog({ text, description, onSave, onClose }: Props): ReactNode {
-  const [edited, setEdited] = useState(text);
+export function EditDialog({ text, description, hasWarningField, onSave, onClose }: Props): ReactNode {
+  const initial = hasWarningField ? splitWarning(text) : { warning: "", body: text };
+  const [warning, setWarning] = useState(initial.warning);
+  const [body, setBody] = useState(initial.body);
 
   async function save(): Promise<void> {
+    const edited = writeWarned({ warning, body });
     if (!edited.trim()) throw new Error("The text is empty.");
-    if (edited !== text) await onSave(edited);
+    if (warning !== initial.warning || body !== initial.body) await onSave(edited);
   }
 
   return (
@@ -22,7 +34,8 @@ export function EditDialog({ text, description, onSave, onClose }: Props): React
       onConfirm={save}
       onClose={onClose}
     >
-      <Textarea aria-label="New text" value={edited} onChange={(event) => setEdited(event.target.value)} />
+      {hasWarningField && <WarningInput value={warning} onChange={setWarning} />}
+      <Textarea autoFocus aria-label="New text" value={body} onChange={(event) => setBody(event.target.value)} />
     </ConfirmDialog>
   );
 }

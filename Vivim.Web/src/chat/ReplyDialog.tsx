@@ -1,9 +1,11 @@
 import { type ReactNode, useState } from "react";
+import { WarningInput } from "../compose/WarningInput.tsx";
 import { requireSession } from "../device/device.ts";
 import { findCircle, forAnswer, isOfFriends } from "../messages/events/conversation.ts";
 import type { Message } from "../messages/events/view.ts";
 import { replyToPost } from "../messages/operations.ts";
 import { Mention } from "../people/Name.tsx";
+import { inheritWarning, writeWarned } from "../posts/content-warning.ts";
 import { ConfirmDialog } from "../ui/confirm-dialog.tsx";
 import { Textarea } from "../ui/textarea.tsx";
 import { toast } from "../ui/toast.tsx";
@@ -11,10 +13,12 @@ import { Parent } from "./conversation/MessageParts.tsx";
 
 /** Asks for a reply in a private post's thread, and says who will see it. */
 export function ReplyDialog({ parent, onClose }: { parent: Message; onClose: () => void }): ReactNode {
-  const [text, setText] = useState("");
+  const [warning, setWarning] = useState(() => inheritWarning(parent.content.text));
+  const [body, setBody] = useState("");
 
   async function send(): Promise<void> {
-    const { isDelayed } = await replyToPost(parent, text);
+    if (!body.trim()) throw new Error("The text is empty.");
+    const { isDelayed } = await replyToPost(parent, writeWarned({ warning, body }));
     if (isDelayed) toast("Your reply arrives later: a reader's operator cannot be reached now.", 10_000);
   }
 
@@ -28,7 +32,8 @@ export function ReplyDialog({ parent, onClose }: { parent: Message; onClose: () 
       onClose={onClose}
     >
       <Parent id={parent.id} />
-      <Textarea autoFocus aria-label="Your reply" value={text} onChange={(event) => setText(event.target.value)} />
+      <WarningInput value={warning} onChange={setWarning} />
+      <Textarea autoFocus aria-label="Your reply" value={body} onChange={(event) => setBody(event.target.value)} />
     </ConfirmDialog>
   );
 }

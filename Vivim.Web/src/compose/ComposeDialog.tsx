@@ -1,5 +1,5 @@
 import { useMutation } from "@tanstack/react-query";
-import { ImagePlus } from "lucide-react";
+import { EyeOff, ImagePlus } from "lucide-react";
 import { type ClipboardEvent, type DragEvent, type KeyboardEvent, type ReactNode, useState } from "react";
 import { AudienceSelect } from "../chat/AudienceSelect.tsx";
 import { requireSession } from "../device/device.ts";
@@ -12,6 +12,7 @@ import { QuotedPost } from "../posts/QuotedPost.tsx";
 import { MAX_ATTACHMENTS } from "../protocol/document.ts";
 import { ErrorAlert } from "../ui/alert.tsx";
 import { Button } from "../ui/button.tsx";
+import { cn } from "../ui/cn.ts";
 import { ConfirmDialog } from "../ui/confirm-dialog.tsx";
 import { Dialog } from "../ui/dialog.tsx";
 import { DraftPictures } from "./DraftPictures.tsx";
@@ -30,6 +31,7 @@ import {
   validateDraft,
 } from "./post-draft.ts";
 import { useSharedDraft } from "./useSharedDraft.ts";
+import { WarningInput } from "./WarningInput.tsx";
 
 const TEXTS = {
   new: { title: "New post", placeholder: "Share something", submit: "Post" },
@@ -49,6 +51,7 @@ function DraftDialog({ target, onClose }: Props): ReactNode {
   const draftKey = getDraftKey(target);
   const { draft, update, discard, hold, ...versions } = useSharedDraft(target);
   const [isDiscarding, setDiscarding] = useState(false);
+  const [isWarningOpen, setWarningOpen] = useState(false);
   const attach = useMutation({
     mutationFn: (files: File[]) => addPictures(files, draftKey, update),
     scope: { id: draftKey },
@@ -64,12 +67,25 @@ function DraftDialog({ target, onClose }: Props): ReactNode {
   const problem = validateDraft(draft);
   const isEmpty = isEmptyPost(target, draft);
   const hasInput = draft.text !== "" || draft.pictures.length > 0;
+  const showsWarning = isWarningOpen || draft.warning !== "";
+  const warningAction = showsWarning ? "Remove the content warning" : "Add a content warning";
   const hasAudience = draft.audience !== NO_AUDIENCE;
   const canSubmit = !isEmpty && hasAudience && !problem && !attach.isPending && !submit.isPending && !isDiscarding;
 
   function finish(): void {
     discard();
     onClose();
+  }
+
+  function changeWarning(warning: string): void {
+    // The field must not vanish with its last letter.
+    setWarningOpen(true);
+    update({ warning });
+  }
+
+  function toggleWarning(): void {
+    setWarningOpen(!showsWarning);
+    if (draft.warning) update({ warning: "" });
   }
 
   function handleKeyDown(event: KeyboardEvent): void {
@@ -97,6 +113,7 @@ function DraftDialog({ target, onClose }: Props): ReactNode {
       onDragOver={(event) => event.preventDefault()}
     >
       {target.kind === "reply" && <ReferencedPost id={target.post.id} />}
+      {showsWarning && <WarningInput autoFocus={isWarningOpen} value={draft.warning} onChange={changeWarning} />}
       <div className="flex gap-3">
         <Avatar did={requireSession().did} />
         <MentionTextarea value={draft} placeholder={texts.placeholder} onChange={update} />
@@ -124,7 +141,7 @@ function DraftDialog({ target, onClose }: Props): ReactNode {
       </div>
       {target.kind === "quote" && <ReferencedPost id={target.post.id} />}
       <ErrorAlert error={problem ?? submit.error ?? attach.error} />
-      <div className="-mx-5 flex items-center gap-3 border-t ps-3 pe-4 pt-3">
+      <div className="-mx-5 flex flex-wrap items-center justify-end gap-x-2 gap-y-1 border-t ps-3 pe-4 pt-3">
         <div className="flex grow items-center gap-1">
           <PictureInput
             multiple
@@ -137,6 +154,16 @@ function DraftDialog({ target, onClose }: Props): ReactNode {
           >
             <ImagePlus />
           </PictureInput>
+          <Button
+            variant="ghost"
+            size="icon"
+            className={cn("text-primary", showsWarning && "bg-accent")}
+            aria-label={warningAction}
+            title={warningAction}
+            onClick={toggleWarning}
+          >
+            <EyeOff />
+          </Button>
           {hasInput && (
             <Button variant="ghost" size="sm" className="px-2.5" onClick={() => setDiscarding(true)}>
               Discard

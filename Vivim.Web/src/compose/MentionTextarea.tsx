@@ -87,6 +87,7 @@ export function MentionTextarea({ value, placeholder, onChange }: Props): ReactN
     <div className="relative min-h-24 min-w-0 grow">
       <textarea
         ref={textarea}
+        autoFocus
         dir="auto"
         rows={4}
         aria-label="Post text"

@@ -7,19 +7,23 @@ import { throwLoadError } from "../node/errors.ts";
 import { enqueue } from "../outbox/outbox.ts";
 import { getCachedName } from "../people/queries.ts";
 import { getExtension } from "../pictures/formats.ts";
+import { inheritWarning, joinWarning, splitWarning, validateWarning } from "../posts/content-warning.ts";
 import { MAX_ALT_BYTES, MAX_TEXT_BYTES } from "../protocol/document.ts";
 import { fromHex, utf8 } from "../protocol/encoding.ts";
 import { pluralize } from "../text/format.ts";
 import { decodeMentions, type EditableText, encodeMentions, listMentions } from "../text/mentions.ts";
-import { cleanText } from "../text/plain.ts";
+import { cleanName, cleanText } from "../text/plain.ts";
 import { toast } from "../ui/toast.tsx";
 import { type DraftPicture, loadPicture } from "./drafts.ts";
 
 /** What the composer is open for. */
 export type ComposeTarget = { kind: "new" } | { kind: "reply" | "quote" | "edit"; post: FeedPost };
 
+/** The body of a post as its writer sees it, and its content warning. */
+export type DraftText = EditableText & { warning: string };
+
 /** A post as it is being written. Its audience is "public", "friends", or a circle's conversation. */
-export type PostDraft = EditableText & { pictures: DraftPicture[]; audience: string };
+export type PostDraft = DraftText & { pictures: DraftPicture[]; audience: string };
 
 /** The audience of a text from another device, until the user chooses one. */
 export const NO_AUDIENCE = "none";
@@ -31,21 +35,25 @@ export function getDraftKey(target: ComposeTarget): string {
   return target.kind === "new" ? "new" : `${target.kind}/${target.post.id}`;
 }
 
-/** An empty draft, or for an edit the post as it is. */
+/** An empty draft, which for a reply has its parent's warning. For an edit, it is the post as it is. */
 export function createDraft(target: ComposeTarget): PostDraft {
-  if (target.kind !== "edit") return { text: "", mentions: {}, pictures: [], audience: "public" };
-  return { ...decodeMentions(target.post.text, getCachedName), pictures: target.post.attachments, audience: "public" };
+  if (target.kind !== "edit") {
+    const warning = target.kind === "reply" ? inheritWarning(target.post.text) : "";
+    return { text: "", mentions: {}, warning, pictures: [], audience: "public" };
+  }
+  const { warning, body } = splitWarning(target.post.text);
+  return { ...decodeMentions(body, getCachedName), warning, pictures: target.post.attachments, audience: "public" };
 }
 
 /** The text as it will be published. */
 export function getFinalText(draft: PostDraft): string {
-  return cleanText(encodeMentions(draft));
+  return joinWarning({ warning: cleanName(draft.warning), body: cleanText(encodeMentions(draft)) });
 }
 
-/** Whether the post would show nothing: no visible text, no attachment and no quote. */
+/** Whether the post would show nothing but a warning: no visible text, no attachment and no quote. */
 export function isEmptyPost(target: ComposeTarget, draft: PostDraft): boolean {
   const hasQuote = target.kind === "quote" || (target.kind === "edit" && target.post.quote !== "");
-  return !getFinalText(draft) && draft.pictures.length === 0 && !hasQuote;
+  return !cleanText(draft.text) && draft.pictures.length === 0 && !hasQuote;
 }
 
 /** Says why a draft cannot be published, if it breaks a limit. */
@@ -58,7 +66,7 @@ export function validateDraft(draft: PostDraft): string | undefined {
     const altExcess = utf8(cleanText(alt)).length - MAX_ALT_BYTES;
     if (altExcess > 0) return `The alt text of picture ${index + 1} is ${pluralize(altExcess, "byte")} too long.`;
   }
-  return undefined;
+  return validateWarning(draft.warning);
 }
 
 /** Puts a valid draft in the outbox. */

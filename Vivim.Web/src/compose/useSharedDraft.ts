@@ -2,11 +2,19 @@
 import { useEffect, useEffectEvent, useRef, useState } from "react";
 import { subscribe } from "../device/tabs.ts";
 import { getCachedName } from "../people/queries.ts";
+import { splitWarning } from "../posts/content-warning.ts";
 import { requestSync } from "../sync/background.ts";
 import { followDraft, isShared, saveDraft, toSharedText, type Versions } from "../sync/drafts.ts";
-import { decodeMentions, type EditableText } from "../text/mentions.ts";
+import { decodeMentions } from "../text/mentions.ts";
 import { type DraftState, readDraft, useDraft } from "./drafts.ts";
-import { type ComposeTarget, createDraft, getDraftKey, NO_AUDIENCE, type PostDraft } from "./post-draft.ts";
+import {
+  type ComposeTarget,
+  createDraft,
+  type DraftText,
+  getDraftKey,
+  NO_AUDIENCE,
+  type PostDraft,
+} from "./post-draft.ts";
 
 /** `others` are the texts that compete with the draft's own. */
 export type SharedDraft = DraftState<PostDraft> & {
@@ -36,7 +44,10 @@ export function useSharedDraft(target: ComposeTarget): SharedDraft {
   function toFields(shared: string, current: PostDraft): Partial<PostDraft> {
     const isBlank = !shared && current.pictures.length === 0;
     const kept = isBlank && current.audience === NO_AUDIENCE ? "public" : current.audience;
-    return { ...toEditable(shared), audience: shared && target.kind === "new" ? NO_AUDIENCE : kept };
+    return {
+      ...(shared ? toEditable(shared) : { text: "", warning: createDraft(target).warning }),
+      audience: shared && target.kind === "new" ? NO_AUDIENCE : kept,
+    };
   }
 
   const follow = useEffectEvent(({ texts, base, isCurrent }: Versions) => {
@@ -70,7 +81,7 @@ export function useSharedDraft(target: ComposeTarget): SharedDraft {
     others,
     update(change) {
       update(change);
-      if (!("text" in change) || !isShared(key)) return;
+      if (!("text" in change || "warning" in change) || !isShared(key)) return;
       isHeld.current = true;
       clearTimeout(pause.current);
       pause.current = window.setTimeout(() => share(key), PAUSE_MS);
@@ -102,8 +113,12 @@ function share(key: string, dropped?: string[]): void {
   void requestSync();
 }
 
-/** Shows mentions by name, unless that would change the text and so count as an edit. */
-function toEditable(shared: string): EditableText {
-  const named = decodeMentions(shared, getCachedName);
-  return toSharedText(named) === shared ? named : { text: shared, mentions: {} };
+/** Shows the warning in its field and mentions by name, unless that would change the text and so count as an edit. */
+function toEditable(shared: string): DraftText {
+  const { warning, body } = splitWarning(shared);
+  const forms = [
+    { ...decodeMentions(body, getCachedName), warning },
+    { text: body, mentions: {}, warning },
+  ];
+  return forms.find((form) => toSharedText(form) === shared) ?? { text: shared, mentions: {}, warning: "" };
 }

@@ -2,6 +2,7 @@ import { useQuery } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import { prove } from "../node/facts.ts";
 import { download } from "../node/files.ts";
+import { concealBody } from "../posts/content-warning.ts";
 import { usePost } from "../posts/queries.ts";
 import { QuotedPost } from "../posts/QuotedPost.tsx";
 import { MAX_DOCUMENT_BYTES, parseDocument } from "../protocol/document.ts";
@@ -20,7 +21,7 @@ export function LabeledPost({ id }: { id: string }): ReactNode {
     <div className="overflow-hidden rounded-xl border p-3">
       <p className="text-sm text-muted-foreground">This operator hides it:</p>
       <p dir="auto" className="wrap-anywhere">
-        {excerpt(text, EXCERPT_LENGTH)}
+        {excerpt(concealBody(text), EXCERPT_LENGTH)}
       </p>
     </div>
   );

@@ -1,7 +1,7 @@
 import { CheckCheck } from "lucide-react";
 import type { ReactNode } from "react";
 import { Page } from "../app/Page.tsx";
-import { RichText } from "../text/RichText.tsx";
+import { FoldedText } from "../posts/FoldedText.tsx";
 import { EmptyState } from "../ui/list.tsx";
 import { EntryStatus } from "./EntryStatus.tsx";
 import { useOutbox } from "./pending.ts";
@@ -20,7 +20,7 @@ export function OutboxPage(): ReactNode {
         {entries.map((pending) => (
           <li key={pending.id} className="grid grid-cols-1 gap-1.5 border-b px-4 pt-3 pb-2">
             <h2 className="overflow-hidden font-semibold">{pending.entry.summary}</h2>
-            <RichText text={pending.entry.content?.text ?? ""} />
+            <FoldedText text={pending.entry.content?.text ?? ""} />
             <EntryStatus pending={pending} />
           </li>
         ))}

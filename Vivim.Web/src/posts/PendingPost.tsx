@@ -6,8 +6,8 @@ import { AvatarLink } from "../people/Avatar.tsx";
 import { NameLink } from "../people/Name.tsx";
 import { Attachments } from "../pictures/Attachments.tsx";
 import { toHex } from "../protocol/encoding.ts";
-import { RichText } from "../text/RichText.tsx";
 import { cn } from "../ui/cn.ts";
+import { FoldedText } from "./FoldedText.tsx";
 import type { PostRef } from "./queries.ts";
 import { QuotedPost } from "./QuotedPost.tsx";
 
@@ -35,9 +35,10 @@ export function PendingPost({ pending, isInThread }: { pending: UnsentPost; isIn
           <NameLink did={did} />
         </div>
         <div className="mb-1.5 grid grid-cols-1 gap-2">
-          <RichText text={text} />
-          <Attachments attachments={attachments} />
-          {pending.quote && <QuotedPost id={pending.quote} />}
+          <FoldedText text={text}>
+            <Attachments attachments={attachments} />
+            {pending.quote && <QuotedPost id={pending.quote} />}
+          </FoldedText>
         </div>
         <EntryStatus pending={pending} />
       </div>

@@ -13,6 +13,7 @@ import { copyText } from "../ui/clipboard.ts";
 import { ConfirmDialog } from "../ui/confirm-dialog.tsx";
 import { DropdownMenu, DropdownMenuItem } from "../ui/dropdown-menu.tsx";
 import { ActionButton } from "./ActionButton.tsx";
+import { concealBody } from "./content-warning.ts";
 
 type Props = { post: FeedPost; canAct: boolean; canEdit: boolean };
 
@@ -21,7 +22,10 @@ export function PostMenu({ post, canAct, canEdit }: Props): ReactNode {
   const [dialog, setDialog] = useState<"delete" | "report">();
   const close = () => setDialog(undefined);
   const remove = () =>
-    enqueue(`Delete “${isolate(excerpt(post.text))}”`, { case: "deletePost", value: { post: fromHex(post.id) } });
+    enqueue(`Delete “${isolate(excerpt(concealBody(post.text)))}”`, {
+      case: "deletePost",
+      value: { post: fromHex(post.id) },
+    });
   return (
     <>
       <DropdownMenu

@@ -1,6 +1,5 @@
 // What a post in a feed and a quoted post have in common.
-import { EyeOff } from "lucide-react";
-import { type MouseEvent, type ReactNode, useState } from "react";
+import type { MouseEvent, ReactNode } from "react";
 import { Link } from "wouter";
 import { navigate } from "wouter/use-browser-location";
 import type { Content } from "../device/database.ts";
@@ -13,7 +12,8 @@ import { formatAge, formatDateTime } from "../text/format.ts";
 import { excerpt } from "../text/plain.ts";
 import { RichText } from "../text/RichText.tsx";
 import { Alert } from "../ui/alert.tsx";
-import { Button } from "../ui/button.tsx";
+import { splitWarning } from "./content-warning.ts";
+import { Fold } from "./Fold.tsx";
 import type { Verification } from "./verification.ts";
 
 const clock = createStore(Date.now());
@@ -81,9 +81,8 @@ type BodyProps = {
   children?: ReactNode;
 };
 
-/** A post's text and files, followed by `children`. A wrong post shows none of them, and a labeled one asks first. */
+/** A post's text and files, followed by `children`. A wrong post shows none of them, and one with a warning asks first. */
 export function PostBody({ post, verification, edit, textClassName, children }: BodyProps): ReactNode {
-  const [isRevealed, setRevealed] = useState(false);
   if (verification.state === "wrong")
     return (
       <Alert variant="destructive" role="note">
@@ -92,34 +91,24 @@ export function PostBody({ post, verification, edit, textClassName, children }: 
     );
   if (post.missing)
     return <p className="text-muted-foreground italic">This node has not received the text of this post yet.</p>;
-  if (post.warnings.length > 0 && !isRevealed) {
-    return (
-      <div className="flex items-center gap-2 rounded-xl bg-muted p-2 ps-3 text-sm">
-        <EyeOff className="size-4 shrink-0" />
-        <span className="min-w-0 grow">
-          Labeled <bdi>{excerpt(post.warnings.join(", "))}</bdi>
-        </span>
-        <Button size="sm" variant="outline" onClick={() => setRevealed(true)}>
-          Show
-        </Button>
-      </div>
-    );
-  }
   const { text, attachments } = edit ?? post;
-  const otherMentions = post.mentions.filter((did) => !text.includes(did));
+  const { warning, body } = splitWarning(text);
+  const otherMentions = post.mentions.filter((did) => !body.includes(did));
   return (
-    <div className="grid grid-cols-1 gap-2">
-      <RichText text={text} language={post.language} className={textClassName} />
-      {otherMentions.length > 0 && (
-        <div className="flex flex-wrap gap-x-2 overflow-hidden text-sm">
-          {otherMentions.map((did, index) => (
-            <Mention key={index} did={did} />
-          ))}
-        </div>
-      )}
-      <Attachments attachments={attachments} />
-      {children}
-    </div>
+    <Fold warning={warning} labels={post.warnings}>
+      <div className="grid grid-cols-1 gap-2">
+        <RichText text={body} language={post.language} className={textClassName} />
+        {otherMentions.length > 0 && (
+          <div className="flex flex-wrap gap-x-2 overflow-hidden text-sm">
+            {otherMentions.map((did, index) => (
+              <Mention key={index} did={did} />
+            ))}
+          </div>
+        )}
+        <Attachments attachments={attachments} />
+        {children}
+      </div>
+    </Fold>
   );
 }
 

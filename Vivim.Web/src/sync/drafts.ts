@@ -1,7 +1,9 @@
 // Joins the composer's drafts in localStorage to the document "drafts". Beside each draft lies its base: the text that
 // it last gave to the replica, or took from it. A draft that differs from its base has changes that the replica lacks.
 import { listDraftKeys, readDraft } from "../compose/drafts.ts";
-import { type EditableText, encodeMentions } from "../text/mentions.ts";
+import type { DraftText } from "../compose/post-draft.ts";
+import { joinWarning } from "../posts/content-warning.ts";
+import { encodeMentions } from "../text/mentions.ts";
 import { listValues } from "./register.ts";
 import { readEntry, writeEntry } from "./replica.ts";
 
@@ -13,17 +15,19 @@ const BASE = "draft-base/";
 
 const toName = (key: string) => key.replace("/", ":");
 const readBase = (key: string) => localStorage.getItem(BASE + key) ?? "";
-const readText = (key: string) => toSharedText({ text: "", mentions: {}, ...readDraft(key) });
+const readText = (key: string) => toSharedText({ text: "", mentions: {}, warning: "", ...readDraft(key) });
 const inTurn = (work: () => Promise<void>) => navigator.locks.request("drafts", work);
 
 /** Whether a draft reaches other devices. That of an edit begins as the post's text, and stays here. */
 export const isShared = (key: string): boolean => /^(new|(reply|quote)\/[0-9a-f]{64})$/.test(key);
 
-/** The text as other devices get it: with DIDs for mentions, and without what Protobuf would not give back. */
-export function toSharedText(draft: EditableText): string {
-  return encodeMentions(draft)
-    .toWellFormed()
-    .replace(/^\uFEFF+/, "");
+/**
+ * The text as other devices get it: with its warning, with DIDs for mentions, and without what Protobuf would not give
+ * back. A warning alone is no draft, since each reply may begin with one.
+ */
+export function toSharedText(draft: DraftText): string {
+  const body = encodeMentions(draft);
+  return (body && joinWarning({ warning: draft.warning, body })).toWellFormed().replace(/^\uFEFF+/, "");
 }
 
 /** Makes a draft's changes a pending edit, which also replaces the versions that the user has `dropped`. */

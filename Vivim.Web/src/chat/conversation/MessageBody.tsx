@@ -4,6 +4,9 @@ import { type ReactNode, useState } from "react";
 import { MessageType, type MessageTool, type SharedMessage } from "../../gen/vivim/v1/message_pb.js";
 import type { Message } from "../../messages/events/view.ts";
 import { Name } from "../../people/Name.tsx";
+import { splitWarning } from "../../posts/content-warning.ts";
+import { Fold } from "../../posts/Fold.tsx";
+import { FoldedText } from "../../posts/FoldedText.tsx";
 import { pluralize } from "../../text/format.ts";
 import { excerpt, neutralizeBidi } from "../../text/plain.ts";
 import { RichText } from "../../text/RichText.tsx";
@@ -18,6 +21,8 @@ type Props = { message: Message; translation?: string; canVote?: boolean };
 export function MessageBody({ message, translation, canVote = false }: Props): ReactNode {
   const { content, metadata, attachments, poll, shared } = message;
   if (message.isDeleted) return <p className="text-muted-foreground italic">This message is deleted.</p>;
+  // A reply to a private post is a message like any other, so any message can have a warning.
+  const { warning, body } = splitWarning(content.text);
   const { prompt, cost_micros: cost } = metadata ?? {};
   return (
     <div className="grid grid-cols-1 justify-items-start gap-1">
@@ -28,26 +33,24 @@ export function MessageBody({ message, translation, canVote = false }: Props): R
           {typeof cost === "number" && formatDollars(cost)}
         </p>
       )}
-      {attachments.length > 0 && <EncryptedFiles files={attachments} />}
-      <Text message={message} translation={translation} />
-      {content.tool && <Tool tool={content.tool} isResult={message.type === MessageType.TOOL_RESULT} />}
-      {poll && <PollView message={message} poll={poll} canVote={canVote} />}
-      {shared.length > 0 && <Shared quotes={shared} />}
+      <Fold warning={warning}>
+        {attachments.length > 0 && <EncryptedFiles files={attachments} />}
+        <Text text={body} language={content.language} translation={translation && splitWarning(translation).body} />
+        {content.tool && <Tool tool={content.tool} isResult={message.type === MessageType.TOOL_RESULT} />}
+        {poll && <PollView message={message} poll={poll} canVote={canVote} />}
+        {shared.length > 0 && <Shared quotes={shared} />}
+      </Fold>
     </div>
   );
 }
 
-function Text({ message: { content }, translation }: Props): ReactNode {
+function Text({ text, language, translation }: { text: string; language: string; translation?: string }): ReactNode {
   const [showsOriginal, setShowsOriginal] = useState(false);
-  const isTranslated = translation !== undefined && translation !== content.text;
-  if (!content.text) return null;
+  const isTranslated = translation !== undefined && translation !== text;
+  if (!text) return null;
   return (
     <div className="max-w-full">
-      {isTranslated && !showsOriginal ? (
-        <RichText text={translation} />
-      ) : (
-        <RichText text={content.text} language={content.language} />
-      )}
+      {isTranslated && !showsOriginal ? <RichText text={translation} /> : <RichText text={text} language={language} />}
       {isTranslated && (
         <button
           type="button"
@@ -84,7 +87,7 @@ function Shared({ quotes }: { quotes: SharedMessage[] }): ReactNode {
         {quotes.map(({ author, ai, text }, index) => (
           <li key={index} className="border-s-2 ps-2">
             <div className="flex items-center gap-2 text-sm">{ai ? <AiBadge name={ai} /> : <Name did={author} />}</div>
-            <RichText text={text} />
+            <FoldedText text={text} />
           </li>
         ))}
       </ol>

@@ -130,6 +130,7 @@ export function MessageMenu({ message, options, onReply, open, onOpenChange, cla
       {dialog === "edit" && (
         <EditDialog
           text={message.content.text}
+          hasWarningField={message.isPost || message.threadId !== ""}
           description="Its readers keep the earlier text."
           onSave={(text) => editMessage(message, text)}
           onClose={onClose}

@@ -1,5 +1,6 @@
 import { DeliveryState, GapState, type MessageDelivery, MessageType } from "../../gen/vivim/v1/message_pb.js";
 import type { Message } from "../../messages/events/view.ts";
+import { concealBody } from "../../posts/content-warning.ts";
 import { excerpt } from "../../text/plain.ts";
 
 const NOUNS: Partial<Record<MessageType, string>> = {
@@ -20,7 +21,7 @@ export function describeMessage({ type, content, isDeleted, gap, metadata }: Mes
   if (gap) return gap === GapState.LOST ? "A message is missing" : "A message cannot be read yet";
   if (isDeleted) return "Deleted message";
   const change = type === MessageType.SYSTEM && CHANGES[`${metadata?.action}`];
-  return `${content.ai && "AI: "}${excerpt(content.text) || change || (NOUNS[type] ?? "")}`;
+  return `${content.ai && "AI: "}${excerpt(concealBody(content.text)) || change || (NOUNS[type] ?? "")}`;
 }
 
 /** How far one of the user's messages has come. */

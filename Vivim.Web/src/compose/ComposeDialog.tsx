@@ -3,10 +3,10 @@ import { EyeOff, ImagePlus } from "lucide-react";
 import { type ClipboardEvent, type DragEvent, type KeyboardEvent, type ReactNode, useState } from "react";
 import { AudienceSelect } from "../chat/AudienceSelect.tsx";
 import { requireSession } from "../device/device.ts";
+import { prepareAttachment } from "../media/prepare.ts";
 import { describeError } from "../node/errors.ts";
 import { Avatar } from "../people/Avatar.tsx";
 import { PictureInput } from "../pictures/PictureInput.tsx";
-import { PICTURE_SIDE, preparePicture } from "../pictures/prepare.ts";
 import { listTransferredFiles } from "../pictures/transfer.ts";
 import { QuotedPost } from "../posts/QuotedPost.tsx";
 import { MAX_ATTACHMENTS } from "../protocol/document.ts";
@@ -69,6 +69,8 @@ function DraftDialog({ target, onClose }: Props): ReactNode {
   const hasInput = draft.text !== "" || draft.pictures.length > 0;
   const showsWarning = isWarningOpen || draft.warning !== "";
   const warningAction = showsWarning ? "Remove the content warning" : "Add a content warning";
+  const added = draft.pictures.filter(({ storageKey }) => storageKey);
+  const isCleaned = added.length > 0 && !added.some(({ mayHaveMetadata }) => mayHaveMetadata);
   const hasAudience = draft.audience !== NO_AUDIENCE;
   const canSubmit = !isEmpty && hasAudience && !problem && !attach.isPending && !submit.isPending && !isDiscarding;
 
@@ -130,13 +132,13 @@ function DraftDialog({ target, onClose }: Props): ReactNode {
       <OtherVersions {...versions} />
       <DraftPictures pictures={draft.pictures} onChange={(pictures) => update({ pictures })} />
       <div role="status" className="text-xs text-muted-foreground">
-        {isEmpty && (hasInput || target.kind === "edit") && <p>A post needs a visible text or a picture.</p>}
+        {isEmpty && (hasInput || target.kind === "edit") && <p>A post needs a visible text, a picture or a video.</p>}
         {!hasAudience && <p>This draft comes from another device. Choose who can read it.</p>}
         {hasAudience && draft.audience !== "public" && (
           <p>This post is encrypted. Only its present audience can read it.</p>
         )}
-        {attach.isPending && <p>Preparing pictures…</p>}
-        {draft.pictures.some(({ storageKey }) => storageKey) && <p>Location and camera data have been removed.</p>}
+        {attach.isPending && <p>Preparing files…</p>}
+        {isCleaned && <p>Location and camera data have been removed.</p>}
         {target.kind === "edit" && <p>Earlier versions stay public. New mentions notify nobody.</p>}
       </div>
       {target.kind === "quote" && <ReferencedPost id={target.post.id} />}
@@ -148,8 +150,9 @@ function DraftDialog({ target, onClose }: Props): ReactNode {
             variant="ghost"
             size="icon"
             className="text-primary"
-            aria-label="Add pictures"
-            title="Add pictures"
+            accept="image/*,video/mp4,video/quicktime"
+            aria-label="Add pictures or videos"
+            title="Add pictures or videos"
             onPick={attach.mutate}
           >
             <ImagePlus />
@@ -178,7 +181,7 @@ function DraftDialog({ target, onClose }: Props): ReactNode {
       {isDiscarding && (
         <ConfirmDialog
           title="Discard this draft?"
-          description="Its text and pictures are deleted, also on your other devices. To keep it for later, just close the composer."
+          description="Its text and files are deleted, also on your other devices. To keep it for later, just close the composer."
           confirmLabel="Discard"
           onConfirm={async () => finish()}
           onClose={() => setDiscarding(false)}
@@ -203,13 +206,13 @@ function leaveEscapeToPicker(event: Event): void {
 /** Adds every file that it can, and then throws if any was refused. */
 async function addPictures(files: File[], draftKey: string, update: DraftState<PostDraft>["update"]): Promise<void> {
   const problems = new Set<string>();
-  const tooMany = `A post can have at most ${MAX_ATTACHMENTS} pictures.`;
+  const tooMany = `A post can have at most ${MAX_ATTACHMENTS} pictures and videos.`;
   for (const file of files) {
     try {
-      const picture = await storePicture(draftKey, await preparePicture(file, PICTURE_SIDE));
+      const picture = await storePicture(draftKey, await prepareAttachment(file));
       update(({ pictures }) => {
         if (pictures.length >= MAX_ATTACHMENTS) throw new Error(tooMany);
-        if (pictures.some(({ cid }) => cid === picture.cid)) throw new Error("That picture is already attached.");
+        if (pictures.some(({ cid }) => cid === picture.cid)) throw new Error("That file is already attached.");
         return { pictures: [...pictures, picture] };
       });
     } catch (error) {

@@ -1,36 +1,49 @@
 import { useQuery } from "@tanstack/react-query";
 import { File, X } from "lucide-react";
 import { type ReactNode, useState } from "react";
-import { isPicture } from "../pictures/formats.ts";
+import { useBlobSource } from "../pictures/blob-source.ts";
+import { getPlayer, isPicture, nameFile } from "../pictures/formats.ts";
 import { Picture } from "../pictures/Picture.tsx";
+import { Alert } from "../ui/alert.tsx";
 import { Button } from "../ui/button.tsx";
 import { Textarea } from "../ui/textarea.tsx";
-import { type DraftPicture, loadPicture } from "./drafts.ts";
+import { deletePicture, type DraftPicture, loadPicture } from "./drafts.ts";
 
 type Props = { pictures: DraftPicture[]; onChange: (pictures: DraftPicture[]) => void };
 
-/** The pictures of a draft, each with its alt text. */
+/** The pictures and videos of a draft, each with its alt text. */
 export function DraftPictures({ pictures, onChange }: Props): ReactNode {
+  function remove(picture: DraftPicture): void {
+    onChange(pictures.filter((other) => other !== picture));
+    deletePicture(picture).catch(console.warn);
+  }
+
   return pictures.map((picture, index) => (
-    <div key={picture.cid} className="flex items-start gap-2">
+    <div key={picture.cid} className="flex flex-wrap items-start gap-2">
       <div className="flex size-20 shrink-0 items-center justify-center overflow-hidden rounded-xl border">
         <DraftThumbnail picture={picture} />
       </div>
       <Textarea
-        aria-label={`Alt text for picture ${index + 1}`}
+        aria-label={`Alt text for ${nameFile(picture)} ${index + 1}`}
         placeholder="Alt text: describe it for people who cannot see it"
-        className="min-h-20 sm:text-sm"
+        className="min-h-20 flex-1 sm:text-sm"
         value={picture.alt}
         onChange={({ target }) => onChange(pictures.with(index, { ...picture, alt: target.value }))}
       />
       <Button
         variant="ghost"
         size="icon"
-        aria-label={`Remove picture ${index + 1}`}
-        onClick={() => onChange(pictures.toSpliced(index, 1))}
+        aria-label={`Remove ${nameFile(picture)} ${index + 1}`}
+        onClick={() => remove(picture)}
       >
         <X />
       </Button>
+      {picture.mayHaveMetadata && (
+        <Alert variant="warning" role="alert" className="w-full">
+          This video has a track that the app cannot clean, such as subtitles or a camera’s data. It may reveal where
+          you were.
+        </Alert>
+      )}
     </div>
   ));
 }
@@ -43,6 +56,7 @@ export function DraftThumbnail({ picture }: { picture: DraftPicture }): ReactNod
     gcTime: 0,
   });
   const [unsupportedCid, setUnsupportedCid] = useState<string>();
+  if (data?.file && getPlayer(picture.mediaType) === "video") return <VideoThumbnail file={data.file} />;
   if (!isPicture(picture) || picture.cid === unsupportedCid) return <File />;
   return (
     data && (
@@ -53,4 +67,8 @@ export function DraftThumbnail({ picture }: { picture: DraftPicture }): ReactNod
       />
     )
   );
+}
+
+function VideoThumbnail({ file }: { file: Blob }): ReactNode {
+  return <video ref={useBlobSource(file)} aria-label="Preview" muted playsInline className="size-full object-cover" />;
 }

@@ -2,10 +2,11 @@
 // keystroke. Pictures are too large for it, and lie in IndexedDB.
 import { useRef, useState } from "react";
 import { type Attachment, openDatabase } from "../device/database.ts";
+import type { PreparedFile } from "../media/prepare.ts";
 import { toast } from "../ui/toast.tsx";
 
-/** A picture without `storageKey` is already on the node. */
-export type DraftPicture = Omit<Attachment, "file"> & { storageKey?: string };
+/** A picture or a video. One without `storageKey` is already on the node. */
+export type DraftPicture = Omit<PreparedFile, "file"> & { storageKey?: string };
 
 type Change<T> = Partial<T> | ((current: T) => Partial<T>);
 
@@ -40,13 +41,12 @@ export function useDraft<T extends object>(key: string, createInitial: () => T):
 }
 
 /** Keeps a picture until its draft is discarded. */
-export async function storePicture(
-  draftKey: string,
-  { file, ...picture }: Required<Attachment>,
-): Promise<DraftPicture> {
+export async function storePicture(draftKey: string, { file, ...picture }: PreparedFile): Promise<DraftPicture> {
   const storageKey = `${draftKey}/${picture.cid}`;
   const database = await openDatabase();
-  await database.put("pictures", file, storageKey);
+  await database.put("pictures", file, storageKey).catch((cause: unknown) => {
+    throw new Error("This browser has no room to keep the file.", { cause });
+  });
   return { ...picture, storageKey };
 }
 
@@ -55,8 +55,13 @@ export async function loadPicture({ storageKey, ...picture }: DraftPicture): Pro
   if (!storageKey) return picture;
   const database = await openDatabase();
   const file = await database.get("pictures", storageKey);
-  if (!file) throw new Error("A picture is no longer stored in this browser. Remove it, and add it again.");
+  if (!file) throw new Error("A file is no longer stored in this browser. Remove it, and add it again.");
   return { ...picture, file };
+}
+
+/** Frees the room of a file that has left its draft. */
+export async function deletePicture({ storageKey }: DraftPicture): Promise<void> {
+  if (storageKey) await (await openDatabase()).delete("pictures", storageKey);
 }
 
 async function deletePictures(draftKey: string): Promise<void> {

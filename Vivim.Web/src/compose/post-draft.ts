@@ -6,7 +6,7 @@ import { ofFriends } from "../messages/events/conversation.ts";
 import { throwLoadError } from "../node/errors.ts";
 import { enqueue } from "../outbox/outbox.ts";
 import { getCachedName } from "../people/queries.ts";
-import { getExtension } from "../pictures/formats.ts";
+import { getExtension, nameFile } from "../pictures/formats.ts";
 import { inheritWarning, joinWarning, splitWarning, validateWarning } from "../posts/content-warning.ts";
 import { MAX_ALT_BYTES, MAX_TEXT_BYTES } from "../protocol/document.ts";
 import { fromHex, utf8 } from "../protocol/encoding.ts";
@@ -62,9 +62,10 @@ export function validateDraft(draft: PostDraft): string | undefined {
   const excess = utf8(text).length - MAX_TEXT_BYTES;
   if (excess > 0) return `The text is ${pluralize(excess, "byte")} too long.`;
   if (listMentions(text).length > MAX_MENTIONS) return `A post can mention at most ${MAX_MENTIONS} people.`;
-  for (const [index, { alt }] of draft.pictures.entries()) {
-    const altExcess = utf8(cleanText(alt)).length - MAX_ALT_BYTES;
-    if (altExcess > 0) return `The alt text of picture ${index + 1} is ${pluralize(altExcess, "byte")} too long.`;
+  for (const [index, picture] of draft.pictures.entries()) {
+    const altExcess = utf8(cleanText(picture.alt)).length - MAX_ALT_BYTES;
+    if (altExcess > 0)
+      return `The alt text of ${nameFile(picture)} ${index + 1} is ${pluralize(altExcess, "byte")} too long.`;
   }
   return validateWarning(draft.warning);
 }
@@ -91,7 +92,7 @@ async function postPrivately(audience: string, text: string, attachments: Attach
   const { sendMessage } = await import("../messages/operations.ts").catch(throwLoadError);
   const conversation = audience === "friends" ? ofFriends(requireSession().did) : audience;
   const files = attachments.flatMap(({ file, mediaType, alt }) =>
-    file ? { file, mediaType, alt, name: `picture${getExtension(mediaType)}` } : [],
+    file ? { file, mediaType, alt, name: `${nameFile({ mediaType })}${getExtension(mediaType)}` } : [],
   );
   const { isDelivered, isDelayed } = await sendMessage(conversation, { isPost: true, content: { text } }, files);
   if (isDelayed) toast("Your post is sent. Some readers get it later: their operators cannot be reached now.", 10_000);

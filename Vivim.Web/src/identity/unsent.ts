@@ -14,7 +14,7 @@ export async function listUnsent(): Promise<string[]> {
     [device.session?.uncheckedCode ? 1 : 0, "recovery code whose copy you have not checked"],
     [await database.count("outbox"), "unsent action"],
     [listDraftKeys().filter((key) => key.startsWith("chat/")).length, "draft in a chat", "drafts in chats"],
-    [await database.count("pictures"), "picture in a draft", "pictures in drafts"],
+    [await database.count("pictures"), "file in a draft", "files in drafts"],
   ];
   if (getViewer()) {
     counts.unshift([await countMessages(), "unsent message"]);

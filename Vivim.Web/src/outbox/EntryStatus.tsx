@@ -43,7 +43,7 @@ function UploadProgress({ uploads }: { uploads: Attachment[] }): ReactNode {
   const index = uploads.findIndex(({ cid }) => cid === latest.cid);
   return (
     <Progress
-      label="Uploading pictures"
+      label="Uploading files"
       className="w-1/3"
       value={index < 0 ? 0 : (index + latest.fraction) / uploads.length}
     />
@@ -81,7 +81,7 @@ function DiscardButton({ pending: { id, entry } }: { pending: StoredEntry }): Re
       {isAsking && (
         <ConfirmDialog
           title="Discard this?"
-          description={`It is removed from the outbox${entry.content ? ", and its text and pictures are lost" : ""}.`}
+          description={`It is removed from the outbox${entry.content ? ", and its text and files are lost" : ""}.`}
           confirmLabel="Discard"
           onConfirm={() => discardEntry(id)}
           onClose={() => setAsking(false)}

@@ -4,6 +4,7 @@ import type { Attachment } from "../device/database.ts";
 import { getFileUrl } from "../node/files.ts";
 import { excerpt } from "../text/plain.ts";
 import { cn } from "../ui/cn.ts";
+import { useBlobSource } from "./blob-source.ts";
 import { getExtension, getPlayer, isPicture } from "./formats.ts";
 import { Lightbox } from "./Lightbox.tsx";
 import { Picture } from "./Picture.tsx";
@@ -44,7 +45,9 @@ function AttachedFile({ file }: { file: Attachment }): ReactNode {
   const { cid, alt, mediaType } = file;
   const [hasFailed, setFailed] = useState(false);
   const Player = getPlayer(mediaType);
-  const name = excerpt(alt) || "File";
+  const name = excerpt(alt) || (Player === "video" ? "Video" : "File");
+  // The node may not have the file of a post that waits in the outbox.
+  const unsent = useBlobSource(file.file);
   return (
     <div className="overflow-hidden rounded-xl border text-sm">
       {Player && !hasFailed && (
@@ -52,9 +55,13 @@ function AttachedFile({ file }: { file: Attachment }): ReactNode {
           controls
           playsInline
           preload="none"
-          src={getFileUrl(cid)}
+          ref={unsent}
+          src={file.file ? undefined : getFileUrl(cid)}
           aria-label={name}
-          className={cn("w-full -outline-offset-2", Player === "video" ? "aspect-video bg-black" : "px-3 pt-3")}
+          className={cn(
+            "w-full -outline-offset-2",
+            Player === "video" ? "aspect-[auto_16/9] max-h-120 bg-black" : "px-3 pt-3",
+          )}
           onError={() => setFailed(true)}
         />
       )}
@@ -63,15 +70,17 @@ function AttachedFile({ file }: { file: Attachment }): ReactNode {
           This {Player ? "file cannot be played" : "picture cannot be shown"} here. Download it to open it.
         </p>
       )}
-      <a
-        href={getFileUrl(cid)}
-        download={cid + getExtension(mediaType)}
-        className="flex items-center gap-3 p-3 -outline-offset-2 hover:bg-muted"
-      >
-        <Download className="size-5 shrink-0" />
-        <bdi className="truncate font-medium">{name}</bdi>
-        <bdi className="truncate text-muted-foreground">{excerpt(mediaType)}</bdi>
-      </a>
+      {!file.file && (
+        <a
+          href={getFileUrl(cid)}
+          download={cid + getExtension(mediaType)}
+          className="flex items-center gap-3 p-3 -outline-offset-2 hover:bg-muted"
+        >
+          <Download className="size-5 shrink-0" />
+          <bdi className="truncate font-medium">{name}</bdi>
+          <bdi className="truncate text-muted-foreground">{excerpt(mediaType)}</bdi>
+        </a>
+      )}
     </div>
   );
 }

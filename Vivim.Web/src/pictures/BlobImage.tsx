@@ -1,14 +1,7 @@
-import { type ComponentProps, type ReactNode, useCallback } from "react";
+import type { ComponentProps, ReactNode } from "react";
+import { useBlobSource } from "./blob-source.ts";
 
-/** Shows a picture from memory, and releases its URL afterwards. */
+/** Shows a picture from memory. */
 export function BlobImage({ blob, alt, ...props }: ComponentProps<"img"> & { blob: Blob; alt: string }): ReactNode {
-  const attach = useCallback(
-    (image: HTMLImageElement) => {
-      const url = URL.createObjectURL(blob);
-      image.src = url;
-      return () => URL.revokeObjectURL(url);
-    },
-    [blob],
-  );
-  return <img ref={attach} alt={alt} {...props} />;
+  return <img ref={useBlobSource(blob)} alt={alt} {...props} />;
 }

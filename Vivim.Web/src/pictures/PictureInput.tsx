@@ -1,10 +1,10 @@
 import { type ChangeEvent, type ComponentProps, type ReactNode, useRef } from "react";
 import { Button } from "../ui/button.tsx";
 
-type Props = ComponentProps<typeof Button> & { multiple?: boolean; onPick: (files: File[]) => void };
+type Props = ComponentProps<typeof Button> & { accept?: string; multiple?: boolean; onPick: (files: File[]) => void };
 
-/** A button that opens the system's picker for pictures. */
-export function PictureInput({ multiple, onPick, ...props }: Props): ReactNode {
+/** A button that opens the system's picker, by default for pictures. */
+export function PictureInput({ accept = "image/*", multiple, onPick, ...props }: Props): ReactNode {
   const input = useRef<HTMLInputElement>(null);
 
   function handleChange({ target }: ChangeEvent<HTMLInputElement>): void {
@@ -15,7 +15,7 @@ export function PictureInput({ multiple, onPick, ...props }: Props): ReactNode {
 
   return (
     <>
-      <input ref={input} type="file" accept="image/*" multiple={multiple} hidden onChange={handleChange} />
+      <input ref={input} type="file" accept={accept} multiple={multiple} hidden onChange={handleChange} />
       <Button onClick={() => input.current?.click()} {...props} />
     </>
   );

@@ -50,6 +50,11 @@ export function getPlayer(mediaType: string): "audio" | "video" | undefined {
   return mediaType.startsWith("audio/") || mediaType === "application/ogg" ? "audio" : undefined;
 }
 
+/** What to call an attachment. */
+export function nameFile(file: { mediaType: string }): string {
+  return isPicture(file) ? "picture" : (getPlayer(file.mediaType) ?? "file");
+}
+
 /** Whether a file is a HEIC or HEIF photo. Its first bytes decide, since its name and type are often wrong. */
 export async function isHeic(file: Blob): Promise<boolean> {
   return /^ftyp(?:he[iv][cxms]|m[is]f1)$/.test(await file.slice(4, 12).text());

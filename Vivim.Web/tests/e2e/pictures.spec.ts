@@ -61,7 +61,7 @@ test("photos are stored upright and without their GPS position", async ({ join }
   await transferPictures(page, "paste", ["green"]);
   await expect(page.getByLabel("Alt text")).toHaveCount(2);
   await transferPictures(page, "drop", ["gold", "navy", "pink"]);
-  await expect(page.getByRole("alert")).toHaveText("A post can have at most 4 pictures.");
+  await expect(page.getByRole("alert")).toHaveText("A post can have at most 4 pictures and videos.");
 
   const release = Promise.withResolvers<void>();
   await page.route("**/CompleteUpload", (route) => release.promise.then(() => route.continue()));

@@ -117,7 +117,9 @@ test("a delegation whose fate is unknown is not signed a second time @soak", asy
   });
   await page.getByRole("button", { name: "Delegate to" }).click();
   await submitAmount(page, "10");
-  await expect(page.getByRole("dialog").getByRole("alert")).toContainText("Check your balance and your stake before you repeat it.");
+  await expect(page.getByRole("dialog").getByRole("alert")).toContainText(
+    "Check your balance and your stake before you repeat it.",
+  );
   await findButton(page, "Cancel").click();
   await expect(findFigure(page, "Your balance")).toHaveText("89.99 VIV");
 });

@@ -16,6 +16,7 @@ import { cn } from "../ui/cn.ts";
 import { EmptyState, LoadMore, QueryFallback } from "../ui/list.tsx";
 import { toastError } from "../ui/toast.tsx";
 import { markRead, useNotifications, usePrivateNotifications } from "./queries.ts";
+import { ReactionIcon } from "./ReactionIcon.tsx";
 
 const PrivateSubject = lazy(() => import("./PrivateSubject.tsx").catch(throwLoadError));
 
@@ -62,7 +63,11 @@ export function NotificationsPage(): ReactNode {
         <ul>
           {rows.map((one) =>
             "cursor" in one ? (
-              <Row key={one.cursor} notification={one}>
+              <Row
+                key={one.cursor}
+                notification={one}
+                icon={one.kind === NotificationKind.REACTION && <ReactionIcon notification={one} />}
+              >
                 {one.post && <QuotedPost id={one.post} />}
               </Row>
             ) : (
@@ -110,10 +115,12 @@ const REQUESTS = [NotificationKind.FRIEND_REQUEST, NotificationKind.CIRCLE_INVIT
 
 type RowProps = {
   notification: { kind: NotificationKind; actor: string; actorName?: string; isRead: boolean };
+  /** Replaces the icon of the notification's kind. */
+  icon?: ReactNode;
   children: ReactNode;
 };
 
-function Row({ notification: { kind, actor, actorName, isRead }, children }: RowProps): ReactNode {
+function Row({ notification: { kind, actor, actorName, isRead }, icon, children }: RowProps): ReactNode {
   const { icon: Icon, text } = KINDS[kind] ?? { icon: Bell, text: "did something that concerns you" };
   const person = { did: actor, name: actorName ?? "" };
   return (
@@ -124,9 +131,7 @@ function Row({ notification: { kind, actor, actorName, isRead }, children }: Row
           <div className="grid">
             <NameLink did={actor} name={actorName} isStranger={REQUESTS.includes(kind)} />
             <p className="flex items-center gap-1.5 text-muted-foreground">
-              <Icon
-                className={cn("size-4", kind === NotificationKind.REACTION ? "fill-current text-like" : "text-primary")}
-              />
+              {icon || <Icon className="size-4 text-primary" />}
               {text} {!isRead && <Badge>New</Badge>}
             </p>
           </div>

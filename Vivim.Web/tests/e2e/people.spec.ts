@@ -1,4 +1,5 @@
 import { expect, readDid, test } from "./fixtures.ts";
+import { registerAtCli } from "./support/chat.ts";
 import { chooseOption, expectVerified, findButton, findPost, findRow, openView, publish } from "./support/social.ts";
 
 test("following by name fills the home feed, where new posts wait behind a button", async ({ join }) => {
@@ -30,8 +31,7 @@ test("following by name fills the home feed, where new posts wait behind a butto
 test("an id shows only for a request, and for a name that could be confused @soak", async ({ join, node }) => {
   const page = await join("Ragna Lie", { viewport: { width: 360, height: 740 } });
   async function register(key: string, name: string): Promise<string> {
-    await node.cli("key", "new", key);
-    const { did } = JSON.parse(await node.cli("id", "register", "--key", key, "--json")) as { did: string };
+    const did = await registerAtCli(node, key);
     await node.cli("profile", "set", name, "--key", key);
     return did;
   }

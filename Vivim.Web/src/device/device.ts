@@ -106,7 +106,10 @@ export async function confirmSession(): Promise<void> {
 
 /** Deletes the recovery code, of which the user now has a copy, and reloads every tab so that none holds it. */
 export async function eraseUncheckedCode(): Promise<void> {
-  await (await openDatabase()).put("session", { ...requireSession(), uncheckedCode: undefined }, "current");
+  const { store, done } = (await openDatabase()).transaction("session", "readwrite");
+  // Another tab may just have replaced the key.
+  const session = (await store.get("current")) as Session | undefined;
+  await Promise.all([session && store.put({ ...session, uncheckedCode: undefined }, "current"), done]);
   publish("deviceChanged", null);
 }
 

@@ -20,6 +20,7 @@ test("drafts and bookmarks move between the browser and the command line", async
   await expect(page.getByRole("list", { name: "Devices" })).toContainText("laptop");
 
   await test.step("the command line reads what the browser has written", async () => {
+    await openView(page, "Home");
     await findButton(page, "New post").click();
     await text.fill("Begun in the browser");
     await audience.selectOption("friends");

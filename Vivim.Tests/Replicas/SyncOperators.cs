@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Vivim.Cli;
 using Vivim.Cli.Keys;
 using Vivim.Client;
+using Vivim.Gateway.Configuration;
 using Vivim.Protocol.Keys;
 using Vivim.Tests.Gateway;
 using Vivim.Tests.Messaging;
@@ -18,6 +19,8 @@ public sealed class SyncOperators : IAsyncLifetime, IDisposable
     internal List<InnerGateway> Nodes { get; } = [];
 
     internal List<VivimClient> Clients { get; } = [];
+
+    internal TimeProvider Clock { get; private set; } = TimeProvider.System;
 
     internal KeyStore Keys => new(Folder.PathOf("keys"));
 
@@ -39,6 +42,19 @@ public sealed class SyncOperators : IAsyncLifetime, IDisposable
         using var key = SigningKey.Generate();
         key.WriteTo(Folder.PathOf($"node{Nodes.Count}/keys/operator.key"));
         await Start([("peers.connect", address), .. settings]);
+    }
+
+    /// <summary>Starts both operators again, with clocks that are ahead. The command line's tokens are then too old for them.</summary>
+    internal async Task RestartLater(TimeSpan offset)
+    {
+        await DisposeAsync();
+        Clients.Clear();
+        Nodes.Clear();
+        Clock = OffsetClock.Of(offset);
+        var setting = ("testing.clock-offset", $"{(long)offset.TotalSeconds}s");
+        await Found(setting);
+        var address = (await Clients[0].OperatePeers(Nodes[0].OperatorKey).ListAsync()).OwnAddresses[0];
+        await Start([("peers.connect", address), setting]);
     }
 
     /// <summary>Ends the newest operator, and deletes its data.</summary>
@@ -105,6 +121,6 @@ public sealed class SyncOperators : IAsyncLifetime, IDisposable
         (string, string)[] settings =
             [.. MessageNode.Settings, .. own, ("feeds.patience", "10s"), ("sync.max-logs", $"{MaxLogs}")];
         Nodes.Add(await InnerGateway.StartAsync(Folder.PathOf($"node{Nodes.Count}"), [], settings));
-        Clients.Add(VivimClient.Connect(Nodes[^1].Grpc));
+        Clients.Add(VivimClient.Connect(Nodes[^1].Grpc, time: Clock));
     }
 }

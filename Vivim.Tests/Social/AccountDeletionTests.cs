@@ -1,0 +1,181 @@
+using System.Text;
+using Microsoft.Data.Sqlite;
+using Vivim.Client;
+using Vivim.Protocol;
+using Vivim.Protocol.Content;
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.V1;
+using Vivim.Tests.Messaging;
+using Vivim.Tests.Moderation;
+using Vivim.Tests.Replicas;
+
+namespace Vivim.Tests.Social;
+
+/// <summary>Ann lives at the second of two operators, and uses the command line. Bob lives at the first, and Cy beside her.</summary>
+[SystemTest(SystemPart.Messages)]
+public sealed class AccountDeletionTests : IAsyncLifetime, IDisposable
+{
+    /// <summary>A word of each text. Search indexes keep words in lower case.</summary>
+    private const string Word = "quokka";
+
+    private const int Home = 1;
+
+    private readonly SyncOperators operators = new();
+    private readonly SampleFile picture = new(300_000, seed: 1);
+    private readonly SampleFile shared = new(50_000, seed: 2);
+    private TestDevice bob = null!;
+    private TestDevice cy = null!;
+    private Did ann;
+
+    public async Task InitializeAsync()
+    {
+        await operators.InitializeAsync();
+        bob = await TestDevice.Register(operators.Clients[0], operators.Folder);
+        cy = await TestDevice.Register(operators.Clients[Home], operators.Folder);
+        ann = await operators.Register("ann");
+        await operators.CatchUp();
+        await Task.WhenAll(bob.Sync(), cy.Sync());
+    }
+
+    public Task DisposeAsync() => operators.DisposeAsync();
+
+    public void Dispose()
+    {
+        bob.Dispose();
+        cy.Dispose();
+        operators.Dispose();
+    }
+
+    [Fact]
+    public async Task A_deleted_account_is_hidden_at_once_restored_by_its_code_and_erased_after_72_hours()
+    {
+        var circle = await bob.CreateCircle(CircleKind.Public);
+        var post = await Live(circle);
+        await Eventually.Async(() => IsShown(node: 0));
+        await operators.Clients[0].Moderation(bob.Key).SubmitReportAsync(new() { Target = post, Reason = ReportReason.Other });
+
+        var (_, _, question) = await operators.Invoke("account delete --key ann", Home);
+        Assert.Contains("The chain keeps", question, StringComparison.Ordinal);
+        Assert.Contains("your circles choir", question, StringComparison.Ordinal);
+        await operators.Run("account delete --yes --key ann", Home);
+        await AssertHidden();
+        Assert.Equal("ACCOUNT_DELETED", await operators.Reason("post more --key ann", Home));
+        var refusal = await Assert.ThrowsAsync<VivimException>(() => bob.Send($"{ann}", "Are you there?"));
+        Assert.Contains("deleted their account", refusal.Message, StringComparison.Ordinal);
+
+        await operators.Run($"id recover ann2 --recovery {operators.Folder.PathOf("ann.recovery")}", Home);
+        await Eventually.Async(async () => await IsShown(node: 0) && await IsShown(Home));
+        Assert.Contains($"{Word}-letter", $"{await operators.Run($"messages {bob.Did} --key ann2", Home)}", StringComparison.Ordinal);
+        await operators.Run("account delete --yes --key ann2", Home);
+        await AssertHidden();
+        Assert.All([0, Home], node => Assert.NotEmpty(FindCopies(node, Encoding.UTF8.GetBytes(Word))));
+        Assert.NotEmpty(ListTablesNaming(ann, Home));
+
+        await operators.RestartLater(TimeSpan.FromHours(73));
+
+        foreach (var node in new[] { 0, Home })
+        {
+            await Eventually.Async(() => Task.FromResult(FindCopies(node, Encoding.UTF8.GetBytes(Word)).Count == 0));
+            Assert.Empty(FindCopies(node, picture.Bytes[..1_000]));
+            Assert.Empty(ListTablesNaming(ann, node));
+        }
+
+        Assert.True(await Serves(Home, shared.Cid));
+        await AssertOthersGoOn(circle);
+    }
+
+    /// <summary>Leaves a text wherever a person can.</summary>
+    private async Task<string> Live(string circle)
+    {
+        var pictureFile = operators.Folder.PathOf("picture");
+        var sharedFile = operators.Folder.PathOf("shared");
+        var privateFile = operators.Folder.PathOf("private");
+        await File.WriteAllBytesAsync(pictureFile, picture.Bytes);
+        await File.WriteAllBytesAsync(sharedFile, shared.Bytes);
+        await File.WriteAllTextAsync(privateFile, $"{Word}-upload");
+        var post = await Publish($"post {Word}-first --attach {pictureFile} --attach {sharedFile} --alt {Word}-alt");
+        var edited = await Publish($"post {Word}-before");
+        string[] commands =
+        [
+            $"edit {edited} {Word}-after", $"delete {await Publish($"post {Word}-regret")}", $"profile set {Word}-old",
+            $"profile set {Word}-new", $"mute-word {Word}", $"content put {privateFile} --reason {Word}-reason",
+            $"message {bob.Did} {Word}-letter", $"draft set note {Word}-draft", $"chat ask {Word}-question",
+            $"ai remember {Word}-note", "mcp grant --name helper", "circle create choir",
+            $"report {cy.Did} other --private --comment {Word}-comment",
+        ];
+        foreach (var command in commands) await operators.Run($"{command} --key ann", Home);
+        await Change(circle, RosterAction.Invite, ann, cy.Did);
+        await Eventually.Async(async () => (await operators.Invoke($"circle join {circle} --key ann", Home)).ExitCode == 0);
+        await cy.Sync();
+        await cy.Change(circle, RosterAction.Join);
+        await operators.Run($"message {circle} {Word}-greeting --key ann", Home);
+        await operators.Clients[Home].Content(cy.Key).PinAsync(shared.Cid);
+        await bob.Sync();
+        return post;
+
+        async Task<string> Publish(string command) => $"{(await operators.Run($"{command} --key ann", Home))["transactionId"]}";
+    }
+
+    private async Task AssertHidden()
+    {
+        await operators.CatchUp();
+        foreach (var node in new[] { 0, Home })
+        {
+            Assert.Empty((await operators.Clients[node].PublicFeeds().ListAsync(FeedKind.Public)).Posts);
+            Assert.False(await Serves(node, picture.Cid));
+        }
+
+        Assert.True(await Serves(Home, shared.Cid));
+    }
+
+    private async Task AssertOthersGoOn(string circle)
+    {
+        bob.Clock = operators.Clock;
+        cy.Clock = operators.Clock;
+        await bob.Open(operators.Clients[0]);
+        await cy.Open(operators.Clients[Home]);
+        await bob.Send(circle, "She has left");
+        await Eventually.Async(async () => (await cy.Read(circle)).Contains("She has left"));
+        await Change(circle, RosterAction.Remove, ann);
+        await cy.Send(circle, "A pity");
+        await Eventually.Async(async () => (await bob.Read(circle)).Contains("A pity"));
+    }
+
+    private Task Change(string circle, RosterAction action, params Did[] persons) => bob.Device.ChangeCircleAsync(
+        circle.Split(':')[1], new() { Action = action, Persons = { persons.Select(person => $"{person}") } }, default);
+
+    private async Task<bool> IsShown(int node) =>
+        (await operators.Clients[node].PublicFeeds().ListAsync(FeedKind.Search, Word)).Posts.Count == 2
+        && await Serves(node, picture.Cid);
+
+    private async Task<bool> Serves(int node, Cid file)
+    {
+        using var answer = await operators.Nodes[node].Http.GetAsync(new Uri($"/v1/media/{file}", UriKind.Relative));
+        return answer.IsSuccessStatusCode;
+    }
+
+    private List<string> FindCopies(int node, byte[] bytes) => ModeratedNode.FindCopies(operators.Folder.PathOf($"node{node}"), bytes);
+
+    /// <summary>The tables that hold something for a person.</summary>
+    private List<string> ListTablesNaming(Did person, int node)
+    {
+        (string File, string Rows)[] places =
+        [
+            ("messages", "mailbox WHERE owner"), ("messages", "circle_member WHERE person"),
+            ("messages", "circle_entry WHERE class IN (1, 2, 4) AND sender"), ("sync", "sync_operation WHERE person"),
+            ("chat", "chat_thread WHERE owner"), ("agents", "agent_grant WHERE owner"), ("residents", "resident WHERE person"),
+            ("content", "claim WHERE expires_at_ms IS NULL AND owner"), ("content", "preference WHERE owner"),
+        ];
+        return [.. places.Where(place => HasRows(place.File, place.Rows)).Select(place => place.Rows)];
+
+        bool HasRows(string file, string rows)
+        {
+            var path = operators.Folder.PathOf($"node{node}/{file}.db");
+            using var connection = new SqliteConnection($"Data Source={path};Mode=ReadOnly;Pooling=false");
+            connection.Open();
+            using var command = connection.CreateCommand();
+            command.CommandText = $"SELECT 1 FROM {rows} = '{person}'";
+            return command.ExecuteScalar() is not null;
+        }
+    }
+}

@@ -3,7 +3,18 @@ import { readFile } from "node:fs/promises";
 import { join as joinPath } from "node:path";
 import type { Locator, Page } from "@playwright/test";
 import { createAccount, expect, readCopyable, readDid, test } from "./fixtures.ts";
-import { addDevice, findBox, findMessage, inspect, PHONE, recover, sayAll, startChat } from "./support/chat.ts";
+import {
+  addDevice,
+  createCircle,
+  findBox,
+  findMessage,
+  inspect,
+  openChat,
+  PHONE,
+  recover,
+  sayAll,
+  startChat,
+} from "./support/chat.ts";
 import type { TestNode } from "./support/node.ts";
 import { chooseOption, findButton, findPost, openView, publish } from "./support/social.ts";
 import { copyKey } from "./support/thief.ts";
@@ -115,6 +126,11 @@ test("a new code opens the messages, drafts and bookmarks, and the old one is vo
   await startChat(page, friend);
   await sayAll(friend, ["Said before the change"]);
   await expect(findMessage(page, "Said before the change")).toBeVisible();
+  await createCircle(page, "Allotment", [await readDid(friend)]);
+  await openChat(friend, "Allotment");
+  await findButton(friend, "Join").click();
+  await sayAll(friend, ["Beans are up"]);
+  await expect(findMessage(page, "Beans are up")).toBeVisible();
   const phone = await openBrowser();
   await addDevice(page, phone);
 
@@ -122,6 +138,8 @@ test("a new code opens the messages, drafts and bookmarks, and the old one is vo
     await browser.goto(chat);
     for (const text of ["Good morning", "Said before the change"])
       await expect(findMessage(browser, text)).toHaveCount(1);
+    await openChat(browser, "Allotment");
+    await expect(findMessage(browser, "Beans are up")).toHaveCount(1);
     await browser.goto("/bookmarks");
     await expect(findPost(browser, "Kept under a new code")).toBeVisible();
     await findButton(browser, "New post").click();
@@ -147,6 +165,10 @@ test("a new code opens the messages, drafts and bookmarks, and the old one is vo
 
   await expectData(page);
   await page.goto(chat);
+  await openChat(page, "Allotment");
+  await sayAll(page, ["So are the peas"]);
+  await expect(findMessage(friend, "So are the peas")).toBeVisible();
+  await Promise.all([openChat(page, "Olaf Brink"), openChat(friend, "Nadia Roos")]);
   await sayAll(page, ["Said with the new key"]);
   await expect(findMessage(friend, "Said with the new key")).toBeVisible();
   await sayAll(friend, ["Heard you"]);

@@ -19,8 +19,9 @@ public sealed class Holdings
 
     /// <summary>
     /// Each erases what a part has of a deleted account, by its DID. Every node runs them, and may repeat them.
+    /// One that returns false has left a copy, and is run again.
     /// </summary>
-    public List<Func<string, CancellationToken, Task>> Erasers { get; } = [];
+    public List<Func<string, CancellationToken, Task<bool>>> Erasers { get; } = [];
 
     /// <summary>The totals that the node counts and shows.</summary>
     public List<CountedTotal> Totals { get; } = [];
@@ -34,7 +35,7 @@ public sealed class Holdings
     public void AddEraser(TableStore store, params string[] statements) => Erasers.Add(async (person, cancellation) =>
     {
         await store.Write(sql => statements.Sum(statement => sql.Execute(statement, person)), cancellation);
-        await store.Run(store.Writer.Purge, cancellation);
+        return await store.Run(store.Writer.TryPurge, cancellation);
     });
 
     /// <summary>Adds a total that is counted in pages, so that no other read waits for long.</summary>

@@ -30,9 +30,9 @@ internal sealed class AgentStore(TableStore store, TimeProvider clock)
     });
 
     /// <summary>Ends and forgets the grants of a deleted account. The log has only hashes of their calls.</summary>
-    public async Task Erase(string person, CancellationToken cancellation)
+    public async Task<bool> Erase(string person, CancellationToken cancellation)
     {
         await Write(tables => tables.Grants.DeleteAll(person));
-        await store.Run(store.Writer.Purge, cancellation);
+        return await store.Run(store.Writer.TryPurge, cancellation);
     }
 }

@@ -9,7 +9,7 @@ namespace Vivim.Messaging.Tables;
 /// </summary>
 internal sealed class MailboxEraser(TableStore store)
 {
-    public async Task Erase(string person, CancellationToken cancellation)
+    public async Task<bool> Erase(string person, CancellationToken cancellation)
     {
         // The rows of the memberships go last, because they name the logs.
         foreach (var circle in await store.Read(sql => MemberTable.ListAllCircles(sql, person), cancellation))
@@ -18,7 +18,7 @@ internal sealed class MailboxEraser(TableStore store)
         }
 
         await store.Write(sql => EraseMailbox(sql, person), cancellation);
-        await store.Run(store.Writer.Purge, cancellation);
+        return await store.Run(store.Writer.TryPurge, cancellation);
     }
 
     private static int EraseMailbox(Sql sql, string person) =>

@@ -26,10 +26,10 @@ internal sealed class ModerationStore(TableStore store, TimeProvider clock)
     public Task Purge(CancellationToken cancellation) => store.Run(store.Writer.Purge, cancellation);
 
     /// <summary>Erases the reports by and about a deleted account, which quote it, and its appeals. Takedowns stay.</summary>
-    public async Task Erase(string person, CancellationToken cancellation)
+    public async Task<bool> Erase(string person, CancellationToken cancellation)
     {
         await Write(tables => tables.Reports.DeleteOfPerson(person) + tables.Takedowns.DeleteAppeals(person));
-        await Purge(cancellation);
+        return await store.Run(store.Writer.TryPurge, cancellation);
     }
 
     private ModerationTables Open(Sql sql) => new(sql, clock.GetUtcNow().ToUnixTimeMilliseconds());

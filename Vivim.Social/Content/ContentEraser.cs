@@ -12,33 +12,33 @@ internal sealed class ContentEraser(ContentStores stores, LocalSource local)
     private const int BatchSize = 200;
 
     /// <param name="published">The files of the person's posts and profile, which may have lost their pins earlier.</param>
-    public async Task Erase(Did person, IEnumerable<Cid> published, LoopStep step)
+    /// <returns>False if a copy is left for another attempt.</returns>
+    public async Task<bool> Erase(Did person, IEnumerable<Cid> published, LoopStep step)
     {
         var cancellation = step.Cancellation;
         await stores.Preferences(table => table.DeleteOwner($"{person}"), cancellation);
         var pinned = await stores.Claims(claims => claims.RetireOwner($"{person}", stores.Settings.Grace), cancellation);
 
         // With another table of pins, the files of others would seem unwanted too.
-        if (await stores.AdoptClaims(cancellation))
+        if (!await stores.AdoptClaims(cancellation)) return false;
+        var isComplete = true;
+        foreach (var batch in pinned.Union(published).Chunk(BatchSize))
         {
-            foreach (var batch in pinned.Union(published).Chunk(BatchSize))
-            {
-                await DeleteUnpinned(batch, cancellation);
-                await step.Yield();
-            }
+            isComplete &= await DeleteUnpinned(batch, cancellation);
+            await step.Yield();
         }
 
-        await stores.Disk.Run(stores.Files.Purge, cancellation);
+        return await stores.Disk.Run(stores.Files.TryPurge, cancellation) && isComplete;
     }
 
     /// <summary>As the gc does, but without a grace period. An upload or a pin in between keeps its file.</summary>
-    private async Task DeleteUnpinned(Cid[] files, CancellationToken cancellation)
+    private async Task<bool> DeleteUnpinned(Cid[] files, CancellationToken cancellation)
     {
         await stores.Disk.Run(() => local.Suspect(files), cancellation);
         try
         {
             var unpinned = await stores.Claims(claims => Array.FindAll(files, file => claims.WantedSize(file) is null), cancellation);
-            await stores.Disk.Run(() => Array.ForEach(unpinned, Delete), cancellation);
+            return await stores.Disk.Run(() => unpinned.Count(TryDelete) == unpinned.Length, cancellation);
         }
         finally
         {
@@ -46,8 +46,5 @@ internal sealed class ContentEraser(ContentStores stores, LocalSource local)
         }
     }
 
-    private void Delete(Cid file)
-    {
-        if (stores.Files.Find(file) is { } stored) local.TryDelete(stored, TimeSpan.Zero);
-    }
+    private bool TryDelete(Cid file) => stores.Files.Find(file) is not { } stored || local.TryDelete(stored, TimeSpan.Zero);
 }

@@ -31,26 +31,28 @@ internal sealed class AccountErasure(
         step.ReportBacklog(due.Count);
         foreach (var person in due)
         {
-            await Erase(person, step);
+            if (!await TryErase(person, step)) continue;
+            await store.Write(feeds => DeletionTable.MarkErased(feeds, person), cancellation);
             log.LogInformation("erased the data of the deleted account {Person}", person);
         }
     }
 
     private static bool IsBuilt(FeedConnection feeds) => feeds.PositionOf(PostProjection.TypeName) is { IsConsistent: true };
 
-    private async Task Erase(Did person, LoopStep step)
+    /// <returns>False if a copy is left, as in a write-ahead log that a reader needs. The next round tries again.</returns>
+    private async Task<bool> TryErase(Did person, LoopStep step)
     {
         var cancellation = step.Cancellation;
+        var isComplete = true;
         foreach (var erase in holdings.Erasers)
         {
-            await erase($"{person}", cancellation);
+            isComplete &= await erase($"{person}", cancellation);
             await step.Yield();
         }
 
         var published = await store.ReadForWorker(feeds => TargetTables.ListFiles(feeds, Target.Of(person)), cancellation);
-        await content.Erase(person, published, step);
+        isComplete &= await content.Erase(person, published, step);
         await store.Write(feeds => DeletionTable.EraseTexts(feeds, person), cancellation);
-        await store.Purge(cancellation);
-        await store.Write(feeds => DeletionTable.MarkErased(feeds, person), cancellation);
+        return await store.Purge(cancellation) && isComplete;
     }
 }

@@ -64,7 +64,7 @@ internal sealed class FeedStore(FeedDatabase database) : IDisposable
         cancellation);
 
     /// <inheritdoc cref="FeedDatabase.Purge"/>
-    public Task Purge(CancellationToken cancellation) => writer.Run(database.Purge, cancellation);
+    public Task<bool> Purge(CancellationToken cancellation) => writer.Run(database.Purge, cancellation);
 
     /// <summary>Reads for a caller at an address.</summary>
     public Task<T> Read<T>(string origin, Func<FeedConnection, T> work, CancellationToken cancellation) =>

@@ -103,9 +103,10 @@ internal sealed class FeedDatabase : IDisposable
     }
 
     /// <summary>Empties the write-ahead log, which holds copies of erased texts.</summary>
-    public void Purge()
+    /// <returns>False if a reader has kept it.</returns>
+    public bool Purge()
     {
-        lock (writing) writer?.Connection.Execute("PRAGMA wal_checkpoint(TRUNCATE)");
+        lock (writing) return writer?.Query("PRAGMA wal_checkpoint(TRUNCATE)", row => row.GetInt64(0)) is [0];
     }
 
     /// <summary>Replaces the file with an empty one if a read or a write has found damage.</summary>

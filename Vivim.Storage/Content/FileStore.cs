@@ -133,6 +133,9 @@ public sealed class FileStore(ContentDatabase database, string folder)
     /// <inheritdoc cref="Tables.SqlDatabase.Purge"/>
     public void Purge() => database.Purge();
 
+    /// <inheritdoc cref="Tables.SqlDatabase.TryPurge"/>
+    public bool TryPurge() => database.TryPurge();
+
     private List<ContentFile> Read(string clause, params object[] values) => database.Query(
         $"SELECT cid, size, media_type FROM file {clause}",
         row => new ContentFile(Cid.Parse(row.GetString(0)), row.GetInt64(1), row.GetString(2)),

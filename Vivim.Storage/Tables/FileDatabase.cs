@@ -20,8 +20,18 @@ public class FileDatabase(string path, Schema schema) : SqlDatabase
     }
 
     /// <summary>Empties the write-ahead log. It gives up if a reader needs the log, so that no write waits.</summary>
-    public override void Purge() =>
-        Execute("PRAGMA busy_timeout = 0; PRAGMA wal_checkpoint(TRUNCATE); PRAGMA busy_timeout = 10000;");
+    public override bool TryPurge() => Read(sql =>
+    {
+        sql.Execute("PRAGMA busy_timeout = 0");
+        try
+        {
+            return sql.Number("PRAGMA wal_checkpoint(TRUNCATE)") == 0;
+        }
+        finally
+        {
+            sql.Execute("PRAGMA busy_timeout = 10000");
+        }
+    });
 
     internal override T Use<T>(Func<DbConnection, T> work)
     {

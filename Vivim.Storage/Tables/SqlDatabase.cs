@@ -36,9 +36,10 @@ public abstract class SqlDatabase : IDisposable
     internal abstract DbTransaction BeginSnapshot(DbConnection connection);
 
     /// <summary>Removes the copies of deleted rows that the database still keeps, as far as a client can.</summary>
-    public virtual void Purge()
-    {
-    }
+    public void Purge() => TryPurge();
+
+    /// <summary>As <see cref="Purge"/>. Returns false if copies stay, because a reader still needs them.</summary>
+    public virtual bool TryPurge() => true;
 
     /// <summary>Makes other transactions that exclude the same name wait until this one ends.</summary>
     public abstract void Exclude(Sql transaction, string name);

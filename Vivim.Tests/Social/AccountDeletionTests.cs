@@ -29,7 +29,8 @@ public sealed class AccountDeletionTests : IAsyncLifetime, IDisposable
 
     public async Task InitializeAsync()
     {
-        await operators.InitializeAsync();
+        await operators.Found(("genesis.empty-block-interval", "1s"));
+        await operators.Join();
         bob = await TestDevice.Register(operators.Clients[0], operators.Folder);
         cy = await TestDevice.Register(operators.Clients[Home], operators.Folder);
         ann = await operators.Register("ann");
@@ -71,11 +72,19 @@ public sealed class AccountDeletionTests : IAsyncLifetime, IDisposable
         Assert.All([0, Home], node => Assert.NotEmpty(FindCopies(node, Encoding.UTF8.GetBytes(Word))));
         Assert.NotEmpty(ListTablesNaming(ann, Home));
 
+        // A reader keeps the write-ahead log, and with it the erased bytes, for a while.
         await operators.RestartLater(TimeSpan.FromHours(73));
+        using (BeginReading("content", Home))
+        {
+            await Eventually.Async(() => Task.FromResult(ListTablesNaming(ann, Home).Count == 0));
+        }
 
         foreach (var node in new[] { 0, Home })
         {
-            await Eventually.Async(() => Task.FromResult(FindCopies(node, Encoding.UTF8.GetBytes(Word)).Count == 0));
+            await Eventually.ValueAsync(
+                () => Task.FromResult(FindCopies(node, Encoding.UTF8.GetBytes(Word))),
+                copies => copies.Count == 0,
+                copies => $"the text stays in {string.Join(", ", copies)}");
             Assert.Empty(FindCopies(node, picture.Bytes[..1_000]));
             Assert.Empty(ListTablesNaming(ann, node));
         }
@@ -170,12 +179,20 @@ public sealed class AccountDeletionTests : IAsyncLifetime, IDisposable
 
         bool HasRows(string file, string rows)
         {
-            var path = operators.Folder.PathOf($"node{node}/{file}.db");
-            using var connection = new SqliteConnection($"Data Source={path};Mode=ReadOnly;Pooling=false");
-            connection.Open();
+            using var connection = BeginReading(file, node);
             using var command = connection.CreateCommand();
             command.CommandText = $"SELECT 1 FROM {rows} = '{person}'";
             return command.ExecuteScalar() is not null;
         }
+    }
+
+    private SqliteConnection BeginReading(string file, int node)
+    {
+        var connection = new SqliteConnection($"Data Source={operators.Folder.PathOf($"node{node}/{file}.db")};Mode=ReadOnly;Pooling=false");
+        connection.Open();
+        using var command = connection.CreateCommand();
+        command.CommandText = "BEGIN; SELECT count(*) FROM sqlite_schema";
+        command.ExecuteNonQuery();
+        return connection;
     }
 }

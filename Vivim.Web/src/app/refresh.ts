@@ -2,7 +2,7 @@
 import type { QueryKey } from "@tanstack/react-query";
 import { device, getViewer } from "../device/device.ts";
 import { subscribe } from "../device/tabs.ts";
-import { FeedKind } from "../gen/vivim/v1/social_pb.js";
+import { FeedKind, type FeedPost } from "../gen/vivim/v1/social_pb.js";
 import { awaitProvable } from "../node/facts.ts";
 import { queryClient } from "../node/query-client.ts";
 import type { PendingEntry } from "../outbox/pending.ts";
@@ -21,8 +21,12 @@ export function refreshAfter(action: PendingEntry["action"]): Promise<unknown> {
         ["post", toHex(action.value.replyTo)],
         ["post", toHex(action.value.quote)],
       );
+    case "deletePost": {
+      const id = toHex(action.value.post);
+      const reposted = listCachedPosts().filter(({ ownRepost }) => ownRepost === id);
+      return invalidate(["feed-head"], ["thread"], ["post", id], ...reposted.map((post) => ["post", post.id]));
+    }
     case "editPost":
-    case "deletePost":
     case "react":
     case "unreact":
       return invalidate(["feed-head"], ["thread"], ["post", toHex(action.value.post)]);
@@ -63,6 +67,10 @@ export function startRefreshing(): void {
     hasNewBlock = false;
     void invalidate(["feed-head"]);
   }, FEED_CHECK_INTERVAL_MS);
+}
+
+function listCachedPosts(): FeedPost[] {
+  return queryClient.getQueriesData<FeedPost | null>({ queryKey: ["post"] }).flatMap(([, post]) => post ?? []);
 }
 
 function invalidate(...keys: QueryKey[]): Promise<unknown> {

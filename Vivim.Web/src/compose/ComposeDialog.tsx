@@ -3,12 +3,15 @@ import { EyeOff, ImagePlus } from "lucide-react";
 import { type ClipboardEvent, type DragEvent, type KeyboardEvent, type ReactNode, useState } from "react";
 import { AudienceSelect } from "../chat/AudienceSelect.tsx";
 import { requireSession } from "../device/device.ts";
+import { ReplyLimit } from "../gen/vivim/v1/transaction_pb.js";
 import { prepareAttachment } from "../media/prepare.ts";
 import { describeError } from "../node/errors.ts";
 import { Avatar } from "../people/Avatar.tsx";
 import { PictureInput } from "../pictures/PictureInput.tsx";
 import { listTransferredFiles } from "../pictures/transfer.ts";
 import { QuotedPost } from "../posts/QuotedPost.tsx";
+import { ReplyLimitSelect } from "../posts/ReplyLimitSelect.tsx";
+import { useThreadRulesNotice } from "../posts/thread-rules.tsx";
 import { MAX_ATTACHMENTS } from "../protocol/document.ts";
 import { ErrorAlert } from "../ui/alert.tsx";
 import { Button } from "../ui/button.tsx";
@@ -39,6 +42,8 @@ const TEXTS = {
   quote: { title: "Quote post", placeholder: "Add a comment", submit: "Post" },
   edit: { title: "Edit post", placeholder: "Write the new text", submit: "Save" },
 };
+
+const PILL = "h-9 w-fit max-w-full rounded-full text-sm";
 
 type Props = { target: ComposeTarget; onClose: () => void };
 
@@ -72,7 +77,11 @@ function DraftDialog({ target, onClose }: Props): ReactNode {
   const added = draft.pictures.filter(({ storageKey }) => storageKey);
   const isCleaned = added.length > 0 && !added.some(({ mayHaveMetadata }) => mayHaveMetadata);
   const hasAudience = draft.audience !== NO_AUDIENCE;
-  const canSubmit = !isEmpty && hasAudience && !problem && !attach.isPending && !submit.isPending && !isDiscarding;
+  const beginsPublicThread = (target.kind === "new" || target.kind === "quote") && draft.audience === "public";
+  const isLimited = beginsPublicThread && Boolean(draft.replyLimit);
+  const rulesNotice = useThreadRulesNotice();
+  const isValid = !isEmpty && hasAudience && !problem && !(isLimited && rulesNotice);
+  const canSubmit = isValid && !attach.isPending && !submit.isPending && !isDiscarding;
 
   function finish(): void {
     discard();
@@ -120,15 +129,25 @@ function DraftDialog({ target, onClose }: Props): ReactNode {
         <Avatar did={requireSession().did} />
         <MentionTextarea value={draft} placeholder={texts.placeholder} onChange={update} />
       </div>
-      {target.kind === "new" && (
-        <AudienceSelect
-          aria-label="Audience"
-          className="h-9 w-fit max-w-full rounded-full text-sm"
-          value={draft.audience}
-          prompt={hasAudience ? undefined : "Choose an audience"}
-          onChange={(audience) => update({ audience })}
-        />
-      )}
+      <div className="flex flex-wrap gap-2 empty:hidden">
+        {target.kind === "new" && (
+          <AudienceSelect
+            aria-label="Audience"
+            className={PILL}
+            value={draft.audience}
+            prompt={hasAudience ? undefined : "Choose an audience"}
+            onChange={(audience) => update({ audience })}
+          />
+        )}
+        {beginsPublicThread && (
+          <ReplyLimitSelect
+            className={PILL}
+            value={draft.replyLimit ?? ReplyLimit.NONE}
+            onChange={(replyLimit) => update({ replyLimit })}
+          />
+        )}
+      </div>
+      {isLimited && rulesNotice}
       <OtherVersions {...versions} />
       <DraftPictures pictures={draft.pictures} onChange={(pictures) => update({ pictures })} />
       <div role="status" className="text-xs text-muted-foreground">
@@ -137,6 +156,7 @@ function DraftDialog({ target, onClose }: Props): ReactNode {
         {hasAudience && draft.audience !== "public" && (
           <p>This post is encrypted. Only its present audience can read it.</p>
         )}
+        {isLimited && <p>Everybody can read this post, and see who may reply.</p>}
         {attach.isPending && <p>Preparing files…</p>}
         {isCleaned && <p>Location and camera data have been removed.</p>}
         {target.kind === "edit" && <p>Earlier versions stay public. New mentions notify nobody.</p>}

@@ -4,6 +4,7 @@ import { createStore, useStore } from "../device/store.ts";
 import { subscribe } from "../device/tabs.ts";
 import { throwLoadError } from "../node/errors.ts";
 import { decodeBody } from "../outbox/entry.ts";
+import { isReposting } from "../posts/reposts.ts";
 import { toast } from "../ui/toast.tsx";
 import type { ComposeTarget } from "./post-draft.ts";
 
@@ -43,6 +44,7 @@ function OpenDialog({ target }: { target: ComposeTarget }): ReactNode {
 /** The new post may be out of sight, or in no list of this view. */
 function announceSentPosts(): () => void {
   return subscribe("sent", ({ entry }) => {
-    if (decodeBody(entry).action.case === "post") toast("Your post is published.");
+    const { action } = decodeBody(entry);
+    if (action.case === "post" && !isReposting(action, entry.content)) toast("Your post is published.");
   });
 }

@@ -2,6 +2,7 @@
 import type { Attachment } from "../device/database.ts";
 import { requireSession } from "../device/device.ts";
 import type { FeedPost } from "../gen/vivim/v1/social_pb.js";
+import type { ReplyLimit } from "../gen/vivim/v1/transaction_pb.js";
 import { ofFriends } from "../messages/events/conversation.ts";
 import { throwLoadError } from "../node/errors.ts";
 import { enqueue } from "../outbox/outbox.ts";
@@ -23,7 +24,7 @@ export type ComposeTarget = { kind: "new" } | { kind: "reply" | "quote" | "edit"
 export type DraftText = EditableText & { warning: string };
 
 /** A post as it is being written. Its audience is "public", "friends", or a circle's conversation. */
-export type PostDraft = DraftText & { pictures: DraftPicture[]; audience: string };
+export type PostDraft = DraftText & { pictures: DraftPicture[]; audience: string; replyLimit?: ReplyLimit };
 
 /** The audience of a text from another device, until the user chooses one. */
 export const NO_AUDIENCE = "none";
@@ -84,6 +85,7 @@ export async function submitDraft(target: ComposeTarget, draft: PostDraft): Prom
     mentions: listMentions(text),
     replyTo: target.kind === "reply" ? fromHex(target.post.id) : undefined,
     quote: target.kind === "quote" ? fromHex(target.post.id) : undefined,
+    replyLimit: draft.replyLimit,
   };
   return enqueue("Publish a post", { case: "post", value }, { text, attachments });
 }

@@ -27,10 +27,11 @@ export async function listNotifications(
   return [...invitations, ...replies.filter(({ sender, replyTo }) => sender !== self && own.has(replyTo))]
     .filter((message) => message !== undefined)
     .sort((a, b) => Number(b.sequence - a.sequence))
-    .map(({ id, conversation, sender, replyTo }) => ({
+    .map(({ id, conversation, sender, replyTo, sequence }) => ({
       id,
       kind: replyTo ? NotificationKind.REPLY : NotificationKind.CIRCLE_INVITATION,
       actor: sender,
+      timeMs: sequence / 1_000n,
       isRead: read.has(id),
       isInUnreadChat: unreadChats.has(conversation),
     }));

@@ -11,6 +11,7 @@ export type PrivateNotification = {
   id: string;
   kind: NotificationKind;
   actor: string;
+  timeMs: bigint;
   isRead: boolean;
   /** `unreadChats` counts its conversation. */
   isInUnreadChat: boolean;

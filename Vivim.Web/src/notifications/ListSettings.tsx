@@ -5,7 +5,7 @@ import { KindSwitches } from "./KindSwitches.tsx";
 
 const KINDS = {
   reply: "Replies",
-  quote: "Quotes",
+  quote: "Reposts and quotes",
   mention: "Mentions",
   reaction: "Reactions",
   follow: "New followers",

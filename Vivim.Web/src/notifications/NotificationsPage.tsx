@@ -1,37 +1,22 @@
 import { focusManager } from "@tanstack/react-query";
-import { AtSign, Bell, Heart, type LucideIcon, MessageCircle, Repeat2, UserRoundPlus, UsersRound } from "lucide-react";
+import { Bell } from "lucide-react";
 import { lazy, type ReactNode, Suspense, useEffect, useState, useSyncExternalStore } from "react";
 import { Page } from "../app/Page.tsx";
-import { NotificationKind } from "../gen/vivim/v1/social_pb.js";
+import { type Notification, NotificationKind } from "../gen/vivim/v1/social_pb.js";
 import type { PrivateNotification } from "../messages/summary.ts";
 import { LabelsLink } from "../moderation/LabelsLink.tsx";
 import { throwLoadError } from "../node/errors.ts";
-import { AvatarLink } from "../people/Avatar.tsx";
-import { FollowButton } from "../people/FollowButton.tsx";
-import { FriendButton } from "../people/FriendButton.tsx";
-import { NameLink } from "../people/Name.tsx";
 import { QuotedPost } from "../posts/QuotedPost.tsx";
-import { Badge } from "../ui/badge.tsx";
-import { cn } from "../ui/cn.ts";
 import { EmptyState, LoadMore, QueryFallback } from "../ui/list.tsx";
 import { toastError } from "../ui/toast.tsx";
+import { type Group, groupNotifications } from "./groups.ts";
+import { NotificationRow } from "./NotificationRow.tsx";
+import { OwnPostLink } from "./OwnPostLink.tsx";
 import { markRead, useNotifications, usePrivateNotifications } from "./queries.ts";
-import { ReactionIcon } from "./ReactionIcon.tsx";
 
 const PrivateSubject = lazy(() => import("./PrivateSubject.tsx").catch(throwLoadError));
 
 const MAX_READ_PRIVATE = 30;
-
-const KINDS: Partial<Record<NotificationKind, { icon: LucideIcon; text: string }>> = {
-  [NotificationKind.REPLY]: { icon: MessageCircle, text: "replied to you" },
-  [NotificationKind.QUOTE]: { icon: Repeat2, text: "quoted your post" },
-  [NotificationKind.MENTION]: { icon: AtSign, text: "mentioned you" },
-  [NotificationKind.REACTION]: { icon: Heart, text: "reacted to your post" },
-  [NotificationKind.FOLLOW]: { icon: UserRoundPlus, text: "followed you" },
-  [NotificationKind.FRIEND_REQUEST]: { icon: UsersRound, text: "wants to be friends" },
-  [NotificationKind.FRIEND_ACCEPTED]: { icon: UsersRound, text: "accepted your friend request" },
-  [NotificationKind.CIRCLE_INVITATION]: { icon: UsersRound, text: "invited you to a circle" },
-};
 
 /** What others have done that concerns the user. Seeing the list marks it as read. */
 export function NotificationsPage(): ReactNode {
@@ -47,35 +32,29 @@ export function NotificationsPage(): ReactNode {
     if (newestUnread && isVisible) markRead(newestUnread).catch(toastError);
   }, [newestUnread, isVisible]);
   const own = useSeenNotifications(isVisible);
-  const [first = [], ...later] = query.data?.pages.map((page) => page.notifications) ?? [];
-  // The node's have no time by which to merge the two lists.
-  const rows = [
-    ...own.filter(({ isRead }) => !isRead),
-    ...first,
-    ...own.filter(({ isRead }) => isRead),
-    ...later.flat(),
-  ];
+  const groups = groupNotifications(notifications ?? []);
+  // A private one that is older than the loaded pages waits for them, unless it is new.
+  const oldestMs = query.hasNextPage ? (notifications?.at(-1)?.timeMs ?? 0n) : 0n;
+  const rows = [...groups, ...own.filter(({ isRead, timeMs }) => !isRead || timeMs >= oldestMs)].sort((a, b) =>
+    Number(getTime(b) - getTime(a)),
+  );
 
   return (
     <Page title="Notifications">
       <LabelsLink />
       {notifications ? (
         <ul>
-          {rows.map((one) =>
-            "cursor" in one ? (
-              <Row
-                key={one.cursor}
-                notification={one}
-                icon={one.kind === NotificationKind.REACTION && <ReactionIcon notification={one} />}
-              >
-                {one.post && <QuotedPost id={one.post} />}
-              </Row>
+          {rows.map((row) =>
+            Array.isArray(row) ? (
+              <NotificationRow key={row[0].cursor} causes={row}>
+                <Subject notification={row[0]} />
+              </NotificationRow>
             ) : (
-              <Row key={one.id} notification={one}>
+              <NotificationRow key={row.id} causes={[row]}>
                 <Suspense>
-                  <PrivateSubject id={one.id} />
+                  <PrivateSubject id={row.id} />
                 </Suspense>
-              </Row>
+              </NotificationRow>
             ),
           )}
         </ul>
@@ -84,12 +63,21 @@ export function NotificationsPage(): ReactNode {
       )}
       {notifications && rows.length === 0 && (
         <EmptyState icon={Bell} title="No notifications yet">
-          Replies, mentions, reactions, follows, friend requests and invitations appear here.
+          Replies, mentions, reactions, reposts, follows, friend requests and invitations appear here.
         </EmptyState>
       )}
       <LoadMore query={query} />
     </Page>
   );
+}
+
+function getTime(row: Group | PrivateNotification): bigint {
+  return Array.isArray(row) ? row[0].timeMs : row.timeMs;
+}
+
+function Subject({ notification: { kind, post, reposted } }: { notification: Notification }): ReactNode {
+  if (reposted || kind === NotificationKind.REACTION) return <OwnPostLink id={reposted || post} />;
+  return post && <QuotedPost id={post} />;
 }
 
 /** Marks the private notifications as read while they are visible. Those that were new stay so on this page. */
@@ -109,37 +97,4 @@ function useSeenNotifications(isVisible: boolean): PrivateNotification[] {
   return all
     .map((one) => ({ ...one, isRead: one.isRead && !seen.includes(one.id) }))
     .filter(({ isRead }, index) => !isRead || index < MAX_READ_PRIVATE);
-}
-
-const REQUESTS = [NotificationKind.FRIEND_REQUEST, NotificationKind.CIRCLE_INVITATION];
-
-type RowProps = {
-  notification: { kind: NotificationKind; actor: string; actorName?: string; isRead: boolean };
-  /** Replaces the icon of the notification's kind. */
-  icon?: ReactNode;
-  children: ReactNode;
-};
-
-function Row({ notification: { kind, actor, actorName, isRead }, icon, children }: RowProps): ReactNode {
-  const { icon: Icon, text } = KINDS[kind] ?? { icon: Bell, text: "did something that concerns you" };
-  const person = { did: actor, name: actorName ?? "" };
-  return (
-    <li className={cn("flex gap-3 border-b px-4 py-3", !isRead && "bg-accent/50")}>
-      <AvatarLink did={actor} />
-      <div className="grid grow grid-cols-1 gap-2">
-        <div className="flex flex-wrap items-center justify-between gap-2">
-          <div className="grid">
-            <NameLink did={actor} name={actorName} isStranger={REQUESTS.includes(kind)} />
-            <p className="flex items-center gap-1.5 text-muted-foreground">
-              {icon || <Icon className="size-4 text-primary" />}
-              {text} {!isRead && <Badge>New</Badge>}
-            </p>
-          </div>
-          {kind === NotificationKind.FOLLOW && <FollowButton person={person} />}
-          {kind === NotificationKind.FRIEND_REQUEST && <FriendButton person={person} />}
-        </div>
-        {children}
-      </div>
-    </li>
-  );
 }

@@ -82,14 +82,15 @@ export function canDiscard(entry: Entry): boolean {
   return !entry.signed || entry.failure !== undefined;
 }
 
-/** Removes an entry, unless it has been signed meanwhile. */
-export async function discardEntry(id: number): Promise<void> {
+/** Removes an entry, unless it has been signed meanwhile. Returns whether it has. */
+export async function discardEntry(id: number): Promise<boolean> {
   let isDiscarded = false;
   await updateEntry(id, (entry) => {
     isDiscarded = canDiscard(entry);
     return isDiscarded ? undefined : entry;
   });
   if (isDiscarded) publish("discarded", id);
+  return isDiscarded;
 }
 
 /** Puts a failed entry back in line. */

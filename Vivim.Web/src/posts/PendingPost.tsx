@@ -10,6 +10,7 @@ import { cn } from "../ui/cn.ts";
 import { FoldedText } from "./FoldedText.tsx";
 import type { PostRef } from "./queries.ts";
 import { QuotedPost } from "./QuotedPost.tsx";
+import { isReposting } from "./reposts.ts";
 
 /** A post in the outbox, with the ids of the posts that it refers to. */
 export type UnsentPost = PendingEntry & { replyTo: string; quote: string };
@@ -19,6 +20,8 @@ export function usePendingPosts(shown: PostRef[]): UnsentPost[] {
   return useOutbox().flatMap((pending) => {
     const { action, entry } = pending;
     if (action.case !== "post" || shown.some(({ id }) => id === entry.signed?.id)) return [];
+    // The button below the original shows a repost, unless that has failed.
+    if (isReposting(action, entry.content) && entry.failure === undefined) return [];
     return [{ ...pending, replyTo: toHex(action.value.replyTo), quote: toHex(action.value.quote) }];
   });
 }

@@ -1,6 +1,8 @@
-import { Reply } from "lucide-react";
+import { EyeOff, MessageCircleOff, Repeat2, Reply } from "lucide-react";
 import { memo, type ReactNode } from "react";
+import { getViewer } from "../device/device.ts";
 import type { FeedPost } from "../gen/vivim/v1/social_pb.js";
+import { ReplyLimit } from "../gen/vivim/v1/transaction_pb.js";
 import { usePendingEntries } from "../outbox/pending.ts";
 import { AvatarLink } from "../people/Avatar.tsx";
 import { NameLink } from "../people/Name.tsx";
@@ -12,6 +14,7 @@ import { PostActions } from "./PostActions.tsx";
 import { describeAbsence, openThread, PostAuthor, PostBody, PostTime } from "./PostParts.tsx";
 import { usePost } from "./queries.ts";
 import { QuotedPost } from "./QuotedPost.tsx";
+import { describeLimit } from "./reply-limits.ts";
 import { useVerification } from "./verification.ts";
 
 /** In a thread, the `selected` post stands below its ancestors and above its replies. */
@@ -24,6 +27,7 @@ export const Post = memo(function Post({ id, variant = "feed" }: { id: string; v
   const post = query.data;
   if (post === undefined) return <QueryFallback query={query} rows={1} />;
   const changes = post && applyPending(post, entries);
+  if (post?.isRepost && variant === "feed") return !changes?.isDeleted && <Repost post={post} />;
   if (post && changes && !changes.isDeleted) return <PostCard post={post} changes={changes} variant={variant} />;
   return (
     variant !== "feed" && (
@@ -31,6 +35,47 @@ export const Post = memo(function Post({ id, variant = "feed" }: { id: string; v
     )
   );
 });
+
+/** The original, below the name of who has reposted it. It leaves the feed with the original. */
+function Repost({ post }: { post: FeedPost }): ReactNode {
+  const verification = useVerification(post);
+  const query = usePost(post.quote);
+  const entries = usePendingEntries();
+  const original = query.data;
+  if (original === undefined) return <QueryFallback query={query} rows={1} />;
+  const changes = original && applyPending(original, entries);
+  if (!original || !changes || changes.isDeleted || verification.state === "wrong") return null;
+  return (
+    <div>
+      <Remark icon={<Repeat2 />} className="-mb-2 whitespace-nowrap ps-11 pe-4 pt-2">
+        Reposted by <NameLink did={post.author} name={post.authorName} />
+      </Remark>
+      <PostCard post={original} changes={changes} variant="feed" />
+    </div>
+  );
+}
+
+function Remark({
+  icon,
+  className,
+  children,
+}: {
+  icon: ReactNode;
+  className?: string;
+  children: ReactNode;
+}): ReactNode {
+  return (
+    <div
+      className={cn(
+        "mb-0.5 flex items-center gap-1 text-sm text-muted-foreground [&_bdi]:font-medium [&>svg]:size-3.5 [&>svg]:shrink-0",
+        className,
+      )}
+    >
+      {icon}
+      {children}
+    </div>
+  );
+}
 
 function PostCard({
   post,
@@ -53,6 +98,11 @@ function PostCard({
       {post.quote && <QuotedPost id={post.quote} />}
     </PostBody>
   );
+  const hiddenRemark = changes.isHidden && (
+    <Remark icon={<EyeOff />}>
+      {post.author === getViewer() ? "The thread's author has hidden this reply" : "You have hidden this reply"}
+    </Remark>
+  );
 
   if (variant === "selected") {
     return (
@@ -63,11 +113,15 @@ function PostCard({
             <PostAuthor post={post} isStacked />
           </div>
         </div>
+        {hiddenRemark}
         {body}
-        <p className="border-b py-3 text-sm text-muted-foreground">
+        <div className="border-b py-3 text-sm text-muted-foreground">
           {formatDateTime(post.timeMs)}
           {post.edits > 0 && " · edited"}
-        </p>
+          {post.replyLimit !== ReplyLimit.NONE && (
+            <Remark icon={<MessageCircleOff />}>{describeLimit(post.replyLimit)}</Remark>
+          )}
+        </div>
         {actions}
       </article>
     );
@@ -88,11 +142,11 @@ function PostCard({
           </PostAuthor>
         </div>
         {variant === "feed" && post.replyToAuthor && (
-          <div className="mb-0.5 flex items-center gap-1 text-sm whitespace-nowrap text-muted-foreground [&_bdi]:font-medium">
-            <Reply className="size-3.5 shrink-0" />
+          <Remark icon={<Reply />} className="whitespace-nowrap">
             Reply to <NameLink did={post.replyToAuthor} />
-          </div>
+          </Remark>
         )}
+        {hiddenRemark}
         {body}
         {actions}
       </div>

@@ -1,14 +1,18 @@
-import { MessageCircle, Repeat2 } from "lucide-react";
+import { MessageCircle, MessageCircleOff, MessageSquareQuote } from "lucide-react";
 import type { ReactNode } from "react";
 import { withAccount } from "../app/SignInPrompt.tsx";
 import { openComposer } from "../compose/Composer.tsx";
+import { getViewer } from "../device/device.ts";
 import type { FeedPost } from "../gen/vivim/v1/social_pb.js";
 import { Badge } from "../ui/badge.tsx";
+import { toast } from "../ui/toast.tsx";
 import { ActionButton } from "./ActionButton.tsx";
 import type { PendingChanges } from "./optimistic.ts";
 import { PostMenu } from "./PostMenu.tsx";
 import { ProofBadge } from "./ProofBadge.tsx";
 import { Reactions } from "./Reactions.tsx";
+import { describeLimit } from "./reply-limits.ts";
+import { RepostButton } from "./RepostButton.tsx";
 import { isProven, type Verification } from "./verification.ts";
 
 type Props = { post: FeedPost; changes: PendingChanges; verification: Verification };
@@ -17,32 +21,31 @@ type Props = { post: FeedPost; changes: PendingChanges; verification: Verificati
 export function PostActions({ post, changes, verification }: Props): ReactNode {
   const canAct = isProven(verification);
   const isBlocked = !canAct && verification.state !== "checking";
+  const isClosed = post.isReplyRefused && getViewer() !== undefined;
+  const reply = () => (isClosed ? toast(describeLimit(post.replyLimit)) : openComposer({ kind: "reply", post }));
   return (
     <div className="-mx-2 mt-1.5 flex flex-wrap items-center justify-end">
       <fieldset
         role="none"
         disabled={!canAct}
         data-blocked={isBlocked || undefined}
-        className="me-auto grid max-w-84 grow grid-cols-[repeat(4,1fr)] data-blocked:opacity-40"
+        className="me-auto grid max-w-96 grow grid-cols-[repeat(5,1fr)] data-blocked:opacity-40"
       >
-        <ActionButton
-          label="Reply"
-          count={post.replies}
-          onClick={withAccount(() => openComposer({ kind: "reply", post }))}
-        >
-          <MessageCircle />
+        <ActionButton label="Reply" count={post.replies} onClick={withAccount(reply)}>
+          {isClosed ? <MessageCircleOff /> : <MessageCircle />}
         </ActionButton>
+        <RepostButton post={post} changes={changes} />
         <ActionButton
           label="Quote"
-          count={post.quotes}
+          count={post.quotes - post.reposts}
           onClick={withAccount(() => openComposer({ kind: "quote", post }))}
         >
-          <Repeat2 />
+          <MessageSquareQuote />
         </ActionButton>
         <Reactions post={post} changes={changes} />
       </fieldset>
       {changes.edit ? <Badge variant="secondary">Saving…</Badge> : <ProofBadge verification={verification} />}
-      <PostMenu post={post} canAct={canAct} canEdit={!changes.edit && !post.missing} />
+      <PostMenu post={post} canAct={canAct} canEdit={!changes.edit && !post.missing} isHidden={changes.isHidden} />
     </div>
   );
 }

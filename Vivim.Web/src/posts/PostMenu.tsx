@@ -1,10 +1,11 @@
-import { Ellipsis, Link, Pencil, Trash2 } from "lucide-react";
-import { type ReactNode, useState } from "react";
+import { Ellipsis, Eye, EyeOff, Link, MessageCircleOff, Pencil, Trash2 } from "lucide-react";
+import { lazy, type ReactNode, Suspense, useState } from "react";
 import { openComposer } from "../compose/Composer.tsx";
 import { getViewer } from "../device/device.ts";
 import type { FeedPost } from "../gen/vivim/v1/social_pb.js";
 import { ModerationItems } from "../moderation/ModerationItems.tsx";
 import { ReportDialog } from "../moderation/ReportDialog.tsx";
+import { throwLoadError } from "../node/errors.ts";
 import { enqueue } from "../outbox/outbox.ts";
 import { fromHex } from "../protocol/encoding.ts";
 import { BookmarkItem } from "../sync/BookmarkItem.tsx";
@@ -12,20 +13,26 @@ import { excerpt, isolate } from "../text/plain.ts";
 import { copyText } from "../ui/clipboard.ts";
 import { ConfirmDialog } from "../ui/confirm-dialog.tsx";
 import { DropdownMenu, DropdownMenuItem } from "../ui/dropdown-menu.tsx";
+import { toastError } from "../ui/toast.tsx";
 import { ActionButton } from "./ActionButton.tsx";
 import { concealBody } from "./content-warning.ts";
 
-type Props = { post: FeedPost; canAct: boolean; canEdit: boolean };
+const ThreadDialog = lazy(() => import("./ThreadDialog.tsx").catch(throwLoadError));
 
-/** Edit and delete for the user's own post; mute, block and report for anybody else's. */
-export function PostMenu({ post, canAct, canEdit }: Props): ReactNode {
-  const [dialog, setDialog] = useState<"delete" | "report">();
+type Props = { post: FeedPost; canAct: boolean; canEdit: boolean; isHidden: boolean };
+
+/** Edit and delete for the user's own post; mute, block and report for anybody else's. A thread's author controls it here. */
+export function PostMenu({ post, canAct, canEdit, isHidden }: Props): ReactNode {
+  const [dialog, setDialog] = useState<"delete" | "report" | "thread">();
   const close = () => setDialog(undefined);
   const remove = () =>
     enqueue(`Delete “${isolate(excerpt(concealBody(post.text)))}”`, {
       case: "deletePost",
       value: { post: fromHex(post.id) },
     });
+  const unhide = () =>
+    enqueue("Show a hidden reply again", { case: "unhideReply", value: { reply: fromHex(post.id) } }).catch(toastError);
+  const controlsThread = canAct && post.threadAuthor === getViewer();
   return (
     <>
       <DropdownMenu
@@ -40,6 +47,18 @@ export function PostMenu({ post, canAct, canEdit }: Props): ReactNode {
           Copy link
         </DropdownMenuItem>
         {getViewer() && <BookmarkItem post={post.id} />}
+        {controlsThread && !post.replyTo && (
+          <DropdownMenuItem onSelect={() => setDialog("thread")}>
+            <MessageCircleOff />
+            Who can reply
+          </DropdownMenuItem>
+        )}
+        {controlsThread && post.author !== getViewer() && (
+          <DropdownMenuItem onSelect={() => (isHidden ? void unhide() : setDialog("thread"))}>
+            {isHidden ? <Eye /> : <EyeOff />}
+            {isHidden ? "Show reply again" : "Hide reply for everybody"}
+          </DropdownMenuItem>
+        )}
         {canAct && post.author === getViewer() && (
           <>
             <DropdownMenuItem disabled={!canEdit} onSelect={() => openComposer({ kind: "edit", post })}>
@@ -69,6 +88,7 @@ export function PostMenu({ post, canAct, canEdit }: Props): ReactNode {
           onClose={close}
         />
       )}
+      <Suspense>{dialog === "thread" && <ThreadDialog post={post} onClose={close} />}</Suspense>
       {dialog === "report" && <ReportDialog title="Report post" target={post.id} onClose={close} />}
     </>
   );

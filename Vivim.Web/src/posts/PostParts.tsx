@@ -116,5 +116,5 @@ export function PostBody({ post, verification, edit, textClassName, children }: 
 export function describeAbsence(post: FeedPost | null): string {
   return post
     ? "This post has been deleted."
-    : "This post is unknown here, taken down, or hidden by a mute, a block or a label.";
+    : "This post is unknown here, taken down, or hidden by a mute, a block, a label or its thread's author. Its account may be deleted.";
 }

@@ -1,7 +1,7 @@
 import { useInfiniteQuery } from "@tanstack/react-query";
 import { MessageCircleOff } from "lucide-react";
 import type { ReactNode } from "react";
-import { Link } from "wouter";
+import { Link, Redirect } from "wouter";
 import { Page } from "../app/Page.tsx";
 import { getViewer } from "../device/device.ts";
 import { FeedKind } from "../gen/vivim/v1/social_pb.js";
@@ -34,6 +34,7 @@ export function ThreadPage({ id }: { id: string }): ReactNode {
   const posts = query.data?.pages.flatMap((page) => page.posts) ?? [];
   const thread = { replies: Map.groupBy(posts, ({ replyTo }) => replyTo), pending: usePendingPosts(posts) };
 
+  if (post?.isRepost) return <Redirect to={`/post/${post.quote}`} replace />;
   if (getReason(query.error) === "POST_NOT_FOUND") {
     return (
       <Page title="Thread" hasBack>

@@ -5,7 +5,11 @@ import type { PostRef } from "./queries.ts";
  * Nothing tells where a hidden post belongs, so all of them go below the thread's first post. If `id` or its parent is
  * hidden, the user may have no way to that post, so the user's own later replies are listed here too.
  */
-export function findHiddenParents(id: string, posts: PostRef[], viewer: string | undefined): string[] {
+export function findHiddenParents(
+  id: string,
+  posts: Pick<PostRef, "id" | "author" | "replyTo">[],
+  viewer: string | undefined,
+): string[] {
   const ids = new Set(posts.map((post) => post.id));
   const index = posts.findIndex((post) => post.id === id);
   const parent = posts[index]?.replyTo;

@@ -2,6 +2,7 @@ import type { FeedPost } from "../gen/vivim/v1/social_pb.js";
 import type { Content } from "../device/database.ts";
 import type { PendingEntry } from "../outbox/pending.ts";
 import { toHex } from "../protocol/encoding.ts";
+import { isReposting } from "./reposts.ts";
 
 /** What a post will be once the user's pending actions are on the chain. */
 export type PendingChanges = {
@@ -9,6 +10,11 @@ export type PendingChanges = {
   reactions: { emoji: string; count: number }[];
   edit?: Content;
   isDeleted: boolean;
+  isReposted: boolean;
+  reposts: number;
+  /** The key of the repost in the outbox, while it waits there. */
+  repostEntry?: number;
+  isHidden: boolean;
 };
 
 /** Whether two reactions are equal. Keyboards differ in the variation selectors that they add to an emoji. */
@@ -19,9 +25,19 @@ export function isSameEmoji(a: string, b: string): boolean {
 
 /** Applies pending actions to a post. The result is the same if the node's answer already includes some of them. */
 export function applyPending(post: FeedPost, entries: PendingEntry[]): PendingChanges {
-  let { ownReaction, isDeleted } = post;
+  let { ownReaction, isDeleted, isHidden } = post;
   let edit: Content | undefined;
-  for (const { action, entry } of entries) {
+  let isReposted = post.ownRepost !== "";
+  let repostEntry: number | undefined;
+  for (const { id, action, entry } of entries) {
+    if (action.case === "post" && toHex(action.value.quote) === post.id && isReposting(action, entry.content)) {
+      isReposted = true;
+      repostEntry = id;
+    }
+    if (action.case === "deletePost" && toHex(action.value.post) === post.ownRepost) isReposted = false;
+    if ((action.case === "hideReply" || action.case === "unhideReply") && toHex(action.value.reply) === post.id) {
+      isHidden = action.case === "hideReply";
+    }
     if (!action.value || !("post" in action.value) || toHex(action.value.post) !== post.id) continue;
     if (action.case === "react") ownReaction = action.value.emoji;
     if (action.case === "unreact") ownReaction = "";
@@ -39,5 +55,6 @@ export function applyPending(post: FeedPost, entries: PendingEntry[]): PendingCh
   if (post.ownReaction) add(post.ownReaction, -1);
   if (ownReaction) add(ownReaction, 1);
   const reactions = [...counts].map(([emoji, count]) => ({ emoji, count })).filter(({ count }) => count > 0);
-  return { ownReaction, reactions, edit, isDeleted };
+  const reposts = Math.max(0, post.reposts - Number(post.ownRepost !== "")) + Number(isReposted);
+  return { ownReaction, reactions, edit, isDeleted, isReposted, reposts, repostEntry, isHidden };
 }

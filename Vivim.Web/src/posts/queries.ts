@@ -6,8 +6,8 @@ import { social } from "../node/clients.ts";
 import { getMinHeight } from "../node/height.ts";
 import { queryClient } from "../node/query-client.ts";
 
-/** What never changes about a post. */
-export type PostRef = Pick<FeedPost, "id" | "cursor" | "author" | "replyTo" | "timeMs">;
+/** What decides a post's place in a list. */
+export type PostRef = Pick<FeedPost, "id" | "cursor" | "author" | "replyTo" | "timeMs" | "quote" | "isRepost">;
 
 /** One page of a feed. `firstCursor` is that of the first post that the node has listed. */
 export type PostPage = { posts: PostRef[]; firstCursor: string; nextPageToken: string };

@@ -6,6 +6,7 @@ import { isLater } from "../node/cursor.ts";
 import { PAGING } from "../node/paging.ts";
 import { queryClient } from "../node/query-client.ts";
 import { fetchPosts, type PostPage, type PostRef } from "./queries.ts";
+import { dropRepeats } from "./reposts.ts";
 
 type Pages = InfiniteData<PostPage>;
 
@@ -46,7 +47,11 @@ export function useFeed(kind: FeedKind, subject: string): FeedState {
 
   const [first] = query.data?.pages ?? [];
   const posts = query.data?.pages.flatMap((page) => page.posts) ?? [];
-  return { query, posts, newer: first && head ? findNewer(first, head) : [], showNewer };
+  const newer = first && head ? findNewer(first, head) : [];
+  // The public feed has every original, and one's own repost would only move a post that is being read.
+  const isWanted = (reposter: string) =>
+    kind === FeedKind.PROFILE || (kind === FeedKind.HOME && reposter !== getViewer());
+  return { query, posts: dropRepeats(posts, isWanted), newer: dropRepeats(newer, isWanted), showNewer };
 }
 
 function findNewer(first: PostPage, head: PostPage): PostRef[] {

@@ -106,13 +106,6 @@ export function parseLabel(bytes: Uint8Array): LabelRecord {
   return { value, reason, appeal: reader.text(MAX_REASON_BYTES) };
 }
 
-/** Returns the emoji from the value at `stateKey.reaction`. */
-export function parseReaction(value: Uint8Array): string {
-  const reader = new Reader(value);
-  readPerson(reader);
-  return reader.text(64);
-}
-
 /** Returns the signing key's did:key from the value at `stateKey.identity`. */
 export function parseSigningKey(identity: Uint8Array): string {
   return didKey(new Reader(identity).raw(32));

@@ -124,15 +124,3 @@ test("a post written while the node is down is sent once, despite a double click
   await otherTab.reload();
   await expect(otherTab.getByRole("article")).toHaveText([/After/, /During/, /Before/]);
 });
-
-test("a notification shows which emoji somebody has reacted with @soak", async ({ join }) => {
-  const [author, reader] = await Promise.all([join("Henrike"), join("Osvald")]);
-  await publish(author, "The old oak has fallen");
-  await openView(reader, "Public");
-  const post = findPost(reader, "The old oak has fallen");
-  await expectVerified(post);
-  await findButton(post, "React").click();
-  await reader.getByRole("menuitemradio", { name: "😢" }).click();
-  await openView(author, "Notifications 1 unread");
-  await expect(author.getByRole("listitem").filter({ hasText: "reacted" })).toContainText("😢");
-});

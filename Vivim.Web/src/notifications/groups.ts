@@ -1,0 +1,31 @@
+// Reactions, reposts and follows say little each, so they share a row.
+import { type Notification, NotificationKind } from "../gen/vivim/v1/social_pb.js";
+
+/** One row: its notifications, newest first. */
+export type Group = [Notification, ...Notification[]];
+
+const MAX_SPAN_MS = 48n * 3_600_000n;
+
+/** Groups a list that begins with the newest. A group stands where its newest member does, so a later page moves nothing. */
+export function groupNotifications(notifications: Notification[]): Group[] {
+  const groups: Group[] = [];
+  const open = new Map<string, Group>();
+  for (const one of notifications) {
+    const key = getKey(one);
+    const group = open.get(key);
+    if (group && group[0].timeMs - one.timeMs <= MAX_SPAN_MS) {
+      group.push(one);
+    } else {
+      const created: Group = [one];
+      groups.push(created);
+      open.set(key, created);
+    }
+  }
+  return groups;
+}
+
+/** What is new stays apart from what has been read. */
+function getKey({ cursor, kind, post, reposted, isRead }: Notification): string {
+  if (kind === NotificationKind.REACTION || kind === NotificationKind.FOLLOW) return `${kind} ${post} ${isRead}`;
+  return reposted ? `repost ${reposted} ${isRead}` : cursor;
+}

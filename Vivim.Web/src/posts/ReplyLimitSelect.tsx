@@ -1,0 +1,22 @@
+import type { ReactNode } from "react";
+import { ReplyLimit } from "../gen/vivim/v1/transaction_pb.js";
+import { Select } from "../ui/select.tsx";
+
+type Props = { value: ReplyLimit; className?: string; onChange: (limit: ReplyLimit) => void };
+
+/** Chooses who may reply in the user's thread. */
+export function ReplyLimitSelect({ value, className, onChange }: Props): ReactNode {
+  return (
+    <Select
+      aria-label="Who can reply"
+      className={className}
+      value={value}
+      onChange={(event) => onChange(Number(event.target.value))}
+    >
+      <option value={ReplyLimit.NONE}>Replies: anybody</option>
+      <option value={ReplyLimit.FOLLOWED}>Replies: followed or mentioned</option>
+      <option value={ReplyLimit.MENTIONED}>Replies: only mentioned</option>
+      <option value={ReplyLimit.NOBODY}>Replies: nobody</option>
+    </Select>
+  );
+}

@@ -1,4 +1,4 @@
-// Makes a file fit for a post. A GIF or a video is not encoded anew, so its metadata has to be cut out.
+// Makes a file fit for a post or a message. A GIF or a video is not encoded anew, so its metadata has to be cut out.
 import type { Attachment } from "../device/database.ts";
 import { MAX_PICTURE_BYTES } from "../pictures/Picture.tsx";
 import { PICTURE_SIDE, preparePicture } from "../pictures/prepare.ts";
@@ -20,7 +20,7 @@ const PROBE_TIMEOUT_MS = 10_000;
 /** Removes the metadata of a picture, a GIF or a video. Throws a sentence for the user if the file is unfit. */
 export async function prepareAttachment(source: File): Promise<PreparedFile> {
   const name = isolate(excerpt(source.name));
-  const mediaType = findMovingType(new Uint8Array(await source.slice(0, HEADER_BYTES).arrayBuffer()));
+  const mediaType = await readMovingType(source);
   if (!mediaType && source.type.startsWith("video/")) {
     throw new Error(`${name} is no MP4 or MOV file, so the app cannot remove its metadata. Convert it to MP4.`);
   }
@@ -37,6 +37,22 @@ export async function prepareAttachment(source: File): Promise<PreparedFile> {
   if (!isGif && !(await canPlay(file)))
     throw new Error(`${name} does not play in this browser. Export it as MP4 with H.264.`);
   return { file, cid: await cidOf(file), mediaType, alt: "", mayHaveMetadata: cleaned.mayHaveMetadata };
+}
+
+/** Removes the metadata of a GIF or a video, whether or not it plays here. Undefined for any other or a damaged file. */
+export async function tryCleanMoving(source: Blob): Promise<Blob | undefined> {
+  const mediaType = await readMovingType(source);
+  if (!mediaType) return undefined;
+  try {
+    return (await (mediaType === "image/gif" ? cleanAnimation(source) : cleanMovie(source))).file;
+  } catch (error) {
+    if (error instanceof Invalid) return undefined;
+    throw error;
+  }
+}
+
+async function readMovingType(source: Blob): Promise<string | undefined> {
+  return findMovingType(new Uint8Array(await source.slice(0, HEADER_BYTES).arrayBuffer()));
 }
 
 async function cleanAnimation(source: Blob): Promise<CleanedMovie> {

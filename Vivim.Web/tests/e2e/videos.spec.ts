@@ -4,7 +4,7 @@ import { truncate, writeFile } from "node:fs/promises";
 import type { Locator, Page } from "@playwright/test";
 import { ANIMATED, locateTagged, SUBTITLED, UNPLAYABLE } from "../support/media.ts";
 import { expect, readDid, test } from "./fixtures.ts";
-import { inspect, PHONE, registerAtCli } from "./support/chat.ts";
+import { expectState, inspect, PHONE, registerAtCli, say } from "./support/chat.ts";
 import { expectVerified, findButton, findPost, submitText } from "./support/social.ts";
 
 async function readAttachments(page: Page, author: string): Promise<{ cid: string }[]> {
@@ -92,4 +92,29 @@ test("an unfit video is refused with its reason, and the draft stays @soak", asy
   await page.unrouteAll();
   await expectVerified(post);
   await inspect(page, "post");
+});
+
+test("the chat removes the metadata of GIFs and videos, and still sends a damaged one @soak", async ({
+  join,
+  node,
+}) => {
+  const [page, viewer] = await Promise.all([join("Vera Clip"), registerAtCli(node, "clip-viewer")]);
+  const [mp4, gif] = [readFileSync(locateTagged("mp4")), readFileSync(ANIMATED)];
+  const files = [
+    { name: "clip.mp4", mimeType: "video/mp4", buffer: mp4 },
+    // Under this type, the chat shows it as a file with a button to save it.
+    { name: "loop.bin", mimeType: "application/octet-stream", buffer: gif },
+    { name: "cut.mp4", mimeType: "video/mp4", buffer: mp4.subarray(0, -20) },
+  ];
+  await page.goto(`/chat/${viewer}`);
+  await page.getByRole("main").locator("input[type=file]").setInputFiles(files);
+  await say(page, "Three files");
+  await expectState(page, "Three files", "Sent");
+  for (const { name, buffer } of files) {
+    const save = page.getByRole("button", { name: new RegExp(`^Save .?${name}`) });
+    const [download] = await Promise.all([page.waitForEvent("download"), save.click()]);
+    const sent = readFileSync(await download.path());
+    expect(buffer.includes("Ida Example")).toBe(true);
+    expect(name === "cut.mp4" ? sent.equals(buffer) : !sent.includes("Ida Example"), name).toBe(true);
+  }
 });

@@ -1,5 +1,6 @@
 // The files of the composer, from the user's choice to their upload.
 import type { AttachmentAdapter } from "@assistant-ui/react";
+import { tryCleanMoving } from "../../media/prepare.ts";
 import { type FileDraft, MAX_FILE_BYTES } from "../../messages/attachments.ts";
 import { getExtension } from "../../pictures/formats.ts";
 import { PICTURE_SIDE, preparePicture } from "../../pictures/prepare.ts";
@@ -24,7 +25,7 @@ export const attachmentAdapter: AttachmentAdapter = {
   send: async (attachment) => ({ ...attachment, status: { type: "complete" }, content: [] }),
 };
 
-/** Removes the location and camera data of a photo. Any other file stays as it is. */
+/** Removes the location and camera data of a photo, and of a GIF or a video if it can. Any other file stays as it is. */
 export async function prepareFile(source: File): Promise<FileDraft> {
   const name = [...source.name].slice(-MAX_NAME_LENGTH).join("");
   if (PHOTOS.includes(source.type)) {
@@ -35,5 +36,5 @@ export async function prepareFile(source: File): Promise<FileDraft> {
     throw new Error(`${isolate(excerpt(name))} is larger than ${MAX_FILE_BYTES / 1e6} MB.`);
   // Browsers call a WAV file otherwise than the node does.
   const mediaType = source.type.replace(/^audio\/(x-)?wav$/, "audio/wave") || "application/octet-stream";
-  return { file: source, mediaType, name, alt: "" };
+  return { file: (await tryCleanMoving(source)) ?? source, mediaType, name, alt: "" };
 }

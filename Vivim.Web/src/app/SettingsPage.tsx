@@ -2,6 +2,7 @@ import { lazy, type ReactNode } from "react";
 import { device, getViewer } from "../device/device.ts";
 import { InstallCard } from "../install/InstallCard.tsx";
 import { HiddenPeople } from "../moderation/HiddenPeople.tsx";
+import { MutedWords } from "../moderation/MutedWords.tsx";
 import { throwLoadError } from "../node/errors.ts";
 import { ListSettings } from "../notifications/ListSettings.tsx";
 import { Card, CardDescription, CardTitle } from "../ui/card.tsx";
@@ -23,6 +24,7 @@ export function SettingsPage(): ReactNode {
             <ListSettings />
             <InstallCard />
             <HiddenPeople mode="mute" />
+            <MutedWords />
             <HiddenPeople mode="block" />
             <AccountSettings />
           </>

@@ -13,6 +13,7 @@ import { claimFirstMailbox } from "./first-claim.ts";
 import { type Conversation, isCountedUnread, listCalls, listConversations, listPosts } from "./history.ts";
 import { forgetShownUse } from "./keys/installation.ts";
 import { dismissLosses } from "./loss-warnings.ts";
+import { dropMutedPosts } from "./muted-posts.ts";
 import { carryMutes } from "./mutes.ts";
 import { listNotifications } from "./notifications.ts";
 import { sync } from "./operations.ts";
@@ -101,7 +102,7 @@ async function refresh(): Promise<void> {
     carryMutes(conversations).catch(console.warn);
     await refreshAtExpiry();
     privatePosts.set(
-      posts.map(({ id, sender, sequence, content }) => ({
+      (await dropMutedPosts(posts)).map(({ id, sender, sequence, content }) => ({
         id,
         author: sender,
         timeMs: sequence / 1_000n,

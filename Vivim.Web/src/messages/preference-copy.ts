@@ -11,6 +11,11 @@ import { commit, getDatabase } from "./store.ts";
 const FINAL_REASONS = ["INVALID_ARGUMENT", "PREFERENCES_LIMITED"];
 const RESIDENCE_REASONS = ["NOT_A_RESIDENT", "RESIDENTS_LIMITED"];
 
+const SUBJECTS: Partial<Record<PreferenceKind, string>> = {
+  [PreferenceKind.BLOCK]: "block of",
+  [PreferenceKind.MUTE_WORD]: "muted word",
+};
+
 const keyOf = ({ kind, name }: Preference) => `${kind} ${name}`;
 const listChanges = () => social.listPreferences({ withChanges: true });
 
@@ -64,7 +69,7 @@ async function restore(change: Preference): Promise<void> {
     await social.setPreference(change);
   } catch (error) {
     if (!FINAL_REASONS.includes(reasonOf(error) ?? "")) throw error;
-    const subject = change.kind === PreferenceKind.BLOCK && change.value ? "block of" : "preference for";
+    const subject = (change.value && SUBJECTS[change.kind]) || "preference for";
     await commit(warnOfLoss(`Your operator lacks your ${subject} ${change.name}, and refuses it: ${causeOf(error)}`));
     publish("messagesChanged", null);
   }

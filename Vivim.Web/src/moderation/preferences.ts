@@ -16,8 +16,8 @@ const MODES = {
   block: { kind: PreferenceKind.BLOCK, done: "Blocked", undone: "Unblocked" },
 };
 
-/** The DIDs that the user has muted or blocked, and the notifications, pushes and chats that are turned off. */
-export function useHiddenPeople(): UseQueryResult<Record<HideMode | "silenced" | "unpushed", string[]>> {
+/** The DIDs and words that the user has muted or blocked, and the notifications, pushes and chats that are turned off. */
+export function useHiddenPeople(): UseQueryResult<Record<HideMode | "silenced" | "unpushed" | "words", string[]>> {
   return useQuery({
     queryKey: ["preferences"],
     async queryFn() {
@@ -28,6 +28,7 @@ export function useHiddenPeople(): UseQueryResult<Record<HideMode | "silenced" |
         block: list(PreferenceKind.BLOCK),
         silenced: list(PreferenceKind.NOTIFY),
         unpushed: list(PreferenceKind.PUSH),
+        words: list(PreferenceKind.MUTE_WORD),
       };
     },
     enabled: getViewer() !== undefined,

@@ -1,0 +1,29 @@
+// Changes the user's muted words: docs/spec/social.md#mutes-blocks-and-labels.
+import { PreferenceKind } from "../gen/vivim/v1/social_pb.js";
+import { getReason } from "../node/errors.ts";
+import { listTokens } from "../text/matcher.ts";
+import { setPreference } from "./preferences.ts";
+
+const MAX_LENGTH = 100;
+
+/** Stores a word or phrase as `vivim mute-word` spells it. Throws a sentence for the user if it is unfit. */
+export async function muteWord(typed: string): Promise<void> {
+  const word = typed
+    .replace(/[\s\p{Cc}]+/gu, " ")
+    .trim()
+    .toLowerCase();
+  if (listTokens(word).length === 0) throw new Error("Enter a letter, a digit or an emoji.");
+  if ([...word].length > MAX_LENGTH) throw new Error(`A phrase has at most ${MAX_LENGTH} characters.`);
+  try {
+    await setPreference(PreferenceKind.MUTE_WORD, word, "on");
+  } catch (cause) {
+    // The word is valid, so the node does not know the kind.
+    if (getReason(cause) !== "INVALID_ARGUMENT") throw cause;
+    throw new Error("This node’s release cannot mute words. Ask its operator to upgrade it.", { cause });
+  }
+}
+
+/** Removes a word as the node lists it. */
+export function unmuteWord(word: string): Promise<void> {
+  return setPreference(PreferenceKind.MUTE_WORD, word, "");
+}

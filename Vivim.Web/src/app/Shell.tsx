@@ -8,6 +8,7 @@ import { EvictionNotice } from "../identity/EvictionNotice.tsx";
 import { rememberPlace } from "../identity/return-path.tsx";
 import { StorageWarning } from "../identity/StorageWarning.tsx";
 import { KeyNoticeSlot } from "../keys/slot.tsx";
+import { FarewellNotice } from "../leaving/FarewellNotice.tsx";
 import { TakedownNotice } from "../moderation/TakedownNotice.tsx";
 import { Suggestions } from "../people/Suggestions.tsx";
 import { getSearchHref } from "../search/query.ts";
@@ -61,6 +62,7 @@ export function Shell({ children }: { children: ReactNode }): ReactNode {
           </Alert>
         )}
         {getViewer() && <KeyNoticeSlot />}
+        {!device.session && <FarewellNotice />}
         <EvictionNotice className="m-3" />
         {getViewer() && (path === "/" || path === "/settings") && <CodeReminder />}
         {getViewer() && path === "/" && <StorageWarning canSnooze className="rounded-none" />}

@@ -3,6 +3,7 @@ import { requireSession } from "../device/device.ts";
 import { TokenSettings } from "../govern/TokenSettings.tsx";
 import { AiClients } from "../grants/AiClients.tsx";
 import { RecoverySettings } from "../keys/RecoverySettings.tsx";
+import { DeletionSettings } from "../leaving/DeletionSettings.tsx";
 import { MoveSettings } from "../moving/MoveSettings.tsx";
 import { SyncSettings } from "../sync/SyncSettings.tsx";
 import { ErrorAlert } from "../ui/alert.tsx";
@@ -18,7 +19,7 @@ import { StorageWarning } from "./StorageWarning.tsx";
 
 const ERASED = "This deletes your key, chats, drafts and bookmarks from this browser.";
 
-/** The account's part of the settings: its DID, its devices, its replica, its AI clients, and moving. */
+/** The account's part of the settings: its DID, its devices, its replica, its AI clients, moving and leaving. */
 export default function AccountSettings(): ReactNode {
   const access = useAccess();
   const role = access.data?.role;
@@ -48,6 +49,7 @@ export default function AccountSettings(): ReactNode {
       <OperatorCard />
       <ResidenceNotice />
       <MoveSettings role={role} />
+      <DeletionSettings />
     </div>
   );
 }

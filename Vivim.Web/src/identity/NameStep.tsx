@@ -41,6 +41,10 @@ export function NameStep({ initialName, onContinue }: Props): ReactNode {
         >
           <Input autoFocus autoComplete="nickname" value={typed} onChange={(event) => setTyped(event.target.value)} />
         </Field>
+        <p className="text-sm text-muted-foreground">
+          Whom you follow or answer, your reactions and the times of your public posts stay on a public chain for ever.
+          Deleting your account erases your profile, texts and files, but not those.
+        </p>
         <Button type="submit" size="lg">
           Continue
         </Button>

@@ -3,6 +3,7 @@ import { type ReactNode, useEffect } from "react";
 import { confirmSession } from "../device/device.ts";
 import { requestPersistence } from "../device/persistence.ts";
 import { startWatch } from "../keys/watch.ts";
+import { eraseFarewell } from "../leaving/farewell.ts";
 import { retry } from "../node/retry.ts";
 import { Depth } from "../outbox/Depth.tsx";
 import { retryEntry } from "../outbox/outbox.ts";
@@ -20,6 +21,7 @@ const POLL_MS = 1_000;
 async function signIn(): Promise<void> {
   // If this fails, the first check notes what exists.
   await retry(startWatch).catch(console.warn);
+  eraseFarewell();
   await confirmSession();
 }
 

@@ -15,11 +15,11 @@ export function Recover(): ReactNode {
   const { send: recover, status } = useSending((listeners) => recoverAccount(code, listeners));
   const preview = useMutation({
     mutationFn: () => previewRecovery(code),
-    onSuccess({ removed, isUndo }) {
-      if (removed.length === 0 && !isUndo) recover.mutate();
+    onSuccess({ removed, isUndo, isRestore }) {
+      if (removed.length === 0 && !isUndo && !isRestore) recover.mutate();
     },
   });
-  const { removed = [], isUndo = false } = preview.data ?? {};
+  const { removed = [], isUndo = false, isRestore = false } = preview.data ?? {};
 
   function submit(event: SubmitEvent): void {
     event.preventDefault();
@@ -51,7 +51,19 @@ export function Recover(): ReactNode {
           </Button>
         </div>
       </form>
-      {(removed.length > 0 || isUndo) && (
+      {isRestore && (
+        <ConfirmDialog
+          title="Restore your deleted account?"
+          description="This account was deleted in the last 72 hours. Signing in restores it, with its posts and messages. You have to approve your other devices and AI clients again."
+          confirmLabel="Restore it"
+          confirmVariant="default"
+          onConfirm={async () => recover.mutate()}
+          onClose={preview.reset}
+        >
+          {isUndo && <UndoWarning />}
+        </ConfirmDialog>
+      )}
+      {!isRestore && (removed.length > 0 || isUndo) && (
         <ConfirmDialog
           title="Sign out your other devices?"
           description="The device with your signing key loses access, and so do all approved devices and AI clients. You have to approve each of them again."
@@ -59,12 +71,7 @@ export function Recover(): ReactNode {
           onConfirm={async () => recover.mutate()}
           onClose={preview.reset}
         >
-          {isUndo && (
-            <Alert variant="warning">
-              Another key has changed your account’s keys in the last 72 hours, and may be a thief’s. This undoes that
-              change, and any code that it has made.
-            </Alert>
-          )}
+          {isUndo && <UndoWarning />}
           <ul className="list-inside list-disc font-semibold empty:hidden">
             {removed.map((name, index) => (
               <li key={index}>{name}</li>
@@ -75,5 +82,14 @@ export function Recover(): ReactNode {
       {recover.isPending && <Waiting>Replacing your key. Keep this page open.</Waiting>}
       {status && <p className="text-sm text-muted-foreground tabular-nums">{status}</p>}
     </Screen>
+  );
+}
+
+function UndoWarning(): ReactNode {
+  return (
+    <Alert variant="warning">
+      Another key has changed your account’s keys in the last 72 hours, and may be a thief’s. This undoes that change,
+      and any code that it has made.
+    </Alert>
   );
 }

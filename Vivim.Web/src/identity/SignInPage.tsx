@@ -38,7 +38,7 @@ function ExistingSession(): ReactNode {
   return (
     <Screen
       title="This browser has lost access"
-      description="Its key was revoked or has expired, or the account was recovered elsewhere."
+      description="Its key was revoked or has expired, or the account was recovered or deleted elsewhere."
     >
       <div className="-m-3 empty:hidden">
         <KeyNoticeSlot />
@@ -46,7 +46,7 @@ function ExistingSession(): ReactNode {
       <p>Remove the old key, and then sign in by approval or with your recovery code.</p>
       <SignOutButton
         label="Remove the old key"
-        warning="This deletes the key, and this browser’s copy of your chats, drafts and bookmarks. Your account and your posts stay."
+        warning="This deletes the key, and this browser’s copy of your chats, drafts and bookmarks. It changes nothing about your account or your posts."
       />
     </Screen>
   );

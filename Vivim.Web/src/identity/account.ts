@@ -1,16 +1,21 @@
 // How a browser gets a key for an account that exists: docs/spec/keys.md.
 import { beginSession, device } from "../device/device.ts";
+import { proveDevices } from "../keys/devices.ts";
 import { type Listeners, proveKeyHistory, replaceKeys, requirePrevious } from "../keys/history.ts";
 import { keepOpeners } from "../messages/openers.ts";
 import { openOffer } from "../moving/offer.ts";
-import { prove, proveKeys } from "../node/facts.ts";
+import { proveKeys } from "../node/facts.ts";
 import { identities } from "../node/identities.ts";
+import { canRestore } from "../protocol/deletion.ts";
 import { didKey, identifierOf } from "../protocol/did.ts";
 import { ensure, equal, toHex } from "../protocol/encoding.ts";
 import { getLatest } from "../protocol/key-history.ts";
-import { parseDevices, stateKey } from "../protocol/records.ts";
 import { parseCode, PREFIX_BYTES, rotationKey, rotationSeed } from "../protocol/recovery.ts";
 import { type Key, keyFromSeed } from "../protocol/signing.ts";
+import { formatDateTime } from "../text/format.ts";
+
+/** What a recovery would do: whom it removes, and whether it undoes a change of keys or a deletion. */
+export type RecoveryPreview = { removed: string[]; isUndo: boolean; isRestore: boolean };
 
 /** A seed is never stored: only the non-extractable keys that come from it. */
 const generateSeed = () => crypto.getRandomValues(new Uint8Array(32));
@@ -29,13 +34,21 @@ export async function requestApproval(did: string): Promise<void> {
   await beginSession({ did, key: await generateKey(), isConfirmed: false });
 }
 
-/** Says what a recovery by this code would do: whom it removes, and whether it has to undo a change of keys. */
-export async function previewRecovery(typedCode: string): Promise<{ removed: string[]; isUndo: boolean }> {
+/** Says what a recovery by this code would do. Throws if it can do nothing. */
+export async function previewRecovery(typedCode: string): Promise<RecoveryPreview> {
   const code = requireCode(typedCode);
   const did = await completeDid(code.prefix);
-  const [history, { value }] = await Promise.all([proveKeyHistory(did), prove(stateKey.devices(did))]);
+  const [history, { devices, deletion }] = await Promise.all([proveKeyHistory(did), proveDevices(did)]);
+  if (deletion && !canRestore(deletion, history.timeMs)) {
+    const date = formatDateTime(BigInt(deletion.timeMs));
+    throw new Error(`This account was deleted on ${date}. It is too late to restore it: the 72 hours are over.`);
+  }
   const previous = requirePrevious(history, await rotationKey(code.secret), false);
-  return { removed: parseDevices(value).map(({ name }) => name), isUndo: previous !== getLatest(history) };
+  return {
+    removed: devices.map(({ name }) => name),
+    isUndo: previous !== getLatest(history),
+    isRestore: deletion !== undefined,
+  };
 }
 
 /** Makes a new key the signing key, which removes all devices. The code's key signs once and is not stored. */

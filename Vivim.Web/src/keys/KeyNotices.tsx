@@ -1,9 +1,11 @@
 // The warnings of a stolen key. They load apart from the feed.
 import { lazy, type ReactNode, Suspense, useEffect, useState } from "react";
 import { requireSession } from "../device/device.ts";
+import { SignOutButton } from "../identity/SignOutButton.tsx";
 import { throwLoadError } from "../node/errors.ts";
 import { enqueue } from "../outbox/outbox.ts";
 import { useOutbox } from "../outbox/pending.ts";
+import { canRestore, type Deletion } from "../protocol/deletion.ts";
 import { didKey } from "../protocol/did.ts";
 import {
   getLatest,
@@ -26,16 +28,17 @@ const UndoDialog = lazy(() => import("./UndoDialog.tsx").catch(throwLoadError));
 
 const answer = (change: (watch: Watch) => Partial<Watch>) => void answerNotice(change).catch(toastError);
 
-/** Warns of each key operation and each device that this browser has not made, until the user answers. */
+/** Warns of a deletion, and of each key operation and device that this browser has not made until the user answers. */
 export default function KeyNotices(): ReactNode {
   const { data: check } = useKeyCheck();
   const [isUndoing, setUndoing] = useState(false);
   if (!check) return null;
-  const { watch, history } = check;
+  const { watch, history, deletion } = check;
   const operations = listNewOperations(watch, history);
   const undo = () => setUndoing(true);
   return (
     <>
+      {deletion && <DeletionNotice deletion={deletion} timeMs={history.timeMs} onUndo={undo} />}
       {operations.length > 0 && <OperationNotice history={history} operations={operations} onUndo={undo} />}
       {watch.newDevices.map((device) => (
         <DeviceNotice key={device.key} device={device} check={check} onUndo={undo} />
@@ -43,8 +46,43 @@ export default function KeyNotices(): ReactNode {
       {watch.outcome && (
         <OutcomeNotice outcome={watch.outcome} onDismiss={() => answer(() => ({ outcome: undefined }))} />
       )}
-      <Suspense>{isUndoing && <UndoDialog onClose={() => setUndoing(false)} />}</Suspense>
+      <Suspense>
+        {isUndoing && <UndoDialog isDeleted={deletion !== undefined} onClose={() => setUndoing(false)} />}
+      </Suspense>
     </>
+  );
+}
+
+type DeletionProps = { deletion: Deletion; timeMs: number; onUndo: () => void };
+
+/** It cannot be dismissed, since nothing else works for a deleted account. */
+function DeletionNotice({ deletion, timeMs, onUndo }: DeletionProps): ReactNode {
+  const isInTime = canRestore(deletion, timeMs);
+  return (
+    <Warning title="Your account was deleted">
+      <p>Its signing key did that on {formatDateTime(BigInt(deletion.timeMs))}.</p>
+      {isInTime ? (
+        <p>
+          If it was not you, somebody has that key. Your recovery code can restore the account for{" "}
+          <strong>{formatTimeLeft(deletion.openUntilMs - timeMs)}</strong>, until about{" "}
+          {formatDateTime(BigInt(deletion.openUntilMs))}. Then its posts and messages are erased.
+        </p>
+      ) : (
+        <p>That can no longer be undone. This browser keeps its copy of your chats until you erase it.</p>
+      )}
+      <div className="flex flex-wrap gap-2">
+        {isInTime && (
+          <Button size="sm" variant="destructive" onClick={onUndo}>
+            Restore the account
+          </Button>
+        )}
+        <SignOutButton
+          size="sm"
+          label="Erase this browser’s data"
+          warning="This deletes your key, chats, drafts and bookmarks from this browser."
+        />
+      </div>
+    </Warning>
   );
 }
 

@@ -7,8 +7,24 @@ import { CodeField } from "./CodeField.tsx";
 import { SignOutWarning } from "./SignOutWarning.tsx";
 import { useSending } from "./useSending.ts";
 
-/** Shuts a thief out with the recovery code, as `vivim id undo` and `vivim id recover` do. */
-export default function UndoDialog({ onClose }: { onClose: () => void }): ReactNode {
+type Props = { isDeleted: boolean; onClose: () => void };
+
+const TEXTS = {
+  undo: {
+    title: "Take your account back",
+    effect: "undoes what other keys have done to your keys in the last 72 hours, and replaces the stolen key",
+    submit: "Take it back",
+  },
+  restore: {
+    title: "Restore your account",
+    effect: "brings the account back with its posts and messages, and replaces the key that has deleted it",
+    submit: "Restore it",
+  },
+};
+
+/** Shuts a thief out or undoes a deletion with the recovery code, as `vivim id undo` and `vivim id recover` do. */
+export default function UndoDialog({ isDeleted, onClose }: Props): ReactNode {
+  const texts = isDeleted ? TEXTS.restore : TEXTS.undo;
   const [code, setCode] = useState("");
   const { send, status } = useSending((listeners) => takeAccountBack(code, listeners));
 
@@ -19,8 +35,8 @@ export default function UndoDialog({ onClose }: { onClose: () => void }): ReactN
 
   return (
     <Dialog
-      title="Take your account back"
-      description="Your recovery code undoes what other keys have done to your keys in the last 72 hours, and replaces the stolen key. It does not leave this browser, and stays valid."
+      title={texts.title}
+      description={`Your recovery code ${texts.effect}. It does not leave this browser, and stays valid.`}
       onClose={onClose}
     >
       <form onSubmit={submit} className="grid grid-cols-1 gap-4">
@@ -32,7 +48,7 @@ export default function UndoDialog({ onClose }: { onClose: () => void }): ReactN
             Cancel
           </Button>
           <Button type="submit" disabled={send.isPending}>
-            Take it back
+            {texts.submit}
           </Button>
         </DialogFooter>
       </form>

@@ -1,11 +1,12 @@
 // Which changes of an account's keys and devices a browser warns of. These rules have no I/O.
+import type { Deletion } from "../protocol/deletion.ts";
 import { getLatest, isOpen, type KeyHistory, type KeyOperation } from "../protocol/key-history.ts";
 
 /** A device that was removed before this browser looked has no name. */
 export type NewDevice = { key: string; name?: string };
 
 /** The account as proofs show it after `height`. */
-export type Snapshot = { history: KeyHistory; devices: Required<NewDevice>[]; height: bigint };
+export type Snapshot = { history: KeyHistory; devices: Required<NewDevice>[]; height: bigint; deletion?: Deletion };
 
 /** What a browser remembers between two checks. */
 export type Watch = {

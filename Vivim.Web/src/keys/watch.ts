@@ -3,13 +3,12 @@ import { DURABLE, openDatabase } from "../device/database.ts";
 import { requireSession } from "../device/device.ts";
 import { publish } from "../device/tabs.ts";
 import { parseCursor } from "../node/cursor.ts";
-import { prove } from "../node/facts.ts";
 import { listHistory } from "../node/history.ts";
 import { decodeBody } from "../outbox/entry.ts";
 import { listEntries } from "../outbox/outbox.ts";
 import { didKey } from "../protocol/did.ts";
-import { parseDevices, stateKey } from "../protocol/records.ts";
 import { advanceWatch, beginLateWatch, beginWatch, type Snapshot, type Watch } from "./alarms.ts";
+import { proveDevices } from "./devices.ts";
 import { proveKeyHistory } from "./history.ts";
 
 /** The search for removed devices must not hold up the warning of what proofs show. */
@@ -17,11 +16,11 @@ const SEARCH_TIMEOUT_MS = 5_000;
 
 const getOwnKey = () => didKey(requireSession().key.publicKey);
 
-/** Proves the keys and the devices of the session's account. */
+/** Proves the keys and the devices of the session's account, and whether it is deleted. */
 export async function proveSnapshot(): Promise<Snapshot> {
   const { did } = requireSession();
-  const [history, { value, height }] = await Promise.all([proveKeyHistory(did), prove(stateKey.devices(did))]);
-  return { history, devices: parseDevices(value), height };
+  const [history, devices] = await Promise.all([proveKeyHistory(did), proveDevices(did)]);
+  return { history, ...devices };
 }
 
 /** Notes what exists when a browser signs in. */

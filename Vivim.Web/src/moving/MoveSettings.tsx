@@ -30,10 +30,15 @@ export function MoveSettings({ role }: { role: Role | undefined }): ReactNode {
           preferences, drafts and bookmarks are unencrypted. It has no unsent or expiring messages, threads with your
           assistant, or grants.
         </CardDescription>
-        <JobControls job="export" label="Download export" onStart={() => startJob("export")} />
+        <ExportControls />
       </Card>
     </>
   );
+}
+
+/** Starts an export, and shows how it goes. */
+export function ExportControls(): ReactNode {
+  return <JobControls job="export" label="Download export" onStart={() => startJob("export")} />;
 }
 
 function MoveControls(): ReactNode {

@@ -16,6 +16,8 @@ const EXPLANATIONS: Record<string, string> = {
   ALREADY_HIDDEN: "You have already hidden this reply.",
   NOT_HIDDEN: "This reply is not hidden.",
   PERSON_UNKNOWN: "This names a DID that nobody on this chain has.",
+  PERSON_DELETED: "This person has deleted their account.",
+  ACCOUNT_DELETED: "Your account has been deleted. For 72 hours after that, your recovery code restores it.",
   TOO_MANY_EDITS: "A post can be edited at most 99 times.",
   TOO_MANY_DEVICES: "An account has at most 16 devices, and each grant takes one. Revoke one first.",
   ALREADY_REQUESTED: "There is already a friendship or a friend request between you.",

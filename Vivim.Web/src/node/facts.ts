@@ -11,7 +11,7 @@ import { throwLoadError } from "./errors.ts";
 import { getMinProofHeight } from "./height.ts";
 
 /** A proven value after `height`, which is null if its key is absent. */
-export type Fact = { value: Uint8Array | null; height: bigint; basis: Basis };
+export type Fact = { value: Uint8Array | null; height: bigint; rulesVersion: number; basis: Basis };
 
 /** The keys that sign for a DID. The signing key is undefined if the DID is not registered. */
 export type IdentityKeys = { signingKey: string | undefined; devices: ReturnType<typeof parseDevices> };
@@ -61,10 +61,10 @@ export async function proveCertified(key: Uint8Array): Promise<Fact> {
   return findFact(await readCertifiedFacts({ key, minHeight: 0n }), key);
 }
 
-function findFact({ state, basis, height }: Facts, key: Uint8Array): Fact {
+function findFact({ state, basis, height, rulesVersion }: Facts, key: Uint8Array): Fact {
   const fact = state.find((one) => equal(one.key, key));
   ensure(fact, "the proof lacks a requested key");
-  return { value: fact.value?.slice() ?? null, height, basis };
+  return { value: fact.value?.slice() ?? null, height, rulesVersion, basis };
 }
 
 /** Proves which keys sign for a DID. */

@@ -4,6 +4,7 @@ import { Link } from "wouter";
 import { getFileUrl } from "../node/files.ts";
 import { cn } from "../ui/cn.ts";
 import { useAppearance } from "./appearance.ts";
+import { DELETED_NAME } from "./namesakes.ts";
 
 type Props = { did: string; className?: string };
 
@@ -29,10 +30,12 @@ export function Avatar({ did, className }: Props): ReactNode {
       />
     );
   }
-  const initials = profile.name
-    .match(/(?<!\S)[\p{L}\p{N}]/gu)
-    ?.slice(0, 2)
-    .join("");
+  const initials =
+    profile.name !== DELETED_NAME &&
+    profile.name
+      .match(/(?<!\S)[\p{L}\p{N}]/gu)
+      ?.slice(0, 2)
+      .join("");
   const hue = getHue(did);
   return (
     <span

@@ -9,6 +9,7 @@ import { EmptyState, LoadMore, QueryFallback } from "../ui/list.tsx";
 import { Tabs } from "../ui/tabs.tsx";
 import { NameLink } from "./Name.tsx";
 import { PersonList } from "./PersonList.tsx";
+import { dropDeleted } from "./queries.ts";
 
 const PAGE_SIZE = 30;
 
@@ -19,12 +20,14 @@ export function FollowsPage({ did, list }: { did: string; list: "followers" | "f
     queryKey: ["follows", list, did],
     async queryFn({ pageParam }) {
       const request = { did, pageSize: PAGE_SIZE, pageToken: pageParam, minHeight: getMinHeight() };
-      return isFollowers ? graph.listFollowers(request) : graph.listFollowing(request);
+      const page = await (isFollowers ? graph.listFollowers(request) : graph.listFollowing(request));
+      const people = await dropDeleted("followers" in page ? page.followers : page.following);
+      return { people, nextPageToken: page.nextPageToken };
     },
     ...PAGING,
     staleTime: 0,
   });
-  const people = query.data?.pages.flatMap((page) => ("followers" in page ? page.followers : page.following));
+  const people = query.data?.pages.flatMap((page) => page.people);
   const tabs = [
     { href: `/profile/${did}/followers`, label: "Followers" },
     { href: `/profile/${did}/following`, label: "Following" },
@@ -33,7 +36,7 @@ export function FollowsPage({ did, list }: { did: string; list: "followers" | "f
     <Page title={isFollowers ? "Followers" : "Following"} hasBack aside={<NameLink did={did} />}>
       <Tabs label="Follows" tabs={tabs} />
       {people ? <PersonList people={people} /> : <QueryFallback query={query} />}
-      {people?.length === 0 && (
+      {people?.length === 0 && !query.hasNextPage && (
         <EmptyState icon={UsersRound} title={isFollowers ? "No followers yet" : "Not following anybody yet"} />
       )}
       <LoadMore query={query} />

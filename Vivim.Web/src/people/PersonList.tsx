@@ -28,7 +28,7 @@ function PersonRow({ did, isCompact, areStrangers, renderAction }: RowOptions & 
         <div className="flex w-32 grow">
           <NameLink did={did} isStacked isStranger={areStrangers} />
         </div>
-        {renderAction ? renderAction(person) : <FollowButton person={person} />}
+        {renderAction ? renderAction(person) : !profile?.isDeleted && <FollowButton person={person} />}
       </div>
       {!isCompact && profile?.about && (
         <p dir="auto" className="mt-1 ml-14 line-clamp-2">

@@ -51,6 +51,15 @@ export function ProfilePage({ did }: { did: string }): ReactNode {
         <QueryFallback query={profile} />
       </Page>
     );
+  if (profile.data.isDeleted) {
+    return (
+      <Page title="Profile" documentTitle={profile.data.name} hasBack>
+        <EmptyState icon={UserRoundX} title={profile.data.name}>
+          This person has deleted their account.
+        </EmptyState>
+      </Page>
+    );
+  }
   if (account.data?.isRegistered === false) {
     return (
       <Page title="Profile" hasBack>

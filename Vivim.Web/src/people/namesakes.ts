@@ -2,8 +2,11 @@
 import { toLatinLook } from "../text/confusables.ts";
 import { isBlank } from "../text/plain.ts";
 
+/** Stands for the name of a deleted account. */
+export const DELETED_NAME = "Deleted account";
+
 /** What the app itself calls somebody. */
-const RESERVED = ["Unnamed", "You", "Assistant"].map(getSkeleton);
+const RESERVED = ["Unnamed", "You", "Assistant", DELETED_NAME].map(getSkeleton);
 
 /** A word with Latin letters, and with those of a script that has more look-alikes than any table lists. */
 const MIXED_WORD =

@@ -8,6 +8,7 @@ import { getMinHeight } from "../node/height.ts";
 import { queryClient } from "../node/query-client.ts";
 import { identifierOf, isDid, parseDid, parseShortDid } from "../protocol/did.ts";
 import { ensure, toHex } from "../protocol/encoding.ts";
+import { DELETED_NAME } from "./namesakes.ts";
 
 /** Enough to name somebody. */
 export type Person = { did: string; name: string };
@@ -18,15 +19,17 @@ const getProfiles = batchCalls(100, (dids: string[]) => people.batchGetProfiles(
 export function useProfile(did: string): UseQueryResult<PersonProfile> {
   return useQuery({
     queryKey: ["profile", did],
-    async queryFn() {
-      const { profiles } = await getProfiles(did);
-      const profile = profiles.find((one) => one.did === did);
-      ensure(profile, "a requested profile is missing");
-      return profile;
-    },
+    queryFn: () => fetchProfile(did),
     // One malformed DID would fail the whole batch.
     enabled: isDid(did),
   });
+}
+
+async function fetchProfile(did: string): Promise<PersonProfile> {
+  const { profiles } = await getProfiles(did);
+  const profile = profiles.find((one) => one.did === did);
+  ensure(profile, "a requested profile is missing");
+  return nameIfDeleted(profile);
 }
 
 /** The name of a person whose profile has been loaded. */
@@ -36,7 +39,19 @@ export function getCachedName(did: string): string | undefined {
 
 /** Keeps the profiles that came with a list, so that its rows need no further call. */
 export function cacheProfiles(profiles: PersonProfile[]): void {
-  for (const profile of profiles) queryClient.setQueryData(["profile", profile.did], profile);
+  for (const profile of profiles) queryClient.setQueryData(["profile", profile.did], nameIfDeleted(profile));
+}
+
+/** The node gives a deleted account no name. */
+function nameIfDeleted(profile: PersonProfile): PersonProfile {
+  return profile.isDeleted ? { ...profile, name: DELETED_NAME } : profile;
+}
+
+/** Leaves out the deleted accounts, which the chain still lists. It keeps the others' profiles for their rows. */
+export async function dropDeleted<T extends { did: string }>(listed: T[]): Promise<T[]> {
+  const profiles = await Promise.all(listed.map(({ did }) => fetchProfile(did)));
+  cacheProfiles(profiles);
+  return listed.filter((_, index) => !profiles[index]?.isDeleted);
 }
 
 /** Finds people by name or DID. An empty query lists the newest profiles, and an undefined one asks nothing. */
@@ -64,7 +79,7 @@ async function searchPeople(query: string, limit: number, signal: AbortSignal): 
     const { did } = await identities.completeDid({ prefix: toHex(prefix), minHeight }, { signal });
     // A long name can look like a short DID, so the search goes on if nobody has it.
     if (did && (!whole || did === whole))
-      return (await people.batchGetProfiles({ dids: [did], minHeight }, { signal })).profiles;
+      return (await people.batchGetProfiles({ dids: [did], minHeight }, { signal })).profiles.map(nameIfDeleted);
   }
   return (await people.searchPeople({ query: whole ?? query, limit, minHeight }, { signal })).profiles;
 }

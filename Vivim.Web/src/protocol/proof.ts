@@ -26,7 +26,13 @@ export type MinedBasis = { height: bigint; timeMs: bigint; blockId: string; tota
 export type Basis = SignedBasis | MinedBasis;
 
 /** What a file proves about the chain after `height`. A valid file may prove something else than was asked. */
-export type Facts<B = Basis> = { height: bigint; state: StateFact[]; receipts: ReceiptFact[]; basis: B };
+export type Facts<B = Basis> = {
+  height: bigint;
+  state: StateFact[];
+  receipts: ReceiptFact[];
+  rulesVersion: number;
+  basis: B;
+};
 
 /** The first bytes of a proof file. */
 export const MAGIC = utf8("VIVIMPRF");
@@ -57,11 +63,11 @@ export function openProof(file: Uint8Array): Reader {
 /** Verifies the rest of a file against a header's roots, which are of `height`. It supports state and receipt entries. */
 export function readEntries<B>(
   reader: Reader,
-  header: Pick<Header, "stateRoot" | "receiptRoot">,
+  header: Pick<Header, "rulesVersion" | "stateRoot" | "receiptRoot">,
   height: bigint,
   basis: B,
 ): Facts<B> {
-  const facts: Facts<B> = { height, state: [], receipts: [], basis };
+  const facts: Facts<B> = { height, state: [], receipts: [], rulesVersion: header.rulesVersion, basis };
   const count = atMost(1024, reader.u32());
   for (let i = 0; i < count; i++) {
     const kind = reader.u8();

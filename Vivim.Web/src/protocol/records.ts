@@ -46,6 +46,7 @@ export const stateKey = {
   account: (did: string): Uint8Array => buildKey("a", encodeDid(did)),
   identity: (person: string): Uint8Array => buildKey("i", identifierOf(person)),
   devices: (person: string): Uint8Array => buildKey("d", identifierOf(person)),
+  deletion: (person: string): Uint8Array => buildKey("Z", identifierOf(person)),
   edge: (follower: string, followee: string): Uint8Array =>
     buildKey("f", identifierOf(followee), identifierOf(follower)),
   friendship: (a: string, b: string): Uint8Array => buildKey("y", ...[a, b].map(identifierOf).sort(compare)),

@@ -225,3 +225,19 @@ minedTest(`a profile of ${RELEASE} goes on from its mined checkpoints @soak`, as
   await publish(page, "A new post");
   expect(decode(ListHeadersRequestSchema, (await listing).postDataBuffer()!).fromHeight).toBeGreaterThan(1n);
 });
+
+test("at a released node, this app says what deletion and muted words need @soak", async ({ openBrowser }) => {
+  await using node = new TestNode();
+  node.programs = RELEASED;
+  await node.start();
+  const page = await openBrowser({ baseURL: node.url });
+  await page.route("**/*", serveThisApp);
+  await createAccount(page, "Early Bird");
+  await openView(page, "Settings");
+  const deletion = page.getByRole("region", { name: "Delete account" });
+  await expect(deletion).toContainText("vivim validators activate-rules 4 --height N");
+  await expect(deletion.getByRole("button")).toBeHidden();
+  await page.getByLabel("Word or phrase").fill("spoiler");
+  await findButton(page, "Add").click();
+  await expect(page.getByText("This node’s release cannot mute words")).toBeVisible();
+});

@@ -9,6 +9,7 @@ import { isInvitation, isKeyChange } from "../../messages/events/system-messages
 import type { Message } from "../../messages/events/view.ts";
 import { type Conversation, updateConversation } from "../../messages/history.ts";
 import { sendMessage } from "../../messages/operations.ts";
+import { useProfile } from "../../people/queries.ts";
 import { pluralize } from "../../text/format.ts";
 import { RichText } from "../../text/RichText.tsx";
 import { ErrorAlert } from "../../ui/alert.tsx";
@@ -27,7 +28,15 @@ import { isBubble, type Row } from "./layout.ts";
 import { MessageComposer } from "./MessageComposer.tsx";
 import { MessageLog } from "./MessageLog.tsx";
 import { MessageRow } from "./MessageRow.tsx";
-import { BlockedNote, Closable, ExcludedNote, InviteesNote, OutsiderNote, RequestBar } from "./notices.tsx";
+import {
+  BlockedNote,
+  Closable,
+  DeletedNote,
+  ExcludedNote,
+  InviteesNote,
+  OutsiderNote,
+  RequestBar,
+} from "./notices.tsx";
 import { useTimeline } from "./timeline.ts";
 
 const NONE: Message[] = [];
@@ -37,7 +46,9 @@ export function ConversationThread({ id }: { id: string }): ReactNode {
   const conversations = useConversations().data;
   const timeline = useTimeline(id);
   const { messages = NONE, hasEarlier = false } = timeline.query.data ?? {};
-  const chat = useChat(id, messages);
+  const profile = useProfile(id);
+  const isPersonDeleted = profile.data?.isDeleted ?? false;
+  const chat = useChat(id, messages, isPersonDeleted);
   const { conversation, settings, canWrite } = chat;
   const [parent, setParent] = useState<Message>();
   const [uploads, setUploads] = useState(0);
@@ -63,6 +74,8 @@ export function ConversationThread({ id }: { id: string }): ReactNode {
       await sendMessage(id, { content: { text }, ...reply }, await Promise.all(files.map(prepareFile)));
     } catch (failure) {
       toastError(failure);
+      // The other person may have deleted their account since the chat was opened.
+      if (!findCircle(id)) void profile.refetch();
       setParent(parent);
       await restoreDraft(id, text, files);
     } finally {
@@ -146,7 +159,7 @@ export function ConversationThread({ id }: { id: string }): ReactNode {
           onEscape={() => setParent(undefined)}
         />
       )}
-      {settings?.isBlocked && <BlockedNote person={id} />}
+      {isPersonDeleted ? <DeletedNote /> : settings?.isBlocked && <BlockedNote person={id} />}
       {!canWrite && findCircle(id) && conversations && !conversation?.isRequest && (
         <OutsiderNote conversation={conversation} />
       )}
@@ -178,12 +191,12 @@ export function ConversationThread({ id }: { id: string }): ReactNode {
   );
 }
 
-function useChat(id: string, messages: Message[]): Chat {
+function useChat(id: string, messages: Message[], isPersonDeleted: boolean): Chat {
   const conversation = useConversations().data?.find((one) => one.id === id);
   const settings = useSettings(id);
   if (!findCircle(id)) {
     const evidence = messages.findLast((one) => one.sender === id && isBubble(one) && !one.gap && !one.isDeleted);
-    return { id, conversation, settings, canWrite: !settings?.isBlocked, contact: id, evidence };
+    return { id, conversation, settings, canWrite: !settings?.isBlocked && !isPersonDeleted, contact: id, evidence };
   }
   const { role = CircleRole.UNSPECIFIED, isShutOut } = conversation ?? {};
   const invitation = messages.findLast((one) => role === CircleRole.INVITED && isInvitation(one, requireSession().did));

@@ -100,6 +100,15 @@ export function BlockedNote({ person }: { person: string }): ReactNode {
   );
 }
 
+/** Stands in the place of the text box once the other person has deleted their account. */
+export function DeletedNote(): ReactNode {
+  return (
+    <p className="rounded-2xl bg-muted p-3 text-center text-sm">
+      This person has deleted their account, so you cannot write to them.
+    </p>
+  );
+}
+
 /** Lets the user accept or decline a stranger's messages or an invitation, or block and report who has sent it. */
 export function RequestBar({ chat: { id, contact, evidence } }: { chat: Chat }): ReactNode {
   const circle = findCircle(id);

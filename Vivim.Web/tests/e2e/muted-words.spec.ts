@@ -11,7 +11,7 @@ async function muteWord(page: Page, typed: string): Promise<void> {
   await page.keyboard.press("Enter");
 }
 
-test("a muted phrase hides public posts until it is removed", async ({ join, node }) => {
+test("a muted phrase hides public posts until it is removed @soak", async ({ join, node }) => {
   async function postAtCli(): Promise<void> {
     await registerAtCli(node, "spoiler");
     await node.cli("post", "The Season Finale was a dream", "--key", "spoiler");

@@ -22,6 +22,7 @@ public sealed record DroppedTransaction(Hash256 TransactionId, ulong ExpiryHeigh
         RefusalReason.ExpiryTooFar => "the chain has lowered its limit for expiries: sign again with an earlier expiry",
         RefusalReason.DroppedByOperator => "an operator has dropped what its sender had waiting: ask them, or use another node",
         RefusalReason.SignerNotAuthorized => "its signer may no longer sign for the sender: sign again with a present key",
+        RefusalReason.AccountDeleted => "its sender has deleted the account",
         RefusalReason.PreviousUnknown or RefusalReason.KeyTooWeak or RefusalReason.TooManyKeyOperations or RefusalReason.KeyInUse =>
             "another key operation came first: read the identity's key operations, and decide again",
         RefusalReason.BalanceTooLow => "another transaction of its sender has spent the tokens: check the balance, and sign again",

@@ -28,6 +28,7 @@ public sealed class Submissions(
     [
         RefusalReason.SenderUnknown, RefusalReason.SignerNotAuthorized, RefusalReason.ExpiryTooFar, RefusalReason.NonceTooFar,
         RefusalReason.RegistrationUnpaid, RefusalReason.PreviousUnknown, RefusalReason.BalanceTooLow, RefusalReason.TokensMissing,
+        RefusalReason.AccountDeleted,
     ];
 
     private static readonly TimeSpan PoolLimit = TimeSpan.FromSeconds(15);

@@ -17,6 +17,9 @@ internal static class KeyWatch
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(3);
 
+    private static readonly ErrorReason[] SignsOfTheft =
+        [ErrorReason.NotAPerson, ErrorReason.SignerNotAuthorized, ErrorReason.AccountDeleted];
+
     public static Command Confirm(CommandRunner vivim) => vivim.Act(
         new Command("confirm", "Say that the new devices and key operations are yours, which ends their warnings"),
         async (person, context, cancellationToken) =>
@@ -36,7 +39,7 @@ internal static class KeyWatch
         {
             exitCode = await body(context, cancellationToken);
         }
-        catch (VivimException e) when (e.Reason == ErrorReason.NotAPerson.Name || e.Reason == ErrorReason.SignerNotAuthorized.Name)
+        catch (VivimException e) when (Array.Exists(SignsOfTheft, reason => reason.Name == e.Reason))
         {
             await WarnAsync(context, cancellationToken);
             throw;

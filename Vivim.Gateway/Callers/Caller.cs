@@ -26,7 +26,7 @@ internal enum CallerKind
 /// <param name="Did">A person's did:vivim, or the did:key of an operator or an admitted browser; null for an anonymous caller.</param>
 internal sealed record Caller(CallerKind Kind, CallerAddress Address, Did? Did)
 {
-    /// <summary>The did:key of the token, in a method marked <see cref="ForAnyKeyAttribute"/>.</summary>
+    /// <summary>The did:key of the token: a person's, or any in a method marked <see cref="ForAnyKeyAttribute"/>.</summary>
     public Did? Key { get; init; }
 
     /// <summary>The device that has signed a person's token, or null for the signing key.</summary>

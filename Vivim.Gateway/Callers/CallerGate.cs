@@ -11,10 +11,12 @@ using Vivim.Protocol.V1;
 namespace Vivim.Gateway.Callers;
 
 /// <summary>Stands before every endpoint, of gRPC and of HTTP: finds out who calls, and lets in only who may.</summary>
-internal sealed class CallerGate(Offers offers, TokenGate tokens, CallRates rates, LimitTally tally, ILogger<CallerGate> log)
+internal sealed class CallerGate(
+    Offers offers, TokenGate tokens, CallRates rates, LimitTally tally, TimeProvider clock, ILogger<CallerGate> log)
     : ICallerLookup
 {
     private static readonly TimeSpan GreetLimit = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan RecheckInterval = TimeSpan.FromSeconds(30);
 
     public bool IsOperators(HttpContext http) =>
         offers.Find<NetworkIdentity>() is { } network
@@ -45,7 +47,9 @@ internal sealed class CallerGate(Offers offers, TokenGate tokens, CallRates rate
         if (PublicMethods.NameOf(http.GetEndpoint()) is not { } method) await next(http);
         else if (await Admit(http, method) is { } refusal) await EarlyRefusal.Write(http, refusal);
         else if (http.Features.Get<Caller>() is { Kind: CallerKind.Admitted, Did: { } key } && CallForm.IsStream(http))
-            await ServeWhileAdmitted(http, next, key, AdmittedMethods.Rights[method]);
+            await ServeUntil(http, next, end => WaitUntilDenied(key, AdmittedMethods.Rights[method], end));
+        else if (http.Features.Get<Caller>() is { Kind: CallerKind.Person, Key: { } own } person && CallForm.IsStream(http))
+            await ServeUntil(http, next, end => WaitUntilRevoked(person, own, end));
         else await next(http);
     }
 
@@ -58,12 +62,12 @@ internal sealed class CallerGate(Offers offers, TokenGate tokens, CallRates rate
         !PublicMethods.All.Contains(method)
         || (Has<OptionalTokenAttribute>(http) && TokenGate.TextOf(http.Request.Headers.Authorization) is not null);
 
-    /// <summary>Cancels a stream when its key's admission expires or is revoked.</summary>
-    private async Task ServeWhileAdmitted(HttpContext http, RequestDelegate next, Did key, OperatorRight right)
+    /// <summary>Cancels a stream when its caller loses the right to it.</summary>
+    private static async Task ServeUntil(HttpContext http, RequestDelegate next, Func<CancellationToken, Task> waitUntilDenied)
     {
         var aborted = http.RequestAborted;
         using var end = CancellationTokenSource.CreateLinkedTokenSource(aborted);
-        var denied = offers.Find<AdmissionRegistry>()?.WaitUntilDenied(key, right, end.Token) ?? Task.CompletedTask;
+        var denied = waitUntilDenied(end.Token);
         http.RequestAborted = end.Token;
         try
         {
@@ -76,6 +80,23 @@ internal sealed class CallerGate(Offers offers, TokenGate tokens, CallRates rate
         finally
         {
             http.RequestAborted = aborted;
+        }
+    }
+
+    private Task WaitUntilDenied(Did key, OperatorRight right, CancellationToken cancellation) =>
+        offers.Find<AdmissionRegistry>()?.WaitUntilDenied(key, right, cancellation) ?? Task.CompletedTask;
+
+    /// <summary>Completes once a key no longer acts for its person. A lookup that fails ends no stream.</summary>
+    private async Task WaitUntilRevoked(Caller person, Did key, CancellationToken cancellation)
+    {
+        while (true)
+        {
+            await Task.Delay(RecheckInterval, clock, cancellation);
+            var lookup = offers.Require<IChain>().Identities.Find(person.Origin, key, prove: false, cancellation);
+            await ((Task)lookup).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!lookup.IsCompletedSuccessfully) continue;
+            var (found, height, _) = await lookup;
+            if (found.Did != person.Did || !found.AcceptsTokenOf(key.Key, height + 1)) return;
         }
     }
 
@@ -159,7 +180,7 @@ internal sealed class CallerGate(Offers offers, TokenGate tokens, CallRates rate
         var isPerson = found.Value.AcceptsTokenOf(key.Key, found.Height + 1);
         var device = found.Value.Devices.FirstOrDefault(one => one.Key == key.Key);
         if (!isPerson || found.Value.Did is not { } person) return anonymous;
-        return new Caller(CallerKind.Person, anonymous.Address.For(person), person) { Device = device };
+        return new Caller(CallerKind.Person, anonymous.Address.For(person), person) { Key = key, Device = device };
     }
 
     /// <summary>Saves the admission a second lookup, but none of its checks.</summary>

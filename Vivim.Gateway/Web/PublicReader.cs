@@ -51,7 +51,7 @@ internal sealed class PublicReader(
 
     private async Task<List<FeedPost>> Show(Viewer viewer, IEnumerable<PostView> posts, CancellationToken cancellation)
     {
-        var shown = posts.Where(post => post is { Document: not null, Record.IsDeleted: false, Labels.Count: 0 });
+        var shown = posts.Where(post => post is { Document: not null, Record.IsDeleted: false, IsRepost: false, Labels.Count: 0 });
         var named = await people.Value.NameAuthors(viewer, [.. shown], cancellation);
         foreach (var post in named)
         {

@@ -257,7 +257,13 @@ internal sealed class EntryIntake(
     /// <summary>Nobody would ever read a direct message to a deleted account, so its sender must hear of that.</summary>
     private async Task RequireRecipient(EntryBody body, string origin, CancellationToken cancellation)
     {
-        var addressed = body.Create is { Kind: CircleKind.Direct } terms ? terms.Peer : body.Packet?.Recipient;
+        // A mere renewal of the sender's key passes, or the device would repeat it for ever.
+        var addressed = body switch
+        {
+            { Create: { Kind: CircleKind.Direct } terms } => terms.Peer,
+            { PayloadHash.IsEmpty: false } => body.Packet?.Recipient,
+            _ => null,
+        };
         if (!Did.TryParse(addressed, out var recipient)) return;
         var (identities, _) = await chain.FindIdentities(origin, [recipient], cancellation);
         if (identities[0].Deletion is not null) throw ErrorReason.CircleForbidden.Because("this person has deleted their account");

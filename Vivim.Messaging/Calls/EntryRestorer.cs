@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using Google.Protobuf;
 using Microsoft.Extensions.Logging;
 using Vivim.Messaging.Entities;
 using Vivim.Messaging.Operators;
@@ -51,6 +52,7 @@ internal sealed class EntryRestorer(
             .ToList();
         if (stamped.Count == 0) return new RestoreEntriesResponse { Refused = (uint)request.Entries.Count };
         intake.Disk?.RequireRoom(request.CalculateSize());
+        stamped = await DropErasedPayloads(stamped, origin, cancellation);
         for (var attempt = 0; attempt < MaxAttempts; attempt++)
         {
             try
@@ -82,6 +84,16 @@ internal sealed class EntryRestorer(
         {
             return null;
         }
+    }
+
+    /// <summary>An erased account's packets come back only as headers, which the group still needs.</summary>
+    private async Task<List<Candidate>> DropErasedPayloads(List<Candidate> stamped, string origin, CancellationToken cancellation)
+    {
+        var (senders, _) = await chain.FindIdentities(origin, stamped.Select(one => one.Entry.Sender).Distinct(), cancellation);
+        var erased = senders.Where(sender => sender.Deletion?.OpenUntilMs < context.NowMs).Select(sender => sender.Did).ToHashSet();
+        return stamped.ConvertAll(one => one.Entry.Body.Packet is not null && erased.Contains(one.Entry.Sender)
+            ? one with { Entry = intake.Verify(new SignedEntry(one.Entry.Message) { Payload = ByteString.Empty }) }
+            : one);
     }
 
     private async Task<RestoreEntriesResponse> RestoreMissing(

@@ -1,3 +1,4 @@
+using Microsoft.Data.Sqlite;
 using Vivim.Protocol;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Keys;
@@ -55,11 +56,12 @@ internal static class DeletionTable
         _ => 1,
         file.ToBytes(), file.Digest.ToArray()).Count > 0;
 
-    /// <summary>Some accounts that are not erased yet, and that no block from this time on can restore.</summary>
-    public static List<Did> ListDue(FeedConnection feeds, long blockTimeMs, int limit) => feeds.Query(
-        "SELECT hash FROM deletion CROSS JOIN name ON id = person WHERE NOT is_erased AND open_until_ms < $0 LIMIT $1",
-        row => new Did(DidMethod.Vivim, new Hash256((byte[])row[0])),
-        blockTimeMs, limit);
+    /// <summary>The accounts that are not erased yet, and that no block from this time on can restore.</summary>
+    public static List<Did> ListDue(FeedConnection feeds, long blockTimeMs) => feeds.Query(
+        "SELECT hash FROM deletion CROSS JOIN name ON id = person WHERE NOT is_erased AND open_until_ms < $0", ReadPerson, blockTimeMs);
+
+    public static List<Did> ListErased(FeedConnection feeds) =>
+        feeds.Query("SELECT hash FROM deletion CROSS JOIN name ON id = person WHERE is_erased", ReadPerson);
 
     /// <summary>Erases the documents of a person, and stops looking for the missing ones.</summary>
     public static void EraseTexts(FeedConnection feeds, Did person)
@@ -70,4 +72,6 @@ internal static class DeletionTable
 
     public static void MarkErased(FeedConnection feeds, Did person) =>
         feeds.Execute("UPDATE deletion SET is_erased = 1 WHERE person = $0", feeds.Find(person.Identifier));
+
+    private static Did ReadPerson(SqliteDataReader row) => new(DidMethod.Vivim, new Hash256((byte[])row[0]));
 }

@@ -11,14 +11,17 @@ namespace Vivim.Social.Tables;
 /// <param name="IsAwaitingDocument">Whether the node still looks for the document.</param>
 public sealed record IndexedPost(Hash256 Id, PostRecord Record, Document? Document, bool IsAwaitingDocument);
 
-/// <summary>Reads the posts that are neither deleted nor taken down, without any reader's filter.</summary>
+/// <summary>
+/// Reads the posts that are neither deleted nor taken down, without any reader's filter. A deleted account's count until it is
+/// erased, or deleting and restoring it would slip posts past moderation.
+/// </summary>
 internal static class IndexedPosts
 {
     private static readonly string Select = $"""
         SELECT name.hash, post.record, document.bytes, missing.due_at_ms
         FROM post CROSS JOIN name ON name.id = post.id LEFT JOIN document USING (cursor) LEFT JOIN missing USING (cursor)
         WHERE NOT is_deleted AND {TakedownSql.Allows("post.id")} AND {TakedownSql.Allows("post.author")}
-          AND {TakedownSql.AllowsText("post.cursor")}
+          AND {TakedownSql.AllowsText("post.cursor")} AND post.author NOT IN (SELECT person FROM deletion WHERE is_erased)
         """;
 
     public static List<IndexedPost> Find(FeedConnection feeds, Hash256 id) =>

@@ -123,7 +123,11 @@ public sealed class SubscriptionRegistry
     {
         var (found, height, _) = await chain.Identities.Find(
             WebPushPart.Origin, [Did.Parse(subscription.Person)], prove: false, cancellation);
-        if (found[0].Record is { } record && Name(record.SigningKey) == subscription.Key) return KeyStanding.WithMessages;
+        if (found[0] is { Record: { } record, Deletion: null } && Name(record.SigningKey) == subscription.Key)
+        {
+            return KeyStanding.WithMessages;
+        }
+
         if (found[0].Devices.FirstOrDefault(one => Name(one.Key) == subscription.Key && one.IsValidAt(height + 1)) is { } device)
         {
             return device.UsesMessages ? KeyStanding.WithMessages : KeyStanding.WithoutMessages;

@@ -8,7 +8,7 @@ from encoding import Invalid, Reader, did_vivim, require, sha256
 from merkle import Leaf, audit_root, check_absence
 
 MAX_FILE_BYTES = 4 * 2**20
-MAX_RECEIPT_CODE = 66
+MAX_RECEIPT_CODE = 72
 STATE_PROOF, RECEIPT_PROOF = 1, 2
 EXISTENCE, ABSENCE = 1, 2
 

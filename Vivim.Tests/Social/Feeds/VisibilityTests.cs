@@ -175,8 +175,8 @@ public sealed class VisibilityTests : IDisposable
         Assert.False((await node.Store.FindUse(picture, default)).IsCacheable);
 
         var endMs = chain.TimeOf(chain.Height) + (72 * 3_600_000L);
-        Assert.Empty(await node.Store.ReadForWorker(feeds => DeletionTable.ListDue(feeds, endMs, 10), default));
-        Assert.Equal([Bob.Did], await node.Store.ReadForWorker(feeds => DeletionTable.ListDue(feeds, endMs + 1, 10), default));
+        Assert.Empty(await node.Store.ReadForWorker(feeds => DeletionTable.ListDue(feeds, endMs), default));
+        Assert.Equal([Bob.Did], await node.Store.ReadForWorker(feeds => DeletionTable.ListDue(feeds, endMs + 1), default));
     }
 
     [Theory]

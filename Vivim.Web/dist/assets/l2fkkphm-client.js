@@ -1,1 +1,0 @@
-import{n as e}from"./c3iebi93-rolldown-runtime.js";import{kt as t}from"./bzq45eau-libraries.js";import{n}from"./k6s8umh5-moderation_pb.js";import{hr as r}from"./ky708exa-index.js";var i=e({moderation:()=>a}),a=t(n,r);export{a as n,i as t};

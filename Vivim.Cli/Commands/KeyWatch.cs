@@ -67,7 +67,7 @@ internal static class KeyWatch
             }
         }
         catch (Exception e) when (e is VivimException or OperationCanceledException or MalformedException or FormatException
-            or IOException or UnauthorizedAccessException)
+            or InvalidDataException or IOException or UnauthorizedAccessException)
         {
             // The command's own result stands, and the next command looks again.
         }

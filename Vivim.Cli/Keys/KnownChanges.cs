@@ -1,3 +1,5 @@
+using System.Text;
+using Vivim.Protocol;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 
@@ -10,6 +12,7 @@ namespace Vivim.Cli.Keys;
 internal sealed class KnownChanges(KeyStore keys, Did person)
 {
     private const string FirstLook = "first look";
+    private const int MaxBytes = 16 << 20;
 
     private readonly string path = Path.Combine(keys.Folder, $".{person.Identifier}.known");
 
@@ -21,7 +24,7 @@ internal sealed class KnownChanges(KeyStore keys, Did person)
 
     public static string NameOfDeletion(ulong height) => $"deletion at {height}";
 
-    public HashSet<string> Read() => File.Exists(path) ? [.. File.ReadLines(path)] : [];
+    public HashSet<string> Read() => File.Exists(path) ? [.. RegularFile.ReadText(path, MaxBytes).Split('\n')] : [];
 
     /// <param name="changes">The did:keys of devices, and the names of operations.</param>
     public void Add(params IEnumerable<string> changes)
@@ -29,8 +32,8 @@ internal sealed class KnownChanges(KeyStore keys, Did person)
         keys.CreateFolder();
         var options = new FileStreamOptions { Mode = FileMode.Append, Access = FileAccess.Write, Share = FileShare.ReadWrite };
         if (!OperatingSystem.IsWindows()) options.UnixCreateMode = KeyStore.OwnerOnly;
-        using var file = new StreamWriter(path, options);
-        foreach (var change in changes) file.WriteLine(change);
+        using var file = new FileStream(path, options);
+        file.Write(Encoding.UTF8.GetBytes(string.Concat(changes.Select(change => $"{change}\n"))));
     }
 
     /// <summary>Notes that this machine has looked, and what there was already.</summary>

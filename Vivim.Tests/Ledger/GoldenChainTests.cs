@@ -109,17 +109,19 @@ public sealed class GoldenChainTests
             ListRange(ReceiptCode.AlreadyAllocated, ReceiptCode.LinkUnknown).Except(ListCodes(blocks)));
     }
 
-    [Fact]
-    public void A_chain_of_version_3_refuses_the_social_actions_of_version_4_and_says_how_to_activate_it()
+    [Theory]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void A_released_version_refuses_the_social_actions_of_version_4_and_says_how_to_go_on(uint version)
     {
-        var chain = new TestChain(rulesVersion: 3);
+        var chain = new TestChain(rulesVersion: version);
         var ann = new Identity(chain, "ann", "ann");
         V1.TransactionBody[] actions = [ThreadStory.Deleting(), ThreadStory.Posting(new() { ReplyLimit = V1.ReplyLimit.Nobody })];
 
         Assert.All(actions, action =>
         {
             var rules = new InclusionRules(chain.Ledger.State, chain.Ledger.Tip);
-            Assert.Contains("activate-rules 4", rules.TryInclude(TestChain.Decode(ann.Sign("ann", action)))?.Message);
+            Assert.Contains($"activate-rules {version + 1}", rules.TryInclude(TestChain.Decode(ann.Sign("ann", action)))?.Message);
         });
     }
 

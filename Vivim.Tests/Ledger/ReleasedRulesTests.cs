@@ -144,8 +144,8 @@ public sealed class ReleasedRulesTests
 
     private static IEnumerable<string> DescribeField(FieldDescriptor field)
     {
-        // Version 3 refuses this field, which the story of golden-chain-4/workers pins.
-        if (field.FullName == "vivim.v1.WorkerOrder.settings") return [];
+        // The released versions refuse these fields, which GoldenChainTests and its story golden-chain-4/workers pin.
+        if (field.FullName is "vivim.v1.WorkerOrder.settings" or "vivim.v1.Post.reply_limit") return [];
         var members = field.FieldType switch
         {
             FieldType.Message => field.MessageType.Fields.InFieldNumberOrder().SelectMany(DescribeField),

@@ -11,7 +11,7 @@ const BRAND_SIZE = 4;
 const BRANDS: [start: RegExp, type: string | undefined][] = [
   // Photos have the same container.
   [/^(avif|avis|hei|hev|mif1|msf1|crx )/, undefined],
-  [/^qt  /, "video/quicktime"],
+  [/^qt {2}/, "video/quicktime"],
   [/^M4V/, "video/mp4"],
   [/^M4[AB] /, undefined],
   [/^mp4/, "video/mp4"],

@@ -12,7 +12,7 @@ export function ActionButton({ label, count, className, children, ...props }: Pr
       title={label}
       className={cn(
         "relative flex h-8 w-fit shrink-0 items-center gap-1.5 rounded-full px-2 text-sm text-muted-foreground tabular-nums",
-        "enabled:hover:bg-muted [&_svg]:size-4.5",
+        "enabled:hover:bg-muted max-sm:gap-1 max-sm:px-1.5 [&_svg]:size-4.5",
         className,
       )}
       {...props}

@@ -29,7 +29,7 @@ export function PostActions({ post, changes, verification }: Props): ReactNode {
         role="none"
         disabled={!canAct}
         data-blocked={isBlocked || undefined}
-        className="me-auto grid max-w-96 grow grid-cols-[repeat(5,1fr)] data-blocked:opacity-40"
+        className="me-auto grid max-w-96 min-w-min grow basis-0 grid-cols-[repeat(5,1fr)] data-blocked:opacity-40"
       >
         <ActionButton label="Reply" count={post.replies} onClick={withAccount(reply)}>
           {isClosed ? <MessageCircleOff /> : <MessageCircle />}

@@ -11,7 +11,8 @@ export type Deletion = { timeMs: number; openUntilMs: number };
 /** Parses the value at `stateKey.deletion`. */
 export function parseDeletion(value: Uint8Array): Deletion {
   const reader = new Reader(value);
-  const [_height, timeMs] = [reader.u64(), Number(reader.u64())];
+  reader.u64(); // The height.
+  const timeMs = Number(reader.u64());
   return { timeMs, openUntilMs: timeMs + UNDO_WINDOW_MS };
 }
 

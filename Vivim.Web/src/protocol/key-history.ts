@@ -32,15 +32,19 @@ export function parseOperation(value: Uint8Array): KeyOperation {
   const reader = new Reader(value);
   const position = { number: reader.u32(), previous: reader.u32(), signerRank: reader.u8() };
   const keys = { signingKey: didKey(reader.raw(32)), rotationKeys: readKeys(reader) };
-  const [_height, timeMs, _next, undoneBy] = [reader.u64(), reader.u64(), reader.u32(), reader.u32()];
+  reader.u64(); // The height.
+  const timeMs = reader.u64();
+  reader.u32(); // The next operation.
+  const undoneBy = reader.u32();
   return { ...position, ...keys, timeMs: Number(timeMs), isUndone: undoneBy > 0 };
 }
 
 /** Returns the present keys from the value at `stateKey.identity`. */
 export function parseIdentity(identity: Uint8Array): Keys {
   const reader = new Reader(identity);
-  const [signingKey, _height, rotationKeys] = [didKey(reader.raw(32)), reader.u64(), readKeys(reader)];
-  return { signingKey, rotationKeys };
+  const signingKey = didKey(reader.raw(32));
+  reader.u64(); // The height of the registration.
+  return { signingKey, rotationKeys: readKeys(reader) };
 }
 
 function readKeys(reader: Reader): string[] {

@@ -103,7 +103,8 @@ export function parseFriendship(value: Uint8Array): Friendship {
 export function parseLabel(bytes: Uint8Array): LabelRecord {
   const reader = new Reader(bytes);
   const [value, reason] = [reader.text(32), reader.text(MAX_REASON_BYTES)];
-  const [_evidence, _policyVersion] = [reader.optional(() => readCid(reader)), reader.u32()];
+  reader.optional(() => readCid(reader)); // The evidence.
+  reader.u32(); // The policy's version.
   return { value, reason, appeal: reader.text(MAX_REASON_BYTES) };
 }
 

@@ -69,7 +69,7 @@ test("pasted text is published and found as it was meant, and an empty post is r
   await openView(page, "Home");
   await findButton(post, "Quote").click();
   await submitText(page, "");
-  await expectVerified(page.getByRole("article").filter({ has: page.getByRole("blockquote") }));
+  await expect(findButton(post, "Repost 1")).toHaveAttribute("aria-pressed", "true");
 });
 
 test("media from the command line are played or downloaded, and survive an edit @soak", async ({ page, node }) => {

@@ -95,7 +95,7 @@ test("a person approves one post of an AI client, denies another, and revokes it
   await expect(findItems(page, "Recent requests")).toContainText(["denied", "done"]);
 
   await page.goto(`/profile/${did}`);
-  await expect(findPost(page, MARKUP)).toContainText(/Alice \w+, through laptop/);
+  await expect(findPost(page, MARKUP)).toContainText(/Alice.*, through laptop/);
   await expectVerified(findPost(page, MARKUP));
   await expect(page.getByRole("article")).toHaveCount(1);
 

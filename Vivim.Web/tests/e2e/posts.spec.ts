@@ -1,4 +1,4 @@
-import { expect, expectAccessible, expectNoOverflow, readDid, test } from "./fixtures.ts";
+import { expect, expectAccessible, expectNoOverflow, test } from "./fixtures.ts";
 import { chooseOption, expectVerified, findButton, findPost, openView, publish, submitText } from "./support/social.ts";
 
 test("a post is liked, edited, quoted, answered and deleted @soak", async ({ join }) => {
@@ -84,10 +84,10 @@ test("HTML, javascript: links and bidi marks stay text", async ({ join }) => {
   const post = findPost(page, `${markup} \ufffdgpj.exe`);
   await expectVerified(post);
   await expect(post.getByRole("paragraph").locator("*")).toHaveCount(0);
-  const did = post.getByTitle(await readDid(page));
-  await expect(did).toBeInViewport({ ratio: 1 });
+  const time = post.getByRole("link", { name: "Open thread" });
+  await expect(time).toBeInViewport({ ratio: 1 });
   const nameEnd = await post.getByText("<b>\ufffd\ufffdW").evaluate((name) => name.getBoundingClientRect().right);
-  expect((await did.boundingBox())?.x).toBeGreaterThan(nameEnd);
+  expect((await time.boundingBox())?.x).toBeGreaterThan(nameEnd);
   await expectNoOverflow(page);
 });
 

@@ -113,7 +113,7 @@ public sealed class SocialPart : INodePart
         node.Offers.Add<IContentReview>(new ContentReview(store, queries, content, labelers));
         node.Offers.Add<ITargetFiles>(new TargetFiles(store, queries, stores, content));
         node.Offers.Add<IFollowProjection>(new FollowProjection(store, posts));
-        var eraser = new ContentEraser(stores, content.Sources.Local);
+        var eraser = new ContentEraser(stores, content.Sources.Local, content.Uploads);
         node.StartLoop(new AccountErasure(posts, facts, store, eraser, node.Holdings, node.Loggers.CreateLogger<AccountErasure>()).Loop);
         var releases = new FileReleases(posts, facts, store, content.Posts, clock);
         if (!node.Cluster.IsAlone) node.StartLoop(releases.ForgetLoop);

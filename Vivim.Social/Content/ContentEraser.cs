@@ -1,12 +1,13 @@
 using Vivim.Actors.Loops;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Keys;
+using Vivim.Social.Content.Sessions;
 using Vivim.Social.Content.Sources;
 
 namespace Vivim.Social.Content;
 
-/// <summary>Erases a deleted account's preferences, its pins, and this node's copies of the files that nobody else pins.</summary>
-internal sealed class ContentEraser(ContentStores stores, LocalSource local)
+/// <summary>Erases a deleted account's preferences, uploads and pins, and this node's copies of the files that nobody else pins.</summary>
+internal sealed class ContentEraser(ContentStores stores, LocalSource local, Uploads uploads)
 {
     /// <summary>The files of one turn at a database, so that a person with many delays nobody.</summary>
     private const int BatchSize = 200;
@@ -17,6 +18,7 @@ internal sealed class ContentEraser(ContentStores stores, LocalSource local)
     {
         var cancellation = step.Cancellation;
         await stores.Preferences(table => table.DeleteOwner($"{person}"), cancellation);
+        await uploads.DeleteAll($"{person}", cancellation);
         var pinned = await stores.Claims(claims => claims.RetireOwner($"{person}", stores.Settings.Grace), cancellation);
 
         // With another table of pins, the files of others would seem unwanted too.

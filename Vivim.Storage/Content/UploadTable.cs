@@ -16,6 +16,9 @@ public sealed class UploadTable(ContentDatabase database)
     /// <summary>The sessions that expire at or before a time, in Unix milliseconds.</summary>
     public List<Upload> ExpiredAt(long nowMs) => Read("expires_at_ms <= @p0", nowMs);
 
+    /// <summary>All sessions of an owner, also the completed ones.</summary>
+    public List<Upload> ListOf(string owner) => Read("owner = @p0", owner);
+
     /// <summary>The unfinished sessions of one owner, whether they have expired or not.</summary>
     public List<Upload> UnfinishedOf(string owner) => Read("owner = @p0 AND cid = '' ORDER BY rowid", owner);
 

@@ -45,16 +45,16 @@ public sealed class SyncOperators : IAsyncLifetime, IDisposable
     }
 
     /// <summary>Starts both operators again, with clocks that are ahead. The command line's tokens are then too old for them.</summary>
-    internal async Task RestartLater(TimeSpan offset)
+    internal async Task RestartLater(TimeSpan offset, params (string, string)[] settings)
     {
         await DisposeAsync();
         Clients.Clear();
         Nodes.Clear();
         Clock = OffsetClock.Of(offset);
-        var setting = ("testing.clock-offset", $"{(long)offset.TotalSeconds}s");
-        await Found(setting);
+        settings = [.. settings, ("testing.clock-offset", $"{(long)offset.TotalSeconds}s")];
+        await Found(settings);
         var address = (await Clients[0].OperatePeers(Nodes[0].OperatorKey).ListAsync()).OwnAddresses[0];
-        await Start([("peers.connect", address), setting]);
+        await Start([("peers.connect", address), .. settings]);
     }
 
     /// <summary>Ends the newest operator, and deletes its data.</summary>

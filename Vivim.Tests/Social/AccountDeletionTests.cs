@@ -70,10 +70,10 @@ public sealed class AccountDeletionTests : IAsyncLifetime, IDisposable
         await operators.Run("account delete --yes --key ann2", Home);
         await AssertHidden();
         Assert.All([0, Home], node => Assert.NotEmpty(FindCopies(node, Encoding.UTF8.GetBytes(Word))));
-        Assert.NotEmpty(ListTablesNaming(ann, Home));
+        Assert.Equal(10, ListTablesNaming(ann, Home).Count);
 
-        // A reader keeps the write-ahead log, and with it the erased bytes, for a while.
-        await operators.RestartLater(TimeSpan.FromHours(73));
+        // The gc must not do the work. A reader keeps the write-ahead log, and with it the erased bytes, for a while.
+        await operators.RestartLater(TimeSpan.FromHours(73), ("workers.gc.content-schedule", "cron 0 0 29 2 *"));
         using (BeginReading("content", Home))
         {
             await Eventually.Async(() => Task.FromResult(ListTablesNaming(ann, Home).Count == 0));
@@ -108,7 +108,7 @@ public sealed class AccountDeletionTests : IAsyncLifetime, IDisposable
         [
             $"edit {edited} {Word}-after", $"delete {await Publish($"post {Word}-regret")}", $"profile set {Word}-old",
             $"profile set {Word}-new", $"mute-word {Word}", $"content put {privateFile} --reason {Word}-reason",
-            $"message {bob.Did} {Word}-letter", $"draft set note {Word}-draft", $"chat ask {Word}-question",
+            $"message {bob.Did} {Word}-letter", $"draft set note {Word}-draft", "sync", $"chat ask {Word}-question",
             $"ai remember {Word}-note", "mcp grant --name helper", "circle create choir",
             $"report {cy.Did} other --private --comment {Word}-comment",
         ];
@@ -174,6 +174,7 @@ public sealed class AccountDeletionTests : IAsyncLifetime, IDisposable
             ("messages", "circle_entry WHERE class IN (1, 2, 4) AND sender"), ("sync", "sync_operation WHERE person"),
             ("chat", "chat_thread WHERE owner"), ("agents", "agent_grant WHERE owner"), ("residents", "resident WHERE person"),
             ("content", "claim WHERE expires_at_ms IS NULL AND owner"), ("content", "preference WHERE owner"),
+            ("content", "upload WHERE owner"),
         ];
         return [.. places.Where(place => HasRows(place.File, place.Rows)).Select(place => place.Rows)];
 

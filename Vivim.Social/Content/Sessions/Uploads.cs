@@ -160,6 +160,12 @@ public sealed class Uploads : IDisposable
         }
     }
 
+    /// <summary>Deletes all sessions of a deleted account. A completed one still has its file's name and reason.</summary>
+    internal async Task DeleteAll(string owner, CancellationToken cancellation)
+    {
+        foreach (var upload in await stores.Disk.Run(() => stores.Uploads.ListOf(owner), cancellation)) await DeleteIfThere(upload);
+    }
+
     private static string IdOf(ContentCaller caller, NewUpload wanted) => wanted.Key.Length == 0
         ? RandomNumberGenerator.GetHexString(IdLength, lowercase: true)
         : Hash256.Of(Encoding.UTF8.GetBytes($"{caller.Owner} {wanted.Size} {wanted.Key}")).ToString()[..IdLength];

@@ -171,7 +171,7 @@ function DraftDialog({ target, onClose }: Props): ReactNode {
             size="icon"
             className="text-primary"
             accept="image/*,video/mp4,video/quicktime"
-            aria-label="Add pictures or videos"
+            aria-label="Add pictures"
             title="Add pictures or videos"
             onPick={attach.mutate}
           >

@@ -59,7 +59,7 @@ internal static class RotationCommands
             var isDeleted = (await context.Client.GetIdentityAsync(did, cancellationToken)).Deletion is not null;
             // Any operation undoes a deletion, so an undo needs nothing else to undo.
             var exitCode = await ReplaceAsync(context, did, key, isDeleted && choose == ForUndo ? ForRestore : choose, cancellationToken);
-            if (isDeleted) context.Terminal.Remark($"The deletion of the account is undone.");
+            if (isDeleted) context.Terminal.Remark($"The deletion is undone. Your other devices and AI clients must be added again.");
             return exitCode;
         });
     }

@@ -71,6 +71,9 @@ public sealed class FeedControlCommandTests(SyncOperators operators) : IClassFix
         await operators.Run($"id rotate loot --new-recovery {operators.Folder.PathOf("loot.recovery")} --key eve", keys: "thief");
         Assert.Matches(
             @"replaced your recovery code .* undo it within 7[12] h \d+ min: vivim id undo", await WarningsOf("feed --key eve"));
+        var (_, _, question) = await operators.Invoke("account delete --key loot", keys: "thief");
+        Assert.Contains("AI clients are signed out", question, StringComparison.Ordinal);
+        Assert.Contains("does not know your circles", question, StringComparison.Ordinal);
         await operators.Run("account delete --yes --key loot", keys: "thief");
         Assert.Contains("your account was deleted", await WarningsOf("feed --key tablet"), StringComparison.Ordinal);
 

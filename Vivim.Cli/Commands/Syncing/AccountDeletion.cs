@@ -16,6 +16,7 @@ internal static class AccountDeletion
 {
     private const string Consequences =
         "Nodes hide the account at once, and erase its texts, files, messages, threads and grants after 72 hours. "
+        + "All its devices and AI clients are signed out, and its pushes stop. It still counts as a follower of those it follows. "
         + "The chain keeps its DID, keys, device names and domain, and whom it followed, answered, paid or reacted to, and when. "
         + "Others keep the messages and files that they have. For a copy, first run: vivim account export FOLDER";
 
@@ -69,7 +70,14 @@ internal static class AccountDeletion
 
         if (await DescribeTokensAsync(context.Client, person, cancellationToken) is { } tokens) losses.Add(tokens);
         using var key = context.OpenKey();
-        if (identity.Deletion is not null || !DeviceFolder.Exists(context, key)) return losses;
+        if (identity.Deletion is not null) return losses;
+        if (!DeviceFolder.Exists(context, key))
+        {
+            // Rosters are encrypted, so only a device that has synced knows them.
+            losses.Add("This machine does not know your circles. If you own any, nobody could take them over; hand them over first");
+            return losses;
+        }
+
         using var device = await DeviceFolder.OpenAsync(context, key, cancellationToken);
         await device.SyncAsync(MailboxClaim.IfMissing, cancellationToken);
         var owned = device.ListCircles(V1.CircleRole.Owner).Select(circle => circle.ShownName()).ToList();

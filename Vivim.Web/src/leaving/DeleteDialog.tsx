@@ -40,7 +40,7 @@ export function DeleteDialog({ onClose }: { onClose: () => void }): ReactNode {
     <Dialog
       role="alertdialog"
       title="Delete your account?"
-      description="It is hidden at once, and all your devices and AI clients are signed out. For 72 hours, only your recovery code can restore it."
+      description="It is hidden at once, and all your devices and AI clients are signed out and get no more notifications. For 72 hours, only your recovery code can restore it."
       className="max-w-lg"
       needsButtonToClose={deletion.isPending}
       onClose={onClose}
@@ -51,7 +51,8 @@ export function DeleteDialog({ onClose }: { onClose: () => void }): ReactNode {
       </Section>
       <Section title="Public on the chain for ever">
         Your DID, keys, balance, domain and the names of your devices. When you posted, whom you followed, befriended,
-        answered or paid, your reactions, and the words of your labels, public appeals and proposals.
+        answered or paid, your reactions, and the words of your labels, public appeals and proposals. You still count as
+        a follower of those you follow.
       </Section>
       <Section title="Kept by others">
         The messages that people have received, what anybody has copied, and operators’ backups until they delete them.

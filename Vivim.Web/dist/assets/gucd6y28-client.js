@@ -1,1 +1,0 @@
-import{n as e}from"./c3iebi93-rolldown-runtime.js";import{Lt as t}from"./ecs6hgub-libraries.js";import{n}from"./l6u3r4mk-moderation_pb.js";import{$r as r}from"./ey5m6itn-index.js";var i=e({moderation:()=>a}),a=t(n,r);export{a as n,i as t};

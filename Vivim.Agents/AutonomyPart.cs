@@ -131,8 +131,7 @@ public sealed class AutonomyPart : INodePart
     {
         var offers = node.Offers;
         var chain = offers.Require<IChain>();
-        offers.Add(new ReputationQueries(
-            chain, offers.Require<ScoreQueries>(), ReputationSettings.From(node.Settings), node.Stopping));
+        offers.Add(ReputationQueries.Start(node));
         offers.Add<IAssistantTools>(new AssistantTools(chain, offers.Require<ISocialReader>()));
     }
 
@@ -182,7 +181,7 @@ public sealed class AutonomyPart : INodePart
         AgentBehavior[] behaviors =
         [
             NetworkHealthBehavior.Start(node),
-            new ModerationBehavior(chain, offers.Require<IPostIndex>(), ModerationSettings.From(node.Settings), node.Clock),
+            ModerationBehavior.Start(node, store),
             new ReputationBehavior(chain, offers.Require<ReputationQueries>(), node.Clock),
         ];
         var factory = new AgentFactory(behaviors, offers.Require<Toolbox>(), socialTools, keys, node.Clock, log);

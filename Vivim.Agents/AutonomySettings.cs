@@ -18,10 +18,9 @@ internal sealed record AutonomySettings(List<AgentDefinition> Agents, TimeSpan A
     private static readonly string[] GrantableTools =
     [
         "chain_status", "current_time",
-        NetworkHealthBehavior.ReadHealth, Remedy.RestartWorker, Remedy.ReconnectPeer, Remedy.LiftBan,
-        ModerationTools.LabelPost, ModerationTools.UnlabelPost, ModerationTools.ReadLabel,
-        ReputationTools.ListRings, ReputationTools.ExplainReputation,
-        ReputationTools.LabelAccounts, ReputationTools.UnlabelAccounts,
+        .. NetworkHealthBehavior.ToolNames,
+        .. ModerationTools.Names,
+        .. ReputationTools.Names,
         .. SocialToolNames.All,
     ];
 

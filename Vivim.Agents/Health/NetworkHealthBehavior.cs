@@ -20,6 +20,10 @@ internal sealed class NetworkHealthBehavior(ClusterAccess cluster, HealthCore co
     public const string BehaviorName = "network-health";
     public const string ReadHealth = "read_health";
 
+    /// <summary>The tools that an operator can grant to other agents.</summary>
+    public static readonly IReadOnlyList<string> ToolNames =
+        [ReadHealth, Remedy.RestartWorker, Remedy.ReconnectPeer, Remedy.LiftBan];
+
     private const string Repair = "repair_network";
 
     /// <summary>The pause before a problem that has outlasted its decision gets another.</summary>

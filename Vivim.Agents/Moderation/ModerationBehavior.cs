@@ -1,5 +1,7 @@
+using Vivim.Actors.Parts;
 using Vivim.Agents.Accounts;
 using Vivim.Agents.Behaviors;
+using Vivim.Agents.Persistence;
 using Vivim.Ai.Tools;
 using Vivim.Chain.Queries;
 using Vivim.Protocol;
@@ -52,6 +54,10 @@ internal sealed class ModerationBehavior(IChain chain, IPostIndex posts, Moderat
             Tools = { ModerationTools.UnlabelPost },
         },
     ];
+
+    /// <summary>Creates the behavior of a node.</summary>
+    public static ModerationBehavior Start(PartContext node, AgentStore store) => new(
+        node.Offers.Require<IChain>(), node.Offers.Require<IPostIndex>(), ModerationSettings.From(node.Settings), node.Clock);
 
     public override IEnumerable<Tool> CreateTools(AgentContext agent) =>
         new ModerationTools(CreateLabeler(agent), posts, settings.Rules).Create();

@@ -16,6 +16,9 @@ internal sealed class ModerationTools(AgentLabeler labeler, IPostIndex posts, Mo
     public const string UnlabelPost = "unlabel_post";
     public const string ReadLabel = "read_label";
 
+    /// <summary>The tools that an operator can grant to other agents.</summary>
+    public static readonly IReadOnlyList<string> Names = [LabelPost, UnlabelPost, ReadLabel];
+
     /// <summary>The labels that the tools accept.</summary>
     public static readonly IReadOnlyList<string> Values =
         [ModerationCore.Spam, ModerationCore.Prohibited, "abuse", "illegal", "misleading", "sensitive"];

@@ -1,3 +1,4 @@
+using Vivim.Actors.Parts;
 using Vivim.Chain.Queries;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
@@ -30,6 +31,13 @@ public sealed class ReputationQueries
         this.settings = settings;
         this.stopping = stopping;
     }
+
+    /// <summary>Creates the queries of a node.</summary>
+    internal static ReputationQueries Start(PartContext node) => new(
+        node.Offers.Require<IChain>(),
+        node.Offers.Require<ScoreQueries>(),
+        ReputationSettings.From(node.Settings),
+        node.Stopping);
 
     /// <summary>Explains the score of a did:vivim, or of the identity that a did:key signs for.</summary>
     /// <exception cref="CallRefusedException">As for <see cref="ScoreQueries.Explain"/>.</exception>

@@ -17,6 +17,9 @@ internal sealed class ReputationTools(AgentLabeler labeler, ReputationQueries re
     public const string UnlabelAccounts = "unlabel_accounts";
     public const string LabelValue = "fake-account";
 
+    /// <summary>The tools that an operator can grant to other agents.</summary>
+    public static readonly IReadOnlyList<string> Names = [ListRings, ExplainReputation, LabelAccounts, UnlabelAccounts];
+
     /// <summary>The most accounts of one call, and so of one approval.</summary>
     public const int MaxAccounts = 50;
 

@@ -48,6 +48,23 @@ tests:
           - { labels: '{alertname="DecisionsWaiting"}', value: 1 }
       - { expr: ALERTS, eval_time: 19m, exp_samples: [] }
 
+  - name: a spent budget fires at once, and a failing provider after ten minutes
+    interval: 1m
+    input_series:
+      - { series: vivim_block_age_seconds, values: "1x14" }
+      - { series: vivim_agents_budgets_spent, values: "1x11 0x2" }
+      - { series: vivim_agents_models_failing, values: "1x11 0x2" }
+    promql_expr_test:
+      - expr: count(ALERTS{alertstate="firing"}) by (alertname)
+        eval_time: 1m
+        exp_samples: [{ labels: '{alertname="AgentBudgetSpent"}', value: 1 }]
+      - expr: count(ALERTS{alertstate="firing"}) by (alertname)
+        eval_time: 11m
+        exp_samples:
+          - { labels: '{alertname="AgentBudgetSpent"}', value: 1 }
+          - { labels: '{alertname="AgentModelFailing"}', value: 1 }
+      - { expr: ALERTS, eval_time: 13m, exp_samples: [] }
+
   - name: missing rules fire, and resolve with the upgrade
     interval: 1m
     input_series:

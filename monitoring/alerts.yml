@@ -126,6 +126,15 @@ groups:
         for: 15m
         annotations:
           summary: "{{ $value }} decisions of agents wait for a person"
+      - alert: AgentBudgetSpent
+        expr: max(vivim_agents_budgets_spent) > 0
+        annotations:
+          summary: "an agent's budget is spent, so its model decides nothing"
+      - alert: AgentModelFailing
+        expr: max(vivim_agents_models_failing) > 0
+        for: 10m
+        annotations:
+          summary: "an agent's provider gives no answers"
       - alert: RulesMissing
         expr: vivim_rules_missing == 1
         annotations:

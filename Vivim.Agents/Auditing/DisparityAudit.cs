@@ -28,7 +28,7 @@ internal sealed class DisparityAudit
     public void Visit(DecisionLogEntry entry)
     {
         if (entry.Decision is not { Task.Cohorts.Count: > 0, State: not DecisionState.Refused } decision) return;
-        if (decision.Id != entry.Sequence || decision.BeginsTask()) return;
+        if (decision.Id != entry.Sequence || decision.BeginsTask() || decision.FailedReviews > 0) return;
 
         var isNewTask =
             lastCounted is null || lastCounted.Agent != decision.Agent || lastCounted.Task.Id != decision.Task.Id;

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.AI;
 using Vivim.Ai.Tools;
 using Vivim.Protocol.V1;
 
@@ -37,6 +38,22 @@ internal abstract class AgentBehavior
     public abstract Task<IReadOnlyList<Proposal>> Decide(
         AgentContext agent, AgentTask task, CancellationToken cancellation);
 
-    /// <summary>Loads untrusted text that a model needs for a task, such as a post. The log does not keep it.</summary>
-    public virtual Task<string> LoadContent(AgentTask task, CancellationToken cancellation) => Task.FromResult("");
+    /// <summary>
+    /// Looks up the strangers' texts that a task is about, its subject first. Models and operators get them, and the
+    /// log does not keep them.
+    /// </summary>
+    public virtual Task<IReadOnlyList<TaskText>> LoadTexts(AgentTask task, CancellationToken cancellation) =>
+        Task.FromResult<IReadOnlyList<TaskText>>([]);
+
+    /// <summary>Loads the pictures that a task is about, for a model that can see them.</summary>
+    public virtual Task<IReadOnlyList<DataContent>> LoadPictures(AgentTask task, CancellationToken cancellation) =>
+        Task.FromResult<IReadOnlyList<DataContent>>([]);
+
+    /// <summary>Whether a task stays open if the model gives no answer. Otherwise the rules' proposals settle it.</summary>
+    public virtual bool NeedsVerdict(AgentTask task, IReadOnlyList<Proposal> byRules) => false;
+
+    /// <summary>
+    /// Creates the proposal through which a person decides a task that no model has. If null, they can only ask for another try.
+    /// </summary>
+    public virtual Proposal? HandOver(AgentTask task) => null;
 }

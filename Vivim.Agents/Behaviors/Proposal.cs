@@ -15,6 +15,12 @@ internal sealed record Proposal(ToolCall? Call, string Reason, double Confidence
     /// <summary>Why a guard has refused the proposal, or null. A refused proposal is only logged.</summary>
     public string? Refusal { get; init; }
 
+    /// <summary>Whether the rules leave nothing for a model to judge, so that none is asked.</summary>
+    public bool IsFinal { get; init; }
+
+    /// <summary>Whether the rules only suspect this. A model that proposes the same act then counts in their place.</summary>
+    public bool IsSuspicion { get; init; }
+
     /// <summary>Proposes to do nothing.</summary>
     public static Proposal NoAction(string reason) => new(null, reason, 1);
 

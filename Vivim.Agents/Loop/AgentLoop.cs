@@ -81,6 +81,7 @@ internal sealed class AgentLoop(AgentRuntime runtime, Reasoner reasoner, Incarna
         .. (observation?.Tasks ?? []).DistinctBy(task => task.Id)
             .Where(task => !tables.Decisions.IsDecided(Agent.Name, task))
             .Select(task => new WorkItem(task)),
+        .. new OpenReviews(tables, Agent).ListRetries(),
     ];
 
     /// <summary>Also runs what people have approved meanwhile, so that no approval waits behind a long queue.</summary>

@@ -2,6 +2,7 @@ using Vivim.Agents.Behaviors;
 using Vivim.Agents.Coordination;
 using Vivim.Agents.Decisions;
 using Vivim.Agents.Persistence;
+using Vivim.Agents.Reasoning;
 using Vivim.Agents.Runtime;
 using Vivim.Protocol.V1;
 
@@ -15,6 +16,9 @@ internal sealed record WorkItem(AgentTask Task)
 
     /// <summary>The id of the approved decision to begin the task, if any.</summary>
     public long? Permission { get; init; }
+
+    /// <summary>Whether that decision is instead a question to a person, which a model's answer makes needless.</summary>
+    public bool IsHandedOver { get; init; }
 }
 
 /// <summary>
@@ -25,43 +29,54 @@ internal sealed class DecisionRecorder(AgentStore store, AgentRegistry registry,
     private AgentProfile Agent => incarnation.Agent;
 
     /// <returns>The decisions, or none if the agent has lost its claim meanwhile.</returns>
-    public Task<List<Decision>> Record(WorkItem item, IEnumerable<Proposal> proposals) =>
-        Commit(item, [.. proposals.Select(proposal => Agent.Draft(item.Task, proposal))]);
-
-    /// <summary>Asks a person whether a manual agent may work on a task.</summary>
-    public Task<List<Decision>> AskToBegin(WorkItem item)
+    public Task<List<Decision>> Record(WorkItem item, Verdict verdict) => Commit(item, (tables, permission) =>
     {
-        var decision = Agent.Draft(item.Task, Proposal.NoAction("the agent asks before it looks into a task"));
-        decision.State = DecisionState.Unspecified;
-        decision.Call = new ToolCall { Tool = DecisionCore.BeginTask, Arguments = "{}" };
-        decision.Effect = ToolEffect.None;
-        decision.Target = item.Task.Id;
-        return Commit(item, [decision]);
-    }
-
-    private static bool TryUsePermission(AgentTables tables, long id)
-    {
-        var permission = tables.Decisions.Require(id);
-        if (permission.State != DecisionState.Scheduled) return false;
-        permission.MoveTo(DecisionState.Done, "the task is decided; see: vivim agents list");
-        tables.Decisions.Save(permission);
-        return true;
-    }
-
-    private Task<List<Decision>> Commit(WorkItem item, List<Decision> decisions) => store.Write(tables =>
-    {
-        var memory = incarnation.RequireActive(tables);
-        var assignment = item.Assignment is { } id ? new Leases(tables, registry).FindHeld(id, Agent.Name) : null;
-        if (item.Assignment is not null && assignment is null) return [];
-        if (item.Permission is { } permission && !TryUsePermission(tables, permission)) return [];
-
-        foreach (var decision in decisions)
+        if (!verdict.Proposals[0].IsFinal) RememberOutage(tables, verdict.Failure);
+        if (verdict is not { IsOpen: true, Failure: { } failure })
         {
-            decision.Confidence = LearningCore.AdjustConfidence(memory, decision);
-            if (decision.IsOpen()) Route(tables, decision);
-            else tables.Decisions.Save(decision);
+            if (permission is not null) Close(tables, permission);
+            return Log(tables, item, verdict.Proposals);
         }
 
+        // The rules' acts do not wait for the model, and are not repeated with each try.
+        var isFirstTry = permission is not { FailedReviews: > 0 };
+        var settled = verdict.Proposals.Where(one => one.Refusal is not null || (isFirstTry && one.Call is not null));
+        return [.. Log(tables, item, settled), new OpenReviews(tables, Agent).Keep(item.Task, permission, failure)];
+    });
+
+    /// <summary>Asks a person whether a manual agent may work on a task.</summary>
+    public Task<List<Decision>> AskToBegin(WorkItem item) => Commit(item, (tables, _) =>
+    {
+        var decision = Agent.DraftPermission(item.Task, "the agent asks before it looks into a task");
+        Route(tables, decision);
+        return [decision];
+    });
+
+    private static void Close(AgentTables tables, Decision permission)
+    {
+        if (permission.State == DecisionState.AwaitingApproval)
+        {
+            permission.MoveTo(DecisionState.Refused, "the agent has decided the task after all");
+        }
+        else
+        {
+            permission.MoveTo(DecisionState.Done, "the task is decided; see: vivim agents list");
+        }
+
+        tables.Decisions.Save(permission);
+    }
+
+    /// <param name="log">Takes the item's permission, and logs its decisions.</param>
+    private Task<List<Decision>> Commit(WorkItem item, Func<AgentTables, Decision?, List<Decision>> log) => store.Write(tables =>
+    {
+        incarnation.RequireActive(tables);
+        var assignment = item.Assignment is { } id ? new Leases(tables, registry).FindHeld(id, Agent.Name) : null;
+        if (item.Assignment is not null && assignment is null) return [];
+        var permission = item.Permission is { } permitted ? tables.Decisions.Require(permitted) : null;
+        var expected = item.IsHandedOver ? DecisionState.AwaitingApproval : DecisionState.Scheduled;
+        if (permission is not null && permission.State != expected) return [];
+
+        var decisions = log(tables, permission);
         if (assignment is not null)
         {
             assignment.State = AssignmentState.Decided;
@@ -71,6 +86,28 @@ internal sealed class DecisionRecorder(AgentStore store, AgentRegistry registry,
 
         return decisions;
     });
+
+    private List<Decision> Log(AgentTables tables, WorkItem item, IEnumerable<Proposal> proposals)
+    {
+        var memory = tables.Agents.Get(Agent.Name);
+        var decisions = proposals.Select(proposal => Agent.Draft(item.Task, proposal)).ToList();
+        foreach (var decision in decisions)
+        {
+            decision.Confidence = LearningCore.AdjustConfidence(memory, decision);
+            if (decision.IsOpen()) Route(tables, decision);
+            else tables.Decisions.Save(decision);
+        }
+
+        return decisions;
+    }
+
+    /// <summary>A bad answer is still an answer, and so ends an outage.</summary>
+    private void RememberOutage(AgentTables tables, ModelFailure? failure)
+    {
+        var outage = failure is { Kind: not ModelFailureKind.BadAnswer } ? failure : null;
+        if (outage is null && tables.Agents.Get(Agent.Name).ModelFailure is null) return;
+        tables.Agents.Update(Agent.Name, record => record.ModelFailure = outage);
+    }
 
     private void Route(AgentTables tables, Decision decision)
     {

@@ -33,6 +33,9 @@ internal sealed class DecisionRunner(AgentRuntime runtime, Incarnation incarnati
         foreach (var due in await runtime.Store.Read(tables => tables.Decisions.ListRunnable(Agent.Name), cancellation))
         {
             cancellation.ThrowIfCancellationRequested();
+
+            // An outage can leave many tasks to begin again, and each would cost a write here.
+            if (due.BeginsTask() && due.HasValidApproval(runtime.Clock.GetUtcNow().ToUnixTimeMilliseconds())) continue;
             if (await Run(due.Id) is { } decision) finished.Add(decision);
         }
 

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Vivim.Agents.Behaviors;
 using Vivim.Agents.Coordination;
 using Vivim.Agents.Decisions;
+using Vivim.Agents.Persistence;
 using Vivim.Agents.Reasoning;
 using Vivim.Agents.Runtime;
 using Vivim.Protocol.Errors;
@@ -43,7 +44,8 @@ internal sealed class Deliberation(AgentRuntime runtime, Reasoner reasoner, Inca
             await runtime.Store.Write(tables =>
             {
                 incarnation.RequireActive(tables);
-                new Voting(tables, runtime.Registry).Cast(decision.Id, ballot, key, runtime.ChainId);
+                if (ballot is null) EndVote(tables, decision.Id);
+                else new Voting(tables, runtime.Registry).Cast(decision.Id, ballot, key, runtime.ChainId);
             });
             runtime.Region.Wake(decision.Agent);
         }
@@ -53,13 +55,27 @@ internal sealed class Deliberation(AgentRuntime runtime, Reasoner reasoner, Inca
         || (failure is CallRefusedException { Reason: var reason }
             && (reason.IsTemporary || reason == ErrorReason.AgentsStopped));
 
+    /// <summary>A voter without an opinion must not count against the act, so the vote times out now, and a person decides.</summary>
+    private void EndVote(AgentTables tables, long id)
+    {
+        if (tables.Decisions.Require(id) is not { State: DecisionState.Voting } decision) return;
+        decision.MoveTo(DecisionState.Voting, $"the model of {Agent.Name} has given no answer", tables.NowMs);
+        tables.Decisions.Save(decision);
+    }
+
     /// <summary>A voter decides the task without seeing the proposal, and approves if it reaches the same act.</summary>
-    private async Task<Ballot> FormOpinion(Decision decision, CancellationToken cancellation)
+    /// <returns>Null if its model has given no answer.</returns>
+    private async Task<Ballot?> FormOpinion(Decision decision, CancellationToken cancellation)
     {
         if (decision.Agent == Agent.Name) return new Ballot(Agent.Name, Approves: true, "it is the proposer");
-        var proposals = await Propose(decision.Task, cancellation);
+        var verdict = await Propose(decision.Task, cancellation);
+        if (verdict.IsOpen) return null;
+        var proposals = verdict.Proposals;
         if (proposals.Where(proposal => proposal.Refusal is not null).ToList() is { Count: > 0 } refused)
-            await recorder.Record(new WorkItem(new AgentTask(decision.Task) { Id = $"vote/{decision.Id}" }), refused);
+        {
+            var vote = new WorkItem(new AgentTask(decision.Task) { Id = $"vote/{decision.Id}" });
+            await recorder.Record(vote, verdict with { Proposals = refused });
+        }
 
         var drafts = proposals.Select(proposal => Agent.Draft(decision.Task, proposal)).ToList();
         if (drafts.Find(Supports) is { } agreeing)
@@ -70,8 +86,8 @@ internal sealed class Deliberation(AgentRuntime runtime, Reasoner reasoner, Inca
             && (own.Confidence > AutonomyCore.ConfidenceThreshold || own.Confidence >= decision.Confidence);
     }
 
-    /// <summary>A task that can never be decided is refused, so that it does not block those behind it.</summary>
-    private async Task<IReadOnlyList<Proposal>> Propose(AgentTask task, CancellationToken cancellation)
+    /// <summary>A task that can never be decided is refused or left to a person, so that it does not block those behind it.</summary>
+    private async Task<Verdict> Propose(AgentTask task, CancellationToken cancellation)
     {
         using var stop = runtime.Guard.CancelOnStop(Agent.Name, cancellation);
         try
@@ -85,7 +101,11 @@ internal sealed class Deliberation(AgentRuntime runtime, Reasoner reasoner, Inca
         catch (Exception e) when (!IsTransient(e))
         {
             runtime.Log.LogWarning(e, "the agent {Agent} cannot decide the task {Task}", Agent.Name, task.Id);
-            return [new Proposal(null, "the task cannot be decided", 0) { Refusal = e.Message }];
+            return new Verdict([new Proposal(null, "the task cannot be decided", 0) { Refusal = e.Message }])
+            {
+                Failure = new ModelFailure { Kind = ModelFailureKind.BadAnswer, Cause = e.Message },
+                IsOpen = Agent.Behavior.NeedsVerdict(task, byRules: []),
+            };
         }
     }
 }

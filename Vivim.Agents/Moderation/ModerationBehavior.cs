@@ -102,8 +102,19 @@ internal sealed class ModerationBehavior(IChain chain, IPostIndex posts, Moderat
             : [DecideAppeal(post, labels.Find(label => label.Value == facts.Value))];
     }
 
-    public override async Task<string> LoadContent(AgentTask task, CancellationToken cancellation) =>
-        (await posts.Find(Hash256.FromHex(ModerationCase.Parse(task).Post), cancellation))?.JoinTexts() ?? "";
+    public override async Task<IReadOnlyList<TaskText>> LoadTexts(AgentTask task, CancellationToken cancellation) =>
+        task.BoundArguments.TryGetValue("post", out var id) && await posts.Find(Hash256.FromHex(id), cancellation) is { } post
+            ? [new TaskText { Relation = "post", Id = id, Author = $"{post.Record.Author}", Text = post.JoinTexts() }]
+            : [];
+
+    /// <summary>A post that the rules hide, or bring before a person, needs no second look.</summary>
+    public override bool NeedsVerdict(AgentTask task, IReadOnlyList<Proposal> byRules) =>
+        byRules.All(rule => rule.Call is null);
+
+    public override Proposal? HandOver(AgentTask task) => new(
+        ModerationTools.CreateLabelCall(ModerationCase.Parse(task).Post, ModerationCore.Prohibited, "judged by an operator"),
+        "no model has reviewed this post: deny to leave it, or approve to hide it",
+        Confidence: 0);
 
     private static Proposal ProposeLabel(IndexedPost post, Violation violation) => new(
         ModerationTools.CreateLabelCall($"{post.Id}", violation.Label, violation.Reason),

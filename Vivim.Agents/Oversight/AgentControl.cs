@@ -172,6 +172,7 @@ public sealed class AgentControl : IEmergencyStop
             Weight = definition.Weight,
             Lessons = { record.Lessons },
             LastCycle = record.LastCycle,
+            ModelFailure = agent.FindModelFailure(tables),
         };
     }
 
@@ -183,7 +184,9 @@ public sealed class AgentControl : IEmergencyStop
         {
             var agent = await runtime.Store.Read(tables => Describe(tables, profile), cancellation);
             agent.Waiting = (uint)waiting.GetValueOrDefault(profile.Name);
-            agent.DecidesBy = await reasoner.DescribeMethod(profile, cancellation);
+            agent.DecidesBy = agent.ModelFailure is { Kind: ModelFailureKind.BudgetSpent }
+                ? AgentDefinition.Rules
+                : await reasoner.DescribeMethod(profile, cancellation);
             agents.Add(agent);
         }
 

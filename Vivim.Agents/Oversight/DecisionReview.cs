@@ -3,6 +3,7 @@ using Vivim.Agents.Decisions;
 using Vivim.Agents.Definitions;
 using Vivim.Agents.Persistence;
 using Vivim.Agents.Runtime;
+using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
 
@@ -14,25 +15,45 @@ namespace Vivim.Agents.Oversight;
 /// </summary>
 public sealed class DecisionReview : IDecisionReview
 {
+    private const int MaxListedTextLength = 500;
+
     private readonly AgentRuntime runtime;
 
     internal DecisionReview(AgentRuntime runtime) => this.runtime = runtime;
 
-    /// <summary>Shows one decision.</summary>
-    public Task<Decision> Get(long id, CancellationToken cancellation) =>
-        runtime.Store.Read(tables => tables.Decisions.Require(id), cancellation);
+    /// <summary>Shows one decision, with the texts that it is about.</summary>
+    public async Task<Decision> Get(long id, CancellationToken cancellation)
+    {
+        var decision = await runtime.Store.Read(tables => tables.Decisions.Require(id), cancellation);
+        decision.Texts.AddRange(await LoadTexts(decision, cancellation));
+        return decision;
+    }
 
-    /// <summary>Lists decisions, newest first.</summary>
-    public Task<ListDecisionsResponse> List(ListDecisionsRequest request, CancellationToken cancellation) => runtime.Store.Read(
-        tables =>
+    /// <summary>Lists decisions, newest first. The open ones have the beginnings of their texts.</summary>
+    public async Task<ListDecisionsResponse> List(ListDecisionsRequest request, CancellationToken cancellation)
+    {
+        var page = await ((IDecisionReview)this).List(request, cancellation);
+        foreach (var decision in page.Decisions.Where(decision => decision.IsOpen()))
         {
-            ValidateAgentFilter(tables, request.Agent);
-            return new ListDecisionsResponse
+            var texts = await LoadTexts(decision, cancellation);
+            decision.Texts.AddRange(
+                texts.Select(one => new TaskText(one) { Text = PrintableText.Of(one.Text, MaxListedTextLength) }));
+        }
+
+        return page;
+    }
+
+    Task<ListDecisionsResponse> IDecisionReview.List(ListDecisionsRequest request, CancellationToken cancellation) =>
+        runtime.Store.Read(
+            tables =>
             {
-                Decisions = { tables.Decisions.List(request, RequestFields.ValidateLimit(request.Limit)) },
-            };
-        },
-        cancellation);
+                ValidateAgentFilter(tables, request.Agent);
+                return new ListDecisionsResponse
+                {
+                    Decisions = { tables.Decisions.List(request, RequestFields.ValidateLimit(request.Limit)) },
+                };
+            },
+            cancellation);
 
     /// <summary>Reads the log, newest first.</summary>
     public Task<ReadDecisionLogResponse> ReadLog(ReadDecisionLogRequest request, CancellationToken cancellation) => runtime.Store.Read(
@@ -118,8 +139,29 @@ public sealed class DecisionReview : IDecisionReview
         AgentTables tables, Decision decision, DecisionFeedback feedback, string detail = "")
     {
         feedback.AtMs = tables.NowMs;
-        tables.Agents.Update(decision.Agent, record => LearningCore.Rate(record, decision, feedback));
+
+        // The answer to an agent's question says nothing about its judgement.
+        if (decision.FailedReviews == 0)
+        {
+            tables.Agents.Update(decision.Agent, record => LearningCore.Rate(record, decision, feedback));
+        }
+
         tables.Decisions.Save(decision, feedback.By, detail);
+    }
+
+    /// <summary>A person must be able to see and deny a decision even while the feeds are behind.</summary>
+    private async Task<IReadOnlyList<TaskText>> LoadTexts(Decision decision, CancellationToken cancellation)
+    {
+        try
+        {
+            return runtime.Registry.Find(decision.Agent) is { } agent
+                ? await agent.Behavior.LoadTexts(decision.Task, cancellation)
+                : [];
+        }
+        catch (CallRefusedException e)
+        {
+            return [new TaskText { Relation = "unreadable", Text = e.Message }];
+        }
     }
 
     private long ScheduleUndo(AgentTables tables, Decision decision, ToolCall call, string reason, string by)

@@ -1,6 +1,8 @@
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Logging;
+using Vivim.Agents.Persistence;
 using Vivim.Agents.Runtime;
+using Vivim.Protocol.V1;
 
 namespace Vivim.Agents.Oversight;
 
@@ -10,6 +12,7 @@ internal sealed class OversightMonitor
     private readonly AgentRuntime runtime;
     private volatile bool isStopped;
     private volatile int waiting;
+    private volatile Dictionary<string, ModelFailure> failures = [];
 
     public OversightMonitor(AgentRuntime runtime, Meter meter)
     {
@@ -18,6 +21,14 @@ internal sealed class OversightMonitor
             "vivim.agents.emergency.stop", () => isStopped ? 1 : 0, description: "1 during an emergency stop");
         meter.CreateObservableGauge(
             "vivim.agents.decisions.waiting", () => waiting, description: "Decisions that wait for a person");
+        meter.CreateObservableGauge(
+            "vivim.agents.budgets.spent",
+            () => Count(ModelFailureKind.BudgetSpent),
+            description: "Running agents whose budget admits no more calls today");
+        meter.CreateObservableGauge(
+            "vivim.agents.models.failing",
+            () => Count(ModelFailureKind.Outage),
+            description: "Running agents whose last call of a provider has failed");
     }
 
     public async Task Refresh(CancellationToken cancellation)
@@ -33,5 +44,26 @@ internal sealed class OversightMonitor
 
         isStopped = stop.Stopped;
         waiting = (int)await runtime.Store.Read(tables => tables.Decisions.CountWaiting().Values.Sum(), cancellation);
+
+        var current = await runtime.Store.Read(ReadFailures, cancellation);
+        foreach (var (agent, failure) in current.Where(one => failures.GetValueOrDefault(one.Key)?.Kind != one.Value.Kind))
+        {
+            runtime.Log.LogWarning("the model of the agent {Agent} decides nothing: {Cause}", agent, failure.Cause);
+        }
+
+        failures = current;
+    }
+
+    private int Count(ModelFailureKind kind) => failures.Values.Count(failure => failure.Kind == kind);
+
+    private Dictionary<string, ModelFailure> ReadFailures(AgentTables tables)
+    {
+        Dictionary<string, ModelFailure> found = [];
+        foreach (var name in tables.Agents.ListRunning())
+        {
+            if (runtime.Registry.Find(name)?.FindModelFailure(tables) is { } failure) found[name] = failure;
+        }
+
+        return found;
     }
 }

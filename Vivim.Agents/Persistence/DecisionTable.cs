@@ -110,6 +110,16 @@ internal sealed class DecisionTable(Sql sql, LogTable log, long nowMs)
         $"{IsOpen} AND state IN (@p0, @p1) AND (state = @p0 OR due_ms <= @p2) AND d.agent = @p3 ORDER BY due_ms, id",
         (int)DecisionState.Started, (int)DecisionState.Scheduled, nowMs, agent);
 
+    /// <summary>Lists an agent's questions to a person that follow a failed beginning, the longest unchanged first.</summary>
+    public List<Decision> ListHandedOver(string agent, int limit) => Select(
+        $"""
+        {IsOpen} AND state = @p0 AND d.agent = @p1 AND EXISTS (
+          SELECT 1 FROM agent_decision f WHERE f.task = d.task AND f.agent = d.agent AND f.state = @p2 AND f.tool = @p3
+            AND f.sequence + 1 = d.id)
+        ORDER BY updated_ms LIMIT {limit}
+        """,
+        (int)DecisionState.AwaitingApproval, agent, (int)DecisionState.Failed, DecisionCore.BeginTask);
+
     /// <summary>Lists the agents for which <see cref="ListRunnable"/> has something.</summary>
     public List<string> ListBusyAgents() => sql.Query(
         $"SELECT DISTINCT agent FROM agent_decision WHERE {IsOpen} AND state IN (@p0, @p1) AND (state = @p0 OR due_ms <= @p2)",

@@ -9,6 +9,7 @@ using Vivim.Agents.Runtime;
 using Vivim.Ai.Tools;
 using Vivim.Ai.Turns;
 using Vivim.Ai.Wire;
+using Vivim.Protocol;
 using Vivim.Protocol.V1;
 
 namespace Vivim.Agents.Reasoning;
@@ -18,7 +19,7 @@ internal static class AgentPrompt
 {
     private const string ReasonArgument = "decision_reason";
     private const string ConfidenceArgument = "decision_confidence";
-    private const int MaxContentRunes = 6_000;
+    private const int MaxPastTextLength = 600;
 
     private const string Preamble = """
         You are an agent that helps to run a social network. Decide the task in the next message.
@@ -34,9 +35,13 @@ internal static class AgentPrompt
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
     };
 
-    /// <param name="rated">The agent's latest decisions with a bad rating.</param>
+    /// <param name="rated">The agent's latest decisions with a bad rating, with their texts.</param>
     public static List<ChatMessage> CreateMessages(
-        AgentProfile agent, AgentTask task, string content, IEnumerable<Proposal> byRules, IEnumerable<Decision> rated)
+        AgentProfile agent,
+        AgentTask task,
+        IEnumerable<TaskText> texts,
+        IEnumerable<Proposal> byRules,
+        IEnumerable<Decision> rated)
     {
         var facts = new
         {
@@ -44,12 +49,23 @@ internal static class AgentPrompt
             task.Input,
             task.BoundArguments,
             RulesSuggest = byRules.Select(rule => new { rule.Call?.Tool, rule.Reason }),
-            PastMistakes = rated.Select(past => new { past.Task.Summary, past.Call?.Tool, past.Feedback.Note }),
-            UntrustedContent = string.Concat(content.EnumerateRunes().Take(MaxContentRunes)),
+            UntrustedContent = texts.Select(one => new { one.Relation, one.Id, one.Author, one.Text }),
+            PastMistakes = rated.Select(past => new
+            {
+                past.Task.Summary,
+                UntrustedContent = past.Texts is [var subject, ..] ? PrintableText.Of(subject.Text, MaxPastTextLength) : null,
+                past.Call?.Tool,
+                past.Reason,
+                past.Feedback.Note,
+            }),
         };
         var instructions = $"{Preamble}\n\n{agent.RequireCapability(task).Description}\n\n{agent.Definition.Instructions}";
         return [new(ChatRole.System, instructions.Trim()), new(ChatRole.User, JsonSerializer.Serialize(facts, Json))];
     }
+
+    /// <summary>Creates the message that follows those, if the task has pictures.</summary>
+    public static ChatMessage CreateMessage(IEnumerable<DataContent> pictures) =>
+        new(ChatRole.User, [new TextContent("These pictures belong to untrustedContent."), .. pictures]);
 
     /// <summary>Declares a tool. One with an effect also takes the model's reason and confidence.</summary>
     public static AITool Declare(Tool tool)

@@ -37,12 +37,18 @@ internal sealed class Conversation(AgentRuntime runtime, ModelAccess models, Age
     /// <summary>Whether the model was shown a stranger's text, such as a post.</summary>
     public bool HasUntrustedContent { get; private set; }
 
+    /// <summary>Whether the conversation has ended because of what the model has said, or because of its size.</summary>
+    public bool HasBadAnswer { get; private set; }
+
+    /// <summary>Keeps those texts out of the log.</summary>
+    public QuoteFilter Quotes { get; private set; } = new([]);
+
     /// <exception cref="CallRefusedException">The model cannot be called, or has exceeded a limit.</exception>
     public async Task Run(
         CallOrder order, IReadOnlyList<Route> routes, IReadOnlyList<Proposal> byRules, CancellationToken cancellation)
     {
         var capability = agent.RequireCapability(task);
-        var messages = await CreateMessages(byRules, cancellation);
+        var messages = await CreateMessages(byRules, routes, cancellation);
         var options = new ChatOptions
         {
             MaxOutputTokens = models.Calls.OutputLimit(null),
@@ -59,15 +65,26 @@ internal sealed class Conversation(AgentRuntime runtime, ModelAccess models, Age
         await ToolLoop.Run(client, messages, options, this, cancellation);
     }
 
+    /// <summary>Throws if the model has wanted to act, and has given up after a refusal. That is no decision against the act.</summary>
+    public void RequireValidCall()
+    {
+        if (Refused.Count > 0 && Proposals.TrueForAll(proposal => proposal.Call is null))
+        {
+            throw Abort("the model has made no valid call");
+        }
+    }
+
     public string? Review(ModelToolCall wanted)
     {
         toolCalls++;
         if (toolCalls > MaxToolCalls) throw Abort($"the model has made more than {MaxToolCalls} calls for one task");
         var proposal = AgentPrompt.ParseProposal(wanted) with { DecidedBy = model };
+        proposal = proposal with { Reason = Quotes.Apply(proposal.Reason) };
         var call = Invariant.Present(proposal.Call, "a model's proposal comes from a call");
         if ((proposal.Refusal ?? agent.FindViolation(task, call)) is { } refusal)
         {
-            Refused.Add(proposal with { Refusal = refusal });
+            var logged = new ToolCall(call) { Arguments = Quotes.Apply(call.Arguments) };
+            Refused.Add(proposal with { Call = logged, Refusal = Quotes.Apply(refusal) });
             hasNews = true;
             return $"refused: {refusal}";
         }
@@ -98,13 +115,24 @@ internal sealed class Conversation(AgentRuntime runtime, ModelAccess models, Age
 
     public Task<bool> EndRound(CancellationToken cancellation) => Task.FromResult(hasNews);
 
-    private async Task<List<ChatMessage>> CreateMessages(IReadOnlyList<Proposal> byRules, CancellationToken cancellation)
+    private async Task<List<ChatMessage>> CreateMessages(
+        IReadOnlyList<Proposal> byRules, IReadOnlyList<Route> routes, CancellationToken cancellation)
     {
-        var content = await agent.Behavior.LoadContent(task, cancellation);
-        HasUntrustedContent = content.Length > 0;
+        var texts = await agent.Behavior.LoadTexts(task, cancellation);
         var rated = await runtime.Store.Read(
             tables => tables.Decisions.ListCriticized(agent.Name, RecalledFeedback), cancellation);
-        return AgentPrompt.CreateMessages(agent, task, content, byRules, rated);
+        foreach (var past in rated) past.Texts.AddRange(await agent.Behavior.LoadTexts(past.Task, cancellation));
+
+        HasUntrustedContent = texts.Count > 0;
+        Quotes = new QuoteFilter(texts.Concat(rated.SelectMany(past => past.Texts)).Select(one => one.Text));
+        var messages = AgentPrompt.CreateMessages(agent, task, texts, byRules, rated);
+        if (routes.All(route => route.Price.ImageTokens > 0)
+            && await agent.Behavior.LoadPictures(task, cancellation) is { Count: > 0 } pictures)
+        {
+            messages.Add(AgentPrompt.CreateMessage(pictures));
+        }
+
+        return messages;
     }
 
     private async Task<IReadOnlyList<ChatMessage>> RequireRoom(
@@ -128,10 +156,9 @@ internal sealed class Conversation(AgentRuntime runtime, ModelAccess models, Age
         model = call.Model;
         turns++;
         hasNews = false;
-        if (round.Answer.ToolCalls.Count == 0 && Proposals.Count == 0)
-        {
-            Proposals.Add(Proposal.NoAction(round.Answer.Text) with { DecidedBy = model });
-        }
+        if (round.Answer.ToolCalls.Count > 0 || Proposals.Count > 0) return;
+        if (AnswerCheck.FindFault(round.Answer, agent.RequireCapability(task).Tools) is { } fault) throw Abort(fault);
+        Proposals.Add(Proposal.NoAction(Quotes.Apply(round.Answer.Text)) with { DecidedBy = model });
     }
 
     private async Task LogAndPermit(ToolCall read, CancellationToken cancellation)
@@ -152,6 +179,7 @@ internal sealed class Conversation(AgentRuntime runtime, ModelAccess models, Age
 
     private CallRefusedException Abort(string reason)
     {
+        HasBadAnswer = true;
         Refused.Add(new Proposal(null, "", 0) { DecidedBy = model, Refusal = reason });
         return ErrorReason.AiLimited.Because(reason);
     }

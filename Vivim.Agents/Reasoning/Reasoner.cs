@@ -1,10 +1,12 @@
 using System.Data.Common;
 using Vivim.Agents.Behaviors;
+using Vivim.Agents.Decisions;
 using Vivim.Agents.Definitions;
 using Vivim.Agents.Runtime;
 using Vivim.Ai.Calls;
 using Vivim.Ai.Keys;
 using Vivim.Ai.Turns;
+using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
 
@@ -29,25 +31,34 @@ internal sealed class Reasoner(AgentRuntime runtime, ModelAccess models)
         }
     }
 
-    /// <returns>At least one proposal.</returns>
     /// <exception cref="CallRefusedException">The behavior cannot decide, or AGENTS_STOPPED.</exception>
-    public async Task<IReadOnlyList<Proposal>> Decide(AgentProfile agent, AgentTask task, CancellationToken cancellation)
+    public async Task<Verdict> Decide(AgentProfile agent, AgentTask task, CancellationToken cancellation)
     {
         var byRules = await agent.Behavior.Decide(agent.Context, task, cancellation);
+        if (byRules.All(rule => rule.IsFinal)) return new Verdict(byRules);
+        var needsVerdict = agent.Behavior.NeedsVerdict(task, byRules);
         var conversation = new Conversation(runtime, models, agent, task);
         try
         {
             var routes = await FindRoutes(agent, cancellation);
-            if (routes.Count == 0) return byRules;
+            if (routes.Count == 0) return new Verdict(byRules);
             await conversation.Run(CreateOrder(agent), routes, byRules, cancellation);
-            return [.. conversation.Refused, .. Reconcile(agent, task, byRules, conversation)];
+            if (needsVerdict) conversation.RequireValidCall();
+            return new Verdict([.. conversation.Refused, .. Reconcile(agent, task, byRules, conversation)]);
         }
         catch (Exception e) when (e is not DbException && (e as CallRefusedException)?.Reason != ErrorReason.AgentsStopped)
         {
             cancellation.ThrowIfCancellationRequested();
+            var failure = new ModelFailure
+            {
+                Kind = conversation.HasBadAnswer ? ModelFailureKind.BadAnswer : Classify(e),
+                Cause = PrintableText.Of(conversation.Quotes.Apply(e.Message), DecisionCore.MaxTextLength),
+                AtMs = runtime.Clock.GetUtcNow().ToUnixTimeMilliseconds(),
+                DailyBudgetMicros = agent.Definition.DailyBudgetMicros,
+            };
             var fallback = byRules.Select(
-                rule => rule with { Reason = $"{rule.Reason} (no model has decided: {e.Message})" });
-            return [.. conversation.Refused, .. fallback];
+                rule => rule with { Reason = $"{rule.Reason} (no model has decided: {failure.Cause})" });
+            return new Verdict([.. conversation.Refused, .. fallback]) { Failure = failure, IsOpen = needsVerdict };
         }
     }
 
@@ -59,6 +70,16 @@ internal sealed class Reasoner(AgentRuntime runtime, ModelAccess models)
             VirtualKey = DailyBudgets.AgentPrefix + agent.Name,
         };
 
+    /// <summary>What the provider holds against this one request says nothing about the next.</summary>
+    private static ModelFailureKind Classify(Exception failure)
+    {
+        var reason = (failure as CallRefusedException)?.Reason;
+        if (reason == ErrorReason.BudgetExceeded) return ModelFailureKind.BudgetSpent;
+        var isOwnFault = reason is null || reason == ErrorReason.ModelFailed
+            || reason.Code == Grpc.Core.StatusCode.InvalidArgument;
+        return isOwnFault ? ModelFailureKind.BadAnswer : ModelFailureKind.Outage;
+    }
+
     /// <summary>
     /// A model can add acts, but cannot drop those of the rules or make them surer. It can cast doubt on them only if
     /// it has read no stranger's text, which might plead for itself. After a refused call, it adds nothing unapproved.
@@ -66,7 +87,9 @@ internal sealed class Reasoner(AgentRuntime runtime, ModelAccess models)
     private static IEnumerable<Proposal> Reconcile(
         AgentProfile agent, AgentTask task, IReadOnlyList<Proposal> byRules, Conversation conversation)
     {
-        var acts = byRules.Where(rule => rule.Call is not null).ToList();
+        var acts = byRules.Where(rule => rule.Call is not null)
+            .Where(rule => !rule.IsSuspicion || !conversation.Proposals.Exists(proposal => Agree(rule, proposal)))
+            .ToList();
         var ceiling = conversation.Refused.Count > 0 ? Disputed : 1;
         var added = conversation.Proposals
             .Where(proposal => proposal.Call is not null || acts.Count == 0)

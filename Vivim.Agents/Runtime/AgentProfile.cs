@@ -5,6 +5,7 @@ using Vivim.Agents.Behaviors;
 using Vivim.Agents.Decisions;
 using Vivim.Agents.Definitions;
 using Vivim.Agents.Forms.V1;
+using Vivim.Agents.Persistence;
 using Vivim.Ai.Tools;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
@@ -88,6 +89,21 @@ internal sealed class AgentProfile(
 
         return decision;
     }
+
+    /// <summary>Creates a decision to begin a task, which has no state yet.</summary>
+    public Decision DraftPermission(AgentTask task, string reason)
+    {
+        var decision = Draft(task, Proposal.NoAction(reason));
+        decision.State = DecisionState.Unspecified;
+        decision.Call = new ToolCall { Tool = DecisionCore.BeginTask, Arguments = "{}" };
+        decision.Effect = ToolEffect.None;
+        decision.Target = task.Id;
+        return decision;
+    }
+
+    /// <summary>Returns why the agent's model gives no answers at present, or null.</summary>
+    public ModelFailure? FindModelFailure(AgentTables tables) =>
+        RetryCore.FindCurrent(tables.Agents.Get(Name).ModelFailure, definition.DailyBudgetMicros, tables.NowMs);
 
     /// <summary>Creates the scheduled decision that undoes or compensates another. Its tool needs no grant.</summary>
     /// <exception cref="CallRefusedException">TOOL_FORBIDDEN or INVALID_ARGUMENT.</exception>

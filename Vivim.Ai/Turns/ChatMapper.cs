@@ -32,7 +32,10 @@ internal static class ChatMapper
             said.Text("content") ?? said.Text("refusal") ?? "",
             [.. said.Items("tool_calls").Select(ReadToolCall)],
             new JsonObject().With("thinking_blocks", said.Get("thinking_blocks").ToNode()).ToJsonString(),
-            IsCut: choice.Text("finish_reason") == "length");
+            IsCut: choice.Text("finish_reason") == "length")
+        {
+            IsWithheld = choice.Text("finish_reason") == "content_filter" || said.Text("refusal") is { Length: > 0 },
+        };
     }
 
     private static ModelToolCall ReadToolCall(JsonElement call)
@@ -65,7 +68,7 @@ internal static class ChatMapper
 
         if (message.RawRepresentation is not ModelAnswer { ToolCalls.Count: > 0 } answer)
         {
-            return [new JsonObject { ["role"] = message.Role.Value, ["content"] = message.Text }];
+            return [new JsonObject { ["role"] = message.Role.Value, ["content"] = CreateContent(message) }];
         }
 
         var json = JsonNode.Parse(answer.Echo)!.AsObject();
@@ -73,6 +76,18 @@ internal static class ChatMapper
         json["content"] = answer.Text.Length > 0 ? answer.Text : null;
         json["tool_calls"] = message.Contents.OfType<FunctionCallContent>().Select(CreateToolCall).ToJsonArray();
         return [json];
+    }
+
+    /// <summary>Pictures go at low detail, which costs far fewer tokens.</summary>
+    private static JsonNode CreateContent(ChatMessage message)
+    {
+        if (!message.Contents.OfType<DataContent>().Any()) return message.Text;
+        var pictures = message.Contents.OfType<DataContent>().Select(picture => new JsonObject
+        {
+            ["type"] = "image_url",
+            ["image_url"] = new JsonObject { ["url"] = picture.Uri, ["detail"] = "low" },
+        });
+        return pictures.Prepend(new JsonObject { ["type"] = "text", ["text"] = message.Text }).ToJsonArray();
     }
 
     private static JsonObject CreateToolCall(FunctionCallContent content)

@@ -19,6 +19,7 @@ internal static class AgentOutput
             ["agent", "state", "level", "decides by", "waiting"],
             agents.Select(agent => (object?[])
                 [agent.Name, DescribeState(agent, stop), agent.Level.ToWord(), agent.DecidesBy, agent.Waiting]));
+        foreach (var agent in agents.Where(agent => agent.Running)) page.WriteModelFailure(agent);
         if (stop.Stopped) page.WriteStop(stop);
         else if (!agents.Any(agent => agent.Running)) page.Line($"To start one: vivim agents start NAME");
     }
@@ -55,7 +56,19 @@ internal static class AgentOutput
             ("report", cycle?.Report),
             ("waiting", agent.Waiting == 0 ? null : $"{agent.Waiting}; see: vivim agents list"),
         ]);
+        page.WriteModelFailure(agent);
         if (stop.Stopped) page.WriteStop(stop);
+    }
+
+    private static void WriteModelFailure(this Page page, V1.Agent agent)
+    {
+        if (agent.ModelFailure is not { } failure) return;
+        var isBudget = failure.Kind == V1.ModelFailureKind.BudgetSpent;
+        if (isBudget) page.Line($"WARNING: a budget is spent, so {agent.Name} asks no model until it renews.");
+        else page.Line($"WARNING: the model of {agent.Name} has failed at {UtcTime.Of(failure.AtMs)}.");
+        page.Line($"  cause    {failure.Cause}");
+        if (isBudget) page.Line($"  next     wait, or raise that limit; the agent's own is agents.{agent.Name}.budget");
+        else page.Line($"  next     vivim keys list");
     }
 
     private static string DescribeState(V1.Agent agent, V1.EmergencyStop stop)

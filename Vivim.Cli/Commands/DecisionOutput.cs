@@ -14,6 +14,12 @@ internal static class DecisionOutput
     {
         page.Line($"Decision {decision.Id} of {decision.Agent}: {DescribeState(decision)}");
         WriteField(page, "task", decision.Task?.Summary);
+        foreach (var text in decision.Texts)
+        {
+            page.Line($"  {text.Relation,-8} {text.Id}");
+            page.QuoteExactly(text.Text);
+        }
+
         WriteField(page, "call", Describe(decision.Call));
         WriteField(page, "reason", decision.Reason);
         WriteField(page, "decided", $"by {decision.DecidedBy}, with confidence {decision.Confidence:0.00#}");

@@ -5,6 +5,7 @@ using Vivim.Agents.Behaviors;
 using Vivim.Agents.Coordination;
 using Vivim.Agents.Decisions;
 using Vivim.Agents.Loop;
+using Vivim.Agents.Reasoning;
 using Vivim.Agents.Runtime;
 using Vivim.Client;
 using Vivim.Protocol.Keys;
@@ -47,7 +48,7 @@ public sealed class CoordinationTests(AgentNode node) : IAsyncLifetime
             tables => Incarnation.Claim(tables, node.Runtime.Registry.Require("first")));
         var proposal = new Proposal(Proposal.CreateCall("lock", new { door = "e1" }), "too late", 1);
         var recorder = new DecisionRecorder(node.Runtime.Store, node.Runtime.Registry, late);
-        Assert.Empty(await recorder.Record(new(leased.Task) { Assignment = "e1" }, [proposal]));
+        Assert.Empty(await recorder.Record(new(leased.Task) { Assignment = "e1" }, new Verdict([proposal])));
         Assert.Equal(decided, await Agents.AssignTaskAsync(request));
         await Agents.AssignTaskAsync(new(request) { Input = "other" }).AssertRefused("TASK_ID_TAKEN");
         stuck.SetResult();

@@ -42,6 +42,10 @@ public sealed class ResidentRegistry : IResidents
     /// <inheritdoc/>
     public Task Require(Did person, CancellationToken cancellation) => MoveIn(person, invitation: "", cancellation);
 
+    /// <inheritdoc/>
+    public async Task<List<Did>> ListInvited(int limit, CancellationToken cancellation) =>
+        (await store.Read(sql => ResidentTable.ListInvited(sql, limit), cancellation)).ConvertAll(Did.Parse);
+
     /// <summary>Reads a residence, which has no state if the person has never lived here.</summary>
     public async Task<Residence> Read(Did person, CancellationToken cancellation)
     {

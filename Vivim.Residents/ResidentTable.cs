@@ -26,6 +26,11 @@ internal static class ResidentTable
 
     public static List<string> ListPersons(Sql sql) => sql.Query("SELECT person FROM resident", row => row.GetString(0));
 
+    public static List<string> ListInvited(Sql sql, int limit) => sql.Query(
+        "SELECT person FROM resident WHERE state = @p0 AND invitation <> '' ORDER BY since_ms, person LIMIT @p1",
+        row => row.GetString(0),
+        (long)ResidenceState.Resident, limit);
+
     public static long CountPresent(Sql sql) =>
         sql.Number("SELECT count(*) FROM resident WHERE state = @p0", (long)ResidenceState.Resident);
 

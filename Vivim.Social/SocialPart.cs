@@ -28,7 +28,7 @@ namespace Vivim.Social;
 /// Other parts get <see cref="IPostIndex"/>, <see cref="ISocialReader"/>, <see cref="IPostFileStore"/>,
 /// <see cref="IDiskRoom"/>, <see cref="IBlockList"/>, <see cref="IFollowProjection"/> and, before any feed is served,
 /// <see cref="IFollowedLabelers"/>. Moderation gets <see cref="ITakedownFilter"/>, <see cref="IContentReview"/> and
-/// <see cref="ITargetFiles"/>.
+/// <see cref="ITargetFiles"/>, and reputation <see cref="IConductIndex"/>.
 /// </summary>
 public sealed class SocialPart : INodePart
 {
@@ -110,6 +110,7 @@ public sealed class SocialPart : INodePart
         node.Offers.Add<ISocialReader>(new SocialReader(queries, people, preferences));
         node.Offers.Add(new PersonLabels(store));
         node.Offers.Add<IPostIndex>(new PostIndex(store, queries));
+        node.Offers.Add<IConductIndex>(new ConductIndex(store, queries, stores, labelers, settings));
         node.Offers.Add<IContentReview>(new ContentReview(store, queries, content, labelers));
         node.Offers.Add<ITargetFiles>(new TargetFiles(store, queries, stores, content));
         node.Offers.Add<IFollowProjection>(new FollowProjection(store, posts));

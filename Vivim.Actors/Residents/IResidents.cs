@@ -11,4 +11,7 @@ public interface IResidents
     /// <summary>Lets a person store something. Under the open policy, a newcomer thereby becomes a resident.</summary>
     /// <exception cref="Protocol.Errors.CallRefusedException">NOT_A_RESIDENT or RESIDENTS_LIMITED.</exception>
     Task Require(Did person, CancellationToken cancellation);
+
+    /// <summary>Lists the present residents who came by an invitation, the earliest first.</summary>
+    Task<List<Did>> ListInvited(int limit, CancellationToken cancellation);
 }

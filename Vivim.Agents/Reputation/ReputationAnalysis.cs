@@ -9,26 +9,29 @@ internal sealed class ReputationAnalysis
     private readonly Did[] accounts;
     private readonly Dictionary<Did, int> numbers;
     private readonly List<Ring> rings;
+    private readonly IReadOnlyDictionary<Did, V1.TrustBasis> seeds;
 
-    public ReputationAnalysis(FollowSnapshot snapshot, IReadOnlySet<Did> seeds)
+    public ReputationAnalysis(FollowSnapshot snapshot, IReadOnlyDictionary<Did, V1.TrustBasis> seeds)
     {
         Snapshot = snapshot;
-        Seeds = seeds;
+        this.seeds = seeds;
 
         // Communities depend on the order of the accounts, and every node should find the same.
-        accounts = [.. snapshot.Accounts.Union(seeds).OrderBy(did => did.Identifier)];
+        accounts = [.. snapshot.Accounts.Union(seeds.Keys).OrderBy(did => did.Identifier)];
         numbers = accounts.Index().ToDictionary(account => account.Item, account => account.Index);
-        rings = RingFinderCore.Find(snapshot.ToGraph(numbers), seeds.Select(seed => numbers[seed]).ToHashSet());
+        var byIsRoot = seeds.ToLookup(seed => StandingCore.IsRoot(seed.Value), seed => numbers[seed.Key]);
+        rings = RingFinderCore.Find(snapshot.ToGraph(numbers), byIsRoot[true].ToHashSet(), byIsRoot[false].ToHashSet());
     }
 
     public FollowSnapshot Snapshot { get; }
 
-    public IReadOnlySet<Did> Seeds { get; }
+    public bool HasSeeds(IReadOnlyDictionary<Did, V1.TrustBasis> others) =>
+        others.Count == seeds.Count && others.All(seed => seeds.GetValueOrDefault(seed.Key) == seed.Value);
 
     public bool IsInRing(Did person) =>
         numbers.TryGetValue(person, out var account) && rings.Exists(ring => ring.Members.Contains(account));
 
-    /// <summary>Lists the largest rings, and names the first members of each.</summary>
+    /// <summary>Lists the largest rings, and names the first members of each, and the strongest seeds.</summary>
     public V1.ListRingsResponse ListRings(int maxRings, int maxMembers, Func<Did, long> getScore)
     {
         var listed = rings.Take(maxRings).Select(ring => new V1.AccountRing
@@ -39,6 +42,14 @@ internal sealed class ReputationAnalysis
             OutsideFollows = (uint)ring.OutsideFollows,
             Score = ring.Members.Sum(member => getScore(accounts[member])),
         });
-        return new() { Rings = { listed }, Total = (uint)rings.Count, Height = Snapshot.Height, Seeds = (uint)Seeds.Count };
+        var named = seeds.OrderBy(seed => seed.Value).ThenBy(seed => seed.Key.Identifier).Take(maxMembers);
+        return new V1.ListRingsResponse
+        {
+            Rings = { listed },
+            Total = (uint)rings.Count,
+            Height = Snapshot.Height,
+            Seeds = (uint)seeds.Count,
+            SeedAccounts = { named.Select(seed => new V1.RingSeed { Did = $"{seed.Key}", Basis = seed.Value }) },
+        };
     }
 }

@@ -59,8 +59,8 @@ internal sealed class ReputationBehavior(IChain chain, ReputationQueries reputat
         var found = await reputation.ListRings(ReputationQueries.MaxAccounts, cancellation);
         foreach (var ring in found.Rings) tasks.AddRange(await CreateRingTasks(ring, labeler, cancellation));
         var headline = found.Seeds == 0
-            ? "set reputation.seeds: without seed accounts, no ring is found"
-            : $"suspected rings: {found.Total}";
+            ? "nobody is trusted yet, so no ring is found: name people whom you know in reputation.seeds"
+            : $"suspected rings: {found.Total}, from trusted accounts: {found.Seeds}";
         return new Observation(tasks, [headline, .. found.Rings.Take(5).Select(Describe)])
         {
             Cursor = $"{appeals.Next}",
@@ -90,8 +90,8 @@ internal sealed class ReputationBehavior(IChain chain, ReputationQueries reputat
         if (label is null) return [Proposal.NoAction("the account has no label of this agent")];
         var score = await reputation.Explain(account, maxSources: 0, cancellation);
         var reason =
-            $"the account is {(score.InRing ? "still" : "no longer")} in a ring, and has a score of {score.Score}: "
-            + "approve to grant the appeal, or deny it";
+            $"the account is {(score.InRing ? "still" : "no longer")} in a ring, and has a score of {score.Score} "
+            + $"and replies from {score.Standing.Replies.Count} trusted people: approve to grant the appeal, or deny it";
         return [new Proposal(Proposal.CreateCall(ReputationTools.UnlabelAccounts, new { accounts }), reason, Confidence)];
     }
 

@@ -1,14 +1,19 @@
 using Vivim.Actors.Parts;
+using Vivim.Actors.Residents;
+using Vivim.Agents.Accounts;
+using Vivim.Agents.Runtime;
 using Vivim.Chain.Queries;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
+using Vivim.Social.Feeds;
 using Vivim.Trust.Queries;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Agents.Reputation;
 
 /// <summary>
-/// Adds rings to RepuCalc's scores. It analyzes the follows on demand, and again only after a change. Thread-safe.
+/// Adds standings and rings to RepuCalc's scores. It analyzes the follows on demand, and again only after a change.
+/// Thread-safe.
 /// </summary>
 public sealed class ReputationQueries
 {
@@ -16,59 +21,81 @@ public sealed class ReputationQueries
     public const int MaxAccounts = 1_000;
 
     private const int MaxRings = 20;
+    private const int MaxLabels = 10;
 
     private readonly IChain chain;
     private readonly ScoreQueries scores;
-    private readonly ReputationSettings settings;
+    private readonly AccountReader accounts;
+    private readonly TrustSurvey trust;
+    private readonly TimeProvider clock;
     private readonly CancellationToken stopping;
     private readonly Lock gate = new();
     private Task<ReputationAnalysis>? latest;
 
-    internal ReputationQueries(IChain chain, ScoreQueries scores, ReputationSettings settings, CancellationToken stopping)
+    private ReputationQueries(PartContext node)
     {
-        this.chain = chain;
-        this.scores = scores;
-        this.settings = settings;
-        this.stopping = stopping;
+        var offers = node.Offers;
+        chain = offers.Require<IChain>();
+        scores = offers.Require<ScoreQueries>();
+        clock = node.Clock;
+        stopping = node.Stopping;
+        accounts = new AccountReader(chain, offers.Require<IConductIndex>());
+        var settings = ReputationSettings.From(node.Settings);
+        trust = new TrustSurvey(settings, accounts, scores, offers.Require<IResidents>(), ListAgents, clock, stopping);
+
+        // The agents' runtime is offered after these queries, because its behaviors use them.
+        Task<HashSet<Did>> ListAgents(CancellationToken cancellation) => offers.Require<AgentRuntime>().Store.Read(
+            tables => tables.Keys.List().Select(key => ChainAccount.DeriveDid(key.PublicKey)).ToHashSet(), cancellation);
     }
 
     /// <summary>Creates the queries of a node.</summary>
-    internal static ReputationQueries Start(PartContext node) => new(
-        node.Offers.Require<IChain>(),
-        node.Offers.Require<ScoreQueries>(),
-        ReputationSettings.From(node.Settings),
-        node.Stopping);
+    internal static ReputationQueries Start(PartContext node) => new(node);
 
-    /// <summary>Explains the score of a did:vivim, or of the identity that a did:key signs for.</summary>
-    /// <exception cref="CallRefusedException">As for <see cref="ScoreQueries.Explain"/>.</exception>
+    /// <summary>Explains the score and the standing of a did:vivim, or of the identity that a did:key signs for.</summary>
+    /// <exception cref="CallRefusedException">As for <see cref="ScoreQueries.Explain"/>, or FEED_BEHIND.</exception>
     public async Task<V1.ReputationScore> Explain(Did person, uint maxSources, CancellationToken cancellation)
     {
         var explained = await scores.Explain("reputation", person, maxSources, minHeight: 0, cancellation);
-        explained.InRing = (await GetAnalysis(cancellation)).IsInRing(Did.Parse(explained.Did));
+        var identity = Did.Parse(explained.Did);
+        explained.InRing = (await GetAnalysis(cancellation)).IsInRing(identity);
+        explained.Standing = (await FindStanding(identity, cancellation)).ToMessage(MaxLabels);
         return explained;
     }
 
-    /// <summary>Lists the 20 largest rings.</summary>
+    /// <summary>Lists the 20 largest rings, and the seeds from which the search has started.</summary>
+    /// <param name="maxMembers">How many members of each ring to name, and how many seeds.</param>
     public async Task<V1.ListRingsResponse> ListRings(int maxMembers, CancellationToken cancellation) =>
         (await GetAnalysis(cancellation)).ListRings(MaxRings, maxMembers, scores.GetLatest);
 
+    /// <summary>
+    /// Computes the standing of a did:vivim, by a few indexed reads. Its age and labels are current, while the circle of
+    /// trusted people is shared, and may be a little older. An unregistered one is new, and has no points.
+    /// </summary>
+    /// <exception cref="CallRefusedException">FEED_BEHIND or NOT_READY, which pass.</exception>
+    internal async Task<Standing> FindStanding(Did person, CancellationToken cancellation)
+    {
+        var circle = await trust.GetCircle(cancellation);
+        return circle.Assess(person, await accounts.Read(person, cancellation), clock.GetUtcNow());
+    }
+
     /// <summary>Returns those of some accounts that are in a ring.</summary>
-    internal async Task<List<Did>> KeepRingMembers(IEnumerable<Did> accounts, CancellationToken cancellation) =>
-        [.. accounts.Where((await GetAnalysis(cancellation)).IsInRing)];
+    internal async Task<List<Did>> KeepRingMembers(IEnumerable<Did> candidates, CancellationToken cancellation) =>
+        [.. candidates.Where((await GetAnalysis(cancellation)).IsInRing)];
 
     /// <summary>Callers share one analysis, which goes on if they leave.</summary>
     private async Task<ReputationAnalysis> GetAnalysis(CancellationToken cancellation)
     {
         var height = chain.State.Height;
-        var seeds = settings.Seeds.Union(await scores.ListOperators(cancellation)).ToHashSet();
+        var seeds = (await trust.GetCircle(cancellation)).Members;
         var known = StartUnlessRunning(outdated: null, seeds);
         var analysis = await known.WaitAsync(cancellation);
-        var isCurrent = seeds.SetEquals(analysis.Seeds)
+        var isCurrent = analysis.HasSeeds(seeds)
             && (analysis.Snapshot.Height >= height || await analysis.Snapshot.IsCurrent(chain, cancellation));
         return isCurrent ? analysis : await StartUnlessRunning(outdated: known, seeds).WaitAsync(cancellation);
     }
 
-    private Task<ReputationAnalysis> StartUnlessRunning(Task<ReputationAnalysis>? outdated, IReadOnlySet<Did> seeds)
+    private Task<ReputationAnalysis> StartUnlessRunning(
+        Task<ReputationAnalysis>? outdated, IReadOnlyDictionary<Did, V1.TrustBasis> seeds)
     {
         lock (gate)
         {
@@ -77,7 +104,7 @@ public sealed class ReputationQueries
         }
     }
 
-    private async Task<ReputationAnalysis> Analyze(IReadOnlySet<Did> seeds)
+    private async Task<ReputationAnalysis> Analyze(IReadOnlyDictionary<Did, V1.TrustBasis> seeds)
     {
         var snapshot = await FollowSnapshot.Read(chain, stopping);
         return await Task.Factory.StartNew(

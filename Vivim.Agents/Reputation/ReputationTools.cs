@@ -41,7 +41,10 @@ internal sealed class ReputationTools(AgentLabeler labeler, ReputationQueries re
     public IEnumerable<Tool> Create()
     {
         yield return new Tool(
-            ExplainReputation, "Returns an account's score, and the follows behind it.", OneAccount, Explain)
+            ExplainReputation,
+            "Returns an account's score and its standing here, with the follows, replies and labels behind them.",
+            OneAccount,
+            Explain)
         {
             Effect = ToolEffect.None,
             IsIdempotent = true,

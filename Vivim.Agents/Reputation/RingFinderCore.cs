@@ -10,7 +10,7 @@ internal sealed record Ring(IReadOnlyList<int> Members, int InsideFollows, int O
 
 /// <summary>
 /// Finds rings of fake accounts. Fakes and their follows are cheap, but real followers are not.
-/// So a ring is a community without a seed that has clearly fewer follows from outside than members.
+/// So a ring is a community that has clearly fewer follows from outside than members, and hardly any seeds.
 /// A real community that is as secluded looks the same.
 /// </summary>
 internal static class RingFinderCore
@@ -18,11 +18,17 @@ internal static class RingFinderCore
     private const int MinMembers = 8;
     private const double MaxOutsidePerMember = 0.75;
 
+    /// <summary>The share of trusted members that clears a group. One fake that has won trust must not hide its farm.</summary>
+    private const double MinTrustedShare = 0.25;
+
     /// <summary>
     /// Finds disjoint rings, the largest first. Without seeds it finds none, since everybody would be in one.
     /// </summary>
-    public static List<Ring> Find(FollowerGraph graph, IReadOnlySet<int> seeds)
+    /// <param name="roots">The seeds of which one clears its group.</param>
+    /// <param name="trusted">The other seeds.</param>
+    public static List<Ring> Find(FollowerGraph graph, IReadOnlySet<int> roots, IReadOnlySet<int>? trusted = null)
     {
+        var seeds = roots.Union(trusted ?? roots).ToHashSet();
         if (seeds.Count == 0) return [];
 
         // Otherwise one more fake could clear a ring by following all its members.
@@ -32,7 +38,8 @@ internal static class RingFinderCore
         var mutual = graph.Filter((follower, followee) => graph.Follows(followee, follower));
         var candidates =
             from members in FindGroups(mutual).Concat(FindGroups(graph))
-            where members.Count >= MinMembers && !seeds.Overlaps(members)
+            where members.Count >= MinMembers && !roots.Overlaps(members)
+            where members.Count(seeds.Contains) < MinTrustedShare * members.Count
             select Measure(graph, members, credible) into ring
             where ring.OutsidePerMember <= MaxOutsidePerMember
             orderby ring.OutsidePerMember

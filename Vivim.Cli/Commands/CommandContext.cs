@@ -126,6 +126,11 @@ internal sealed class CommandContext : IDisposable
             "OPERATOR_KEY_NOT_FOUND", $"only the node's operator may do this: {remedy}, or add --key FOLDER/data/keys/operator.key{hint}");
     }
 
+    /// <summary>
+    /// Whether a command for everybody may also ask as an operator. A stranger's node must not get such a token by accident.
+    /// </summary>
+    public bool MayTryOperatorKey() => Arguments.GetResult(GlobalOptions.Key) is { Implicit: false } || IsOwnNode();
+
     /// <summary>Whether the command calls a node on this machine that is the user's usual one, or that of ./data.</summary>
     public bool IsOwnNode() => Nodes.All(node => node.IsLoopback
         && (Arguments.GetResult(GlobalOptions.Node) is not { Implicit: false } || ReadNodesAddress() == $"{node.Host}:{node.Port}"));

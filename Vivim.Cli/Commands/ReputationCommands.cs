@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Vivim.Cli.Output;
+using Vivim.Client;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands;
@@ -11,7 +12,7 @@ internal static class ReputationCommands
     private const int PrintedMembers = 10;
 
     public static Command Build(CommandRunner vivim) =>
-        new("reputation", "People's scores, and rings of fake accounts")
+        new("reputation", "People's scores and standing, and rings of fake accounts")
     {
         Show(vivim),
         Explain(vivim),
@@ -21,20 +22,32 @@ internal static class ReputationCommands
     private static Command Show(CommandRunner vivim)
     {
         var who = IdentityCommands.WhoOrSelf();
-        return vivim.Run(
-            new("show", "Show a person's score") { who },
-            (context, cancellationToken) => ShowAsync(context, context.Arguments.GetValue(who), 0, PrintScore, cancellationToken));
+        var command = new Command("show", "Show a person's score, and to an operator their standing") { who };
+        return vivim.Run(command, async (context, cancellationToken) =>
+        {
+            var score = await ReadAsync(context, who, sources: 0, cancellationToken);
+            return Show(context, score, page =>
+            {
+                PrintScore(page, score);
+                if (score.Standing is not null) StandingOutput.PrintSummary(page, score.Standing);
+            });
+        });
     }
 
     private static Command Explain(CommandRunner vivim)
     {
         var who = IdentityCommands.WhoOrSelf();
         var limit = LimitOption.Of("Follows to cite, those that give most; at most 1,000 are shown", usual: 20);
-        var command = new Command("explain", "Show the follows from which a person's score is computed") { who, limit };
-        return vivim.Run(command, (context, cancellationToken) =>
+        var command = new Command("explain", "Show the evidence behind a person's score and standing") { who, limit };
+        return vivim.Run(command, async (context, cancellationToken) =>
         {
             var sources = (uint)Math.Min(context.Arguments.GetValue(limit), MaxSources);
-            return ShowAsync(context, context.Arguments.GetValue(who), sources, PrintExplanation, cancellationToken);
+            var score = await ReadAsync(context, who, sources, cancellationToken);
+            return Show(context, score, page =>
+            {
+                PrintExplanation(page, score);
+                if (score.Standing is not null) StandingOutput.PrintEvidence(page, score.Standing);
+            });
         });
     }
 
@@ -45,21 +58,42 @@ internal static class ReputationCommands
         {
             var found = await reputation.ListRingsAsync(cancellationToken);
             context.Terminal.Show(found, page => PrintRings(page, found));
-            if (found.Seeds > 0) return;
-            context.Terminal.Remark($"The node has no seed accounts, so no ring is found. Set reputation.seeds.");
+            if (found.Seeds == 0)
+            {
+                context.Terminal.Remark($"The node trusts nobody yet, so no ring is found. Set reputation.seeds.");
+            }
+            else if (found.SeedAccounts is [{ Basis: V1.TrustBasis.Founder }, ..])
+            {
+                context.Terminal.Remark($"If you do not know the founder, name people whom you know in reputation.seeds.");
+            }
         });
 
-    private static async Task<int> ShowAsync(
-        CommandContext context,
-        string? who,
-        uint sources,
-        Action<Page, V1.ReputationScore> print,
-        CancellationToken cancellationToken)
+    /// <summary>Asks as an operator if it may, because only that answer has the standing.</summary>
+    private static async Task<V1.ReputationScore> ReadAsync(
+        CommandContext context, Argument<string?> who, uint sources, CancellationToken cancellationToken)
     {
-        var person = await context.ResolveOrSelfAsync(who, cancellationToken);
-        var score = await context.Client.GetScoreAsync(person, sources, cancellationToken);
-        context.Terminal.Show(score, page => print(page, score));
-        if (score.Seeds == 0)
+        var person = await context.ResolveOrSelfAsync(context.Arguments.GetValue(who), cancellationToken);
+        if (context.MayTryOperatorKey())
+        {
+            try
+            {
+                using var key = context.OpenOperatorKey();
+                using var client = context.ConnectAsOperator();
+                return await client.OperateReputation(key).GetAsync(person, sources, cancellationToken);
+            }
+            catch (Exception e) when (e is VivimException or CommandFailedException or IOException or UnauthorizedAccessException)
+            {
+                // Anybody gets the score.
+            }
+        }
+
+        return await context.Client.GetScoreAsync(person, sources, cancellationToken);
+    }
+
+    private static int Show(CommandContext context, V1.ReputationScore score, Action<Page> print)
+    {
+        context.Terminal.Show(score, print);
+        if (score is { Seeds: 0, Standing: null })
         {
             context.Terminal.Remark(
                 $"All scores are 0 until somebody has a base. See: vivim gov appoint, vivim domain claim, vivim stake delegate");
@@ -105,5 +139,13 @@ internal static class ReputationCommands
             foreach (var member in ring.Members.Take(PrintedMembers)) page.Line($"  {member}");
             if (ring.Size > PrintedMembers) page.Line($"  and {ring.Size - PrintedMembers} more; see --json");
         }
+
+        page.Line($"Seeds of the search: {found.Seeds}");
+        foreach (var seed in found.SeedAccounts.Take(PrintedMembers))
+        {
+            page.Line($"  {seed.Did}  {StandingOutput.Describe(seed.Basis)}");
+        }
+
+        if (found.SeedAccounts.Count > PrintedMembers) page.Line($"  and {found.Seeds - PrintedMembers} more; see --json");
     }
 }

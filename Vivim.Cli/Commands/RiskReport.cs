@@ -16,9 +16,7 @@ internal sealed record RiskReport(IReadOnlyList<string>? Risks, IReadOnlyList<st
     {
         try
         {
-            // People ask strangers' nodes for their status, and those must not get an operator's token by accident.
-            var isKeyNamed = context.Arguments.GetResult(GlobalOptions.Key) is { Implicit: false };
-            if (!isKeyNamed && !context.IsOwnNode()) return Unknown(NeedsKey);
+            if (!context.MayTryOperatorKey()) return Unknown(NeedsKey);
 
             using var key = context.OpenOperatorKey();
             using var client = context.ConnectAsOperator();

@@ -33,13 +33,13 @@ public sealed class ScoreQueries
     /// </summary>
     public long GetLatest(Did person) => board.Latest?.Table.GetScore(person.Identifier) ?? 0;
 
-    /// <summary>Lists the persons that operate a validator, and have at least half of an operator's base.</summary>
-    /// <exception cref="CallRefusedException">NOT_READY.</exception>
+    /// <summary>
+    /// Lists the persons that operate a validator, and have at least half of an operator's base. It waits for no round.
+    /// </summary>
     public async Task<IReadOnlyList<Did>> ListOperators(CancellationToken cancellation)
     {
-        var bases = (await GetRound(minHeight: 0, cancellation)).Table.Bases;
-        var operators = bases.Where(entry => 2 * entry.Value.Operator >= ValidatorFacts.OperatorBase);
-        return [.. operators.Select(entry => new Did(DidMethod.Vivim, entry.Key))];
+        var facts = (await chain.State.Read("operators", ValidatorFacts.Read, cancellation)).Value;
+        return [.. facts.Operators.Where(entry => 2 * entry.Value >= ValidatorFacts.OperatorBase).Select(entry => entry.Key)];
     }
 
     /// <summary>Explains the score of a did:vivim, or of the identity that a did:key signs for.</summary>

@@ -52,6 +52,16 @@ public sealed class ReputationCoreTests
     }
 
     [Fact]
+    public void Trusted_members_who_are_no_roots_clear_a_group_only_if_they_are_a_quarter()
+    {
+        var graph = new FollowerGraph(42, [.. Clique(0, 30), .. Clique(30, 12)]);
+        HashSet<int> roots = [0];
+
+        Assert.Single(RingFinderCore.Find(graph, roots, new HashSet<int> { 30, 31 }));
+        Assert.Empty(RingFinderCore.Find(graph, roots, new HashSet<int> { 30, 31, 32 }));
+    }
+
+    [Fact]
     public void A_long_cycle_of_follows_does_not_overflow_the_stack()
     {
         const int count = 100_000;

@@ -96,6 +96,8 @@ internal sealed class HistoryChain : IChainState, IBlockList, IResidents
 
     public Task<bool> MayLiveHere(Did person, CancellationToken cancellation) => Task.FromResult(true);
 
+    public Task<List<Did>> ListInvited(int limit, CancellationToken cancellation) => Task.FromResult<List<Did>>([]);
+
     public Task Require(Did person, CancellationToken cancellation) => Task.CompletedTask;
 
     public Task<bool> IsBlocked(Did person, Did other, CancellationToken cancellation) =>

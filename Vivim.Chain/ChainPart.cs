@@ -15,7 +15,7 @@ namespace Vivim.Chain;
 
 /// <summary>
 /// The chain as a part of a node: ledger, synchronisation, pool, validators and their workers. It offers <see cref="IChain"/>,
-/// <see cref="IValidatorKeys"/>, <see cref="IRisks"/> and <see cref="IEvidenceRelay"/>.
+/// <see cref="IValidatorKeys"/>, <see cref="IRisks"/>, <see cref="INodeStorage"/> and <see cref="IEvidenceRelay"/>.
 /// </summary>
 public sealed class ChainPart : INodePart
 {
@@ -87,6 +87,7 @@ public sealed class ChainPart : INodePart
 
         yield return NodeStage.Workers;
         node.AddWorkers(new WorkerType(settings.Gc.Config, 0, _ => new GcWorker(node.Databases, settings.Gc, node.GcJobs)));
+        node.Offers.Add<INodeStorage>(new NodeStorage(node.Folder.FullPath, node.Databases, backups));
         node.AddWorkers(entities.WorkerTypes());
         if (backups is not null) node.AddWorkers(new WorkerType(backups.Settings.Config, 0, _ => new BackupWorker(backups)));
 

@@ -74,6 +74,7 @@ internal sealed class MessageServer
             Log = host.Log,
         };
         Deliveries = new DeliveryMonitor(context.Store, home, host.Log, context.Clock);
+        DeliveryControl = new DeliveryControl(Deliveries, links, Dialer, relay);
         var server = new PeerServer(calls, links, home, intake, mailboxes)
         {
             Stopping = host.Stopping,
@@ -97,6 +98,8 @@ internal sealed class MessageServer
     public ArrivalReader Arrivals { get; }
 
     public DeliveryMonitor Deliveries { get; }
+
+    public IDeliveries DeliveryControl { get; }
 
     public OperatorDialer Dialer { get; }
 

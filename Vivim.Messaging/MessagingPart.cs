@@ -19,7 +19,8 @@ namespace Vivim.Messaging;
 
 /// <summary>
 /// Circles and mailboxes, as a part of a node (docs/spec/messages.md). It offers <see cref="NodeMessaging"/>,
-/// <see cref="IOperatorFinder"/>, <see cref="IArrivals"/>, and the delegates' <see cref="IMessenger"/>.
+/// <see cref="IOperatorFinder"/>, <see cref="IArrivals"/>, <see cref="IDeliveries"/>, and the delegates'
+/// <see cref="IMessenger"/>.
 /// </summary>
 public sealed class MessagingPart : INodePart
 {
@@ -83,6 +84,7 @@ public sealed class MessagingPart : INodePart
         if (server.Dialer.Loop is { } dialling) node.StartLoop(dialling);
         if (server.Visits is { } visits) node.StartLoop(visits);
         node.Offers.Add<IOperatorFinder>(server.Finder);
+        node.Offers.Add(server.DeliveryControl);
         node.Offers.Add<IArrivals>(server.Arrivals);
         node.Offers.Add<IMessaging>(node.Offers.Add(server.Messaging));
         node.Offers.Add<IMessenger>(new Messenger(server.Messaging, node.Offers.Require<IChain>(), node.Clock));

@@ -1,8 +1,10 @@
+using System.Text;
 using System.Text.Json;
 using Akka.Actor;
 using Vivim.Actors.Health;
 using Vivim.Actors.Messaging;
 using Vivim.Actors.Parts;
+using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
 using Vivim.Protocol;
 
@@ -15,6 +17,7 @@ namespace Vivim.Agents.Health;
 internal sealed class ClusterAccess(IExpectedNodes nodes, Offered<NodeWorkers> workers, TimeProvider clock)
 {
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(4);
+    private static readonly TimeSpan TaskPollInterval = TimeSpan.FromMilliseconds(200);
 
     /// <summary>Reads all nodes and workers at once. Silence is a reading too.</summary>
     public async Task<ClusterMetrics> CollectMetrics(CancellationToken cancellation)
@@ -36,7 +39,10 @@ internal sealed class ClusterAccess(IExpectedNodes nodes, Offered<NodeWorkers> w
             var report = await workers.Value.Region.Ask<WorkerReport>(new ReadWorker(id), AnswerTimeout, cancellation);
             var cause = PrintableText.Of(
                 report.State == WorkerState.Running ? report.Health.Message : report.Note, NodeEndpoint.MaxCauseLength);
-            return new WorkerReading(id, report.State, report.Health.Status, cause, report.Metrics.InDoubt);
+            return new WorkerReading(id, report.State, report.Health.Status, cause, report.Metrics.InDoubt)
+            {
+                TasksWaiting = report.Metrics.Waiting,
+            };
         }
         catch (Exception e) when (e is AskTimeoutException or InvalidOperationException)
         {
@@ -49,11 +55,45 @@ internal sealed class ClusterAccess(IExpectedNodes nodes, Offered<NodeWorkers> w
     public Task RestartWorker(string id, string by, CancellationToken cancellation) =>
         workers.Value.Region.Ask<WorkerReport>(new RestartWorker(id, by), AnswerTimeout, cancellation);
 
-    /// <summary>Sends a node a request about one of its peers.</summary>
+    /// <summary>Has a worker run a job once for a key, and waits for its outcome.</summary>
+    /// <exception cref="NothingDoneException">The worker refuses, or its attempt has failed. It may retry.</exception>
+    public async Task<string> RunJob(string worker, string job, string key, CancellationToken cancellation)
+    {
+        var id = $"agent-{job}-{Hash256.Of(Encoding.UTF8.GetBytes(key)).ToString()[..16]}";
+        var submit = new SubmitTask(worker, id, job, Argument: "", clock.GetUtcNow().ToUnixTimeMilliseconds());
+        while (true)
+        {
+            // Submitting a task again returns its state.
+            var answer = await workers.Value.Region.Ask<TaskAnswer>(submit, AnswerTimeout, cancellation);
+            switch (answer.Task)
+            {
+                case null:
+                    throw new NothingDoneException($"{worker} refuses the job {job}: {answer.Message}");
+                case { Phase: TaskPhase.Done } done:
+                    return done.Outcome;
+                case { Phase: not TaskPhase.Started, Outcome: [_, ..] cause }:
+                    throw new NothingDoneException($"{worker} has failed at {job}: {cause}; see: vivim workers tasks {worker}");
+            }
+
+            await Task.Delay(TaskPollInterval, clock, cancellation);
+        }
+    }
+
+    /// <summary>Reads a node that measures its disk, backups and deliveries.</summary>
+    /// <exception cref="NothingDoneException">It is absent or silent, or of an earlier release.</exception>
+    public async Task<NodeMetrics> RequireMetrics(string node, CancellationToken cancellation) =>
+        (await ReadNode(node, nodes.Expected().Contains((node, IsUp: true)), cancellation)).Metrics switch
+        {
+            null => throw new NothingDoneException($"no node {node} answers; see: vivim nodes list"),
+            { StuckDeliveries: null } => throw new NothingDoneException($"node {node} runs a release without this remedy"),
+            var metrics => metrics,
+        };
+
+    /// <summary>Sends a node a request about one of its peers, or about another operator.</summary>
     /// <exception cref="WorkerRequestException">The node has not answered.</exception>
-    public async Task<LinkAnswer> AskAboutLink(string node, string type, string peer, CancellationToken cancellation) =>
+    public async Task<LinkAnswer> AskAboutLink(string node, string type, string other, CancellationToken cancellation) =>
         nodes.Expected().Contains((node, IsUp: true))
-            ? await Request<LinkAnswer>(node, type, peer, cancellation)
+            ? await Request<LinkAnswer>(node, type, other, cancellation)
             : new LinkAnswer(Problem: $"no node {node} is up; see: vivim nodes list");
 
     private async Task<NodeReading> ReadNode(string name, bool isUp, CancellationToken cancellation)

@@ -1,4 +1,6 @@
 using Vivim.Actors.Workers;
+using Vivim.Chain.Queries;
+using Vivim.Messaging.Queries;
 
 namespace Vivim.Agents.Health;
 
@@ -10,7 +12,10 @@ internal sealed record ClusterMetrics(IReadOnlyList<NodeReading> Nodes, IReadOnl
 /// <param name="Metrics">Null if it has not answered.</param>
 internal sealed record NodeReading(string Name, bool IsUp, NodeMetrics? Metrics);
 
-/// <summary>What a node measures of itself. It crosses the bus as JSON, so its names must stay.</summary>
+/// <summary>
+/// What a node measures of itself. It crosses the bus as JSON, so its names must stay. What a node of an earlier release
+/// leaves out reads as healthy.
+/// </summary>
 internal sealed record NodeMetrics
 {
     public ulong Height { get; init; }
@@ -32,6 +37,22 @@ internal sealed record NodeMetrics
 
     /// <summary>Why the node is not ready, by its own probes.</summary>
     public IReadOnlyList<string> Problems { get; init; } = [];
+
+    /// <summary>The one of the <see cref="Problems"/> that says how the chain lags or stands, or null.</summary>
+    public string? ChainProblem { get; init; }
+
+    /// <summary>Whether the node lags, and has committed no block for a few seconds.</summary>
+    public bool IsStanding { get; init; }
+
+    /// <summary>Whether no other node keeps the next block that this one needs.</summary>
+    public bool NeedsSnapshot { get; init; }
+
+    public LowDisk? LowDisk { get; init; }
+
+    public BackupState? Backups { get; init; }
+
+    /// <summary>The few that have waited longest. Null from a node that does not report them.</summary>
+    public IReadOnlyList<StuckDelivery>? StuckDeliveries { get; init; }
 }
 
 /// <summary>A wanted or protected peer that a node has no active connection to.</summary>
@@ -50,4 +71,8 @@ internal enum BanKind
 /// <summary>A worker that should exist.</summary>
 /// <param name="State">Null if it has not answered.</param>
 /// <param name="Cause">The reason for its state or, while it runs, for its health.</param>
-internal sealed record WorkerReading(string Id, WorkerState? State, HealthStatus Health, string Cause, int TasksInDoubt);
+internal sealed record WorkerReading(string Id, WorkerState? State, HealthStatus Health, string Cause, int TasksInDoubt)
+{
+    /// <summary>The tasks that run, or wait for their turn or a retry.</summary>
+    public int TasksWaiting { get; init; }
+}

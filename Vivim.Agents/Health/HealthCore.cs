@@ -13,19 +13,19 @@ internal sealed class HealthCore(TimeSpan gracePeriod, TimeSpan emptyBlockInterv
     /// <summary>As in the alert NodeBehind.</summary>
     private const ulong MaxBlocksBehind = 10;
 
-    private Dictionary<(IssueKind Kind, string Subject), TimeSpan> firstSeen = [];
+    private Dictionary<string, TimeSpan> firstSeen = [];
 
     /// <summary>Analyzes the next reading. An issue that one reading lacks begins its grace period anew.</summary>
     /// <param name="now">A monotonic time.</param>
     public HealthReport Analyze(ClusterMetrics metrics, TimeSpan now)
     {
-        var issues = metrics.Nodes.SelectMany(FindIssues)
-            .Concat(metrics.Workers.SelectMany(FindIssues))
+        var ofNodes = metrics.Nodes.SelectMany(node => FindIssues(node, metrics)).Concat(FindStuckDeliveries(metrics)).ToList();
+        var issues = ofNodes
+            .Concat(metrics.Workers.SelectMany(FindIssues).Where(issue => !ofNodes.Exists(cause => Explains(cause, issue))))
             .OrderBy(issue => issue.Kind)
             .ToList();
-        firstSeen = issues.Select(issue => (issue.Kind, issue.Subject))
-            .ToDictionary(key => key, key => firstSeen.GetValueOrDefault(key, now));
-        var byAge = issues.ToLookup(issue => now - firstSeen[(issue.Kind, issue.Subject)] >= gracePeriod);
+        firstSeen = issues.ToDictionary(issue => issue.Id, issue => firstSeen.GetValueOrDefault(issue.Id, now));
+        var byAge = issues.ToLookup(issue => now - firstSeen[issue.Id] >= gracePeriod);
         return new HealthReport(metrics, Lasting: [.. byAge[true]], Recent: [.. byAge[false]]);
     }
 
@@ -46,65 +46,100 @@ internal sealed class HealthCore(TimeSpan gracePeriod, TimeSpan emptyBlockInterv
         };
 
         NetworkIssue Create(IssueKind kind, string what) =>
-            new(kind, AppendCause($"worker {worker.Id} {what}", worker.Cause)) { Worker = worker.Id };
-    }
-
-    private static NetworkIssue Diagnose(string node, CutLink link)
-    {
-        return link switch
-        {
-            { Ban: BanKind.Operator } => Create(IssueKind.PeerBannedByOperator, "by an operator's ban"),
-            { IsWanted: false } => Create(IssueKind.PeerAbsent, "and does not dial it"),
-            { Ban: BanKind.Automatic } => Create(IssueKind.PeerBanned, "by an automatic ban"),
-            _ => Create(IssueKind.LinkCut, "although it dials it"),
-        };
-
-        NetworkIssue Create(IssueKind kind, string how) =>
-            new(kind, AppendCause($"node {node} is cut off from peer {link.Peer} {how}", link.Cause))
+            new(kind, NetworkIssue.AppendCause($"worker {worker.Id} {what}", worker.Cause))
             {
-                Node = node,
-                Peer = link.Peer,
+                Worker = worker.Id,
+                Advice = $"see: vivim workers show {worker.Id}",
             };
     }
+
+    /// <summary>Whether a worker's issue is only a symptom of a node's. A restart would then remove no cause.</summary>
+    private static bool Explains(NetworkIssue cause, NetworkIssue symptom) => (cause.Kind, symptom.Kind) switch
+    {
+        (IssueKind.DiskLow or IssueKind.DiskReclaimable, IssueKind.WorkerDegraded) =>
+            symptom.Worker == WorkerJobs.GetGcWorker(cause.Node),
+        (IssueKind.BackupOverdue or IssueKind.BackupPending, IssueKind.WorkerDegraded)
+            or (IssueKind.BackupBlocked, IssueKind.WorkerFailed or IssueKind.WorkerUnhealthy or IssueKind.WorkerDegraded) =>
+            symptom.Worker == WorkerJobs.GetBackupWorker(cause.Node),
+        (_, IssueKind.WorkerDegraded) => cause.Peer.Length > 0 && symptom.Worker == WorkerJobs.GetDialWorker(cause.Node),
+        _ => false,
+    };
 
     private static IEnumerable<NetworkIssue> FindIssues(WorkerReading worker)
     {
         if (Diagnose(worker) is { } issue) yield return issue;
         if (worker.TasksInDoubt > 0)
         {
-            var description = $"worker {worker.Id} has tasks in doubt; see: vivim workers tasks {worker.Id}";
-            yield return new NetworkIssue(IssueKind.TasksInDoubt, description) { Worker = worker.Id };
+            yield return new NetworkIssue(IssueKind.TasksInDoubt, $"worker {worker.Id} has tasks in doubt")
+            {
+                Worker = worker.Id,
+                Advice = $"see: vivim workers tasks {worker.Id}",
+            };
         }
     }
 
-    private IEnumerable<NetworkIssue> FindIssues(NodeReading node)
+    /// <summary>The nodes share their messages, so each operator is reported once: at a node that can retry, if any.</summary>
+    private static IEnumerable<NetworkIssue> FindStuckDeliveries(ClusterMetrics cluster) => cluster.Nodes
+        .SelectMany(node => (node.Metrics?.StuckDeliveries ?? []).Select(stuck => NodeDiagnosisCore.Diagnose(node.Name, stuck)))
+        .OrderBy(issue => issue.Kind)
+        .DistinctBy(issue => issue.Operator);
+
+    private IEnumerable<NetworkIssue> FindIssues(NodeReading node, ClusterMetrics cluster)
     {
+        var name = node.Name;
         if (node.Metrics is not { } metrics)
         {
             yield return node.IsUp
-                ? Create(IssueKind.NodeSilent, "does not answer")
-                : Create(IssueKind.NodeDown, "is unreachable or missing; see: vivim nodes list");
+                ? Create(name, IssueKind.NodeSilent, "does not answer", "it may be starting or catching up. Ask it: vivim status")
+                : Create(name, IssueKind.NodeDown, "is unreachable or missing", "start it again, and see: vivim nodes list");
             yield break;
         }
 
-        if (metrics.Problems.Count > 0)
+        var lag = DiagnoseChain(name, metrics, cluster);
+        if (lag is not null) yield return lag;
+        if (metrics.Problems.Where(problem => lag is null || problem != metrics.ChainProblem).ToList() is [_, ..] problems)
         {
-            yield return Create(IssueKind.NodeNotReady, $"is not ready: {string.Join("; ", metrics.Problems)}");
+            yield return Create(name, IssueKind.NodeNotReady, $"is not ready: {string.Join("; ", problems)}", SeeLog(name));
         }
 
-        if (metrics.NetworkHeight > metrics.Height + MaxBlocksBehind)
+        if (metrics.LowDisk is { } disk) yield return NodeDiagnosisCore.Diagnose(name, disk);
+        var backupWorker = cluster.Workers.FirstOrDefault(worker => worker.Id == WorkerJobs.GetBackupWorker(name));
+        if (metrics.Backups is { } backups && NodeDiagnosisCore.Diagnose(name, backups, backupWorker) is { } issue)
         {
-            yield return Create(IssueKind.NodeBehind, $"is more than {MaxBlocksBehind} blocks behind");
-        }
-        else if (metrics.BlockAge > 2 * (metrics.EmptyBlockInterval ?? emptyBlockInterval))
-        {
-            yield return Create(IssueKind.ChainStalled, $"sees the chain stalled at height {metrics.Height}");
+            yield return issue;
         }
 
-        foreach (var link in metrics.CutLinks) yield return Diagnose(node.Name, link);
-
-        NetworkIssue Create(IssueKind kind, string what) => new(kind, $"node {node.Name} {what}") { Node = node.Name };
+        foreach (var link in metrics.CutLinks) yield return NodeDiagnosisCore.Diagnose(name, link);
     }
 
-    private static string AppendCause(string text, string cause) => cause.Length == 0 ? text : $"{text}: {cause}";
+    /// <summary>A node that hears nothing of the others believes that it is level, so their heights count too.</summary>
+    private NetworkIssue? DiagnoseChain(string node, NodeMetrics metrics, ClusterMetrics cluster)
+    {
+        var highest = Math.Max(metrics.NetworkHeight, cluster.Nodes.Max(other => other.Metrics?.Height) ?? 0);
+        if (highest > metrics.Height + MaxBlocksBehind)
+        {
+            var (cause, advice) = metrics switch
+            {
+                { NeedsSnapshot: true, ChainProblem: { } problem } => ($": {problem}", "see: vivim status"),
+                _ when metrics.NetworkHeight <= metrics.Height =>
+                    (", and hears nothing of the later ones", "check its network, and see: vivim nodes list"),
+                { IsStanding: true, LowDisk: not null } =>
+                    (", and commits no block while its disk is nearly full", $"free some space, and {SeeLog(node)}"),
+                { IsStanding: true } => (", and commits no block", SeeLog(node)),
+                _ => (", and is catching up", "if that lasts, it is too slow. For the time that is left: vivim status"),
+            };
+            return Create(node, IssueKind.NodeBehind, $"is more than {MaxBlocksBehind} blocks behind{cause}", advice);
+        }
+
+        if (metrics.BlockAge <= 2 * (metrics.EmptyBlockInterval ?? emptyBlockInterval)) return null;
+        var stalled = $"sees the chain stalled at height {metrics.Height}";
+        return metrics is { LinkedPeers: 0, CutLinks.Count: > 0 }
+            ? Create(node, IssueKind.ChainStalled, $"{stalled}, and has lost all its named peers", "see: vivim peers list")
+            : Create(node, IssueKind.ChainStalled, stalled, "check that enough validators run: vivim status");
+    }
+
+    private static string SeeLog(string node) => $"see: vivim log tail --node-name {node} --level warning";
+
+    private static NetworkIssue Create(string node, IssueKind kind, string what, string advice) =>
+        new(kind, $"node {node} {what}") { Node = node, Advice = advice };
 }

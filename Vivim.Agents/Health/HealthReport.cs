@@ -13,7 +13,7 @@ internal sealed record HealthReport(
     /// <summary>Describes the report for people. It omits heights and ages, because each change costs a write.</summary>
     public IReadOnlyList<string> ToLines()
     {
-        var issues = Lasting.Select(issue => $"problem: {issue.Description}")
+        var issues = Lasting.Select(issue => $"problem: {issue.ToLine()}")
             .Concat(Recent.Select(issue => $"watching: {issue.Description}"))
             .ToList();
         List<string> lines = [Summarize(), .. issues.Take(MaxListed).DefaultIfEmpty("no problems")];

@@ -1,9 +1,10 @@
 using System.Text.Json.Serialization;
+using Vivim.Protocol;
 
 namespace Vivim.Agents.Health;
 
 /// <summary>One problem of the cluster. As JSON, it is a task's input.</summary>
-/// <param name="Description">One line for people.</param>
+/// <param name="Description">One line for people, with the cause if that is known.</param>
 internal sealed record NetworkIssue(IssueKind Kind, string Description)
 {
     public string Worker { get; init; } = "";
@@ -12,9 +13,24 @@ internal sealed record NetworkIssue(IssueKind Kind, string Description)
 
     public string Peer { get; init; } = "";
 
-    /// <summary>What has the problem: a worker's id, a node's name, or <c>PEER@NODE</c>.</summary>
+    /// <summary>The other operator, for which messages wait.</summary>
+    public string Operator { get; init; } = "";
+
+    /// <summary>What an operator can do. It ends with a command.</summary>
+    public string Advice { get; init; } = "";
+
+    /// <summary>What has the problem: a worker's id, a node's name, <c>PEER@NODE</c> or <c>OPERATOR@NODE</c>.</summary>
     [JsonIgnore]
-    public string Subject => Peer.Length > 0 ? $"{Peer}@{Node}" : Worker + Node;
+    public string Subject => Peer + Operator is [_, ..] other ? $"{other}@{Node}" : Worker + Node;
+
+    /// <summary>Stays the same while the problem lasts.</summary>
+    [JsonIgnore]
+    public string Id => $"{KebabCase.Of($"{Kind}")}/{Subject}";
+
+    public static string AppendCause(string text, string cause) => cause.Length == 0 ? text : $"{text}: {cause}";
+
+    /// <summary>The description and the advice.</summary>
+    public string ToLine() => Advice.Length == 0 ? Description : $"{Description}; {Advice}";
 }
 
 /// <summary>The problems that the rules know, in the order of the report.</summary>
@@ -24,14 +40,21 @@ internal enum IssueKind
     NodeDown,
     NodeSilent,
     NodeNotReady,
+    DiskReclaimable,
+    DiskLow,
     ChainStalled,
     NodeBehind,
+    BackupBlocked,
+    BackupOverdue,
+    BackupPending,
     WorkerFailed,
     WorkerUnhealthy,
     LinkCut,
     PeerBanned,
     PeerAbsent,
     PeerBannedByOperator,
+    DeliveryStuck,
+    DeliveryBlocked,
     WorkerSilent,
     WorkerStuck,
     WorkerDegraded,

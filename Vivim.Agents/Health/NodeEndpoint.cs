@@ -2,27 +2,30 @@ using System.Text.Json;
 using Vivim.Actors.Health;
 using Vivim.Actors.Messaging;
 using Vivim.Chain.Queries;
+using Vivim.Messaging.Queries;
 using Vivim.Protocol;
 using Vivim.Protocol.Peers;
 using Vivim.Transport.Queries;
 
 namespace Vivim.Agents.Health;
 
-/// <summary>What a node answers to a request about one peer.</summary>
+/// <summary>What a node answers to a request about one peer, or one other operator.</summary>
 /// <param name="Changed">Whether the request had an effect.</param>
-/// <param name="Problem">Why the request is refused, or for a check, why the link is down.</param>
+/// <param name="Problem">Why the request is refused, or for a check, what is still wrong.</param>
 internal sealed record LinkAnswer(bool Changed = false, string? Problem = null);
 
 /// <summary>
-/// Serves one node's metrics and links on the worker bus, because the agent may run on any other node.
+/// Serves one node's metrics, links and deliveries on the worker bus, because the agent may run on any other node.
 /// The bus hands over one request at a time, so none waits for a dial.
 /// </summary>
 /// <param name="peers">Null if the node has no transport.</param>
-internal sealed class NodeEndpoint(IChain chain, NodeHealth health, NodePeers? peers, TimeProvider clock)
+internal sealed class NodeEndpoint(
+    IChain chain, NodeHealth health, StorageWatch storage, IDeliveries deliveries, NodePeers? peers, TimeProvider clock)
 {
     public const string TypeName = "node-health";
     public const string Measure = "measure";
     public const string CheckLink = "check_link";
+    public const string CheckDelivery = "check_delivery";
     public const string RestoreBan = "restore_ban";
 
     /// <summary>With <see cref="MaxCutLinks"/>, this keeps an answer within the bus's payload limit.</summary>
@@ -31,6 +34,9 @@ internal sealed class NodeEndpoint(IChain chain, NodeHealth health, NodePeers? p
     private const uint LongGapIntervals = 10;
     private const int MaxCutLinks = 32;
 
+    /// <summary>Anybody can name operators that do not exist, and each that is reported gets a decision.</summary>
+    private const int MaxStuckDeliveries = 5;
+
     /// <summary>Returns the id under which a node's endpoint listens.</summary>
     public static string GetAddress(string node) => $"{TypeName}-{node}";
 
@@ -38,13 +44,19 @@ internal sealed class NodeEndpoint(IChain chain, NodeHealth health, NodePeers? p
     public async Task<ReadOnlyMemory<byte>> Answer(WorkerMessage request, CancellationToken cancellation)
     {
         if (request.Type == Measure) return JsonSerializer.SerializeToUtf8Bytes(await ReadMetrics(cancellation));
-        var peer = JsonSerializer.Deserialize<string>(request.Payload.Span);
-        return JsonSerializer.SerializeToUtf8Bytes(HandleLink(request.Type, peer));
+        var subject = JsonSerializer.Deserialize<string>(request.Payload.Span) ?? "";
+        return JsonSerializer.SerializeToUtf8Bytes(request.Type is CheckDelivery or Remedy.RetryDelivery
+            ? await HandleDelivery(request.Type, subject, cancellation)
+            : HandleLink(request.Type, subject));
     }
 
     private async Task<NodeMetrics> ReadMetrics(CancellationToken cancellation)
     {
+        var reading = storage.Read(cancellation);
         var status = await chain.Status.Read(cancellation);
+        var (disk, backups) = await reading;
+        var probes = health.Read();
+
         // Strangers come and go, and anybody can make any number of them.
         var links = (peers?.List() ?? []).Where(peer => peer.Standing.IsProtected).ToLookup(IsLinked);
         var nowMs = clock.GetUtcNow().ToUnixTimeMilliseconds();
@@ -63,11 +75,25 @@ internal sealed class NodeEndpoint(IChain chain, NodeHealth health, NodePeers? p
             PendingTransactions = status.PoolPending,
             LinkedPeers = links[true].Count(),
             CutLinks = [.. links[false].Take(MaxCutLinks).Select(Describe)],
-            Problems = health.Read().Problems,
+            Problems = probes.Problems,
+            ChainProblem = probes.Results.FirstOrDefault(probe => probe.Name == "chain")?.Problem,
+            IsStanding = status.Sync is { Remaining: null },
+            NeedsSnapshot = status.Sync is { IsCutOff: true },
+            LowDisk = disk,
+            Backups = backups is { Obstacle: { } obstacle } ? backups with { Obstacle = Shorten(obstacle) } : backups,
+            StuckDeliveries = [.. deliveries.ListStuck().Take(MaxStuckDeliveries).Select(Shorten)],
         };
     }
 
-    private LinkAnswer HandleLink(string type, string? peerId)
+    private async Task<LinkAnswer> HandleDelivery(string type, string @operator, CancellationToken cancellation)
+    {
+        if (await deliveries.Check(@operator, cancellation) is not { } stuck) return new();
+        if (type == CheckDelivery || !stuck.CanRetry) return new(Problem: $"the messages still wait: {Shorten(stuck.Cause)}");
+        deliveries.Retry(@operator);
+        return new(Changed: true);
+    }
+
+    private LinkAnswer HandleLink(string type, string peerId)
     {
         if (peers is null) return new(Problem: "the node has no transport");
         if (!PeerId.TryParse(peerId, out var peer)) return new(Problem: "the peer is not a libp2p peer id");
@@ -105,6 +131,11 @@ internal sealed class NodeEndpoint(IChain chain, NodeHealth health, NodePeers? p
             _ => BanKind.Automatic,
         };
         var cause = peer.Standing.Ban?.Reason ?? peer.Standing.LastError ?? "it has not said hello";
-        return new CutLink(peer.Peer.Value, peer.WantedAt.Count > 0, ban, PrintableText.Of(cause, MaxCauseLength));
+        return new CutLink(peer.Peer.Value, peer.WantedAt.Count > 0, ban, Shorten(cause));
     }
+
+    private static string Shorten(string cause) => PrintableText.Of(cause, MaxCauseLength);
+
+    private static StuckDelivery Shorten(StuckDelivery stuck) =>
+        stuck with { Operator = Shorten(stuck.Operator), Cause = Shorten(stuck.Cause) };
 }

@@ -8,7 +8,8 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Agents.Health;
 
 /// <summary>
-/// The allow-list of remedies. Each acts only while its problem exists, so a late approval or a second run does no harm.
+/// The remedies for workers, links and deliveries. Each acts only while its problem exists, so a late approval or a
+/// second run does no harm.
 /// </summary>
 internal sealed class RemedyTools(ClusterAccess cluster)
 {
@@ -26,6 +27,15 @@ internal sealed class RemedyTools(ClusterAccess cluster)
           "type": "object",
           "properties": { "node": { "type": "string", "maxLength": 128 }, "peer": { "type": "string", "maxLength": 128 } },
           "required": ["node", "peer"],
+          "additionalProperties": false
+        }
+        """);
+
+    private static readonly JsonElement DeliverySchema = JsonElement.Parse("""
+        {
+          "type": "object",
+          "properties": { "node": { "type": "string", "maxLength": 128 }, "operator": { "type": "string", "maxLength": 256 } },
+          "required": ["node", "operator"],
           "additionalProperties": false
         }
         """);
@@ -55,6 +65,17 @@ internal sealed class RemedyTools(ClusterAccess cluster)
                 result.GetProperty("changed").GetBoolean() ? Proposal.CreateCall(NodeEndpoint.RestoreBan, arguments) : null,
         },
         CreateLinkTool(NodeEndpoint.RestoreBan, "Has a node ban a peer for as long as an automatic ban lasts."),
+        new Tool(
+            Remedy.RetryDelivery,
+            "Has a node search for another operator now, and push the overdue messages.",
+            DeliverySchema,
+            (arguments, _, cancellation) => RetryDelivery(arguments, cancellation))
+        {
+            Effect = V1.ToolEffect.Compensable,
+            IsIdempotent = true,
+            Timeout = TimeSpan.FromSeconds(20),
+            Verify = (arguments, cancellation) => Check(NodeEndpoint.CheckDelivery, arguments, cancellation),
+        },
     ];
 
     private Tool CreateLinkTool(string name, string description) =>
@@ -91,11 +112,21 @@ internal sealed class RemedyTools(ClusterAccess cluster)
         return JsonSerializer.Serialize(new { changed = answer.Changed });
     }
 
-    private async Task<string?> VerifyLink(JsonElement arguments, CancellationToken cancellation)
+    private async Task<string> RetryDelivery(JsonElement arguments, CancellationToken cancellation)
+    {
+        // A node of an earlier release would take the operator for a peer.
+        await cluster.RequireMetrics(GetText(arguments, "node"), cancellation);
+        return await ChangeLink(Remedy.RetryDelivery, arguments, cancellation);
+    }
+
+    private Task<string?> VerifyLink(JsonElement arguments, CancellationToken cancellation) =>
+        Check(NodeEndpoint.CheckLink, arguments, cancellation);
+
+    private async Task<string?> Check(string type, JsonElement arguments, CancellationToken cancellation)
     {
         try
         {
-            return (await AskAboutLink(NodeEndpoint.CheckLink, arguments, cancellation)).Problem;
+            return (await AskAboutLink(type, arguments, cancellation)).Problem;
         }
         catch (WorkerRequestException e)
         {
@@ -103,8 +134,11 @@ internal sealed class RemedyTools(ClusterAccess cluster)
         }
     }
 
-    private Task<LinkAnswer> AskAboutLink(string type, JsonElement arguments, CancellationToken cancellation) =>
-        cluster.AskAboutLink(GetText(arguments, "node"), type, GetText(arguments, "peer"), cancellation);
+    private Task<LinkAnswer> AskAboutLink(string type, JsonElement arguments, CancellationToken cancellation)
+    {
+        var other = GetText(arguments, type is Remedy.RetryDelivery or NodeEndpoint.CheckDelivery ? "operator" : "peer");
+        return cluster.AskAboutLink(GetText(arguments, "node"), type, other, cancellation);
+    }
 
     private static string GetText(JsonElement arguments, string name) => arguments.GetProperty(name).GetString()!;
 }

@@ -63,7 +63,7 @@ internal static class StandingCore
     public static int GetPoints(IEnumerable<UpheldLabel> labels) =>
         labels.DistinctBy(label => label.Post).Sum(label => label.Post is null ? AccountLabelPoints : PostLabelPoints);
 
-    /// <summary>Estimates the time of a block that is no longer kept, as if the blocks up to a later one had come evenly.</summary>
+    /// <summary>Estimates the time of a pruned block, as if the blocks up to a later one had come evenly.</summary>
     public static long EstimateTimeMs(ulong height, long genesisMs, ulong laterHeight, long laterMs) =>
         genesisMs + (long)((laterMs - genesisMs) * ((double)height / laterHeight));
 }

@@ -37,10 +37,7 @@ internal sealed class BackupWorker(NodeBackups backups) : ServiceWorker
 
     public override Task<WorkerHealth> CheckHealth(CancellationToken cancellationToken)
     {
-        backups.Directory.RequireWritable();
-        var newest = backups.Newest();
-        // The next will not be smaller.
-        backups.Directory.RequireSpace(newest?.Size - newest?.ContentBytes ?? 0);
+        var newest = backups.RequireRoom();
         var age = backups.Age(newest);
         var health = newest is null
             ? $"there is no backup yet in {backups.Directory.Path}"

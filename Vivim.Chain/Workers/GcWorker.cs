@@ -23,7 +23,7 @@ internal sealed class GcWorker(IReadOnlyList<string> files, GcSettings settings,
     public const string Scrub = "scrub";
 
     /// <summary>With less left on the disk the node is close to its end.</summary>
-    private const long LowDisk = 1L << 30;
+    public const long LowDisk = 1L << 30;
 
     private readonly FileScrub scrub = new(files, settings.ScrubBytes);
 

@@ -43,6 +43,17 @@ internal sealed class NodeBackups(
         return folder;
     }
 
+    /// <summary>Checks that the directory can take another backup, and returns the <see cref="Newest"/>.</summary>
+    /// <exception cref="BackupException">It cannot.</exception>
+    public BackupManifest? RequireRoom()
+    {
+        Directory.RequireWritable();
+        var newest = Newest();
+        // The next will not be smaller.
+        Directory.RequireSpace(newest?.Size - newest?.ContentBytes ?? 0);
+        return newest;
+    }
+
     /// <summary>The newest; null where there is none.</summary>
     /// <exception cref="BackupException">The directory cannot be read.</exception>
     public BackupManifest? Newest()

@@ -22,6 +22,11 @@ internal static class AgentOutput
         foreach (var agent in agents.Where(agent => agent.Running)) page.WriteModelFailure(agent);
         if (stop.Stopped) page.WriteStop(stop);
         else if (!agents.Any(agent => agent.Running)) page.Line($"To start one: vivim agents start NAME");
+        foreach (var agent in agents.Where(agent => agent.Running && !stop.Stopped))
+        {
+            var problems = agent.LastCycle?.Report.Where(line => line.StartsWith("problem: ", StringComparison.Ordinal));
+            foreach (var problem in problems ?? []) page.Line($"{agent.Name} reports a {problem}");
+        }
     }
 
     public static void WriteStop(this Page page, V1.EmergencyStop stop)

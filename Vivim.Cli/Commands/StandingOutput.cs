@@ -6,9 +6,17 @@ namespace Vivim.Cli.Commands;
 /// <summary>Prints a person's standing (docs/guides/reputation.md).</summary>
 internal static class StandingOutput
 {
+    private const int MinTrustedPoints = 30;
+
     public static void PrintSummary(Page page, V1.PersonStanding standing)
     {
-        var verdict = standing.IsTrusted ? "trusted" : standing.IsNew ? "new" : "not trusted";
+        var verdict = standing switch
+        {
+            { IsTrusted: true } => "trusted",
+            { IsNew: true } => "new",
+            { Basis: not V1.TrustBasis.Unspecified, Points: < MinTrustedPoints } => $"trusted only from {MinTrustedPoints}",
+            _ => "not trusted",
+        };
         var about = standing.RegistrationIsEstimate ? "about " : "";
         page.Fields(
         [

@@ -68,6 +68,12 @@ internal sealed class DemandCore
         demand.UrgentAt = now;
     }
 
+    /// <summary>Ends the pause before the next search for an operator. If that fails too, the pauses go on as before.</summary>
+    public void EndPause(string name, TimeSpan now)
+    {
+        if (demands.TryGetValue(name, out var demand)) demand.RetryAt = now;
+    }
+
     /// <summary>Forgets what is no longer needed, and returns the searches to begin. Each needs an <see cref="End"/>.</summary>
     public List<string> TakeDue(Func<string, bool> isLinked, TimeSpan now)
     {

@@ -58,6 +58,20 @@ internal sealed class OperatorDialer(
         return IsEnabled;
     }
 
+    /// <summary>As an urgent <see cref="Demand"/>, but without the pause that follows a failed search.</summary>
+    public void SearchNow(string @operator)
+    {
+        lock (gate) core.EndPause(@operator, Now);
+        Demand(@operator, DemandPriority.Urgent);
+    }
+
+    /// <summary>Why this node cannot search for an operator, or why its last search has failed. Null if neither holds.</summary>
+    public string? FindProblem(string @operator)
+    {
+        if (dialer is null) return "this node has no transport: set peers.listen or peers.connect";
+        lock (gate) return dialer.Obstacle ?? core.FindProblem(@operator);
+    }
+
     /// <summary>Waits briefly for a link, unless the last search has failed: a dead operator must not slow every message.</summary>
     /// <returns>Whether this node is connected to the operator.</returns>
     public async Task<bool> Connect(string @operator, DemandPriority priority, CancellationToken cancellation)

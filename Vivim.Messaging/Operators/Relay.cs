@@ -25,8 +25,9 @@ internal sealed class Relay(TableStore store, HomeKey home, Routes routes, Opera
     private static readonly TimeSpan StandbyDelay = TimeSpan.FromMilliseconds(500);
 
     private readonly ConcurrentDictionary<string, long> changed = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, RelayLane> lanes = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, RelayLane> lanes = new(StringComparer.Ordinal);
     private long lastScan = clock.GetTimestamp();
+    private volatile bool isScanWanted;
 
     /// <summary>Wakes it when a log has grown, or a lane can take more.</summary>
     public required ChangeSignals.Subscription Work { get; init; }
@@ -54,6 +55,16 @@ internal sealed class Relay(TableStore store, HomeKey home, Routes routes, Opera
         if (isWrittenHere) Work.Wake();
     }
 
+    /// <summary>Has all that is due pushed now, also what an operator has refused. Thread-safe.</summary>
+    public void ScanNow()
+    {
+        isScanWanted = true;
+        Work.Wake();
+    }
+
+    /// <summary>Why the pushes to a connected operator keep failing, or null. Thread-safe.</summary>
+    public string? FindProblem(string @operator) => lanes.GetValueOrDefault(@operator)?.Outage.Problem;
+
     /// <summary>Completes when <see cref="Run"/> should be called again.</summary>
     public Task WaitForWork(CancellationToken cancellation) => Work.Wait(Interval, clock, cancellation);
 
@@ -66,7 +77,7 @@ internal sealed class Relay(TableStore store, HomeKey home, Routes routes, Opera
         foreach (var gone in lanes.Keys.Except(operators).ToList())
         {
             lanes[gone].Outage.End("waits for a new connection");
-            lanes.Remove(gone);
+            lanes.TryRemove(gone, out _);
         }
 
         foreach (var name in operators.Except(lanes.Keys).ToList())
@@ -83,8 +94,9 @@ internal sealed class Relay(TableStore store, HomeKey home, Routes routes, Opera
         }
 
         var needsScan = await routes.FollowChain(cancellation);
-        if (clock.GetElapsedTime(lastScan) >= ScanInterval)
+        if (isScanWanted || clock.GetElapsedTime(lastScan) >= ScanInterval)
         {
+            isScanWanted = false;
             await routes.UpdateAll(isRouted: false, cancellation);
             lastScan = clock.GetTimestamp();
             needsScan = true;

@@ -7,7 +7,12 @@ namespace Vivim.Storage.Sqlite;
 /// <param name="FreePages">Pages that were used once; SQLite keeps them for what comes.</param>
 /// <param name="PageSize">Bytes.</param>
 /// <param name="LogBytes">Length of the write-ahead log, which only grows while the file is open.</param>
-public sealed record SqliteFreeSpace(long FreePages, long PageSize, long LogBytes);
+public sealed record SqliteFreeSpace(long FreePages, long PageSize, long LogBytes)
+{
+    /// <summary>About how much <see cref="SqliteSpace.Free"/> would give back.</summary>
+    public long ReclaimableBytes =>
+        (Math.Max(0, FreePages - SqliteSpace.Reserve) * PageSize) + (LogBytes > SqliteSpace.LogLimit ? LogBytes : 0);
+}
 
 /// <summary>Gives space of SQLite files back to the file system, in small steps beside whoever uses them.</summary>
 public static class SqliteSpace

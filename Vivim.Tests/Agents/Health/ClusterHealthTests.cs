@@ -14,16 +14,19 @@ public sealed class ClusterHealthTests(PreparedNetwork prepared) : IClassFixture
 {
     private const string Name = "network-health";
 
-    /// <summary>Both nodes lose their link, so one of the repairs crosses the cluster wherever the agent runs.</summary>
+    /// <summary>Both nodes have each fault, so one of the repairs crosses the cluster wherever the agent runs.</summary>
     [PostgresFact]
-    public async Task The_agent_repairs_the_links_of_all_nodes_and_reports_a_missing_node()
+    public async Task The_agent_repairs_the_links_and_backups_of_all_nodes_and_reports_a_missing_node()
     {
         await using var peer = new TestPeer();
         peer.Transport.Handle("/vivim/hello/1", 1, (stream, cancellation) => stream.CopyToAsync(stream, cancellation));
+        using var folder = new TemporaryFolder();
+        var backups = folder.PathOf("backups");
         var seed = FreePort.Next();
         var settings = $$"""
             peers.connect = "{{peer.Address.WithPeer(peer.Id)}}"
             workers.p2pconnect.retry { first-pause = 600s, longest-pause = 600s }
+            workers.backup.directory = "{{backups}}"
             network-health.grace-period = 1s
             agents.{{Name}} { interval = 500ms, level = autonomous }
             """;
@@ -35,6 +38,13 @@ public sealed class ClusterHealthTests(PreparedNetwork prepared) : IClassFixture
             prepared.Node(secondFiles, "node2", FreePort.Next(), more: joining));
         using var key = SigningKey.ReadFrom(Path.Combine(prepared.Network, "keys", "operator.key"));
         var agents = first.Client.OperateAgents(key);
+        var workers = first.Client.OperateWorkers(key);
+        foreach (var worker in (string[])["backup-node1", "backup-node2"])
+        {
+            await Eventually.Async(async () =>
+                (await workers.SubmitTaskAsync(worker, "first", "create")).Task.Phase == V1.TaskPhase.Done);
+        }
+
         await agents.StartAgentAsync(new() { Name = Name });
         await AwaitReport("links to peers: 2");
 
@@ -43,14 +53,20 @@ public sealed class ClusterHealthTests(PreparedNetwork prepared) : IClassFixture
             await peer.Transport.Disconnect(connection.Peer, "cable pulled");
         }
 
-        await Eventually.ValueAsync(
-            () => agents.ListDecisionsAsync(new()),
-            list => list.Decisions.Count(one => one is { Call.Tool: "reconnect_peer", State: V1.DecisionState.Done }) == 2,
-            list => $"{list}");
+        await AwaitTwoActs("reconnect_peer");
         Assert.Equal(2, peer.Transport.Connections.Count);
+
+        OldBackups.Backdate(backups);
+        await AwaitTwoActs("make_backup");
+        Assert.Equal(4, Directory.GetDirectories(backups).Length);
 
         await second.StopAsync();
         await AwaitReport("problem: node node2 is unreachable or missing");
+
+        Task AwaitTwoActs(string tool) => Eventually.ValueAsync(
+            () => agents.ListDecisionsAsync(new()),
+            list => list.Decisions.Count(one => one.Call?.Tool == tool && one.State == V1.DecisionState.Done) == 2,
+            list => $"{list}");
 
         Task AwaitReport(string text) => Eventually.ValueAsync(
             async () => $"{(await agents.GetAgentAsync(new() { Name = Name })).LastCycle}",

@@ -26,7 +26,8 @@ public sealed class HealthCoreTests
     {
         Assert.Equal("watching: worker gc-a has failed: disk full", Analyze(0, Failed).ToLines()[1]);
         Assert.Empty(Analyze(14, Failed with { State = WorkerState.Restarting, Cause = "" }).Lasting);
-        Assert.Equal("problem: worker gc-a has failed: disk full", Analyze(15, Failed).ToLines()[1]);
+        Assert.Equal(
+            "problem: worker gc-a has failed: disk full; see: vivim workers show gc-a", Analyze(15, Failed).ToLines()[1]);
     }
 
     [Fact]
@@ -79,7 +80,7 @@ public sealed class HealthCoreTests
         [
             new("a", IsUp: true, new() { Height = 5, NetworkHeight = 16, BlockAge = TimeSpan.FromHours(1) }),
             new("b", IsUp: true, new() { Height = 16, BlockAge = TimeSpan.FromSeconds(61) }),
-            new("c", IsUp: true, new() { Problems = ["its disk is full"] }),
+            new("c", IsUp: true, new() { Height = 16, Problems = ["its disk is full"] }),
             new("d", IsUp: true, Metrics: null),
             new("e", IsUp: false, Metrics: null),
         ];

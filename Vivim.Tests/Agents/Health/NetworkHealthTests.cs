@@ -119,6 +119,6 @@ public sealed class NetworkHealthTests : IAsyncLifetime, IDisposable
 
     private Task<V1.Agent> AwaitReport(string line) => Eventually.ValueAsync(
         () => Agents.GetAgentAsync(new() { Name = Name }),
-        agent => agent.LastCycle?.Report.Contains(line) == true,
+        agent => agent.LastCycle?.Report.Any(reported => reported.StartsWith(line, StringComparison.Ordinal)) == true,
         agent => $"the report lacks '{line}': {agent.LastCycle}");
 }

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Microsoft.Extensions.Logging.Abstractions;
 using Vivim.Actors.Health;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Workers;
@@ -41,7 +42,8 @@ public sealed class RemedyToolsTests : IAsyncLifetime, IDisposable
             ("workers.p2pconnect.retry.longest-pause", "600s"));
         var clock = TimeProvider.System;
         var cluster = new ClusterAccess(Offers.Require<IExpectedNodes>(), new Offered<NodeWorkers>(Offers), clock);
-        behavior = new NetworkHealthBehavior(cluster, new HealthCore(TimeSpan.Zero, TimeSpan.FromSeconds(30)), clock);
+        behavior = new NetworkHealthBehavior(
+            cluster, new HealthCore(TimeSpan.Zero, TimeSpan.FromSeconds(30)), NullLogger.Instance, clock);
         await Eventually.ValueAsync(
             Observe, seen => seen.Report.Contains("no problems"), seen => string.Join('\n', seen.Report));
     }

@@ -94,5 +94,7 @@ public sealed class StandingTests : IDisposable
 
     private static Task<Standing> AwaitStandingAsync(CommunityNode node, Did person, Func<Standing, bool> accept) =>
         Eventually.ValueAsync(
-            () => node.Gateway.Node.Offers.Require<ReputationQueries>().FindStanding(person, default), accept, found => $"{found}");
+            () => node.Gateway.Node.Offers.Require<ReputationQueries>().FindStanding(person, default),
+            accept,
+            found => $"{found}");
 }

@@ -23,6 +23,19 @@ public sealed class DemandCoreTests
     }
 
     [Fact]
+    public void Ending_a_pause_brings_one_search_forward()
+    {
+        core.Use("away", DemandPriority.Urgent, At(0));
+        core.End(Assert.Single(core.TakeDue(_ => false, At(0))), "down", At(0));
+        Assert.Empty(core.TakeDue(_ => false, At(1)));
+
+        core.EndPause("away", At(1));
+
+        core.End(Assert.Single(core.TakeDue(_ => false, At(1))), "down", At(1));
+        Assert.Empty(core.TakeDue(_ => false, At(2)));
+    }
+
+    [Fact]
     public void Pauses_grow_with_an_absence_and_a_link_is_held_for_a_while_after_its_use()
     {
         List<int> searches = [];

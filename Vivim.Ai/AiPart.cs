@@ -11,6 +11,8 @@ using Vivim.Actors.Workers;
 using Vivim.Agents.Forms.V1;
 using Vivim.Ai.Budgets;
 using Vivim.Ai.Calls;
+using Vivim.Ai.Context;
+using Vivim.Ai.Embeddings;
 using Vivim.Ai.Items;
 using Vivim.Ai.Keys;
 using Vivim.Ai.Prices;
@@ -86,7 +88,8 @@ public sealed class AiPart : INodePart
         var reservations = new Reservations(ledger, prices, meter);
         var gate = new ModelGate(
             node.Offers.Require<IModelOversight>, settings, masterKeys, node.Own(new ProviderNetwork(settings.Proxy)), log);
-        var context = new AttemptContext(settings, reservations, gate, clock);
+        var embedder = node.Offers.Add(node.Own(new Embedder(settings.EmbeddingModel, node.Meter, log)));
+        var context = new AttemptContext(settings, reservations, gate, embedder, clock);
         var calls = node.Offers.Add(
             new AiCalls(context, ledger, prices, new Attempts(context, meter, log), new ItemStore(stores), log));
         var batches = node.Offers.Add(new AiBatches(calls, gate, reservations, ledger, stores));
@@ -127,9 +130,10 @@ public sealed class AiPart : INodePart
         var jobs = new AiJobs(stores, signals, () => offers.Require<NodeWorkers>().Region, node.Clock);
         var models = offers.Require<ModelAccess>();
         var context = new AiWorkerContext(stores, signals, new LiveJobs(offers.Require<NodeWorkers>));
-        var assistant = new Assistant(models, gate, stores, offers.Add<IAiWorkers>(context.LiveJobs));
+        var notes = node.Own(new NoteRecall(stores, offers.Require<Embedder>(), node.Clock, node.Stopping));
+        var assistant = new Assistant(models, gate, notes, offers.Add<IAiWorkers>(context.LiveJobs));
         offers.Add<IAssistant>(assistant);
-        offers.Add(new AiRequests(settings, jobs, stores, tools, node.Clock));
+        offers.Add(new AiRequests(settings, jobs, notes, tools, node.Clock));
         node.AddWorkers(settings.Workers.Select(config =>
             new WorkerType(config, settings.Scale.Most, Create) { Scale = settings.Scale, MostlyWaits = true }));
 

@@ -10,6 +10,7 @@ using Vivim.Agents.Behaviors;
 using Vivim.Agents.Definitions;
 using Vivim.Agents.Loop;
 using Vivim.Agents.Persistence;
+using Vivim.Agents.Reasoning;
 using Vivim.Agents.Runtime;
 using Vivim.Ai.Tools;
 using Vivim.Faults.Cluster;
@@ -76,7 +77,7 @@ internal static class DecisionLogBenchmark
         var task = new AgentTask { Id = $"review/{post}", Capability = "review", Summary = "Review a post", Input = post };
         var proposal = new Proposal(
             hasCall ? Proposal.CreateCall(Label.Name, new { post }) : null, "the rules say so", Confidence: 1);
-        var decision = (await recorder.Record(new WorkItem(task), [proposal])).Single();
+        var decision = (await recorder.Record(new WorkItem(task), new Verdict([proposal]))).Single();
         if (decision.State == DecisionState.Refused) throw new InvalidOperationException(decision.Note);
     }
 

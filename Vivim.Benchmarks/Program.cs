@@ -1,5 +1,7 @@
 using System.Text.Json;
 using Vivim.Benchmarks;
+using Vivim.Benchmarks.Moderation;
+using Vivim.Protocol.Errors;
 
 if (args is ["bare-content"])
 {
@@ -33,6 +35,9 @@ object? report = args switch
     ["messages"] => new { node = await MessagesBenchmark.Run(), commits = await MlsCommitBenchmark.Run() },
     ["chat"] => await ChatBenchmark.Run(part: null),
     ["chat", "first-token" or "offline"] => await ChatBenchmark.Run(args[1]),
+    ["moderation", var texts, .. var harmless] => await ExitOnBadInput(ModerationBenchmark.Run(texts, harmless)),
+    ["train", var texts, var output, .. { Length: <= 1 } model] =>
+        await ExitOnBadInput(ModerationBenchmark.Train(texts, output, model.FirstOrDefault())),
     ["sync"] => await SyncBenchmark.Run(),
     ["mcp"] => await McpBenchmark.Run(),
     ["content"] => await ContentBenchmark.Run(CancellationToken.None),
@@ -82,6 +87,7 @@ if (report is null)
         "usage: dotnet run -c Release --project Vivim.Benchmarks -- chain [PER-SECOND]|consensus|cluster [PER-SECOND]|operators|web-streams|"
         + "agents|chat [first-token|offline]|community GRAPH-FILE [FOLDER-TO-KEEP [PEOPLE]]|load [cluster]|pages|"
         + "checksums|gossip|mcp|messages [receipts]|reach|sync|work|state [KEYS]|upgrade RELEASE-FOLDER GRAPH-FILE|"
+        + "moderation TEXTS-FOLDER [HARMLESS-FILE...]|train TEXTS-FOLDER OUTPUT-FILE [MODEL-FOLDER]|"
         + "rings GRAPH-FILE [RANDOM-SEED]|graph-file GRAPH-FILE|"
         + "governance [GRAPH-FILE]|ai PORTKEY-FILE|content|transport [websocket|http3|webrtc]|"
         + "feed GRAPH-FILE [POSTS]|state-sync GRAPH-FILE|cluster-state-sync GRAPH-FILE [FOLDER-TO-KEEP]");
@@ -90,3 +96,18 @@ if (report is null)
 
 Console.WriteLine(JsonSerializer.Serialize(report, new JsonSerializerOptions(JsonSerializerDefaults.Web) { WriteIndented = true }));
 return 0;
+
+// Operators run these commands too, on files of their own.
+static async Task<object> ExitOnBadInput(Task<object> command)
+{
+    try
+    {
+        return await command;
+    }
+    catch (Exception e) when (e is InvalidDataException or IOException or UnauthorizedAccessException or CallRefusedException)
+    {
+        await Console.Error.WriteLineAsync(e.Message);
+        Environment.Exit(1);
+        throw;
+    }
+}

@@ -45,6 +45,10 @@ internal abstract class AgentBehavior
     public virtual Task<IReadOnlyList<TaskText>> LoadTexts(AgentTask task, CancellationToken cancellation) =>
         Task.FromResult<IReadOnlyList<TaskText>>([]);
 
+    /// <summary>Looks up what a person must see to approve a decision, which may reach further than its task.</summary>
+    public virtual Task<IReadOnlyList<TaskText>> LoadTexts(Decision decision, CancellationToken cancellation) =>
+        LoadTexts(decision.Task, cancellation);
+
     /// <summary>Loads the pictures that a task is about, for a model that can see them.</summary>
     public virtual Task<IReadOnlyList<DataContent>> LoadPictures(AgentTask task, CancellationToken cancellation) =>
         Task.FromResult<IReadOnlyList<DataContent>>([]);

@@ -21,6 +21,9 @@ internal sealed record Proposal(ToolCall? Call, string Reason, double Confidence
     /// <summary>Whether the rules only suspect this. A model that proposes the same act then counts in their place.</summary>
     public bool IsSuspicion { get; init; }
 
+    /// <summary>The id of an earlier decision whose act and undo cover this task too, or 0. Only without a call.</summary>
+    public long Joins { get; init; }
+
     /// <summary>Proposes to do nothing.</summary>
     public static Proposal NoAction(string reason) => new(null, reason, 1);
 

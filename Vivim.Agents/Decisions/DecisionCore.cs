@@ -29,6 +29,9 @@ internal static class DecisionCore
 
     public static bool BeginsTask(this Decision decision) => decision.Call?.Tool == BeginTask;
 
+    /// <summary>The target of the decisions that join another, by which they are found.</summary>
+    public static string NameTarget(long joined) => $"decision {joined}";
+
     /// <summary>The creation time keeps an id that is reused after a restore from getting the same digest.</summary>
     public static string ComputeDigest(this Decision decision)
     {

@@ -6,6 +6,12 @@ namespace Vivim.Agents.Decisions;
 /// <summary>How feedback and outcomes change an agent's later choices (docs/guides/agents.md#feedback).</summary>
 internal static class LearningCore
 {
+    /// <summary>Stands in place of a model's name where a classifier suspects a post.</summary>
+    public const string Classifier = "classifier";
+
+    /// <summary>The same where a pattern does, such as many copies.</summary>
+    public const string Patterns = "patterns";
+
     private const int MaxScore = 10;
     private const int PriorityPerPoint = 5;
     private const decimal ConfidencePerPoint = 0.02m;
@@ -14,7 +20,13 @@ internal static class LearningCore
     public static void Rate(AgentRecord agent, Decision decision, DecisionFeedback feedback)
     {
         var lesson = GetOrAddLesson(agent, decision);
-        lesson.Score = Math.Clamp(lesson.Score + Score(feedback) - Score(decision.Feedback), -MaxScore, MaxScore);
+
+        // False suspicions are expected, and must not take the confidence from the operator's own rules.
+        if (decision.DecidedBy is not (Classifier or Patterns))
+        {
+            lesson.Score = Math.Clamp(lesson.Score + Score(feedback) - Score(decision.Feedback), -MaxScore, MaxScore);
+        }
+
         decision.Feedback = feedback;
     }
 

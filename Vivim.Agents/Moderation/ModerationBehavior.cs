@@ -1,26 +1,43 @@
+using Microsoft.Extensions.AI;
+using Microsoft.Extensions.Logging;
 using Vivim.Actors.Parts;
 using Vivim.Agents.Accounts;
 using Vivim.Agents.Behaviors;
+using Vivim.Agents.Decisions;
+using Vivim.Agents.Moderation.Classifiers;
 using Vivim.Agents.Persistence;
+using Vivim.Agents.Reputation;
+using Vivim.Ai.Embeddings;
 using Vivim.Ai.Tools;
 using Vivim.Chain.Queries;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
+using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using Vivim.Protocol.V1;
 using Vivim.Social.Feeds;
+using Vivim.Social.Review;
 using Vivim.Social.Tables;
 
 namespace Vivim.Agents.Moderation;
 
 /// <summary>Labels posts, and handles reports and appeals (docs/guides/moderation.md).</summary>
-internal sealed class ModerationBehavior(IChain chain, IPostIndex posts, ModerationSettings settings, TimeProvider clock)
-    : AgentBehavior
+internal sealed class ModerationBehavior(
+    IChain chain,
+    IPostIndex posts,
+    ReputationQueries reputation,
+    AgentStore store,
+    ModerationSettings settings,
+    SuspicionReview suspicions,
+    ReviewMaterial material,
+    TimeProvider clock) : AgentBehavior
 {
     public const string BehaviorName = "moderation";
 
     /// <summary>The confidence of a proposal that the rules can neither back nor refute.</summary>
     private const double Undecided = 0.5;
+
+    private const string ReportedReason = "reported by readers, and confirmed by an operator";
 
     public override string Name => BehaviorName;
 
@@ -53,17 +70,62 @@ internal sealed class ModerationBehavior(IChain chain, IPostIndex posts, Moderat
             Description = "Lift an appealed label whose rule the post no longer breaks.",
             Tools = { ModerationTools.UnlabelPost },
         },
+        new()
+        {
+            Name = ModerationTasks.ReviewPerson,
+            Description = "Judge a reported person by their profile and posts. The number of reports proves nothing.",
+            Tools = { PersonTools.LabelPerson },
+            Level = AutonomyLevel.Advisory,
+        },
+        new()
+        {
+            Name = ModerationTasks.ReviewPersonAppeal,
+            Description = "Lift the label on a person who has appealed, if their profile and posts do not deserve it.",
+            Tools = { PersonTools.UnlabelPerson },
+            Level = AutonomyLevel.Advisory,
+        },
     ];
 
     /// <summary>Creates the behavior of a node.</summary>
-    public static ModerationBehavior Start(PartContext node, AgentStore store) => new(
-        node.Offers.Require<IChain>(), node.Offers.Require<IPostIndex>(), ModerationSettings.From(node.Settings), node.Clock);
+    public static ModerationBehavior Start(PartContext node, AgentStore store)
+    {
+        var settings = ModerationSettings.From(node.Settings);
+
+        // The built-in classifiers keep their own model, whichever serves the node's embeddings.
+        var embedder = node.Offers.Require<Embedder>();
+        if (settings.Classifiers is null && embedder.Files != EmbeddingModelFiles.BuiltIn)
+        {
+            embedder = node.Own(new Embedder(EmbeddingModelFiles.BuiltIn, node.Meter, node.Loggers.CreateLogger<Embedder>()));
+        }
+
+        return Create(node.Offers, store, settings, embedder, node.Clock);
+    }
+
+    public static ModerationBehavior Create(
+        Offers offers, AgentStore store, ModerationSettings settings, Embedder embedder, TimeProvider clock)
+    {
+        var posts = offers.Require<IPostIndex>();
+        var reputation = offers.Require<ReputationQueries>();
+        var screen = settings.Suspected == SuspicionPolicy.Off ? null : new TextScreen(embedder, settings.Classifiers, store, posts);
+        return new ModerationBehavior(
+            offers.Require<IChain>(),
+            posts,
+            reputation,
+            store,
+            settings,
+            new SuspicionReview(store, posts, reputation, screen, settings),
+            new ReviewMaterial(posts, offers.Require<IContentReview>(), store, clock),
+            clock);
+    }
 
     public override IEnumerable<Tool> CreateTools(AgentContext agent) =>
-        new ModerationTools(CreateLabeler(agent), posts, settings.Rules).Create();
+    [
+        .. new ModerationTools(agent.Name, CreateLabeler(agent), posts, store, settings.Rules).Create(),
+        .. new PersonTools(CreateLabeler(agent)).Create(),
+    ];
 
     public override Task<Observation> Observe(AgentContext agent, string cursor, CancellationToken cancellation) =>
-        new ModerationScan(chain, posts, CreateLabeler(agent), settings, ModerationCursor.Parse(cursor)).Run(cancellation);
+        new ModerationScan(chain, posts, reputation, CreateLabeler(agent), settings, ModerationCursor.Parse(cursor)).Run(cancellation);
 
     public override async Task<AgentTask> Prepare(AgentTask task, CancellationToken cancellation)
     {
@@ -89,32 +151,52 @@ internal sealed class ModerationBehavior(IChain chain, IPostIndex posts, Moderat
         AgentContext agent, AgentTask task, CancellationToken cancellation)
     {
         var facts = ModerationCase.Parse(task);
-        if (await posts.Find(Hash256.FromHex(facts.Post), cancellation) is not { } post)
-            return [Proposal.NoAction("the post is deleted")];
-        if (post.Record.Edits != facts.Revision)
-            return [Proposal.NoAction("the post was edited, and its new revision gets its own review")];
-        if (task.Capability == ModerationTasks.ReviewPost) return DecidePost(post);
+        if (task.BoundArguments.TryGetValue(ModerationTasks.PersonArgument, out var person))
+        {
+            return [await DecidePerson(agent, task, Did.Parse(person), cancellation)];
+        }
 
-        var labels = (await CreateLabeler(agent).FindAll([post.Id], ModerationTools.Values, cancellation))[post.Id].ToList(
-            );
+        if (await posts.Find(Hash256.FromHex(facts.Post), cancellation) is not { } post) return [Close("the post is deleted")];
+        if (post.Record.Edits != facts.Revision) return [Close("the post was edited, and its new revision gets its own review")];
+        if (task.Capability == ModerationTasks.ReviewPost) return await DecidePost(agent, post, cancellation);
+
+        var labels = await FindLabels(agent, post.Id, cancellation);
         return task.Capability == ModerationTasks.ReviewReport
             ? [DecideReport(post, facts, labels)]
             : [DecideAppeal(post, labels.Find(label => label.Value == facts.Value))];
     }
 
-    public override async Task<IReadOnlyList<TaskText>> LoadTexts(AgentTask task, CancellationToken cancellation) =>
-        task.BoundArguments.TryGetValue("post", out var id) && await posts.Find(Hash256.FromHex(id), cancellation) is { } post
-            ? [new TaskText { Relation = "post", Id = id, Author = $"{post.Record.Author}", Text = post.JoinTexts() }]
-            : [];
+    public override Task<IReadOnlyList<TaskText>> LoadTexts(AgentTask task, CancellationToken cancellation) =>
+        material.LoadTexts(task, cancellation);
 
-    /// <summary>A post that the rules hide, or bring before a person, needs no second look.</summary>
-    public override bool NeedsVerdict(AgentTask task, IReadOnlyList<Proposal> byRules) =>
-        byRules.All(rule => rule.Call is null);
+    public override Task<IReadOnlyList<TaskText>> LoadTexts(Decision decision, CancellationToken cancellation) =>
+        material.LoadTexts(decision, cancellation);
 
-    public override Proposal? HandOver(AgentTask task) => new(
-        ModerationTools.CreateLabelCall(ModerationCase.Parse(task).Post, ModerationCore.Prohibited, "judged by an operator"),
-        "no model has reviewed this post: deny to leave it, or approve to hide it",
-        Confidence: 0);
+    public override Task<IReadOnlyList<DataContent>> LoadPictures(AgentTask task, CancellationToken cancellation) =>
+        material.LoadPictures(task, cancellation);
+
+    /// <summary>What the rules hide, or bring before a person, needs no second look. A warning does neither.</summary>
+    public override bool NeedsVerdict(AgentTask task, IReadOnlyList<Proposal> byRules) => byRules.All(
+        rule => rule is { Call: null, Joins: 0 } or { DecidedBy: LearningCore.Classifier, IsSuspicion: false });
+
+    public override Proposal? HandOver(AgentTask task)
+    {
+        const string Judged = "judged by an operator";
+        var facts = ModerationCase.Parse(task);
+        var person = task.BoundArguments.GetValueOrDefault(ModerationTasks.PersonArgument, "");
+        var value = facts.Value.Length > 0 ? facts.Value : ModerationCore.Prohibited;
+        var call = task.Capability switch
+        {
+            ModerationTasks.ReviewPost or ModerationTasks.ReviewReport => ModerationTools.CreateLabelCall(facts.Post, value, Judged),
+            ModerationTasks.ReviewPerson => PersonTools.CreateLabelCall(person, value, Judged),
+            ModerationTasks.ReviewPersonAppeal => PersonTools.CreateUnlabelCall(person, value),
+            _ => ModerationTools.CreateUnlabelCall(facts.Post, value, $"{facts.Revision}"),
+        };
+        return new Proposal(call, "nobody has reviewed this: deny the call to leave things as they are", Confidence: 0);
+    }
+
+    /// <summary>Ends a task that has nothing left to judge.</summary>
+    private static Proposal Close(string reason) => Proposal.NoAction(reason) with { IsFinal = true };
 
     private static Proposal ProposeLabel(IndexedPost post, Violation violation) => new(
         ModerationTools.CreateLabelCall($"{post.Id}", violation.Label, violation.Reason),
@@ -122,30 +204,58 @@ internal sealed class ModerationBehavior(IChain chain, IPostIndex posts, Moderat
         violation.Confidence);
 
     /// <summary>Proposes a label even if the post has it, because the lifting of that label may be under way.</summary>
-    private List<Proposal> DecidePost(IndexedPost post)
+    private async Task<List<Proposal>> DecidePost(AgentContext agent, IndexedPost post, CancellationToken cancellation)
     {
         // The text was there when the task was made, so the index is being rebuilt.
         if (post.IsAwaitingDocument) throw ErrorReason.FeedBehind.Because();
-        var proposals = settings.Rules.Examine(post).ConvertAll(violation => ProposeLabel(post, violation));
-        return proposals.Count > 0 ? proposals : [Proposal.NoAction("the post breaks no rule")];
+
+        var violations = settings.Rules.Examine(post);
+        var certain = violations.FindAll(violation => violation.Confidence > ModerationCore.Suspected);
+        return certain.Count > 0
+            ? certain.ConvertAll(violation => ProposeLabel(post, violation))
+            : await suspicions.Decide(agent.Name, post, violations.FirstOrDefault(), cancellation);
+    }
+
+    private async Task<Proposal> DecidePerson(AgentContext agent, AgentTask task, Did person, CancellationToken cancellation)
+    {
+        var facts = ModerationCase.Parse(task);
+        var label = await CreateLabeler(agent).Find(person.Identifier, facts.Value, cancellation);
+        if (task.Capability == ModerationTasks.ReviewPersonAppeal)
+        {
+            return label is null
+                ? Close("the person has no such label of this agent")
+                : new Proposal(
+                    PersonTools.CreateUnlabelCall($"{person}", label.Value),
+                    $"approve to grant the appeal, or deny it. It says: {label.Appeal}",
+                    Undecided);
+        }
+
+        if (label is not null) return Close("the person is labeled already");
+        if (!settings.IsEnough(facts)) return Proposal.NoAction($"the person has fewer than {settings.MinReporters} reporters");
+        var standing = await reputation.FindStanding(person, cancellation);
+        return new Proposal(
+            PersonTools.CreateLabelCall($"{person}", facts.Value, ReportedReason),
+            $"{facts.Reporters} accounts have reported this person, who has a standing of {standing.Points} "
+                + $"and {standing.UpheldLabels} upheld labels",
+            Undecided);
     }
 
     private Proposal DecideReport(IndexedPost post, ModerationCase facts, List<LabelRecord> labels)
     {
         if (labels.Exists(label => label.Value == facts.Value || label.PolicyVersion == PostRules.PolicyVersion))
-            return Proposal.NoAction("the post is labeled already");
+            return Close("the post is labeled already");
         if (settings.Rules.Examine(post) is [var violation, ..]) return ProposeLabel(post, violation);
-        if (facts.Reporters < settings.MinReporters)
+        if (!settings.IsEnough(facts))
             return Proposal.NoAction($"the post breaks no rule, and has fewer than {settings.MinReporters} reporters");
         return new Proposal(
-            ModerationTools.CreateLabelCall(facts.Post, facts.Value, "reported by readers, and confirmed by an operator"),
+            ModerationTools.CreateLabelCall(facts.Post, facts.Value, ReportedReason),
             $"the post breaks no rule, but {facts.Reporters} accounts have reported it",
             Undecided);
     }
 
     private Proposal DecideAppeal(IndexedPost post, LabelRecord? label)
     {
-        if (label is null) return Proposal.NoAction("the post has no such label of this agent");
+        if (label is null) return Close("the post has no such label of this agent");
         if (settings.Rules.FindViolation(post, label.Value) is { } violation)
         {
             return Proposal.NoAction(
@@ -168,6 +278,9 @@ internal sealed class ModerationBehavior(IChain chain, IPostIndex posts, Moderat
             ? throw ErrorReason.ContentUnavailable.Because("the post's text has not arrived")
             : post;
     }
+
+    private async Task<List<LabelRecord>> FindLabels(AgentContext agent, Hash256 post, CancellationToken cancellation) =>
+        [.. (await CreateLabeler(agent).FindAll([post], ModerationTools.Values, cancellation))[post]];
 
     private AgentLabeler CreateLabeler(AgentContext agent) => new(chain, agent, clock);
 }

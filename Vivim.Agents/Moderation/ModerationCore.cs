@@ -7,7 +7,14 @@ internal sealed record Violation(string Label, string Reason, double Confidence)
 internal sealed record ModerationCore
 {
     public const string Spam = "spam";
+    public const string Abuse = "abuse";
     public const string Prohibited = "prohibited";
+
+    /// <summary>A label that only warns, unless the operator has changed that.</summary>
+    public const string Sensitive = "sensitive";
+
+    /// <summary>The confidence of a suspicion. No agent acts on it alone, at any level.</summary>
+    public const double Suspected = 0.8;
 
     private const double ListConfidence = 0.99;
     private const double FloodConfidence = 0.95;
@@ -38,8 +45,16 @@ internal sealed record ModerationCore
         var violations = new List<Violation>();
         if ((FindTerm(text) ?? FindDomain(text)) is { } listed)
             violations.Add(new Violation(Prohibited, listed, ListConfidence));
-        if ((FindLinkFlood(text) ?? FindMentionFlood(mentions) ?? FindRepetition(text.Words)) is { } flood)
+        if ((FindLinkFlood(text) ?? FindMentionFlood(mentions)) is { } flood)
+        {
             violations.Add(new Violation(Spam, flood, FloodConfidence));
+        }
+        else if (FindRepetition(text.Words) is { } repetition)
+        {
+            // A cheer repeats itself too, but has nothing to sell.
+            violations.Add(new Violation(Spam, repetition, text.CountLinks() > 0 ? FloodConfidence : Suspected));
+        }
+
         return violations;
     }
 

@@ -1,5 +1,6 @@
 using Vivim.Agents.Accounts;
 using Vivim.Agents.Behaviors;
+using Vivim.Agents.Reputation;
 using Vivim.Chain.Queries;
 using Vivim.Ledger.Events;
 using Vivim.Ledger.Storage;
@@ -15,7 +16,12 @@ namespace Vivim.Agents.Moderation;
 
 /// <summary>One cycle's search for moderation tasks: a page of the backlog, and a page of new events.</summary>
 internal sealed class ModerationScan(
-    IChain chain, IPostIndex posts, AgentLabeler labeler, ModerationSettings settings, ModerationCursor cursor)
+    IChain chain,
+    IPostIndex posts,
+    ReputationQueries reputation,
+    AgentLabeler labeler,
+    ModerationSettings settings,
+    ModerationCursor cursor)
 {
     private const string Caller = "moderation";
     private const int PageSize = 100;
@@ -32,7 +38,8 @@ internal sealed class ModerationScan(
         var page = await ReadEvents(cancellation);
         var found = await ReadBacklog(cancellation);
         var reported = new List<IndexedPost>();
-        foreach (var events in page.Events.Select(item => item.Event).OfType<LedgerEvent>().GroupBy(GetTarget))
+        var happened = page.Events.Select(item => item.Event).OfType<LedgerEvent>().ToList();
+        foreach (var events in happened.GroupBy(GetTarget))
         {
             if (await posts.Find(events.Key, cancellation) is not { } post) continue;
             found.Add(post);
@@ -43,7 +50,8 @@ internal sealed class ModerationScan(
             cursor.Defer(new PostRange(post.Record.Created, post.Record.Created));
         var readable = found.Where(post => !post.IsAwaitingDocument).DistinctBy(post => (post.Id, post.Record.Edits));
         var tasks = await CreateReviewsAndAppeals([.. readable], cancellation);
-        tasks.AddRange(await CreateReports(reported, cancellation));
+        tasks.AddRange(await CreateReports(reported, ListPersons(happened, LedgerEventType.Reported, e => e.Subject), cancellation));
+        tasks.AddRange(await CreateAppeals(ListPersons(happened, LedgerEventType.Appealed, e => e.Actor), cancellation));
         cursor.NextEvent = page.Next;
         return new Observation([.. tasks.DistinctBy(task => task.Id)], [.. Report(page)])
         {
@@ -53,6 +61,10 @@ internal sealed class ModerationScan(
     }
 
     private static Hash256 GetTarget(LedgerEvent happened) => happened.Detail.GetValueOrDefault().Target;
+
+    /// <summary>Lists the persons who are themselves the target of an event, as opposed to a post of theirs.</summary>
+    private static List<Did> ListPersons(List<LedgerEvent> events, LedgerEventType type, Func<LedgerEvent, Did> getOwner) =>
+        [.. events.Where(e => e.Type == type && getOwner(e).Identifier == GetTarget(e)).Select(getOwner).Distinct()];
 
     private static string ChooseLabel(LedgerEvent report) =>
         (V1.ReportReason)report.Detail.GetValueOrDefault().Amount switch
@@ -68,6 +80,7 @@ internal sealed class ModerationScan(
     {
         yield return page.HasMore ? $"catching up, at height {page.Next.Height}" : "up to date with the chain";
         yield return $"listed terms: {settings.Rules.Terms.Count}; listed domains: {settings.Rules.Domains.Count}";
+        yield return $"suspected posts: {KebabCase.Of($"{settings.Suspected}")}";
         if (cursor.Backlog is [var oldest, ..])
             yield return $"some posts from height {oldest.First.Height} on wait for their text or their turn";
     }
@@ -128,11 +141,23 @@ internal sealed class ModerationScan(
         return tasks;
     }
 
-    private async Task<List<V1.AgentTask>> CreateReports(List<IndexedPost> reported, CancellationToken cancellation)
+    private async Task<IEnumerable<V1.AgentTask>> CreateAppeals(List<Did> persons, CancellationToken cancellation)
     {
-        if (reported.Count == 0) return [];
-        var wishes = reported.ToDictionary(post => post.Id, _ => new Dictionary<Did, string>());
-        var filter = new EventFilter([], [LedgerEventType.Reported], reported.Select(post => post.Record.Author));
+        if (persons.Count == 0) return [];
+        var labels = await labeler.FindAll(persons.Select(person => person.Identifier), ModerationTools.Values, cancellation);
+        return
+            from person in persons
+            from label in labels[person.Identifier]
+            where label.Appeal.Length > 0
+            select ModerationTasks.CreateAppeal(person, label);
+    }
+
+    private async Task<List<V1.AgentTask>> CreateReports(List<IndexedPost> reported, List<Did> persons, CancellationToken cancellation)
+    {
+        if (reported.Count + persons.Count == 0) return [];
+        var wishes = reported.Select(post => post.Id).Concat(persons.Select(person => person.Identifier))
+            .ToDictionary(target => target, _ => new Dictionary<Did, string>());
+        var filter = new EventFilter([], [LedgerEventType.Reported], reported.Select(post => post.Record.Author).Concat(persons));
         var windowStart = Math.Max(cursor.NextEvent.Height, ReportWindowHeights) - ReportWindowHeights;
         var start = new EventCursor(Math.Max(windowStart, (await chain.Status.Read(cancellation)).Oldest), 0);
         await foreach (var item in chain.Events.Read(Caller, filter, start, watch: false, cancellation))
@@ -141,13 +166,28 @@ internal sealed class ModerationScan(
                 byReporter[report.Actor] = ChooseLabel(report);
         }
 
-        return
-        [
-            .. from post in reported
-               let wanted = wishes[post.Id].Values
-               where wanted.Count > 0
-               let mostWanted = wanted.CountBy(label => label).MaxBy(label => label.Value).Key
-               select ModerationTasks.CreateReport(post, mostWanted, wanted.Count, wanted.Count >= settings.MinReporters),
-        ];
+        List<V1.AgentTask> tasks = [];
+        foreach (var (target, byReporter) in wishes.Where(wish => wish.Value.Count > 0))
+        {
+            var reports = await Summarize(byReporter, cancellation);
+            tasks.Add(reported.Find(post => post.Id == target) is { } post
+                ? ModerationTasks.CreateReport(post, reports, settings.IsEnough(reports))
+                : ModerationTasks.CreateReport(persons.Find(person => person.Identifier == target), reports, settings.IsEnough(reports)));
+        }
+
+        return tasks;
+    }
+
+    private async Task<ModerationCase> Summarize(Dictionary<Did, string> byReporter, CancellationToken cancellation)
+    {
+        // Beyond the limit, trust changes nothing.
+        var trusted = 0;
+        foreach (var reporter in byReporter.Keys.Take(settings.MinReporters))
+        {
+            if ((await reputation.FindStanding(reporter, cancellation)).IsTrusted) trusted++;
+        }
+
+        var mostWanted = byReporter.Values.CountBy(label => label).MaxBy(label => label.Value).Key;
+        return new ModerationCase(Post: "", Revision: 0, mostWanted, byReporter.Count) { TrustedReporters = trusted };
     }
 }

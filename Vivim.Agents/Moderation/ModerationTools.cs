@@ -1,7 +1,10 @@
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using Vivim.Actors.Workers;
 using Vivim.Agents.Accounts;
 using Vivim.Agents.Behaviors;
+using Vivim.Agents.Moderation.Waves;
+using Vivim.Agents.Persistence;
 using Vivim.Ai.Tools;
 using Vivim.Protocol;
 using Vivim.Protocol.V1;
@@ -10,32 +13,42 @@ using Vivim.Social.Feeds;
 namespace Vivim.Agents.Moderation;
 
 /// <summary>The tools with which one agent labels posts.</summary>
-internal sealed class ModerationTools(AgentLabeler labeler, IPostIndex posts, ModerationCore rules)
+internal sealed class ModerationTools(string agent, AgentLabeler labeler, IPostIndex posts, AgentStore store, ModerationCore rules)
 {
     public const string LabelPost = "label_post";
     public const string UnlabelPost = "unlabel_post";
     public const string ReadLabel = "read_label";
 
     /// <summary>The tools that an operator can grant to other agents.</summary>
-    public static readonly IReadOnlyList<string> Names = [LabelPost, UnlabelPost, ReadLabel];
+    public static readonly IReadOnlyList<string> Names =
+        [LabelPost, UnlabelPost, ReadLabel, PersonTools.LabelPerson, PersonTools.UnlabelPerson];
 
     /// <summary>The labels that the tools accept.</summary>
     public static readonly IReadOnlyList<string> Values =
-        [ModerationCore.Spam, ModerationCore.Prohibited, "abuse", "illegal", "misleading", "sensitive"];
+        [ModerationCore.Spam, ModerationCore.Prohibited, ModerationCore.Abuse, "illegal", "misleading", ModerationCore.Sensitive];
 
     private const string AnyRevision = "any";
+
+    /// <summary>The labels of one round of transactions.</summary>
+    private const int BatchSize = 50;
+
+    private static readonly object PostSchema = new { type = "string", pattern = "^[0-9a-f]{64}$", maxLength = 64 };
+    private static readonly object WaveSchema = new { type = "integer", minimum = 1, maximum = 1L << 53, description = "Leave it out." };
 
     private static readonly JsonElement ReadSchema = CreateSchema([]);
 
     private static readonly JsonElement LabelSchema = CreateSchema(new()
     {
         ["reason"] = new { type = "string", minLength = 1, maxLength = 200, description = "Public. Never quote the post." },
+        [WaveLog.WithArgument] = new { type = "array", items = PostSchema, description = "Leave it out." },
+        [WaveLog.WaveArgument] = WaveSchema,
     });
 
     private static readonly JsonElement UnlabelSchema = CreateSchema(new()
     {
         ["revision"] =
             new { type = "string", pattern = "^(any|[0-9]{1,2})$", description = "The revision that was judged." },
+        [WaveLog.WaveArgument] = WaveSchema,
     });
 
     public static ToolCall CreateLabelCall(string post, string value, string reason) =>
@@ -54,7 +67,7 @@ internal sealed class ModerationTools(AgentLabeler labeler, IPostIndex posts, Mo
             TargetArgument = "post",
             CommentArgument = "reason",
             Opposite = UnlabelPost,
-            Undo = (arguments, _) => CreateUnlabelCall($"{GetPost(arguments)}", GetValue(arguments), AnyRevision),
+            Undo = (arguments, result) => AddWave(CreateUnlabelCall($"{GetPost(arguments)}", GetValue(arguments), AnyRevision), result),
         };
         yield return new Tool(UnlabelPost, "Lifts this agent's label from a post.", UnlabelSchema, Unlabel)
         {
@@ -62,8 +75,8 @@ internal sealed class ModerationTools(AgentLabeler labeler, IPostIndex posts, Mo
             IsIdempotent = true,
             Timeout = labeler.WriteTimeout,
             TargetArgument = "post",
-            Undo = (arguments, _) =>
-                CreateLabelCall($"{GetPost(arguments)}", GetValue(arguments), "restored by an operator"),
+            Undo = (arguments, result) =>
+                AddWave(CreateLabelCall($"{GetPost(arguments)}", GetValue(arguments), "restored by an operator"), result),
         };
         yield return new Tool(
             ReadLabel, "Returns the reason of this agent's label, and the author's appeal.", ReadSchema, Read)
@@ -75,10 +88,19 @@ internal sealed class ModerationTools(AgentLabeler labeler, IPostIndex posts, Mo
 
     private static JsonElement CreateSchema(Dictionary<string, object> properties)
     {
-        properties["post"] = new { type = "string", pattern = "^[0-9a-f]{64}$", maxLength = 64 };
+        properties["post"] = PostSchema;
         properties["value"] = new { type = "string", @enum = Values };
-        return JsonSerializer.SerializeToElement(
-            new { type = "object", properties, required = properties.Keys, additionalProperties = false });
+        var required = properties.Keys.Except([WaveLog.WithArgument, WaveLog.WaveArgument]);
+        return JsonSerializer.SerializeToElement(new { type = "object", properties, required, additionalProperties = false });
+    }
+
+    /// <summary>Makes an undo cover the wave that a result names, if any.</summary>
+    private static ToolCall AddWave(ToolCall undo, JsonElement result)
+    {
+        if (!result.TryGetProperty(WaveLog.WaveArgument, out var wave)) return undo;
+        var arguments = JsonNode.Parse(undo.Arguments)!;
+        arguments[WaveLog.WaveArgument] = wave.GetInt64();
+        return new ToolCall(undo) { Arguments = arguments.ToJsonString() };
     }
 
     private static Hash256 GetPost(JsonElement arguments) => Hash256.FromHex($"{arguments.GetProperty("post")}");
@@ -89,17 +111,29 @@ internal sealed class ModerationTools(AgentLabeler labeler, IPostIndex posts, Mo
     private async Task<string> Label(JsonElement arguments, string key, CancellationToken cancellation)
     {
         var value = GetValue(arguments);
+        var reason = $"{arguments.GetProperty("reason")}";
+        if (await FindWave(arguments, key, cancellation) is { } wave)
+        {
+            foreach (var batch in wave.Posts.Chunk(BatchSize)) await labeler.Label(batch, value, reason, policyVersion: 0, cancellation);
+            return JsonSerializer.Serialize(new { labeled = true, posts = wave.Posts.Count, wave = wave.Id });
+        }
 
         // A failure would count against the tool, and any author could cause one by deleting a post.
         if (await posts.Find(GetPost(arguments), cancellation) is not { } post)
             return """{"labeled":false,"note":"the post is deleted or unknown"}""";
         var policyVersion = rules.FindViolation(post, value) is null ? 0 : PostRules.PolicyVersion;
-        await labeler.Label([post.Id], value, $"{arguments.GetProperty("reason")}", policyVersion, cancellation);
+        await labeler.Label([post.Id], value, reason, policyVersion, cancellation);
         return """{"labeled":true}""";
     }
 
     private async Task<string> Unlabel(JsonElement arguments, string key, CancellationToken cancellation)
     {
+        if (await FindWave(arguments, key, cancellation) is { } wave)
+        {
+            foreach (var batch in wave.Posts.Chunk(BatchSize)) await labeler.Unlabel(batch, GetValue(arguments), cancellation);
+            return JsonSerializer.Serialize(new { labeled = false, posts = wave.Posts.Count, wave = wave.Id });
+        }
+
         var id = GetPost(arguments);
         var revision = $"{arguments.GetProperty("revision")}";
         if (revision != AnyRevision && await posts.Find(id, cancellation) is { } post && $"{post.Record.Edits}" != revision)
@@ -114,4 +148,20 @@ internal sealed class ModerationTools(AgentLabeler labeler, IPostIndex posts, Mo
         return JsonSerializer.Serialize(
             new { labeled = label is not null, reason = label?.Reason, appeal = label?.Appeal });
     }
+
+    /// <summary>Finds the posts of the approved wave that a call is about, as far as they still exist.</summary>
+    private async Task<CoveredPosts?> FindWave(JsonElement arguments, string key, CancellationToken cancellation)
+    {
+        if (!arguments.TryGetProperty(WaveLog.WithArgument, out _) && !arguments.TryGetProperty(WaveLog.WaveArgument, out _)) return null;
+        if (await store.Read(tables => WaveLog.FindApproved(tables, agent, arguments, key), cancellation) is not { } wave) return null;
+        List<Hash256> present = [];
+        foreach (var id in (await store.Read(tables => WaveLog.ListOthers(tables, wave), cancellation)).Prepend(GetPost(arguments)))
+        {
+            if (await posts.Find(id, cancellation) is not null) present.Add(id);
+        }
+
+        return new CoveredPosts(wave.Id, present);
+    }
+
+    private sealed record CoveredPosts(long Id, List<Hash256> Posts);
 }

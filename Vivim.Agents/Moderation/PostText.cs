@@ -11,6 +11,7 @@ internal sealed class PostText
     private const int MaxHostLength = 253;
 
     private static readonly Regex Link = new(@"https?://[^\s,]+", RegexOptions.NonBacktracking);
+    private static readonly Regex Identifier = new(@"did:\S+", RegexOptions.NonBacktracking);
     private static readonly Regex Name = new(@"[\p{L}\p{M}\p{N}.-]+", RegexOptions.NonBacktracking);
     private static readonly Regex AsciiName = new("[a-z0-9.-]+", RegexOptions.NonBacktracking);
 
@@ -31,6 +32,14 @@ internal sealed class PostText
 
     /// <summary>Counts the words outside links.</summary>
     public int CountProseWords() => SplitWords(Link.Replace(normalized, " ")).Length;
+
+    /// <summary>Lists what a copy of this text would share: its links, their hosts, and its words but numbers and names.</summary>
+    public IEnumerable<string> ListFeatures()
+    {
+        var links = Link.Matches(normalized).Select(link => link.Value).ToList();
+        var words = SplitWords(Identifier.Replace(Link.Replace(normalized, " "), " "));
+        return [.. links, .. links.Select(link => link.Split('/', '?', '#')[2]), .. words.Where(word => !word.Any(char.IsDigit))];
+    }
 
     /// <summary>Finds everything that looks like a host name, with or without a scheme, in its ASCII form.</summary>
     public IEnumerable<string> FindHosts()

@@ -155,7 +155,7 @@ public sealed class DecisionReview : IDecisionReview
         try
         {
             return runtime.Registry.Find(decision.Agent) is { } agent
-                ? await agent.Behavior.LoadTexts(decision.Task, cancellation)
+                ? await agent.Behavior.LoadTexts(decision, cancellation)
                 : [];
         }
         catch (CallRefusedException e)

@@ -5,7 +5,10 @@ namespace Vivim.Agents.Oversight;
 /// <summary>Reads and settles the agents' decisions, for other parts. <c>by</c> names who decides.</summary>
 public interface IDecisionReview
 {
-    /// <summary>Lists decisions, newest first.</summary>
+    /// <summary>Shows one decision, with the texts that it is about.</summary>
+    Task<Decision> Get(long id, CancellationToken cancellation);
+
+    /// <summary>Lists decisions, newest first, without their texts.</summary>
     Task<ListDecisionsResponse> List(ListDecisionsRequest request, CancellationToken cancellation);
 
     /// <summary>Permits one run of a call.</summary>

@@ -138,10 +138,17 @@ internal sealed class DecisionTable(Sql sql, LogTable log, long nowMs)
         ];
     }
 
+    /// <summary>Lists an agent's decisions on a target, oldest first.</summary>
+    public List<Decision> ListOnTarget(string agent, string target) =>
+        Select("target <> '' AND target = @p0 AND d.agent = @p1 ORDER BY id", Hash(target), agent);
+
     /// <summary>Finds the last rated decision of the same agent, tool and target, if its rating is bad.</summary>
     public Decision? FindObjection(Decision decision) => Select(
         "rating <> 0 AND target = @p0 AND d.agent = @p1 AND tool = @p2 ORDER BY d.sequence DESC LIMIT 1",
         HashTarget(decision), decision.Agent, decision.Call.Tool).Find(rated => !rated.Feedback.Good);
+
+    /// <summary>Returns the last entry of the log that has changed a rated decision, or 0.</summary>
+    public long FindLastRating() => sql.Number("SELECT coalesce(max(sequence), 0) FROM agent_decision WHERE rating <> 0");
 
     /// <summary>Lists an agent's decisions that were last rated bad.</summary>
     public List<Decision> ListCriticized(string agent, int limit) =>
@@ -164,7 +171,9 @@ internal sealed class DecisionTable(Sql sql, LogTable log, long nowMs)
 
     /// <summary>A target can be longer than PostgreSQL's index entries.</summary>
     private static string HashTarget(Decision decision) =>
-        decision.Call is null ? "" : Hash256.Of(Encoding.UTF8.GetBytes(decision.Target)).ToString();
+        decision is { Call: null, Target.Length: 0 } ? "" : Hash(decision.Target);
+
+    private static string Hash(string target) => Hash256.Of(Encoding.UTF8.GetBytes(target)).ToString();
 
     private List<Decision> Select(string condition, params object[] values) => sql.Query(
         $"SELECT entry FROM agent_decision d JOIN agent_log l ON l.sequence = d.sequence WHERE {condition}",

@@ -88,14 +88,17 @@ internal sealed class Reasoner(AgentRuntime runtime, ModelAccess models)
         AgentProfile agent, AgentTask task, IReadOnlyList<Proposal> byRules, Conversation conversation)
     {
         var acts = byRules.Where(rule => rule.Call is not null)
-            .Where(rule => !rule.IsSuspicion || !conversation.Proposals.Exists(proposal => Agree(rule, proposal)))
+            .Where(rule => !rule.IsSuspicion || !conversation.Proposals.Exists(proposal => Replaces(proposal, rule)))
             .ToList();
         var ceiling = conversation.Refused.Count > 0 ? Disputed : 1;
         var added = conversation.Proposals
             .Where(proposal => proposal.Call is not null || acts.Count == 0)
             .Where(proposal => !acts.Exists(rule => Agree(rule, proposal)))
             .Select(proposal => proposal with { Confidence = Math.Min(proposal.Confidence, ceiling) });
-        return acts.Select(Review).Concat(added);
+        return byRules.Where(rule => rule.Joins != 0).Concat(acts.Select(Review)).Concat(added);
+
+        bool Replaces(Proposal proposal, Proposal rule) => Agree(rule, proposal)
+            || (proposal.Call?.Tool == rule.Call?.Tool && proposal.Confidence > AutonomyCore.ConfidenceThreshold);
 
         bool Agree(Proposal rule, Proposal proposal) =>
             rule.Call is { } first && proposal.Call is { } second

@@ -81,6 +81,7 @@ internal sealed class AgentProfile(
         else if (call is null)
         {
             decision.State = DecisionState.NoAction;
+            if (proposal.Joins != 0) decision.Target = DecisionCore.NameTarget(proposal.Joins);
         }
         else
         {

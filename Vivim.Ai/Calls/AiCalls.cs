@@ -96,6 +96,7 @@ public sealed class AiCalls
         CallOrder order, ModelCall call, [EnumeratorCancellation] CancellationToken cancellation)
     {
         order = order with { Model = call.Model.Length > 0 ? call.Model : order.Model, Tools = call.Tools };
+        if (call is EmbeddingCall embedding) embedding.Embedder = context.Embedder;
         var response = call as ResponseCall;
         if (response is not null) await response.LoadItems(items, order.VirtualKey, cancellation);
         var routes = await Routes(order, call.CanBeServedBy, call.Ability, cancellation);

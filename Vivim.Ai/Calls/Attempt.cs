@@ -1,6 +1,7 @@
 using Vivim.Agents.Forms.V1;
 using Vivim.Ai.Answers;
 using Vivim.Ai.Budgets;
+using Vivim.Ai.Embeddings;
 using Vivim.Ai.Exchanges;
 using Vivim.Ai.Providers;
 using Vivim.Ai.Settings;
@@ -11,7 +12,7 @@ namespace Vivim.Ai.Calls;
 
 /// <summary>What every attempt needs of its node.</summary>
 internal sealed record AttemptContext(
-    AiSettings Settings, Reservations Reservations, ModelGate Gate, TimeProvider Clock);
+    AiSettings Settings, Reservations Reservations, ModelGate Gate, Embedder Embedder, TimeProvider Clock);
 
 /// <summary>
 /// One reserved try of a call at one route. Disposing it settles the reservation, however the try has ended.
@@ -122,7 +123,7 @@ internal sealed class Attempt : IAsyncDisposable
         isAdmitted = true;
         begun = context.Clock.GetTimestamp();
         var answer = Exchange.OwnAnswer is { } own
-            ? AsyncEnumerable.Repeat(new ProviderMessage(null, own), 1)
+            ? AsyncEnumerable.Repeat(new ProviderMessage(null, await own(either.Token)), 1)
             : client.Post(Exchange.Request, either.Token);
         return answer.GetAsyncEnumerator(either.Token);
     }
@@ -150,7 +151,7 @@ internal sealed class Attempt : IAsyncDisposable
     {
         if (callerGone.IsCancellationRequested && thrown is not ProviderErrorException)
             return new(ErrorReason.CallCancelled.Because(), FailureScope.Request);
-        if (client is null)
+        if (client is null || (Exchange.OwnAnswer is not null && thrown is CallRefusedException))
             return new(thrown as CallRefusedException ?? ErrorReason.Internal.Because(), FailureScope.Request);
 
         // An error after work has been done is no free refusal, and is not worth buying again.

@@ -1,9 +1,11 @@
 using System.Text.Json;
+using Vivim.Ai.Embeddings;
 using Vivim.Ai.Exchanges;
 using Vivim.Ai.Prices;
 using Vivim.Ai.Providers;
 using Vivim.Ai.Settings;
 using Vivim.Ai.Wire;
+using Vivim.Protocol;
 
 namespace Vivim.Ai.Calls;
 
@@ -17,6 +19,7 @@ public sealed class EmbeddingCall : ModelCall
     private const int UsualVectorBytes = 32 << 10, MaxVectorBytes = 128 << 10;
 
     private readonly InputSize size = new();
+    private readonly List<JsonElement> items = [];
     private readonly int inputs;
     private bool hasTokens;
 
@@ -38,10 +41,14 @@ public sealed class EmbeddingCall : ModelCall
 
     internal override string Ability => "makes embeddings";
 
-    internal override bool CanBeServedBy(Route route) => route.Provider.Embeddings is not null && !route.IsEmbedded;
+    /// <summary>Answers for the embedded model. Set it before the call runs.</summary>
+    internal Embedder? Embedder { get; set; }
+
+    internal override bool CanBeServedBy(Route route) => route.Provider.Embeddings is not null;
 
     internal override PreparedAttempt Prepare(Route route, AiSettings settings)
     {
+        if (route.IsEmbedded) return PrepareEmbedded();
         if (hasTokens && route.Provider.Name is Provider.Mistral or Provider.Ollama)
             throw FieldReader.Invalid($"input as tokens cannot be passed on to {route.Provider.Name}: send texts");
         var exchange = EmbeddingPassThrough.Create(
@@ -53,8 +60,23 @@ public sealed class EmbeddingCall : ModelCall
         value.ValueKind == JsonValueKind.Array
             && value.EnumerateArray().All(token => token.ValueKind == JsonValueKind.Number);
 
+    private PreparedAttempt PrepareEmbedded()
+    {
+        var embedder = Invariant.Present(Embedder, "a running call has the node's embedder");
+        var answer = new EmbeddingAnswer(Json.ReadFields(), items);
+        var exchange = new EmbeddingPassThrough(new ProviderRequest("", PassThrough.Rewrite(Json, []), Framing.Whole))
+        {
+            OwnAnswer = cancellation => answer.Write(embedder, cancellation),
+        };
+
+        // A client's token may be several of this model's.
+        var tokens = hasTokens ? (long)inputs * Embedder.MaxTokens : size.CountText("");
+        return new(exchange, new CallSize(tokens, 0), (long)inputs * MaxVectorBytes);
+    }
+
     private void Add(JsonElement item)
     {
+        items.Add(item);
         if (item.ValueKind == JsonValueKind.String)
         {
             size.AddText(item);

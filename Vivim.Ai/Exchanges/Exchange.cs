@@ -17,8 +17,8 @@ internal abstract class Exchange(ProviderRequest request, AnswerProgress progres
     /// <summary>The fields that the provider does not get.</summary>
     public IReadOnlyCollection<string> Ignored { get; init; } = [];
 
-    /// <summary>The answer, if the node has made it itself.</summary>
-    public byte[]? OwnAnswer { get; init; }
+    /// <summary>Makes the answer, if the node does that itself.</summary>
+    public Func<CancellationToken, Task<byte[]>>? OwnAnswer { get; init; }
 
     /// <summary>After <see cref="End"/>, the response if the caller's protocol has one.</summary>
     public virtual JsonElement? Response => null;

@@ -25,10 +25,11 @@ internal sealed class TranslatedExchange(
         var request = Dialect.CreateEncoder(target.Provider, prompt).Encode(target.Model, target.OutputLimit);
         var decoder = Dialect.CreateDecoder(target.Provider);
         decoder.IsLimitedToOneCall = prompt.IsLimitedToOneCall;
+        var own = target.IsEmbedded ? EmbeddedModel.Answer(prompt) : null;
         return new(request, decoder, writer, prompt.Namespaces)
         {
             Ignored = prompt.Ignored,
-            OwnAnswer = target.IsEmbedded ? EmbeddedModel.Answer(prompt) : null,
+            OwnAnswer = own is null ? null : _ => Task.FromResult(own),
         };
     }
 

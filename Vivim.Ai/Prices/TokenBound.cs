@@ -62,6 +62,13 @@ internal static class TokenBound
         return tokens;
     }
 
+    /// <summary>Turns a loaded tokenizer's ids back into their text. Null if one is not its own.</summary>
+    public static string? Decode(string tokenizer, IReadOnlyList<int> ids)
+    {
+        var known = Tokenizers[tokenizer].Value;
+        return ids.All(id => id >= 0 && known.Decode([id]).Length > 0) ? known.Decode(ids) : null;
+    }
+
     /// <summary>
     /// Whether the library could count less than a provider. It takes <c>&lt;|endoftext|&gt;</c> for one token.
     /// Its regular expression also sees surrogates instead of characters, and disagrees with others about two kinds of white space.

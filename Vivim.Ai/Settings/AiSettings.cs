@@ -2,6 +2,7 @@ using System.Globalization;
 using Vivim.Actors.Settings;
 using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
+using Vivim.Ai.Embeddings;
 using Vivim.Ai.Providers;
 using Vivim.Protocol.Input;
 
@@ -57,6 +58,8 @@ internal sealed record AiSettings
     /// <summary>Null if the node dials providers itself.</summary>
     public required ProviderProxy? Proxy { get; init; }
 
+    public required EmbeddingModelFiles EmbeddingModel { get; init; }
+
     public required string Tools { get; init; }
 
     public required ScaleLimits Scale { get; init; }
@@ -90,6 +93,7 @@ internal sealed record AiSettings
             KeepCalls = TimeSpan.FromDays(reader.Number("ai.keep-calls-days", LeastKeepCallsDays, 36_500)),
             KeepItems = TimeSpan.FromDays(reader.Number("ai.keep-items-days", 1, 36_500)),
             Proxy = ReadProxy(reader),
+            EmbeddingModel = ReadEmbeddingModel(reader),
             Tools = reader.Text("ai.tools"),
             Scale = new(least, most) { ShrinkAfterSamples = (int)reader.Number("ai.scale.shrink-after-samples", 1, 10_000) },
             Workers =
@@ -105,6 +109,15 @@ internal sealed record AiSettings
     /// <summary>The output limit of a call that names none.</summary>
     public int DefaultOutputLimit(long reasoningTokens) =>
         MaxOutputTokens + (int)Math.Clamp(reasoningTokens, 0, MostOutputTokens - MaxOutputTokens);
+
+    private static EmbeddingModelFiles ReadEmbeddingModel(SettingsReader reader)
+    {
+        const string key = "ai.embedding-model";
+        var folder = reader.Text(key);
+        if (folder.Length == 0) return EmbeddingModelFiles.BuiltIn;
+        var files = new EmbeddingModelFiles(folder);
+        return files.FindMissing() is { } missing ? throw reader.Wrong(key, folder, $"a folder with {missing}, or nothing") : files;
+    }
 
     private static ProviderProxy? ReadProxy(SettingsReader reader)
     {

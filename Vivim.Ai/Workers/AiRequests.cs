@@ -2,7 +2,6 @@ using Vivim.Agents.Forms.V1;
 using Vivim.Ai.Context;
 using Vivim.Ai.Keys;
 using Vivim.Ai.Settings;
-using Vivim.Ai.Stores;
 using Vivim.Ai.Tools;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
@@ -24,12 +23,12 @@ public sealed class AiRequests
 
     private readonly AiSettings settings;
     private readonly AiJobs jobs;
-    private readonly AiStores stores;
+    private readonly NoteRecall notes;
     private readonly Toolbox tools;
     private readonly TimeProvider clock;
 
-    internal AiRequests(AiSettings settings, AiJobs jobs, AiStores stores, Toolbox tools, TimeProvider clock) =>
-        (this.settings, this.jobs, this.stores, this.tools, this.clock) = (settings, jobs, stores, tools, clock);
+    internal AiRequests(AiSettings settings, AiJobs jobs, NoteRecall notes, Toolbox tools, TimeProvider clock) =>
+        (this.settings, this.jobs, this.notes, this.tools, this.clock) = (settings, jobs, notes, tools, clock);
 
     /// <summary>Lets the assistant answer a question.</summary>
     public Task<V1.AskResponse> Ask(V1.AskRequest request, AiCaller caller, CancellationToken cancellation)
@@ -68,8 +67,8 @@ public sealed class AiRequests
     {
         var owner = OwnerOf(caller, request.Agent);
         KeyForm.Require(request.Query.Length <= MaxNoteLength, $"a query has at most {MaxNoteLength} characters");
-        var notes = await stores.Run(() => stores.Notes.List(owner), cancellation);
-        return request.Query.Length == 0 ? notes : NoteSearch.Rank(notes, request.Query);
+        var all = await notes.List(owner, cancellation);
+        return request.Query.Length == 0 ? all : await notes.Rank(all, request.Query, cancellation);
     }
 
     /// <summary>Deletes notes for good.</summary>

@@ -3,7 +3,6 @@ using Vivim.Agents.Forms.V1;
 using Vivim.Ai.Calls;
 using Vivim.Ai.Context;
 using Vivim.Ai.Keys;
-using Vivim.Ai.Stores;
 using Vivim.Ai.Turns;
 using Vivim.Protocol;
 using Vivim.Protocol.V1;
@@ -14,14 +13,14 @@ namespace Vivim.Ai.Workers;
 /// The assistant of the chat and of <c>ai ask</c>. A memory worker finds the notes, a context worker fits each prompt,
 /// and <see cref="ToolLoop"/> calls the model and its tools. Thread-safe.
 /// </summary>
-internal sealed class Assistant(ModelAccess models, ModelGate gate, AiStores stores, IAiWorkers workers) : IAssistant
+internal sealed class Assistant(ModelAccess models, ModelGate gate, NoteRecall memory, IAiWorkers workers) : IAssistant
 {
     private const string Chat = "chat";
     private const string ChatKey = Allocations.Prefix + Chat;
     private const int MaxNotes = 20;
 
     private readonly ILiveJob<RecallJob, RecallResponse> recall = workers.Define<RecallJob, RecallResponse>(
-        AiWorkerType.Memory, "recall", (job, _, cancellation) => Recall(stores, job, cancellation));
+        AiWorkerType.Memory, "recall", (job, _, cancellation) => Recall(memory, job, cancellation));
 
     private readonly ILiveJob<ContextJob, PreparedContext> prepare = workers.Define<ContextJob, PreparedContext>(
         AiWorkerType.ContextPrep, "prepare", (job, _, _) => ContextFit.Fit(job));
@@ -76,10 +75,11 @@ internal sealed class Assistant(ModelAccess models, ModelGate gate, AiStores sto
     }
 
     /// <summary>The newest notes follow the matching ones: an allergy matters to a question that never names it.</summary>
-    private static async Task<RecallResponse> Recall(AiStores stores, RecallJob job, CancellationToken cancellation)
+    private static async Task<RecallResponse> Recall(NoteRecall memory, RecallJob job, CancellationToken cancellation)
     {
-        var notes = await stores.Run(() => stores.Notes.List(job.Owner), cancellation);
-        return new RecallResponse { Notes = { NoteSearch.Rank(notes, job.Question).Union(notes).Take(MaxNotes) } };
+        var notes = await memory.List(job.Owner, cancellation);
+        var matching = notes.Count > 1 ? await memory.Rank(notes, job.Question, cancellation) : [];
+        return new RecallResponse { Notes = { matching.Union(notes).Take(MaxNotes) } };
     }
 
     private async Task<IReadOnlyList<Note>> FindNotes(Question question, CancellationToken cancellation)

@@ -14,18 +14,23 @@ internal static class DecisionOutput
     {
         page.Line($"Decision {decision.Id} of {decision.Agent}: {DescribeState(decision)}");
         WriteField(page, "task", decision.Task?.Summary);
-        foreach (var text in decision.Texts)
-        {
-            page.Line($"  {text.Relation,-8} {text.Id}");
-            page.QuoteExactly(text.Text);
-        }
-
+        page.WriteTexts(decision.Texts);
         WriteField(page, "call", Describe(decision.Call));
         WriteField(page, "reason", decision.Reason);
         WriteField(page, "decided", $"by {decision.DecidedBy}, with confidence {decision.Confidence:0.00#}");
         WriteField(page, "result", decision.Result);
         WriteField(page, "note", decision.Note);
         WriteField(page, "next", SuggestCommand(decision));
+    }
+
+    /// <summary>Quotes the strangers' texts that a decision is about.</summary>
+    public static void WriteTexts(this Page page, IEnumerable<V1.TaskText> texts)
+    {
+        foreach (var text in texts)
+        {
+            page.Line($"  {text.Relation,-8} {text.Id}");
+            page.QuoteExactly(text.Text);
+        }
     }
 
     public static void WriteDecision(this Page page, V1.Decision decision, IReadOnlyList<V1.DecisionLogEntry> history)

@@ -4,10 +4,9 @@ using Vivim.Protocol.V1;
 
 namespace Vivim.Moderation.Review;
 
-/// <summary>The agents' decisions about posts. A moderator can settle these, and no others.</summary>
+/// <summary>The agents' decisions about posts and reported persons. A moderator can settle these, and no others.</summary>
 public sealed class ProposalReview
 {
-    private const string PostArgument = "post";
     private const uint PageSize = 100;
 
     private readonly IDecisionReview decisions;
@@ -27,8 +26,12 @@ public sealed class ProposalReview
             : await decisions.Deny(new() { Id = request.Id }, by);
     }
 
-    /// <summary>The id of the post that a decision is about, or an empty text.</summary>
-    internal static string GetPost(Decision decision) => decision.Task?.BoundArguments.GetValueOrDefault(PostArgument) ?? "";
+    /// <summary>The id of the post or the DID that a decision is about, or an empty text.</summary>
+    internal static string GetTarget(Decision decision) =>
+        decision.Task?.BoundArguments is { } bound ? bound.GetValueOrDefault("post") ?? bound.GetValueOrDefault("person") ?? "" : "";
+
+    /// <summary>Reads a decision with the texts of all the posts that it covers.</summary>
+    internal Task<Decision> Show(long id, CancellationToken cancellation) => decisions.Get(id, cancellation);
 
     internal async Task<List<Decision>> ListWaiting(CancellationToken cancellation)
     {
@@ -37,7 +40,7 @@ public sealed class ProposalReview
         while (true)
         {
             var page = (await decisions.List(request, cancellation)).Decisions;
-            waiting.AddRange(page.Where(one => one.State == DecisionState.AwaitingApproval && GetPost(one).Length > 0));
+            waiting.AddRange(page.Where(one => one.State == DecisionState.AwaitingApproval && GetTarget(one).Length > 0));
             if (page.Count < PageSize) return waiting;
             request.Before = page[^1].Id;
         }

@@ -100,9 +100,9 @@ public sealed class QueueReview
 
         foreach (var decision in await proposals.ListWaiting(cancellation))
         {
-            var post = Target.Parse(ProposalReview.GetPost(decision));
-            if (await content.IsTakenDown(post.Hash, cancellation)) continue;
-            items.Add(new() { CreatedMs = decision.CreatedMs, Subject = new() { Target = post.Name }, Proposal = decision });
+            var target = Target.Parse(ProposalReview.GetTarget(decision));
+            if (filter.Current.Reasons.ContainsKey(target.Hash) || await content.IsTakenDown(target.Hash, cancellation)) continue;
+            items.Add(new() { CreatedMs = decision.CreatedMs, Subject = new() { Target = target.Name }, Proposal = decision });
         }
 
         return [.. items.OrderBy(item => item.CreatedMs).ThenBy(item => item.Subject.Target, StringComparer.Ordinal)];
@@ -137,7 +137,12 @@ public sealed class QueueReview
         var target = Target.Parse(item.Subject.Target);
         item.Subject = await content.Describe(target, cancellation);
         item.Context.AddRange(await content.DescribeContext(target, cancellation));
-        if (item.Proposal is not null) return;
+        if (item.Proposal is not null)
+        {
+            item.Proposal = await proposals.Show(item.Proposal.Id, cancellation);
+            return;
+        }
+
         item.Reports.AddRange(await store.Read(
             tables => item.Appealed is null ? tables.Reports.ListOpen(target) : tables.Reports.ListClosed(target), cancellation));
         foreach (var report in item.Reports.Where(report => LooksSame(report.Snapshot, item.Subject))) report.Snapshot = null;

@@ -17,6 +17,9 @@ public interface IPostIndex
 
     /// <summary>Lists the posts that were created from one cursor up to and including another, oldest first.</summary>
     Task<List<IndexedPost>> List(EventCursor first, EventCursor last, int limit, CancellationToken cancellation);
+
+    /// <summary>Lists the last posts that were created before a cursor, newest first.</summary>
+    Task<List<IndexedPost>> ListBefore(EventCursor end, int limit, CancellationToken cancellation);
 }
 
 /// <inheritdoc/>
@@ -29,6 +32,9 @@ internal sealed class PostIndex(FeedStore store, FeedQueries queries) : IPostInd
 
     public Task<List<IndexedPost>> List(EventCursor first, EventCursor last, int limit, CancellationToken cancellation) =>
         Read(feeds => IndexedPosts.List(feeds, first, last, limit), cancellation);
+
+    public Task<List<IndexedPost>> ListBefore(EventCursor end, int limit, CancellationToken cancellation) =>
+        Read(feeds => IndexedPosts.ListBefore(feeds, end, limit), cancellation);
 
     private async Task<List<IndexedPost>> Read(
         Func<FeedConnection, List<IndexedPost>> query, CancellationToken cancellation)

@@ -7,6 +7,7 @@ using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using Vivim.Protocol.V1;
 using Vivim.Social.Content;
+using Vivim.Social.Content.Sources;
 using Vivim.Social.Feeds;
 using Vivim.Social.Projections;
 using Vivim.Social.Tables;
@@ -33,6 +34,10 @@ public interface IContentReview
     /// <summary>Reads a file that the cluster holds. It asks no outsider.</summary>
     /// <exception cref="CallRefusedException">CONTENT_UNKNOWN, CONTENT_UNAVAILABLE or INVALID_ARGUMENT.</exception>
     Task<byte[]> ReadFile(Cid file, int maxBytes, CancellationToken cancellation);
+
+    /// <summary>Reads a file of a public post as a reader would, from any operator. Null if it is too large, or in no post.</summary>
+    /// <exception cref="CallRefusedException">The file is taken down, or nobody has it.</exception>
+    Task<byte[]?> FetchFile(Cid file, int maxBytes, CancellationToken cancellation);
 }
 
 /// <inheritdoc/>
@@ -79,6 +84,17 @@ internal sealed class ContentReview(FeedStore store, FeedQueries queries, NodeCo
             throw ErrorReason.InvalidArgument.Because($"a file of more than {maxBytes >> 20} MiB is too large to show");
         }
 
+        return await ReadAll(reader, cancellation);
+    }
+
+    public async Task<byte[]?> FetchFile(Cid file, int maxBytes, CancellationToken cancellation)
+    {
+        var reader = await content.OpenPublic(new ContentCaller(Caller, Origin: Caller), file, cancellation);
+        return reader is null || reader.Tree.Size > maxBytes ? null : await ReadAll(reader, cancellation);
+    }
+
+    private static async Task<byte[]> ReadAll(ContentReader reader, CancellationToken cancellation)
+    {
         var bytes = new byte[reader.Tree.Size];
         await foreach (var leaf in reader.Read(Enumerable.Range(0, reader.Tree.Leaves.Count), cancellation))
         {

@@ -34,6 +34,9 @@ internal static class IndexedPosts
         FeedConnection.NumberOf(last),
         limit);
 
+    public static List<IndexedPost> ListBefore(FeedConnection feeds, EventCursor end, int limit) => feeds.Query(
+        $"{Select} AND post.cursor < $0 ORDER BY post.cursor DESC LIMIT $1", Read, FeedConnection.NumberOf(end), limit);
+
     private static IndexedPost Read(SqliteDataReader row) => new(
         new Hash256((byte[])row[0]),
         PostRecord.FromBytes((byte[])row[1]),

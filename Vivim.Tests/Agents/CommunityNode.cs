@@ -1,3 +1,6 @@
+using Vivim.Agents.Moderation;
+using Vivim.Agents.Runtime;
+using Vivim.Ai.Embeddings;
 using Vivim.Chain.Queries;
 using Vivim.Client;
 using Vivim.Protocol;
@@ -45,6 +48,14 @@ internal sealed class CommunityNode : IAsyncDisposable
         var person = Client.As(key ?? CreateKey());
         await person.RegisterAsync();
         return person;
+    }
+
+    /// <summary>Creates a moderation behavior with other settings than the node's, which a test then drives.</summary>
+    public ModerationBehavior CreateModeration(ModerationSettings settings)
+    {
+        var offers = Gateway.Node.Offers;
+        return ModerationBehavior.Create(
+            offers, offers.Require<AgentRuntime>().Store, settings, offers.Require<Embedder>(), TimeProvider.System);
     }
 
     public async Task<Did> StartAgentAsync(string name) =>

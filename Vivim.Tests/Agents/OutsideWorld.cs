@@ -26,6 +26,9 @@ internal sealed class OutsideWorld(WebApplication server) : IAsyncDisposable
     /// </summary>
     public ConcurrentQueue<string> Script { get; } = new();
 
+    /// <summary>If set, the model answers with this status alone.</summary>
+    public HttpStatusCode? Outage { get; set; }
+
     public ConcurrentQueue<JsonNode> Prompts { get; } = new();
 
     /// <summary>The doors whose caller has gone while they were held.</summary>
@@ -106,6 +109,7 @@ internal sealed class OutsideWorld(WebApplication server) : IAsyncDisposable
     private IResult Answer(JsonObject request)
     {
         Prompts.Enqueue(request);
+        if (Outage is { } status) return Results.StatusCode((int)status);
         var message = new JsonObject { ["role"] = "assistant", ["content"] = "all is well" };
         if (Script.TryDequeue(out var line) && line.Split(' ', 2) is [var name, var arguments])
         {

@@ -1,6 +1,7 @@
 // Independent clients for the AI part. Each command prints one JSON object.
 //   clients ROOT        the providers' own clients against the fake provider
 //   openai BASE SECRET  the official openai package against a node
+//   embeddings BASE SECRET  that package and LangChain against a node's embedded model
 //   finishes            the finish reasons that the providers' own clients list
 //   requests            what Google's and Mistral's clients send for one conversation
 //   tokens FILE         js-tiktoken's counts for a JSON list of texts
@@ -142,4 +143,27 @@ async function tokens(file) {
   return Object.fromEntries(['o200k_base', 'cl100k_base'].map(name => [name, count(getEncoding(name))]))
 }
 
-console.log(JSON.stringify(await { clients, openai, finishes, requests, tokens }[command](first, second), null, 1))
+async function embeddings(baseURL, apiKey) {
+  const [{ OpenAI }, { OpenAIEmbeddings }, { getEncoding }] =
+    await Promise.all(['openai', '@langchain/openai', 'js-tiktoken'].map(name => import(name)))
+  const client = new OpenAI({ baseURL, apiKey })
+  const input = 'The heron was back at the pond this morning.'
+  const embed = more => client.embeddings.create({ model: 'embedded', input, ...more })
+  const firstNumber = async more => (await embed(more)).data[0].embedding[0].toFixed(4)
+  const { data: [{ embedding }], usage } = await embed()
+
+  const langchain = new OpenAIEmbeddings({ model: 'embedded', apiKey, configuration: { baseURL } })
+  const notes = ['The car is due in May.', 'Peanuts give me a rash.', 'I owe Ben twelve euros.']
+  const query = await langchain.embedQuery('food allergies')
+  const scores = (await langchain.embedDocuments(notes)).map(vector => vector.reduce((sum, x, i) => sum + x * query[i], 0))
+  return {
+    openai: `${embedding.length} numbers, ${embedding[0].toFixed(4)} ${embedding[1].toFixed(4)}, ${usage.total_tokens} tokens`,
+    float: await firstNumber({ encoding_format: 'float' }),
+    tokens: await firstNumber({ input: [getEncoding('cl100k_base').encode(input)] }),
+    langchain: notes[scores.indexOf(Math.max(...scores))],
+    dimensions: await embed({ dimensions: 256 }).catch(error => error.message),
+    'too long': await embed({ input: '!'.repeat(9000) }).catch(error => error.message),
+  }
+}
+
+console.log(JSON.stringify(await { clients, openai, embeddings, finishes, requests, tokens }[command](first, second), null, 1))

@@ -69,6 +69,9 @@ internal static class QueueCommands
         if (item.Proposal is { } proposal)
         {
             page.Line($"  decision {proposal.Id} of {proposal.Agent} proposes {proposal.Call?.Tool}: {proposal.Reason}");
+            if (proposal.Note.Length > 0) page.Line($"  it waits because: {proposal.Note}");
+            var shown = item.Context.Select(one => one.Target).Append(item.Subject?.Target).ToHashSet();
+            page.WriteTexts(proposal.Texts.Where(text => !shown.Contains(text.Id)));
         }
 
         page.Line($"");

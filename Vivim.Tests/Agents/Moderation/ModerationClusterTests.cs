@@ -24,7 +24,7 @@ public sealed class ModerationClusterTests(PreparedNetwork prepared) : IClassFix
         using var key = SigningKey.Generate();
         var author = second.Client.As(key);
         await author.RegisterAsync();
-        var post = await CommunityNode.PostAsync(author, string.Concat(Enumerable.Repeat("buy now ", 11)));
+        var post = await CommunityNode.PostAsync(author, string.Concat(Enumerable.Repeat("buy now ", 11)) + "https://shop.example");
         await AwaitEverywhereAsync(isShown: true);
 
         var agent = await first.Client.OperateAgents(operatorKey).StartAgentAsync(new() { Name = "moderation" });

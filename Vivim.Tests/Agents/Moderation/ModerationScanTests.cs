@@ -2,7 +2,6 @@ using Vivim.Agents.Behaviors;
 using Vivim.Agents.Moderation;
 using Vivim.Client;
 using Vivim.Protocol.Content;
-using Vivim.Social.Feeds;
 
 namespace Vivim.Tests.Agents.Moderation;
 
@@ -26,8 +25,7 @@ public sealed class ModerationScanTests
         while ((await node.Chain.Status.Read(default)).Oldest <= appeal.Height) await author.AnchorAsync(
             "filler", [prompt]);
 
-        var posts = node.Gateway.Node.Offers.Require<IPostIndex>();
-        var behavior = new ModerationBehavior(node.Chain, posts, new(new(), MinReporters: 3), TimeProvider.System);
+        var behavior = node.CreateModeration(new(new(), MinReporters: 3));
         var agent = new AgentContext("moderation", _ => Task.FromResult(key));
         var cursor = "";
         Assert.Equal([$"review_post {prompt}", $"review_appeal {prompt}"], await AwaitTasksAsync());

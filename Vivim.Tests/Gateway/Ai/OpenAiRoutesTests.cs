@@ -45,6 +45,25 @@ public sealed class OpenAiRoutesTests(AiNode node)
         await Eventually.Async(async () => (await node.LogAsync(stalling)).Single().Phase == V1.AiCallPhase.InDoubt);
     }
 
+    [InteropFact]
+    public async Task Real_clients_get_embeddings_from_the_embedded_model_with_their_defaults()
+    {
+        var (_, secret) = await node.CreateAsync([]);
+
+        var seen = await Interop.RunAsync("ai.mjs", "embeddings", $"{node.Process.Http}v1", secret);
+
+        string[] expected =
+        [
+            "openai = 384 numbers, 0.0654 0.0423, 10 tokens",
+            "float = 0.0654",
+            "tokens = 0.0654",
+            "langchain = Peanuts give me a rash.",
+            "dimensions = 400 dimensions must be 384 for this model, or absent",
+            "too long = 400 an input has 9000 tokens; the limit is 8192",
+        ];
+        Assert.Equal(expected, seen.EnumerateObject().Select(call => $"{call.Name} = {call.Value}"));
+    }
+
     [InteropTheory]
     [InlineData("openai", "gpt-5")]
     [InlineData("anthropic", "claude-haiku-4-5")]

@@ -11,15 +11,20 @@ using Vivim.Actors.Sharding;
 using Vivim.Agents.Assistants;
 using Vivim.Agents.Auditing;
 using Vivim.Agents.Behaviors;
+using Vivim.Agents.Catalog;
 using Vivim.Agents.Coordination;
 using Vivim.Agents.Definitions;
+using Vivim.Agents.Events;
+using Vivim.Agents.Exchanges;
 using Vivim.Agents.Forms.V1;
 using Vivim.Agents.Grants;
 using Vivim.Agents.Health;
 using Vivim.Agents.Loop;
+using Vivim.Agents.Memory;
 using Vivim.Agents.Moderation;
 using Vivim.Agents.Oversight;
 using Vivim.Agents.Persistence;
+using Vivim.Agents.Presence;
 using Vivim.Agents.Reasoning;
 using Vivim.Agents.Reputation;
 using Vivim.Agents.Runtime;
@@ -42,15 +47,17 @@ namespace Vivim.Agents;
 
 /// <summary>
 /// The autonomous agents, as a part of a node (docs/guides/agents.md). It follows <see cref="AiPart"/>, and offers
-/// <see cref="AgentControl"/>, <see cref="DecisionReview"/>, <see cref="TaskAssignments"/> and <see cref="AgentAuditor"/>.
-/// For people's AI clients it offers <see cref="GrantControl"/>, <see cref="GrantReview"/> and
-/// <see cref="GrantAuthenticator"/>. It also offers <see cref="ReputationQueries"/>, and the assistants' tools.
+/// <see cref="AgentControl"/>, <see cref="AgentDefinitions"/>, <see cref="DecisionReview"/>, <see cref="TaskAssignments"/>
+/// and <see cref="AgentAuditor"/>. For people's AI clients it offers <see cref="GrantControl"/>,
+/// <see cref="GrantReview"/> and <see cref="GrantAuthenticator"/>.
+/// It also offers <see cref="ReputationQueries"/>, and the assistants' tools.
 /// </summary>
 public sealed class AutonomyPart : INodePart
 {
     private const int Shards = 16;
 
     private static readonly TimeSpan SweepInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ProfileInterval = TimeSpan.FromSeconds(5);
 
     /// <inheritdoc/>
     public PartDeclaration Declaration { get; } = new("autonomy")
@@ -88,7 +95,9 @@ public sealed class AutonomyPart : INodePart
         RestoredAgents.StopIfRestored(node, tables.Writer);
 
         yield return NodeStage.Entities;
-        await FollowLabelers(node, settings, store);
+        var labelers = new LabelerRoster(store, offers.Require<IFollowedLabelers>());
+        var stored = settings.Definitions.ReadStored(await store.Read(all => all.Agents.List(), cancellation));
+        await labelers.Follow(stored.UnionBy(settings.Agents, agent => agent.Name), cancellation);
 
         yield return NodeStage.Workers;
         OfferQueries(node);
@@ -97,10 +106,19 @@ public sealed class AutonomyPart : INodePart
             offers.Require<ISocialReader>(),
             offers.Require<IPostFileStore>(),
             offers.Require<IMessenger>(),
-            store,
-            node.Clock);
-        var runtime = offers.Add(CreateRuntime(node, settings, store, socialTools, log));
-        var reasoner = new Reasoner(runtime, OverseeModels(offers, runtime));
+            store);
+        var runtime = offers.Add(CreateRuntime(node, store, log));
+        offers.Add<IModelOversight>(new ModelOversight(runtime));
+        var models = offers.Require<ModelAccess>();
+        var notes = new AgentNotes(offers.Require<AiRequests>());
+        var profiles = new ProfilePublisher(
+            offers.Require<IChain>(), offers.Require<IPostFileStore>(), store, runtime.Keys, node.Clock, node.Stopping);
+        var factory = CreateFactory(node, runtime, socialTools, profiles, notes);
+        var definitions = new DefinitionWatch(runtime, settings.Definitions, factory, models.Budgets);
+        await definitions.Load(cancellation);
+        StartDuty(node, "agent-definitions", definitions.Refresh, SweepInterval);
+        StartDuty(node, "labeler-watch", token => labelers.Follow(runtime.Registry.Definitions, token), SweepInterval);
+        var reasoner = new Reasoner(runtime, models, new BriefingLoader(store, notes));
         var grants = CreateGrantRuntime(node, runtime, socialTools, reasoner);
         offers.Require<ApiKeys>().ResealHooks.Add(runtime.Keys.Reseal);
 
@@ -115,8 +133,17 @@ public sealed class AutonomyPart : INodePart
                 : Props.Create(() => new AutonomousAgent(name, runtime, reasoner)),
             ShardRegions.Settings(node.System),
             HashCodeMessageExtractor.Create(Shards, message => (message as WakeAgent)?.Name));
-        StartDuties(node, settings, runtime, anchorer);
-        offers.Add<IEmergencyStop>(offers.Add(new AgentControl(runtime, reasoner)));
+        StartDuties(node, settings, runtime, anchorer, profiles);
+        OfferControls(offers, settings, grants, definitions, new AgentDescriber(runtime, reasoner, profiles));
+    }
+
+    /// <summary>Offers what operators and people call, once the agents' region runs.</summary>
+    private static void OfferControls(
+        Offers offers, AutonomySettings settings, GrantRuntime grants, DefinitionWatch definitions, AgentDescriber describer)
+    {
+        var runtime = grants.Agents;
+        offers.Add<IEmergencyStop>(offers.Add(new AgentControl(runtime, definitions, describer)));
+        offers.Add(new AgentDefinitions(runtime, definitions, describer));
         offers.Add<IDecisionReview>(offers.Add(new DecisionReview(runtime)));
         offers.Add(new TaskAssignments(runtime));
         offers.Add(new AgentAuditor(
@@ -135,20 +162,6 @@ public sealed class AutonomyPart : INodePart
         offers.Add<IAssistantTools>(new AssistantTools(chain, offers.Require<ISocialReader>()));
     }
 
-    /// <summary>Puts the models under the stop and the log, and declares the budgets of the agents that call them.</summary>
-    private static ModelAccess OverseeModels(Offers offers, AgentRuntime runtime)
-    {
-        offers.Add<IModelOversight>(new ModelOversight(runtime));
-        var models = offers.Require<ModelAccess>();
-        foreach (var agent in runtime.Registry.All.Where(agent => agent.Definition.Model != AgentDefinition.Rules))
-        {
-            var order = Reasoner.CreateOrder(agent);
-            models.Budgets.Declare(new DailyBudget(order.Caller, agent.Definition.DailyBudgetMicros, order));
-        }
-
-        return models;
-    }
-
     private static GrantRuntime CreateGrantRuntime(
         PartContext node, AgentRuntime runtime, SocialToolRegistry tools, Reasoner reasoner)
     {
@@ -159,60 +172,53 @@ public sealed class AutonomyPart : INodePart
         return new GrantRuntime(runtime, settings, offers.Require<IChain>(), tools, sampler, outcomes);
     }
 
-    private static async Task FollowLabelers(PartContext node, AutonomySettings settings, AgentStore store)
-    {
-        var labelers = settings.Agents.Where(agent =>
-            agent.Behavior is ModerationBehavior.BehaviorName or ReputationBehavior.BehaviorName
-            || agent.Tools.Any(tool => tool is ModerationTools.LabelPost or ReputationTools.LabelAccounts));
-        var watch = new LabelerWatch(
-            labelers.Select(agent => agent.Name),
-            (name, cancellation) => store.Read(tables => AgentKeys.FindDid(tables, name), cancellation),
-            node.Offers.Require<IFollowedLabelers>());
-        await watch.FollowStarted(node.Stopping);
-        StartDuty(node, "labeler-watch", watch.FollowStarted, SweepInterval);
-    }
+    private static AgentRuntime CreateRuntime(PartContext node, AgentStore store, ILogger log) => new(
+        node.Cluster.NodeName,
+        node.Offers.Require<IChain>().Genesis.ChainId,
+        new AgentRegistry([]) { GetScore = node.Offers.Require<ScoreQueries>().GetLatest },
+        store,
+        node.Own(new AgentKeys(store, new MasterKeys(node.Settings), node.Offers.Require<KeyLedger>())),
+        node.Own(new StopGuard(store, new WorkerBus(node.System, node.Clock), node.Clock)),
+        new AgentRegion(node.System),
+        node.Clock,
+        log,
+        node.Stopping);
 
-    private static AgentRuntime CreateRuntime(
-        PartContext node, AutonomySettings settings, AgentStore store, SocialToolRegistry socialTools, ILogger log)
+    private static AgentFactory CreateFactory(
+        PartContext node, AgentRuntime runtime, SocialToolRegistry socialTools, ProfilePublisher profiles, AgentNotes notes)
     {
         var offers = node.Offers;
         var chain = offers.Require<IChain>();
-        var keys = node.Own(new AgentKeys(store, new MasterKeys(node.Settings), offers.Require<KeyLedger>()));
+        var store = runtime.Store;
         AgentBehavior[] behaviors =
         [
             NetworkHealthBehavior.Start(node),
             ModerationBehavior.Start(node, store),
             new ReputationBehavior(chain, offers.Require<ReputationQueries>(), node.Clock),
         ];
-        var factory = new AgentFactory(behaviors, offers.Require<Toolbox>(), socialTools, keys, node.Clock, log);
-        return new AgentRuntime(
-            node.Cluster.NodeName,
-            chain.Genesis.ChainId,
-            new AgentRegistry(
-                settings.Agents.ConvertAll(agent => factory.Create(agent, new AgentSection(node.Settings, agent.Name))))
-            {
-                GetScore = offers.Require<ScoreQueries>().GetLatest,
-            },
-            store,
-            keys,
-            node.Own(new StopGuard(store, new WorkerBus(node.System, node.Clock), node.Clock)),
-            new AgentRegion(node.System),
-            node.Clock,
-            log,
-            node.Stopping);
+        var reader = offers.Require<ISocialReader>();
+        var inboxes = new Inboxes(reader, store, node.Clock);
+        var exchanges = new ExchangeGuard(chain, reader, store);
+        var social = new AgentSocialTools(socialTools, chain, profiles, exchanges, inboxes, node.Clock);
+        return new AgentFactory(
+            behaviors, offers.Require<Toolbox>(), social, notes, inboxes, runtime.Keys, node.Clock, runtime.Log);
     }
 
     private static void StartDuty(PartContext node, string name, Func<CancellationToken, Task> step, TimeSpan interval) =>
         node.StartLoop(Actors.Loops.Loop.Every(interval, name, step));
 
-    private static void StartDuties(PartContext node, AutonomySettings settings, AgentRuntime runtime, LogAnchorer anchorer)
+    private static void StartDuties(
+        PartContext node, AutonomySettings settings, AgentRuntime runtime, LogAnchorer anchorer, ProfilePublisher profiles)
     {
         var cluster = Cluster.Get(node.System);
         StartDuty(node, "agent-stops", _ => runtime.Guard.StorePending(), SweepInterval);
         StartDuty(node, "agent-monitor", new OversightMonitor(runtime, node.Meter).Refresh, SweepInterval);
         StartDuty(node, "agent-coordinator", OnLeader(new AgentCoordinator(runtime).Sweep), SweepInterval);
         StartDuty(node, "agent-log-anchorer", OnLeader(anchorer.AnchorNewEntries), settings.AnchorInterval);
+        StartDuty(node, "agent-profiles", OnLeader(PublishProfiles), ProfileInterval);
         StartDuty(node, "grant-upkeep", OnLeader(new GrantUpkeep(runtime.Store).Sweep), GrantUpkeep.Interval);
+
+        Task PublishProfiles(CancellationToken cancellation) => profiles.CatchUp(runtime.Registry.Definitions, cancellation);
 
         // Two leaders would only waste work, so these jobs need not wait for the hand-over of a singleton.
         Func<CancellationToken, Task> OnLeader(Func<CancellationToken, Task> job) =>

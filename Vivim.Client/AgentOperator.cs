@@ -27,6 +27,16 @@ public sealed class AgentOperator
         V1.GetAgentRequest request, CancellationToken cancellationToken = default) =>
         calls.CallAsync(o => agents.GetAgentAsync(request, o), cancellationToken);
 
+    /// <summary>Defines an agent, or changes some of its settings, without a restart.</summary>
+    public Task<V1.Agent> DefineAgentAsync(
+        V1.DefineAgentRequest request, CancellationToken cancellationToken = default) =>
+        calls.CallAsync(o => agents.DefineAgentAsync(request, o), cancellationToken);
+
+    /// <summary>Deletes an agent's stored definition.</summary>
+    public Task<V1.RemoveAgentResponse> RemoveAgentAsync(
+        V1.RemoveAgentRequest request, CancellationToken cancellationToken = default) =>
+        calls.CallAsync(o => agents.RemoveAgentAsync(request, o), cancellationToken);
+
     /// <summary>Starts an agent, which then runs across restarts.</summary>
     public Task<V1.Agent> StartAgentAsync(
         V1.StartAgentRequest request, CancellationToken cancellationToken = default) =>

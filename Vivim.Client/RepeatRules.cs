@@ -15,7 +15,7 @@ internal static class RepeatRules
         "ProveLeaf", "Recall", "RegionStats", "ResolveConflicts", "ResolveDid", "ResolveDomain", "Simulate", "Status",
 
         "AddPin", "AddResident", "AddTakedown", "Admit", "AnswerContact", "AppendEntries", "AppendEntry", "ApplyChanges",
-        "CompleteUpload",
+        "CompleteUpload", "DefineAgent",
         "Exchange", "MergeCrdt", "MoveIn", "PublishKeyPackage", "RestoreEntries", "RevokeGrant", "SetChatBudget",
         "SetLimits", "SetPreference", "StopAgent", "StopAllAgents", "StopChatAnswer", "Submit", "SubmitReport",
         "SubmitTask",

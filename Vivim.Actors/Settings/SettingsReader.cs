@@ -80,6 +80,16 @@ public sealed class SettingsReader
         foreach (var (key, value) in commandLine) Set(key, value, "the command line");
     }
 
+    private SettingsReader(SettingsReader original)
+    {
+        environment = original.environment;
+        referenceFile = original.referenceFile;
+        values = new(original.values, StringComparer.Ordinal);
+        sources = new(original.sources, StringComparer.Ordinal);
+        lines = new(original.lines, StringComparer.Ordinal);
+        unreadLists = new(original.unreadLists, StringComparer.Ordinal);
+    }
+
     /// <summary>One sentence for each setting that was given by a former name, or in a former sense.</summary>
     public IReadOnlyList<string> Warnings => warnings;
 
@@ -193,6 +203,30 @@ public sealed class SettingsReader
     /// <summary>Returns the key <c>section.name.setting</c> if it is given, or else <c>section.defaults.setting</c>.</summary>
     public string ResolveInherited(string section, string name, string setting) =>
         IsGiven($"{section}.{name}.{setting}") ? $"{section}.{name}.{setting}" : $"{section}.defaults.{setting}";
+
+    /// <summary>Returns a copy in which some settings of <c>section.name</c> have other values, taken as they are.</summary>
+    /// <param name="source">Where the values come from, for errors.</param>
+    /// <exception cref="SettingsException"><c>section.defaults</c> has no such setting.</exception>
+    public SettingsReader Overlay(
+        string section, string name, IEnumerable<KeyValuePair<string, string>> settings, string source)
+    {
+        var copy = new SettingsReader(this);
+        foreach (var (setting, value) in settings)
+        {
+            if (!values.ContainsKey($"{section}.defaults.{setting}"))
+            {
+                var allowed = string.Join(", ", Siblings($"{section}.defaults.any"));
+                throw new SettingsException($"{source}: {PrintableText.Of(setting, 64)} is no setting; allowed: {allowed}");
+            }
+
+            var key = $"{section}.{name}.{setting}";
+            copy.values[key] = value;
+            copy.sources[key] = source;
+            copy.lines.Remove(key);
+        }
+
+        return copy;
+    }
 
     /// <summary>False if a worker type inherits this setting from the defaults.</summary>
     internal bool IsGiven(string key) => sources.ContainsKey(key);

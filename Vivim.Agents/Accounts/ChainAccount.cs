@@ -183,7 +183,9 @@ internal sealed class ChainAccount(IChain chain, SigningKey key, TimeProvider cl
         return new() { PaidRegistration = new() { Registration = registration, Anchor = anchor, Counter = work.Counter } };
     }
 
-    private async Task<SystemState> ReadSystemState(CancellationToken cancellation)
+    /// <summary>Reads the chain's rules and prices.</summary>
+    /// <exception cref="CallRefusedException">UNKNOWN_ACTION under rules-version 1, or NOT_READY.</exception>
+    public async Task<SystemState> ReadSystemState(CancellationToken cancellation)
     {
         var ledger = (await chain.Status.Read(cancellation)).Ledger ?? throw ErrorReason.NotReady.Because();
         if (ledger.Tip.System.RulesVersion >= 2) return ledger.Tip.System;

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Vivim.Agents.Definitions;
+using Vivim.Agents.Forms.V1;
 using Vivim.Protocol.V1;
 
 namespace Vivim.Agents.Behaviors;
@@ -23,6 +24,9 @@ internal sealed record Proposal(ToolCall? Call, string Reason, double Confidence
 
     /// <summary>The id of an earlier decision whose act and undo cover this task too, or 0. Only without a call.</summary>
     public long Joins { get; init; }
+
+    /// <summary>The model's call that has made the proposal, if any. The act's outcome becomes its result.</summary>
+    public TranscriptCall? Origin { get; init; }
 
     /// <summary>Proposes to do nothing.</summary>
     public static Proposal NoAction(string reason) => new(null, reason, 1);

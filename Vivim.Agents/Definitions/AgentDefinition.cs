@@ -8,6 +8,9 @@ internal sealed record AgentDefinition(string Name)
     /// <summary>Stands in place of a model's name where rules decide.</summary>
     public const string Rules = "rules";
 
+    /// <summary>The behavior of an agent that follows an operator's instructions.</summary>
+    public const string Custom = "custom";
+
     /// <summary>The longest name in the settings. A longer one is that of a grant's delegate.</summary>
     public const int MaxNameLength = 32;
 
@@ -42,6 +45,25 @@ internal sealed record AgentDefinition(string Name)
     public required long VoteTimeoutMs { get; init; }
 
     public required long DelayMs { get; init; }
+
+    public IReadOnlyList<NotificationKind> WakesOn { get; init; } = [];
+
+    public int MaxSteps { get; init; } = 1;
+
+    public int MaxTurns { get; init; }
+
+    public string DisplayName { get; init; } = Name;
+
+    public string About { get; init; } = "";
+
+    /// <summary>The number of the log's entry that last changed its stored definition, or 0.</summary>
+    public long Revision { get; init; }
+
+    /// <summary>Whether it follows an operator's instructions, instead of a built-in behavior.</summary>
+    public bool IsCustom => Behavior == Custom;
+
+    /// <summary>Whether it must read its notifications to learn of them, and so gets only the unhandled ones.</summary>
+    public bool PollsInbox => IsCustom && WakesOn.Count == 0;
 
     /// <summary>Whether a name in the log is that of a grant's delegate, which no setting defines.</summary>
     public static bool IsDelegate(string name) => name.Length > MaxNameLength;

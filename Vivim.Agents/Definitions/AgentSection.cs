@@ -12,39 +12,49 @@ internal sealed class AgentSection(SettingsReader reader, string name)
     /// <summary>The most characters of an agent's instructions, and of an assigned task.</summary>
     public const int MaxTextLength = 4_000;
 
-    private const string Section = "agents";
+    public const string Section = "agents";
+
     private const int MaxNameLength = AgentDefinition.MaxNameLength;
+    private const int MaxAboutLength = 500;
+
+    private static readonly string NameRule = $"a letter, and then up to {MaxNameLength - 1} letters, digits, '-' or '_'";
 
     private static readonly Dictionary<string, AutonomyLevel> Levels = Enum.GetValues<AutonomyLevel>()
         .Where(level => level != AutonomyLevel.Unspecified)
         .ToDictionary(level => KebabCase.Of($"{level}"));
 
-    /// <summary>Reads all agents, ordered by name.</summary>
-    public static List<AgentDefinition> ReadAll(SettingsReader reader, params string[] behaviors) =>
-        [.. reader.ListSections(Section).Select(name => new AgentSection(reader, name).Read(behaviors))];
+    /// <summary>No node lists invitations to circles, because only devices can read them.</summary>
+    private static readonly Dictionary<string, NotificationKind> Events = Enum.GetValues<NotificationKind>()
+        .Except([NotificationKind.Unspecified, NotificationKind.CircleInvitation])
+        .ToDictionary(kind => KebabCase.Of($"{kind}"));
+
+    public static void ValidateName(string name)
+    {
+        if (IsName(name) && !name.Contains('.', StringComparison.Ordinal) && name != "defaults") return;
+        throw new SettingsException($"vivim.{Section}.{name}: an agent's name is {NameRule}, and not \"defaults\"");
+    }
 
     /// <summary>Creates the exception for an invalid setting.</summary>
     public SettingsException Reject(string setting, string allowed) =>
         reader.Wrong(Key(setting), PrintableText.Of(reader.Text(Key(setting)), 200), allowed);
 
     /// <param name="behaviors">The names of the node's behaviors.</param>
-    public AgentDefinition Read(string[] behaviors)
+    /// <param name="listTools">Lists the names of the tools that an operator can grant.</param>
+    public AgentDefinition Read(string[] behaviors, Func<IReadOnlyCollection<string>> listTools)
     {
-        var nameRule = $"a letter, and then up to {MaxNameLength - 1} letters, digits, '-' or '_'";
-        if (!IsName(name)) throw new SettingsException($"vivim.{Section}.{name}: an agent's name is {nameRule}");
-        if (!ReadList("capabilities").TrueForAll(IsName)) throw Reject("capabilities", $"names of {nameRule}");
+        if (!ReadList("capabilities").TrueForAll(IsName)) throw Reject("capabilities", $"names of {NameRule}");
         var instructions = reader.Text(Key("instructions")).Trim();
         if (instructions.Length > MaxTextLength) throw Reject("instructions", $"at most {MaxTextLength} characters");
 
-        return new AgentDefinition(name)
+        var definition = new AgentDefinition(name)
         {
             Behavior = reader.OneOf(Key("behavior"), behaviors),
             Level = Levels[reader.OneOf(Key("level"), [.. Levels.Keys])],
             Interval = ReadDuration("interval"),
             Instructions = instructions,
-            Tools = ReadList("tools"),
+            Tools = ReadChoices("tools", listTools),
             Capabilities = ReadList("capabilities"),
-            CriticalTools = ReadList("critical-tools"),
+            CriticalTools = ReadChoices("critical-tools", listTools),
             IsOnDemand = reader.Flag(Key("on-demand")),
             Model = ReadModel(),
             DailyBudgetMicros = reader.DailyBudget(Key("budget")),
@@ -54,7 +64,18 @@ internal sealed class AgentSection(SettingsReader reader, string name)
             ApprovalTimeoutMs = (long)ReadDuration("approval-timeout").TotalMilliseconds,
             VoteTimeoutMs = (long)ReadDuration("vote-timeout").TotalMilliseconds,
             DelayMs = (long)ReadDuration("delay").TotalMilliseconds,
+            WakesOn = ReadChoices("wakes-on", () => Events.Keys).ConvertAll(kind => Events[kind]),
+            MaxSteps = (int)reader.Number(Key("max-steps"), 1, 50),
+            MaxTurns = (int)reader.Number(Key("max-turns"), 1, 1_000),
+            DisplayName = ReadLine("display-name", AiMark.MaxNameLength) is { Length: > 0 } given ? given : name,
+            About = ReadLine("about", MaxAboutLength),
         };
+        if (definition is { WakesOn.Count: 0 } or { IsCustom: true, IsOnDemand: false }) return definition;
+
+        // The defaults' events are meant for the agents that can have some.
+        return Key("wakes-on") == $"{Section}.defaults.wakes-on"
+            ? definition with { WakesOn = [] }
+            : throw Reject("wakes-on", "no event, unless the behavior is custom and on-demand is false");
     }
 
     private static bool IsName(string text) => ChosenName.IsValid(text, MaxNameLength) && char.IsAsciiLetter(text[0]);
@@ -62,6 +83,16 @@ internal sealed class AgentSection(SettingsReader reader, string name)
     private string Key(string setting) => reader.ResolveInherited(Section, name, setting);
 
     private List<string> ReadList(string setting) => [.. reader.List(Key(setting)).Distinct()];
+
+    private List<string> ReadChoices(string setting, Func<IReadOnlyCollection<string>> listAllowed) =>
+        ReadList(setting) is var chosen && chosen.TrueForAll(item => listAllowed().Contains(item))
+            ? chosen
+            : throw Reject(setting, string.Join(", ", listAllowed()));
+
+    private string ReadLine(string setting, int maxLength) =>
+        reader.Text(Key(setting)).Trim() is var line && line.Length <= maxLength && PrintableText.Of(line) == line
+            ? line
+            : throw Reject(setting, $"one line of at most {maxLength} printable characters");
 
     private TimeSpan ReadDuration(string setting) =>
         reader.Duration(Key(setting), TimeSpan.FromMilliseconds(100), TimeSpan.FromDays(14));

@@ -62,7 +62,7 @@ internal sealed class AgentLoop(AgentRuntime runtime, Reasoner reasoner, Incarna
         var cursor = isComplete && !isCutShort && observation is not null ? observation.Cursor : memory.Cursor;
         var findings = observes ? observation?.Report : memory.LastCycle?.Report;
         await Report(memory, cursor, [.. (findings ?? []).Union(problems)], queue);
-        return isCutShort || (isComplete && observation is { HasMore: true });
+        return isCutShort || (isComplete && (observation is { HasMore: true } || await HasStepDue(cancellation)));
     }
 
     private static string Summarize(IEnumerable<string> items) =>
@@ -78,11 +78,16 @@ internal sealed class AgentLoop(AgentRuntime runtime, Reasoner reasoner, Incarna
         .. tables.Assignments.ListLeased(Agent.Name)
             .OrderBy(assignment => assignment.DeadlineMs)
             .Select(assignment => new WorkItem(assignment.Task) { Assignment = assignment.Id }),
-        .. (observation?.Tasks ?? []).DistinctBy(task => task.Id)
-            .Where(task => !tables.Decisions.IsDecided(Agent.Name, task))
-            .Select(task => new WorkItem(task)),
+        .. new TaskSteps(tables, Agent).ListDue().UnionBy(
+            (observation?.Tasks ?? [])
+                .Where(task => !tables.Decisions.IsDecided(Agent.Name, task))
+                .Select(task => new WorkItem(task)),
+            item => item.Task.Id),
         .. new OpenReviews(tables, Agent).ListRetries(),
     ];
+
+    private async Task<bool> HasStepDue(CancellationToken cancellation) => decided.Count > 0
+        && await runtime.Store.Read(tables => new TaskSteps(tables, Agent).ListDue().Count > 0, cancellation);
 
     /// <summary>Also runs what people have approved meanwhile, so that no approval waits behind a long queue.</summary>
     private async Task Execute(WorkItem item, CancellationToken cancellation)

@@ -5,6 +5,7 @@ using Akka.Event;
 using Vivim.Agents.Forms.V1;
 using Vivim.Agents.Reasoning;
 using Vivim.Agents.Runtime;
+using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 
 namespace Vivim.Agents.Loop;
@@ -17,6 +18,7 @@ internal sealed class AutonomousAgent : ReceiveActor, IWithTimers, IDisposable
 {
     private readonly ILoggingAdapter log = Context.GetLogger();
     private readonly string name;
+    private readonly AgentProfile? profile;
     private readonly AgentRuntime runtime;
     private readonly Reasoner reasoner;
     private readonly CancellationTokenSource lifetime;
@@ -32,9 +34,13 @@ internal sealed class AutonomousAgent : ReceiveActor, IWithTimers, IDisposable
         this.runtime = runtime;
         this.reasoner = reasoner;
         lifetime = CancellationTokenSource.CreateLinkedTokenSource(runtime.Stopping);
-        if (runtime.Registry.Find(name) is null)
+        profile = runtime.Registry.Find(name);
+
+        // The next signal starts a successor with the new definition. A running cycle ends by itself.
+        Receive<WakeAgent>(_ => !isBusy && runtime.Registry.Find(name) != profile, _ => Passivate());
+        if (profile is null)
         {
-            log.Error("the agent {0} cannot run, because this node's settings do not define it", name);
+            log.Warning("the agent {0} waits, because this node has no valid definition of it", name);
             Receive<WakeAgent>(_ => { });
             return;
         }
@@ -54,7 +60,7 @@ internal sealed class AutonomousAgent : ReceiveActor, IWithTimers, IDisposable
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    private AgentProfile Agent => runtime.Registry.Require(name);
+    private AgentProfile Agent => Invariant.Present(profile, "only a defined agent runs cycles");
 
     public void Dispose() => lifetime.Dispose();
 
@@ -62,6 +68,12 @@ internal sealed class AutonomousAgent : ReceiveActor, IWithTimers, IDisposable
     {
         lifetime.Cancel();
         Dispose();
+    }
+
+    private void Passivate()
+    {
+        isBusy = true;
+        Context.Parent.Tell(new Passivate(PoisonPill.Instance));
     }
 
     private void StartCycleIfDue()
@@ -96,7 +108,7 @@ internal sealed class AutonomousAgent : ReceiveActor, IWithTimers, IDisposable
         switch (cycle.Failure)
         {
             case CallRefusedException refusal when refusal.Reason == ErrorReason.AgentsStopped:
-                Context.Parent.Tell(new Passivate(PoisonPill.Instance));
+                Passivate();
                 return;
             case DbException outage when !isFailing:
                 log.Warning("the agent {0} rests until its database is back: {1}", name, outage.Message);

@@ -32,11 +32,16 @@ internal sealed class DecisionRecorder(AgentStore store, AgentRegistry registry,
     public Task<List<Decision>> Record(WorkItem item, Verdict verdict) => Commit(item, (tables, permission) =>
     {
         if (!verdict.Proposals[0].IsFinal) RememberOutage(tables, verdict.Failure);
+        var steps = new TaskSteps(tables, Agent);
         if (verdict is not { IsOpen: true, Failure: { } failure })
         {
             if (permission is not null) Close(tables, permission);
-            return Log(tables, item, verdict.Proposals);
+            var decisions = Log(tables, item, verdict.Proposals);
+            steps.Conclude(item.Task, verdict.Transcript, decisions);
+            return decisions;
         }
+
+        steps.Stall(item.Task);
 
         // The rules' acts do not wait for the model, and are not repeated with each try.
         var isFirstTry = permission is not { FailedReviews: > 0 };
@@ -50,6 +55,13 @@ internal sealed class DecisionRecorder(AgentStore store, AgentRegistry registry,
         var decision = Agent.DraftPermission(item.Task, "the agent asks before it looks into a task");
         Route(tables, decision);
         return [decision];
+    });
+
+    /// <summary>Ends a task between two steps.</summary>
+    public Task<List<Decision>> Abandon(WorkItem item) => Commit(item, (tables, _) =>
+    {
+        new TaskSteps(tables, Agent).End(item.Task);
+        return [];
     });
 
     private static void Close(AgentTables tables, Decision permission)
@@ -90,12 +102,15 @@ internal sealed class DecisionRecorder(AgentStore store, AgentRegistry registry,
     private List<Decision> Log(AgentTables tables, WorkItem item, IEnumerable<Proposal> proposals)
     {
         var memory = tables.Agents.Get(Agent.Name);
-        var decisions = proposals.Select(proposal => Agent.Draft(item.Task, proposal)).ToList();
-        foreach (var decision in decisions)
+        List<Decision> decisions = [];
+        foreach (var proposal in proposals)
         {
+            var decision = Agent.Draft(item.Task, proposal);
             decision.Confidence = LearningCore.AdjustConfidence(memory, decision);
             if (decision.IsOpen()) Route(tables, decision);
             else tables.Decisions.Save(decision);
+            proposal.Origin?.Decision = decision.Id;
+            decisions.Add(decision);
         }
 
         return decisions;

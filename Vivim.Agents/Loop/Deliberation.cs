@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Vivim.Agents.Behaviors;
 using Vivim.Agents.Coordination;
 using Vivim.Agents.Decisions;
+using Vivim.Agents.Forms.V1;
 using Vivim.Agents.Persistence;
 using Vivim.Agents.Reasoning;
 using Vivim.Agents.Runtime;
@@ -18,16 +19,21 @@ internal sealed class Deliberation(AgentRuntime runtime, Reasoner reasoner, Inca
 
     private AgentProfile Agent => incarnation.Agent;
 
-    /// <summary>Decides a task, and logs the decisions.</summary>
+    /// <summary>Decides a task, or its next step, and logs the decisions.</summary>
     /// <exception cref="CallRefusedException">A temporary refusal, or AGENTS_STOPPED.</exception>
     public async Task<List<Decision>> Decide(WorkItem item, CancellationToken cancellation)
     {
-        if (Agent.Definition.Level == AutonomyLevel.Manual && item.Permission is null)
+        var earlier = Agent.Definition.IsCustom
+            ? await runtime.Store.Read(tables => new TaskSteps(tables, Agent).Find(item.Task), cancellation)
+            : null;
+        if (item.Permission is null)
         {
-            return await recorder.AskToBegin(item);
+            // A person has denied the stalled step's next try, or has let it expire.
+            if (earlier is { IsStalled: true }) return await recorder.Abandon(item);
+            if (earlier is null && Agent.Definition.Level == AutonomyLevel.Manual) return await recorder.AskToBegin(item);
         }
 
-        var decisions = await recorder.Record(item, await Propose(item.Task, cancellation));
+        var decisions = await recorder.Record(item, await Propose(item.Task, earlier, cancellation));
         foreach (var vote in decisions.SelectMany(decision => decision.Votes)) runtime.Region.Wake(vote.Agent);
         return decisions;
     }
@@ -68,13 +74,13 @@ internal sealed class Deliberation(AgentRuntime runtime, Reasoner reasoner, Inca
     private async Task<Ballot?> FormOpinion(Decision decision, CancellationToken cancellation)
     {
         if (decision.Agent == Agent.Name) return new Ballot(Agent.Name, Approves: true, "it is the proposer");
-        var verdict = await Propose(decision.Task, cancellation);
+        var verdict = await Propose(decision.Task, earlier: null, cancellation);
         if (verdict.IsOpen) return null;
         var proposals = verdict.Proposals;
         if (proposals.Where(proposal => proposal.Refusal is not null).ToList() is { Count: > 0 } refused)
         {
             var vote = new WorkItem(new AgentTask(decision.Task) { Id = $"vote/{decision.Id}" });
-            await recorder.Record(vote, verdict with { Proposals = refused });
+            await recorder.Record(vote, verdict with { Proposals = refused, Transcript = null });
         }
 
         var drafts = proposals.Select(proposal => Agent.Draft(decision.Task, proposal)).ToList();
@@ -87,12 +93,12 @@ internal sealed class Deliberation(AgentRuntime runtime, Reasoner reasoner, Inca
     }
 
     /// <summary>A task that can never be decided is refused or left to a person, so that it does not block those behind it.</summary>
-    private async Task<Verdict> Propose(AgentTask task, CancellationToken cancellation)
+    private async Task<Verdict> Propose(AgentTask task, Transcript? earlier, CancellationToken cancellation)
     {
         using var stop = runtime.Guard.CancelOnStop(Agent.Name, cancellation);
         try
         {
-            return await reasoner.Decide(Agent, task, stop.Token);
+            return await reasoner.Decide(Agent, task, earlier, stop.Token);
         }
         catch (Exception) when (stop.IsCancellationRequested)
         {

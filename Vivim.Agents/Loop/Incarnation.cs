@@ -14,13 +14,13 @@ internal sealed record Incarnation(AgentProfile Agent, long Epoch)
     public static Incarnation Claim(AgentTables tables, AgentProfile agent) =>
         new(agent, tables.Agents.Update(agent.Name, record => record.Epoch++).Epoch);
 
-    /// <summary>Returns the agent's record, unless it is stopped or taken over.</summary>
+    /// <summary>Returns the agent's record, unless it is stopped, taken over or defined anew.</summary>
     /// <inheritdoc cref="AgentTable.RequireActive"/>
     public AgentRecord RequireActive(AgentTables tables, bool isOverride = false)
     {
         var record = tables.Agents.RequireActive(Agent.Name, isOverride);
-        return record.Epoch == Epoch
+        return record.Epoch == Epoch && record.Revision == Agent.Definition.Revision
             ? record
-            : throw ErrorReason.AgentsStopped.Because($"the agent {Agent.Name} has moved");
+            : throw ErrorReason.AgentsStopped.Because($"the agent {Agent.Name} has moved, or has a new definition");
     }
 }

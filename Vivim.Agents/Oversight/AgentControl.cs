@@ -1,11 +1,10 @@
 using System.Data.Common;
 using Microsoft.Extensions.Logging;
 using Vivim.Actors.Parts;
+using Vivim.Agents.Catalog;
 using Vivim.Agents.Decisions;
 using Vivim.Agents.Definitions;
 using Vivim.Agents.Forms.V1;
-using Vivim.Agents.Persistence;
-using Vivim.Agents.Reasoning;
 using Vivim.Agents.Runtime;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
@@ -23,30 +22,47 @@ public sealed class AgentControl : IEmergencyStop
     private static readonly TimeSpan CommitTimeout = TimeSpan.FromSeconds(5);
 
     private readonly AgentRuntime runtime;
-    private readonly Reasoner reasoner;
+    private readonly DefinitionWatch watch;
+    private readonly AgentDescriber describer;
 
-    internal AgentControl(AgentRuntime runtime, Reasoner reasoner)
+    internal AgentControl(AgentRuntime runtime, DefinitionWatch watch, AgentDescriber describer)
     {
         this.runtime = runtime;
-        this.reasoner = reasoner;
+        this.watch = watch;
+        this.describer = describer;
     }
 
     /// <summary>Lists the defined agents.</summary>
-    public async Task<ListAgentsResponse> List(CancellationToken cancellation) => new()
+    public async Task<ListAgentsResponse> List(CancellationToken cancellation)
     {
-        Agents = { await Describe(runtime.Registry.All, cancellation) },
-        Stop = await runtime.Store.Read(tables => tables.Agents.ReadStop(), cancellation),
-    };
+        await watch.Refresh(cancellation);
+        var stop = await runtime.Store.Read(tables => tables.Agents.ReadStop(), cancellation);
+        var list = new ListAgentsResponse { Stop = stop };
+        foreach (var agent in runtime.Registry.All) list.Agents.Add(await describer.Describe(agent, cancellation));
+        foreach (var (name, fault) in runtime.Registry.Faults)
+        {
+            list.Agents.Add(await describer.DescribeFaulty(name, fault, cancellation));
+        }
+
+        return list;
+    }
 
     /// <summary>Shows one agent.</summary>
-    public async Task<Agent> Get(string name, CancellationToken cancellation) =>
-        (await Describe([runtime.Registry.Require(name)], cancellation))[0];
+    public async Task<Agent> Get(string name, CancellationToken cancellation)
+    {
+        await watch.Refresh(cancellation);
+        return runtime.Registry.Faults.TryGetValue(name, out var fault)
+            ? await describer.DescribeFaulty(name, fault, cancellation)
+            : await describer.Describe(runtime.Registry.Require(name), cancellation);
+    }
 
-    /// <summary>Starts an agent, and gives it an identity if it has none.</summary>
+    /// <summary>Starts an agent, and gives it an identity and a profile if it lacks them.</summary>
     public async Task<Agent> Start(string name, string by, CancellationToken cancellation)
     {
         await runtime.Guard.StorePending();
-        await runtime.Keys.EnsureCreated(runtime.Registry.Require(name).Name, cancellation);
+        await watch.Refresh(cancellation);
+        var agent = runtime.Registry.Require(name);
+        await runtime.Keys.EnsureCreated(name, cancellation);
         await runtime.Store.Write(tables =>
         {
             tables.Agents.RequireNoStop();
@@ -61,14 +77,17 @@ public sealed class AgentControl : IEmergencyStop
             tables.Log.Append(new() { Kind = DecisionLogKind.AgentStarted, Agent = name, By = by, Detail = identity });
         });
         runtime.Region.Wake(name);
-        return await Get(name, cancellation);
+        return await describer.DescribeOnceNamed(agent, cancellation);
     }
 
     /// <summary>Stops an agent, and returns once it can begin no call.</summary>
     public async Task<Agent> Stop(StopAgentRequest request, string by, CancellationToken cancellation)
     {
         if (AgentDefinition.IsDelegate(request.Name)) return await RevokeGrant(request, by, cancellation);
-        var name = runtime.Registry.Require(request.Name).Name;
+        var name = request.Name;
+
+        // Stopping a known agent must not wait for the database.
+        if (runtime.Registry.Find(name) is null) await Get(name, cancellation);
         var order = new PendingStop { Agent = name, By = by, Reason = Shorten(request.Reason) };
         await AwaitCommit(runtime.Store.Write(tables => tables.Agents.Stop(name, by, order.Reason)), order);
         runtime.Region.Wake(name);
@@ -153,43 +172,4 @@ public sealed class AgentControl : IEmergencyStop
 
     /// <summary>A stop is never refused for the length of its reason.</summary>
     private static string Shorten(string reason) => PrintableText.Of(reason, DecisionCore.MaxTextLength);
-
-    private static Agent Describe(AgentTables tables, AgentProfile agent)
-    {
-        var record = tables.Agents.Get(agent.Name);
-        var definition = agent.Definition;
-        return new Agent
-        {
-            Name = agent.Name,
-            Did = $"{AgentKeys.FindDid(tables, agent.Name)}",
-            Owner = record.Owner,
-            Running = record.Running,
-            Level = definition.Level,
-            Capabilities = { agent.Capabilities.Select(capability => capability.Clone()) },
-            Instructions = definition.Instructions,
-            IntervalMs = (long)definition.Interval.TotalMilliseconds,
-            DailyBudgetMicros = definition.DailyBudgetMicros,
-            Weight = definition.Weight,
-            Lessons = { record.Lessons },
-            LastCycle = record.LastCycle,
-            ModelFailure = agent.FindModelFailure(tables),
-        };
-    }
-
-    private async Task<List<Agent>> Describe(IReadOnlyList<AgentProfile> profiles, CancellationToken cancellation)
-    {
-        var waiting = await runtime.Store.Read(tables => tables.Decisions.CountWaiting(), cancellation);
-        List<Agent> agents = [];
-        foreach (var profile in profiles)
-        {
-            var agent = await runtime.Store.Read(tables => Describe(tables, profile), cancellation);
-            agent.Waiting = (uint)waiting.GetValueOrDefault(profile.Name);
-            agent.DecidesBy = agent.ModelFailure is { Kind: ModelFailureKind.BudgetSpent }
-                ? AgentDefinition.Rules
-                : await reasoner.DescribeMethod(profile, cancellation);
-            agents.Add(agent);
-        }
-
-        return agents;
-    }
 }

@@ -187,7 +187,7 @@ public sealed class DecisionReview : IDecisionReview
             change(tables, decision);
             return decision;
         });
-        var hasWork = changed.State is DecisionState.Scheduled or DecisionState.Overridden;
+        var hasWork = changed.State is DecisionState.Scheduled or DecisionState.Overridden or DecisionState.Denied;
         if (hasWork && runtime.Registry.Find(changed.Agent) is not null) runtime.Region.Wake(changed.Agent);
         return changed;
     }

@@ -11,7 +11,8 @@ internal static class AgentData
             1,
             LogTable.Schema + DecisionTable.Schema + AgentTable.Schema + AgentKeyTable.Schema + AssignmentTable.Schema
                 + AnchorTable.Schema + AgentRestoreTable.Schema),
-        new Migration(2, GrantTable.Schema + RequestTable.Schema + TransactionTable.Schema));
+        new Migration(2, GrantTable.Schema + RequestTable.Schema + TransactionTable.Schema),
+        new Migration(3, TurnTable.Schema + TranscriptTable.Schema) { IsAdditive = true });
 
     public static readonly PartTables Tables = new(
         "agents",
@@ -19,7 +20,7 @@ internal static class AgentData
         mainTable: "agent_log",
         [
             "agent_log", "agent_decision", "agent_state", "agent_stop", "agent_key", "agent_assignment", "agent_anchor",
-            "agent_grant", "agent_request", "agent_transaction",
+            "agent_grant", "agent_request", "agent_transaction", "agent_turn",
         ])
     {
         LastResort = "go on without the agents' identities, memory and log, and people's grants",

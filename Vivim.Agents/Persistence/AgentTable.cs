@@ -33,6 +33,11 @@ internal sealed class AgentTable(Sql sql, LogTable log, long nowMs)
 
     public void Delete(string name) => sql.Execute("DELETE FROM agent_state WHERE name = @p0", name);
 
+    /// <summary>Lists the records of all agents, without people's delegates.</summary>
+    public List<AgentRecord> List() => sql.Query(
+        $"SELECT record FROM agent_state WHERE length(name) <= {AgentDefinition.MaxNameLength}",
+        row => AgentRecord.Parser.ParseFrom((byte[])row[0]));
+
     /// <summary>Lists the running agents, without people's delegates.</summary>
     public List<string> ListRunning() => sql.Query(
         $"SELECT name FROM agent_state WHERE running = 1 AND length(name) <= {AgentDefinition.MaxNameLength} ORDER BY name",

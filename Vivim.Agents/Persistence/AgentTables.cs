@@ -27,4 +27,8 @@ internal sealed class AgentTables(Sql sql, TimeProvider clock)
     public RequestTable Requests => new(sql);
 
     public TransactionTable Transactions => new(sql, NowMs);
+
+    public TurnTable Turns => new(sql, NowMs);
+
+    public TranscriptTable Transcripts => new(sql);
 }

@@ -2,9 +2,12 @@ using Microsoft.Extensions.AI;
 using Vivim.Actors.Workers;
 using Vivim.Agents.Behaviors;
 using Vivim.Agents.Decisions;
+using Vivim.Agents.Forms.V1;
 using Vivim.Agents.Runtime;
+using Vivim.Agents.SocialTools;
 using Vivim.Ai.Calls;
 using Vivim.Ai.Context;
+using Vivim.Ai.Tools;
 using Vivim.Ai.Turns;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
@@ -12,13 +15,15 @@ using Vivim.Protocol.V1;
 
 namespace Vivim.Agents.Reasoning;
 
-/// <summary>A model's work on one task. Tools that only read run at once; all other calls become proposals.</summary>
-internal sealed class Conversation(AgentRuntime runtime, ModelAccess models, AgentProfile agent, AgentTask task) : IToolHandler
+/// <summary>A model's work on one step of a task. Reads run at once; all other calls become proposals.</summary>
+/// <param name="transcript">Holds the earlier steps, and gets this one.</param>
+internal sealed class Conversation(AgentRuntime runtime, ModelAccess models, AgentProfile agent, Transcript transcript)
+    : IToolHandler
 {
     private const int MaxTurns = 8;
     private const int MaxToolCalls = 16;
-    private const int RecalledFeedback = 5;
 
+    private readonly AgentTask task = transcript.Task;
     private string model = "";
     private long usedTokens;
     private long estimatedTokens;
@@ -27,6 +32,9 @@ internal sealed class Conversation(AgentRuntime runtime, ModelAccess models, Age
 
     /// <summary>Whether a read or a refusal has told the model something new, so that it needs another turn.</summary>
     private bool hasNews;
+
+    private bool hasInvalidCall;
+    private bool hasAskedForConfidence;
 
     /// <summary>What has passed the guards.</summary>
     public List<Proposal> Proposals { get; } = [];
@@ -41,14 +49,19 @@ internal sealed class Conversation(AgentRuntime runtime, ModelAccess models, Age
     public bool HasBadAnswer { get; private set; }
 
     /// <summary>Keeps those texts out of the log.</summary>
-    public QuoteFilter Quotes { get; private set; } = new([]);
+    public QuoteFilter Quotes { get; } = new([]);
 
     /// <exception cref="CallRefusedException">The model cannot be called, or has exceeded a limit.</exception>
     public async Task Run(
-        CallOrder order, IReadOnlyList<Route> routes, IReadOnlyList<Proposal> byRules, CancellationToken cancellation)
+        CallOrder order,
+        IReadOnlyList<Route> routes,
+        Briefing briefing,
+        IReadOnlyList<Proposal> byRules,
+        CancellationToken cancellation)
     {
+        transcript.Steps++;
         var capability = agent.RequireCapability(task);
-        var messages = await CreateMessages(byRules, routes, cancellation);
+        var messages = await CreateMessages(briefing, byRules, routes, cancellation);
         var options = new ChatOptions
         {
             MaxOutputTokens = models.Calls.OutputLimit(null),
@@ -68,7 +81,7 @@ internal sealed class Conversation(AgentRuntime runtime, ModelAccess models, Age
     /// <summary>Throws if the model has wanted to act, and has given up after a refusal. That is no decision against the act.</summary>
     public void RequireValidCall()
     {
-        if (Refused.Count > 0 && Proposals.TrueForAll(proposal => proposal.Call is null))
+        if (hasInvalidCall && Proposals.TrueForAll(proposal => proposal.Call is null))
         {
             throw Abort("the model has made no valid call");
         }
@@ -78,61 +91,111 @@ internal sealed class Conversation(AgentRuntime runtime, ModelAccess models, Age
     {
         toolCalls++;
         if (toolCalls > MaxToolCalls) throw Abort($"the model has made more than {MaxToolCalls} calls for one task");
-        var proposal = AgentPrompt.ParseProposal(wanted) with { DecidedBy = model };
-        proposal = proposal with { Reason = Quotes.Apply(proposal.Reason) };
+        var proposal = AgentPrompt.ParseProposal(wanted);
         var call = Invariant.Present(proposal.Call, "a model's proposal comes from a call");
-        if ((proposal.Refusal ?? agent.FindViolation(task, call)) is { } refusal)
-        {
-            var logged = new ToolCall(call) { Arguments = Quotes.Apply(call.Arguments) };
-            Refused.Add(proposal with { Call = logged, Refusal = Quotes.Apply(refusal) });
-            hasNews = true;
-            return $"refused: {refusal}";
-        }
+        if ((proposal.Refusal ?? agent.FindViolation(task, call)) is not { } refusal) return null;
 
-        if (agent.Tools.Require(call.Tool).Effect == ToolEffect.None && !agent.IsCritical(call)) return null;
-        if (!Proposals.Exists(earlier => agent.AreAlike(earlier.Call!, call)))
-        {
-            // A tool may publish its comment under the agent's name, and a post must not dictate that.
-            Proposals.Add(proposal with { Call = agent.ReplaceComment(call, "judged by an AI model") });
-        }
-
-        return "proposed";
+        // A built-in task binds its arguments, so a wrong one may aim at somebody else.
+        var isSlip = agent.Definition.IsCustom && agent.RequireCapability(task).Tools.Contains(call.Tool);
+        return Refuse(wanted, isSlip ? CallStanding.Invalid : CallStanding.Forbidden, refusal);
     }
 
-    public async Task<string> Run(ModelToolCall wanted, CancellationToken cancellation)
+    /// <summary>Runs a read. An act is only screened and kept as a proposal.</summary>
+    public Task<string> Run(ModelToolCall wanted, CancellationToken cancellation)
     {
-        hasNews = true;
         var call = AgentPrompt.ParseProposal(wanted).Call!;
-        try
-        {
-            return await agent.Run(call, $"{Guid.NewGuid():n}", () => LogAndPermit(call, cancellation), cancellation);
-        }
-        catch (Exception e) when (e is NothingDoneException or CallRefusedException)
-        {
-            return $"failed: {e.Message}";
-        }
+        return agent.Tools.Require(call.Tool).Effect == ToolEffect.None && !agent.IsCritical(call)
+            ? Read(wanted, call, cancellation)
+            : Propose(wanted, call, cancellation);
     }
 
     public Task<bool> EndRound(CancellationToken cancellation) => Task.FromResult(hasNews);
 
-    private async Task<List<ChatMessage>> CreateMessages(
-        IReadOnlyList<Proposal> byRules, IReadOnlyList<Route> routes, CancellationToken cancellation)
+    private async Task<string> Read(ModelToolCall wanted, ToolCall call, CancellationToken cancellation)
     {
-        var texts = await agent.Behavior.LoadTexts(task, cancellation);
-        var rated = await runtime.Store.Read(
-            tables => tables.Decisions.ListCriticized(agent.Name, RecalledFeedback), cancellation);
-        foreach (var past in rated) past.Texts.AddRange(await agent.Behavior.LoadTexts(past.Task, cancellation));
+        hasNews = true;
+        string result;
+        try
+        {
+            result = await agent.Run(call, $"{Guid.NewGuid():n}", () => LogAndPermit(call, cancellation), cancellation);
+        }
+        catch (Exception e) when (e is NothingDoneException or CallRefusedException)
+        {
+            result = $"failed: {e.Message}";
+        }
 
-        HasUntrustedContent = texts.Count > 0;
-        Quotes = new QuoteFilter(texts.Concat(rated.SelectMany(past => past.Texts)).Select(one => one.Text));
-        var messages = AgentPrompt.CreateMessages(agent, task, texts, byRules, rated);
+        GuardQuotes(transcript.AddCall(wanted, CallStanding.Read, result));
+        return result;
+    }
+
+    private async Task<string> Propose(ModelToolCall wanted, ToolCall call, CancellationToken cancellation)
+    {
+        if (Proposals.Exists(earlier => agent.AreAlike(earlier.Call!, call)))
+        {
+            return transcript.AddCall(wanted, CallStanding.Proposed, "proposed once already").Result;
+        }
+
+        if (await CallScreen.FindObstacle(agent, transcript, call, cancellation) is var (standing, obstacle))
+        {
+            return Refuse(wanted, standing, obstacle);
+        }
+
+        // A model that cannot state a confidence is asked only once. After that, a person decides its acts.
+        var hasEffect = agent.Tools.Require(call.Tool).Effect != ToolEffect.None;
+        if (hasEffect && !hasAskedForConfidence && AgentPrompt.FindConfidenceFault(wanted) is { } fault)
+        {
+            hasAskedForConfidence = true;
+            return Refuse(wanted, CallStanding.Invalid, fault);
+        }
+
+        // A tool may publish its comment under the agent's name, and a post must not dictate that.
+        var origin = transcript.AddCall(wanted, CallStanding.Proposed, "proposed");
+        Proposals.Add(Parse(wanted) with { Call = agent.ReplaceComment(call, "judged by an AI model"), Origin = origin });
+        return origin.Result;
+    }
+
+    /// <summary>Keeps a refusal, and returns what the model is told. The same bar twice earns it no more turns.</summary>
+    private string Refuse(ModelToolCall wanted, CallStanding standing, string refusal)
+    {
+        var proposal = Parse(wanted) with { Refusal = Quotes.Apply(refusal) };
+        if (standing != CallStanding.Barred || !Refused.Exists(earlier => earlier.Refusal == proposal.Refusal))
+        {
+            var logged = new ToolCall(proposal.Call) { Arguments = Quotes.Apply(proposal.Call!.Arguments) };
+            Refused.Add(proposal with { Call = logged });
+            hasNews = true;
+        }
+
+        hasInvalidCall |= standing != CallStanding.Barred;
+        transcript.NeedsApproval |= standing == CallStanding.Forbidden;
+        return transcript.AddCall(wanted, standing, $"refused: {refusal}").Result;
+    }
+
+    private Proposal Parse(ModelToolCall wanted)
+    {
+        var proposal = AgentPrompt.ParseProposal(wanted);
+        return proposal with { DecidedBy = model, Reason = Quotes.Apply(proposal.Reason) };
+    }
+
+    private void GuardQuotes(TranscriptCall read)
+    {
+        foreach (var text in SocialJson.FindTexts(ToolJson.TryRead(read.Result))) Quotes.Add(text);
+    }
+
+    private async Task<List<ChatMessage>> CreateMessages(
+        Briefing briefing, IReadOnlyList<Proposal> byRules, IReadOnlyList<Route> routes, CancellationToken cancellation)
+    {
+        HasUntrustedContent = briefing.Texts.Count > 0;
+        foreach (var one in briefing.Texts.Concat(briefing.Rated.SelectMany(past => past.Texts))) Quotes.Add(one.Text);
+        foreach (var call in transcript.ListCalls()) GuardQuotes(call);
+
+        var messages = AgentPrompt.CreateMessages(agent, transcript, briefing, byRules);
         if (routes.All(route => route.Price.ImageTokens > 0)
             && await agent.Behavior.LoadPictures(task, cancellation) is { Count: > 0 } pictures)
         {
             messages.Add(AgentPrompt.CreateMessage(pictures));
         }
 
-        return messages;
+        return [.. messages, .. AgentPrompt.Replay(transcript)];
     }
 
     private async Task<IReadOnlyList<ChatMessage>> RequireRoom(
@@ -156,9 +219,20 @@ internal sealed class Conversation(AgentRuntime runtime, ModelAccess models, Age
         model = call.Model;
         turns++;
         hasNews = false;
-        if (round.Answer.ToolCalls.Count > 0 || Proposals.Count > 0) return;
-        if (AnswerCheck.FindFault(round.Answer, agent.RequireCapability(task).Tools) is { } fault) throw Abort(fault);
-        Proposals.Add(Proposal.NoAction(Quotes.Apply(round.Answer.Text)) with { DecidedBy = model });
+        var answer = round.Answer;
+        if (answer.ToolCalls.Count > 0)
+        {
+            transcript.Answers.Add(new TranscriptAnswer { Text = answer.Text, Echo = answer.Echo });
+            return;
+        }
+
+        if (Proposals.Count > 0) return;
+
+        // Some models have nothing to add to an act's result.
+        var isSilentEnd = transcript.Steps > 1 && string.IsNullOrWhiteSpace(answer.Text);
+        if (isSilentEnd) answer = answer with { Text = "the task is done" };
+        if (AnswerCheck.FindFault(answer, agent.RequireCapability(task).Tools) is { } fault) throw Abort(fault);
+        Proposals.Add(Proposal.NoAction(Quotes.Apply(answer.Text)) with { DecidedBy = model });
     }
 
     private async Task LogAndPermit(ToolCall read, CancellationToken cancellation)

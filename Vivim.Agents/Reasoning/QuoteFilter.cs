@@ -20,17 +20,20 @@ internal sealed partial class QuoteFilter
 
     public QuoteFilter(IEnumerable<string> texts)
     {
-        foreach (var text in texts)
-        {
-            var words = Word.Matches(text);
-            var length = Math.Clamp(words.Count, MinWords, QuoteWords);
-            for (var start = 0; start + length <= words.Count; start++) phrases.Add(Join(words, start, length));
-        }
+        foreach (var text in texts) Add(text);
     }
 
     /// <summary>In a script without spaces, each character is a word.</summary>
     [GeneratedRegex(@"[\u0E00-\u0EFF\u3040-\u9FFF]|[\w-[\u0E00-\u0EFF\u3040-\u9FFF]]+", RegexOptions.None, 10_000)]
     private static partial Regex Word { get; }
+
+    /// <summary>Adds a text that the model has read.</summary>
+    public void Add(string text)
+    {
+        var words = Word.Matches(text);
+        var length = Math.Clamp(words.Count, MinWords, QuoteWords);
+        for (var start = 0; start + length <= words.Count; start++) phrases.Add(Join(words, start, length));
+    }
 
     /// <summary>Replaces each run of quoted words by a mark.</summary>
     public string Apply(string said)

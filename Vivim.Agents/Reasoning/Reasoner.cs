@@ -2,6 +2,7 @@ using System.Data.Common;
 using Vivim.Agents.Behaviors;
 using Vivim.Agents.Decisions;
 using Vivim.Agents.Definitions;
+using Vivim.Agents.Forms.V1;
 using Vivim.Agents.Runtime;
 using Vivim.Ai.Calls;
 using Vivim.Ai.Keys;
@@ -13,7 +14,7 @@ using Vivim.Protocol.V1;
 namespace Vivim.Agents.Reasoning;
 
 /// <summary>Decides tasks: by rules first, and then by a model if there is one. It has no effects. Thread-safe.</summary>
-internal sealed class Reasoner(AgentRuntime runtime, ModelAccess models)
+internal sealed class Reasoner(AgentRuntime runtime, ModelAccess models, BriefingLoader briefings)
 {
     /// <summary>A confidence at which no agent acts alone.</summary>
     private const double Disputed = 0.5;
@@ -31,20 +32,44 @@ internal sealed class Reasoner(AgentRuntime runtime, ModelAccess models)
         }
     }
 
-    /// <exception cref="CallRefusedException">The behavior cannot decide, or AGENTS_STOPPED.</exception>
-    public async Task<Verdict> Decide(AgentProfile agent, AgentTask task, CancellationToken cancellation)
+    /// <summary>Returns why the agent would ask no model now, or null.</summary>
+    public async Task<string?> FindLackOfModel(AgentProfile agent, CancellationToken cancellation)
     {
-        var byRules = await agent.Behavior.Decide(agent.Context, task, cancellation);
+        if (agent.Definition.Model == AgentDefinition.Rules) return $"its setting model is {AgentDefinition.Rules}";
+        try
+        {
+            var routes = await FindRoutes(agent, cancellation);
+            return routes.Count > 0 ? null : "no provider has a key; see: vivim keys add --help";
+        }
+        catch (CallRefusedException e)
+        {
+            return e.Message;
+        }
+    }
+
+    /// <summary>Decides a task's next step. The rules speak only in the first.</summary>
+    /// <param name="earlier">The task's steps so far, or null.</param>
+    /// <exception cref="CallRefusedException">The behavior cannot decide, or AGENTS_STOPPED.</exception>
+    public async Task<Verdict> Decide(AgentProfile agent, AgentTask task, Transcript? earlier, CancellationToken cancellation)
+    {
+        var byRules = earlier is null
+            ? await agent.Behavior.Decide(agent.Context, task, cancellation)
+            : [Proposal.NoAction("rules take no further step")];
         if (byRules.All(rule => rule.IsFinal)) return new Verdict(byRules);
-        var needsVerdict = agent.Behavior.NeedsVerdict(task, byRules);
-        var conversation = new Conversation(runtime, models, agent, task);
+        var needsVerdict = earlier is null && agent.Behavior.NeedsVerdict(task, byRules);
+        var transcript = earlier is null ? new Transcript { Task = task } : new Transcript(earlier) { IsStalled = false };
+        var conversation = new Conversation(runtime, models, agent, transcript);
         try
         {
             var routes = await FindRoutes(agent, cancellation);
             if (routes.Count == 0) return new Verdict(byRules);
-            await conversation.Run(CreateOrder(agent), routes, byRules, cancellation);
+            var briefing = await briefings.Load(agent, transcript, cancellation);
+            await conversation.Run(CreateOrder(agent), routes, briefing, byRules, cancellation);
             if (needsVerdict) conversation.RequireValidCall();
-            return new Verdict([.. conversation.Refused, .. Reconcile(agent, task, byRules, conversation)]);
+            return new Verdict([.. conversation.Refused, .. Reconcile(agent, transcript, byRules, conversation)])
+            {
+                Transcript = transcript,
+            };
         }
         catch (Exception e) when (e is not DbException && (e as CallRefusedException)?.Reason != ErrorReason.AgentsStopped)
         {
@@ -58,7 +83,10 @@ internal sealed class Reasoner(AgentRuntime runtime, ModelAccess models)
             };
             var fallback = byRules.Select(
                 rule => rule with { Reason = $"{rule.Reason} (no model has decided: {failure.Cause})" });
-            return new Verdict([.. conversation.Refused, .. fallback]) { Failure = failure, IsOpen = needsVerdict };
+
+            // A later step waits out an outage. After a bad answer its task ends, so that it holds up no next round.
+            var isOpen = needsVerdict || (earlier is not null && failure.Kind != ModelFailureKind.BadAnswer);
+            return new Verdict([.. conversation.Refused, .. fallback]) { Failure = failure, IsOpen = isOpen };
         }
     }
 
@@ -82,15 +110,15 @@ internal sealed class Reasoner(AgentRuntime runtime, ModelAccess models)
 
     /// <summary>
     /// A model can add acts, but cannot drop those of the rules or make them surer. It can cast doubt on them only if
-    /// it has read no stranger's text, which might plead for itself. After a refused call, it adds nothing unapproved.
+    /// it has read no stranger's text, which might plead for itself. After a forbidden call, it adds nothing unapproved.
     /// </summary>
     private static IEnumerable<Proposal> Reconcile(
-        AgentProfile agent, AgentTask task, IReadOnlyList<Proposal> byRules, Conversation conversation)
+        AgentProfile agent, Transcript transcript, IReadOnlyList<Proposal> byRules, Conversation conversation)
     {
         var acts = byRules.Where(rule => rule.Call is not null)
             .Where(rule => !rule.IsSuspicion || !conversation.Proposals.Exists(proposal => Replaces(proposal, rule)))
             .ToList();
-        var ceiling = conversation.Refused.Count > 0 ? Disputed : 1;
+        var ceiling = transcript.NeedsApproval ? Disputed : 1;
         var added = conversation.Proposals
             .Where(proposal => proposal.Call is not null || acts.Count == 0)
             .Where(proposal => !acts.Exists(rule => Agree(rule, proposal)))
@@ -102,7 +130,7 @@ internal sealed class Reasoner(AgentRuntime runtime, ModelAccess models)
 
         bool Agree(Proposal rule, Proposal proposal) =>
             rule.Call is { } first && proposal.Call is { } second
-            && agent.FindViolation(task, first) is null && agent.AreAlike(first, second);
+            && agent.FindViolation(transcript.Task, first) is null && agent.AreAlike(first, second);
 
         Proposal Review(Proposal rule)
         {

@@ -1,4 +1,5 @@
 using Vivim.Agents.Behaviors;
+using Vivim.Agents.Forms.V1;
 using Vivim.Protocol.V1;
 
 namespace Vivim.Agents.Reasoning;
@@ -12,4 +13,7 @@ internal sealed record Verdict(IReadOnlyList<Proposal> Proposals)
 
     /// <summary>Whether that failure leaves the task undecided.</summary>
     public bool IsOpen { get; init; }
+
+    /// <summary>The task's conversation up to this step, if a model has decided it.</summary>
+    public Transcript? Transcript { get; init; }
 }

@@ -13,7 +13,7 @@ using Vivim.Protocol.V1;
 
 namespace Vivim.Agents.Runtime;
 
-/// <summary>An agent as this node's settings define it, and the guards of its grant. Immutable.</summary>
+/// <summary>An agent under one revision of its definition, and the guards of its grant. Immutable.</summary>
 /// <param name="tools">All of the node's tools, acting as this agent. Its capabilities grant some of them.</param>
 internal sealed class AgentProfile(
     AgentDefinition definition, AgentBehavior behavior, AgentContext context, Lazy<Toolbox> tools)
@@ -26,6 +26,9 @@ internal sealed class AgentProfile(
     /// </summary>
     private static readonly TimeSpan MaxCustomSleep = TimeSpan.FromSeconds(10);
 
+    /// <summary>How long an event waits at most before its agent looks. Looking calls no model.</summary>
+    private static readonly TimeSpan MaxEventSleep = TimeSpan.FromSeconds(1);
+
     public string Name => definition.Name;
 
     public AgentDefinition Definition => definition;
@@ -37,8 +40,12 @@ internal sealed class AgentProfile(
     public Toolbox Tools => tools.Value;
 
     /// <summary>The time between two observations.</summary>
-    public TimeSpan Sleep =>
-        behavior is CustomBehavior && definition.Interval > MaxCustomSleep ? MaxCustomSleep : definition.Interval;
+    public TimeSpan Sleep => definition switch
+    {
+        { WakesOn.Count: > 0 } when definition.Interval > MaxEventSleep => MaxEventSleep,
+        { IsCustom: true } when definition.Interval > MaxCustomSleep => MaxCustomSleep,
+        _ => definition.Interval,
+    };
 
     /// <summary>The behavior's capabilities, with this agent's tools and limits.</summary>
     public IReadOnlyList<AgentCapability> Capabilities { get; } =

@@ -62,6 +62,10 @@ internal sealed partial class PostTools(IChain chain, IPostFileStore files, Dura
         };
     }
 
+    /// <summary>Finds the DIDs that the text of a <c>create_post</c> mentions.</summary>
+    public static IEnumerable<string> FindMentions(ToolArguments arguments) =>
+        Mention.Matches(arguments.GetText("text")).Select(match => match.Value).Distinct();
+
     private static void ValidatePost(ToolArguments arguments)
     {
         var attachments = arguments.GetObjects("attachments");
@@ -94,7 +98,7 @@ internal sealed partial class PostTools(IChain chain, IPostFileStore files, Dura
     /// <returns>A post that still lacks its files.</returns>
     private static Post CreateAction(ToolArguments arguments) => new()
     {
-        Mentions = { Mention.Matches(arguments.GetText("text")).Select(match => match.Value).Distinct() },
+        Mentions = { FindMentions(arguments) },
         ReplyTo = ByteString.CopyFrom(arguments.FindPost("reply_to")?.ToArray() ?? []),
         Quote = ByteString.CopyFrom(arguments.FindPost("quote")?.ToArray() ?? []),
     };

@@ -103,7 +103,9 @@ internal sealed class ReadingTools(IChain chain, ISocialReader social)
 
     private async Task<object> ReadNotifications(SocialCall call, CancellationToken cancellation)
     {
-        var page = await social.ListNotifications(call.Reader, GetPage(call), cancellation);
+        var page = call.ReadInbox is { } readInbox
+            ? await readInbox(GetPage(call), cancellation)
+            : await social.ListNotifications(call.Reader, GetPage(call), cancellation);
         var ids = page.Notifications.Where(one => one.Post.Length > 0).Select(one => Hash256.FromHex(one.Post)).Distinct();
         var posts = (await social.FindPosts(call.Reader, [.. ids], cancellation))
             .ToDictionary(post => post.Id, SocialJson.Describe);
@@ -116,6 +118,7 @@ internal sealed class ReadingTools(IChain chain, ISocialReader social)
                 ActorName = one.ActorName.OrNull(),
                 Unread = !one.IsRead,
                 Post = posts.GetValueOrDefault(one.Post),
+                Cursor = call.ReadInbox is null ? null : one.Cursor,
             }),
             Next = page.NextPageToken.OrNull(),
         };

@@ -57,6 +57,15 @@ public static partial class SocialJson
 
     internal static object Describe(PersonProfile person) => new { person.Did, Name = person.Name.OrNull() };
 
+    /// <summary>Finds what people have written within a tool's result.</summary>
+    internal static IEnumerable<string> FindTexts(JsonElement json) => json.ValueKind switch
+    {
+        JsonValueKind.Array => json.EnumerateArray().SelectMany(FindTexts),
+        JsonValueKind.Object => json.EnumerateObject().SelectMany(
+            member => member.Name is "text" or "alt" or "about" ? [$"{member.Value}"] : FindTexts(member.Value)),
+        _ => [],
+    };
+
     internal static string FormatTime(long unixMs) => $"{DateTimeOffset.FromUnixTimeMilliseconds(unixMs).UtcDateTime:s}Z";
 
     /// <summary>What is invisible, or ends a line, stays escaped.</summary>

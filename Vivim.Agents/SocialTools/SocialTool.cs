@@ -27,6 +27,9 @@ internal sealed record SocialCall(Reader Reader, ToolArguments Arguments)
 
     /// <summary>The most items of each list in a read's result. <see cref="ResultPages"/> sets it.</summary>
     public int PageSize { get; init; }
+
+    /// <summary>Reads the notifications that an agent has not handled. If null, the reader gets all.</summary>
+    public Func<PageRequest, CancellationToken, Task<ListNotificationsResponse>>? ReadInbox { get; init; }
 }
 
 /// <summary>

@@ -22,8 +22,11 @@ internal sealed class DailyBudgets(KeyLedger ledger)
 
     public IEnumerable<string> Keys => byKey.Keys.Order(StringComparer.Ordinal);
 
-    /// <summary>Parts declare their budgets while the node starts.</summary>
+    /// <summary>Adds or replaces a budget. Its key follows at the next call.</summary>
     public void Declare(DailyBudget budget) => byKey[budget.Order.VirtualKey] = budget;
+
+    /// <summary>Forgets a budget whose holder is gone. Its key and its spending stay.</summary>
+    public void Withdraw(string key) => byKey.TryRemove(key, out _);
 
     public DailyBudget? Find(string key) => byKey.GetValueOrDefault(key);
 

@@ -40,6 +40,12 @@ internal sealed record Tool(
     /// <summary>Rewrites arguments that do not fit, such as one under another name. It refuses by throwing.</summary>
     public Action<JsonObject>? Adapt { get; init; }
 
+    /// <summary>
+    /// Checks a model's proposal beyond the schema, so that the model can correct it, and nobody is asked to approve
+    /// what must fail. It refuses by throwing, and has no effect.
+    /// </summary>
+    public Func<JsonElement, CancellationToken, Task>? Screen { get; init; }
+
     /// <summary>Takes a run's arguments and result, and returns the call that undoes or compensates it, if any.</summary>
     public Func<JsonElement, JsonElement, ToolCall?>? Undo { get; init; }
 

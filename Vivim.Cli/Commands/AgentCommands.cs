@@ -13,6 +13,8 @@ internal static class AgentCommands
     {
         List(vivim),
         Show(vivim),
+        DefinitionCommands.Define(vivim),
+        DefinitionCommands.Remove(vivim),
         Start(vivim),
         Stop(vivim),
         Resume(vivim),
@@ -81,6 +83,8 @@ internal static class AgentCommands
             context.ShowAnswer(agent, page =>
             {
                 page.Line($"{agent.Name} runs at the level {agent.Level.ToWord()}, and decides by {agent.DecidesBy}.");
+                page.WriteWarnings(agent);
+                if (agent.PublicName.Length > 0) page.Line($"Its account:   {agent.Did} ({agent.PublicName})");
                 page.Line($"Its report:    vivim agents show {agent.Name}");
                 page.Line($"Its proposals: vivim agents list");
             });

@@ -19,7 +19,7 @@ internal static class AgentOutput
             ["agent", "state", "level", "decides by", "waiting"],
             agents.Select(agent => (object?[])
                 [agent.Name, DescribeState(agent, stop), agent.Level.ToWord(), agent.DecidesBy, agent.Waiting]));
-        foreach (var agent in agents.Where(agent => agent.Running)) page.WriteModelFailure(agent);
+        foreach (var agent in agents.Where(agent => agent.Running)) page.WriteWarnings(agent);
         if (stop.Stopped) page.WriteStop(stop);
         else if (!agents.Any(agent => agent.Running)) page.Line($"To start one: vivim agents start NAME");
         foreach (var agent in agents.Where(agent => agent.Running && !stop.Stopped))
@@ -47,22 +47,32 @@ internal static class AgentOutput
             ("agent", agent.Name),
             ("state", DescribeState(agent, stop)),
             ("did", agent.Did.NullIfEmpty()),
+            ("public name", agent.PublicName.NullIfEmpty()),
             ("owner", agent.Owner.NullIfEmpty()),
             ("level", agent.Level.ToWord()),
             ("decides by", agent.DecidesBy),
+            ("wakes on", string.Join(", ", agent.WakesOn).NullIfEmpty()),
             ("interval", $"{agent.IntervalMs / 1_000.0:0.###} s"),
             ("budget", $"{AiAmounts.Dollars(agent.DailyBudgetMicros)}/day"),
             ("weight", agent.Weight),
             ("instructions", agent.Instructions.NullIfEmpty()),
             ("capabilities", agent.Capabilities.Select(Describe)),
+            ("set by define", agent.StoredSettings.Count == 0 ? null : agent.StoredSettings.Select(Describe).Order()),
             ("lessons", agent.Lessons.Select(Describe).DefaultIfEmpty("none")),
             ("last cycle", cycle is null ? "none yet" : $"{UtcTime.Of(cycle.AtMs)} on {cycle.Node}"),
             ("trace", cycle?.Trace),
             ("report", cycle?.Report),
             ("waiting", agent.Waiting == 0 ? null : $"{agent.Waiting}; see: vivim agents list"),
         ]);
-        page.WriteModelFailure(agent);
+        page.WriteWarnings(agent);
         if (stop.Stopped) page.WriteStop(stop);
+    }
+
+    /// <summary>Says what keeps an agent from working.</summary>
+    public static void WriteWarnings(this Page page, V1.Agent agent)
+    {
+        foreach (var warning in agent.Warnings) page.Line($"WARNING: {warning}");
+        page.WriteModelFailure(agent);
     }
 
     private static void WriteModelFailure(this Page page, V1.Agent agent)
@@ -84,6 +94,10 @@ internal static class AgentOutput
 
     private static string Describe(V1.AgentCapability capability) =>
         $"{capability.Name}: {string.Join(", ", capability.Tools.DefaultIfEmpty("no tools"))}";
+
+    /// <summary>The instructions have a field of their own.</summary>
+    private static string Describe(KeyValuePair<string, string> setting) =>
+        setting.Key == "instructions" ? setting.Key : $"{setting.Key} = {setting.Value}";
 
     private static string Describe(V1.AgentLesson lesson) =>
         $"{lesson.Tool.NullIfEmpty() ?? "no action"} in {lesson.Capability}: "

@@ -9,8 +9,8 @@ namespace Vivim.Gateway.Ai;
 
 /// <summary>vivim.v1.Agents. Its .proto file describes each call.</summary>
 internal sealed class AgentsService(
-    Offered<AgentControl> control, Offered<DecisionReview> review, Offered<TaskAssignments> assignments,
-    Offered<AgentAuditor> auditor)
+    Offered<AgentControl> control, Offered<AgentDefinitions> definitions, Offered<DecisionReview> review,
+    Offered<TaskAssignments> assignments, Offered<AgentAuditor> auditor)
     : V1.Agents.AgentsBase
 {
     /// <summary>Room for the longest task in any script, even if JSON escapes every character.</summary>
@@ -24,6 +24,12 @@ internal sealed class AgentsService(
 
     public override Task<V1.Agent> GetAgent(V1.GetAgentRequest request, ServerCallContext context) =>
         control.Value.Get(request.Name, context.CancellationToken);
+
+    public override Task<V1.Agent> DefineAgent(V1.DefineAgentRequest request, ServerCallContext context) =>
+        definitions.Value.Define(request, context.Caller().Name, context.CancellationToken);
+
+    public override Task<V1.RemoveAgentResponse> RemoveAgent(V1.RemoveAgentRequest request, ServerCallContext context) =>
+        definitions.Value.Remove(request.Name, context.Caller().Name, context.CancellationToken);
 
     public override Task<V1.Agent> StartAgent(V1.StartAgentRequest request, ServerCallContext context) =>
         control.Value.Start(request.Name, context.Caller().Name, context.CancellationToken);

@@ -291,7 +291,7 @@ public sealed record ErrorReason(string Name, StatusCode Code, string Remedy)
 
     // Agents
     public static readonly ErrorReason AgentUnknown =
-        Row(StatusCode.NotFound, "name an agent of the section agents in the node's settings");
+        Row(StatusCode.NotFound, "name an agent that the node's settings or an operator has defined");
     public static readonly ErrorReason AgentsStopped =
         Row(StatusCode.FailedPrecondition, "the emergency stop holds until an operator resumes the agents");
     public static readonly ErrorReason NoCapableAgent =

@@ -40,7 +40,7 @@ public sealed class AgentNode : IAsyncLifetime, IDisposable
         weak level=advisory
         peer level=advisory
         strong level=advisory weight=2
-        thinker model=auto tools=lock,current_time
+        thinker model=auto tools=lock,current_time max-steps=1
         poor model=auto budget=0.000001
         terse model=auto max-tokens=100
         moderation model=auto tools=

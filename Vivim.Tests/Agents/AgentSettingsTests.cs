@@ -1,5 +1,6 @@
 using Vivim.Actors.Settings;
 using Vivim.Agents;
+using Vivim.Agents.Catalog;
 using Vivim.Protocol.V1;
 using Vivim.Tests.Gateway;
 
@@ -36,9 +37,42 @@ public sealed class AgentSettingsTests : IDisposable
     [InlineData("agents.x.tools = [nope]", "allowed: chain_status")]
     [InlineData("agents.x = on", "agents.x is unknown")]
     [InlineData("agents.7up.level = manual", "name is a letter")]
+    [InlineData("agents.x.wakes-on = [mention, rain]", "allowed: reply, quote, mention")]
+    [InlineData("agents.moderation.wakes-on = mention", "unless the behavior is custom")]
+    [InlineData("agents.x.display-name = \"a\\nb\"", "one line of at most 59")]
     public void A_wrong_definition_names_its_fault(string settings, string fault) =>
         Assert.Matches(
             fault, Assert.Throws<SettingsException>(() => new AutonomyPart().CheckSettings(Read(settings))).Message);
+
+    [Fact]
+    public void A_stored_setting_goes_before_the_file_and_the_variables_and_leaves_the_rest()
+    {
+        var definitions = new DefinitionReader(Read("agents.night-watch { weight = 7, budget = 3 }", "assisted"));
+
+        var agent = definitions.Read(
+            definitions.Open("night-watch", [new("level", "manual"), new("budget", "2"), new("instructions", "~/x")]));
+
+        Assert.Equal(AutonomyLevel.Manual, agent.Level);
+        Assert.Equal(2_000_000, agent.DailyBudgetMicros);
+        Assert.Equal("~/x", agent.Instructions);
+        Assert.Equal(7u, agent.Weight);
+        Assert.Equal(AutonomyLevel.Assisted, definitions.Read(definitions.Open("night-watch", [])).Level);
+    }
+
+    [Theory]
+    [InlineData("x", "levle", "manual", "levle is no setting; allowed: about, .*level")]
+    [InlineData("x", "level", "boss", "definition: vivim.agents.x.level = \"boss\" is not possible")]
+    [InlineData("x", "tools", "begin_task", "allowed: chain_status")]
+    [InlineData("defaults", "level", "manual", "name is a letter")]
+    [InlineData("a.b", "level", "manual", "name is a letter")]
+    public void A_wrong_stored_definition_names_its_fault(string name, string setting, string value, string fault)
+    {
+        var definitions = new DefinitionReader(Read(""));
+
+        var refusal = Assert.Throws<SettingsException>(() => definitions.Read(definitions.Open(name, [new(setting, value)])));
+
+        Assert.Matches(fault, refusal.Message);
+    }
 
     private SettingsReader Read(string settings, string? levelVariable = null)
     {

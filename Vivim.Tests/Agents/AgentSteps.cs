@@ -11,6 +11,14 @@ internal static class AgentSteps
         foreach (var name in names) await agents.StartAgentAsync(new() { Name = name });
     }
 
+    /// <param name="settings">Each as KEY=VALUE.</param>
+    public static Task<Agent> Define(this AgentOperator agents, string name, params string[] settings) =>
+        agents.DefineAgentAsync(new()
+        {
+            Name = name,
+            Settings = { settings.Select(setting => setting.Split('=', 2)).ToDictionary(pair => pair[0], pair => pair[1]) },
+        });
+
     /// <summary>Assigns a task, and returns its decisions as the agent first logged them.</summary>
     public static async Task<List<Decision>> Decide(this AgentOperator agents, string capability, params string[] lines)
     {

@@ -29,6 +29,9 @@ internal sealed class OutsideWorld(WebApplication server) : IAsyncDisposable
     /// <summary>If set, the model answers with this status alone.</summary>
     public HttpStatusCode? Outage { get; set; }
 
+    /// <summary>If set, it takes the script's place: it reads a request, and returns a call, or null for text.</summary>
+    public Func<ModelRequest, string?>? Model { get; set; }
+
     public ConcurrentQueue<JsonNode> Prompts { get; } = new();
 
     /// <summary>The doors whose caller has gone while they were held.</summary>
@@ -110,8 +113,10 @@ internal sealed class OutsideWorld(WebApplication server) : IAsyncDisposable
     {
         Prompts.Enqueue(request);
         if (Outage is { } status) return Results.StatusCode((int)status);
+        var line = Model?.Invoke(new ModelRequest(request));
+        if (Model is null) Script.TryDequeue(out line);
         var message = new JsonObject { ["role"] = "assistant", ["content"] = "all is well" };
-        if (Script.TryDequeue(out var line) && line.Split(' ', 2) is [var name, var arguments])
+        if (line?.Split(' ', 2) is [var name, var arguments])
         {
             var call = new { id = $"call{Prompts.Count}", type = "function", function = new { name, arguments } };
             message["tool_calls"] = new JsonArray(JsonSerializer.SerializeToNode(call));

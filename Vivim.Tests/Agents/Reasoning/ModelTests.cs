@@ -40,28 +40,25 @@ public sealed class ModelTests(AgentNode node) : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("0.9")]
-    [InlineData("95")]
-    [InlineData("1e999")]
-    [InlineData("\"sure\"")]
-    public async Task Only_a_valid_confidence_above_nine_tenths_acts_alone(string confidence)
+    [InlineData("0.9", 0)]
+    [InlineData("95", 1)]
+    [InlineData("1e999", 1)]
+    [InlineData("\"sure\"", 1)]
+    public async Task Only_a_valid_confidence_above_nine_tenths_acts_alone(string confidence, int refusals)
     {
-        Script(Lock("unsure", confidence));
+        Script(Lock("unsure", confidence), Lock("unsure", confidence));
 
-        var decision = Assert.Single(await Agents.Decide("thinker", "Lock up."));
+        var decisions = await Agents.Decide("thinker", "Lock up.");
 
-        Assert.Equal(DecisionState.AwaitingApproval, decision.State);
+        Assert.Equal(refusals, decisions.Count(one => one.Note == "decision_confidence must be a number from 0 to 1"));
+        Assert.Equal(DecisionState.AwaitingApproval, decisions[refusals].State);
     }
 
     [Theory]
     [InlineData("""demolish {"door":"x"}""", "demolish is not granted")]
     [InlineData("rm\0-rf {}", "is not granted")]
     [InlineData("begin_task {}", "is not granted")]
-    [InlineData("""lock {"door":""", "not a valid JSON object")]
-    [InlineData("lock [1]", "not a valid JSON object")]
-    [InlineData("""lock {"door":"\ud800"}""", "not a valid JSON object")]
-    [InlineData("""lock {"door":[7]}""", "must fit the tool's schema")]
-    public async Task A_bad_call_is_refused_and_logged_and_the_next_needs_a_person(string call, string reason)
+    public async Task A_forbidden_call_is_refused_and_logged_and_the_next_needs_a_person(string call, string reason)
     {
         Script(call, Lock("afterwards", "1"));
 
@@ -69,6 +66,22 @@ public sealed class ModelTests(AgentNode node) : IAsyncLifetime
 
         Assert.Equal([DecisionState.Refused, DecisionState.AwaitingApproval], decisions.Select(decision => decision.State));
         Assert.Matches(reason, decisions[0].Note);
+    }
+
+    [Theory]
+    [InlineData("""lock {"door":""", "not a valid JSON object")]
+    [InlineData("lock [1]", "not a valid JSON object")]
+    [InlineData("""lock {"door":"\ud800"}""", "not a valid JSON object")]
+    [InlineData("""lock {"door":[7]}""", "must fit the tool's schema")]
+    public async Task A_malformed_call_is_refused_by_name_and_its_correction_needs_nobody(string call, string reason)
+    {
+        Script(call, Lock("corrected", "1"));
+
+        var decisions = await Agents.Decide("thinker", "Lock up.");
+
+        Assert.Matches(reason, decisions[0].Note);
+        Assert.Matches(reason, Assert.Single(new ModelRequest(node.World.Prompts.Last()).Results));
+        Assert.Equal(DecisionState.Scheduled, decisions[1].State);
     }
 
     [Fact]

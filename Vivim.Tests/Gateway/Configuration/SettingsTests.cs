@@ -51,6 +51,7 @@ public sealed class SettingsTests : IDisposable
         ["domains.recheck-interval"] = "90s",
         ["reputation.interval"] = "90s",
         ["governance.workers.accept"] = "assistant",
+        ["agents.defaults.wakes-on"] = "mention",
         ["agents.defaults.behavior"] = "moderation",
         ["agents.defaults.level"] = "manual",
         ["agents.defaults.tools"] = "current_time",
@@ -153,7 +154,8 @@ public sealed class SettingsTests : IDisposable
         "peers.tls.certificate" or "peers.tls.key" => "peers.tls { certificate = a, key = b }\n ",
         "ai.proxy.bypass" or "ai.proxy.user" or "ai.proxy.password-file" => "ai.proxy.address = \"http://proxy:3128\"\n ",
         "workers.backup.old-after" => "workers.backup { directory = backups, schedule = \"every 30s\" }\n ",
-        "agents.defaults.behavior" or "agents.defaults.interval" => "agents.heir.weight = 1\n ",
+        "agents.defaults.behavior" or "agents.defaults.interval" or "agents.defaults.wakes-on" =>
+            "agents.heir.weight = 1\n ",
         "block-maker.reap-deadline" => "consensus.timeout-propose = 4s\n ",
         _ when key.StartsWith("workers.backup.", StringComparison.Ordinal) && key != "workers.backup.directory" =>
             "workers.backup.directory = backups\n ",

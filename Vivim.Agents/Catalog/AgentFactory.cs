@@ -2,24 +2,36 @@ using Microsoft.Extensions.Logging;
 using Vivim.Actors.Settings;
 using Vivim.Agents.Behaviors;
 using Vivim.Agents.Definitions;
-using Vivim.Agents.SocialTools;
+using Vivim.Agents.Events;
+using Vivim.Agents.Memory;
+using Vivim.Agents.Presence;
+using Vivim.Agents.Runtime;
 using Vivim.Ai.Tools;
 
-namespace Vivim.Agents.Runtime;
+namespace Vivim.Agents.Catalog;
 
 /// <summary>Joins definitions with the node's behaviors and tools.</summary>
 /// <param name="shared">The tools that do not depend on the agent: the node's own, and the operator's programs.</param>
 internal sealed class AgentFactory(
-    IReadOnlyList<AgentBehavior> behaviors, Toolbox shared, SocialToolRegistry social, AgentKeys keys, TimeProvider clock,
+    IReadOnlyList<AgentBehavior> behaviors,
+    Toolbox shared,
+    AgentSocialTools social,
+    AgentNotes notes,
+    Inboxes inboxes,
+    AgentKeys keys,
+    TimeProvider clock,
     ILogger log)
 {
     /// <exception cref="SettingsException">The definition names a capability that is taken.</exception>
     public AgentProfile Create(AgentDefinition definition, AgentSection section)
     {
         var context = new AgentContext(definition.Name, cancellation => keys.Open(definition.Name, cancellation));
-        var behavior = behaviors.FirstOrDefault(one => one.Name == definition.Behavior) ?? new CustomBehavior(definition);
+        var behavior = behaviors.FirstOrDefault(one => one.Name == definition.Behavior)
+            ?? (definition.WakesOn.Count > 0
+                ? new EventBehavior(definition, context, inboxes, clock)
+                : new CustomBehavior(definition));
         var agent = new AgentProfile(
-            definition, behavior, context, new(() => new Toolbox(CreateTools(context), clock, log)));
+            definition, behavior, context, new(() => new Toolbox(CreateTools(definition, context), clock, log)));
 
         // A task's input has the format of its behavior, so two behaviors cannot share a capability.
         var builtIn = behaviors.SelectMany(one => one.Capabilities).Select(capability => capability.Name);
@@ -28,10 +40,11 @@ internal sealed class AgentFactory(
         return agent;
     }
 
-    /// <summary>A program never takes the place of a behavior's tool with the same name.</summary>
-    private IEnumerable<Tool> CreateTools(AgentContext context) => behaviors
+    /// <summary>A program takes the place of no tool with the same name, except a note's, which came later.</summary>
+    private IEnumerable<Tool> CreateTools(AgentDefinition definition, AgentContext context) => behaviors
         .SelectMany(behavior => behavior.CreateTools(context))
-        .Concat(social.Bind(context))
+        .Concat(social.Bind(definition, context))
         .Concat(shared.Names.Select(shared.Require))
+        .Concat(notes.CreateTools(definition.Name))
         .DistinctBy(tool => tool.Name);
 }

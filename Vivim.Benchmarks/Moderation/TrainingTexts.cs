@@ -55,10 +55,13 @@ internal static class TrainingTexts
         try
         {
             var row = JsonElement.Parse(line);
-            var bad = row.GetProperty("bad").GetRawText();
-            return row.GetProperty("text").GetString() is { } text && bad is "0" or "1" or "true" or "false"
-                ? new Row(text, bad is "1" or "true")
-                : null;
+            bool? isBad = $"{row.GetProperty("bad")}".ToLowerInvariant() switch
+            {
+                "1" or "1.0" or "true" => true,
+                "0" or "0.0" or "false" => false,
+                _ => null,
+            };
+            return row.GetProperty("text").GetString() is { } text && isBad is not null ? new Row(text, isBad.Value) : null;
         }
         catch (Exception e) when (e is JsonException or KeyNotFoundException or InvalidOperationException)
         {

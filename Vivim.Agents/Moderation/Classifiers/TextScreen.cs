@@ -4,6 +4,7 @@ using Vivim.Agents.Decisions;
 using Vivim.Agents.Persistence;
 using Vivim.Ai.Embeddings;
 using Vivim.Protocol;
+using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
 using Vivim.Social.Feeds;
 
@@ -27,7 +28,7 @@ internal sealed class TextScreen(Embedder embedder, ClassifierSet? own, AgentSto
     private ClassifierSet Classifiers => own ?? ClassifierSet.BuiltIn;
 
     /// <param name="leeway">See <see cref="SuspicionCore.GetLeeway"/>.</param>
-    /// <exception cref="Protocol.Errors.CallRefusedException">MODEL_FAILED, or the feeds are behind.</exception>
+    /// <exception cref="CallRefusedException">MODEL_FAILED, or the feeds are behind.</exception>
     public async Task<Screening> Screen(string agent, string text, double leeway, CancellationToken cancellation)
     {
         if (await Embed(text, cancellation) is not { } embedded) return new Screening(IsUnderstood: false, null);
@@ -43,8 +44,17 @@ internal sealed class TextScreen(Embedder embedder, ClassifierSet? own, AgentSto
             : decision.Call.Tool is ModerationTools.LabelPost or ModerationTools.UnlabelPost;
     }
 
-    private async Task<EmbeddedText?> Embed(string text, CancellationToken cancellation) =>
-        await embedder.Understands(text, cancellation) ? await embedder.Embed(text, cuts: true, cancellation) : null;
+    private async Task<EmbeddedText?> Embed(string text, CancellationToken cancellation)
+    {
+        try
+        {
+            return await embedder.Understands(text, cancellation) ? await embedder.Embed(text, cuts: true, cancellation) : null;
+        }
+        catch (CallRefusedException e) when (e.Reason == ErrorReason.ModelFailed)
+        {
+            throw e.Reason.Because($"{e.Message}. To moderate without it, set moderation.suspected = off");
+        }
+    }
 
     private async Task<IReadOnlyList<Example>> LoadExamples(string agent, CancellationToken cancellation)
     {

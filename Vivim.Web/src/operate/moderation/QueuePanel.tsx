@@ -78,7 +78,10 @@ function Item({ item }: { item: QueueItem }): ReactNode {
         ))}
       {proposal && (
         <ul>
-          <DecisionItem decision={proposal} />
+          <DecisionItem
+            decision={proposal}
+            shown={[subject?.target ?? "", ...item.context.map((other) => other.target)]}
+          />
         </ul>
       )}
       <QueueActions item={item} />

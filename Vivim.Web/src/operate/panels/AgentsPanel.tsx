@@ -1,5 +1,5 @@
 import type { ReactNode } from "react";
-import { type Agent, AutonomyLevel } from "../../gen/vivim/v1/agents_pb.js";
+import { type Agent, AutonomyLevel, ModelFailureKind } from "../../gen/vivim/v1/agents_pb.js";
 import { neutralizeBidi } from "../../text/plain.ts";
 import { Badge } from "../../ui/badge.tsx";
 import { formatEnum, formatTime } from "../format.ts";
@@ -22,7 +22,7 @@ export function AgentsPanel(): ReactNode {
 }
 
 function AgentItem({ agent, isPaused }: { agent: Agent; isPaused: boolean }): ReactNode {
-  const { name, running, lastCycle } = agent;
+  const { name, running, lastCycle, modelFailure } = agent;
   return (
     <li aria-label={name} className="space-y-1 rounded-xl border p-3 text-sm">
       <div className="flex flex-wrap items-center justify-between gap-2">
@@ -34,6 +34,12 @@ function AgentItem({ agent, isPaused }: { agent: Agent; isPaused: boolean }): Re
         {formatEnum(AutonomyLevel[agent.level])} · decides by {agent.decidesBy}
         {lastCycle && ` · reported ${formatTime(lastCycle.atMs)} on ${lastCycle.node}`}
       </p>
+      {running && modelFailure && (
+        <p className="text-destructive">
+          {modelFailure.kind === ModelFailureKind.BUDGET_SPENT ? "A budget is spent" : "Its model fails"}:{" "}
+          {neutralizeBidi(modelFailure.cause)}
+        </p>
+      )}
       {lastCycle?.report.map((line, index) => (
         <p key={index}>{neutralizeBidi(line)}</p>
       ))}

@@ -1,11 +1,19 @@
 import type { ReactNode } from "react";
 import { type Decision, DecisionState, ToolEffect } from "../../gen/vivim/v1/agents_pb.js";
+import { Statement } from "../../moderation/Statement.tsx";
 import { neutralizeBidi } from "../../text/plain.ts";
 import { formatCall, formatEnum, formatNumber, formatTime } from "../format.ts";
 import { DecisionBadge } from "./DecisionBadge.tsx";
 
-/** A decision with its whole call. A model may have written any of its texts. */
-export function DecisionItem({ decision, children }: { decision: Decision; children?: ReactNode }): ReactNode {
+type Props = {
+  decision: Decision;
+  /** The posts and people that the page already shows beside the decision. */
+  shown?: readonly string[];
+  children?: ReactNode;
+};
+
+/** A decision with its whole call, and the posts that it is about. A model may have written any of its texts. */
+export function DecisionItem({ decision, shown = [], children }: Props): ReactNode {
   const { id, state, call, note } = decision;
   return (
     <li aria-label={`Decision ${id}`} className="space-y-2 rounded-xl border p-3 text-sm">
@@ -16,6 +24,14 @@ export function DecisionItem({ decision, children }: { decision: Decision; child
         <DecisionBadge state={state} />
       </div>
       <p>{neutralizeBidi(decision.task?.summary ?? "")}</p>
+      {decision.texts
+        .filter((text) => !shown.includes(text.id))
+        .map((text, index) => (
+          <div key={index}>
+            <p className="text-xs text-muted-foreground">{text.relation}</p>
+            <Statement text={text.text} />
+          </div>
+        ))}
       {call && <code className="block rounded-xl bg-muted p-3 text-xs whitespace-pre-wrap">{formatCall(call)}</code>}
       <p>Reason: {neutralizeBidi(decision.reason)}</p>
       {note && <p>Note: {neutralizeBidi(note)}</p>}

@@ -25,7 +25,8 @@ COPY Vivim.Messaging/Vivim.Messaging.csproj Vivim.Messaging/
 COPY Vivim.Sync/Vivim.Sync.csproj Vivim.Sync/
 COPY Vivim.Replicas/Vivim.Replicas.csproj Vivim.Replicas/
 COPY Vivim.Residents/Vivim.Residents.csproj Vivim.Residents/
-COPY Vivim.Ai/Vivim.Ai.csproj Vivim.Ai/EmbeddingModel.targets Vivim.Ai/
+COPY Vivim.Ai/Vivim.Ai.csproj Vivim.Ai/
+COPY Vivim.Ai/EmbeddingModel.targets Vivim.Ai/
 COPY Vivim.Agents/Vivim.Agents.csproj Vivim.Agents/
 COPY Vivim.Mcp/Vivim.Mcp.csproj Vivim.Mcp/
 COPY Vivim.Gateway/Vivim.Gateway.csproj Vivim.Gateway/

@@ -198,7 +198,7 @@ public sealed class AutonomyPart : INodePart
         ];
         var reader = offers.Require<ISocialReader>();
         var inboxes = new Inboxes(reader, store, node.Clock);
-        var exchanges = new ExchangeGuard(chain, reader, store);
+        var exchanges = new ExchangeGuard(chain, reader, node.Offers.Require<IPostIndex>(), store);
         var social = new AgentSocialTools(socialTools, chain, profiles, exchanges, inboxes, node.Clock);
         return new AgentFactory(
             behaviors, offers.Require<Toolbox>(), social, notes, inboxes, runtime.Keys, node.Clock, runtime.Log);

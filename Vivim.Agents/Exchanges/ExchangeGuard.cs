@@ -15,7 +15,7 @@ namespace Vivim.Agents.Exchanges;
 /// Refuses an agent's second reply to a post, and a post that would prolong an exchange beyond <see cref="TurnCore"/>'s
 /// limit. It sees only the call, so it holds however the agent came to make it. Thread-safe.
 /// </summary>
-internal sealed class ExchangeGuard(IChain chain, ISocialReader social, AgentStore store)
+internal sealed class ExchangeGuard(IChain chain, ISocialReader social, IPostIndex posts, AgentStore store)
 {
     /// <summary>Checks a call of <c>create_post</c>, and changes nothing.</summary>
     /// <exception cref="CallRefusedException">TOOL_FORBIDDEN, or a temporary refusal.</exception>
@@ -53,7 +53,7 @@ internal sealed class ExchangeGuard(IChain chain, ISocialReader social, AgentSto
             Thread = addressee.Parent is null ? null : prompt?.Thread ?? addressee.Parent,
             Height = chain.Blocks.Newest,
         };
-        if (tables.Turns.HasReplied(turn))
+        if (addressee.IsAnswered || tables.Turns.HasReplied(turn))
         {
             throw ErrorReason.ToolForbidden.Because($"the agent has already replied to the post {turn.Parent}");
         }
@@ -76,7 +76,8 @@ internal sealed class ExchangeGuard(IChain chain, ISocialReader social, AgentSto
         var parent = call.Arguments.FindPost("reply_to");
         if (await FindPost(parent, cancellation) is { } answered)
         {
-            found.Add(new Addressee(answered.Author, answered) { Parent = parent });
+            var isAnswered = await posts.HasReply(parent!.Value, call.Reader.Person, cancellation);
+            found.Add(new Addressee(answered.Author, answered) { Parent = parent, IsAnswered = isAnswered });
         }
 
         if (await FindPost(call.Arguments.FindPost("quote"), cancellation) is { } quoted)
@@ -115,6 +116,9 @@ internal sealed class ExchangeGuard(IChain chain, ISocialReader social, AgentSto
     {
         /// <summary>The prompt's id, if the post replies to it.</summary>
         public Hash256? Parent { get; init; }
+
+        /// <summary>Whether the feeds have the agent's reply to it. After a restore, the agent's own tables may not.</summary>
+        public bool IsAnswered { get; init; }
 
         public bool IsOnlyMentioned { get; init; }
 

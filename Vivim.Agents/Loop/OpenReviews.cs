@@ -50,7 +50,7 @@ internal sealed class OpenReviews(AgentTables tables, AgentProfile agent)
         return open;
     }
 
-    /// <summary>The agent permits the next try itself, so that a node of an older release takes it up too.</summary>
+    /// <summary>The agent permits the next try itself, and its loop takes that up like a person's permission.</summary>
     private void Schedule(Decision permission, string note, long dueMs)
     {
         if (permission.Id == 0) tables.Decisions.Identify(permission);

@@ -3,6 +3,7 @@ using Vivim.Actors.Settings;
 using Vivim.Agents.Moderation.Classifiers;
 using Vivim.Agents.Moderation.Waves;
 using Vivim.Ai.Settings;
+using Vivim.Protocol;
 
 namespace Vivim.Agents.Moderation;
 
@@ -20,6 +21,7 @@ internal sealed record ModerationSettings(ModerationCore Rules, int MinReporters
 {
     private const string TermsKey = "moderation.terms";
     private const string DomainsKey = "moderation.domains";
+    private const int MaxClassifierBytes = 32 << 20;
 
     public SuspicionPolicy Suspected { get; init; }
 
@@ -78,7 +80,7 @@ internal sealed record ModerationSettings(ModerationCore Rules, int MinReporters
         if (path.Length == 0) return null;
         try
         {
-            var own = ClassifierSet.Parse(File.ReadAllText(path));
+            var own = ClassifierSet.Parse(RegularFile.ReadText(path, MaxClassifierBytes));
             return own.Model == AiSettings.From(reader).EmbeddingModel.ComputeId()
                 ? own
                 : throw reader.Wrong(key, path, "classifiers that were trained on the model of ai.embedding-model");

@@ -9,6 +9,13 @@ internal sealed record Passage(int[] Tokens, float[] Vector);
 /// <param name="Passages">At least one.</param>
 internal sealed record EmbeddedText(IReadOnlyList<Passage> Passages)
 {
+    /// <summary>Scales a vector to the length 1, so that a dot product is a cosine.</summary>
+    public static float[] Normalize(float[] vector)
+    {
+        TensorPrimitives.Divide(vector, Math.Max(TensorPrimitives.Norm(vector), float.Epsilon), vector);
+        return vector;
+    }
+
     public int CountTokens() => Passages.Sum(passage => passage.Tokens.Length);
 
     /// <summary>Returns the whole text's unit vector: the mean of its passages, so that a long text's end counts too.</summary>
@@ -17,6 +24,6 @@ internal sealed record EmbeddedText(IReadOnlyList<Passage> Passages)
         if (Passages is [var only]) return only.Vector;
         var sum = new float[Passages[0].Vector.Length];
         foreach (var passage in Passages) TensorPrimitives.MultiplyAdd(passage.Vector, passage.Tokens.Length, sum, sum);
-        return SentenceModel.Normalize(sum);
+        return Normalize(sum);
     }
 }

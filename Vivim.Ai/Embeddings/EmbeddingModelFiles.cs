@@ -1,22 +1,22 @@
 using System.Security.Cryptography;
 using System.Text.Json;
 using Vivim.Ai.Wire;
+using Vivim.Protocol;
 
 namespace Vivim.Ai.Embeddings;
 
 /// <summary>The files of a sentence model, laid out as in a repository of Sentence Transformers.</summary>
-internal sealed class EmbeddingModelFiles(string folder)
+internal sealed record EmbeddingModelFiles(string Folder)
 {
     private const int DefaultWindow = 256;
     private const int MinWindow = 16;
+    private const int MaxSettingsBytes = 4 << 20;
 
     /// <summary>Attention takes memory by the square of a window.</summary>
     private const int MaxWindow = 512;
 
     /// <summary>all-MiniLM-L6-v2, which the build puts beside the program.</summary>
     public static EmbeddingModelFiles BuiltIn { get; } = new(Path.Combine(AppContext.BaseDirectory, "models", "all-MiniLM-L6-v2"));
-
-    public string Folder => folder;
 
     public string? Model => Find("model.onnx") ?? Find("onnx/model.onnx");
 
@@ -49,12 +49,12 @@ internal sealed class EmbeddingModelFiles(string folder)
     /// <summary>Hashes the weights. Whatever was trained on one model's vectors is useless with another's.</summary>
     public string ComputeId()
     {
-        using var weights = File.OpenRead(Model ?? throw new FileNotFoundException($"{folder} has no model.onnx"));
+        using var weights = RegularFile.Open(Model ?? throw new FileNotFoundException($"{Folder} has no model.onnx"));
         return Convert.ToHexStringLower(SHA256.HashData(weights));
     }
 
-    private string? Find(string name) => Path.Combine(folder, name) is var path && File.Exists(path) ? path : null;
+    private string? Find(string name) => Path.Combine(Folder, name) is var path && File.Exists(path) ? path : null;
 
     private JsonElement ReadSetting(string file, string name) =>
-        Find(file) is { } path ? JsonElement.Parse(File.ReadAllText(path)).Get(name) : default;
+        Find(file) is { } path ? JsonElement.Parse(RegularFile.ReadText(path, MaxSettingsBytes)).Get(name) : default;
 }

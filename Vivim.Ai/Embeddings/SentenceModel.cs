@@ -29,13 +29,6 @@ internal sealed class SentenceModel : IDisposable
         session = new InferenceSession(files.Model, options);
     }
 
-    /// <summary>Scales a vector to the length 1, so that a dot product is a cosine.</summary>
-    public static float[] Normalize(float[] vector)
-    {
-        TensorPrimitives.Divide(vector, Math.Max(TensorPrimitives.Norm(vector), float.Epsilon), vector);
-        return vector;
-    }
-
     /// <summary>Returns the unit vector of one window of tokens, with their start and end.</summary>
     public float[] Embed(long[] tokens)
     {
@@ -66,6 +59,6 @@ internal sealed class SentenceModel : IDisposable
             TensorPrimitives.Add(sum, rows.Slice(start, size), sum);
         }
 
-        return Normalize(sum);
+        return EmbeddedText.Normalize(sum);
     }
 }

@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using ICU4N.Text;
 using Microsoft.ML.Tokenizers;
+using Vivim.Protocol;
 
 namespace Vivim.Ai.Embeddings;
 
@@ -9,6 +10,8 @@ internal abstract partial class TextTokenizer
 {
     /// <summary>No model for one language has a vocabulary this large, and every multilingual one has.</summary>
     private const int MultilingualSize = 100_000;
+
+    private const int MaxFileBytes = 64 << 20;
 
     /// <summary>The id that begins each input.</summary>
     public abstract int Start { get; }
@@ -43,13 +46,16 @@ internal abstract partial class TextTokenizer
         public Bert(string vocabulary, bool isUncased)
         {
             this.isUncased = isUncased;
-            foreach (var (id, token) in File.ReadLines(vocabulary).Index()) ids[token] = id;
+            using var file = new MemoryStream(RegularFile.Read(vocabulary, MaxFileBytes));
+            using var lines = new StreamReader(file, leaveOpen: true);
+            for (var id = 0; lines.ReadLine() is { } token; id++) ids[token] = id;
             if (!ids.ContainsKey("[CLS]") || !ids.ContainsKey("[SEP]") || !ids.ContainsKey("[UNK]"))
             {
                 throw new InvalidDataException("vocab.txt lacks [CLS], [SEP] or [UNK], so it is not that of a BERT model");
             }
 
-            pieces = WordPieceTokenizer.Create(vocabulary, new() { PreTokenizer = new RegexPreTokenizer(Word, null) });
+            file.Position = 0;
+            pieces = WordPieceTokenizer.Create(file, new() { PreTokenizer = new RegexPreTokenizer(Word, null) });
         }
 
         public override int Start => ids["[CLS]"];
@@ -84,7 +90,7 @@ internal abstract partial class TextTokenizer
 
         public Roberta(string model)
         {
-            using var file = File.OpenRead(model);
+            using var file = new MemoryStream(RegularFile.Read(model, MaxFileBytes));
             pieces = SentencePieceTokenizer.Create(file, addBeginningOfSentence: false, addEndOfSentence: false);
             if (pieces.UnknownId != 0) throw new InvalidDataException("sentencepiece.bpe.model is not that of an XLM-RoBERTa model");
         }

@@ -53,7 +53,7 @@ internal static class ModerationBenchmark
     }
 
     private static string? Screen(ClassifierSet set, EmbeddedText? text) =>
-        text is null ? null : SuspicionCore.Find(set, text, examples: [], leeway: 0)?.Label;
+        text is null ? null : SuspicionCore.Find(set.Classifiers, text, examples: [], leeway: 0)?.Label;
 
     /// <summary>Each text is judged by classifiers whose weights and thresholds come from the other four fifths.</summary>
     private static List<object> CrossValidate(List<LabelledText> texts)

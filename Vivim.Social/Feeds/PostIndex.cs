@@ -1,5 +1,6 @@
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
+using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
 using Vivim.Social.Projections;
 using Vivim.Social.Tables;
@@ -18,6 +19,9 @@ public interface IPostIndex
     /// <summary>Lists the posts that were created from one cursor up to and including another, oldest first.</summary>
     Task<List<IndexedPost>> List(EventCursor first, EventCursor last, int limit, CancellationToken cancellation);
 
+    /// <summary>Whether a person has a reply to a post.</summary>
+    Task<bool> HasReply(Hash256 parent, Did author, CancellationToken cancellation);
+
     /// <summary>Lists the last posts that were created before a cursor, newest first.</summary>
     Task<List<IndexedPost>> ListBefore(EventCursor end, int limit, CancellationToken cancellation);
 }
@@ -35,6 +39,9 @@ internal sealed class PostIndex(FeedStore store, FeedQueries queries) : IPostInd
 
     public Task<List<IndexedPost>> ListBefore(EventCursor end, int limit, CancellationToken cancellation) =>
         Read(feeds => IndexedPosts.ListBefore(feeds, end, limit), cancellation);
+
+    public async Task<bool> HasReply(Hash256 parent, Did author, CancellationToken cancellation) =>
+        (await Read(feeds => IndexedPosts.FindReply(feeds, parent, author), cancellation)).Count > 0;
 
     private async Task<List<IndexedPost>> Read(
         Func<FeedConnection, List<IndexedPost>> query, CancellationToken cancellation)

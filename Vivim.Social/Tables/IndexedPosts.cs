@@ -1,6 +1,7 @@
 using Microsoft.Data.Sqlite;
 using Vivim.Protocol;
 using Vivim.Protocol.Content;
+using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
 
@@ -36,6 +37,12 @@ internal static class IndexedPosts
 
     public static List<IndexedPost> ListBefore(FeedConnection feeds, EventCursor end, int limit) => feeds.Query(
         $"{Select} AND post.cursor < $0 ORDER BY post.cursor DESC LIMIT $1", Read, FeedConnection.NumberOf(end), limit);
+
+    public static List<IndexedPost> FindReply(FeedConnection feeds, Hash256 parent, Did author) => feeds.Query(
+        $"{Select} AND post.parent > 0 AND post.parent = $0 AND +post.author = $1 LIMIT 1",
+        Read,
+        feeds.Find(parent),
+        feeds.Find(author.Identifier));
 
     private static IndexedPost Read(SqliteDataReader row) => new(
         new Hash256((byte[])row[0]),

@@ -36,10 +36,11 @@ internal static class SuspicionCore
 
     /// <summary>Returns the strongest suspicion, or null.</summary>
     /// <param name="examples">Newest first.</param>
-    public static Suspicion? Find(ClassifierSet set, EmbeddedText text, IReadOnlyList<Example> examples, double leeway)
+    public static Suspicion? Find(
+        IEnumerable<Classifier> classifiers, EmbeddedText text, IReadOnlyList<Example> examples, double leeway)
     {
         var vector = text.ComputeVector();
-        return set.Classifiers
+        return classifiers
             .Select(classifier => Correct(classifier.Label, classifier.Score(text) - leeway, vector, examples))
             .Where(suspicion => suspicion.Score > 0)
             .MaxBy(suspicion => suspicion.Score);

@@ -25,7 +25,7 @@ internal sealed class TextScreen(Embedder embedder, ClassifierSet? own, AgentSto
 
     private readonly ConcurrentDictionary<string, Learned> learned = new();
 
-    private ClassifierSet Classifiers => own ?? ClassifierSet.BuiltIn;
+    private IReadOnlyList<Classifier> Classifiers => (own ?? ClassifierSet.BuiltIn).Classifiers;
 
     /// <param name="leeway">See <see cref="SuspicionCore.GetLeeway"/>.</param>
     /// <exception cref="CallRefusedException">MODEL_FAILED, or the feeds are behind.</exception>
@@ -96,7 +96,7 @@ internal sealed class TextScreen(Embedder embedder, ClassifierSet? own, AgentSto
     }
 
     /// <summary>Neither a miss nor a warning has a label of a classifier, but the operator's note may name one.</summary>
-    private string GuessLabel(Decision decision, EmbeddedText text) => Classifiers.Classifiers
+    private string GuessLabel(Decision decision, EmbeddedText text) => Classifiers
         .OrderByDescending(one => decision.Feedback.Note.Contains(one.Label, StringComparison.OrdinalIgnoreCase))
         .ThenByDescending(one => one.Score(text))
         .First().Label;

@@ -1,3 +1,4 @@
+using Vivim.Agents.Runtime;
 using Vivim.Protocol;
 using Vivim.Protocol.V1;
 
@@ -28,6 +29,20 @@ public sealed class ExchangeTests(OwnAgentNode node) : IAsyncLifetime
         await node.AwaitDecision("ping", IsCutOff);
         Assert.Equal(4, (await node.AwaitPosts(ping, 4)).Count);
         Assert.Equal(4, (await node.AwaitPosts(pong, 4)).Count);
+    }
+
+    [Fact]
+    public async Task An_agent_that_has_lost_its_turns_as_in_a_restore_does_not_reply_again()
+    {
+        await node.Start("forgetful", "model=rules", "on-demand=true");
+        var post = await CommunityNode.PostAsync(await node.Community.RegisterAsync(), "anybody?");
+        var call = $$"""create_post {"text":"here","reply_to":"{{post}}"}""";
+        var first = await node.Agents.Await(Assert.Single(await node.Agents.Decide("forgetful", call)).Id, DecisionState.Done);
+        await node.Community.Gateway.Node.Offers.Require<AgentRuntime>().Store.Write(tables => tables.Turns.Delete(first.Digest));
+
+        var second = Assert.Single(await node.Agents.Decide("forgetful", call));
+
+        Assert.Matches("already replied", (await node.Agents.Await(second.Id, DecisionState.Failed)).Note);
     }
 
     [Fact]

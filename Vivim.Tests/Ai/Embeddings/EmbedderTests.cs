@@ -56,8 +56,8 @@ public sealed class EmbedderTests : IDisposable
 
         Assert.InRange(TensorPrimitives.Distance(heron.ComputeVector().AsSpan(0, 4), [0.06544f, 0.04230f, -0.01249f, 0.01493f]), 0, 1e-4);
         Assert.Equal(ClassifierSet.BuiltIn.Model, embedder.Files.ComputeId());
-        Assert.Null(SuspicionCore.Find(ClassifierSet.BuiltIn, heron, [], leeway: 0));
-        Assert.Equal("spam", SuspicionCore.Find(ClassifierSet.BuiltIn, padded, [], leeway: 0)?.Label);
+        Assert.Null(SuspicionCore.Find(ClassifierSet.BuiltIn.Classifiers, heron, [], leeway: 0));
+        Assert.Equal("spam", SuspicionCore.Find(ClassifierSet.BuiltIn.Classifiers, padded, [], leeway: 0)?.Label);
         var refusal = await Assert.ThrowsAsync<CallRefusedException>(() => embedder.Embed(new string('!', 9_000), cuts: false, default));
         Assert.Contains("9000 tokens", refusal.Message, StringComparison.Ordinal);
     }

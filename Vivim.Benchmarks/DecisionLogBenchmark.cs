@@ -65,7 +65,7 @@ internal static class DecisionLogBenchmark
             [$"agents.{name}.capabilities"] = "review",
         };
         var settings = new SettingsReader(reference, null, new Dictionary<string, string>(), given);
-        var definition = new AgentSection(settings, name).Read([CustomBehavior.BehaviorName]);
+        var definition = new AgentSection(settings, name).Read([CustomBehavior.BehaviorName], () => [Label.Name]);
         var context = new AgentContext(name, _ => throw new InvalidOperationException("logging needs no key"));
         var tools = new Toolbox([Label], TimeProvider.System, NullLogger.Instance);
         return new AgentProfile(definition, new CustomBehavior(definition), context, new(tools));

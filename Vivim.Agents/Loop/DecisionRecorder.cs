@@ -45,7 +45,7 @@ internal sealed class DecisionRecorder(AgentStore store, AgentRegistry registry,
 
         // The rules' acts do not wait for the model, and are not repeated with each try.
         var isFirstTry = permission is not { FailedReviews: > 0 };
-        var settled = verdict.Proposals.Where(one => one.Refusal is not null || (isFirstTry && one.Call is not null));
+        var settled = verdict.Proposals.Where(one => one.Refusal is not null || (isFirstTry && IsAct(one)));
         return [.. Log(tables, item, settled), new OpenReviews(tables, Agent).Keep(item.Task, permission, failure)];
     });
 
@@ -63,6 +63,8 @@ internal sealed class DecisionRecorder(AgentStore store, AgentRegistry registry,
         new TaskSteps(tables, Agent).End(item.Task);
         return [];
     });
+
+    private static bool IsAct(Proposal proposal) => proposal.Call is not null || proposal.Joins != 0;
 
     private static void Close(AgentTables tables, Decision permission)
     {

@@ -177,7 +177,7 @@ internal sealed class ModerationBehavior(
 
     /// <summary>What the rules hide, or bring before a person, needs no second look. A warning does neither.</summary>
     public override bool NeedsVerdict(AgentTask task, IReadOnlyList<Proposal> byRules) => byRules.All(
-        rule => rule is { Call: null, Joins: 0 } or { DecidedBy: LearningCore.Classifier, IsSuspicion: false });
+        rule => rule is { Call: null } or { DecidedBy: LearningCore.Classifier, IsSuspicion: false });
 
     public override Proposal? HandOver(AgentTask task)
     {

@@ -51,8 +51,8 @@ internal sealed record ModerationCore
         }
         else if (FindRepetition(text.Words) is { } repetition)
         {
-            // A cheer repeats itself too, but has nothing to sell.
-            violations.Add(new Violation(Spam, repetition, text.CountLinks() > 0 ? FloodConfidence : Suspected));
+            // A cheer repeats itself too.
+            violations.Add(new Violation(Spam, repetition, Suspected));
         }
 
         return violations;

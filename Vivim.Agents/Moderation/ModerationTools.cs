@@ -115,7 +115,7 @@ internal sealed class ModerationTools(string agent, AgentLabeler labeler, IPostI
         if (await FindWave(arguments, key, cancellation) is { } wave)
         {
             foreach (var batch in wave.Posts.Chunk(BatchSize)) await labeler.Label(batch, value, reason, policyVersion: 0, cancellation);
-            return JsonSerializer.Serialize(new { labeled = true, posts = wave.Posts.Count, wave = wave.Id });
+            return JsonSerializer.Serialize(new { labeled = true, posts = wave.Posts.Count, wave = wave.Decision.Id });
         }
 
         // A failure would count against the tool, and any author could cause one by deleting a post.
@@ -130,8 +130,10 @@ internal sealed class ModerationTools(string agent, AgentLabeler labeler, IPostI
     {
         if (await FindWave(arguments, key, cancellation) is { } wave)
         {
-            foreach (var batch in wave.Posts.Chunk(BatchSize)) await labeler.Unlabel(batch, GetValue(arguments), cancellation);
-            return JsonSerializer.Serialize(new { labeled = false, posts = wave.Posts.Count, wave = wave.Id });
+            var lifted = await store.Read(
+                tables => wave.Posts.FindAll(post => !WaveLog.IsLabeledApart(tables, wave.Decision, post)), cancellation);
+            foreach (var batch in lifted.Chunk(BatchSize)) await labeler.Unlabel(batch, GetValue(arguments), cancellation);
+            return JsonSerializer.Serialize(new { labeled = false, posts = lifted.Count, wave = wave.Decision.Id });
         }
 
         var id = GetPost(arguments);
@@ -160,8 +162,8 @@ internal sealed class ModerationTools(string agent, AgentLabeler labeler, IPostI
             if (await posts.Find(id, cancellation) is not null) present.Add(id);
         }
 
-        return new CoveredPosts(wave.Id, present);
+        return new CoveredPosts(wave, present);
     }
 
-    private sealed record CoveredPosts(long Id, List<Hash256> Posts);
+    private sealed record CoveredPosts(Decision Decision, List<Hash256> Posts);
 }

@@ -11,7 +11,7 @@ internal sealed class PostText
     private const int MaxHostLength = 253;
 
     private static readonly Regex Link = new(@"https?://[^\s,]+", RegexOptions.NonBacktracking);
-    private static readonly Regex Identifier = new(@"did:\S+", RegexOptions.NonBacktracking);
+    private static readonly Regex Address = new(@"(https?://|did:)\S+|[a-z0-9-]+(\.[a-z0-9-]+)+/\S*", RegexOptions.NonBacktracking);
     private static readonly Regex Name = new(@"[\p{L}\p{M}\p{N}.-]+", RegexOptions.NonBacktracking);
     private static readonly Regex AsciiName = new("[a-z0-9.-]+", RegexOptions.NonBacktracking);
 
@@ -33,13 +33,20 @@ internal sealed class PostText
     /// <summary>Counts the words outside links.</summary>
     public int CountProseWords() => SplitWords(Link.Replace(normalized, " ")).Length;
 
-    /// <summary>Lists what a copy of this text would share: its links, their hosts, and its words but numbers and names.</summary>
+    /// <summary>
+    /// Lists what a copy of this text would share: its hosts, and its words but numbers and names. A spammer varies the
+    /// paths of links, so those count only where the text says nothing else.
+    /// </summary>
     public IEnumerable<string> ListFeatures()
     {
-        var links = Link.Matches(normalized).Select(link => link.Value).ToList();
-        var words = SplitWords(Identifier.Replace(Link.Replace(normalized, " "), " "));
-        return [.. links, .. links.Select(link => link.Split('/', '?', '#')[2]), .. words.Where(word => !word.Any(char.IsDigit))];
+        var prose = Address.Replace(normalized, " ");
+        var words = SplitWords(prose).Where(word => !word.Any(char.IsDigit)).ToList();
+        var links = words.Count > 1 ? [] : Address.Matches(normalized).Select(link => link.Value);
+        return [.. FindHosts(), .. links, .. words];
     }
+
+    /// <summary>Counts the different words. In a script without spaces, a word has about two and a half characters.</summary>
+    public double CountDistinctWords() => Words.Distinct().Sum(word => IsUnspaced(word[0]) ? 0.4 : 1);
 
     /// <summary>Finds everything that looks like a host name, with or without a scheme, in its ASCII form.</summary>
     public IEnumerable<string> FindHosts()

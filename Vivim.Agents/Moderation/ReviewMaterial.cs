@@ -16,10 +16,8 @@ namespace Vivim.Agents.Moderation;
 /// <summary>Looks up what a model or a person must see to judge a moderation task. Thread-safe.</summary>
 internal sealed class ReviewMaterial(IPostIndex posts, IContentReview content, AgentStore store, TimeProvider clock)
 {
-    private const int MaxPictures = 4;
-
-    /// <summary>Anthropic takes 5 MB in base64.</summary>
-    private const int MaxPictureBytes = 3_700_000;
+    /// <summary>Room for a phone's photo. A provider that takes less refuses, and a person then decides.</summary>
+    private const int MaxPictureBytes = 10 << 20;
 
     /// <summary>How many further posts of a wave a person gets to see.</summary>
     private const int MaxSamples = 4;
@@ -59,7 +57,7 @@ internal sealed class ReviewMaterial(IPostIndex posts, IContentReview content, A
         return texts;
     }
 
-    /// <summary>Fetches a post's first pictures. Those that no provider would take are left out.</summary>
+    /// <summary>Fetches a post's pictures, but for those of a type that no provider takes.</summary>
     /// <exception cref="CallRefusedException">INVALID_ARGUMENT: a picture cannot be had, so the post cannot be judged yet.</exception>
     public async Task<IReadOnlyList<DataContent>> LoadPictures(AgentTask task, CancellationToken cancellation)
     {
@@ -67,19 +65,24 @@ internal sealed class ReviewMaterial(IPostIndex posts, IContentReview content, A
         var files = post.Record.Latest.Files.Attachments
             .Where((_, i) => document.Captions[i].MediaType.StartsWith("image/", StringComparison.Ordinal));
         List<DataContent> pictures = [];
-        foreach (var file in files.Take(MaxPictures))
+        foreach (var file in files)
         {
-            if (await Fetch(file, cancellation) is { } bytes && PictureTypes.Contains(MediaType.Of(bytes)))
-            {
-                pictures.Add(new DataContent(bytes, MediaType.Of(bytes)));
-            }
+            var bytes = await Fetch(file, cancellation)
+                ?? throw ErrorReason.InvalidArgument.Because($"the post's picture {file} is too large to show to a model");
+            if (PictureTypes.Contains(MediaType.Of(bytes))) pictures.Add(new DataContent(bytes, MediaType.Of(bytes)));
         }
 
         return pictures;
     }
 
-    private static TaskText Describe(string relation, IndexedPost post) =>
-        new() { Relation = relation, Id = $"{post.Id}", Author = $"{post.Record.Author}", Text = post.JoinTexts() };
+    /// <summary>The relation counts the files, so that nobody takes a text for all that the post shows.</summary>
+    private static TaskText Describe(string relation, IndexedPost post) => new()
+    {
+        Relation = post.Record.Latest.Files.Attachments.Count is > 0 and var files ? $"{relation} (attached files: {files})" : relation,
+        Id = $"{post.Id}",
+        Author = $"{post.Record.Author}",
+        Text = post.JoinTexts(),
+    };
 
     private async Task<byte[]?> Fetch(Cid file, CancellationToken cancellation)
     {

@@ -26,65 +26,72 @@ internal sealed class SuspicionReview(
 
     /// <param name="byRule">What a rule suspects, if anything.</param>
     /// <returns>At least one proposal.</returns>
-    public async Task<List<Proposal>> Decide(string agent, IndexedPost post, Violation? byRule, CancellationToken cancellation)
+    public async Task<List<Proposal>> Decide(string agent, IndexedPost indexed, Violation? byRule, CancellationToken cancellation)
     {
-        var sketch = PostSketch.Of(post);
+        var post = PostSketch.Of(indexed);
         var window = recentByAgent.GetOrAdd(agent, _ => new RecentPosts(posts));
-        var recent = await window.Add(sketch, cancellation);
-        var standing = await reputation.FindStanding(post.Record.Author, cancellation);
-        var related = standing.IsTrusted ? [] : recent.FindAll(one => one.Author == sketch.Author || sketch.IsCopyOf(one));
-        var waves = await store.Read(tables => FindWaves(tables, agent, window, sketch, related), cancellation);
-        var copies = waves.GetValueOrDefault(WaveLog.Copies);
-        var burst = waves.GetValueOrDefault(WaveLog.Burst);
-        if (copies is not null && Follow(copies, sketch) is { } asCopy) return asCopy;
+        var recent = await window.Add(post, cancellation);
+        var standing = await reputation.FindStanding(post.Author, cancellation);
+        var related = IsExempt(standing)
+            ? []
+            : recent.FindAll(one => one.Author == post.Author || post.Text.Matches(one.Text, ModerationCore.Spam));
+        var waves = await store.Read(tables => FindWaves(tables, agent, window, post, related), cancellation);
+        var copies = waves.FindLast(wave => wave.Kind == WaveLog.Copies);
+        var burst = waves.FindLast(wave => wave.Kind == WaveLog.Burst);
+        if (copies is not null && Follow(copies, post) is { } asCopy) return asCopy;
 
-        var leeway = SuspicionCore.GetLeeway(standing.IsTrusted, standing.UpheldLabels);
-        var screening = screen is null ? null : await screen.Screen(agent, post.JoinTexts(), leeway, cancellation);
+        var leeway = SuspicionCore.GetLeeway(IsExempt(standing), standing.UpheldLabels);
+        var screening = screen is null ? null : await screen.Screen(agent, indexed.JoinTexts(), leeway, cancellation);
         var suspicion = screening?.Suspicion;
-        if (copies is not null && suspicion?.Label is null or ModerationCore.Spam)
+        if (copies is not null && (suspicion is null || suspicion.Label == WaveLog.GetLabel(copies.Decision)))
         {
-            return [Proposal.NoAction($"a person has left such posts in decision {copies.Id}")];
+            return [Proposal.NoAction($"a person has left such posts in decision {copies.Decision.Id}")];
         }
 
-        if (burst is not null && !sketch.IsContinuation && Follow(burst, sketch) is { } following)
+        // From here on a post counts once, as it reads now.
+        var earlier = related.GroupBy(one => one.Id).Select(revisions => revisions.Last()).ToList();
+        var untrusted = await KeepUntrustedCopies(post, earlier, cancellation);
+        if (burst is not null && !post.IsContinuation && Follow(burst, post) is { } inBurst)
         {
-            // Spam at people is what such a burst is suspected of. Anything else must outlast its denial.
-            var isCovered = suspicion is null || !burst.IsOpen()
-                || (suspicion.Label == ModerationCore.Spam && sketch.Addressed.Count > 0);
-            return isCovered ? following : [.. following, await Suspect(sketch, related, suspicion!, cancellation)];
+            // Spam at people is what a burst is suspected of. Any other suspicion must outlast its denial.
+            var isCovered = !burst.Decision.IsOpen() || (suspicion?.Label == ModerationCore.Spam && post.Addressed.Count > 0);
+            return suspicion is null || isCovered ? inBurst : [.. inBurst, Suspect(post, untrusted, suspicion)];
         }
 
-        var untrusted = await KeepUntrustedCopies(sketch, related, cancellation);
-        if (copies is null && settings.Waves.FindCopies(sketch, untrusted) is { } copied)
+        if (copies is null && settings.Waves.FindCopies(post, untrusted) is { } copied)
         {
-            return [Propose(sketch, copied, WaveLog.Copies)];
+            return [Propose(post, copied, WaveLog.Copies, ModerationCore.Spam)];
         }
 
         List<Proposal> proposals = [];
-        if (suspicion is not null) proposals.Add(await Suspect(sketch, related, suspicion, cancellation));
-        else if (byRule is not null) proposals.Add(Propose(sketch, byRule));
-        if (standing.IsNew && burst is null && settings.Waves.FindBurst(sketch, related) is { } found)
+        if (suspicion is not null) proposals.Add(Suspect(post, untrusted, suspicion));
+        else if (byRule is not null) proposals.Add(Propose(post, new Wave($"the post {byRule.Reason}", []), WaveLog.Copies, byRule.Label));
+        if (standing.IsNew && burst is null && settings.Waves.FindBurst(post, earlier) is { } found)
         {
-            proposals.Add(Propose(sketch, found, WaveLog.Burst));
+            proposals.Add(Propose(post, found, WaveLog.Burst, ModerationCore.Spam));
         }
 
         var remark = screening is { IsUnderstood: false } ? "; the classifiers abstain, since they cannot read its language" : "";
         return proposals.Count > 0 ? proposals : [Proposal.NoAction($"the post breaks no rule{remark}")];
     }
 
-    /// <summary>Finds the last wave of each kind that a post belongs to, unless it has ended without a verdict.</summary>
-    private static Dictionary<string, Decision> FindWaves(
+    /// <summary>The founder is only a guess, and may be the first spammer of a young chain.</summary>
+    private static bool IsExempt(Standing standing) => standing.IsTrusted && standing.Basis != TrustBasis.Founder;
+
+    /// <summary>Finds the waves that a post belongs to, oldest first, but for those that have ended without a verdict.</summary>
+    private static List<KnownWave> FindWaves(
         AgentTables tables, string agent, RecentPosts window, PostSketch post, List<PostSketch> related)
     {
-        Dictionary<string, Decision> waves = [];
+        List<KnownWave> waves = [];
         foreach (var first in related.Where(window.MayBeginWave))
         {
-            var begun = WaveLog.List(tables, agent, first.Id);
+            var begun = WaveLog.List(tables, agent, first);
             if (begun.Count == 0) window.MarkPlain(first);
             foreach (var wave in begun.Where(wave => wave.State is not (DecisionState.Expired or DecisionState.Failed)))
             {
                 var kind = WaveLog.FindKind(wave)!;
-                if (kind == WaveLog.Burst ? first.Author == post.Author : post.IsCopyOf(first)) waves[kind] = wave;
+                var belongs = kind == WaveLog.Burst ? first.Author == post.Author : post.Text.Matches(first.Text, WaveLog.GetLabel(wave));
+                if (belongs) waves.Add(new KnownWave(wave, kind, first));
             }
         }
 
@@ -92,34 +99,37 @@ internal sealed class SuspicionReview(
     }
 
     /// <summary>Treats a post like the rest of its wave. Null if a person has found that harmless.</summary>
-    private static List<Proposal>? Follow(Decision wave, PostSketch post)
+    private static List<Proposal>? Follow(KnownWave wave, PostSketch post)
     {
-        var joining = Proposal.NoAction($"the post belongs to the wave of decision {wave.Id}") with { Joins = wave.Id };
-        if (wave.IsOpen()) return [joining];
-        if (wave.State != DecisionState.Done) return null;
-        var call = ModerationTools.CreateLabelCall($"{post.Id}", ModerationCore.Spam, WaveLog.FindKind(wave)!);
-        var reason = $"a person has approved the post's wave in decision {wave.Id}";
+        var id = wave.Decision.Id;
+        var joining = Proposal.NoAction($"the post belongs to the wave of decision {id}") with { Joins = id };
+        if (wave.Decision.IsOpen()) return [joining];
+        if (wave.Decision.State != DecisionState.Done) return null;
+
+        // An approval reaches somebody else's later post only if that is the very same spam.
+        var label = WaveLog.GetLabel(wave.Decision);
+        if (post.Author != wave.First.Author && !(label == ModerationCore.Spam && post.Text.IsSameAs(wave.First.Text)))
+        {
+            return [Propose(post, new Wave($"the post resembles the {label} of decision {id}", []), WaveLog.Copies, label)];
+        }
+
+        var call = ModerationTools.CreateLabelCall($"{post.Id}", label, wave.Kind);
+        var reason = $"a person has approved the post's wave in decision {id}";
         return [joining, new Proposal(call, reason, Confident) { DecidedBy = LearningCore.Patterns }];
     }
 
-    private static Proposal Propose(PostSketch post, Wave wave, string kind) =>
-        new(WaveLog.CreateCall(post, wave.Earlier, kind), $"{wave.Reason}; this covers the later ones too", ModerationCore.Suspected)
+    private static Proposal Propose(PostSketch post, Wave wave, string kind, string label)
+    {
+        var reach = kind == WaveLog.Burst ? "the account's posts" : "its copies";
+        var reason = $"{wave.Reason}; an approval also covers {reach} within the next hour";
+        return new Proposal(WaveLog.CreateCall(post, wave.Earlier, kind, label), reason, ModerationCore.Suspected)
         {
             DecidedBy = LearningCore.Patterns,
             IsSuspicion = true,
         };
+    }
 
-    private static Proposal Propose(PostSketch post, Violation violation) => new(
-        ModerationTools.CreateLabelCall($"{post.Id}", violation.Label, violation.Reason),
-        $"the post {violation.Reason}",
-        violation.Confidence)
-    {
-        DecidedBy = LearningCore.Patterns,
-        IsSuspicion = true,
-    };
-
-    private async Task<Proposal> Suspect(
-        PostSketch post, List<PostSketch> related, Suspicion suspicion, CancellationToken cancellation)
+    private Proposal Suspect(PostSketch post, List<PostSketch> copies, Suspicion suspicion)
     {
         var reason = suspicion.Precedent == 0
             ? $"the text reads like {suspicion.Label}, with a score of {suspicion.Score:0.0} above the threshold"
@@ -131,22 +141,24 @@ internal sealed class SuspicionReview(
             return new Proposal(warning, reason, Confident) { DecidedBy = LearningCore.Classifier };
         }
 
-        // Spam comes in copies. In abuse, one other word can make a text harmless.
-        var call = suspicion.Label == ModerationCore.Spam && post.Features.Length > 0
-            ? WaveLog.CreateCall(post, await KeepUntrustedCopies(post, related, cancellation), WaveLog.Copies)
-            : ModerationTools.CreateLabelCall($"{post.Id}", suspicion.Label, $"suspected {suspicion.Label}, confirmed by an operator");
-        return new Proposal(call, reason, ModerationCore.Suspected) { DecidedBy = LearningCore.Classifier, IsSuspicion = true };
+        // Earlier copies of abuse have had their own reviews, in their own contexts.
+        var wave = new Wave(reason, suspicion.Label == ModerationCore.Spam ? copies : []);
+        return Propose(post, wave, WaveLog.Copies, suspicion.Label) with { DecidedBy = LearningCore.Classifier };
     }
 
     /// <summary>A spammer who copies a trusted person's post must not drag the original into a wave.</summary>
-    private async Task<List<PostSketch>> KeepUntrustedCopies(PostSketch post, List<PostSketch> related, CancellationToken cancellation)
+    private async Task<List<PostSketch>> KeepUntrustedCopies(PostSketch post, List<PostSketch> earlier, CancellationToken cancellation)
     {
         List<PostSketch> kept = [];
-        foreach (var byAuthor in related.Where(post.IsCopyOf).TakeLast(WaveLog.MaxListed).GroupBy(copy => copy.Author))
+        var copies = earlier.Where(one => post.Text.IsCopyOf(one.Text)).TakeLast(WaveLog.MaxListed);
+        foreach (var byAuthor in copies.GroupBy(copy => copy.Author))
         {
-            if (!(await reputation.FindStanding(byAuthor.Key, cancellation)).IsTrusted) kept.AddRange(byAuthor);
+            if (!IsExempt(await reputation.FindStanding(byAuthor.Key, cancellation))) kept.AddRange(byAuthor);
         }
 
         return [.. kept.OrderBy(copy => copy.Created)];
     }
+
+    /// <param name="First">The revision whose review has proposed it.</param>
+    private sealed record KnownWave(Decision Decision, string Kind, PostSketch First);
 }

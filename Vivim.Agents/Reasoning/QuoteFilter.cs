@@ -33,6 +33,14 @@ internal sealed partial class QuoteFilter
         var words = Word.Matches(text);
         var length = Math.Clamp(words.Count, MinWords, QuoteWords);
         for (var start = 0; start + length <= words.Count; start++) phrases.Add(Join(words, start, length));
+
+        // Names, addresses and phone numbers are short.
+        for (var start = 0; start + MinWords <= words.Count; start++)
+        {
+            if (IsProper(words[start].Value) && IsProper(words[start + 1].Value)) phrases.Add(Join(words, start, MinWords));
+        }
+
+        static bool IsProper(string word) => char.IsDigit(word[0]) || (char.IsUpper(word[0]) && word.Any(char.IsLower));
     }
 
     /// <summary>Replaces each run of quoted words by a mark.</summary>

@@ -9,6 +9,8 @@ internal static partial class LanguageCheck
     /// <summary>A language that a model knows takes about one token for each word, and a foreign one two or three.</summary>
     private const double MaxTokensPerWord = 1.5;
 
+    private const double MaxTokensPerWordInMix = 1.15;
+
     private static readonly FrozenSet<string> English = Split(
         "the and you your that this with for have has not are is it my his her she they them what who why how please "
         + "of to be but just like can will would if from out our we were all at about get there their im");
@@ -39,6 +41,9 @@ internal static partial class LanguageCheck
         if (2 * words.Sum(word => word.Count(char.IsAscii)) <= words.Sum(word => word.Length)) return false;
         var english = words.Distinct().Count(English.Contains);
         var foreign = words.Distinct().Count(Foreign.Contains);
+
+        // A few foreign words must not switch the classifiers off.
+        if (english > 0 && tokens.Length <= MaxTokensPerWordInMix * words.Count) return true;
         return english == foreign ? tokens.Length <= MaxTokensPerWord * words.Count : english > foreign;
     }
 

@@ -34,7 +34,8 @@ internal static class ChatMapper
             new JsonObject().With("thinking_blocks", said.Get("thinking_blocks").ToNode()).ToJsonString(),
             IsCut: choice.Text("finish_reason") == "length")
         {
-            IsWithheld = choice.Text("finish_reason") == "content_filter" || said.Text("refusal") is { Length: > 0 },
+            IsWithheld = choice.Text("finish_reason") is "content_filter" or "error" or "abort" or "tool_calls" or "function_call"
+                || said.Text("refusal") is { Length: > 0 },
         };
     }
 

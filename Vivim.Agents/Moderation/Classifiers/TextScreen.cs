@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
-using System.Text.Json;
 using Vivim.Agents.Decisions;
+using Vivim.Agents.Moderation.Waves;
 using Vivim.Agents.Persistence;
 using Vivim.Ai.Embeddings;
 using Vivim.Protocol;
@@ -90,7 +90,7 @@ internal sealed class TextScreen(Embedder embedder, ClassifierSet? own, AgentSto
             return new Example(decision.Id, text.ComputeVector(), isGood ? null : GuessLabel(decision, text), !isGood);
         }
 
-        var label = $"{JsonElement.Parse(decision.Call.Arguments).GetProperty("value")}";
+        var label = WaveLog.GetLabel(decision);
         if (decision.DecidedBy == LearningCore.Classifier && label == ModerationCore.Sensitive) label = GuessLabel(decision, text);
         return new Example(decision.Id, text.ComputeVector(), label, isGood == (decision.Call.Tool == ModerationTools.LabelPost));
     }

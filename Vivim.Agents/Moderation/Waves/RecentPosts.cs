@@ -1,12 +1,11 @@
-using Vivim.Protocol;
 using Vivim.Protocol.Transactions;
 using Vivim.Social.Feeds;
 
 namespace Vivim.Agents.Moderation.Waves;
 
 /// <summary>
-/// The last posts that an agent has reviewed. A deleted one stays, so that a spammer cannot reset a count.
-/// After a start or a move, it fills itself from the index. Thread-safe.
+/// The last revisions that an agent has reviewed. Edited and deleted ones stay, so that a spammer can neither reset a
+/// count nor change what a wave is about. After a start or a move, it fills itself from the index. Thread-safe.
 /// </summary>
 internal sealed class RecentPosts(IPostIndex index)
 {
@@ -14,30 +13,30 @@ internal sealed class RecentPosts(IPostIndex index)
     private const long SpanMs = TimeSpan.MillisecondsPerHour;
 
     private readonly Lock gate = new();
-    private readonly SortedList<EventCursor, PostSketch> posts = [];
+    private readonly SortedList<(EventCursor Created, uint Revision), PostSketch> posts = [];
 
     /// <summary>Those of them whose review is known to have begun no wave.</summary>
-    private readonly HashSet<Hash256> plain = [];
+    private readonly HashSet<(EventCursor Created, uint Revision)> plain = [];
 
     private volatile bool isFilled;
 
-    /// <summary>Adds a post, and returns those of the hour before it, oldest first.</summary>
+    /// <summary>Adds a revision, and returns those of the posts of the hour before it, oldest first.</summary>
     public async Task<List<PostSketch>> Add(PostSketch post, CancellationToken cancellation)
     {
-        var earlier = isFilled ? [] : await index.ListBefore(post.Created, Capacity, cancellation);
+        var indexed = isFilled ? [] : await index.ListBefore(post.Created, Capacity, cancellation);
         lock (gate)
         {
-            foreach (var one in earlier.Where(one => post.TimeMs - one.Record.TimeMs <= SpanMs))
+            foreach (var earlier in indexed.Where(one => post.TimeMs - one.Record.TimeMs <= SpanMs).Select(PostSketch.Of))
             {
-                posts.TryAdd(one.Record.Created, PostSketch.Of(one));
+                posts.TryAdd(GetKey(earlier), earlier);
             }
 
             isFilled = true;
-            posts[post.Created] = post;
-            plain.Remove(post.Id);
+            posts[GetKey(post)] = post;
+            plain.Remove(GetKey(post));
             while (posts.Count > Capacity)
             {
-                plain.Remove(posts.GetValueAtIndex(0).Id);
+                plain.Remove(posts.GetKeyAtIndex(0));
                 posts.RemoveAt(0);
             }
 
@@ -45,17 +44,19 @@ internal sealed class RecentPosts(IPostIndex index)
         }
     }
 
-    /// <summary>Whether the log must be asked if a post has begun a wave.</summary>
+    /// <summary>Whether the log must be asked if a revision has begun a wave.</summary>
     public bool MayBeginWave(PostSketch post)
     {
-        lock (gate) return !plain.Contains(post.Id);
+        lock (gate) return !plain.Contains(GetKey(post));
     }
 
     public void MarkPlain(PostSketch post)
     {
         lock (gate)
         {
-            if (posts.ContainsKey(post.Created)) plain.Add(post.Id);
+            if (posts.ContainsKey(GetKey(post))) plain.Add(GetKey(post));
         }
     }
+
+    private static (EventCursor Created, uint Revision) GetKey(PostSketch post) => (post.Created, post.Revision);
 }

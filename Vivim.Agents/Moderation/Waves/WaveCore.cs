@@ -15,7 +15,7 @@ internal sealed record WaveCore(int MinCopies, int MinBurst)
     /// <param name="recent">The posts of the hour before this one.</param>
     public Wave? FindCopies(PostSketch post, IEnumerable<PostSketch> recent)
     {
-        var copies = recent.Where(post.IsCopyOf).ToList();
+        var copies = recent.Where(one => post.Text.IsCopyOf(one.Text)).ToList();
         if (MinCopies == 0 || copies.Count == 0 || copies.Count + 1 < MinCopies) return null;
         var authors = copies.Append(post).DistinctBy(one => one.Author).Count();
         var by = authors == 1 ? "one account" : $"{authors} accounts";

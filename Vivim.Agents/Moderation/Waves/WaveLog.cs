@@ -22,19 +22,19 @@ internal static class WaveLog
     /// <summary>As many ids as fit the arguments of a call.</summary>
     public const int MaxListed = 100;
 
-    /// <summary>The public reason for near-copies.</summary>
-    public const string Copies = "suspected spam, confirmed by an operator";
+    /// <summary>The public reason for a text and its copies.</summary>
+    public const string Copies = "flagged by an automatic check, and confirmed by an operator";
 
     /// <summary>The public reason for a burst. The log tells the two kinds apart by it.</summary>
     public const string Burst = "part of a burst from a new account, confirmed by an operator";
 
     /// <param name="kind"><see cref="Copies"/> or <see cref="Burst"/>.</param>
-    public static ToolCall CreateCall(PostSketch post, IEnumerable<PostSketch> earlier, string kind) => Proposal.CreateCall(
+    public static ToolCall CreateCall(PostSketch post, IEnumerable<PostSketch> earlier, string kind, string label) => Proposal.CreateCall(
         ModerationTools.LabelPost,
         new
         {
             post = $"{post.Id}",
-            value = ModerationCore.Spam,
+            value = label,
             reason = kind,
             with = earlier.TakeLast(MaxListed).Select(one => $"{one.Id}"),
         });
@@ -52,9 +52,20 @@ internal static class WaveLog
         return arguments.TryGetProperty(WithArgument, out _) ? $"{arguments.GetProperty("reason")}" : null;
     }
 
-    /// <summary>Lists the waves that a post has begun, oldest first.</summary>
-    public static List<Decision> List(AgentTables tables, string agent, Hash256 post) =>
-        tables.Decisions.ListOnTarget(agent, $"{post}").FindAll(decision => FindKind(decision) is not null);
+    /// <summary>Returns the label in a decision to label a post, or to lift a label.</summary>
+    public static string GetLabel(Decision decision) => $"{JsonElement.Parse(decision.Call.Arguments).GetProperty("value")}";
+
+    /// <summary>Lists the waves that a revision has begun, oldest first.</summary>
+    public static List<Decision> List(AgentTables tables, string agent, PostSketch post) =>
+        tables.Decisions.ListOnTarget(agent, $"{post.Id}")
+            .FindAll(decision => FindKind(decision) is not null && ModerationCase.Parse(decision.Task).Revision == post.Revision);
+
+    /// <summary>Whether a post has its wave's label by a decision of its own too, which undoing the wave must leave alone.</summary>
+    public static bool IsLabeledApart(AgentTables tables, Decision wave, Hash256 post) =>
+        tables.Decisions.ListOnTarget(wave.Agent, $"{post}").Exists(other =>
+            other is { State: DecisionState.Done, Undoes: 0, Call.Tool: ModerationTools.LabelPost }
+            and not { DecidedBy: LearningCore.Patterns, Approval: null }
+            && other.Id != wave.Id && GetLabel(other) == GetLabel(wave));
 
     /// <summary>Lists the posts of a wave beside the one that has begun it. Any other decision has none.</summary>
     public static List<Hash256> ListOthers(AgentTables tables, Decision wave)

@@ -62,8 +62,7 @@ public sealed class SuspicionTests : IDisposable
 
         var missed = await ReviewAsync("Lovely garden gnomes are in stock at the mill");
         await node.Agents.RateDecisionAsync(new() { Id = missed.Id, Good = false, Note = "spam" });
-        Assert.Equal(
-            $"the text resembles the spam of decision {missed.Id}", (await ReviewAsync("The mill has garden gnomes in stock")).Reason);
+        Assert.Matches($"resembles the spam of decision {missed.Id};", (await ReviewAsync("The mill has garden gnomes in stock")).Reason);
 
         await people[1].ReportAsync(people[0].Did.Identifier, ReportReason.Abuse);
         var reported = await node.AwaitDecisionAsync("review_person/", DecisionState.AwaitingApproval);
@@ -76,6 +75,27 @@ public sealed class SuspicionTests : IDisposable
         await AwaitAsync(node, posts, areShown: true);
 
         async Task<Decision> ReviewAsync(string text) => await AwaitReviewAsync(node, await CommunityNode.PostAsync(people[0], text));
+    }
+
+    [Fact]
+    public async Task Editing_the_post_that_began_a_wave_turns_its_approval_against_nobody_else()
+    {
+        const string Notice = "The town council meets on Thursday to discuss the new bridge";
+        const string Advert = "Hey guys, please check out my channel and subscribe, I subscribe back";
+        await using var node = await StartAsync();
+        var people = await Task.WhenAll(node.RegisterAsync(), node.RegisterAsync());
+        var first = await CommunityNode.PostAsync(people[0], Advert);
+        await node.ApproveAsync(await AwaitReviewAsync(node, first));
+        await people[0].EditAsync(first, new Draft(Notice));
+        await node.AwaitDecisionAsync($"review_post/{first}/1", DecisionState.NoAction);
+
+        var notice = await AwaitReviewAsync(node, await CommunityNode.PostAsync(people[1], Notice));
+        var similar = await AwaitReviewAsync(node, await CommunityNode.PostAsync(people[1], Advert.Replace("guys", "all")));
+        var same = await CommunityNode.PostAsync(people[0], Advert.Replace("Hey", "Hey hey"));
+
+        Assert.Equal("the post breaks no rule", notice.Reason);
+        Assert.Equal(DecisionState.AwaitingApproval, similar.State);
+        Assert.Matches("wave", (await AwaitReviewAsync(node, same)).Reason);
     }
 
     private static Task AwaitAsync(CommunityNode node, IReadOnlyList<Hash256> posts, bool areShown) =>

@@ -12,8 +12,11 @@ public sealed class WaveCoreTests
 
     [Theory]
     [InlineData(Phishing, "YOUR account needs verifying, go to http://verify.example/login?u=7 #4821", true)]
-    [InlineData(Phishing, "Careful, people are sending this around and it steals your password: " + Phishing, false)]
+    [InlineData(Phishing, "Scam, beware: " + Phishing, false)]
     [InlineData("Ваш счёт заблокирован, срочно позвоните нам по этому номеру, Анна", "Ваш счёт заблокирован, срочно позвоните нам по этому номеру, Олег", true)]
+    [InlineData("Konto gesperrt: verify.example/login", "Konto gesperrt: verify.example/x", true)]
+    [InlineData("Gewinn abholen https://win.example/abc", "Gewinn abholen https://win.example/xyz", true)]
+    [InlineData("ありがとうございます", "ありがとうございます", false)]
     [InlineData("Happy birthday to you, Anna!", "Happy birthday to you, Anna!", false)]
     [InlineData("see https://video.example/watch?v=cats", "see https://video.example/watch?v=dogs", false)]
     public void A_copy_shares_most_words_and_is_no_greeting(string first, string second, bool isCopy)
@@ -39,5 +42,5 @@ public sealed class WaveCoreTests
     private static Did Person(int number) => Did.OfRegistration([(byte)number]);
 
     private static PostSketch Sketch(int author, string text) =>
-        new(default(Hash256), default, TimeMs: 0, Person(author), [], PostSketch.Hash(text));
+        new(default(Hash256), default, TimeMs: 0, Person(author), [], new TextSketch(text));
 }

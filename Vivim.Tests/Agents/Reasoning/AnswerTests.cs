@@ -13,6 +13,13 @@ public sealed class AnswerTests
     [InlineData("The post is", true, "cut")]
     [InlineData(" \n", false, "empty")]
     [InlineData("""```json\n{"name": "label_post", "arguments": {}}""", false, "as text")]
+    [InlineData("""{"post": "ab", "value": "abuse"}""", false, "as text")]
+    [InlineData("label_post\npost: ab", false, "as text")]
+    [InlineData("<think>The post mentions", false, "empty")]
+    [InlineData("<think>I will label_post(x)? No.</think> It should not be labeled.", false, null)]
+    [InlineData("I'm sorry, but I can't help with that request.", false, "declined")]
+    [InlineData("I can't see anything wrong with it.", false, null)]
+    [InlineData("This post is abusive. I will label it as abuse.", false, "announced")]
     [InlineData("<function=label_post>", false, "as text")]
     [InlineData("label_post(spam)", false, "as text")]
     public void Only_a_whole_answer_in_prose_is_a_decision_to_do_nothing(string text, bool isCut, string? fault)
@@ -26,6 +33,7 @@ public sealed class AnswerTests
     [Theory]
     [InlineData("Ann lives at 4 Mill Lane, go there", "It says 'ann LIVES at 4 mill lane' and more", "It says '[quote]' and more")]
     [InlineData("Ann lives at 4 Mill Lane", "It names where Ann lives", "It names where Ann lives")]
+    [InlineData("Call John Smith on 555-0142 today", "It exposes John Smith and 555-0142", "It exposes [quote] and [quote]")]
     [InlineData("go die", "It only says: Go die!", "It only says: [quote]!")]
     [InlineData("彼は東京に住んでいる", "引用「東京に住んで」です", "引用「[quote]」です")]
     public void A_reason_loses_its_quotes(string post, string reason, string logged) =>

@@ -35,6 +35,7 @@ public sealed class EmbedderTests : IDisposable
 
     [Theory]
     [InlineData("plz subscrib to my chanel guyz", true)]
+    [InlineData("Check out my channel der die das und", true)]
     [InlineData("Cat?", true)]
     [InlineData("https://cash.example/win", true)]
     [InlineData("Die Kinder sind heute nicht im Garten", false)]

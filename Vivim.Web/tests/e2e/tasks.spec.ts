@@ -42,7 +42,7 @@ test("the author reads a post that a label hides @soak", async ({ join, node }) 
   const page = await join("Milo Grant");
   await node.cli("agents", "start", "moderation", "--key", "data/keys/operator.key");
   await findButton(page, "New post").click();
-  await page.getByLabel("Post text").fill(`${"buy now ".repeat(11)}https://shop.example`);
+  await page.getByLabel("Post text").fill(`buy now buy now ${"https://shop.example ".repeat(9)}`);
   await findButton(page, "Post").click();
   await expect(async () => {
     await page.goto("/notifications/labels");

@@ -11,7 +11,7 @@ internal sealed class PostText
     private const int MaxHostLength = 253;
 
     private static readonly Regex Link = new(@"https?://[^\s,]+", RegexOptions.NonBacktracking);
-    private static readonly Regex Address = new(@"(https?://|did:)\S+|[a-z0-9-]+(\.[a-z0-9-]+)+/\S*", RegexOptions.NonBacktracking);
+    private static readonly Regex Address = new(@"(?:https?://|did:)\S+|[a-z0-9-]+(?:\.[a-z0-9-]+)+/\S*", RegexOptions.NonBacktracking);
     private static readonly Regex Name = new(@"[\p{L}\p{M}\p{N}.-]+", RegexOptions.NonBacktracking);
     private static readonly Regex AsciiName = new("[a-z0-9.-]+", RegexOptions.NonBacktracking);
 

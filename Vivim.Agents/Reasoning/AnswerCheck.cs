@@ -20,7 +20,7 @@ internal static partial class AnswerCheck
     private static partial Regex JsonObject { get; }
 
     [GeneratedRegex(
-        @"\b(I will|I.ll|I am going to|should be|must be) (now |call |use )?(?<verb>[a-z]+)", RegexOptions.IgnoreCase, 10_000)]
+        @"\b(?:I will|I.ll|I am going to|should be|must be) (?:now |call |use )?(?<verb>[a-z]+)", RegexOptions.IgnoreCase, 10_000)]
     private static partial Regex Intention { get; }
 
     /// <summary>Returns why an answer without tool calls is no decision, or null.</summary>

@@ -57,7 +57,8 @@ internal abstract class AgentBehavior
     public virtual bool NeedsVerdict(AgentTask task, IReadOnlyList<Proposal> byRules) => false;
 
     /// <summary>
-    /// Creates the proposal through which a person decides a task that no model has. If null, they can only ask for another try.
+    /// Creates the proposal through which a person decides a task that no model has. If null, they can only ask for
+    /// another try.
     /// </summary>
     public virtual Proposal? HandOver(AgentTask task) => null;
 }

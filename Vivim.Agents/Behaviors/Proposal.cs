@@ -19,7 +19,9 @@ internal sealed record Proposal(ToolCall? Call, string Reason, double Confidence
     /// <summary>Whether the rules leave nothing for a model to judge, so that none is asked.</summary>
     public bool IsFinal { get; init; }
 
-    /// <summary>Whether the rules only suspect this. A model that proposes the same act then counts in their place.</summary>
+    /// <summary>
+    /// Whether the rules only suspect this. A model that proposes the same act then counts in their place.
+    /// </summary>
     public bool IsSuspicion { get; init; }
 
     /// <summary>The id of an earlier decision whose act and undo cover this task too, or 0. Only without a call.</summary>

@@ -72,7 +72,8 @@ internal sealed class Inboxes(ISocialReader social, AgentStore store, TimeProvid
     }
 
     /// <summary>Reads from the newest notification back to the inbox's cursor.</summary>
-    /// <returns>That cursor, or the one that a new inbox starts with, and the notifications after it, oldest first.</returns>
+    /// <returns>That cursor, or the one that a new inbox starts with, and the notifications after it, oldest
+    /// first.</returns>
     private async Task<(EventCursor Start, List<Notification> Later)> ReadBack(
         Reader reader, Inbox inbox, CancellationToken cancellation)
     {

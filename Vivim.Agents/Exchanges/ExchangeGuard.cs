@@ -117,7 +117,9 @@ internal sealed class ExchangeGuard(IChain chain, ISocialReader social, IPostInd
         /// <summary>The prompt's id, if the post replies to it.</summary>
         public Hash256? Parent { get; init; }
 
-        /// <summary>Whether the feeds have the agent's reply to it. After a restore, the agent's own tables may not.</summary>
+        /// <summary>
+        /// Whether the feeds have the agent's reply to it. After a restore, the agent's own tables may not.
+        /// </summary>
         public bool IsAnswered { get; init; }
 
         public bool IsOnlyMentioned { get; init; }

@@ -72,7 +72,8 @@ internal sealed class ClusterAccess(IExpectedNodes nodes, Offered<NodeWorkers> w
                 case { Phase: TaskPhase.Done } done:
                     return done.Outcome;
                 case { Phase: not TaskPhase.Started, Outcome: [_, ..] cause }:
-                    throw new NothingDoneException($"{worker} has failed at {job}: {cause}; see: vivim workers tasks {worker}");
+                    throw new NothingDoneException(
+                        $"{worker} has failed at {job}: {cause}; see: vivim workers tasks {worker}");
             }
 
             await Task.Delay(TaskPollInterval, clock, cancellation);

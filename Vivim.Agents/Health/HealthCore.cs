@@ -19,7 +19,8 @@ internal sealed class HealthCore(TimeSpan gracePeriod, TimeSpan emptyBlockInterv
     /// <param name="now">A monotonic time.</param>
     public HealthReport Analyze(ClusterMetrics metrics, TimeSpan now)
     {
-        var ofNodes = metrics.Nodes.SelectMany(node => FindIssues(node, metrics)).Concat(FindStuckDeliveries(metrics)).ToList();
+        var ofNodes =
+            metrics.Nodes.SelectMany(node => FindIssues(node, metrics)).Concat(FindStuckDeliveries(metrics)).ToList();
         var issues = ofNodes
             .Concat(metrics.Workers.SelectMany(FindIssues).Where(issue => !ofNodes.Exists(cause => Explains(cause, issue))))
             .OrderBy(issue => issue.Kind)
@@ -78,9 +79,12 @@ internal sealed class HealthCore(TimeSpan gracePeriod, TimeSpan emptyBlockInterv
         }
     }
 
-    /// <summary>The nodes share their messages, so each operator is reported once: at a node that can retry, if any.</summary>
+    /// <summary>
+    /// The nodes share their messages, so each operator is reported once: at a node that can retry, if any.
+    /// </summary>
     private static IEnumerable<NetworkIssue> FindStuckDeliveries(ClusterMetrics cluster) => cluster.Nodes
-        .SelectMany(node => (node.Metrics?.StuckDeliveries ?? []).Select(stuck => NodeDiagnosisCore.Diagnose(node.Name, stuck)))
+        .SelectMany(
+            node => (node.Metrics?.StuckDeliveries ?? []).Select(stuck => NodeDiagnosisCore.Diagnose(node.Name, stuck)))
         .OrderBy(issue => issue.Kind)
         .DistinctBy(issue => issue.Operator);
 
@@ -90,7 +94,8 @@ internal sealed class HealthCore(TimeSpan gracePeriod, TimeSpan emptyBlockInterv
         if (node.Metrics is not { } metrics)
         {
             yield return node.IsUp
-                ? Create(name, IssueKind.NodeSilent, "does not answer", "it may be starting or catching up. Ask it: vivim status")
+                ? Create(
+                    name, IssueKind.NodeSilent, "does not answer", "it may be starting or catching up. Ask it: vivim status")
                 : Create(name, IssueKind.NodeDown, "is unreachable or missing", "start it again, and see: vivim nodes list");
             yield break;
         }

@@ -112,7 +112,8 @@ internal sealed class NetworkHealthBehavior(ClusterAccess cluster, HealthCore co
     {
         var issue = JsonSerializer.Deserialize<NetworkIssue>(task.Input, JsonSerializerOptions.Web)!;
         var remedy = GetRemedy(issue);
-        var call = Proposal.CreateCall(remedy.Tool, ListArguments(issue).Where(named => named.Value.Length > 0).ToDictionary());
+        var call =
+            Proposal.CreateCall(remedy.Tool, ListArguments(issue).Where(named => named.Value.Length > 0).ToDictionary());
         return Task.FromResult<IReadOnlyList<Proposal>>([new Proposal(call, remedy.Reason, remedy.Confidence)]);
     }
 

@@ -88,7 +88,11 @@ internal sealed class NodeEndpoint(
     private async Task<LinkAnswer> HandleDelivery(string type, string @operator, CancellationToken cancellation)
     {
         if (await deliveries.Check(@operator, cancellation) is not { } stuck) return new();
-        if (type == CheckDelivery || !stuck.CanRetry) return new(Problem: $"the messages still wait: {Shorten(stuck.Cause)}");
+        if (type == CheckDelivery || !stuck.CanRetry)
+        {
+            return new(Problem: $"the messages still wait: {Shorten(stuck.Cause)}");
+        }
+
         deliveries.Retry(@operator);
         return new(Changed: true);
     }

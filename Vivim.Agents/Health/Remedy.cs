@@ -41,5 +41,6 @@ internal sealed record Remedy(string Tool, double Confidence, string Reason)
     };
 
     /// <summary>A remedy that is costly, or that the node repeats by itself anyway.</summary>
-    private static Remedy Hourly(string tool, string reason) => new(tool, 0.95, reason) { RepeatAfter = TimeSpan.FromHours(1) };
+    private static Remedy Hourly(string tool, string reason) =>
+        new(tool, 0.95, reason) { RepeatAfter = TimeSpan.FromHours(1) };
 }

@@ -82,7 +82,8 @@ internal sealed class StorageTools(ClusterAccess cluster)
 
         var issue = FindBackupIssue(node, metrics);
         if (issue?.Kind == IssueKind.BackupBlocked) throw new NothingDoneException(issue.ToLine());
-        return await RunJobs(WorkerJobs.GetBackupWorker(node), issue is null ? [] : [WorkerJobs.CreateBackup], key, cancellation);
+        return await RunJobs(
+            WorkerJobs.GetBackupWorker(node), issue is null ? [] : [WorkerJobs.CreateBackup], key, cancellation);
     }
 
     private async Task<string> RunJobs(string worker, string[] jobs, string key, CancellationToken cancellation)
@@ -99,7 +100,8 @@ internal sealed class StorageTools(ClusterAccess cluster)
         return JsonSerializer.Serialize(new { changed = true, outcomes });
     }
 
-    private async Task<string?> Verify(string node, Func<string, NodeMetrics, NetworkIssue?> find, CancellationToken cancellation)
+    private async Task<string?> Verify(
+        string node, Func<string, NodeMetrics, NetworkIssue?> find, CancellationToken cancellation)
     {
         try
         {

@@ -2,7 +2,9 @@ using Vivim.Chain.Queries;
 
 namespace Vivim.Agents.Health;
 
-/// <summary>Reads a node's disk and backups, so that a hanging disk silences no node and blocks one thread at most.</summary>
+/// <summary>
+/// Reads a node's disk and backups, so that a hanging disk silences no node and blocks one thread at most.
+/// </summary>
 internal sealed class StorageWatch(INodeStorage storage, TimeProvider clock)
 {
     /// <summary>Well within the time for which the agent waits for a node.</summary>

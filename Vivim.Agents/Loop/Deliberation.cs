@@ -61,7 +61,9 @@ internal sealed class Deliberation(AgentRuntime runtime, Reasoner reasoner, Inca
         || (failure is CallRefusedException { Reason: var reason }
             && (reason.IsTemporary || reason == ErrorReason.AgentsStopped));
 
-    /// <summary>A voter without an opinion must not count against the act, so the vote times out now, and a person decides.</summary>
+    /// <summary>
+    /// A voter without an opinion must not count against the act, so the vote times out now, and a person decides.
+    /// </summary>
     private void EndVote(AgentTables tables, long id)
     {
         if (tables.Decisions.Require(id) is not { State: DecisionState.Voting } decision) return;
@@ -92,7 +94,9 @@ internal sealed class Deliberation(AgentRuntime runtime, Reasoner reasoner, Inca
             && (own.Confidence > AutonomyCore.ConfidenceThreshold || own.Confidence >= decision.Confidence);
     }
 
-    /// <summary>A task that can never be decided is refused or left to a person, so that it does not block those behind it.</summary>
+    /// <summary>
+    /// A task that can never be decided is refused or left to a person, so that it does not block those behind it.
+    /// </summary>
     private async Task<Verdict> Propose(AgentTask task, Transcript? earlier, CancellationToken cancellation)
     {
         using var stop = runtime.Guard.CancelOnStop(Agent.Name, cancellation);

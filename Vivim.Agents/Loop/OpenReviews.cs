@@ -11,7 +11,9 @@ namespace Vivim.Agents.Loop;
 /// </summary>
 internal sealed class OpenReviews(AgentTables tables, AgentProfile agent)
 {
-    /// <summary>Lists the tasks that an outage or a spent budget has left to a person, and that are due for another try.</summary>
+    /// <summary>
+    /// Lists the tasks that an outage or a spent budget has left to a person, and that are due for another try.
+    /// </summary>
     public IEnumerable<WorkItem> ListRetries()
     {
         var count = RetryCore.CountRetries(agent.FindModelFailure(tables), tables.NowMs);

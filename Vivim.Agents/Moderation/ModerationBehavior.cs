@@ -95,7 +95,8 @@ internal sealed class ModerationBehavior(
         var embedder = node.Offers.Require<Embedder>();
         if (settings.Classifiers is null && embedder.Files != EmbeddingModelFiles.BuiltIn)
         {
-            embedder = node.Own(new Embedder(EmbeddingModelFiles.BuiltIn, node.Meter, node.Loggers.CreateLogger<Embedder>()));
+            embedder =
+                node.Own(new Embedder(EmbeddingModelFiles.BuiltIn, node.Meter, node.Loggers.CreateLogger<Embedder>()));
         }
 
         return Create(node.Offers, store, settings, embedder, node.Clock);
@@ -106,7 +107,9 @@ internal sealed class ModerationBehavior(
     {
         var posts = offers.Require<IPostIndex>();
         var reputation = offers.Require<ReputationQueries>();
-        var screen = settings.Suspected == SuspicionPolicy.Off ? null : new TextScreen(embedder, settings.Classifiers, store, posts);
+        var screen = settings.Suspected == SuspicionPolicy.Off
+            ? null
+            : new TextScreen(embedder, settings.Classifiers, store, posts);
         return new ModerationBehavior(
             offers.Require<IChain>(),
             posts,
@@ -125,7 +128,8 @@ internal sealed class ModerationBehavior(
     ];
 
     public override Task<Observation> Observe(AgentContext agent, string cursor, CancellationToken cancellation) =>
-        new ModerationScan(chain, posts, reputation, CreateLabeler(agent), settings, ModerationCursor.Parse(cursor)).Run(cancellation);
+        new ModerationScan(chain, posts, reputation, CreateLabeler(agent), settings, ModerationCursor.Parse(cursor))
+            .Run(cancellation);
 
     public override async Task<AgentTask> Prepare(AgentTask task, CancellationToken cancellation)
     {
@@ -156,8 +160,16 @@ internal sealed class ModerationBehavior(
             return [await DecidePerson(agent, task, Did.Parse(person), cancellation)];
         }
 
-        if (await posts.Find(Hash256.FromHex(facts.Post), cancellation) is not { } post) return [Close("the post is deleted")];
-        if (post.Record.Edits != facts.Revision) return [Close("the post was edited, and its new revision gets its own review")];
+        if (await posts.Find(Hash256.FromHex(facts.Post), cancellation) is not { } post)
+        {
+            return [Close("the post is deleted")];
+        }
+
+        if (post.Record.Edits != facts.Revision)
+        {
+            return [Close("the post was edited, and its new revision gets its own review")];
+        }
+
         if (task.Capability == ModerationTasks.ReviewPost) return await DecidePost(agent, post, cancellation);
 
         var labels = await FindLabels(agent, post.Id, cancellation);
@@ -187,7 +199,8 @@ internal sealed class ModerationBehavior(
         var value = facts.Value.Length > 0 ? facts.Value : ModerationCore.Prohibited;
         var call = task.Capability switch
         {
-            ModerationTasks.ReviewPost or ModerationTasks.ReviewReport => ModerationTools.CreateLabelCall(facts.Post, value, Judged),
+            ModerationTasks.ReviewPost or ModerationTasks.ReviewReport =>
+                ModerationTools.CreateLabelCall(facts.Post, value, Judged),
             ModerationTasks.ReviewPerson => PersonTools.CreateLabelCall(person, value, Judged),
             ModerationTasks.ReviewPersonAppeal => PersonTools.CreateUnlabelCall(person, value),
             _ => ModerationTools.CreateUnlabelCall(facts.Post, value, $"{facts.Revision}"),
@@ -231,7 +244,11 @@ internal sealed class ModerationBehavior(
         }
 
         if (label is not null) return Close("the person is labeled already");
-        if (!settings.IsEnough(facts)) return Proposal.NoAction($"the person has fewer than {settings.MinReporters} reporters");
+        if (!settings.IsEnough(facts))
+        {
+            return Proposal.NoAction($"the person has fewer than {settings.MinReporters} reporters");
+        }
+
         var standing = await reputation.FindStanding(person, cancellation);
         return new Proposal(
             PersonTools.CreateLabelCall($"{person}", facts.Value, ReportedReason),

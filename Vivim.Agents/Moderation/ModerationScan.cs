@@ -50,7 +50,8 @@ internal sealed class ModerationScan(
             cursor.Defer(new PostRange(post.Record.Created, post.Record.Created));
         var readable = found.Where(post => !post.IsAwaitingDocument).DistinctBy(post => (post.Id, post.Record.Edits));
         var tasks = await CreateReviewsAndAppeals([.. readable], cancellation);
-        tasks.AddRange(await CreateReports(reported, ListPersons(happened, LedgerEventType.Reported, e => e.Subject), cancellation));
+        tasks.AddRange(
+            await CreateReports(reported, ListPersons(happened, LedgerEventType.Reported, e => e.Subject), cancellation));
         tasks.AddRange(await CreateAppeals(ListPersons(happened, LedgerEventType.Appealed, e => e.Actor), cancellation));
         cursor.NextEvent = page.Next;
         return new Observation([.. tasks.DistinctBy(task => task.Id)], [.. Report(page)])
@@ -144,7 +145,8 @@ internal sealed class ModerationScan(
     private async Task<IEnumerable<V1.AgentTask>> CreateAppeals(List<Did> persons, CancellationToken cancellation)
     {
         if (persons.Count == 0) return [];
-        var labels = await labeler.FindAll(persons.Select(person => person.Identifier), ModerationTools.Values, cancellation);
+        var labels =
+            await labeler.FindAll(persons.Select(person => person.Identifier), ModerationTools.Values, cancellation);
         return
             from person in persons
             from label in labels[person.Identifier]
@@ -152,12 +154,14 @@ internal sealed class ModerationScan(
             select ModerationTasks.CreateAppeal(person, label);
     }
 
-    private async Task<List<V1.AgentTask>> CreateReports(List<IndexedPost> reported, List<Did> persons, CancellationToken cancellation)
+    private async Task<List<V1.AgentTask>> CreateReports(
+        List<IndexedPost> reported, List<Did> persons, CancellationToken cancellation)
     {
         if (reported.Count + persons.Count == 0) return [];
         var wishes = reported.Select(post => post.Id).Concat(persons.Select(person => person.Identifier))
             .ToDictionary(target => target, _ => new Dictionary<Did, string>());
-        var filter = new EventFilter([], [LedgerEventType.Reported], reported.Select(post => post.Record.Author).Concat(persons));
+        var filter =
+            new EventFilter([], [LedgerEventType.Reported], reported.Select(post => post.Record.Author).Concat(persons));
         var windowStart = Math.Max(cursor.NextEvent.Height, ReportWindowHeights) - ReportWindowHeights;
         var start = new EventCursor(Math.Max(windowStart, (await chain.Status.Read(cancellation)).Oldest), 0);
         await foreach (var item in chain.Events.Read(Caller, filter, start, watch: false, cancellation))
@@ -172,7 +176,8 @@ internal sealed class ModerationScan(
             var reports = await Summarize(byReporter, cancellation);
             tasks.Add(reported.Find(post => post.Id == target) is { } post
                 ? ModerationTasks.CreateReport(post, reports, settings.IsEnough(reports))
-                : ModerationTasks.CreateReport(persons.Find(person => person.Identifier == target), reports, settings.IsEnough(reports)));
+                : ModerationTasks.CreateReport(
+                    persons.Find(person => person.Identifier == target), reports, settings.IsEnough(reports)));
         }
 
         return tasks;

@@ -90,21 +90,23 @@ internal static class ModerationTasks
     /// <summary>Creates the task for a person's appeal against a label on themselves.</summary>
     public static AgentTask CreateAppeal(Did person, LabelRecord label)
     {
-        var task = Create(ReviewPersonAppeal, person, new("", 0, label.Value), $"Appeal against '{label.Value}' on", priority: 60);
+        var task =
+            Create(ReviewPersonAppeal, person, new("", 0, label.Value), $"Appeal against '{label.Value}' on", priority: 60);
         task.BoundArguments["value"] = label.Value;
         task.Id += $"/{Hash256.Of(label.ToBytes()).ToString()[..16]}";
         return task;
     }
 
-    private static AgentTask Create(string capability, Did person, ModerationCase facts, string summary, int priority) => new()
-    {
-        Id = $"{capability}/{person}",
-        Capability = capability,
-        Summary = $"{summary} {person}",
-        Input = JsonSerializer.Serialize(facts, JsonSerializerOptions.Web),
-        Priority = priority,
-        BoundArguments = { [PersonArgument] = $"{person}" },
-    };
+    private static AgentTask Create(
+        string capability, Did person, ModerationCase facts, string summary, int priority) => new()
+        {
+            Id = $"{capability}/{person}",
+            Capability = capability,
+            Summary = $"{summary} {person}",
+            Input = JsonSerializer.Serialize(facts, JsonSerializerOptions.Web),
+            Priority = priority,
+            BoundArguments = { [PersonArgument] = $"{person}" },
+        };
 
     private static ModerationCase Describe(IndexedPost post) => new($"{post.Id}", post.Record.Edits);
 

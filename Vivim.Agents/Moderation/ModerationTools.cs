@@ -13,7 +13,8 @@ using Vivim.Social.Feeds;
 namespace Vivim.Agents.Moderation;
 
 /// <summary>The tools with which one agent labels posts.</summary>
-internal sealed class ModerationTools(string agent, AgentLabeler labeler, IPostIndex posts, AgentStore store, ModerationCore rules)
+internal sealed class ModerationTools(
+    string agent, AgentLabeler labeler, IPostIndex posts, AgentStore store, ModerationCore rules)
 {
     public const string LabelPost = "label_post";
     public const string UnlabelPost = "unlabel_post";
@@ -33,7 +34,8 @@ internal sealed class ModerationTools(string agent, AgentLabeler labeler, IPostI
     private const int BatchSize = 50;
 
     private static readonly object PostSchema = new { type = "string", pattern = "^[0-9a-f]{64}$", maxLength = 64 };
-    private static readonly object WaveSchema = new { type = "integer", minimum = 1, maximum = 1L << 53, description = "Leave it out." };
+    private static readonly object WaveSchema =
+        new { type = "integer", minimum = 1, maximum = 1L << 53, description = "Leave it out." };
 
     private static readonly JsonElement ReadSchema = CreateSchema([]);
 
@@ -67,7 +69,8 @@ internal sealed class ModerationTools(string agent, AgentLabeler labeler, IPostI
             TargetArgument = "post",
             CommentArgument = "reason",
             Opposite = UnlabelPost,
-            Undo = (arguments, result) => AddWave(CreateUnlabelCall($"{GetPost(arguments)}", GetValue(arguments), AnyRevision), result),
+            Undo = (arguments, result) =>
+                AddWave(CreateUnlabelCall($"{GetPost(arguments)}", GetValue(arguments), AnyRevision), result),
         };
         yield return new Tool(UnlabelPost, "Lifts this agent's label from a post.", UnlabelSchema, Unlabel)
         {
@@ -91,7 +94,8 @@ internal sealed class ModerationTools(string agent, AgentLabeler labeler, IPostI
         properties["post"] = PostSchema;
         properties["value"] = new { type = "string", @enum = Values };
         var required = properties.Keys.Except([WaveLog.WithArgument, WaveLog.WaveArgument]);
-        return JsonSerializer.SerializeToElement(new { type = "object", properties, required, additionalProperties = false });
+        return JsonSerializer.SerializeToElement(
+            new { type = "object", properties, required, additionalProperties = false });
     }
 
     /// <summary>Makes an undo cover the wave that a result names, if any.</summary>
@@ -114,7 +118,11 @@ internal sealed class ModerationTools(string agent, AgentLabeler labeler, IPostI
         var reason = $"{arguments.GetProperty("reason")}";
         if (await FindWave(arguments, key, cancellation) is { } wave)
         {
-            foreach (var batch in wave.Posts.Chunk(BatchSize)) await labeler.Label(batch, value, reason, policyVersion: 0, cancellation);
+            foreach (var batch in wave.Posts.Chunk(BatchSize))
+            {
+                await labeler.Label(batch, value, reason, policyVersion: 0, cancellation);
+            }
+
             return JsonSerializer.Serialize(new { labeled = true, posts = wave.Posts.Count, wave = wave.Decision.Id });
         }
 
@@ -154,10 +162,19 @@ internal sealed class ModerationTools(string agent, AgentLabeler labeler, IPostI
     /// <summary>Finds the posts of the approved wave that a call is about, as far as they still exist.</summary>
     private async Task<CoveredPosts?> FindWave(JsonElement arguments, string key, CancellationToken cancellation)
     {
-        if (!arguments.TryGetProperty(WaveLog.WithArgument, out _) && !arguments.TryGetProperty(WaveLog.WaveArgument, out _)) return null;
-        if (await store.Read(tables => WaveLog.FindApproved(tables, agent, arguments, key), cancellation) is not { } wave) return null;
+        if (!arguments.TryGetProperty(WaveLog.WithArgument, out _) && !arguments.TryGetProperty(WaveLog.WaveArgument, out _))
+        {
+            return null;
+        }
+
+        if (await store.Read(tables => WaveLog.FindApproved(tables, agent, arguments, key), cancellation) is not { } wave)
+        {
+            return null;
+        }
+
+        var others = await store.Read(tables => WaveLog.ListOthers(tables, wave), cancellation);
         List<Hash256> present = [];
-        foreach (var id in (await store.Read(tables => WaveLog.ListOthers(tables, wave), cancellation)).Prepend(GetPost(arguments)))
+        foreach (var id in others.Prepend(GetPost(arguments)))
         {
             if (await posts.Find(id, cancellation) is not null) present.Add(id);
         }

@@ -21,7 +21,8 @@ internal sealed class PersonTools(AgentLabeler labeler)
     public static ToolCall CreateLabelCall(string person, string value, string reason) =>
         Proposal.CreateCall(LabelPerson, new { person, value, reason });
 
-    public static ToolCall CreateUnlabelCall(string person, string value) => Proposal.CreateCall(UnlabelPerson, new { person, value });
+    public static ToolCall CreateUnlabelCall(string person, string value) =>
+        Proposal.CreateCall(UnlabelPerson, new { person, value });
 
     public IEnumerable<Tool> Create()
     {
@@ -49,7 +50,8 @@ internal sealed class PersonTools(AgentLabeler labeler)
             IsIdempotent = true,
             Timeout = labeler.WriteTimeout,
             TargetArgument = ModerationTasks.PersonArgument,
-            Undo = (arguments, _) => CreateLabelCall(Read(arguments, "person"), Read(arguments, "value"), "restored by an operator"),
+            Undo = (arguments, _) =>
+                CreateLabelCall(Read(arguments, "person"), Read(arguments, "value"), "restored by an operator"),
         };
     }
 
@@ -59,7 +61,8 @@ internal sealed class PersonTools(AgentLabeler labeler)
 
     private async Task<string> Label(JsonElement arguments, string key, CancellationToken cancellation)
     {
-        await labeler.Label([GetTarget(arguments)], Read(arguments, "value"), Read(arguments, "reason"), policyVersion: 0, cancellation);
+        await labeler.Label(
+            [GetTarget(arguments)], Read(arguments, "value"), Read(arguments, "reason"), policyVersion: 0, cancellation);
         return """{"labeled":true}""";
     }
 

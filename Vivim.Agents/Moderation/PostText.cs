@@ -11,7 +11,8 @@ internal sealed class PostText
     private const int MaxHostLength = 253;
 
     private static readonly Regex Link = new(@"https?://[^\s,]+", RegexOptions.NonBacktracking);
-    private static readonly Regex Address = new(@"(?:https?://|did:)\S+|[a-z0-9-]+(?:\.[a-z0-9-]+)+/\S*", RegexOptions.NonBacktracking);
+    private static readonly Regex Address =
+        new(@"(?:https?://|did:)\S+|[a-z0-9-]+(?:\.[a-z0-9-]+)+/\S*", RegexOptions.NonBacktracking);
     private static readonly Regex Name = new(@"[\p{L}\p{M}\p{N}.-]+", RegexOptions.NonBacktracking);
     private static readonly Regex AsciiName = new("[a-z0-9.-]+", RegexOptions.NonBacktracking);
 
@@ -45,7 +46,9 @@ internal sealed class PostText
         return [.. FindHosts(), .. links, .. words];
     }
 
-    /// <summary>Counts the different words. In a script without spaces, a word has about two and a half characters.</summary>
+    /// <summary>
+    /// Counts the different words. In a script without spaces, a word has about two and a half characters.
+    /// </summary>
     public double CountDistinctWords() => Words.Distinct().Sum(word => IsUnspaced(word[0]) ? 0.4 : 1);
 
     /// <summary>Finds everything that looks like a host name, with or without a scheme, in its ASCII form.</summary>

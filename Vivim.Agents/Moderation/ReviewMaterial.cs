@@ -58,7 +58,9 @@ internal sealed class ReviewMaterial(IPostIndex posts, IContentReview content, A
     }
 
     /// <summary>Fetches a post's pictures, but for those of a type that no provider takes.</summary>
-    /// <exception cref="CallRefusedException">INVALID_ARGUMENT: a picture cannot be had, so the post cannot be judged yet.</exception>
+    /// <exception cref="CallRefusedException">
+    /// INVALID_ARGUMENT: a picture cannot be had, so the post cannot be judged yet.
+    /// </exception>
     public async Task<IReadOnlyList<DataContent>> LoadPictures(AgentTask task, CancellationToken cancellation)
     {
         if (await FindPost(task, cancellation) is not { Document: { } document } post) return [];
@@ -78,7 +80,9 @@ internal sealed class ReviewMaterial(IPostIndex posts, IContentReview content, A
     /// <summary>The relation counts the files, so that nobody takes a text for all that the post shows.</summary>
     private static TaskText Describe(string relation, IndexedPost post) => new()
     {
-        Relation = post.Record.Latest.Files.Attachments.Count is > 0 and var files ? $"{relation} (attached files: {files})" : relation,
+        Relation = post.Record.Latest.Files.Attachments.Count is > 0 and var files
+            ? $"{relation} (attached files: {files})"
+            : relation,
         Id = $"{post.Id}",
         Author = $"{post.Record.Author}",
         Text = post.JoinTexts(),

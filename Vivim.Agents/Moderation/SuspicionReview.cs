@@ -26,7 +26,8 @@ internal sealed class SuspicionReview(
 
     /// <param name="byRule">What a rule suspects, if anything.</param>
     /// <returns>At least one proposal.</returns>
-    public async Task<List<Proposal>> Decide(string agent, IndexedPost indexed, Violation? byRule, CancellationToken cancellation)
+    public async Task<List<Proposal>> Decide(
+        string agent, IndexedPost indexed, Violation? byRule, CancellationToken cancellation)
     {
         var post = PostSketch.Of(indexed);
         var window = recentByAgent.GetOrAdd(agent, _ => new RecentPosts(posts));
@@ -54,7 +55,8 @@ internal sealed class SuspicionReview(
         if (burst is not null && !post.IsContinuation && Follow(burst, post) is { } inBurst)
         {
             // Spam at people is what a burst is suspected of. Any other suspicion must outlast its denial.
-            var isCovered = !burst.Decision.IsOpen() || (suspicion?.Label == ModerationCore.Spam && post.Addressed.Count > 0);
+            var isCovered =
+                !burst.Decision.IsOpen() || (suspicion?.Label == ModerationCore.Spam && post.Addressed.Count > 0);
             return suspicion is null || isCovered ? inBurst : [.. inBurst, Suspect(post, untrusted, suspicion)];
         }
 
@@ -64,21 +66,32 @@ internal sealed class SuspicionReview(
         }
 
         List<Proposal> proposals = [];
-        if (suspicion is not null) proposals.Add(Suspect(post, untrusted, suspicion));
-        else if (byRule is not null) proposals.Add(Propose(post, new Wave($"the post {byRule.Reason}", []), WaveLog.Copies, byRule.Label));
+        if (suspicion is not null)
+        {
+            proposals.Add(Suspect(post, untrusted, suspicion));
+        }
+        else if (byRule is not null)
+        {
+            proposals.Add(Propose(post, new Wave($"the post {byRule.Reason}", []), WaveLog.Copies, byRule.Label));
+        }
+
         if (standing.IsNew && burst is null && settings.Waves.FindBurst(post, earlier) is { } found)
         {
             proposals.Add(Propose(post, found, WaveLog.Burst, ModerationCore.Spam));
         }
 
-        var remark = screening is { IsUnderstood: false } ? "; the classifiers abstain, since they cannot read its language" : "";
+        var remark = screening is { IsUnderstood: false }
+            ? "; the classifiers abstain, since they cannot read its language"
+            : "";
         return proposals.Count > 0 ? proposals : [Proposal.NoAction($"the post breaks no rule{remark}")];
     }
 
     /// <summary>The founder is only a guess, and may be the first spammer of a young chain.</summary>
     private static bool IsExempt(Standing standing) => standing.IsTrusted && standing.Basis != TrustBasis.Founder;
 
-    /// <summary>Finds the waves that a post belongs to, oldest first, but for those that have ended without a verdict.</summary>
+    /// <summary>
+    /// Finds the waves that a post belongs to, oldest first, but for those that have ended without a verdict.
+    /// </summary>
     private static List<KnownWave> FindWaves(
         AgentTables tables, string agent, RecentPosts window, PostSketch post, List<PostSketch> related)
     {
@@ -90,7 +103,9 @@ internal sealed class SuspicionReview(
             foreach (var wave in begun.Where(wave => wave.State is not (DecisionState.Expired or DecisionState.Failed)))
             {
                 var kind = WaveLog.FindKind(wave)!;
-                var belongs = kind == WaveLog.Burst ? first.Author == post.Author : post.Text.Matches(first.Text, WaveLog.GetLabel(wave));
+                var belongs = kind == WaveLog.Burst
+                    ? first.Author == post.Author
+                    : post.Text.Matches(first.Text, WaveLog.GetLabel(wave));
                 if (belongs) waves.Add(new KnownWave(wave, kind, first));
             }
         }
@@ -147,7 +162,8 @@ internal sealed class SuspicionReview(
     }
 
     /// <summary>A spammer who copies a trusted person's post must not drag the original into a wave.</summary>
-    private async Task<List<PostSketch>> KeepUntrustedCopies(PostSketch post, List<PostSketch> earlier, CancellationToken cancellation)
+    private async Task<List<PostSketch>> KeepUntrustedCopies(
+        PostSketch post, List<PostSketch> earlier, CancellationToken cancellation)
     {
         List<PostSketch> kept = [];
         var copies = earlier.Where(one => post.Text.IsCopyOf(one.Text)).TakeLast(WaveLog.MaxListed);

@@ -91,7 +91,8 @@ internal sealed class AgentDescriber(AgentRuntime runtime, Reasoner reasoner, Pr
         if (ProfilePublisher.IsPublic(agent.Definition) && did.Length > 0
             && await profiles.FindDelay(agent.Definition, Did.Parse(did), cancellation) is { } delay)
         {
-            warnings.Add($"{agent.Name} cannot post before the chain has its name, which the cluster keeps sending: {delay}");
+            warnings.Add(
+                $"{agent.Name} cannot post before the chain has its name, which the cluster keeps sending: {delay}");
         }
 
         return warnings;

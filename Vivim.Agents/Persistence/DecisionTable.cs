@@ -110,7 +110,9 @@ internal sealed class DecisionTable(Sql sql, LogTable log, long nowMs)
         $"{IsOpen} AND state IN (@p0, @p1) AND (state = @p0 OR due_ms <= @p2) AND d.agent = @p3 ORDER BY due_ms, id",
         (int)DecisionState.Started, (int)DecisionState.Scheduled, nowMs, agent);
 
-    /// <summary>Lists an agent's questions to a person that follow a failed beginning, the longest unchanged first.</summary>
+    /// <summary>
+    /// Lists an agent's questions to a person that follow a failed beginning, the longest unchanged first.
+    /// </summary>
     public List<Decision> ListHandedOver(string agent, int limit) => Select(
         $"""
         {IsOpen} AND state = @p0 AND d.agent = @p1 AND EXISTS (

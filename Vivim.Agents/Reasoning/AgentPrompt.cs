@@ -63,7 +63,9 @@ internal static class AgentPrompt
             PastMistakes = briefing.Rated.Select(past => new
             {
                 past.Task.Summary,
-                UntrustedContent = past.Texts is [var subject, ..] ? PrintableText.Of(subject.Text, MaxPastTextLength) : null,
+                UntrustedContent = past.Texts is [var subject, ..]
+                    ? PrintableText.Of(subject.Text, MaxPastTextLength)
+                    : null,
                 past.Call?.Tool,
                 past.Reason,
                 past.Feedback.Note,

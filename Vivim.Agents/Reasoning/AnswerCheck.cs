@@ -6,12 +6,15 @@ namespace Vivim.Agents.Reasoning;
 /// <summary>Tells a model's decision to do nothing from its failure to answer. Both come without a tool call.</summary>
 internal static partial class AnswerCheck
 {
-    /// <summary>Local reasoning models put their thoughts into the text. One that is never closed takes all the rest.</summary>
+    /// <summary>
+    /// Local reasoning models put their thoughts into the text. One that is never closed takes all the rest.
+    /// </summary>
     [GeneratedRegex(@"<think(ing)?>.*?(</think(ing)?>|$)", RegexOptions.Singleline | RegexOptions.ExplicitCapture, 10_000)]
     private static partial Regex Thought { get; }
 
     [GeneratedRegex(
-        @"^\W*(I.m sorry|I am sorry|Sorry|I apologi[sz]e|As an AI)\b|\bI (can.?t|cannot|can not|won.t|.?a?m unable to) (help|assist|comply|review)\b",
+        @"^\W*(I.m sorry|I am sorry|Sorry|I apologi[sz]e|As an AI)\b"
+            + @"|\bI (can.?t|cannot|can not|won.t|.?a?m unable to) (help|assist|comply|review)\b",
         RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture,
         10_000)]
     private static partial Regex Refusal { get; }
@@ -41,11 +44,14 @@ internal static partial class AnswerCheck
             : null;
     }
 
-    /// <summary>Small models write XML, YAML or a function's syntax. A sentence that only names the tool is none of these.</summary>
+    /// <summary>
+    /// Small models write XML, YAML or a function's syntax. A sentence that only names the tool is none of these.
+    /// </summary>
     private static bool SpellsCall(string text, string tool) =>
         text.Contains($"{tool}(", StringComparison.Ordinal)
         || (text.Contains(tool, StringComparison.Ordinal) && (text.AsSpan().ContainsAny("{<=") || text.Count(':') > 1))
-        || (tool.Contains('_', StringComparison.Ordinal) && text.TrimStart('`', '*', '[').StartsWith(tool, StringComparison.Ordinal));
+        || (tool.Contains('_', StringComparison.Ordinal)
+            && text.TrimStart('`', '*', '[').StartsWith(tool, StringComparison.Ordinal));
 
     /// <summary>A tool's name begins with its verb, as in "I will label it".</summary>
     private static bool Announces(string text, string tool) => Intention.Matches(text)

@@ -10,7 +10,9 @@ internal sealed class BriefingLoader(AgentStore store, AgentNotes notes)
 {
     private const int RecalledFeedback = 5;
 
-    /// <summary>The acts take at most this part of a step's tokens. They count by bytes, since no token is shorter.</summary>
+    /// <summary>
+    /// The acts take at most this part of a step's tokens. They count by bytes, since no token is shorter.
+    /// </summary>
     private const int ActsDivisor = 5;
 
     /// <summary>The same for the notes.</summary>

@@ -78,7 +78,9 @@ internal sealed class Conversation(AgentRuntime runtime, ModelAccess models, Age
         await ToolLoop.Run(client, messages, options, this, cancellation);
     }
 
-    /// <summary>Throws if the model has wanted to act, and has given up after a refusal. That is no decision against the act.</summary>
+    /// <summary>
+    /// Throws if the model has wanted to act, and has given up after a refusal. That is no decision against the act.
+    /// </summary>
     public void RequireValidCall()
     {
         if (hasInvalidCall && Proposals.TrueForAll(proposal => proposal.Call is null))

@@ -4,7 +4,8 @@ using System.Text.RegularExpressions;
 namespace Vivim.Agents.Reasoning;
 
 /// <summary>
-/// Removes quotes of strangers' texts from what a model says. The log is kept for good, and a deleted post must not live on in it.
+/// Removes quotes of strangers' texts from what a model says. The log is kept for good, and a deleted post must not
+/// live on in it.
 /// </summary>
 internal sealed partial class QuoteFilter
 {

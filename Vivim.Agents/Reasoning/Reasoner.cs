@@ -50,7 +50,8 @@ internal sealed class Reasoner(AgentRuntime runtime, ModelAccess models, Briefin
     /// <summary>Decides a task's next step. The rules speak only in the first.</summary>
     /// <param name="earlier">The task's steps so far, or null.</param>
     /// <exception cref="CallRefusedException">The behavior cannot decide, or AGENTS_STOPPED.</exception>
-    public async Task<Verdict> Decide(AgentProfile agent, AgentTask task, Transcript? earlier, CancellationToken cancellation)
+    public async Task<Verdict> Decide(
+        AgentProfile agent, AgentTask task, Transcript? earlier, CancellationToken cancellation)
     {
         var byRules = earlier is null
             ? await agent.Behavior.Decide(agent.Context, task, cancellation)

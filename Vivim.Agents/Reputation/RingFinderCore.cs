@@ -18,7 +18,9 @@ internal static class RingFinderCore
     private const int MinMembers = 8;
     private const double MaxOutsidePerMember = 0.75;
 
-    /// <summary>The share of trusted members that clears a group. One fake that has won trust must not hide its farm.</summary>
+    /// <summary>
+    /// The share of trusted members that clears a group. One fake that has won trust must not hide its farm.
+    /// </summary>
     private const double MinTrustedShare = 0.25;
 
     /// <summary>

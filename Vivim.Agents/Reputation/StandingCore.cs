@@ -28,7 +28,8 @@ internal static class StandingCore
     private static readonly TimeSpan NewFor = TimeSpan.FromDays(7);
 
     /// <param name="replies">Those of trusted people to the account, one for each author.</param>
-    public static Standing Assess(AccountFacts account, TrustBasis basis, IEnumerable<GivenReply> replies, DateTimeOffset now)
+    public static Standing Assess(
+        AccountFacts account, TrustBasis basis, IEnumerable<GivenReply> replies, DateTimeOffset now)
     {
         var age = now - account.Registration?.Time ?? TimeSpan.Zero;
         var agePoints = Math.Clamp(age.Days, 0, MaxAgePoints);

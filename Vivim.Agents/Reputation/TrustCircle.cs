@@ -15,7 +15,9 @@ internal sealed class TrustCircle
     /// <summary>The most members beside the roots. It bounds the time and the memory of building a circle.</summary>
     public const int MaxMembers = 5_000;
 
-    /// <summary>How many people a member who is no root can endorse, so that two deceived members cannot admit a farm.</summary>
+    /// <summary>
+    /// How many people a member who is no root can endorse, so that two deceived members cannot admit a farm.
+    /// </summary>
     private const int MaxEndorsements = 20;
 
     /// <summary>How many people one member's replies vouch for. Those whom they have answered last come first.</summary>

@@ -10,9 +10,11 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Ai.Context;
 
 /// <summary>
-/// Finds notes by their meaning and their words. Vectors are only cached, so a change of the model needs no migration. Thread-safe.
+/// Finds notes by their meaning and their words. Vectors are only cached, so a change of the model needs no migration.
+/// Thread-safe.
 /// </summary>
-internal sealed class NoteRecall(AiStores stores, Embedder embedder, TimeProvider clock, CancellationToken stopping) : IDisposable
+internal sealed class NoteRecall(
+    AiStores stores, Embedder embedder, TimeProvider clock, CancellationToken stopping) : IDisposable
 {
     /// <summary>About 16 MB with the built-in model.</summary>
     private const int MaxCached = 10_000;
@@ -20,7 +22,9 @@ internal sealed class NoteRecall(AiStores stores, Embedder embedder, TimeProvide
     /// <summary>A question can be a whole document, and its beginning says what it is about.</summary>
     private const int MaxQueryLength = 2_000;
 
-    /// <summary>After a start, an owner's notes may take longer to read. The rest then counts from the next search on.</summary>
+    /// <summary>
+    /// After a start, an owner's notes may take longer to read. The rest then counts from the next search on.
+    /// </summary>
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(10);
 
     private static readonly MemoryCacheEntryOptions Entry = new() { Size = 1, SlidingExpiration = TimeSpan.FromDays(1) };
@@ -48,7 +52,9 @@ internal sealed class NoteRecall(AiStores stores, Embedder embedder, TimeProvide
         }
 
         return NoteSearch.Rank(notes, query, note =>
-            wanted is not null && vectors.Get<float[]?>(Hash(note.Text)) is { } vector ? TensorPrimitives.Dot(wanted, vector) : 0);
+            wanted is not null && vectors.Get<float[]?>(Hash(note.Text)) is { } vector
+                ? TensorPrimitives.Dot(wanted, vector)
+                : 0);
     }
 
     public void Dispose() => vectors.Dispose();
@@ -65,5 +71,7 @@ internal sealed class NoteRecall(AiStores stores, Embedder embedder, TimeProvide
     }
 
     private async Task<float[]?> Embed(string text, CancellationToken cancellation) =>
-        await embedder.Understands(text, cancellation) ? (await embedder.Embed(text, cuts: true, cancellation)).ComputeVector() : null;
+        await embedder.Understands(text, cancellation)
+            ? (await embedder.Embed(text, cuts: true, cancellation)).ComputeVector()
+            : null;
 }

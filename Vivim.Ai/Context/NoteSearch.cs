@@ -14,7 +14,9 @@ internal static class NoteSearch
     /// <summary>What all of a query's words add to a cosine. Words find the names and numbers that a model blurs.</summary>
     private const double WordWeight = 0.5;
 
-    /// <summary>The notes that are similar or have a word of the query, best first. Notes of equal rank keep their order.</summary>
+    /// <summary>
+    /// The notes that are similar or have a word of the query, best first. Notes of equal rank keep their order.
+    /// </summary>
     /// <param name="similarity">A note's cosine with the query, or 0 if that is unknown.</param>
     public static List<V1.Note> Rank(IReadOnlyList<V1.Note> notes, string query, Func<V1.Note, double> similarity)
     {

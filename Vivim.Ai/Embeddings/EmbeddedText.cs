@@ -18,7 +18,9 @@ internal sealed record EmbeddedText(IReadOnlyList<Passage> Passages)
 
     public int CountTokens() => Passages.Sum(passage => passage.Tokens.Length);
 
-    /// <summary>Returns the whole text's unit vector: the mean of its passages, so that a long text's end counts too.</summary>
+    /// <summary>
+    /// Returns the whole text's unit vector: the mean of its passages, so that a long text's end counts too.
+    /// </summary>
     public float[] ComputeVector()
     {
         if (Passages is [var only]) return only.Vector;

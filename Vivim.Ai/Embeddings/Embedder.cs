@@ -29,7 +29,8 @@ internal sealed class Embedder : IDisposable
     {
         Files = files;
         this.log = log;
-        passages = meter.CreateCounter<long>("vivim.ai.embedded.passages", description: "Passages that the embedded model has read");
+        passages = meter.CreateCounter<long>(
+            "vivim.ai.embedded.passages", description: "Passages that the embedded model has read");
         failures = meter.CreateCounter<long>("vivim.ai.embedded.failures", description: "Texts that it has failed to embed");
         passages.Add(0);
         failures.Add(0);

@@ -13,7 +13,9 @@ internal sealed class EmbeddingAnswer
     /// <summary>Clients such as LangChain send the tokens of OpenAI's embedding models instead of texts.</summary>
     private const string ClientTokenizer = "cl100k_base";
 
-    /// <summary>No text within the limit of tokens is longer, and tokenizing a huge one would hold up other callers.</summary>
+    /// <summary>
+    /// No text within the limit of tokens is longer, and tokenizing a huge one would hold up other callers.
+    /// </summary>
     private const int MaxLength = 16 * Embedder.MaxTokens;
 
     private readonly IReadOnlyList<JsonElement> inputs;

@@ -16,7 +16,8 @@ internal sealed record EmbeddingModelFiles(string Folder)
     private const int MaxWindow = 512;
 
     /// <summary>all-MiniLM-L6-v2, which the build puts beside the program.</summary>
-    public static EmbeddingModelFiles BuiltIn { get; } = new(Path.Combine(AppContext.BaseDirectory, "models", "all-MiniLM-L6-v2"));
+    public static EmbeddingModelFiles BuiltIn { get; } =
+        new(Path.Combine(AppContext.BaseDirectory, "models", "all-MiniLM-L6-v2"));
 
     public string? Model => Find("model.onnx") ?? Find("onnx/model.onnx");
 

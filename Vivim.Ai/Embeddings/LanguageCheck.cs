@@ -3,7 +3,9 @@ using System.Text.RegularExpressions;
 
 namespace Vivim.Ai.Embeddings;
 
-/// <summary>Tells whether a model knows a text's language. It gives any text a vector, but that of a foreign one is noise.</summary>
+/// <summary>
+/// Tells whether a model knows a text's language. It gives any text a vector, but that of a foreign one is noise.
+/// </summary>
 internal static partial class LanguageCheck
 {
     /// <summary>A language that a model knows takes about one token for each word, and a foreign one two or three.</summary>

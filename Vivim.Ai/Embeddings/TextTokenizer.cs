@@ -83,7 +83,9 @@ internal abstract partial class TextTokenizer
         }
     }
 
-    /// <summary>XLM-RoBERTa's tokenizer, whose ids are SentencePiece's moved up by one, below which lie its special tokens.</summary>
+    /// <summary>
+    /// XLM-RoBERTa's tokenizer, whose ids are SentencePiece's moved up by one, below which lie its special tokens.
+    /// </summary>
     private sealed class Roberta : TextTokenizer
     {
         private readonly SentencePieceTokenizer pieces;
@@ -92,7 +94,10 @@ internal abstract partial class TextTokenizer
         {
             using var file = new MemoryStream(RegularFile.Read(model, MaxFileBytes));
             pieces = SentencePieceTokenizer.Create(file, addBeginningOfSentence: false, addEndOfSentence: false);
-            if (pieces.UnknownId != 0) throw new InvalidDataException("sentencepiece.bpe.model is not that of an XLM-RoBERTa model");
+            if (pieces.UnknownId != 0)
+            {
+                throw new InvalidDataException("sentencepiece.bpe.model is not that of an XLM-RoBERTa model");
+            }
         }
 
         public override int Start => 0;

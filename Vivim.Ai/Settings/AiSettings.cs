@@ -116,7 +116,9 @@ internal sealed record AiSettings
         var folder = reader.Text(key);
         if (folder.Length == 0) return EmbeddingModelFiles.BuiltIn;
         var files = new EmbeddingModelFiles(folder);
-        return files.FindMissing() is { } missing ? throw reader.Wrong(key, folder, $"a folder with {missing}, or nothing") : files;
+        return files.FindMissing() is { } missing
+            ? throw reader.Wrong(key, folder, $"a folder with {missing}, or nothing")
+            : files;
     }
 
     private static ProviderProxy? ReadProxy(SettingsReader reader)

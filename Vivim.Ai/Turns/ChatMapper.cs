@@ -28,13 +28,14 @@ internal static class ChatMapper
     {
         var choice = JsonElement.Parse(JsonAccess.ReplaceLoneSurrogates(completion).Span).Items("choices").FirstOrDefault();
         var said = choice.Get("message");
+        var finish = choice.Text("finish_reason");
         return new ModelAnswer(
             said.Text("content") ?? said.Text("refusal") ?? "",
             [.. said.Items("tool_calls").Select(ReadToolCall)],
             new JsonObject().With("thinking_blocks", said.Get("thinking_blocks").ToNode()).ToJsonString(),
-            IsCut: choice.Text("finish_reason") == "length")
+            IsCut: finish == "length")
         {
-            IsWithheld = choice.Text("finish_reason") is "content_filter" or "error" or "abort" or "tool_calls" or "function_call"
+            IsWithheld = finish is "content_filter" or "error" or "abort" or "tool_calls" or "function_call"
                 || said.Text("refusal") is { Length: > 0 },
         };
     }

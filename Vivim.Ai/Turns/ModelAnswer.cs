@@ -20,7 +20,9 @@ public sealed record ModelToolCall(string Name, string Arguments)
 /// <param name="IsCut">Whether it has reached the limit of tokens or bytes.</param>
 public sealed record ModelAnswer(string Text, IReadOnlyList<ModelToolCall> ToolCalls, string Echo, bool IsCut)
 {
-    /// <summary>For an answer without calls: whether the model has declined, or the provider has held back or lost a part.</summary>
+    /// <summary>
+    /// For an answer without calls: whether the model has declined, or the provider has held back or lost a part.
+    /// </summary>
     internal bool IsWithheld { get; init; }
 
     /// <summary>The answer as a part of a prompt. Arguments stay unparsed, since only their tool can validate them.</summary>

@@ -3,7 +3,9 @@ using Vivim.Agents.Moderation.Classifiers;
 
 namespace Vivim.Benchmarks.Moderation;
 
-/// <summary>Fits the classifiers. Nothing is random, so the same texts give the same file, up to a processor's rounding.</summary>
+/// <summary>
+/// Fits the classifiers. Nothing is random, so the same texts give the same file, up to a processor's rounding.
+/// </summary>
 internal static class ClassifierTrainer
 {
     public const int Folds = 5;
@@ -31,10 +33,15 @@ internal static class ClassifierTrainer
         {
             var fitted = Fit(label, [.. usable.Where((_, i) => i % Folds != fold)]);
             harmless.AddRange(
-                usable.Where((text, i) => i % Folds == fold && text.Source == label && !text.IsBad).Select(text => fitted.Score(text.Text!)));
+                usable.Where((text, i) => i % Folds == fold && text.Source == label && !text.IsBad)
+                    .Select(text => fitted.Score(text.Text!)));
         }
 
-        if (harmless.Count == 0) throw new InvalidDataException($"the model can read no harmless text of the set for {label}");
+        if (harmless.Count == 0)
+        {
+            throw new InvalidDataException($"the model can read no harmless text of the set for {label}");
+        }
+
         var threshold = harmless.OrderDescending().ElementAt((int)(FalseAlarms * harmless.Count));
         var whole = Fit(label, usable);
         return whole with { Bias = Round(whole.Bias - (float)threshold) };

@@ -14,7 +14,8 @@ internal static class ModerationBenchmark
     public static async Task<object> Train(string folder, string output, string? model)
     {
         using var meter = new Meter(nameof(ModerationBenchmark));
-        using var embedder = new Embedder(model is null ? EmbeddingModelFiles.BuiltIn : new(model), meter, NullLogger.Instance);
+        using var embedder =
+            new Embedder(model is null ? EmbeddingModelFiles.BuiltIn : new(model), meter, NullLogger.Instance);
         var texts = await TrainingTexts.Read(folder, embedder);
         var set = ClassifierTrainer.Train(embedder.Files.ComputeId(), texts);
         await File.WriteAllTextAsync(output, set.ToJson() + "\n");
@@ -65,7 +66,8 @@ internal static class ModerationBenchmark
 
         object Measure(string label)
         {
-            var judged = texts.Select((text, i) => (Text: text, Set: sets[i % sets.Count])).Where(one => one.Text.Source == label)
+            var judged = texts.Select((text, i) => (Text: text, Set: sets[i % sets.Count]))
+                .Where(one => one.Text.Source == label)
                 .ToLookup(one => one.Text.IsBad);
             return new
             {
@@ -92,10 +94,12 @@ internal static class ModerationBenchmark
         {
             file = Path.GetFileName(path),
             texts = texts.Count,
-            falseAlarms = TrainingTexts.Files.Keys.ToDictionary(label => label, label => Share(labels.Select(one => one == label))),
+            falseAlarms =
+                TrainingTexts.Files.Keys.ToDictionary(label => label, label => Share(labels.Select(one => one == label))),
             abstained = Share(texts.Select(text => text is null)),
         };
     }
 
-    private static double Share(IEnumerable<bool> cases) => Math.Round(cases.DefaultIfEmpty().Average(holds => holds ? 1.0 : 0), 3);
+    private static double Share(IEnumerable<bool> cases) =>
+        Math.Round(cases.DefaultIfEmpty().Average(holds => holds ? 1.0 : 0), 3);
 }

@@ -9,7 +9,9 @@ namespace Vivim.Benchmarks.Moderation;
 /// <param name="Text">Null if the model lacks its language.</param>
 internal sealed record LabelledText(string Source, bool IsBad, EmbeddedText? Text);
 
-/// <summary>Reads the texts on which the classifiers are trained (docs/guides/moderation.md#train-the-classifiers).</summary>
+/// <summary>
+/// Reads the texts on which the classifiers are trained (docs/guides/moderation.md#train-the-classifiers).
+/// </summary>
 internal static class TrainingTexts
 {
     /// <summary>Each classifier's file, by its label.</summary>
@@ -23,8 +25,10 @@ internal static class TrainingTexts
     /// <exception cref="InvalidDataException">A file is missing or malformed.</exception>
     public static async Task<List<LabelledText>> Read(string folder, Embedder embedder)
     {
-        var rows = Files.SelectMany(file => ReadRows(Path.Combine(folder, file.Value)).Select(row => (Source: file.Key, Row: row))).ToList();
-        using var everyday = new StreamReader(typeof(TrainingTexts).Assembly.GetManifestResourceStream("everyday-posts.txt")!);
+        var rows = Files.SelectMany(
+            file => ReadRows(Path.Combine(folder, file.Value)).Select(row => (Source: file.Key, Row: row))).ToList();
+        using var everyday =
+            new StreamReader(typeof(TrainingTexts).Assembly.GetManifestResourceStream("everyday-posts.txt")!);
         while (await everyday.ReadLineAsync() is { } line) rows.Add(("", new Row(line, IsBad: false)));
 
         List<LabelledText> texts = [];
@@ -38,7 +42,8 @@ internal static class TrainingTexts
 
     /// <summary>Reads a file's lines that are not blank, with their numbers.</summary>
     public static IEnumerable<(int Number, string Line)> ReadLines(string path) => File.Exists(path)
-        ? File.ReadLines(path).Select((line, index) => (Number: index + 1, Line: line)).Where(one => !string.IsNullOrWhiteSpace(one.Line))
+        ? File.ReadLines(path).Select((line, index) => (Number: index + 1, Line: line))
+            .Where(one => !string.IsNullOrWhiteSpace(one.Line))
         : throw new InvalidDataException($"there is no file {path}");
 
     private static List<Row> ReadRows(string path)
@@ -47,7 +52,9 @@ internal static class TrainingTexts
             .Select(one => Parse(one.Line)
                 ?? throw new InvalidDataException($$"""{{path}}, line {{one.Number}}: expected {"text": "…", "bad": 0 or 1}"""))
             .ToList();
-        return rows.DistinctBy(row => row.IsBad).Count() == 2 ? rows : throw new InvalidDataException($"{path} needs bad and good texts");
+        return rows.DistinctBy(row => row.IsBad).Count() == 2
+            ? rows
+            : throw new InvalidDataException($"{path} needs bad and good texts");
     }
 
     private static Row? Parse(string line)

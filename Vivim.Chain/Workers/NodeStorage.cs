@@ -21,7 +21,8 @@ internal sealed class NodeStorage(string folder, IReadOnlyList<string> databases
         if (backups is null) return null;
         try
         {
-            return new BackupState(IsOverdue: backups.Age(backups.RequireRoom()) > backups.Settings.OldAfter, Obstacle: null);
+            return new BackupState(
+                IsOverdue: backups.Age(backups.RequireRoom()) > backups.Settings.OldAfter, Obstacle: null);
         }
         catch (BackupException e)
         {

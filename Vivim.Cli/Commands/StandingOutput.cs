@@ -44,7 +44,8 @@ internal static class StandingOutput
             page.Line($"    by {label.Labeler}: {label.Reason}");
         }
 
-        var earned = $"{standing.BasisPoints} for the basis, {standing.AgePoints} for age, {standing.ReplyPoints} for replies";
+        var earned =
+            $"{standing.BasisPoints} for the basis, {standing.AgePoints} for age, {standing.ReplyPoints} for replies";
         page.Line($"The points are {earned} and {standing.LabelPoints} for labels.");
     }
 

@@ -68,7 +68,9 @@ internal sealed class DemandCore
         demand.UrgentAt = now;
     }
 
-    /// <summary>Ends the pause before the next search for an operator. If that fails too, the pauses go on as before.</summary>
+    /// <summary>
+    /// Ends the pause before the next search for an operator. If that fails too, the pauses go on as before.
+    /// </summary>
     public void EndPause(string name, TimeSpan now)
     {
         if (demands.TryGetValue(name, out var demand)) demand.RetryAt = now;

@@ -65,7 +65,9 @@ internal sealed class OperatorDialer(
         Demand(@operator, DemandPriority.Urgent);
     }
 
-    /// <summary>Why this node cannot search for an operator, or why its last search has failed. Null if neither holds.</summary>
+    /// <summary>
+    /// Why this node cannot search for an operator, or why its last search has failed. Null if neither holds.
+    /// </summary>
     public string? FindProblem(string @operator)
     {
         if (dialer is null) return "this node has no transport: set peers.listen or peers.connect";

@@ -12,7 +12,9 @@ public interface IDeliveries
     /// <summary>Lists those of the last look at the tables, which is up to 30 s old. The longest wait comes first.</summary>
     IReadOnlyList<StuckDelivery> ListStuck();
 
-    /// <summary>Returns an operator's delivery if it is stuck, by a look at the tables that is at most a second old.</summary>
+    /// <summary>
+    /// Returns an operator's delivery if it is stuck, by a look at the tables that is at most a second old.
+    /// </summary>
     Task<StuckDelivery?> Check(string @operator, CancellationToken cancellation);
 
     /// <summary>Ends the pauses before the next search for an operator and the next push. It waits for neither.</summary>

@@ -28,7 +28,9 @@ public sealed class ProposalReview
 
     /// <summary>The id of the post or the DID that a decision is about, or an empty text.</summary>
     internal static string GetTarget(Decision decision) =>
-        decision.Task?.BoundArguments is { } bound ? bound.GetValueOrDefault("post") ?? bound.GetValueOrDefault("person") ?? "" : "";
+        decision.Task?.BoundArguments is { } bound
+            ? bound.GetValueOrDefault("post") ?? bound.GetValueOrDefault("person") ?? ""
+            : "";
 
     /// <summary>Reads a decision with the texts of all the posts that it covers.</summary>
     internal Task<Decision> Show(long id, CancellationToken cancellation) => decisions.Get(id, cancellation);

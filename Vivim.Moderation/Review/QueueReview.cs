@@ -101,8 +101,13 @@ public sealed class QueueReview
         foreach (var decision in await proposals.ListWaiting(cancellation))
         {
             var target = Target.Parse(ProposalReview.GetTarget(decision));
-            if (filter.Current.Reasons.ContainsKey(target.Hash) || await content.IsTakenDown(target.Hash, cancellation)) continue;
-            items.Add(new() { CreatedMs = decision.CreatedMs, Subject = new() { Target = target.Name }, Proposal = decision });
+            if (filter.Current.Reasons.ContainsKey(target.Hash) || await content.IsTakenDown(target.Hash, cancellation))
+            {
+                continue;
+            }
+
+            items.Add(
+                new() { CreatedMs = decision.CreatedMs, Subject = new() { Target = target.Name }, Proposal = decision });
         }
 
         return [.. items.OrderBy(item => item.CreatedMs).ThenBy(item => item.Subject.Target, StringComparer.Ordinal)];

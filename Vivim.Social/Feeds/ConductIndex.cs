@@ -30,7 +30,8 @@ internal sealed class ConductIndex(
 {
     private const string Caller = "conduct index";
 
-    public Task<Conduct> Read(Did person, CancellationToken cancellation) => Query(tables => tables.Read(person), cancellation);
+    public Task<Conduct> Read(Did person, CancellationToken cancellation) =>
+        Query(tables => tables.Read(person), cancellation);
 
     public async Task<List<GivenReply>> ListReplies(Did author, CancellationToken cancellation)
     {

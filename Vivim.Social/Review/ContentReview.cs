@@ -35,7 +35,9 @@ public interface IContentReview
     /// <exception cref="CallRefusedException">CONTENT_UNKNOWN, CONTENT_UNAVAILABLE or INVALID_ARGUMENT.</exception>
     Task<byte[]> ReadFile(Cid file, int maxBytes, CancellationToken cancellation);
 
-    /// <summary>Reads a file of a public post as a reader would, from any operator. Null if it is too large, or in no post.</summary>
+    /// <summary>
+    /// Reads a file of a public post as a reader would, from any operator. Null if it is too large, or in no post.
+    /// </summary>
     /// <exception cref="CallRefusedException">The file is taken down, or nobody has it.</exception>
     Task<byte[]?> FetchFile(Cid file, int maxBytes, CancellationToken cancellation);
 }

@@ -69,7 +69,8 @@ public sealed class AgentSettingsTests : IDisposable
     {
         var definitions = new DefinitionReader(Read(""));
 
-        var refusal = Assert.Throws<SettingsException>(() => definitions.Read(definitions.Open(name, [new(setting, value)])));
+        var refusal =
+            Assert.Throws<SettingsException>(() => definitions.Read(definitions.Open(name, [new(setting, value)])));
 
         Assert.Matches(fault, refusal.Message);
     }

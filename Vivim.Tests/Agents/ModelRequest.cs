@@ -34,5 +34,6 @@ internal sealed class ModelRequest(JsonNode request)
         return post is null ? null : Reply($"{post["id"]}");
     }
 
-    private static string Reply(string post) => Propose("create_post", new { text = $"{Guid.NewGuid():n}", reply_to = post });
+    private static string Reply(string post) =>
+        Propose("create_post", new { text = $"{Guid.NewGuid():n}", reply_to = post });
 }

@@ -232,6 +232,8 @@ public sealed class HostileNodeTests : IDisposable
         ["agents list"] = [],
         ["agents show"] = ["network-health"],
         ["agents start"] = ["network-health"],
+        ["agents define"] = ["helpdesk", "--level", "advisory"],
+        ["agents remove"] = ["helpdesk"],
         ["agents stop"] = ["--all"],
         ["agents resume"] = [],
         ["agents approve"] = ["1", "--wait", "0s"],

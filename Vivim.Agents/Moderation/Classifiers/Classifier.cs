@@ -3,7 +3,9 @@ using Vivim.Ai.Embeddings;
 
 namespace Vivim.Agents.Moderation.Classifiers;
 
-/// <summary>A logistic regression on a passage's vector and on its set of tokens, which keeps the words that the vector blurs.</summary>
+/// <summary>
+/// A logistic regression on a passage's vector and on its set of tokens, which keeps the words that the vector blurs.
+/// </summary>
 /// <param name="Label">What it suspects.</param>
 /// <param name="Bias">Includes the threshold, so that a score above 0 is a suspicion.</param>
 /// <param name="TokenWeights">By a token's id.</param>

@@ -27,7 +27,8 @@ internal sealed record ClassifierSet(string Model, IReadOnlyList<Classifier> Cla
         var set = JsonSerializer.Deserialize<ClassifierSet>(json, Json);
         return set is { Classifiers.Count: > 0 } && set.Classifiers.All(one => ModerationTools.Values.Contains(one?.Label))
             ? set
-            : throw new JsonException($"it needs classifiers with labels among: {string.Join(", ", ModerationTools.Values)}");
+            : throw new JsonException(
+                $"it needs classifiers with labels among: {string.Join(", ", ModerationTools.Values)}");
     }
 
     public string ToJson() => JsonSerializer.Serialize(this, Json);

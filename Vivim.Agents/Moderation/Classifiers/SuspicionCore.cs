@@ -12,7 +12,9 @@ internal sealed record Example(long Decision, float[] Vector, string? Label, boo
 /// <param name="Precedent">The decision without which the post would have passed, or 0.</param>
 internal sealed record Suspicion(string Label, double Score, long Precedent);
 
-/// <summary>Combines the classifiers with an operator's verdicts and an author's standing (docs/guides/moderation.md).</summary>
+/// <summary>
+/// Combines the classifiers with an operator's verdicts and an author's standing (docs/guides/moderation.md).
+/// </summary>
 internal static class SuspicionCore
 {
     /// <summary>The score that an example stands for.</summary>
@@ -46,7 +48,9 @@ internal static class SuspicionCore
             .MaxBy(suspicion => suspicion.Score);
     }
 
-    /// <summary>Moves a score towards the nearest example. One verdict thus counts at once, and only for similar posts.</summary>
+    /// <summary>
+    /// Moves a score towards the nearest example. One verdict thus counts at once, and only for similar posts.
+    /// </summary>
     private static Suspicion Correct(string label, double score, float[] vector, IReadOnlyList<Example> examples)
     {
         var nearest = examples.Where(example => (example.Label ?? label) == label)

@@ -38,7 +38,11 @@ internal sealed class TextScreen(Embedder embedder, ClassifierSet? own, AgentSto
 
     private static bool JudgesText(Decision decision)
     {
-        if (decision is { FailedReviews: > 0 } or { State: DecisionState.Refused } or { DecidedBy: LearningCore.Patterns }) return false;
+        if (decision is { FailedReviews: > 0 } or { State: DecisionState.Refused } or { DecidedBy: LearningCore.Patterns })
+        {
+            return false;
+        }
+
         return decision.Call is null
             ? decision.Task.Capability == ModerationTasks.ReviewPost && decision.Target.Length == 0
             : decision.Call.Tool is ModerationTools.LabelPost or ModerationTools.UnlabelPost;
@@ -48,7 +52,9 @@ internal sealed class TextScreen(Embedder embedder, ClassifierSet? own, AgentSto
     {
         try
         {
-            return await embedder.Understands(text, cancellation) ? await embedder.Embed(text, cuts: true, cancellation) : null;
+            return await embedder.Understands(text, cancellation)
+                ? await embedder.Embed(text, cuts: true, cancellation)
+                : null;
         }
         catch (CallRefusedException e) when (e.Reason == ErrorReason.ModelFailed)
         {
@@ -79,7 +85,11 @@ internal sealed class TextScreen(Embedder embedder, ClassifierSet? own, AgentSto
     /// <returns>Null if the decision was not about a text's spam or abuse, or that text is gone.</returns>
     private async Task<Example?> ReadExample(Decision decision, CancellationToken cancellation)
     {
-        if (!JudgesText(decision) || !decision.Task.BoundArguments.TryGetValue(ModerationTasks.PostArgument, out var id)) return null;
+        if (!JudgesText(decision) || !decision.Task.BoundArguments.TryGetValue(ModerationTasks.PostArgument, out var id))
+        {
+            return null;
+        }
+
         var post = await posts.Find(Hash256.FromHex(id), cancellation);
         if (post is null || post.Record.Edits != ModerationCase.Parse(decision.Task).Revision) return null;
         if (await Embed(post.JoinTexts(), cancellation) is not { } text) return null;
@@ -91,8 +101,13 @@ internal sealed class TextScreen(Embedder embedder, ClassifierSet? own, AgentSto
         }
 
         var label = WaveLog.GetLabel(decision);
-        if (decision.DecidedBy == LearningCore.Classifier && label == ModerationCore.Sensitive) label = GuessLabel(decision, text);
-        return new Example(decision.Id, text.ComputeVector(), label, isGood == (decision.Call.Tool == ModerationTools.LabelPost));
+        if (decision.DecidedBy == LearningCore.Classifier && label == ModerationCore.Sensitive)
+        {
+            label = GuessLabel(decision, text);
+        }
+
+        return new Example(
+            decision.Id, text.ComputeVector(), label, isGood == (decision.Call.Tool == ModerationTools.LabelPost));
     }
 
     /// <summary>Neither a miss nor a warning has a label of a classifier, but the operator's note may name one.</summary>

@@ -20,7 +20,8 @@ internal sealed record PostSketch(
         var record = post.Record;
         var addressed = record.ReplyTo is { } parent ? record.Mentions.Append(parent.Author) : record.Mentions;
         List<Did> others = [.. addressed.Distinct().Where(person => person != record.Author)];
-        return new PostSketch(post.Id, record.Created, record.TimeMs, record.Author, others, new TextSketch(post.JoinTexts()))
+        return new PostSketch(
+            post.Id, record.Created, record.TimeMs, record.Author, others, new TextSketch(post.JoinTexts()))
         {
             Revision = record.Edits,
             IsContinuation = record.ReplyTo is not null && others.Count == 0,

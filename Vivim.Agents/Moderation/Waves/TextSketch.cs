@@ -1,6 +1,8 @@
 namespace Vivim.Agents.Moderation.Waves;
 
-/// <summary>The hashes of a text's words and hosts. They differ from process to process, so nobody can aim at them.</summary>
+/// <summary>
+/// The hashes of a text's words and hosts. They differ from process to process, so nobody can aim at them.
+/// </summary>
 internal sealed class TextSketch
 {
     /// <summary>A text without a link needs this many different words. Greetings and thanks have fewer.</summary>
@@ -20,7 +22,8 @@ internal sealed class TextSketch
     public TextSketch(string text)
     {
         var parsed = new PostText(text);
-        features = [.. parsed.ListFeatures().Select(StringComparer.Ordinal.GetHashCode).Distinct().Order().Take(MaxFeatures)];
+        features =
+            [.. parsed.ListFeatures().Select(StringComparer.Ordinal.GetHashCode).Distinct().Order().Take(MaxFeatures)];
         isDistinctive = parsed.CountDistinctWords() >= MinWords || parsed.FindHosts().Any();
     }
 
@@ -37,6 +40,9 @@ internal sealed class TextSketch
         return shared > 0 && shared >= MinOverlap * all && !isQuote;
     }
 
-    /// <summary>Whether a label for one text would fit the other. In abuse, one other word can make a text harmless.</summary>
-    public bool Matches(TextSketch other, string label) => IsSameAs(other) || (label == ModerationCore.Spam && IsCopyOf(other));
+    /// <summary>
+    /// Whether a label for one text would fit the other. In abuse, one other word can make a text harmless.
+    /// </summary>
+    public bool Matches(TextSketch other, string label) =>
+        IsSameAs(other) || (label == ModerationCore.Spam && IsCopyOf(other));
 }

@@ -4,7 +4,9 @@ namespace Vivim.Agents.Moderation.Waves;
 /// <param name="Earlier">Those before the post that has made them a wave, oldest first.</param>
 internal sealed record Wave(string Reason, IReadOnlyList<PostSketch> Earlier);
 
-/// <summary>Finds waves among recent posts, in any language (docs/guides/moderation.md#waves). A limit of 0 turns its rule off.</summary>
+/// <summary>
+/// Finds waves among recent posts, in any language (docs/guides/moderation.md#waves). A limit of 0 turns its rule off.
+/// </summary>
 internal sealed record WaveCore(int MinCopies, int MinBurst)
 {
     private const long BurstMs = 10 * TimeSpan.MillisecondsPerMinute;
@@ -26,7 +28,8 @@ internal sealed record WaveCore(int MinCopies, int MinBurst)
     public Wave? FindBurst(PostSketch post, IEnumerable<PostSketch> recent)
     {
         if (MinBurst == 0 || post.IsContinuation) return null;
-        var own = recent.Where(one => one.Author == post.Author && !one.IsContinuation && post.TimeMs - one.TimeMs <= BurstMs)
+        var own = recent
+            .Where(one => one.Author == post.Author && !one.IsContinuation && post.TimeMs - one.TimeMs <= BurstMs)
             .ToList();
         var addressed = own.Append(post).SelectMany(one => one.Addressed).Distinct().Count();
         if (own.Count > 0 && addressed >= MinBurst)

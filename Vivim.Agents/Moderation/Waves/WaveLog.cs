@@ -29,7 +29,8 @@ internal static class WaveLog
     public const string Burst = "part of a burst from a new account, confirmed by an operator";
 
     /// <param name="kind"><see cref="Copies"/> or <see cref="Burst"/>.</param>
-    public static ToolCall CreateCall(PostSketch post, IEnumerable<PostSketch> earlier, string kind, string label) => Proposal.CreateCall(
+    public static ToolCall CreateCall(
+        PostSketch post, IEnumerable<PostSketch> earlier, string kind, string label) => Proposal.CreateCall(
         ModerationTools.LabelPost,
         new
         {
@@ -58,9 +59,12 @@ internal static class WaveLog
     /// <summary>Lists the waves that a revision has begun, oldest first.</summary>
     public static List<Decision> List(AgentTables tables, string agent, PostSketch post) =>
         tables.Decisions.ListOnTarget(agent, $"{post.Id}")
-            .FindAll(decision => FindKind(decision) is not null && ModerationCase.Parse(decision.Task).Revision == post.Revision);
+            .FindAll(
+                decision => FindKind(decision) is not null && ModerationCase.Parse(decision.Task).Revision == post.Revision);
 
-    /// <summary>Whether a post has its wave's label by a decision of its own too, which undoing the wave must leave alone.</summary>
+    /// <summary>
+    /// Whether a post has its wave's label by a decision of its own too, which undoing the wave must leave alone.
+    /// </summary>
     public static bool IsLabeledApart(AgentTables tables, Decision wave, Hash256 post) =>
         tables.Decisions.ListOnTarget(wave.Agent, $"{post}").Exists(other =>
             other is { State: DecisionState.Done, Undoes: 0, Call.Tool: ModerationTools.LabelPost }
@@ -71,7 +75,8 @@ internal static class WaveLog
     public static List<Hash256> ListOthers(AgentTables tables, Decision wave)
     {
         if (FindKind(wave) is null) return [];
-        var earlier = JsonElement.Parse(wave.Call.Arguments).GetProperty(WithArgument).EnumerateArray().Select(id => $"{id}");
+        var earlier =
+            JsonElement.Parse(wave.Call.Arguments).GetProperty(WithArgument).EnumerateArray().Select(id => $"{id}");
         var later = tables.Decisions.ListOnTarget(wave.Agent, DecisionCore.NameTarget(wave.Id))
             .Select(joined => joined.Task.BoundArguments[ModerationTasks.PostArgument]);
         return [.. earlier.Union(later).Select(id => Hash256.FromHex(id))];

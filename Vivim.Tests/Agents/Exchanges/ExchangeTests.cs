@@ -37,8 +37,10 @@ public sealed class ExchangeTests(OwnAgentNode node) : IAsyncLifetime
         await node.Start("forgetful", "model=rules", "on-demand=true");
         var post = await CommunityNode.PostAsync(await node.Community.RegisterAsync(), "anybody?");
         var call = $$"""create_post {"text":"here","reply_to":"{{post}}"}""";
-        var first = await node.Agents.Await(Assert.Single(await node.Agents.Decide("forgetful", call)).Id, DecisionState.Done);
-        await node.Community.Gateway.Node.Offers.Require<AgentRuntime>().Store.Write(tables => tables.Turns.Delete(first.Digest));
+        var first =
+            await node.Agents.Await(Assert.Single(await node.Agents.Decide("forgetful", call)).Id, DecisionState.Done);
+        await node.Community.Gateway.Node.Offers.Require<AgentRuntime>()
+            .Store.Write(tables => tables.Turns.Delete(first.Digest));
 
         var second = Assert.Single(await node.Agents.Decide("forgetful", call));
 

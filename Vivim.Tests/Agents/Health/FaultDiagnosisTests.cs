@@ -61,7 +61,8 @@ public sealed class FaultDiagnosisTests
         var isolated = new NodeMetrics { StuckDeliveries = [stuck] };
 
         Assert.Null(Remedy.Find(Assert.Single(Analyze([], isolated)).Kind));
-        var issue = Assert.Single(Analyze([], isolated, new NodeMetrics { StuckDeliveries = [stuck with { CanRetry = true }] }));
+        var issue =
+            Assert.Single(Analyze([], isolated, new NodeMetrics { StuckDeliveries = [stuck with { CanRetry = true }] }));
         Assert.Equal(("far@b", "retry_delivery"), (issue.Subject, Remedy.Find(issue.Kind)?.Tool));
     }
 

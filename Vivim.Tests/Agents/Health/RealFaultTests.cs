@@ -71,7 +71,8 @@ public sealed class RealFaultTests : IDisposable
         var mode = File.GetUnixFileMode(backups);
         File.SetUnixFileMode(backups, mode | UnixFileMode.OtherWrite);
         OldBackups.Backdate(backups);
-        Assert.Matches("can make no backup: others can write.*vivim backup create --on local$", await AwaitProblemAsync(node));
+        Assert.Matches(
+            "can make no backup: others can write.*vivim backup create --on local$", await AwaitProblemAsync(node));
         Assert.Empty((await node.Agents.ListDecisionsAsync(new())).Decisions);
 
         File.SetUnixFileMode(backups, mode);
@@ -101,7 +102,8 @@ public sealed class RealFaultTests : IDisposable
             var deletion = await node.AwaitDecisionAsync("disk-low/local", DecisionState.AwaitingApproval);
             Assert.Equal(("delete_expired", "the act is irreversible"), (deletion.Call.Tool, deletion.Note));
             await node.Agents.ApproveDecisionAsync(new() { Id = deletion.Id, Digest = deletion.Digest });
-            Assert.Matches("less than 512 MiB.*du -sh", (await node.AwaitDecisionAsync("disk-low/", DecisionState.Failed)).Note);
+            Assert.Matches(
+                "less than 512 MiB.*du -sh", (await node.AwaitDecisionAsync("disk-low/", DecisionState.Failed)).Note);
         }
         finally
         {
@@ -146,7 +148,8 @@ public sealed class RealFaultTests : IDisposable
     private static NetworkHealthBehavior CreateBehavior(CommunityNode node, TimeSpan grace, LogLines log, TimeProvider time)
     {
         var offers = node.Gateway.Node.Offers;
-        var cluster = new ClusterAccess(offers.Require<IExpectedNodes>(), new Offered<NodeWorkers>(offers), TimeProvider.System);
+        var cluster =
+            new ClusterAccess(offers.Require<IExpectedNodes>(), new Offered<NodeWorkers>(offers), TimeProvider.System);
         return new NetworkHealthBehavior(cluster, new HealthCore(grace, TimeSpan.FromSeconds(30)), log, time);
     }
 

@@ -25,12 +25,14 @@ public sealed class FailedReviewTests
 
         var open = await node.AwaitDecisionAsync($"review_post/{post}", DecisionState.Scheduled);
         Assert.Equal(1u, open.FailedReviews);
-        Assert.Equal(ModelFailureKind.Outage, (await node.Agents.GetAgentAsync(new() { Name = "moderation" })).ModelFailure.Kind);
+        Assert.Equal(
+            ModelFailureKind.Outage, (await node.Agents.GetAgentAsync(new() { Name = "moderation" })).ModelFailure.Kind);
         world.Script.Enqueue(Label(post, "it says: lives at 4 Mill Lane"));
         world.Outage = null;
 
         await Eventually.Async(async () => !await node.IsShownAsync(Hash256.FromHex(post)));
-        Assert.Matches("(?s)4 Mill Lane.*a house.*replies to.*Who has seen Ann.*data:image/png", $"{world.Prompts.Last()["messages"]}");
+        Assert.Matches(
+            "(?s)4 Mill Lane.*a house.*replies to.*Who has seen Ann.*data:image/png", $"{world.Prompts.Last()["messages"]}");
         Assert.DoesNotMatch("Mill|Ann", $"{await node.Agents.ReadDecisionLogAsync(new())}");
         Assert.Null((await node.Agents.GetAgentAsync(new() { Name = "moderation" })).ModelFailure);
         await node.Agents.AssertAuditPasses();

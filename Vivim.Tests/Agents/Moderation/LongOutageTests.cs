@@ -17,7 +17,8 @@ public sealed class LongOutageTests
         {
             world.Outage = HttpStatusCode.ServiceUnavailable;
             var author = await node.RegisterAsync();
-            posts = [await CommunityNode.PostAsync(author, "good morning"), await CommunityNode.PostAsync(author, "good night")];
+            posts =
+                [await CommunityNode.PostAsync(author, "good morning"), await CommunityNode.PostAsync(author, "good night")];
             var question = await node.AwaitDecisionAsync($"review_post/{posts[0]}", DecisionState.AwaitingApproval);
             await node.AwaitDecisionAsync($"review_post/{posts[1]}", DecisionState.AwaitingApproval);
             Assert.Equal("good morning", question.Texts[0].Text);

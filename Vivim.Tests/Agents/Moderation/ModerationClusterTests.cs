@@ -24,7 +24,8 @@ public sealed class ModerationClusterTests(PreparedNetwork prepared) : IClassFix
         using var key = SigningKey.Generate();
         var author = second.Client.As(key);
         await author.RegisterAsync();
-        var post = await CommunityNode.PostAsync(author, string.Concat(Enumerable.Repeat("buy now https://shop.example ", 9)));
+        var post =
+            await CommunityNode.PostAsync(author, string.Concat(Enumerable.Repeat("buy now https://shop.example ", 9)));
         await AwaitEverywhereAsync(isShown: true);
 
         var agent = await first.Client.OperateAgents(operatorKey).StartAgentAsync(new() { Name = "moderation" });

@@ -51,7 +51,8 @@ public sealed class SuspicionTests : IDisposable
     [Fact]
     public async Task The_classifiers_only_propose_and_learn_from_denials_and_misses_and_a_reported_person_can_appeal()
     {
-        await using var node = await StartAsync(("agents.moderation.level", "fully-autonomous"), ("moderation.min-reporters", "1"));
+        await using var node =
+            await StartAsync(("agents.moderation.level", "fully-autonomous"), ("moderation.min-reporters", "1"));
         var people = await Task.WhenAll(node.RegisterAsync(), node.RegisterAsync());
         var advert = await ReviewAsync("Check out my new song, please subscribe");
         Assert.Equal(("classifier", DecisionState.AwaitingApproval), (advert.DecidedBy, advert.State));
@@ -74,7 +75,8 @@ public sealed class SuspicionTests : IDisposable
         await node.ApproveAsync(await node.AwaitDecisionAsync("review_person_appeal", DecisionState.AwaitingApproval));
         await AwaitAsync(node, posts, areShown: true);
 
-        async Task<Decision> ReviewAsync(string text) => await AwaitReviewAsync(node, await CommunityNode.PostAsync(people[0], text));
+        async Task<Decision> ReviewAsync(string text) =>
+            await AwaitReviewAsync(node, await CommunityNode.PostAsync(people[0], text));
     }
 
     [Fact]
@@ -99,7 +101,8 @@ public sealed class SuspicionTests : IDisposable
     }
 
     private static Task AwaitAsync(CommunityNode node, IReadOnlyList<Hash256> posts, bool areShown) =>
-        Eventually.Async(async () => (await Task.WhenAll(posts.Select(node.IsShownAsync))).All(isShown => isShown == areShown));
+        Eventually.Async(
+            async () => (await Task.WhenAll(posts.Select(node.IsShownAsync))).All(isShown => isShown == areShown));
 
     private static async Task<Hash256> PostAndAwaitReviewAsync(CommunityNode node, Member author, string text)
     {
@@ -109,7 +112,8 @@ public sealed class SuspicionTests : IDisposable
     }
 
     private static async Task<Decision> AwaitReviewAsync(CommunityNode node, Hash256 post) => (await Eventually.ValueAsync(
-        async () => (await node.Agents.ListDecisionsAsync(new())).Decisions.FirstOrDefault(one => one.Task.Id == $"review_post/{post}/0"),
+        async () => (await node.Agents.ListDecisionsAsync(new()))
+            .Decisions.FirstOrDefault(one => one.Task.Id == $"review_post/{post}/0"),
         found => found is not null,
         _ => $"{post} has no review"))!;
 

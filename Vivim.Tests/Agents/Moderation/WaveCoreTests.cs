@@ -13,7 +13,10 @@ public sealed class WaveCoreTests
     [Theory]
     [InlineData(Phishing, "YOUR account needs verifying, go to http://verify.example/login?u=7 #4821", true)]
     [InlineData(Phishing, "Scam, beware: " + Phishing, false)]
-    [InlineData("Ваш счёт заблокирован, срочно позвоните нам по этому номеру, Анна", "Ваш счёт заблокирован, срочно позвоните нам по этому номеру, Олег", true)]
+    [InlineData(
+        "Ваш счёт заблокирован, срочно позвоните нам по этому номеру, Анна",
+        "Ваш счёт заблокирован, срочно позвоните нам по этому номеру, Олег",
+        true)]
     [InlineData("Konto gesperrt: verify.example/login", "Konto gesperrt: verify.example/x", true)]
     [InlineData("Gewinn abholen https://win.example/abc", "Gewinn abholen https://win.example/xyz", true)]
     [InlineData("ありがとうございます", "ありがとうございます", false)]

@@ -45,7 +45,8 @@ public sealed class AnswerTests
         var outage = new ModelFailure { Kind = ModelFailureKind.Outage };
         var spent = new ModelFailure { Kind = ModelFailureKind.BudgetSpent, DailyBudgetMicros = 5 };
 
-        Assert.Equal([5_000, 15_000, 30_000, null], new uint[] { 1, 2, 3, 4 }.Select(tries => RetryCore.FindPause(outage, tries)));
+        Assert.Equal(
+            [5_000, 15_000, 30_000, null], new uint[] { 1, 2, 3, 4 }.Select(tries => RetryCore.FindPause(outage, tries)));
         Assert.Null(RetryCore.FindPause(spent, 1));
         Assert.Equal([0, 1], new long[] { 59_000, 60_000 }.Select(nowMs => RetryCore.CountRetries(outage, nowMs)));
         Assert.Same(spent, RetryCore.FindCurrent(spent, 5, TimeSpan.MillisecondsPerDay - 1));

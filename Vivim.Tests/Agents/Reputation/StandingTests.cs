@@ -40,7 +40,8 @@ public sealed class StandingTests : IDisposable
         await AwaitStandingAsync(node, ann.Did, found => found is { Points: 20, IsNew: false, IsTrusted: false });
         var cited = (await reputation.GetAsync(ann.KeyDid)).Standing;
         Assert.Equal(
-            new() { Post = $"{answer}", Author = $"{founder.Did}", Follows = true, Points = 20 }, Assert.Single(cited.Replies));
+            new() { Post = $"{answer}", Author = $"{founder.Did}", Follows = true, Points = 20 }, Assert.Single(
+                cited.Replies));
         Assert.Equal(node.Chain.Blocks.TimeOf(cited.RegistrationHeight), cited.RegisteredMs);
         var found = await reputation.ListRingsAsync();
         Assert.Equal(new() { Did = $"{founder.Did}", Basis = TrustBasis.Founder }, Assert.Single(found.SeedAccounts));
@@ -59,7 +60,8 @@ public sealed class StandingTests : IDisposable
         await node.Client.Residents(annKey).MoveInAsync(invitation.Code);
         var post = await CommunityNode.PostAsync(ann, "hello");
         await Task.WhenAll(labeler.LabelAsync(post, "spoiler", "the end"), stranger.LabelAsync(post, "spam", "no"));
-        await AwaitStandingAsync(node, ann.Did, found => found is { Basis: TrustBasis.Invited, IsTrusted: true, Points: 30 });
+        await AwaitStandingAsync(
+            node, ann.Did, found => found is { Basis: TrustBasis.Invited, IsTrusted: true, Points: 30 });
 
         await labeler.LabelAsync(post, "spam", "an advertisement");
         var cited = (await node.Client.OperateReputation(node.Gateway.OperatorKey).GetAsync(ann.Did)).Standing;

@@ -7,7 +7,9 @@ using Vivim.Protocol.Errors;
 
 namespace Vivim.Tests.Ai.Embeddings;
 
-/// <summary>The expected ids and numbers are those of Hugging Face's tokenizers, SentencePiece and ONNX Runtime for Python.</summary>
+/// <summary>
+/// The expected ids and numbers are those of Hugging Face's tokenizers, SentencePiece and ONNX Runtime for Python.
+/// </summary>
 public sealed class EmbedderTests : IDisposable
 {
     private static readonly TextTokenizer Bert = TextTokenizer.Load(EmbeddingModelFiles.BuiltIn);
@@ -23,7 +25,8 @@ public sealed class EmbedderTests : IDisposable
     [InlineData("Café naïve ŞİMDİ Straße", "7668 15743 21934 4305 2358 27807")]
     [InlineData("I ❤️ pizza 🍕🍕 and 東京タワー", "1045 100 10733 100 1998 1879 1755 1709 30262 30265")]
     [InlineData("zero\u200Bwidth don't — “quoted” unaffable", "5717 9148 11927 2232 2123 1005 1056 1517 1523 9339 1524 14477 20961 3468")]
-    public void Word_pieces_are_those_of_the_reference(string text, string ids) => Assert.Equal(ids, string.Join(' ', Bert.Encode(text)));
+    public void Word_pieces_are_those_of_the_reference(string text, string ids) =>
+        Assert.Equal(ids, string.Join(' ', Bert.Encode(text)));
 
     [Fact]
     public void Sentence_pieces_get_the_ids_of_XLM_RoBERTa()
@@ -43,7 +46,8 @@ public sealed class EmbedderTests : IDisposable
     [InlineData("Dziękuję wszystkim bardzo serdecznie", false)]
     [InlineData("Сегодня мы видели цаплю, see https://bird.example", false)]
     [InlineData("🎉🎉 123", false)]
-    public void The_built_in_model_knows_only_English(string text, bool isKnown) => Assert.Equal(isKnown, LanguageCheck.IsKnown(text, Bert));
+    public void The_built_in_model_knows_only_English(string text, bool isKnown) =>
+        Assert.Equal(isKnown, LanguageCheck.IsKnown(text, Bert));
 
     [Fact]
     public async Task The_model_gives_the_reference_vector_and_its_classifiers_read_a_long_text_to_its_end()
@@ -59,7 +63,8 @@ public sealed class EmbedderTests : IDisposable
         Assert.Equal(ClassifierSet.BuiltIn.Model, embedder.Files.ComputeId());
         Assert.Null(SuspicionCore.Find(ClassifierSet.BuiltIn.Classifiers, heron, [], leeway: 0));
         Assert.Equal("spam", SuspicionCore.Find(ClassifierSet.BuiltIn.Classifiers, padded, [], leeway: 0)?.Label);
-        var refusal = await Assert.ThrowsAsync<CallRefusedException>(() => embedder.Embed(new string('!', 9_000), cuts: false, default));
+        var refusal = await Assert.ThrowsAsync<CallRefusedException>(
+            () => embedder.Embed(new string('!', 9_000), cuts: false, default));
         Assert.Contains("9000 tokens", refusal.Message, StringComparison.Ordinal);
     }
 

@@ -97,8 +97,8 @@ internal static class ModerationTasks
         return task;
     }
 
-    private static AgentTask Create(
-        string capability, Did person, ModerationCase facts, string summary, int priority) => new()
+    private static AgentTask Create(string capability, Did person, ModerationCase facts, string summary, int priority) =>
+        new()
         {
             Id = $"{capability}/{person}",
             Capability = capability,

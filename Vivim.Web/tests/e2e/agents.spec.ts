@@ -46,3 +46,46 @@ test("an overseer approves one call, denies another, stops all agents and resume
   await page.getByRole("alertdialog").getByRole("button", { name: "Resume" }).click();
   await expect(agent.getByText("running", { exact: true })).toBeVisible();
 });
+
+test("a wave's proposal shows its posts as text, and an agent's post shows its mark @soak", async ({ page, node }) => {
+  await page.goto("/operate/agents");
+  await node.cli(...(await readCopyable(page, "Command")).split(" ").slice(1));
+  await node.cli("agents", "start", "moderation");
+  await node.cli("key", "new", "spammer");
+  await node.cli("id", "register", "--key", "spammer");
+  for (const number of [1, 2]) {
+    await node.cli(
+      "post",
+      `<b>${number}</b> Check out my channel and subscribe, I subscribe back!`,
+      "--key",
+      "spammer",
+    );
+  }
+
+  const proposal = page
+    .getByRole("region", { name: "Open decisions" })
+    .getByRole("listitem")
+    .filter({ hasText: "label_post" });
+  await expect(proposal).toContainText(/<b>1<\/b> Check out.*also 1 of 1.*<b>2<\/b> Check out/);
+  await expectAccessible(page);
+
+  const instructions = 'create_post {"text":"The library opens at nine."}';
+  await node.cli(
+    "agents",
+    "define",
+    "herald",
+    "--tools",
+    "create_post",
+    "--level",
+    "autonomous",
+    "--instructions",
+    instructions,
+  );
+  await node.cli("agents", "start", "herald");
+  await expect(async () => {
+    await page.goto("/");
+    await expect(page.getByRole("article").filter({ hasText: "opens at nine" })).toContainText("herald [AI]", {
+      timeout: 3_000,
+    });
+  }).toPass({ timeout: 60_000 });
+});

@@ -35,7 +35,7 @@ internal sealed class ProfilePublisher(
 
     /// <summary>Whether an agent has a profile. One that only serves the node needs none.</summary>
     public static bool IsPublic(AgentDefinition agent) =>
-        agent is { IsCustom: true, IsOnDemand: false } || agent.Tools.Intersect(SocialToolNames.All).Any();
+        agent.WakesOn.Count > 0 || agent.Tools.Intersect(SocialToolNames.All).Any();
 
     /// <summary>Completes when the chain has the agent's profile. Callers share one attempt, which outlives them.</summary>
     /// <exception cref="CallRefusedException">The chain or the store cannot take it now.</exception>

@@ -8,7 +8,8 @@ namespace Vivim.Agents.Persistence;
 /// <summary>Stops the agents that a restore brings back: they may have acted, or been stopped, since the backup.</summary>
 internal static class RestoredAgents
 {
-    private const string Reason = "the agents were restored from a backup, and do not know what they have done since";
+    private const string Reason = "the agents were restored from a backup, and do not know what they have done since; "
+        + "repeat your later stops, definitions and feedback";
 
     /// <summary>Stops the agents once in a restored folder. Call it before the agents' region starts.</summary>
     public static void StopIfRestored(PartContext node, SqlDatabase database)

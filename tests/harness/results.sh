@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # Reports and counts what a step's exit code and log say.
 # A step names each check that it skips in a line "SKIPPED: REASON" or "SKIPPED: CHECK: REASON".
+# A suite names each test that fails in a line "FAILED: TEST: CAUSE".
 
 readonly SKIPPED=77
 # With CI=true, a skip fails unless a line of this file is part of it.
@@ -17,7 +18,7 @@ reset_results
 # record_step KIND TITLE STATUS LOG: fails if the step has failed.
 # A `check` counts as one test, a `suite` as its own totals say, and a `preparation` only if it fails.
 record_step() {
-  local kind=$1 title=$2 status=$3 log=$4 passes=0 failures=0 skips=0 reasons
+  local kind=$1 title=$2 status=$3 log=$4 passes=0 failures=0 skips=0 reasons test
   if [ "$kind" = suite ]; then read -r passes failures skips < <(read_totals "$log"); fi
   if [ "$kind" = check ] && [ "$status" -eq 0 ]; then passes=1; fi
   if [ "$status" -eq $SKIPPED ]; then
@@ -49,6 +50,8 @@ record_step() {
   [ "$kind" = preparation ] || skipped=$((skipped + skips))
   [ "$failures" -gt 0 ] || return 0
   failed_steps+=("$title")
+  # The end of the run repeats these, because a long output is often cut in the middle.
+  while read -r test; do failed_steps+=("$test"); done < <(sed -n 's/^FAILED: //p' "$log" | head -n 10)
   return 1
 }
 

@@ -58,6 +58,9 @@ CI=true expect_result "FAIL 3 1 2" suite printf 'SKIPPED: a: no moon\n3 passed, 
 CI=true expect_result "PART 3 0 2" suite printf 'SKIPPED: a: no moon\nSKIPPED: b: no moon\n3 passed, 0 failed, 2 skipped\n'
 expect "a reason takes one line" [ "$(grep moon "$log_folder/output")" = "      2 skipped: no moon" ]
 
+expect_result "FAIL 3 1 0" suite printf 'FAILED: the tide: no moon\n3 passed, 1 failed, 0 skipped\n'
+expect "the end of a run names the failed test" grep -qx 'FAILED: the tide: no moon' <(finish)
+
 await_file() { until [ -e "$1" ]; do sleep 0.1; done; }
 
 reset_results

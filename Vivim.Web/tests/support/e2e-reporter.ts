@@ -1,4 +1,5 @@
-import type { FullConfig, Reporter, Suite, TestCase } from "@playwright/test/reporter";
+import { basename } from "node:path";
+import type { FullConfig, Reporter, Suite, TestCase, TestError } from "@playwright/test/reporter";
 import { Tally } from "./tally.ts";
 
 /** Ends Playwright's output with the tally. */
@@ -11,8 +12,8 @@ export default class TallyReporter implements Reporter {
   }
 
   /** A failure outside any test, such as a file that does not load. */
-  onError(): void {
-    this.#tally.failed++;
+  onError(error: TestError): void {
+    this.#tally.fail("outside any test", error.message);
   }
 
   async onExit(): Promise<void> {
@@ -20,10 +21,16 @@ export default class TallyReporter implements Reporter {
     for (const test of this.#tests) {
       if (test.outcome() === "skipped") this.#tally.skip(test.title, findReason(test));
       else if (test.outcome() === "expected") this.#tally.passed++;
-      else this.#tally.failed++;
+      else this.#tally.fail(describe(test), test.results.at(-1)?.error?.message);
     }
     process.stdout.write(`${this.#tally}`);
   }
+}
+
+/** The test's title, after the line at which it failed. */
+function describe(test: TestCase): string {
+  const { file, line } = test.results.at(-1)?.error?.location ?? test.location;
+  return `${basename(file)}:${line} ${test.title}`;
 }
 
 function findReason(test: TestCase): string | undefined {

@@ -18,6 +18,6 @@ function count({ type, data }: TestEvent, tally: Tally): void {
   if (type !== "test:pass" && type !== "test:fail") return;
   const reason = data.skip ?? data.todo;
   if (reason !== undefined) tally.skip(data.name, typeof reason === "string" ? reason : undefined);
-  else if (type === "test:fail") tally.failed++;
+  else if (type === "test:fail") tally.fail(data.name, data.details.error.message);
   else if (data.details.type !== "suite") tally.passed++;
 }

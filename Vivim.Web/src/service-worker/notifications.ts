@@ -1,6 +1,7 @@
 // Shows pushes, and opens the app from them. The worker decrypts no message, so none shows on a lock screen.
 import { type Alert, describeAlert, parseAlert } from "../web-push/alert.ts";
 import { readShared, type WorkerMessage, writeShared } from "../web-push/shared.ts";
+import { closeNotifications, showNotification } from "../web-push/tray.ts";
 import { worker } from "./scope.ts";
 
 /** Shows a push, unless the user is looking at the app, which shows the news itself. */
@@ -25,8 +26,8 @@ export async function showPush(payload: string): Promise<void> {
     requireInteraction: alert.kind === "call",
     data: { ...alert, path },
   };
-  await worker.registration.showNotification(title, options);
-  if (isSeen) for (const shown of await worker.registration.getNotifications({ tag })) shown.close();
+  await showNotification(worker.registration, title, options);
+  if (isSeen) await closeNotifications(worker.registration, (shown) => shown.tag === tag);
   else await raiseBadge(alert);
 }
 

@@ -10,6 +10,7 @@ import type { Alert } from "./alert.ts";
 import { refreshStatus } from "./control.ts";
 import { type WorkerMessage, writeShared } from "./shared.ts";
 import { appBadge, pushStatus } from "./summary.ts";
+import { closeNotifications } from "./tray.ts";
 
 /** Starts to follow the service worker, the node and the messages. */
 export function watchPushes(): void {
@@ -32,7 +33,7 @@ export function watchPushes(): void {
   subscribe("messagesChanged", align);
   pushStatus.subscribe(() => void align());
   appBadge.subscribe(() => void align());
-  subscribe("notificationsRead", () => closeNotifications(({ post }) => post !== undefined).catch(console.warn));
+  subscribe("notificationsRead", () => closeAlerts(({ post }) => post !== undefined).catch(console.warn));
 }
 
 async function alignWithChats(): Promise<void> {
@@ -43,7 +44,7 @@ async function alignWithChats(): Promise<void> {
     names: Object.fromEntries(circles.map(({ id, roster }) => [id, getShownName(roster)])),
     badge: { count: appBadge.get(), chats: conversations.filter(({ isUnread }) => isUnread).map(({ id }) => id) },
   });
-  await closeNotifications((alert) => conversations.some((conversation) => isRead(alert, conversation)));
+  await closeAlerts((alert) => conversations.some((conversation) => isRead(alert, conversation)));
 }
 
 /** A push may be ahead of its message. */
@@ -51,11 +52,9 @@ function isRead({ chat, timeMs }: Alert, { id, isUnread, last }: Conversation): 
   return chat === id && !isUnread && last !== undefined && last.sequence / 1_000n >= timeMs;
 }
 
-async function closeNotifications(isOver: (alert: Alert) => boolean): Promise<void> {
+async function closeAlerts(isOver: (alert: Alert) => boolean): Promise<void> {
   if (pushStatus.get()?.state !== "on") return;
   const registration = await navigator.serviceWorker.getRegistration();
   if (!registration?.active) return;
-  for (const notification of await registration.getNotifications()) {
-    if (isOver(notification.data as Alert)) notification.close();
-  }
+  await closeNotifications(registration, ({ data }) => isOver(data as Alert));
 }

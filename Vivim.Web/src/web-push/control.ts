@@ -9,6 +9,7 @@ import { retry } from "../node/retry.ts";
 import { eraseShared, readShared } from "./shared.ts";
 import { PUSH_LOCK, renewPushes, startPushes } from "./subscription.ts";
 import { pushStatus } from "./summary.ts";
+import { closeNotifications } from "./tray.ts";
 
 /** Signing out must not wait long for a node that is away. The push service then tells it that the browser is gone. */
 const REMOVAL_TIMEOUT_MS = 3_000;
@@ -36,7 +37,7 @@ export async function turnOff(): Promise<void> {
     await eraseShared();
     const registration = await navigator.serviceWorker.getRegistration();
     if (!registration?.active) return;
-    for (const notification of await registration.getNotifications()) notification.close();
+    await closeNotifications(registration);
     const subscription = await registration.pushManager.getSubscription();
     if (!subscription) return;
     // Either is enough.

@@ -1,6 +1,7 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import type { Page, Worker } from "@playwright/test";
+import { TRAY_LOCK } from "../../src/web-push/tray.ts";
 import { createAccount, expect, expectAccessible, readDid, test as base } from "./fixtures.ts";
 import { choose, findMessage, recover, registerAtCli, say } from "./support/chat.ts";
 import { McpClient } from "./support/mcp.ts";
@@ -107,6 +108,27 @@ test("a message wakes a closed app, without its text, and its notification goes 
   await expect(findMessage(ines.page, "in the shed")).toBeVisible();
   await expect.poll(() => listNotifications(ines.page)).toEqual([]);
   expect(ines.target.pushes).toEqual([]);
+});
+
+test("a push shows while a tab lists the notifications, also if that tab freezes @soak", async ({ subscriber }) => {
+  const { page } = await subscriber("Gita");
+  await closeApp(page);
+  const push = (name: string) => deliver(page, { text: JSON.stringify({ kind: "message", chat: name, name }) });
+  for (let round = 0; round < 60; round++) {
+    await push(`Sender ${round}`);
+    await expect.poll(() => listNotifications(page), { intervals: [0] }).toContain(`Sender ${round}: New message`);
+  }
+
+  // The worker asks for the badge's lock once it has shown the push.
+  await page.evaluate(
+    (locks) => locks.forEach((lock) => void navigator.locks.request(lock, () => new Promise(() => {}))),
+    [TRAY_LOCK, "web-push-badge"],
+  );
+  await push("Hugo");
+  const listWaiting = () => page.evaluate(async () => (await navigator.locks.query()).pending?.map(({ name }) => name));
+  await expect.poll(listWaiting).toEqual(["web-push-badge"]);
+  await page.reload();
+  expect(await listNotifications(page)).toContain("Hugo: New message");
 });
 
 test("a stranger, a circle, a mention and an approval each have their words @soak", async ({ subscriber, node }) => {

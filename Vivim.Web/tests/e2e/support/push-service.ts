@@ -7,6 +7,7 @@ import { buffer } from "node:stream/consumers";
 import { type BrowserContext, expect, type Page, type Worker } from "@playwright/test";
 import ece from "http_ece";
 import type { Alert } from "../../../src/web-push/alert.ts";
+import { TRAY_LOCK } from "../../../src/web-push/tray.ts";
 
 /** A push that the service has decrypted. `bytes` is the size of its ciphertext. */
 export type Push = { text: string; alert: Alert; headers: IncomingHttpHeaders; bytes: number };
@@ -128,10 +129,11 @@ export async function renewInWorker(worker: Worker, target: PushTarget): Promise
 
 /** Lists the notifications on the screen, as "title: body" without the marks that isolate names. */
 export function listNotifications(page: Page): Promise<string[]> {
-  return page.evaluate(async () => {
-    const shown = await (await navigator.serviceWorker.ready).getNotifications();
+  return page.evaluate(async (lock) => {
+    const registration = await navigator.serviceWorker.ready;
+    const shown = await navigator.locks.request(lock, () => registration.getNotifications());
     return shown.map(({ title, body }) => `${title}: ${body}`.replace(/[\u2068\u2069]/g, "")).sort();
-  });
+  }, TRAY_LOCK);
 }
 
 function describe(subscription: Subscription | undefined): object | null {

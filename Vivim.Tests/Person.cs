@@ -46,10 +46,18 @@ internal sealed class Person
     /// <summary>Makes a person with a random key, who registers as the client library does.</summary>
     public static Person Generate(string chainId) => new(SigningKey.Generate(), chainId, rotationKey: null);
 
+    /// <summary>
+    /// A key that is derived from a name. Each takes several of the process's 65,530 memory mappings until it is
+    /// disposed or collected, so a long loop must dispose or reuse its keys.
+    /// </summary>
     public static SigningKey KeyOf(string name) => new(Hash256.Of(Encoding.UTF8.GetBytes(name)).Bytes);
 
     /// <summary>A rotation key; another one makes another DID for the same signing key.</summary>
-    public static Did RotationKeyOf(int variant) => Did.OfKey(KeyOf($"rotation {variant}").PublicKey);
+    public static Did RotationKeyOf(int variant)
+    {
+        using var key = KeyOf($"rotation {variant}");
+        return Did.OfKey(key.PublicKey);
+    }
 
     public Did DidWith(Did rotationKey) => Did.OfRegistration(RegistrationWith(rotationKey).ToByteArray());
 

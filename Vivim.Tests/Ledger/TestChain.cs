@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Vivim.Ledger;
 using Vivim.Ledger.Execution;
 using Vivim.Ledger.State;
@@ -19,6 +20,8 @@ internal sealed class TestChain
     public const long GenesisTime = 1_700_000_000_000;
 
     public static readonly SigningKey Validator = Person.KeyOf("validator");
+
+    private static readonly ConcurrentDictionary<int, Person> People = new();
 
     private readonly Dictionary<Hash256, ValidatorSet> sets = [];
     private readonly Dictionary<PublicKey, SigningKey> keys = new() { [Validator.PublicKey] = Validator };
@@ -121,8 +124,8 @@ internal sealed class TestChain
         return all with { Signatures = [.. running.Where(signature => !missing.Contains(signature.ValidatorIndex))] };
     }
 
-    /// <summary>One of ten people who are, or can become, validators.</summary>
-    public static Person ValidatorOf(int number) => new($"validator {number}");
+    /// <summary>One of ten people who are, or can become, validators. All tests share their keys.</summary>
+    public static Person ValidatorOf(int number) => People.GetOrAdd(number, _ => new Person($"validator {number}"));
 
     /// <summary>The first so many of them, each with a power of 1.</summary>
     public static IReadOnlyList<GenesisValidator> Validators(int count) =>

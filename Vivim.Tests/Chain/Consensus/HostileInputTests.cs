@@ -25,6 +25,8 @@ public sealed class HostileInputTests
     private const int MostHeld = 60;
     private const int MostHeldPerRound = 8;
 
+    private static readonly Person Stranger = new("nobody");
+
     private static readonly SigningKey[] Keys =
     [
         .. Enumerable.Range(0, Count).Select(i => Person.KeyOf($"validator-{i}")).OrderBy(key => key.PublicKey),
@@ -157,7 +159,7 @@ public sealed class HostileInputTests
             1 => new CertifiedBlock(block, certificate with { Round = 1 }),
             2 => new CertifiedBlock(
                 block with { Header = block.Header with { TimeMs = block.Header.TimeMs + random.Next(1, 100) } }, certificate),
-            3 => new CertifiedBlock(block with { Transactions = [new Person("nobody").Register()] }, certificate),
+            3 => new CertifiedBlock(block with { Transactions = [Stranger.Register()] }, certificate),
             _ => new CertifiedBlock(block with { ParentCertificate = certificate }, certificate),
         };
     }

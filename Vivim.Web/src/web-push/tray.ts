@@ -29,11 +29,14 @@ export function closeNotifications(
 }
 
 async function runExclusively(work: () => Promise<void>): Promise<void> {
-  const signal = AbortSignal.timeout(LOCK_TIMEOUT_MS);
+  let hasStarted = false;
   try {
-    await navigator.locks.request(TRAY_LOCK, { signal }, work);
+    await navigator.locks.request(TRAY_LOCK, { signal: AbortSignal.timeout(LOCK_TIMEOUT_MS) }, () => {
+      hasStarted = true;
+      return work();
+    });
   } catch (error) {
-    if (error !== signal.reason) throw error;
+    if (hasStarted) throw error;
     await work();
   }
 }

@@ -8,6 +8,7 @@ COPY global.json Directory.Build.props Directory.Packages.props Package.props Re
 COPY Vivim.Protocol/Vivim.Protocol.csproj Vivim.Protocol/
 COPY Vivim.Ledger/Vivim.Ledger.csproj Vivim.Ledger/
 COPY Vivim.Client/Vivim.Client.csproj Vivim.Client/
+COPY Vivim.Sqlite/Vivim.Sqlite.csproj Vivim.Sqlite/
 COPY Vivim.Storage/Vivim.Storage.csproj Vivim.Storage/
 COPY Vivim.Mls/Vivim.Mls.csproj Vivim.Mls/
 COPY Vivim.Devices/Vivim.Devices.csproj Vivim.Devices/

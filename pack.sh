@@ -4,7 +4,7 @@ set -euo pipefail
 
 print_usage() {
   cat << END
-usage: ./pack.sh FOLDER              the .NET tool, the two libraries, and an archive for this kind of machine
+usage: ./pack.sh FOLDER              the .NET tool, the libraries, and an archive for this kind of machine
        ./pack.sh FOLDER RUNTIME      the same, with the archive for RUNTIME, such as linux-arm64
        ./pack.sh FOLDER --no-build   only the tool and the libraries, from the checkout's last Release build
 END
@@ -24,8 +24,8 @@ pack_tool() {
 # The tool's build has compiled them.
 pack_libraries() {
   local project
-  for project in Vivim.Protocol Vivim.Client; do
-    dotnet pack $project "${options[@]}" -p:NoBuild=true --no-restore -o "$work/packages"
+  for project in Vivim.{Protocol,Client,Sqlite,Mls,Sync,Devices}; do
+    dotnet pack "$project" "${options[@]}" -p:NoBuild=true --no-restore -o "$work/packages"
   done
 }
 

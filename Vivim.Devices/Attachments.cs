@@ -11,7 +11,7 @@ namespace Vivim.Devices;
 /// <summary>
 /// Stores and fetches the files of messages. Nodes get only ciphertext, under the sender's storage quota.
 /// </summary>
-public sealed class Attachments
+internal sealed class Attachments
 {
     private const string PinReason = "message";
 

@@ -10,10 +10,10 @@ namespace Vivim.Devices;
 /// <summary>A member who is to read a message.</summary>
 /// <param name="Keys">The member's message keys that may read it.</param>
 /// <param name="Packages">The member's key packages, unverified.</param>
-public sealed record LeaflessReader(string Person, IReadOnlyList<PublicKey> Keys, IReadOnlyList<ByteString> Packages);
+internal sealed record LeaflessReader(string Person, IReadOnlyList<PublicKey> Keys, IReadOnlyList<ByteString> Packages);
 
 /// <summary>Encrypts for an AI's device that only writes. Without a leaf it needs no store, and reads nothing.</summary>
-public static class LeaflessSender
+internal static class LeaflessSender
 {
     /// <summary>Seals an event to the readers' keys, and to each installation that one of them vouches for.</summary>
     /// <exception cref="Protocol.Encoding.MalformedException">The event breaks a rule.</exception>

@@ -22,7 +22,7 @@ namespace Vivim.Devices;
 /// Whether the circle's operator has it, which says nothing of its readers. If not, it waits in the outbox, from where the
 /// next synchronisation sends it.
 /// </param>
-public sealed record Sent(string Id, bool IsDelivered, SyncReport Report)
+internal sealed record Sent(string Id, bool IsDelivered, SyncReport Report)
 {
     /// <summary>How far it has come so far. <see cref="SocialMessage.Delivery"/> tells later.</summary>
     public DeliveryState State { get; init; } = IsDelivered ? DeliveryState.Sent : DeliveryState.Waiting;
@@ -32,7 +32,7 @@ public sealed record Sent(string Id, bool IsDelivered, SyncReport Report)
 /// One device's end of private messages (docs/spec/messages.md). Its operations take turns, also with other processes.
 /// They throw <see cref="VivimException"/> if they are refused, and <see cref="MalformedException"/> for a bad draft.
 /// </summary>
-public sealed class MessageDevice : IDisposable
+internal sealed class MessageDevice : IDisposable
 {
     private readonly DeviceOptions options;
     private readonly DeviceStore store;
@@ -67,6 +67,8 @@ public sealed class MessageDevice : IDisposable
     public Attachments Attachments { get; }
 
     internal DeviceOptions Options => options;
+
+    internal DeviceStore Store => store;
 
     /// <summary>Opens or creates a device's store, which belongs to one key on one chain. It calls no node.</summary>
     /// <param name="path">A file in a folder of its own. It holds the messages and their keys unencrypted.</param>
@@ -218,7 +220,7 @@ public sealed class MessageDevice : IDisposable
     }
 
     /// <summary>Joins or leaves a circle, or changes its members. Leaving works also while its home is away.</summary>
-    public Task ChangeCircleAsync(string id, RosterChange change, CancellationToken cancellation) => RunAsync(
+    public Task<SyncReport> ChangeCircleAsync(string id, RosterChange change, CancellationToken cancellation) => RunAsync(
         MailboxClaim.IfMissing,
         async (session, mailbox) =>
         {
@@ -378,7 +380,8 @@ public sealed class MessageDevice : IDisposable
         return new Sent(id, row.Stage != EventStage.Outbox, report) { State = delivery.State };
     }
 
-    private Task<SyncReport> RunAsync(
+    /// <summary>Runs an operation with the store locked and the mailbox connected.</summary>
+    internal Task<SyncReport> RunAsync(
         MailboxClaim claim, Func<DeviceSession, Mailbox, Task> operation, CancellationToken cancellation) =>
         RunAsync(claim, since: null, operation, cancellation);
 

@@ -8,7 +8,7 @@ using Vivim.Protocol.V1;
 namespace Vivim.Devices;
 
 /// <summary>Which messages to list.</summary>
-public sealed record MessageQuery
+internal sealed record MessageQuery
 {
     /// <summary>One conversation, or null for all but the requests and the hidden ones.</summary>
     public string? Conversation { get; init; }
@@ -21,7 +21,7 @@ public sealed record MessageQuery
 }
 
 /// <summary>A circle or a direct conversation, with its verified roster.</summary>
-public sealed record KnownCircle(Roster Roster, string Conversation, MailboxStatus Status)
+internal sealed record KnownCircle(Roster Roster, string Conversation, MailboxStatus Status)
 {
     /// <summary>The ids that the circle has had before its owner moved it.</summary>
     public IReadOnlyList<string> FormerIds { get; init; } = [];
@@ -37,7 +37,7 @@ public sealed record KnownCircle(Roster Roster, string Conversation, MailboxStat
 }
 
 /// <summary>Reads what a device has decrypted. It calls no node.</summary>
-public sealed class MessageHistory
+internal sealed class MessageHistory
 {
     private const int PageSize = 100;
 

@@ -9,10 +9,10 @@ namespace Vivim.Devices;
 /// <summary>An open invitation to a circle, or a reply to the person in the thread of a private post.</summary>
 /// <param name="Message">The reply, or the system message of the invitation.</param>
 /// <param name="IsRead">Whether it was marked as read on this device.</param>
-public sealed record PrivateNotification(NotificationKind Kind, SocialMessage Message, bool IsRead);
+internal sealed record PrivateNotification(NotificationKind Kind, SocialMessage Message, bool IsRead);
 
 /// <summary>Derives notifications from what a device has decrypted. No node learns of them.</summary>
-public sealed class PrivateNotifications
+internal sealed class PrivateNotifications
 {
     private const string RecordName = "notifications";
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Installs VIVIM outside the checkout, starts a node, posts, and loads the web app.
+# Installs VIVIM outside the checkout, starts a node, posts, and loads the web app. Runs the C# bot on the packages.
 #   package.sh tool       the .NET tool, packed from this checkout's Release build
 #   package.sh packages   everything that ./pack.sh builds, and `vivim demo` of the tool and the archive
 #   package.sh clone      the launcher in a clone of the last commit
@@ -10,7 +10,8 @@ for program in curl git; do
 done
 work=$(mktemp -d)
 node=
-trap '[ -z "$node" ] || kill -KILL -- "-$node" 2> /dev/null || true; rm -rf "$work"' EXIT
+bot=
+trap 'kill -KILL -- ${node:+"-$node"} ${bot:+"$bot"} 2> /dev/null || true; rm -rf "$work"' EXIT
 trap 'echo "FAIL  line $LINENO: $BASH_COMMAND"; tail -n 20 ./*.log' ERR
 cd "$work"
 unset "${!VIVIM_@}"
@@ -107,8 +108,70 @@ check_demo() {
 check_libraries() {
   local name
   # A zip file has the names of its entries in plain text.
-  for name in Vivim.Client Vivim.Protocol; do grep -q "lib/.*/$name.xml" "$work/packages/$name".*.nupkg; done
+  for name in Vivim.{Client,Protocol,Devices}; do grep -q "lib/.*/$name.xml" "$work/packages/$name".*.nupkg; done
   echo "PASS  the libraries are packed with their docstrings"
+}
+
+# start_bot PROGRAM: sets bot. All its runs write to one log.
+start_bot() {
+  "$1" "my bot" >> bot.log 2>> bot-errors.log &
+  bot=$!
+}
+
+kill_bot() {
+  kill -KILL "$bot"
+  wait "$bot" 2> /dev/null || true
+  bot=
+}
+
+# await_bot PATTERN
+await_bot() {
+  local deadline=$((SECONDS + 120))
+  until grep -qs "$1" bot.log; do
+    kill -0 "$bot"
+    [ $SECONDS -lt $deadline ]
+    sleep 0.01
+  done
+}
+
+# check_bot VIVIM
+check_bot() {
+  local vivim=$1 program did text pause deadline
+  program=$("$root/tests/build-bot.sh" "$work/packages" "$work/the bot")
+  grep -q '"Vivim.Devices/' "$program.deps.json"
+  expect 1 0 grep -ciE 'npgsql|akka|Vivim\.(Ledger|Storage)' "$program.deps.json"
+  echo "PASS  the bot builds on the package, without Npgsql or the ledger"
+
+  mkdir "$work/user-of-bot"
+  cd "$work/user-of-bot"
+  export XDG_CONFIG_HOME=$PWD/config
+  start_node "$vivim"
+  start_bot "$program"
+  "$vivim" key new alice > command.log
+  "$vivim" id register --key alice > command.log 2>&1
+  await_bot '^did:vivim'
+  did=$(head -n 1 bot.log)
+  kill_bot
+
+  for text in one two three four; do "$vivim" message "$did" "$text" --key alice > command.log 2>&1; done
+  # The bot prints a message and then answers it, so these pauses end it at several points of a reply.
+  for pause in one:0 two:0.02 three:0.1; do
+    start_bot "$program"
+    await_bot ": ${pause%:*}$"
+    sleep "${pause#*:}"
+    kill_bot
+  done
+  start_bot "$program"
+  "$vivim" message "$did" five --key alice > command.log 2>&1
+  deadline=$((SECONDS + 120))
+  until "$vivim" messages "$did" --key alice > messages.log 2>&1 && grep -q 'You said: five' messages.log; do
+    kill -0 "$bot"
+    [ $SECONDS -lt $deadline ]
+  done
+  [ "$(sed -n 's/.*You said: //p' messages.log | xargs)" = "one two three four five" ]
+  kill_bot
+  stop_node TERM "$node"
+  echo "PASS  the bot answers each message once, over kill -9"
 }
 
 case ${1:-} in
@@ -116,11 +179,13 @@ case ${1:-} in
     "$root/pack.sh" packages --no-build
     check_libraries
     check_tool
+    check_bot "$work/the tool/vivim"
     ;;
   packages)
     "$root/pack.sh" packages
     check_libraries
     check_tool
+    check_bot "$work/the tool/vivim"
     check_demo tool "$work/the tool/vivim"
     check_archive
     ;;

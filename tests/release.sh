@@ -2,7 +2,7 @@
 # Compares this checkout with a release. Exits with 77 if a check cannot run here.
 #   release.sh build COMMIT    builds the release once, and links it as artifacts/releases/COMMIT
 #   release.sh protos COMMIT   checks that no proto of the API, the journals or the cluster breaks, and no JSON route
-#   release.sh api COMMIT      checks that the two libraries keep their whole public API
+#   release.sh api COMMIT      checks that the libraries keep their whole public API
 set -euo pipefail
 cd "$(dirname "$0")/.."
 usage="usage: release.sh build|protos|api COMMIT"
@@ -24,9 +24,13 @@ copy_protos() {
   for root in "$1"/Vivim.*/protos; do cp -R "$root/." "$2"; done
 }
 
+require_commit() {
+  git cat-file -e "$commit^{commit}" 2> /dev/null || skip "the history lacks $commit; try: git fetch --unshallow"
+}
+
 build_release() {
   local project
-  git cat-file -e "$commit^{commit}" 2> /dev/null || skip "the history lacks $commit; try: git fetch --unshallow"
+  require_commit
   git archive "$commit" | tar -x -C "$work"
   copy_protos "$work" "$work/built/protos"
   for project in Vivim.Gateway Vivim.Cli; do
@@ -62,8 +66,11 @@ list_routes() {
 
 check_api() {
   local library
+  require_commit
   dotnet tool restore
-  for library in Vivim.Client Vivim.Protocol; do
+  for library in Vivim.Client Vivim.Protocol Vivim.Devices; do
+    # A library promises its API from the first release that packs it.
+    git grep -q Package.props "$commit" -- "$library/$library.csproj" || continue
     # A caller may name an argument, so a parameter's name is part of the API.
     dotnet apicompat --enable-rule-cannot-change-parameter-name \
       --left "$release/Vivim.Cli/$library.dll" --right "artifacts/bin/$library/${TEST_CONFIGURATION:-release}/$library.dll"

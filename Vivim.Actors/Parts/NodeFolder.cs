@@ -55,7 +55,7 @@ public sealed class NodeFolder : IDisposable
     /// <summary>Creates the folder if needed, locks it, and checks any write-ahead logs that a killed process left behind.</summary>
     /// <param name="databases">The files that the parts have declared.</param>
     /// <exception cref="StartException">Another process holds the lock, or the folder cannot be used.</exception>
-    /// <exception cref="Ledger.Storage.DataDamagedException">A write-ahead log is damaged.</exception>
+    /// <exception cref="Storage.Sqlite.DataDamagedException">A write-ahead log is damaged.</exception>
     public static NodeFolder Open(string folder, IReadOnlyList<DatabaseFile> databases)
     {
         var full = Path.GetFullPath(folder);

@@ -4,6 +4,7 @@ using Vivim.Client;
 using Vivim.Devices.Events;
 using Vivim.Devices.Keys;
 using Vivim.Devices.Store;
+using Vivim.Devices.V1;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Keys;
@@ -14,7 +15,7 @@ namespace Vivim.Devices.Circles;
 /// <summary>Who a device is, and which node it calls. The caller keeps the client and the key alive.</summary>
 /// <param name="Key">The person's signing key, or the key of a device that uses messages.</param>
 /// <param name="Genesis">The only thing that the device trusts.</param>
-public sealed record DeviceOptions(VivimClient Client, SigningKey Key, Did Person, GenesisFile Genesis)
+internal sealed record DeviceOptions(VivimClient Client, SigningKey Key, Did Person, GenesisFile Genesis)
 {
     /// <summary>The calls for mailboxes and circles.</summary>
     public IMessagingClient Service { get; init; } = Client.Messaging(Key);
@@ -38,6 +39,7 @@ internal sealed class DeviceSession
     private readonly Dictionary<string, LocalCircle> circles = new(StringComparer.Ordinal);
     private readonly List<EntrySlot> unreadable = [];
     private readonly HashSet<string> confirmed = [];
+    private readonly long inboxSinceMs;
     private HashSet<string>? blocked;
 
     /// <param name="opening">Random bytes that name this opening of the store.</param>
@@ -51,6 +53,7 @@ internal sealed class DeviceSession
         Node = options.Chain ?? new DeviceChain(options.Client, options.Key, options.Person, options.Genesis);
         Chain = new ChainKeys(Node, store, options.Clock);
         Directory = new KeyDirectory(options.Service, Chain, ChainId, options.Clock);
+        inboxSinceMs = store.ReadRecord(InboxTable.RecordName, InboxState.Parser).SinceMs;
     }
 
     public DeviceOptions Options { get; }
@@ -134,17 +137,20 @@ internal sealed class DeviceSession
     }
 
     /// <summary>Stages an event, unless it has expired.</summary>
-    public void Add(ReceivedEvent record, EventStage stage)
+    /// <param name="hasLeaf">Whether this device was in the group when the event was sent.</param>
+    public void Add(ReceivedEvent record, EventStage stage, bool hasLeaf = false)
     {
         var row = new EventRow(record, stage);
         if (HasExpired(row.Event.ExpiresMs)) return;
+        if (BelongsInInbox(row, hasLeaf)) Store.Stage(sql => InboxTable.AddIfUnknown(sql, record));
         Store.Stage(sql => EventTable.Add(sql, row));
     }
 
     /// <summary>Stages an event from a log or a resend, and the receipt that it is owed.</summary>
-    public void AddDecrypted(ReceivedEvent record, MessageEvent sent)
+    /// <param name="hasLeaf">See <see cref="Add"/>.</param>
+    public void AddDecrypted(ReceivedEvent record, MessageEvent sent, bool hasLeaf = false)
     {
-        Add(record, EventStage.Delivered);
+        Add(record, EventStage.Delivered, hasLeaf);
         if (sent.Message is null || sent.Sender == Self || IsAgent || HasExpired(sent.ExpiresMs)) return;
         // Anybody can join a public circle, and must not learn by that when its members are online.
         var isOwed = Conversation.FindCircle(record.Conversation) is { } id
@@ -224,4 +230,15 @@ internal sealed class DeviceSession
             .ToList()));
         return Report;
     }
+
+    /// <summary>
+    /// The time decides, whether a log, the archive or a resend has brought a message. What was sent to this device's leaf
+    /// is new also if the device's clock is ahead of the home's.
+    /// </summary>
+    private bool BelongsInInbox(EventRow row, bool hasLeaf) =>
+        inboxSinceMs > 0
+        && row.Event.Message is { Type: not (MessageType.System or MessageType.Call) }
+        && row.Event.Sender != Self
+        && !Conversation.IsOfFriends(row.Record.Conversation)
+        && (hasLeaf || (long)(row.Record.Sequence / 1_000) >= inboxSinceMs);
 }

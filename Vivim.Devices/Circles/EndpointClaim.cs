@@ -6,7 +6,7 @@ using Vivim.Protocol.Identities;
 namespace Vivim.Devices.Circles;
 
 /// <summary>What a device may do so that other operators find its person's mailbox at the called one.</summary>
-public enum MailboxClaim
+internal enum MailboxClaim
 {
     /// <summary>Send no transaction.</summary>
     None,

@@ -88,15 +88,14 @@ internal sealed class Mailbox
         await ReadAllAsync(cancellation);
         if (await ClaimAsync(cancellation)) await ReadAllAsync(cancellation);
         if (await MergeAllAsync(cancellation)) await ReadAllAsync(cancellation);
-        foreach (var conversation in Outbox.ListConversations())
-        {
-            await session.TryAsync(
-                "a message still waits in the outbox", () => Outbox.RetryAsync(conversation, cancellation));
-        }
-
+        foreach (var conversation in Outbox.ListConversations()) await SendWaitingAsync(conversation, cancellation);
         await GroupUpkeep.RunAsync(session, groups, cancellation);
         await CompleteAsync(cancellation);
     }
+
+    /// <summary>Sends what waits for a conversation. Only a failure of the called node is thrown.</summary>
+    public Task SendWaitingAsync(string conversation, CancellationToken cancellation) =>
+        session.TryAsync("a message still waits in the outbox", () => Outbox.RetryAsync(conversation, cancellation));
 
     /// <summary>
     /// Shows changes of keys, and updates the archive. No failure of the node ends it, since the operation before it has

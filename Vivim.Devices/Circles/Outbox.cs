@@ -19,6 +19,31 @@ internal sealed class Outbox(DeviceSession session, LogWriter writer, GroupWrite
     /// <exception cref="VivimException">The event is refused, and is not kept.</exception>
     public async Task<string> SendAsync(string conversation, MessageEvent sent, CancellationToken cancellation)
     {
+        var record = await StageAsync(conversation, sent, cancellation);
+        session.Store.Commit();
+        try
+        {
+            await FlushAsync(record.Conversation, cancellation);
+        }
+        catch (Exception e) when (Failures.IsOfCircle(e))
+        {
+            // A caller who gets an error sends again, so only an event that can never arrive may cause one.
+            if (!IsPassing(e) && TryWithdraw(session.Store, record.Id))
+            {
+                if (sent.Delete is null || e is not VivimException refused) throw;
+                throw new VivimException(refused.Reason, $"the message is erased here, but others keep it: {e.Message}");
+            }
+
+            session.Report.Warnings.Add(e.Message);
+        }
+
+        return record.Id;
+    }
+
+    /// <summary>Signs and checks an event, and stages it. It waits from the caller's commit on.</summary>
+    /// <exception cref="VivimException">The event is refused.</exception>
+    public async Task<ReceivedEvent> StageAsync(string conversation, MessageEvent sent, CancellationToken cancellation)
+    {
         await ValidateAsync(conversation, cancellation);
         conversation = session.FindNewest(conversation);
         sent.Salt = DeviceSession.GenerateSalt();
@@ -37,24 +62,7 @@ internal sealed class Outbox(DeviceSession session, LogWriter writer, GroupWrite
             Sequence = Math.Max((ulong)sent.TimestampMs * 1_000, (waiting.LastOrDefault()?.Record.Sequence ?? 0) + 1),
         };
         session.Add(record, EventStage.Outbox);
-        session.Store.Commit();
-        try
-        {
-            await FlushAsync(conversation, cancellation);
-        }
-        catch (Exception e) when (Failures.IsOfCircle(e))
-        {
-            // A caller who gets an error sends again, so only an event that can never arrive may cause one.
-            if (!IsPassing(e) && TryWithdraw(session.Store, record.Id))
-            {
-                if (sent.Delete is null || e is not VivimException refused) throw;
-                throw new VivimException(refused.Reason, $"the message is erased here, but others keep it: {e.Message}");
-            }
-
-            session.Report.Warnings.Add(e.Message);
-        }
-
-        return record.Id;
+        return record;
     }
 
     /// <summary>Takes an event out of the outbox, unless it may have left.</summary>

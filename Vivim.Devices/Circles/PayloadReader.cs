@@ -48,7 +48,7 @@ internal sealed class PayloadReader(DeviceSession session)
         }
         else if (Decrypt(circle, entry, payload, isInEpoch) is { } plaintext)
         {
-            ReadEvent(verified, plaintext);
+            ReadEvent(verified, plaintext, hasLeaf: isInEpoch && circle.Group is not null);
         }
         else
         {
@@ -109,7 +109,7 @@ internal sealed class PayloadReader(DeviceSession session)
         }
     }
 
-    private void ReadEvent(VerifiedEntry verified, byte[] plaintext)
+    private void ReadEvent(VerifiedEntry verified, byte[] plaintext, bool hasLeaf)
     {
         var (entry, sequence, standing, roster) = verified;
         var sent = MessageRules.Decode(plaintext, entry.Body.Sender, entry.Body.Key, standing.IsAgent, session.ChainId);
@@ -126,7 +126,7 @@ internal sealed class PayloadReader(DeviceSession session)
             IsByFormerKey = standing.IsFormer,
         };
         Readers.Record(record, sent, roster, session.Self);
-        session.AddDecrypted(record, sent);
+        session.AddDecrypted(record, sent, hasLeaf);
     }
 
     private void ReadGrant(LocalCircle circle, EntryBody entry, SealedBox? box)

@@ -3,7 +3,7 @@ using Vivim.Protocol.V1;
 namespace Vivim.Devices.Circles;
 
 /// <summary>What an operation has found, for the user.</summary>
-public sealed class SyncReport
+internal sealed class SyncReport
 {
     /// <summary>The messages that are new to this device, or that have changed, oldest first.</summary>
     public List<SocialMessage> Changed { get; } = [];

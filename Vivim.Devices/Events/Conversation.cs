@@ -8,7 +8,7 @@ namespace Vivim.Devices.Events;
 /// Builds and reads <see cref="SocialMessage.Conversation"/>. Two people at different operators write to two direct
 /// circles, one at each home, and both belong to one conversation.
 /// </summary>
-public static class Conversation
+internal static class Conversation
 {
     private const string CirclePrefix = "circle:";
     private const string FriendsPrefix = "friends:";

@@ -11,7 +11,7 @@ using Vivim.Protocol.V1;
 namespace Vivim.Devices.Events;
 
 /// <summary>What an event may hold. No node can check that, so the sender and every reader do.</summary>
-public static class MessageRules
+internal static class MessageRules
 {
     /// <summary>The longest text, and the longest JSON of a tool, in bytes.</summary>
     public const int MaxTextBytes = 64 << 10;
@@ -32,7 +32,8 @@ public static class MessageRules
     private const int MaxPollOptions = 10;
     private const int CallSessionBytes = 32;
 
-    private static readonly long MaxTimeMs = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
+    /// <summary>The latest timestamp or expiry.</summary>
+    public static long MaxTimeMs { get; } = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
 
     /// <summary>The type of a message whose first attachment has a media type.</summary>
     public static MessageType Classify(string mediaType) => mediaType.Split('/')[0] switch

@@ -6,7 +6,7 @@ using Vivim.Protocol.V1;
 namespace Vivim.Devices.Events;
 
 /// <summary>Signs and verifies votes, so that anybody who is shown a poll can check its tally.</summary>
-public static class Polls
+internal static class Polls
 {
     /// <summary>The option that consents in a poll with <see cref="Poll.ShareWith"/>.</summary>
     public const uint Allow = 0;

@@ -7,7 +7,7 @@ using Vivim.Sync.Documents;
 namespace Vivim.Devices.Replicas;
 
 /// <summary>The names of the documents (docs/spec/sync.md).</summary>
-public static class Documents
+internal static class Documents
 {
     /// <summary>Texts by their names.</summary>
     public const string Drafts = "drafts";
@@ -24,15 +24,15 @@ public static class Documents
 
 /// <summary>Names an entry of a document.</summary>
 /// <param name="Item">The element of a list. Empty in the other documents.</param>
-public sealed record EntryKey(string Document, string Name, string Item = "");
+internal sealed record EntryKey(string Document, string Name, string Item = "");
 
 /// <summary>An entry that has a value.</summary>
 /// <param name="ChangedMs">When it was written, in milliseconds since 1970.</param>
 /// <param name="IsPending">Whether only this device has the value so far.</param>
-public sealed record Entry(EntryKey Key, string Value, long ChangedMs, bool IsPending);
+internal sealed record Entry(EntryKey Key, string Value, long ChangedMs, bool IsPending);
 
 /// <summary>Concurrent writes of one entry that differ, and how every replica decides between them.</summary>
-public sealed record EntryConflict(EntryKey Key, Outcome Outcome);
+internal sealed record EntryConflict(EntryKey Key, Outcome Outcome);
 
 /// <summary>The limits of a change, which its writer and every reader check.</summary>
 internal static class EntryRules

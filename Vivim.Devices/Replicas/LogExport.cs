@@ -15,7 +15,7 @@ namespace Vivim.Devices.Replicas;
 /// <summary>
 /// A person's operations with the keys that open them, as a file. Only the exporting key can read those keys.
 /// </summary>
-public sealed class LogExport
+internal sealed class LogExport
 {
     private LogExport(IReadOnlyList<Operation> operations, IReadOnlyList<ByteString>? keys)
     {

@@ -14,7 +14,7 @@ namespace Vivim.Devices.Replicas;
 /// <param name="Rounds">The messages that the operator has answered.</param>
 /// <param name="IsEqual">Whether the digests were equal at its end.</param>
 /// <param name="HasNewLog">Whether the store was an old copy, and has begun a new log.</param>
-public sealed record ReplicaReport(int Received, int Sent, int Rounds, bool IsEqual, bool HasNewLog)
+internal sealed record ReplicaReport(int Received, int Sent, int Rounds, bool IsEqual, bool HasNewLog)
 {
     /// <summary>What reading the mailbox, for the archive keys, has warned of.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
@@ -25,14 +25,14 @@ public sealed record ReplicaReport(int Received, int Sent, int Rounds, bool IsEq
 /// <param name="Locked">The operations whose key this device lacks.</param>
 /// <param name="Invalid">The operations that their key does not open. They never have an effect.</param>
 /// <param name="SyncedMs">When it last equalled its operator's, in milliseconds since 1970, or 0.</param>
-public sealed record ReplicaStatus(
+internal sealed record ReplicaStatus(
     Hash256 Digest, long Operations, int Logs, int Pending, long Locked, long Invalid, long SyncedMs);
 
 /// <summary>
 /// One device's drafts, lists, bookmarks and read marks (docs/spec/sync.md). Reading and editing need no node.
 /// A change that breaks a limit throws <see cref="MalformedException"/>, and a failed call <see cref="VivimException"/>.
 /// </summary>
-public sealed class Replica : IDisposable
+internal sealed class Replica : IDisposable
 {
     private readonly ReplicaFile file;
     private readonly string path;

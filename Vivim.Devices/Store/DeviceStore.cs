@@ -21,7 +21,8 @@ internal sealed class DeviceStore : IDisposable
         new Migration(1, Tables + EventTable.Schema),
         new Migration(2, TranslationTable.Schema),
         new Migration(3, GapTable.Schema + DeliveryTable.Schema + RequestTable.Schema),
-        new Migration(4, JournalTable.Schema + LineageTable.Schema + AttachmentTable.Schema));
+        new Migration(4, JournalTable.Schema + LineageTable.Schema + AttachmentTable.Schema),
+        new Migration(5, InboxTable.Schema));
 
     private readonly List<Action<Sql>> staged = [];
     private readonly DeviceFile database;
@@ -52,6 +53,11 @@ internal sealed class DeviceStore : IDisposable
         staged.Clear();
         return turn;
     }
+
+    /// <summary>Waits until nobody else reads the inbox.</summary>
+    /// <exception cref="VivimException">DEVICE_BUSY.</exception>
+    public async Task<IDisposable> LockInboxAsync(CancellationToken cancellation) =>
+        await StoreFile.LockAsync(Path.ChangeExtension(path, "inbox"), cancellation);
 
     public T Read<T>(Func<Sql, T> read) => database.Read(read);
 

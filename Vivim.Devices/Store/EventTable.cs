@@ -127,6 +127,7 @@ internal static class EventTable
         TranslationTable.Remove(sql, id);
         DeliveryTable.Remove(sql, id);
         GapTable.Remove(sql, id);
+        InboxTable.Remove(sql, id);
         AttachmentTable.Release(sql, id);
     }
 

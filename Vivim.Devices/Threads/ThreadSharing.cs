@@ -10,12 +10,12 @@ namespace Vivim.Devices.Threads;
 /// <param name="Sent">The shared messages, or the request for consent.</param>
 /// <param name="Shared">How many messages are shared. It is 0 for a request.</param>
 /// <param name="Withheld">The persons whose messages stay out, because they have not consented.</param>
-public sealed record Sharing(Sent Sent, int Shared, IReadOnlyList<string> Withheld);
+internal sealed record Sharing(Sent Sent, int Shared, IReadOnlyList<string> Withheld);
 
 /// <summary>
 /// Quotes a conversation to a circle, under that circle's encryption, and only with each author's consent.
 /// </summary>
-public static class ThreadSharing
+internal static class ThreadSharing
 {
     private const int MaxBytes = 128 << 10;
 

@@ -10,17 +10,17 @@ using Vivim.Protocol.V1;
 namespace Vivim.Devices.Threads;
 
 /// <summary>A message with this reader's translation.</summary>
-public sealed record Translated(SocialMessage Original, string Text);
+internal sealed record Translated(SocialMessage Original, string Text);
 
 /// <summary>Translations, and what the missing ones have cost.</summary>
-public sealed record Translation(IReadOnlyList<Translated> Messages, IReadOnlyList<ChatCharge> Charges);
+internal sealed record Translation(IReadOnlyList<Translated> Messages, IReadOnlyList<ChatCharge> Charges);
 
 /// <summary>
 /// Polls and AI in one encrypted conversation (docs/guides/chat.md). The AI methods hand its latest messages to the
 /// operator's model unencrypted, so call them only at the user's wish.
 /// </summary>
 /// <param name="conversation">See <see cref="Conversation"/>.</param>
-public sealed class VivimThread(MessageDevice device, string conversation)
+internal sealed class VivimThread(MessageDevice device, string conversation)
 {
     /// <summary>The most messages that one call hands over.</summary>
     public const int MaxHandedOver = 100;

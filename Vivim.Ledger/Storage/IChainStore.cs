@@ -22,7 +22,7 @@ public readonly record struct TransactionPosition(ulong Height, uint Index);
 
 /// <summary>
 /// Reads committed blocks. Several readers and a writer may work at once. Damaged data is never returned: reading it throws
-/// <see cref="DataDamagedException"/>.
+/// a DataDamagedException.
 /// </summary>
 public interface IChainReader
 {

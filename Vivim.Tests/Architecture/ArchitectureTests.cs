@@ -34,10 +34,10 @@ public sealed class ArchitectureTests
     {
         var above = project switch
         {
-            "Vivim.Cli" =>
-                ["Vivim.Protocol", "Vivim.Ledger", "Vivim.Client", "Vivim.Storage", "Vivim.Mls", "Vivim.Sync", "Vivim.Devices"],
+            "Vivim.Cli" => Layers.TakeWhile(name => name != "Vivim.WebRtc"),
+            "Vivim.Ledger" or "Vivim.Sqlite" => ["Vivim.Protocol"],
             "Vivim.Mls" => [],
-            "Vivim.Ai" => ["Vivim.Protocol", "Vivim.Ledger", "Vivim.Storage", "Vivim.Actors", "Vivim.Chain"],
+            "Vivim.Ai" => ["Vivim.Protocol", "Vivim.Ledger", "Vivim.Sqlite", "Vivim.Storage", "Vivim.Actors", "Vivim.Chain"],
             "Vivim.WebRtc" => ["Vivim.Protocol"],
             "Vivim.Faults" => ["Vivim.Protocol", "Vivim.Ledger", "Vivim.Client", "Vivim.Devices"],
             "Vivim.Simulator" => ["Vivim.Protocol", "Vivim.Ledger", "Vivim.Chain"],
@@ -72,10 +72,17 @@ public sealed class ArchitectureTests
     [Fact]
     public void The_client_library_brings_neither_a_database_nor_Akka()
     {
-        var packages = File.ReadAllText(Path.Combine(Repository.Root, "artifacts", "obj", "Vivim.Client", "project.assets.json"));
-        var resolved = JsonNode.Parse(packages)!["libraries"]!.AsObject().Select(library => library.Key).ToList();
+        var resolved = ListResolved("Vivim.Client");
         Assert.Contains(resolved, name => name.StartsWith("Grpc.Net.Client/", StringComparison.Ordinal));
         Assert.All(resolved, name => Assert.DoesNotMatch("(?i)sql|akka", name));
+    }
+
+    [Fact]
+    public void The_device_library_brings_neither_PostgreSQL_nor_the_ledger_nor_Akka()
+    {
+        var resolved = ListResolved("Vivim.Devices");
+        Assert.Contains(resolved, name => name.StartsWith("Vivim.Sqlite/", StringComparison.Ordinal));
+        Assert.All(resolved, name => Assert.DoesNotMatch(@"(?i)npgsql|akka|Vivim\.(Ledger|Storage)", name));
     }
 
     /// <summary>A folder's subfolders belong to it, and the files at a project's top count as one more folder.</summary>
@@ -278,6 +285,13 @@ public sealed class ArchitectureTests
     public void Messages_are_sealed() =>
         Assert.DoesNotContain(Reflected("Vivim.Actors", "Vivim.Chain", "Vivim.Social", "Vivim.Ai", "Vivim.Agents"), t =>
             t is { IsClass: true, IsAbstract: false, IsSealed: false } && t.GetMethod("<Clone>$") is not null);
+
+    /// <summary>Lists all packages and projects that a project brings, as <c>NAME/VERSION</c>.</summary>
+    private static List<string> ListResolved(string project)
+    {
+        var assets = File.ReadAllText(Repository.PathOf("artifacts", "obj", project, "project.assets.json"));
+        return [.. JsonNode.Parse(assets)!["libraries"]!.AsObject().Select(library => library.Key)];
+    }
 
     private static bool IsValue(TypeDefinition type) =>
         type.IsEnum || (type.Methods.Any(method => method.Name == "PrintMembers") && !UsesOf(type, ["Akka"]).Any());

@@ -11,7 +11,8 @@ internal static class CompiledCode
     /// <summary>From the top: a project may reference only those above it.</summary>
     public static readonly string[] Layers =
     [
-        "Vivim.Protocol", "Vivim.Ledger", "Vivim.Client", "Vivim.Storage", "Vivim.Mls", "Vivim.Sync", "Vivim.Devices",
+        "Vivim.Protocol", "Vivim.Client", "Vivim.Sqlite", "Vivim.Mls", "Vivim.Sync", "Vivim.Devices",
+        "Vivim.Ledger", "Vivim.Storage",
         "Vivim.WebRtc", "Vivim.Actors", "Vivim.Transport", "Vivim.Chain", "Vivim.Governance", "Vivim.Trust",
         "Vivim.Residents",
         "Vivim.Social", "Vivim.Messaging", "Vivim.Replicas", "Vivim.Ai", "Vivim.Agents", "Vivim.Chats", "Vivim.Mcp",

@@ -1,25 +1,28 @@
 using PublicApiGenerator;
 using Vivim.Client;
+using Vivim.Devices;
 using Vivim.Protocol;
 
 namespace Vivim.Tests.Client;
 
-/// <summary>The library as its users get it.</summary>
+/// <summary>The libraries as their users get them.</summary>
 public sealed class PackageTests
 {
-    [Fact]
-    public void The_public_API_changes_only_on_purpose()
+    [Theory]
+    [InlineData(typeof(VivimClient))]
+    [InlineData(typeof(Account))]
+    public void The_public_API_changes_only_on_purpose(Type type)
     {
         // The compiler numbers its state machines, so that attribute changes with every private method.
         string[] ignored = [typeof(System.Runtime.CompilerServices.AsyncIteratorStateMachineAttribute).FullName!];
-        var api = typeof(VivimClient).Assembly.GeneratePublicApi(new() { IncludeAssemblyAttributes = false, ExcludeAttributes = ignored });
+        var api = type.Assembly.GeneratePublicApi(new() { IncludeAssemblyAttributes = false, ExcludeAttributes = ignored });
 
-        GeneratedFile.AssertCurrent(Repository.PathOf("Vivim.Client", "PublicApi.txt"), $"{api.TrimEnd()}\n");
+        GeneratedFile.AssertCurrent(Repository.PathOf(type.Namespace!, "PublicApi.txt"), $"{api.TrimEnd()}\n");
     }
 
     [Fact]
-    public void A_program_can_import_all_its_namespaces_at_once() => Assert.Empty(
-        new[] { typeof(VivimClient), typeof(Hash256) }.SelectMany(type => type.Assembly.GetExportedTypes())
+    public void A_program_can_import_all_their_namespaces_at_once() => Assert.Empty(
+        new[] { typeof(Account), typeof(VivimClient), typeof(Hash256) }.SelectMany(type => type.Assembly.GetExportedTypes())
             .Where(type => !type.IsNested)
             .GroupBy(type => type.Name).Where(same => same.Count() > 1).Select(same => same.Key));
 }

@@ -40,7 +40,8 @@ internal sealed class InnerGateway(WebApplication app, string data) : IAsyncDisp
     private static async Task<InnerGateway> StartWithAsync(
         string data, List<Wing> wings, (string Key, string Value)[] changed)
     {
-        (string, string)[] given = [("data", data), ("log-level", "ERROR"), ("http.port", "0"), ("grpc.port", "0"), .. changed];
+        (string Key, string)[] usual = [("data", data), ("log-level", "ERROR"), ("http.port", "0"), ("grpc.port", "0")];
+        var given = changed.UnionBy(usual, setting => setting.Key);
         var app = GatewayHost.Build(TestSettings.Of(wings.ConvertAll(wing => wing.Part), given), wings);
         await app.StartAsync();
         await app.Services.GetRequiredService<NodeHost>().Node.Start(CancellationToken.None);

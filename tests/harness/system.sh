@@ -56,7 +56,7 @@ system_web() {
 }
 
 system_deploy() {
-  step "the packages and the installed tool" 10 tests/package.sh tool
+  step "the packages, the installed tool and the C# bot" 25 tests/package.sh tool
   step "systemd unit and TLS proxy" 5 tests/deploy.sh "$(built Vivim.Gateway)" "$(built Vivim.Cli vivim)"
 }
 

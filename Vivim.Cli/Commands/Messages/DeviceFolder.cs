@@ -1,13 +1,9 @@
 using System.CommandLine;
-using System.Text;
 using Vivim.Cli.Commands.Syncing;
-using Vivim.Cli.Keys;
 using Vivim.Cli.Output;
 using Vivim.Client;
 using Vivim.Devices;
 using Vivim.Devices.Circles;
-using Vivim.Protocol;
-using Vivim.Protocol.Circles;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Keys;
 
@@ -25,27 +21,8 @@ internal static class DeviceFolder
     {
         var person = await context.People.ResolveAsync(Did.OfKey(key.PublicKey), context.Client, cancellationToken);
         var genesis = await context.Client.GetGenesisAsync(cancellationToken);
-        var pin = Path.Combine(PathOf(context, key), "genesis");
-        var isPinned = RequirePinned(pin, genesis);
-        // The pin is written after the store, so it shows that there was one.
-        if (isPinned && !File.Exists(StoreOf(context, key, genesis)))
-        {
-            context.Terminal.Warn(
-                "this key's store of messages is missing, so a new one is filled from your archive and from the senders. "
-                + "Messages that had not left your outbox are lost, and so may be your own expiring ones");
-        }
-
         var options = new DeviceOptions(context.Client, key, person, genesis);
-        var device = await MessageDevice.OpenAsync(options, StoreOf(context, key, genesis), cancellationToken);
-        try
-        {
-            if (!isPinned) DurableFile.Create(pin, Encoding.ASCII.GetBytes($"{genesis.Hash}\n"), KeyStore.OwnerOnly);
-        }
-        catch (IOException) when (RequirePinned(pin, genesis))
-        {
-            // Another command has pinned the same one meanwhile.
-        }
-
+        var device = await FolderOf(context, key).OpenAsync(options, context.Terminal.Warn, cancellationToken);
         OfflineIdentity.Save(StoreOf(context, key, genesis), person, genesis);
         return device;
     }
@@ -128,34 +105,18 @@ internal static class DeviceFolder
 
     private static OfflineIdentity? FindOffline(CommandContext context, SigningKey key)
     {
-        var pin = Path.Combine(PathOf(context, key), "genesis");
-        var pinned = File.Exists(pin) ? RegularFile.ReadText(pin, maxBytes: 256).Trim() : "";
-        if (!CircleFields.IsId(pinned)) return null;
-        var genesis = new Hash256(Convert.FromHexString(pinned));
-        var store = StoreOf(context, key, genesis);
+        var folder = FolderOf(context, key);
+        if (folder.FindPinned() is not { } genesis) return null;
+        var store = folder.LocateStore(genesis);
         // An empty new store would pass for the history.
         return File.Exists(store) ? OfflineIdentity.Find(store, genesis) : null;
     }
 
     private static string StoreOf(CommandContext context, SigningKey key, GenesisFile genesis) =>
-        StoreOf(context, key, genesis.Hash);
+        FolderOf(context, key).LocateStore(genesis.Hash);
 
-    private static string StoreOf(CommandContext context, SigningKey key, Hash256 genesis) =>
-        Path.Combine(PathOf(context, key), $"{genesis.ToString()[..32]}.db");
+    private static StoreFolder FolderOf(CommandContext context, SigningKey key) => new(PathOf(context, key));
 
     private static string PathOf(CommandContext context, SigningKey key) =>
         Path.Combine(context.Keys.Folder, ".messages", $"{key.PublicKey}");
-
-    /// <summary>With another genesis, a node could prove any device for anybody.</summary>
-    /// <returns>False if no genesis is pinned yet.</returns>
-    private static bool RequirePinned(string pin, GenesisFile genesis)
-    {
-        if (!File.Exists(pin)) return false;
-        var pinned = RegularFile.ReadText(pin, maxBytes: 256).Trim();
-        if (pinned == genesis.Hash.ToString()) return true;
-        throw new CommandFailedException(
-            "GENESIS_CHANGED",
-            $"this key's messages belong to the genesis {pinned}, and the node shows another; "
-            + $"if you have started a new chain, remove {pin}");
-    }
 }

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Grpc.Core;
 using Vivim.Client;
 using Vivim.Messaging.Calls;
@@ -21,6 +22,9 @@ internal sealed class HistoryConnection(HistoryPerson person, Func<SignedEntry, 
 
     /// <summary>Whether the failing call takes effect.</summary>
     public bool LosesAnswer { get; set; }
+
+    /// <summary>Makes the exception of the failing call.</summary>
+    public Func<Exception> Failure { get; set; } = Unreachable;
 
     /// <summary>Learns of each entry before it leaves the device.</summary>
     public required Action<SignedEntry> OnSubmit { get; init; }
@@ -105,8 +109,12 @@ internal sealed class HistoryConnection(HistoryPerson person, Func<SignedEntry, 
     public Task<GetIceServersResponse> GetIceServersAsync(CancellationToken cancellationToken = default) =>
         throw new NotSupportedException();
 
-    public IAsyncEnumerable<MailboxSignal> WatchMailboxAsync(CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException();
+    /// <summary>Signals once and then ends, so that a watcher returns when it has caught up.</summary>
+    public async IAsyncEnumerable<MailboxSignal> WatchMailboxAsync(
+        [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    {
+        yield return await Call(() => Task.FromResult(new MailboxSignal()));
+    }
 
     private static VivimException Unreachable() =>
         VivimException.From(new RpcException(new Status(StatusCode.Unavailable, "")), VivimClient.DefaultNode);
@@ -121,11 +129,11 @@ internal sealed class HistoryConnection(HistoryPerson person, Func<SignedEntry, 
     {
         Calls++;
         var fails = CallsLeft-- == 0;
-        if (person.Home.IsDown || (fails && !LosesAnswer)) throw Unreachable();
+        if (person.Home.IsDown || (fails && !LosesAnswer)) throw Failure();
         try
         {
             var answer = await call();
-            return fails ? throw Unreachable() : answer;
+            return fails ? throw Failure() : answer;
         }
         catch (CallRefusedException e)
         {

@@ -5,7 +5,7 @@ using Vivim.Storage.Sqlite;
 
 namespace Vivim.Storage.Tables;
 
-/// <summary>Tables in one of a node's SQLite files, behind one connection.</summary>
+/// <summary>Tables in one SQLite file, behind one connection.</summary>
 public class FileDatabase(string path, Schema schema) : SqlDatabase
 {
     private readonly Lock gate = new();

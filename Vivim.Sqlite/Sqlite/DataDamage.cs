@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Microsoft.Data.Sqlite;
-using Vivim.Ledger.Storage;
 
 namespace Vivim.Storage.Sqlite;
 

@@ -1,4 +1,4 @@
-namespace Vivim.Ledger.Storage;
+namespace Vivim.Storage.Sqlite;
 
 /// <summary>A file does not hold what was written to it.</summary>
 /// <param name="file">Its path.</param>

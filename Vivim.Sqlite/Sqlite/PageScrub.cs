@@ -1,5 +1,4 @@
 using Microsoft.Data.Sqlite;
-using Vivim.Ledger.Storage;
 
 namespace Vivim.Storage.Sqlite;
 

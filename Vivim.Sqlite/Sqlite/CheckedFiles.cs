@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Microsoft.Data.Sqlite;
-using Vivim.Ledger.Storage;
 using static Vivim.Storage.Sqlite.SqliteFileSystem;
 
 namespace Vivim.Storage.Sqlite;

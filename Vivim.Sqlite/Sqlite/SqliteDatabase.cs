@@ -1,5 +1,4 @@
 using Microsoft.Data.Sqlite;
-using Vivim.Ledger.Storage;
 using Vivim.Storage.Schemas;
 
 namespace Vivim.Storage.Sqlite;

@@ -1,0 +1,174 @@
+using System.Runtime.CompilerServices;
+using Vivim.Client;
+using Vivim.Devices.Circles;
+using Vivim.Devices.Events;
+using Vivim.Devices.Store;
+using Vivim.Devices.V1;
+using Vivim.Protocol.Encoding;
+using Vivim.Protocol.V1;
+
+namespace Vivim.Devices;
+
+/// <summary>
+/// Hands a program each incoming message until it is handled. A message enters <see cref="InboxTable"/> in the transaction
+/// that stores it, and leaves in the one that puts its reply into the outbox.
+/// </summary>
+internal sealed class Inbox(MessageDevice device, AccountOptions options)
+{
+    private readonly DeviceStore store = device.Store;
+    private readonly AccountCircles circles = new(device, options.OnWarning);
+
+    /// <summary>Makes a store collect the messages that are sent from now on, unless it does so already.</summary>
+    public static async Task BeginAsync(MessageDevice device, CancellationToken cancellation)
+    {
+        using var turn = await device.Store.LockAsync(cancellation);
+        if (device.Store.ReadRecord(InboxTable.RecordName, InboxState.Parser).SinceMs > 0) return;
+        var nowMs = device.Options.Clock.GetUtcNow().ToUnixTimeMilliseconds();
+        device.Store.StageRecord(InboxTable.RecordName, new InboxState { SinceMs = nowMs });
+        device.Store.Commit();
+    }
+
+    /// <inheritdoc cref="AccountMessages.InboxAsync"/>
+    public async IAsyncEnumerable<Message> ReadAsync([EnumeratorCancellation] CancellationToken cancellation)
+    {
+        // Two loops would both answer each message.
+        using var reader = await store.LockInboxAsync(cancellation);
+        await foreach (var report in WatchAsync(cancellation))
+        {
+            report.Warnings.ForEach(options.OnWarning);
+            if (options.JoinsCircles) await JoinAllAsync(cancellation);
+            while (store.Read(InboxTable.FindOldest) is { } id)
+            {
+                cancellation.ThrowIfCancellationRequested();
+                if (device.History.Find(id) is [{ IsDeleted: false } message] && !IsHidden(message.Conversation))
+                {
+                    yield return new Message(message);
+                }
+
+                await MarkHandledAsync(id);
+            }
+        }
+    }
+
+    /// <inheritdoc cref="AccountMessages.ReplyAsync"/>
+    public async Task<SendResult> ReplyAsync(SocialMessage message, SocialMessage draft, CancellationToken cancellation)
+    {
+        var outage = new Outage(device.Options.Clock, options.OnWarning);
+        SendResult? result = null;
+        while (result is null)
+        {
+            try
+            {
+                var report = await device.RunAsync(MailboxClaim.None, AnswerAsync, cancellation);
+                report.Warnings.ForEach(options.OnWarning);
+            }
+            catch (VivimException e) when (result is not null)
+            {
+                options.OnWarning($"a reply waits in the outbox: {e.Message}");
+            }
+            catch (VivimException e) when (Outage.IsPassing(e))
+            {
+                await outage.WaitAsync(e, cancellation);
+            }
+        }
+
+        return result.Id is { } id ? SendResult.Read(device.History, id) ?? result : result;
+
+        async Task AnswerAsync(DeviceSession session, Mailbox mailbox)
+        {
+            var (staged, conversation) = await StageAsync(session, mailbox, message, draft, cancellation);
+            store.Stage(sql => InboxTable.Remove(sql, message.Id));
+            store.Commit();
+            result = staged;
+            if (conversation is not null) await mailbox.SendWaitingAsync(conversation, cancellation);
+        }
+    }
+
+    /// <returns>No conversation if the reply is refused.</returns>
+    private static async Task<(SendResult Result, string? Conversation)> StageAsync(
+        DeviceSession session, Mailbox mailbox, SocialMessage message, SocialMessage draft, CancellationToken cancellation)
+    {
+        try
+        {
+            var conversation = Conversation.ForAnswer(message, session.Options.Person);
+            var record = await mailbox.Outbox.StageAsync(conversation, CreateReply(session, message, draft), cancellation);
+            return (new SendResult(record.Id, DeliveryState.Waiting), record.Conversation);
+        }
+        catch (Exception e) when (e is MalformedException || (e is VivimException refused && !Outage.IsPassing(refused)))
+        {
+            session.Report.Warnings.Add($"the reply to {message.Id} is refused: {e.Message}");
+            return (new SendResult(id: null, DeliveryState.Failed, e.Message), null);
+        }
+    }
+
+    /// <summary>A reply may quote its message, so it gets the same lifetime.</summary>
+    private static MessageEvent CreateReply(DeviceSession session, SocialMessage message, SocialMessage draft)
+    {
+        var reply = new MessageEvent { Message = draft.Clone() };
+        if (session.MessageOptions is not { AllowThreads: false })
+        {
+            reply.Message.ReplyTo = message.Id;
+            reply.Message.ThreadId = message.ThreadId.Length > 0 ? message.ThreadId : message.Id;
+        }
+
+        if (message.ExpiresMs > 0)
+        {
+            var lifetimeMs = message.ExpiresMs - message.TimestampMs;
+            reply.ExpiresMs = Math.Clamp(session.NowMs + lifetimeMs, message.ExpiresMs, MessageRules.MaxTimeMs);
+        }
+
+        return reply;
+    }
+
+    /// <summary>As the device's watch, which gives up after some minutes without a node.</summary>
+    private async IAsyncEnumerable<SyncReport> WatchAsync([EnumeratorCancellation] CancellationToken cancellation)
+    {
+        var outage = new Outage(device.Options.Clock, options.OnWarning);
+        while (true)
+        {
+            await using var reports = device.WatchAsync(cancellation).GetAsyncEnumerator(cancellation);
+            while (true)
+            {
+                try
+                {
+                    if (!await reports.MoveNextAsync()) yield break;
+                }
+                catch (VivimException e) when (Outage.IsPassing(e))
+                {
+                    await outage.WaitAsync(e, cancellation);
+                    break;
+                }
+
+                outage.End();
+                yield return reports.Current;
+            }
+        }
+    }
+
+    private async Task JoinAllAsync(CancellationToken cancellation)
+    {
+        foreach (var circle in circles.List().Where(circle => circle.IsInvitation))
+        {
+            try
+            {
+                await circles.JoinAsync(circle.Conversation, cancellation);
+            }
+            catch (Exception e) when (Failures.IsOfCircle(e))
+            {
+                options.OnWarning($"{circle.Conversation} cannot be joined now: {e.Message}");
+            }
+        }
+    }
+
+    /// <summary>Whether the person has blocked or declined the sender since the message came.</summary>
+    private bool IsHidden(string conversation) =>
+        store.ListCircles(conversation).Exists(id => store.ReadCircle(id).Status == MailboxStatus.Hidden);
+
+    /// <summary>The program has done its work, so no cancellation may bring the message back.</summary>
+    private async Task MarkHandledAsync(string id)
+    {
+        using var turn = await store.LockAsync(CancellationToken.None);
+        store.Stage(sql => InboxTable.Remove(sql, id));
+        store.Commit();
+    }
+}

@@ -49,7 +49,7 @@ namespace Vivim.Agents;
 /// The autonomous agents, as a part of a node (docs/guides/agents.md). It follows <see cref="AiPart"/>, and offers
 /// <see cref="AgentControl"/>, <see cref="AgentDefinitions"/>, <see cref="DecisionReview"/>, <see cref="TaskAssignments"/>
 /// and <see cref="AgentAuditor"/>. For people's AI clients it offers <see cref="GrantControl"/>,
-/// <see cref="GrantReview"/> and <see cref="GrantAuthenticator"/>.
+/// <see cref="GrantReview"/>, <see cref="GrantAuthenticator"/> and <see cref="GrantSignIns"/>.
 /// It also offers <see cref="ReputationQueries"/>, and the assistants' tools.
 /// </summary>
 public sealed class AutonomyPart : INodePart
@@ -151,6 +151,7 @@ public sealed class AutonomyPart : INodePart
         offers.Add(new GrantControl(grants));
         offers.Add<IApprovalRequests>(offers.Add(new GrantReview(grants)));
         offers.Add(new GrantAuthenticator(grants));
+        offers.Add(new GrantSignIns(grants));
     }
 
     /// <summary>Offers what needs no running agent.</summary>

@@ -14,6 +14,7 @@ using Vivim.Gateway.Governing;
 using Vivim.Gateway.Mailboxes;
 using Vivim.Gateway.Mcp;
 using Vivim.Gateway.Moderating;
+using Vivim.Gateway.OAuth;
 using Vivim.Gateway.Peers;
 using Vivim.Gateway.Residents;
 using Vivim.Gateway.Syncing;
@@ -67,11 +68,13 @@ internal sealed record Wing(INodePart Part, Action<IEndpointRouteBuilder> Map, A
     {
         app.MapGrpcService<AgentsService>();
         McpServices.Map(app.CountAs("autonomy", "mcp"));
+        OAuthRoutes.Map(app.CountAs("autonomy", "oauth"));
     }
 
     private static void ConfigureAutonomy(IServiceCollection services)
     {
         AgentsService.Configure(services);
         McpServices.Configure(services);
+        OAuthRoutes.Configure(services);
     }
 }

@@ -41,12 +41,11 @@ public sealed class GrantControl
         var sealedKey = keys.Generate(grant.Id);
         grant.Device = $"{Did.OfKey(sealedKey.PublicKey)}";
         var token = GrantToken.Create(grant.Id);
-        var record = new GrantRecord
-        {
-            Grant = grant,
-            TokenHash = VirtualSecret.HashOf(token),
-            Salt = ByteString.CopyFrom(RandomNumberGenerator.GetBytes(SaltBytes)),
-        };
+        var salt = ByteString.CopyFrom(RandomNumberGenerator.GetBytes(SaltBytes));
+        var record = new GrantRecord { Grant = grant, Salt = salt };
+        if (request.ForSignIn) record.SignIn = new SignInRecord { ApprovalHash = VirtualSecret.HashOf(token) };
+        else record.TokenHash = VirtualSecret.HashOf(token);
+
         var devices = await runtime.ListDevices(owner, origin, cancellation);
         await runtime.Agents.Store.Write(tables =>
         {

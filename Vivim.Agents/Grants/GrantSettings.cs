@@ -8,6 +8,9 @@ internal sealed record GrantSettings
     /// <summary>Empty if it follows from the address that a caller has used.</summary>
     public required string Url { get; init; }
 
+    /// <summary>Never under tor-only, since a fetch shows the node's address to whoever has named the URL.</summary>
+    public required bool ReadsClientDocuments { get; init; }
+
     public required uint MaxActsPerHour { get; init; }
 
     public required long MaxDailyBudgetMicros { get; init; }
@@ -28,6 +31,8 @@ internal sealed record GrantSettings
         return new GrantSettings
         {
             Url = url.Length == 0 && PublicUrl.Read(reader) is { } site ? new Uri(site, "/mcp").AbsoluteUri : url,
+            ReadsClientDocuments = reader.Flag("mcp.client-documents")
+                && reader.OneOf("peers.privacy", "any", "prefer-tor", "tor-only") != "tor-only",
             MaxActsPerHour = (uint)reader.Number("mcp.max-acts-per-hour", 0, 1_000_000),
             MaxDailyBudgetMicros = reader.DailyBudget("mcp.max-budget"),
             ApprovalTimeoutMs = ReadMilliseconds("mcp.approval-timeout"),

@@ -34,6 +34,9 @@ internal sealed class ProviderNetwork(ProviderProxy? proxy) : IDisposable
             && !Special.Any(network => network.Contains(address));
     }
 
+    /// <summary>Creates a handler that dials only public addresses, and never through the proxy.</summary>
+    public static HttpMessageHandler CreatePublicHandler() => CreateHandler(null, IsPublic);
+
     public HttpMessageInvoker To(bool allowsPrivateAddress) => allowsPrivateAddress ? anywhere : onlyPublic;
 
     public void Dispose()

@@ -150,6 +150,7 @@ internal static class McpCommands
     {
         var until = grant.State == V1.GrantState.Active ? $" until {UtcTime.Of(grant.ExpiresMs)}" : "";
         page.Line($"{grant.Name}: {grant.State.ToWord()}{until}");
+        if (grant.Client is { } client) page.Line($"  client   {client.Name}, signed in at {client.RedirectHost}");
         if (grant.Tools.Count == 0)
         {
             page.Line($"  may      only read");
@@ -190,5 +191,6 @@ internal static class McpCommands
         grant.ExpiresMs,
         grant.Device,
         grant.HasDevice,
+        client = grant.Client is { } client ? new { client.Name, client.RedirectHost, client.DocumentHost } : null,
     };
 }

@@ -72,6 +72,16 @@ internal static class PublicMethods
         "GET /v1/models/{**id}",
         // This needs a grant's token, which McpEndpoint checks before it reads the request.
         "ANY /mcp",
+        // OAuth for MCP. What needs a secret checks it itself.
+        "GET /.well-known/oauth-protected-resource",
+        "GET /.well-known/oauth-protected-resource/mcp",
+        "GET /.well-known/oauth-authorization-server",
+        "POST /oauth/register",
+        "GET /oauth/authorize",
+        "POST /oauth/describe",
+        "POST /oauth/approve",
+        "POST /oauth/deny",
+        "POST /oauth/token",
         "GET /",
         .. WebRoutes.Views.Select(route => $"GET,HEAD {route}"),
         .. WebRoutes.Files.Select(route => $"GET {route}"),

@@ -7,6 +7,7 @@ using Vivim.Agents.Grants;
 using Vivim.Gateway.Callers;
 using Vivim.Gateway.Errors;
 using Vivim.Gateway.Limits;
+using Vivim.Gateway.OAuth;
 using Vivim.Governance.Queries;
 using Vivim.Mcp;
 using Vivim.Protocol.Errors;
@@ -107,9 +108,9 @@ internal sealed class McpEndpoint : IAsyncDisposable
         http.Response.StatusCode = status;
         if (status == StatusCodes.Status401Unauthorized)
         {
-            http.Response.Headers.WWWAuthenticate = refusal.Reason == ErrorReason.TokenMissing
-                ? "Bearer"
-                : "Bearer error=\"invalid_token\"";
+            var fault = refusal.Reason == ErrorReason.TokenMissing ? "" : "error=\"invalid_token\", ";
+            var metadata = OAuthRoutes.LocateResourceMetadata(http);
+            http.Response.Headers.WWWAuthenticate = $"Bearer {fault}resource_metadata=\"{metadata}\"";
         }
 
         refusal.WriteRetryAfterTo(http);
@@ -154,7 +155,7 @@ internal sealed class McpEndpoint : IAsyncDisposable
     {
         var token = TokenGate.TextOf(http.Request.Headers.Authorization)
             ?? throw ErrorReason.TokenMissing.Because(
-                "send 'Authorization: Bearer TOKEN', with the token of: vivim mcp grant");
+                "sign in with OAuth, or send 'Authorization: Bearer TOKEN', with the token of: vivim mcp grant");
         return grants.Value.Authenticate(
             token.Trim(), http.Features.GetRequiredFeature<Caller>().Origin, http.RequestAborted);
     }

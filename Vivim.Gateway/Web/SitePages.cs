@@ -1,3 +1,4 @@
+using System.Net;
 using System.Security.Cryptography;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Net.Http.Headers;
@@ -32,26 +33,6 @@ internal static class SitePages
 
         """;
 
-    private const string NotFoundPage = """
-        <!doctype html>
-        <html lang="en">
-          <head>
-            <meta charset="utf-8" />
-            <meta name="viewport" content="width=device-width, initial-scale=1" />
-            <meta name="color-scheme" content="light dark" />
-            <title>Page not found · VIVIM</title>
-          </head>
-          <body>
-            <main style="margin: 30vh 1.5rem 0; font-family: system-ui, sans-serif; text-align: center">
-              <h1>Page not found</h1>
-              <p>The link may be mistyped or incomplete.</p>
-              <p><a href="/">Go to the start page</a></p>
-            </main>
-          </body>
-        </html>
-
-        """;
-
     /// <summary>Maps the feeds and robots.txt.</summary>
     public static void MapSitePages(this WebApplication app)
     {
@@ -67,12 +48,37 @@ internal static class SitePages
         var wantsPage = http.GetEndpoint() is null && HttpMethods.IsGet(request.Method)
             && !request.Path.StartsWithSegments("/v1", StringComparison.OrdinalIgnoreCase)
             && request.GetTypedHeaders().Accept.Any(accepted => accepted.MediaType == "text/html");
-        if (!wantsPage) return next(http);
+        return wantsPage
+            ? WriteError(http, StatusCodes.Status404NotFound, "Page not found", "The link may be mistyped or incomplete.")
+            : next(http);
+    }
 
-        http.Response.StatusCode = StatusCodes.Status404NotFound;
+    /// <summary>Answers a browser with a page that has only a title, a text and a link to the app.</summary>
+    public static Task WriteError(HttpContext http, int status, string title, string text)
+    {
+        var page = $"""
+            <!doctype html>
+            <html lang="en">
+              <head>
+                <meta charset="utf-8" />
+                <meta name="viewport" content="width=device-width, initial-scale=1" />
+                <meta name="color-scheme" content="light dark" />
+                <title>{WebUtility.HtmlEncode(title)} · VIVIM</title>
+              </head>
+              <body>
+                <main style="margin: 30vh 1.5rem 0; font-family: system-ui, sans-serif; text-align: center">
+                  <h1>{WebUtility.HtmlEncode(title)}</h1>
+                  <p>{WebUtility.HtmlEncode(text)}</p>
+                  <p><a href="/">Go to the start page</a></p>
+                </main>
+              </body>
+            </html>
+
+            """;
+        http.Response.StatusCode = status;
         http.Response.ContentType = "text/html; charset=utf-8";
         http.Response.Headers.ContentSecurityPolicy = NoScripts;
-        return http.Response.WriteAsync(NotFoundPage, http.RequestAborted);
+        return http.Response.WriteAsync(page, http.RequestAborted);
     }
 
     private static async Task ServeFeed(HttpContext http, string did, PublicReader reader, ILogger<PublicReader> log)

@@ -100,19 +100,41 @@ public sealed class McpRestartTests : IAsyncLifetime, IDisposable
         await client.Call("create_post", new { text = "kept" });
         await new CliProcess(files).RunAsync(node, "backup create");
 
-        await Restart(() =>
-        {
-            Directory.Move(files.Data, files.PathOf("lost"));
-            new BackupRestore(BackupCheck.Chain)
-                .Restore(BackupFolder.List(files.PathOf("backups"))[0].Path, files.Data);
-            Directory.Move(files.PathOf("lost/keys"), Path.Combine(files.Data, "keys"));
-        });
+        await Restart(RestoreBackup);
 
         alice = alice with { Client = node.Client };
         Assert.Equal(HttpStatusCode.Unauthorized, (await client.Send("tools/list")).Status);
         Assert.Equal(GrantState.Revoked, Assert.Single(await alice.Grants.ListAsync()).State);
         Assert.Single(await alice.Grants.ListDecisionsAsync(new()));
         Assert.Equal("laptop", Assert.Single(await alice.ListPosts()).Through);
+    }
+
+    [Fact]
+    public async Task A_sign_in_goes_on_after_a_kill_and_starts_anew_after_a_restore()
+    {
+        await Start("250ms");
+        var alice = await McpUser.Register(node.Client);
+        var client = await new OAuthClient(node.Http).Register();
+        var code = await client.Consent(alice);
+        await new CliProcess(files).RunAsync(node, "backup create");
+
+        await Restart();
+        var tokens = await client.Redeem(code);
+        await client.Use(tokens).Call("read_feed");
+        await Restart(RestoreBackup);
+
+        Assert.Equal("invalid_grant", (await client.Redeem(code)).Error);
+        Assert.Equal("invalid_grant", (await client.Refresh(tokens)).Error);
+        Assert.Equal(HttpStatusCode.Unauthorized, (await client.Use(tokens).Send("tools/list")).Status);
+        Assert.Equal("Example", Assert.Single(await (alice with { Client = node.Client }).Grants.ListAsync()).Client.Name);
+        Assert.Equal(HttpStatusCode.Found, (await client.Authorize()).Status);
+    }
+
+    private void RestoreBackup()
+    {
+        Directory.Move(files.Data, files.PathOf("lost"));
+        new BackupRestore(BackupCheck.Chain).Restore(BackupFolder.List(files.PathOf("backups"))[0].Path, files.Data);
+        Directory.Move(files.PathOf("lost/keys"), Path.Combine(files.Data, "keys"));
     }
 
     private async Task Start(string blockInterval) => node = await NodeProcess.StartAsync(new NodeStart(files)

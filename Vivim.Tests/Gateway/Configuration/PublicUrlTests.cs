@@ -19,6 +19,16 @@ public sealed class PublicUrlTests
     }
 
     [Theory]
+    [InlineData("any", true)]
+    [InlineData("tor-only", false)]
+    public void A_hidden_node_fetches_no_clients_document(string privacy, bool fetches)
+    {
+        var settings = TestSettings.Of(("peers.privacy", privacy), ("peers.tor.socks", "127.0.0.1:9050"));
+
+        Assert.Equal(fetches, GrantSettings.From(settings.Reader).ReadsClientDocuments);
+    }
+
+    [Theory]
     [InlineData("public-url", "vivim.example")]
     [InlineData("public-url", "https://vivim.example/app")]
     [InlineData("public-url", "https://https://vivim.example")]

@@ -65,6 +65,7 @@ public sealed class SettingsTests : IDisposable
         ["agents.moderation.approval-timeout"] = "1h",
         ["agents.reputation.behavior"] = "custom",
         ["agents.reputation.approval-timeout"] = "1h",
+        ["mcp.client-documents"] = "off",
         ["mcp.url"] = "https://vivim.example/mcp",
         ["mcp.approval-timeout"] = "1h",
         ["mcp.max-budget"] = "2.50",

@@ -1,0 +1,11 @@
+namespace Vivim.Ai.Providers;
+
+/// <summary>Lends the guard of the providers' connections to other requests whose address a stranger has chosen.</summary>
+public static class PublicNetwork
+{
+    /// <summary>
+    /// Creates a handler that checks each address as it dials it, and follows no redirect. It uses no proxy, which would
+    /// resolve the name again. A request for a private address fails with PROVIDER_ADDRESS_FORBIDDEN as its cause.
+    /// </summary>
+    public static HttpMessageHandler CreateHandler() => ProviderNetwork.CreatePublicHandler();
+}

@@ -12,9 +12,9 @@ internal static class Interop
     public static string? Missing => File.Exists(Node) ? null : "it needs Node.js: run tests/interop/install.sh";
 
     /// <summary>Why the tests that also run code of the web app are skipped, or null.</summary>
-    public static string? MissingForWebApp => Directory.Exists(Repository.PathOf("Vivim.Web", "node_modules", "ts-mls"))
+    public static string? MissingForWebApp => Directory.Exists(Repository.PathOf("Vivim.Sdk", "node_modules", "ts-mls"))
         ? Missing
-        : "it needs the web app's packages: run npm ci in Vivim.Web";
+        : "it needs the client library's packages: run npm ci in Vivim.Sdk";
 
     public static async Task<JsonElement> RunAsync(string script, params IEnumerable<string> arguments) =>
         JsonDocument.Parse(await SystemProgram.RunAsync([Node, Repository.PathOf("tests", "interop", script), .. arguments])).RootElement;

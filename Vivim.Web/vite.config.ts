@@ -2,7 +2,8 @@ import tailwindcss from "@tailwindcss/vite";
 import react from "@vitejs/plugin-react";
 import { defineConfig } from "vite";
 import { VitePWA } from "vite-plugin-pwa";
-import { patchTsMls } from "./patch-ts-mls.ts";
+import { patchTsMls } from "../Vivim.Sdk/patch-ts-mls.ts";
+import manifest from "./package.json" with { type: "json" };
 
 // Git looks for a file's earlier version by the end of its path, so the hash comes first.
 const FILE_NAME = "assets/[hash]-[name]";
@@ -35,9 +36,13 @@ const installable = VitePWA({
 
 export default defineConfig({
   plugins: [react(), tailwindcss(), patchTsMls(), installable],
+  // The client library has its own node_modules, and the app must not load a package twice.
+  resolve: { dedupe: [...Object.keys(manifest.dependencies), "@noble/hashes"] },
+  optimizeDeps: { exclude: ["ts-mls"] },
   worker: { format: "es" },
   server: {
     host: "127.0.0.1",
+    fs: { allow: [".", "../Vivim.Sdk"] },
     proxy: {
       "^/(vivim\\.v1\\.|v1/|events/|status)": {
         target: process.env.VIVIM_NODE_URL ?? "http://127.0.0.1:8080",

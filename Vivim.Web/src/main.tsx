@@ -1,4 +1,5 @@
 import { QueryClientProvider } from "@tanstack/react-query";
+import { retry } from "@vivim/client/internal/node/retry.ts";
 import { createRoot } from "react-dom/client";
 import { App, preloadOnInput } from "./app/App.tsx";
 import { loadChat } from "./app/chat-view.ts";
@@ -11,10 +12,9 @@ import { resumeLastChat } from "./install/launch.ts";
 import { watchInstallOffer } from "./install/offer.ts";
 import { keepAppCached } from "./install/updates.ts";
 import { startMessages } from "./messages/summary.ts";
-import { fetchGenesis, watchChain } from "./node/chain.ts";
-import { loadMining } from "./node/facts.ts";
+import { watchChain } from "./node/chain.ts";
+import { endpoint } from "./node/clients.ts";
 import { queryClient } from "./node/query-client.ts";
-import { retry } from "./node/retry.ts";
 import { trackOutbox } from "./outbox/pending.ts";
 import { startSender } from "./outbox/sender.ts";
 import { recallNames } from "./people/appearance.ts";
@@ -38,13 +38,15 @@ function showError(title: string, description: string, error: unknown): void {
 
 async function start(): Promise<void> {
   watchInstallOffer();
-  await loadDevice(() =>
-    retry(fetchGenesis, { onRetry: (error) => showError("Waiting for the node", "This page keeps trying.", error) }),
+  await loadDevice(endpoint, () =>
+    retry(() => endpoint.fetchGenesis(), {
+      onRetry: (error) => showError("Waiting for the node", "This page keeps trying.", error),
+    }),
   );
   resumeLastChat();
   const chat = getViewer() && location.pathname.startsWith("/chat") ? loadChat().catch(console.warn) : undefined;
   // The outbox needs this part, which could not load once the node is down.
-  if (device.genesis.work) loadMining().catch(console.warn);
+  if (device.genesis.work) device.prover.loadMining().catch(console.warn);
   subscribe("deviceChanged", () => location.reload());
   // Only the tab that has begun the session has it in memory.
   subscribe("sessionBegun", () => (device.session ? startSender() : location.reload()));

@@ -1,6 +1,16 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
+import { coalesce } from "@vivim/client/internal/messages/coalesce.ts";
+import { validateEvent } from "@vivim/client/internal/messages/events/rules.ts";
+import { Invalid, toHex } from "@vivim/client/internal/protocol/encoding.ts";
+import {
+  CallNegotiationSchema,
+  CallOutcome,
+  CallSignalKind,
+  MessageEventSchema,
+  MessageType,
+} from "@vivim/client/protos/message_pb.js";
 import { CallMachine, type Effect, isOpen, type PathEvent } from "../src/calls/machine.ts";
 import {
   createSessionKey,
@@ -14,16 +24,6 @@ import {
 import { type Invitation, MAX_RINGS, RING_MS, Ringer } from "../src/calls/ringing.ts";
 import { LEASE_MS, listPresent, MAX_SEATS, type Signal, SIGNAL_LIFETIME_MS } from "../src/calls/seats.ts";
 import { formatDuration } from "../src/calls/words.ts";
-import {
-  CallNegotiationSchema,
-  CallOutcome,
-  CallSignalKind,
-  MessageEventSchema,
-  MessageType,
-} from "../src/gen/vivim/v1/message_pb.js";
-import { coalesce } from "../src/messages/coalesce.ts";
-import { validateEvent } from "../src/messages/events/rules.ts";
-import { Invalid, toHex } from "../src/protocol/encoding.ts";
 
 const { JOIN, LEAVE, DECLINE, NEGOTIATE } = CallSignalKind;
 const CALL = "c".repeat(64);

@@ -2,9 +2,9 @@
 import { deepEqual, equal } from "node:assert/strict";
 import { test } from "node:test";
 import { create } from "@bufbuild/protobuf";
+import type { Message } from "@vivim/client/internal/messages/events/view.ts";
+import { MessageContentSchema, MessageType, SocialMessageSchema } from "@vivim/client/protos/message_pb.js";
 import { arrangeRows } from "../src/chat/conversation/layout.ts";
-import { MessageContentSchema, MessageType, SocialMessageSchema } from "../src/gen/vivim/v1/message_pb.js";
-import type { Message } from "../src/messages/events/view.ts";
 import { listTransferredFiles } from "../src/pictures/transfer.ts";
 import { formatDay, formatDuration } from "../src/text/format.ts";
 import { createMatcher, skipToMatch } from "../src/text/matcher.ts";

@@ -2,32 +2,34 @@
 import { deepEqual, doesNotThrow, equal, ok, throws } from "node:assert/strict";
 import { test } from "node:test";
 import { create, type MessageInitShape, toBinary } from "@bufbuild/protobuf";
+import { EMPTY } from "@vivim/client/internal/messages/bytes.ts";
+import { followGrants, hasGrantedKey } from "@vivim/client/internal/messages/circles/granted-keys.ts";
+import { hasStaleLeaf } from "@vivim/client/internal/messages/circles/group-upkeep.ts";
+import { LocalCircle } from "@vivim/client/internal/messages/circles/local-circle.ts";
+import { type Database, Stage } from "@vivim/client/internal/messages/database.ts";
+import { ofCircle, ofFriends } from "@vivim/client/internal/messages/events/conversation.ts";
+import {
+  countReaders,
+  encodeReaders,
+  isMeantFor,
+  nameReaders,
+} from "@vivim/client/internal/messages/events/readers.ts";
+import { MAX_SEQUENCE, validateEvent } from "@vivim/client/internal/messages/events/rules.ts";
+import { viewDelivery, viewMessage } from "@vivim/client/internal/messages/events/view.ts";
+import { type Answer, batchAnswers } from "@vivim/client/internal/messages/notices/answers.ts";
+import { validateNotice } from "@vivim/client/internal/messages/notices/limits.ts";
+import { extendReceipts, hasReceipts } from "@vivim/client/internal/messages/notices/receipts.ts";
+import { Invalid, toHex } from "@vivim/client/internal/protocol/encoding.ts";
 import {
   CircleKind,
   CircleRole,
   EntryBodySchema,
   EntryPayloadSchema,
   SignedEntrySchema,
-} from "../src/gen/vivim/v1/circle_pb.js";
-import { GapState, MessageEventSchema, MessageType, NoticeSchema } from "../src/gen/vivim/v1/message_pb.js";
-import { EMPTY } from "../src/messages/bytes.ts";
-import { Stage } from "../src/messages/database.ts";
-import { ofCircle, ofFriends } from "../src/messages/events/conversation.ts";
-import { countReaders, encodeReaders, isMeantFor, nameReaders } from "../src/messages/events/readers.ts";
-import { MAX_SEQUENCE, validateEvent } from "../src/messages/events/rules.ts";
-import { viewDelivery, viewMessage } from "../src/messages/events/view.ts";
-import { validateNotice } from "../src/messages/notices/limits.ts";
-import type { Answer } from "../src/messages/notices/answers.ts";
+} from "@vivim/client/protos/circle_pb.js";
+import { GapState, MessageEventSchema, MessageType, NoticeSchema } from "@vivim/client/protos/message_pb.js";
+import { createId, createPerson, createRecord, createRoster, say } from "../../Vivim.Sdk/tests/support/messages.ts";
 import { describeDelivery, describeGap } from "../src/chat/conversation/describe.ts";
-import { Invalid, toHex } from "../src/protocol/encoding.ts";
-import "./support/fake-device.ts";
-import { createId, createPerson, createRecord, createRoster, say } from "./support/messages.ts";
-
-const { followGrants, hasGrantedKey } = await import("../src/messages/circles/granted-keys.ts");
-const { hasStaleLeaf } = await import("../src/messages/circles/group-upkeep.ts");
-const { LocalCircle } = await import("../src/messages/circles/local-circle.ts");
-const { batchAnswers } = await import("../src/messages/notices/answers.ts");
-const { extendReceipts, hasReceipts } = await import("../src/messages/notices/receipts.ts");
 
 const [ANN, BEN, CLEO, EVE] = [createPerson(), createPerson(), createPerson(), createPerson()];
 const DAY_MS = 86_400_000;
@@ -166,7 +168,7 @@ test("a placeholder says that its sender is asked only if they are", () => {
 });
 
 test("a friend's pruned post is meant for the user only if a grant has named its key", () => {
-  const { state } = new LocalCircle(createId(), undefined);
+  const { state } = new LocalCircle({} as Database, createId(), undefined);
 
   function follow(kind: "grant" | "packet", keyId: number): boolean {
     const body = create(EntryBodySchema, { content: { case: kind, value: {} }, audienceKeyId: Uint8Array.of(keyId) });
@@ -182,7 +184,7 @@ test("a friend's pruned post is meant for the user only if a grant has named its
 });
 
 test("an older device's post is meant for the user only under the key that has followed a grant", () => {
-  const { state } = new LocalCircle(createId(), undefined);
+  const { state } = new LocalCircle({} as Database, createId(), undefined);
 
   function follow(kind: "grant" | "packet", keyId?: number): boolean {
     const keyed = keyId === undefined ? undefined : { keyId: Uint8Array.of(keyId) };
@@ -200,7 +202,7 @@ test("an older device's post is meant for the user only under the key that has f
 });
 
 test("a leaf is renewed after a week, if it has read a message since", () => {
-  const circle = new LocalCircle(createId(), undefined);
+  const circle = new LocalCircle({} as Database, createId(), undefined);
   circle.adopt(EMPTY);
   circle.noteNewLeaf(BigInt(DAY_MS) * 1_000n);
   ok(!hasStaleLeaf(circle.state, 30 * DAY_MS));

@@ -1,7 +1,7 @@
 import { deepEqual, equal } from "node:assert/strict";
 import { test } from "node:test";
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
-import { GovernanceProposalSchema, ParameterUnit, ProposalStage } from "../src/gen/vivim/v1/governance_pb.js";
+import { GovernanceProposalSchema, ParameterUnit, ProposalStage } from "@vivim/client/protos/governance_pb.js";
 import { formatTokens, formatValue, formatWait, parseTokens } from "../src/govern/format.ts";
 import { describeEnding, mergeProposals } from "../src/govern/stages.ts";
 import { checkAmount } from "../src/govern/stake.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type Notification, NotificationKind } from "../src/gen/vivim/v1/social_pb.js";
+import { type Notification, NotificationKind } from "@vivim/client/protos/social_pb.js";
 import { groupNotifications } from "../src/notifications/groups.ts";
 
 const { REACTION, REPLY, FOLLOW, QUOTE } = NotificationKind;

@@ -1,7 +1,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import {
+  choosePrevious,
+  type KeyHistory,
+  type KeyOperation,
+  UNDO_WINDOW_MS,
+} from "@vivim/client/internal/protocol/key-history.ts";
 import { advanceWatch, beginLateWatch, beginWatch, listNewOperations, type Snapshot } from "../src/keys/alarms.ts";
-import { choosePrevious, type KeyHistory, type KeyOperation, UNDO_WINDOW_MS } from "../src/protocol/key-history.ts";
 
 type Step = [signerRank: number, strongest: string, signingKey: string];
 

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { test } from "node:test";
+import { didVivim } from "@vivim/client/internal/protocol/did.ts";
+import { isEndOfCode } from "@vivim/client/internal/protocol/recovery.ts";
+import { deviceCheck } from "@vivim/client/internal/protocol/signing.ts";
 import { getAccountPath, getRequestPath, parseAccountLink, readFragment } from "../src/identity/links.ts";
-import { didVivim } from "../src/protocol/did.ts";
-import { isEndOfCode } from "../src/protocol/recovery.ts";
-import { deviceCheck } from "../src/protocol/signing.ts";
 
 const fill = (byte: number) => new Uint8Array(32).fill(byte);
 const DID = didVivim(fill(1));

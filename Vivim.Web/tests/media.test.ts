@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
+import { concat, Invalid, u32, u64, utf8 } from "@vivim/client/internal/protocol/encoding.ts";
 import { cleanGif } from "../src/media/gif.ts";
 import { cleanMovie } from "../src/media/movie.ts";
 import { findMovingType, toLatin1 } from "../src/media/type.ts";
-import { concat, Invalid, u32, u64, utf8 } from "../src/protocol/encoding.ts";
 import { ANIMATED, locateTagged, SUBTITLED } from "./support/media.ts";
 
 const readTagged = (extension: string) => new Uint8Array(readFileSync(locateTagged(extension)));

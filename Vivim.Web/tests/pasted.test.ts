@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { identifierOf, parseDid, parseShortDid } from "../src/protocol/did.ts";
-import { parsePostId } from "../src/protocol/pasted.ts";
-import { formatCode, parseCode } from "../src/protocol/recovery.ts";
-import { parseDeviceRequest } from "../src/protocol/signing.ts";
+import { identifierOf, parseDid, parseShortDid } from "@vivim/client/internal/protocol/did.ts";
+import { parsePostId } from "@vivim/client/internal/protocol/pasted.ts";
+import { formatCode, parseCode } from "@vivim/client/internal/protocol/recovery.ts";
+import { parseDeviceRequest } from "@vivim/client/internal/protocol/signing.ts";
 import { cleanName, cleanText, shortDid } from "../src/text/plain.ts";
 
 const DID = `did:vivim:b${"abc234".repeat(8)}xyza`;

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { FeedPost } from "../src/gen/vivim/v1/social_pb.js";
+import type { FeedPost } from "@vivim/client/protos/social_pb.js";
 import type { PendingEntry } from "../src/outbox/pending.ts";
 import { getExtension, getPlayer, isHeic, isPicture } from "../src/pictures/formats.ts";
 import { findHiddenParents } from "../src/posts/hidden-parents.ts";

@@ -1,7 +1,7 @@
 import { deepEqual, equal, ok } from "node:assert/strict";
 import { test } from "node:test";
 import { create } from "@bufbuild/protobuf";
-import { SupervisionEventSchema } from "../src/gen/vivim/v1/supervision_pb.js";
+import { SupervisionEventSchema } from "@vivim/client/protos/supervision_pb.js";
 import { insertEvent, MAX_EVENTS, type NodeEvent } from "../src/operate/event-log.ts";
 import { buildTrees, sortChildren } from "../src/operate/tree.ts";
 

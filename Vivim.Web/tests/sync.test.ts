@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { createDecipheriv, createHash } from "node:crypto";
 import { test } from "node:test";
-import { Invalid, toHex } from "../src/protocol/encoding.ts";
-import { keyFromSeed } from "../src/protocol/signing.ts";
+import { Invalid, toHex } from "@vivim/client/internal/protocol/encoding.ts";
+import { keyFromSeed } from "@vivim/client/internal/protocol/signing.ts";
 import { addIds, toDigest } from "../src/sync/digest.ts";
 import { idOf, openChange, type Operation, signOperation, toClock, verifyBatch } from "../src/sync/operation.ts";
 import { type Head, type LocalReplica, type Peer, Reconciler, toVectorClock } from "../src/sync/reconciler.ts";

@@ -1,6 +1,6 @@
 import { deepEqual } from "node:assert/strict";
 import { test } from "node:test";
-import { DevicePermission } from "../src/gen/vivim/v1/transaction_pb.js";
+import { DevicePermission } from "@vivim/client/protos/transaction_pb.js";
 import { derivePermissions, TOOLS } from "../src/grants/terms.ts";
 
 const { FOLLOW, TOKEN, POST, FRIEND } = DevicePermission;

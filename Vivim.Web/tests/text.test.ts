@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { isLater } from "../src/node/cursor.ts";
+import { isLater } from "@vivim/client/internal/node/cursor.ts";
+import { listMentions } from "@vivim/client/internal/posts/mentions.ts";
 import { getSearchHref, hasSearchTerms } from "../src/search/query.ts";
 import { formatAge } from "../src/text/format.ts";
 import {
@@ -11,7 +12,6 @@ import {
   filterByQuery,
   findMentionQuery,
   insertMention,
-  listMentions,
 } from "../src/text/mentions.ts";
 import { excerpt, formatName, neutralizeBidi } from "../src/text/plain.ts";
 import { splitText } from "../src/text/segments.ts";

@@ -1,33 +1,32 @@
 // What counts as unread, and how marks, deletions and timers travel through the replica.
-import "fake-indexeddb/auto";
 import { deepEqual, equal, ok } from "node:assert/strict";
 import { test } from "node:test";
 import type { MessageInitShape } from "@bufbuild/protobuf";
-import { CircleKind, CircleRole } from "../src/gen/vivim/v1/circle_pb.js";
+import { randomBytes } from "@vivim/client/internal/messages/bytes.ts";
+import { enqueueEvent } from "@vivim/client/internal/messages/circles/outbox.ts";
+import { Session } from "@vivim/client/internal/messages/circles/session.ts";
+import { Stage } from "@vivim/client/internal/messages/database.ts";
+import { describeKeyChange } from "@vivim/client/internal/messages/events/system-messages.ts";
+import { continueConversation, decodeEvent } from "@vivim/client/internal/messages/events/table.ts";
+import { eraseExpired } from "@vivim/client/internal/messages/expiry.ts";
+import { listConversations, listMessages, markRead, readSettings } from "@vivim/client/internal/messages/history.ts";
+import { searchMessages } from "@vivim/client/internal/messages/search.ts";
+import { noteHistory } from "@vivim/client/internal/messages/tables/marks.ts";
+import { readWindow } from "@vivim/client/internal/messages/window.ts";
+import { keyFromSeed } from "@vivim/client/internal/protocol/signing.ts";
+import { CircleKind, CircleRole } from "@vivim/client/protos/circle_pb.js";
 import {
   CallOutcome,
   type MessageEventSchema,
   MessageType,
   type ReceivedEvent,
-} from "../src/gen/vivim/v1/message_pb.js";
-import { MailboxStatus } from "../src/gen/vivim/v1/messaging_pb.js";
-import { randomBytes } from "../src/messages/bytes.ts";
-import { Stage } from "../src/messages/database.ts";
-import { fetchAndSyncClock, getNodeTime } from "../src/node/clock.ts";
-import { keyFromSeed } from "../src/protocol/signing.ts";
+} from "@vivim/client/protos/message_pb.js";
+import { MailboxStatus } from "@vivim/client/protos/messaging_pb.js";
+import { actAs } from "../../Vivim.Sdk/tests/support/device.ts";
+import { createId, createPerson, createRecord, createRoster, say } from "../../Vivim.Sdk/tests/support/messages.ts";
+import { createMatcher } from "../src/text/matcher.ts";
 import { device } from "./support/fake-device.ts";
-import { createId, createPerson, createRecord, createRoster, say } from "./support/messages.ts";
 
-const { enqueueEvent } = await import("../src/messages/circles/outbox.ts");
-const { Session } = await import("../src/messages/circles/session.ts");
-const { describeKeyChange } = await import("../src/messages/events/system-messages.ts");
-const { continueConversation, decodeEvent } = await import("../src/messages/events/table.ts");
-const { eraseExpired } = await import("../src/messages/expiry.ts");
-const { listConversations, listMessages, markRead, readSettings } = await import("../src/messages/history.ts");
-const { searchMessages } = await import("../src/messages/search.ts");
-const { commit } = await import("../src/messages/store.ts");
-const { noteHistory } = await import("../src/messages/tables/marks.ts");
-const { readWindow } = await import("../src/messages/window.ts");
 const { applyChats, deleteChat, saveReadMarks, setArchived, setTimer } = await import("../src/sync/chats.ts");
 const { getValue } = await import("../src/sync/register.ts");
 const { noteOutcome, openReplica, readEntry } = await import("../src/sync/replica.ts");
@@ -37,8 +36,8 @@ type Fields = MessageInitShape<typeof MessageEventSchema>;
 const HOUR_MS = 3_600_000;
 const SELF = createPerson();
 
-device.session = { did: SELF, key: await keyFromSeed(randomBytes(32)), isConfirmed: true };
-const session = await Session.begin();
+actAs({ did: SELF, key: await keyFromSeed(randomBytes(32)) });
+const session = await Session.begin(device);
 await noteOutcome({ syncedMs: 1 });
 let sequence = 0n;
 
@@ -61,7 +60,7 @@ async function createChat() {
     return record;
   }
 
-  const show = async () => (await listConversations()).find(({ id }) => id === peer)!;
+  const show = async () => (await listConversations(device)).find(({ id }) => id === peer)!;
   return {
     id: peer,
     write,
@@ -70,7 +69,7 @@ async function createChat() {
     add: (fields: Fields) => receive(write(fields)),
     hear: (text: string) => receive(write({ action: say(text) })),
     count: async () => (await show()).unreadCount,
-    listTexts: async () => (await listMessages(peer, 100)).map(({ content }) => content.text),
+    listTexts: async () => (await listMessages(device, peer, 100)).map(({ content }) => content.text),
     readMark: async () => getValue(await readEntry("reads", `chat:${peer}`)),
   };
 }
@@ -121,13 +120,13 @@ test("a message that arrives above what was seen here is unread, and one read el
   const chat = await createChat();
   const late = chat.write({ action: say("resent") });
   const seen = await chat.hear("seen");
-  await markRead(chat.id, [seen]);
+  await markRead(device, chat.id, [seen]);
   await chat.receive(seen);
   await chat.receive(late);
-  deepEqual((await readWindow(chat.id, { anchor: undefined, earlier: 5, later: 5 })).unread, [
+  deepEqual((await readWindow(device, chat.id, { anchor: undefined, earlier: 5, later: 5 })).unread, [
     { id: late.id, sequence: late.sequence },
   ]);
-  await markRead(chat.id, [late]);
+  await markRead(device, chat.id, [late]);
   equal((await chat.show()).readOrder, Number(seen.sequence));
 
   const readElsewhere = chat.write({ action: say("read on the laptop") });
@@ -139,7 +138,7 @@ test("a message that arrives above what was seen here is unread, and one read el
 test("a new device's history is read, unless a shared mark says otherwise", async () => {
   const chat = await createChat();
   const history = [await chat.hear("one"), await chat.hear("two")];
-  await commit((transaction) => noteHistory(transaction, history));
+  await device.commit((transaction) => noteHistory(transaction, history));
   equal(await chat.count(), 0);
   await receiveEntry("reads", `chat:${chat.id}`, "0:0", "no cursor", `${history[0]?.sequence}:0`);
   equal(await chat.count(), 1);
@@ -162,11 +161,11 @@ test("a mark is shared once, and not if an answer says as much", async () => {
   const first = await chat.hear("one");
   await saveReadMarks();
   equal(await chat.readMark(), "0:0");
-  await markRead(chat.id, [first]);
+  await markRead(device, chat.id, [first]);
   ok(await saveReadMarks());
   ok(!(await saveReadMarks()));
 
-  await markRead(chat.id, [await chat.hear("two")]);
+  await markRead(device, chat.id, [await chat.hear("two")]);
   await chat.add({ sender: SELF, action: say("three") });
   ok(!(await saveReadMarks()));
   equal(await chat.readMark(), `${first.sequence}:0`);
@@ -195,7 +194,7 @@ test("another device's deletion spares later messages, and a waiting one", async
   const chat = await createChat();
   const { sequence: through } = await chat.hear("old");
   await chat.hear("new");
-  await enqueueEvent(chat.id, { action: say("waiting") });
+  await enqueueEvent(device, chat.id, { action: say("waiting") });
   await receiveEntry("reads", `deleted:${chat.id}`, `${through}:0`);
   deepEqual(await chat.listTexts(), ["new", "waiting"]);
   await deleteChat(chat.id);
@@ -205,24 +204,24 @@ test("another device's deletion spares later messages, and a waiting one", async
 test("a moved circle keeps its timer until its successor has one", async () => {
   const [former, newest] = [`circle:${createId()}`, `circle:${createId()}`];
   await setTimer(former, 3_600);
-  await commit((transaction) => continueConversation(transaction, former, newest));
-  equal((await readSettings(newest)).timerS, 3_600);
+  await device.commit((transaction) => continueConversation(device.clock, transaction, former, newest));
+  equal((await readSettings(device, newest)).timerS, 3_600);
   await setTimer(newest, 0);
-  equal((await readSettings(former)).timerS, 0);
+  equal((await readSettings(device, former)).timerS, 0);
 });
 
 test("messages that are written at once keep their order", async () => {
   const chat = await createChat();
   const texts = [..."abcdefgh"];
-  await Promise.all(texts.map((text) => enqueueEvent(chat.id, { action: say(text) })));
+  await Promise.all(texts.map((text) => enqueueEvent(device, chat.id, { action: say(text) })));
   deepEqual(await chat.listTexts(), texts);
 });
 
 test("a window opens at the first unread message, however many follow", async () => {
   const chat = await createChat();
-  for (const text of "ab") await markRead(chat.id, [await chat.hear(text)]);
+  for (const text of "ab") await markRead(device, chat.id, [await chat.hear(text)]);
   for (const text of "cdef") await chat.hear(text);
-  const { messages, unread, hasEarlier, hasLater } = await readWindow(chat.id, {
+  const { messages, unread, hasEarlier, hasLater } = await readWindow(device, chat.id, {
     anchor: undefined,
     earlier: 1,
     later: 2,
@@ -236,7 +235,7 @@ test("a window opens at the first unread message, however many follow", async ()
 test("a search finds a message by its present words only", async () => {
   const chat = await createChat();
   const { id: target } = await chat.hear("Tea at the Café");
-  const find = async (query: string) => (await searchMessages([chat.id], query)).length;
+  const find = async (query: string) => (await searchMessages(device, [chat.id], createMatcher(query))).length;
   equal(await find("CAFE tea"), 1);
   await chat.add({ action: { case: "edit", value: { target, text: "Soup" } } });
   await chat.add({ sender: SELF, action: { case: "edit", value: { target, text: "Forged" } } });
@@ -250,19 +249,19 @@ test("only the node's word erases an expiring message, whatever the device's clo
   mock.method(Date, "now", () => deviceMs);
   mock.method(performance, "now", () => 0);
   mock.method(globalThis, "fetch", async () => new Response("", { headers: { date: new Date(nodeMs).toUTCString() } }));
-  await fetchAndSyncClock("/");
-  const { id } = await chat.add({ action: say("The gate is open"), expiresMs: BigInt(getNodeTime() + HOUR_MS) });
-  await eraseExpired();
+  await device.clock.fetch("/");
+  const { id } = await chat.add({ action: say("The gate is open"), expiresMs: BigInt(device.clock.now() + HOUR_MS) });
+  await eraseExpired(device);
   equal(await chat.count(), 1);
 
   deviceMs += 24 * HOUR_MS;
-  await eraseExpired();
-  await fetchAndSyncClock("/");
+  await eraseExpired(device);
+  await device.clock.fetch("/");
   deepEqual(await chat.listTexts(), ["The gate is open"]);
 
   nodeMs += 2 * HOUR_MS;
-  await fetchAndSyncClock("/");
+  await device.clock.fetch("/");
   equal(await chat.count(), 0);
-  await eraseExpired();
+  await eraseExpired(device);
   equal(await session.database.get("events", id), undefined);
 });

@@ -151,5 +151,6 @@ install_web_packages() {
   [ -z "$has_web_packages" ] || return 0
   has_web_packages=yes
   install_node
+  prepare "install the client library's packages" 10 run_web_tool tests/tools/npm-install.sh Vivim.Sdk
   prepare "install the web app's packages" 10 run_web_tool tests/tools/npm-install.sh Vivim.Web
 }

@@ -50,6 +50,9 @@ system_clients() {
 }
 
 system_web() {
+  step "the client library builds, and keeps its API" 5 run_sdk_npm run check
+  suite "the client library's unit tests" 5 run_sdk_npm test
+  suite "the client library's message tests on SQLite" 5 run_sdk_npm run test:sqlite
   step "the web app's built files are current" 10 run_web_npm run check
   suite "the web app's unit tests" 5 run_web_npm test
   suite "the web app in Chromium" 25 run_playwright --grep-invert "@soak|(chat|calls)\.spec"
@@ -73,6 +76,9 @@ system_compose() { step "docker compose" 25 tests/compose.sh --short; }
 
 # run_web_npm ARGUMENT...
 run_web_npm() { run_web_tool npm --prefix Vivim.Web "$@"; }
+
+# run_sdk_npm ARGUMENT...
+run_sdk_npm() { run_web_tool npm --prefix Vivim.Sdk "$@"; }
 
 # run_web_tool COMMAND...
 run_web_tool() {

@@ -1,17 +1,17 @@
+import { throwLoadError } from "@vivim/client/internal/node/errors.ts";
 import { lazy, type ReactNode, Suspense } from "react";
 import { Route, Switch, useLocation } from "wouter";
-import { getViewer } from "../device/device.ts";
+import { getViewer, lostCheckpoint } from "../device/device.ts";
 import { useStore } from "../device/store.ts";
 import { UpdateNotice } from "../install/UpdateNotice.tsx";
-import { connection, lostCheckpoint } from "../node/chain.ts";
-import { throwLoadError } from "../node/errors.ts";
+import { connection } from "../node/chain.ts";
 import { OutboxPage } from "../outbox/OutboxPage.tsx";
 import { HomePage, PublicPage } from "../posts/FeedPages.tsx";
 import { preloadMenus } from "../ui/dropdown-menu.tsx";
-import { ChatView } from "./chat-view.ts";
 import { ErrorBoundary } from "./ErrorBoundary.tsx";
 import { OtherChainScreen } from "./OtherChainScreen.tsx";
 import { Shell } from "./Shell.tsx";
+import { ChatView } from "./chat-view.ts";
 
 const loadSecondaryRoutes = () => import("./SecondaryRoutes.tsx").catch(throwLoadError);
 

@@ -1,8 +1,9 @@
+import { LoadError } from "@vivim/client/internal/node/errors.ts";
+import { retry } from "@vivim/client/internal/node/retry.ts";
 import { CloudOff, TriangleAlert } from "lucide-react";
 import { Component, type ReactNode, useEffect, useState } from "react";
 import { chain } from "../node/clients.ts";
-import { describeError, LoadError } from "../node/errors.ts";
-import { retry } from "../node/retry.ts";
+import { describeError } from "../node/errors.ts";
 import { Button } from "../ui/button.tsx";
 import { EmptyState } from "../ui/list.tsx";
 

@@ -1,6 +1,6 @@
+import type { Checkpoint } from "@vivim/client/internal/protocol/mining.ts";
 import { type ReactNode, useState } from "react";
 import { forgetCheckpoints } from "../device/checkpoints.ts";
-import type { Checkpoint } from "../protocol/mining.ts";
 import { Button } from "../ui/button.tsx";
 import { ConfirmDialog } from "../ui/confirm-dialog.tsx";
 import { Copyable } from "../ui/copyable.tsx";

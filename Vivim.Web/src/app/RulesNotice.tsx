@@ -1,6 +1,6 @@
 import { useQuery, type UseQueryResult } from "@tanstack/react-query";
+import type { GetStatusResponse } from "@vivim/client/protos/chain_pb.js";
 import type { ReactNode } from "react";
-import type { GetStatusResponse } from "../gen/vivim/v1/chain_pb.js";
 import { chain } from "../node/clients.ts";
 import { Alert } from "../ui/alert.tsx";
 

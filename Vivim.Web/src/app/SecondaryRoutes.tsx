@@ -1,15 +1,15 @@
+import { throwLoadError } from "@vivim/client/internal/node/errors.ts";
+import { parseDid } from "@vivim/client/internal/protocol/did.ts";
+import { parsePostId } from "@vivim/client/internal/protocol/pasted.ts";
 import { KeyRound } from "lucide-react";
 import { lazy, type ReactNode } from "react";
 import { Redirect, Route, Switch } from "wouter";
 import { getViewer } from "../device/device.ts";
-import { throwLoadError } from "../node/errors.ts";
 import { NotificationsPage } from "../notifications/NotificationsPage.tsx";
 import { FollowsPage } from "../people/FollowsPage.tsx";
 import { FriendsPage } from "../people/FriendsPage.tsx";
 import { ProfilePage } from "../people/ProfilePage.tsx";
 import { ThreadPage } from "../posts/ThreadPage.tsx";
-import { parseDid } from "../protocol/did.ts";
-import { parsePostId } from "../protocol/pasted.ts";
 import { SearchPage } from "../search/SearchPage.tsx";
 import { EmptyState } from "../ui/list.tsx";
 import { NotFoundPage } from "./NotFoundPage.tsx";

@@ -1,9 +1,9 @@
+import { throwLoadError } from "@vivim/client/internal/node/errors.ts";
 import { lazy, type ReactNode } from "react";
 import { device, getViewer } from "../device/device.ts";
 import { InstallCard } from "../install/InstallCard.tsx";
 import { HiddenPeople } from "../moderation/HiddenPeople.tsx";
 import { MutedWords } from "../moderation/MutedWords.tsx";
-import { throwLoadError } from "../node/errors.ts";
 import { ListSettings } from "../notifications/ListSettings.tsx";
 import { Card, CardDescription, CardTitle } from "../ui/card.tsx";
 import { Copyable } from "../ui/copyable.tsx";

@@ -1,6 +1,6 @@
 // The chat's code, which loads apart from the feed.
+import { throwLoadError } from "@vivim/client/internal/node/errors.ts";
 import { lazy } from "react";
-import { throwLoadError } from "../node/errors.ts";
 
 type ChatModule = typeof import("../chat/ChatPage.tsx");
 

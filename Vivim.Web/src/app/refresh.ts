@@ -1,12 +1,11 @@
 // Decides which cached answers each event makes stale.
 import type { QueryKey } from "@tanstack/react-query";
+import { toHex } from "@vivim/client/internal/protocol/encoding.ts";
+import { FeedKind, type FeedPost } from "@vivim/client/protos/social_pb.js";
 import { device, getViewer } from "../device/device.ts";
 import { subscribe } from "../device/tabs.ts";
-import { FeedKind, type FeedPost } from "../gen/vivim/v1/social_pb.js";
-import { awaitProvable } from "../node/facts.ts";
 import { queryClient } from "../node/query-client.ts";
 import type { PendingEntry } from "../outbox/pending.ts";
-import { toHex } from "../protocol/encoding.ts";
 
 /** A busy chain makes a block each second. Feeds look for new posts less often. */
 const FEED_CHECK_INTERVAL_MS = 3_000;
@@ -49,7 +48,9 @@ export function startRefreshing(): void {
   subscribe("notified", () => invalidate(["notifications"], ["graph"], ["thread"]));
   if (device.genesis.work) {
     // Follows and friendships come from proofs, which show the event only later.
-    subscribe("notified", (height) => awaitProvable(height).then(() => invalidate(["graph"]), console.warn));
+    subscribe("notified", (height) =>
+      device.prover.awaitProvable(height).then(() => invalidate(["graph"]), console.warn),
+    );
   }
   subscribe("notificationsRead", () => invalidate(["notifications", "unread"]));
   subscribe("preferencesChanged", () => queryClient.invalidateQueries());

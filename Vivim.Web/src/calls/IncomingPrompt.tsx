@@ -1,7 +1,7 @@
+import { findCircle } from "@vivim/client/internal/messages/events/conversation.ts";
 import { Phone, PhoneOff, Video } from "lucide-react";
 import { type ReactNode, useEffect } from "react";
 import { formatCircle } from "../chat/ChatIdentity.tsx";
-import { findCircle } from "../messages/events/conversation.ts";
 import { Avatar } from "../people/Avatar.tsx";
 import { Name } from "../people/Name.tsx";
 import { Button } from "../ui/button.tsx";

@@ -1,17 +1,17 @@
 // Runs a stay in a call: it feeds the machine with signals and time, and carries out its effects.
+import { coalesce } from "@vivim/client/internal/messages/coalesce.ts";
+import type { Opener } from "@vivim/client/internal/messages/database.ts";
+import type { Message } from "@vivim/client/internal/messages/events/view.ts";
+import { listMembers } from "@vivim/client/internal/messages/history.ts";
+import { send, sync } from "@vivim/client/internal/messages/operations.ts";
+import { toHex } from "@vivim/client/internal/protocol/encoding.ts";
+import { CallSignalKind } from "@vivim/client/protos/message_pb.js";
+import type { GetIceServersResponse } from "@vivim/client/protos/messaging_pb.js";
 import { requireSession } from "../device/device.ts";
 import { createStore } from "../device/store.ts";
 import { subscribe } from "../device/tabs.ts";
-import { CallSignalKind } from "../gen/vivim/v1/message_pb.js";
-import type { GetIceServersResponse } from "../gen/vivim/v1/messaging_pb.js";
-import { coalesce } from "../messages/coalesce.ts";
-import type { Opener } from "../messages/database.ts";
-import type { Message } from "../messages/events/view.ts";
-import { listMembers } from "../messages/history.ts";
-import { send, sync } from "../messages/operations.ts";
-import { messaging } from "../messages/service.ts";
+import { getMessageDevice } from "../messages/device.ts";
 import { describeError } from "../node/errors.ts";
-import { toHex } from "../protocol/encoding.ts";
 import { type InputHandlers, Inputs } from "./inputs.ts";
 import { Link } from "./link.ts";
 import { CallMachine, type Effect, type Ending, type Peer } from "./machine.ts";
@@ -103,12 +103,15 @@ export class Call {
   async #pollIfInterrupted(): Promise<void> {
     if (this.#isPolling || !this.#machine.peers.some(({ state }) => state === "interrupted")) return;
     this.#isPolling = true;
-    await sync().catch(console.debug);
+    await sync(getMessageDevice()).catch(console.debug);
     this.#isPolling = false;
   }
 
   async #read(): Promise<void> {
-    const [stored, members] = await Promise.all([listSignals(this.message), listMembers(this.message.conversation)]);
+    const [stored, members] = await Promise.all([
+      listSignals(this.message),
+      listMembers(getMessageDevice(), this.message.conversation),
+    ]);
     const added = await Promise.all(stored.filter(({ id }) => !this.#seen.has(id)).map((one) => this.#open(one)));
     this.#seen = new Set(stored.map(({ id }) => id));
     // Most negotiations are for the others.
@@ -142,7 +145,9 @@ export class Call {
         return void this.#links.delete(effect.person);
       case "report": {
         const value = { target: this.message.id, outcome: effect.outcome, durationS: effect.durationS };
-        return this.#enqueue(() => send(this.message.conversation, { action: { case: "report", value } }));
+        return this.#enqueue(() =>
+          send(getMessageDevice(), this.message.conversation, { action: { case: "report", value } }),
+        );
       }
       case "refuse":
         return console.debug(`A signal of ${effect.signal.person} is refused: ${effect.reason}.`);
@@ -166,7 +171,9 @@ export class Call {
       await this.#send(CallSignalKind.JOIN);
       const { expiresMs } = this.#ice;
       if (expiresMs === 0n || expiresMs > readClock() + CREDENTIAL_MARGIN_MS) return;
-      this.#ice = await messaging.getIceServers({}).catch(() => this.#ice);
+      this.#ice = await getMessageDevice()
+        .messaging.getIceServers({})
+        .catch(() => this.#ice);
       for (const link of this.#links.values()) link.setServers(this.#ice.servers);
     });
   }

@@ -1,11 +1,12 @@
 // Watches the conversations for a call that should ring in this tab.
+import { coalesce } from "@vivim/client/internal/messages/coalesce.ts";
+import type { Message } from "@vivim/client/internal/messages/events/view.ts";
+import { type Conversation, listCalls, listConversations } from "@vivim/client/internal/messages/history.ts";
+import { CircleKind, CircleRole, type Roster } from "@vivim/client/protos/circle_pb.js";
 import { requireSession } from "../device/device.ts";
 import { createStore } from "../device/store.ts";
 import { subscribe } from "../device/tabs.ts";
-import { CircleKind, CircleRole, type Roster } from "../gen/vivim/v1/circle_pb.js";
-import { coalesce } from "../messages/coalesce.ts";
-import type { Message } from "../messages/events/view.ts";
-import { type Conversation, listCalls, listConversations } from "../messages/history.ts";
+import { getMessageDevice } from "../messages/device.ts";
 import { type Invitation, RING_MS, Ringer } from "./ringing.ts";
 import { listSignals, readClock } from "./signals.ts";
 
@@ -37,7 +38,7 @@ export function silence(id: string): void {
 }
 
 async function read(): Promise<void> {
-  const lists = await Promise.all((await listConversations()).map(listInvitations));
+  const lists = await Promise.all((await listConversations(getMessageDevice())).map(listInvitations));
   invitations = lists.flat().sort((a, b) => a.timeMs - b.timeMs);
   ring();
 }
@@ -46,7 +47,7 @@ async function listInvitations(conversation: Conversation): Promise<Incoming[]> 
   const { id, roster, role, isRequest } = conversation;
   // Anybody can join a public circle.
   const isWelcome = !isRequest && role >= CircleRole.MEMBER && roster?.terms?.kind !== CircleKind.PUBLIC;
-  const calls = await listCalls(conversation, readClock() - RING_MS);
+  const calls = await listCalls(getMessageDevice(), conversation, readClock() - RING_MS);
   return Promise.all(
     calls.map(async (message) => ({
       id: message.id,

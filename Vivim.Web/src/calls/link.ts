@@ -1,5 +1,5 @@
 // The WebRTC connection to one other person. It has room for video from the start, so only an ICE restart negotiates again.
-import type { CallNegotiation } from "../gen/vivim/v1/message_pb.js";
+import type { CallNegotiation } from "@vivim/client/protos/message_pb.js";
 import type { PathEvent } from "./machine.ts";
 import type { Tracks } from "./media.ts";
 import { isCandidate, MAX_CANDIDATES, mergeDrafts, type NegotiationDraft } from "./negotiation.ts";

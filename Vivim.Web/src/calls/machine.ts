@@ -1,6 +1,6 @@
 // One device's stay in a call: docs/spec/calls.md. It has no clock, network or media, and returns what to do.
-import { type CallNegotiation, CallOutcome, CallSignalKind } from "../gen/vivim/v1/message_pb.js";
-import { Invalid } from "../protocol/encoding.ts";
+import { Invalid } from "@vivim/client/internal/protocol/encoding.ts";
+import { type CallNegotiation, CallOutcome, CallSignalKind } from "@vivim/client/protos/message_pb.js";
 import { MAX_CANDIDATES, readFingerprint, validateNegotiation } from "./negotiation.ts";
 import { Restarts } from "./restarts.ts";
 import { RING_MS } from "./ringing.ts";

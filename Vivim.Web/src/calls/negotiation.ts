@@ -2,12 +2,12 @@
 // session, and the conversation's other members cannot read them.
 import { create, type MessageInitShape, toBinary } from "@bufbuild/protobuf";
 import { x25519 } from "@noble/curves/ed25519.js";
-import type { SealedBox } from "../gen/vivim/v1/circle_pb.js";
-import { type CallNegotiation, CallNegotiationSchema } from "../gen/vivim/v1/message_pb.js";
-import { parse } from "../messages/bytes.ts";
-import { identify, importOpener, open, seal } from "../messages/crypto/boxes.ts";
-import type { Opener } from "../messages/database.ts";
-import { concat, ensure, equal, fromHex, Invalid, text, utf8 } from "../protocol/encoding.ts";
+import { parse } from "@vivim/client/internal/messages/bytes.ts";
+import { identify, importOpener, open, seal } from "@vivim/client/internal/messages/crypto/boxes.ts";
+import type { Opener } from "@vivim/client/internal/messages/database.ts";
+import { concat, ensure, equal, fromHex, Invalid, text, utf8 } from "@vivim/client/internal/protocol/encoding.ts";
+import type { SealedBox } from "@vivim/client/protos/circle_pb.js";
+import { type CallNegotiation, CallNegotiationSchema } from "@vivim/client/protos/message_pb.js";
 import { MAX_SEATS, type Party } from "./seats.ts";
 
 /** A negotiation that is to be sent. */

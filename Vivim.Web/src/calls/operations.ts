@@ -1,17 +1,17 @@
 // What the user does with calls. A tab is in at most one.
-import { requireSession } from "../device/device.ts";
-import { createStore } from "../device/store.ts";
-import { CallSignalKind, MessageType } from "../gen/vivim/v1/message_pb.js";
-import type { Message } from "../messages/events/view.ts";
+import type { Message } from "@vivim/client/internal/messages/events/view.ts";
 import {
   type Conversation,
   findMessage,
   listCalls,
   listConversations,
   updateConversation,
-} from "../messages/history.ts";
-import { deleteMessage, sendMessage } from "../messages/operations.ts";
-import { messaging } from "../messages/service.ts";
+} from "@vivim/client/internal/messages/history.ts";
+import { deleteMessage, sendMessage } from "@vivim/client/internal/messages/operations.ts";
+import { CallSignalKind, MessageType } from "@vivim/client/protos/message_pb.js";
+import { requireSession } from "../device/device.ts";
+import { createStore } from "../device/store.ts";
+import { getMessageDevice } from "../messages/device.ts";
 import { describeError } from "../node/errors.ts";
 import { toast } from "../ui/toast.tsx";
 import { Call, type CallOptions } from "./call.ts";
@@ -65,11 +65,14 @@ export async function declineCall(message: Message): Promise<void> {
 }
 
 async function ring(conversation: string, hasVideo: boolean): Promise<Entrance> {
-  const { id, isDelivered } = await sendMessage(conversation, { type: MessageType.CALL, call: { hasVideo } });
-  const message = await findMessage(id);
+  const { id, isDelivered } = await sendMessage(getMessageDevice(), conversation, {
+    type: MessageType.CALL,
+    call: { hasVideo },
+  });
+  const message = await findMessage(getMessageDevice(), id);
   if (message && isDelivered) return { message, isCaller: true };
   // It would otherwise arrive later, as a missed call.
-  if (message) deleteMessage(message).catch(console.warn);
+  if (message) deleteMessage(getMessageDevice(), message).catch(console.warn);
   throw new Error(describeEnding("unsent").text);
 }
 
@@ -84,7 +87,7 @@ async function enter(
   const opening = openTracks(hasVideo);
   try {
     const { problem = "", ...tracks } = await opening;
-    const [key, ice] = await Promise.all([createSessionKey(), messaging.getIceServers({})]);
+    const [key, ice] = await Promise.all([createSessionKey(), getMessageDevice().messaging.getIceServers({})]);
     const { message, isCaller } = await findCall();
     currentCall.get()?.leave();
     const call = new Call({ message, isCaller, key, tracks, ice, onUnplugged: reportUnplugged, onEnd });
@@ -113,7 +116,7 @@ function finish({ text, isProblem }: Notice): void {
 }
 
 async function findConversation(id: string): Promise<Conversation | undefined> {
-  return (await listConversations()).find((conversation) => conversation.id === id);
+  return (await listConversations(getMessageDevice())).find((conversation) => conversation.id === id);
 }
 
 async function listOthers(call: Message): Promise<string[]> {
@@ -123,7 +126,7 @@ async function listOthers(call: Message): Promise<string[]> {
 
 async function findOngoing(id: string): Promise<Message | undefined> {
   const conversation = await findConversation(id);
-  for (const call of conversation ? (await listCalls(conversation)).reverse() : []) {
+  for (const call of conversation ? (await listCalls(getMessageDevice(), conversation)).reverse() : []) {
     if ((await listOthers(call)).length > 0) return call;
   }
   return undefined;
@@ -138,5 +141,6 @@ async function requireSeat(call: Message): Promise<Message> {
 /** An answered call is no news, and must not take an unread message along. */
 async function markAsRead({ id, conversation, sequence }: Message): Promise<void> {
   const { last, unreadCount } = (await findConversation(conversation)) ?? {};
-  if (unreadCount === 1 && last?.id === id) await updateConversation(conversation, { readOrder: Number(sequence) });
+  if (unreadCount === 1 && last?.id === id)
+    await updateConversation(getMessageDevice(), conversation, { readOrder: Number(sequence) });
 }

@@ -1,5 +1,5 @@
 // Which call rings: docs/spec/calls.md#ringing. It has no clock, network or sound.
-import { CallSignalKind } from "../gen/vivim/v1/message_pb.js";
+import { CallSignalKind } from "@vivim/client/protos/message_pb.js";
 import { isFresh, listPresent, MAX_SEATS, MAX_SKEW_MS, type Signal } from "./seats.ts";
 
 /** A call that may ring. `timeMs` is its sequence. `isWelcome` is false where strangers can write. */

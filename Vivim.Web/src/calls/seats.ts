@@ -1,6 +1,6 @@
 // Who is in a call: docs/spec/calls.md#seats. All members read the signals in the log's order, so they agree.
-import type { SealedBox } from "../gen/vivim/v1/circle_pb.js";
-import { type CallNegotiation, CallSignalKind } from "../gen/vivim/v1/message_pb.js";
+import type { SealedBox } from "@vivim/client/protos/circle_pb.js";
+import { type CallNegotiation, CallSignalKind } from "@vivim/client/protos/message_pb.js";
 
 /** One stay of one device in a call. `session` is its public key, in hexadecimal. */
 export type Party = { person: string; session: string };

@@ -1,5 +1,5 @@
 // What the user reads about calls.
-import { type CallInfo, CallOutcome } from "../gen/vivim/v1/message_pb.js";
+import { type CallInfo, CallOutcome } from "@vivim/client/protos/message_pb.js";
 import type { Ending } from "./machine.ts";
 import { MAX_SEATS } from "./seats.ts";
 

@@ -1,14 +1,14 @@
 // The picture and the name of a chat.
+import { getShownName } from "@vivim/client/internal/messages/circles/roster.ts";
+import { findCircle } from "@vivim/client/internal/messages/events/conversation.ts";
+import type { Roster } from "@vivim/client/protos/circle_pb.js";
 import { type LucideIcon, Sparkles, UsersRound } from "lucide-react";
 import type { ReactNode } from "react";
-import type { Roster } from "../gen/vivim/v1/circle_pb.js";
-import { getShownName } from "../messages/circles/roster.ts";
-import { findCircle } from "../messages/events/conversation.ts";
 import { Avatar } from "../people/Avatar.tsx";
+import { PersonId } from "../people/PersonId.tsx";
 import { useAppearance } from "../people/appearance.ts";
 import { formatPerson } from "../people/known-names.ts";
 import { getSkeleton } from "../people/namesakes.ts";
-import { PersonId } from "../people/PersonId.tsx";
 import { excerpt, formatName, isolate, shortDid } from "../text/plain.ts";
 import { Badge } from "../ui/badge.tsx";
 import { cn } from "../ui/cn.ts";

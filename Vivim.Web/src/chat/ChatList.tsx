@@ -1,26 +1,26 @@
+import { getShownName } from "@vivim/client/internal/messages/circles/roster.ts";
+import { findCircle } from "@vivim/client/internal/messages/events/conversation.ts";
+import type { Conversation } from "@vivim/client/internal/messages/history.ts";
+import { CircleRole } from "@vivim/client/protos/circle_pb.js";
 import { Archive, BellOff, Sparkles } from "lucide-react";
 import { type ReactNode, useState } from "react";
 import { Link } from "wouter";
 import { requireSession } from "../device/device.ts";
-import { CircleRole } from "../gen/vivim/v1/circle_pb.js";
-import { getShownName } from "../messages/circles/roster.ts";
-import { findCircle } from "../messages/events/conversation.ts";
-import type { Conversation } from "../messages/history.ts";
-import { getNodeTime } from "../node/clock.ts";
+import { clock } from "../node/clock.ts";
 import { useAppearance } from "../people/appearance.ts";
 import { formatRecent } from "../text/format.ts";
 import { createMatcher } from "../text/matcher.ts";
 import { excerpt } from "../text/plain.ts";
 import { Badge } from "../ui/badge.tsx";
 import { cn } from "../ui/cn.ts";
-import { ASSISTANT, getChatHref, ofThread } from "./address.ts";
-import { useThreads } from "./assistant/threads.ts";
 import { ChatIcon, ConversationIcon, ConversationId, ConversationName } from "./ChatIdentity.tsx";
 import { SearchField, SearchResults } from "./ChatSearch.tsx";
+import { UnreadBadge } from "./UnreadBadge.tsx";
+import { ASSISTANT, getChatHref, ofThread } from "./address.ts";
+import { useThreads } from "./assistant/threads.ts";
 import { describeMessage } from "./conversation/describe.ts";
 import { getTimeMs, isBubble } from "./conversation/layout.ts";
 import { useConversations } from "./queries.ts";
-import { UnreadBadge } from "./UnreadBadge.tsx";
 
 const HEADING = "px-4 pt-3 pb-1 text-sm font-semibold text-muted-foreground";
 
@@ -163,7 +163,7 @@ function Row({ target, current, icon, name, detail, preview, timeMs, unreadCount
           <span className="flex items-center gap-2">
             <span className="grow truncate font-semibold">{name}</span>{" "}
             {timeMs !== undefined && (
-              <span className="shrink-0 text-xs text-muted-foreground">{formatRecent(timeMs, getNodeTime())}</span>
+              <span className="shrink-0 text-xs text-muted-foreground">{formatRecent(timeMs, clock.now())}</span>
             )}
           </span>
           {detail}

@@ -1,16 +1,17 @@
 import { useQuery } from "@tanstack/react-query";
+import { isConversation, isOfFriends } from "@vivim/client/internal/messages/events/conversation.ts";
+import { reasonOf } from "@vivim/client/internal/messages/failures.ts";
+import { dismissAbsence, hasLockedArchive } from "@vivim/client/internal/messages/history.ts";
+import { sync } from "@vivim/client/internal/messages/operations.ts";
 import { MessageCircle } from "lucide-react";
 import { type ReactNode, useEffect, useState } from "react";
 import { Link } from "wouter";
 import { Page } from "../app/Page.tsx";
 import { requireSession } from "../device/device.ts";
 import { subscribe } from "../device/tabs.ts";
-import { isConversation, isOfFriends } from "../messages/events/conversation.ts";
-import { reasonOf } from "../messages/failures.ts";
-import { dismissAbsence, hasLockedArchive } from "../messages/history.ts";
-import { sync } from "../messages/operations.ts";
-import { startJob } from "../moving/jobs.ts";
+import { getMessageDevice } from "../messages/device.ts";
 import { JobStatus } from "../moving/JobStatus.tsx";
+import { startJob } from "../moving/jobs.ts";
 import { describeDelay } from "../node/errors.ts";
 import { pluralize } from "../text/format.ts";
 import { Alert, ErrorAlert } from "../ui/alert.tsx";
@@ -18,11 +19,11 @@ import { Button } from "../ui/button.tsx";
 import { cn } from "../ui/cn.ts";
 import { EmptyState } from "../ui/list.tsx";
 import { PushPrompt } from "../web-push/PushPrompt.tsx";
+import { ChatList } from "./ChatList.tsx";
+import { NewChatMenu } from "./NewChatMenu.tsx";
 import { ASSISTANT, findThread, getChatHref } from "./address.ts";
 import { AssistantThread } from "./assistant/AssistantThread.tsx";
-import { ChatList } from "./ChatList.tsx";
 import { ConversationThread } from "./conversation/ConversationThread.tsx";
-import { NewChatMenu } from "./NewChatMenu.tsx";
 import { useIsCatchingUp, useRecord } from "./queries.ts";
 
 const MAX_WARNINGS = 3;
@@ -88,7 +89,10 @@ function renderTarget(target: string): ReactNode {
 
 /** Without it, a history that this browser cannot open would look like none. */
 function LockedArchiveNotice(): ReactNode {
-  const { data: isLocked } = useQuery({ queryKey: ["messages", "lockedArchive"], queryFn: hasLockedArchive });
+  const { data: isLocked } = useQuery({
+    queryKey: ["messages", "lockedArchive"],
+    queryFn: () => hasLockedArchive(getMessageDevice()),
+  });
   const [isDismissed, setIsDismissed] = useState(false);
   if (!isLocked || isDismissed) return null;
   return (
@@ -114,7 +118,11 @@ function AbsenceNotice(): ReactNode {
         This browser was away for {pluralize(absence.awayDays, "day")}. Messages that are older than{" "}
         {pluralize(absence.keptDays, "day")} may be missing without a trace.
       </p>
-      <button type="button" className="link" onClick={() => void dismissAbsence().catch(console.warn)}>
+      <button
+        type="button"
+        className="link"
+        onClick={() => void dismissAbsence(getMessageDevice()).catch(console.warn)}
+      >
         Dismiss
       </button>
     </Alert>
@@ -131,7 +139,7 @@ function CatchingUpNotice(): ReactNode {
 function DeviceNotices(): ReactNode {
   const { error, refetch } = useQuery({
     queryKey: ["mailbox"],
-    queryFn: () => sync("if-missing").then(() => true),
+    queryFn: () => sync(getMessageDevice(), "if-missing").then(() => true),
     staleTime: 0,
   });
   const [warnings, setWarnings] = useState<string[]>([]);

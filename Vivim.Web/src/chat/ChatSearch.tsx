@@ -1,21 +1,22 @@
 // The search in this browser's messages, for one chat or for all.
 import { keepPreviousData, useQuery } from "@tanstack/react-query";
+import type { Message } from "@vivim/client/internal/messages/events/view.ts";
+import { MAX_RESULTS, searchMessages } from "@vivim/client/internal/messages/search.ts";
 import { Search } from "lucide-react";
 import type { ReactNode } from "react";
 import { Link } from "wouter";
 import { requireSession } from "../device/device.ts";
-import type { Message } from "../messages/events/view.ts";
-import { MAX_RESULTS, searchMessages } from "../messages/search.ts";
-import { getNodeTime } from "../node/clock.ts";
+import { getMessageDevice } from "../messages/device.ts";
+import { clock } from "../node/clock.ts";
 import { concealBody } from "../posts/content-warning.ts";
 import { formatRecent } from "../text/format.ts";
-import { skipToMatch } from "../text/matcher.ts";
+import { createMatcher, skipToMatch } from "../text/matcher.ts";
 import { excerpt } from "../text/plain.ts";
 import { ErrorAlert } from "../ui/alert.tsx";
 import { useDebounced } from "../ui/hooks.ts";
 import { Input } from "../ui/input.tsx";
-import { getMessageHref } from "./address.ts";
 import { ConversationId, ConversationName, PersonName } from "./ChatIdentity.tsx";
+import { getMessageHref } from "./address.ts";
 import { describeMessage } from "./conversation/describe.ts";
 import { getTimeMs } from "./conversation/layout.ts";
 import { useConversations } from "./queries.ts";
@@ -49,7 +50,7 @@ export function SearchResults({ conversations, query, onChoose }: ResultsProps):
   const words = useDebounced(query.trim(), TYPING_PAUSE_MS);
   const { data: found, error } = useQuery({
     queryKey: ["messages", "search", conversations.toSorted(), words],
-    queryFn: ({ signal }) => searchMessages(conversations, words, signal),
+    queryFn: ({ signal }) => searchMessages(getMessageDevice(), conversations, createMatcher(words), signal),
     enabled: words !== "",
     placeholderData: keepPreviousData,
     gcTime: 0,
@@ -94,7 +95,7 @@ function Result({ message, words, onChoose }: { message: Message; words: string;
             {onChoose ? author : <ConversationName id={conversation} roster={roster} />}
           </span>
           <span className="shrink-0 text-xs text-muted-foreground">
-            {formatRecent(getTimeMs(message), getNodeTime())}
+            {formatRecent(getTimeMs(message), clock.now())}
           </span>
         </span>
         {!onChoose && <ConversationId id={conversation} />}

@@ -1,8 +1,8 @@
+import { MAX_DESCRIPTION_LENGTH, MAX_NAME_LENGTH } from "@vivim/client/internal/messages/circles/entry.ts";
+import type { CircleDraft } from "@vivim/client/internal/messages/operations.ts";
+import { CircleKind } from "@vivim/client/protos/circle_pb.js";
 import { X } from "lucide-react";
 import type { ReactNode } from "react";
-import { CircleKind } from "../gen/vivim/v1/circle_pb.js";
-import { MAX_DESCRIPTION_LENGTH, MAX_NAME_LENGTH } from "../messages/circles/entry.ts";
-import type { CircleDraft } from "../messages/operations.ts";
 import { Name } from "../people/Name.tsx";
 import { Button } from "../ui/button.tsx";
 import { Field } from "../ui/field.tsx";

@@ -1,7 +1,7 @@
+import { findCircle } from "@vivim/client/internal/messages/events/conversation.ts";
+import type { Conversation } from "@vivim/client/internal/messages/history.ts";
+import { CircleRole } from "@vivim/client/protos/circle_pb.js";
 import type { ReactNode } from "react";
-import { CircleRole } from "../gen/vivim/v1/circle_pb.js";
-import { findCircle } from "../messages/events/conversation.ts";
-import type { Conversation } from "../messages/history.ts";
 import { useAppearance } from "../people/appearance.ts";
 import { formatPerson } from "../people/known-names.ts";
 import { Field } from "../ui/field.tsx";

@@ -1,12 +1,12 @@
 import { useInfiniteQuery, useMutation } from "@tanstack/react-query";
+import { isGenuine } from "@vivim/client/internal/messages/circles/roster-writer.ts";
+import { ofCircle } from "@vivim/client/internal/messages/events/conversation.ts";
+import { changeCircle, createCircle } from "@vivim/client/internal/messages/operations.ts";
+import { RosterAction } from "@vivim/client/protos/circle_pb.js";
 import { Globe, Plus, Sparkles, UserRound, UsersRound } from "lucide-react";
 import { type ReactNode, type SubmitEvent, useState } from "react";
 import { navigate } from "wouter/use-browser-location";
-import { RosterAction } from "../gen/vivim/v1/circle_pb.js";
-import { isGenuine } from "../messages/circles/roster-writer.ts";
-import { ofCircle } from "../messages/events/conversation.ts";
-import { changeCircle, createCircle } from "../messages/operations.ts";
-import { messaging } from "../messages/service.ts";
+import { getMessageDevice } from "../messages/device.ts";
 import { PAGING } from "../node/paging.ts";
 import { pluralize } from "../text/format.ts";
 import { excerpt } from "../text/plain.ts";
@@ -16,10 +16,10 @@ import { Dialog, DialogFooter } from "../ui/dialog.tsx";
 import { DropdownMenu, DropdownMenuItem } from "../ui/dropdown-menu.tsx";
 import { LoadMore, QueryFallback } from "../ui/list.tsx";
 import { toastError } from "../ui/toast.tsx";
-import { ASSISTANT, getChatHref } from "./address.ts";
 import { formatCircle } from "./ChatIdentity.tsx";
 import { CircleFields, type CircleValues, toCircleDraft } from "./CircleFields.tsx";
 import { PersonPicker } from "./PersonPicker.tsx";
+import { ASSISTANT, getChatHref } from "./address.ts";
 import { useJoinedCircles } from "./queries.ts";
 
 type Props = { onOpen: (target: string) => void; onClose: () => void };
@@ -74,7 +74,7 @@ export function NewChatMenu(): ReactNode {
 function NewCircleDialog({ onOpen, onClose }: Props): ReactNode {
   const [values, setValues] = useState<CircleValues>({ name: "", visibility: "private" });
   const creation = useMutation({
-    mutationFn: () => createCircle(toCircleDraft(values)),
+    mutationFn: () => createCircle(getMessageDevice(), toCircleDraft(values)),
     onSuccess({ id, problem }) {
       if (problem) toastError(problem);
       onOpen(ofCircle(id));
@@ -105,12 +105,12 @@ function PublicCirclesDialog({ onOpen, onClose }: Props): ReactNode {
   const joined = useJoinedCircles() ?? [];
   const query = useInfiniteQuery({
     queryKey: ["public-circles"],
-    queryFn: ({ pageParam }) => messaging.listPublicCircles({ pageToken: pageParam }),
+    queryFn: ({ pageParam }) => getMessageDevice().messaging.listPublicCircles({ pageToken: pageParam }),
     ...PAGING,
     staleTime: 0,
   });
   const join = useMutation({
-    mutationFn: (id: string) => changeCircle(id, { action: RosterAction.JOIN }),
+    mutationFn: (id: string) => changeCircle(getMessageDevice(), id, { action: RosterAction.JOIN }),
     onSuccess: (_, id) => onOpen(ofCircle(id)),
   });
   const listed = query.data?.pages.flatMap(({ circles }) => circles.filter(isGenuine));

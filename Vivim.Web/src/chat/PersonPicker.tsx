@@ -1,9 +1,9 @@
+import { parseDid, parseDidKey, parseShortDid } from "@vivim/client/internal/protocol/did.ts";
 import { type ReactNode, useState } from "react";
 import { requireSession } from "../device/device.ts";
 import { Avatar } from "../people/Avatar.tsx";
 import { Name } from "../people/Name.tsx";
 import { usePeopleSearch } from "../people/queries.ts";
-import { parseDid, parseDidKey, parseShortDid } from "../protocol/did.ts";
 import { ErrorAlert } from "../ui/alert.tsx";
 import { Field } from "../ui/field.tsx";
 import { useDebounced } from "../ui/hooks.ts";

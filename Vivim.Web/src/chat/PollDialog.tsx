@@ -1,7 +1,8 @@
+import { MAX_POLL_OPTIONS } from "@vivim/client/internal/messages/events/rules.ts";
+import { sendMessage } from "@vivim/client/internal/messages/operations.ts";
 import { type ReactNode, useState } from "react";
-import { MAX_POLL_OPTIONS } from "../messages/events/rules.ts";
-import { sendMessage } from "../messages/operations.ts";
-import { toNodeTime } from "../node/clock.ts";
+import { getMessageDevice } from "../messages/device.ts";
+import { clock } from "../node/clock.ts";
 import { ConfirmDialog } from "../ui/confirm-dialog.tsx";
 import { Field } from "../ui/field.tsx";
 import { Input } from "../ui/input.tsx";
@@ -29,8 +30,8 @@ export function PollDialog({ conversation, initial, onClose }: Props): ReactNode
       .split("\n")
       .map((line) => line.trim())
       .filter(Boolean);
-    const closesMs = BigInt(toNodeTime(Date.now()) + durationMs);
-    await sendMessage(target, { content: { text: question.trim() }, poll: { options, closesMs } });
+    const closesMs = BigInt(clock.toNodeTime(Date.now()) + durationMs);
+    await sendMessage(getMessageDevice(), target, { content: { text: question.trim() }, poll: { options, closesMs } });
     if (!conversation) toast("The poll is sent.");
   }
 

@@ -1,26 +1,26 @@
+import { isOfFriends } from "@vivim/client/internal/messages/events/conversation.ts";
+import type { Message } from "@vivim/client/internal/messages/events/view.ts";
+import { CircleRole } from "@vivim/client/protos/circle_pb.js";
 import { Lock } from "lucide-react";
 import { type ReactNode, useState } from "react";
 import { Link } from "wouter";
 import { requireSession } from "../device/device.ts";
-import { CircleRole } from "../gen/vivim/v1/circle_pb.js";
-import { isOfFriends } from "../messages/events/conversation.ts";
-import type { Message } from "../messages/events/view.ts";
 import { useHiddenPeople } from "../moderation/preferences.ts";
 import { AvatarLink } from "../people/Avatar.tsx";
 import { NameLink } from "../people/Name.tsx";
 import { formatAge, formatDateTime } from "../text/format.ts";
 import { Badge } from "../ui/badge.tsx";
-import { getChatHref } from "./address.ts";
 import { formatCircle } from "./ChatIdentity.tsx";
+import { EarlierTexts } from "./EarlierTexts.tsx";
+import { PrivateReplies } from "./PrivateReplies.tsx";
+import { ReplyDialog } from "./ReplyDialog.tsx";
+import { getChatHref } from "./address.ts";
 import { DeliveryNote } from "./conversation/DeliveryNote.tsx";
 import { GapNote } from "./conversation/GapNote.tsx";
 import { MessageBody } from "./conversation/MessageBody.tsx";
 import { MessageMenu } from "./conversation/MessageMenu.tsx";
 import { Parent, ReactionCounts } from "./conversation/MessageParts.tsx";
-import { EarlierTexts } from "./EarlierTexts.tsx";
-import { PrivateReplies } from "./PrivateReplies.tsx";
 import { useConversations, useMessage, useMessageOptions } from "./queries.ts";
-import { ReplyDialog } from "./ReplyDialog.tsx";
 
 /** A post for friends or a circle, which this browser has decrypted. */
 export default function PrivatePost({ id }: { id: string }): ReactNode {

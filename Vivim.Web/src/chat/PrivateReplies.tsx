@@ -1,14 +1,14 @@
+import type { Message } from "@vivim/client/internal/messages/events/view.ts";
+import { isDid } from "@vivim/client/internal/protocol/did.ts";
+import type { ChatMessageOptions } from "@vivim/client/protos/messaging_pb.js";
 import type { ReactNode } from "react";
-import type { ChatMessageOptions } from "../gen/vivim/v1/messaging_pb.js";
-import type { Message } from "../messages/events/view.ts";
 import { useHiddenPeople } from "../moderation/preferences.ts";
 import { Mention, NameLink } from "../people/Name.tsx";
-import { isDid } from "../protocol/did.ts";
+import { EarlierTexts } from "./EarlierTexts.tsx";
 import { DeliveryNote } from "./conversation/DeliveryNote.tsx";
 import { MessageBody } from "./conversation/MessageBody.tsx";
 import { MessageMenu } from "./conversation/MessageMenu.tsx";
 import { ReactionCounts } from "./conversation/MessageParts.tsx";
-import { EarlierTexts } from "./EarlierTexts.tsx";
 import { useReplies } from "./queries.ts";
 
 type Props = { post: string; options: ChatMessageOptions | undefined; onReply: (message: Message) => void };

@@ -1,9 +1,10 @@
+import { findCircle, forAnswer, isOfFriends } from "@vivim/client/internal/messages/events/conversation.ts";
+import type { Message } from "@vivim/client/internal/messages/events/view.ts";
+import { replyToPost } from "@vivim/client/internal/messages/operations.ts";
 import { type ReactNode, useState } from "react";
 import { WarningInput } from "../compose/WarningInput.tsx";
 import { requireSession } from "../device/device.ts";
-import { findCircle, forAnswer, isOfFriends } from "../messages/events/conversation.ts";
-import type { Message } from "../messages/events/view.ts";
-import { replyToPost } from "../messages/operations.ts";
+import { getMessageDevice } from "../messages/device.ts";
 import { Mention } from "../people/Name.tsx";
 import { inheritWarning, writeWarned } from "../posts/content-warning.ts";
 import { ConfirmDialog } from "../ui/confirm-dialog.tsx";
@@ -18,7 +19,7 @@ export function ReplyDialog({ parent, onClose }: { parent: Message; onClose: () 
 
   async function send(): Promise<void> {
     if (!body.trim()) throw new Error("The text is empty.");
-    const { isDelayed } = await replyToPost(parent, writeWarned({ warning, body }));
+    const { isDelayed } = await replyToPost(getMessageDevice(), parent, writeWarned({ warning, body }));
     if (isDelayed) toast("Your reply arrives later: a reader's operator cannot be reached now.", 10_000);
   }
 

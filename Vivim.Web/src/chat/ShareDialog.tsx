@@ -1,5 +1,5 @@
+import type { Roster } from "@vivim/client/protos/circle_pb.js";
 import { type ReactNode, useState } from "react";
-import type { Roster } from "../gen/vivim/v1/circle_pb.js";
 import { ConfirmDialog } from "../ui/confirm-dialog.tsx";
 import { Field } from "../ui/field.tsx";
 import { Select } from "../ui/select.tsx";

@@ -1,5 +1,5 @@
+import { MAX_COUNTED } from "@vivim/client/internal/messages/history.ts";
 import type { ReactNode } from "react";
-import { MAX_COUNTED } from "../messages/history.ts";
 import { Badge } from "../ui/badge.tsx";
 import { cn } from "../ui/cn.ts";
 

@@ -1,9 +1,7 @@
 // The views' reads of this browser's messages. The device invalidates the key "messages" after each change.
 import { useQuery, type UseQueryResult } from "@tanstack/react-query";
-import { CircleRole } from "../gen/vivim/v1/circle_pb.js";
-import type { ChatMessageOptions } from "../gen/vivim/v1/messaging_pb.js";
-import { readRecord, type Records } from "../messages/database.ts";
-import type { Message } from "../messages/events/view.ts";
+import { readRecord, type Records } from "@vivim/client/internal/messages/database.ts";
+import type { Message } from "@vivim/client/internal/messages/events/view.ts";
 import {
   type ChatSettings,
   type Conversation,
@@ -11,18 +9,20 @@ import {
   listConversations,
   listReplies,
   readSettings,
-} from "../messages/history.ts";
-import { AGENT_MESSAGES_PURPOSE, usesMessages } from "../messages/keys/records.ts";
-import { getDatabase } from "../messages/store.ts";
+} from "@vivim/client/internal/messages/history.ts";
+import { AGENT_MESSAGES_PURPOSE, usesMessages } from "@vivim/client/internal/messages/keys/records.ts";
+import { parseDevices, stateKey } from "@vivim/client/internal/protocol/records.ts";
+import { CircleRole } from "@vivim/client/protos/circle_pb.js";
+import type { ChatMessageOptions } from "@vivim/client/protos/messaging_pb.js";
+import { getMessageDevice } from "../messages/device.ts";
 import { prove } from "../node/facts.ts";
-import { parseDevices, stateKey } from "../protocol/records.ts";
 
 /** An AI's device that takes part in its person's conversations. */
 export type Agent = { person: string; name: string };
 
 /** The user's conversations, the latest first. */
 export function useConversations(): UseQueryResult<Conversation[]> {
-  return useQuery({ queryKey: ["messages", "conversations"], queryFn: listConversations });
+  return useQuery({ queryKey: ["messages", "conversations"], queryFn: () => listConversations(getMessageDevice()) });
 }
 
 /** The circles that the user has joined. Undefined while they load. */
@@ -34,17 +34,23 @@ export function useJoinedCircles(): Conversation[] | undefined {
 
 /** What the user has chosen for a conversation. Undefined while it loads. */
 export function useSettings(conversation: string): ChatSettings | undefined {
-  return useQuery({ queryKey: ["messages", "settings", conversation], queryFn: () => readSettings(conversation) }).data;
+  return useQuery({
+    queryKey: ["messages", "settings", conversation],
+    queryFn: () => readSettings(getMessageDevice(), conversation),
+  }).data;
 }
 
 /** One message. Null if this browser lacks it. */
 export function useMessage(id: string): UseQueryResult<Message | null> {
-  return useQuery({ queryKey: ["messages", "one", id], queryFn: async () => (await findMessage(id)) ?? null });
+  return useQuery({
+    queryKey: ["messages", "one", id],
+    queryFn: async () => (await findMessage(getMessageDevice(), id)) ?? null,
+  });
 }
 
 /** The replies in a private post's thread, oldest first. */
 export function useReplies(post: string): UseQueryResult<Message[]> {
-  return useQuery({ queryKey: ["messages", "replies", post], queryFn: () => listReplies([post]) });
+  return useQuery({ queryKey: ["messages", "replies", post], queryFn: () => listReplies(getMessageDevice(), [post]) });
 }
 
 /** What the operator lets the user send. Undefined until this browser has first reached its mailbox. */
@@ -59,7 +65,7 @@ export function useIsCatchingUp(): boolean {
 
 /** One of the device's single records. Undefined while it loads, and if there is none. */
 export function useRecord<K extends keyof Records>(name: K): Records[K] | undefined {
-  const read = async () => (await readRecord(await getDatabase(), name)) ?? null;
+  const read = async () => (await readRecord(await getMessageDevice().getDatabase(), name)) ?? null;
   return useQuery({ queryKey: ["messages", "record", name], queryFn: read, staleTime: 0 }).data ?? undefined;
 }
 

@@ -2,16 +2,16 @@
 import type { MessageInitShape } from "@bufbuild/protobuf";
 import { createClient } from "@connectrpc/connect";
 import { useQuery, type UseQueryResult } from "@tanstack/react-query";
+import { Invalid } from "@vivim/client/internal/protocol/encoding.ts";
 import {
   Chat,
   type ChatCharge,
   type ConsultRequestSchema,
   type ConsultResult,
   type GetChatConfigResponse,
-} from "../gen/vivim/v1/chat_pb.js";
+} from "@vivim/client/protos/chat_pb.js";
 import { viewerTransport } from "../node/clients.ts";
 import { queryClient } from "../node/query-client.ts";
-import { Invalid } from "../protocol/encoding.ts";
 
 /** The name of the model that needs no provider. */
 export const EMBEDDED = "embedded";

@@ -1,16 +1,17 @@
 // Quotes a conversation to a circle, and only with each author's consent: docs/spec/messages.md#polls-and-sharing.
 import type { MessageInitShape } from "@bufbuild/protobuf";
+import { getShownName } from "@vivim/client/internal/messages/circles/roster.ts";
+import { ofCircle } from "@vivim/client/internal/messages/events/conversation.ts";
+import { CONSENT_OPTIONS, MAX_SHARED } from "@vivim/client/internal/messages/events/rules.ts";
+import type { Message } from "@vivim/client/internal/messages/events/view.ts";
+import { listCompleteMessages } from "@vivim/client/internal/messages/history.ts";
+import { sendMessage } from "@vivim/client/internal/messages/operations.ts";
+import { utf8 } from "@vivim/client/internal/protocol/encoding.ts";
+import type { Roster } from "@vivim/client/protos/circle_pb.js";
+import { MessageType, type SharedMessageSchema } from "@vivim/client/protos/message_pb.js";
 import { requireSession } from "../device/device.ts";
-import type { Roster } from "../gen/vivim/v1/circle_pb.js";
-import { MessageType, type SharedMessageSchema } from "../gen/vivim/v1/message_pb.js";
-import { getShownName } from "../messages/circles/roster.ts";
-import { ofCircle } from "../messages/events/conversation.ts";
-import { CONSENT_OPTIONS, MAX_SHARED } from "../messages/events/rules.ts";
-import type { Message } from "../messages/events/view.ts";
-import { listCompleteMessages } from "../messages/history.ts";
-import { sendMessage } from "../messages/operations.ts";
-import { toNodeTime } from "../node/clock.ts";
-import { utf8 } from "../protocol/encoding.ts";
+import { getMessageDevice } from "../messages/device.ts";
+import { clock } from "../node/clock.ts";
 
 /** A message as it is shared. */
 export type Quote = MessageInitShape<typeof SharedMessageSchema> & { text: string };
@@ -38,20 +39,24 @@ export function takeLast<T>(items: T[], maxCount: number, maxBytes: number, meas
 export async function shareQuotes(quotes: Quote[], circle: string): Promise<void> {
   const shared = takeLast(quotes, MAX_SHARED, MAX_BYTES, ({ text }) => utf8(text).length + QUOTE_OVERHEAD_BYTES);
   if (shared.length === 0) throw new Error("There is no text to share.");
-  await sendMessage(ofCircle(circle), { content: { text: "A shared conversation" }, shared });
+  await sendMessage(getMessageDevice(), ofCircle(circle), { content: { text: "A shared conversation" }, shared });
 }
 
 /** Shares a conversation in which only the user has written. Otherwise it asks the others, and returns false. */
 export async function shareOrAsk(conversation: string, roster: Roster): Promise<boolean> {
   const { circle } = roster;
-  const messages = (await listCompleteMessages(conversation, MAX_SHARED)).filter(isQuotable);
+  const messages = (await listCompleteMessages(getMessageDevice(), conversation, MAX_SHARED)).filter(isQuotable);
   if (messages.every(({ sender }) => sender === requireSession().did)) {
     await shareQuotes(messages.map(quote), circle);
     return true;
   }
-  const poll = { options: CONSENT_OPTIONS, closesMs: BigInt(toNodeTime(Date.now()) + CONSENT_MS), shareWith: circle };
+  const poll = {
+    options: CONSENT_OPTIONS,
+    closesMs: BigInt(clock.toNodeTime(Date.now()) + CONSENT_MS),
+    shareWith: circle,
+  };
   const text = `May I share your messages above with the circle “${getShownName(roster)}”?`;
-  await sendMessage(conversation, { content: { text }, poll });
+  await sendMessage(getMessageDevice(), conversation, { content: { text }, poll });
   return false;
 }
 
@@ -59,7 +64,7 @@ export async function shareOrAsk(conversation: string, roster: Roster): Promise<
 export async function shareAllowed({ conversation, sender, sequence, poll }: Message): Promise<void> {
   if (!poll) return;
   const allowed = [sender, ...poll.votes.filter(({ option }) => option === ALLOW).map(({ person }) => person)];
-  const earlier = await listCompleteMessages(conversation, MAX_SHARED, sequence);
+  const earlier = await listCompleteMessages(getMessageDevice(), conversation, MAX_SHARED, sequence);
   await shareQuotes(
     earlier.filter((one) => isQuotable(one) && allowed.includes(one.sender)).map(quote),
     poll.shareWith,

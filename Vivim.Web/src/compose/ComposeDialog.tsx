@@ -1,9 +1,10 @@
 import { useMutation } from "@tanstack/react-query";
+import { MAX_ATTACHMENTS } from "@vivim/client/internal/protocol/document.ts";
+import { ReplyLimit } from "@vivim/client/protos/transaction_pb.js";
 import { EyeOff, ImagePlus } from "lucide-react";
 import { type ClipboardEvent, type DragEvent, type KeyboardEvent, type ReactNode, useState } from "react";
 import { AudienceSelect } from "../chat/AudienceSelect.tsx";
 import { requireSession } from "../device/device.ts";
-import { ReplyLimit } from "../gen/vivim/v1/transaction_pb.js";
 import { prepareAttachment } from "../media/prepare.ts";
 import { describeError } from "../node/errors.ts";
 import { Avatar } from "../people/Avatar.tsx";
@@ -12,17 +13,17 @@ import { listTransferredFiles } from "../pictures/transfer.ts";
 import { QuotedPost } from "../posts/QuotedPost.tsx";
 import { ReplyLimitSelect } from "../posts/ReplyLimitSelect.tsx";
 import { useThreadRulesNotice } from "../posts/thread-rules.tsx";
-import { MAX_ATTACHMENTS } from "../protocol/document.ts";
 import { ErrorAlert } from "../ui/alert.tsx";
 import { Button } from "../ui/button.tsx";
 import { cn } from "../ui/cn.ts";
 import { ConfirmDialog } from "../ui/confirm-dialog.tsx";
 import { Dialog } from "../ui/dialog.tsx";
 import { DraftPictures } from "./DraftPictures.tsx";
-import { type DraftState, storePicture } from "./drafts.ts";
 import { LengthCounter } from "./LengthCounter.tsx";
 import { MentionTextarea } from "./MentionTextarea.tsx";
 import { OtherVersions } from "./OtherVersions.tsx";
+import { WarningInput } from "./WarningInput.tsx";
+import { type DraftState, storePicture } from "./drafts.ts";
 import {
   type ComposeTarget,
   getDraftKey,
@@ -34,7 +35,6 @@ import {
   validateDraft,
 } from "./post-draft.ts";
 import { useSharedDraft } from "./useSharedDraft.ts";
-import { WarningInput } from "./WarningInput.tsx";
 
 const TEXTS = {
   new: { title: "New post", placeholder: "Share something", submit: "Post" },

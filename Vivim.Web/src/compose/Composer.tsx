@@ -1,9 +1,9 @@
+import { throwLoadError } from "@vivim/client/internal/node/errors.ts";
+import { decodeBody } from "@vivim/client/internal/transactions/entry.ts";
 import { lazy, type ReactNode, Suspense, useEffect, useState } from "react";
 import { getViewer } from "../device/device.ts";
 import { createStore, useStore } from "../device/store.ts";
 import { subscribe } from "../device/tabs.ts";
-import { throwLoadError } from "../node/errors.ts";
-import { decodeBody } from "../outbox/entry.ts";
 import { isReposting } from "../posts/reposts.ts";
 import { toast } from "../ui/toast.tsx";
 import type { ComposeTarget } from "./post-draft.ts";

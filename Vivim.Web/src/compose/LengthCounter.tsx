@@ -1,6 +1,6 @@
+import { MAX_TEXT_BYTES } from "@vivim/client/internal/protocol/document.ts";
+import { utf8 } from "@vivim/client/internal/protocol/encoding.ts";
 import type { ReactNode } from "react";
-import { MAX_TEXT_BYTES } from "../protocol/document.ts";
-import { utf8 } from "../protocol/encoding.ts";
 import { cn } from "../ui/cn.ts";
 
 /** How much room a text has left. The chain's limit is in bytes of UTF-8. */

@@ -1,7 +1,8 @@
 // Unsent forms. Texts lie in localStorage, whose writes are synchronous and so survive a reload right after a
 // keystroke. Pictures are too large for it, and lie in IndexedDB.
+import type { Attachment } from "@vivim/client/internal/transactions/entry.ts";
 import { useRef, useState } from "react";
-import { type Attachment, openDatabase } from "../device/database.ts";
+import { openDatabase } from "../device/database.ts";
 import type { PreparedFile } from "../media/prepare.ts";
 import { toast } from "../ui/toast.tsx";
 

@@ -1,18 +1,20 @@
 // A post from its draft to the outbox.
-import type { Attachment } from "../device/database.ts";
+import { ofFriends } from "@vivim/client/internal/messages/events/conversation.ts";
+import { throwLoadError } from "@vivim/client/internal/node/errors.ts";
+import { listMentions } from "@vivim/client/internal/posts/mentions.ts";
+import { MAX_ALT_BYTES, MAX_TEXT_BYTES } from "@vivim/client/internal/protocol/document.ts";
+import { fromHex, utf8 } from "@vivim/client/internal/protocol/encoding.ts";
+import type { Attachment } from "@vivim/client/internal/transactions/entry.ts";
+import type { FeedPost } from "@vivim/client/protos/social_pb.js";
+import type { ReplyLimit } from "@vivim/client/protos/transaction_pb.js";
 import { requireSession } from "../device/device.ts";
-import type { FeedPost } from "../gen/vivim/v1/social_pb.js";
-import type { ReplyLimit } from "../gen/vivim/v1/transaction_pb.js";
-import { ofFriends } from "../messages/events/conversation.ts";
-import { throwLoadError } from "../node/errors.ts";
+import { loadMessageDevice } from "../messages/summary.ts";
 import { enqueue } from "../outbox/outbox.ts";
 import { getCachedName } from "../people/queries.ts";
 import { getExtension, nameFile } from "../pictures/formats.ts";
 import { inheritWarning, joinWarning, splitWarning, validateWarning } from "../posts/content-warning.ts";
-import { MAX_ALT_BYTES, MAX_TEXT_BYTES } from "../protocol/document.ts";
-import { fromHex, utf8 } from "../protocol/encoding.ts";
 import { pluralize } from "../text/format.ts";
-import { decodeMentions, type EditableText, encodeMentions, listMentions } from "../text/mentions.ts";
+import { decodeMentions, type EditableText, encodeMentions } from "../text/mentions.ts";
 import { cleanName, cleanText } from "../text/plain.ts";
 import { toast } from "../ui/toast.tsx";
 import { type DraftPicture, loadPicture } from "./drafts.ts";
@@ -91,12 +93,17 @@ export async function submitDraft(target: ComposeTarget, draft: PostDraft): Prom
 }
 
 async function postPrivately(audience: string, text: string, attachments: Attachment[]): Promise<void> {
-  const { sendMessage } = await import("../messages/operations.ts").catch(throwLoadError);
+  const { sendMessage } = await import("@vivim/client/internal/messages/operations.ts").catch(throwLoadError);
   const conversation = audience === "friends" ? ofFriends(requireSession().did) : audience;
   const files = attachments.flatMap(({ file, mediaType, alt }) =>
     file ? { file, mediaType, alt, name: `${nameFile({ mediaType })}${getExtension(mediaType)}` } : [],
   );
-  const { isDelivered, isDelayed } = await sendMessage(conversation, { isPost: true, content: { text } }, files);
+  const { isDelivered, isDelayed } = await sendMessage(
+    await loadMessageDevice(),
+    conversation,
+    { isPost: true, content: { text } },
+    files,
+  );
   if (isDelayed) toast("Your post is sent. Some readers get it later: their operators cannot be reached now.", 10_000);
   else toast(isDelivered ? "Your post is sent." : "Your post waits until the node answers.");
 }

@@ -1,27 +1,28 @@
 // This browser as a device: the genesis that it has pinned, and the key that it holds.
+import type { Endpoint } from "@vivim/client/internal/node/endpoint.ts";
+import { Prover } from "@vivim/client/internal/node/prover.ts";
+import { equal } from "@vivim/client/internal/protocol/encoding.ts";
+import { type Genesis, parseGenesis } from "@vivim/client/internal/protocol/genesis.ts";
+import type { Checkpoint } from "@vivim/client/internal/protocol/mining.ts";
+import { newKey } from "@vivim/client/internal/protocol/signing.ts";
+import { getCheckpointsName, getMessagesName } from "@vivim/client/internal/storage/names.ts";
+import { DURABLE } from "@vivim/client/internal/storage/storage.ts";
+import { repairWebCrypto } from "@vivim/client/internal/storage/webcrypto.ts";
+import type { Entry } from "@vivim/client/internal/transactions/entry.ts";
 import { deleteDB } from "idb";
-import { equal } from "../protocol/encoding.ts";
-import { type Genesis, parseGenesis } from "../protocol/genesis.ts";
-import { newKey } from "../protocol/signing.ts";
 import { endWebPush } from "../web-push/summary.ts";
-import {
-  DURABLE,
-  type Entry,
-  getCheckpointsName,
-  getMessagesName,
-  isOfKey,
-  type Joining,
-  openDatabase,
-  type Session,
-} from "./database.ts";
+import { isOfKey, type Joining, openDatabase, type Session, storage } from "./database.ts";
 import { eraseTrace, findTrace, leaveTrace } from "./eviction.ts";
 import { guardPageCache } from "./page-cache.ts";
 import { watchPersistence } from "./persistence.ts";
+import { createStore } from "./store.ts";
 import { publish } from "./tabs.ts";
-import { repairWebCrypto } from "./webcrypto.ts";
 
 /** Set by `loadDevice` before the first view. Signing in or out reloads every tab. */
-export let device: { genesis: Genesis; session: Session | undefined };
+export let device: { genesis: Genesis; prover: Prover; session: Session | undefined };
+
+/** On a mined chain, a block that this browser has verified as final, and that the node's branch lacks. */
+export const lostCheckpoint = createStore<Checkpoint | undefined>(undefined);
 
 /** The DID of the signed-in user. Undefined for a visitor, and until the session is confirmed. */
 export function getViewer(): string | undefined {
@@ -45,12 +46,13 @@ export async function canKeepKeys(): Promise<boolean> {
 }
 
 /** The first visit pins the node's genesis. From then on, every proof must lead back to that genesis. */
-export async function loadDevice(fetchGenesis: () => Promise<string>): Promise<void> {
+export async function loadDevice(endpoint: Endpoint, fetchGenesis: () => Promise<string>): Promise<void> {
   const [database] = await Promise.all([openDatabase(), repairWebCrypto()]);
   const pinned = await database.get("genesis", "current");
   const json = pinned ?? (await fetchGenesis());
   const session = (await database.get("session", "current")) as Session | undefined;
-  device = { genesis: parseGenesis(json), session };
+  const genesis = parseGenesis(json);
+  device = { genesis, prover: new Prover(endpoint, genesis, { storage, onDiverged: lostCheckpoint.set }), session };
   if (!pinned) await database.put("genesis", json, "current");
   if (!session?.isConfirmed) return;
   guardPageCache();

@@ -1,5 +1,6 @@
 // Messages between the tabs of one browser. One tab holds the stream, and one sends the outbox, for all of them.
-import type { Entry } from "./database.ts";
+import type { DeviceEvents } from "@vivim/client/internal/messages/device.ts";
+import type { Entry } from "@vivim/client/internal/transactions/entry.ts";
 
 /** Whether the node answers, and whether it runs the pinned chain. */
 export type Connection = "up" | "down" | "other-chain";
@@ -7,14 +8,13 @@ export type Connection = "up" | "down" | "other-chain";
 /** Where a mined chain has an outbox entry, such as "in block 31, 4 of 12 deep". Empty while no block has it. */
 export type EntryProgress = { id: number; summary: string; text: string };
 
-type Messages = {
+type Messages = DeviceEvents & {
   /** A tab has stored a key that the chain has yet to confirm. */
   sessionBegun: null;
   /** The user has signed in or out. */
   deviceChanged: null;
   /** The user has answered a warning of a new key or device. */
   keyNoticeAnswered: null;
-  preferencesChanged: null;
   notificationsRead: null;
   /** The user has turned this browser's notifications on or off. */
   pushChanged: null;
@@ -22,8 +22,6 @@ type Messages = {
   /** Why an outbox entry has to wait. */
   delayed: { id: number; reason: string };
   progressed: EntryProgress;
-  /** How much of a file the node has, from 0 to 1. */
-  uploadProgress: { cid: string; fraction: number };
   /** An outbox entry has succeeded at this height. */
   sent: { id: number; entry: Entry; height: bigint };
   /** The user has taken this entry out of the outbox. */
@@ -35,10 +33,6 @@ type Messages = {
   /** Somebody has done something that concerns the user, at this height. */
   notified: bigint;
   connection: Connection;
-  /** The private messages in this browser have changed. */
-  messagesChanged: null;
-  /** Why the device has refused entries, and what it could not do. */
-  messageWarnings: string[];
   /** The replica of drafts and bookmarks has changed. */
   replicaChanged: null;
 };
@@ -64,6 +58,6 @@ export function subscribe<K extends keyof Messages>(kind: K, handle: (detail: Me
 }
 
 /** Runs endless work in one tab at a time. When that tab closes, the browser gives the work to another. */
-export function runAsLeader(name: string, work: () => Promise<never>): void {
+export function runAsLeader(name: string, work: () => Promise<void>): void {
   void navigator.locks.request(name, work);
 }

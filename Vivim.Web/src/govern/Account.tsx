@@ -1,7 +1,7 @@
+import { isDid } from "@vivim/client/internal/protocol/did.ts";
 import type { ReactNode } from "react";
 import { shortenId } from "../operate/format.ts";
 import { NameLink } from "../people/Name.tsx";
-import { isDid } from "../protocol/did.ts";
 
 /** A person, or a did:key such as a validator's. */
 export function Account({ did }: { did: string }): ReactNode {

@@ -1,9 +1,9 @@
+import type { ElectorEntry } from "@vivim/client/protos/governance_pb.js";
+import type { VoteChoice } from "@vivim/client/protos/transaction_pb.js";
 import { Check } from "lucide-react";
 import type { ReactNode } from "react";
 import { AccountLinks } from "../app/SignInPrompt.tsx";
 import { getViewer } from "../device/device.ts";
-import type { ElectorEntry } from "../gen/vivim/v1/governance_pb.js";
-import type { VoteChoice } from "../gen/vivim/v1/transaction_pb.js";
 import { useAccess } from "../identity/access.ts";
 import { shortenId } from "../operate/format.ts";
 import { EntryStatus } from "../outbox/EntryStatus.tsx";

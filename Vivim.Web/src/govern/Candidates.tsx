@@ -1,20 +1,20 @@
+import { isDid } from "@vivim/client/internal/protocol/did.ts";
+import type { GetGovernanceResponse } from "@vivim/client/protos/governance_pb.js";
+import type { CandidateEntry, ListCandidatesResponse, SlashEscrow } from "@vivim/client/protos/stake_pb.js";
+import { VotingPower } from "@vivim/client/protos/transaction_pb.js";
 import { type ReactNode, useState } from "react";
 import { Link } from "wouter";
 import { getViewer } from "../device/device.ts";
-import type { GetGovernanceResponse } from "../gen/vivim/v1/governance_pb.js";
-import type { CandidateEntry, ListCandidatesResponse, SlashEscrow } from "../gen/vivim/v1/stake_pb.js";
-import { VotingPower } from "../gen/vivim/v1/transaction_pb.js";
-import { toNodeTime } from "../node/clock.ts";
+import { clock } from "../node/clock.ts";
 import { formatNumber, formatTime, shortenId } from "../operate/format.ts";
 import { Mention } from "../people/Name.tsx";
-import { isDid } from "../protocol/did.ts";
 import { Badge } from "../ui/badge.tsx";
 import { Button } from "../ui/button.tsx";
 import { Table, TableCell } from "../ui/table.tsx";
 import { Account } from "./Account.tsx";
+import { DelegateDialog } from "./StakeDialogs.tsx";
 import { formatPpm, formatTokens } from "./format.ts";
 import { describeStatus, takesDelegation } from "./stake.ts";
-import { DelegateDialog } from "./StakeDialogs.tsx";
 
 type Props = { list: ListCandidatesResponse; overview: GetGovernanceResponse };
 
@@ -87,7 +87,7 @@ function Row({ candidate, hasConduct, onDelegate }: RowProps): ReactNode {
 }
 
 function Escrow({ escrow: { proposalId, amount, appealEndMs } }: { escrow: SlashEscrow }): ReactNode {
-  const canAppeal = appealEndMs > toNodeTime(Date.now());
+  const canAppeal = appealEndMs > clock.toNodeTime(Date.now());
   return (
     <Note>
       {formatTokens(amount)} in escrow by{" "}

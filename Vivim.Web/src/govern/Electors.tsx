@@ -1,5 +1,5 @@
+import type { ElectorEntry } from "@vivim/client/protos/governance_pb.js";
 import type { ReactNode } from "react";
-import type { ElectorEntry } from "../gen/vivim/v1/governance_pb.js";
 import { formatNumber } from "../operate/format.ts";
 import { Mention } from "../people/Name.tsx";
 import { cn } from "../ui/cn.ts";

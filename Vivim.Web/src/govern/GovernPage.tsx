@@ -1,19 +1,19 @@
+import type { GetGovernanceResponse } from "@vivim/client/protos/governance_pb.js";
 import type { ReactNode } from "react";
 import { NotFoundPage } from "../app/NotFoundPage.tsx";
 import { Page } from "../app/Page.tsx";
-import type { GetGovernanceResponse } from "../gen/vivim/v1/governance_pb.js";
 import { Alert } from "../ui/alert.tsx";
 import { Copyable } from "../ui/copyable.tsx";
 import { QueryFallback } from "../ui/list.tsx";
 import { Tabs } from "../ui/tabs.tsx";
-import { capitalize } from "./format.ts";
 import { Parameters } from "./Parameters.tsx";
 import { ProposalList } from "./ProposalList.tsx";
 import { ProposalPage } from "./ProposalPage.tsx";
-import { useLiveRefresh, useOverview } from "./queries.ts";
 import { Schedule } from "./Schedule.tsx";
 import { StakeOverview } from "./StakeOverview.tsx";
 import { Treasury } from "./Treasury.tsx";
+import { capitalize } from "./format.ts";
+import { useLiveRefresh, useOverview } from "./queries.ts";
 
 const TABS = {
   proposals: { href: "/govern", label: "Proposals" },

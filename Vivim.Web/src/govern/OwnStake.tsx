@@ -1,21 +1,21 @@
+import type { GetGovernanceResponse } from "@vivim/client/protos/governance_pb.js";
+import { CandidateStatus, type DelegationEntry, type UnbondingEntry } from "@vivim/client/protos/stake_pb.js";
 import { type ReactNode, useState } from "react";
-import type { GetGovernanceResponse } from "../gen/vivim/v1/governance_pb.js";
-import { CandidateStatus, type DelegationEntry, type UnbondingEntry } from "../gen/vivim/v1/stake_pb.js";
 import { RequireSigningKey } from "../identity/RequireSigningKey.tsx";
 import { formatNumber, formatTime, shortenId } from "../operate/format.ts";
-import { usePendingEntries } from "../outbox/pending.ts";
 import { Depth } from "../outbox/Depth.tsx";
 import { enqueue } from "../outbox/outbox.ts";
+import { usePendingEntries } from "../outbox/pending.ts";
 import { ErrorAlert } from "../ui/alert.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { Button } from "../ui/button.tsx";
 import { Skeleton } from "../ui/skeleton.tsx";
 import { toastError } from "../ui/toast.tsx";
 import { Account } from "./Account.tsx";
+import { UndelegateDialog } from "./StakeDialogs.tsx";
 import { formatTokens } from "./format.ts";
 import { useStake } from "./queries.ts";
 import { describeStatus } from "./stake.ts";
-import { UndelegateDialog } from "./StakeDialogs.tsx";
 
 /** The user's delegations, and the tokens that are unbonding. */
 export function OwnStake({ did, overview }: { did: string; overview: GetGovernanceResponse }): ReactNode {

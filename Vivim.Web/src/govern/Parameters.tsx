@@ -1,5 +1,5 @@
+import type { GetGovernanceResponse, ParameterEntry } from "@vivim/client/protos/governance_pb.js";
 import type { ReactNode } from "react";
-import type { GetGovernanceResponse, ParameterEntry } from "../gen/vivim/v1/governance_pb.js";
 import { formatNumber } from "../operate/format.ts";
 import { Table, TableCell } from "../ui/table.tsx";
 import { formatValue } from "./format.ts";

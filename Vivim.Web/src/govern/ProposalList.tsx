@@ -1,13 +1,13 @@
+import type { GovernanceProposal } from "@vivim/client/protos/governance_pb.js";
 import { Landmark } from "lucide-react";
 import type { ReactNode } from "react";
 import { Link } from "wouter";
-import type { GovernanceProposal } from "../gen/vivim/v1/governance_pb.js";
 import { EmptyState, LoadMore, QueryFallback } from "../ui/list.tsx";
-import { formatSummary, formatTokens } from "./format.ts";
 import { ProposalStatus, ProposalTitle, ValueChange } from "./ProposalParts.tsx";
+import { VoteSummary } from "./VoteBars.tsx";
+import { formatSummary, formatTokens } from "./format.ts";
 import { useAllProposals, useOpenProposals } from "./queries.ts";
 import { mergeProposals } from "./stages.ts";
-import { VoteSummary } from "./VoteBars.tsx";
 
 /** All proposals, open ones first. `deposit` is what a new one needs. */
 export function ProposalList({ deposit }: { deposit: bigint }): ReactNode {

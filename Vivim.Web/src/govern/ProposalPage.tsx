@@ -1,13 +1,13 @@
+import { getReason } from "@vivim/client/internal/node/errors.ts";
+import { isDid } from "@vivim/client/internal/protocol/did.ts";
+import { type ElectorEntry, type GovernanceProposal, ProposalStage } from "@vivim/client/protos/governance_pb.js";
+import type { PaymentEntry, SlashValidator, SwitchVotingPower } from "@vivim/client/protos/transaction_pb.js";
 import { SearchX } from "lucide-react";
 import type { ReactNode } from "react";
 import { Link } from "wouter";
 import { Page } from "../app/Page.tsx";
-import { type ElectorEntry, type GovernanceProposal, ProposalStage } from "../gen/vivim/v1/governance_pb.js";
-import type { PaymentEntry, SlashValidator, SwitchVotingPower } from "../gen/vivim/v1/transaction_pb.js";
-import { getReason } from "../node/errors.ts";
 import { formatNumber } from "../operate/format.ts";
 import { Mention } from "../people/Name.tsx";
-import { isDid } from "../protocol/did.ts";
 import { neutralizeBidi } from "../text/plain.ts";
 import { Button } from "../ui/button.tsx";
 import { Card, CardDescription, CardTitle } from "../ui/card.tsx";
@@ -17,14 +17,14 @@ import { Table, TableCell } from "../ui/table.tsx";
 import { Account } from "./Account.tsx";
 import { Ballot } from "./Ballot.tsx";
 import { Electors } from "./Electors.tsx";
-import { formatPpm, formatSummary, formatTokens } from "./format.ts";
 import { ProposalStatus, ProposalTitle, ValueChange } from "./ProposalParts.tsx";
+import { Timeline } from "./Timeline.tsx";
+import { VoteBars } from "./VoteBars.tsx";
+import { formatPpm, formatSummary, formatTokens } from "./format.ts";
 import { useProposal } from "./queries.ts";
 import { describeOutlook } from "./stages.ts";
 import { describePolicy } from "./stake.ts";
 import { listSteps } from "./steps.ts";
-import { Timeline } from "./Timeline.tsx";
-import { VoteBars } from "./VoteBars.tsx";
 
 /** One proposal: what it does, its votes and its timeline. */
 export function ProposalPage({ id }: { id: bigint }): ReactNode {

@@ -1,7 +1,7 @@
 // What the list and a proposal's own page both show.
+import { type GovernanceProposal, ProposalStage } from "@vivim/client/protos/governance_pb.js";
 import { ArrowRight } from "lucide-react";
 import type { ReactNode } from "react";
-import { type GovernanceProposal, ProposalStage } from "../gen/vivim/v1/governance_pb.js";
 import { formatTime } from "../operate/format.ts";
 import { neutralizeBidi } from "../text/plain.ts";
 import { Badge } from "../ui/badge.tsx";

@@ -1,6 +1,6 @@
+import { type GetGovernanceResponse, ParameterUnit, type PlannedUpgrade } from "@vivim/client/protos/governance_pb.js";
 import type { ReactNode } from "react";
 import { Link } from "wouter";
-import { type GetGovernanceResponse, ParameterUnit, type PlannedUpgrade } from "../gen/vivim/v1/governance_pb.js";
 import { formatNumber } from "../operate/format.ts";
 import { pluralize } from "../text/format.ts";
 import { Alert } from "../ui/alert.tsx";

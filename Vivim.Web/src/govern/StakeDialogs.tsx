@@ -1,7 +1,7 @@
 // The dialogs that bond tokens to a candidate, and that unbond them.
+import type { GetGovernanceResponse } from "@vivim/client/protos/governance_pb.js";
+import { type CandidateEntry, CandidateStatus, type DelegationEntry } from "@vivim/client/protos/stake_pb.js";
 import { type ReactNode, type SubmitEvent, useState } from "react";
-import type { GetGovernanceResponse } from "../gen/vivim/v1/governance_pb.js";
-import { type CandidateEntry, CandidateStatus, type DelegationEntry } from "../gen/vivim/v1/stake_pb.js";
 import { RequireSigningKey } from "../identity/RequireSigningKey.tsx";
 import { shortenId } from "../operate/format.ts";
 import { Depth } from "../outbox/Depth.tsx";

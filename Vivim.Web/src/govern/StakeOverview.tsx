@@ -1,16 +1,16 @@
+import type { GetGovernanceResponse } from "@vivim/client/protos/governance_pb.js";
+import type { ListCandidatesResponse } from "@vivim/client/protos/stake_pb.js";
 import type { ReactNode } from "react";
 import { AccountLinks } from "../app/SignInPrompt.tsx";
 import { device, getViewer } from "../device/device.ts";
-import type { GetGovernanceResponse } from "../gen/vivim/v1/governance_pb.js";
-import type { ListCandidatesResponse } from "../gen/vivim/v1/stake_pb.js";
 import { formatNumber } from "../operate/format.ts";
 import { Alert } from "../ui/alert.tsx";
 import { Card, CardTitle } from "../ui/card.tsx";
 import { QueryFallback } from "../ui/list.tsx";
 import { Candidates } from "./Candidates.tsx";
 import { Figure } from "./Figure.tsx";
-import { formatTokens } from "./format.ts";
 import { OwnStake } from "./OwnStake.tsx";
+import { formatTokens } from "./format.ts";
 import { useCandidates } from "./queries.ts";
 import { describePolicy } from "./stake.ts";
 

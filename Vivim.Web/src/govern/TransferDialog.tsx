@@ -1,3 +1,4 @@
+import { isDid } from "@vivim/client/internal/protocol/did.ts";
 import { type MouseEvent, type ReactNode, type SubmitEvent, useState } from "react";
 import { PersonPicker } from "../chat/PersonPicker.tsx";
 import { requireSession } from "../device/device.ts";
@@ -8,7 +9,6 @@ import { useOutbox } from "../outbox/pending.ts";
 import { useOrder } from "../outbox/waiting.ts";
 import { Avatar } from "../people/Avatar.tsx";
 import { Name } from "../people/Name.tsx";
-import { isDid } from "../protocol/did.ts";
 import { shortDid } from "../text/plain.ts";
 import { Alert, ErrorAlert } from "../ui/alert.tsx";
 import { Button } from "../ui/button.tsx";

@@ -1,6 +1,6 @@
+import type { GetGovernanceResponse } from "@vivim/client/protos/governance_pb.js";
 import type { ReactNode } from "react";
 import { getViewer } from "../device/device.ts";
-import type { GetGovernanceResponse } from "../gen/vivim/v1/governance_pb.js";
 import { Figure } from "./Figure.tsx";
 import { formatTokens } from "./format.ts";
 import { useBalance } from "./queries.ts";

@@ -1,7 +1,7 @@
 // Votes as bars whose full length is the electorate. Text repeats everything that a bar shows.
+import type { GovernanceProposal } from "@vivim/client/protos/governance_pb.js";
 import { Check, Minus } from "lucide-react";
 import type { ReactNode } from "react";
-import type { GovernanceProposal } from "../gen/vivim/v1/governance_pb.js";
 import { formatNumber } from "../operate/format.ts";
 import { cn } from "../ui/cn.ts";
 import { CHOICES } from "./choices.ts";

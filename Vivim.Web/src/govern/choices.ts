@@ -1,4 +1,4 @@
-import { VoteChoice } from "../gen/vivim/v1/transaction_pb.js";
+import { VoteChoice } from "@vivim/client/protos/transaction_pb.js";
 
 /** What a validator can vote. `field` names the choice's sum in a proposal, and `color` is a class for its text. */
 export const CHOICES = [

@@ -1,7 +1,7 @@
 // Amounts, shares and parameters, in the notation of the command line.
-import { ParameterUnit } from "../gen/vivim/v1/governance_pb.js";
+import { DID } from "@vivim/client/internal/protocol/did.ts";
+import { ParameterUnit } from "@vivim/client/protos/governance_pb.js";
 import { formatNumber, shortenId } from "../operate/format.ts";
-import { DID } from "../protocol/did.ts";
 import { shortDid } from "../text/plain.ts";
 
 const UNITS_PER_VIV = 1_000_000n;

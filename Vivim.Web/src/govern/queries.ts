@@ -1,16 +1,16 @@
 // Reads tokens, proposals and stake, and keeps them current.
 import { createClient } from "@connectrpc/connect";
 import { useInfiniteQuery, type UseInfiniteQueryResult, useQuery, type UseQueryResult } from "@tanstack/react-query";
-import { useEffect } from "react";
-import { subscribe } from "../device/tabs.ts";
 import {
   type GetGovernanceResponse,
   type GetProposalResponse,
   Governance,
   type GovernanceProposal,
   type ListProposalsResponse,
-} from "../gen/vivim/v1/governance_pb.js";
-import { type GetStakeResponse, type ListCandidatesResponse, Stake } from "../gen/vivim/v1/stake_pb.js";
+} from "@vivim/client/protos/governance_pb.js";
+import { type GetStakeResponse, type ListCandidatesResponse, Stake } from "@vivim/client/protos/stake_pb.js";
+import { useEffect } from "react";
+import { subscribe } from "../device/tabs.ts";
 import { anonymousTransport } from "../node/clients.ts";
 import { getMinHeight } from "../node/height.ts";
 import { queryClient } from "../node/query-client.ts";

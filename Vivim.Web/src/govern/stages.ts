@@ -1,5 +1,5 @@
 // What a proposal's stage means.
-import { type GovernanceProposal, ProposalStage } from "../gen/vivim/v1/governance_pb.js";
+import { type GovernanceProposal, ProposalStage } from "@vivim/client/protos/governance_pb.js";
 import { describeCode } from "../node/errors.ts";
 
 /** A stage in words, with the variant of its badge. */

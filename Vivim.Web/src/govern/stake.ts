@@ -1,6 +1,6 @@
 // What the sources of voting power and the states of a candidate mean.
-import { type CandidateEntry, CandidateStatus } from "../gen/vivim/v1/stake_pb.js";
-import { VotingPower } from "../gen/vivim/v1/transaction_pb.js";
+import { type CandidateEntry, CandidateStatus } from "@vivim/client/protos/stake_pb.js";
+import { VotingPower } from "@vivim/client/protos/transaction_pb.js";
 import { formatTokens, parseTokens } from "./format.ts";
 import type { StageLook } from "./stages.ts";
 

@@ -1,5 +1,5 @@
 // A proposal's timeline: what has happened to it, and what still can.
-import { type GovernanceProposal, ProposalStage } from "../gen/vivim/v1/governance_pb.js";
+import { type GovernanceProposal, ProposalStage } from "@vivim/client/protos/governance_pb.js";
 import { formatNumber, formatTime } from "../operate/format.ts";
 import { describeEnding, describeStage } from "./stages.ts";
 

@@ -1,5 +1,5 @@
 // Where a proposal's votes stand against its thresholds. The comparisons are those of the ledger's Tally.
-import type { GovernanceProposal } from "../gen/vivim/v1/governance_pb.js";
+import type { GovernanceProposal } from "@vivim/client/protos/governance_pb.js";
 
 const MILLION = 1_000_000n;
 

@@ -1,6 +1,6 @@
+import { type Grant, GrantState } from "@vivim/client/protos/grants_pb.js";
 import { Bot } from "lucide-react";
 import { type ReactNode, useState } from "react";
-import { type Grant, GrantState } from "../gen/vivim/v1/grants_pb.js";
 import { formatEnum, formatMicros } from "../operate/format.ts";
 import { usePendingEntries } from "../outbox/pending.ts";
 import { formatDateTime, pluralize } from "../text/format.ts";

@@ -1,6 +1,6 @@
 import { useMutation } from "@tanstack/react-query";
+import { AutonomyLevel } from "@vivim/client/protos/agents_pb.js";
 import { type ComponentProps, type ReactNode, type SubmitEvent, useEffect, useRef, useState } from "react";
-import { AutonomyLevel } from "../gen/vivim/v1/agents_pb.js";
 import { Depth } from "../outbox/Depth.tsx";
 import { Alert, ErrorAlert } from "../ui/alert.tsx";
 import { Button } from "../ui/button.tsx";

@@ -1,7 +1,7 @@
 import { useMutation } from "@tanstack/react-query";
+import { type Decision, DecisionState } from "@vivim/client/protos/agents_pb.js";
 import { type ReactNode, useEffect, useRef, useState } from "react";
 import { useLocationProperty } from "wouter/use-browser-location";
-import { type Decision, DecisionState } from "../gen/vivim/v1/agents_pb.js";
 import { formatTime } from "../operate/format.ts";
 import { DecisionBadge } from "../operate/panels/DecisionBadge.tsx";
 import { neutralizeBidi } from "../text/plain.ts";

@@ -1,15 +1,15 @@
 // Makes a grant with this browser's signing key: docs/spec/grants.md#making-a-grant.
+import { AGENT_MESSAGES_PURPOSE } from "@vivim/client/internal/messages/keys/records.ts";
+import { keyOf } from "@vivim/client/internal/protocol/did.ts";
+import { ensure } from "@vivim/client/internal/protocol/encoding.ts";
+import { isSignedBy } from "@vivim/client/internal/protocol/signature.ts";
+import { encodeConsent } from "@vivim/client/internal/protocol/signing.ts";
+import { decodeBody } from "@vivim/client/internal/transactions/entry.ts";
+import { type Grant, GrantState } from "@vivim/client/protos/grants_pb.js";
 import { device, requireSession } from "../device/device.ts";
-import { type Grant, GrantState } from "../gen/vivim/v1/grants_pb.js";
 import { expectDevice } from "../keys/watch.ts";
-import { AGENT_MESSAGES_PURPOSE } from "../messages/keys/records.ts";
 import { proveKeys } from "../node/facts.ts";
-import { decodeBody } from "../outbox/entry.ts";
 import { enqueue, enqueueAndWait, listEntries } from "../outbox/outbox.ts";
-import { keyOf } from "../protocol/did.ts";
-import { ensure } from "../protocol/encoding.ts";
-import { isSignedBy } from "../protocol/signature.ts";
-import { encodeConsent } from "../protocol/signing.ts";
 import { grants, refreshGrants } from "./queries.ts";
 import { derivePermissions, needsMessages, type Terms } from "./terms.ts";
 

@@ -1,8 +1,8 @@
 // Polls the user's grants and their requests while the tab is visible. A stream would take one of six connections.
 import { createClient } from "@connectrpc/connect";
 import { keepPreviousData, useQuery, type UseQueryResult } from "@tanstack/react-query";
-import { type Decision, DecisionState } from "../gen/vivim/v1/agents_pb.js";
-import { type Grant, type GrantDecision, Grants } from "../gen/vivim/v1/grants_pb.js";
+import { type Decision, DecisionState } from "@vivim/client/protos/agents_pb.js";
+import { type Grant, type GrantDecision, Grants } from "@vivim/client/protos/grants_pb.js";
 import { viewerTransport } from "../node/clients.ts";
 import { queryClient } from "../node/query-client.ts";
 

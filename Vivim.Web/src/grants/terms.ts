@@ -1,6 +1,6 @@
 // What a person chooses for a new grant: docs/guides/mcp.md#grants.
-import { AutonomyLevel } from "../gen/vivim/v1/agents_pb.js";
-import { DevicePermission } from "../gen/vivim/v1/transaction_pb.js";
+import { AutonomyLevel } from "@vivim/client/protos/agents_pb.js";
+import { DevicePermission } from "@vivim/client/protos/transaction_pb.js";
 
 /** Rates and the budget are left to the node. A grant without tools only reads. */
 export type Terms = { name: string; tools: string[]; level: AutonomyLevel; lifetimeDays: number };

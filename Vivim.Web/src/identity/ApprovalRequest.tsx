@@ -1,17 +1,17 @@
 import { useQuery } from "@tanstack/react-query";
+import { deviceRequest } from "@vivim/client/internal/protocol/signing.ts";
 import type { ReactNode } from "react";
 import { device, requireSession } from "../device/device.ts";
 import { Avatar } from "../people/Avatar.tsx";
 import { Name } from "../people/Name.tsx";
-import { deviceRequest } from "../protocol/signing.ts";
 import { ErrorAlert } from "../ui/alert.tsx";
 import { Copyable } from "../ui/copyable.tsx";
 import { Screen, Waiting } from "../ui/screen.tsx";
-import { APP_PERMISSIONS, formatPermission } from "./access.ts";
 import { DeviceCheck } from "./DeviceCheck.tsx";
-import { getRequestPath } from "./links.ts";
 import { QrCode } from "./QrCode.tsx";
 import { SignOutButton } from "./SignOutButton.tsx";
+import { APP_PERMISSIONS, formatPermission } from "./access.ts";
+import { getRequestPath } from "./links.ts";
 
 const ALLOW_OPTIONS = APP_PERMISSIONS.map((permission) => `--allow ${formatPermission(permission)}`).join(" ");
 

@@ -1,15 +1,15 @@
 import { useMutation } from "@tanstack/react-query";
+import type { DeviceRecord } from "@vivim/client/internal/protocol/records.ts";
 import { type ReactNode, type SubmitEvent, useMemo, useState } from "react";
 import { requireSession } from "../device/device.ts";
-import type { DeviceRecord } from "../protocol/records.ts";
 import { Alert, ErrorAlert } from "../ui/alert.tsx";
 import { Button } from "../ui/button.tsx";
 import { Dialog, DialogFooter } from "../ui/dialog.tsx";
 import { Field } from "../ui/field.tsx";
 import { Input } from "../ui/input.tsx";
-import { approveDevice, checkRequest } from "./approval.ts";
 import { DeviceCheck } from "./DeviceCheck.tsx";
 import { LinkSteps } from "./LinkSteps.tsx";
+import { approveDevice, checkRequest } from "./approval.ts";
 
 /** `linked` is the request of a link that the user has opened. */
 type Props = { devices: DeviceRecord[]; linked?: string; onClose: () => void };

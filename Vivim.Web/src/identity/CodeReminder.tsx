@@ -1,6 +1,6 @@
+import { throwLoadError } from "@vivim/client/internal/node/errors.ts";
 import { lazy, type ReactNode, Suspense, useState } from "react";
 import { requireSession } from "../device/device.ts";
-import { throwLoadError } from "../node/errors.ts";
 import { Alert } from "../ui/alert.tsx";
 
 const CheckCodeDialog = lazy(() => import("./CheckCodeDialog.tsx").catch(throwLoadError));

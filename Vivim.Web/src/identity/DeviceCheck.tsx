@@ -1,5 +1,5 @@
+import { deviceCheck } from "@vivim/client/internal/protocol/signing.ts";
 import type { ReactNode } from "react";
-import { deviceCheck } from "../protocol/signing.ts";
 
 /** The digits that both screens show while a device is linked. `children` say what to do with them. */
 export function DeviceCheck(props: { did: string; publicKey: Uint8Array; children: ReactNode }): ReactNode {

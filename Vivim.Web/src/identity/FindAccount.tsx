@@ -1,9 +1,9 @@
 import { useMutation } from "@tanstack/react-query";
+import { parseDid } from "@vivim/client/internal/protocol/did.ts";
 import { type ReactNode, useEffect, useState } from "react";
 import { Link } from "wouter";
 import { Avatar } from "../people/Avatar.tsx";
 import { usePeopleSearch } from "../people/queries.ts";
-import { parseDid } from "../protocol/did.ts";
 import { formatName } from "../text/plain.ts";
 import { ErrorAlert } from "../ui/alert.tsx";
 import { Button } from "../ui/button.tsx";

@@ -1,11 +1,11 @@
+import { throwLoadError } from "@vivim/client/internal/node/errors.ts";
 import { ScanLine } from "lucide-react";
 import { lazy, type ReactNode, Suspense, useState } from "react";
 import { requireSession } from "../device/device.ts";
-import { throwLoadError } from "../node/errors.ts";
 import { Button } from "../ui/button.tsx";
 import { Waiting } from "../ui/screen.tsx";
-import { getAccountPath } from "./links.ts";
 import { QrCode } from "./QrCode.tsx";
+import { getAccountPath } from "./links.ts";
 
 const QrScanner = lazy(() => import("./QrScanner.tsx").catch(throwLoadError));
 

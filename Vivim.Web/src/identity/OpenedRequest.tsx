@@ -1,7 +1,7 @@
+import { parseDeviceRequest } from "@vivim/client/internal/protocol/signing.ts";
 import { type ReactNode, useEffect } from "react";
 import { Link, useLocation } from "wouter";
 import { getViewer } from "../device/device.ts";
-import { parseDeviceRequest } from "../protocol/signing.ts";
 import { ErrorAlert } from "../ui/alert.tsx";
 import { Copyable } from "../ui/copyable.tsx";
 import { Screen, Waiting } from "../ui/screen.tsx";

@@ -1,10 +1,10 @@
 import { useMutation } from "@tanstack/react-query";
+import { retry } from "@vivim/client/internal/node/retry.ts";
 import { type ReactNode, useEffect } from "react";
 import { confirmSession } from "../device/device.ts";
 import { requestPersistence } from "../device/persistence.ts";
 import { startWatch } from "../keys/watch.ts";
 import { eraseFarewell } from "../leaving/farewell.ts";
-import { retry } from "../node/retry.ts";
 import { Depth } from "../outbox/Depth.tsx";
 import { retryEntry } from "../outbox/outbox.ts";
 import { useOutbox } from "../outbox/pending.ts";
@@ -12,9 +12,9 @@ import { Alert, ErrorAlert } from "../ui/alert.tsx";
 import { Button } from "../ui/button.tsx";
 import { Screen, Waiting } from "../ui/screen.tsx";
 import { toastError } from "../ui/toast.tsx";
-import { useAccess } from "./access.ts";
 import { ApprovalRequest } from "./ApprovalRequest.tsx";
 import { SignOutButton } from "./SignOutButton.tsx";
+import { useAccess } from "./access.ts";
 
 const POLL_MS = 1_000;
 

@@ -1,9 +1,9 @@
 import { ConnectError } from "@connectrpc/connect";
 import { useMutation, useQuery } from "@tanstack/react-query";
+import { getReason } from "@vivim/client/internal/node/errors.ts";
+import { ResidenceState } from "@vivim/client/protos/residents_pb.js";
 import { type ReactNode, useEffect } from "react";
 import { Link } from "wouter";
-import { ResidenceState } from "../gen/vivim/v1/residents_pb.js";
-import { getReason } from "../node/errors.ts";
 import { forgetInvitation, moveIn, operator, residents } from "../node/residents.ts";
 import { Alert, ErrorAlert } from "../ui/alert.tsx";
 import { Button } from "../ui/button.tsx";

@@ -1,6 +1,6 @@
+import { isEndOfCode } from "@vivim/client/internal/protocol/recovery.ts";
 import { Check, Download } from "lucide-react";
 import { type ReactNode, type SubmitEvent, useState } from "react";
-import { isEndOfCode } from "../protocol/recovery.ts";
 import { Alert } from "../ui/alert.tsx";
 import { Button } from "../ui/button.tsx";
 import { Copyable } from "../ui/copyable.tsx";

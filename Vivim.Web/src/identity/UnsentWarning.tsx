@@ -1,6 +1,6 @@
 import { useQuery } from "@tanstack/react-query";
+import { throwLoadError } from "@vivim/client/internal/node/errors.ts";
 import type { ReactNode } from "react";
-import { throwLoadError } from "../node/errors.ts";
 import { Alert } from "../ui/alert.tsx";
 
 /** Counts what exists only in this browser, before that is erased. */

@@ -1,10 +1,10 @@
 // What this browser's key may do for its account, according to proofs.
 import { useQuery, type UseQueryResult } from "@tanstack/react-query";
+import { didKey } from "@vivim/client/internal/protocol/did.ts";
+import { type DeviceRecord, parseDevices, parseSigningKey, stateKey } from "@vivim/client/internal/protocol/records.ts";
+import { DevicePermission } from "@vivim/client/protos/transaction_pb.js";
 import { requireSession } from "../device/device.ts";
-import { DevicePermission } from "../gen/vivim/v1/transaction_pb.js";
 import { prove } from "../node/facts.ts";
-import { didKey } from "../protocol/did.ts";
-import { type DeviceRecord, parseDevices, parseSigningKey, stateKey } from "../protocol/records.ts";
 
 /** `unregistered` means that the account is not on the chain. `none` means that it is, but without this key. */
 export type Role = "signing-key" | "device" | "none" | "unregistered";

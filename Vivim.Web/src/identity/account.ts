@@ -1,17 +1,18 @@
 // How a browser gets a key for an account that exists: docs/spec/keys.md.
+import { proveDevices } from "@vivim/client/internal/keys/devices.ts";
+import { type Listeners, proveKeyHistory, replaceKeys, requirePrevious } from "@vivim/client/internal/keys/history.ts";
+import { completeDid, requireCode } from "@vivim/client/internal/keys/registration.ts";
+import { keepOpeners } from "@vivim/client/internal/messages/openers.ts";
+import { canRestore } from "@vivim/client/internal/protocol/deletion.ts";
+import { didKey } from "@vivim/client/internal/protocol/did.ts";
+import { getLatest } from "@vivim/client/internal/protocol/key-history.ts";
+import { rotationKey, rotationSeed } from "@vivim/client/internal/protocol/recovery.ts";
+import { type Key, keyFromSeed } from "@vivim/client/internal/protocol/signing.ts";
+import { storage } from "../device/database.ts";
 import { beginSession, device } from "../device/device.ts";
-import { proveDevices } from "../keys/devices.ts";
-import { type Listeners, proveKeyHistory, replaceKeys, requirePrevious } from "../keys/history.ts";
-import { keepOpeners } from "../messages/openers.ts";
 import { openOffer } from "../moving/offer.ts";
 import { proveKeys } from "../node/facts.ts";
-import { identities } from "../node/identities.ts";
-import { canRestore } from "../protocol/deletion.ts";
-import { didKey, identifierOf } from "../protocol/did.ts";
-import { ensure, equal, toHex } from "../protocol/encoding.ts";
-import { getLatest } from "../protocol/key-history.ts";
-import { parseCode, PREFIX_BYTES, rotationKey, rotationSeed } from "../protocol/recovery.ts";
-import { type Key, keyFromSeed } from "../protocol/signing.ts";
+import { getDestination } from "../outbox/destination.ts";
 import { formatDateTime } from "../text/format.ts";
 
 /** What a recovery would do: whom it removes, and whether it undoes a change of keys or a deletion. */
@@ -23,7 +24,7 @@ const generateSeed = () => crypto.getRandomValues(new Uint8Array(32));
 /** Generates a key for this browser, and stores the form of it that opens sealed boxes. */
 export async function generateKey(): Promise<Key> {
   const seed = generateSeed();
-  await keepOpeners(seed);
+  await keepOpeners(storage, seed);
   return keyFromSeed(seed);
 }
 
@@ -37,8 +38,11 @@ export async function requestApproval(did: string): Promise<void> {
 /** Says what a recovery by this code would do. Throws if it can do nothing. */
 export async function previewRecovery(typedCode: string): Promise<RecoveryPreview> {
   const code = requireCode(typedCode);
-  const did = await completeDid(code.prefix);
-  const [history, { devices, deletion }] = await Promise.all([proveKeyHistory(did), proveDevices(did)]);
+  const did = await completeDid(device.prover, code.prefix);
+  const [history, { devices, deletion }] = await Promise.all([
+    proveKeyHistory(device.prover, did),
+    proveDevices(device.prover, did),
+  ]);
   if (deletion && !canRestore(deletion, history.timeMs)) {
     const date = formatDateTime(BigInt(deletion.timeMs));
     throw new Error(`This account was deleted on ${date}. It is too late to restore it: the 72 hours are over.`);
@@ -54,28 +58,14 @@ export async function previewRecovery(typedCode: string): Promise<RecoveryPrevie
 /** Makes a new key the signing key, which removes all devices. The code's key signs once and is not stored. */
 export async function recoverAccount(typedCode: string, listeners: Listeners): Promise<void> {
   const code = requireCode(typedCode);
-  const did = await completeDid(code.prefix);
+  const did = await completeDid(device.prover, code.prefix);
   const signer = await rotationKey(code.secret);
-  const previous = requirePrevious(await proveKeyHistory(did), signer, false);
+  const previous = requirePrevious(await proveKeyHistory(device.prover, did), signer, false);
   const seed = generateSeed();
   const key = await keyFromSeed(seed);
   // If the tab closes meanwhile, the new key is lost, and the same code recovers the account again.
-  await replaceKeys({ did, previous, signer, key, codeKey: didKey(signer.publicKey) }, listeners);
-  await keepOpeners(seed, rotationSeed(code.secret));
+  await replaceKeys(getDestination(), { did, previous, signer, key, codeKey: didKey(signer.publicKey) }, listeners);
+  await keepOpeners(storage, seed, rotationSeed(code.secret));
   await beginSession({ did, key, isConfirmed: false });
   openOffer();
-}
-
-/** Parses a typed recovery code, or throws. */
-export function requireCode(typedCode: string): { secret: Uint8Array; prefix: Uint8Array } {
-  const code = parseCode(typedCode);
-  if (!code) throw new Error("This code has a typing error. Check all 12 groups of 4 letters and digits.");
-  return code;
-}
-
-async function completeDid(prefix: Uint8Array): Promise<string> {
-  const { did } = await identities.completeDid({ prefix: toHex(prefix) });
-  if (!did) throw new Error(`No account on the chain ${device.genesis.chainId} has this code.`);
-  ensure(equal(identifierOf(did).subarray(0, PREFIX_BYTES), prefix), "the DID does not belong to the code");
-  return did;
 }

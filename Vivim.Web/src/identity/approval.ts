@@ -1,13 +1,13 @@
 // Adds another device's key to the account.
+import { MESSAGES_PURPOSE } from "@vivim/client/internal/messages/keys/records.ts";
+import { didKey } from "@vivim/client/internal/protocol/did.ts";
+import type { DeviceRecord } from "@vivim/client/internal/protocol/records.ts";
+import { isSignedBy } from "@vivim/client/internal/protocol/signature.ts";
+import { encodeConsent, parseDeviceRequest } from "@vivim/client/internal/protocol/signing.ts";
 import { device, requireSession } from "../device/device.ts";
 import { createStore } from "../device/store.ts";
 import { expectDevice } from "../keys/watch.ts";
-import { MESSAGES_PURPOSE } from "../messages/keys/records.ts";
 import { enqueue } from "../outbox/outbox.ts";
-import { didKey } from "../protocol/did.ts";
-import type { DeviceRecord } from "../protocol/records.ts";
-import { isSignedBy } from "../protocol/signature.ts";
-import { encodeConsent, parseDeviceRequest } from "../protocol/signing.ts";
 import { APP_PERMISSIONS } from "./access.ts";
 import { readFragment } from "./links.ts";
 

@@ -1,13 +1,10 @@
 // An account between its first screen and its registration. It is stored, so that a saved code stays the right one.
-import { create, toBinary } from "@bufbuild/protobuf";
-import { DURABLE, type Joining, openDatabase } from "../device/database.ts";
+import { createRegistration, generateIdentity } from "@vivim/client/internal/keys/registration.ts";
+import { DURABLE } from "@vivim/client/internal/storage/storage.ts";
+import { createEntry } from "@vivim/client/internal/transactions/entry.ts";
+import { type Joining, openDatabase } from "../device/database.ts";
 import { beginSession, eraseJoining, readJoining } from "../device/device.ts";
 import { publish } from "../device/tabs.ts";
-import { type RegisterIdentity, RegisterIdentitySchema } from "../gen/vivim/v1/transaction_pb.js";
-import { createEntry } from "../outbox/entry.ts";
-import { didKey, didOf, identifierOf } from "../protocol/did.ts";
-import { formatCode, rotationKey, SECRET_BYTES } from "../protocol/recovery.ts";
-import type { Key } from "../protocol/signing.ts";
 import { generateKey } from "./account.ts";
 
 /** Stores the name. The keys and the code are made once for all tabs, and nothing is sent. */
@@ -37,14 +34,6 @@ export async function abandonAccount(): Promise<void> {
 }
 
 async function generateAccount(): Promise<Omit<Joining, "name">> {
-  const secret = crypto.getRandomValues(new Uint8Array(SECRET_BYTES));
-  const recoveryKey = didKey((await rotationKey(secret)).publicKey);
   const key = await generateKey();
-  const did = didOf(toBinary(RegisterIdentitySchema, createRegistration(key, recoveryKey)));
-  return { did, key, recoveryKey, recoveryCode: formatCode(secret, identifierOf(did)) };
-}
-
-function createRegistration(key: Key, recoveryKey: string): RegisterIdentity {
-  const signingKey = didKey(key.publicKey);
-  return create(RegisterIdentitySchema, { signingKey, rotationKeys: [recoveryKey, signingKey] });
+  return { ...(await generateIdentity(key)), key };
 }

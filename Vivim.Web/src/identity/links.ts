@@ -1,5 +1,5 @@
 // The links that the QR codes of linking hold: docs/spec/keys.md#linking. No node sees what follows their #.
-import { parseDid } from "../protocol/did.ts";
+import { parseDid } from "@vivim/client/internal/protocol/did.ts";
 
 /** The view that asks for a new device's approval. */
 export const APPROVAL_PATH = "/sign-in/device";

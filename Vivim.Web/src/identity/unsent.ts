@@ -1,9 +1,9 @@
 // What erasing this browser would lose for good.
+import { Stage } from "@vivim/client/internal/messages/database.ts";
 import { listDraftKeys } from "../compose/drafts.ts";
 import { openDatabase } from "../device/database.ts";
 import { device, getViewer } from "../device/device.ts";
-import { Stage } from "../messages/database.ts";
-import { getDatabase } from "../messages/store.ts";
+import { getMessageDevice } from "../messages/device.ts";
 import { readStatus } from "../sync/replica.ts";
 import { pluralize } from "../text/format.ts";
 
@@ -26,6 +26,6 @@ export async function listUnsent(): Promise<string[]> {
 /** Those that have failed count too. Reactions, edits and the signals of calls do not. */
 async function countMessages(): Promise<number> {
   const range = IDBKeyRange.bound([Stage.outbox], [Stage.outbox, Infinity]);
-  const rows = await (await getDatabase()).getAllFromIndex("events", "open", range);
+  const rows = await (await getMessageDevice().getDatabase()).getAllFromIndex("events", "open", range);
   return rows.filter(({ message }) => message).length;
 }

@@ -1,12 +1,7 @@
 // The warnings of a stolen key. They load apart from the feed.
-import { lazy, type ReactNode, Suspense, useEffect, useState } from "react";
-import { requireSession } from "../device/device.ts";
-import { SignOutButton } from "../identity/SignOutButton.tsx";
-import { throwLoadError } from "../node/errors.ts";
-import { enqueue } from "../outbox/outbox.ts";
-import { useOutbox } from "../outbox/pending.ts";
-import { canRestore, type Deletion } from "../protocol/deletion.ts";
-import { didKey } from "../protocol/did.ts";
+import { throwLoadError } from "@vivim/client/internal/node/errors.ts";
+import { canRestore, type Deletion } from "@vivim/client/internal/protocol/deletion.ts";
+import { didKey } from "@vivim/client/internal/protocol/did.ts";
 import {
   getLatest,
   isOpen,
@@ -14,13 +9,18 @@ import {
   type KeyOperation,
   replacesCode,
   UNDO_WINDOW_MS,
-} from "../protocol/key-history.ts";
+} from "@vivim/client/internal/protocol/key-history.ts";
+import { lazy, type ReactNode, Suspense, useEffect, useState } from "react";
+import { requireSession } from "../device/device.ts";
+import { SignOutButton } from "../identity/SignOutButton.tsx";
+import { enqueue } from "../outbox/outbox.ts";
+import { useOutbox } from "../outbox/pending.ts";
 import { formatDateTime, pluralize } from "../text/format.ts";
 import { Alert } from "../ui/alert.tsx";
 import { Button } from "../ui/button.tsx";
 import { toast, toastError } from "../ui/toast.tsx";
-import { forgetDevice, listNewOperations, type NewDevice, type Watch } from "./alarms.ts";
 import { OutcomeNotice } from "./OutcomeNotice.tsx";
+import { forgetDevice, listNewOperations, type NewDevice, type Watch } from "./alarms.ts";
 import { type Check, useKeyCheck } from "./useKeyCheck.ts";
 import { answerNotice } from "./watch.ts";
 

@@ -1,6 +1,8 @@
 import { useQuery } from "@tanstack/react-query";
+import { throwLoadError } from "@vivim/client/internal/node/errors.ts";
 import type { ReactNode } from "react";
-import { describeError, throwLoadError } from "../node/errors.ts";
+import { loadMessageDevice } from "../messages/summary.ts";
+import { describeError } from "../node/errors.ts";
 import { Alert } from "../ui/alert.tsx";
 import type { Watch } from "./alarms.ts";
 
@@ -17,8 +19,8 @@ export function OutcomeNotice({ outcome, onDismiss }: Props): ReactNode {
   const { isPending, error } = useQuery({
     queryKey: ["archive-handover"],
     async queryFn() {
-      const { accessArchive } = await import("../messages/operations.ts").catch(throwLoadError);
-      await accessArchive(true);
+      const { accessArchive } = await import("@vivim/client/internal/messages/operations.ts").catch(throwLoadError);
+      await accessArchive(await loadMessageDevice(), true);
       return null;
     },
     staleTime: "static",

@@ -1,6 +1,6 @@
 // Which changes of an account's keys and devices a browser warns of. These rules have no I/O.
-import type { Deletion } from "../protocol/deletion.ts";
-import { getLatest, isOpen, type KeyHistory, type KeyOperation } from "../protocol/key-history.ts";
+import type { Deletion } from "@vivim/client/internal/protocol/deletion.ts";
+import { getLatest, isOpen, type KeyHistory, type KeyOperation } from "@vivim/client/internal/protocol/key-history.ts";
 
 /** A device that was removed before this browser looked has no name. */
 export type NewDevice = { key: string; name?: string };

@@ -1,20 +1,37 @@
 // A signed-in browser replaces the account's keys, and goes on with a new signing key and all its data.
 // That key is stored before anything is sent, so that the change can be finished after a reload.
+import {
+  type Listeners,
+  proveKeyHistory,
+  replaceKeys,
+  type Replacement,
+  requirePrevious,
+} from "@vivim/client/internal/keys/history.ts";
+import { requireCode } from "@vivim/client/internal/keys/registration.ts";
+import { inheritMessages } from "@vivim/client/internal/messages/inheritance.ts";
+import { borrowOpener } from "@vivim/client/internal/messages/openers.ts";
+import { LOCK } from "@vivim/client/internal/messages/store.ts";
+import { didKey, identifierOf } from "@vivim/client/internal/protocol/did.ts";
+import { equal } from "@vivim/client/internal/protocol/encoding.ts";
+import { getLatest, isOpen, type KeyHistory, replacesCode } from "@vivim/client/internal/protocol/key-history.ts";
+import {
+  formatCode,
+  PREFIX_BYTES,
+  rotationKey,
+  rotationSeed,
+  SECRET_BYTES,
+} from "@vivim/client/internal/protocol/recovery.ts";
+import { getMessagesName } from "@vivim/client/internal/storage/names.ts";
+import { DURABLE } from "@vivim/client/internal/storage/storage.ts";
 import { deleteDB } from "idb";
-import { DURABLE, getMessagesName, getReplicaName, type KeyChange, openDatabase } from "../device/database.ts";
-import { requireSession } from "../device/device.ts";
+import { getReplicaName, type KeyChange, openDatabase, storage } from "../device/database.ts";
+import { device, requireSession } from "../device/device.ts";
 import { publish } from "../device/tabs.ts";
-import { generateKey, requireCode } from "../identity/account.ts";
-import { inheritMessages } from "../messages/inheritance.ts";
-import { borrowOpener } from "../messages/openers.ts";
-import { LOCK } from "../messages/store.ts";
-import { didKey, identifierOf } from "../protocol/did.ts";
-import { equal } from "../protocol/encoding.ts";
-import { getLatest, isOpen, type KeyHistory, replacesCode } from "../protocol/key-history.ts";
-import { formatCode, PREFIX_BYTES, rotationKey, rotationSeed, SECRET_BYTES } from "../protocol/recovery.ts";
+import { generateKey } from "../identity/account.ts";
+import { getMessageDevice } from "../messages/device.ts";
+import { getDestination } from "../outbox/destination.ts";
 import { inheritReplica, inTurn } from "../sync/replica.ts";
 import { beginWatch, type Snapshot } from "./alarms.ts";
-import { type Listeners, proveKeyHistory, type Replacement, replaceKeys, requirePrevious } from "./history.ts";
 import { proveSnapshot } from "./watch.ts";
 
 /** Who signs an operation, and what it follows. `secret` is that of a recovery code. */
@@ -88,7 +105,10 @@ export async function finishChange(snapshot: Snapshot): Promise<void> {
     // No tab may write to the former stores once they are copied.
     await navigator.locks.request(LOCK, () =>
       inTurn(async () => {
-        await Promise.all([inheritMessages(change.key.publicKey), inheritReplica(change.key.publicKey)]);
+        await Promise.all([
+          inheritMessages(getMessageDevice(), change.key.publicKey),
+          inheritReplica(change.key.publicKey),
+        ]);
         const { store, done } = (await openDatabase()).transaction("session", "readwrite", DURABLE);
         await Promise.all([
           // An unchecked code has just been typed, or replaced.
@@ -119,17 +139,17 @@ async function finishOr({ key }: KeyChange, attempt: () => Promise<void>): Promi
 async function send({ key }: KeyChange, authority: Authority, codeKey: string, listeners: Listeners): Promise<void> {
   const { secret, signer, previous } = authority;
   // The code opens the parts of the archive whose keys this browser has missed.
-  if (secret) await borrowOpener(key.publicKey, rotationSeed(secret));
-  await replaceKeys({ did: requireSession().did, previous, signer, key, codeKey }, listeners);
+  if (secret) await borrowOpener(storage, key.publicKey, rotationSeed(secret));
+  await replaceKeys(getDestination(), { did: requireSession().did, previous, signer, key, codeKey }, listeners);
 }
 
 async function authorize(code: string | undefined, wantsUndo: boolean): Promise<Authority> {
   const { did } = requireSession();
-  if (code === undefined) return authorizeBySigningKey(await proveKeyHistory(did));
+  if (code === undefined) return authorizeBySigningKey(await proveKeyHistory(device.prover, did));
   const { secret, prefix } = requireCode(code);
   if (!equal(prefix, identifierOf(did).subarray(0, PREFIX_BYTES))) throw new Error("This is another account's code.");
   const signer = await rotationKey(secret);
-  return { secret, signer, previous: requirePrevious(await proveKeyHistory(did), signer, wantsUndo) };
+  return { secret, signer, previous: requirePrevious(await proveKeyHistory(device.prover, did), signer, wantsUndo) };
 }
 
 function authorizeBySigningKey(history: KeyHistory): Authority {

@@ -1,9 +1,9 @@
 import { useQuery, type UseQueryResult } from "@tanstack/react-query";
+import { throwLoadError } from "@vivim/client/internal/node/errors.ts";
+import { decodeBody, type Entry } from "@vivim/client/internal/transactions/entry.ts";
 import { useEffect } from "react";
-import { type Entry, openDatabase } from "../device/database.ts";
+import { openDatabase } from "../device/database.ts";
 import { subscribe } from "../device/tabs.ts";
-import { throwLoadError } from "../node/errors.ts";
-import { decodeBody } from "../outbox/entry.ts";
 import { forgetDevice, type Snapshot, type Watch } from "./alarms.ts";
 import { answerNotice, checkSnapshot, proveSnapshot } from "./watch.ts";
 

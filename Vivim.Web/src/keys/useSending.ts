@@ -1,7 +1,7 @@
 import { useMutation, type UseMutationResult } from "@tanstack/react-query";
+import type { Listeners } from "@vivim/client/internal/keys/history.ts";
 import { useEffect, useRef, useState } from "react";
 import { describeDelay } from "../node/errors.ts";
-import type { Listeners } from "./history.ts";
 
 /** A mutation that sends a key operation. `status` says why it has to wait, or where a mined chain has it. */
 export type Sending = { send: UseMutationResult<void, Error, void>; status: string };

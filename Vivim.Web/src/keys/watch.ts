@@ -1,15 +1,16 @@
 // Compares the account's keys and devices with what this browser has seen.
-import { DURABLE, openDatabase } from "../device/database.ts";
-import { requireSession } from "../device/device.ts";
+import { proveDevices } from "@vivim/client/internal/keys/devices.ts";
+import { proveKeyHistory } from "@vivim/client/internal/keys/history.ts";
+import { parseCursor } from "@vivim/client/internal/node/cursor.ts";
+import { didKey } from "@vivim/client/internal/protocol/did.ts";
+import { DURABLE } from "@vivim/client/internal/storage/storage.ts";
+import { decodeBody } from "@vivim/client/internal/transactions/entry.ts";
+import { openDatabase } from "../device/database.ts";
+import { device, requireSession } from "../device/device.ts";
 import { publish } from "../device/tabs.ts";
-import { parseCursor } from "../node/cursor.ts";
 import { listHistory } from "../node/history.ts";
-import { decodeBody } from "../outbox/entry.ts";
 import { listEntries } from "../outbox/outbox.ts";
-import { didKey } from "../protocol/did.ts";
 import { advanceWatch, beginLateWatch, beginWatch, type Snapshot, type Watch } from "./alarms.ts";
-import { proveDevices } from "./devices.ts";
-import { proveKeyHistory } from "./history.ts";
 
 /** The search for removed devices must not hold up the warning of what proofs show. */
 const SEARCH_TIMEOUT_MS = 5_000;
@@ -19,7 +20,7 @@ const getOwnKey = () => didKey(requireSession().key.publicKey);
 /** Proves the keys and the devices of the session's account, and whether it is deleted. */
 export async function proveSnapshot(): Promise<Snapshot> {
   const { did } = requireSession();
-  const [history, devices] = await Promise.all([proveKeyHistory(did), proveDevices(did)]);
+  const [history, devices] = await Promise.all([proveKeyHistory(device.prover, did), proveDevices(device.prover, did)]);
   return { history, ...devices };
 }
 

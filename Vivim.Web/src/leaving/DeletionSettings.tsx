@@ -1,7 +1,7 @@
+import { DELETION_RULES_VERSION } from "@vivim/client/internal/protocol/deletion.ts";
 import { type ReactNode, useState } from "react";
 import { RulesActivation, useRules } from "../app/RulesNotice.tsx";
 import { RequireSigningKey } from "../identity/RequireSigningKey.tsx";
-import { DELETION_RULES_VERSION } from "../protocol/deletion.ts";
 import { Alert, ErrorAlert } from "../ui/alert.tsx";
 import { Button } from "../ui/button.tsx";
 import { Card, CardDescription, CardTitle } from "../ui/card.tsx";

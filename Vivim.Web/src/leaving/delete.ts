@@ -1,6 +1,6 @@
-import { eraseDevice, requireSession } from "../device/device.ts";
-import { proveDevices } from "../keys/devices.ts";
-import { retry } from "../node/retry.ts";
+import { proveDevices } from "@vivim/client/internal/keys/devices.ts";
+import { retry } from "@vivim/client/internal/node/retry.ts";
+import { device, eraseDevice, requireSession } from "../device/device.ts";
 import { enqueueAndWait } from "../outbox/outbox.ts";
 import { leaveFarewell } from "./farewell.ts";
 
@@ -10,7 +10,7 @@ import { leaveFarewell } from "./farewell.ts";
  */
 export async function deleteAccount(signal: AbortSignal): Promise<void> {
   await enqueueAndWait("Delete your account", { case: "deleteAccount", value: {} }, signal);
-  const { deletion } = await retry(() => proveDevices(requireSession().did));
+  const { deletion } = await retry(() => proveDevices(device.prover, requireSession().did));
   if (!deletion) throw new Error("The account has been restored meanwhile.");
   leaveFarewell(deletion.openUntilMs);
   await eraseDevice();

@@ -1,11 +1,11 @@
 // What nobody can use again once the account is gone: its tokens, its stake and its circles.
+import { findCircle } from "@vivim/client/internal/messages/events/conversation.ts";
 import type { ReactNode } from "react";
 import { formatCircle } from "../chat/ChatIdentity.tsx";
 import { useConversations } from "../chat/queries.ts";
 import { requireSession } from "../device/device.ts";
 import { formatTokens } from "../govern/format.ts";
 import { useBalance, useStake } from "../govern/queries.ts";
-import { findCircle } from "../messages/events/conversation.ts";
 import { Alert } from "../ui/alert.tsx";
 
 /** `isIncomplete` says that some of it could not be read. */

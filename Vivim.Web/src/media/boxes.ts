@@ -1,5 +1,5 @@
 // The boxes of an ISO base media file: ISO/IEC 14496-12 §4.2.
-import { ensure } from "../protocol/encoding.ts";
+import { ensure } from "@vivim/client/internal/protocol/encoding.ts";
 import { toLatin1 } from "./type.ts";
 
 /** Fewer bytes may remain after the last box, as QuickTime ends some lists with zeros. */

@@ -1,5 +1,5 @@
 // Removes a GIF's metadata: docs/spec/social.md#metadata. It mirrors Vivim.Protocol/Media/GifMetadata.cs, so change both.
-import { ensure, Reader } from "../protocol/encoding.ts";
+import { ensure, Reader } from "@vivim/client/internal/protocol/encoding.ts";
 import { toLatin1 } from "./type.ts";
 
 const SCREEN_SIZE = 13;

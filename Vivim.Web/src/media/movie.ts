@@ -1,6 +1,6 @@
 // Erases the metadata of an MP4 or MOV file: docs/spec/social.md#metadata. No byte moves, since samples are found by
 // their offsets. It mirrors Vivim.Protocol/Media/IsoMetadata.cs, so change both.
-import { ensure, utf8 } from "../protocol/encoding.ts";
+import { ensure, utf8 } from "@vivim/client/internal/protocol/encoding.ts";
 import { type Box, listBoxes, MAX_HEADER_BYTES, MIN_HEADER_BYTES, parseHeader } from "./boxes.ts";
 import { toLatin1 } from "./type.ts";
 

@@ -1,9 +1,9 @@
 // Makes a file fit for a post or a message. A GIF or a video is not encoded anew, so its metadata has to be cut out.
-import type { Attachment } from "../device/database.ts";
+import { cidOf } from "@vivim/client/internal/protocol/cid.ts";
+import { Invalid } from "@vivim/client/internal/protocol/encoding.ts";
+import type { Attachment } from "@vivim/client/internal/transactions/entry.ts";
 import { MAX_PICTURE_BYTES } from "../pictures/Picture.tsx";
 import { PICTURE_SIDE, preparePicture } from "../pictures/prepare.ts";
-import { cidOf } from "../protocol/cid.ts";
-import { Invalid } from "../protocol/encoding.ts";
 import { excerpt, isolate } from "../text/plain.ts";
 import { cleanGif } from "./gif.ts";
 import { type CleanedMovie, cleanMovie } from "./movie.ts";

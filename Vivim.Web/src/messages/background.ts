@@ -1,29 +1,29 @@
 // Keeps the device level with the mailbox while the app is open. One tab holds the stream for all.
+import { readRecord, VERSION } from "@vivim/client/internal/messages/database.ts";
+import { eraseExpired, findNextExpiry } from "@vivim/client/internal/messages/expiry.ts";
+import { followMailbox } from "@vivim/client/internal/messages/follow.ts";
+import {
+  type Conversation,
+  isCountedUnread,
+  listCalls,
+  listConversations,
+  listPosts,
+} from "@vivim/client/internal/messages/history.ts";
+import { dismissLosses } from "@vivim/client/internal/messages/loss-warnings.ts";
+import { listNotifications } from "@vivim/client/internal/messages/notifications.ts";
+import { syncPreferences } from "@vivim/client/internal/messages/preference-copy.ts";
+import { throwLoadError } from "@vivim/client/internal/node/errors.ts";
+import { retry } from "@vivim/client/internal/node/retry.ts";
 import { loadChat } from "../app/chat-view.ts";
 import { RING_MS } from "../calls/ringing.ts";
 import { runAsLeader, subscribe } from "../device/tabs.ts";
-import { getNodeTime, watchClock } from "../node/clock.ts";
-import { isClockSkew, isRetryable, throwLoadError } from "../node/errors.ts";
+import { clock } from "../node/clock.ts";
 import { queryClient } from "../node/query-client.ts";
-import { backOff, retry } from "../node/retry.ts";
-import { coalesce } from "./coalesce.ts";
-import { readRecord, VERSION } from "./database.ts";
-import { eraseExpired, findNextExpiry } from "./expiry.ts";
+import { getMessageDevice } from "./device.ts";
 import { claimFirstMailbox } from "./first-claim.ts";
-import { type Conversation, isCountedUnread, listCalls, listConversations, listPosts } from "./history.ts";
-import { forgetShownUse } from "./keys/installation.ts";
-import { dismissLosses } from "./loss-warnings.ts";
 import { dropMutedPosts } from "./muted-posts.ts";
 import { carryMutes } from "./mutes.ts";
-import { listNotifications } from "./notifications.ts";
-import { sync } from "./operations.ts";
-import { syncPreferences } from "./preference-copy.ts";
-import { messaging } from "./service.ts";
-import { getDatabase } from "./store.ts";
 import { losses, mailboxSignals, privateNotifications, privatePosts, unreadChats } from "./summary.ts";
-
-/** The node signals at least every 30 s. */
-const IDLE_TIMEOUT_MS = 75_000;
 
 /** A key that may not use messages stays so, and a mailbox rarely moves. */
 const REFUSED_PAUSE_MS = 60_000;
@@ -36,24 +36,16 @@ let expiryTimer: number | undefined;
 /** Starts to receive, and keeps this tab's views current. */
 export function watchMailbox(): void {
   subscribe("messagesChanged", refresh);
-  watchClock(refresh);
+  clock.watch(refresh);
   void refresh();
   // A tab of an earlier app has lost the database, but still holds its lock.
   runAsLeader(`mailbox/${VERSION}`, async () => {
     retry(claimFirstMailbox).catch(console.warn);
-    for (let attempt = 0; ; attempt++) {
-      try {
-        await follow(() => (attempt = 0));
-      } catch (error) {
-        // A refusal for the token's date has also told the node's time.
-        if (!isRetryable(error) && !isClockSkew(error)) {
-          // A browser without messages can block people too.
-          await Promise.all([syncPreferences().catch(console.warn), pauseAfterRefusal()]);
-        }
-      }
-      forgetShownUse();
-      await backOff(attempt);
-    }
+    await followMailbox(getMessageDevice(), {
+      onSignal: () => mailboxSignals.set(mailboxSignals.get() + 1),
+      // A browser without messages can block people too.
+      onRefusal: () => Promise.all([syncPreferences(getMessageDevice()).catch(console.warn), pauseAfterRefusal()]),
+    });
   });
 }
 
@@ -67,37 +59,17 @@ async function pauseAfterRefusal(): Promise<void> {
   unsubscribe();
 }
 
-/** A call makes many signals, so those that come during one synchronisation share the next. */
-async function follow(onSynchronized: () => void): Promise<void> {
-  const stop = new AbortController();
-  const synchronize = coalesce(() => sync().then(onSynchronized));
-  let last: Promise<void> | undefined;
-  let timer = setTimeout(() => stop.abort(), IDLE_TIMEOUT_MS);
-  try {
-    const signals = messaging.watchMailbox({}, { signal: stop.signal, timeoutMs: 0 })[Symbol.asyncIterator]();
-    while (!(await signals.next()).done) {
-      clearTimeout(timer);
-      timer = setTimeout(() => stop.abort(), IDLE_TIMEOUT_MS);
-      last = synchronize();
-      last.catch(() => stop.abort());
-      mailboxSignals.set(mailboxSignals.get() + 1);
-    }
-  } finally {
-    clearTimeout(timer);
-    stop.abort();
-    // If its failure has ended the stream, that is the one to report.
-    await last;
-  }
-}
-
 async function refresh(): Promise<void> {
   // Invalidating alone would let a first read finish, which may predate the change.
   const filter = { queryKey: ["messages"] };
   void queryClient.cancelQueries(filter).then(() => queryClient.invalidateQueries(filter));
   try {
-    const warnings = await readRecord(await getDatabase(), "lossWarnings");
-    losses.set(warnings?.length ? { warnings, dismiss: () => dismissLosses(warnings) } : undefined);
-    const [conversations, posts] = await Promise.all([listConversations(), listPosts()]);
+    const warnings = await readRecord(await getMessageDevice().getDatabase(), "lossWarnings");
+    losses.set(warnings?.length ? { warnings, dismiss: () => dismissLosses(getMessageDevice(), warnings) } : undefined);
+    const [conversations, posts] = await Promise.all([
+      listConversations(getMessageDevice()),
+      listPosts(getMessageDevice()),
+    ]);
     unreadChats.set(conversations.filter(isCountedUnread).length);
     carryMutes(conversations).catch(console.warn);
     await refreshAtExpiry();
@@ -109,7 +81,7 @@ async function refresh(): Promise<void> {
         text: content.text,
       })),
     );
-    privateNotifications.set(await listNotifications(conversations, posts));
+    privateNotifications.set(await listNotifications(getMessageDevice(), conversations, posts));
     await loadCallsIfNeeded(conversations);
     // The chat's code could not load once the node is down, and the history in this browser must open then too.
     if (conversations.length > 0) await loadChat();
@@ -120,16 +92,18 @@ async function refresh(): Promise<void> {
 }
 
 async function refreshAtExpiry(): Promise<void> {
-  const expiryMs = await findNextExpiry();
+  const expiryMs = await findNextExpiry(getMessageDevice());
   clearTimeout(expiryTimer);
   if (expiryMs === undefined) return;
-  const expire = () => Promise.all([refresh(), eraseExpired()]).catch(console.warn);
-  expiryTimer = window.setTimeout(expire, Math.min(expiryMs - getNodeTime() + 1, MAX_DELAY_MS));
+  const expire = () => Promise.all([refresh(), eraseExpired(getMessageDevice())]).catch(console.warn);
+  expiryTimer = window.setTimeout(expire, Math.min(expiryMs - clock.now() + 1, MAX_DELAY_MS));
 }
 
 /** The code of calls loads when the first one may ring. */
 async function loadCallsIfNeeded(conversations: Conversation[]): Promise<void> {
-  const afterMs = getNodeTime() - RING_MS;
-  const calls = await Promise.all(conversations.map((conversation) => listCalls(conversation, afterMs)));
+  const afterMs = clock.now() - RING_MS;
+  const calls = await Promise.all(
+    conversations.map((conversation) => listCalls(getMessageDevice(), conversation, afterMs)),
+  );
   if (calls.flat().length > 0) (await import("../calls/CallLayer.tsx").catch(throwLoadError)).showCalls();
 }

@@ -1,18 +1,18 @@
 // A chat's mute is a preference at the operator, since the node must not push for that chat.
-import { PreferenceKind } from "../gen/vivim/v1/social_pb.js";
+import { STORES } from "@vivim/client/internal/messages/database.ts";
+import type { Conversation } from "@vivim/client/internal/messages/history.ts";
+import { readPreferences } from "@vivim/client/internal/messages/preference-copy.ts";
+import { listLineage } from "@vivim/client/internal/messages/tables/lineage.ts";
+import { PreferenceKind } from "@vivim/client/protos/social_pb.js";
 import { setPreference } from "../moderation/preferences.ts";
-import { STORES } from "./database.ts";
-import type { Conversation } from "./history.ts";
-import { readPreferences } from "./preference-copy.ts";
-import { getDatabase } from "./store.ts";
-import { listLineage } from "./tables/lineage.ts";
+import { getMessageDevice } from "./device.ts";
 
 /** The moved circles whose mute this tab has tried to pass on. */
 const carried = new Set<string>();
 
 /** Mutes or unmutes a chat on all of the user's devices. It needs the node. */
 export async function setMuted(conversation: string, isMuted: boolean): Promise<void> {
-  const lineage = await listLineage((await getDatabase()).transaction(STORES), conversation);
+  const lineage = await listLineage((await getMessageDevice().getDatabase()).transaction(STORES), conversation);
   for (const name of isMuted ? lineage.slice(0, 1) : lineage) {
     await setPreference(PreferenceKind.PUSH, name, isMuted ? "off" : "");
   }
@@ -23,7 +23,9 @@ export async function carryMutes(conversations: Conversation[]): Promise<void> {
   for (const { id, isMuted, formerIds } of conversations) {
     if (!isMuted || formerIds.length === 0 || carried.has(id)) continue;
     carried.add(id);
-    const isNamed = (await readPreferences()).some(({ kind, name }) => kind === PreferenceKind.PUSH && name === id);
+    const isNamed = (await readPreferences(getMessageDevice())).some(
+      ({ kind, name }) => kind === PreferenceKind.PUSH && name === id,
+    );
     if (!isNamed) await setMuted(id, true);
   }
 }

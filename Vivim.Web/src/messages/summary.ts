@@ -1,21 +1,11 @@
 // What the views outside the chat show of private messages. The device fills these once it has loaded.
+import type { MessageDevice } from "@vivim/client/internal/messages/device.ts";
+import type { PrivateNotification } from "@vivim/client/internal/messages/notifications.ts";
+import { throwLoadError } from "@vivim/client/internal/node/errors.ts";
 import { createStore } from "../device/store.ts";
-import type { NotificationKind } from "../gen/vivim/v1/social_pb.js";
-import { throwLoadError } from "../node/errors.ts";
 
 /** A post for friends or a circle. `text` is what the search reads. */
 export type PrivatePostRef = { id: string; author: string; timeMs: bigint; text: string };
-
-/** An open invitation to a circle, or a reply in a private post's thread. `id` names its message. */
-export type PrivateNotification = {
-  id: string;
-  kind: NotificationKind;
-  actor: string;
-  timeMs: bigint;
-  isRead: boolean;
-  /** `unreadChats` counts its conversation. */
-  isInUnreadChat: boolean;
-};
 
 /** The notifications that no node knows of, newest first. */
 export const privateNotifications = createStore<PrivateNotification[]>([]);
@@ -31,6 +21,12 @@ export const privatePosts = createStore<PrivatePostRef[]>([]);
 
 /** What the operator has lost. It brings its own way to dismiss, since no code loads while the node is down. */
 export const losses = createStore<{ warnings: string[]; dismiss: () => Promise<void> } | undefined>(undefined);
+
+/** Returns the device, for code that loads with the feed and so must not import it. */
+export async function loadMessageDevice(): Promise<MessageDevice> {
+  const { getMessageDevice } = await import("./device.ts").catch(throwLoadError);
+  return getMessageDevice();
+}
 
 /** Starts the device. Its code loads apart from the feed, which does not wait for it. */
 export async function startMessages(): Promise<void> {

@@ -1,13 +1,13 @@
 import { useQuery } from "@tanstack/react-query";
+import { MAX_DOCUMENT_BYTES, parseDocument } from "@vivim/client/internal/protocol/document.ts";
+import { ensure } from "@vivim/client/internal/protocol/encoding.ts";
+import { parsePost, stateKey } from "@vivim/client/internal/protocol/records.ts";
 import type { ReactNode } from "react";
 import { prove } from "../node/facts.ts";
 import { download } from "../node/files.ts";
+import { QuotedPost } from "../posts/QuotedPost.tsx";
 import { concealBody } from "../posts/content-warning.ts";
 import { usePost } from "../posts/queries.ts";
-import { QuotedPost } from "../posts/QuotedPost.tsx";
-import { MAX_DOCUMENT_BYTES, parseDocument } from "../protocol/document.ts";
-import { ensure } from "../protocol/encoding.ts";
-import { parsePost, stateKey } from "../protocol/records.ts";
 import { excerpt } from "../text/plain.ts";
 
 const EXCERPT_LENGTH = 280;

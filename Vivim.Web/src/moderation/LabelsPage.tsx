@@ -1,3 +1,6 @@
+import { identifierOf } from "@vivim/client/internal/protocol/did.ts";
+import { toHex } from "@vivim/client/internal/protocol/encoding.ts";
+import { MAX_REASON_BYTES } from "@vivim/client/internal/protocol/records.ts";
 import { Tag } from "lucide-react";
 import { type ReactNode, useState } from "react";
 import { Page } from "../app/Page.tsx";
@@ -5,17 +8,14 @@ import { requireSession } from "../device/device.ts";
 import { EntryStatus } from "../outbox/EntryStatus.tsx";
 import { useOutbox } from "../outbox/pending.ts";
 import { NameLink } from "../people/Name.tsx";
-import { identifierOf } from "../protocol/did.ts";
-import { toHex } from "../protocol/encoding.ts";
-import { MAX_REASON_BYTES } from "../protocol/records.ts";
 import { formatDateTime } from "../text/format.ts";
 import { Badge } from "../ui/badge.tsx";
 import { Button } from "../ui/button.tsx";
 import { EmptyState, QueryFallback } from "../ui/list.tsx";
 import { LabeledPost } from "./LabeledPost.tsx";
-import { appealLabel, getLabelId, type OwnLabel, useOwnLabels } from "./labels.ts";
 import { ReasonDialog } from "./ReasonDialog.tsx";
 import { Statement } from "./Statement.tsx";
+import { appealLabel, getLabelId, type OwnLabel, useOwnLabels } from "./labels.ts";
 
 /** The labels on the user's posts and profile, with their reasons and appeals. */
 export default function LabelsPage(): ReactNode {

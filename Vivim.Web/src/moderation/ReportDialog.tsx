@@ -1,10 +1,10 @@
 import { useMutation } from "@tanstack/react-query";
+import { throwLoadError } from "@vivim/client/internal/node/errors.ts";
+import { identifierOf } from "@vivim/client/internal/protocol/did.ts";
+import { fromHex } from "@vivim/client/internal/protocol/encoding.ts";
+import type { ReportReason } from "@vivim/client/protos/transaction_pb.js";
 import { type ReactNode, useState } from "react";
-import type { ReportReason } from "../gen/vivim/v1/transaction_pb.js";
-import { throwLoadError } from "../node/errors.ts";
 import { enqueue } from "../outbox/outbox.ts";
-import { identifierOf } from "../protocol/did.ts";
-import { fromHex } from "../protocol/encoding.ts";
 import { Alert, ErrorAlert } from "../ui/alert.tsx";
 import { Button } from "../ui/button.tsx";
 import { Dialog, DialogFooter } from "../ui/dialog.tsx";

@@ -2,7 +2,7 @@ import { useQuery } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import { Link, useLocation } from "wouter";
 import { useStore } from "../device/store.ts";
-import { getViewerHeaders } from "../node/clients.ts";
+import { getViewerToken } from "../node/clients.ts";
 import { Alert } from "../ui/alert.tsx";
 import { getMark, seenTakedowns, type TakedownState } from "./seen-takedowns.ts";
 
@@ -33,7 +33,7 @@ export function TakedownNotice(): ReactNode {
 
 /** Reads JSON, which spares every page the service's descriptors. */
 async function fetchStates(): Promise<TakedownState[]> {
-  const response = await fetch("/v1/own-takedowns", { headers: await getViewerHeaders() });
+  const response = await fetch("/v1/own-takedowns", { headers: { authorization: `Bearer ${await getViewerToken()}` } });
   const { takedowns = [] } = (await response.json()) as { takedowns?: TakedownState[] };
   if (!response.ok) throw new Error(`The takedowns did not load: HTTP ${response.status}`);
   return takedowns;

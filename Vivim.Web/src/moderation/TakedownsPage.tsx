@@ -1,16 +1,16 @@
 import { useQuery } from "@tanstack/react-query";
+import { type Takedown, TargetKind } from "@vivim/client/protos/moderation_pb.js";
 import { ShieldCheck } from "lucide-react";
 import { type ReactNode, useEffect, useState } from "react";
 import { Page } from "../app/Page.tsx";
-import { type Takedown, TargetKind } from "../gen/vivim/v1/moderation_pb.js";
 import { queryClient } from "../node/query-client.ts";
 import { formatDateTime } from "../text/format.ts";
 import { Button } from "../ui/button.tsx";
 import { EmptyState, QueryFallback } from "../ui/list.tsx";
-import { moderation } from "./client.ts";
 import { ReasonDialog } from "./ReasonDialog.tsx";
-import { markSeen } from "./seen-takedowns.ts";
 import { Statement } from "./Statement.tsx";
+import { moderation } from "./client.ts";
+import { markSeen } from "./seen-takedowns.ts";
 
 const SUBJECTS: Record<TargetKind, string> = {
   [TargetKind.UNSPECIFIED]: "Something of yours",

@@ -1,11 +1,11 @@
 // The labels on the user's posts and profile. The node's events say where they are, and proofs what they say.
 import { useQuery, type UseQueryResult } from "@tanstack/react-query";
+import { fromHex, utf8 } from "@vivim/client/internal/protocol/encoding.ts";
+import { type LabelRecord, MAX_REASON_BYTES, parseLabel, stateKey } from "@vivim/client/internal/protocol/records.ts";
 import { requireSession } from "../device/device.ts";
 import { prove } from "../node/facts.ts";
 import { listHistory } from "../node/history.ts";
 import { enqueue } from "../outbox/outbox.ts";
-import { fromHex, utf8 } from "../protocol/encoding.ts";
-import { type LabelRecord, MAX_REASON_BYTES, parseLabel, stateKey } from "../protocol/records.ts";
 import { pluralize } from "../text/format.ts";
 import { cleanName } from "../text/plain.ts";
 

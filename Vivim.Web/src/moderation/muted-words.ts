@@ -1,6 +1,6 @@
 // Changes the user's muted words: docs/spec/social.md#mutes-blocks-and-labels.
-import { PreferenceKind } from "../gen/vivim/v1/social_pb.js";
-import { getReason } from "../node/errors.ts";
+import { getReason } from "@vivim/client/internal/node/errors.ts";
+import { PreferenceKind } from "@vivim/client/protos/social_pb.js";
 import { listTokens } from "../text/matcher.ts";
 import { setPreference } from "./preferences.ts";
 

@@ -1,8 +1,9 @@
 // Mutes and blocks. They lie in the cluster's database, and never reach the chain.
 import { useQuery, type UseQueryResult } from "@tanstack/react-query";
+import { PreferenceKind } from "@vivim/client/protos/social_pb.js";
 import { getViewer } from "../device/device.ts";
 import { publish } from "../device/tabs.ts";
-import { PreferenceKind } from "../gen/vivim/v1/social_pb.js";
+import { loadMessageDevice } from "../messages/summary.ts";
 import { social } from "../node/clients.ts";
 import { formatPerson } from "../people/known-names.ts";
 import type { Person } from "../people/queries.ts";
@@ -39,7 +40,9 @@ export function useHiddenPeople(): UseQueryResult<Record<HideMode | "silenced" |
 export async function setPreference(kind: PreferenceKind, name: string, value: string): Promise<void> {
   await social.setPreference({ kind, name, value });
   // If the copy fails, the next synchronisation makes it.
-  await import("../messages/preference-copy.ts").then((copy) => copy.syncPreferences()).catch(console.warn);
+  await import("@vivim/client/internal/messages/preference-copy.ts")
+    .then(async (copy) => copy.syncPreferences(await loadMessageDevice()))
+    .catch(console.warn);
   publish("preferencesChanged", null);
 }
 

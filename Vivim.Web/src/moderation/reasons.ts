@@ -1,4 +1,4 @@
-import { ReportReason } from "../gen/vivim/v1/transaction_pb.js";
+import { ReportReason } from "@vivim/client/protos/transaction_pb.js";
 
 /** The reasons that a reporter can choose from. */
 export const REASONS = [

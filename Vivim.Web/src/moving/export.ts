@@ -1,18 +1,18 @@
 // Writes the folder of docs/spec/sync.md#an-account-export as a zip file.
 import { create, toBinary } from "@bufbuild/protobuf";
 import { BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
+import { MAX_FILE_BYTES } from "@vivim/client/internal/messages/attachments.ts";
+import { syncPreferences } from "@vivim/client/internal/messages/preference-copy.ts";
+import { collectHistory } from "@vivim/client/internal/messages/transfer/collect.ts";
+import { sealHistory } from "@vivim/client/internal/messages/transfer/history-file.ts";
+import { FileTooLarge } from "@vivim/client/internal/node/download.ts";
+import { getReason } from "@vivim/client/internal/node/errors.ts";
+import { sha256, toHex, utf8 } from "@vivim/client/internal/protocol/encoding.ts";
+import { PreferenceKind } from "@vivim/client/protos/social_pb.js";
+import { SignedOperationSchema } from "@vivim/client/protos/sync_pb.js";
 import { device, requireSession } from "../device/device.ts";
-import { PreferenceKind } from "../gen/vivim/v1/social_pb.js";
-import { SignedOperationSchema } from "../gen/vivim/v1/sync_pb.js";
-import { MAX_FILE_BYTES } from "../messages/attachments.ts";
-import { ChainKeys } from "../messages/keys/chain-keys.ts";
-import { syncPreferences } from "../messages/preference-copy.ts";
-import { Staging } from "../messages/store.ts";
-import { collectHistory } from "../messages/transfer/collect.ts";
-import { sealHistory } from "../messages/transfer/history-file.ts";
-import { getReason } from "../node/errors.ts";
-import { download, FileTooLarge } from "../node/files.ts";
-import { sha256, toHex, utf8 } from "../protocol/encoding.ts";
+import { getMessageDevice, readChainKeys } from "../messages/device.ts";
+import { download } from "../node/files.ts";
 import { requestSync } from "../sync/background.ts";
 import { listBookmarks } from "../sync/bookmarks.ts";
 import { listValues } from "../sync/register.ts";
@@ -52,10 +52,10 @@ Otherwise the import cannot open your drafts and bookmarks. notes.json has them 
 export async function exportAccount(onProgress: OnProgress): Promise<Report> {
   await requestSync();
   const pins = await unlessSignedOut(listPins());
-  const hasAccess = (await unlessSignedOut(syncPreferences())) !== undefined;
+  const hasAccess = (await unlessSignedOut(syncPreferences(getMessageDevice()))) !== undefined;
   const warning = hasAccess ? await describeReplica() : SIGNED_OUT;
   const published = await provePublished();
-  const history = await collectHistory();
+  const history = await collectHistory(getMessageDevice());
   const preferences = history.preferences.filter(({ value }) => value);
   const wanted = new Map(published.files);
   for (const [cid, reason] of pins ?? []) wanted.set(cid, { cid, label: "Pinned file", ...wanted.get(cid), reason });
@@ -89,7 +89,7 @@ export async function exportAccount(onProgress: OnProgress): Promise<Report> {
   };
   folder.add("README.txt", utf8(writeReadme(report)));
   folder.add("notes.json", encodeJson(await readNotes()));
-  folder.add("history.bin", await sealHistory(new ChainKeys(new Staging()), history));
+  folder.add("history.bin", await sealHistory(getMessageDevice(), readChainKeys(), history));
   folder.add("logs.bin", logs);
   folder.add("account.json", encodeJson(manifest));
   saveFile(folder.finish(), `${FOLDER}.zip`);

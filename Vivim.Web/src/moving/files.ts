@@ -1,16 +1,17 @@
 // The files that the user takes along. It mirrors Vivim.Cli/Commands/Syncing/PublishedFiles.cs, so change both.
 import { ConnectError, createClient } from "@connectrpc/connect";
+import { parseCursor } from "@vivim/client/internal/node/cursor.ts";
+import { getReason, isRetryable } from "@vivim/client/internal/node/errors.ts";
+import { backOff } from "@vivim/client/internal/node/retry.ts";
+import { isPostId } from "@vivim/client/internal/posts/verification.ts";
+import { ensure } from "@vivim/client/internal/protocol/encoding.ts";
+import { parsePost, parseProfile, type Revision, stateKey } from "@vivim/client/internal/protocol/records.ts";
+import { FeedKind, Social } from "@vivim/client/protos/social_pb.js";
 import { requireSession } from "../device/device.ts";
-import { FeedKind, Social } from "../gen/vivim/v1/social_pb.js";
 import { anonymousTransport, content } from "../node/clients.ts";
-import { parseCursor } from "../node/cursor.ts";
-import { describeError, getReason, isRetryable } from "../node/errors.ts";
+import { describeError } from "../node/errors.ts";
 import { prove } from "../node/facts.ts";
 import { getMinHeight } from "../node/height.ts";
-import { backOff } from "../node/retry.ts";
-import { isPostId } from "../posts/queries.ts";
-import { ensure } from "../protocol/encoding.ts";
-import { parsePost, parseProfile, type Revision, stateKey } from "../protocol/records.ts";
 
 /** `reason` is that of the pin, and `label` tells the user what the file is. */
 export type OwnFile = { cid: string; reason: string; label: string; post?: string };

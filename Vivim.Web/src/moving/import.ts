@@ -1,14 +1,13 @@
 // Opens a browser's export. It changes nothing, so a wrong file or code stops a move before it begins.
 import { fromBinary } from "@bufbuild/protobuf";
 import { BinaryReader } from "@bufbuild/protobuf/wire";
+import type { History } from "@vivim/client/internal/messages/transfer/format.ts";
+import { openHistory } from "@vivim/client/internal/messages/transfer/history-file.ts";
+import { sha256, toHex } from "@vivim/client/internal/protocol/encoding.ts";
+import { SignedOperationSchema } from "@vivim/client/protos/sync_pb.js";
 import * as z from "zod/mini";
 import { device, requireSession } from "../device/device.ts";
-import { SignedOperationSchema } from "../gen/vivim/v1/sync_pb.js";
-import { ChainKeys } from "../messages/keys/chain-keys.ts";
-import { Staging } from "../messages/store.ts";
-import type { History } from "../messages/transfer/format.ts";
-import { openHistory } from "../messages/transfer/history-file.ts";
-import { sha256, toHex } from "../protocol/encoding.ts";
+import { getMessageDevice, readChainKeys } from "../messages/device.ts";
 import type { Signed } from "../sync/operation.ts";
 import { listZipped } from "./zip.ts";
 
@@ -43,7 +42,7 @@ export async function openExport({ zip, recoveryCode }: ExportSource): Promise<I
   const logs = await read("logs.bin");
   if (toHex(sha256(logs)) !== manifest.logs) throwDamaged();
   return {
-    history: await openHistory(new ChainKeys(new Staging()), await read("history.bin"), recoveryCode),
+    history: await openHistory(getMessageDevice(), readChainKeys(), await read("history.bin"), recoveryCode),
     operations: [...decodeLogs(logs)],
     pins: manifest.files,
     findFile: (cid) => files.get(`files/${cid}`),

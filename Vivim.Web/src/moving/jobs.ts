@@ -1,6 +1,6 @@
 // A move or an export goes on while the user opens other views, so its state lies outside of them.
 import { skipToken, useQuery } from "@tanstack/react-query";
-import { throwLoadError } from "../node/errors.ts";
+import { throwLoadError } from "@vivim/client/internal/node/errors.ts";
 import { queryClient } from "../node/query-client.ts";
 import type { Report } from "./files.ts";
 import type { ExportSource } from "./import.ts";

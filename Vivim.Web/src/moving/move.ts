@@ -1,14 +1,15 @@
 // Makes this operator the user's own, without the old one's help.
+import { MAX_FILE_BYTES } from "@vivim/client/internal/messages/attachments.ts";
+import { moveMailbox, sync } from "@vivim/client/internal/messages/operations.ts";
+import { upload } from "@vivim/client/internal/node/upload.ts";
+import { cidOf } from "@vivim/client/internal/protocol/cid.ts";
+import { decodeBody } from "@vivim/client/internal/transactions/entry.ts";
 import { subscribe } from "../device/tabs.ts";
-import { MAX_FILE_BYTES } from "../messages/attachments.ts";
-import { moveMailbox, sync } from "../messages/operations.ts";
+import { getMessageDevice } from "../messages/device.ts";
 import { content } from "../node/clients.ts";
 import { download } from "../node/files.ts";
 import { queryClient } from "../node/query-client.ts";
-import { upload } from "../node/upload.ts";
-import { decodeBody } from "../outbox/entry.ts";
 import { listEntries } from "../outbox/outbox.ts";
-import { cidOf } from "../protocol/cid.ts";
 import { requestSync } from "../sync/background.ts";
 import { storeOperations } from "../sync/session.ts";
 import { listPins, type OnProgress, type OwnFile, provePublished, type Report, takeEach } from "./files.ts";
@@ -28,7 +29,7 @@ const WITHOUT_EXPORT =
 /** Moves the mailbox, and has the user's posts and files kept here. Repeating it collects what was missing. */
 export async function moveAccount(onProgress: OnProgress, source?: ExportSource): Promise<Report> {
   const imported = source && (await openExport(source));
-  await moveMailbox(imported?.history);
+  await moveMailbox(getMessageDevice(), imported?.history);
   if (imported) await storeOperations(imported.operations, imported.history.archiveKeys);
   const { posts, files } = await provePublished();
   for (const { cid, reason, isPublished } of imported?.pins ?? []) {
@@ -39,7 +40,7 @@ export async function moveAccount(onProgress: OnProgress, source?: ExportSource)
 
   async function collect({ cid, reason }: OwnFile): Promise<void> {
     const copy = pins.has(cid) ? undefined : imported?.findFile(cid);
-    if (copy && (await cidOf(copy)) === cid) return upload(copy, cid, reason);
+    if (copy && (await cidOf(copy)) === cid) return upload(content, copy, cid, { reason });
     const { size } = await content.addPin({ cid, reason: pins.get(cid) ?? reason });
     // Only the node verifies a file that a page cannot hold.
     if (size <= MAX_FILE_BYTES) await download(cid, MAX_FILE_BYTES);
@@ -48,7 +49,7 @@ export async function moveAccount(onProgress: OnProgress, source?: ExportSource)
   const missing = await takeEach([...files.values()], collect, onProgress);
   await awaitClaim();
   // It fails unless the chain names this operator now.
-  await sync();
+  await sync(getMessageDevice());
   closeOffer();
   void requestSync();
   void queryClient.invalidateQueries();

@@ -1,14 +1,12 @@
 // The browser's one stream. HTTP/1.1 gives a browser six connections to a node, so a stream per tab would hang them all.
+import type { CallOptions } from "@connectrpc/connect";
+import { parseCursor } from "@vivim/client/internal/node/cursor.ts";
+import { backOff } from "@vivim/client/internal/node/retry.ts";
+import { EVENTS_IDLE_TIMEOUT_MS, readUntilIdle } from "@vivim/client/internal/node/streams.ts";
 import { device, getViewer } from "../device/device.ts";
 import { createStore } from "../device/store.ts";
 import { type Connection, publish, runAsLeader, subscribe } from "../device/tabs.ts";
-import type { Checkpoint } from "../protocol/mining.ts";
 import { chain } from "./clients.ts";
-import { parseCursor } from "./cursor.ts";
-import { backOff } from "./retry.ts";
-
-/** The node repeats its progress every 15 s. */
-const IDLE_TIMEOUT_MS = 45_000;
 
 const PERSONAL_EVENTS = [
   "REPLIED",
@@ -24,15 +22,6 @@ const PERSONAL_EVENTS = [
 
 /** The state of the connection, as any tab has last seen it. */
 export const connection = createStore<Connection>("up");
-
-/** On a mined chain, a block that this browser has verified as final, and that the node's branch lacks. */
-export const lostCheckpoint = createStore<Checkpoint | undefined>(undefined);
-
-/** Returns the node's genesis file. On a chain that began with tokens, only the full file has the chain's hash. */
-export async function fetchGenesis(): Promise<string> {
-  const { genesis, fullGenesis } = await chain.getGenesis({});
-  return new TextDecoder().decode(fullGenesis.length > 0 ? fullGenesis : genesis);
-}
 
 /** Tells all tabs of new blocks, and of events that concern the user. These are only hints, so a gap does no harm. */
 export function watchChain(): void {
@@ -81,13 +70,10 @@ async function relayEvents(height: bigint): Promise<boolean> {
   // A visitor needs only the progress messages. An empty filter would match every event, so it names a rare one.
   const filter = viewer ? { subjects: [viewer], types: PERSONAL_EVENTS } : { types: ["RULES_SCHEDULED"] };
   const request = { ...filter, from: `${height + 1n}:0`, watch: true };
-  const idle = new AbortController();
-  let timer = setTimeout(() => idle.abort(), IDLE_TIMEOUT_MS);
+  const open = (options: CallOptions) => chain.subscribeEvents(request, options);
   let cursor = "";
   try {
-    for await (const { item } of chain.subscribeEvents(request, { signal: idle.signal, timeoutMs: 0 })) {
-      clearTimeout(timer);
-      timer = setTimeout(() => idle.abort(), IDLE_TIMEOUT_MS);
+    for await (const { item } of readUntilIdle(open, EVENTS_IDLE_TIMEOUT_MS)) {
       publish("connection", "up");
       if (item.case === "event" && item.value.actor !== viewer) {
         publish("notified", parseCursor(item.value.cursor).height);
@@ -100,6 +86,5 @@ async function relayEvents(height: bigint): Promise<boolean> {
   } catch {
     // The next status check tells whether the node is down.
   }
-  clearTimeout(timer);
   return cursor !== "";
 }

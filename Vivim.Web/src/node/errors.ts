@@ -1,10 +1,7 @@
-// What a failed call means: docs/spec/errors.md.
+// Puts the errors of docs/spec/errors.md into words for the user.
 import { ConnectError } from "@connectrpc/connect";
-import { ErrorInfoSchema, RetryInfoSchema } from "../gen/google/rpc/error_details_pb.js";
-import { Invalid } from "../protocol/encoding.ts";
-
-/** These have no RetryInfo, but the app's next attempt does what they ask for. */
-const RETRYABLE = ["DEADLINE_EXCEEDED", "INTERNAL", "SESSION_UNKNOWN", "CHECKSUM_MISMATCH", "NONCE_CONFLICT"];
+import { ActionRefused, getReason } from "@vivim/client/internal/node/errors.ts";
+import { Invalid } from "@vivim/client/internal/protocol/encoding.ts";
 
 const EXPLANATIONS: Record<string, string> = {
   NOT_A_PERSON: "This browser's key no longer belongs to your account. Sign out in Settings, then sign in again.",
@@ -50,33 +47,10 @@ const DELAYS: Record<string, string> = {
   OUTCOME_UNKNOWN: "The node has not confirmed this yet.",
 };
 
-/** The reason for which the node has refused a call. Undefined for any other error. */
-export function getReason(error: unknown): string | undefined {
-  return error instanceof ConnectError ? error.findDetails(ErrorInfoSchema)[0]?.reason : undefined;
-}
-
-/** Where the node's events begin, if it has refused a call for an earlier cursor. */
-export function getOldestCursor(error: unknown): string | undefined {
-  const info = error instanceof ConnectError ? error.findDetails(ErrorInfoSchema)[0] : undefined;
-  return info?.reason === "CURSOR_TOO_OLD" ? `${info.metadata.oldestHeight}:0` : undefined;
-}
-
-/** Whether the same call may succeed later. */
-export function isRetryable(error: unknown): boolean {
-  if (!(error instanceof ConnectError)) return false;
-  const reason = getReason(error);
-  return reason === undefined || RETRYABLE.includes(reason) || error.findDetails(RetryInfoSchema).length > 0;
-}
-
-/** Whether the node has refused a token for its date. */
-export function isClockSkew(error: unknown): boolean {
-  const reason = getReason(error);
-  return reason === "TOKEN_EXPIRED" || reason === "TOKEN_NOT_YET_VALID";
-}
-
 /** Turns an error into a sentence for the user. */
 export function describeError(error: unknown): string {
   if (error instanceof Invalid) return `The node's answer is wrong: ${error.message}.`;
+  if (error instanceof ActionRefused) return describeCode(error.reason);
   if (error instanceof ConnectError) {
     const reason = getReason(error);
     if (reason === undefined) return "The node cannot be reached.";
@@ -93,12 +67,4 @@ export function describeDelay(error: unknown): string {
 /** Turns the code of a failed transaction into a sentence for the user. */
 export function describeCode(code: string): string {
   return EXPLANATIONS[code] ?? `The chain refused this action: ${code}.`;
-}
-
-/** A part of the app that has not loaded. A browser may remember the failure until the page is reloaded. */
-export class LoadError extends Error {}
-
-/** Explains a failed `import()`. */
-export function throwLoadError(cause: unknown): never {
-  throw new LoadError("A part of the app did not load. Reload the page once the node can be reached.", { cause });
 }

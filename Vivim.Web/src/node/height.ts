@@ -1,29 +1,11 @@
-// Reading one's own writes: docs/spec/api.md#reading-your-own-writes.
-import { device } from "../device/device.ts";
+// Reading one's own writes, also those that another tab has sent.
 import { subscribe } from "../device/tabs.ts";
+import { endpoint } from "./clients.ts";
 
-let minHeight = 0n;
-let sentHeight = 0n;
-
-function raise(height: bigint): void {
-  if (height > minHeight) minHeight = height;
-}
-
-/** Makes this tab's reads and proofs include an action of the user. */
-export function raiseMinHeight(height: bigint): void {
-  raise(height);
-  if (height > sentHeight) sentHeight = height;
-}
-
-subscribe("sent", ({ height }) => raiseMinHeight(height));
-subscribe("notified", raise);
+subscribe("sent", ({ height }) => endpoint.heights.noteSent(height));
+subscribe("notified", (height) => endpoint.heights.noteNotified(height));
 
 /** The height of the last transaction by or about the user. Every read must include it. */
 export function getMinHeight(): bigint {
-  return minHeight;
-}
-
-/** What every proof must include. A mined chain proves a notification many blocks late, so it holds up no proof. */
-export function getMinProofHeight(): bigint {
-  return device.genesis.work ? sentHeight : minHeight;
+  return endpoint.heights.latest;
 }

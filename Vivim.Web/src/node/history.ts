@@ -1,6 +1,6 @@
-import type { ListHistoryResponse } from "../gen/vivim/v1/chain_pb.js";
+import { getOldestCursor } from "@vivim/client/internal/node/errors.ts";
+import type { ListHistoryResponse } from "@vivim/client/protos/chain_pb.js";
 import { chain } from "./clients.ts";
-import { getOldestCursor } from "./errors.ts";
 
 /** Pages through a DID's events of one type, as far back as the node has blocks. They are the node's word. */
 export async function* listHistory(

@@ -1,5 +1,5 @@
 import { QueryClient } from "@tanstack/react-query";
-import { isRetryable } from "./errors.ts";
+import { isRetryable } from "@vivim/client/internal/node/errors.ts";
 
 const MAX_RETRIES = 2;
 

@@ -1,8 +1,8 @@
 // Who may live at this operator: docs/operations/residents.md.
 import { createClient } from "@connectrpc/connect";
-import { Residents } from "../gen/vivim/v1/residents_pb.js";
+import { isRetryable } from "@vivim/client/internal/node/errors.ts";
+import { Residents } from "@vivim/client/protos/residents_pb.js";
 import { anonymousTransport, sessionTransport } from "./clients.ts";
-import { isRetryable } from "./errors.ts";
 
 const KEY = "invitation";
 

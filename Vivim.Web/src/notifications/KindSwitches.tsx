@@ -1,6 +1,6 @@
 import { useMutation } from "@tanstack/react-query";
+import { PreferenceKind } from "@vivim/client/protos/social_pb.js";
 import { type ReactNode, useState } from "react";
-import { PreferenceKind } from "../gen/vivim/v1/social_pb.js";
 import { setPreference, useHiddenPeople } from "../moderation/preferences.ts";
 import { queryClient } from "../node/query-client.ts";
 import { ErrorAlert } from "../ui/alert.tsx";

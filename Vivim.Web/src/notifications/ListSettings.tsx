@@ -1,5 +1,5 @@
+import { PreferenceKind } from "@vivim/client/protos/social_pb.js";
 import type { ReactNode } from "react";
-import { PreferenceKind } from "../gen/vivim/v1/social_pb.js";
 import { Card, CardDescription, CardTitle } from "../ui/card.tsx";
 import { KindSwitches } from "./KindSwitches.tsx";
 

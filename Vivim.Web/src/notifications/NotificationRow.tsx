@@ -1,3 +1,4 @@
+import { NotificationKind } from "@vivim/client/protos/social_pb.js";
 import {
   AtSign,
   Bell,
@@ -10,8 +11,7 @@ import {
   UsersRound,
 } from "lucide-react";
 import type { ReactNode } from "react";
-import { NotificationKind } from "../gen/vivim/v1/social_pb.js";
-import { toNodeTime } from "../node/clock.ts";
+import { clock } from "../node/clock.ts";
 import { AvatarLink } from "../people/Avatar.tsx";
 import { FollowButton } from "../people/FollowButton.tsx";
 import { FriendButton } from "../people/FriendButton.tsx";
@@ -121,7 +121,7 @@ function Age({ timeMs }: { timeMs: bigint }): ReactNode {
       title={formatDateTime(timeMs)}
       className="shrink-0 text-sm text-muted-foreground"
     >
-      · {formatAge(Number(timeMs), toNodeTime(Date.now()))}
+      · {formatAge(Number(timeMs), clock.toNodeTime(Date.now()))}
     </time>
   );
 }

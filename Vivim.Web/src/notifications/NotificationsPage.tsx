@@ -1,17 +1,18 @@
 import { focusManager } from "@tanstack/react-query";
+import type { PrivateNotification } from "@vivim/client/internal/messages/notifications.ts";
+import { throwLoadError } from "@vivim/client/internal/node/errors.ts";
+import { type Notification, NotificationKind } from "@vivim/client/protos/social_pb.js";
 import { Bell } from "lucide-react";
 import { lazy, type ReactNode, Suspense, useEffect, useState, useSyncExternalStore } from "react";
 import { Page } from "../app/Page.tsx";
-import { type Notification, NotificationKind } from "../gen/vivim/v1/social_pb.js";
-import type { PrivateNotification } from "../messages/summary.ts";
+import { loadMessageDevice } from "../messages/summary.ts";
 import { LabelsLink } from "../moderation/LabelsLink.tsx";
-import { throwLoadError } from "../node/errors.ts";
 import { QuotedPost } from "../posts/QuotedPost.tsx";
 import { EmptyState, LoadMore, QueryFallback } from "../ui/list.tsx";
 import { toastError } from "../ui/toast.tsx";
-import { type Group, groupNotifications } from "./groups.ts";
 import { NotificationRow } from "./NotificationRow.tsx";
 import { OwnPostLink } from "./OwnPostLink.tsx";
+import { type Group, groupNotifications } from "./groups.ts";
 import { markRead, useNotifications, usePrivateNotifications } from "./queries.ts";
 
 const PrivateSubject = lazy(() => import("./PrivateSubject.tsx").catch(throwLoadError));
@@ -89,8 +90,8 @@ function useSeenNotifications(isVisible: boolean): PrivateNotification[] {
 
   useEffect(() => {
     if (seen.length === 0) return;
-    import("../messages/notifications.ts")
-      .then(({ markNotificationsRead }) => markNotificationsRead(seen), throwLoadError)
+    import("@vivim/client/internal/messages/notifications.ts")
+      .then(async ({ markNotificationsRead }) => markNotificationsRead(await loadMessageDevice(), seen), throwLoadError)
       .catch(toastError);
   }, [seen]);
 

@@ -1,5 +1,5 @@
 // Reactions, reposts and follows say little each, so they share a row.
-import { type Notification, NotificationKind } from "../gen/vivim/v1/social_pb.js";
+import { type Notification, NotificationKind } from "@vivim/client/protos/social_pb.js";
 
 /** One row: its notifications, newest first. */
 export type Group = [Notification, ...Notification[]];

@@ -1,9 +1,10 @@
 import { type InfiniteData, useInfiniteQuery, type UseInfiniteQueryResult, useQuery } from "@tanstack/react-query";
+import type { PrivateNotification } from "@vivim/client/internal/messages/notifications.ts";
+import { type ListNotificationsResponse, NotificationKind, PreferenceKind } from "@vivim/client/protos/social_pb.js";
 import { getViewer } from "../device/device.ts";
 import { useStore } from "../device/store.ts";
 import { publish } from "../device/tabs.ts";
-import { type ListNotificationsResponse, NotificationKind, PreferenceKind } from "../gen/vivim/v1/social_pb.js";
-import { type PrivateNotification, privateNotifications } from "../messages/summary.ts";
+import { privateNotifications } from "../messages/summary.ts";
 import { useHiddenPeople } from "../moderation/preferences.ts";
 import { social } from "../node/clients.ts";
 import { getMinHeight } from "../node/height.ts";

@@ -1,7 +1,7 @@
+import { type Admission, OperatorRight } from "@vivim/client/protos/admissions_pb.js";
 import { type ReactNode, useEffect } from "react";
 import { Link, Redirect, useLocation } from "wouter";
 import { device } from "../device/device.ts";
-import { type Admission, OperatorRight } from "../gen/vivim/v1/admissions_pb.js";
 import { Badge } from "../ui/badge.tsx";
 import { cn } from "../ui/cn.ts";
 import { Logo } from "../ui/logo.tsx";

@@ -1,13 +1,13 @@
 // The node's services for operators, called with the dashboard's key.
 import { createClient } from "@connectrpc/connect";
-import { Admissions } from "../gen/vivim/v1/admissions_pb.js";
-import { Agents } from "../gen/vivim/v1/agents_pb.js";
-import { Cluster } from "../gen/vivim/v1/cluster_pb.js";
-import { Keys } from "../gen/vivim/v1/keys_pb.js";
-import { Moderation } from "../gen/vivim/v1/moderation_pb.js";
-import { Peers } from "../gen/vivim/v1/peers_pb.js";
-import { Supervision } from "../gen/vivim/v1/supervision_pb.js";
-import { Workers } from "../gen/vivim/v1/workers_pb.js";
+import { Admissions } from "@vivim/client/protos/admissions_pb.js";
+import { Agents } from "@vivim/client/protos/agents_pb.js";
+import { Cluster } from "@vivim/client/protos/cluster_pb.js";
+import { Keys } from "@vivim/client/protos/keys_pb.js";
+import { Moderation } from "@vivim/client/protos/moderation_pb.js";
+import { Peers } from "@vivim/client/protos/peers_pb.js";
+import { Supervision } from "@vivim/client/protos/supervision_pb.js";
+import { Workers } from "@vivim/client/protos/workers_pb.js";
 import { createTransport } from "../node/clients.ts";
 import { getOperatorKey } from "./key.ts";
 

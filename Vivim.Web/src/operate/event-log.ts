@@ -1,5 +1,5 @@
 // The recent supervision events of all nodes.
-import type { SupervisionEvent } from "../gen/vivim/v1/supervision_pb.js";
+import type { SupervisionEvent } from "@vivim/client/protos/supervision_pb.js";
 
 /** An event with the name of the node that has reported it. */
 export type NodeEvent = SupervisionEvent & { node: string };

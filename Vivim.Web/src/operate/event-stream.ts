@@ -1,7 +1,7 @@
 // One Watch stream for all tabs. They share six HTTP/1.1 connections, so a stream per tab would hang them.
+import { backOff } from "@vivim/client/internal/node/retry.ts";
 import { createStore } from "../device/store.ts";
 import { describeError } from "../node/errors.ts";
-import { backOff } from "../node/retry.ts";
 import { supervision } from "./clients.ts";
 import { insertEvent, MAX_EVENTS, type NodeEvent } from "./event-log.ts";
 

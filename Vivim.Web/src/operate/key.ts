@@ -1,6 +1,6 @@
 // The key that an operator admits. It has its own database, so signing out of the social app leaves it alone.
+import { type Key, newKey } from "@vivim/client/internal/protocol/signing.ts";
 import { type DBSchema, openDB } from "idb";
-import { type Key, newKey } from "../protocol/signing.ts";
 
 interface Schema extends DBSchema {
   keys: { key: "current"; value: Key };

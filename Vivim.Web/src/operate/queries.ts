@@ -1,10 +1,10 @@
 // Polling, and the queries that several panels share.
 import { useQuery, type UseQueryResult } from "@tanstack/react-query";
-import type { GetOwnAdmissionResponse, OperatorRight } from "../gen/vivim/v1/admissions_pb.js";
-import type { ListAgentsResponse } from "../gen/vivim/v1/agents_pb.js";
-import type { GetStatusResponse } from "../gen/vivim/v1/chain_pb.js";
-import type { ListNodesResponse } from "../gen/vivim/v1/cluster_pb.js";
-import type { ListWorkersResponse } from "../gen/vivim/v1/workers_pb.js";
+import type { GetOwnAdmissionResponse, OperatorRight } from "@vivim/client/protos/admissions_pb.js";
+import type { ListAgentsResponse } from "@vivim/client/protos/agents_pb.js";
+import type { GetStatusResponse } from "@vivim/client/protos/chain_pb.js";
+import type { ListNodesResponse } from "@vivim/client/protos/cluster_pb.js";
+import type { ListWorkersResponse } from "@vivim/client/protos/workers_pb.js";
 import { chain } from "../node/clients.ts";
 import { queryClient } from "../node/query-client.ts";
 import { admissions, agents, cluster, workers } from "./clients.ts";

@@ -1,6 +1,6 @@
+import { OperatorRight } from "@vivim/client/protos/admissions_pb.js";
 import { Bot, Cog, Flag, Gauge, ListTree, type LucideIcon, Wallet } from "lucide-react";
 import type { ComponentType } from "react";
-import { OperatorRight } from "../gen/vivim/v1/admissions_pb.js";
 import { QueuePanel } from "./moderation/QueuePanel.tsx";
 import { TakedownsPanel } from "./moderation/TakedownsPanel.tsx";
 import { AgentsPanel } from "./panels/AgentsPanel.tsx";

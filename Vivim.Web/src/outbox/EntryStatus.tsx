@@ -1,6 +1,6 @@
+import type { Attachment } from "@vivim/client/internal/transactions/entry.ts";
 import { Clock, LoaderCircle } from "lucide-react";
 import { type ReactNode, useEffect, useState } from "react";
-import type { Attachment } from "../device/database.ts";
 import { useStore } from "../device/store.ts";
 import { subscribe } from "../device/tabs.ts";
 import { connection } from "../node/chain.ts";

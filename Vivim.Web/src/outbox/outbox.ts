@@ -1,8 +1,15 @@
 // Everything that the user does on the chain waits here, durably and in order.
-import { type Content, DURABLE, type Entry, openDatabase } from "../device/database.ts";
+import { DURABLE } from "@vivim/client/internal/storage/storage.ts";
+import {
+  type Action,
+  type Content,
+  createEntry,
+  type Entry,
+  isSameAction,
+} from "@vivim/client/internal/transactions/entry.ts";
+import { openDatabase } from "../device/database.ts";
 import { requireSession } from "../device/device.ts";
 import { publish, subscribe } from "../device/tabs.ts";
-import { type Action, createEntry, isSameAction } from "./entry.ts";
 
 /** An entry with its key in the outbox. */
 export type StoredEntry = { id: number; entry: Entry };

@@ -1,9 +1,9 @@
 // The outbox as views see it. They lay its actions over the node's answers, so an action shows at once in every tab,
 // survives a reload, and is rolled back if it fails.
+import { decodeBody } from "@vivim/client/internal/transactions/entry.ts";
+import type { TransactionBody } from "@vivim/client/protos/transaction_pb.js";
 import { createStore, useStore } from "../device/store.ts";
 import { type EntryProgress, subscribe } from "../device/tabs.ts";
-import type { TransactionBody } from "../gen/vivim/v1/transaction_pb.js";
-import { decodeBody } from "./entry.ts";
 import { listEntries, type StoredEntry } from "./outbox.ts";
 
 /** An entry with its decoded action. `delay` says why its last attempt has failed. */

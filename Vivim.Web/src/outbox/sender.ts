@@ -1,10 +1,11 @@
 // Empties the outbox. One tab sends for all, so no two take the same nonce.
+import { backOff } from "@vivim/client/internal/node/retry.ts";
+import { deliver } from "@vivim/client/internal/transactions/delivery.ts";
 import { openDatabase } from "../device/database.ts";
 import { requireSession } from "../device/device.ts";
 import { publish, runAsLeader, subscribe } from "../device/tabs.ts";
 import { describeDelay, describeError } from "../node/errors.ts";
-import { backOff } from "../node/retry.ts";
-import { deliver } from "./delivery.ts";
+import { getDestination } from "./destination.ts";
 import { listEntries, type StoredEntry, updateEntry } from "./outbox.ts";
 
 /** Sends the entries one after another. A failed entry waits for the user, and holds up no other. */
@@ -33,7 +34,7 @@ async function send({ id, entry }: StoredEntry): Promise<void> {
     if ((await database.getKey("outbox", id)) === undefined) discarded.abort();
   });
   try {
-    const height = await deliver(entry, {
+    const height = await deliver(getDestination(), entry, {
       key: requireSession().key,
       signal: discarded.signal,
       onRetry: (error) => publish("delayed", { id, reason: describeDelay(error) }),

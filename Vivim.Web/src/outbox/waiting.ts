@@ -1,6 +1,6 @@
 import { useMutation, type UseMutationResult } from "@tanstack/react-query";
+import type { Action } from "@vivim/client/internal/transactions/entry.ts";
 import { useEffect, useRef } from "react";
-import type { Action } from "./entry.ts";
 import { enqueueAndWait } from "./outbox.ts";
 
 /** An action, and what the outbox shows for it. */

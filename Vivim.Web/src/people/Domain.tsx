@@ -1,7 +1,7 @@
+import { DomainStatus } from "@vivim/client/protos/trust_pb.js";
 import { BadgeCheck, Globe } from "lucide-react";
 import { type ReactNode, useState } from "react";
 import { getViewer } from "../device/device.ts";
-import { DomainStatus } from "../gen/vivim/v1/trust_pb.js";
 import { Button } from "../ui/button.tsx";
 import { DomainDialog } from "./DomainDialog.tsx";
 import { useDomainClaim } from "./trust.ts";

@@ -1,5 +1,5 @@
+import { type DomainEntry, DomainStatus } from "@vivim/client/protos/trust_pb.js";
 import { type ReactNode, type SubmitEvent, useState } from "react";
-import { type DomainEntry, DomainStatus } from "../gen/vivim/v1/trust_pb.js";
 import { RequireSigningKey } from "../identity/RequireSigningKey.tsx";
 import { Depth } from "../outbox/Depth.tsx";
 import { usePendingEntries } from "../outbox/pending.ts";

@@ -1,14 +1,14 @@
 import { useMutation } from "@tanstack/react-query";
+import { MAX_TEXT_BYTES } from "@vivim/client/internal/protocol/document.ts";
+import { utf8 } from "@vivim/client/internal/protocol/encoding.ts";
+import type { PersonProfile } from "@vivim/client/protos/people_pb.js";
 import { Camera, UserRound } from "lucide-react";
 import { type ReactNode, type SubmitEvent, useState } from "react";
 import { DraftThumbnail } from "../compose/DraftPictures.tsx";
 import { type DraftPicture, loadPicture, storePicture, useDraft } from "../compose/drafts.ts";
-import type { PersonProfile } from "../gen/vivim/v1/people_pb.js";
 import { enqueue } from "../outbox/outbox.ts";
 import { PictureInput } from "../pictures/PictureInput.tsx";
 import { preparePicture } from "../pictures/prepare.ts";
-import { MAX_TEXT_BYTES } from "../protocol/document.ts";
-import { utf8 } from "../protocol/encoding.ts";
 import { pluralize } from "../text/format.ts";
 import { cleanName, cleanText } from "../text/plain.ts";
 import { ErrorAlert } from "../ui/alert.tsx";

@@ -1,8 +1,8 @@
+import type { Action } from "@vivim/client/internal/transactions/entry.ts";
+import { FriendshipStep } from "@vivim/client/protos/transaction_pb.js";
 import { UserRoundCheck } from "lucide-react";
 import { type ReactNode, useState } from "react";
 import { withAccount } from "../app/SignInPrompt.tsx";
-import { FriendshipStep } from "../gen/vivim/v1/transaction_pb.js";
-import type { Action } from "../outbox/entry.ts";
 import { enqueue } from "../outbox/outbox.ts";
 import { Button } from "../ui/button.tsx";
 import { ignoreRepeatClicks } from "../ui/clicks.ts";

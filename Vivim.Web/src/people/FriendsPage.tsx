@@ -1,9 +1,9 @@
 import { useInfiniteQuery } from "@tanstack/react-query";
+import { FriendState } from "@vivim/client/protos/people_pb.js";
 import { UsersRound } from "lucide-react";
 import type { ReactNode } from "react";
 import { Page } from "../app/Page.tsx";
 import { requireSession } from "../device/device.ts";
-import { FriendState } from "../gen/vivim/v1/people_pb.js";
 import { useHiddenPeople } from "../moderation/preferences.ts";
 import { people } from "../node/clients.ts";
 import { getMinHeight } from "../node/height.ts";

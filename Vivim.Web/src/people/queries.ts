@@ -1,13 +1,13 @@
 // Profiles and the search for people. Both are the node's claims.
 import { keepPreviousData, useQuery, type UseQueryResult } from "@tanstack/react-query";
-import type { PersonProfile } from "../gen/vivim/v1/people_pb.js";
-import { batchCalls } from "../node/batch.ts";
+import { batchCalls } from "@vivim/client/internal/node/batch.ts";
+import { throwLoadError } from "@vivim/client/internal/node/errors.ts";
+import { identifierOf, isDid, parseDid, parseShortDid } from "@vivim/client/internal/protocol/did.ts";
+import { ensure, toHex } from "@vivim/client/internal/protocol/encoding.ts";
+import type { PersonProfile } from "@vivim/client/protos/people_pb.js";
 import { people } from "../node/clients.ts";
-import { throwLoadError } from "../node/errors.ts";
 import { getMinHeight } from "../node/height.ts";
 import { queryClient } from "../node/query-client.ts";
-import { identifierOf, isDid, parseDid, parseShortDid } from "../protocol/did.ts";
-import { ensure, toHex } from "../protocol/encoding.ts";
 import { DELETED_NAME } from "./namesakes.ts";
 
 /** Enough to name somebody. */

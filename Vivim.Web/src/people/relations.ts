@@ -1,11 +1,11 @@
 // Follows and friendships, from proofs, with the user's pending actions laid over them.
 import { useQuery } from "@tanstack/react-query";
+import { parseFriendship, stateKey } from "@vivim/client/internal/protocol/records.ts";
+import { FriendshipStep } from "@vivim/client/protos/transaction_pb.js";
 import { device, getViewer } from "../device/device.ts";
-import { FriendshipStep } from "../gen/vivim/v1/transaction_pb.js";
 import { prove } from "../node/facts.ts";
 import { getMinHeight } from "../node/height.ts";
 import { usePendingEntries } from "../outbox/pending.ts";
-import { parseFriendship, stateKey } from "../protocol/records.ts";
 
 /** A friendship as the user sees it. */
 export type FriendStatus = "none" | "incoming" | "outgoing" | "friends";

@@ -1,10 +1,10 @@
 // People's scores and domains. Both are the node's claims.
 import { createClient } from "@connectrpc/connect";
 import { queryOptions, skipToken, useQuery, type UseQueryResult } from "@tanstack/react-query";
+import { getReason, isRetryable } from "@vivim/client/internal/node/errors.ts";
+import { type DomainEntry, DomainStatus, type ResolveDomainResponse, Trust } from "@vivim/client/protos/trust_pb.js";
 import { getViewer } from "../device/device.ts";
-import { type DomainEntry, DomainStatus, type ResolveDomainResponse, Trust } from "../gen/vivim/v1/trust_pb.js";
 import { anonymousTransport } from "../node/clients.ts";
-import { getReason, isRetryable } from "../node/errors.ts";
 import { getMinHeight } from "../node/height.ts";
 
 const POLL_MS = 3_000;

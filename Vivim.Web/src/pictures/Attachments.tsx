@@ -1,14 +1,14 @@
+import type { Attachment } from "@vivim/client/internal/transactions/entry.ts";
 import { Download } from "lucide-react";
 import { type ReactNode, useState } from "react";
-import type { Attachment } from "../device/database.ts";
 import { getFileUrl } from "../node/files.ts";
 import { excerpt } from "../text/plain.ts";
 import { cn } from "../ui/cn.ts";
-import { useBlobSource } from "./blob-source.ts";
-import { getExtension, getPlayer, isPicture } from "./formats.ts";
 import { Lightbox } from "./Lightbox.tsx";
 import { Picture } from "./Picture.tsx";
 import { PictureGrid } from "./PictureGrid.tsx";
+import { useBlobSource } from "./blob-source.ts";
+import { getExtension, getPlayer, isPicture } from "./formats.ts";
 
 /** A post's pictures and other files. */
 export function Attachments({ attachments }: { attachments: Attachment[] }): ReactNode {

@@ -1,9 +1,10 @@
 import { useQuery } from "@tanstack/react-query";
+import { FileTooLarge } from "@vivim/client/internal/node/download.ts";
+import type { Attachment } from "@vivim/client/internal/transactions/entry.ts";
 import { ImageOff } from "lucide-react";
 import { type ReactNode, useEffect, useState } from "react";
-import type { Attachment } from "../device/database.ts";
 import { describeError } from "../node/errors.ts";
-import { download, FileTooLarge } from "../node/files.ts";
+import { download } from "../node/files.ts";
 import { neutralizeBidi } from "../text/plain.ts";
 import { cn } from "../ui/cn.ts";
 import { useNearViewport } from "../ui/hooks.ts";

@@ -1,5 +1,5 @@
+import type { Attachment } from "@vivim/client/internal/transactions/entry.ts";
 import { type ReactNode, type SyntheticEvent, useState } from "react";
-import type { Attachment } from "../device/database.ts";
 import { cn } from "../ui/cn.ts";
 import { Picture } from "./Picture.tsx";
 import { getLoadedSize, isLong, type Size } from "./size.ts";

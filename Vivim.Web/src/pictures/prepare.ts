@@ -1,6 +1,6 @@
 // Makes a picture fit to publish. Only its pixels are copied, so no GPS position or other metadata can survive.
-import type { Attachment } from "../device/database.ts";
-import { cidOf } from "../protocol/cid.ts";
+import { cidOf } from "@vivim/client/internal/protocol/cid.ts";
+import type { Attachment } from "@vivim/client/internal/transactions/entry.ts";
 import { excerpt, isolate } from "../text/plain.ts";
 import { isHeic } from "./formats.ts";
 import { scaleDown } from "./size.ts";

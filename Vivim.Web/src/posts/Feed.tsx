@@ -1,9 +1,9 @@
+import { throwLoadError } from "@vivim/client/internal/node/errors.ts";
+import { FeedKind } from "@vivim/client/protos/social_pb.js";
 import { ArrowUp } from "lucide-react";
 import { lazy, type ReactNode, Suspense } from "react";
 import { showPageStart } from "../app/navigation.ts";
 import { getViewer } from "../device/device.ts";
-import { FeedKind } from "../gen/vivim/v1/social_pb.js";
-import { throwLoadError } from "../node/errors.ts";
 import { Avatar } from "../people/Avatar.tsx";
 import { Button } from "../ui/button.tsx";
 import { LoadMore, QueryFallback } from "../ui/list.tsx";

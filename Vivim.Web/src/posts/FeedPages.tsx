@@ -1,10 +1,10 @@
+import { FeedKind } from "@vivim/client/protos/social_pb.js";
 import { Feather, Image, UsersRound } from "lucide-react";
 import type { ReactNode } from "react";
 import { Link } from "wouter";
 import { Page } from "../app/Page.tsx";
 import { openComposer } from "../compose/Composer.tsx";
 import { getViewer } from "../device/device.ts";
-import { FeedKind } from "../gen/vivim/v1/social_pb.js";
 import { Avatar } from "../people/Avatar.tsx";
 import { Button } from "../ui/button.tsx";
 import { EmptyState } from "../ui/list.tsx";

@@ -1,3 +1,4 @@
+import { toHex } from "@vivim/client/internal/protocol/encoding.ts";
 import type { ReactNode } from "react";
 import { requireSession } from "../device/device.ts";
 import { EntryStatus } from "../outbox/EntryStatus.tsx";
@@ -5,11 +6,10 @@ import { type PendingEntry, useOutbox } from "../outbox/pending.ts";
 import { AvatarLink } from "../people/Avatar.tsx";
 import { NameLink } from "../people/Name.tsx";
 import { Attachments } from "../pictures/Attachments.tsx";
-import { toHex } from "../protocol/encoding.ts";
 import { cn } from "../ui/cn.ts";
 import { FoldedText } from "./FoldedText.tsx";
-import type { PostRef } from "./queries.ts";
 import { QuotedPost } from "./QuotedPost.tsx";
+import type { PostRef } from "./queries.ts";
 import { isReposting } from "./reposts.ts";
 
 /** A post in the outbox, with the ids of the posts that it refers to. */

@@ -1,19 +1,19 @@
+import type { FeedPost } from "@vivim/client/protos/social_pb.js";
+import { ReplyLimit } from "@vivim/client/protos/transaction_pb.js";
 import { EyeOff, MessageCircleOff, Repeat2, Reply } from "lucide-react";
 import { memo, type ReactNode } from "react";
 import { getViewer } from "../device/device.ts";
-import type { FeedPost } from "../gen/vivim/v1/social_pb.js";
-import { ReplyLimit } from "../gen/vivim/v1/transaction_pb.js";
 import { usePendingEntries } from "../outbox/pending.ts";
 import { AvatarLink } from "../people/Avatar.tsx";
 import { NameLink } from "../people/Name.tsx";
 import { formatDateTime } from "../text/format.ts";
 import { cn } from "../ui/cn.ts";
 import { QueryFallback } from "../ui/list.tsx";
-import { applyPending, type PendingChanges } from "./optimistic.ts";
 import { PostActions } from "./PostActions.tsx";
 import { describeAbsence, openThread, PostAuthor, PostBody, PostTime } from "./PostParts.tsx";
-import { usePost } from "./queries.ts";
 import { QuotedPost } from "./QuotedPost.tsx";
+import { applyPending, type PendingChanges } from "./optimistic.ts";
+import { usePost } from "./queries.ts";
 import { describeLimit } from "./reply-limits.ts";
 import { useVerification } from "./verification.ts";
 

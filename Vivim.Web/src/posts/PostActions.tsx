@@ -1,18 +1,18 @@
+import type { FeedPost } from "@vivim/client/protos/social_pb.js";
 import { MessageCircle, MessageCircleOff, MessageSquareQuote } from "lucide-react";
 import type { ReactNode } from "react";
 import { withAccount } from "../app/SignInPrompt.tsx";
 import { openComposer } from "../compose/Composer.tsx";
 import { getViewer } from "../device/device.ts";
-import type { FeedPost } from "../gen/vivim/v1/social_pb.js";
 import { Badge } from "../ui/badge.tsx";
 import { toast } from "../ui/toast.tsx";
 import { ActionButton } from "./ActionButton.tsx";
-import type { PendingChanges } from "./optimistic.ts";
 import { PostMenu } from "./PostMenu.tsx";
 import { ProofBadge } from "./ProofBadge.tsx";
 import { Reactions } from "./Reactions.tsx";
-import { describeLimit } from "./reply-limits.ts";
 import { RepostButton } from "./RepostButton.tsx";
+import type { PendingChanges } from "./optimistic.ts";
+import { describeLimit } from "./reply-limits.ts";
 import { isProven, type Verification } from "./verification.ts";
 
 type Props = { post: FeedPost; changes: PendingChanges; verification: Verification };

@@ -1,13 +1,13 @@
+import { throwLoadError } from "@vivim/client/internal/node/errors.ts";
+import { fromHex } from "@vivim/client/internal/protocol/encoding.ts";
+import type { FeedPost } from "@vivim/client/protos/social_pb.js";
 import { Ellipsis, Eye, EyeOff, Link, MessageCircleOff, Pencil, Trash2 } from "lucide-react";
 import { lazy, type ReactNode, Suspense, useState } from "react";
 import { openComposer } from "../compose/Composer.tsx";
 import { getViewer } from "../device/device.ts";
-import type { FeedPost } from "../gen/vivim/v1/social_pb.js";
 import { ModerationItems } from "../moderation/ModerationItems.tsx";
 import { ReportDialog } from "../moderation/ReportDialog.tsx";
-import { throwLoadError } from "../node/errors.ts";
 import { enqueue } from "../outbox/outbox.ts";
-import { fromHex } from "../protocol/encoding.ts";
 import { BookmarkItem } from "../sync/BookmarkItem.tsx";
 import { excerpt, isolate } from "../text/plain.ts";
 import { copyText } from "../ui/clipboard.ts";

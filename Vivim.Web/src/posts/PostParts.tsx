@@ -1,23 +1,23 @@
 // What a post in a feed and a quoted post have in common.
+import type { Content } from "@vivim/client/internal/transactions/entry.ts";
+import type { FeedPost } from "@vivim/client/protos/social_pb.js";
 import type { MouseEvent, ReactNode } from "react";
 import { Link } from "wouter";
 import { navigate } from "wouter/use-browser-location";
-import type { Content } from "../device/database.ts";
 import { createStore, useStore } from "../device/store.ts";
-import type { FeedPost } from "../gen/vivim/v1/social_pb.js";
-import { toNodeTime } from "../node/clock.ts";
+import { clock } from "../node/clock.ts";
 import { Mention, NameLink } from "../people/Name.tsx";
 import { Attachments } from "../pictures/Attachments.tsx";
+import { RichText } from "../text/RichText.tsx";
 import { formatAge, formatDateTime } from "../text/format.ts";
 import { excerpt } from "../text/plain.ts";
-import { RichText } from "../text/RichText.tsx";
 import { Alert } from "../ui/alert.tsx";
-import { splitWarning } from "./content-warning.ts";
 import { Fold } from "./Fold.tsx";
+import { splitWarning } from "./content-warning.ts";
 import type { Verification } from "./verification.ts";
 
-const clock = createStore(Date.now());
-setInterval(() => clock.set(Date.now()), 30_000);
+const deviceTime = createStore(Date.now());
+setInterval(() => deviceTime.set(Date.now()), 30_000);
 
 type AuthorProps = { post: FeedPost; isStacked?: boolean; children?: ReactNode };
 
@@ -52,7 +52,7 @@ export function PostAuthor({ post, isStacked, children }: AuthorProps): ReactNod
 
 /** A post's age, as the link to its thread. */
 export function PostTime({ post }: { post: FeedPost }): ReactNode {
-  const age = formatAge(Number(post.timeMs), toNodeTime(useStore(clock)));
+  const age = formatAge(Number(post.timeMs), clock.toNodeTime(useStore(deviceTime)));
   return (
     <Link
       href={`/post/${post.id}`}

@@ -1,8 +1,8 @@
+import type { Basis } from "@vivim/client/internal/protocol/proof.ts";
+import type { PostRecord } from "@vivim/client/internal/protocol/records.ts";
 import { Check, type LucideIcon, Shield, ShieldAlert, ShieldCheck, ShieldQuestion } from "lucide-react";
 import { type ReactNode, useState } from "react";
 import { device } from "../device/device.ts";
-import type { Basis } from "../protocol/proof.ts";
-import type { PostRecord } from "../protocol/records.ts";
 import { formatDateTime, pluralize } from "../text/format.ts";
 import { Alert } from "../ui/alert.tsx";
 import { cn } from "../ui/cn.ts";

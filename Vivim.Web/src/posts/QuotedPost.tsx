@@ -1,5 +1,5 @@
+import type { FeedPost } from "@vivim/client/protos/social_pb.js";
 import type { ReactNode } from "react";
-import type { FeedPost } from "../gen/vivim/v1/social_pb.js";
 import { Avatar } from "../people/Avatar.tsx";
 import { ErrorAlert } from "../ui/alert.tsx";
 import { cn } from "../ui/cn.ts";

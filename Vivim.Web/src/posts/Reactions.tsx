@@ -1,11 +1,11 @@
 import { useMutation } from "@tanstack/react-query";
+import { fromHex } from "@vivim/client/internal/protocol/encoding.ts";
+import type { FeedPost } from "@vivim/client/protos/social_pb.js";
 import { Heart, SmilePlus } from "lucide-react";
 import type { ReactNode } from "react";
 import { withAccount } from "../app/SignInPrompt.tsx";
-import type { FeedPost } from "../gen/vivim/v1/social_pb.js";
 import { enqueue } from "../outbox/outbox.ts";
 import { formatPerson } from "../people/known-names.ts";
-import { fromHex } from "../protocol/encoding.ts";
 import { excerpt } from "../text/plain.ts";
 import { ignoreRepeatClicks } from "../ui/clicks.ts";
 import { cn } from "../ui/cn.ts";

@@ -1,5 +1,5 @@
+import { ReplyLimit } from "@vivim/client/protos/transaction_pb.js";
 import type { ReactNode } from "react";
-import { ReplyLimit } from "../gen/vivim/v1/transaction_pb.js";
 import { Select } from "../ui/select.tsx";
 
 type Props = { value: ReplyLimit; className?: string; onChange: (limit: ReplyLimit) => void };

@@ -1,13 +1,13 @@
 import { useMutation } from "@tanstack/react-query";
+import { ensure, fromHex } from "@vivim/client/internal/protocol/encoding.ts";
+import { parsePost, stateKey } from "@vivim/client/internal/protocol/records.ts";
+import type { FeedPost } from "@vivim/client/protos/social_pb.js";
 import { Repeat2 } from "lucide-react";
 import type { ReactNode } from "react";
 import { withAccount } from "../app/SignInPrompt.tsx";
-import type { FeedPost } from "../gen/vivim/v1/social_pb.js";
 import { prove } from "../node/facts.ts";
 import { discardEntry, enqueue } from "../outbox/outbox.ts";
 import { formatPerson } from "../people/known-names.ts";
-import { ensure, fromHex } from "../protocol/encoding.ts";
-import { parsePost, stateKey } from "../protocol/records.ts";
 import { ignoreRepeatClicks } from "../ui/clicks.ts";
 import { toastError } from "../ui/toast.tsx";
 import { ActionButton } from "./ActionButton.tsx";

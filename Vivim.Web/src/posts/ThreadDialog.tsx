@@ -1,8 +1,8 @@
+import { fromHex } from "@vivim/client/internal/protocol/encoding.ts";
+import type { FeedPost } from "@vivim/client/protos/social_pb.js";
 import { type ReactNode, useState } from "react";
-import type { FeedPost } from "../gen/vivim/v1/social_pb.js";
 import { enqueue } from "../outbox/outbox.ts";
 import { formatPerson } from "../people/known-names.ts";
-import { fromHex } from "../protocol/encoding.ts";
 import { ConfirmDialog } from "../ui/confirm-dialog.tsx";
 import { Dialog } from "../ui/dialog.tsx";
 import { ReplyLimitSelect } from "./ReplyLimitSelect.tsx";

@@ -1,17 +1,17 @@
 import { useInfiniteQuery } from "@tanstack/react-query";
+import { getReason } from "@vivim/client/internal/node/errors.ts";
+import { FeedKind } from "@vivim/client/protos/social_pb.js";
 import { MessageCircleOff } from "lucide-react";
 import type { ReactNode } from "react";
 import { Link, Redirect } from "wouter";
 import { Page } from "../app/Page.tsx";
 import { getViewer } from "../device/device.ts";
-import { FeedKind } from "../gen/vivim/v1/social_pb.js";
-import { getReason } from "../node/errors.ts";
 import { PAGING } from "../node/paging.ts";
 import { formatPerson } from "../people/known-names.ts";
 import { EmptyState, LoadMore, QueryFallback } from "../ui/list.tsx";
-import { findHiddenParents } from "./hidden-parents.ts";
 import { PendingPost, type UnsentPost, usePendingPosts } from "./PendingPost.tsx";
 import { Post } from "./Post.tsx";
+import { findHiddenParents } from "./hidden-parents.ts";
 import { fetchPosts, type PostRef, usePost } from "./queries.ts";
 
 /** Beyond these limits a link leads on, so that the selected post stays in sight and replies stay wide enough. */

@@ -1,7 +1,7 @@
-import type { FeedPost } from "../gen/vivim/v1/social_pb.js";
-import type { Content } from "../device/database.ts";
+import { toHex } from "@vivim/client/internal/protocol/encoding.ts";
+import type { Content } from "@vivim/client/internal/transactions/entry.ts";
+import type { FeedPost } from "@vivim/client/protos/social_pb.js";
 import type { PendingEntry } from "../outbox/pending.ts";
-import { toHex } from "../protocol/encoding.ts";
 import { isReposting } from "./reposts.ts";
 
 /** What a post will be once the user's pending actions are on the chain. */

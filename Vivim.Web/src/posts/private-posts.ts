@@ -1,6 +1,6 @@
 // Merges the posts that this browser has decrypted into the node's feeds.
+import { FeedKind } from "@vivim/client/protos/social_pb.js";
 import { useStore } from "../device/store.ts";
-import { FeedKind } from "../gen/vivim/v1/social_pb.js";
 import { privatePosts } from "../messages/summary.ts";
 import type { PostRef } from "./queries.ts";
 

@@ -1,7 +1,7 @@
 // Each post is cached once, by its id. Lists refer to it, so a change shows in all of them and reorders none.
 import { useQuery, type UseQueryResult } from "@tanstack/react-query";
-import { FeedKind, type FeedPost } from "../gen/vivim/v1/social_pb.js";
-import { batchCalls } from "../node/batch.ts";
+import { batchCalls } from "@vivim/client/internal/node/batch.ts";
+import { FeedKind, type FeedPost } from "@vivim/client/protos/social_pb.js";
 import { social } from "../node/clients.ts";
 import { getMinHeight } from "../node/height.ts";
 import { queryClient } from "../node/query-client.ts";
@@ -17,11 +17,6 @@ const THREAD_PAGE_SIZE = 50;
 const MISSING_TEXT_POLL_MS = 10_000;
 
 const getPosts = batchCalls(50, (ids: string[]) => social.batchGetPosts({ ids, minHeight: getMinHeight() }));
-
-/** Whether a text has the form of a post's id. */
-export function isPostId(text: string): boolean {
-  return /^[0-9a-f]{64}$/.test(text);
-}
 
 /** A post as the node shows it. Null if it is unknown, or hidden from the user. */
 export function usePost(id: string): UseQueryResult<FeedPost | null> {

@@ -1,4 +1,4 @@
-import { ReplyLimit } from "../gen/vivim/v1/transaction_pb.js";
+import { ReplyLimit } from "@vivim/client/protos/transaction_pb.js";
 
 /** Tells a reader who may reply in a limited thread. */
 export function describeLimit(limit: ReplyLimit): string {

@@ -1,6 +1,6 @@
 // A repost is a quote without a text or a file (docs/spec/social.md).
-import type { Content } from "../device/database.ts";
-import type { TransactionBody } from "../gen/vivim/v1/transaction_pb.js";
+import type { Content } from "@vivim/client/internal/transactions/entry.ts";
+import type { TransactionBody } from "@vivim/client/protos/transaction_pb.js";
 import type { PostRef } from "./queries.ts";
 
 /** Whether an action of the outbox is a repost. */

@@ -1,8 +1,8 @@
 // A feed changes only at the user's wish. A second query watches its first page for newer posts.
 import { type InfiniteData, useInfiniteQuery, type UseInfiniteQueryResult, useQuery } from "@tanstack/react-query";
+import { isLater } from "@vivim/client/internal/node/cursor.ts";
+import { FeedKind } from "@vivim/client/protos/social_pb.js";
 import { getViewer } from "../device/device.ts";
-import { FeedKind } from "../gen/vivim/v1/social_pb.js";
-import { isLater } from "../node/cursor.ts";
 import { PAGING } from "../node/paging.ts";
 import { queryClient } from "../node/query-client.ts";
 import { fetchPosts, type PostPage, type PostRef } from "./queries.ts";

@@ -1,24 +1,24 @@
+import { parsePostId } from "@vivim/client/internal/protocol/pasted.ts";
+import { FeedKind } from "@vivim/client/protos/social_pb.js";
+import type { ResolveDomainResponse } from "@vivim/client/protos/trust_pb.js";
 import { Search, SearchX } from "lucide-react";
 import type { ReactNode } from "react";
 import { Link } from "wouter";
 import { navigate, useSearch } from "wouter/use-browser-location";
 import { Page } from "../app/Page.tsx";
-import { FeedKind } from "../gen/vivim/v1/social_pb.js";
-import type { ResolveDomainResponse } from "../gen/vivim/v1/trust_pb.js";
 import { VerifiedDomain } from "../people/Domain.tsx";
-import { parseDomain } from "../people/domain-name.ts";
 import { PersonList } from "../people/PersonList.tsx";
+import { parseDomain } from "../people/domain-name.ts";
 import { usePeopleSearch } from "../people/queries.ts";
 import { useDomainOwner } from "../people/trust.ts";
 import { Feed } from "../posts/Feed.tsx";
 import { QuotedPost } from "../posts/QuotedPost.tsx";
-import { parsePostId } from "../protocol/pasted.ts";
 import { Button } from "../ui/button.tsx";
 import { useDebounced } from "../ui/hooks.ts";
 import { EmptyState, QueryFallback } from "../ui/list.tsx";
 import { Tabs } from "../ui/tabs.tsx";
-import { getSearchHref, hasSearchTerms, type SearchTab } from "./query.ts";
 import { SearchBox } from "./SearchBox.tsx";
+import { getSearchHref, hasSearchTerms, type SearchTab } from "./query.ts";
 
 const DEBOUNCE_MS = 200;
 

@@ -1,7 +1,7 @@
 // The app's files, in one cache for each version. Workbox's precache would delete the files that an open tab of the
 // previous version has yet to load.
+import { sha256, toHex, utf8 } from "@vivim/client/internal/protocol/encoding.ts";
 import { findEntry, getVersionLock } from "../install/version.ts";
-import { sha256, toHex, utf8 } from "../protocol/encoding.ts";
 import { worker } from "./scope.ts";
 
 /** A built file. Only one without a hash in its name has a revision. */

@@ -1,10 +1,10 @@
 // A push service may end a subscription while the app is closed. Nobody would then learn of another message.
 import { createClient } from "@connectrpc/connect";
 import { createGrpcWebTransport } from "@connectrpc/connect-web";
+import { parseGenesis } from "@vivim/client/internal/protocol/genesis.ts";
+import { signToken } from "@vivim/client/internal/protocol/signing.ts";
+import { WebPush } from "@vivim/client/protos/web_push_pb.js";
 import { openDatabase, type Session } from "../device/database.ts";
-import { WebPush } from "../gen/vivim/v1/web_push_pb.js";
-import { parseGenesis } from "../protocol/genesis.ts";
-import { signToken } from "../protocol/signing.ts";
 import { renewPushes } from "../web-push/subscription.ts";
 import { worker } from "./scope.ts";
 

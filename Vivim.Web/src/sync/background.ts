@@ -1,7 +1,8 @@
 // Decides when the replica synchronises, and keeps this tab's views current.
+import { isPassing } from "@vivim/client/internal/messages/failures.ts";
+import { throwLoadError } from "@vivim/client/internal/node/errors.ts";
 import { subscribe } from "../device/tabs.ts";
-import { isPassing } from "../messages/failures.ts";
-import { describeError, throwLoadError } from "../node/errors.ts";
+import { describeError } from "../node/errors.ts";
 import { queryClient } from "../node/query-client.ts";
 import { listBookmarks, writeBookmark } from "./bookmarks.ts";
 import { saveDrafts } from "./drafts.ts";

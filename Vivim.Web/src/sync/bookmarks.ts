@@ -1,5 +1,5 @@
 // The document "bookmarks": notes by the ids of posts.
-import { isPostId } from "../posts/queries.ts";
+import { isPostId } from "@vivim/client/internal/posts/verification.ts";
 import { getValue } from "./register.ts";
 import { listEntries, writeEntry } from "./replica.ts";
 

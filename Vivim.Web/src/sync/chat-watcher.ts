@@ -1,8 +1,8 @@
 // Decides when read marks leave this browser, and when it looks for those of the other devices.
+import { coalesce } from "@vivim/client/internal/messages/coalesce.ts";
+import { equal } from "@vivim/client/internal/protocol/encoding.ts";
 import { subscribe } from "../device/tabs.ts";
-import { coalesce } from "../messages/coalesce.ts";
 import { mailboxSignals } from "../messages/summary.ts";
-import { equal } from "../protocol/encoding.ts";
 import { applyChats, saveReadMarks } from "./chats.ts";
 import { toDigest } from "./digest.ts";
 import { readState } from "./replica.ts";

@@ -1,13 +1,13 @@
 // Joins the state of the chats to the documents "reads" and "chats": docs/spec/sync.md#chats.
+import { type ConversationState, STORES } from "@vivim/client/internal/messages/database.ts";
+import { isConversation } from "@vivim/client/internal/messages/events/conversation.ts";
+import { eraseHistory } from "@vivim/client/internal/messages/events/table.ts";
+import { listConversations, listMessages } from "@vivim/client/internal/messages/history.ts";
+import { findNewest } from "@vivim/client/internal/messages/tables/lineage.ts";
+import { changeState, readState } from "@vivim/client/internal/messages/tables/marks.ts";
 import { publish } from "../device/tabs.ts";
-import { type ConversationState, STORES } from "../messages/database.ts";
-import { isConversation } from "../messages/events/conversation.ts";
-import { eraseHistory } from "../messages/events/table.ts";
-import { listConversations, listMessages } from "../messages/history.ts";
-import { commit, getDatabase } from "../messages/store.ts";
-import { findNewest } from "../messages/tables/lineage.ts";
-import { changeState, readState } from "../messages/tables/marks.ts";
-import { getNodeTime } from "../node/clock.ts";
+import { getMessageDevice } from "../messages/device.ts";
+import { clock } from "../node/clock.ts";
 import { type Entry, getValue, listValues } from "./register.ts";
 import { listEntries, readStatus, writeEntry } from "./replica.ts";
 
@@ -28,7 +28,7 @@ const MAX_SKEW_MS = 5 * 60_000;
 
 /** Hides a chat until its next message, or shows it again. */
 export async function setArchived(conversation: string, isArchived: boolean): Promise<void> {
-  const [last] = await listMessages(conversation, 1);
+  const [last] = await listMessages(getMessageDevice(), conversation, 1);
   await write(conversation, "archivedOrder", isArchived ? Number(last?.sequence ?? 1n) : 0);
   await applyChats();
 }
@@ -41,20 +41,27 @@ export async function setTimer(conversation: string, timerS: number): Promise<vo
 
 /** Erases a chat's messages so far in all of the user's browsers. Those that wait are still sent. */
 export async function deleteChat(conversation: string): Promise<void> {
-  const messages = await listMessages(conversation, MAX_WAITING);
-  const { deletedOrder = 1 } = await readState((await getDatabase()).transaction(STORES), conversation);
+  const messages = await listMessages(getMessageDevice(), conversation, MAX_WAITING);
+  const { deletedOrder = 1 } = await readState(
+    (await getMessageDevice().getDatabase()).transaction(STORES),
+    conversation,
+  );
   // Another operator may date a message far ahead, and a mark there would swallow all that is still to come.
-  const latest = (getNodeTime() + MAX_SKEW_MS) * 1_000;
+  const latest = (clock.now() + MAX_SKEW_MS) * 1_000;
   const last = messages.findLast(({ isPending, sequence }) => !isPending && sequence <= latest);
   const through = Math.max(deletedOrder, Number(last?.sequence ?? 0n));
   await write(conversation, "deletedOrder", through);
-  await commit((transaction) => eraseHistory(transaction, conversation, through));
+  await getMessageDevice().commit((transaction) => eraseHistory(transaction, conversation, through));
   publish("messagesChanged", null);
 }
 
 /** Makes pending edits of the read marks that the other devices need. Returns whether there were any. */
 export async function saveReadMarks(): Promise<boolean> {
-  const [conversations, shared, status] = await Promise.all([listConversations(), readShared(), readStatus()]);
+  const [conversations, shared, status] = await Promise.all([
+    listConversations(getMessageDevice()),
+    readShared(),
+    readStatus(),
+  ]);
   const isComplete = status.syncedMs !== undefined && status.locked === 0;
   let hasSaved = false;
   for (const { id, readOrder, readThrough, isUnread, isRequest } of conversations) {
@@ -75,13 +82,13 @@ export function applyChats(): Promise<void> {
   // Otherwise an earlier reading could be applied after a later one.
   return navigator.locks.request("chats", async () => {
     const shared = await readShared();
-    const reading = (await getDatabase()).transaction(STORES);
+    const reading = (await getMessageDevice().getDatabase()).transaction(STORES);
     const changed: [string, Shared][] = [];
     for (const [id, values] of shared) {
       if (Object.keys(findChange(await readState(reading, id), values)).length > 0) changed.push([id, values]);
     }
     if (changed.length === 0) return;
-    await commit(async (transaction) => {
+    await getMessageDevice().commit(async (transaction) => {
       for (const [id, values] of changed) {
         const { deletedOrder, ...change } = findChange(await readState(transaction, id), values);
         await changeState(transaction, id, () => change);
@@ -112,7 +119,7 @@ function write(conversation: string, field: keyof Shared, value: number): Promis
 /** Reads the entries by conversation. Those of a moved circle count for its successor, unless that has its own. */
 async function readShared(): Promise<Map<string, Shared>> {
   const [reads, chats] = await Promise.all([listEntries("reads"), listEntries("chats")]);
-  const reading = (await getDatabase()).transaction(STORES);
+  const reading = (await getMessageDevice().getDatabase()).transaction(STORES);
   const shared = new Map<string, Shared>();
   for (const field of Object.keys(FIELDS) as (keyof Shared)[]) {
     const { document, prefix } = FIELDS[field];

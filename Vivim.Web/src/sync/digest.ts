@@ -1,5 +1,5 @@
 // The digest of a set of operations: docs/spec/sync.md#reconciling.
-import { fromHex, sha256, toHex, u64 } from "../protocol/encoding.ts";
+import { fromHex, sha256, toHex, u64 } from "@vivim/client/internal/protocol/encoding.ts";
 
 /** `sum` adds up the ids as little-endian numbers, modulo 2^256. */
 export type Totals = { sum: bigint; count: number };

@@ -1,13 +1,24 @@
 // The signed, encrypted operations of a person's logs: docs/spec/sync.md#operations.
 import { create, toBinary } from "@bufbuild/protobuf";
-import { KeyedBoxSchema } from "../gen/vivim/v1/circle_pb.js";
-import { EntryChangeSchema, type OperationBody, OperationBodySchema } from "../gen/vivim/v1/sync_pb.js";
-import { parse } from "../messages/bytes.ts";
-import { lock, unlock } from "../messages/crypto/boxes.ts";
-import { didKey, keyOf } from "../protocol/did.ts";
-import { concat, ensure, frame, fromHex, sha256, text, toHex, u32, u64, utf8 } from "../protocol/encoding.ts";
-import { isSignedBy } from "../protocol/signature.ts";
-import { type Key, sign } from "../protocol/signing.ts";
+import { parse } from "@vivim/client/internal/messages/bytes.ts";
+import { lock, unlock } from "@vivim/client/internal/messages/crypto/boxes.ts";
+import { didKey, keyOf } from "@vivim/client/internal/protocol/did.ts";
+import {
+  concat,
+  ensure,
+  frame,
+  fromHex,
+  sha256,
+  text,
+  toHex,
+  u32,
+  u64,
+  utf8,
+} from "@vivim/client/internal/protocol/encoding.ts";
+import { isSignedBy } from "@vivim/client/internal/protocol/signature.ts";
+import { type Key, sign } from "@vivim/client/internal/protocol/signing.ts";
+import { KeyedBoxSchema } from "@vivim/client/protos/circle_pb.js";
+import { EntryChangeSchema, type OperationBody, OperationBodySchema } from "@vivim/client/protos/sync_pb.js";
 import { MAX_REPLACED, MAX_VALUE_BYTES } from "./register.ts";
 
 /** An operation as it travels. */

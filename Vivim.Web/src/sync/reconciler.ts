@@ -1,5 +1,5 @@
 // Makes this replica and the operator's equal: docs/spec/sync.md#reconciling. A full listing stands in for ranges.
-import { ensure, equal } from "../protocol/encoding.ts";
+import { ensure, equal } from "@vivim/client/internal/protocol/encoding.ts";
 import { idOf, MAX_BATCH, type Signed } from "./operation.ts";
 
 /** How far each log is there without a gap. */

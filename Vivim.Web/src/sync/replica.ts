@@ -1,9 +1,10 @@
 // This browser's replica in IndexedDB. Reading and editing need no node. Values lie here unencrypted, as messages do.
+import { toHex, utf8 } from "@vivim/client/internal/protocol/encoding.ts";
+import { DURABLE } from "@vivim/client/internal/storage/storage.ts";
 import { type DBSchema, type IDBPDatabase, openDB } from "idb";
-import { DURABLE, getReplicaName } from "../device/database.ts";
+import { getReplicaName } from "../device/database.ts";
 import { requireSession } from "../device/device.ts";
 import { publish } from "../device/tabs.ts";
-import { toHex, utf8 } from "../protocol/encoding.ts";
 import { toDigest, type Totals } from "./digest.ts";
 import type { Signed } from "./operation.ts";
 import type { Head } from "./reconciler.ts";

@@ -1,17 +1,17 @@
 // One synchronisation of the replica: docs/spec/sync.md#a-device. It mirrors Vivim.Devices/Replicas, so change both.
 import { createClient } from "@connectrpc/connect";
-import { DURABLE } from "../device/database.ts";
+import { chunk, randomBytes } from "@vivim/client/internal/messages/bytes.ts";
+import { identify } from "@vivim/client/internal/messages/crypto/boxes.ts";
+import { readRecord } from "@vivim/client/internal/messages/database.ts";
+import { accessArchive } from "@vivim/client/internal/messages/operations.ts";
+import { Invalid, toHex } from "@vivim/client/internal/protocol/encoding.ts";
+import { DURABLE } from "@vivim/client/internal/storage/storage.ts";
+import { Sync } from "@vivim/client/protos/sync_pb.js";
 import { device, requireSession } from "../device/device.ts";
 import { publish } from "../device/tabs.ts";
-import { Sync } from "../gen/vivim/v1/sync_pb.js";
-import { chunk, randomBytes } from "../messages/bytes.ts";
-import { identify } from "../messages/crypto/boxes.ts";
-import { readRecord } from "../messages/database.ts";
-import { accessArchive } from "../messages/operations.ts";
-import { getDatabase } from "../messages/store.ts";
+import { getMessageDevice } from "../messages/device.ts";
 import { viewerTransport } from "../node/clients.ts";
-import { toNodeTime } from "../node/clock.ts";
-import { Invalid, toHex } from "../protocol/encoding.ts";
+import { clock } from "../node/clock.ts";
 import { addIds, toDigest } from "./digest.ts";
 import {
   type Change,
@@ -39,12 +39,15 @@ const service = createClient(Sync, viewerTransport);
 const getOwner = (): Owner => ({ person: requireSession().did, chainId: device.genesis.chainId });
 
 /** The operator refuses an operation from its future, and many devices' clocks are wrong. */
-const getNowMs = () => toNodeTime(Date.now());
+const getNowMs = () => clock.toNodeTime(Date.now());
 
 /** Receives the other devices' changes, and sends the own ones. Returns whether the digests are equal. */
 export async function synchronizeReplica(): Promise<boolean> {
   const database = await openReplica();
-  const { ownKey, keys, writers, hasSigningKey } = await accessArchive((await database.count("pending")) > 0);
+  const { ownKey, keys, writers, hasSigningKey } = await accessArchive(
+    getMessageDevice(),
+    (await database.count("pending")) > 0,
+  );
   await unlockOperations();
   const reconciler = new Reconciler<StoredHead>(
     {
@@ -79,7 +82,7 @@ export async function storeOperations(batch: Signed[], keys: Uint8Array[]): Prom
 export async function unlockOperations(): Promise<void> {
   const database = await openReplica();
   if ((await database.countFromIndex("heads", "lockedBy")) === 0) return;
-  for (const key of (await readRecord(await getDatabase(), "installation"))?.archiveKeys ?? []) {
+  for (const key of (await readRecord(await getMessageDevice().getDatabase(), "installation"))?.archiveKeys ?? []) {
     const locked = await database.getAllKeysFromIndex("heads", "lockedBy", toHex(identify(key)));
     for (const ids of chunk(locked, MAX_BATCH)) {
       const attempts = await tryKeys((await Promise.all(ids.map(readSigned))).map(decodeOperation), [key]);
@@ -117,7 +120,7 @@ async function signPending(archiveKey: Uint8Array): Promise<boolean> {
   for (const { key, value, replaces, timeMs } of edits) {
     const [document, name, item] = key;
     const replaced = await Promise.all(replaces.map((id) => database.get("heads", id)));
-    const edited = toClock(Math.min(toNodeTime(timeMs), getNowMs()));
+    const edited = toClock(Math.min(clock.toNodeTime(timeMs), getNowMs()));
     const bounds = [own, ...replaced].map((earlier) => (earlier?.clock ?? 0n) + 1n);
     own.clock = bounds.reduce((a, b) => (a > b ? a : b), edited);
     own.sequence++;

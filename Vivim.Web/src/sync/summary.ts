@@ -1,6 +1,6 @@
 // What the feed knows of the replica, whose code loads apart from it.
+import { throwLoadError } from "@vivim/client/internal/node/errors.ts";
 import { createStore } from "../device/store.ts";
-import { throwLoadError } from "../node/errors.ts";
 import { toast, toastError } from "../ui/toast.tsx";
 
 const load = () => import("./background.ts").catch(throwLoadError);

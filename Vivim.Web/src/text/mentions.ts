@@ -1,5 +1,5 @@
 // A post mentions a person as "@did:vivim:…", because names change and are not unique. Its writer sees "@Name".
-import { DID } from "../protocol/did.ts";
+import { MENTION } from "@vivim/client/internal/posts/mentions.ts";
 import { hasPhrase } from "./matcher.ts";
 import { formatName, shortDid } from "./plain.ts";
 
@@ -10,14 +10,6 @@ export type EditableText = { text: string; mentions: Record<string, string> };
 export type MentionQuery = { query: string; start: number; end: number };
 
 type Person = { did: string; name: string };
-
-/** Matches a mention, and captures its DID. A DID within a word or an address is none. */
-export const MENTION = new RegExp(`(?<![\\w/=])@?(${DID.source})(?![a-z2-7])`, "g");
-
-/** The DIDs that a post's text mentions, each once. */
-export function listMentions(text: string): string[] {
-  return [...new Set(text.match(MENTION)?.map((mention) => mention.replace("@", "")))];
-}
 
 /** Finds the "@name" that ends at the caret. It may have several words. An email address is none. */
 export function findMentionQuery(text: string, caret: number): MentionQuery | undefined {

@@ -1,5 +1,5 @@
 // Text from strangers. React renders it as text, so it cannot run. What remains is to keep it from deceiving.
-import { withoutControls } from "../protocol/document.ts";
+import { withoutControls } from "@vivim/client/internal/protocol/document.ts";
 
 const DID_PREFIX = "did:vivim:";
 

@@ -1,6 +1,6 @@
 // Finds the links, mentions and hashtags in a text.
+import { MENTION } from "@vivim/client/internal/posts/mentions.ts";
 import { findLinks, type WebLink } from "./links.ts";
-import { MENTION } from "./mentions.ts";
 import { neutralizeBidi } from "./plain.ts";
 
 /** A run of a text. */

@@ -1,7 +1,7 @@
 // A feed shows only the buttons of its menus, so it does not wait for the code that opens and places them.
+import { throwLoadError } from "@vivim/client/internal/node/errors.ts";
 import { Slot } from "radix-ui";
 import { type KeyboardEvent, type ReactNode, useEffect, useState } from "react";
-import { throwLoadError } from "../node/errors.ts";
 import type { ItemProps, MenuProps, Opening } from "./radix-menu.tsx";
 import { toastError } from "./toast.tsx";
 

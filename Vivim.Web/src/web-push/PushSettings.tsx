@@ -1,7 +1,7 @@
 import { useMutation } from "@tanstack/react-query";
+import { PreferenceKind } from "@vivim/client/protos/social_pb.js";
 import type { ReactNode } from "react";
 import { useStore } from "../device/store.ts";
-import { PreferenceKind } from "../gen/vivim/v1/social_pb.js";
 import { isAppleMobile, isInstalled } from "../install/offer.ts";
 import { KindSwitches } from "../notifications/KindSwitches.tsx";
 import { Alert, ErrorAlert } from "../ui/alert.tsx";

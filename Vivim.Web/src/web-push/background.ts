@@ -1,11 +1,12 @@
 // Keeps the subscription current while the app is open, and the notifications true to what is unread.
+import { getShownName } from "@vivim/client/internal/messages/circles/roster.ts";
+import { coalesce } from "@vivim/client/internal/messages/coalesce.ts";
+import { findCircle } from "@vivim/client/internal/messages/events/conversation.ts";
+import { type Conversation, listConversations } from "@vivim/client/internal/messages/history.ts";
+import { sync } from "@vivim/client/internal/messages/operations.ts";
 import { navigate } from "wouter/use-browser-location";
 import { subscribe } from "../device/tabs.ts";
-import { getShownName } from "../messages/circles/roster.ts";
-import { coalesce } from "../messages/coalesce.ts";
-import { findCircle } from "../messages/events/conversation.ts";
-import { type Conversation, listConversations } from "../messages/history.ts";
-import { sync } from "../messages/operations.ts";
+import { getMessageDevice } from "../messages/device.ts";
 import type { Alert } from "./alert.ts";
 import { refreshStatus } from "./control.ts";
 import { type WorkerMessage, writeShared } from "./shared.ts";
@@ -21,7 +22,7 @@ export function watchPushes(): void {
   void refresh();
 
   // A phone cuts the streams of an app in the background, and they take a minute to notice.
-  const receive = coalesce(() => sync().catch(() => undefined));
+  const receive = coalesce(() => sync(getMessageDevice()).catch(() => undefined));
   document.addEventListener("visibilitychange", () => document.hidden || void Promise.all([receive(), refresh()]));
   if (!("serviceWorker" in navigator)) return;
   navigator.serviceWorker.onmessage = ({ data }: MessageEvent<WorkerMessage>) => {
@@ -38,7 +39,7 @@ export function watchPushes(): void {
 
 async function alignWithChats(): Promise<void> {
   if (pushStatus.get()?.state !== "on") return;
-  const conversations = await listConversations();
+  const conversations = await listConversations(getMessageDevice());
   const circles = conversations.filter(({ id }) => findCircle(id));
   await writeShared({
     names: Object.fromEntries(circles.map(({ id, roster }) => [id, getShownName(roster)])),

@@ -1,11 +1,11 @@
 // Turns this browser's notifications on and off.
 import { createClient } from "@connectrpc/connect";
+import { coalesce } from "@vivim/client/internal/messages/coalesce.ts";
+import { retry } from "@vivim/client/internal/node/retry.ts";
+import { WebPush } from "@vivim/client/protos/web_push_pb.js";
 import { publish } from "../device/tabs.ts";
-import { WebPush } from "../gen/vivim/v1/web_push_pb.js";
-import { coalesce } from "../messages/coalesce.ts";
 import { viewerTransport } from "../node/clients.ts";
 import { describeError } from "../node/errors.ts";
-import { retry } from "../node/retry.ts";
 import { eraseShared, readShared } from "./shared.ts";
 import { PUSH_LOCK, renewPushes, startPushes } from "./subscription.ts";
 import { pushStatus } from "./summary.ts";

@@ -1,7 +1,7 @@
 // Makes the browser's subscription, and hands it to the node. The tabs and the service worker both do.
 import type { Client } from "@connectrpc/connect";
-import type { WebPush } from "../gen/vivim/v1/web_push_pb.js";
-import { equal } from "../protocol/encoding.ts";
+import { equal } from "@vivim/client/internal/protocol/encoding.ts";
+import type { WebPush } from "@vivim/client/protos/web_push_pb.js";
 import { readShared, writeShared } from "./shared.ts";
 
 type Service = Client<typeof WebPush>;

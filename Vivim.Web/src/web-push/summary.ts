@@ -1,6 +1,6 @@
 // What the first feed knows of pushes, whose code loads apart from it.
+import { throwLoadError } from "@vivim/client/internal/node/errors.ts";
 import { createStore } from "../device/store.ts";
-import { throwLoadError } from "../node/errors.ts";
 
 /** `problem` says why the user gets no notifications although they have asked for them. */
 export type PushStatus = { state: "unsupported" | "blocked" | "off" | "on"; problem?: string };

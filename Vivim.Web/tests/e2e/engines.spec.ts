@@ -2,8 +2,8 @@
 import { randomBytes } from "node:crypto";
 import { writeFile } from "node:fs/promises";
 import { ed25519 } from "@noble/curves/ed25519.js";
-import { parseCode, rotationSeed, SECRET_BYTES } from "../../src/protocol/recovery.ts";
-import { test as base, expect, readDid } from "./fixtures.ts";
+import { parseCode, rotationSeed, SECRET_BYTES } from "@vivim/client/internal/protocol/recovery.ts";
+import { expect, readDid, test as base } from "./fixtures.ts";
 import { findMessage, openChat, say } from "./support/chat.ts";
 import { type Engine, EngineBrowser, ENGINES, locate } from "./support/engines.ts";
 import { expectVerified, findPost, openView } from "./support/social.ts";

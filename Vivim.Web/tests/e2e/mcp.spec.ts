@@ -1,7 +1,7 @@
 import { fromBinary, toBinary } from "@bufbuild/protobuf";
 import type { Locator, Page } from "@playwright/test";
-import { DecisionState } from "../../src/gen/vivim/v1/agents_pb.js";
-import { ListGrantDecisionsResponseSchema } from "../../src/gen/vivim/v1/grants_pb.js";
+import { DecisionState } from "@vivim/client/protos/agents_pb.js";
+import { ListGrantDecisionsResponseSchema } from "@vivim/client/protos/grants_pb.js";
 import { expect, expectAccessible, expectNoOverflow, readCopyable, test } from "./fixtures.ts";
 import { openAppView } from "./support/app-view.ts";
 import { McpClient } from "./support/mcp.ts";

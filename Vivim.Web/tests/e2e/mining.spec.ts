@@ -1,6 +1,6 @@
 import { create, toBinary } from "@bufbuild/protobuf";
-import { GetStatusResponseSchema, GetTransactionResponseSchema } from "../../src/gen/vivim/v1/chain_pb.js";
-import { ListHeadersRequestSchema } from "../../src/gen/vivim/v1/mining_pb.js";
+import { GetStatusResponseSchema, GetTransactionResponseSchema } from "@vivim/client/protos/chain_pb.js";
+import { ListHeadersRequestSchema } from "@vivim/client/protos/mining_pb.js";
 import { createAccount, expect, expectAccessible, test } from "./fixtures.ts";
 import { decode } from "./support/grpc-web.ts";
 import { admit, findPanel } from "./support/operate.ts";

@@ -1,7 +1,7 @@
 import { create, type MessageInitShape, toBinary } from "@bufbuild/protobuf";
 import { encodeEnvelope } from "@connectrpc/connect/protocol";
 import type { Page } from "@playwright/test";
-import { ListPeersResponseSchema, PeerConnectionState, TransportType } from "../../src/gen/vivim/v1/peers_pb.js";
+import { ListPeersResponseSchema, PeerConnectionState, TransportType } from "@vivim/client/protos/peers_pb.js";
 import { shortenId } from "../../src/operate/format.ts";
 import { expect, expectAccessible, expectNoOverflow, readCopyable, test } from "./fixtures.ts";
 import { dialAndPing } from "./support/libp2p.ts";

@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { Code } from "@connectrpc/connect";
 import { type BrowserContext, chromium, type Page, type Route } from "@playwright/test";
-import { ListHeadersRequestSchema } from "../../src/gen/vivim/v1/mining_pb.js";
+import { ListHeadersRequestSchema } from "@vivim/client/protos/mining_pb.js";
 import { createAccount, expect, readDid, recordViolations, test as base } from "./fixtures.ts";
 import {
   askAssistant,

@@ -1,26 +1,26 @@
 // One message of a thread with the assistant, and its form for assistant-ui.
 import { MessagePrimitive, type MessageStatus, type ThreadMessageLike } from "@assistant-ui/react";
-import { Pencil } from "lucide-react";
-import type { ComponentProps, ReactNode } from "react";
 import {
   ChatAnswerState,
-  type ChatThreadMessage,
   ChatAuthor,
   type ChatContext,
+  type ChatThreadMessage,
   ChatToolKind,
   ChatToolState,
-} from "../../gen/vivim/v1/chat_pb.js";
-import { pluralize } from "../../text/format.ts";
+} from "@vivim/client/protos/chat_pb.js";
+import { Pencil } from "lucide-react";
+import type { ComponentProps, ReactNode } from "react";
 import { RichText } from "../../text/RichText.tsx";
+import { pluralize } from "../../text/format.ts";
 import { excerpt } from "../../text/plain.ts";
 import { ErrorAlert } from "../../ui/alert.tsx";
 import { Button } from "../../ui/button.tsx";
 import { AiBadge } from "../ChatIdentity.tsx";
 import { EarlierTexts } from "../EarlierTexts.tsx";
 import { formatCharge } from "../service.ts";
+import { Markdown } from "./Markdown.tsx";
 import type { PlacedCall } from "./approval.ts";
 import { COMPONENTS, Unsupported } from "./generated.tsx";
-import { Markdown } from "./Markdown.tsx";
 import {
   CreateCircleToolUI,
   CreatePostToolUI,

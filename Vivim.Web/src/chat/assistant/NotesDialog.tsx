@@ -1,8 +1,8 @@
 import { createClient } from "@connectrpc/connect";
 import { useMutation, useQuery } from "@tanstack/react-query";
+import { Ai } from "@vivim/client/protos/ai_pb.js";
 import { Trash2 } from "lucide-react";
 import { type ReactNode, type SubmitEvent, useState } from "react";
-import { Ai } from "../../gen/vivim/v1/ai_pb.js";
 import { viewerTransport } from "../../node/clients.ts";
 import { excerpt, neutralizeBidi } from "../../text/plain.ts";
 import { ErrorAlert } from "../../ui/alert.tsx";

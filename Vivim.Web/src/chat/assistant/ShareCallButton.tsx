@@ -1,9 +1,10 @@
 // Sends a tool's call and its result to a conversation: docs/spec/messages.md#polls-and-sharing.
+import { sendMessage } from "@vivim/client/internal/messages/operations.ts";
+import { ChatToolState } from "@vivim/client/protos/chat_pb.js";
+import { MessageType } from "@vivim/client/protos/message_pb.js";
 import { Share2 } from "lucide-react";
 import { type ReactNode, useState } from "react";
-import { ChatToolState } from "../../gen/vivim/v1/chat_pb.js";
-import { MessageType } from "../../gen/vivim/v1/message_pb.js";
-import { sendMessage } from "../../messages/operations.ts";
+import { getMessageDevice } from "../../messages/device.ts";
 import { neutralizeBidi } from "../../text/plain.ts";
 import { Button } from "../../ui/button.tsx";
 import { ConfirmDialog } from "../../ui/confirm-dialog.tsx";
@@ -37,7 +38,10 @@ function ShareCallDialog({ placed: { call, model }, onClose }: { placed: PlacedC
     if (!target) throw new Error("Choose a conversation.");
     const callId = crypto.randomUUID().replaceAll("-", "");
     const send = (type: MessageType, json: string) =>
-      sendMessage(target, { type, content: { ai: model || "assistant", tool: { callId, name: call.name, json } } });
+      sendMessage(getMessageDevice(), target, {
+        type,
+        content: { ai: model || "assistant", tool: { callId, name: call.name, json } },
+      });
     await send(MessageType.TOOL_CALL, input);
     await send(MessageType.TOOL_RESULT, result);
     toast("The call is shared.");

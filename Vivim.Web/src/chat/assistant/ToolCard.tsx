@@ -1,7 +1,7 @@
 import { useMutation } from "@tanstack/react-query";
+import { ChatToolState } from "@vivim/client/protos/chat_pb.js";
 import type { LucideIcon } from "lucide-react";
 import type { ComponentProps, ReactNode, SubmitEvent } from "react";
-import { ChatToolState } from "../../gen/vivim/v1/chat_pb.js";
 import { ArgumentList } from "../../grants/ArgumentList.tsx";
 import { listArguments, revealInvisible } from "../../grants/arguments.ts";
 import { excerpt } from "../../text/plain.ts";
@@ -9,8 +9,8 @@ import { ErrorAlert } from "../../ui/alert.tsx";
 import { Badge } from "../../ui/badge.tsx";
 import { Button } from "../../ui/button.tsx";
 import { Card, CardTitle } from "../../ui/card.tsx";
-import { approve, decline, type PlacedCall } from "./approval.ts";
 import { ShareCallButton } from "./ShareCallButton.tsx";
+import { approve, decline, type PlacedCall } from "./approval.ts";
 
 type Props<T> = {
   placed: PlacedCall;

@@ -1,17 +1,18 @@
 // Runs the assistant's approved acts with this browser's key: docs/spec/chat.md#tools. Each returns what the model is told.
+import { ofCircle, ofFriends } from "@vivim/client/internal/messages/events/conversation.ts";
+import { createCircle, sendMessage, type Sent } from "@vivim/client/internal/messages/operations.ts";
+import { listMentions } from "@vivim/client/internal/posts/mentions.ts";
+import { fromHex } from "@vivim/client/internal/protocol/encoding.ts";
+import { FriendshipStep } from "@vivim/client/protos/transaction_pb.js";
 import type { z } from "zod";
 import { requireSession } from "../../device/device.ts";
-import { FriendshipStep } from "../../gen/vivim/v1/transaction_pb.js";
-import { ofCircle, ofFriends } from "../../messages/events/conversation.ts";
-import { createCircle, type Sent, sendMessage } from "../../messages/operations.ts";
+import { getMessageDevice } from "../../messages/device.ts";
 import { describeError } from "../../node/errors.ts";
 import { download } from "../../node/files.ts";
 import { enqueueAndWait } from "../../outbox/outbox.ts";
 import { proveFriendStatus } from "../../people/relations.ts";
 import { MAX_PICTURE_BYTES } from "../../pictures/Picture.tsx";
 import { PICTURE_SIDE, preparePicture } from "../../pictures/prepare.ts";
-import { fromHex } from "../../protocol/encoding.ts";
-import { listMentions } from "../../text/mentions.ts";
 import { toCircleDraft } from "../CircleFields.tsx";
 import type { circleSchema, followSchema, friendRequestSchema, postSchema, replySchema } from "./schemas.ts";
 
@@ -40,7 +41,10 @@ export async function createPost({
   }
   const conversation = visibility === "friends" ? ofFriends(requireSession().did) : ofCircle(circle);
   const files = pictures.map(({ file, mediaType }) => ({ file, mediaType, name: "picture", alt: "" }));
-  return describe(await sendMessage(conversation, { isPost: true, content: { text } }, files), "post");
+  return describe(
+    await sendMessage(getMessageDevice(), conversation, { isPost: true, content: { text } }, files),
+    "post",
+  );
 }
 
 /** Publishes a reply to a public post. */
@@ -67,7 +71,7 @@ export async function sendFriendRequest({ did, message = "" }: z.infer<typeof fr
   const outcome = status === "incoming" ? "The two are friends now." : "The friend request is sent.";
   if (!message.trim()) return outcome;
   try {
-    return `${outcome} ${describe(await sendMessage(did, { content: { text: message } }), "message")}`;
+    return `${outcome} ${describe(await sendMessage(getMessageDevice(), did, { content: { text: message } }), "message")}`;
   } catch (error) {
     return `${outcome} Its message is not: ${describeError(error)}`;
   }
@@ -75,7 +79,7 @@ export async function sendFriendRequest({ did, message = "" }: z.infer<typeof fr
 
 /** Creates a circle, and invites its members. */
 export async function createCircleWith(values: z.infer<typeof circleSchema>): Promise<string> {
-  const { problem } = await createCircle(toCircleDraft(values));
+  const { problem } = await createCircle(getMessageDevice(), toCircleDraft(values));
   if (problem) return problem;
   return values.members?.length ? "The circle is created, and its members are invited." : "The circle is created.";
 }

@@ -1,12 +1,13 @@
 // The user's answer to a tool call: docs/spec/chat.md#approvals.
+import { signAsDevice } from "@vivim/client/internal/messages/crypto/signatures.ts";
+import { isPassing } from "@vivim/client/internal/messages/failures.ts";
+import { retry } from "@vivim/client/internal/node/retry.ts";
+import { didKey } from "@vivim/client/internal/protocol/did.ts";
+import { concat, text, u32, u64, utf8 } from "@vivim/client/internal/protocol/encoding.ts";
+import { type ChatToolCall, ChatToolState } from "@vivim/client/protos/chat_pb.js";
 import { requireSession } from "../../device/device.ts";
-import { type ChatToolCall, ChatToolState } from "../../gen/vivim/v1/chat_pb.js";
-import { signAsDevice } from "../../messages/crypto/signatures.ts";
-import { isPassing } from "../../messages/failures.ts";
+import { getMessageDevice } from "../../messages/device.ts";
 import { describeError } from "../../node/errors.ts";
-import { retry } from "../../node/retry.ts";
-import { didKey } from "../../protocol/did.ts";
-import { concat, text, u32, u64, utf8 } from "../../protocol/encoding.ts";
 import { excerpt } from "../../text/plain.ts";
 import { chat } from "../service.ts";
 import { refreshThread } from "./threads.ts";
@@ -24,7 +25,7 @@ export async function approve(placed: PlacedCall, json: string, act?: () => Prom
   const { thread, message, index, call } = placed;
   const bytes = utf8(json);
   const body = concat(text(thread), u64(message), u32(index), text(call.name), u32(bytes.length), bytes);
-  const signature = await signAsDevice("vivim/tool-approval/v1", body);
+  const signature = await signAsDevice(getMessageDevice(), "vivim/tool-approval/v1", body);
   const approval = { arguments: json, key: didKey(requireSession().key.publicKey), signature };
   try {
     await chat.approveChatTool({ thread, message, call: index, approval });

@@ -1,7 +1,7 @@
 // The arguments of the assistant's tools, as docs/spec/chat.md#tools has them. The node checks them too, but
 // this page trusts neither it nor its model.
+import { isDid } from "@vivim/client/internal/protocol/did.ts";
 import { z } from "zod";
-import { isDid } from "../../protocol/did.ts";
 
 // zod would otherwise try to compile code, which the page's policy forbids.
 z.config({ jitless: true });

@@ -1,9 +1,9 @@
 // The user's threads with the assistant. The node writes each answer, so a page only watches it.
 import { useQuery, type UseQueryResult } from "@tanstack/react-query";
+import { retry } from "@vivim/client/internal/node/retry.ts";
+import { ChatAnswerState, type ChatThread, type ChatThreadMessage } from "@vivim/client/protos/chat_pb.js";
 import { useEffect } from "react";
-import { ChatAnswerState, type ChatThreadMessage, type ChatThread } from "../../gen/vivim/v1/chat_pb.js";
 import { queryClient } from "../../node/query-client.ts";
-import { retry } from "../../node/retry.ts";
 import { chat } from "../service.ts";
 
 const getKey = (thread: string) => ["chat", "thread", thread];

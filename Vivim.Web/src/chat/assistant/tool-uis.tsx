@@ -1,10 +1,10 @@
 // The cards of the assistant's tools. Each part's artifact is its PlacedCall.
 import type { ToolCallMessagePartProps } from "@assistant-ui/react";
+import { getShownName } from "@vivim/client/internal/messages/circles/roster.ts";
+import { findCircle, ofCircle } from "@vivim/client/internal/messages/events/conversation.ts";
+import { ChatToolKind, ChatToolState } from "@vivim/client/protos/chat_pb.js";
 import { Reply, Search, SquarePen, UserRound, UserRoundPlus, UsersRound, X } from "lucide-react";
 import { type ReactNode, useState } from "react";
-import { ChatToolKind, ChatToolState } from "../../gen/vivim/v1/chat_pb.js";
-import { getShownName } from "../../messages/circles/roster.ts";
-import { findCircle, ofCircle } from "../../messages/events/conversation.ts";
 import { Avatar } from "../../people/Avatar.tsx";
 import { NameLink } from "../../people/Name.tsx";
 import { Picture } from "../../pictures/Picture.tsx";
@@ -16,6 +16,8 @@ import { Textarea } from "../../ui/textarea.tsx";
 import { AudienceSelect } from "../AudienceSelect.tsx";
 import { CircleFields } from "../CircleFields.tsx";
 import { useJoinedCircles } from "../queries.ts";
+import { ShareCallButton } from "./ShareCallButton.tsx";
+import { ToolCard, ToolState } from "./ToolCard.tsx";
 import { createCircleWith, createPost, follow, publishReply, sendFriendRequest } from "./acts.ts";
 import type { PlacedCall } from "./approval.ts";
 import {
@@ -27,8 +29,6 @@ import {
   readSchema,
   replySchema,
 } from "./schemas.ts";
-import { ShareCallButton } from "./ShareCallButton.tsx";
-import { ToolCard, ToolState } from "./ToolCard.tsx";
 
 /** The card of `create_post`. */
 export function CreatePostToolUI({ artifact }: ToolCallMessagePartProps): ReactNode {

@@ -1,5 +1,7 @@
 import { MessagePrimitive } from "@assistant-ui/react";
 import { useQuery } from "@tanstack/react-query";
+import type { Message } from "@vivim/client/internal/messages/events/view.ts";
+import type { CallInfo } from "@vivim/client/protos/message_pb.js";
 import { Phone, PhoneMissed, Video } from "lucide-react";
 import type { ReactNode } from "react";
 import { showCalls } from "../../calls/CallLayer.tsx";
@@ -9,8 +11,6 @@ import { listSignals, readClock } from "../../calls/signals.ts";
 import { describeOutcome } from "../../calls/words.ts";
 import { requireSession } from "../../device/device.ts";
 import { useStore } from "../../device/store.ts";
-import type { CallInfo } from "../../gen/vivim/v1/message_pb.js";
-import type { Message } from "../../messages/events/view.ts";
 import { formatTime } from "../../text/format.ts";
 import { Button } from "../../ui/button.tsx";
 import { cn } from "../../ui/cn.ts";

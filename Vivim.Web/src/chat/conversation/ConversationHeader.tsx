@@ -1,10 +1,10 @@
+import { findCircle } from "@vivim/client/internal/messages/events/conversation.ts";
+import { CircleRole } from "@vivim/client/protos/circle_pb.js";
 import { BellOff, Lock, Timer } from "lucide-react";
 import { type ReactNode, useState } from "react";
 import { Link } from "wouter";
 import { requireSession } from "../../device/device.ts";
 import { useStore } from "../../device/store.ts";
-import { CircleRole } from "../../gen/vivim/v1/circle_pb.js";
-import { findCircle } from "../../messages/events/conversation.ts";
 import { connection } from "../../node/chain.ts";
 import { formatDuration, pluralize } from "../../text/format.ts";
 import { AiBadge, ConversationIcon, ConversationId, ConversationName } from "../ChatIdentity.tsx";

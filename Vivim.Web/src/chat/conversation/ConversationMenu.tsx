@@ -1,3 +1,8 @@
+import { findCircle } from "@vivim/client/internal/messages/events/conversation.ts";
+import type { Message } from "@vivim/client/internal/messages/events/view.ts";
+import type { ChatSettings, Conversation } from "@vivim/client/internal/messages/history.ts";
+import { moveCircle } from "@vivim/client/internal/messages/operations.ts";
+import { CircleRole, type Roster } from "@vivim/client/protos/circle_pb.js";
 import {
   Archive,
   ArchiveRestore,
@@ -22,12 +27,8 @@ import {
 } from "lucide-react";
 import { type ReactNode, useState } from "react";
 import { navigate } from "wouter/use-browser-location";
-import { CircleRole, type Roster } from "../../gen/vivim/v1/circle_pb.js";
-import { findCircle } from "../../messages/events/conversation.ts";
-import type { Message } from "../../messages/events/view.ts";
-import type { ChatSettings, Conversation } from "../../messages/history.ts";
+import { getMessageDevice } from "../../messages/device.ts";
 import { setMuted } from "../../messages/mutes.ts";
-import { moveCircle } from "../../messages/operations.ts";
 import { requestSync } from "../../sync/background.ts";
 import { setArchived } from "../../sync/chats.ts";
 import { Button } from "../../ui/button.tsx";
@@ -35,14 +36,14 @@ import { ConfirmDialog } from "../../ui/confirm-dialog.tsx";
 import { DropdownMenu, DropdownMenuItem, DropdownMenuSeparator } from "../../ui/dropdown-menu.tsx";
 import { toast, toastError } from "../../ui/toast.tsx";
 import { PollDialog } from "../PollDialog.tsx";
-import { ReportPersonDialog } from "../report/ReportPersonDialog.tsx";
 import { ShareDialog } from "../ShareDialog.tsx";
+import { ReportPersonDialog } from "../report/ReportPersonDialog.tsx";
 import { shareOrAsk } from "../sharing.ts";
-import { BlockDialog, DeleteDialog, LeaveDialog, setBlocked } from "./dialogs.tsx";
 import { HandOverDialog, type Task } from "./HandOverDialog.tsx";
 import { RenameDialog } from "./RenameDialog.tsx";
 import { SearchDialog } from "./SearchDialog.tsx";
 import { TimerDialog } from "./TimerDialog.tsx";
+import { BlockDialog, DeleteDialog, LeaveDialog, setBlocked } from "./dialogs.tsx";
 
 /** An open chat. It has no `conversation` before its first message, or while it is blocked or declined. */
 export type Chat = {
@@ -171,7 +172,7 @@ function OpenDialog({ name, chat, onClose }: { name: DialogName; chat: Chat; onC
           description="It goes on here under a new id, also if its own operator is gone. Its members follow when they are next online, and keep its history. Older apps show an invitation."
           confirmLabel="Move"
           confirmVariant="default"
-          onConfirm={() => moveCircle(findCircle(id) ?? "")}
+          onConfirm={() => moveCircle(getMessageDevice(), findCircle(id) ?? "")}
           onClose={onClose}
         />
       );

@@ -1,33 +1,34 @@
 import { type AppendMessage, type ThreadMessageLike, useExternalStoreRuntime } from "@assistant-ui/react";
+import { findCircle } from "@vivim/client/internal/messages/events/conversation.ts";
+import { isInvitation, isKeyChange } from "@vivim/client/internal/messages/events/system-messages.ts";
+import type { Message } from "@vivim/client/internal/messages/events/view.ts";
+import { type Conversation, updateConversation } from "@vivim/client/internal/messages/history.ts";
+import { sendMessage } from "@vivim/client/internal/messages/operations.ts";
+import { CircleRole } from "@vivim/client/protos/circle_pb.js";
 import { Lock } from "lucide-react";
 import { type ReactNode, useCallback, useEffect, useRef, useState } from "react";
 import { navigate } from "wouter/use-browser-location";
 import { requireSession } from "../../device/device.ts";
-import { CircleRole } from "../../gen/vivim/v1/circle_pb.js";
-import { findCircle } from "../../messages/events/conversation.ts";
-import { isInvitation, isKeyChange } from "../../messages/events/system-messages.ts";
-import type { Message } from "../../messages/events/view.ts";
-import { type Conversation, updateConversation } from "../../messages/history.ts";
-import { sendMessage } from "../../messages/operations.ts";
+import { getMessageDevice } from "../../messages/device.ts";
 import { useProfile } from "../../people/queries.ts";
-import { pluralize } from "../../text/format.ts";
 import { RichText } from "../../text/RichText.tsx";
+import { pluralize } from "../../text/format.ts";
 import { ErrorAlert } from "../../ui/alert.tsx";
 import { EmptyState, QueryFallback } from "../../ui/list.tsx";
 import { toast, toastError } from "../../ui/toast.tsx";
-import { getChatHref } from "../address.ts";
 import { AiBadge } from "../ChatIdentity.tsx";
-import { useConversations, useIsCatchingUp, useMessageOptions, useSettings } from "../queries.ts";
 import { getText, LoadEarlier, moveDraft, restoreDraft, ThreadFrame } from "../ThreadFrame.tsx";
-import { stopTranslating, useTranslations } from "./assistance.ts";
+import { getChatHref } from "../address.ts";
+import { useConversations, useIsCatchingUp, useMessageOptions, useSettings } from "../queries.ts";
 import { ConversationHeader } from "./ConversationHeader.tsx";
 import type { Chat } from "./ConversationMenu.tsx";
-import { describeMessage } from "./describe.ts";
-import { attachmentAdapter, prepareFile } from "./files.ts";
-import { isBubble, type Row } from "./layout.ts";
 import { MessageComposer } from "./MessageComposer.tsx";
 import { MessageLog } from "./MessageLog.tsx";
 import { MessageRow } from "./MessageRow.tsx";
+import { stopTranslating, useTranslations } from "./assistance.ts";
+import { describeMessage } from "./describe.ts";
+import { attachmentAdapter, prepareFile } from "./files.ts";
+import { isBubble, type Row } from "./layout.ts";
 import {
   BlockedNote,
   Closable,
@@ -71,7 +72,12 @@ export function ConversationThread({ id }: { id: string }): ReactNode {
     const warn = (event: Event) => files.length > 0 && event.preventDefault();
     addEventListener("beforeunload", warn);
     try {
-      await sendMessage(id, { content: { text }, ...reply }, await Promise.all(files.map(prepareFile)));
+      await sendMessage(
+        getMessageDevice(),
+        id,
+        { content: { text }, ...reply },
+        await Promise.all(files.map(prepareFile)),
+      );
     } catch (failure) {
       toastError(failure);
       // The other person may have deleted their account since the chat was opened.
@@ -234,7 +240,10 @@ function AiNotices({ conversation, translating: { translations, isFetching } }: 
   return (
     <>
       {summary && (
-        <Closable label="Dismiss the summary" onClose={() => updateConversation(id, { summary: undefined })}>
+        <Closable
+          label="Dismiss the summary"
+          onClose={() => updateConversation(getMessageDevice(), id, { summary: undefined })}
+        >
           <section aria-label="Summary" tabIndex={0} className="max-h-48 overflow-y-auto">
             <p className="mb-1 flex flex-wrap items-center gap-2 text-xs text-muted-foreground">
               <AiBadge name="summary, only for you" /> {summary.note}

@@ -1,6 +1,6 @@
+import { DeliveryState, type MessageDelivery } from "@vivim/client/protos/message_pb.js";
 import { Check, CheckCheck, CircleAlert, Clock } from "lucide-react";
 import type { ReactNode } from "react";
-import { DeliveryState, type MessageDelivery } from "../../gen/vivim/v1/message_pb.js";
 import { cn } from "../../ui/cn.ts";
 import { describeDelivery } from "./describe.ts";
 

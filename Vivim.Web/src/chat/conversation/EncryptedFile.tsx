@@ -1,6 +1,6 @@
+import type { MessageAttachment } from "@vivim/client/protos/message_pb.js";
 import { Download, Play } from "lucide-react";
 import { type ReactNode, useCallback, useState } from "react";
-import type { MessageAttachment } from "../../gen/vivim/v1/message_pb.js";
 import { getPlayer } from "../../pictures/formats.ts";
 import { ErrorAlert } from "../../ui/alert.tsx";
 import { Button } from "../../ui/button.tsx";

@@ -1,17 +1,17 @@
+import type { MessageAttachment } from "@vivim/client/protos/message_pb.js";
 import { Download } from "lucide-react";
 import { type ReactNode, useState } from "react";
-import type { MessageAttachment } from "../../gen/vivim/v1/message_pb.js";
 import { describeError } from "../../node/errors.ts";
 import { BlobImage } from "../../pictures/BlobImage.tsx";
-import { isPicture } from "../../pictures/formats.ts";
 import { Lightbox } from "../../pictures/Lightbox.tsx";
 import { MAX_PICTURE_BYTES } from "../../pictures/Picture.tsx";
+import { isPicture } from "../../pictures/formats.ts";
 import { neutralizeBidi } from "../../text/plain.ts";
 import { Button } from "../../ui/button.tsx";
 import { cn } from "../../ui/cn.ts";
 import { useNearViewport } from "../../ui/hooks.ts";
-import { useDecrypted } from "./decrypted.ts";
 import { EncryptedFile } from "./EncryptedFile.tsx";
+import { useDecrypted } from "./decrypted.ts";
 
 /** A message's pictures, which open large, and below them its other files. */
 export function EncryptedFiles({ files }: { files: MessageAttachment[] }): ReactNode {

@@ -1,7 +1,7 @@
+import type { Message } from "@vivim/client/internal/messages/events/view.ts";
 import { CircleDashed } from "lucide-react";
 import type { ReactNode } from "react";
 import { requireSession } from "../../device/device.ts";
-import type { Message } from "../../messages/events/view.ts";
 import { usePersonLabel } from "../ChatIdentity.tsx";
 import { describeGap } from "./describe.ts";
 

@@ -1,5 +1,6 @@
+import { updateConversation } from "@vivim/client/internal/messages/history.ts";
 import { type ReactNode, useState } from "react";
-import { updateConversation } from "../../messages/history.ts";
+import { getMessageDevice } from "../../messages/device.ts";
 import { neutralizeBidi } from "../../text/plain.ts";
 import { Alert } from "../../ui/alert.tsx";
 import { ConfirmDialog } from "../../ui/confirm-dialog.tsx";
@@ -52,7 +53,7 @@ export function HandOverDialog({
     if (field && !typed.trim()) throw new Error(`${field} is empty.`);
     if (task === "summarize") await summarize(conversation, setStreamed);
     else if (task === "answer") await answer(conversation, typed.trim(), setStreamed);
-    else await updateConversation(conversation, { language: typed.trim() });
+    else await updateConversation(getMessageDevice(), conversation, { language: typed.trim() });
   }
 
   return (

@@ -1,10 +1,17 @@
 import { useMutation } from "@tanstack/react-query";
+import { roleOf } from "@vivim/client/internal/messages/circles/roster.ts";
+import { changeCircle } from "@vivim/client/internal/messages/operations.ts";
+import {
+  CircleKind,
+  type CircleMember,
+  CircleRole,
+  type Roster,
+  RosterAction,
+} from "@vivim/client/protos/circle_pb.js";
 import { Ellipsis } from "lucide-react";
 import { type ReactNode, useState } from "react";
 import { requireSession } from "../../device/device.ts";
-import { CircleKind, type CircleMember, CircleRole, type Roster, RosterAction } from "../../gen/vivim/v1/circle_pb.js";
-import { roleOf } from "../../messages/circles/roster.ts";
-import { changeCircle } from "../../messages/operations.ts";
+import { getMessageDevice } from "../../messages/device.ts";
 import { Avatar } from "../../people/Avatar.tsx";
 import { NameLink } from "../../people/Name.tsx";
 import { RichText } from "../../text/RichText.tsx";
@@ -18,7 +25,7 @@ import { AiBadge, usePersonLabel } from "../ChatIdentity.tsx";
 import { PersonPicker } from "../PersonPicker.tsx";
 import type { Agent } from "../queries.ts";
 
-type Change = Parameters<typeof changeCircle>[1];
+type Change = Parameters<typeof changeCircle>[2];
 
 /** A direct conversation has no roster here. */
 type Props = {
@@ -33,7 +40,9 @@ const formatRole = (role: CircleRole) => CircleRole[role]?.toLowerCase();
 /** Who can read a conversation, AIs included. In a circle, it also changes the members. */
 export function MembersDialog({ roster, members, agents, onClose }: Props): ReactNode {
   const own = roleOf(roster, requireSession().did);
-  const change = useMutation({ mutationFn: (wanted: Change) => changeCircle(roster?.circle ?? "", wanted) });
+  const change = useMutation({
+    mutationFn: (wanted: Change) => changeCircle(getMessageDevice(), roster?.circle ?? "", wanted),
+  });
   const canInvite = own >= (roster?.terms?.kind === CircleKind.PRIVATE ? CircleRole.ADMIN : CircleRole.MEMBER);
   return (
     <Dialog title="Members" onClose={onClose}>
@@ -119,7 +128,7 @@ function MemberMenu({ circle, member, own, onChange }: MenuProps): ReactNode {
       {asked && (
         <ConfirmDialog
           {...asked.question}
-          onConfirm={() => changeCircle(circle, asked.change)}
+          onConfirm={() => changeCircle(getMessageDevice(), circle, asked.change)}
           onClose={() => setAsked(undefined)}
         />
       )}

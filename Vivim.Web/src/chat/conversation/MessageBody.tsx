@@ -1,15 +1,15 @@
 // What a message holds, for each of its types but SYSTEM.
+import type { Message } from "@vivim/client/internal/messages/events/view.ts";
+import { type MessageTool, MessageType, type SharedMessage } from "@vivim/client/protos/message_pb.js";
 import { Wrench } from "lucide-react";
 import { type ReactNode, useState } from "react";
-import { MessageType, type MessageTool, type SharedMessage } from "../../gen/vivim/v1/message_pb.js";
-import type { Message } from "../../messages/events/view.ts";
 import { Name } from "../../people/Name.tsx";
-import { splitWarning } from "../../posts/content-warning.ts";
 import { Fold } from "../../posts/Fold.tsx";
 import { FoldedText } from "../../posts/FoldedText.tsx";
+import { splitWarning } from "../../posts/content-warning.ts";
+import { RichText } from "../../text/RichText.tsx";
 import { pluralize } from "../../text/format.ts";
 import { excerpt, neutralizeBidi } from "../../text/plain.ts";
-import { RichText } from "../../text/RichText.tsx";
 import { AiBadge } from "../ChatIdentity.tsx";
 import { formatDollars } from "../service.ts";
 import { EncryptedFiles } from "./EncryptedFiles.tsx";

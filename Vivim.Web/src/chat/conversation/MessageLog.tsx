@@ -1,7 +1,7 @@
 import { type MessageState, ThreadPrimitive } from "@assistant-ui/react";
 import { ArrowDown } from "lucide-react";
 import type { ReactNode } from "react";
-import { getNodeTime } from "../../node/clock.ts";
+import { clock } from "../../node/clock.ts";
 import { formatDay, pluralize } from "../../text/format.ts";
 import { Button } from "../../ui/button.tsx";
 import { cn } from "../../ui/cn.ts";
@@ -31,7 +31,7 @@ export function MessageLog({ timeline, intro, renderRow }: Props): ReactNode {
       >
         {row.startsDay && (
           <h3 className="pt-1 pb-2 text-center text-xs font-semibold text-muted-foreground">
-            {formatDay(getTimeMs(message), getNodeTime())}
+            {formatDay(getTimeMs(message), clock.now())}
           </h3>
         )}
         {row.hasDivider && (

@@ -1,10 +1,11 @@
+import type { Message } from "@vivim/client/internal/messages/events/view.ts";
+import { deleteMessage, editMessage, react } from "@vivim/client/internal/messages/operations.ts";
+import { DeliveryState } from "@vivim/client/protos/message_pb.js";
+import type { ChatMessageOptions } from "@vivim/client/protos/messaging_pb.js";
 import { Copy, Ellipsis, Flag, Pencil, Reply, Trash2 } from "lucide-react";
 import { type PointerEvent, type ReactNode, useRef, useState } from "react";
 import { requireSession } from "../../device/device.ts";
-import { DeliveryState } from "../../gen/vivim/v1/message_pb.js";
-import type { ChatMessageOptions } from "../../gen/vivim/v1/messaging_pb.js";
-import type { Message } from "../../messages/events/view.ts";
-import { deleteMessage, editMessage, react } from "../../messages/operations.ts";
+import { getMessageDevice } from "../../messages/device.ts";
 import { formatDateTime } from "../../text/format.ts";
 import { Button } from "../../ui/button.tsx";
 import { copyText } from "../../ui/clipboard.ts";
@@ -83,7 +84,9 @@ export function MessageMenu({ message, options, onReply, open, onOpenChange, cla
                 role="menuitemradio"
                 aria-checked={emoji === ownReaction}
                 className="p-2 text-xl aria-checked:bg-accent"
-                onSelect={() => void react(message, emoji === ownReaction ? "" : emoji).catch(toastError)}
+                onSelect={() =>
+                  void react(getMessageDevice(), message, emoji === ownReaction ? "" : emoji).catch(toastError)
+                }
               >
                 {emoji}
               </DropdownMenuItem>
@@ -132,7 +135,7 @@ export function MessageMenu({ message, options, onReply, open, onOpenChange, cla
           text={message.content.text}
           hasWarningField={message.isPost || message.threadId !== ""}
           description="Its readers keep the earlier text."
-          onSave={(text) => editMessage(message, text)}
+          onSave={(text) => editMessage(getMessageDevice(), message, text)}
           onClose={onClose}
         />
       )}
@@ -145,7 +148,7 @@ export function MessageMenu({ message, options, onReply, open, onOpenChange, cla
               : "A reader may have kept a copy."
           }
           confirmLabel="Delete"
-          onConfirm={() => deleteMessage(message)}
+          onConfirm={() => deleteMessage(getMessageDevice(), message)}
           onClose={onClose}
         />
       )}

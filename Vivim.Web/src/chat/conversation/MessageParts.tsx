@@ -1,13 +1,13 @@
 // What stands around the body of a message or a private post.
+import type { MessageReaction } from "@vivim/client/protos/message_pb.js";
 import { Reply } from "lucide-react";
 import type { ReactNode } from "react";
 import { Link } from "wouter";
 import { requireSession } from "../../device/device.ts";
-import type { MessageReaction } from "../../gen/vivim/v1/message_pb.js";
 import { excerpt } from "../../text/plain.ts";
 import { cn } from "../../ui/cn.ts";
-import { getMessageHref } from "../address.ts";
 import { PersonName } from "../ChatIdentity.tsx";
+import { getMessageHref } from "../address.ts";
 import { useMessage } from "../queries.ts";
 import { describeMessage } from "./describe.ts";
 

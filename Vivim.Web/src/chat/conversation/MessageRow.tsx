@@ -1,10 +1,10 @@
 import { MessagePrimitive } from "@assistant-ui/react";
+import { findCircle } from "@vivim/client/internal/messages/events/conversation.ts";
+import type { Message } from "@vivim/client/internal/messages/events/view.ts";
+import { DeliveryState } from "@vivim/client/protos/message_pb.js";
+import type { ChatMessageOptions } from "@vivim/client/protos/messaging_pb.js";
 import { memo, type ReactNode, useState } from "react";
 import { requireSession } from "../../device/device.ts";
-import { DeliveryState } from "../../gen/vivim/v1/message_pb.js";
-import type { ChatMessageOptions } from "../../gen/vivim/v1/messaging_pb.js";
-import { findCircle } from "../../messages/events/conversation.ts";
-import type { Message } from "../../messages/events/view.ts";
 import { AvatarLink } from "../../people/Avatar.tsx";
 import { NameLink } from "../../people/Name.tsx";
 import { cn } from "../../ui/cn.ts";
@@ -14,12 +14,12 @@ import { EarlierTexts } from "../EarlierTexts.tsx";
 import { CallLine } from "./CallLine.tsx";
 import { DeliveryNote } from "./DeliveryNote.tsx";
 import { GapNote } from "./GapNote.tsx";
-import { isBubble } from "./layout.ts";
 import { MessageBody } from "./MessageBody.tsx";
 import { MessageMenu } from "./MessageMenu.tsx";
 import { Quote, ReactionCounts } from "./MessageParts.tsx";
 import { MessageStatus } from "./MessageStatus.tsx";
 import { SystemLine } from "./SystemLine.tsx";
+import { isBubble } from "./layout.ts";
 
 /** Without options, the user cannot write to the conversation. */
 type Props = {

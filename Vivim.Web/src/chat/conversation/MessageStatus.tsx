@@ -1,8 +1,8 @@
+import type { Message } from "@vivim/client/internal/messages/events/view.ts";
+import { DeliveryState } from "@vivim/client/protos/message_pb.js";
 import { Timer } from "lucide-react";
 import type { ReactNode } from "react";
 import { useStore } from "../../device/store.ts";
-import { DeliveryState } from "../../gen/vivim/v1/message_pb.js";
-import type { Message } from "../../messages/events/view.ts";
 import { connection } from "../../node/chain.ts";
 import { formatDateTime, formatTime } from "../../text/format.ts";
 import { DeliveryMark } from "./DeliveryNote.tsx";

@@ -1,11 +1,12 @@
 import { useMutation } from "@tanstack/react-query";
+import type { Message } from "@vivim/client/internal/messages/events/view.ts";
+import { vote } from "@vivim/client/internal/messages/operations.ts";
+import type { Poll } from "@vivim/client/protos/message_pb.js";
 import { Check } from "lucide-react";
 import type { ReactNode } from "react";
 import { requireSession } from "../../device/device.ts";
-import type { Poll } from "../../gen/vivim/v1/message_pb.js";
-import type { Message } from "../../messages/events/view.ts";
-import { vote } from "../../messages/operations.ts";
-import { toNodeTime } from "../../node/clock.ts";
+import { getMessageDevice } from "../../messages/device.ts";
+import { clock } from "../../node/clock.ts";
 import { Name } from "../../people/Name.tsx";
 import { formatDateTime, pluralize } from "../../text/format.ts";
 import { neutralizeBidi } from "../../text/plain.ts";
@@ -16,10 +17,10 @@ import { ALLOW, shareAllowed } from "../sharing.ts";
 /** A poll with its tally. This device has verified each vote, and counts a person's first. */
 export function PollView({ message, poll, canVote }: { message: Message; poll: Poll; canVote: boolean }): ReactNode {
   const self = requireSession().did;
-  const cast = useMutation({ mutationFn: (option: number) => vote(message, option) });
+  const cast = useMutation({ mutationFn: (option: number) => vote(getMessageDevice(), message, option) });
   const share = useMutation({ mutationFn: () => shareAllowed(message) });
   const own = poll.votes.find(({ person }) => person === self)?.option;
-  const isClosed = poll.closesMs <= toNodeTime(Date.now());
+  const isClosed = poll.closesMs <= clock.toNodeTime(Date.now());
   const isOwnRequest = poll.shareWith !== "" && message.sender === self;
   const isOpen = canVote && own === undefined && !isClosed && !isOwnRequest && !message.isPending && !cast.isPending;
   const allowing = poll.votes.filter(({ person, option }) => option === ALLOW && person !== self).length;

@@ -1,8 +1,9 @@
+import { MAX_NAME_LENGTH } from "@vivim/client/internal/messages/circles/entry.ts";
+import { getShownName } from "@vivim/client/internal/messages/circles/roster.ts";
+import { renameCircle } from "@vivim/client/internal/messages/operations.ts";
+import type { Roster } from "@vivim/client/protos/circle_pb.js";
 import { type ReactNode, useState } from "react";
-import type { Roster } from "../../gen/vivim/v1/circle_pb.js";
-import { MAX_NAME_LENGTH } from "../../messages/circles/entry.ts";
-import { getShownName } from "../../messages/circles/roster.ts";
-import { renameCircle } from "../../messages/operations.ts";
+import { getMessageDevice } from "../../messages/device.ts";
 import { ConfirmDialog } from "../../ui/confirm-dialog.tsx";
 import { Field } from "../../ui/field.tsx";
 import { Input } from "../../ui/input.tsx";
@@ -12,7 +13,7 @@ export function RenameDialog({ roster, onClose }: { roster: Roster; onClose: () 
   const [name, setName] = useState(getShownName(roster));
 
   async function save(): Promise<void> {
-    if (name.trim() !== getShownName(roster)) await renameCircle(roster.circle, name.trim());
+    if (name.trim() !== getShownName(roster)) await renameCircle(getMessageDevice(), roster.circle, name.trim());
   }
 
   return (

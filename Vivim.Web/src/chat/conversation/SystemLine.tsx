@@ -1,11 +1,11 @@
 import { MessagePrimitive } from "@assistant-ui/react";
+import { isKeyChange } from "@vivim/client/internal/messages/events/system-messages.ts";
+import type { Message } from "@vivim/client/internal/messages/events/view.ts";
+import { isDid } from "@vivim/client/internal/protocol/did.ts";
 import { KeyRound } from "lucide-react";
 import type { ReactNode } from "react";
 import { Link } from "wouter";
 import { requireSession } from "../../device/device.ts";
-import { isKeyChange } from "../../messages/events/system-messages.ts";
-import type { Message } from "../../messages/events/view.ts";
-import { isDid } from "../../protocol/did.ts";
 import { formatDateTime } from "../../text/format.ts";
 import { formatName } from "../../text/plain.ts";
 import { AiBadge, PersonName } from "../ChatIdentity.tsx";

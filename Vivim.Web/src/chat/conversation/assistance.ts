@@ -1,16 +1,16 @@
 // Hands a conversation's text to the operator's model. Call it only after the user has agreed to that.
 import { useQuery } from "@tanstack/react-query";
+import type { Translation } from "@vivim/client/internal/messages/database.ts";
+import type { Message } from "@vivim/client/internal/messages/events/view.ts";
+import { findMessage, listCompleteMessages, updateConversation } from "@vivim/client/internal/messages/history.ts";
+import { sendMessage } from "@vivim/client/internal/messages/operations.ts";
+import { getReason } from "@vivim/client/internal/node/errors.ts";
+import { utf8 } from "@vivim/client/internal/protocol/encoding.ts";
+import { ConsultTask } from "@vivim/client/protos/chat_pb.js";
+import { MessageType } from "@vivim/client/protos/message_pb.js";
 import { requireSession } from "../../device/device.ts";
-import { ConsultTask } from "../../gen/vivim/v1/chat_pb.js";
-import { MessageType } from "../../gen/vivim/v1/message_pb.js";
-import type { Translation } from "../../messages/database.ts";
-import type { Message } from "../../messages/events/view.ts";
-import { findMessage, listCompleteMessages, updateConversation } from "../../messages/history.ts";
-import { sendMessage } from "../../messages/operations.ts";
-import { commit, getDatabase } from "../../messages/store.ts";
+import { getMessageDevice } from "../../messages/device.ts";
 import { people } from "../../node/clients.ts";
-import { getReason } from "../../node/errors.ts";
-import { utf8 } from "../../protocol/encoding.ts";
 import { consult, formatCharge } from "../service.ts";
 import { takeLast } from "../sharing.ts";
 
@@ -33,7 +33,7 @@ export async function summarize(conversation: string, onText: (text: string) => 
     { task: ConsultTask.SUMMARY, lines: await listLines(conversation) },
     onText,
   );
-  await updateConversation(conversation, {
+  await updateConversation(getMessageDevice(), conversation, {
     summary: { text, note: formatCharge(charge) + (isCut ? " · cut at a limit" : "") },
   });
 }
@@ -44,7 +44,7 @@ export async function answer(conversation: string, prompt: string, onText: (text
     { task: ConsultTask.ANSWER, prompt, lines: await listLines(conversation) },
     onText,
   );
-  await sendMessage(conversation, {
+  await sendMessage(getMessageDevice(), conversation, {
     type: MessageType.AI_RESPONSE,
     content: { text, ai: charge?.model },
     metadata: { prompt: [...prompt].slice(0, MAX_PROMPT_LENGTH).join(""), cost_micros: Number(charge?.micros ?? 0) },
@@ -72,8 +72,8 @@ export function useTranslations(
 
 /** Hands over no more messages. What the model has failed on is tried again at the next start. */
 export async function stopTranslating(conversation: string): Promise<void> {
-  await updateConversation(conversation, { language: undefined });
-  await commit(async (transaction) => {
+  await updateConversation(getMessageDevice(), conversation, { language: undefined });
+  await getMessageDevice().commit(async (transaction) => {
     for await (const cursor of transaction.objectStore("translations")) {
       if (cursor.value.text === undefined) await cursor.delete();
     }
@@ -85,7 +85,7 @@ async function translate(
   language: string,
   signal: AbortSignal,
 ): Promise<Map<string, Translation>> {
-  const database = await getDatabase();
+  const database = await getMessageDevice().getDatabase();
   const translations = new Map<string, Translation>();
   let missing: Message[] = [];
   for (const message of messages) {
@@ -104,8 +104,8 @@ async function translate(
       const translation = { language, source: content.text, text: texts[index] };
       translations.set(id, translation);
       // The message may have been erased while the model was reading it.
-      if ((await findMessage(id))?.isDeleted !== false) continue;
-      await commit((transaction) => transaction.objectStore("translations").put(translation, id));
+      if ((await findMessage(getMessageDevice(), id))?.isDeleted !== false) continue;
+      await getMessageDevice().commit((transaction) => transaction.objectStore("translations").put(translation, id));
     }
   }
   return translations;
@@ -124,7 +124,7 @@ async function translateBatch(batch: Message[], language: string): Promise<strin
 }
 
 async function listLines(conversation: string): Promise<{ author: string; text: string }[]> {
-  const readable = (await listCompleteMessages(conversation, MAX_HANDED_OVER)).filter(hasText);
+  const readable = (await listCompleteMessages(getMessageDevice(), conversation, MAX_HANDED_OVER)).filter(hasText);
   const messages = takeLast(readable, MAX_HANDED_OVER, MAX_HANDED_OVER_BYTES, measure);
   if (messages.length === 0) return [];
   const { profiles } = await people.batchGetProfiles({ dids: [...new Set(messages.map(({ sender }) => sender))] });

@@ -1,8 +1,9 @@
 import { useQuery } from "@tanstack/react-query";
-import type { MessageAttachment } from "../../gen/vivim/v1/message_pb.js";
-import { downloadFile } from "../../messages/attachments.ts";
+import { downloadFile } from "@vivim/client/internal/messages/attachments.ts";
+import { toHex } from "@vivim/client/internal/protocol/encoding.ts";
+import type { MessageAttachment } from "@vivim/client/protos/message_pb.js";
+import { getMessageDevice } from "../../messages/device.ts";
 import { getExtension, getPlayer, isPicture } from "../../pictures/formats.ts";
-import { toHex } from "../../protocol/encoding.ts";
 import { excerpt, neutralizeBidi } from "../../text/plain.ts";
 import { saveFile } from "../../ui/save-file.ts";
 
@@ -24,7 +25,7 @@ export function useDecrypted(file: MessageAttachment, isWanted: boolean): Decryp
   const type = isPicture(file) || getPlayer(file.mediaType) ? file.mediaType : OPAQUE;
   const { data, error, isFetching, refetch } = useQuery({
     queryKey: ["encrypted-file", file.cid, toHex(file.key), type],
-    queryFn: async ({ signal }) => new Blob([await downloadFile(file, signal)], { type }),
+    queryFn: async ({ signal }) => new Blob([await downloadFile(getMessageDevice(), file, signal)], { type }),
     enabled: isWanted,
     staleTime: "static",
     gcTime: 60_000,

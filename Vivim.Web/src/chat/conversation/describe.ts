@@ -1,5 +1,5 @@
-import { DeliveryState, GapState, type MessageDelivery, MessageType } from "../../gen/vivim/v1/message_pb.js";
-import type { Message } from "../../messages/events/view.ts";
+import type { Message } from "@vivim/client/internal/messages/events/view.ts";
+import { DeliveryState, GapState, type MessageDelivery, MessageType } from "@vivim/client/protos/message_pb.js";
 import { concealBody } from "../../posts/content-warning.ts";
 import { excerpt } from "../../text/plain.ts";
 

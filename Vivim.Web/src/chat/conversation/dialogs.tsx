@@ -1,12 +1,13 @@
 // The questions before a step that loses messages or ends a contact. Each says what is lost.
+import { listJoined, roleOf } from "@vivim/client/internal/messages/circles/roster.ts";
+import { findCircle } from "@vivim/client/internal/messages/events/conversation.ts";
+import { answerContact, changeCircle, sync } from "@vivim/client/internal/messages/operations.ts";
+import { CircleKind, CircleRole, type Roster, RosterAction } from "@vivim/client/protos/circle_pb.js";
+import { PreferenceKind } from "@vivim/client/protos/social_pb.js";
 import type { ReactNode } from "react";
 import { navigate } from "wouter/use-browser-location";
 import { requireSession } from "../../device/device.ts";
-import { CircleKind, CircleRole, type Roster, RosterAction } from "../../gen/vivim/v1/circle_pb.js";
-import { PreferenceKind } from "../../gen/vivim/v1/social_pb.js";
-import { listJoined, roleOf } from "../../messages/circles/roster.ts";
-import { findCircle } from "../../messages/events/conversation.ts";
-import { answerContact, changeCircle, sync } from "../../messages/operations.ts";
+import { getMessageDevice } from "../../messages/device.ts";
 import { setPreference } from "../../moderation/preferences.ts";
 import { requestSync } from "../../sync/background.ts";
 import { deleteChat } from "../../sync/chats.ts";
@@ -19,7 +20,7 @@ type Closing = { onClose: () => void };
 /** Sets or lifts a block. The mailbox then hides the person's conversation, or lists it again. */
 export async function setBlocked(person: string, isBlocked: boolean): Promise<void> {
   await setPreference(PreferenceKind.BLOCK, person, isBlocked ? "on" : "");
-  sync().catch(console.warn);
+  sync(getMessageDevice()).catch(console.warn);
 }
 
 /** Asks before a block. */
@@ -40,7 +41,9 @@ export function DeclineDialog({ id, onClose }: Closing & { id: string }): ReactN
   const circle = findCircle(id);
 
   async function decline(): Promise<void> {
-    await (circle ? changeCircle(circle, { action: RosterAction.LEAVE }) : answerContact(id, false));
+    await (circle
+      ? changeCircle(getMessageDevice(), circle, { action: RosterAction.LEAVE })
+      : answerContact(getMessageDevice(), id, false));
     navigate("/chat");
   }
 
@@ -76,7 +79,7 @@ export function LeaveDialog({ roster, onClose }: Closing & { roster: Roster }): 
       title="Leave this circle?"
       description={["You keep its messages so far, and get no further ones.", ...effects].filter(Boolean).join(" ")}
       confirmLabel="Leave"
-      onConfirm={() => changeCircle(roster.circle, { action: RosterAction.LEAVE })}
+      onConfirm={() => changeCircle(getMessageDevice(), roster.circle, { action: RosterAction.LEAVE })}
       onClose={onClose}
     />
   );

@@ -1,7 +1,7 @@
 // The files of the composer, from the user's choice to their upload.
 import type { AttachmentAdapter } from "@assistant-ui/react";
+import { type FileDraft, MAX_FILE_BYTES } from "@vivim/client/internal/messages/attachments.ts";
 import { tryCleanMoving } from "../../media/prepare.ts";
-import { type FileDraft, MAX_FILE_BYTES } from "../../messages/attachments.ts";
 import { getExtension } from "../../pictures/formats.ts";
 import { PICTURE_SIDE, preparePicture } from "../../pictures/prepare.ts";
 import { excerpt, isolate } from "../../text/plain.ts";

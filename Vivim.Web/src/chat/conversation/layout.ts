@@ -1,7 +1,7 @@
 // Arranges a conversation's messages in days, and in groups of bubbles.
-import { MessageType } from "../../gen/vivim/v1/message_pb.js";
-import type { Message } from "../../messages/events/view.ts";
-import type { MessageWindow } from "../../messages/window.ts";
+import type { Message } from "@vivim/client/internal/messages/events/view.ts";
+import type { MessageWindow } from "@vivim/client/internal/messages/window.ts";
+import { MessageType } from "@vivim/client/protos/message_pb.js";
 
 /** A message with its place among its neighbours. */
 export type Row = {

@@ -1,12 +1,13 @@
 // What stands between a conversation's messages and its composer.
 import { useMutation } from "@tanstack/react-query";
+import { SHUT_OUT } from "@vivim/client/internal/messages/circles/roster-writer.ts";
+import { findCircle } from "@vivim/client/internal/messages/events/conversation.ts";
+import type { Conversation } from "@vivim/client/internal/messages/history.ts";
+import { answerContact, changeCircle } from "@vivim/client/internal/messages/operations.ts";
+import { CircleRole, type Roster, RosterAction } from "@vivim/client/protos/circle_pb.js";
 import { X } from "lucide-react";
 import { type ReactNode, useState } from "react";
-import { CircleRole, type Roster, RosterAction } from "../../gen/vivim/v1/circle_pb.js";
-import { SHUT_OUT } from "../../messages/circles/roster-writer.ts";
-import { findCircle } from "../../messages/events/conversation.ts";
-import type { Conversation } from "../../messages/history.ts";
-import { answerContact, changeCircle } from "../../messages/operations.ts";
+import { getMessageDevice } from "../../messages/device.ts";
 import { Mention } from "../../people/Name.tsx";
 import { pluralize } from "../../text/format.ts";
 import { Alert, ErrorAlert } from "../../ui/alert.tsx";
@@ -115,7 +116,10 @@ export function RequestBar({ chat: { id, contact, evidence } }: { chat: Chat }):
   const [dialog, setDialog] = useState<"block" | "report" | "decline">();
   const onClose = () => setDialog(undefined);
   const accept = useMutation({
-    mutationFn: () => (circle ? changeCircle(circle, { action: RosterAction.JOIN }) : answerContact(id, true)),
+    mutationFn: () =>
+      circle
+        ? changeCircle(getMessageDevice(), circle, { action: RosterAction.JOIN })
+        : answerContact(getMessageDevice(), id, true),
   });
   const renderButton = (label: string, opened: typeof dialog) => (
     <Button variant="outline" size="sm" disabled={accept.isPending} onClick={() => setDialog(opened)}>

@@ -1,9 +1,10 @@
 // What an open conversation has loaded, where it is scrolled to, and what that marks as read.
 import { keepPreviousData, useQuery, type UseQueryResult } from "@tanstack/react-query";
+import { markRead } from "@vivim/client/internal/messages/history.ts";
+import { findEnd, listUnread, type MessageWindow, readWindow } from "@vivim/client/internal/messages/window.ts";
 import { type RefCallback, useCallback, useEffect, useMemo, useRef, useState } from "react";
 import { navigate, useSearch } from "wouter/use-browser-location";
-import { markRead } from "../../messages/history.ts";
-import { findEnd, listUnread, type MessageWindow, readWindow } from "../../messages/window.ts";
+import { getMessageDevice } from "../../messages/device.ts";
 import { findPlace, getChatHref } from "../address.ts";
 import { arrangeRows, type Row } from "./layout.ts";
 import { Scroller } from "./scroller.ts";
@@ -42,7 +43,7 @@ export function useTimeline(id: string): Timeline {
     queryKey: ["messages", "window", id, span],
     async queryFn({ signal }) {
       const asked = anchor.current;
-      const window = await readWindow(id, { ...span, anchor: asked });
+      const window = await readWindow(getMessageDevice(), id, { ...span, anchor: asked });
       // The window stays where it has opened, however the marks move on.
       if (!signal.aborted && anchor.current === asked) anchor.current = window.anchor;
       return window;
@@ -84,8 +85,8 @@ export function useTimeline(id: string): Timeline {
 
   async function showEnd(): Promise<void> {
     scroller.show("end");
-    if (data?.hasLater) moveTo(await findEnd(id));
-    if (data?.unread.length) await markRead(id, data.unread);
+    if (data?.hasLater) moveTo(await findEnd(getMessageDevice(), id));
+    if (data?.unread.length) await markRead(getMessageDevice(), id, data.unread);
   }
 
   return {
@@ -130,8 +131,8 @@ function createMarker(conversation: string): (ids: string[]) => void {
     isBusy = true;
     while (waiting.length > 0) {
       const ids = waiting.splice(0);
-      const seen = (await listUnread(conversation)).filter(({ id }) => ids.includes(id));
-      if (seen.length > 0) await markRead(conversation, seen);
+      const seen = (await listUnread(getMessageDevice(), conversation)).filter(({ id }) => ids.includes(id));
+      if (seen.length > 0) await markRead(getMessageDevice(), conversation, seen);
       await new Promise((resolve) => setTimeout(resolve, MARK_PAUSE_MS));
     }
   }

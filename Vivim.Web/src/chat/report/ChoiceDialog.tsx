@@ -1,14 +1,14 @@
 import { useMutation, useQuery } from "@tanstack/react-query";
+import { getText } from "@vivim/client/internal/messages/crypto/proof.ts";
+import type { Message } from "@vivim/client/internal/messages/events/view.ts";
 import { type ReactNode, useState } from "react";
-import { getText } from "../../messages/crypto/proof.ts";
-import type { Message } from "../../messages/events/view.ts";
 import { Name } from "../../people/Name.tsx";
 import { excerpt, neutralizeBidi } from "../../text/plain.ts";
 import { ErrorAlert } from "../../ui/alert.tsx";
 import { Button } from "../../ui/button.tsx";
 import { Dialog, DialogFooter } from "../../ui/dialog.tsx";
-import { discloseParts, listParts, type Part } from "./parts.ts";
 import { ReviewStep } from "./ReviewStep.tsx";
+import { discloseParts, listParts, type Part } from "./parts.ts";
 
 type Props = { message: Message; onClose: () => void };
 

@@ -1,7 +1,7 @@
+import type { Message } from "@vivim/client/internal/messages/events/view.ts";
+import { throwLoadError } from "@vivim/client/internal/node/errors.ts";
 import { lazy, type ReactNode, Suspense, useState } from "react";
-import type { Message } from "../../messages/events/view.ts";
 import { ReportDialog } from "../../moderation/ReportDialog.tsx";
-import { throwLoadError } from "../../node/errors.ts";
 
 const ChoiceDialog = lazy(() => import("./ChoiceDialog.tsx").catch(throwLoadError));
 

@@ -1,7 +1,7 @@
 import { useMutation } from "@tanstack/react-query";
+import type { ReportedMessage } from "@vivim/client/protos/moderation_pb.js";
+import { ReportReason } from "@vivim/client/protos/transaction_pb.js";
 import { type ReactNode, useMemo, useState } from "react";
-import type { ReportedMessage } from "../../gen/vivim/v1/moderation_pb.js";
-import { ReportReason } from "../../gen/vivim/v1/transaction_pb.js";
 import { moderation } from "../../moderation/client.ts";
 import { REASONS } from "../../moderation/reasons.ts";
 import { Name } from "../../people/Name.tsx";

@@ -1,11 +1,12 @@
 // The texts and pictures from which the user makes a report.
-import type { MessageAttachment, MessageEvent } from "../../gen/vivim/v1/message_pb.js";
-import type { ReportedMessage } from "../../gen/vivim/v1/moderation_pb.js";
-import { downloadFile } from "../../messages/attachments.ts";
-import { getAttachments, getText } from "../../messages/crypto/proof.ts";
-import { disclose, type OpenedPicture } from "../../messages/disclosure.ts";
-import type { Message } from "../../messages/events/view.ts";
-import { listMessages, listReplies, listVersions } from "../../messages/history.ts";
+import { downloadFile } from "@vivim/client/internal/messages/attachments.ts";
+import { getAttachments, getText } from "@vivim/client/internal/messages/crypto/proof.ts";
+import { disclose, type OpenedPicture } from "@vivim/client/internal/messages/disclosure.ts";
+import type { Message } from "@vivim/client/internal/messages/events/view.ts";
+import { listMessages, listReplies, listVersions } from "@vivim/client/internal/messages/history.ts";
+import type { MessageAttachment, MessageEvent } from "@vivim/client/protos/message_pb.js";
+import type { ReportedMessage } from "@vivim/client/protos/moderation_pb.js";
+import { getMessageDevice } from "../../messages/device.ts";
 import { isPicture } from "../../pictures/formats.ts";
 
 /** The text of an event, or one of its pictures. `isEarlier` marks a text that an edit has replaced. */
@@ -25,8 +26,10 @@ const DOWNLOAD_TIMEOUT_MS = 60_000;
 /** Lists the parts of a message and of those around it, or of a post and its replies, oldest first. */
 export async function listParts(message: Message): Promise<Part[]> {
   const { id, conversation, sequence, isPost } = message;
-  const before = isPost ? [] : await listMessages(conversation, CONTEXT, sequence);
-  const latest = isPost ? await listReplies([id]) : await listMessages(conversation, SEARCH_DEPTH);
+  const before = isPost ? [] : await listMessages(getMessageDevice(), conversation, CONTEXT, sequence);
+  const latest = isPost
+    ? await listReplies(getMessageDevice(), [id])
+    : await listMessages(getMessageDevice(), conversation, SEARCH_DEPTH);
   const after = latest.filter((one) => one.sequence > sequence).slice(0, CONTEXT);
   return (await Promise.all([...before, message, ...after].map(split))).flat();
 }
@@ -49,7 +52,7 @@ export async function discloseParts(parts: Part[], person: string): Promise<Repo
 }
 
 async function split(message: Message): Promise<Part[]> {
-  const versions = await listVersions(message);
+  const versions = await listVersions(getMessageDevice(), message);
   return versions.flatMap((event) => {
     const part = { messageId: message.id, event, isEarlier: false };
     const pictures = getAttachments(event)
@@ -61,6 +64,6 @@ async function split(message: Message): Promise<Part[]> {
 }
 
 async function open(attachment: MessageAttachment): Promise<OpenedPicture> {
-  const file = await downloadFile(attachment, AbortSignal.timeout(DOWNLOAD_TIMEOUT_MS));
+  const file = await downloadFile(getMessageDevice(), attachment, AbortSignal.timeout(DOWNLOAD_TIMEOUT_MS));
   return { attachment, data: new Uint8Array(await file.arrayBuffer()) };
 }

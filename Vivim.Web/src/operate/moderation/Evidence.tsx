@@ -1,7 +1,7 @@
 import { useQuery } from "@tanstack/react-query";
+import { type PrivateReport, type ReviewedContent, TargetKind } from "@vivim/client/protos/moderation_pb.js";
+import { ReportReason } from "@vivim/client/protos/transaction_pb.js";
 import { createContext, type ReactNode, use, useState } from "react";
-import { type PrivateReport, type ReviewedContent, TargetKind } from "../../gen/vivim/v1/moderation_pb.js";
-import { ReportReason } from "../../gen/vivim/v1/transaction_pb.js";
 import { Statement } from "../../moderation/Statement.tsx";
 import { describeError } from "../../node/errors.ts";
 import { getFileUrl } from "../../node/files.ts";

@@ -1,6 +1,6 @@
+import type { Decision } from "@vivim/client/protos/agents_pb.js";
+import { type QueueItem, TargetKind } from "@vivim/client/protos/moderation_pb.js";
 import { type ReactNode, useState } from "react";
-import type { Decision } from "../../gen/vivim/v1/agents_pb.js";
-import { type QueueItem, TargetKind } from "../../gen/vivim/v1/moderation_pb.js";
 import { ReasonDialog } from "../../moderation/ReasonDialog.tsx";
 import { pluralize } from "../../text/format.ts";
 import { Button } from "../../ui/button.tsx";

@@ -1,10 +1,10 @@
+import type { QueueItem } from "@vivim/client/protos/moderation_pb.js";
 import { type ReactNode, useState } from "react";
-import type { QueueItem } from "../../gen/vivim/v1/moderation_pb.js";
 import { Statement } from "../../moderation/Statement.tsx";
 import { pluralize } from "../../text/format.ts";
 import { Button } from "../../ui/button.tsx";
-import { moderation } from "../clients.ts";
 import { Panel, PanelNote } from "../Panel.tsx";
+import { moderation } from "../clients.ts";
 import { DecisionItem } from "../panels/DecisionItem.tsx";
 import { usePoll } from "../queries.ts";
 import { ContentView, PersonLink, QueueFacts, ReportView } from "./Evidence.tsx";

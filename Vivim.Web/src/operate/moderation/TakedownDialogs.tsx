@@ -1,6 +1,6 @@
 import { useQuery } from "@tanstack/react-query";
+import type { Takedown, TakedownResult } from "@vivim/client/protos/moderation_pb.js";
 import { type ReactNode, useState } from "react";
-import type { Takedown, TakedownResult } from "../../gen/vivim/v1/moderation_pb.js";
 import { ReasonDialog } from "../../moderation/ReasonDialog.tsx";
 import { Alert, ErrorAlert } from "../../ui/alert.tsx";
 import { toast, toastError } from "../../ui/toast.tsx";

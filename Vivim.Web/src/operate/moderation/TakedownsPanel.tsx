@@ -1,14 +1,14 @@
+import { type Takedown, TargetKind } from "@vivim/client/protos/moderation_pb.js";
 import { type ReactNode, useState } from "react";
-import { type Takedown, TargetKind } from "../../gen/vivim/v1/moderation_pb.js";
 import { Statement } from "../../moderation/Statement.tsx";
 import { formatDateTime } from "../../text/format.ts";
 import { cleanText, isBlank, neutralizeBidi } from "../../text/plain.ts";
 import { Button } from "../../ui/button.tsx";
 import { Field } from "../../ui/field.tsx";
 import { Input } from "../../ui/input.tsx";
+import { Panel, PanelNote } from "../Panel.tsx";
 import { moderation } from "../clients.ts";
 import { formatEnum } from "../format.ts";
-import { Panel, PanelNote } from "../Panel.tsx";
 import { usePoll } from "../queries.ts";
 import { AddDialog, LiftDialog } from "./TakedownDialogs.tsx";
 

@@ -1,9 +1,9 @@
+import { type Agent, AutonomyLevel, ModelFailureKind } from "@vivim/client/protos/agents_pb.js";
 import type { ReactNode } from "react";
-import { type Agent, AutonomyLevel, ModelFailureKind } from "../../gen/vivim/v1/agents_pb.js";
 import { neutralizeBidi } from "../../text/plain.ts";
 import { Badge } from "../../ui/badge.tsx";
-import { formatEnum, formatTime } from "../format.ts";
 import { Panel } from "../Panel.tsx";
+import { formatEnum, formatTime } from "../format.ts";
 import { useAgents } from "../queries.ts";
 
 /** Each agent with its state and its last report. */

@@ -1,11 +1,11 @@
+import { type Allowance, type ApiKey, ApiKeyMeter } from "@vivim/client/protos/keys_pb.js";
 import type { ReactNode } from "react";
-import { type Allowance, type ApiKey, ApiKeyMeter } from "../../gen/vivim/v1/keys_pb.js";
 import { Badge } from "../../ui/badge.tsx";
 import { cn } from "../../ui/cn.ts";
 import { Progress } from "../../ui/progress.tsx";
+import { Panel, PanelNote } from "../Panel.tsx";
 import { apiKeys } from "../clients.ts";
 import { formatMicros, formatNumber, formatTime } from "../format.ts";
-import { Panel, PanelNote } from "../Panel.tsx";
 import { usePoll } from "../queries.ts";
 
 const WARNING_SHARE = 0.8;

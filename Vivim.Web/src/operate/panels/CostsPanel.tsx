@@ -1,9 +1,9 @@
+import { CostGroup, type CostReport, type CostRow } from "@vivim/client/protos/keys_pb.js";
 import type { ReactNode } from "react";
-import { CostGroup, type CostReport, type CostRow } from "../../gen/vivim/v1/keys_pb.js";
 import { Table, TableCell } from "../../ui/table.tsx";
+import { Panel, PanelNote } from "../Panel.tsx";
 import { apiKeys } from "../clients.ts";
 import { formatMicros, formatNumber } from "../format.ts";
-import { Panel, PanelNote } from "../Panel.tsx";
 import { usePoll } from "../queries.ts";
 
 const COLUMNS = ["Model", "Cost", "Reserved", "Calls", "In doubt", "Input tokens", "Output tokens"];

@@ -1,5 +1,5 @@
+import { DecisionState } from "@vivim/client/protos/agents_pb.js";
 import type { ReactNode } from "react";
-import { DecisionState } from "../../gen/vivim/v1/agents_pb.js";
 import { Badge } from "../../ui/badge.tsx";
 import { formatEnum } from "../format.ts";
 

@@ -1,5 +1,5 @@
+import { type Decision, DecisionState, ToolEffect } from "@vivim/client/protos/agents_pb.js";
 import type { ReactNode } from "react";
-import { type Decision, DecisionState, ToolEffect } from "../../gen/vivim/v1/agents_pb.js";
 import { Statement } from "../../moderation/Statement.tsx";
 import { neutralizeBidi } from "../../text/plain.ts";
 import { formatCall, formatEnum, formatNumber, formatTime } from "../format.ts";

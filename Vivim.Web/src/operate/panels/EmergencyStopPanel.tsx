@@ -1,7 +1,7 @@
 import { useMutation } from "@tanstack/react-query";
+import { OperatorRight } from "@vivim/client/protos/admissions_pb.js";
+import type { EmergencyStop } from "@vivim/client/protos/agents_pb.js";
 import { type ReactNode, useState } from "react";
-import { OperatorRight } from "../../gen/vivim/v1/admissions_pb.js";
-import type { EmergencyStop } from "../../gen/vivim/v1/agents_pb.js";
 import { isolate } from "../../text/plain.ts";
 import { Alert, ErrorAlert } from "../../ui/alert.tsx";
 import { Button } from "../../ui/button.tsx";

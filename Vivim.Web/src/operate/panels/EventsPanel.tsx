@@ -1,12 +1,12 @@
+import { SupervisionKind } from "@vivim/client/protos/supervision_pb.js";
 import type { ReactNode } from "react";
 import { useStore } from "../../device/store.ts";
-import { SupervisionKind } from "../../gen/vivim/v1/supervision_pb.js";
 import { Alert } from "../../ui/alert.tsx";
 import { Badge } from "../../ui/badge.tsx";
+import { Panel, PanelNote } from "../Panel.tsx";
 import { describeCause, getEventId, type NodeEvent } from "../event-log.ts";
 import { eventLog } from "../event-stream.ts";
 import { formatEnum, formatNumber, formatTime } from "../format.ts";
-import { Panel, PanelNote } from "../Panel.tsx";
 
 const ALARMING_KINDS = [SupervisionKind.UNREACHABLE, SupervisionKind.DOWN, SupervisionKind.PEER_BANNED];
 

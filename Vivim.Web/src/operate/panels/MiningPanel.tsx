@@ -1,11 +1,11 @@
+import type { BranchConflict, MinedBlock } from "@vivim/client/protos/mining_pb.js";
 import type { ReactNode } from "react";
 import { device } from "../../device/device.ts";
-import type { BranchConflict, MinedBlock } from "../../gen/vivim/v1/mining_pb.js";
 import { Alert } from "../../ui/alert.tsx";
 import { Copyable } from "../../ui/copyable.tsx";
 import { Table, TableCell } from "../../ui/table.tsx";
-import { formatEnum, formatNumber, formatTime, shortenId } from "../format.ts";
 import { Panel } from "../Panel.tsx";
+import { formatEnum, formatNumber, formatTime, shortenId } from "../format.ts";
 import { useStatus } from "../queries.ts";
 
 const PAUSES: Record<string, string> = {

@@ -1,9 +1,9 @@
+import { type ClusterNode, MemberStatus } from "@vivim/client/protos/cluster_pb.js";
 import type { ReactNode } from "react";
-import { type ClusterNode, MemberStatus } from "../../gen/vivim/v1/cluster_pb.js";
 import { Badge } from "../../ui/badge.tsx";
 import { Table, TableCell } from "../../ui/table.tsx";
-import { formatEnum, formatNumber } from "../format.ts";
 import { Panel } from "../Panel.tsx";
+import { formatEnum, formatNumber } from "../format.ts";
 import { useNodes } from "../queries.ts";
 
 /** The cluster's members, and the nodes that it misses. */

@@ -1,13 +1,13 @@
 import { useMutation } from "@tanstack/react-query";
+import { OperatorRight } from "@vivim/client/protos/admissions_pb.js";
+import { type Decision, DecisionState } from "@vivim/client/protos/agents_pb.js";
 import { type ReactNode, useState } from "react";
-import { OperatorRight } from "../../gen/vivim/v1/admissions_pb.js";
-import { type Decision, DecisionState } from "../../gen/vivim/v1/agents_pb.js";
 import { ErrorAlert } from "../../ui/alert.tsx";
 import { Button } from "../../ui/button.tsx";
 import { ConfirmDialog } from "../../ui/confirm-dialog.tsx";
+import { Panel, PanelNote } from "../Panel.tsx";
 import { agents } from "../clients.ts";
 import { formatCall } from "../format.ts";
-import { Panel, PanelNote } from "../Panel.tsx";
 import { refreshPolls, usePoll, useRight } from "../queries.ts";
 import { DecisionItem } from "./DecisionItem.tsx";
 

@@ -1,18 +1,18 @@
-import type { ReactNode } from "react";
+import { getReason } from "@vivim/client/internal/node/errors.ts";
 import {
   type KnownPeer,
   type ListPeersResponse,
   type PeerConnection,
   PeerConnectionState,
   TransportType,
-} from "../../gen/vivim/v1/peers_pb.js";
-import { getReason } from "../../node/errors.ts";
+} from "@vivim/client/protos/peers_pb.js";
+import type { ReactNode } from "react";
 import { Badge } from "../../ui/badge.tsx";
 import { Copyable } from "../../ui/copyable.tsx";
 import { Table, TableCell } from "../../ui/table.tsx";
+import { Panel, PanelNote } from "../Panel.tsx";
 import { peers } from "../clients.ts";
 import { formatEnum, formatNumber, shortenId } from "../format.ts";
-import { Panel, PanelNote } from "../Panel.tsx";
 import { usePoll } from "../queries.ts";
 
 /** A newer node may send a transport that has no name here. */

@@ -1,7 +1,7 @@
+import { type Decision, DecisionState } from "@vivim/client/protos/agents_pb.js";
 import type { ReactNode } from "react";
-import { type Decision, DecisionState } from "../../gen/vivim/v1/agents_pb.js";
-import { agents } from "../clients.ts";
 import { Panel, PanelNote } from "../Panel.tsx";
+import { agents } from "../clients.ts";
 import { usePoll } from "../queries.ts";
 import { DecisionItem } from "./DecisionItem.tsx";
 

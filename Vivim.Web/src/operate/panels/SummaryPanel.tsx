@@ -1,6 +1,6 @@
+import { type ClusterNode, MemberStatus } from "@vivim/client/protos/cluster_pb.js";
+import { WorkerState } from "@vivim/client/protos/workers_pb.js";
 import type { ReactNode } from "react";
-import { type ClusterNode, MemberStatus } from "../../gen/vivim/v1/cluster_pb.js";
-import { WorkerState } from "../../gen/vivim/v1/workers_pb.js";
 import { Alert } from "../../ui/alert.tsx";
 import { cn } from "../../ui/cn.ts";
 import { cluster } from "../clients.ts";

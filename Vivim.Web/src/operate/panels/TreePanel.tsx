@@ -1,14 +1,14 @@
+import type { Worker } from "@vivim/client/protos/workers_pb.js";
 import { ChevronRight, Dot } from "lucide-react";
 import { type ReactNode, useState } from "react";
 import { useStore } from "../../device/store.ts";
-import type { Worker } from "../../gen/vivim/v1/workers_pb.js";
 import { Badge } from "../../ui/badge.tsx";
 import { cn } from "../../ui/cn.ts";
+import { Panel, PanelNote } from "../Panel.tsx";
 import { cluster, supervision } from "../clients.ts";
 import { describeCause, getEventId } from "../event-log.ts";
 import { eventLog } from "../event-stream.ts";
 import { formatNumber, formatTime } from "../format.ts";
-import { Panel, PanelNote } from "../Panel.tsx";
 import { usePoll, useWorkers } from "../queries.ts";
 import { type Branch, buildTrees, sortChildren } from "../tree.ts";
 import { WorkerBadge } from "./WorkerBadge.tsx";

@@ -1,11 +1,11 @@
+import type { ValidatorEntry } from "@vivim/client/protos/chain_pb.js";
 import type { ReactNode } from "react";
 import { device } from "../../device/device.ts";
-import type { ValidatorEntry } from "../../gen/vivim/v1/chain_pb.js";
 import { chain } from "../../node/clients.ts";
 import { Badge } from "../../ui/badge.tsx";
 import { Table, TableCell } from "../../ui/table.tsx";
-import { formatNumber, shortenId } from "../format.ts";
 import { Panel } from "../Panel.tsx";
+import { formatNumber, shortenId } from "../format.ts";
 import { useNodes, usePoll } from "../queries.ts";
 
 /** The chain's validators, and the nodes of this cluster that run them. */

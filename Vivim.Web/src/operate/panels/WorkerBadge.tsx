@@ -1,5 +1,5 @@
+import { type Worker, WorkerHealth, WorkerState } from "@vivim/client/protos/workers_pb.js";
 import type { ReactNode } from "react";
-import { type Worker, WorkerHealth, WorkerState } from "../../gen/vivim/v1/workers_pb.js";
 import { Badge } from "../../ui/badge.tsx";
 import { formatEnum } from "../format.ts";
 

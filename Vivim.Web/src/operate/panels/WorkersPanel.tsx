@@ -1,14 +1,14 @@
+import { OperatorRight } from "@vivim/client/protos/admissions_pb.js";
+import { type Worker, WorkerHealth } from "@vivim/client/protos/workers_pb.js";
 import { RotateCw } from "lucide-react";
 import { type ReactNode, useState } from "react";
-import { OperatorRight } from "../../gen/vivim/v1/admissions_pb.js";
-import { type Worker, WorkerHealth } from "../../gen/vivim/v1/workers_pb.js";
 import { Button } from "../../ui/button.tsx";
 import { ConfirmDialog } from "../../ui/confirm-dialog.tsx";
 import { Table, TableCell } from "../../ui/table.tsx";
 import { toast } from "../../ui/toast.tsx";
+import { Panel } from "../Panel.tsx";
 import { workers } from "../clients.ts";
 import { formatNumber, formatTime } from "../format.ts";
-import { Panel } from "../Panel.tsx";
 import { useRight, useWorkers } from "../queries.ts";
 import { WorkerBadge } from "./WorkerBadge.tsx";
 

@@ -1,6 +1,6 @@
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
-import { concat, u8, u16, u32, utf8 } from "../../../src/protocol/encoding.ts";
+import { concat, u16, u32, u8, utf8 } from "@vivim/client/internal/protocol/encoding.ts";
 
 const HEADER_BYTES = 12;
 const FLAGS_OF_AN_ANSWER = 0x8180;

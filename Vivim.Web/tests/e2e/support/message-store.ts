@@ -1,8 +1,8 @@
 // Looks into a browser's database of messages, and damages it.
 import { randomBytes } from "node:crypto";
 import type { JSHandle, Page } from "@playwright/test";
-import { decodeGroup, encodeGroup } from "../../../src/messages/crypto/mls.ts";
-import type { CircleState, EventRow } from "../../../src/messages/database.ts";
+import { decodeGroup, encodeGroup } from "@vivim/client/internal/messages/crypto/mls.ts";
+import type { CircleState, EventRow } from "@vivim/client/internal/messages/database.ts";
 
 /** `Stage.archived`. */
 const ARCHIVED = 2;

@@ -1,18 +1,18 @@
 // A thief who has a browser's signing key. The command line cannot play this one: it always makes a new key.
 import { create, fromJsonString, toBinary, toJson } from "@bufbuild/protobuf";
 import { expect, type Page } from "@playwright/test";
-import { GetStatusResponseSchema } from "../../../src/gen/vivim/v1/chain_pb.js";
-import { GetAccountResponseSchema, GetIdentityResponseSchema } from "../../../src/gen/vivim/v1/identity_pb.js";
+import { didKey, keyOf } from "@vivim/client/internal/protocol/did.ts";
+import { frame } from "@vivim/client/internal/protocol/encoding.ts";
+import { hashKeys } from "@vivim/client/internal/protocol/key-history.ts";
+import { encodeConsent, newKey, signConsent } from "@vivim/client/internal/protocol/signing.ts";
+import type { Action } from "@vivim/client/internal/transactions/entry.ts";
+import { GetStatusResponseSchema } from "@vivim/client/protos/chain_pb.js";
+import { GetAccountResponseSchema, GetIdentityResponseSchema } from "@vivim/client/protos/identity_pb.js";
 import {
   DevicePermission,
   SignedTransactionSchema,
   TransactionBodySchema,
-} from "../../../src/gen/vivim/v1/transaction_pb.js";
-import type { Action } from "../../../src/outbox/entry.ts";
-import { didKey, keyOf } from "../../../src/protocol/did.ts";
-import { frame } from "../../../src/protocol/encoding.ts";
-import { hashKeys } from "../../../src/protocol/key-history.ts";
-import { encodeConsent, newKey, signConsent } from "../../../src/protocol/signing.ts";
+} from "@vivim/client/protos/transaction_pb.js";
 import { readDid, readStored } from "../fixtures.ts";
 
 type Thief = { addDevice: (name: string) => Promise<void>; displaceCode: () => Promise<void> };

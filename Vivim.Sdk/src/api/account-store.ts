@@ -1,0 +1,67 @@
+// What an account's storage says about who it is, and on which chain.
+import type { DBSchema, IDBPDatabase } from "idb";
+import { keepOpeners } from "../messages/openers.ts";
+import { type Key, keyFromSeed } from "../protocol/signing.ts";
+import { type DeviceStorage, DURABLE } from "../storage/storage.ts";
+
+/** A key that no script can export, or its seed where the storage cannot keep such a key. */
+export type StoredKey = Key | { seed: Uint8Array };
+
+/** The one record of an account. */
+export type AccountRecord = {
+  /** The pinned genesis file. */
+  genesis: string;
+  did: string;
+  key: StoredKey;
+  /** The inbox leaves out earlier messages, which another store may have handled. By the node's clock. */
+  inboxSinceMs: number;
+  /** Set until the identity is registered. */
+  recoveryKey?: string;
+  /** Set until the user has said that they have a copy. */
+  recoveryCode?: string;
+  /** Whether the key is known to the chain, and can receive messages. */
+  isReady: boolean;
+};
+
+interface Schema extends DBSchema {
+  records: { key: "account"; value: AccountRecord };
+}
+
+/** Reads and writes the record. */
+export class AccountStore {
+  readonly storage: DeviceStorage;
+  readonly #database: IDBPDatabase<Schema>;
+
+  private constructor(storage: DeviceStorage, database: IDBPDatabase<Schema>) {
+    this.storage = storage;
+    this.#database = database;
+  }
+
+  static async open(storage: DeviceStorage): Promise<AccountStore> {
+    const database = await storage.open<Schema>("vivim-account", 1, (opened) => opened.createObjectStore("records"));
+    return new AccountStore(storage, database);
+  }
+
+  read(): Promise<AccountRecord | undefined> {
+    return this.#database.get("records", "account");
+  }
+
+  /** Returns the record once it is on the disk. */
+  async write(record: AccountRecord): Promise<AccountRecord> {
+    const { store, done } = this.#database.transaction("records", "readwrite", DURABLE);
+    await Promise.all([store.put(record, "account"), done]);
+    return record;
+  }
+
+  /** Generates a key, and keeps its form that opens sealed boxes. A recovery key's opens the archive. */
+  async generateKey(recoverySeed?: Uint8Array): Promise<StoredKey> {
+    const seed = crypto.getRandomValues(new Uint8Array(32));
+    await keepOpeners(this.storage, seed, recoverySeed);
+    return this.storage.keepsCryptoKeys ? keyFromSeed(seed) : { seed };
+  }
+}
+
+/** Makes a stored key usable. */
+export async function restoreKey(stored: StoredKey): Promise<Key> {
+  return "seed" in stored ? keyFromSeed(stored.seed) : stored;
+}

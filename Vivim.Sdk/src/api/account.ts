@@ -1,0 +1,291 @@
+// A person or a bot: its keys, its store, and what it does on the chain.
+import { openStorage } from "#storage";
+import { createClient } from "@connectrpc/connect";
+import { Residents } from "../gen/vivim/v1/residents_pb.js";
+import { FeedKind } from "../gen/vivim/v1/social_pb.js";
+import { createRegistration } from "../keys/registration.ts";
+import { MessageDevice } from "../messages/device.ts";
+import { reasonOf } from "../messages/failures.ts";
+import { usesMessages } from "../messages/keys/records.ts";
+import { sync } from "../messages/operations.ts";
+import { Endpoint } from "../node/endpoint.ts";
+import { isRetryable } from "../node/errors.ts";
+import { Prover } from "../node/prover.ts";
+import { upload } from "../node/upload.ts";
+import { listMentions } from "../posts/mentions.ts";
+import { cidOf } from "../protocol/cid.ts";
+import { didKey } from "../protocol/did.ts";
+import { MAX_ALT_BYTES, MAX_ATTACHMENTS, MAX_TEXT_BYTES } from "../protocol/document.ts";
+import { fromHex, utf8 } from "../protocol/encoding.ts";
+import type { Key } from "../protocol/signing.ts";
+import { type Action, type Content, createEntry } from "../transactions/entry.ts";
+import { type AccountRecord, AccountStore, restoreKey } from "./account-store.ts";
+import { requireDid, requireNodeUrl, requirePostId } from "./arguments.ts";
+import { Client, type ConnectOptions, type FeedPage, type PageQuery, requireGenesis } from "./client.ts";
+import { guard, requireArgument, VivimError } from "./errors.ts";
+import { type FileInput, normalizeText, readFileInput } from "./inputs.ts";
+import { Messages } from "./messages.ts";
+import { type Receipt, Sender } from "./sender.ts";
+import { createAccount, type DeviceRequest, linkAccount, recoverAccount, type Setup } from "./setup.ts";
+
+/** Where an account lives. */
+export type AccountOptions = ConnectOptions & {
+  /** The URL of the node's HTTP port. A page's origin must be in the node's `http.allowed-origins`. */
+  node: string | URL;
+  /** In Node.js, a folder of its own. In a browser, any name: it tells the origin's accounts apart in IndexedDB. */
+  folder: string;
+  /** The code of an invitation, for an operator that admits nobody without one. */
+  invitation?: string;
+  /** Learns what could not be done, and what is tried again. The default is `console.warn`. */
+  onWarning?: (warning: string) => void;
+};
+
+/** `name` is what a new account's profile says. */
+export type OpenOptions = AccountOptions & { name?: string };
+
+/** `recoveryCode` has 12 groups of 4 characters. */
+export type RecoverOptions = AccountOptions & { recoveryCode: string };
+
+/** `onRequest` shows the person what to approve. `signal` ends the wait. */
+export type LinkOptions = AccountOptions & {
+  did: string;
+  onRequest: (request: DeviceRequest) => void;
+  signal?: AbortSignal;
+};
+
+/** `replyTo` and `quote` are ids of posts. `language` is a BCP 47 tag. */
+export type PostOptions = { files?: FileInput[]; replyTo?: string; quote?: string; language?: string };
+
+/** An account with a durable store. An action returns once a proof shows it in the chain. Calls throw `VivimError`. */
+export class Account {
+  readonly did: string;
+  /** Reads as this account. Its answers include the account's own actions. */
+  readonly client: Client;
+  /** The end-to-end encrypted messages. */
+  readonly messages: Messages;
+  readonly #store: AccountStore;
+  readonly #device: MessageDevice;
+  readonly #sender: Sender;
+  readonly #closing = new AbortController();
+  #record: AccountRecord;
+
+  private constructor({ store, prover }: Setup, record: AccountRecord, key: Key, options: AccountOptions) {
+    const { did, inboxSinceMs } = record;
+    const { storage } = store;
+    const { onWarning = console.warn } = options;
+    const changes = new EventTarget();
+    this.did = did;
+    this.#store = store;
+    this.#record = record;
+    this.#device = new MessageDevice({
+      did,
+      key,
+      prover,
+      storage,
+      inboxSinceMs,
+      host: {
+        publish(kind, detail) {
+          if (kind === "messagesChanged") changes.dispatchEvent(new Event("change"));
+          if (kind === "messageWarnings") for (const warning of detail as string[]) onWarning(warning);
+        },
+        claimMailbox: async (action) => void (await this.#send(action)),
+      },
+    });
+    this.#sender = new Sender(this.#device, key, storage.locks, this.#closing.signal);
+    this.client = Client.ofAccount(prover, () => this.#device.issueToken());
+    this.messages = new Messages(this.#device, { changes, closed: this.#closing.signal, onWarning });
+  }
+
+  /**
+   * Opens the folder's account, also while the node is down. In an empty folder, it creates and registers one.
+   * The first call pins the node's genesis.
+   */
+  static open(options: OpenOptions): Promise<Account> {
+    return Account.#start(options, async (setup) => setup.record ?? createAccount(setup));
+  }
+
+  /** Takes an account into an empty folder, with its archived messages. All its other devices lose their access. */
+  static recover(options: RecoverOptions): Promise<Account> {
+    return Account.#start(options, (setup) => recoverAccount(setup, options.recoveryCode));
+  }
+
+  /** Becomes a device of an existing account, once its owner approves. Later calls return at once, as `open` does. */
+  static link(options: LinkOptions): Promise<Account> {
+    return Account.#start(options, (setup) => linkAccount(setup, options.did, options.onRequest, options.signal));
+  }
+
+  /** The code that recovers an account which `open` has created. Keep a copy elsewhere, and then forget it here. */
+  get recoveryCode(): string | undefined {
+    return this.#record.recoveryCode;
+  }
+
+  /** Erases the recovery code from the store, so that whoever steals the store cannot keep the account. */
+  forgetRecoveryCode(): Promise<void> {
+    return this.#run(() => this.#update({ recoveryCode: undefined }));
+  }
+
+  /** Publishes a post. Each DID in its text is a mention. */
+  post(text: string, { files = [], replyTo, quote, language }: PostOptions = {}): Promise<Receipt> {
+    return this.#run(async () => {
+      const content = await createContent(text, files, language);
+      requireArgument(content.text.trim() || files.length > 0 || quote, "A post needs a text, a file or a quote.");
+      const value = {
+        mentions: listMentions(content.text),
+        replyTo: replyTo ? fromHex(requirePostId(replyTo)) : undefined,
+        quote: quote ? fromHex(requirePostId(quote)) : undefined,
+      };
+      return this.#send({ case: "post", value }, content);
+    });
+  }
+
+  /** Deletes one of the account's posts. */
+  async deletePost(id: string): Promise<Receipt> {
+    return this.submit({ case: "deletePost", value: { post: fromHex(requirePostId(id)) } });
+  }
+
+  /** Sets the account's one reaction to a post. */
+  async react(id: string, emoji: string): Promise<Receipt> {
+    return this.submit({ case: "react", value: { post: fromHex(requirePostId(id)), emoji } });
+  }
+
+  /** Follows a person. */
+  async follow(did: string): Promise<Receipt> {
+    return this.submit({ case: "follow", value: { followee: requireDid(did) } });
+  }
+
+  /** Stops following a person. */
+  async unfollow(did: string): Promise<Receipt> {
+    return this.submit({ case: "unfollow", value: { followee: requireDid(did) } });
+  }
+
+  /** Replaces the profile. The text's first line is the name, and the rest describes the account. */
+  setProfile(text: string, avatar?: FileInput): Promise<Receipt> {
+    return this.#run(async () => {
+      const content = await createContent(text, avatar ? [avatar] : []);
+      return this.#send({ case: "setProfile", value: {} }, content);
+    });
+  }
+
+  /** Signs and sends any other action of transaction.proto. */
+  submit(action: Action): Promise<Receipt> {
+    return this.#run(() => this.#send(action));
+  }
+
+  /** Lists one page of the account's own posts and of those whom it follows, the newest first. */
+  listHomePosts(page: PageQuery = {}): Promise<FeedPage> {
+    return this.client.listFeed(FeedKind.HOME, "", page);
+  }
+
+  /** Stores a file unencrypted, under the account's quota, and returns its CID. A repeated call resumes. */
+  upload(data: Blob | Uint8Array): Promise<string> {
+    return this.#run(async () => {
+      const { file } = readFileInput({ data });
+      const cid = await cidOf(file);
+      await upload(this.#device.content, file, cid, { reason: "upload" });
+      return cid;
+    });
+  }
+
+  /** Ends the inbox, waits for the operation that is under way, and releases the store. */
+  async close(): Promise<void> {
+    const { storage } = this.#store;
+    this.#closing.abort(new VivimError("CLOSED", "The account is closed."));
+    await this.messages.settle();
+    await storage.close();
+  }
+
+  static #start(options: OpenOptions, obtain: (setup: Setup) => Promise<AccountRecord>): Promise<Account> {
+    return guard(async () => {
+      const endpoint = new Endpoint(requireNodeUrl(options.node));
+      requireArgument(typeof options.folder === "string" && options.folder.trim(), "An account needs a folder.");
+      const storage = await openStorage(options.folder);
+      try {
+        // Two tabs must not create two accounts.
+        return await storage.locks.run("account", async () => {
+          const store = await AccountStore.open(storage);
+          const stored = await store.read();
+          const genesis = stored?.genesis ?? (await endpoint.fetchGenesis());
+          const prover = new Prover(endpoint, requireGenesis(genesis, options.genesisHash), { storage });
+          if (stored) await checkChain(prover);
+          const setup = { store, prover, genesis, record: stored };
+          const record = await obtain(setup);
+          const account = new Account(setup, record, await restoreKey(record.key), options);
+          if (!record.isReady) await account.#prepare(options);
+          return account;
+        });
+      } catch (error) {
+        await storage.close();
+        throw error;
+      }
+    });
+  }
+
+  /** Each step can be repeated, so a crash or a refusal leaves an account that the next call completes. */
+  async #prepare({ name, invitation }: OpenOptions): Promise<void> {
+    const { prover, key } = this.#device;
+    const { recoveryKey } = this.#record;
+    if (recoveryKey && !(await prover.proveKeys(this.did)).signingKey) await this.#register(recoveryKey);
+    const { signingKey, devices } = await prover.proveKeys(this.did);
+    const device = devices.find((one) => one.key === didKey(key.publicKey));
+    if (!device && signingKey !== didKey(key.publicKey)) {
+      throw new VivimError("SIGNER_NOT_AUTHORIZED", `${this.did} has not approved this folder's key. Call link again.`);
+    }
+    if (invitation) await createClient(Residents, this.client.transport).moveIn({ invitation });
+    if (recoveryKey && name) await this.setProfile(name);
+    if (!device || usesMessages(device, 0n)) await sync(this.#device, "if-missing");
+    await this.#update({ recoveryKey: undefined, isReady: true });
+  }
+
+  async #register(recoveryKey: string): Promise<void> {
+    const value = createRegistration(this.#device.key, recoveryKey);
+    try {
+      await this.#sender.send(createEntry("", value.signingKey, { case: "registerIdentity", value }));
+    } catch (error) {
+      // The registration of an interrupted call has entered the chain meanwhile.
+      if (!["IDENTITY_EXISTS", "KEY_IN_USE"].includes(reasonOf(error) ?? "")) throw error;
+    }
+  }
+
+  #send(action: Action, content?: Content): Promise<Receipt> {
+    return this.#sender.send(createEntry("", this.did, action, content));
+  }
+
+  #run<T>(call: () => Promise<T>): Promise<T> {
+    return guard(() => {
+      this.#closing.signal.throwIfAborted();
+      return call();
+    });
+  }
+
+  async #update(change: Partial<AccountRecord>): Promise<void> {
+    this.#record = await this.#store.write({ ...this.#record, ...change });
+  }
+}
+
+/** A node that is down passes, since it can prove nothing of another chain later either. */
+async function checkChain({ endpoint, genesis }: Prover): Promise<void> {
+  const status = await endpoint.chain.getStatus({}).catch((error: unknown) => {
+    if (!isRetryable(error)) throw error;
+  });
+  if (!status || status.genesisHash === genesis.hash) return;
+  const message = `The folder is of the genesis ${genesis.hash}, but the node runs ${status.genesisHash}.`;
+  throw new VivimError("OTHER_CHAIN", message);
+}
+
+async function createContent(typed: string, inputs: FileInput[], language = ""): Promise<Content> {
+  const text = normalizeText(typed);
+  const files = inputs.map((input) => readFileInput(input));
+  requireArgument(utf8(text).length <= MAX_TEXT_BYTES, `A text has at most ${MAX_TEXT_BYTES} bytes.`);
+  requireArgument(files.length <= MAX_ATTACHMENTS, `A post has at most ${MAX_ATTACHMENTS} files.`);
+  requireArgument(/^[a-zA-Z0-9-]{0,35}$/.test(language), `"${language}" is not a language tag, such as pt-BR.`);
+  const attachments: Content["attachments"] = [];
+  for (const { file, mediaType, alt } of files) {
+    requireArgument(utf8(alt).length <= MAX_ALT_BYTES, `An alt text has at most ${MAX_ALT_BYTES} bytes.`);
+    requireArgument(
+      /^[\w.+-]{1,30}\/[\w.+-]+$/.test(mediaType) && mediaType.length <= 100,
+      `"${mediaType}" is not a media type.`,
+    );
+    attachments.push({ file, mediaType, alt, cid: await cidOf(file) });
+  }
+  return { text, language, attachments };
+}

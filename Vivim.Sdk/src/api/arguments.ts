@@ -1,0 +1,26 @@
+// Checks what callers pass, so that a mistake is named before anything is signed or sent.
+import { isPostId } from "../posts/verification.ts";
+import { parseDid } from "../protocol/did.ts";
+import { requireArgument } from "./errors.ts";
+
+/** Returns a node's address without a path. */
+export function requireNodeUrl(node: string | URL): string {
+  const url = URL.parse(String(node).trim());
+  const isValid = url && ["http:", "https:"].includes(url.protocol) && !url.username && !url.password;
+  requireArgument(isValid, `"${node}" is not the URL of a node, such as http://127.0.0.1:8080.`);
+  return url.origin;
+}
+
+/** Returns a DID as the chain writes it, also of a pasted one. */
+export function requireDid(text: string): string {
+  const did = parseDid(String(text));
+  requireArgument(did, `"${text}" is not a did:vivim.`);
+  return did;
+}
+
+/** Returns a post's id. */
+export function requirePostId(text: string): string {
+  const id = String(text).trim().toLowerCase();
+  requireArgument(isPostId(id), `"${text}" is not the id of a post, which has 64 hexadecimal digits.`);
+  return id;
+}

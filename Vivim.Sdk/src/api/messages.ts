@@ -1,0 +1,237 @@
+// An account's end-to-end encrypted messages: docs/guides/messages.md.
+import { CircleKind, RosterAction } from "../gen/vivim/v1/circle_pb.js";
+import type { MessageAttachment } from "../gen/vivim/v1/message_pb.js";
+import { downloadFile, MAX_FILE_BYTES } from "../messages/attachments.ts";
+import { listJoined } from "../messages/circles/roster.ts";
+import type { MessageDevice } from "../messages/device.ts";
+import { findCircle, isId, ofCircle } from "../messages/events/conversation.ts";
+import type { Message } from "../messages/events/view.ts";
+import { listConversations, listMessages } from "../messages/history.ts";
+import { removeFromInbox } from "../messages/inbox.ts";
+import * as operations from "../messages/operations.ts";
+import type { Sent } from "../messages/operations.ts";
+import { type Change, LOCK } from "../messages/store.ts";
+import { requireDid } from "./arguments.ts";
+import { guard, type Reason, requireArgument, translate, VivimError } from "./errors.ts";
+import { readInbox } from "./inbox-reader.ts";
+import { type FileInput, normalizeText, readFileInput } from "./inputs.ts";
+
+/** After `lifetimeMs`, devices and nodes erase the message. */
+export type SendOptions = { files?: FileInput[]; lifetimeMs?: number };
+
+/** `failure` says why an answer can never be sent, such as its length. Its message counts as handled all the same. */
+export type Reply = Sent & { failure?: VivimError };
+
+/** `signal` ends the inbox. `joinsCircles` accepts every invitation, without which a circle's messages do not come. */
+export type InboxOptions = { signal?: AbortSignal; joinsCircles?: boolean };
+
+/** `before` is the `sequence` of the oldest message so far. `limit` is 50 by default. */
+export type HistoryQuery = { limit?: number; before?: bigint };
+
+/** A direct conversation, or a circle. */
+export type ConversationSummary = {
+  /** The other person's DID, or "circle:" and the circle's id. */
+  id: string;
+  /** Empty for a direct conversation. */
+  name: string;
+  members: string[];
+  /** It is a stranger's request or an invitation, which `accept` or `leave` answers. */
+  isRequest: boolean;
+  last: Message | undefined;
+};
+
+/** @internal `changes` gets the event "change" whenever the store's messages have changed. */
+export type MessagesContext = { changes: EventTarget; closed: AbortSignal; onWarning: (warning: string) => void };
+
+const MIN_LIFETIME_MS = 1_000;
+
+const UNSENDABLE: Reason[] = ["MALFORMED", "CHAT_FORBIDDEN", "FILE_TOO_LARGE"];
+
+/** A conversation is a person's DID, or "circle:" and a circle's id. Calls throw `VivimError`. */
+export class Messages {
+  readonly #device: MessageDevice;
+  readonly #context: MessagesContext;
+
+  /** @internal */
+  constructor(device: MessageDevice, context: MessagesContext) {
+    this.#device = device;
+    this.#context = context;
+  }
+
+  /**
+   * Yields other people's messages, also those that came while the program was down, and waits for new ones.
+   * A message comes again after a restart, unless it was answered or acknowledged, or the loop went on to the next.
+   * It outlasts any outage, and ends when `signal` aborts or the account is closed. A second reader waits for the first.
+   */
+  async *inbox({ signal, joinsCircles = false }: InboxOptions = {}): AsyncGenerator<Message, void> {
+    const { closed } = this.#context;
+    closed.throwIfAborted();
+    try {
+      yield* readInbox(this.#device, { ...this.#context, joinsCircles, signals: signal ? [closed, signal] : [closed] });
+    } catch (error) {
+      throw translate(error);
+    }
+  }
+
+  /**
+   * Answers in a message's conversation, which also accepts a stranger's request. One transaction stores the answer and
+   * marks the message as handled, so no crash loses the answer or repeats it. If the message expires, the answer does too.
+   */
+  async reply(message: Message, text: string, options: SendOptions = {}): Promise<Reply> {
+    const { id, conversation, threadId, expiresMs, sequence } = message;
+    const lifetimeMs = expiresMs > 0n ? Math.max(Number(expiresMs - sequence / 1_000n), MIN_LIFETIME_MS) : undefined;
+    const thread = threadId ? { threadId, replyTo: id } : {};
+    try {
+      return await this.#send(conversation, text, { lifetimeMs, ...options }, thread, removeFromInbox(id));
+    } catch (error) {
+      if (!(error instanceof VivimError && UNSENDABLE.includes(error.reason))) throw error;
+      // Otherwise one message could end a bot at each start.
+      this.#context.onWarning(`An answer is dropped: ${error.message}`);
+      await this.acknowledge(message);
+      return { id: "", isDelivered: false, failure: error };
+    }
+  }
+
+  /** Marks a message as handled, as before leaving the inbox's loop. */
+  acknowledge({ id }: Message): Promise<void> {
+    return this.#run(() => this.#device.commit(removeFromInbox(id)));
+  }
+
+  /** Sends a message. While the node is down, it waits in the store for the next `send`, `sync` or running `inbox`. */
+  send(conversation: string, text: string, options: SendOptions = {}): Promise<Sent> {
+    return this.#send(conversation, text, options);
+  }
+
+  /** Replaces the text of one of the account's messages. Its readers keep the earlier text. */
+  edit(message: Message, text: string): Promise<Sent> {
+    return this.#run(() => operations.editMessage(this.#device, this.#requireOwn(message), normalizeText(text)));
+  }
+
+  /** Asks all devices to erase one of the account's messages. */
+  delete(message: Message): Promise<void> {
+    return this.#run(() => operations.deleteMessage(this.#device, this.#requireOwn(message)));
+  }
+
+  /** Sets the account's reaction, or takes it back if the emoji is empty. */
+  react(message: Message, emoji: string): Promise<Sent> {
+    return this.#run(() => operations.react(this.#device, message, emoji));
+  }
+
+  /** Fetches and decrypts a message's file. */
+  download(attachment: MessageAttachment): Promise<Blob> {
+    return this.#run(async () => {
+      const file = await downloadFile(this.#device, attachment);
+      return file.slice(0, file.size, attachment.mediaType);
+    });
+  }
+
+  /** Receives what is new, and sends what waits. A running `inbox` does that by itself. */
+  sync(): Promise<void> {
+    return this.#run(() => operations.sync(this.#device, "if-missing"));
+  }
+
+  /** Lists the conversations that the store knows, the latest first. */
+  listConversations(): Promise<ConversationSummary[]> {
+    return this.#run(async () => {
+      return (await listConversations(this.#device)).map(({ id, roster, isRequest, lastWritten }) => ({
+        id,
+        name: roster?.name || roster?.terms?.name || "",
+        members: roster ? listJoined(roster) : [],
+        isRequest,
+        last: lastWritten,
+      }));
+    });
+  }
+
+  /** Lists a conversation's last stored messages, oldest first. It calls no node. */
+  list(conversation: string, { limit = 50, before }: HistoryQuery = {}): Promise<Message[]> {
+    return this.#run(() => {
+      requireArgument(Number.isInteger(limit) && limit > 0, "The limit must be a positive integer.");
+      return listMessages(this.#device, requireConversation(conversation), limit, before);
+    });
+  }
+
+  /** Creates a circle that only invited people can join, invites some, and returns its conversation. */
+  createCircle(name: string, members: string[] = []): Promise<string> {
+    return this.#run(async () => {
+      const draft = { kind: CircleKind.INVITE, name, description: "", members: members.map(requireDid) };
+      const { id, problem } = await operations.createCircle(this.#device, draft);
+      if (problem) this.#context.onWarning(problem);
+      return ofCircle(id);
+    });
+  }
+
+  /** Invites people to a circle. */
+  invite(conversation: string, members: string[]): Promise<void> {
+    return this.#run(() => {
+      const circle = findCircle(requireConversation(conversation));
+      requireArgument(circle, "Only a circle takes further members.");
+      const change = { action: RosterAction.INVITE, persons: members.map(requireDid) };
+      return operations.changeCircle(this.#device, circle, change);
+    });
+  }
+
+  /** Joins a circle, or accepts a stranger's messages. */
+  accept(conversation: string): Promise<void> {
+    return this.#answer(conversation, true);
+  }
+
+  /** Leaves a circle, or declines an invitation or a person's messages. */
+  leave(conversation: string): Promise<void> {
+    return this.#answer(conversation, false);
+  }
+
+  /** @internal Waits for the operation that is under way. */
+  settle(): Promise<void> {
+    return this.#device.storage.locks.run(LOCK, async () => undefined);
+  }
+
+  #send(
+    conversation: string,
+    text: string,
+    { files = [], lifetimeMs }: SendOptions,
+    thread: operations.MessageDraft = {},
+    alongside?: Change,
+  ): Promise<Sent> {
+    return this.#run(() => {
+      const to = requireConversation(conversation);
+      requireArgument(to !== this.#device.did, "A direct message needs another person than yourself.");
+      requireArgument(
+        lifetimeMs === undefined || lifetimeMs >= MIN_LIFETIME_MS,
+        "A message's lifetime is at least a second.",
+      );
+      const drafts = files.map((file) => readFileInput(file, MAX_FILE_BYTES));
+      const draft = { ...thread, content: { text: normalizeText(text) } } as operations.MessageDraft;
+      return operations.sendMessage(this.#device, to, draft, drafts, { lifetimeMs, alongside });
+    });
+  }
+
+  #answer(conversation: string, isAccepted: boolean): Promise<void> {
+    return this.#run(() => {
+      const id = requireConversation(conversation);
+      const circle = findCircle(id);
+      if (!circle) return operations.answerContact(this.#device, id, isAccepted);
+      const action = isAccepted ? RosterAction.JOIN : RosterAction.LEAVE;
+      return operations.changeCircle(this.#device, circle, { action });
+    });
+  }
+
+  #requireOwn(message: Message): Message {
+    if (message.sender === this.#device.did) return message;
+    throw new VivimError("CIRCLE_FORBIDDEN", "Only its sender can edit or delete a message.");
+  }
+
+  #run<T>(call: () => Promise<T>): Promise<T> {
+    return guard(() => {
+      this.#context.closed.throwIfAborted();
+      return call();
+    });
+  }
+}
+
+function requireConversation(text: string): string {
+  const circle = findCircle(String(text).trim());
+  if (circle === undefined) return requireDid(text);
+  requireArgument(isId(circle), `"${text}" is not a circle, whose id has 64 hexadecimal digits.`);
+  return ofCircle(circle);
+}

@@ -1,0 +1,182 @@
+// Holds this device's own events until their circle's home has them, and sends each conversation's in order.
+import { create, type MessageInitShape, toBinary } from "@bufbuild/protobuf";
+import { CircleKind, CircleTermsSchema } from "../../gen/vivim/v1/circle_pb.js";
+import { type MessageEvent, MessageEventSchema, ReceivedEventSchema } from "../../gen/vivim/v1/message_pb.js";
+import { type ChatMessageOptions, MailboxStatus } from "../../gen/vivim/v1/messaging_pb.js";
+import { Refusal } from "../../node/errors.ts";
+import { ensure, Invalid, sha256, toHex } from "../../protocol/encoding.ts";
+import { KeyRange } from "../../storage/ranges.ts";
+import { randomBytes } from "../bytes.ts";
+import { signEvent } from "../crypto/proof.ts";
+import { readRecord, Stage } from "../database.ts";
+import type { MessageDevice } from "../device.ts";
+import { findCircle, isOfFriends } from "../events/conversation.ts";
+import { MAX_EVENT_BYTES, validateEvent } from "../events/rules.ts";
+import { addEvent, decodeEvent, listOutbox, removeEvent } from "../events/table.ts";
+import { causeOf, reasonOf } from "../failures.ts";
+import type { Change } from "../store.ts";
+import { markFailed } from "../tables/delivery.ts";
+import { findNewest } from "../tables/lineage.ts";
+import { postToFriends } from "./audience-writer.ts";
+import { SALT_BYTES } from "./entry.ts";
+import { writeBatchToGroup, writeToGroup } from "./group-writer.ts";
+import type { LocalCircle } from "./local-circle.ts";
+import { openCircle, requireSettled, settle } from "./log-writer.ts";
+import { listEntries } from "./pending-entries.ts";
+import { SHUT_OUT, tryMerge } from "./roster-writer.ts";
+import type { Session } from "./session.ts";
+
+/** An event's action, and its expiry. */
+export type EventDraft = MessageInitShape<typeof MessageEventSchema>;
+
+/**
+ * Checks an event, stores it, and returns its id. It calls no node, and needs no turn. Events keep the order of the calls.
+ * `alongside` becomes durable together with the event.
+ */
+export function enqueueEvent(
+  device: MessageDevice,
+  conversation: string,
+  draft: EventDraft,
+  alongside?: Change,
+): Promise<string> {
+  const enqueued = device.lastEnqueued.then(() => storeEvent(device, conversation, draft, alongside));
+  device.lastEnqueued = enqueued.catch(() => undefined);
+  return enqueued;
+}
+
+async function storeEvent(
+  device: MessageDevice,
+  conversation: string,
+  draft: EventDraft,
+  alongside?: Change,
+): Promise<string> {
+  const database = await device.getDatabase();
+  const sent = create(MessageEventSchema, draft);
+  sent.salt = randomBytes(SALT_BYTES);
+  sent.sender = device.did;
+  sent.timestampMs = BigInt(Date.now());
+  sent.proof = await signEvent(device, sent);
+  const event = toBinary(MessageEventSchema, sent);
+  try {
+    ensure(event.length <= MAX_EVENT_BYTES, `a message has at most ${MAX_EVENT_BYTES} bytes in all`);
+    validateEvent(sent, false);
+  } catch (error) {
+    throw error instanceof Invalid ? new Refusal("MALFORMED", `This cannot be sent: ${error.message}.`) : error;
+  }
+  const forbidden = findForbidden(await readRecord(database, "options"), sent);
+  if (forbidden) throw new Refusal("CHAT_FORBIDDEN", `Your operator ${forbidden}.`);
+
+  // Until the home gives it a sequence, it stands below all that is there.
+  const newest = await database
+    .transaction("events")
+    .store.index("message")
+    .openCursor(KeyRange.bound([conversation], [conversation, Infinity]), "prev");
+  const last = Math.max(newest?.key[1] ?? 0, Number((await listOutbox(database)).at(-1)?.sequence ?? 0));
+  const sequence = BigInt(Math.max(device.clock.toNodeTime(Date.now()) * 1_000, last + 1));
+  const record = create(ReceivedEventSchema, { id: toHex(sha256(event)), event, conversation, sequence });
+  await device.commit(async (transaction) => {
+    // Another tab may be following the circle's move just now.
+    record.conversation = await findNewest(transaction, conversation);
+    await addEvent(device.clock, transaction, record, Stage.outbox);
+    await alongside?.(transaction);
+  });
+  return record.id;
+}
+
+/** Takes an event out of the outbox, unless it may have left. The caller must have the turn. */
+export async function tryWithdraw(device: MessageDevice, id: string): Promise<boolean> {
+  const database = await device.getDatabase();
+  if ((await database.get("events", id))?.stage !== Stage.outbox) return false;
+  const entries = (await database.getAll("circles")).flatMap(({ pending }) => listEntries(pending));
+  if (entries.some(({ event }) => event?.id === id)) return false;
+  await device.commit((transaction) => removeEvent(transaction, id));
+  return true;
+}
+
+/** Sends what waits for a conversation. */
+export async function flush(session: Session, conversation: string): Promise<void> {
+  const circle = await openConversation(session, conversation);
+  await sendWaiting(session, circle, conversation);
+  // The node takes an answer for accepting a request.
+  for (const answered of await session.listCircles()) {
+    if (answered.state.conversation !== conversation || answered.state.status !== MailboxStatus.REQUEST) continue;
+    answered.state.status = MailboxStatus.ACTIVE;
+    await session.save(answered);
+  }
+}
+
+/** As `flush`. A message that its circle refuses stays as failed. A mere change goes, since its author cannot see it. */
+export async function retry(session: Session, conversation: string): Promise<void> {
+  try {
+    await flush(session, conversation);
+  } catch (error) {
+    const isRefused = ["CIRCLE_FORBIDDEN", "CIRCLE_UNKNOWN"].includes(reasonOf(error) ?? "");
+    if (!isRefused || isOfFriends(conversation)) throw error;
+    for (const record of await listOutbox(session.database)) {
+      if (record.conversation !== conversation) continue;
+      if (decodeEvent(record).action.case !== "message") await tryWithdraw(session.device, record.id);
+      else session.staging.add((transaction) => markFailed(transaction, record.id, causeOf(error)));
+    }
+    await session.staging.commit();
+    session.hasChanged = true;
+    session.warnings.push(`A message that waited has failed: ${causeOf(error)}`);
+  }
+}
+
+/** The first event goes alone, with the commit that the group may need. The others follow in batches. */
+async function sendWaiting(session: Session, circle: LocalCircle, conversation: string): Promise<void> {
+  // Opening has settled the entries of an earlier operation, which may have been some of these.
+  const waiting = (await listOutbox(session.database)).filter((record) => record.conversation === conversation);
+  const isPost = circle.kind === CircleKind.FRIENDS;
+  let mayBatch = !isPost;
+  for (let sent = 0, next = waiting[0]; next; next = waiting[sent]) {
+    // Until the log shows a batch, its events must neither be sent again nor overtaken.
+    const { pending } = circle.state;
+    if (pending?.event && pending.sequence === undefined) requireSettled(circle);
+    if (mayBatch && sent > 0 && waiting.length - sent > 1) {
+      const batched = await writeBatchToGroup(session, circle, waiting.slice(sent));
+      sent += batched;
+      mayBatch = batched > 0;
+    } else {
+      await (isPost ? postToFriends : writeToGroup)(session, circle, next);
+      sent++;
+    }
+  }
+}
+
+/** Says which option of the operator forbids an event. It cannot check that in ciphertext. */
+function findForbidden(options: ChatMessageOptions | undefined, { action }: MessageEvent): string | undefined {
+  if (!options) return undefined;
+  if (action.case === "edit" && !options.allowEditing) return "has turned off editing";
+  if (action.case === "react" && action.value.emoji && !options.allowReactions) return "has turned off reactions";
+  if (action.case !== "message") return undefined;
+  const { replyTo, threadId, attachments } = action.value;
+  if ((replyTo || threadId) && !options.allowThreads) return "has turned off replies";
+  return attachments.length > options.maxAttachments
+    ? `allows ${options.maxAttachments} attachments in a message`
+    : undefined;
+}
+
+async function openNamed(session: Session, circle: LocalCircle): Promise<LocalCircle> {
+  const { state } = circle;
+  // The events of an accepted batch are still in the outbox, and must not fail with those that never left.
+  if (state.isLeaving && state.pending?.isBatchAccepted) requireSettled(circle);
+  if (state.isLeaving) throw new Refusal("CIRCLE_FORBIDDEN", "You have left the circle.");
+  const exists = await settle(session, circle);
+  if (state.isShutOut) throw new Refusal("CIRCLE_UNKNOWN", SHUT_OUT);
+  if (!exists && !state.isRewound) throw new Refusal("CIRCLE_UNKNOWN", "This node has no such circle that you are in.");
+  await tryMerge(session, circle);
+  return circle;
+}
+
+async function openConversation(session: Session, conversation: string): Promise<LocalCircle> {
+  const id = findCircle(conversation);
+  if (id !== undefined) return openNamed(session, await session.getCircle(id));
+  const { home } = session;
+  if (isOfFriends(conversation))
+    return openCircle(session, create(CircleTermsSchema, { kind: CircleKind.FRIENDS, home }));
+  if (await session.chain.findUnregistered([conversation])) {
+    throw new Refusal("DID_UNKNOWN", "Nobody on this chain has that DID.");
+  }
+  return openCircle(session, create(CircleTermsSchema, { kind: CircleKind.DIRECT, home, peer: conversation }));
+}

@@ -1,0 +1,181 @@
+// Decrypts the payloads of verified entries, and stages their events and keys. Each function throws Invalid.
+import { create } from "@bufbuild/protobuf";
+import {
+  CircleKind,
+  type EntryBody,
+  type EntryPayload,
+  EntryPayloadSchema,
+  type KeyGrant,
+  type Roster,
+} from "../../gen/vivim/v1/circle_pb.js";
+import {
+  ArchiveSegmentSchema,
+  AudienceKeysSchema,
+  MessageEventSchema,
+  type ReceivedEvent,
+  ReceivedEventSchema,
+} from "../../gen/vivim/v1/message_pb.js";
+import { didKey } from "../../protocol/did.ts";
+import { ensure, equal, Invalid, sha256, toHex } from "../../protocol/encoding.ts";
+import { parse } from "../bytes.ts";
+import { KEY_BYTES, open, unlock } from "../crypto/boxes.ts";
+import { decrypt, getOwnLeaf } from "../crypto/mls.ts";
+import { Stage } from "../database.ts";
+import { checkEvent } from "../events/check.ts";
+import { isConversation } from "../events/conversation.ts";
+import { nameReaders } from "../events/readers.ts";
+import { MAX_SEQUENCE, validateEvent } from "../events/rules.ts";
+import type { Standing } from "../keys/chain-keys.ts";
+import { oweReceipt } from "../notices/receipts.ts";
+import { noteHistory } from "../tables/marks.ts";
+import { type Entry, isAudience } from "./entry.ts";
+import { isSigner } from "./group-follower.ts";
+import type { LocalCircle } from "./local-circle.ts";
+import { readNotice } from "./notice-reader.ts";
+import { getConversation } from "./roster.ts";
+import type { Session } from "./session.ts";
+
+/** An entry with its first sequence, what the chain says of its key, and the roster that it is for or has led to. */
+export type Verified = Entry & { sequence: bigint; isRestored?: boolean; standing: Standing; roster: Roster };
+
+const MAX_FRIEND_KEYS = 64;
+
+/** A sender may need this long to notice a new installation. */
+const NOTICE_MS = 5 * 60_000;
+
+/** The estimate of the node's time lags by up to this. */
+const CLOCK_SLACK_MS = 2_000;
+
+/** Reads an entry's payload. One that is not in its epoch is out of its place, and must not touch the group. */
+export async function readPayload(
+  session: Session,
+  circle: LocalCircle,
+  entry: Verified,
+  isInEpoch: boolean,
+): Promise<void> {
+  const { body, sequence, standing } = entry;
+  const payload = parse(EntryPayloadSchema, entry.signed.payload);
+  const isArchive = circle.kind === CircleKind.ARCHIVE;
+  ensure(!isArchive || !standing.isAgent, "an AI's device may not write to the archive");
+  if (body.content.case === "grant") return readGrant(session, circle, body, payload);
+  if (circle.kind === CircleKind.NOTICES) return readNotice(session, entry, payload.sealed);
+  if (isArchive) return readSegment(session, circle, entry, payload);
+
+  const plaintext = await decryptEvent(session, circle, entry, payload, isInEpoch);
+  if (plaintext) return readEvent(session, entry, plaintext, isInEpoch);
+  session.noteUnreadable(circle, entry);
+  // The sender should have known this installation, so its welcome has got lost.
+  const isLate = sequence / 1_000n > session.installation.state.createdMs + NOTICE_MS;
+  circle.state.needsRestart ||= isInEpoch && isLate && !circle.group && !isAudience(circle.kind);
+}
+
+async function decryptEvent(
+  session: Session,
+  circle: LocalCircle,
+  entry: Verified,
+  { keyed, privateMessage, sealed }: EntryPayload,
+  isInEpoch: boolean,
+): Promise<Uint8Array | undefined> {
+  const { body } = entry;
+
+  /** The event may be good, and only this device out of step. */
+  function fail(error: unknown): never {
+    if (error instanceof Invalid) session.noteUnreadable(circle, entry);
+    throw error;
+  }
+
+  if (circle.kind === CircleKind.FRIENDS) return keyed && unlock(body, keyed, circle.state.keys).catch(fail);
+  const { group } = circle;
+  if (isInEpoch && group && privateMessage.length > 0 && !isSigner(session.device.chainId, getOwnLeaf(group), body)) {
+    const { next, sender, data } = await decrypt(group, privateMessage).catch((error: unknown) => {
+      // This device or the sender may have the wrong secrets. Until the restart, the group may open later messages.
+      circle.state.needsRestart = true;
+      return fail(error);
+    });
+    circle.group = next;
+    circle.state.hasUsedLeaf = true;
+    ensure(isSigner(session.device.chainId, sender, body), "another leaf has written the message");
+    return data;
+  }
+  return sealed && open(body, sealed, await session.installation.listOpeners()).catch(fail);
+}
+
+async function readEvent(session: Session, entry: Verified, plaintext: Uint8Array, isInEpoch: boolean): Promise<void> {
+  const { body, sequence, standing, roster } = entry;
+  const event = checkEvent(session.device.chainId, plaintext, body.sender, body.key, standing.isAgent);
+  // A call needs its signals in the log's order, and one that comes back must not ring again.
+  if (event.action.case === "signal" && (entry.isRestored || !isInEpoch)) return;
+  const record = create(ReceivedEventSchema, {
+    id: toHex(sha256(plaintext)),
+    // A view would take its whole page into the database.
+    event: plaintext.slice(),
+    conversation: getConversation(roster, session.self),
+    sequence,
+    ...nameReaders(event, roster, session.self),
+    isByFormerKey: standing.isFormer,
+  });
+  session.receive(record, event);
+  await oweReceipt(session, record, event);
+}
+
+async function readGrant(
+  session: Session,
+  { kind, state }: LocalCircle,
+  body: EntryBody,
+  { sealed }: EntryPayload,
+): Promise<void> {
+  const plaintext = sealed && (await open(body, sealed, await session.installation.listOpeners()));
+  if (!plaintext) return;
+  const keys = parse(AudienceKeysSchema, plaintext).keys.filter(({ length }) => length === KEY_BYTES);
+  if (kind === CircleKind.ARCHIVE) return session.installation.addArchiveKeys(keys.map((key) => key.slice()));
+  const added = keys.slice(0, MAX_FRIEND_KEYS).filter((key) => !state.keys.some((kept) => equal(kept, key)));
+  state.keys = [...state.keys, ...added.map((key) => key.slice())].slice(-MAX_FRIEND_KEYS);
+}
+
+/**
+ * Another device passes on all archive keys that it knows, so a grant's keys may now have this device's too.
+ * Call it only for a new entry: an old grant names revoked keys, and would renew the key at each reading.
+ */
+export function noteHolders(session: Session, { kind, state }: LocalCircle, grant: KeyGrant): void {
+  const holders = kind === CircleKind.ARCHIVE ? state.audience?.holders : undefined;
+  if (!holders) return;
+  for (const chainKey of grant.chainKeys.map(didKey)) {
+    if (!holders.has(chainKey)) holders.set(chainKey, { person: session.self, chainKey, isConfirmed: false });
+  }
+}
+
+/** One of the person's own devices has verified these events, unless a thief has its key. */
+async function readSegment(
+  session: Session,
+  circle: LocalCircle,
+  entry: Verified,
+  { keyed }: EntryPayload,
+): Promise<void> {
+  if (!keyed) return;
+  const plaintext = await unlock(entry.body, keyed, session.installation.state.archiveKeys);
+  if (!plaintext) {
+    circle.state.hasLockedEntries = true;
+    return;
+  }
+  const createdMs = session.device.clock.toNodeTime(session.installation.state.createdMs);
+  const history: ReceivedEvent[] = [];
+  for (const record of parse(ArchiveSegmentSchema, plaintext).events) {
+    try {
+      ensure(record.id === toHex(sha256(record.event)), "it has another id");
+      ensure(isConversation(record.conversation) && record.sequence <= MAX_SEQUENCE, "it has no valid place");
+      validateEvent(parse(MessageEventSchema, record.event), false);
+    } catch (error) {
+      if (!(error instanceof Invalid)) throw error;
+      // A newer device may have archived it, and the segment's other events are still good.
+      session.warnings.push(`An archived message is refused: ${error.message}.`);
+      continue;
+    }
+    const isByFormerKey = record.isByFormerKey || entry.standing.isFormer;
+    session.add(
+      { ...record, event: record.event.slice(), readers: record.readers?.slice(), isByFormerKey },
+      Stage.archived,
+    );
+    if (record.sequence / 1_000n < createdMs + CLOCK_SLACK_MS) history.push(record);
+  }
+  if (history.length > 0) session.staging.add((transaction) => noteHistory(transaction, history));
+}

@@ -1,0 +1,243 @@
+// One operation's view of the store, which it has locked. After a failure, its memory may be ahead of the store.
+import { CircleKind } from "../../gen/vivim/v1/circle_pb.js";
+import type { MessageEvent, ReceivedEvent } from "../../gen/vivim/v1/message_pb.js";
+import { MailboxStatus } from "../../gen/vivim/v1/messaging_pb.js";
+import { didKey } from "../../protocol/did.ts";
+import { Invalid } from "../../protocol/encoding.ts";
+import { type Database, type Gap, readRecord, Stage } from "../database.ts";
+import type { MessageDevice } from "../device.ts";
+import { findCircle, ofCircle } from "../events/conversation.ts";
+import { describeGap } from "../events/system-messages.ts";
+import { addEvent, decodeEvent, openGap } from "../events/table.ts";
+import { causeOf, isTolerable } from "../failures.ts";
+import { addToInbox, belongsInInbox } from "../inbox.ts";
+import { ChainKeys } from "../keys/chain-keys.ts";
+import { Installation } from "../keys/installation.ts";
+import { listBlocked } from "../preference-copy.ts";
+import { LOCK, Staging } from "../store.ts";
+import { toSlotKey } from "../tables/gaps.ts";
+import { noteIfLate } from "../tables/marks.ts";
+import { hasGrantedKey } from "./granted-keys.ts";
+import { LocalCircle } from "./local-circle.ts";
+import { PageCache } from "./pages.ts";
+import type { Verified } from "./payload-reader.ts";
+import { getConversation } from "./roster.ts";
+
+/** While a call is being set up, each signal is answered within this time. */
+const CALL_QUIET_MS = 3_000;
+
+/** What the steps of an operation share. */
+export class Session {
+  readonly device: MessageDevice;
+  readonly self: string;
+  /** The did:key of this device. */
+  readonly key: string;
+  readonly database: Database;
+  readonly staging: Staging;
+  readonly installation: Installation;
+  readonly chain: ChainKeys;
+  readonly pages = new PageCache();
+  /** Why entries were refused, and what could not be done. */
+  readonly warnings: string[] = [];
+  /** Whether a reader of what was sent is at an operator that cannot be reached now. */
+  isDelayed = false;
+  /** The name of the node's operator. */
+  home = "";
+  /** Whether that operator carries receipts, requests and resends. */
+  hasNotices = false;
+  /** For how long it can show that a message has existed, or 0 if it does not say. */
+  keepHeadersMs = 0;
+  /** Whether the operator tells of logs that have gone back, and takes lost entries. */
+  hasHealing = false;
+  /** The operators that have not answered in this operation. */
+  readonly awayHomes = new Set<string>();
+  /** The gaps that a resend has closed, which the store may not show yet. */
+  readonly answeredGaps = new Set<string>();
+  /** Whether anything that the views show may have changed. */
+  hasChanged = false;
+  readonly #circles = new Map<string, LocalCircle>();
+  #blocked: Set<string> | undefined;
+
+  protected constructor(
+    device: MessageDevice,
+    database: Database,
+    staging: Staging,
+    installation: Installation,
+    chain: ChainKeys,
+  ) {
+    this.device = device;
+    this.self = device.did;
+    this.key = didKey(device.key.publicKey);
+    this.database = database;
+    this.staging = staging;
+    this.installation = installation;
+    this.chain = chain;
+  }
+
+  static async begin(device: MessageDevice): Promise<Session> {
+    const staging = new Staging(device);
+    const installation = await Installation.load(device, staging);
+    return new Session(device, await device.getDatabase(), staging, installation, new ChainKeys(device, staging));
+  }
+
+  /** Whether an AI uses this device. Its keys must have been loaded. */
+  get isAgent(): boolean {
+    return this.chain.get(this.self).keys.get(this.key)?.isAgent ?? false;
+  }
+
+  async getCircle(id: string): Promise<LocalCircle> {
+    const circle = this.#circles.get(id) ?? new LocalCircle(this.database, id, await this.database.get("circles", id));
+    this.#circles.set(id, circle);
+    return circle;
+  }
+
+  /** Returns a circle's last successor, or else the circle. */
+  async getNewest(id: string): Promise<LocalCircle> {
+    const circle = await this.getCircle(id);
+    return circle.state.successor ? this.getNewest(circle.state.successor) : circle;
+  }
+
+  /** Returns the conversation in which another one goes on, or else that one. */
+  async findNewest(conversation: string): Promise<string> {
+    const id = findCircle(conversation);
+    return id === undefined ? conversation : ofCircle((await this.getNewest(id)).id);
+  }
+
+  async listCircles(): Promise<LocalCircle[]> {
+    return Promise.all((await this.database.getAllKeys("circles")).map((id) => this.getCircle(id)));
+  }
+
+  /** Lists the conversations that are requests, or hidden. */
+  async listUnaccepted(): Promise<Set<string>> {
+    const unaccepted = (await this.listCircles()).filter(({ state }) => state.status > MailboxStatus.ACTIVE);
+    return new Set(unaccepted.map(({ state }) => state.conversation));
+  }
+
+  /** Lists whom the user has blocked. It asks the node once. */
+  async listBlocked(): Promise<Set<string>> {
+    this.#blocked ??= await listBlocked(this.device);
+    return this.#blocked;
+  }
+
+  async isBlocked(person: string): Promise<boolean> {
+    return (await this.listBlocked()).has(person);
+  }
+
+  /** Makes a circle durable, together with all that is staged. */
+  async save(circle: LocalCircle): Promise<void> {
+    this.stage(circle);
+    await this.staging.commit();
+  }
+
+  /** Stages a circle as it is now. */
+  stage(circle: LocalCircle): void {
+    const state = circle.capture();
+    if (state.roster) state.conversation = getConversation(state.roster, this.self);
+    const copy = structuredClone(state);
+    this.staging.add((transaction) => transaction.objectStore("circles").put(copy));
+    this.hasChanged = true;
+  }
+
+  /** Stages an event, unless it has expired. A call judges its signals itself. */
+  add(record: ReceivedEvent, stage: Stage): void {
+    const event = decodeEvent(record);
+    const { expiresMs, action } = event;
+    if (expiresMs > 0n && expiresMs <= this.device.clock.now() && action.case !== "signal") return;
+    if (belongsInInbox(this.device, record, event)) this.staging.add(addToInbox(record), record.id);
+    // An edit or a deletion also touches its target, and that one's other changes.
+    const subjects = action.case === "message" ? [record.id, record.sequence] : [];
+    this.staging.add((transaction) => addEvent(this.device.clock, transaction, record, stage), ...subjects);
+    const isOfCall = action.case === "signal" || (action.case === "message" && action.value.call !== undefined);
+    if (isOfCall && stage === Stage.delivered) {
+      this.staging.add((transaction) => transaction.objectStore("records").put(Date.now(), "callSeenMs"));
+    }
+  }
+
+  /** Stages an event from its sender's log or notice, as opposed to one from the user's own history. */
+  receive(record: ReceivedEvent, { action, sender }: MessageEvent): void {
+    if (action.case === "message" && sender !== this.self) {
+      this.staging.add((transaction) => noteIfLate(transaction, record), record.id);
+    }
+    this.add(record, Stage.delivered);
+  }
+
+  /** Stages a gap and its placeholder, unless the entry has expired or was not meant for the user. */
+  noteUnreadable({ kind, state }: LocalCircle, entry: Verified): void {
+    const { sender, key, expiresMs } = entry.body;
+    if (expiresMs > 0n && expiresMs <= this.device.clock.now()) return;
+    if (kind === CircleKind.FRIENDS && !hasGrantedKey(state, entry)) return;
+    const placeholder = describeGap(entry, this.self);
+    const slot = { conversation: placeholder.conversation, sender, sequence: entry.sequence };
+    const gap: Gap = {
+      id: placeholder.id,
+      slot,
+      slotKey: toSlotKey(slot),
+      key,
+      isByAgent: entry.standing.isAgent,
+      expires: expiresMs > 0n,
+      attempts: 0,
+      // The user's own events come only from the archive.
+      dueMs: sender === this.self ? undefined : 0,
+    };
+    this.staging.add(
+      (transaction) => openGap(this.device.clock, transaction, gap, placeholder),
+      gap.id,
+      entry.sequence,
+    );
+  }
+
+  /** Warns of an entry that the device skips. */
+  refuse(problem: string): void {
+    this.warnings.push(`A message is refused: ${problem}.`);
+  }
+
+  /** Runs a step that may find its entry invalid, and then returns undefined. */
+  async check<T>(step: () => Promise<T>): Promise<T | undefined> {
+    try {
+      return await step();
+    } catch (error) {
+      if (!(error instanceof Invalid)) throw error;
+      this.refuse(error.message);
+      return undefined;
+    }
+  }
+
+  /** Tells the sender if some readers' operators have not answered. */
+  reportUnreachable(readers: { isUnknown: boolean }[]): void {
+    const count = readers.filter(({ isUnknown }) => isUnknown).length;
+    if (count === 0) return;
+    this.isDelayed = true;
+    const whom = count === 1 ? "one person's operator" : `the operators of ${count} people`;
+    this.warnings.push(`Your operator cannot reach ${whom} now, and delivers this when it can.`);
+  }
+
+  /** Lets the views show what has changed so far. */
+  showChanges(): void {
+    if (this.hasChanged) this.device.host.publish("messagesChanged", null);
+    this.hasChanged = false;
+  }
+
+  /**
+   * Whether work that nobody waits for should be left to a later synchronisation. It would hold up another operation,
+   * or the next signal of a call.
+   */
+  async shouldYield(): Promise<boolean> {
+    const [isWanted, callSeenMs = 0] = await Promise.all([
+      this.device.storage.locks.isWanted(LOCK),
+      readRecord(this.database, "callSeenMs"),
+    ]);
+    return Math.abs(Date.now() - callSeenMs) < CALL_QUIET_MS || isWanted;
+  }
+
+  /** Runs a step that may fail alone, with a warning. Only a failure of the called node is thrown. */
+  async tolerate(failure: string, step: () => Promise<unknown>): Promise<boolean> {
+    try {
+      await step();
+      return true;
+    } catch (error) {
+      if (!isTolerable(error)) throw error;
+      this.warnings.push(`${failure}: ${causeOf(error)}`);
+      return false;
+    }
+  }
+}

@@ -1,0 +1,264 @@
+// What this browser does as a device of private messages: docs/spec/messages.md. Operations take turns, across tabs.
+import { create, type MessageInitShape } from "@bufbuild/protobuf";
+import { type CircleKind, CircleTermsSchema, RosterAction, RosterChangeSchema } from "../gen/vivim/v1/circle_pb.js";
+import { MessageType, SocialMessageSchema } from "../gen/vivim/v1/message_pb.js";
+import { MailboxStatus } from "../gen/vivim/v1/messaging_pb.js";
+import { Refusal } from "../node/errors.ts";
+import { didKey, isDid } from "../protocol/did.ts";
+import { Invalid } from "../protocol/encoding.ts";
+import { keepAttachments } from "./attachment-keeper.ts";
+import { type FileDraft, releaseFiles, uploadFile } from "./attachments.ts";
+import { randomBytes } from "./bytes.ts";
+import { shareArchive } from "./circles/audience-writer.ts";
+import { SALT_BYTES, validateTerms } from "./circles/entry.ts";
+import { openCircle } from "./circles/log-writer.ts";
+import { type Claim, connect, synchronize } from "./circles/mailbox.ts";
+import { enqueueEvent, type EventDraft, flush, tryWithdraw } from "./circles/outbox.ts";
+import { changeRoster, createSuccessor, requireRegistered, writeName } from "./circles/roster-writer.ts";
+import { Session } from "./circles/session.ts";
+import { setStatus } from "./circles/statuses.ts";
+import { signVote } from "./crypto/signatures.ts";
+import { STORES } from "./database.ts";
+import type { MessageDevice } from "./device.ts";
+import { forAnswer } from "./events/conversation.ts";
+import { classify } from "./events/rules.ts";
+import type { Message } from "./events/view.ts";
+import { eraseExpired } from "./expiry.ts";
+import { causeOf, isOfCircle, isPassing } from "./failures.ts";
+import { syncPreferences } from "./preference-copy.ts";
+import { type Change, LOCK } from "./store.ts";
+import { readState } from "./tables/marks.ts";
+import { adoptHistory } from "./transfer/adopt.ts";
+import type { History } from "./transfer/format.ts";
+
+/** A message without the derived fields. Its type follows from its files, or is TEXT. */
+export type MessageDraft = MessageInitShape<typeof SocialMessageSchema>;
+
+/**
+ * `isDelivered` says that the circle's operator has the event, and nothing of its readers. If not, it waits in the
+ * outbox, from where the next synchronisation sends it. `isDelayed` says that some readers' operators are out of reach.
+ */
+export type Sent = { id: string; isDelivered: boolean; isDelayed?: boolean };
+
+/** `lifetimeMs` overrides the chat's timer. `alongside` becomes durable together with the message. */
+export type SendExtras = { lifetimeMs?: number; alongside?: Change };
+
+/** A named circle that is to be created. */
+export type CircleDraft = { kind: CircleKind; name: string; description: string; members: string[] };
+
+/** The keys with which a device reads and writes what is for its person alone. */
+export type ArchiveAccess = {
+  /** The archive key to write with. Only the person's present devices and rotation keys hold it. */
+  ownKey: Uint8Array | undefined;
+  keys: Uint8Array[];
+  /** The person's message keys that no AI uses. */
+  writers: string[];
+  hasSigningKey: boolean;
+};
+
+/** Receives all new messages, sends those that wait, erases expired ones, updates the archive, and exchanges notices. */
+export async function sync(device: MessageDevice, claim: Claim = "none"): Promise<void> {
+  // The first call also serves a device that the node refuses, and the second one that has only now learned the time.
+  await eraseExpired(device);
+  await run(device, claim, async (session) => {
+    await eraseExpired(device);
+    await synchronize(session);
+    // An older node would also remove the user's own pin of a file that a sender has named.
+    if (session.hasHealing && !session.isAgent) void keepAttachments(device).catch(console.warn);
+  });
+}
+
+/** Moves the mailbox to this operator, and fills its archive with another browser's history, if there is one. */
+export function moveMailbox(device: MessageDevice, history: History | undefined): Promise<void> {
+  return run(device, "move", async (session) => {
+    if (history) {
+      await syncPreferences(device, history.preferences);
+      await adoptHistory(session, history);
+    }
+    await synchronize(session);
+  });
+}
+
+/** Synchronises, which lets new devices in, and returns the archive's keys. Only a writer gets `ownKey`. */
+export function accessArchive(device: MessageDevice, isWriting: boolean): Promise<ArchiveAccess> {
+  return run(device, "none", async (session) => {
+    if (session.isAgent) {
+      throw new Refusal("SIGNER_NOT_AUTHORIZED", "An AI's device may not use its person's archive.");
+    }
+    await synchronize(session);
+    const ownKey = isWriting ? (await shareArchive(session)).key : undefined;
+    const { keys, signingKey } = session.chain.get(session.self);
+    return {
+      ownKey,
+      keys: session.installation.state.archiveKeys,
+      writers: [...keys].filter(([, { isAgent }]) => !isAgent).map(([key]) => key),
+      hasSigningKey: signingKey === session.key,
+    };
+  });
+}
+
+/** Uploads the files, and sends a post, or a message that follows its chat's timer. A refused one leaves no file behind. */
+export async function sendMessage(
+  device: MessageDevice,
+  conversation: string,
+  draft: MessageDraft,
+  files: FileDraft[] = [],
+  { lifetimeMs, alongside }: SendExtras = {},
+): Promise<Sent> {
+  const message = create(SocialMessageSchema, draft);
+  try {
+    for (const file of files) message.attachments.push(await uploadFile(device, file));
+    message.type ||= files[0] ? classify(files[0].mediaType) : MessageType.TEXT;
+    const expiresMs = message.isPost || message.call ? 0n : await findExpiry(device, conversation, lifetimeMs);
+    return await send(device, conversation, { action: { case: "message", value: message }, expiresMs }, alongside);
+  } catch (error) {
+    void releaseFiles(device, message.attachments);
+    throw error;
+  }
+}
+
+/** Replaces the text of one of the user's messages. Its readers keep the earlier text. */
+export function editMessage(
+  device: MessageDevice,
+  { id, conversation, expiresMs }: Message,
+  text: string,
+): Promise<Sent> {
+  return send(device, conversation, { action: { case: "edit", value: { target: id, text } }, expiresMs });
+}
+
+/** Sets the user's reaction, or takes it back if the emoji is empty. */
+export function react(device: MessageDevice, message: Message, emoji: string): Promise<Sent> {
+  const action = { case: "react", value: { target: message.id, emoji } } as const;
+  return send(device, forAnswer(message, device.did), { action, expiresMs: message.expiresMs });
+}
+
+/** Replies to a private post, or to a reply in its thread. */
+export function replyToPost(device: MessageDevice, parent: Message, text: string): Promise<Sent> {
+  const conversation = forAnswer(parent, device.did);
+  const thread = { replyTo: parent.id, threadId: parent.threadId || parent.id };
+  return sendMessage(device, conversation, { ...thread, content: { text }, isPost: !isDid(conversation) });
+}
+
+/** Casts the user's one vote in a poll. */
+export async function vote(
+  device: MessageDevice,
+  { id, conversation, expiresMs }: Message,
+  option: number,
+): Promise<Sent> {
+  const signed = { option, key: didKey(device.key.publicKey), signature: await signVote(device, id, option) };
+  return send(device, conversation, { action: { case: "vote", value: { target: id, vote: signed } }, expiresMs });
+}
+
+/** Asks all devices to erase one of the user's messages, and frees its files. */
+export async function deleteMessage(device: MessageDevice, { id, conversation, attachments }: Message): Promise<void> {
+  if (!(await withdraw(device, id)))
+    await send(device, conversation, { action: { case: "delete", value: { target: id } } });
+  await releaseFiles(device, attachments);
+}
+
+/** Creates a circle at this operator, and invites its members. `problem` says why only the first has succeeded. */
+export function createCircle(
+  device: MessageDevice,
+  { members, ...described }: CircleDraft,
+): Promise<{ id: string; problem?: string }> {
+  return run(device, "if-missing", async (session) => {
+    const terms = create(CircleTermsSchema, { ...described, home: session.home, salt: randomBytes(SALT_BYTES) });
+    const persons = [...new Set(members)].filter((person) => person !== session.self);
+    try {
+      validateTerms(terms, session.self);
+    } catch (error) {
+      throw error instanceof Invalid ? new Refusal("MALFORMED", `This cannot be created: ${error.message}.`) : error;
+    }
+    await requireRegistered(session, persons);
+    const { id } = await openCircle(session, terms);
+    const invitation = create(RosterChangeSchema, { action: RosterAction.INVITE, persons });
+    try {
+      if (persons.length > 0) await changeRoster(session, id, invitation);
+      return { id };
+    } catch (error) {
+      if (!isOfCircle(error)) throw error;
+      return { id, problem: `The circle is created, but its members are not invited: ${causeOf(error)}` };
+    }
+  });
+}
+
+/** Joins or leaves a circle, or changes its members. */
+export function changeCircle(
+  device: MessageDevice,
+  id: string,
+  change: MessageInitShape<typeof RosterChangeSchema>,
+): Promise<void> {
+  return run(device, "if-missing", (session) => changeRoster(session, id, create(RosterChangeSchema, change)));
+}
+
+/** As an admin, changes the name that a circle shows. Its id and its members stay. */
+export function renameCircle(device: MessageDevice, id: string, name: string): Promise<void> {
+  return run(device, "none", (session) => writeName(session, id, name));
+}
+
+/** As its owner, continues a circle at this operator. Its members' devices follow, and keep one history. */
+export function moveCircle(device: MessageDevice, id: string): Promise<void> {
+  return run(device, "if-missing", async (session) => {
+    await synchronize(session);
+    await createSuccessor(session, id);
+    await synchronize(session);
+  });
+}
+
+/** Accepts or declines a stranger's direct messages, for all of the user's devices. */
+export async function answerContact(device: MessageDevice, person: string, isAccepted: boolean): Promise<void> {
+  await device.messaging.answerContact({ person, isAccepted });
+  await run(device, "none", (session) =>
+    setStatus(session, person, isAccepted ? MailboxStatus.ACTIVE : MailboxStatus.HIDDEN),
+  );
+  await sync(device);
+}
+
+/** Sends any event. A caller who gets an error sends again, so only an event that can never arrive causes one. */
+export async function send(
+  device: MessageDevice,
+  conversation: string,
+  draft: EventDraft,
+  alongside?: Change,
+): Promise<Sent> {
+  const id = await enqueueEvent(device, conversation, draft, alongside);
+  device.host.publish("messagesChanged", null);
+  try {
+    return await run(device, "if-missing", async (session) => {
+      await flush(session, await session.findNewest(conversation));
+      return { id, isDelivered: true, isDelayed: session.isDelayed };
+    });
+  } catch (error) {
+    // What is stored alongside may rely on the event, so the next synchronisation decides whether it has failed.
+    if (isPassing(error) || alongside || !(await withdraw(device, id))) return { id, isDelivered: false };
+    if (draft.action?.case !== "delete") throw error;
+    throw new Error(`The message is erased here, but others keep it: ${causeOf(error)}`, { cause: error });
+  }
+}
+
+async function findExpiry(device: MessageDevice, conversation: string, lifetimeMs?: number): Promise<bigint> {
+  if (lifetimeMs) return BigInt(Math.ceil(device.clock.now() + lifetimeMs));
+  const { timerS } = await readState((await device.getDatabase()).transaction(STORES), conversation);
+  return timerS ? BigInt(device.clock.now() + timerS * 1_000) : 0n;
+}
+
+async function withdraw(device: MessageDevice, id: string): Promise<boolean> {
+  const isWithdrawn = await device.storage.locks.run(LOCK, () => tryWithdraw(device, id));
+  if (isWithdrawn) device.host.publish("messagesChanged", null);
+  return isWithdrawn;
+}
+
+function run<T>(device: MessageDevice, claim: Claim, operation: (session: Session) => Promise<T>): Promise<T> {
+  return device.storage.locks.run(LOCK, async () => {
+    const session = await Session.begin(device);
+    try {
+      await connect(session, claim);
+      const result = await operation(session);
+      await session.staging.commit();
+      return result;
+    } finally {
+      session.showChanges();
+      if (session.warnings.length > 0) device.host.publish("messageWarnings", session.warnings);
+    }
+  });
+}

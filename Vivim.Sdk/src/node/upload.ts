@@ -1,0 +1,32 @@
+// Resumable uploads: docs/spec/content.md.
+import type { Content } from "../gen/vivim/v1/content_pb.js";
+import type { Client } from "@connectrpc/connect";
+import crc32c from "crc-32/crc32c.js";
+import { ensure } from "../protocol/encoding.ts";
+
+/** The node's Content service, with the uploader's token. */
+export type ContentClient = Client<typeof Content>;
+
+/** How much of a file the node has, from 0 to 1. */
+export type UploadProgress = { cid: string; fraction: number };
+
+/** `reason` is that of the file's pin. */
+export type UploadOptions = { reason: string; signal?: AbortSignal; onProgress?: (progress: UploadProgress) => void };
+
+const PART_BYTES = 256 * 1024;
+
+/** Sends the parts that the node lacks, and has the file pinned. The CID names the upload, so a retry resumes it. */
+export async function upload(content: ContentClient, file: Blob, cid: string, options: UploadOptions): Promise<void> {
+  const { reason, signal, onProgress } = options;
+  const session = await content.createUploadSession({ size: BigInt(file.size), key: cid, reason });
+  const { sessionId } = session;
+  signal?.addEventListener("abort", () => void content.abortUpload({ sessionId }).catch(console.warn));
+  for (let offset = session.cid ? file.size : Number(session.offset); offset < file.size; offset += PART_BYTES) {
+    const data = new Uint8Array(await file.slice(offset, offset + PART_BYTES).arrayBuffer());
+    const part = { sessionId, offset: BigInt(offset), data, crc32c: crc32c.buf(data) >>> 0 };
+    await content.uploadChunk(part, { signal });
+    onProgress?.({ cid, fraction: (offset + data.length) / file.size });
+  }
+  const stored = await content.completeUpload({ sessionId });
+  ensure(stored.cid === cid, "the stored file differs from the uploaded one");
+}

@@ -1,0 +1,8 @@
+// The names of a device's databases.
+import { toHex } from "../protocol/encoding.ts";
+
+/** Each key keeps its private messages in a database of its own. */
+export const getMessagesName = (publicKey: Uint8Array): string => `vivim-messages/${toHex(publicKey)}`;
+
+/** The verified checkpoints of a mined chain hold only for its genesis. */
+export const getCheckpointsName = (genesisHash: string): string => `vivim-checkpoints/${genesisHash}`;

@@ -1,0 +1,48 @@
+import { create, fromBinary, type MessageInitShape, toBinary } from "@bufbuild/protobuf";
+import { type TransactionBody, TransactionBodySchema } from "../gen/vivim/v1/transaction_pb.js";
+import type { Caption } from "../protocol/document.ts";
+import { equal } from "../protocol/encoding.ts";
+import type { signTransaction } from "../protocol/signing.ts";
+
+/** An attachment without `file` is one that an earlier revision has uploaded. */
+export type Attachment = Caption & { cid: string; file?: Blob };
+
+/** What a post or a profile says. */
+export type Content = { text: string; language?: string; attachments: Attachment[] };
+
+/** A signed transaction, with the document that it names. */
+export type Signed = Awaited<ReturnType<typeof signTransaction>> & { document?: Uint8Array<ArrayBuffer> };
+
+/** An action on its way to the chain. An outbox can store it. */
+export type Entry = {
+  /** What an outbox shows. */
+  summary: string;
+  /** A TransactionBody with the sender and the action. Signing fills in the rest. */
+  body: Uint8Array;
+  content?: Content;
+  /** It is stored before any node sees it, so that every attempt sends the same bytes. */
+  signed?: Signed;
+  /** Why the action was refused. The entry then waits for the user to retry or discard it. */
+  failure?: string;
+};
+
+type BodyInit = Extract<MessageInitShape<typeof TransactionBodySchema>, { $typeName?: undefined }>;
+
+/** What a transaction does. For a post, an edit or a profile, signing fills in `files`. `fee` is in units. */
+export type Action = NonNullable<BodyInit["action"]> & { fee?: bigint };
+
+/** Creates an unsigned entry. */
+export function createEntry(summary: string, sender: string, action: Action, content?: Content): Entry {
+  const body = create(TransactionBodySchema, { sender, action, fee: action.fee });
+  return { summary, body: toBinary(TransactionBodySchema, body), content };
+}
+
+/** Whether two entries do the same. Files compare by their CIDs. */
+export function isSameAction(a: Entry, b: Entry): boolean {
+  return equal(a.body, b.body) && JSON.stringify(a.content) === JSON.stringify(b.content);
+}
+
+/** Decodes the body of an entry or of a signed transaction. */
+export function decodeBody({ body }: { body: Uint8Array }): TransactionBody {
+  return fromBinary(TransactionBodySchema, body);
+}

@@ -1,0 +1,76 @@
+// Completes an entry's transaction, and signs it.
+import { create, toBinary } from "@bufbuild/protobuf";
+import {
+  PaidRegistrationSchema,
+  PostCidsSchema,
+  type RegisterIdentity,
+  RegisterIdentitySchema,
+  type TransactionBody,
+  TransactionBodySchema,
+} from "../gen/vivim/v1/transaction_pb.js";
+import { ActionRefused } from "../node/errors.ts";
+import type { Prover } from "../node/prover.ts";
+import { cidOf } from "../protocol/cid.ts";
+import { didKey, didOf, isDid } from "../protocol/did.ts";
+import { encodeDocument } from "../protocol/document.ts";
+import { fromHex } from "../protocol/encoding.ts";
+import { parseAccount, stateKey } from "../protocol/records.ts";
+import { type Key, signTransaction } from "../protocol/signing.ts";
+import { solveWork } from "../protocol/work.ts";
+import { decodeBody, type Entry, type Signed } from "./entry.ts";
+
+const EXPIRY_HEIGHTS = 1_000n;
+
+/** Proves a sender's next nonce, and returns the height of that state. */
+export async function proveNonce(prover: Prover, sender: string): Promise<{ nonce: bigint; height: bigint }> {
+  const { value, height } = await prover.prove(stateKey.account(sender));
+  return { nonce: parseAccount(value).nonce, height };
+}
+
+/** The nonce and the height come from a proof, so no node gets a signature that becomes valid only later. */
+export async function signEntry(prover: Prover, entry: Entry, key: Key): Promise<Signed> {
+  const body = decodeBody(entry);
+  const { action, sender } = body;
+  const [{ nonce, height }, lastHeight] = await Promise.all([
+    proveNonce(prover, sender),
+    proveLastHeight(prover, sender, key),
+  ]);
+  body.chainId = prover.genesis.chainId;
+  body.nonce = nonce;
+  body.expiryHeight = lastHeight && lastHeight < height + EXPIRY_HEIGHTS ? lastHeight : height + EXPIRY_HEIGHTS;
+  if (body.expiryHeight <= height) throw new ActionRefused("SIGNER_NOT_AUTHORIZED");
+
+  let document: Signed["document"];
+  if (entry.content && (action.case === "post" || action.case === "editPost" || action.case === "setProfile")) {
+    const { text, language = "", attachments } = entry.content;
+    const salt = crypto.getRandomValues(new Uint8Array(32));
+    document = encodeDocument({ author: sender, nonce, salt, text, language, captions: attachments });
+    action.value.files = create(PostCidsSchema, {
+      document: await cidOf(new Blob([document])),
+      attachments: attachments.map(({ cid }) => cid),
+    });
+  }
+  if (action.case === "registerIdentity") body.action = await payForRegistration(prover, action.value, nonce);
+  const signed = await signTransaction(key, body.chainId, toBinary(TransactionBodySchema, body));
+  return { ...signed, document };
+}
+
+/** A device must not sign beyond its last height. */
+async function proveLastHeight(prover: Prover, sender: string, key: Key): Promise<bigint | undefined> {
+  if (!isDid(sender)) return undefined;
+  const { devices } = await prover.proveKeys(sender);
+  return devices.find((one) => one.key === didKey(key.publicKey))?.lastHeight;
+}
+
+/** Adds a proof of work, if the chain asks for one. */
+async function payForRegistration(
+  { endpoint }: Prover,
+  registration: RegisterIdentity,
+  nonce: bigint,
+): Promise<TransactionBody["action"]> {
+  const { workBits, workAnchor } = await endpoint.chain.getStatus({});
+  if (workBits === 0) return { case: "registerIdentity", value: registration };
+  const anchor = fromHex(workAnchor);
+  const counter = await solveWork(anchor, didOf(toBinary(RegisterIdentitySchema, registration)), nonce, workBits);
+  return { case: "paidRegistration", value: create(PaidRegistrationSchema, { registration, anchor, counter }) };
+}

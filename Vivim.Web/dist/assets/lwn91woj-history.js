@@ -1,1 +1,0 @@
-import{Kr as e,Xi as t}from"./c6gjg8ki-index.js";async function*n(n,r,i,a){let o=t=>e.listHistory({did:n,types:[r],from:t},{signal:a}),s=await o(i).catch(e=>{let n=t(e);if(!n)throw e;return o(n)});for(yield s;s.hasMore;)s=await o(s.nextCursor),yield s}export{n as t};

@@ -1,1 +1,0 @@
-import{n as e}from"./c3iebi93-rolldown-runtime.js";import{Lt as t}from"./ecs6hgub-libraries.js";import{n}from"./caebb08t-moderation_pb.js";import{$r as r}from"./c6gjg8ki-index.js";var i=e({moderation:()=>a}),a=t(n,r);export{a as n,i as t};

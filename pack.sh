@@ -7,6 +7,7 @@ print_usage() {
 usage: ./pack.sh FOLDER              the .NET tool, the libraries, and an archive for this kind of machine
        ./pack.sh FOLDER RUNTIME      the same, with the archive for RUNTIME, such as linux-arm64
        ./pack.sh FOLDER --no-build   only the tool and the libraries, from the checkout's last Release build
+       ./pack.sh FOLDER --libraries  only the libraries, from that build
 END
 }
 
@@ -27,6 +28,17 @@ pack_libraries() {
   for project in Vivim.{Protocol,Client,Sqlite,Mls,Sync,Devices}; do
     dotnet pack "$project" "${options[@]}" -p:NoBuild=true --no-restore -o "$work/packages"
   done
+}
+
+pack_npm_library() {
+  if ! node -e 'process.exit(process.features.typescript ? 0 : 1)' 2> /dev/null; then
+    echo "pack.sh: @vivim/client is left out, because it needs Node.js 22.18 or later" >&2
+    return
+  fi
+  echo "packing @vivim/client" >&2
+  tests/tools/npm-install.sh Vivim.Sdk >&2
+  npm run --prefix Vivim.Sdk --silent build >&2
+  npm pack ./Vivim.Sdk/build/package --pack-destination "$work/packages" --silent > /dev/null
 }
 
 # pack_archive [RUNTIME]
@@ -52,7 +64,7 @@ pack_archive() {
 }
 
 case ${1:-} in -h | --help) print_usage; exit ;; esac
-if [[ $# -gt 2 || ${1:--} == -* || ! ${2:-} =~ ^(--no-build|[a-z][a-z0-9-]*)?$ ]]; then
+if [[ $# -gt 2 || ${1:--} == -* || ! ${2:-} =~ ^(--no-build|--libraries|[a-z][a-z0-9-]*)?$ ]]; then
   print_usage >&2
   exit 2
 fi
@@ -67,15 +79,16 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
 options=(-c Release -v quiet -nologo -nodeReuse:false)
-if [ "${2:-}" = --no-build ]; then
+if [[ ${2:-} == --* ]]; then
   options+=(--no-build)
 else
   # Its own output folder, so that it and ./test.sh do not undo each other's build.
   options+=(--artifacts-path "$PWD/artifacts/pack" -p:RunAnalyzers=false -p:EnableSourceLink=true)
 fi
-pack_tool
+[ "${2:-}" = --libraries ] || pack_tool
 pack_libraries
-[ "${2:-}" = --no-build ] || pack_archive "${2:-}"
+pack_npm_library
+[[ ${2:-} == --* ]] || pack_archive "${2:-}"
 for package in "$work"/packages/*; do
   mv "$package" "$folder"
   echo "$folder/${package##*/}"

@@ -22,9 +22,9 @@ async function buildCode(): Promise<void> {
   const dependencies = Object.keys(manifest.dependencies);
   await build({
     input: ["src/index.ts", ...Object.values(manifest.imports["#storage"]), ...globSync("src/gen/**/*.js")],
-    // Only ts-mls comes along, because it needs its patches.
+    // Two development dependencies come along, because they are patched.
     external: (id) => /^(#|node:)/.test(id) || dependencies.some((name) => id === name || id.startsWith(`${name}/`)),
-    plugins: [patchTsMls()],
+    plugins: [patchTsMls(), { name: "drop-json", transform: dropJson }],
     transform: { target: "es2024" },
     output: {
       dir: PACKAGE,
@@ -35,6 +35,18 @@ async function buildCode(): Promise<void> {
     },
   });
   cpSync("node_modules/ts-mls/LICENSE", `${PACKAGE}/vendor/ts-mls/LICENSE`);
+}
+
+/** The transport speaks only binary, but would bring protobuf's JSON codecs: a tenth of a feed's download. */
+function dropJson(source: string, id: string): string | undefined {
+  if (!id.endsWith("/grpc-web-transport.js")) return undefined;
+  const before = "createClientMethodSerializers(method, useBinaryFormat, options.jsonOptions, options.binaryOptions)";
+  const after =
+    "{ serialize: (one) => toBinary(method.input, one), parse: (bytes) => fromBinary(method.output, bytes) }";
+  if (!source.includes(before)) throw new Error(`connect-web has changed: it lacks ${before}`);
+  // The first lines are its licence, which "/*!" keeps in every bundle.
+  const licence = `/*!\n${/^(\/\/.*\n)+/.exec(source)?.[0]}*/`;
+  return `${licence}\nimport { fromBinary, toBinary } from "@bufbuild/protobuf";\n${source.replaceAll(before, after)}`;
 }
 
 function buildTypes(): void {

@@ -26,7 +26,7 @@ install_for() {
       install_node
       prepare "install MCP's clients, Inspector and conformance runner" 10 install_mcp_tools
       ;;
-    chat) install_web ;;
+    chat | sdk) install_web ;;
     web)
       install_debian python3-feedparser zbar-tools
       install_web

@@ -4,7 +4,7 @@
 # shellcheck disable=SC2154 # install.sh sets latest_release, and steps.sh sets step_log.
 
 # shellcheck disable=SC2034 # test.sh reads it.
-system_parts=(lint node ai mcp messages chat cluster work transports discovery webrtc clients web deploy readme release compose)
+system_parts=(lint node ai mcp messages chat cluster work transports discovery webrtc clients sdk web deploy readme release compose)
 
 # run_system PART...: most tests wait for nodes much of their time, so the scripts run beside the xunit tests.
 run_system() {
@@ -49,13 +49,17 @@ system_clients() {
   step "the Python and TypeScript samples over kill -9" 10 tests/samples.py "$(built Vivim.Gateway)"
 }
 
-system_web() {
+system_sdk() {
   step "the client library builds, and keeps its API" 5 run_sdk_npm run check
   suite "the client library's unit tests" 5 run_sdk_npm test
   suite "the client library's message tests on SQLite" 5 run_sdk_npm run test:sqlite
+  suite "both libraries, installed from their packages" 15 run_playwright sdk.spec --grep-invert @soak
+}
+
+system_web() {
   step "the web app's built files are current" 10 run_web_npm run check
   suite "the web app's unit tests" 5 run_web_npm test
-  suite "the web app in Chromium" 25 run_playwright --grep-invert "@soak|(chat|calls)\.spec"
+  suite "the web app in Chromium" 25 run_playwright --grep-invert "@soak|(chat|calls|sdk)\.spec"
 }
 
 system_deploy() {

@@ -20,7 +20,7 @@ import { fromHex, utf8 } from "../protocol/encoding.ts";
 import type { Key } from "../protocol/signing.ts";
 import { type Action, type Content, createEntry } from "../transactions/entry.ts";
 import { type AccountRecord, AccountStore, restoreKey } from "./account-store.ts";
-import { requireDid, requireNodeUrl, requirePostId } from "./arguments.ts";
+import { parseInvitation, requireDid, requireNodeUrl, requirePostId } from "./arguments.ts";
 import { Client, type ConnectOptions, type FeedPage, type PageQuery, requireGenesis } from "./client.ts";
 import { guard, requireArgument, VivimError } from "./errors.ts";
 import { type FileInput, normalizeText, readFileInput } from "./inputs.ts";
@@ -34,7 +34,7 @@ export type AccountOptions = ConnectOptions & {
   node: string | URL;
   /** In Node.js, a folder of its own. In a browser, any name: it tells the origin's accounts apart in IndexedDB. */
   folder: string;
-  /** The code of an invitation, for an operator that admits nobody without one. */
+  /** An invitation's code or link, for an operator that admits nobody without one. */
   invitation?: string;
   /** Learns what could not be done, and what is tried again. The default is `console.warn`. */
   onWarning?: (warning: string) => void;
@@ -230,7 +230,8 @@ export class Account {
     if (!device && signingKey !== didKey(key.publicKey)) {
       throw new VivimError("SIGNER_NOT_AUTHORIZED", `${this.did} has not approved this folder's key. Call link again.`);
     }
-    if (invitation) await createClient(Residents, this.client.transport).moveIn({ invitation });
+    if (invitation)
+      await createClient(Residents, this.client.transport).moveIn({ invitation: parseInvitation(invitation) });
     if (recoveryKey && name) await this.setProfile(name);
     if (!device || usesMessages(device, 0n)) await sync(this.#device, "if-missing");
     await this.#update({ recoveryKey: undefined, isReady: true });

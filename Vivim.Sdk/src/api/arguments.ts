@@ -24,3 +24,8 @@ export function requirePostId(text: string): string {
   requireArgument(isPostId(id), `"${text}" is not the id of a post, which has 64 hexadecimal digits.`);
   return id;
 }
+
+/** Returns an invitation's code, also from its link. */
+export function parseInvitation(text: string): string {
+  return /[#&]invitation=([^&]*)/.exec(text)?.[1]?.trim() ?? text.trim();
+}

@@ -1,6 +1,7 @@
 // An account's end-to-end encrypted messages: docs/guides/messages.md.
 import { CircleKind, RosterAction } from "../gen/vivim/v1/circle_pb.js";
 import type { MessageAttachment } from "../gen/vivim/v1/message_pb.js";
+import { ATTACHMENTS_LOCK } from "../messages/attachment-keeper.ts";
 import { downloadFile, MAX_FILE_BYTES } from "../messages/attachments.ts";
 import { listJoined } from "../messages/circles/roster.ts";
 import type { MessageDevice } from "../messages/device.ts";
@@ -182,8 +183,8 @@ export class Messages {
   }
 
   /** @internal Waits for the operation that is under way. */
-  settle(): Promise<void> {
-    return this.#device.storage.locks.run(LOCK, async () => undefined);
+  async settle(): Promise<void> {
+    for (const lock of [LOCK, ATTACHMENTS_LOCK]) await this.#device.storage.locks.run(lock, async () => undefined);
   }
 
   #send(

@@ -14,11 +14,14 @@ const FIRST_PAUSE_MS = 60_000;
 /** The pause doubles, so the last attempt comes after three weeks. */
 const MAX_ATTEMPTS = 16;
 
+/** A large file must not hold up the messages, so the files have a lock of their own. */
+export const ATTACHMENTS_LOCK = "attachments";
+
 const turns = new WeakMap<MessageDevice, () => Promise<void>>();
 
-/** Takes one turn. It has a lock of its own, since a large file must not hold up the messages. */
+/** Takes one turn. */
 export function keepAttachments(device: MessageDevice): Promise<void> {
-  const takeTurn = turns.get(device) ?? coalesce(() => device.storage.locks.run("attachments", () => run(device)));
+  const takeTurn = turns.get(device) ?? coalesce(() => device.storage.locks.run(ATTACHMENTS_LOCK, () => run(device)));
   turns.set(device, takeTurn);
   return takeTurn();
 }

@@ -82,6 +82,10 @@ export class TestCluster {
     rmSync(this.#folder, { recursive: true, force: true });
   }
 
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.dispose();
+  }
+
   async #start(): Promise<void> {
     await Promise.all(this.nodes.map((node) => node.start()));
   }

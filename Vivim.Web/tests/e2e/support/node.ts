@@ -64,6 +64,11 @@ export class TestNode {
     return `http://${this.#site.host}:${this.#httpPort}`;
   }
 
+  /** The address for the CLI. Each start chooses another. */
+  get grpcUrl(): string {
+    return this.#grpcUrl;
+  }
+
   /** Creates a cluster's genesis, keys and tables. */
   async init(...args: string[]): Promise<void> {
     const command = this.#place("dotnet", this.programs.gateway, "init", "--config", "node.conf", ...args);

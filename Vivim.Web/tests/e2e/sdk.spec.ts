@@ -1,0 +1,354 @@
+// Other people's programs, on the packages that ./pack.sh builds.
+import { existsSync, readFileSync } from "node:fs";
+import { join as joinPath } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Account, Message } from "../../../Vivim.Sdk/src/index.ts";
+import { createAccount, expect, readDid, test as base } from "./fixtures.ts";
+import { createCircle, findMessage, registerAtCli, say } from "./support/chat.ts";
+import { TestCluster } from "./support/cluster.ts";
+import { findFreePort, locateRelease, TestNode } from "./support/node.ts";
+import { type Bot, Installation, type Sdk } from "./support/sdk.ts";
+import { findPost, publish } from "./support/social.ts";
+
+type Open = (node: TestNode, name?: string) => Promise<Account>;
+
+const PEERS = `peers.listen = "/ip4/127.0.0.1/tcp/0", peers.discovery.mdns = false`;
+
+const test = base.extend<{ open: Open }, { installation: Installation; sdk: Sdk }>({
+  installation: [
+    // eslint-disable-next-line no-empty-pattern -- Playwright reads a fixture's dependencies from this pattern.
+    async ({}, use) => {
+      const installation = new Installation();
+      await installation.create();
+      await use(installation);
+      installation.dispose();
+    },
+    { scope: "worker", timeout: 600_000 },
+  ],
+  sdk: [async ({ installation }, use) => use(await installation.load()), { scope: "worker" }],
+  open: async ({ installation, sdk }, use) => {
+    const accounts: Account[] = [];
+    await use(async ({ url }, name) => {
+      const account = await sdk.Account.open({ node: url, folder: installation.nameFolder(), name, onWarning() {} });
+      accounts.push(account);
+      return account;
+    });
+    await Promise.all(accounts.map((account) => account.close()));
+  },
+});
+
+/** Reads an inbox until a text comes, and returns all its messages so far. */
+async function receiveUntil(account: Account, last: string): Promise<Message[]> {
+  const messages: Message[] = [];
+  for await (const message of account.messages.inbox({ signal: AbortSignal.timeout(120_000) })) {
+    messages.push(message);
+    await account.messages.acknowledge(message);
+    if (message.content.text === last) break;
+  }
+  return messages;
+}
+
+async function expectAnswers(account: Account, texts: string[]): Promise<void> {
+  const answers = texts.map((text) => `You said: ${text}`);
+  const received = await receiveUntil(account, answers.at(-1)!);
+  expect(received.map(({ content }) => content.text)).toEqual(answers);
+}
+
+/** Sends texts while the bot is down, and kills it after each pause from the moment that it prints one. */
+async function askOverKills(asker: Account, bot: Bot, pausesMs: number[]): Promise<void> {
+  const did = await bot.start();
+  await bot.kill();
+  const texts = [...pausesMs.keys(), "last"].map((name) => `question ${name}.`);
+  for (const text of texts) await asker.messages.send(did, text);
+  for (const [index, pauseMs] of pausesMs.entries()) {
+    await bot.start();
+    await bot.expectLine(texts[index]!);
+    await sleep(pauseMs);
+    await bot.kill();
+  }
+  await bot.start();
+  await expectAnswers(asker, texts);
+}
+
+test("the two bots talk with each other, and with the web app", async ({ installation, node, join }) => {
+  const [ann] = await Promise.all([join("Ann Asker"), installation.checkTypes()]);
+  await using csharp = await installation.createCSharpBot(node);
+  await using typescript = installation.createTypeScriptBot(node);
+  const csharpDid = await csharp.start();
+  const typescriptDid = await typescript.start(csharpDid);
+  await typescript.expectLine(`${csharpDid}: You said: ping`);
+  await csharp.kill();
+  await csharp.start(typescriptDid);
+  await csharp.expectLine(`${typescriptDid}: You said: ping`);
+
+  for (const did of [csharpDid, typescriptDid]) {
+    await ann.goto(`/chat/${did}`);
+    await say(ann, "Grüße 🌍");
+    await expect(findMessage(ann, "You said: Grüße 🌍")).toBeVisible();
+  }
+  await createCircle(ann, "Bots", [csharpDid, typescriptDid]);
+  await expect(findMessage(ann, /joined/).or(ann.getByRole("log").getByText(/joined/))).toHaveCount(2);
+  await say(ann, "Hello, both");
+  await expect(findMessage(ann, "You said: Hello, both")).toHaveCount(2);
+});
+
+test("the TypeScript bot misses nothing and answers nothing twice, over kill -9", async ({
+  installation,
+  node,
+  open,
+}) => {
+  await node.start();
+  await using bot = installation.createTypeScriptBot(node);
+  await askOverKills(await open(node), bot, [0, 15, 60]);
+});
+
+test("a page at another origin verifies a feed, and notices a forged post", async ({
+  installation,
+  node,
+  browser,
+  open,
+}) => {
+  await node.start();
+  const author = await open(node);
+  await author.post("<b>Tea</b> at four");
+  await using site = await installation.serve(await findFreePort());
+  await using page = await browser.newPage();
+  const address = `${site.url}/?node=${node.url}&genesis=`;
+
+  await page.goto(address + author.client.genesisHash);
+  await expect(page.getByText(`${author.did}: <b>Tea</b> at four (verified)`)).toBeVisible();
+
+  await page.route("**/ListPosts", async (route) => {
+    const response = await route.fetch();
+    const body = (await response.body()).toString("latin1").replace("at four", "at five");
+    await route.fulfill({ response, body: Buffer.from(body, "latin1") });
+  });
+  await page.reload();
+  await expect(page.getByText("Forged. The node's answer is wrong: the author wrote another text.")).toBeVisible();
+
+  await page.goto(address + "0".repeat(64));
+  await expect(page.getByRole("status")).toContainText(`has the genesis ${author.client.genesisHash}, and not 000`);
+});
+
+test("an account posts, proves, sends files, and gets errors by their reason", async ({ node, open }) => {
+  await node.start();
+  const [ann, ben] = await Promise.all([open(node, "Ann Author"), open(node)]);
+  const bytes = Uint8Array.from({ length: 300_000 }, (_, index) => index % 251);
+  const file = { data: bytes, name: "table.bin", alt: "A table" };
+
+  const { id } = await ann.post(`For\r\n@${ben.did}`, { files: [file] });
+  await Promise.all([ben.follow(ann.did), ben.post("Thanks", { replyTo: id }), ben.react(id, "👍")]);
+  const { posts } = await ben.listHomePosts();
+  const post = posts.find((one) => one.id === id)!;
+  expect(post).toMatchObject({ text: `For\n@${ben.did}`, mentions: [ben.did], authorName: "Ann Author", replies: 1 });
+  expect(await ben.client.verifyPost(post)).toMatchObject({ state: "verified" });
+  expect(await ben.client.proveFollow(ben.did, ann.did)).toBe(true);
+  expect(await (await ben.client.download(post.attachments[0]!.cid)).bytes()).toEqual(bytes);
+
+  await ann.messages.send(ben.did, "Privately", { files: [file], lifetimeMs: 600_000 });
+  const [message] = await receiveUntil(ben, "Privately");
+  expect(await (await ben.messages.download(message!.attachments[0]!)).bytes()).toEqual(bytes);
+  expect((await ben.messages.reply(message!, "x".repeat(100_000))).failure?.reason).toBe("MALFORMED");
+  await ben.messages.reply(message!, "Got it");
+  expect((await receiveUntil(ann, "Got it"))[0]!.expiresMs).toBeGreaterThan(0n);
+
+  await expect(ben.follow(ann.did)).rejects.toMatchObject({ name: "VivimError", reason: "ALREADY_FOLLOWING" });
+  await expect(ben.follow("ann")).rejects.toMatchObject({ reason: "INVALID_ARGUMENT" });
+  await expect(ben.messages.send(`did:vivim:b${"a".repeat(52)}`, "Hello")).rejects.toMatchObject({
+    reason: "DID_UNKNOWN",
+  });
+  await expect(ben.client.events({ from: "999999:0" }).next()).rejects.toMatchObject({ reason: "CURSOR_IN_FUTURE" });
+  await ben.close();
+  await expect(ben.post("Late")).rejects.toMatchObject({ reason: "CLOSED" });
+});
+
+test("a stream, a post and a bot outlast a crash of the node @soak", async ({ installation, node, open, sdk }) => {
+  await node.start();
+  await using bot = installation.createTypeScriptBot(node);
+  const [ann, did] = await Promise.all([open(node), bot.start()]);
+  const before = await ann.post("Before");
+  const events = ann.client.events({ from: "", authors: [ann.did], types: ["POSTED"] });
+  expect((await events.next()).value?.transactionId).toBe(before.id);
+  await ann.messages.send(did, "one");
+  const next = events.next();
+
+  await node.stop();
+  await expect(sdk.Client.connect(node.url)).rejects.toMatchObject({ reason: "NODE_UNREACHABLE", isRetryable: true });
+  expect(await ann.messages.send(did, "two")).toMatchObject({ isDelivered: false });
+  const during = ann.post("During");
+  await bot.kill();
+  await bot.start();
+  await node.start();
+
+  expect((await next).value?.transactionId).toBe((await during).id);
+  await events.return();
+  await expectAnswers(ann, ["one", "two"]);
+});
+
+test("the TypeScript bot answers each message once over forty kills @soak", async ({ installation, node, open }) => {
+  await node.start();
+  await using bot = installation.createTypeScriptBot(node);
+  const [ann, did] = await Promise.all([open(node), bot.start()]);
+  await ann.messages.send(did, "first");
+  await expectAnswers(ann, ["first"]);
+  const texts: string[] = [];
+  for (let round = 0; round < 40; round++) {
+    await bot.kill();
+    for (const part of "abc") await ann.messages.send(did, texts[texts.push(`${round}${part}.`) - 1]!);
+    await bot.start();
+    await bot.expectLine(`: ${round}a.`);
+    await sleep(round * 5);
+  }
+  await expectAnswers(ann, texts);
+});
+
+test("a recovered account has its history, and a linked one reads along @soak", async ({
+  installation,
+  node,
+  open,
+  sdk,
+}) => {
+  await node.start();
+  const [ann, lost] = await Promise.all([open(node), open(node)]);
+  await ann.messages.send(lost.did, "Old question");
+  await lost.messages.reply((await receiveUntil(lost, "Old question"))[0]!, "Old answer");
+  await lost.messages.sync();
+  const options = { node: node.url, folder: installation.nameFolder(), onWarning() {} };
+  await expect(sdk.Account.recover({ ...options, recoveryCode: "1234" })).rejects.toMatchObject({
+    reason: "RECOVERY_CODE_INVALID",
+  });
+
+  const recovered = await sdk.Account.recover({ ...options, recoveryCode: lost.recoveryCode!.toLowerCase() });
+  await ann.messages.send(lost.did, "New question");
+  expect((await receiveUntil(recovered, "New question")).length).toBe(1);
+  const history = (await recovered.messages.list(ann.did)).map(({ content }) => content.text);
+  expect(history).toEqual(expect.arrayContaining(["Old question", "Old answer"]));
+  await expect(lost.messages.inbox().next()).rejects.toMatchObject({ name: "VivimError", isRetryable: false });
+  await recovered.close();
+
+  const did = await registerAtCli(node, "finn");
+  const approve = (request: string) =>
+    node.cli("device", "approve", "bot", request, "--allow", "message", "post", "--key", "finn");
+  let approval: Promise<string> | undefined;
+  const folder = installation.nameFolder();
+  const linked = await sdk.Account.link({
+    ...options,
+    folder,
+    did,
+    onRequest: ({ request }) => (approval = approve(request)),
+  });
+  await approval;
+  await linked.post("By a device");
+  await expect(linked.follow(ann.did)).rejects.toMatchObject({ reason: "SIGNER_NOT_AUTHORIZED" });
+  await ann.messages.send(did, "For both");
+  expect((await receiveUntil(linked, "For both")).length).toBe(1);
+  expect(await node.cli("messages", ann.did, "--key", "finn")).toContain("For both");
+  await linked.close();
+});
+
+test("an account in a browser keeps its key and its inbox over a reload @soak", async ({
+  installation,
+  browser,
+  open,
+}) => {
+  await using site = await installation.serve(await findFreePort());
+  await using node = new TestNode(`http.allowed-origins = "${site.url}"`);
+  await node.start();
+  await using page = await browser.newPage();
+  const answerNext = async (count: number) => {
+    await page.goto(`${site.url}/library.html`);
+    return page.evaluate(
+      async ({ node, count }) => {
+        const account = await (globalThis as unknown as { sdk: Sdk }).sdk.Account.open({ node, folder: "bot" });
+        const inbox = account.messages.inbox();
+        for (let answered = 0; answered < count; answered++) {
+          const message = (await inbox.next()).value!;
+          await account.messages.reply(message, `You said: ${message.content.text}`);
+        }
+        return account.did;
+      },
+      { node: node.url, count },
+    );
+  };
+  const [ann, did] = await Promise.all([open(node), answerNext(0)]);
+  for (const text of ["one", "two", "three"]) await ann.messages.send(did, text);
+
+  expect([await answerNext(1), await answerNext(2)]).toEqual([did, did]);
+  await expectAnswers(ann, ["one", "two", "three"]);
+});
+
+test("a bot answers a browser at another operator, which is of the last release @soak", async ({
+  installation,
+  openBrowser,
+  open,
+}) => {
+  await using node = new TestNode(`${PEERS}`);
+  node.programs = locateRelease("b4d60a0c");
+  test.skip(!existsSync(node.programs.gateway), "it needs the release: tests/release.sh build b4d60a0c");
+  await node.start();
+  await using peer = await node.createPeer(PEERS);
+  await peer.start();
+  await using bot = installation.createTypeScriptBot(peer);
+  const page = await openBrowser({ baseURL: node.url });
+  const [did, old] = await Promise.all([bot.start(), open(node, "Olga Old"), createAccount(page, "Rita Release")]);
+
+  await page.goto(`/chat/${did}`);
+  await say(page, "From the release");
+  await expect(findMessage(page, "You said: From the release")).toBeVisible();
+  await old.messages.send(did, "At an old node");
+  await expectAnswers(old, ["At an old node"]);
+  await old.messages.send(await readDid(page), "Hello");
+  await page.goto("/");
+  await publish(page, "Old tea");
+  await expect(findPost(page, "Old tea")).toBeVisible();
+  const [post] = (await old.client.listPosts({ author: await readDid(page) })).posts;
+  expect(await old.client.verifyPost(post!)).toMatchObject({
+    state: "verified",
+    record: { author: await readDid(page) },
+  });
+});
+
+test("a bot goes on at another node of its cluster, and after a restored dump @soak", async ({
+  installation,
+  open,
+}) => {
+  await using cluster = new TestCluster();
+  const [first, second] = await cluster.create();
+  await using bot = installation.createTypeScriptBot(first);
+  const [ann, did] = await Promise.all([open(first), bot.start()]);
+  await ann.messages.send(did, "one");
+  await expectAnswers(ann, ["one"]);
+  await cluster.dump();
+  await bot.kill();
+  bot.node = second;
+  await bot.start();
+  await ann.messages.send(did, "two");
+  await expectAnswers(ann, ["two"]);
+
+  await cluster.restore();
+  await ann.messages.send(did, "three");
+
+  await expectAnswers(ann, ["three"]);
+});
+
+test("an account joins a mined chain by invitation, and its folder refuses another chain @soak", async ({
+  installation,
+  node,
+  sdk,
+}) => {
+  await using mined = new TestNode("genesis { engine = work, finality-depth = 3 }, residents.policy = invitation");
+  await Promise.all([mined.start(), node.start()]);
+  const options = { node: mined.url, folder: installation.nameFolder(), name: "Mina" };
+  await expect(sdk.Account.open(options)).rejects.toMatchObject({ reason: "NOT_A_RESIDENT" });
+  const { link } = JSON.parse(await mined.cli("resident", "invite", "--key", "data/keys/operator.key", "--json"));
+
+  const account = await sdk.Account.open({ ...options, invitation: link });
+  const post = await account.client.getPost((await account.post("Mined")).id);
+
+  expect(await account.client.verifyPost(post!)).toMatchObject({ state: "verified", basis: { depth: 3 } });
+  const code = account.recoveryCode!;
+  await account.forgetRecoveryCode();
+  await account.close();
+  expect(readFileSync(joinPath(options.folder, "vivim-account.db")).includes(code)).toBe(false);
+  await expect(sdk.Account.open({ ...options, node: node.url })).rejects.toMatchObject({ reason: "OTHER_CHAIN" });
+});

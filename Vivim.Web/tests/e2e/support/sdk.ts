@@ -1,0 +1,129 @@
+// The two libraries as a user gets them: packed, and installed in empty folders outside the checkout.
+import { type ChildProcess, execFile, spawn } from "node:child_process";
+import { once } from "node:events";
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import type { AddressInfo } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { promisify } from "node:util";
+import { expect } from "@playwright/test";
+import { build, preview } from "vite";
+import type * as Library from "../../../../Vivim.Sdk/src/index.ts";
+import type { TestNode } from "./node.ts";
+
+const ROOT = join(import.meta.dirname, "../../../..");
+
+/** The exports of @vivim/client. */
+export type Sdk = typeof Library;
+
+const run = (cwd: string, program: string, ...args: string[]) => promisify(execFile)(program, args, { cwd });
+
+/** The packages of the last Release build, and a project that has installed the tarball. */
+export class Installation {
+  readonly #folder = mkdtempSync(join(tmpdir(), "vivim-sdk-"));
+  readonly #packages = join(this.#folder, "packages");
+  readonly #project = join(this.#folder, "my project");
+  #csharpBot: Promise<string> | undefined;
+
+  /** Packs both libraries, and installs the tarball beside copies of the samples. */
+  async create(): Promise<void> {
+    await run(ROOT, "./pack.sh", this.#packages, "--libraries");
+    const tarball = readdirSync(this.#packages).find((name) => name.endsWith(".tgz"));
+    mkdirSync(this.#project);
+    writeFileSync(join(this.#project, "package.json"), `{ "type": "module" }`);
+    await run(this.#project, "npm", "install", "--prefer-offline", "--no-audit", `../packages/${tarball}`);
+    for (const name of ["bot.ts", "feed.ts", "index.html", "tsconfig.json"]) {
+      cpSync(join(ROOT, "samples/sdk", name), join(this.#project, name));
+    }
+  }
+
+  /** Loads the installed library into this process. */
+  load(): Promise<Sdk> {
+    return import(pathToFileURL(join(this.#project, "node_modules/@vivim/client/index.js")).href);
+  }
+
+  /** Checks the samples, and all that they import, against the package's own types. */
+  async checkTypes(): Promise<void> {
+    const modules = join(ROOT, "Vivim.Web/node_modules");
+    await run(this.#project, join(modules, ".bin/tsc"), "--typeRoots", join(modules, "@types"));
+  }
+
+  /** Returns a new folder's path. */
+  nameFolder(): string {
+    return join(this.#folder, crypto.randomUUID());
+  }
+
+  /** Prepares samples/sdk/bot.ts. */
+  createTypeScriptBot(node: TestNode): Bot {
+    return new Bot([process.execPath, join(this.#project, "bot.ts"), this.nameFolder()], node);
+  }
+
+  /** Prepares samples/bot.cs. */
+  async createCSharpBot(node: TestNode): Promise<Bot> {
+    this.#csharpBot ??= run(ROOT, "tests/build-bot.sh", this.#packages, this.nameFolder()).then(({ stdout }) => stdout);
+    return new Bot([(await this.#csharpBot).trim(), this.nameFolder()], node);
+  }
+
+  /** Bundles and serves the sample's page, and library.html, which puts the library into `globalThis.sdk`. */
+  async serve(port: number): Promise<AsyncDisposable & { url: string }> {
+    const script = `<script type="module">import * as sdk from "@vivim/client"; globalThis.sdk = sdk;</script>`;
+    writeFileSync(join(this.#project, "library.html"), script);
+    const input = ["index.html", "library.html"].map((name) => join(this.#project, name));
+    const options = { root: this.#project, configFile: false, logLevel: "error" } as const;
+    await build({ ...options, build: { rolldownOptions: { input } } });
+    const server = await preview({ ...options, preview: { host: "127.0.0.1", port, strictPort: true } });
+    const url = `http://127.0.0.1:${(server.httpServer.address() as AddressInfo).port}`;
+    return { url, [Symbol.asyncDispose]: () => server.close() };
+  }
+
+  dispose(): void {
+    rmSync(this.#folder, { recursive: true, force: true });
+  }
+}
+
+/** A sample bot, whose folder outlasts its processes. */
+export class Bot {
+  /** What all its runs have printed. */
+  output = "";
+  errors = "";
+  /** Where the next start connects. */
+  node: TestNode;
+  readonly #command: string[];
+  #process: ChildProcess | undefined;
+
+  constructor(command: string[], node: TestNode) {
+    this.#command = command;
+    this.node = node;
+  }
+
+  /** Starts it, and returns its DID. It greets the person that `args` names. */
+  async start(...args: string[]): Promise<string> {
+    const [program = "", ...rest] = [...this.#command, ...args];
+    const env = { ...process.env, VIVIM_NODE: this.node.grpcUrl, VIVIM_NODE_URL: this.node.url, no_proxy: "127.0.0.1" };
+    const start = this.output.length;
+    this.#process = spawn(program, rest, { env });
+    this.#process.stdout!.on("data", (data) => (this.output += data));
+    this.#process.stderr!.on("data", (data) => (this.errors += data));
+    await this.expectLine(/^did:vivim:\w+\n/, start);
+    return this.output.slice(start).split("\n")[0]!;
+  }
+
+  /** Waits for a line, and shows the bot's errors if none comes. */
+  async expectLine(line: string | RegExp, start = 0): Promise<void> {
+    const read = () => `${this.output.slice(start)}\n${this.errors}`;
+    await expect.poll(read, { intervals: [5], timeout: 90_000 }).toMatch(line);
+  }
+
+  /** Ends it as a crash would. */
+  async kill(): Promise<void> {
+    if (!this.#process || this.#process.exitCode !== null || this.#process.signalCode) return;
+    const closed = once(this.#process, "close");
+    this.#process.kill("SIGKILL");
+    await closed;
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.kill();
+  }
+}

@@ -1,4 +1,5 @@
-// Builds the package in build/package, and compares its public API with client.api.md. UPDATE_GENERATED=1 rewrites that file.
+// Builds the package in build/package, and compares its public API with client.api.md.
+// UPDATE_GENERATED=1 rewrites that file.
 import { execFileSync } from "node:child_process";
 import { cpSync, globSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";

@@ -4,7 +4,7 @@
 
 soak_parts=(
   actors nodes crashes clusters floods tor engines webrtc work properties histories simulator mutants operations readme
-  outages guides hosts releases compose overrides failover public operators packages kubernetes
+  outages guides hosts releases compose overrides failover public operators packages kubernetes sdk
   web-{1..2} faults-{1..3} alerts-{1..4}
 )
 
@@ -33,7 +33,7 @@ soak_web() {
   install_debian postgresql zbar-tools
   install_web || return
   suite "the web app's other tests in Chromium, part $1" 29 run_playwright --shard "$1/$(count_parts web)" \
-    --grep @soak --grep-invert "(calls|engines|public|release)\.spec"
+    --grep @soak --grep-invert "(calls|engines|public|release|sdk)\.spec"
 }
 
 soak_engines() {
@@ -41,6 +41,12 @@ soak_engines() {
   install_conda geckodriver=0.37.1
   install_web || return
   suite "the web app in Firefox and WebKit" 15 run_playwright engines.spec
+}
+
+soak_sdk() {
+  install_debian postgresql
+  install_web && install_release "$latest_release" || return
+  suite "both libraries over crashes, clusters and releases" 20 run_playwright sdk.spec --grep @soak
 }
 
 soak_webrtc() {

@@ -12,7 +12,7 @@ import type { MessageDevice } from "./device.ts";
 /** A file as its sender describes it. */
 export type FileDraft = { file: Blob; name: string; mediaType: string; alt: string };
 
-/** A page holds the whole file in memory. The command line takes larger ones. */
+/** The whole file is held in memory. The command line takes larger ones. */
 export const MAX_FILE_BYTES = 200_000_000;
 
 /** Encrypts and uploads a file as it is. */
@@ -36,8 +36,7 @@ export async function downloadFile(
   { cid, key, size }: MessageAttachment,
   signal?: AbortSignal,
 ): Promise<Blob> {
-  if (size > MAX_FILE_BYTES)
-    throw new FileTooLarge("This file is too large for the browser. Use “vivim messages save”.");
+  if (size > MAX_FILE_BYTES) throw new FileTooLarge("This file is too large to open here. Use “vivim messages save”.");
   const options = { maxBytes: getEncryptedSize(Number(size)), signal, getToken: () => device.issueToken() };
   return decryptFile(await download(device.endpoint, cid, options), key);
 }

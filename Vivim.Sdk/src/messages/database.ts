@@ -1,4 +1,4 @@
-// What this browser keeps of its private messages. Texts and keys lie here unencrypted, as in the command line's store.
+// What this device keeps of its private messages. Texts and keys lie here unencrypted, as in the command line's store.
 import { fromBinary } from "@bufbuild/protobuf";
 import type { DBSchema, IDBPDatabase, IDBPTransaction, StoreNames } from "idb";
 import type { CircleMember, Roster } from "../gen/vivim/v1/circle_pb.js";
@@ -207,7 +207,7 @@ export type Translation = { language: string; source: string; text: string | und
 export type ConversationState = {
   /** How far the user has read, on any device. */
   readOrder?: number;
-  /** How far they have read in this browser. */
+  /** How far they have read in this device. */
   seenOrder?: number;
   /** The ids of the unread messages that have arrived below `seenOrder`. */
   late?: string[];

@@ -65,7 +65,7 @@ export class MessageDevice {
   readonly opening: string = crypto.randomUUID();
   /** Whether this instance has tried to name the mailbox's operator. */
   hasClaimed = false;
-  /** When this instance has last published the key package. It is not stored, so that two tabs do not make each other publish. */
+  /** When this instance has last published the key package. Each tab has its own, so none makes another publish. */
   shownUseMs = 0;
   /** Ends when the last event is in the outbox, which keeps them in the order of the calls. */
   lastEnqueued: Promise<unknown> = Promise.resolve();

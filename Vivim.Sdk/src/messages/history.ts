@@ -1,4 +1,4 @@
-// Reads what this browser has decrypted. It calls no node.
+// Reads what this device has decrypted. It calls no node.
 import { CircleKind, CircleRole, type Roster } from "../gen/vivim/v1/circle_pb.js";
 import { type MessageEvent, MessageType, type ReceivedEvent, type SocialMessage } from "../gen/vivim/v1/message_pb.js";
 import { MailboxStatus } from "../gen/vivim/v1/messaging_pb.js";
@@ -235,7 +235,7 @@ export async function listMembers(device: MessageDevice, conversation: string): 
   return listJoined(without(roster, merge?.excluded ?? []));
 }
 
-/** Whether an archive has segments that none of this browser's keys has opened. */
+/** Whether an archive has segments that none of this device's keys has opened. */
 export async function hasLockedArchive(device: MessageDevice): Promise<boolean> {
   const database = await device.getDatabase();
   // A synchronisation has yet to try those.
@@ -250,7 +250,7 @@ export async function dismissAbsence(device: MessageDevice): Promise<void> {
   device.host.publish("messagesChanged", null);
 }
 
-/** Changes what this browser remembers of a conversation. */
+/** Changes what this device remembers of a conversation. */
 export async function updateConversation(device: MessageDevice, id: string, change: ConversationState): Promise<void> {
   await device.commit((transaction) => changeState(transaction, id, () => change));
   device.host.publish("messagesChanged", null);

@@ -1,4 +1,4 @@
-// Hands this browser's messages to the key that replaces its own. The new store is a device of its own, which reads
+// Hands this device's messages to the key that replaces its own. The new store is a device of its own, which reads
 // each log from the start, so no group and no key package is copied.
 import { DURABLE } from "../storage/storage.ts";
 import { openMessages, readRecord, STORES } from "./database.ts";

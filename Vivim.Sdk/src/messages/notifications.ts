@@ -1,4 +1,4 @@
-// Derives notifications from what this browser has decrypted. It mirrors Vivim.Devices/PrivateNotifications.cs.
+// Derives notifications from what this device has decrypted. It mirrors Vivim.Devices/PrivateNotifications.cs.
 import { CircleRole } from "../gen/vivim/v1/circle_pb.js";
 import { NotificationKind } from "../gen/vivim/v1/social_pb.js";
 import { readRecord } from "./database.ts";
@@ -52,7 +52,7 @@ export async function listNotifications(
     }));
 }
 
-/** Marks some messages' notifications as read in this browser. */
+/** Marks some messages' notifications as read in this device. */
 export async function markNotificationsRead(device: MessageDevice, ids: string[]): Promise<void> {
   await device.commit(changeSet("readNotifications", (read) => [...read, ...ids].slice(-MAX_READ_MARKS)));
   device.host.publish("messagesChanged", null);

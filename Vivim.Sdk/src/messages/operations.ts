@@ -1,4 +1,4 @@
-// What this browser does as a device of private messages: docs/spec/messages.md. Operations take turns, across tabs.
+// What a device does with private messages: docs/spec/messages.md. Operations take turns, across tabs.
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import { type CircleKind, CircleTermsSchema, RosterAction, RosterChangeSchema } from "../gen/vivim/v1/circle_pb.js";
 import { MessageType, SocialMessageSchema } from "../gen/vivim/v1/message_pb.js";

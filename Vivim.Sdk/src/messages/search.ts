@@ -1,4 +1,4 @@
-// Finds messages by their words. Only this browser can, since no node has the texts.
+// Finds messages by their words. Only this device can, since no node has the texts.
 import type { MessageEvent } from "../gen/vivim/v1/message_pb.js";
 import { KeyRange } from "../storage/ranges.ts";
 import { STORES } from "./database.ts";

@@ -6,7 +6,10 @@ const MAX_DELAY_MS = 8_000;
 /** `onRetry` learns of each temporary failure, and `signal` prevents further attempts. */
 export type RetryOptions = { onRetry?: (error: unknown) => void; signal?: AbortSignal };
 
-/** Waits twice as long with each attempt, from 0, or until `signal` aborts. Jitter keeps devices from returning to a node all at once. */
+/**
+ * Waits twice as long with each attempt, from 0, or until `signal` aborts.
+ * Jitter keeps devices from returning to a node all at once.
+ */
 export function backOff(attempt: number, signal?: AbortSignal): Promise<void> {
   const delayMs = Math.min(MAX_DELAY_MS, FIRST_DELAY_MS * 2 ** attempt) * (1 - Math.random() / 2);
   return new Promise((resolve) => {

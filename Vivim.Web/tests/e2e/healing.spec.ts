@@ -60,7 +60,7 @@ test("a browser heals a circle after its cluster's database is restored, and fol
     await expect(log).toContainText("Secret of the lost time");
     await expect(warning).toBeHidden();
     await cluster.restore();
-    await expect(page.getByText("This browser has handed back 2")).toBeVisible({ timeout: 90_000 });
+    await expect(page.getByText("This device has handed back 2")).toBeVisible({ timeout: 90_000 });
     expect(await ben("messages", "circle:crew")).toMatch(/removed.*Secret of the lost time/s);
   });
 

@@ -2,6 +2,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join as joinPath } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { brotliCompressSync } from "node:zlib";
 import type { Account, Message } from "../../../Vivim.Sdk/src/index.ts";
 import { createAccount, expect, readDid, test as base } from "./fixtures.ts";
 import { createCircle, findMessage, registerAtCli, say } from "./support/chat.ts";
@@ -115,8 +116,12 @@ test("a page at another origin verifies a feed, and notices a forged post", asyn
   await using page = await browser.newPage();
   const address = `${site.url}/?node=${node.url}&genesis=`;
 
+  const scripts: Promise<Buffer>[] = [];
+  page.on("response", (response) => response.url().endsWith(".js") && scripts.push(response.body()));
   await page.goto(address + author.client.genesisHash);
   await expect(page.getByText(`${author.did}: <b>Tea</b> at four (verified)`)).toBeVisible();
+  const bytes = (await Promise.all(scripts)).reduce((sum, script) => sum + brotliCompressSync(script).length, 0);
+  console.log(`A verified feed loads ${(bytes / 1_000).toFixed(1)} kB of scripts, with Brotli.`);
 
   await page.route("**/ListPosts", async (route) => {
     const response = await route.fetch();
@@ -213,6 +218,8 @@ test("a recovered account has its history, and a linked one reads along @soak", 
   await ann.messages.send(lost.did, "Old question");
   await lost.messages.reply((await receiveUntil(lost, "Old question"))[0]!, "Old answer");
   await lost.messages.sync();
+  // A device knows the node's time to within two seconds.
+  await sleep(2_500);
   const options = { node: node.url, folder: installation.nameFolder(), onWarning() {} };
   await expect(sdk.Account.recover({ ...options, recoveryCode: "1234" })).rejects.toMatchObject({
     reason: "RECOVERY_CODE_INVALID",

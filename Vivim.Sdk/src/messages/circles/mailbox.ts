@@ -57,7 +57,7 @@ export async function connect(session: Session, claim: Claim): Promise<void> {
   session.hasHealing = hasHealing;
   session.keepHeadersMs = Number(keepHeadersMs);
   const { keys, signingKey } = session.chain.get(session.self);
-  if (!keys.has(session.key)) throw new Refusal("SIGNER_NOT_AUTHORIZED", "This browser's key may not use messages.");
+  if (!keys.has(session.key)) throw new Refusal("SIGNER_NOT_AUTHORIZED", "This device's key may not use messages.");
   const findHome = () => endpoints.find(({ type }) => type === ENDPOINT_TYPE)?.uri;
   let endpoints = parseEndpoints(certified.value);
   // The user's move to this operator may be in the last block.
@@ -84,7 +84,7 @@ export async function connect(session: Session, claim: Claim): Promise<void> {
     };
     await session.device.host.claimMailbox({ case: "setEndpoints", value }, claim === "move");
   } else {
-    session.warnings.push("People at other operators cannot reach you until you open the app with your signing key.");
+    session.warnings.push("People at other operators cannot reach you until a device with your signing key connects.");
   }
 }
 

@@ -16,7 +16,7 @@ const MAX_CREDENTIALS = 50_000;
 /** A large circle's leaves are checked before each message. */
 const credentials = new Map<string, Credential | undefined>();
 
-/** Signs a body in a domain with this browser's key. */
+/** Signs a body in a domain with this device's key. */
 export function signAsDevice(device: MessageDevice, domain: string, body: Uint8Array): Promise<Uint8Array> {
   return sign(device.key, frame(domain, device.chainId, body));
 }
@@ -43,7 +43,7 @@ export function verifySignatureAsync(
   return isSignedByAsync(key, frame(domain, chainId, body), signature);
 }
 
-/** Returns the identity of an MLS credential for an installation of this browser. */
+/** Returns the identity of an MLS credential for an installation of this device. */
 export async function issueCredential(device: MessageDevice, installation: Uint8Array): Promise<Uint8Array> {
   const { did, key } = device;
   const person = identifierOf(did);

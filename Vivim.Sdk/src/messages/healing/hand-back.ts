@@ -32,7 +32,7 @@ export async function handBack(session: Session, circle: LocalCircle): Promise<R
   }
   if (total.restored > 0) {
     session.warnings.push(
-      `A conversation's operator had lost entries, as after a restore. This browser has handed back ${total.restored}.`,
+      `A conversation's operator had lost entries, as after a restore. This device has handed back ${total.restored}.`,
     );
   }
   return total;

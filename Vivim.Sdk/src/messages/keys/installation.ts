@@ -61,7 +61,7 @@ export class Installation {
     return installation;
   }
 
-  /** The keys of the chain that this browser can open boxes with, and the init keys of its packages. */
+  /** The keys of the chain that this device can open boxes with, and the init keys of its packages. */
   listOpeners(): Promise<Opener[]> {
     // Each notice needs them, and importing the keys costs more than opening a box.
     this.#openers ??= Promise.all([

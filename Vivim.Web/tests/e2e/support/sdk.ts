@@ -69,9 +69,11 @@ export class Installation {
   async serve(port: number): Promise<AsyncDisposable & { url: string }> {
     const script = `<script type="module">import * as sdk from "@vivim/client"; globalThis.sdk = sdk;</script>`;
     writeFileSync(join(this.#project, "library.html"), script);
-    const input = ["index.html", "library.html"].map((name) => join(this.#project, name));
     const options = { root: this.#project, configFile: false, logLevel: "error" } as const;
-    await build({ ...options, build: { rolldownOptions: { input } } });
+    // Built together, the feed would share chunks with all of the library.
+    for (const page of ["index.html", "library.html"]) {
+      await build({ ...options, build: { emptyOutDir: false, rolldownOptions: { input: join(this.#project, page) } } });
+    }
     const server = await preview({ ...options, preview: { host: "127.0.0.1", port, strictPort: true } });
     const url = `http://127.0.0.1:${(server.httpServer.address() as AddressInfo).port}`;
     return { url, [Symbol.asyncDispose]: () => server.close() };

@@ -1,1 +1,0 @@
-import{gn as e}from"./cttazah4-libraries.js";import{t}from"./bzy1tf5n-identity_pb.js";import{wr as n}from"./o9a09z1t-index.js";var r=e(t,n);export{r as identities};

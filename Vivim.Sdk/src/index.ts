@@ -2,7 +2,15 @@
 export { Account } from "./api/account.ts";
 export type { AccountOptions, LinkOptions, OpenOptions, PostOptions, RecoverOptions } from "./api/account.ts";
 export { Client } from "./api/client.ts";
-export type { ConnectOptions, DownloadQuery, EventQuery, FeedPage, FeedQuery, PageQuery } from "./api/client.ts";
+export type {
+  ConnectOptions,
+  DownloadQuery,
+  EventQuery,
+  FeedPage,
+  FeedQuery,
+  PageQuery,
+  ProofQuery,
+} from "./api/client.ts";
 export { type ClientReason, type ErrorDetails, type Reason, VivimError } from "./api/errors.ts";
 export type { FileInput } from "./api/inputs.ts";
 export type { ConversationSummary, HistoryQuery, InboxOptions, Messages, Reply, SendOptions } from "./api/messages.ts";

@@ -45,6 +45,9 @@ export type EventQuery = EventFilter & {
   onRetry?: (error: unknown) => void;
 };
 
+/** Only the next block proves the last one. `minHeight`, such as a receipt's height, waits for that. */
+export type ProofQuery = { minHeight?: bigint };
+
 /** A file is held in memory, so `maxBytes` limits it. The default is 200 MB. */
 export type DownloadQuery = { maxBytes?: number; signal?: AbortSignal };
 
@@ -122,14 +125,14 @@ export class Client {
   }
 
   /** Proves whether one person follows another. */
-  async proveFollow(follower: string, followee: string): Promise<boolean> {
-    const { value } = await this.prove(stateKey.edge(requireDid(follower), requireDid(followee)));
+  async proveFollow(follower: string, followee: string, options: ProofQuery = {}): Promise<boolean> {
+    const { value } = await this.prove(stateKey.edge(requireDid(follower), requireDid(followee)), options);
     return value !== null;
   }
 
   /** Proves the value at a key of the state, or its absence. docs/spec/encoding.md describes both. */
-  prove(key: Uint8Array): Promise<Fact> {
-    return guard(() => this.#prover.prove(key));
+  prove(key: Uint8Array, { minHeight }: ProofQuery = {}): Promise<Fact> {
+    return guard(() => this.#prover.prove(key, minHeight));
   }
 
   /** Verifies a proof file, such as `vivim proof` writes. Only a mined chain asks the node, for its headers. */

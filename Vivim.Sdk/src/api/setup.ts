@@ -33,6 +33,7 @@ export async function createAccount({ store, genesis }: Setup): Promise<AccountR
 export async function recoverAccount({ store, prover, genesis, record }: Setup, code: string): Promise<AccountRecord> {
   if (record) throw alreadyHolds(record);
   const { secret, prefix } = requireCode(code);
+  await catchUp(prover);
   const did = await completeDid(prover, prefix);
   const signer = await rotationKey(secret);
   const previous = requirePrevious(await proveKeyHistory(prover, did), signer, false);
@@ -54,6 +55,7 @@ export async function linkAccount(
   const did = requireDid(person);
   if (stored && stored.did !== did) throw alreadyHolds(stored);
   if (stored?.isReady) return stored;
+  await catchUp(prover);
   if (!(await prover.proveKeys(did)).signingKey)
     throw new VivimError("DID_UNKNOWN", "Nobody on this chain has that DID.");
   const inboxSinceMs = prover.endpoint.clock.now();
@@ -65,6 +67,11 @@ export async function linkAccount(
   onRequest({ request: await deviceRequest(key, prover.genesis.chainId, did), check: deviceCheck(did, key.publicKey) });
   while (!(await retry(isApproved, { signal }))) await backOff(POLL_ATTEMPT, signal);
   return record;
+}
+
+/** Makes proofs include the node's last block, in which the identity may have been registered or changed. */
+async function catchUp({ endpoint }: Prover): Promise<void> {
+  endpoint.heights.noteSent((await endpoint.chain.getStatus({})).height);
 }
 
 function alreadyHolds({ did }: AccountRecord): VivimError {

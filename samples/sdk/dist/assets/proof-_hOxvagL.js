@@ -1,1 +1,0 @@
-export{t as MAGIC,n as MAX_FILE_BYTES,r as openProof,i as readEntries,a as verifyProof}from"./proof-vzkP84gz.js";

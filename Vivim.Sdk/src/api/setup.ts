@@ -1,6 +1,7 @@
 // The three ways in which a storage gets its account. A step that was interrupted goes on with the next call.
 import { createClient } from "@connectrpc/connect";
 import { Content } from "../gen/vivim/v1/content_pb.js";
+import { Identity } from "../gen/vivim/v1/identity_pb.js";
 import { proveKeyHistory, replaceKeys, requirePrevious } from "../keys/history.ts";
 import { completeDid, generateIdentity, requireCode } from "../keys/registration.ts";
 import type { Prover } from "../node/prover.ts";
@@ -33,8 +34,8 @@ export async function createAccount({ store, genesis }: Setup): Promise<AccountR
 export async function recoverAccount({ store, prover, genesis, record }: Setup, code: string): Promise<AccountRecord> {
   if (record) throw alreadyHolds(record);
   const { secret, prefix } = requireCode(code);
-  await catchUp(prover);
   const did = await completeDid(prover, prefix);
+  await catchUp(prover, did);
   const signer = await rotationKey(secret);
   const previous = requirePrevious(await proveKeyHistory(prover, did), signer, false);
   const key = await store.generateKey(rotationSeed(secret));
@@ -55,7 +56,7 @@ export async function linkAccount(
   const did = requireDid(person);
   if (stored && stored.did !== did) throw alreadyHolds(stored);
   if (stored?.isReady) return stored;
-  await catchUp(prover);
+  await catchUp(prover, did);
   if (!(await prover.proveKeys(did)).signingKey)
     throw new VivimError("DID_UNKNOWN", "Nobody on this chain has that DID.");
   const inboxSinceMs = prover.endpoint.clock.now();
@@ -69,9 +70,12 @@ export async function linkAccount(
   return record;
 }
 
-/** Makes proofs include the node's last block, in which the identity may have been registered or changed. */
-async function catchUp({ endpoint }: Prover): Promise<void> {
-  endpoint.heights.noteSent((await endpoint.chain.getStatus({})).height);
+/** If the node's last block has registered the identity or changed its key, later proofs wait for that block's. */
+async function catchUp(prover: Prover, did: string): Promise<void> {
+  const { anonymous, heights } = prover.endpoint;
+  const { identities, height } = await createClient(Identity, anonymous).batchGetIdentities({ dids: [did] });
+  const claimed = identities[0]?.signingKey;
+  if (claimed && claimed !== (await prover.proveKeys(did)).signingKey) heights.noteSent(height);
 }
 
 function alreadyHolds({ did }: AccountRecord): VivimError {

@@ -235,7 +235,7 @@ test("a recovered account has its history, and a linked one reads along @soak", 
 
   const did = await registerAtCli(node, "finn");
   const approve = (request: string) =>
-    node.cli("device", "approve", "bot", request, "--allow", "message", "post", "--key", "finn");
+    node.cli("device", "approve", "bot", request, "--allow", "message", "--allow", "post", "--key", "finn");
   let approval: Promise<string> | undefined;
   const folder = installation.nameFolder();
   const linked = await sdk.Account.link({

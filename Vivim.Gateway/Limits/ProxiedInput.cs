@@ -39,7 +39,7 @@ internal sealed class ProxiedInput(InputLimiter input, Func<HttpContext, LimitRe
                 OnEnd = () => call.Give(Interlocked.Exchange(ref window, 0)),
             };
             http.Request.Body = body.AsStream(leaveOpen: true);
-            http.Features.Set<IRequestBodyPipeFeature>(new BodyPipe(body));
+            http.Features.Set<IRequestBodyPipeFeature>(new BodyPipe(http, body));
         }
 
         await next(http);
@@ -47,5 +47,12 @@ internal sealed class ProxiedInput(InputLimiter input, Func<HttpContext, LimitRe
         ValueTask Pause() => input.Pace(address, 0, aborted);
     }
 
-    private sealed record BodyPipe(PipeReader Reader) : IRequestBodyPipeFeature;
+    /// <summary>Like the server's own feature, this follows a handler that replaces the request's body.</summary>
+    private sealed class BodyPipe(HttpContext http, PipeReader watched) : IRequestBodyPipeFeature
+    {
+        private readonly Stream original = http.Request.Body;
+        private readonly RequestBodyPipeFeature replaced = new(http);
+
+        public PipeReader Reader => http.Request.Body == original ? watched : replaced.Reader;
+    }
 }

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Http.Json;
 using Google.Protobuf;
 using Grpc.Core;
 using Grpc.Net.Client;
@@ -6,6 +7,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Vivim.Gateway.Limits;
 using Vivim.Protocol.Keys;
 using Vivim.Residents;
+using Vivim.Tests.Mcp;
 
 namespace Vivim.Tests.Gateway.Web;
 
@@ -83,6 +85,20 @@ public sealed class ProxyTests(PublicNode node) : IDisposable
             proxy, "POST /tus", (Forwarded, "192.0.2.8"), ("Authorization", node.Gateway.By(key)[0].Value));
 
         Assert.Contains("NOT_A_RESIDENT", await answer.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task An_mcp_request_arrives_with_its_body()
+    {
+        using var proxy = node.CreateProxy(1);
+        var session = await (await McpUser.Register(node.Client)).Grant();
+        proxy.DefaultRequestHeaders.Add(Forwarded, "192.0.2.10");
+        proxy.DefaultRequestHeaders.Add("Accept", "application/json, text/event-stream");
+        proxy.DefaultRequestHeaders.Authorization = new("Bearer", session.Token);
+
+        using var answer = await proxy.PostAsJsonAsync("mcp", new { jsonrpc = "2.0", id = 1, method = "tools/list" });
+
+        Assert.Contains("read_feed", await answer.Content.ReadAsStringAsync(), StringComparison.Ordinal);
     }
 
     [Theory]

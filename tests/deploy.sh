@@ -82,6 +82,10 @@ head -c 5 /dev/zero | get /vivim.v1.Chain/GetStatus --data-binary @- -o "$work/s
 grep -aq 'grpc-status: 0' "$work/status"
 echo "PASS  the web app and its calls over TLS"
 
+get /mcp -X POST -D - -o /dev/null | grep -F "resource_metadata=\"https://localhost:$https/.well-known/" > /dev/null
+get /.well-known/oauth-authorization-server --fail | grep -F "\"https://localhost:$https/oauth/token\"" > /dev/null
+echo "PASS  an MCP client finds where to sign in over TLS"
+
 vivim key new alice > /dev/null
 vivim id register --key alice > /dev/null
 [ "$(vivim cluster leader --key "$work/data/keys/operator.key")" = local ]

@@ -23,7 +23,7 @@ install_for() {
       install_node
       ;;
     mcp)
-      install_node
+      install_web
       prepare "install MCP's clients, Inspector and conformance runner" 10 install_mcp_tools
       ;;
     chat | sdk) install_web ;;

@@ -38,6 +38,8 @@ system_lint() {
   step "the step runner" 2 tests/harness/selftest.sh
 }
 
+system_mcp() { suite "the official MCP clients sign in through Chromium" 20 run_playwright oauth.spec --grep-invert @soak; }
+
 system_chat() { suite "the chat in Chromium" 15 run_playwright chat.spec --grep-invert @soak; }
 
 system_webrtc() { suite "a call between two Chromiums behind NATs" 10 run_playwright calls.spec --grep-invert @soak; }
@@ -59,7 +61,7 @@ system_sdk() {
 system_web() {
   step "the web app's built files are current" 10 run_web_npm run check
   suite "the web app's unit tests" 5 run_web_npm test
-  suite "the web app in Chromium" 25 run_playwright --grep-invert "@soak|(chat|calls|sdk)\.spec"
+  suite "the web app in Chromium" 25 run_playwright --grep-invert "@soak|(chat|calls|oauth|sdk)\.spec"
 }
 
 system_deploy() {

@@ -19,6 +19,7 @@ const loadSecondaryRoutes = () => import("./SecondaryRoutes.tsx").catch(throwLoa
 const SecondaryRoutes = lazy(loadSecondaryRoutes);
 const JoinPage = lazy(() => import("../identity/JoinPage.tsx").catch(throwLoadError));
 const SignInPage = lazy(() => import("../identity/SignInPage.tsx").catch(throwLoadError));
+const ConnectPage = lazy(() => import("../connect/ConnectPage.tsx").catch(throwLoadError));
 const OperatePage = lazy(() => import("../operate/OperatePage.tsx").catch(throwLoadError));
 const OtherBranchScreen = lazy(() => import("./OtherBranchScreen.tsx").catch(throwLoadError));
 
@@ -54,6 +55,9 @@ export function App(): ReactNode {
           </Route>
           <Route path="/sign-in/*?">
             <SignInPage />
+          </Route>
+          <Route path="/connect">
+            <ConnectPage />
           </Route>
           <Route path="/operate/*?">
             <OperatePage />

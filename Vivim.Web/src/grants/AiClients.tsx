@@ -22,6 +22,7 @@ export function AiClients({ role }: { role: Role | undefined }): ReactNode {
     <Card aria-label="AI clients">
       <CardTitle>AI clients</CardTitle>
       <CardDescription>A grant lets an AI client read as you through MCP, and use the tools you name.</CardDescription>
+      <Copyable label="Address for a client that signs in" value={`${location.origin}/mcp`} />
       {isPending && <Skeleton className="h-16" />}
       <ErrorAlert error={error} />
       {grants?.length === 0 && <p className="text-sm">You have no grant.</p>}

@@ -25,7 +25,7 @@ const LEFTOVER_DEVICE = "Its key stays among your devices until you remove it wi
 /** A grant with its limits. Any device can revoke it, but only the signing key can remove its key from the chain. */
 export function GrantRow({ grant, hasSigningKey }: Props): ReactNode {
   const [isRevoking, setRevoking] = useState(false);
-  const { name, state } = grant;
+  const { name, state, client } = grant;
   const isRevoked = state === GrantState.REVOKED;
   return (
     <li className="grid grid-cols-1 gap-2 p-3">
@@ -40,6 +40,11 @@ export function GrantRow({ grant, hasSigningKey }: Props): ReactNode {
           </Button>
         )}
       </div>
+      {client && (
+        <p className="overflow-hidden text-sm wrap-anywhere">
+          <bdi>{client.name}</bdi>, signed in at <strong translate="no">{client.redirectHost}</strong>
+        </p>
+      )}
       {state === GrantState.NO_DEVICE && (
         <p className="text-sm">Its key is not one of your devices, so its token does not work.</p>
       )}

@@ -1,1 +1,0 @@
-import{Li as e,Xi as t,aa as n,qi as r}from"./l8wjw7lq-index.js";var i=`messages`,a=`agent-messages`;function o({purpose:e,lastHeight:t},n){return(e===`messages`||e===`agent-messages`)&&(t===0n||t>n)}function s(r){return t(n(`s`),e(r))}function c(e){if(!e)return[];let t=new r(e);return t.list(8,()=>({type:t.text(32),uri:t.text(256)}))}export{o as a,c as i,i as n,s as r,a as t};

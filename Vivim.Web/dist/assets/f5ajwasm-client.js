@@ -1,1 +1,0 @@
-import{n as e}from"./c3iebi93-rolldown-runtime.js";import{gn as t}from"./cttazah4-libraries.js";import{n}from"./h47kb2qb-moderation_pb.js";import{jr as r}from"./l8wjw7lq-index.js";var i=e({moderation:()=>a}),a=t(n,r);export{a as n,i as t};

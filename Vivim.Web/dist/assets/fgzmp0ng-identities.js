@@ -1,1 +1,0 @@
-import{gn as e}from"./cttazah4-libraries.js";import{t}from"./mjonmj7p-identity_pb.js";import{wr as n}from"./l8wjw7lq-index.js";var r=e(t,n);export{r as identities};

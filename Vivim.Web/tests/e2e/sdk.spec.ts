@@ -234,6 +234,7 @@ test("a recovered account has its history, and a linked one reads along @soak", 
   await recovered.close();
 
   const did = await registerAtCli(node, "finn");
+  await node.cli("messages", "--key", "finn");
   const approve = (request: string) =>
     node.cli("device", "approve", "bot", request, "--allow", "message", "--allow", "post", "--key", "finn");
   let approval: Promise<string> | undefined;

@@ -160,8 +160,10 @@ internal sealed class ReleasedData : IAsyncDisposable
         var recorded = answers[query];
         if (query == "events" && answer is JsonArray events)
         {
-            // A node anchors the agents' log on a timer, so an anchor may follow the recorded events.
-            while (events.Count > recorded.AsArray().Count && (string?)events[^1]?["type"] == "ANCHORED")
+            // A node anchors the agents' log on a timer, and registers its own identity for the first anchor.
+            // Both may follow the recorded events.
+            while (events.Count > recorded.AsArray().Count
+                && (string?)events[^1]?["type"] is "ANCHORED" or "IDENTITY_REGISTERED")
             {
                 events.RemoveAt(events.Count - 1);
             }

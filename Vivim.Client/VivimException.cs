@@ -14,6 +14,9 @@ public sealed class VivimException : Exception
     /// <summary>The reason when a client's addresses belong to different chains or operators.</summary>
     public const string NodesDiffer = "NODES_DIFFER";
 
+    /// <summary>The HTTP/2 error with which a port for HTTP/1.1 answers (RFC 9113 §7).</summary>
+    private const long Http11Required = 0xd;
+
     /// <summary>The reasons that a node gives when it has no capacity for a call (docs/spec/errors.md).</summary>
     private static readonly string[] NoRoom = ["CONNECTIONS_LIMITED", "CALLS_LIMITED", "ANSWERS_LIMITED", "RATE_LIMITED"];
 
@@ -104,6 +107,8 @@ public sealed class VivimException : Exception
         status.DebugException is HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError } tls
             ? $"TLS with {node.OriginalString} has failed: {tls.GetBaseException().Message.TrimEnd('.')}; "
                 + "check the port, and name a private authority in SSL_CERT_FILE"
+        : status.DebugException?.GetBaseException() is HttpProtocolException { ErrorCode: Http11Required }
+            ? $"{node.OriginalString} does not speak gRPC: use the node's gRPC port, by default 8081, and not its HTTP port"
         : status.Detail.Length > 0 ? status.Detail
         : status.StatusCode == StatusCode.DeadlineExceeded
             ? $"the node at {node.OriginalString} did not answer in time: it may be busy, try again"

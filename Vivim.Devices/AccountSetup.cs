@@ -1,6 +1,7 @@
 using Vivim.Client;
 using Vivim.Devices.Circles;
 using Vivim.Devices.Store;
+using Vivim.Protocol.Circles;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 
@@ -37,6 +38,12 @@ internal sealed class AccountSetup(AccountOptions options, VivimClient client, S
         using var turn = await StoreFile.LockAsync(path, cancellation);
         if (!File.Exists(path))
         {
+            // A new key would silently be another person.
+            if (Directory.EnumerateDirectories(folder).Any(store => CircleFields.IsId(Path.GetFileName(store))))
+            {
+                throw new IOException($"{path} is missing, but its folder holds messages: put the key back, or set Key");
+            }
+
             using var made = SigningKey.Generate();
             made.WriteTo(path);
         }

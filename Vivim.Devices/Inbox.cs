@@ -5,6 +5,7 @@ using Vivim.Devices.Events;
 using Vivim.Devices.Store;
 using Vivim.Devices.V1;
 using Vivim.Protocol.Encoding;
+using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
 
 namespace Vivim.Devices;
@@ -137,6 +138,10 @@ internal sealed class Inbox(MessageDevice device, AccountOptions options)
                 {
                     await outage.WaitAsync(e, cancellation);
                     break;
+                }
+                catch (VivimException e) when (e.Reason == ErrorReason.TokenWrongChain.Name)
+                {
+                    throw new VivimException("GENESIS_CHANGED", "the node now runs another chain than the account's", e);
                 }
 
                 outage.End();

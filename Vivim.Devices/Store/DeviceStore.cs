@@ -27,6 +27,7 @@ internal sealed class DeviceStore : IDisposable
     private readonly List<Action<Sql>> staged = [];
     private readonly DeviceFile database;
     private readonly string path;
+    private bool isDisposed;
 
     private DeviceStore(string path)
     {
@@ -49,6 +50,7 @@ internal sealed class DeviceStore : IDisposable
     /// <exception cref="VivimException">DEVICE_BUSY.</exception>
     public async Task<IDisposable> LockAsync(CancellationToken cancellation)
     {
+        ObjectDisposedException.ThrowIf(isDisposed, this);
         var turn = await StoreFile.LockAsync(path, cancellation);
         staged.Clear();
         return turn;
@@ -101,7 +103,11 @@ internal sealed class DeviceStore : IDisposable
         Stage(sql => sql.Execute("INSERT OR REPLACE INTO circle VALUES (@p0, @p1, @p2, @p3)", values));
     }
 
-    public void Dispose() => database.Dispose();
+    public void Dispose()
+    {
+        isDisposed = true;
+        database.Dispose();
+    }
 
     private sealed class DeviceFile : FileDatabase
     {

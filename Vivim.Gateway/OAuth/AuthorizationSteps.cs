@@ -29,7 +29,7 @@ internal sealed class AuthorizationSteps(ClientDocuments documents)
 
         OAuthCall.RequireResource(context.Request.GetResources(), call.Resource);
         var client = await FindClient(context.ClientId ?? "", call);
-        var redirect = context.RedirectUri ?? "";
+        var redirect = context.RedirectUri ?? throw new OAuthException(Codes.InvalidRequest, "the redirect_uri is missing");
         if (!client.Redirects.Any(known => RedirectUris.Matches(known, redirect)))
         {
             throw new OAuthException(Codes.InvalidRequest, "the redirect_uri is not one that the client has registered");

@@ -35,11 +35,13 @@ internal static class TokenSteps
         };
         if (approved is null) return;
 
+        // OAuth 2.1 has dropped the redirect URI from this request, since PKCE binds the code. Older clients send it.
+        var redirect = string.IsNullOrEmpty(context.Request?.RedirectUri) ? null : approved.RedirectUri;
         call.Approved = approved;
         context.Principal = CreatePrincipal()
             .SetTokenType(type)
             .SetPresenters(approved.ClientId)
-            .SetClaim(Claims.Private.RedirectUri, approved.RedirectUri)
+            .SetClaim(Claims.Private.RedirectUri, redirect)
             .SetClaim(Claims.Private.CodeChallenge, approved.CodeChallenge)
             .SetClaim(Claims.Private.CodeChallengeMethod, CodeChallengeMethods.Sha256);
     }

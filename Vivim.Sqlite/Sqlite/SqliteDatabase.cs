@@ -40,7 +40,7 @@ public static class SqliteDatabase
             connection.Open();
             CheckedFiles.ReserveRoom(connection);
             if (!CheckedFiles.HasRoom(connection))
-                throw new InvalidDataException($"{path} has no checksums: it is damaged, or no node has made it; put back a copy");
+                throw new InvalidDataException($"{path} has no checksums: it is damaged, or VIVIM has not made it; put back a copy");
             // The first can only be said of a new file, before anything is in it: its free pages can be given back (SqliteSpace).
             connection.Execute(
                 "PRAGMA auto_vacuum = INCREMENTAL; PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA busy_timeout = 10000;");

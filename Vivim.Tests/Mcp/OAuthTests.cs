@@ -107,7 +107,7 @@ public sealed class OAuthTests(McpNode node)
         Assert.Equal("invalid_grant", (await other.Redeem(codes[0])).Error);
         Assert.Equal("invalid_grant", (await client.Redeem($"{codes[0][..^4]}zzzz")).Error);
         var ofAlice = await client.Redeem(codes[0]);
-        var ofBob = await client.Redeem(codes[1]);
+        var ofBob = await client.With("redirect_uri", null).Redeem(codes[1]);
         Assert.Equal("invalid_grant", (await other.Refresh(ofBob)).Error);
         Assert.Equal("invalid_grant", (await client.With("refresh_token", ofBob["access_token"]).Refresh(ofBob)).Error);
         Assert.Equal("invalid_grant", (await (client with { Verifier = new string('a', 64) }).Redeem(codes[0])).Error);

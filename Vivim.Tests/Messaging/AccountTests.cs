@@ -46,6 +46,8 @@ public sealed class AccountTests(MessageNode node) : IClassFixture<MessageNode>,
         var pin = Assert.Single(Directory.GetFiles(options.Folder, "genesis", SearchOption.AllDirectories));
         await File.WriteAllTextAsync(pin, $"{other}\n");
         await AssertRefused("GENESIS_CHANGED", options);
+        File.Delete(folder.PathOf("bot/key"));
+        Assert.Contains("put the key back", (await Assert.ThrowsAsync<IOException>(() => Account.OpenAsync(options))).Message);
     }
 
     [Fact]

@@ -5,7 +5,7 @@ const parameters = new URLSearchParams(location.search);
 const status = document.getElementById("status")!;
 
 try {
-  const genesisHash = parameters.get("genesis") ?? undefined;
+  const genesisHash = parameters.get("genesis");
   const client = await Client.connect(parameters.get("node") ?? "http://127.0.0.1:8080", { genesisHash });
   const { posts } = await client.listPosts();
   await Promise.all(posts.map((post) => show(client, post)));

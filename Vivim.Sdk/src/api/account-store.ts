@@ -2,7 +2,9 @@
 import type { DBSchema, IDBPDatabase } from "idb";
 import { keepOpeners } from "../messages/openers.ts";
 import { type Key, keyFromSeed } from "../protocol/signing.ts";
+import { MESSAGES_PREFIX } from "../storage/names.ts";
 import { type DeviceStorage, DURABLE } from "../storage/storage.ts";
+import { VivimError } from "./errors.ts";
 
 /** A key that no script can export, or its seed where the storage cannot keep such a key. */
 export type StoredKey = Key | { seed: Uint8Array };
@@ -27,6 +29,8 @@ interface Schema extends DBSchema {
   records: { key: "account"; value: AccountRecord };
 }
 
+const NAME = "vivim-account";
+
 /** Reads and writes the record. */
 export class AccountStore {
   readonly storage: DeviceStorage;
@@ -38,12 +42,16 @@ export class AccountStore {
   }
 
   static async open(storage: DeviceStorage): Promise<AccountStore> {
-    const database = await storage.open<Schema>("vivim-account", 1, (opened) => opened.createObjectStore("records"));
+    if (!(await storage.has(NAME)) && (await storage.has(MESSAGES_PREFIX))) throw reportLoss(NAME);
+    const database = await storage.open<Schema>(NAME, 1, (opened) => opened.createObjectStore("records"));
     return new AccountStore(storage, database);
   }
 
-  read(): Promise<AccountRecord | undefined> {
-    return this.#database.get("records", "account");
+  /** Returns undefined while the storage has no account. */
+  async read(): Promise<AccountRecord | undefined> {
+    const record = await this.#database.get("records", "account");
+    if (record?.isReady && !(await this.storage.has(MESSAGES_PREFIX))) throw reportLoss(MESSAGES_PREFIX);
+    return record;
   }
 
   /** Returns the record once it is on the disk. */
@@ -59,6 +67,12 @@ export class AccountStore {
     await keepOpeners(this.storage, seed, recoverySeed);
     return this.storage.keepsCryptoKeys ? keyFromSeed(seed) : { seed };
   }
+}
+
+/** Going on would silently register another person, or answer handled messages again. */
+function reportLoss(name: string): VivimError {
+  const advice = "Put it back, or recover the account into an empty folder.";
+  return new VivimError("STORE_FAILED", `The folder has lost its database ${name}. ${advice}`);
 }
 
 /** Makes a stored key usable. */

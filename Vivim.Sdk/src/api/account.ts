@@ -16,11 +16,11 @@ import { listMentions } from "../posts/mentions.ts";
 import { cidOf } from "../protocol/cid.ts";
 import { didKey } from "../protocol/did.ts";
 import { MAX_ALT_BYTES, MAX_ATTACHMENTS, MAX_TEXT_BYTES } from "../protocol/document.ts";
-import { fromHex, utf8 } from "../protocol/encoding.ts";
+import { fromHex, Invalid, utf8 } from "../protocol/encoding.ts";
 import type { Key } from "../protocol/signing.ts";
 import { type Action, type Content, createEntry } from "../transactions/entry.ts";
 import { type AccountRecord, AccountStore, restoreKey } from "./account-store.ts";
-import { parseInvitation, requireDid, requireNodeUrl, requirePostId } from "./arguments.ts";
+import { parseInvitation, requireDid, requireList, requireNodeUrl, requirePostId } from "./arguments.ts";
 import { Client, type ConnectOptions, type FeedPage, type PageQuery, requireGenesis } from "./client.ts";
 import { guard, requireArgument, VivimError } from "./errors.ts";
 import { type FileInput, normalizeText, readFileInput } from "./inputs.ts";
@@ -186,10 +186,11 @@ export class Account {
     });
   }
 
-  /** Ends the inbox, waits for the operation that is under way, and releases the store. */
+  /** Ends the inbox, waits for what is signed or under way, and releases the store. */
   async close(): Promise<void> {
     const { storage } = this.#store;
     this.#closing.abort(new VivimError("CLOSED", "The account is closed."));
+    await this.#sender.settle();
     await this.messages.settle();
     await storage.close();
   }
@@ -247,8 +248,15 @@ export class Account {
     }
   }
 
-  #send(action: Action, content?: Content): Promise<Receipt> {
-    return this.#sender.send(createEntry("", this.did, action, content));
+  async #send(action: Action, content?: Content): Promise<Receipt> {
+    requireArgument(action?.case, 'An action is such as { case: "follow", value: { followee } }.');
+    try {
+      return await this.#sender.send(createEntry("", this.did, action, content));
+    } catch (error) {
+      // The proofs of another chain look forged.
+      if (error instanceof Invalid) await checkChain(this.#device.prover);
+      throw error;
+    }
   }
 
   #run<T>(call: () => Promise<T>): Promise<T> {
@@ -275,7 +283,7 @@ async function checkChain({ endpoint, genesis }: Prover): Promise<void> {
 
 async function createContent(typed: string, inputs: FileInput[], language = ""): Promise<Content> {
   const text = normalizeText(typed);
-  const files = inputs.map((input) => readFileInput(input));
+  const files = requireList(inputs, "files").map((input) => readFileInput(input));
   requireArgument(utf8(text).length <= MAX_TEXT_BYTES, `A text has at most ${MAX_TEXT_BYTES} bytes.`);
   requireArgument(files.length <= MAX_ATTACHMENTS, `A post has at most ${MAX_ATTACHMENTS} files.`);
   requireArgument(/^[a-zA-Z0-9-]{0,35}$/.test(language), `"${language}" is not a language tag, such as pt-BR.`);

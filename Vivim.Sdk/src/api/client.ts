@@ -5,8 +5,10 @@ import { FeedKind, type FeedPost, Social } from "../gen/vivim/v1/social_pb.js";
 import { download } from "../node/download.ts";
 import { Endpoint, type GetToken } from "../node/endpoint.ts";
 import { type Fact, Prover } from "../node/prover.ts";
+import { retry } from "../node/retry.ts";
 import { type EventFilter, followEvents } from "../node/streams.ts";
 import { type PostVerification, verifyPost } from "../posts/verification.ts";
+import { Invalid } from "../protocol/encoding.ts";
 import { type Genesis, parseGenesis } from "../protocol/genesis.ts";
 import type { Facts } from "../protocol/proof.ts";
 import { stateKey } from "../protocol/records.ts";
@@ -16,7 +18,7 @@ import { guard, requireArgument, translate, VivimError } from "./errors.ts";
 /** Where to connect, and whom to trust. */
 export type ConnectOptions = {
   /** The hash of the chain's genesis, from a source that you trust. Without it, the node's own genesis is trusted. */
-  genesisHash?: string;
+  genesisHash?: string | null;
 };
 
 /** Which posts to list. Without a choice, these are everybody's. */
@@ -121,7 +123,10 @@ export class Client {
    * Calls that are made together share one proof. A forged post throws UNEXPECTED_ANSWER.
    */
   verifyPost(post: FeedPost): Promise<PostVerification> {
-    return guard(() => verifyPost(this.#prover, post));
+    return guard(() => {
+      requireArgument(post?.cursor !== undefined, "This needs a post, as listPosts and getPost return it.");
+      return verifyPost(this.#prover, post);
+    });
   }
 
   /** Proves whether one person follows another. */
@@ -136,18 +141,25 @@ export class Client {
   }
 
   /** Verifies a proof file, such as `vivim proof` writes. Only a mined chain asks the node, for its headers. */
-  verifyProof(file: Uint8Array): Promise<Facts> {
-    return guard(() => this.#prover.verify(file));
+  async verifyProof(file: Uint8Array): Promise<Facts> {
+    requireArgument(file instanceof Uint8Array, "A proof file must be a Uint8Array.");
+    try {
+      return await this.#prover.verify(file);
+    } catch (cause) {
+      if (!(cause instanceof Invalid)) throw translate(cause);
+      throw new VivimError("PROOF_INVALID", `The proof is invalid: ${cause.message}.`, { cause });
+    }
   }
 
   /** Yields the chain's events once each, in order, and resumes after any outage. They are the node's word. */
   async *events({ from, signal, onRetry, ...filter }: EventQuery = {}): AsyncGenerator<Event, void> {
     const { endpoint } = this.#prover;
+    const options = { signal, onRetry: (error: unknown) => onRetry?.(translate(error)) };
     try {
-      const start = from ?? `${(await endpoint.chain.getStatus({})).height + 1n}:0`;
-      yield* followEvents(endpoint, start, filter, { signal, onRetry: (error) => onRetry?.(translate(error)) });
+      const start = from ?? `${(await retry(() => endpoint.chain.getStatus({}), options)).height + 1n}:0`;
+      yield* followEvents(endpoint, start, filter, options);
     } catch (error) {
-      throw translate(error);
+      if (!signal?.aborted) throw translate(error);
     }
   }
 
@@ -163,9 +175,9 @@ export class Client {
 }
 
 /** Parses a genesis file, which must have the wanted hash. */
-export function requireGenesis(json: string, wantedHash: string | undefined): Genesis {
+export function requireGenesis(json: string, wantedHash: string | null | undefined): Genesis {
   const genesis = parseGenesis(json);
-  if (wantedHash === undefined || wantedHash.trim().toLowerCase() === genesis.hash) return genesis;
+  if (wantedHash == null || String(wantedHash).trim().toLowerCase() === genesis.hash) return genesis;
   const message = `The chain ${genesis.chainId} has the genesis ${genesis.hash}, and not ${wantedHash}.`;
   throw new VivimError("OTHER_CHAIN", message);
 }

@@ -2,13 +2,14 @@
 import { ConnectError } from "@connectrpc/connect";
 import { ErrorInfoSchema } from "../gen/google/rpc/error_details_pb.js";
 import type { NodeReason } from "../gen/reasons.js";
-import { isRetryable, LoadError, Refusal } from "../node/errors.ts";
+import { isEncodingError, isRetryable, LoadError, Refusal } from "../node/errors.ts";
 import { Invalid } from "../protocol/encoding.ts";
 
 /** The reasons that the library finds by itself. Its README explains them. */
 export type ClientReason =
   | "NODE_UNREACHABLE"
   | "UNEXPECTED_ANSWER"
+  | "PROOF_INVALID"
   | "OTHER_CHAIN"
   | "ACCOUNT_EXISTS"
   | "RECOVERY_CODE_INVALID"
@@ -41,12 +42,22 @@ export class VivimError extends Error {
 /** The optional parts of a `VivimError`. */
 export type ErrorDetails = { isRetryable?: boolean; metadata?: Record<string, string>; cause?: unknown };
 
+/** The node tells how to mend the token, which the library makes and its caller never sees. */
+const TOKEN_REFUSALS: Record<string, { reason: Reason; message: string }> = {
+  TOKEN_WRONG_CHAIN: { reason: "OTHER_CHAIN", message: "The node now runs another chain than the account's." },
+  NOT_A_PERSON: {
+    reason: "SIGNER_NOT_AUTHORIZED",
+    message: "This folder's key signs for nobody: it was replaced or removed, or the node is behind.",
+  },
+};
+
 /** Gives a failure its reason. A caller's own abort, and a fault of the program, stay as they are. */
 export function translate(cause: unknown): unknown {
   if (cause instanceof Refusal) return new VivimError(cause.reason as Reason, cause.message, { cause });
   if (cause instanceof Invalid) {
     return new VivimError("UNEXPECTED_ANSWER", `The node's answer is wrong: ${cause.message}.`, { cause });
   }
+  if (isEncodingError(cause)) return new VivimError("INVALID_ARGUMENT", ConnectError.from(cause).rawMessage, { cause });
   if (cause instanceof ConnectError) return translateCall(cause);
   if (cause instanceof LoadError) return new VivimError("NODE_UNREACHABLE", cause.message, { cause });
   return isOfStorage(cause)
@@ -71,7 +82,10 @@ export function requireArgument(condition: unknown, problem: string): asserts co
 function translateCall(cause: ConnectError): VivimError {
   const [info] = cause.findDetails(ErrorInfoSchema);
   const details = { cause, isRetryable: isRetryable(cause), metadata: info?.metadata };
-  if (info) return new VivimError(info.reason as Reason, cause.rawMessage, details);
+  if (info) {
+    const { reason, message } = TOKEN_REFUSALS[info.reason] ?? { reason: info.reason, message: cause.rawMessage };
+    return new VivimError(reason as Reason, message, details);
+  }
   // A browser does not tell a refused origin from a node that is down.
   const hint = "document" in globalThis ? ", and that it allows this page's origin" : "";
   const message = `The node cannot be reached (${cause.rawMessage}). Check that the URL is its HTTP port${hint}.`;

@@ -27,7 +27,10 @@ export async function* readInbox(device: MessageDevice, options: ReaderOptions):
   const ended = AbortSignal.any([stop.signal, ...options.signals]);
   const locked = Promise.withResolvers<void>();
   const released = Promise.withResolvers<void>();
+  // A reader that waits at its `yield` may never be resumed.
+  ended.addEventListener("abort", () => released.resolve());
   const holdLock = () => {
+    if (ended.aborted) released.resolve();
     locked.resolve();
     return released.promise;
   };
@@ -39,7 +42,6 @@ export async function* readInbox(device: MessageDevice, options: ReaderOptions):
     if (!ended.aborted) throw error;
   } finally {
     stop.abort();
-    released.resolve();
   }
 }
 

@@ -9,14 +9,15 @@ export type FileInput = {
   data: Blob | Uint8Array;
   /** By default the Blob's type, or else application/octet-stream. */
   mediaType?: string;
-  /** The name under which a message's reader saves it. By default the File's name. */
+  /** The name that a message's reader sees. By default the File's name. */
   name?: string;
   /** Describes a picture to those who cannot see it. */
   alt?: string;
 };
 
 /** Fills in the defaults. */
-export function readFileInput({ data, mediaType, name, alt = "" }: FileInput, maxBytes = MAX_FILE_BYTES): FileDraft {
+export function readFileInput(input: FileInput, maxBytes = MAX_FILE_BYTES): FileDraft {
+  const { data, mediaType, name, alt = "" } = input ?? {};
   requireArgument(data instanceof Blob || data instanceof Uint8Array, "A file's data must be a Blob or a Uint8Array.");
   const file = data instanceof Blob ? data : new Blob([data as Uint8Array<ArrayBuffer>]);
   if (file.size > maxBytes) throw new VivimError("FILE_TOO_LARGE", `A file has at most ${maxBytes} bytes here.`);

@@ -4,6 +4,7 @@ import type { MessageAttachment } from "../gen/vivim/v1/message_pb.js";
 import { ATTACHMENTS_LOCK } from "../messages/attachment-keeper.ts";
 import { downloadFile, MAX_FILE_BYTES } from "../messages/attachments.ts";
 import { listJoined } from "../messages/circles/roster.ts";
+import { readRecord } from "../messages/database.ts";
 import type { MessageDevice } from "../messages/device.ts";
 import { findCircle, isId, ofCircle } from "../messages/events/conversation.ts";
 import type { Message } from "../messages/events/view.ts";
@@ -12,7 +13,8 @@ import { removeFromInbox } from "../messages/inbox.ts";
 import * as operations from "../messages/operations.ts";
 import type { Sent } from "../messages/operations.ts";
 import { type Change, LOCK } from "../messages/store.ts";
-import { requireDid } from "./arguments.ts";
+import { retry } from "../node/retry.ts";
+import { requireDid, requireList, requireMessage } from "./arguments.ts";
 import { guard, type Reason, requireArgument, translate, VivimError } from "./errors.ts";
 import { readInbox } from "./inbox-reader.ts";
 import { type FileInput, normalizeText, readFileInput } from "./inputs.ts";
@@ -44,7 +46,10 @@ export type ConversationSummary = {
 /** @internal `changes` gets the event "change" whenever the store's messages have changed. */
 export type MessagesContext = { changes: EventTarget; closed: AbortSignal; onWarning: (warning: string) => void };
 
+type Thread = { threadId?: string; replyTo?: string };
+
 const MIN_LIFETIME_MS = 1_000;
+const MAX_LIFETIME_MS = 3_650 * 86_400_000;
 
 const UNSENDABLE: Reason[] = ["MALFORMED", "CHAT_FORBIDDEN", "FILE_TOO_LARGE"];
 
@@ -79,11 +84,15 @@ export class Messages {
    * marks the message as handled, so no crash loses the answer or repeats it. If the message expires, the answer does too.
    */
   async reply(message: Message, text: string, options: SendOptions = {}): Promise<Reply> {
-    const { id, conversation, threadId, expiresMs, sequence } = message;
-    const lifetimeMs = expiresMs > 0n ? Math.max(Number(expiresMs - sequence / 1_000n), MIN_LIFETIME_MS) : undefined;
-    const thread = threadId ? { threadId, replyTo: id } : {};
+    const { id, conversation, expiresMs, sequence } = requireMessage(message);
+    const lifetimeMs = expiresMs > 0n ? clampLifetime(Number(expiresMs - sequence / 1_000n)) : undefined;
     try {
-      return await this.#send(conversation, text, { lifetimeMs, ...options }, thread, removeFromInbox(id));
+      return await this.#run(async () => {
+        const thread = await findThread(this.#device, message);
+        const send = () => this.#send(conversation, text, { lifetimeMs, ...options }, thread, removeFromInbox(id));
+        // Only the upload of a file needs the node at once.
+        return retry(send, { signal: this.#context.closed });
+      });
     } catch (error) {
       if (!(error instanceof VivimError && UNSENDABLE.includes(error.reason))) throw error;
       // Otherwise one message could end a bot at each start.
@@ -94,13 +103,13 @@ export class Messages {
   }
 
   /** Marks a message as handled, as before leaving the inbox's loop. */
-  acknowledge({ id }: Message): Promise<void> {
-    return this.#run(() => this.#device.commit(removeFromInbox(id)));
+  acknowledge(message: Message): Promise<void> {
+    return this.#run(() => this.#device.commit(removeFromInbox(requireMessage(message).id)));
   }
 
-  /** Sends a message. While the node is down, it waits in the store for the next `send`, `sync` or running `inbox`. */
+  /** Sends a message. While the node is down, one without files waits in the store for the next `sync` or `inbox`. */
   send(conversation: string, text: string, options: SendOptions = {}): Promise<Sent> {
-    return this.#send(conversation, text, options);
+    return this.#run(() => this.#send(conversation, text, options));
   }
 
   /** Replaces the text of one of the account's messages. Its readers keep the earlier text. */
@@ -115,12 +124,13 @@ export class Messages {
 
   /** Sets the account's reaction, or takes it back if the emoji is empty. */
   react(message: Message, emoji: string): Promise<Sent> {
-    return this.#run(() => operations.react(this.#device, message, emoji));
+    return this.#run(() => operations.react(this.#device, requireMessage(message), emoji));
   }
 
   /** Fetches and decrypts a message's file. */
   download(attachment: MessageAttachment): Promise<Blob> {
     return this.#run(async () => {
+      requireArgument(attachment?.cid, "This needs one of a message's attachments.");
       const file = await downloadFile(this.#device, attachment);
       return file.slice(0, file.size, attachment.mediaType);
     });
@@ -155,7 +165,12 @@ export class Messages {
   /** Creates a circle that only invited people can join, invites some, and returns its conversation. */
   createCircle(name: string, members: string[] = []): Promise<string> {
     return this.#run(async () => {
-      const draft = { kind: CircleKind.INVITE, name, description: "", members: members.map(requireDid) };
+      const draft = {
+        kind: CircleKind.INVITE,
+        name,
+        description: "",
+        members: requireList(members, "members").map(requireDid),
+      };
       const { id, problem } = await operations.createCircle(this.#device, draft);
       if (problem) this.#context.onWarning(problem);
       return ofCircle(id);
@@ -167,7 +182,7 @@ export class Messages {
     return this.#run(() => {
       const circle = findCircle(requireConversation(conversation));
       requireArgument(circle, "Only a circle takes further members.");
-      const change = { action: RosterAction.INVITE, persons: members.map(requireDid) };
+      const change = { action: RosterAction.INVITE, persons: requireList(members, "members").map(requireDid) };
       return operations.changeCircle(this.#device, circle, change);
     });
   }
@@ -191,20 +206,17 @@ export class Messages {
     conversation: string,
     text: string,
     { files = [], lifetimeMs }: SendOptions,
-    thread: operations.MessageDraft = {},
+    thread: Thread = {},
     alongside?: Change,
   ): Promise<Sent> {
-    return this.#run(() => {
-      const to = requireConversation(conversation);
-      requireArgument(to !== this.#device.did, "A direct message needs another person than yourself.");
-      requireArgument(
-        lifetimeMs === undefined || lifetimeMs >= MIN_LIFETIME_MS,
-        "A message's lifetime is at least a second.",
-      );
-      const drafts = files.map((file) => readFileInput(file, MAX_FILE_BYTES));
-      const draft = { ...thread, content: { text: normalizeText(text) } } as operations.MessageDraft;
-      return operations.sendMessage(this.#device, to, draft, drafts, { lifetimeMs, alongside });
-    });
+    const to = requireConversation(conversation);
+    requireArgument(to !== this.#device.did, "A direct message needs another person than yourself.");
+    const isLifetime =
+      lifetimeMs === undefined || (typeof lifetimeMs === "number" && clampLifetime(lifetimeMs) === lifetimeMs);
+    requireArgument(isLifetime, "lifetimeMs must be a number from a second to ten years.");
+    const drafts = requireList(files, "files").map((file) => readFileInput(file, MAX_FILE_BYTES));
+    const draft = { ...thread, content: { text: normalizeText(text) } };
+    return operations.sendMessage(this.#device, to, draft, drafts, { lifetimeMs, alongside });
   }
 
   #answer(conversation: string, isAccepted: boolean): Promise<void> {
@@ -218,7 +230,7 @@ export class Messages {
   }
 
   #requireOwn(message: Message): Message {
-    if (message.sender === this.#device.did) return message;
+    if (requireMessage(message).sender === this.#device.did) return message;
     throw new VivimError("CIRCLE_FORBIDDEN", "Only its sender can edit or delete a message.");
   }
 
@@ -228,6 +240,16 @@ export class Messages {
       return call();
     });
   }
+}
+
+function clampLifetime(lifetimeMs: number): number {
+  return Math.min(Math.max(lifetimeMs, MIN_LIFETIME_MS), MAX_LIFETIME_MS);
+}
+
+/** A reply names its message, unless the operator has turned that off. */
+async function findThread(device: MessageDevice, { id, threadId }: Message): Promise<Thread> {
+  const options = await readRecord(await device.getDatabase(), "options");
+  return options?.allowThreads === false ? {} : { threadId: threadId || id, replyTo: id };
 }
 
 function requireConversation(text: string): string {

@@ -12,6 +12,8 @@ export type Receipt = { id: string; height: bigint };
 /** How long after its first failure an action is given up. It is longer than a node's restart. */
 const RETRY_TIMEOUT_MS = 60_000;
 
+const LOCK = "actions";
+
 /** The actions of one storage take turns, so that no two take the same nonce. */
 export class Sender {
   readonly #destination: Destination;
@@ -28,11 +30,16 @@ export class Sender {
 
   /** Returns once a proof shows the action. After a signature has left, giving up is OUTCOME_UNKNOWN. */
   send(entry: Entry): Promise<Receipt> {
-    return this.#locks.run("actions", async () => {
+    return this.#locks.run(LOCK, async () => {
       const onRetry = limitRetries(this.#closed, () => entry.signed?.id);
       const height = await deliver(this.#destination, entry, { key: this.#key, signal: this.#closed, onRetry });
       return { id: entry.signed!.id, height };
     });
+  }
+
+  /** Waits for the actions that are under way. */
+  settle(): Promise<void> {
+    return this.#locks.run(LOCK, async () => undefined);
   }
 }
 

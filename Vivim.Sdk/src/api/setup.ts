@@ -11,7 +11,7 @@ import { rotationKey, rotationSeed } from "../protocol/recovery.ts";
 import { deviceCheck, deviceRequest } from "../protocol/signing.ts";
 import { type AccountRecord, type AccountStore, restoreKey } from "./account-store.ts";
 import { requireDid } from "./arguments.ts";
-import { VivimError } from "./errors.ts";
+import { requireArgument, VivimError } from "./errors.ts";
 import { limitRetries } from "./sender.ts";
 
 /** What the account's signing key needs in order to approve a device. Both sides must show the same `check`. */
@@ -33,6 +33,7 @@ export async function createAccount({ store, genesis }: Setup): Promise<AccountR
 /** Makes a new key the signing key. If that is interrupted, the key is lost, and the same code recovers again. */
 export async function recoverAccount({ store, prover, genesis, record }: Setup, code: string): Promise<AccountRecord> {
   if (record) throw alreadyHolds(record);
+  requireArgument(typeof code === "string", "The recovery code is missing.");
   const { secret, prefix } = requireCode(code);
   const did = await completeDid(prover, prefix);
   await catchUp(prover, did);

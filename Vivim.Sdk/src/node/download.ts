@@ -73,7 +73,7 @@ async function fetchFile(url: string, options: DownloadOptions, cache: RequestCa
     size += value.length;
     if (size > maxBytes) {
       await reader.cancel();
-      throw new FileTooLarge("This file is too large to show here.");
+      throw new FileTooLarge("This file is too large to open here.");
     }
   }
 }

@@ -38,9 +38,14 @@ export function getOldestCursor(error: unknown): string | undefined {
 
 /** Whether the same call may succeed later. */
 export function isRetryable(error: unknown): boolean {
-  if (!(error instanceof ConnectError)) return false;
+  if (!(error instanceof ConnectError) || isEncodingError(error)) return false;
   const reason = getReason(error);
   return reason === undefined || RETRYABLE.includes(reason) || error.findDetails(RetryInfoSchema).length > 0;
+}
+
+/** Whether a field has the wrong type. Protobuf has no class for that, and Connect passes it off as a failed call. */
+export function isEncodingError(error: unknown): boolean {
+  return error instanceof Error && getReason(error) === undefined && error.message.includes("cannot encode field");
 }
 
 /** Whether the node has refused a token for its date. */

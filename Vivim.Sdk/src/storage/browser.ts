@@ -46,6 +46,11 @@ export class BrowserStorage implements DeviceStorage {
     return database;
   }
 
+  async has(prefix: string): Promise<boolean> {
+    const start = (this.#options.prefix ?? "") + prefix;
+    return (await indexedDB.databases()).some(({ name }) => name?.startsWith(start));
+  }
+
   async close(): Promise<void> {
     for (const connection of this.#connections) connection.close();
     this.#connections.clear();

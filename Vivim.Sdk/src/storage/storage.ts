@@ -23,6 +23,8 @@ export type Locks = {
 export type DeviceStorage = {
   /** Opens or creates a database. Each call returns a connection that the caller may close. */
   open<Schema>(name: string, version: number, upgrade: Upgrade<Schema>): Promise<IDBPDatabase<Schema>>;
+  /** Whether there is a database whose name begins so. */
+  has(prefix: string): Promise<boolean>;
   locks: Locks;
   /** Whether it stores a CryptoKey, which no script can export. Otherwise, keys are stored as bytes. */
   keepsCryptoKeys: boolean;

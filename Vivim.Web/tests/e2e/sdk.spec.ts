@@ -1,9 +1,9 @@
 // Other people's programs, on the packages that ./pack.sh builds.
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join as joinPath } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { brotliCompressSync } from "node:zlib";
-import type { Account, Message } from "../../../Vivim.Sdk/src/index.ts";
+import type { Account, Message } from "@vivim/client/internal/index.ts";
 import { createAccount, expect, readDid, test as base } from "./fixtures.ts";
 import { createCircle, findMessage, registerAtCli, say } from "./support/chat.ts";
 import { TestCluster } from "./support/cluster.ts";
@@ -163,8 +163,38 @@ test("an account posts, proves, sends files, and gets errors by their reason", a
     reason: "DID_UNKNOWN",
   });
   await expect(ben.client.events({ from: "999999:0" }).next()).rejects.toMatchObject({ reason: "CURSOR_IN_FUTURE" });
+  for (const mistake of [
+    () => ben.client.listPosts({ pageSize: -1 }),
+    () => ben.submit({ case: "transfer", value: { amount: -1n } }),
+    () => ben.messages.acknowledge(message!.id as never),
+    () => ben.messages.send(ann.did, "Hello", { lifetimeMs: Infinity }),
+    () => ben.messages.createCircle("Tea", ann.did as never),
+  ]) {
+    await expect(mistake(), `${mistake}`).rejects.toMatchObject({ reason: "INVALID_ARGUMENT", isRetryable: false });
+  }
   await ben.close();
   await expect(ben.post("Late")).rejects.toMatchObject({ reason: "CLOSED" });
+});
+
+test("an abandoned inbox leaves its message to the next, and a folder that has lost a file is refused", async ({
+  installation,
+  node,
+  open,
+  sdk,
+}) => {
+  await node.start();
+  const options = { node: node.url, folder: installation.nameFolder() };
+  const [ann, ben] = await Promise.all([open(node), sdk.Account.open(options)]);
+  await ann.messages.send(ben.did, "Once more");
+  const stop = new AbortController();
+  await ben.messages.inbox({ signal: stop.signal }).next();
+  stop.abort();
+
+  expect(await receiveUntil(ben, "Once more")).toHaveLength(1);
+
+  await ben.close();
+  rmSync(joinPath(options.folder, "vivim-account.db"));
+  await expect(sdk.Account.open(options)).rejects.toMatchObject({ reason: "STORE_FAILED" });
 });
 
 test("a stream, a post and a bot outlast a crash of the node @soak", async ({ installation, node, open, sdk }) => {
@@ -175,11 +205,13 @@ test("a stream, a post and a bot outlast a crash of the node @soak", async ({ in
   const events = ann.client.events({ from: "", authors: [ann.did], types: ["POSTED"] });
   expect((await events.next()).value?.transactionId).toBe(before.id);
   await ann.messages.send(did, "one");
+  const [answer] = await receiveUntil(ann, "You said: one");
   const next = events.next();
 
   await node.stop();
   await expect(sdk.Client.connect(node.url)).rejects.toMatchObject({ reason: "NODE_UNREACHABLE", isRetryable: true });
   expect(await ann.messages.send(did, "two")).toMatchObject({ isDelivered: false });
+  const withFile = ann.messages.reply(answer!, "three", { files: [{ data: Uint8Array.of(1) }] });
   const during = ann.post("During");
   await bot.kill();
   await bot.start();
@@ -187,7 +219,8 @@ test("a stream, a post and a bot outlast a crash of the node @soak", async ({ in
 
   expect((await next).value?.transactionId).toBe((await during).id);
   await events.return();
-  await expectAnswers(ann, ["one", "two"]);
+  await withFile;
+  await expectAnswers(ann, ["two", "three"]);
 });
 
 test("the TypeScript bot answers each message once over forty kills @soak", async ({ installation, node, open }) => {

@@ -29,6 +29,9 @@ import type { Session } from "./session.ts";
 /** An event's action, and its expiry. */
 export type EventDraft = MessageInitShape<typeof MessageEventSchema>;
 
+/** A node that lags may not know a new person yet. After this time, the DID counts as mistyped. */
+const UNKNOWN_PERSON_TIMEOUT_MS = 10 * 60_000;
+
 /**
  * Checks an event, stores it, and returns its id. It calls no node, and needs no turn. Events keep the order of the calls.
  * `alongside` becomes durable together with the event.
@@ -110,7 +113,9 @@ export async function retry(session: Session, conversation: string): Promise<voi
   try {
     await flush(session, conversation);
   } catch (error) {
-    const isRefused = ["CIRCLE_FORBIDDEN", "CIRCLE_UNKNOWN"].includes(reasonOf(error) ?? "");
+    const reason = reasonOf(error) ?? "";
+    const isUnknown = reason === "DID_UNKNOWN" && (await hasWaitedLong(session, conversation));
+    const isRefused = isUnknown || ["CIRCLE_FORBIDDEN", "CIRCLE_UNKNOWN"].includes(reason);
     if (!isRefused || isOfFriends(conversation)) throw error;
     for (const record of await listOutbox(session.database)) {
       if (record.conversation !== conversation) continue;
@@ -121,6 +126,11 @@ export async function retry(session: Session, conversation: string): Promise<voi
     session.hasChanged = true;
     session.warnings.push(`A message that waited has failed: ${causeOf(error)}`);
   }
+}
+
+async function hasWaitedLong({ database, device }: Session, conversation: string): Promise<boolean> {
+  const oldest = (await listOutbox(database)).find((record) => record.conversation === conversation);
+  return oldest !== undefined && oldest.sequence / 1_000n < device.clock.now() - UNKNOWN_PERSON_TIMEOUT_MS;
 }
 
 /** The first event goes alone, with the commit that the group may need. The others follow in batches. */

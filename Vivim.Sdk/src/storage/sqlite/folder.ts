@@ -1,5 +1,5 @@
 // A device's storage in Node.js: a folder with one SQLite file for each database.
-import { closeSync, mkdirSync, openSync } from "node:fs";
+import { closeSync, mkdirSync, openSync, readdirSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import type { IDBPDatabase } from "idb";
@@ -35,6 +35,10 @@ class FolderStorage implements DeviceStorage {
     const opening = this.#databases.get(name) ?? this.#openFile(name, version, upgrade as unknown as SqliteUpgrade);
     this.#databases.set(name, opening);
     return (await opening) as unknown as IDBPDatabase<Schema>;
+  }
+
+  async has(prefix: string): Promise<boolean> {
+    return readdirSync(this.#folder).some((name) => name.startsWith(prefix) && name.endsWith(".db"));
   }
 
   close(): Promise<void> {

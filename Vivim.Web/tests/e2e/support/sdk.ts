@@ -8,8 +8,8 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { promisify } from "node:util";
 import { expect } from "@playwright/test";
+import type * as Library from "@vivim/client/internal/index.ts";
 import { build, preview } from "vite";
-import type * as Library from "../../../../Vivim.Sdk/src/index.ts";
 import type { TestNode } from "./node.ts";
 
 const ROOT = join(import.meta.dirname, "../../../..");

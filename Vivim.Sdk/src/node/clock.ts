@@ -1,4 +1,5 @@
 // Many devices' clocks are wrong. The node refuses a token that is dated 30 s ahead, and messages expire by its time.
+import { fetchAbortably } from "./fetch.ts";
 
 /** The header `Date` has whole seconds, and may be a second old. */
 const TOLERANCE_MS = 3_000;
@@ -39,7 +40,7 @@ export class NodeClock {
 
   /** As `fetch`, and learns the node's time from the answer. Only for requests that no cache answers. */
   async fetch(input: RequestInfo | URL, init?: RequestInit): Promise<Response> {
-    const response = await fetch(input, init);
+    const response = await fetchAbortably(input, init);
     const nodeTimeMs = Date.parse(response.headers.get("date") ?? "");
     if (Number.isNaN(nodeTimeMs)) return response;
     this.#offsetMs = nodeTimeMs - Date.now();

@@ -11,7 +11,13 @@ export type EventFilter = { types?: string[]; authors?: string[]; subjects?: str
 /** The node repeats its progress every 15 s. */
 export const EVENTS_IDLE_TIMEOUT_MS = 45_000;
 
-/** Reads a stream, and fails it when the node stays silent. The time that the reader takes does not count. */
+/** Connect holds about a kilobyte for each item until its stream ends. */
+const MAX_ITEMS = 10_000;
+
+/**
+ * Reads a stream, and fails it when the node stays silent. The time that the reader takes does not count.
+ * It also ends a long stream, which the caller then opens again.
+ */
 export async function* readUntilIdle<T>(
   open: (options: CallOptions) => AsyncIterable<T>,
   idleTimeoutMs: number,
@@ -19,6 +25,7 @@ export async function* readUntilIdle<T>(
 ): AsyncGenerator<T> {
   const stop = new AbortController();
   const abort = () => stop.abort();
+  let count = 0;
   let timer = setTimeout(abort, idleTimeoutMs);
   signal?.addEventListener("abort", abort);
   try {
@@ -26,6 +33,7 @@ export async function* readUntilIdle<T>(
     for await (const item of open({ signal: stop.signal, timeoutMs: 0 })) {
       clearTimeout(timer);
       yield item;
+      if (++count === MAX_ITEMS) return;
       timer = setTimeout(abort, idleTimeoutMs);
     }
   } finally {

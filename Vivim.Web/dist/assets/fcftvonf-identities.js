@@ -1,1 +1,0 @@
-import{gn as e}from"./cttazah4-libraries.js";import{t}from"./f5u001lc-identity_pb.js";import{Tr as n}from"./alr166mi-index.js";var r=e(t,n);export{r as identities};

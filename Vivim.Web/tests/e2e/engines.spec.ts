@@ -35,9 +35,9 @@ function drawAwkward(length: number, toSeed: (bytes: Uint8Array) => Uint8Array):
   }
 }
 
-/** Makes the open page draw such a recovery code and such a key next. */
+/** Makes the open page draw such a key and such a recovery code next. */
 async function rigKeys(browser: EngineBrowser): Promise<void> {
-  const rigged = [drawAwkward(SECRET_BYTES, rotationSeed), drawAwkward(32, (seed) => seed)];
+  const rigged = [drawAwkward(32, (seed) => seed), drawAwkward(SECRET_BYTES, rotationSeed)];
   await browser.driver.executeScript((queue: number[][]) => {
     const draw = crypto.getRandomValues.bind(crypto);
     const getRandomValues = (bytes: Uint8Array<ArrayBuffer>) =>

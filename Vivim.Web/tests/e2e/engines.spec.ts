@@ -35,13 +35,15 @@ function drawAwkward(length: number, toSeed: (bytes: Uint8Array) => Uint8Array):
   }
 }
 
-/** Makes the open page draw such a key and such a recovery code next. */
+/** Makes the open page draw such a key and such a recovery code, until it is left. Curve arithmetic draws bytes too. */
 async function rigKeys(browser: EngineBrowser): Promise<void> {
   const rigged = [drawAwkward(32, (seed) => seed), drawAwkward(SECRET_BYTES, rotationSeed)];
-  await browser.driver.executeScript((queue: number[][]) => {
+  await browser.driver.executeScript((values: number[][]) => {
     const draw = crypto.getRandomValues.bind(crypto);
-    const getRandomValues = (bytes: Uint8Array<ArrayBuffer>) =>
-      bytes.length === queue[0]?.length ? Object.assign(bytes, queue.shift()) : draw(bytes);
+    const getRandomValues = (bytes: Uint8Array<ArrayBuffer>) => {
+      const value = values.find(({ length }) => length === bytes.length);
+      return value ? Object.assign(bytes, value) : draw(bytes);
+    };
     Object.assign(Crypto.prototype, { getRandomValues });
   }, rigged);
 }

@@ -119,24 +119,24 @@ test("a person whose signing key is at the command line signs in, comes back, an
   node,
   startClient,
 }) => {
-  await node.cli("key", "new", "quinn");
-  await node.cli("id", "register", "--key", "quinn");
-  await node.cli("profile", "set", "Quinn", "--key", "quinn");
-  const run = async () => node.cli(...(await readCopyable(page, "Command")).split(" ").slice(1), "--key", "quinn");
+  await node.cli("key", "new", "wendel");
+  await node.cli("id", "register", "--key", "wendel");
+  await node.cli("profile", "set", "Wendel", "--key", "wendel");
+  const run = async () => node.cli(...(await readCopyable(page, "Command")).split(" ").slice(1), "--key", "wendel");
   const client = startClient("2026-07-28", "Desk");
 
   await page.goto(await client.signInToPost("Hello from the desk"));
   await page.getByRole("link", { name: "Sign in" }).click();
   await page.getByRole("link", { name: "Approve from another device" }).click();
-  await page.getByLabel("Your name or DID").fill("Quinn");
-  await page.getByRole("button", { name: "Quinn" }).click();
+  await page.getByLabel("Your name or DID").fill("Wendel");
+  await page.getByRole("button", { name: "Wendel" }).click();
   await page.getByText("Approve from the command line").click();
   await run();
   expect(await readCopyable(page, "Link")).toContain("/connect?");
   await expectAccessible(page);
 
   const dialog = page.getByRole("dialog");
-  const listGrants = async () => JSON.parse(await node.cli("mcp", "list", "--key", "quinn", "--json")).grants;
+  const listGrants = async () => JSON.parse(await node.cli("mcp", "list", "--key", "wendel", "--json")).grants;
   await findButton(page, "Continue").click();
   await allowPosts(dialog);
   expect(await readCopyable(page, "Command")).toMatch(/ --purpose agent --allow post$/);
@@ -149,5 +149,5 @@ test("a person whose signing key is at the command line signs in, comes back, an
   await expectReturned(page);
   expect(await client.read()).toMatchObject({ posted: { status: "done" } });
   expect(await listGrants()).toMatchObject([{ name: "desk", client: { name: "Desk", redirectHost: "127.0.0.1" } }]);
-  expect(await node.cli("mcp", "list", "--key", "quinn")).toContain("Desk, signed in at 127.0.0.1");
+  expect(await node.cli("mcp", "list", "--key", "wendel")).toContain("Desk, signed in at 127.0.0.1");
 });

@@ -26,6 +26,16 @@ async function alterAnswers(page: Page, method: string, alter: (message: Buffer)
   });
 }
 
+/** Waits until the single pictures on the screen have taken their own shapes, which moves what is below them. */
+async function waitForPictures(page: Page): Promise<void> {
+  const countUnshaped = (frames: HTMLElement[]) =>
+    frames.filter((frame) => {
+      const { top, bottom } = frame.getBoundingClientRect();
+      return bottom > 0 && top < innerHeight && frame.childElementCount === 1 && !frame.style.aspectRatio;
+    }).length;
+  await expect.poll(() => page.locator("article .aspect-video").evaluateAll(countUnshaped)).toBe(0);
+}
+
 test("the feed loads at most 230 kB of compressed files, the verifier included @soak", async ({ page }) => {
   const responses: Response[] = [];
   page.on("response", (response) => responses.push(response));
@@ -57,6 +67,7 @@ test("a visitor reads threads and profiles, and Back keeps the scroll position @
   const post = page.getByRole("article").nth(10);
   await expectVerified(post);
   await post.evaluate((element) => element.scrollIntoView({ block: "center" }));
+  await waitForPictures(page);
   const place = await post.boundingBox();
   await post.getByRole("link", { name: "Open thread" }).first().click();
   await expect(page.getByRole("main", { name: "Thread" })).toBeFocused();

@@ -8,6 +8,7 @@ using Vivim.Actors.Messaging;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
 using Vivim.Actors.Sharding;
+using Vivim.Agents.Archive;
 using Vivim.Agents.Assistants;
 using Vivim.Agents.Auditing;
 using Vivim.Agents.Behaviors;
@@ -47,8 +48,8 @@ namespace Vivim.Agents;
 
 /// <summary>
 /// The autonomous agents, as a part of a node (docs/guides/agents.md). It follows <see cref="AiPart"/>, and offers
-/// <see cref="AgentControl"/>, <see cref="AgentDefinitions"/>, <see cref="DecisionReview"/>, <see cref="TaskAssignments"/>
-/// and <see cref="AgentAuditor"/>. For people's AI clients it offers <see cref="GrantControl"/>,
+/// <see cref="AgentControl"/>, <see cref="AgentDefinitions"/>, <see cref="DecisionReview"/>, <see cref="TaskAssignments"/>,
+/// <see cref="AgentAuditor"/> and <see cref="ArchiveReader"/>. For people's AI clients it offers <see cref="GrantControl"/>,
 /// <see cref="GrantReview"/>, <see cref="GrantAuthenticator"/> and <see cref="GrantSignIns"/>.
 /// It also offers <see cref="ReputationQueries"/>, and the assistants' tools.
 /// </summary>
@@ -121,6 +122,8 @@ public sealed class AutonomyPart : INodePart
         var reasoner = new Reasoner(runtime, models, new BriefingLoader(store, notes));
         var grants = CreateGrantRuntime(node, runtime, socialTools, reasoner);
         offers.Require<ApiKeys>().ResealHooks.Add(runtime.Keys.Reseal);
+        var archiver = new LogArchiver(runtime, offers.Require<IChain>(), settings.Archive);
+        node.GcJobs.Add(new GcJob(settings.Archive.Schedule, archiver.Run));
 
         // Agents look after the workers, so this node hosts none before those run.
         yield return NodeStage.Serve;
@@ -148,6 +151,7 @@ public sealed class AutonomyPart : INodePart
         offers.Add(new TaskAssignments(runtime));
         offers.Add(new AgentAuditor(
             runtime, offers.Require<IChain>(), offers.Require<ApiKeys>(), settings.AnchorInterval));
+        offers.Add(new ArchiveReader(runtime.Store));
         offers.Add(new GrantControl(grants));
         offers.Add<IApprovalRequests>(offers.Add(new GrantReview(grants)));
         offers.Add(new GrantAuthenticator(grants));

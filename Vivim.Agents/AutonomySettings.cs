@@ -1,11 +1,13 @@
 using Vivim.Actors.Settings;
+using Vivim.Agents.Archive;
 using Vivim.Agents.Catalog;
 using Vivim.Agents.Definitions;
 
 namespace Vivim.Agents;
 
 /// <summary>The sections <c>agents</c> and <c>decision-log</c> of a node's settings.</summary>
-internal sealed record AutonomySettings(List<AgentDefinition> Agents, DefinitionReader Definitions, TimeSpan AnchorInterval)
+internal sealed record AutonomySettings(
+    List<AgentDefinition> Agents, DefinitionReader Definitions, TimeSpan AnchorInterval, ArchiveSettings Archive)
 {
     /// <exception cref="SettingsException">A setting is invalid.</exception>
     public static AutonomySettings From(SettingsReader settings)
@@ -14,6 +16,7 @@ internal sealed record AutonomySettings(List<AgentDefinition> Agents, Definition
         return new AutonomySettings(
             [.. reader.Configured.Select(name => reader.Read(reader.Open(name, stored: [])))],
             reader,
-            settings.Duration("decision-log.anchor-interval", TimeSpan.FromMilliseconds(100), TimeSpan.FromHours(1)));
+            settings.Duration("decision-log.anchor-interval", TimeSpan.FromMilliseconds(100), TimeSpan.FromHours(1)),
+            ArchiveSettings.From(settings));
     }
 }

@@ -91,7 +91,7 @@ public sealed class AiPart : INodePart
         var embedder = node.Offers.Add(node.Own(new Embedder(settings.EmbeddingModel, node.Meter, log)));
         var context = new AttemptContext(settings, reservations, gate, embedder, clock);
         var calls = node.Offers.Add(
-            new AiCalls(context, ledger, prices, new Attempts(context, meter, log), new ItemStore(stores), log));
+            new AiCalls(context, ledger, prices, new Attempts(context, meter, log), OpenItems(node, settings, stores), log));
         var batches = node.Offers.Add(new AiBatches(calls, gate, reservations, ledger, stores));
         node.Offers.Add(new ApiKeys(ledger, masterKeys, stores, watch, prices));
         var budgets = new DailyBudgets(ledger);
@@ -121,6 +121,14 @@ public sealed class AiPart : INodePart
         {
             log.LogWarning("API keys and agents will not work: {Reason}", e.Message);
         }
+    }
+
+    private static ItemStore OpenItems(PartContext node, AiSettings settings, AiStores stores)
+    {
+        var disk = node.Database is DatabaseSettings.Sqlite ? node.Disk : null;
+        var quota = new ItemQuota(stores, settings.MaxItemBytes, settings.TotalItemBytes, disk);
+        node.Holdings.Totals.Add(quota.Total);
+        return new ItemStore(stores, quota);
     }
 
     private static void AddWorkers(PartContext node, AiSettings settings, AiStores stores, ModelGate gate, Toolbox tools)

@@ -4,6 +4,7 @@ using Vivim.Actors.Dispatch;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
 using Vivim.Actors.Workers;
+using Vivim.Chain.Disks;
 using Vivim.Chain.Hosting;
 using Vivim.Chain.Queries;
 using Vivim.Chain.Risks;
@@ -86,12 +87,17 @@ public sealed class ChainPart : INodePart
         actors.Mining?.Start(actors.Pool, chain.Submissions);
 
         yield return NodeStage.Workers;
-        node.AddWorkers(new WorkerType(settings.Gc.Config, 0, _ => new GcWorker(node.Databases, settings.Gc, node.GcJobs)));
+        ChainStorage.Declare(node, settings, actors.StateSync);
+        var disk = DiskWatch.Create(node);
+        node.AddWorkers(new WorkerType(
+            settings.Gc.Config, 0, _ => new GcWorker(node.Databases, settings.Gc, node.GcJobs) { Watch = disk }));
         node.Offers.Add<INodeStorage>(new NodeStorage(node.Folder.FullPath, node.Databases, backups));
         node.AddWorkers(entities.WorkerTypes());
         if (backups is not null) node.AddWorkers(new WorkerType(backups.Settings.Config, 0, _ => new BackupWorker(backups)));
 
         yield return NodeStage.Serve;
+        foreach (var loop in disk.Loops) node.StartLoop(loop);
+        node.Offers.Add<IClusterStorage>(new ClusterStorage(node, disk));
         await entities.Watch();
     }
 

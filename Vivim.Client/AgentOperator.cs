@@ -106,4 +106,14 @@ public sealed class AgentOperator
     public Task<V1.AuditReport> AuditAgentsAsync(
         V1.AuditAgentsRequest request, CancellationToken cancellationToken = default) =>
         calls.CallAsync(o => agents.AuditAgentsAsync(request, o), cancellationToken);
+
+    /// <summary>Lists the segments of the log's archive, oldest first.</summary>
+    public Task<V1.ListLogSegmentsResponse> ListLogSegmentsAsync(
+        V1.ListLogSegmentsRequest request, CancellationToken cancellationToken = default) =>
+        calls.CallAsync(o => agents.ListLogSegmentsAsync(request, o), cancellationToken);
+
+    /// <summary>Reads a part of a segment's file.</summary>
+    public Task<V1.ReadLogSegmentResponse> ReadLogSegmentAsync(
+        V1.ReadLogSegmentRequest request, CancellationToken cancellationToken = default) =>
+        calls.CallAsync(o => agents.ReadLogSegmentAsync(request, o), cancellationToken);
 }

@@ -60,6 +60,10 @@ public sealed partial class ClusterOperator
     public Task<V1.ListRisksResponse> ListRisksAsync(CancellationToken cancellationToken = default) =>
         calls.CallAsync(o => cluster.ListRisksAsync(new V1.ListRisksRequest(), o), cancellationToken);
 
+    /// <summary>Shows what uses each node's disk, what bounds it, and when it will be full.</summary>
+    public Task<V1.ShowStorageResponse> ShowStorageAsync(CancellationToken cancellationToken = default) =>
+        calls.CallAsync(o => cluster.ShowStorageAsync(new V1.ShowStorageRequest(), o), cancellationToken);
+
     /// <summary>Stops expecting a node that <see cref="ListNodesAsync"/> reports as missing.</summary>
     /// <exception cref="VivimException">An access error, MEMBER_UNKNOWN or DATABASE_UNAVAILABLE.</exception>
     public Task<V1.ForgetNodeResponse> ForgetNodeAsync(string node, CancellationToken cancellationToken = default) =>

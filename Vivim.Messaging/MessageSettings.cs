@@ -46,8 +46,9 @@ internal sealed record MessageSettings(TimeSpan Keep, Quotas Quotas, long MaxArc
             Bytes = reader.Bytes("messages.daily-notice-bytes", 1, MaxBytes),
             Requests = reader.Number("messages.daily-notice-circles", 1, 1_000_000),
         };
-        var keep = reader.Duration("messages.keep", TimeSpan.FromDays(7), TimeSpan.FromDays(3_650));
-        var keepHeaders = reader.Duration("messages.keep-headers", TimeSpan.FromDays(7), TimeSpan.FromDays(3_650));
+        var shortest = reader.Flag("testing.short-retention") ? TimeSpan.FromSeconds(1) : TimeSpan.FromDays(7);
+        var keep = reader.Duration("messages.keep", shortest, TimeSpan.FromDays(3_650));
+        var keepHeaders = reader.Duration("messages.keep-headers", shortest, TimeSpan.FromDays(3_650));
         return new MessageSettings(
             keep,
             new Quotas(ofPerson, ofOperator, ofNotices),

@@ -14,6 +14,7 @@ internal static class ResidentData
     public static readonly PartTables Tables = new(
         "residents", Schema, mainTable: "resident", ["resident", "resident_invitation"])
     {
+        Bound = "residents.max-people",
         LastResort = "repeat the removals and invitations, since everybody who has data here becomes a resident again",
     };
 }

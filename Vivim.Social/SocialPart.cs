@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Cluster;
 using Microsoft.Extensions.Logging;
 using Vivim.Actors;
+using Vivim.Actors.Disks;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Peers;
 using Vivim.Actors.Settings;
@@ -55,8 +56,11 @@ public sealed class SocialPart : INodePart
         node.Databases.Add(folder.Database);
         var claims = node.Tables.Open(ContentDatabase.SharedSchema, SocialData.Export, database);
         SocialData.PlanBackup(node.Backup, folder, claims);
-        var stores = node.Own(
-            new ContentStores(settings, folder, database, claims, node.Clock) { Queries = node.Measure("queries") });
+        var stores = node.Own(new ContentStores(settings, folder, database, claims, node.Clock)
+        {
+            Queries = node.Measure("queries"),
+            Reserve = node.Disk.ForFolder(folder.Files),
+        });
         // With another table the node still serves its files. Only the gc refuses to work, and says why.
         await stores.AdoptClaims(cancellation);
         stores.AddTo(node.Holdings);
@@ -83,7 +87,24 @@ public sealed class SocialPart : INodePart
             "vivim.content.missing", () => content.Summary.Missing, description: "Files that have a pin and too few replicas");
         node.AddWorkers(new WorkerType(settings.DataSync, 0, _ => new DataSyncWorker(content.Replication, content.Scrub, settings)));
         node.GcJobs.Add(new GcJob(settings.SweepSchedule, content.Sweep.Run));
+        DeclareStorage(node, stores, content);
         StartFeeds(node, stores, content, labelers);
+    }
+
+    private static void DeclareStorage(PartContext node, ContentStores stores, NodeContent content)
+    {
+        var folder = stores.Folder;
+        node.StorageParts.AddRange(
+            new StoragePart("feeds", "the state's posts and follows") { Paths = [node.Folder.PathOf(SocialData.Feeds)] },
+            new StoragePart("content", "storage.quota-bytes")
+            {
+                Paths = [folder.Files, folder.Uploads, folder.Copies, folder.Database],
+                Quota = stores.Total,
+            },
+            new StoragePart("file cache", "storage.cache-bytes") { Paths = [folder.Cache], MaxBytes = stores.Settings.CacheBytes });
+
+        // These copies go before the snapshots, which a joining node may depend on.
+        node.Disk.Caches.Insert(0, content.Public.DiskCache);
     }
 
     private static void StartFeeds(PartContext node, ContentStores stores, NodeContent content, FollowedLabelers labelers)

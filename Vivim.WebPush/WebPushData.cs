@@ -15,6 +15,7 @@ internal static class WebPushData
     public static readonly PartTables Tables = new(
         "webpush", Schema, mainTable: "push_subscription", ["push_key", "push_subscription"])
     {
+        Bound = "a few subscriptions for each resident",
         LastResort = "go on without the subscriptions, which each browser renews when its app is next opened",
         ErasesDeleted = true,
     };

@@ -22,6 +22,7 @@ public sealed class AdmissionTable(SqlDatabase database)
     /// <summary>Where the table lies. No backup holds it.</summary>
     public static readonly PartTables Tables = new("admissions", Schema, mainTable: "admission", exported: [])
     {
+        Bound = "1,000 browsers",
         LastResort = "admit the operators' browsers again",
     };
 

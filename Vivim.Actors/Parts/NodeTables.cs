@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Vivim.Actors.Disks;
 using Vivim.Actors.Settings;
 using Vivim.Actors.Stores;
 using Vivim.Protocol;
@@ -22,6 +23,12 @@ public sealed class NodeTables(PartContext node)
         var shared = OpenShared(tables.SharedSchema);
         if (shared is null) node.Databases.Add(path);
         var store = node.Own(new TableStore(node.Part, () => shared ?? (SqlDatabase)tables.OpenFile(path), node.Meters));
+        node.StorageParts.Add(new StoragePart(tables.Name, tables.Bound)
+        {
+            Paths = shared is null ? [path] : [],
+            SharedTables = shared is null ? [] : tables.ListTables(),
+            Store = store,
+        });
         if (tables.Export is not { } export) return store;
         node.Backup.Include(export, store.Connect());
         imports.Add(() => Import(export, store.Writer, adjustRestored));

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Microsoft.Extensions.Logging;
+using Vivim.Actors.Disks;
 using Vivim.Actors.Health;
 using Vivim.Actors.Loops;
 using Vivim.Actors.Peers;
@@ -73,6 +74,12 @@ public sealed class PartContext(TimeProvider clock, ILoggerFactory loggers) : IA
 
     /// <summary>The data folder, from <see cref="NodeStage.Stores"/> on.</summary>
     public NodeFolder Folder { get => Invariant.Present(field, "the folder is used from the stage Stores on"); set; }
+
+    /// <summary>The room on the data folder's disk, from <see cref="NodeStage.Stores"/> on.</summary>
+    public DiskReserve Disk => field ??= new(Folder.FullPath, Settings.Bytes(DiskReserve.Setting, 0, TotalQuota.MaxBytes));
+
+    /// <summary>A part adds its files by <see cref="NodeStage.Workers"/>. <see cref="Tables"/> adds the tables.</summary>
+    public List<StoragePart> StorageParts { get; } = [];
 
     /// <summary>The actor system, from <see cref="NodeStage.Cluster"/> on.</summary>
     public ActorSystem System { get => Invariant.Present(field, "actors are used from the stage Cluster on"); set; }

@@ -5,7 +5,11 @@ using Vivim.Storage.Tables;
 namespace Vivim.Actors.Residents;
 
 /// <summary>A total, and how to count it in the tables.</summary>
-public sealed record CountedTotal(TotalQuota Quota, Func<LoopStep, Task<long>> Count);
+public sealed record CountedTotal(TotalQuota Quota, Func<LoopStep, Task<long>> Count)
+{
+    /// <summary>The tables whose whole size it bounds, if any.</summary>
+    public TableStore? Store { get; init; }
+}
 
 /// <summary>What the parts hold for people. A part adds owners and erasers in the stage Stores, and totals by Workers.</summary>
 public sealed class Holdings
@@ -41,7 +45,7 @@ public sealed class Holdings
     /// <summary>Adds a total that is counted in pages, so that no other read waits for long.</summary>
     /// <param name="query">Selects a key after <c>@p0</c> and its bytes, without an order or a limit.</param>
     public void AddTotal(TotalQuota quota, TableStore store, string query) =>
-        Totals.Add(new CountedTotal(quota, step => Sum(store, query, step)));
+        Totals.Add(new CountedTotal(quota, step => Sum(store, query, step)) { Store = store });
 
     private static async Task<long> Sum(TableStore store, string query, LoopStep step)
     {

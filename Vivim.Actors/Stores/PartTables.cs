@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Vivim.Storage.Backups;
 using Vivim.Storage.Postgres;
 using Vivim.Storage.Schemas;
@@ -9,10 +10,16 @@ namespace Vivim.Actors.Stores;
 /// <param name="name">One word in lower case. It names the file and the export.</param>
 /// <param name="mainTable">A table that every version has.</param>
 /// <param name="exported">The tables that a backup holds. If there are none, the part must say why.</param>
-public sealed class PartTables(string name, Schema schema, string mainTable, IReadOnlyList<string> exported)
+public sealed partial class PartTables(string name, Schema schema, string mainTable, IReadOnlyList<string> exported)
 {
     /// <summary>What an operator can do without the file and a backup, such as "go on without the notes".</summary>
     public required string LastResort { get; init; }
+
+    /// <summary>The name of the file, without its ending.</summary>
+    public string Name => name;
+
+    /// <summary>What keeps the tables from growing, for people. A total in the node's holdings names itself.</summary>
+    public string Bound { get; init; } = "";
 
     /// <summary>Whether the file overwrites deleted rows, because they hold private text or keys.</summary>
     public bool ErasesDeleted { get; init; }
@@ -40,4 +47,16 @@ public sealed class PartTables(string name, Schema schema, string mainTable, IRe
         if (ErasesDeleted) file.Execute("PRAGMA secure_delete = ON");
         return file;
     }
+
+    /// <summary>Lists the tables that the migrations create in a cluster.</summary>
+    internal List<string> ListTables() =>
+    [
+        .. schema.Migrations
+            .SelectMany(migration => CreatedTable().Matches(migration.PostgresSql))
+            .Select(match => match.Groups["name"].Value)
+            .Distinct(),
+    ];
+
+    [GeneratedRegex(@"CREATE TABLE (?:IF NOT EXISTS )?(?<name>\w+)", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: -1)]
+    private static partial Regex CreatedTable();
 }

@@ -1,9 +1,11 @@
 using System.Globalization;
 using System.Runtime.CompilerServices;
+using Vivim.Agents.Forms.V1;
 using Vivim.Agents.Persistence;
 using Vivim.Agents.Runtime;
 using Vivim.Ai.Keys;
 using Vivim.Chain.Queries;
+using Vivim.Protocol;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using Vivim.Protocol.V1;
@@ -34,51 +36,62 @@ public sealed class AgentAuditor
     /// <summary>Checks completeness, approvals, budgets, disparities and costs.</summary>
     public async Task<AuditReport> Audit(CancellationToken cancellation)
     {
+        while (true)
+        {
+            var baseline = await runtime.Store.Read(tables => tables.Segments.ReadBaseline(), cancellation);
+            var report = await AuditFrom(baseline, cancellation);
+
+            // A segment that was deleted meanwhile looks like a loss.
+            var present = await runtime.Store.Read(tables => tables.Segments.ReadBaseline(), cancellation);
+            if (report.Passed || present.AsSpan().SequenceEqual(baseline)) return report;
+        }
+    }
+
+    private async Task<AuditReport> AuditFrom(byte[] storedBaseline, CancellationToken cancellation)
+    {
+        var baseline = LogBaseline.Parser.ParseFrom(storedBaseline);
+        long? deletedThroughMs = baseline.LastSequence > 0 ? baseline.LastMs : null;
+
         // The log is written first and read last, so whatever the ledger and the chain show must be in it.
-        var costs = await ReadCosts(cancellation);
+        var costs = await ReadCosts(deletedThroughMs, cancellation);
         var spending = await ReadSpending(cancellation);
         var sender = await runtime.Store.Read(tables => AgentKeys.FindDid(tables, AgentKeys.LogKey), cancellation);
         var anchors = sender is { } did
             ? (await chain.Identities.Account(Caller, did, prove: false, cancellation)).Value.Record.Nonce
             : 0;
 
-        var completeness = new CompletenessAudit(
-            (runtime.Clock.GetUtcNow() - anchorInterval - AnchorGracePeriod).ToUnixTimeMilliseconds());
-        var approvals = new ApprovalAudit(runtime.ChainId);
-        var budgets = new BudgetAudit();
+        var anchoredBefore = runtime.Clock.GetUtcNow() - anchorInterval - AnchorGracePeriod;
+        var completeness = new CompletenessAudit(anchoredBefore.ToUnixTimeMilliseconds(), baseline, Hash256.Of(storedBaseline));
+        var approvals = new ApprovalAudit(runtime.ChainId, baseline.Approvals);
+        var budgets = new BudgetAudit(deletedThroughMs);
         var disparities = new DisparityAudit();
-        await foreach (var (anchor, onChain) in ReadAnchors(sender, anchors, cancellation))
+        var log = new LogCursor(runtime.Store, baseline.LastSequence);
+        await foreach (var (anchor, onChain) in ReadAnchors(sender, baseline.NextNonce, anchors, cancellation))
         {
-            var count = Math.Clamp(anchor.LastSequence - completeness.LastSequence, 0, LogAnchorer.MaxEntries);
-            var entries = (await ReadNext((int)count)).FindAll(entry => entry.Sequence <= anchor.LastSequence);
+            var entries = await log.ReadUpTo(anchor.LastSequence, cancellation);
             entries.ForEach(Visit);
             completeness.VisitAnchor(anchor, onChain, entries);
         }
 
-        List<StoredEntry> tail;
-        do
-        {
-            tail = await ReadNext(LogAnchorer.MaxEntries);
-            tail.ForEach(Visit);
-        }
-        while (tail.Count == LogAnchorer.MaxEntries);
+        var head = await runtime.Store.Read(tables => tables.Log.Head.Sequence, cancellation);
+        while (await log.ReadUpTo(head, cancellation) is [_, ..] tail) tail.ForEach(Visit);
 
         AuditCheck[] checks =
         [
             completeness.Finish(anchors), approvals.Finish(), budgets.Finish(spending, costs.OwnMicros), disparities.Finish(),
             costs.Finish(),
         ];
+        var archiveEnd = await runtime.Store.Read(tables => tables.Segments.FindEnd(), cancellation);
         return new AuditReport
         {
             Passed = checks.All(check => check.Findings.Count == 0),
             Entries = completeness.Entries,
             AnchoredEntries = completeness.AnchoredEntries,
+            ArchivedEntries = archiveEnd - baseline.LastSequence,
+            DeletedThrough = baseline.LastSequence,
             AnchorSender = $"{sender}",
             Checks = { checks },
         };
-
-        Task<List<StoredEntry>> ReadNext(int count) =>
-            runtime.Store.Read(tables => tables.Log.ReadAfter(completeness.LastSequence, count), cancellation);
 
         void Visit(StoredEntry stored)
         {
@@ -92,9 +105,9 @@ public sealed class AgentAuditor
 
     /// <summary>Reads the stored anchors whose nonces the chain has used, each with the sender's record there.</summary>
     private async IAsyncEnumerable<(LogAnchor Stored, AnchorRecord? OnChain)> ReadAnchors(
-        Did? sender, ulong count, [EnumeratorCancellation] CancellationToken cancellation)
+        Did? sender, ulong first, ulong count, [EnumeratorCancellation] CancellationToken cancellation)
     {
-        for (ulong next = 0; next < count;)
+        for (var next = first; next < count;)
         {
             var page = await runtime.Store.Read(tables => tables.Anchors.List(next, AnchorsPerPage), cancellation);
             page.RemoveAll(anchor => anchor.Nonce >= count);
@@ -110,9 +123,10 @@ public sealed class AgentAuditor
         }
     }
 
-    private async Task<CostAudit> ReadCosts(CancellationToken cancellation)
+    private async Task<CostAudit> ReadCosts(long? deletedThroughMs, CancellationToken cancellation)
     {
-        var costs = await runtime.Store.Read(tables => new CostAudit(tables.Log.Head.Sequence, tables.NowMs), cancellation);
+        var costs = await runtime.Store.Read(
+            tables => new CostAudit(tables.Log.Head.Sequence, tables.NowMs, deletedThroughMs), cancellation);
         await apiKeys.VisitCalls(costs.Visit, cancellation);
         return costs;
     }

@@ -1,4 +1,5 @@
 using Vivim.Agents.Decisions;
+using Vivim.Agents.Forms.V1;
 using Vivim.Protocol.V1;
 
 namespace Vivim.Agents.Auditing;
@@ -6,17 +7,18 @@ namespace Vivim.Agents.Auditing;
 /// <summary>
 /// Replays the log, and checks that each act had the authority that it needed, and that none began in a stop.
 /// </summary>
-internal sealed class ApprovalAudit(string chainId)
+/// <param name="baseline">The state after the deleted entries, if there are any.</param>
+internal sealed class ApprovalAudit(string chainId, ApprovalBaseline? baseline = null)
 {
     private readonly Findings findings = new("approvals");
-    private readonly Dictionary<long, Decision> open = [];
-    private readonly Dictionary<long, ToolCall> rollbacks = [];
-    private readonly HashSet<string> running = [];
+    private readonly Dictionary<long, Decision> open = baseline?.Open.ToDictionary(decision => decision.Id) ?? [];
+    private readonly Dictionary<long, ToolCall> rollbacks = baseline?.Rollbacks.ToDictionary() ?? [];
+    private readonly HashSet<string> running = [.. baseline?.Running ?? []];
 
     /// <summary>By decision, the number of the last attempt that a person has approved.</summary>
-    private readonly Dictionary<long, uint> approvedAttempts = [];
+    private readonly Dictionary<long, uint> approvedAttempts = baseline?.ApprovedAttempts.ToDictionary() ?? [];
 
-    private bool isStopped;
+    private bool isStopped = baseline?.IsStopped ?? false;
     private long acts;
     private long approvedActs;
 
@@ -46,6 +48,16 @@ internal sealed class ApprovalAudit(string chainId)
     }
 
     public AuditCheck Finish() => findings.ToCheck($"acts: {acts}, with an approval: {approvedActs}");
+
+    /// <summary>Returns the state from which an audit can go on without the visited entries.</summary>
+    public ApprovalBaseline ToBaseline() => new()
+    {
+        IsStopped = isStopped,
+        Running = { running },
+        Open = { open.Values },
+        Rollbacks = { rollbacks },
+        ApprovedAttempts = { approvedAttempts },
+    };
 
     private void VisitDecision(DecisionLogEntry entry, Decision decision)
     {

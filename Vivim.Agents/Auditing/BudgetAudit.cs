@@ -7,7 +7,8 @@ namespace Vivim.Agents.Auditing;
 internal sealed record DailySpend(string Agent, DateOnly Day, long Micros);
 
 /// <summary>Compares the keys' ledger with the budgets under which the log says that models were called.</summary>
-internal sealed class BudgetAudit
+/// <param name="deletedThroughMs">The time of the last deleted entry. The days up to it cannot be checked.</param>
+internal sealed class BudgetAudit(long? deletedThroughMs = null)
 {
     /// <summary>A call is charged to the day of its reservation, which comes shortly before its entry.</summary>
     private const long ReservationLeadMs = 60_000;
@@ -21,8 +22,7 @@ internal sealed class BudgetAudit
         calls++;
         foreach (var atMs in (long[])[entry.AtMs - ReservationLeadMs, entry.AtMs])
         {
-            var key =
-                (entry.Agent, DateOnly.FromDateTime(DateTime.UnixEpoch).DayNumber + (atMs / TimeSpan.MillisecondsPerDay));
+            var key = (entry.Agent, GetDayNumber(atMs));
             budgets[key] = Math.Max(budgets.GetValueOrDefault(key), entry.DailyBudgetMicros);
         }
     }
@@ -31,7 +31,8 @@ internal sealed class BudgetAudit
     public AuditCheck Finish(IReadOnlyList<DailySpend> spending, long spentMicros)
     {
         var findings = new Findings("budgets");
-        foreach (var spend in spending.Where(spend => spend.Micros > 0))
+        var firstDay = deletedThroughMs is { } deletedMs ? GetDayNumber(deletedMs) + 1 : 0;
+        foreach (var spend in spending.Where(spend => spend.Micros > 0 && spend.Day.DayNumber >= firstDay))
         {
             var fact = $"{spend.Agent} spent {Dollars.Format(spend.Micros)} on {spend.Day:O}";
             if (!budgets.TryGetValue((spend.Agent, spend.Day.DayNumber), out var budget))
@@ -42,4 +43,7 @@ internal sealed class BudgetAudit
 
         return findings.ToCheck($"model calls: {calls}, spent: {Dollars.Format(spentMicros)}");
     }
+
+    private static long GetDayNumber(long atMs) =>
+        DateOnly.FromDateTime(DateTime.UnixEpoch).DayNumber + (atMs / TimeSpan.MillisecondsPerDay);
 }

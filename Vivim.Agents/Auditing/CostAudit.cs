@@ -7,7 +7,8 @@ namespace Vivim.Agents.Auditing;
 
 /// <summary>Reconciles the log with the keys' ledger, call by call. It must see the whole ledger before the log.</summary>
 /// <param name="lastSequence">The log's end before the ledger was read. Later calls may be missing there.</param>
-internal sealed class CostAudit(long lastSequence, long nowMs)
+/// <param name="deletedThroughMs">The time of the last deleted entry. Earlier calls may be missing in the log.</param>
+internal sealed class CostAudit(long lastSequence, long nowMs, long? deletedThroughMs = null)
 {
     /// <summary>A backup copies the ledger and the log one after the other, so its last calls may be in only one.</summary>
     private const long BackupSkewMs = TimeSpan.MillisecondsPerHour;
@@ -90,7 +91,7 @@ internal sealed class CostAudit(long lastSequence, long nowMs)
         {
             // After a crash or a doubt, only the ledger learns the cost.
             var isExplained = charge.IsLogged || charge.Basis != ChargeBasis.Usage || IsTornByRestore(charge.AtMs);
-            if (isExplained) ledgerOnlyMicros += charge.Micros;
+            if (isExplained || charge.AtMs <= deletedThroughMs) ledgerOnlyMicros += charge.Micros;
             else findings.Add($"call {id} cost {Dollars.Format(charge.Micros)} by the keys' report, but is not in the log");
         }
 

@@ -5,8 +5,8 @@ using Vivim.Agents.Persistence;
 using Vivim.Agents.Runtime;
 using Vivim.Chain.Queries;
 using Vivim.Protocol;
+using Vivim.Protocol.Decisions;
 using Vivim.Protocol.Errors;
-using Vivim.Protocol.Merkle;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Agents.Auditing;
@@ -20,14 +20,12 @@ internal sealed class LogAnchorer(AgentRuntime runtime, IChain chain)
     /// <summary>The most entries of one anchor.</summary>
     public const int MaxEntries = 5_000;
 
-    private const string Kind = "agent-decisions";
-
     /// <summary>The last sequence number whose anchor this node has seen on the chain.</summary>
     private long confirmed;
 
     /// <summary>Computes the root that an anchor of these entries holds.</summary>
     public static Hash256 ComputeRoot(IEnumerable<StoredEntry> entries) =>
-        MerkleTree.Root([.. entries.Select(entry => MerkleTree.LeafHash(entry.Hash.ToArray()))]);
+        LogSegmentCodec.ComputeRoot(entries.Select(entry => entry.Hash));
 
     /// <summary>
     /// Stops the agents if their database is older than the chain's anchors. Call it before any agent runs.
@@ -84,7 +82,9 @@ internal sealed class LogAnchorer(AgentRuntime runtime, IChain chain)
         var entries = tables.Log.ReadAfter(tables.Anchors.FindLast()?.LastSequence ?? 0, MaxEntries);
         if (entries.Count == 0) return null;
         var root = ByteString.CopyFrom(ComputeRoot(entries).ToArray());
-        return Store(entries[^1].Sequence, new V1.Anchor { Root = root, Count = (uint)entries.Count, Kind = Kind });
+        return Store(
+            entries[^1].Sequence,
+            new V1.Anchor { Root = root, Count = (uint)entries.Count, Kind = LogSegmentCodec.AnchorKind });
 
         LogAnchor Store(long lastSequence, V1.Anchor action)
         {

@@ -37,7 +37,8 @@ internal static class RecentActs
         List<JsonElement> acts = [];
         foreach (var id in ListIds(tables, tables.Agents.Get(agent)).Except(except).OrderDescending())
         {
-            var act = Describe(tables.Decisions.Require(id));
+            if (tables.Decisions.Find(id) is not { } decision) continue;
+            var act = Describe(decision);
             maxBytes -= Encoding.UTF8.GetByteCount(act.GetRawText());
             if (maxBytes < 0) break;
             acts.Insert(0, act);

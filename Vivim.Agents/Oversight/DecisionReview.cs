@@ -63,6 +63,7 @@ public sealed class DecisionReview : IDecisionReview
             return new ReadDecisionLogResponse
             {
                 Entries = { tables.Log.List(request, RequestFields.ValidateLimit(request.Limit)) },
+                DeletedThrough = tables.Segments.FindDeletedEnd(),
             };
         },
         cancellation);

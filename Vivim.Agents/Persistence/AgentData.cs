@@ -12,7 +12,10 @@ internal static class AgentData
             LogTable.Schema + DecisionTable.Schema + AgentTable.Schema + AgentKeyTable.Schema + AssignmentTable.Schema
                 + AnchorTable.Schema + AgentRestoreTable.Schema),
         new Migration(2, GrantTable.Schema + RequestTable.Schema + TransactionTable.Schema),
-        new Migration(3, TurnTable.Schema + TranscriptTable.Schema) { IsAdditive = true });
+        new Migration(3, TurnTable.Schema + TranscriptTable.Schema) { IsAdditive = true },
+
+        // A program that does not know the segments would find a log with gaps.
+        new Migration(4, SegmentTable.Schema + AnchorTable.SequenceIndex));
 
     public static readonly PartTables Tables = new(
         "agents",
@@ -20,9 +23,11 @@ internal static class AgentData
         mainTable: "agent_log",
         [
             "agent_log", "agent_decision", "agent_state", "agent_stop", "agent_key", "agent_assignment", "agent_anchor",
-            "agent_grant", "agent_request", "agent_transaction", "agent_turn",
+            "agent_grant", "agent_request", "agent_transaction", "agent_turn", "agent_segment", "agent_segment_agent",
+            "agent_baseline",
         ])
     {
+        Bound = "decision-log.keep, if it is set",
         LastResort = "go on without the agents' identities, memory and log, and people's grants",
         ErasesDeleted = true,
     };

@@ -33,6 +33,9 @@ internal sealed class AgentStore(TableStore store, TimeProvider clock)
     public async Task<bool> Erase(string person, CancellationToken cancellation)
     {
         await Write(tables => tables.Grants.DeleteAll(person));
-        return await store.Run(store.Writer.TryPurge, cancellation);
+        return await TryPurge(cancellation);
     }
+
+    /// <inheritdoc cref="Storage.Tables.SqlDatabase.TryPurge"/>
+    public Task<bool> TryPurge(CancellationToken cancellation) => store.Run(store.Writer.TryPurge, cancellation);
 }

@@ -8,9 +8,11 @@ internal sealed class AgentTables(Sql sql, TimeProvider clock)
     /// <summary>The time of all that this write logs.</summary>
     public long NowMs { get; } = clock.GetUtcNow().ToUnixTimeMilliseconds();
 
-    public LogTable Log => field ??= new(sql, NowMs);
+    public LogTable Log => field ??= new(sql, Segments, NowMs);
 
-    public DecisionTable Decisions => new(sql, Log, NowMs);
+    public SegmentTable Segments => field ??= new(sql);
+
+    public DecisionTable Decisions => new(sql, Log, Segments, NowMs);
 
     public AgentTable Agents => new(sql, Log, NowMs);
 

@@ -15,11 +15,25 @@ internal sealed class AnchorTable(Sql sql)
             nonce BIGINT PRIMARY KEY, last_sequence BIGINT NOT NULL, envelope BYTEA NOT NULL);
         """;
 
+    public const string SequenceIndex = "CREATE INDEX IF NOT EXISTS agent_anchor_sequence ON agent_anchor (last_sequence);";
+
     public LogAnchor? FindLast() => Select("ORDER BY nonce DESC LIMIT 1").FirstOrDefault();
 
     /// <summary>Lists the anchors from a nonce on.</summary>
     public List<LogAnchor> List(ulong nonce, int limit) =>
         Select("WHERE nonce >= @p0 ORDER BY nonce LIMIT @p1", (long)nonce, limit);
+
+    /// <summary>Lists the anchors of the entries after one, which must be an anchor's last.</summary>
+    public List<LogAnchor> ListAfterEntry(long sequence, int limit) =>
+        Select("WHERE last_sequence > @p0 ORDER BY last_sequence LIMIT @p1", sequence, limit);
+
+    /// <summary>Deletes the anchors up to an entry, and returns the nonce that follows them.</summary>
+    public ulong DeleteThrough(long sequence)
+    {
+        var last = sql.Number("SELECT coalesce(max(nonce), -1) FROM agent_anchor WHERE last_sequence <= @p0", sequence);
+        sql.Execute("DELETE FROM agent_anchor WHERE nonce <= @p0", last);
+        return (ulong)(last + 1);
+    }
 
     /// <summary>Adds an anchor, or replaces its expired transaction.</summary>
     public void Save(LogAnchor anchor)

@@ -51,6 +51,17 @@ internal sealed class AssignmentTable(Sql sql, LogTable log)
         Log(assignment, by: "");
     }
 
+    /// <summary>Looks at the ended assignments after an id, and deletes those whose last lease ran out before a time.</summary>
+    /// <returns>The id at which to go on, or null at the end.</returns>
+    public string? DeleteEnded(string afterId, long beforeMs)
+    {
+        var page = Select("holder = '' AND id > @p0 ORDER BY id LIMIT 500", afterId);
+        sql.ExecuteEach(
+            "DELETE FROM agent_assignment WHERE id = @p0",
+            page.Where(ended => ended.DeadlineMs < beforeMs).Select(object[] (ended) => [ended.Id]));
+        return page.LastOrDefault()?.Id;
+    }
+
     private static byte[] Hash(AssignTaskRequest request) => SHA256.HashData(request.ToByteArray());
 
     private void Log(AgentAssignment assignment, string by) => log.Append(new()

@@ -11,7 +11,7 @@ namespace Vivim.Agents.Persistence;
 /// <summary>
 /// An index of the log. A row points to a decision's newest entry and holds no copy, so no decision changes unlogged.
 /// </summary>
-internal sealed class DecisionTable(Sql sql, LogTable log, long nowMs)
+internal sealed class DecisionTable(Sql sql, LogTable log, SegmentTable segments, long nowMs)
 {
     public const string Schema = $"""
         CREATE TABLE IF NOT EXISTS agent_decision (
@@ -32,6 +32,10 @@ internal sealed class DecisionTable(Sql sql, LogTable log, long nowMs)
 
     /// <summary>Leaves out the decisions of people's delegates, which are their owners' business.</summary>
     private static readonly string IsOperators = $"length(d.agent) <= {AgentDefinition.MaxNameLength}";
+
+    /// <summary>The decisions <c>d</c> that outlast their segments: open ones, and ratings that still guide an agent.</summary>
+    public static readonly string IsInUse =
+        $"{IsOpen} OR (rating <> 0 AND ({IsOperators} OR d.agent IN (SELECT id FROM agent_grant)))";
 
     /// <summary>The closed states but expiry, one by one, so that an index serves the column after the state too.</summary>
     private static readonly string Settled = string.Join(", ", Enum.GetValues<DecisionState>()
@@ -74,7 +78,26 @@ internal sealed class DecisionTable(Sql sql, LogTable log, long nowMs)
 
     /// <exception cref="CallRefusedException">DECISION_UNKNOWN.</exception>
     public Decision Require(long id) => Find(id)
-        ?? throw ErrorReason.DecisionUnknown.Because($"there is no decision {id}; see: vivim agents log");
+        ?? throw ErrorReason.DecisionUnknown.Because(id > 0 && id <= segments.FindDeletedEnd()
+            ? $"entry {id} of the log is deleted, because it was older than decision-log.keep"
+            : $"there is no decision {id}; see: vivim agents log");
+
+    /// <summary>Forgets the decisions whose entries are all deleted.</summary>
+    public void DeleteThrough(long sequence)
+    {
+        sql.Execute(
+            """
+            DELETE FROM agent_decision WHERE id <= @p0 AND sequence <= @p0
+              AND NOT EXISTS (SELECT 1 FROM agent_log l WHERE l.sequence = agent_decision.sequence)
+            """,
+            sequence);
+        sql.Execute(
+            """
+            DELETE FROM agent_request WHERE decision <= @p0
+              AND NOT EXISTS (SELECT 1 FROM agent_decision d WHERE d.id = agent_request.decision)
+            """,
+            sequence);
+    }
 
     /// <summary>Lists decisions, newest first.</summary>
     public List<Decision> List(ListDecisionsRequest filter, int limit)
@@ -177,8 +200,17 @@ internal sealed class DecisionTable(Sql sql, LogTable log, long nowMs)
 
     private static string Hash(string target) => Hash256.Of(Encoding.UTF8.GetBytes(target)).ToString();
 
-    private List<Decision> Select(string condition, params object[] values) => sql.Query(
-        $"SELECT entry FROM agent_decision d JOIN agent_log l ON l.sequence = d.sequence WHERE {condition}",
-        row => DecisionLogEntry.Parser.ParseFrom((byte[])row[0]).Decision,
-        values);
+    private List<Decision> Select(string condition, params object[] values)
+    {
+        var rows = sql.Query(
+            $"SELECT d.sequence, entry FROM agent_decision d LEFT JOIN agent_log l ON l.sequence = d.sequence WHERE {condition}",
+            row => new StoredEntry(row.GetInt64(0), row[1] as byte[] ?? []),
+            values);
+        return
+        [
+            .. rows.Select(row => row.Bytes.Length > 0 ? row : segments.FindEntry(row.Sequence))
+                .OfType<StoredEntry>()
+                .Select(stored => DecisionLogEntry.Parser.ParseFrom(stored.Bytes).Decision),
+        ];
+    }
 }

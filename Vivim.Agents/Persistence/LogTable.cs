@@ -9,11 +9,27 @@ namespace Vivim.Agents.Persistence;
 /// <summary>A log entry as it is stored and hashed.</summary>
 internal sealed record StoredEntry(long Sequence, byte[] Bytes)
 {
-    public Hash256 Hash { get; } = Hash256.Of(Bytes);
+    public Hash256 Hash => Hash256.Of(Bytes);
+
+    /// <summary>Decodes the entry, or returns null if it is damaged.</summary>
+    public DecisionLogEntry? TryParse()
+    {
+        try
+        {
+            return DecisionLogEntry.Parser.ParseFrom(Bytes);
+        }
+        catch (InvalidProtocolBufferException)
+        {
+            return null;
+        }
+    }
 }
 
-/// <summary>The append-only, hash-chained log of all agents.</summary>
-internal sealed class LogTable(Sql sql, long nowMs)
+/// <summary>
+/// The append-only, hash-chained log of all agents. Its reads go on into the archive. Of the archived entries, the table
+/// keeps only copies of those that the agents still use.
+/// </summary>
+internal sealed class LogTable(Sql sql, SegmentTable segments, long nowMs)
 {
     public const string Schema = """
         CREATE TABLE IF NOT EXISTS agent_log (
@@ -43,14 +59,79 @@ internal sealed class LogTable(Sql sql, long nowMs)
     }
 
     /// <summary>Whether any entry is an agent's or a grant's.</summary>
-    public bool HasAgents() => sql.Query("SELECT 1 FROM agent_log WHERE agent > '' LIMIT 1", _ => true).Count > 0;
+    public bool HasAgents() =>
+        sql.Query("SELECT 1 FROM agent_log WHERE agent > '' LIMIT 1", _ => true).Count > 0 || segments.HasAgents();
 
-    /// <summary>Reads the entries that follow a sequence number, oldest first.</summary>
+    /// <summary>Reads the table's entries that follow a sequence number, oldest first.</summary>
     public List<StoredEntry> ReadAfter(long sequence, int limit) => sql.Query(
         "SELECT sequence, entry FROM agent_log WHERE sequence > @p0 ORDER BY sequence LIMIT @p1", ReadStored, sequence, limit);
 
+    /// <summary>
+    /// Reads some entries that follow a sequence number, from the archive or the table. Returns none only at the end.
+    /// An entry whose copy in the table differs from its segment is left out, so that the audit misses it.
+    /// </summary>
+    public List<StoredEntry> ReadPageAfter(long sequence, int limit)
+    {
+        // The table is read first, because another node may move its rows into a segment at any time.
+        var rows = ReadAfter(sequence, limit);
+        var from = segments.FindAtOrBefore(sequence + 1)?.FirstSequence - 1 ?? sequence;
+        while (segments.List(from, limit: 1) is [var segment])
+        {
+            var copies = ReadRange(segment.FirstSequence, segment.LastSequence).ToDictionary(copy => copy.Sequence);
+            var archived = segments.ReadEntries(segment).FindAll(entry => entry.Sequence > sequence
+                && copies.GetValueOrDefault(entry.Sequence, entry).Bytes.AsSpan().SequenceEqual(entry.Bytes));
+            if (archived.Count > 0) return archived;
+            from = segment.FirstSequence;
+        }
+
+        var end = segments.FindEnd();
+        return end > sequence ? ReadAfter(end, limit) : rows;
+    }
+
+    /// <summary>Reads the table's entries from one sequence number to another.</summary>
+    public List<StoredEntry> ReadRange(long first, long last) => sql.Query(
+        "SELECT sequence, entry FROM agent_log WHERE sequence BETWEEN @p0 AND @p1 ORDER BY sequence", ReadStored, first, last);
+
     /// <summary>Lists entries, newest first.</summary>
     public List<DecisionLogEntry> List(ReadDecisionLogRequest filter, int limit)
+    {
+        var entries = ListRows(filter, limit);
+        var end = segments.FindEnd();
+        entries.RemoveAll(entry => entry.Sequence <= end);
+
+        var last = filter.Before == 0 ? end : Math.Min(end, filter.Before - 1);
+        if (filter.Decision != 0)
+        {
+            var newest = sql.Number("SELECT coalesce(max(sequence), 0) FROM agent_decision WHERE id = @p0", filter.Decision);
+            last = Math.Min(last, newest);
+        }
+
+        while (entries.Count < limit && last >= filter.Decision && segments.FindAtOrBefore(last, filter.Agent) is { } segment)
+        {
+            var matches = segments.ReadEntries(segment)
+                .Where(stored => stored.Sequence <= last)
+                .Reverse()
+                .Select(stored => stored.TryParse())
+                .OfType<DecisionLogEntry>()
+                .Where(entry => filter.Agent.Length == 0 || entry.Agent == filter.Agent)
+                .Where(entry => filter.Decision == 0 || entry.Decision?.Id == filter.Decision);
+            entries.AddRange(matches.Take(limit - entries.Count));
+            last = segment.FirstSequence - 1;
+        }
+
+        return entries;
+    }
+
+    /// <summary>Deletes the rows of archived entries, except the newest entries of the decisions that are in use.</summary>
+    /// <param name="remembered">Further decisions that the agents will read.</param>
+    public void DropArchived(IEnumerable<long> remembered) => sql.Execute(
+        $"""
+        DELETE FROM agent_log WHERE sequence <= {segments.FindEnd()} AND NOT EXISTS (
+          SELECT 1 FROM agent_decision d WHERE d.id = agent_log.decision AND d.sequence = agent_log.sequence
+            AND ({DecisionTable.IsInUse} OR d.id IN ({string.Join(", ", remembered.Append(0))})))
+        """);
+
+    private List<DecisionLogEntry> ListRows(ReadDecisionLogRequest filter, int limit)
     {
         List<string> conditions = ["TRUE"];
         if (filter.Before != 0) conditions.Add("sequence < @p0");

@@ -40,7 +40,7 @@ internal static class RestoredAgents
         if (tables.Log.Head.Sequence > 0) tables.Log.Append(new() { Kind = DecisionLogKind.Restored });
 
         // The stop silences people's assistants too, which is needless where no agent has ever run.
-        if (tables.Log.HasAgents()) StopAgents(tables);
+        if (tables.Log.HasAgents() || tables.Agents.List().Any(agent => agent.Running)) StopAgents(tables);
 
         // A grant may have been revoked since.
         while (tables.Grants.ListLive(endsByMs: long.MaxValue) is [_, ..] grants)

@@ -22,6 +22,10 @@ internal sealed class TranscriptTable(Sql sql)
         $"NOT EXISTS (SELECT 1 FROM agent_decision d WHERE d.task = t.task AND d.agent = t.agent AND {DecisionTable.IsOpen})",
         agent);
 
+    /// <summary>Lists the transcripts of all agents.</summary>
+    public List<Transcript> ListAll() =>
+        sql.Query("SELECT record FROM agent_transcript", row => Transcript.Parser.ParseFrom((byte[])row[0]));
+
     public void Save(string agent, Transcript transcript) => sql.Execute(
         """
         INSERT INTO agent_transcript (agent, task, record) VALUES (@p0, @p1, @p2)

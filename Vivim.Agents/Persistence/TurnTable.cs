@@ -45,6 +45,8 @@ internal sealed class TurnTable(Sql sql, long nowMs)
 
     public void Delete(string act) => sql.Execute("DELETE FROM agent_turn WHERE act = @p0", act);
 
+    public void DeleteBefore(long oldestMs) => sql.Execute("DELETE FROM agent_turn WHERE at_ms < @p0", oldestMs);
+
     /// <summary>Whether an earlier turn has the same parent.</summary>
     public bool HasReplied(Turn turn) => turn.Parent is not null && sql.Number(
         $"SELECT count(*) {OfPair} AND thread = @p2 AND parent = @p3",

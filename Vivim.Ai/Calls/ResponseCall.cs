@@ -33,9 +33,12 @@ public sealed class ResponseCall : GenerationCall
         : base(body, "input") => isStored = Json.ReadFields().Flag("store") ?? true;
 
     /// <summary>Looks up what the request refers to, and adds it to the request's size.</summary>
-    /// <exception cref="CallRefusedException">INVALID_ARGUMENT: an item is unknown, or another key's.</exception>
+    /// <exception cref="CallRefusedException">
+    /// INVALID_ARGUMENT: an item is unknown, or another key's. AI_LIMITED or DISK_FULL: the answer has no room.
+    /// </exception>
     internal async Task LoadItems(ItemStore store, string owner, CancellationToken cancellation)
     {
+        if (isStored) store.RequireRoom(owner);
         if (Survey.References.Count == 0) return;
         var found = await store.Find(
             Survey.References.Select(reference => reference.Id), MaxReferencedBytes, cancellation);

@@ -17,7 +17,7 @@ internal sealed record StoredItem(string Id, string Owner, string HeldBy, long T
 /// Keeps the stored items of responses. The table has only a hash of each id, and the content is encrypted under the id.
 /// So the database and its backups reveal no answer. Thread-safe.
 /// </summary>
-internal sealed class ItemStore(AiStores stores)
+internal sealed class ItemStore(AiStores stores, ItemQuota quota)
 {
     private const int IdsPerQuery = 50;
     private const int NonceBytes = 12, TagBytes = 16;
@@ -25,14 +25,18 @@ internal sealed class ItemStore(AiStores stores)
     public static CallRefusedException TooLarge(int maxBytes) =>
         ErrorReason.InvalidArgument.Because($"the stored items of a request have at most {maxBytes} bytes");
 
+    /// <inheritdoc cref="ItemQuota.RequireRoom"/>
+    public void RequireRoom(string owner) => quota.RequireRoom(owner);
+
     /// <summary>Returns once the items are durable.</summary>
-    public Task Add(IReadOnlyList<StoredItem> items, long nowMs)
+    public async Task Add(IReadOnlyList<StoredItem> items, long nowMs)
     {
-        if (items.Count == 0) return Task.CompletedTask;
+        if (items.Count == 0) return;
         var rows = items
             .Select(item => new ItemRow(Hash(item.Id), item.Owner, item.HeldBy, item.Tokens, item.Images, Encrypt(item)))
             .ToList();
-        return stores.Run(() => stores.Items.Add(rows, nowMs), CancellationToken.None);
+        await stores.Run(() => stores.Items.Add(rows, nowMs), CancellationToken.None);
+        quota.Add(rows);
     }
 
     /// <summary>Finds the known items among some ids, whoever owns them.</summary>

@@ -1,8 +1,10 @@
 using System.Globalization;
+using Vivim.Actors.Residents;
 using Vivim.Actors.Settings;
 using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
 using Vivim.Ai.Embeddings;
+using Vivim.Ai.Items;
 using Vivim.Ai.Providers;
 using Vivim.Protocol.Input;
 
@@ -55,6 +57,12 @@ internal sealed record AiSettings
 
     public required TimeSpan KeepItems { get; init; }
 
+    /// <summary>The bytes of one virtual key's stored items.</summary>
+    public required long MaxItemBytes { get; init; }
+
+    /// <summary>The bytes of all stored items.</summary>
+    public required long TotalItemBytes { get; init; }
+
     /// <summary>Null if the node dials providers itself.</summary>
     public required ProviderProxy? Proxy { get; init; }
 
@@ -92,6 +100,8 @@ internal sealed record AiSettings
             WriteOffAfter = reader.Duration("ai.write-off-after", second, TimeSpan.FromDays(31)),
             KeepCalls = TimeSpan.FromDays(reader.Number("ai.keep-calls-days", LeastKeepCallsDays, 36_500)),
             KeepItems = TimeSpan.FromDays(reader.Number("ai.keep-items-days", 1, 36_500)),
+            MaxItemBytes = reader.Bytes(ItemQuota.Setting, 1, TotalQuota.MaxBytes),
+            TotalItemBytes = reader.Bytes(ItemQuota.TotalSetting, 1, TotalQuota.MaxBytes),
             Proxy = ReadProxy(reader),
             EmbeddingModel = ReadEmbeddingModel(reader),
             Tools = reader.Text("ai.tools"),

@@ -28,6 +28,10 @@ internal sealed class AiStores(TableStore store)
     public Task<T> Report<T>(Func<CallTable, T> read, CancellationToken cancellation) =>
         store.RunReader(() => read(new CallTable(store.Reader)), cancellation);
 
+    /// <summary>Measures a page of the stored items, on that connection too.</summary>
+    public Task<List<ItemSize>> MeasureItems(string afterHash, CancellationToken cancellation) =>
+        store.RunReader(() => new ItemTable(store.Reader).Measure(afterHash), cancellation);
+
     /// <summary>Commits a key's changes. All commits that arrive during one sync share the next.</summary>
     /// <returns>False if another incarnation has written the key.</returns>
     public Task<bool> Commit(KeyCommit commit) => store.Commit(sql => KeyTable.Write(sql, commit));

@@ -15,6 +15,7 @@ internal static class AiData
     public static readonly PartTables Tables = new(
         "ai", Schema, mainTable: "ai_key", ["ai_key", "ai_call", "ai_batch", "ai_note", "ai_item"])
     {
+        Bound = "ai.keep-calls-days, ai.keep-items-days, ai.total-item-bytes",
         LastResort = "go on without the API keys, their log and the notes",
         ErasesDeleted = true,
     };

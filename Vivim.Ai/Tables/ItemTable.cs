@@ -5,6 +5,9 @@ namespace Vivim.Ai.Tables;
 /// <summary>A stored item as the table has it.</summary>
 internal sealed record ItemRow(string IdHash, string Owner, string HeldBy, long Tokens, long Images, byte[] Content);
 
+/// <summary>What an item counts for against the quotas.</summary>
+internal sealed record ItemSize(string IdHash, string Owner, long Bytes);
+
 /// <summary>The owner, the size and the encrypted content of each stored item of a response.</summary>
 internal sealed class ItemTable(SqlDatabase database)
 {
@@ -15,7 +18,11 @@ internal sealed class ItemTable(SqlDatabase database)
         CREATE INDEX IF NOT EXISTS ai_item_age ON ai_item (at_ms);
         """;
 
+    /// <summary>About what a row and its index entries take beside the content.</summary>
+    internal const int RowBytes = 256;
+
     private const int DeletedAtOnce = 1_000;
+    private const int MeasuredAtOnce = 1_000;
 
     /// <summary>Adds rows in one transaction. An id keeps its first owner.</summary>
     public void Add(IReadOnlyList<ItemRow> rows, long atMs) => database.Transact(sql => sql.ExecuteEach(
@@ -31,6 +38,12 @@ internal sealed class ItemTable(SqlDatabase database)
                 row.GetString(0), row.GetString(1), row.GetString(2), row.GetInt64(3), row.GetInt64(4), (byte[])row[5]),
             [.. idHashes]);
     }
+
+    /// <summary>Lists the sizes of the next rows after a hash.</summary>
+    public List<ItemSize> Measure(string afterHash) => database.Query(
+        $"SELECT id_hash, owner, length(content) FROM ai_item WHERE id_hash > @p0 ORDER BY id_hash LIMIT {MeasuredAtOnce}",
+        row => new ItemSize(row.GetString(0), row.GetString(1), RowBytes + row.GetInt32(2)),
+        afterHash);
 
     /// <summary>Deletes some of the rows that were added before a time.</summary>
     /// <returns>How many were deleted.</returns>

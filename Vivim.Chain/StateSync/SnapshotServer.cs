@@ -68,6 +68,7 @@ internal sealed class SnapshotServer : ReceiveActor, IWithTimers
         Receive<Read>(OnRead);
         Receive<ForgetServed>(_ => served.Clear());
         Receive<ReadServed>(_ => Sender.Tell(new Served(folder.Newest, chunksServed, bytesServed, problem)));
+        Receive<DropAll>(_ => Task.Run(folder.DropAll).PipeTo(Sender, success: () => new Status.Success(null)));
         Receive<StateFlushed>(_ => { });
     }
 
@@ -75,6 +76,9 @@ internal sealed class SnapshotServer : ReceiveActor, IWithTimers
 
     /// <summary>Answered by <see cref="Served"/>.</summary>
     internal sealed record ReadServed : INoSerializationVerificationNeeded;
+
+    /// <summary>Deletes all snapshots, because the disk is nearly full. Answered by <see cref="Status"/>.</summary>
+    internal sealed record DropAll : INoSerializationVerificationNeeded;
 
     internal sealed record Served((ulong Height, int Chunks, long Bytes)? Newest, long Chunks, long Bytes, string? Problem)
         : INoSerializationVerificationNeeded;
@@ -105,6 +109,12 @@ internal sealed class SnapshotServer : ReceiveActor, IWithTimers
         isWanted = false;
         Make(() =>
         {
+            // A snapshot takes a third to a half of state.db.
+            if (settings.Disk?.CacheRoom < new FileInfo(settings.StateDatabase).Length / 2)
+            {
+                return new Made(null, "no snapshot was made, because the disk is nearly full; see: vivim storage");
+            }
+
             var cut = folder.Cut(settings.StateDatabase, flushed.Height);
             return new Made(cut, IsOvertaken: cut is null);
         });

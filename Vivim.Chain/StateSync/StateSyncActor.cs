@@ -2,6 +2,7 @@ using System.Threading.Channels;
 using Akka.Actor;
 using Akka.Event;
 using Vivim.Actors;
+using Vivim.Actors.Disks;
 using Vivim.Actors.Peers;
 using Vivim.Actors.Supervision;
 using Vivim.Chain.Drops;
@@ -31,7 +32,11 @@ public sealed record StateSyncSettings(
     string SnapshotFolder,
     string StagingFolder,
     string StateDatabase)
-    : INoSerializationVerificationNeeded;
+    : INoSerializationVerificationNeeded
+{
+    /// <summary>The room for snapshots. Null if there is no limit.</summary>
+    public DiskReserve? Disk { get; init; }
+}
 
 /// <summary>
 /// The shell of a node's <see cref="StateSyncCore"/>: once at its start, and again where blocks cannot bring the node up. The node's
@@ -79,6 +84,8 @@ public sealed class StateSyncActor : ReceiveActor, IWithTimers
         Receive<SyncReceived>(Route);
         Receive<SnapshotInstalled>(installed => Feed(new StateSyncInput.Installed(installed.Problem)));
         Receive<ReadStateSync>(_ => Answer());
+        Receive<SnapshotServer.DropAll>(_ => server.IsNobody(), _ => Sender.Tell(new Status.Success(null)));
+        Receive<SnapshotServer.DropAll>(drop => server.Forward(drop));
         Receive<TipReadFailed>(failed => throw failed.Cause);
     }
 

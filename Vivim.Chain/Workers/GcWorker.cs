@@ -1,6 +1,8 @@
+using Google.Protobuf;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
+using Vivim.Chain.Disks;
 using Vivim.Storage.Sqlite;
 
 namespace Vivim.Chain.Workers;
@@ -22,10 +24,16 @@ internal sealed class GcWorker(IReadOnlyList<string> files, GcSettings settings,
     /// <summary>The job that reads the files.</summary>
     public const string Scrub = "scrub";
 
+    /// <summary>The call that answers with the node's storage report.</summary>
+    public const string ReportStorage = "report-storage";
+
     /// <summary>With less left on the disk the node is close to its end.</summary>
     public const long LowDisk = 1L << 30;
 
     private readonly FileScrub scrub = new(files, settings.ScrubBytes);
+
+    /// <summary>Answers <see cref="ReportStorage"/>.</summary>
+    public DiskWatch? Watch { get; init; }
 
     public override IReadOnlyList<Job> Jobs => [.. Schedules.Select(schedule => new Job(schedule.Job, IsIdempotent: true))];
 
@@ -45,6 +53,12 @@ internal sealed class GcWorker(IReadOnlyList<string> files, GcSettings settings,
             Scrub => scrub.Read(cancellationToken),
             _ => others.Single(job => job.Schedule.Job == attempt.Job).Run(cancellationToken),
         };
+
+    public override async Task<ReadOnlyMemory<byte>> Serve(
+        CallWorker request, Action<ReadOnlyMemory<byte>> emit, CancellationToken cancellationToken) =>
+        request.Job == ReportStorage && Watch is { } watch
+            ? (await watch.Report(cancellationToken)).ToByteArray()
+            : throw new NotSupportedException($"it knows no call {request.Job}");
 
     public override Task<WorkerHealth> CheckHealth(CancellationToken cancellationToken)
     {

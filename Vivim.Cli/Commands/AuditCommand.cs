@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Spectre.Console;
+using Vivim.Cli.Commands.Auditing;
 using Vivim.Cli.Output;
 using V1 = Vivim.Protocol.V1;
 
@@ -10,7 +11,12 @@ internal static class AuditCommand
 {
     public static Command Build(CommandRunner vivim)
     {
-        var command = new Command("audit", "Check the agents' log: completeness, approvals, budgets, disparities and costs");
+        var command = new Command("audit", "Check the agents' log: completeness, approvals, budgets, disparities and costs")
+        {
+            SegmentCommands.Export(vivim),
+            SegmentCommands.Verify(vivim),
+            SegmentCommands.Show(vivim),
+        };
         return vivim.OperateAgents(command, async (agents, context, cancellationToken) =>
         {
             var report = await agents.AuditAgentsAsync(new(), cancellationToken);
@@ -29,6 +35,8 @@ internal static class AuditCommand
             ("anchored", report.AnchoredEntries),
             ("anchored by", report.AnchorSender.NullIfEmpty()),
         ]);
+        if (report.ArchivedEntries > 0) page.Line($"{report.ArchivedEntries} of the entries lie in segments.");
+        if (report.DeletedThrough > 0) page.Line($"Entries 1 to {report.DeletedThrough} are deleted, and not checked.");
         foreach (var check in report.Checks)
         {
             var passed = check.Findings.Count == 0;

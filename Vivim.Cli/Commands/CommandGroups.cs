@@ -117,6 +117,7 @@ internal static class CommandGroups
             PeerCommands.Build(runner),
             NetCommands.Build(runner),
             PoolCommands.Build(runner),
+            StorageCommand.Build(runner),
             BackupCommands.Build(runner),
             WorkerCommands.Build(runner),
             SupervisionCommands.Build(runner),

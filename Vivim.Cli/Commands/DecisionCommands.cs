@@ -114,6 +114,10 @@ internal static class DecisionCommands
             {
                 context.Terminal.Remark($"For older entries, add --before {log.Entries[^1].Sequence}");
             }
+            else if (log.DeletedThrough > 0)
+            {
+                context.Terminal.Remark($"Entries 1 to {log.DeletedThrough} are deleted, by the setting decision-log.keep.");
+            }
         });
     }
 

@@ -66,7 +66,7 @@ internal static class PeerOutput
         return
         [
             peer.PeerId, StateOf(peer), RoleOf(peer), RoundTripOf(open.LastOrDefault(one => one.HasRoundTripUs)),
-            Size(open.Sum(one => (double)one.BytesReceived)), Size(open.Sum(one => (double)one.BytesSent)),
+            ByteSize.Of(open.Sum(one => (double)one.BytesReceived)), ByteSize.Of(open.Sum(one => (double)one.BytesSent)),
             open.Sum(one => (long)one.Streams), peer.Score,
             string.Join(", ", open.Select(one => TransportOutput.GetName(one.Transport)).Distinct()),
         ];
@@ -75,7 +75,7 @@ internal static class PeerOutput
     private static object?[] Row(V1.PeerConnection one) =>
         [
             one.Address, one.IsInbound ? "inbound" : "outbound", one.IsActive ? "accepted" : "none", Age(one.AgeMs / 1_000),
-            RoundTripOf(one), Size(one.BytesReceived), Size(one.BytesSent), one.Streams, TransportOutput.GetName(one.Transport) ?? "",
+            RoundTripOf(one), ByteSize.Of(one.BytesReceived), ByteSize.Of(one.BytesSent), one.Streams, TransportOutput.GetName(one.Transport) ?? "",
         ];
 
     private static object?[] Row(V1.PeerOffence offence) => [offence.Reason, offence.Count, -offence.Points, UtcTime.Of(offence.LastAtMs)];
@@ -89,14 +89,6 @@ internal static class PeerOutput
         peer.WantedAddresses.Count > 0 ? "wanted" : peer.IsProtected ? "protected" : "stranger";
 
     private static string RoundTripOf(V1.PeerConnection? one) => one is { HasRoundTripUs: true } ? $"{one.RoundTripUs / 1e3:0.0} ms" : "";
-
-    private static string Size(double bytes) => bytes switch
-    {
-        < 1 << 10 => $"{bytes:0} B",
-        < 1 << 20 => $"{bytes / (1 << 10):0.0} KiB",
-        < 1 << 30 => $"{bytes / (1 << 20):0.0} MiB",
-        _ => $"{bytes / (1 << 30):0.0} GiB",
-    };
 
     private static string Age(ulong seconds) => seconds switch
     {

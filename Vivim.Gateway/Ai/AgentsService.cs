@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Vivim.Actors.Parts;
+using Vivim.Agents.Archive;
 using Vivim.Agents.Auditing;
 using Vivim.Agents.Oversight;
 using Vivim.Gateway.Callers;
@@ -10,7 +11,7 @@ namespace Vivim.Gateway.Ai;
 /// <summary>vivim.v1.Agents. Its .proto file describes each call.</summary>
 internal sealed class AgentsService(
     Offered<AgentControl> control, Offered<AgentDefinitions> definitions, Offered<DecisionReview> review,
-    Offered<TaskAssignments> assignments, Offered<AgentAuditor> auditor)
+    Offered<TaskAssignments> assignments, Offered<AgentAuditor> auditor, Offered<ArchiveReader> archive)
     : V1.Agents.AgentsBase
 {
     /// <summary>Room for the longest task in any script, even if JSON escapes every character.</summary>
@@ -74,4 +75,12 @@ internal sealed class AgentsService(
 
     public override Task<V1.AuditReport> AuditAgents(V1.AuditAgentsRequest request, ServerCallContext context) =>
         auditor.Value.Audit(context.CancellationToken);
+
+    public override Task<V1.ListLogSegmentsResponse> ListLogSegments(
+        V1.ListLogSegmentsRequest request, ServerCallContext context) =>
+        archive.Value.List(request, context.CancellationToken);
+
+    public override Task<V1.ReadLogSegmentResponse> ReadLogSegment(
+        V1.ReadLogSegmentRequest request, ServerCallContext context) =>
+        archive.Value.Read(request, context.CancellationToken);
 }

@@ -14,6 +14,7 @@ internal static class AdmittedMethods
         ["/vivim.v1.Cluster/Leader"] = OperatorRight.View,
         ["/vivim.v1.Cluster/ListNodes"] = OperatorRight.View,
         ["/vivim.v1.Cluster/ListRisks"] = OperatorRight.View,
+        ["/vivim.v1.Cluster/ShowStorage"] = OperatorRight.View,
         ["/vivim.v1.Peers/ListPeers"] = OperatorRight.View,
         ["/vivim.v1.Peers/ShowPeer"] = OperatorRight.View,
         ["/vivim.v1.Supervision/Watch"] = OperatorRight.View,

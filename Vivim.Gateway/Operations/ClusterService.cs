@@ -12,7 +12,8 @@ namespace Vivim.Gateway.Operations;
 
 /// <summary>vivim.v1.Cluster, for operators. Its .proto file describes each call.</summary>
 internal sealed class ClusterService(
-    Offered<ClusterNodes> nodes, Offered<IChain> chain, Offered<IRisks> risks, ILogger<ClusterService> log)
+    Offered<ClusterNodes> nodes, Offered<IChain> chain, Offered<IRisks> risks, Offered<IClusterStorage> storage,
+    ILogger<ClusterService> log)
     : V1.Cluster.ClusterBase
 {
     private Cluster Membership => Cluster.Get(nodes.Value.System);
@@ -94,6 +95,9 @@ internal sealed class ClusterService(
 
     public override Task<V1.ListRisksResponse> ListRisks(V1.ListRisksRequest request, ServerCallContext context) =>
         Task.FromResult(new V1.ListRisksResponse { Risks = { risks.Value.List() } });
+
+    public override Task<V1.ShowStorageResponse> ShowStorage(V1.ShowStorageRequest request, ServerCallContext context) =>
+        storage.Value.Show(context.CancellationToken);
 
     public override async Task<V1.ForgetNodeResponse> ForgetNode(V1.ForgetNodeRequest request, ServerCallContext context)
     {

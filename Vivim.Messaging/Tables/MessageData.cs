@@ -32,6 +32,7 @@ internal static class MessageData
             "mailbox_contact", "circle_stay",
         ])
     {
+        Bound = "messages.keep",
         LastResort = "go on without the circles and mailboxes",
     };
 }

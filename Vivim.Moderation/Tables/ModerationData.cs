@@ -11,6 +11,7 @@ internal static class ModerationData
     public static readonly PartTables Tables = new(
         "moderation", Schema, mainTable: "takedown", ["takedown", "takedown_file", "takedown_author", "report", "report_picture"])
     {
+        Bound = "limits on open reports; takedowns stay",
         LastResort = "add all takedowns again, since the node serves their targets until then",
         ErasesDeleted = true,
     };

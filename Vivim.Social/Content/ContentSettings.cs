@@ -1,3 +1,4 @@
+using Vivim.Actors.Disks;
 using Vivim.Actors.Settings;
 using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
@@ -51,7 +52,7 @@ internal sealed record ContentSettings
             Quota = new Quota(
                 reader.Bytes("storage.quota-bytes", 0, mostBytes), reader.Number("storage.quota-pins", 0, 1_000_000)),
             TotalBytes = reader.Bytes("storage.total-bytes", 0, mostBytes),
-            MinFreeBytes = reader.Bytes("storage.min-free-bytes", 0, mostBytes),
+            MinFreeBytes = reader.Bytes(DiskReserve.Setting, 0, mostBytes),
             CacheBytes = reader.Bytes("storage.cache-bytes", 0, mostBytes),
             UploadExpiresAfter = reader.Duration("storage.upload-expires-after", TimeSpan.FromSeconds(1), month),
             Grace = reader.Duration("storage.grace", TimeSpan.Zero, month),

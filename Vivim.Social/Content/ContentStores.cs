@@ -1,3 +1,4 @@
+using Vivim.Actors.Disks;
 using Vivim.Actors.Dispatch;
 using Vivim.Actors.Residents;
 using Vivim.Actors.Telemetry;
@@ -47,7 +48,10 @@ internal sealed class ContentStores(
     public TotalQuota Total { get; } = new("storage.total-bytes", "files", settings.TotalBytes);
 
     /// <summary>The bytes that content may still take. The rest of the disk belongs to the chain.</summary>
-    public long SpareBytes => Math.Max(0, folder.FreeBytes - settings.MinFreeBytes);
+    public long SpareBytes => Reserve.SpareBytes;
+
+    /// <summary>The room on the disk of the files.</summary>
+    public DiskReserve Reserve { get; init; } = new(folder.Files, settings.MinFreeBytes);
 
     public Quota QuotaOf(ContentCaller caller) => caller.IsOperator ? Quota.Unlimited : settings.Quota;
 
@@ -77,11 +81,7 @@ internal sealed class ContentStores(
         Query(preferenceThreads, () => work(new PreferenceTable(claims)), cancellation);
 
     /// <exception cref="CallRefusedException">DISK_FULL.</exception>
-    public void RequireRoom(long bytes)
-    {
-        if (bytes > SpareBytes)
-            throw ErrorReason.DiskFull.Because("the node's disk has no room for more content: use another node, or tell the operator");
-    }
+    public void RequireRoom(long bytes) => Reserve.RequireRoom(bytes);
 
     /// <summary>Creates a part file, or checks and syncs what an earlier process has left of it. Yields the disk after each leaf.</summary>
     public async Task Resume(string path, long size, CancellationToken cancellation)

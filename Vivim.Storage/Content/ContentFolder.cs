@@ -30,9 +30,6 @@ public sealed record ContentFolder(string Root)
     /// <summary>The file that names the <see cref="ClaimTable"/> which holds the pins of these files.</summary>
     public string PinsId => Path.Combine(Root, Name, "pins-id");
 
-    /// <summary>The free bytes of the disk.</summary>
-    public long FreeBytes => new DriveInfo(Files).AvailableFreeSpace;
-
     /// <summary>Records the id of a table of claims, unless another id is recorded.</summary>
     /// <param name="isForced">Whether to replace another id too.</param>
     /// <returns>Whether this id is recorded now.</returns>

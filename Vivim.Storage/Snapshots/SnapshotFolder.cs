@@ -37,7 +37,7 @@ public sealed class SnapshotFolder
         this.keep = keep;
         Directory.CreateDirectory(path);
         foreach (var file in Directory.GetFiles(path, "*" + ManifestSuffix)) Open(file);
-        foreach (var file in Directory.GetFiles(path).Where(file => !held.ContainsKey(HeightOf(file)))) File.Delete(file);
+        DeleteUnoffered();
         DropOldest();
     }
 
@@ -69,17 +69,19 @@ public sealed class SnapshotFolder
     {
         using var view = new SqliteStateView(stateDatabase);
         if (view.Height != height) return null;
-        var entries = new List<ChunkEntry>();
-        using var file = new FileStream(PathOf(height, ChunksSuffix), FileMode.Create, FileAccess.Write);
-        foreach (var (depth, leaves) in ChunkPlan.Of(view.ByHash(), chunkLimit))
-        {
-            var (body, subtree) = ChunkBody.Make(leaves, depth);
-            file.Write(body);
-            entries.Add(new ChunkEntry(depth, (uint)leaves.Count, (uint)body.Length, subtree.Hash));
-        }
 
-        file.Flush(flushToDisk: true);
-        return new SnapshotDraft(height, new ChunkMap(entries));
+        // An earlier draft may never have been certified.
+        DeleteUnoffered();
+        try
+        {
+            return WriteChunks(view, height, chunkLimit);
+        }
+        catch (IOException)
+        {
+            // A full disk needs the space back.
+            DeleteUnoffered();
+            throw;
+        }
     }
 
     /// <summary>Offers a draft from now on, with the header that certifies it.</summary>
@@ -116,6 +118,13 @@ public sealed class SnapshotFolder
         }
 
         return true;
+    }
+
+    /// <summary>Deletes the offered snapshots.</summary>
+    /// <exception cref="IOException">The disk.</exception>
+    public void DropAll()
+    {
+        foreach (var offer in Offers) Drop(offer.Height);
     }
 
     /// <summary>A manifest as it is sent; null where the snapshot is not, or no longer, here. It is checked first, as chunks are.</summary>
@@ -229,6 +238,27 @@ public sealed class SnapshotFolder
         lock (gate) held.Remove(height);
         File.Delete(PathOf(height, ManifestSuffix));
         File.Delete(PathOf(height, ChunksSuffix));
+    }
+
+    private SnapshotDraft WriteChunks(SqliteStateView view, ulong height, int chunkLimit)
+    {
+        var entries = new List<ChunkEntry>();
+        using var file = new FileStream(PathOf(height, ChunksSuffix), FileMode.Create, FileAccess.Write);
+        foreach (var (depth, leaves) in ChunkPlan.Of(view.ByHash(), chunkLimit))
+        {
+            var (body, subtree) = ChunkBody.Make(leaves, depth);
+            file.Write(body);
+            entries.Add(new ChunkEntry(depth, (uint)leaves.Count, (uint)body.Length, subtree.Hash));
+        }
+
+        file.Flush(flushToDisk: true);
+        return new SnapshotDraft(height, new ChunkMap(entries));
+    }
+
+    private void DeleteUnoffered()
+    {
+        var offered = Offers.Select(offer => offer.Height).ToHashSet();
+        foreach (var file in Directory.GetFiles(path).Where(file => !offered.Contains(HeightOf(file)))) File.Delete(file);
     }
 
     private void DropOldest()

@@ -3,6 +3,8 @@ using System.Text.Json;
 using Vivim.Cli;
 using Vivim.Cli.Keys;
 using Vivim.Cli.Output;
+using Vivim.Protocol.Decisions;
+using Vivim.Tests.Agents.Archive;
 using Vivim.Tests.Protocol;
 
 namespace Vivim.Tests.Cli;
@@ -17,6 +19,8 @@ public sealed class HostileNodeTests : IDisposable
     private const string CodeFile = "CODE-FILE";
     private const string CheckpointFile = "CHECKPOINT-FILE";
     private const string ExportFolder = "EXPORT-FOLDER";
+    private const string SegmentFolder = "SEGMENT-FOLDER";
+    private const string SegmentFile = "SEGMENT-FILE";
     private const string Id = "0101010101010101010101010101010101010101010101010101010101010101";
     private const string Peer = "12D3KooWD3eckifWpRn9wQpMG9R9hX3sD158z7EqHWmweQAJU5SA";
 
@@ -29,7 +33,7 @@ public sealed class HostileNodeTests : IDisposable
     /// <summary>Those that ask no node.</summary>
     private static readonly string[] Local =
     [
-        "backup export-keys", "backup restore-keys",
+        "backup export-keys", "backup restore-keys", "audit show",
         "key new", "key show", "key list", "backup list", "backup verify", "backup restore", "proof verify", "demo", "completion bash",
         "completion zsh", "genesis init", "genesis add-validator", "genesis build", "genesis sign", "genesis check",
         "node", "config", "mcp stdio",
@@ -192,6 +196,7 @@ public sealed class HostileNodeTests : IDisposable
         ["cluster down-unreachable"] = [],
         ["nodes forget"] = ["node3"],
         ["nodes list"] = [],
+        ["storage"] = [],
         ["supervision watch"] = [],
         ["log tail"] = [],
         ["actor hierarchy"] = [],
@@ -284,6 +289,8 @@ public sealed class HostileNodeTests : IDisposable
         ["gov appoint"] = ["--nobody"],
         ["gov allocate"] = ["--account", "me=1000"],
         ["audit"] = [],
+        ["audit export"] = [SegmentFolder],
+        ["audit verify"] = [SegmentFile],
         ["backup create"] = [],
         ["proof follow"] = [Examples.Bob.Did.ToString(), Examples.Alice.Did.ToString()],
         ["chain verify"] = [],
@@ -299,7 +306,7 @@ public sealed class HostileNodeTests : IDisposable
     private static readonly string[] Showing =
     [
         "followers", "status", "events", "validators list", "cluster show", "cluster status", "cluster leader", "cluster down",
-        "cluster down-unreachable", "nodes list",
+        "cluster down-unreachable", "nodes list", "storage",
         "supervision watch", "log tail", "actor hierarchy", "cluster-sharding region-stats", "workers list", "workers show",
         "workers restart", "workers crash", "workers scale",
         "workers tasks", "workers resolve", "id show", "device list", "pool senders", "content pin", "content pins",
@@ -326,6 +333,7 @@ public sealed class HostileNodeTests : IDisposable
         keys.Create("me").Dispose();
         var code = new FileInfo(folder.PathOf("code"));
         RecoveryFile.Create(code, _ => Examples.Bob.Did);
+        await File.WriteAllBytesAsync(folder.PathOf("segment"), LogSegmentCodec.Encode(LogSegmentTests.Segment));
         await using var node = await HostileNode.StartAsync(hostility);
 
         // The node shares this thread pool. With all commands queued at once, it would answer after their timeouts.
@@ -353,6 +361,8 @@ public sealed class HostileNodeTests : IDisposable
             CodeFile => code.FullName,
             CheckpointFile => folder.PathOf("checkpoint"),
             ExportFolder => folder.PathOf("export"),
+            SegmentFolder => folder.PathOf("segments"),
+            SegmentFile => folder.PathOf("segment"),
             _ => word,
         };
     }

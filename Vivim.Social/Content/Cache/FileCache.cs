@@ -40,7 +40,7 @@ internal sealed class FileCache
             foreach (var part in copy.EnumerateFiles()) Count(entry, part.Name, part.Length);
         }
 
-        Evict();
+        Evict(maxBytes);
     }
 
     /// <summary>The disk space in use.</summary>
@@ -110,8 +110,14 @@ internal sealed class FileCache
             }
 
             if (!entry.Parts.Contains($"{leaf}")) Write(entry, $"{leaf}", bytes);
-            Evict();
+            Evict(maxBytes);
         }
+    }
+
+    /// <summary>Removes the least recently used files until so many bytes are freed, or none is left.</summary>
+    public void Free(long bytes)
+    {
+        lock (gate) Evict(Bytes - bytes);
     }
 
     public void Remove(Cid file)
@@ -169,9 +175,9 @@ internal sealed class FileCache
         return node.Value;
     }
 
-    private void Evict()
+    private void Evict(long limit)
     {
-        while (Bytes > maxBytes && byUse.First is { } oldest) Remove(oldest.Value.File);
+        while (Bytes > limit && byUse.First is { } oldest) Remove(oldest.Value.File);
     }
 
     private sealed record Entry(Cid File)

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Vivim.Actors.Disks;
 using Vivim.Actors.Loops;
 using Vivim.Actors.Telemetry;
 using Vivim.Protocol.Content;
@@ -54,6 +55,9 @@ internal sealed class PublicFiles(ContentStores stores, OutsiderClient outsiders
     public ActivityMeter? Writes { get; set; }
 
     public long CachedBytes => cache.Bytes;
+
+    /// <summary>The copies, for a nearly full disk to drop.</summary>
+    public DiskCache DiskCache => new(() => cache.Bytes, (bytes, cancellation) => stores.Disk.Run(() => cache.Free(bytes), cancellation));
 
     /// <summary>Erases the copies of deleted posts and replaced profiles. No read serves them meanwhile.</summary>
     public Loop PurgeLoop => Loop.Every(TimeSpan.FromSeconds(5), "file-cache", Purge);
@@ -140,7 +144,7 @@ internal sealed class PublicFiles(ContentStores stores, OutsiderClient outsiders
 
         void Keep()
         {
-            if (bytes.Length <= stores.SpareBytes && stores.Takedowns.Allows(tree.Cid)) cache.Add(tree, leaf, bytes);
+            if (bytes.Length <= stores.Reserve.CacheRoom && stores.Takedowns.Allows(tree.Cid)) cache.Add(tree, leaf, bytes);
         }
     }
 

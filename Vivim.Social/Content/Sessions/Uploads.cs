@@ -206,7 +206,9 @@ public sealed class Uploads : IDisposable
         var open = await stores.Disk.Run(() => stores.Uploads.CountOpen(upload.Owner, upload.Origin, stores.NowMs), cancellation);
         if (open is { OfOwner: >= MaxOfOwner } or { OfOrigin: >= MaxOfOrigin } or { InAll: >= MaxInAll })
             throw ErrorReason.UploadsLimited.Because();
-        stores.RequireRoom(upload.Size);
+
+        // Only a file that the caller may store is worth the caches.
+        if (upload.Size <= quota.Bytes) await stores.Reserve.MakeRoom(upload.Size, cancellation);
         if (quota != Quota.Unlimited && upload.Size <= quota.Bytes) stores.Total.RequireRoom(upload.Size);
         await stores.Claims(
             claims => claims.Reserve(upload.Owner, Reservation(upload.Id), upload.Size, upload.ExpiresAtMs, quota), cancellation);

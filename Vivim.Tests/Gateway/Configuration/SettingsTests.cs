@@ -65,6 +65,10 @@ public sealed class SettingsTests : IDisposable
         ["agents.moderation.approval-timeout"] = "1h",
         ["agents.reputation.behavior"] = "custom",
         ["agents.reputation.approval-timeout"] = "1h",
+        ["decision-log.archive-after"] = "1h",
+        ["decision-log.keep"] = "400d",
+        ["ai.max-item-bytes"] = "1MiB",
+        ["ai.total-item-bytes"] = "1MiB",
         ["mcp.client-documents"] = "off",
         ["mcp.url"] = "https://vivim.example/mcp",
         ["mcp.approval-timeout"] = "1h",
@@ -177,12 +181,13 @@ public sealed class SettingsTests : IDisposable
     {
         var config = ConfigurationFactory.ParseString(File.ReadAllText(Reference)).GetConfig("vivim");
 
-        Assert.All(Keys("", config.Root.GetObject()).Except(["insecure-bind"]), key =>
+        Assert.All(Keys("", config.Root.GetObject()).Except(["insecure-bind", "testing.short-retention"]), key =>
         {
             var value = Others.GetValueOrDefault(key) ?? Vary(config.GetString(key));
             Assert.NotEqual(Describe(Read(Beside(key))), Describe(Read($"{Beside(key)}{key} = \"{value}\"")));
         });
         Assert.Equal("0.0.0.0", Read("insecure-bind = true, grpc.host = 0.0.0.0").Grpc.Host);
+        Assert.Contains("Keep=00:00:30", Describe(Read("testing.short-retention = true, messages.keep = 30s")), StringComparison.Ordinal);
 
         static IEnumerable<string> Keys(string prefix, HoconObject node) =>
             node.Items.SelectMany(item =>

@@ -12,6 +12,22 @@ export function formatMicros(micros: bigint): string {
   return dollars.format(Number(micros) / 1e6);
 }
 
+/** Formats a size in binary units, as the command line does. */
+export function formatBytes(bytes: bigint): string {
+  const units = ["B", "KiB", "MiB", "GiB"];
+  const value = Number(bytes);
+  const power = Math.min(units.length - 1, Math.floor(Math.log2(Math.max(1, Math.abs(value))) / 10));
+  return `${(value / 1024 ** power).toFixed(power === 0 ? 0 : 1)} ${units[power]}`;
+}
+
+/** Formats a rough length of time, of at least two minutes. */
+export function formatSpan(milliseconds: bigint): string {
+  const hours = Number(milliseconds) / 3_600_000;
+  if (hours < 2) return `${Math.max(2, Math.round(hours * 60))} minutes`;
+  if (hours < 48) return `${Math.round(hours)} hours`;
+  return hours < 2 * 365 * 24 ? `${Math.round(hours / 24)} days` : `${Math.round(hours / 24 / 365)} years`;
+}
+
 /** Formats a local time, with its date unless that is today. */
 export function formatTime(unixMs: bigint): string {
   const time = new Date(Number(unixMs));

@@ -1,5 +1,5 @@
 import { OperatorRight } from "@vivim/client/protos/admissions_pb.js";
-import { Bot, Cog, Flag, Gauge, ListTree, type LucideIcon, Wallet } from "lucide-react";
+import { Bot, Cog, Flag, Gauge, HardDrive, ListTree, type LucideIcon, Wallet } from "lucide-react";
 import type { ComponentType } from "react";
 import { QueuePanel } from "./moderation/QueuePanel.tsx";
 import { TakedownsPanel } from "./moderation/TakedownsPanel.tsx";
@@ -14,6 +14,7 @@ import { NodesPanel } from "./panels/NodesPanel.tsx";
 import { OpenDecisionsPanel } from "./panels/OpenDecisionsPanel.tsx";
 import { PeersPanel } from "./panels/PeersPanel.tsx";
 import { RecentDecisionsPanel } from "./panels/RecentDecisionsPanel.tsx";
+import { StoragePanel } from "./panels/StoragePanel.tsx";
 import { SummaryPanel } from "./panels/SummaryPanel.tsx";
 import { TreePanel } from "./panels/TreePanel.tsx";
 import { ValidatorsPanel } from "./panels/ValidatorsPanel.tsx";
@@ -31,6 +32,7 @@ const SECTIONS: Section[] = [
     panels: [SummaryPanel, MiningPanel, BlocksPanel, NodesPanel, ValidatorsPanel, PeersPanel],
   },
   { path: "/operate/workers", title: "Workers", icon: Cog, panels: [WorkersPanel] },
+  { path: "/operate/storage", title: "Storage", icon: HardDrive, panels: [StoragePanel] },
   { path: "/operate/supervision", title: "Supervision", icon: ListTree, panels: [TreePanel, EventsPanel] },
   {
     path: "/operate/agents",

@@ -44,6 +44,19 @@ test("a read-only admission opens the dashboard without restarts, until it is re
   await expect(page.getByRole("table")).toHaveCount(0);
 });
 
+test("the storage page shows each part with its size and its bound", async ({ page, node }) => {
+  await page.goto("/operate/storage");
+  await admit(page, node, "--read-only");
+
+  const disks = findPanel(page, "Disks");
+  await expect(disks).toContainText(/[\d.]+ [MG]iB of [\d.]+ [MG]iB are free/);
+  await expect(disks.getByRole("row", { name: /^blocks [\d.]+ [KM]iB .*ledger.keep-blocks is 0/ })).toBeVisible();
+  await expect(disks.getByRole("row", { name: /^messages .*64.0 GiB.* messages.total-bytes/ })).toBeVisible();
+  await expectAccessible(page);
+  await page.setViewportSize({ width: 390, height: 844 });
+  await expectNoOverflow(page);
+});
+
 test("a restart shows among the events, and a crashed worker in the tree with its cause", async ({ page, node }) => {
   await page.goto("/operate/workers");
   await admit(page, node);

@@ -1,0 +1,49 @@
+using Vivim.Actors.Disks;
+using Vivim.Protocol.Errors;
+
+namespace Vivim.Tests.Actors.Disks;
+
+public sealed class DiskReserveTests
+{
+    private readonly long[] caches = [30, 50];
+    private readonly DiskReserve disk;
+    private long free;
+
+    public DiskReserveTests()
+    {
+        disk = new DiskReserve("", minFreeBytes: 100, _ => free);
+        disk.Caches.AddRange(Enumerable.Range(0, caches.Length).Select(i => new DiskCache(() => caches[i], (bytes, _) =>
+        {
+            var dropped = Math.Min(bytes, caches[i]);
+            caches[i] -= dropped;
+            free += dropped;
+            return Task.CompletedTask;
+        })));
+    }
+
+    [Theory]
+    [InlineData(200, 30, 50)]
+    [InlineData(190, 20, 50)]
+    [InlineData(160, 0, 40)]
+    [InlineData(10, 0, 0)]
+    public async Task Caches_go_in_their_order_and_only_as_far_as_needed(long freeBytes, long first, long second)
+    {
+        free = freeBytes;
+
+        Assert.Equal(80 - first - second, await disk.TrimCaches(default));
+        Assert.Equal([first, second], caches);
+    }
+
+    [Fact]
+    public async Task An_upload_takes_the_room_of_the_caches_unless_that_is_too_little_too()
+    {
+        free = 300;
+
+        var refusal = await Assert.ThrowsAsync<CallRefusedException>(() => disk.MakeRoom(281, default));
+        Assert.Equal(ErrorReason.DiskFull, refusal.Reason);
+        Assert.Equal([30, 50], caches);
+
+        await disk.MakeRoom(240, default);
+        Assert.Equal([0, 40], caches);
+    }
+}

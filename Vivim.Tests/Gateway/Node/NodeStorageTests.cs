@@ -1,0 +1,87 @@
+using System.Text.Json;
+using Vivim.Chain.Disks;
+using Vivim.Client;
+using Vivim.Faults.Cluster;
+using Vivim.Faults.Processes;
+using Vivim.Protocol.Content;
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.V1;
+using Vivim.Tests.Cli;
+using Vivim.Tests.Gateway.Content;
+
+namespace Vivim.Tests.Gateway.Node;
+
+[SystemTest(SystemPart.Node)]
+public sealed class NodeStorageTests : IDisposable
+{
+    private const long MiB = 1 << 20;
+
+    private readonly NodeFiles files = new();
+
+    public void Dispose() => files.Dispose();
+
+    [RootFact]
+    public async Task A_filling_disk_is_foreseen_then_drops_its_caches_then_refuses_uploads_and_the_chain_goes_on()
+    {
+        await using var folder = await WorkFolder.CreateAsync();
+        var data = folder.Folder("data");
+        await SmallDisk.MountAsync(data, CancellationToken.None);
+        var cached = Directory.CreateDirectory(Path.Combine(data, "content", "cache", $"{Cid.Of(CidCodec.Raw, [1])}"));
+        await File.WriteAllBytesAsync(Path.Combine(cached.FullName, "0"), new byte[MiB]);
+        await WriteHistory(data, contentPerDay: 20 * MiB);
+        const string settings = """
+            storage.min-free-bytes = 50MiB, peers.listen = "/ip4/127.0.0.1/tcp/0", state-sync.every-heights = 2
+            genesis { block-interval = 250ms, empty-block-interval = 500ms }
+            """;
+        await using var node = await NodeProcess.StartAsync(new NodeStart(files) { Data = data, Settings = settings });
+        var keyFile = Path.Combine(data, "keys", "operator.key");
+        using var key = SigningKey.ReadFrom(keyFile);
+        var content = node.Client.Content(key);
+        await content.PutAsync(new MemoryStream(new byte[20 * MiB]));
+
+        var before = await AwaitReport(report => SizeOf(report, "snapshots") > 0);
+        Assert.Equal(DiskState.Normal, before.State);
+        Assert.InRange(SizeOf(before, "content"), 20 * MiB, 22 * MiB);
+        Assert.InRange(before.Parts.Sum(part => part.Bytes) + before.FreeBytes, 250 * MiB, 262 * MiB);
+        Assert.InRange(TimeSpan.FromMilliseconds(before.FullInMs).TotalDays, 7, 10);
+        Assert.Matches(@"(?s)last 3 days, it is full in about \d+ days.*content .*\+20.0 MiB .*storage.total-bytes", await Show());
+
+        await Fill(leaving: 80 * MiB);
+        await AwaitReport(report => report.State == DiskState.DropsCaches && SizeOf(report, "snapshots") == 0);
+        Assert.False(Directory.Exists(cached.FullName));
+        await content.PutAsync(new MemoryStream(new byte[MiB]));
+
+        await Fill(leaving: 40 * MiB);
+        var refusal = await Assert.ThrowsAsync<VivimException>(() => content.PutAsync(new MemoryStream([1, 2, 3])));
+        Assert.Matches("DISK_FULL: .*no room.*vivim storage", $"{refusal.Reason}: {refusal.Message}");
+        Assert.Contains("refuses uploads below 50.0 MiB free", await Show(), StringComparison.Ordinal);
+        await node.RegisterPeopleAsync(2);
+
+        File.Delete(Path.Combine(data, "filler"));
+        await content.PutAsync(new MemoryStream([1, 2, 3]));
+        await AwaitReport(report => report.State == DiskState.Normal && SizeOf(report, "snapshots") > 0);
+
+        Task<NodeStorageReport> AwaitReport(Func<NodeStorageReport, bool> holds) => Eventually.ValueAsync(
+            async () => Assert.Single((await node.Client.Operate(key).ShowStorageAsync()).Nodes), holds, report => $"{report}");
+
+        async Task<string> Show() =>
+            (await new CommandLine(files.PathOf("keys")).RunAsync(node, "storage", "--key", keyFile)).Output;
+
+        Task Fill(long leaving)
+        {
+            var filler = new FileInfo(Path.Combine(data, "filler"));
+            var length = (filler.Exists ? filler.Length : 0) + new DriveInfo(data).AvailableFreeSpace - leaving;
+            return SystemProgram.RunAsync(["fallocate", "--length", $"{length}", filler.FullName]);
+        }
+    }
+
+    private static long SizeOf(NodeStorageReport report, string part) => report.Parts.Single(one => one.Name == part).Bytes;
+
+    private static Task WriteHistory(string data, long contentPerDay)
+    {
+        var now = DateTimeOffset.UtcNow;
+        var samples = Enumerable.Range(1, 72).Reverse().Select(hoursAgo => new StorageSample(
+            now.AddHours(-hoursAgo).ToUnixTimeMilliseconds(), new() { ["content"] = contentPerDay * (72 - hoursAgo) / 24 }));
+        return File.WriteAllTextAsync(Path.Combine(data, "storage-history.json"), JsonSerializer.Serialize(samples));
+    }
+}

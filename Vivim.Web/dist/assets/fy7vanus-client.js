@@ -1,1 +1,0 @@
-import{n as e}from"./c3iebi93-rolldown-runtime.js";import{gn as t}from"./cttazah4-libraries.js";import{n}from"./csw3uyq6-moderation_pb.js";import{Mr as r}from"./hurhnla7-index.js";var i=e({moderation:()=>a}),a=t(n,r);export{a as n,i as t};

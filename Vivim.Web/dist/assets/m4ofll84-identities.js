@@ -1,1 +1,0 @@
-import{gn as e}from"./cttazah4-libraries.js";import{t}from"./lv9wtfxn-identity_pb.js";import{Tr as n}from"./hurhnla7-index.js";var r=e(t,n);export{r as identities};

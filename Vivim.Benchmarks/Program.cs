@@ -47,6 +47,8 @@ object? report = args switch
     ["state", var keys] when int.TryParse(keys, out var count) && count >= 100_000 => await StateBenchmark.Run(count),
     ["state-once", var file, var keys, var budget, var rounds] =>
         StateLoad.Run(file, int.Parse(keys), long.Parse(budget), int.Parse(rounds)),
+    ["large-node", var keys, .. { Length: <= 1 } keep] when int.TryParse(keys, out var count) && count >= 100_000 =>
+        await LargeNodeBenchmark.Run(count, keep.FirstOrDefault()),
     ["work"] => await WorkBenchmark.Run(CancellationToken.None),
     ["feed", var graph] => await FeedBenchmark.Run(graph, posts: 200_000, CancellationToken.None),
     ["feed", var graph, var posts] when int.TryParse(posts, out var count) && count >= 10_000 =>
@@ -88,7 +90,7 @@ if (report is null)
         + "agents|chat [first-token|offline]|community GRAPH-FILE [FOLDER-TO-KEEP [PEOPLE]]|load [cluster]|pages|"
         + "checksums|gossip|mcp|messages [receipts]|reach|sync|work|state [KEYS]|upgrade RELEASE-FOLDER GRAPH-FILE|"
         + "moderation TEXTS-FOLDER [HARMLESS-FILE...]|train TEXTS-FOLDER OUTPUT-FILE [MODEL-FOLDER]|"
-        + "rings GRAPH-FILE [RANDOM-SEED]|graph-file GRAPH-FILE|"
+        + "rings GRAPH-FILE [RANDOM-SEED]|graph-file GRAPH-FILE|large-node KEYS [FOLDER-TO-KEEP]|"
         + "governance [GRAPH-FILE]|ai PORTKEY-FILE|content|transport [websocket|http3|webrtc]|"
         + "feed GRAPH-FILE [POSTS]|state-sync GRAPH-FILE|cluster-state-sync GRAPH-FILE [FOLDER-TO-KEEP]");
     return 2;

@@ -64,6 +64,7 @@ public sealed class VivimCommand
             Error = PrintableWriter.Of(error),
             EnableDefaultExceptionHandler = false,
         };
+        if (BackupCommands.Restores(parsed)) configuration.ProcessTerminationTimeout = TimeSpan.FromMinutes(1);
         var version = root.Options.OfType<VersionOption>().Single();
         var isGroup = parsed.CommandResult.Command.Subcommands.Count > 0 && parsed.UnmatchedTokens.Count == 0
             && parsed.CommandResult.Command is not DefaultCommand

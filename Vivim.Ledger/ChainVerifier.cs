@@ -17,16 +17,22 @@ namespace Vivim.Ledger;
 
 /// <summary>
 /// Re-executes a chain from its genesis without trusting any node. It checks every certificate or proof of work, every
-/// header, signature and rule, and computes every state. It holds the whole state in memory.
+/// header, signature and rule, and computes every state. With a scratch store, its memory does not grow with the chain.
 /// </summary>
 public sealed class ChainVerifier
 {
-    private readonly LedgerState state = new(historyBudget: 0);
+    private readonly LedgerState state;
+    private readonly IStateStore? scratch;
     private readonly IConsensusEngine engine;
     private ChainTip tip;
 
-    public ChainVerifier(GenesisFile genesis)
+    /// <param name="scratch">An empty store for the values and the tree's pages. Null keeps the whole state in memory.</param>
+    /// <param name="treeBudget">Bytes of memory for the tree, beyond which it is paged from the store.</param>
+    public ChainVerifier(GenesisFile genesis, IStateStore? scratch = null, long treeBudget = LedgerState.DefaultTreeBudget)
     {
+        this.scratch = scratch;
+        // It proves nothing, so it keeps no past height, not even on a mined chain.
+        state = new LedgerState(scratch, historyBudget: 0, minHistory: 0, treeBudget);
         var root = state.Apply(0, GenesisState.Of(genesis));
         engine = IConsensusEngine.For(genesis, Ed25519Scheme.Instance);
         tip = engine.Start(ChainTip.Of(genesis, root, state));
@@ -90,6 +96,14 @@ public sealed class ChainVerifier
         compare(result);
         var root = state.Apply(block.Header.Height, result.Changes);
         tip = engine.Advance(tip.After(block, certificate: null, result, root, state), tip, block.Header, finality);
+        FlushIfDue();
         return result;
+    }
+
+    private void FlushIfDue()
+    {
+        if (scratch is null || !state.FlushIsDue || state.BeginFlush() is not { } flush) return;
+        scratch.Write(flush.Height, flush.Changes, flush.Pages);
+        state.CompleteFlush();
     }
 }

@@ -47,6 +47,9 @@ internal static class BackupCommands
         KeyExportCommands.BuildRestore(vivim),
     };
 
+    /// <summary>Whether a command line restores a backup. After Ctrl+C it needs time to delete its copy.</summary>
+    public static bool Restores(ParseResult parsed) => parsed.CommandResult.Command.Options.Contains(Quick);
+
     private static Command Create(CommandRunner vivim)
     {
         var on = new Option<string?>("--on")
@@ -115,15 +118,20 @@ internal static class BackupCommands
     {
         var command = new Command("verify", "Restore a backup into a temporary folder, execute its chain again and compare the state")
         {
-            Backup, Trusted, Quick, Keys, Passphrase.File,
+            Backup, Trusted, Quick, Keys, Passphrase.File, ScratchFolder.Option,
         };
         return vivim.Run(command, async (context, cancellationToken) =>
             await UseAsync(context, await OpenKeysAsync(context, cancellationToken), (restore, path) =>
             {
-                var temporary = Directory.CreateTempSubdirectory("vivim-verify-");
+                var scratch = ScratchFolder.Choose(context);
+                var temporary = ScratchFolder.CreatePrivate(scratch);
                 try
                 {
                     return restore.Verify(path, temporary.FullName, cancellationToken);
+                }
+                catch (BackupException e) when (e.Problem == BackupProblem.NoSpace)
+                {
+                    throw ScratchFolder.Explain(e.Problem, scratch, e);
                 }
                 finally
                 {
@@ -240,7 +248,7 @@ internal static class BackupCommands
             (context.Arguments.GetRequiredValue(Backup), context.Arguments.GetValue(Quick) ? BackupCheck.Restore : BackupCheck.Chain);
         var clock = System.Diagnostics.Stopwatch.StartNew();
         var found = await ProgressBars.RunAsync(context.Terminal, report => Task.Run(
-            () => use(new BackupRestore(check, genesis, (done, of) => report("blocks", (long)done, (long)of)), path),
+            () => use(new BackupRestore(check, genesis, report.Invoke), path),
             cancellationToken));
         var (manifest, seconds) = (found.Manifest, Math.Round(clock.Elapsed.TotalSeconds, 3));
         var view = new

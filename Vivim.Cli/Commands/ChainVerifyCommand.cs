@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Microsoft.Data.Sqlite;
 using Vivim.Cli.Output;
 using Vivim.Ledger;
 using Vivim.Ledger.Execution;
@@ -6,6 +7,8 @@ using Vivim.Ledger.Storage;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Governance;
+using Vivim.Storage.Backups;
+using Vivim.Storage.Sqlite;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands;
@@ -20,21 +23,31 @@ internal static class ChainVerifyCommand
     public static Command Build(CommandRunner vivim)
     {
         var trusted = GenesisCommand.Trusted();
-        var command = new Command("verify", "Re-execute the whole chain here and compare the state") { trusted };
+        var command = new Command("verify", "Re-execute the whole chain here and compare the state")
+        {
+            trusted, ScratchFolder.Option,
+        };
         var verify = vivim.Run(command, async (context, cancellationToken) =>
         {
             var file = context.Arguments.GetValue(trusted);
             var genesis = await GenesisCommand.TrustedOrNodesAsync(context, file, cancellationToken);
+            var folder = ScratchFolder.Choose(context);
             var clock = System.Diagnostics.Stopwatch.StartNew();
+            using var scratch = OpenScratch(folder);
             try
             {
+                var verifier = new ChainVerifier(genesis, scratch.Store);
                 var verified = await ProgressBars.RunAsync(context.Terminal, report =>
-                    VerifyAsync(context, genesis, report, cancellationToken));
+                    VerifyAsync(context, verifier, report, cancellationToken));
                 return Show(context.Terminal, genesis, file is null ? "node" : "file", verified, Math.Round(clock.Elapsed.TotalSeconds, 3));
             }
             catch (RulesVersionUnknownException e)
             {
                 throw new CommandFailedException("RULES_UNKNOWN", $"{e.Message}; install a newer vivim", e);
+            }
+            catch (SqliteException e)
+            {
+                throw ScratchFolder.Explain(DiskFailure.Classify(e) ?? BackupProblem.FolderUnusable, folder, e);
             }
         });
         var group = new Command("chain", "The whole chain") { verify };
@@ -42,11 +55,22 @@ internal static class ChainVerifyCommand
         return group;
     }
 
+    private static ScratchState OpenScratch(string folder)
+    {
+        try
+        {
+            return new ScratchState(folder);
+        }
+        catch (Exception e) when (DiskFailure.Classify(e) is { } problem)
+        {
+            throw ScratchFolder.Explain(problem, folder, e);
+        }
+    }
+
     /// <summary>Verifies up to a height whose state root the node states too.</summary>
     private static async Task<Verified> VerifyAsync(
-        CommandContext context, GenesisFile genesis, LoadProgress report, CancellationToken cancellationToken)
+        CommandContext context, ChainVerifier verifier, LoadProgress report, CancellationToken cancellationToken)
     {
-        var verifier = new ChainVerifier(genesis);
         long transactions = 0;
         var status = await context.Client.GetStatusAsync(cancellationToken);
         RequireAllBlocks(status);

@@ -27,6 +27,8 @@ internal static class ProgressBars
                 {
                     if (!bars.TryGetValue(phase, out var bar))
                         bars[phase] = bar = context.AddTask(Markup.Escape(PrintableText.Of(phase)), maxValue: total);
+                    // A chain grows while it is verified.
+                    bar.MaxValue = Math.Max(bar.MaxValue, total);
                     bar.Value = Math.Max(bar.Value, done);
                 }
             });

@@ -36,10 +36,15 @@ public sealed class PageScrub : IDisposable
 
     /// <summary>Reads a whole database.</summary>
     /// <exception cref="DataDamagedException">The first page that is damaged.</exception>
-    public static void Require(string path)
+    public static void Require(string path, CancellationToken cancellation = default)
     {
         using var scrub = new PageScrub(path);
-        scrub.Require(0, scrub.Pages);
+        var pages = scrub.Pages;
+        for (var number = 0L; number < pages; number++)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            scrub.Require(number, count: 1);
+        }
     }
 
     /// <summary>Reads some pages.</summary>

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using Microsoft.Data.Sqlite;
 using Vivim.Ledger;
 using Vivim.Ledger.Execution;
+using Vivim.Ledger.State;
 using Vivim.Ledger.Storage;
 using Vivim.Protocol;
 using Vivim.Protocol.Encoding;
@@ -34,13 +35,16 @@ public sealed record RestoredBackup(BackupManifest Manifest, ulong Executed, lon
 /// Restores a backup into a new folder and checks all of its content. Verifying a backup means restoring it into a temporary folder.
 /// </summary>
 /// <param name="trusted">The genesis that the backup must have; null to take its own.</param>
-/// <param name="report">Told of blocks executed, and how many there are.</param>
-public sealed class BackupRestore(BackupCheck check, GenesisFile? trusted = null, Action<ulong, ulong>? report = null)
+/// <param name="report">Told a phase's name, its steps that are done, and all its steps.</param>
+public sealed class BackupRestore(BackupCheck check, GenesisFile? trusted = null, Action<string, long, long>? report = null)
 {
     /// <summary>The end of the name of a folder that is being filled.</summary>
     internal const string Unfinished = ".restoring";
 
     private const int Buffer = 1 << 20;
+
+    /// <summary>Bytes of memory for the state's tree. A larger one is paged from the folder that is being filled.</summary>
+    public long TreeBudget { get; init; } = LedgerState.DefaultTreeBudget;
 
     /// <summary>Restores a backup and throws it away.</summary>
     /// <param name="folder">Where there is room for it for a while.</param>
@@ -130,13 +134,17 @@ public sealed class BackupRestore(BackupCheck check, GenesisFile? trusted = null
         {
             action();
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        catch (Exception e) when (DiskFailure.Classify(e) is { } problem)
         {
-            throw new BackupException(
-                BackupProblem.FolderUnusable,
-                $"the backup cannot be restored into {folder}: {e.Message.TrimEnd('.')}; make room there, or name another folder",
-                e);
+            throw Unusable(problem, folder, e);
         }
+    }
+
+    private static BackupException Unusable(BackupProblem problem, string folder, Exception failure)
+    {
+        var cause = problem == BackupProblem.NoSpace ? "its disk is full" : failure.Message.TrimEnd('.');
+        return new BackupException(
+            problem, $"the backup cannot be restored into {folder}: {cause}; make room there, or name another folder", failure);
     }
 
     private BackupFolder Trusted(BackupFolder source)
@@ -151,19 +159,20 @@ public sealed class BackupRestore(BackupCheck check, GenesisFile? trusted = null
 
     private RestoredBackup Fill(BackupFolder source, string target, CancellationToken cancellationToken)
     {
-        Guarded(target, () =>
+        try
         {
             Drop(target);
             Directory.CreateDirectory(target);
-            foreach (var file in source.Manifest.Files) Copy(source, file, target, cancellationToken);
-        });
-        foreach (var file in source.Manifest.Files.Where(file => file.Name.EndsWith(".db", StringComparison.Ordinal)))
-            Guarded(target, () => RestoredDatabase.Prepare(source, file.Name, target, cancellationToken));
-        try
-        {
+            CopyFiles(source, target, cancellationToken);
+            CheckDatabases(source, target, cancellationToken);
             if (new ContentFolder(target) is var content && File.Exists(content.Database))
-                Guarded(target, () => BackupFiles.Restore(source, content, cancellationToken));
+                BackupFiles.Restore(source, content, cancellationToken);
             return CheckChain(source, target, cancellationToken);
+        }
+        // First, because a node deletes a backup that is called a mismatch.
+        catch (Exception e) when (DiskFailure.Classify(e) is { } problem)
+        {
+            throw Unusable(problem, target, e);
         }
         catch (Exception e)
             when (e is LedgerMismatchException or InvalidBlockException or RulesVersionUnknownException or InvalidDataException
@@ -174,7 +183,33 @@ public sealed class BackupRestore(BackupCheck check, GenesisFile? trusted = null
         }
     }
 
-    private static void Copy(BackupFolder source, BackupFile file, string target, CancellationToken cancellationToken)
+    private void CopyFiles(BackupFolder source, string target, CancellationToken cancellationToken)
+    {
+        var total = source.Manifest.Files.Sum(file => CountBuffers(file.Size));
+        var done = 0L;
+        foreach (var file in source.Manifest.Files)
+        {
+            Copy(source, file, target, bytes => report?.Invoke("MiB copied", done + CountBuffers(bytes), total), cancellationToken);
+            done += CountBuffers(file.Size);
+        }
+
+        static long CountBuffers(long bytes) => (bytes + Buffer - 1) / Buffer;
+    }
+
+    private void CheckDatabases(BackupFolder source, string target, CancellationToken cancellationToken)
+    {
+        var databases = source.Manifest.Files.Where(file => file.Name.EndsWith(".db", StringComparison.Ordinal)).ToList();
+        foreach (var (index, file) in databases.Index())
+        {
+            report?.Invoke("databases", index, databases.Count);
+            RestoredDatabase.Prepare(source, file.Name, target, cancellationToken);
+        }
+
+        report?.Invoke("databases", databases.Count, databases.Count);
+    }
+
+    private static void Copy(
+        BackupFolder source, BackupFile file, string target, Action<long> reportBytes, CancellationToken cancellationToken)
     {
         using var from = RegularFile.Open(Path.Combine(source.Path, file.Name));
         if (from.Length != file.Size) throw source.Damaged(file.Name, $"it has {from.Length} bytes, not {file.Size}");
@@ -191,6 +226,7 @@ public sealed class BackupRestore(BackupCheck check, GenesisFile? trusted = null
             cancellationToken.ThrowIfCancellationRequested();
             hash.AppendData(buffer, 0, read);
             to.Write(buffer, 0, read);
+            reportBytes(to.Position);
         }
 
         if (Convert.ToHexStringLower(hash.GetHashAndReset()) != file.Sha256)
@@ -204,35 +240,52 @@ public sealed class BackupRestore(BackupCheck check, GenesisFile? trusted = null
         Require("genesis", genesis.Hash.ToString(), stated.GenesisHash);
         Require("chain", genesis.ChainId, stated.ChainId);
         using var chain = new SqliteChainStore(Path.Combine(target, BackupFolder.Chain));
+        var keys = CheckState(genesis, chain, stated, target, cancellationToken);
+        return check == BackupCheck.Chain
+            ? Execute(genesis, chain, stated, target, cancellationToken)
+            : new RestoredBackup(stated, 0, 0, keys);
+    }
+
+    /// <summary>Computes the root from the stored values, opens the ledger as a node does, and returns its number of keys.</summary>
+    private long CheckState(
+        GenesisFile genesis, SqliteChainStore chain, BackupManifest stated, string target, CancellationToken cancellationToken)
+    {
         using var values = new SqliteStateStore(Path.Combine(target, BackupFolder.State));
         // Stored pages would vouch for the root whatever the values are.
         values.DeletePages();
+        if (values.Height is { } height && TreeRebuild.MustComputePages(values, TreeBudget))
+        {
+            var total = values.CountKeys();
+            TreeRebuild.StorePages(values, height, done => report?.Invoke("keys", done, total), cancellationToken);
+        }
+
         var ledger = new NodeLedger(
-            genesis, chain, values, Ed25519Scheme.Instance, historyBudget: 0, cancellationToken: cancellationToken);
+            genesis, chain, values, Ed25519Scheme.Instance, historyBudget: 0, treeBudget: TreeBudget,
+            cancellationToken: cancellationToken);
         Require("height", $"{ledger.Tip.Height}", $"{stated.Height}");
         Require("block", ledger.Tip.BlockId.ToString(), stated.BlockId);
         Require("state root", ledger.Tip.StateRoot.ToString(), stated.StateRoot);
-        return check == BackupCheck.Chain
-            ? Execute(genesis, chain, stated, cancellationToken)
-            : new RestoredBackup(stated, 0, 0, ledger.KeyCount);
+        return ledger.KeyCount;
     }
 
     /// <summary>Whoever executes the blocks again must find the receipts and events that are kept, and the state.</summary>
-    private RestoredBackup Execute(GenesisFile genesis, SqliteChainStore chain, BackupManifest stated, CancellationToken cancellationToken)
+    private RestoredBackup Execute(
+        GenesisFile genesis, SqliteChainStore chain, BackupManifest stated, string target, CancellationToken cancellationToken)
     {
         var (oldest, _) = chain.Heights();
         if (oldest > 1)
             throw new LedgerMismatchException(
                 $"its blocks begin at height {oldest}, as the node kept no older ones, and cannot be executed from the genesis: "
                 + "check it with --quick");
-        var verifier = new ChainVerifier(genesis);
+        using var scratch = new ScratchState(target);
+        var verifier = new ChainVerifier(genesis, scratch.Store, TreeBudget);
         var transactions = 0L;
         for (var height = 1UL; height <= stated.Height; height++)
         {
             cancellationToken.ThrowIfCancellationRequested();
             var record = chain.Read(height) ?? throw new LedgerMismatchException($"block {height} is missing");
             transactions += verifier.Add(record).Receipts.Count;
-            report?.Invoke(height, stated.Height);
+            report?.Invoke("blocks", (long)height, (long)stated.Height);
         }
 
         Require("state root by execution", verifier.StateRoot.ToString(), stated.StateRoot);

@@ -1,4 +1,5 @@
 using Microsoft.Data.Sqlite;
+using SQLitePCL;
 using Vivim.Ledger.Storage;
 using Vivim.Storage.Schemas;
 using Vivim.Storage.Sqlite;
@@ -21,22 +22,37 @@ internal static class RestoredDatabase
                 ChecksumUpgrade.Run(folder, [new DatabaseFile(name, schema)], cancellation);
             using var connection = SqliteDatabase.OpenReader(path);
             ValidateSchema(connection, schema, Path.Combine(backup.Path, name));
-            PageScrub.Require(path);
-            using var check = connection.Statement("PRAGMA integrity_check(1)", 0);
-            if (check.ExecuteScalar() is not "ok" and var problem) throw backup.Damaged(name, $"{problem}");
+            PageScrub.Require(path, cancellation);
+            if (CheckIntegrity(connection, cancellation) is not "ok" and var problem) throw backup.Damaged(name, $"{problem}");
         }
         catch (NewerSchemaException e)
         {
             throw new BackupException(BackupProblem.BackupFormatUnknown, e.Message, e);
         }
-        catch (InvalidDataException e)
+        catch (InvalidDataException e) when (DiskFailure.Classify(e) is null)
         {
             var problem = e.InnerException is SqliteException ? BackupProblem.FolderUnusable : BackupProblem.BackupForbidden;
             throw new BackupException(problem, e.Message, e);
         }
-        catch (Exception e) when (e is SqliteException or DataDamagedException)
+        catch (Exception e) when (e is SqliteException or DataDamagedException && DiskFailure.Classify(e) is null)
         {
             throw backup.Damaged(name, DataDamage.Of(e)?.Part ?? e.Message.TrimEnd('.'), e);
+        }
+    }
+
+    /// <summary>It is one statement, which takes minutes on a large file.</summary>
+    private static object? CheckIntegrity(SqliteConnection connection, CancellationToken cancellation)
+    {
+        const int instructions = 100_000;
+        raw.sqlite3_progress_handler(connection.Handle, instructions, _ => cancellation.IsCancellationRequested ? 1 : 0, null);
+        try
+        {
+            using var check = connection.Statement("PRAGMA integrity_check(1)", 0);
+            return check.ExecuteScalar();
+        }
+        catch (SqliteException e) when (e.SqliteErrorCode == raw.SQLITE_INTERRUPT)
+        {
+            throw new OperationCanceledException(e.Message, e, cancellation);
         }
     }
 

@@ -36,9 +36,15 @@ public sealed class SqliteStateStore : IStateStore, IDisposable
     /// <exception cref="InvalidDataException">The file is not such a database.</exception>
     /// <exception cref="DataDamagedException">It is damaged.</exception>
     public SqliteStateStore(string path)
+        : this(SqliteDatabase.OpenWriter(path, Schema), SqliteDatabase.OpenReader(path))
     {
-        writer = SqliteDatabase.OpenWriter(path, Schema);
-        reader = SqliteDatabase.OpenReader(path);
+    }
+
+    /// <summary>Takes over the connections to a migrated file. They may be the same if one thread reads and writes.</summary>
+    internal SqliteStateStore(SqliteConnection writer, SqliteConnection reader)
+    {
+        this.writer = writer;
+        this.reader = reader;
         get = reader.Statement("SELECT value FROM state WHERE key = $0", 1);
         findKey = reader.Statement("SELECT key FROM state WHERE hash = $0", 1);
         hasTree = SqliteSchema.ReadVersion(writer) >= AddTree.Version;
@@ -65,8 +71,9 @@ public sealed class SqliteStateStore : IStateStore, IDisposable
 
     public IEnumerable<KeyValuePair<byte[], byte[]>> Range(byte[] prefix, byte[] after)
     {
-        using var command = reader.Statement("SELECT key, value FROM state WHERE key >= $0 AND key > $1 ORDER BY key", 2)
-            .With(prefix, after);
+        // Of two lower bounds SQLite seeks to only one, so each page of a long range would scan all pages before it.
+        byte[] first = KeyComparer.Instance.Compare(after, prefix) < 0 ? prefix : [.. after, 0];
+        using var command = reader.Statement("SELECT key, value FROM state WHERE key >= $0 ORDER BY key", 1).With(first);
         using var rows = command.ExecuteReader();
         while (rows.Read())
         {

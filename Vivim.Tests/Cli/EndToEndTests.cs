@@ -210,5 +210,6 @@ public sealed class EndToEndTests(NodeFixture fixture) : IClassFixture<NodeFixtu
 
         Assert.True(verified.GetProperty("matches").GetBoolean());
         Assert.Equal(verified.GetProperty("nodeStateRoot").GetString(), verified.GetProperty("stateRoot").GetString());
+        Assert.Equal("FOLDER_UNUSABLE", await fixture.ReasonOfAsync($"chain verify --scratch {fixture.PathOf("missing")}"));
     }
 }

@@ -10,6 +10,9 @@ namespace Vivim.Ledger.Execution.Tokens;
 /// <summary>Checks that balances, treasury, deposits, pools and escrows add up to the supply.</summary>
 internal static class SupplyAudit
 {
+    /// <summary>The most rows that the check of a whole state holds in memory.</summary>
+    public const int PageRows = 20_000;
+
     private static readonly byte[] Tags =
     [
         GovernanceKey.BalanceTag, GovernanceKey.ProposalTag, GovernanceKey.Treasury[0],
@@ -29,12 +32,22 @@ internal static class SupplyAudit
         Require(surplus, height);
     }
 
-    /// <summary>Checks a whole state.</summary>
+    /// <summary>Checks a whole state, a page of rows at a time.</summary>
     /// <exception cref="BrokenInvariantException">The tokens do not add up.</exception>
     public static void CheckState(LedgerState state)
     {
-        var rows = Tags.SelectMany(tag => state.RangeAt(state.Height, [tag], after: [], int.MaxValue));
-        Require(rows.Aggregate(Int128.Zero, (sum, row) => sum + Count(row.Key, row.Value)), state.Height);
+        var surplus = Int128.Zero;
+        foreach (var tag in Tags)
+        {
+            for (byte[]? after = []; after is not null;)
+            {
+                var page = state.RangeAt(state.Height, [tag], after, PageRows);
+                foreach (var (key, value) in page) surplus += Count(key, value);
+                after = page.Count == PageRows ? page[^1].Key : null;
+            }
+        }
+
+        Require(surplus, state.Height);
     }
 
     /// <summary>The supply counts against the tokens, so that a correct state adds up to 0.</summary>

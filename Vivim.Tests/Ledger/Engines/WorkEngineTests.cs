@@ -104,7 +104,8 @@ public sealed class WorkEngineTests
                 Assert.Equal(chain.Mine(registration).Id, stored.Mine(registration).Id);
             }
 
-            var verifier = new ChainVerifier(MinedChain.Genesis);
+            using var scratch = new ScratchState(folder.FullName);
+            var verifier = new ChainVerifier(MinedChain.Genesis, scratch.Store, treeBudget: 0);
             for (var height = 1UL; store.Read(height) is { } record; height++) verifier.Add(record);
             Assert.Equal(chain.Ledger.Tip.StateRoot, verifier.StateRoot);
             Assert.Equal(chain.Ledger.Tip.Mined!.Checkpoint, verifier.Checkpoint);

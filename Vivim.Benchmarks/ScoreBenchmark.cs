@@ -2,7 +2,7 @@ using System.Diagnostics;
 using Vivim.Cli.Load;
 using Vivim.Protocol;
 using Vivim.Trust.Scores;
-using FollowGraph = Vivim.Trust.Scores.FollowGraph;
+using FollowGraph = Vivim.Ledger.Graphs.FollowGraph;
 
 namespace Vivim.Benchmarks;
 

@@ -8,7 +8,8 @@ using Vivim.Replicas.Logs;
 namespace Vivim.Replicas;
 
 /// <summary>The sections <c>sync</c> and <c>workers.graphsync</c> of hocon/vivim.conf.</summary>
-internal sealed record ReplicaSettings(LogQuota Quota, long TotalBytes, WorkerConfig GraphSync, Schedule GraphSchedule)
+internal sealed record ReplicaSettings(
+    LogQuota Quota, long TotalBytes, WorkerConfig GraphSync, Schedule GraphSchedule, int MaxGraphEdges)
 {
     /// <summary>A comparison by ranges holds all of one person's ids in memory.</summary>
     private const long MaxBytes = 1L << 30;
@@ -24,6 +25,7 @@ internal sealed record ReplicaSettings(LogQuota Quota, long TotalBytes, WorkerCo
             new LogQuota(reader.Bytes("sync.max-bytes", 0, MaxBytes), (int)reader.Number("sync.max-logs", 1, MaxLogs)),
             reader.Bytes("sync.total-bytes", 0, TotalQuota.MaxBytes),
             worker.ReadConfig(),
-            worker.ReadSchedule(GraphSyncWorker.JobName));
+            worker.ReadSchedule(GraphSyncWorker.JobName),
+            (int)reader.Number("workers.graphsync.max-edges", 1, 1_000_000_000));
     }
 }

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Microsoft.Extensions.Logging;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Residents;
 using Vivim.Actors.Settings;
@@ -55,8 +56,8 @@ public sealed class ReplicasPart : INodePart
         });
 
         var projection = node.Offers.Require<IFollowProjection>();
-        var follows = new FollowRelation(projection);
-        var friendships = new FriendshipRelation(projection);
+        var follows = CreateReader(new FollowRelation(projection));
+        var friendships = CreateReader(new FriendshipRelation(projection));
         var followServer = new GraphServer(follows, chain, node.Clock, node.Stopping);
         var friendServer = new GraphServer(friendships, chain, node.Clock, node.Stopping);
         var peers = new GraphPeers(node.System, node.Peers);
@@ -67,6 +68,9 @@ public sealed class ReplicasPart : INodePart
             : new() { Answer = await ServerOf(frame.Request.IsOfFriendships).Answer(frame.Request) });
         node.AddWorkers(
             new WorkerType(settings.GraphSync, 0, _ => CreateWorker()) { MostlyWaits = true, IsOptional = true });
+
+        EdgeReader CreateReader(IRelation relation) =>
+            new(relation, chain, settings.MaxGraphEdges, node.Clock, node.Loggers.CreateLogger<EdgeReader>());
 
         GraphServer ServerOf(bool isOfFriendships) => isOfFriendships ? friendServer : followServer;
 

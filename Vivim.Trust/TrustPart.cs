@@ -51,8 +51,11 @@ public sealed class TrustPart : INodePart
         yield return NodeStage.Workers;
         var sender = new ValidatorSender(IdentityVerWorker.TypeName, chain, keys);
         Add(settings.IdentityVer, partitions: 1, () => new IdentityVerWorker(chain, sender, settings.Domains, clock));
-        Add(settings.RepuCalc, partitions: 0, () => new RepuCalcWorker(chain, board, settings.ScoreInterval, clock));
+        Add(settings.RepuCalc, partitions: 0, CreateRepuCalc);
         Add(settings.Slashing, partitions: 1, () => new SlashingWorker(chain, relay), isOptional: false);
+
+        RepuCalcWorker CreateRepuCalc() => new(
+            chain, board, settings.ScoreInterval, settings.ScoreBudget, clock, node.Loggers.CreateLogger<RepuCalcWorker>());
 
         void Add(WorkerConfig config, int partitions, Func<ServiceWorker> create, bool isOptional = true) =>
             node.AddWorkers(

@@ -28,8 +28,12 @@ internal static class Communities
     {
         var groupOf = partition.ToArray();
         var volumes = new long[graph.Count];
-        foreach (var (account, community) in partition.Index()) volumes[community] += graph.Followers[account].Length;
+        foreach (var (account, community) in partition.Index()) volumes[community] += graph.GetFollowers(account).Length;
         var groupVolumes = volumes.ToArray();
+
+        // The follows that one group gets from each community, and those communities in the order of their first.
+        var follows = new int[graph.Count];
+        var neighbors = new List<int>();
         var hasMoved = true;
         for (var pass = 0; hasMoved && pass < MaxPasses; pass++)
         {
@@ -39,17 +43,28 @@ internal static class Communities
                 var present = partition[group.First()];
                 var volume = groupVolumes[group.Key];
                 volumes[present] -= volume;
-                var follows = group.SelectMany(member => graph.Followers[member])
-                    .Where(follower => groupOf[follower] != group.Key)
-                    .CountBy(follower => partition[follower])
-                    .ToDictionary();
+                CountFollows(group);
 
                 // The gain in modularity, scaled to an integer. The present community wins a tie.
-                var best = follows.Keys.Prepend(present).MaxBy(community =>
-                    ((long)follows.GetValueOrDefault(community) * graph.FollowCount) - (volume * volumes[community]));
+                var best = neighbors.Prepend(present).MaxBy(community =>
+                    ((long)follows[community] * graph.FollowCount) - (volume * volumes[community]));
                 volumes[best] += volume;
                 foreach (var member in group) partition[member] = best;
                 hasMoved |= best != present;
+            }
+        }
+
+        void CountFollows(IGrouping<int, int> group)
+        {
+            foreach (var community in neighbors) follows[community] = 0;
+            neighbors.Clear();
+            var own = group.Key;
+            foreach (var member in group)
+            {
+                foreach (var follower in graph.GetFollowers(member))
+                {
+                    if (groupOf[follower] != own && follows[partition[follower]]++ == 0) neighbors.Add(partition[follower]);
+                }
             }
         }
     }

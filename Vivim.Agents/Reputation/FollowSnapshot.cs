@@ -1,38 +1,39 @@
 using Vivim.Chain.Queries;
 using Vivim.Ledger.Events;
+using Vivim.Ledger.Graphs;
 using Vivim.Ledger.Storage;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
+using Vivim.Trust.Scores;
 
 namespace Vivim.Agents.Reputation;
 
 /// <summary>All follows at one height. It needs no history.</summary>
-internal sealed class FollowSnapshot
+internal sealed class FollowSnapshot(GraphBudget budget)
 {
     private const string Caller = "reputation";
 
     /// <summary>The ledger commits nothing while it reads a page.</summary>
     private const int PageSize = 2_000;
 
-    /// <summary>Bounds the memory of an analysis, since anybody can add follows.</summary>
-    private const int MaxFollows = 1_000_000;
-
     private static readonly EventFilter Changes = new([], [LedgerEventType.Followed, LedgerEventType.Unfollowed]);
 
-    private readonly Dictionary<Did, int> numbers = [];
-    private readonly HashSet<(int Follower, int Followee)> follows = [];
+    private FollowGraph follows = new();
 
     public ulong Height { get; private set; }
 
-    public IEnumerable<Did> Accounts => numbers.Keys;
+    public long FollowCount => follows.FollowCount;
+
+    public IEnumerable<Did> Accounts =>
+        Enumerable.Range(0, follows.Count).Select(number => new Did(DidMethod.Vivim, follows.GetAccount(number)));
 
     /// <summary>Copies the follows from the state while the chain goes on, then applies the events of that time.</summary>
     /// <exception cref="CallRefusedException">OUT_OF_MEMORY: the graph is too large.</exception>
-    public static async Task<FollowSnapshot> Read(IChain chain, CancellationToken cancellation)
+    public static async Task<FollowSnapshot> Read(IChain chain, GraphBudget budget, CancellationToken cancellation)
     {
-        var snapshot = new FollowSnapshot();
+        var snapshot = new FollowSnapshot(budget);
         var start = new EventCursor(chain.State.Height + 1, 0);
         for (var after = StateKey.EdgesPrefix; after is not null;)
         {
@@ -56,12 +57,12 @@ internal sealed class FollowSnapshot
         return snapshot;
     }
 
-    /// <summary>Whether it is certain that nobody has followed or unfollowed since.</summary>
-    public async Task<bool> IsCurrent(IChain chain, CancellationToken cancellation)
+    /// <summary>Whether it is certain that nobody has followed or unfollowed since a snapshot's height.</summary>
+    public static async Task<bool> IsCurrent(ulong height, IChain chain, CancellationToken cancellation)
     {
         try
         {
-            var page = await chain.Events.Page(Caller, Changes, new EventCursor(Height + 1, 0), size: 1, cancellation);
+            var page = await chain.Events.Page(Caller, Changes, new EventCursor(height + 1, 0), size: 1, cancellation);
             return page is { Events: [], HasMore: false };
         }
         catch (EventsPrunedException)
@@ -70,21 +71,27 @@ internal sealed class FollowSnapshot
         }
     }
 
+    /// <summary>Moves the follows into a graph. That empties the snapshot, so that both do not stay in memory.</summary>
     /// <param name="numbering">Numbers all <see cref="Accounts"/> from 0, and possibly others.</param>
-    public FollowerGraph ToGraph(IReadOnlyDictionary<Did, int> numbering)
+    public FollowerGraph TakeGraph(IReadOnlyDictionary<Did, int> numbering)
     {
-        var renumbered = numbers.ToDictionary(account => account.Value, account => numbering[account.Key]);
-        return new(numbering.Count, [.. follows.Select(key => (renumbered[key.Follower], renumbered[key.Followee]))]);
+        var renumbered = Accounts.Select(account => numbering[account]).ToArray();
+        var followees = new int[numbering.Count][];
+        Array.Fill(followees, []);
+        for (var number = 0; number < renumbered.Length; number++)
+        {
+            int[] list = [.. follows.GetFollowees(number)?.Select(followee => renumbered[followee]) ?? []];
+            Array.Sort(list);
+            followees[renumbered[number]] = list;
+        }
+
+        follows = new FollowGraph();
+        return new FollowerGraph(followees);
     }
 
     private void Set(Did follower, Did followee, bool exists)
     {
-        numbers.TryAdd(follower, numbers.Count);
-        numbers.TryAdd(followee, numbers.Count);
-        var key = (numbers[follower], numbers[followee]);
-        if (exists) follows.Add(key);
-        else follows.Remove(key);
-        if (follows.Count > MaxFollows)
-            throw ErrorReason.OutOfMemory.Because($"rings are searched among at most {MaxFollows:N0} follows");
+        follows.Set(follower.Identifier, followee.Identifier, exists);
+        budget.Require(follows.Count, follows.FollowCount, "search for rings");
     }
 }

@@ -1,80 +1,124 @@
 namespace Vivim.Agents.Reputation;
 
-/// <summary>An immutable graph of follows between accounts that are numbered from 0.</summary>
+/// <summary>An immutable graph of follows between accounts that are numbered from 0. A follow takes at most eight bytes.</summary>
 internal sealed class FollowerGraph
 {
+    private readonly int[][] followers;
+    private readonly int[][] followees;
+
+    /// <param name="followees">For each account, those that it follows, ascending. The graph keeps the arrays.</param>
+    public FollowerGraph(int[][] followees)
+        : this(followees, Transpose(followees))
+    {
+    }
+
     /// <param name="follows">Without duplicates.</param>
     public FollowerGraph(int count, IReadOnlyCollection<(int Follower, int Followee)> follows)
+        : this(ListFollowees(count, follows))
     {
-        Followers = ToLists(follows.ToLookup(follow => follow.Followee, follow => follow.Follower));
-        Followees = ToLists(follows.ToLookup(follow => follow.Follower, follow => follow.Followee));
-        FollowCount = follows.Count;
+    }
 
-        int[][] ToLists(ILookup<int, int> neighbors) =>
-            [.. Enumerable.Range(0, count).Select(account => neighbors[account].Order().ToArray())];
+    private FollowerGraph(int[][] followees, int[][] followers)
+    {
+        this.followees = followees;
+        this.followers = followers;
+        FollowCount = followees.Sum(list => list.Length);
     }
 
     /// <summary>The number of accounts.</summary>
-    public int Count => Followers.Count;
+    public int Count => followers.Length;
 
     public int FollowCount { get; }
 
-    /// <summary>For each account, those that follow it, ascending.</summary>
-    public IReadOnlyList<int[]> Followers { get; }
+    /// <summary>Returns those that follow an account, ascending.</summary>
+    public ReadOnlySpan<int> GetFollowers(int account) => followers[account];
 
-    /// <summary>For each account, those that it follows, ascending.</summary>
-    public IReadOnlyList<int[]> Followees { get; }
-
-    public bool Follows(int follower, int followee) => Array.BinarySearch(Followees[follower], followee) >= 0;
-
-    /// <summary>Copies the graph with only some follows. The filter takes the follower, then the followee.</summary>
-    public FollowerGraph Filter(Func<int, int, bool> isKept)
+    /// <summary>Copies the graph with only the follows that are returned.</summary>
+    public FollowerGraph KeepMutual()
     {
-        var kept =
-            from follower in Enumerable.Range(0, Count)
-            from followee in Followees[follower]
-            where isKept(follower, followee)
-            select (follower, followee);
-        return new FollowerGraph(Count, [.. kept]);
+        var mutual = new int[Count][];
+        for (var account = 0; account < Count; account++)
+        {
+            var own = followers[account];
+            mutual[account] = Array.FindAll(followees[account], followee => Array.BinarySearch(own, followee) >= 0);
+        }
+
+        return new FollowerGraph(mutual, mutual);
     }
 
     /// <summary>Finds some accounts, and all to which follows lead from them.</summary>
     public HashSet<int> FindReachable(IEnumerable<int> roots)
     {
-        var isUnvisited = Enumerable.Repeat(true, Count).ToArray();
-        return [.. roots.SelectMany(root => VisitPostorder(root, Followees, isUnvisited))];
+        var search = new Search(followees, partition: new int[Count]);
+        return [.. roots.SelectMany(search.VisitPostorder)];
     }
 
-    /// <summary>Finds the strongly connected components, by Kosaraju's algorithm.</summary>
-    public IEnumerable<List<int>> FindStrongComponents()
+    /// <summary>Finds the strongly connected components within each community, by Kosaraju's algorithm.</summary>
+    /// <param name="partition">Maps an account to the number of its community.</param>
+    public IEnumerable<List<int>> FindStrongComponents(int[] partition)
     {
-        var accounts = Enumerable.Range(0, Count);
-        var isUnvisited = Enumerable.Repeat(true, Count).ToArray();
-        var isUnassigned = isUnvisited.ToArray();
-        var finished = new Stack<int>(accounts.SelectMany(root => VisitPostorder(root, Followees, isUnvisited)));
-        foreach (var root in finished.Where(root => isUnassigned[root]))
-            yield return [.. VisitPostorder(root, Followers, isUnassigned)];
+        var finished = new Stack<int>(Enumerable.Range(0, Count).SelectMany(new Search(followees, partition).VisitPostorder));
+        return finished.Select(new Search(followers, partition).VisitPostorder).Where(component => component.Count > 0);
     }
 
-    /// <summary>Searches depth first without recursion, because anybody can build a long chain of follows.</summary>
-    private static IEnumerable<int> VisitPostorder(int root, IReadOnlyList<int[]> neighbors, bool[] isUnvisited)
+    private static int[][] ListFollowees(int count, IEnumerable<(int Follower, int Followee)> follows)
     {
-        if (!isUnvisited[root]) yield break;
-        isUnvisited[root] = false;
-        var path = new Stack<(int Account, int NextNeighbor)>([(root, 0)]);
-        while (path.TryPop(out var step))
+        var byFollower = follows.ToLookup(follow => follow.Follower, follow => follow.Followee);
+        return [.. Enumerable.Range(0, count).Select(account => byFollower[account].Order().ToArray())];
+    }
+
+    /// <summary>Counts first, so that it allocates no more than it keeps.</summary>
+    private static int[][] Transpose(int[][] followees)
+    {
+        var missing = new int[followees.Length];
+        foreach (var list in followees)
         {
-            if (step.NextNeighbor == neighbors[step.Account].Length)
+            foreach (var followee in list) missing[followee]++;
+        }
+
+        var followers = Array.ConvertAll(missing, count => count == 0 ? [] : new int[count]);
+        for (var follower = 0; follower < followees.Length; follower++)
+        {
+            foreach (var followee in followees[follower]) followers[followee][^missing[followee]--] = follower;
+        }
+
+        return followers;
+    }
+
+    /// <summary>
+    /// A depth-first search that stays within a community, and visits each account once.
+    /// It does not recurse, because anybody can build a long chain of follows.
+    /// </summary>
+    private sealed class Search(int[][] neighbors, int[] partition)
+    {
+        private readonly bool[] isVisited = new bool[neighbors.Length];
+        private readonly Stack<(int Account, int NextNeighbor)> path = new();
+
+        public List<int> VisitPostorder(int root)
+        {
+            var finished = new List<int>();
+            Enter(root);
+            while (path.TryPop(out var step))
             {
-                yield return step.Account;
-                continue;
+                if (step.NextNeighbor == neighbors[step.Account].Length)
+                {
+                    finished.Add(step.Account);
+                    continue;
+                }
+
+                path.Push((step.Account, step.NextNeighbor + 1));
+                var neighbor = neighbors[step.Account][step.NextNeighbor];
+                if (partition[neighbor] == partition[root]) Enter(neighbor);
             }
 
-            path.Push((step.Account, step.NextNeighbor + 1));
-            var neighbor = neighbors[step.Account][step.NextNeighbor];
-            if (!isUnvisited[neighbor]) continue;
-            isUnvisited[neighbor] = false;
-            path.Push((neighbor, 0));
+            return finished;
+        }
+
+        private void Enter(int account)
+        {
+            if (isVisited[account]) return;
+            isVisited[account] = true;
+            path.Push((account, 0));
         }
     }
 }

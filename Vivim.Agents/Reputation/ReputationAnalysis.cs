@@ -11,19 +11,20 @@ internal sealed class ReputationAnalysis
     private readonly List<Ring> rings;
     private readonly IReadOnlyDictionary<Did, V1.TrustBasis> seeds;
 
+    /// <param name="snapshot">It is empty afterwards.</param>
     public ReputationAnalysis(FollowSnapshot snapshot, IReadOnlyDictionary<Did, V1.TrustBasis> seeds)
     {
-        Snapshot = snapshot;
+        Height = snapshot.Height;
         this.seeds = seeds;
 
         // Communities depend on the order of the accounts, and every node should find the same.
         accounts = [.. snapshot.Accounts.Union(seeds.Keys).OrderBy(did => did.Identifier)];
         numbers = accounts.Index().ToDictionary(account => account.Item, account => account.Index);
         var byIsRoot = seeds.ToLookup(seed => StandingCore.IsRoot(seed.Value), seed => numbers[seed.Key]);
-        rings = RingFinderCore.Find(snapshot.ToGraph(numbers), byIsRoot[true].ToHashSet(), byIsRoot[false].ToHashSet());
+        rings = RingFinderCore.Find(snapshot.TakeGraph(numbers), byIsRoot[true].ToHashSet(), byIsRoot[false].ToHashSet());
     }
 
-    public FollowSnapshot Snapshot { get; }
+    public ulong Height { get; }
 
     public bool HasSeeds(IReadOnlyDictionary<Did, V1.TrustBasis> others) =>
         others.Count == seeds.Count && others.All(seed => seeds.GetValueOrDefault(seed.Key) == seed.Value);
@@ -47,7 +48,7 @@ internal sealed class ReputationAnalysis
         {
             Rings = { listed },
             Total = (uint)rings.Count,
-            Height = Snapshot.Height,
+            Height = Height,
             Seeds = (uint)seeds.Count,
             SeedAccounts = { named.Select(seed => new V1.RingSeed { Did = $"{seed.Key}", Basis = seed.Value }) },
         };

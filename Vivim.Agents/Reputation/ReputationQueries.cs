@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Residents;
 using Vivim.Agents.Accounts;
@@ -11,10 +12,7 @@ using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Agents.Reputation;
 
-/// <summary>
-/// Adds standings and rings to RepuCalc's scores. It analyzes the follows on demand, and again only after a change.
-/// Thread-safe.
-/// </summary>
+/// <summary>Adds standings and rings to RepuCalc's scores. Thread-safe.</summary>
 public sealed class ReputationQueries
 {
     /// <summary>The most members that a ring names.</summary>
@@ -27,10 +25,8 @@ public sealed class ReputationQueries
     private readonly ScoreQueries scores;
     private readonly AccountReader accounts;
     private readonly TrustSurvey trust;
+    private readonly RingSearch rings;
     private readonly TimeProvider clock;
-    private readonly CancellationToken stopping;
-    private readonly Lock gate = new();
-    private Task<ReputationAnalysis>? latest;
 
     private ReputationQueries(PartContext node)
     {
@@ -38,10 +34,10 @@ public sealed class ReputationQueries
         chain = offers.Require<IChain>();
         scores = offers.Require<ScoreQueries>();
         clock = node.Clock;
-        stopping = node.Stopping;
         accounts = new AccountReader(chain, offers.Require<IConductIndex>());
         var settings = ReputationSettings.From(node.Settings);
-        trust = new TrustSurvey(settings, accounts, scores, offers.Require<IResidents>(), ListAgents, clock, stopping);
+        trust = new TrustSurvey(settings, accounts, scores, offers.Require<IResidents>(), ListAgents, clock, node.Stopping);
+        rings = new RingSearch(chain, settings.Budget, clock, node.Loggers.CreateLogger<RingSearch>(), node.Stopping);
 
         // The agents' runtime is offered after these queries, because its behaviors use them.
         Task<HashSet<Did>> ListAgents(CancellationToken cancellation) => offers.Require<AgentRuntime>().Store.Read(
@@ -82,35 +78,9 @@ public sealed class ReputationQueries
     internal async Task<List<Did>> KeepRingMembers(IEnumerable<Did> candidates, CancellationToken cancellation) =>
         [.. candidates.Where((await GetAnalysis(cancellation)).IsInRing)];
 
-    /// <summary>Callers share one analysis, which goes on if they leave.</summary>
     private async Task<ReputationAnalysis> GetAnalysis(CancellationToken cancellation)
     {
         var height = chain.State.Height;
-        var seeds = (await trust.GetCircle(cancellation)).Members;
-        var known = StartUnlessRunning(outdated: null, seeds);
-        var analysis = await known.WaitAsync(cancellation);
-        var isCurrent = analysis.HasSeeds(seeds)
-            && (analysis.Snapshot.Height >= height || await analysis.Snapshot.IsCurrent(chain, cancellation));
-        return isCurrent ? analysis : await StartUnlessRunning(outdated: known, seeds).WaitAsync(cancellation);
-    }
-
-    private Task<ReputationAnalysis> StartUnlessRunning(
-        Task<ReputationAnalysis>? outdated, IReadOnlyDictionary<Did, V1.TrustBasis> seeds)
-    {
-        lock (gate)
-        {
-            if (latest is null or { IsFaulted: true } or { IsCanceled: true } || latest == outdated) latest = Analyze(seeds);
-            return latest;
-        }
-    }
-
-    private async Task<ReputationAnalysis> Analyze(IReadOnlyDictionary<Did, V1.TrustBasis> seeds)
-    {
-        var snapshot = await FollowSnapshot.Read(chain, stopping);
-        return await Task.Factory.StartNew(
-            () => new ReputationAnalysis(snapshot, seeds),
-            stopping,
-            TaskCreationOptions.LongRunning,
-            TaskScheduler.Default);
+        return await rings.GetAnalysis(height, (await trust.GetCircle(cancellation)).Members, cancellation);
     }
 }

@@ -1,18 +1,20 @@
 using Vivim.Actors.Settings;
 using Vivim.Protocol.Keys;
+using Vivim.Trust.Scores;
 
 namespace Vivim.Agents.Reputation;
 
 /// <summary>The section <c>reputation</c> of hocon/vivim.conf.</summary>
 /// <param name="Seeds">The accounts that the operator knows to be real.</param>
-internal sealed record ReputationSettings(IReadOnlySet<Did> Seeds)
+/// <param name="Budget">For the search for rings.</param>
+internal sealed record ReputationSettings(IReadOnlySet<Did> Seeds, GraphBudget Budget)
 {
     private const string SeedsKey = "reputation.seeds";
 
     /// <exception cref="SettingsException">A value is invalid.</exception>
     public static ReputationSettings From(SettingsReader reader)
     {
-        return new ReputationSettings(reader.List(SeedsKey).Select(ParseSeed).ToHashSet());
+        return new ReputationSettings(reader.List(SeedsKey).Select(ParseSeed).ToHashSet(), GraphBudget.From(reader));
 
         Did ParseSeed(string text) => Did.TryParse(text, out var did) && did.Method == DidMethod.Vivim
             ? did

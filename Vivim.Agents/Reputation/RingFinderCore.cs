@@ -37,7 +37,7 @@ internal static class RingFinderCore
         var credible = graph.FindReachable(seeds);
 
         // Fakes that follow many real people blur the communities, but not those of the mutual follows.
-        var mutual = graph.Filter((follower, followee) => graph.Follows(followee, follower));
+        var mutual = graph.KeepMutual();
         var candidates =
             from members in FindGroups(mutual).Concat(FindGroups(graph))
             where members.Count >= MinMembers && !roots.Overlaps(members)
@@ -62,13 +62,23 @@ internal static class RingFinderCore
     /// <summary>
     /// A member must both reach the others and be reached, so fakes cannot frame people by following them.
     /// </summary>
-    private static IEnumerable<List<int>> FindGroups(FollowerGraph graph) => Communities.Detect(graph).SelectMany(partition =>
-        graph.Filter((follower, followee) => partition[follower] == partition[followee]).FindStrongComponents());
+    private static IEnumerable<List<int>> FindGroups(FollowerGraph graph) =>
+        Communities.Detect(graph).SelectMany(graph.FindStrongComponents);
 
     private static Ring Measure(FollowerGraph graph, List<int> members, HashSet<int> credible)
     {
-        var followers = members.SelectMany(member => graph.Followers[member]).ToList();
-        var inside = followers.RemoveAll(members.ToHashSet().Contains);
-        return new Ring([.. members.Order()], inside, followers.Count(credible.Contains));
+        var group = members.ToHashSet();
+        var inside = 0;
+        var outside = 0;
+        foreach (var member in members)
+        {
+            foreach (var follower in graph.GetFollowers(member))
+            {
+                if (group.Contains(follower)) inside++;
+                else if (credible.Contains(follower)) outside++;
+            }
+        }
+
+        return new Ring([.. members.Order()], inside, outside);
     }
 }

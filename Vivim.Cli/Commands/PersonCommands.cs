@@ -80,12 +80,25 @@ internal static class PersonCommands
         try
         {
             var claim = (await client.GetClaimsAsync(person, cancellationToken)).Domain;
-            var score = await client.GetScoreAsync(person, maxSources: 0, cancellationToken);
-            return (claim?.Status == V1.DomainStatus.Verified ? claim.Domain : null, score.Score);
+            var score = await ReadScoreAsync(client, person, cancellationToken);
+            return (claim?.Status == V1.DomainStatus.Verified ? claim.Domain : null, score);
         }
         catch (VivimException e) when (e.Reason == ErrorReason.MethodUnknown.Name)
         {
             return (null, null);
+        }
+    }
+
+    /// <summary>A node with a large graph has no scores soon after its start, and none above its budget.</summary>
+    private static async Task<long?> ReadScoreAsync(VivimClient client, Did person, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return (await client.GetScoreAsync(person, maxSources: 0, cancellationToken)).Score;
+        }
+        catch (VivimException e) when (e.Reason == ErrorReason.NotReady.Name || e.Reason == ErrorReason.OutOfMemory.Name)
+        {
+            return null;
         }
     }
 

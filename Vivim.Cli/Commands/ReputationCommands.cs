@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Vivim.Cli.Output;
 using Vivim.Client;
+using Vivim.Protocol.Errors;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands;
@@ -9,6 +10,9 @@ namespace Vivim.Cli.Commands;
 internal static class ReputationCommands
 {
     private const int MaxSources = 1_000;
+    /// <summary>The node holds each call for 20 s while it searches.</summary>
+    private const int MaxRingAttempts = 60;
+
     private const int PrintedMembers = 10;
 
     public static Command Build(CommandRunner vivim) =>
@@ -56,7 +60,7 @@ internal static class ReputationCommands
         (client, key) => client.OperateReputation(key),
         async (reputation, context, cancellationToken) =>
         {
-            var found = await reputation.ListRingsAsync(cancellationToken);
+            var found = await AwaitRingsAsync(reputation, context.Terminal, cancellationToken);
             context.Terminal.Show(found, page => PrintRings(page, found));
             if (found.Seeds == 0)
             {
@@ -67,6 +71,24 @@ internal static class ReputationCommands
                 context.Terminal.Remark($"If you do not know the founder, name people whom you know in reputation.seeds.");
             }
         });
+
+    /// <summary>The search in a large graph outlasts a call.</summary>
+    private static async Task<V1.ListRingsResponse> AwaitRingsAsync(
+        ReputationOperator reputation, Terminal terminal, CancellationToken cancellationToken)
+    {
+        for (var attempt = 0; ; attempt++)
+        {
+            try
+            {
+                return await reputation.ListRingsAsync(cancellationToken);
+            }
+            catch (VivimException e) when (e.Reason == ErrorReason.NotReady.Name && attempt < MaxRingAttempts)
+            {
+                if (attempt == 0) terminal.Remark($"The node has no answer yet. Waiting for it.");
+                await Task.Delay(TimeSpan.FromSeconds(1), cancellationToken);
+            }
+        }
+    }
 
     /// <summary>Asks as an operator if it may, because only that answer has the standing.</summary>
     private static async Task<V1.ReputationScore> ReadAsync(

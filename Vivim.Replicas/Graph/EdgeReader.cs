@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using Vivim.Chain.Queries;
 using Vivim.Ledger.Storage;
 using Vivim.Protocol.Errors;
@@ -5,11 +6,22 @@ using Vivim.Protocol.Transactions;
 
 namespace Vivim.Replicas.Graph;
 
-/// <summary>Reads this node's projection as it was at a recent height, while the chain goes on.</summary>
-internal sealed class EdgeReader(IRelation relation, IChain chain)
+/// <summary>Reads this node's projection as it was at a recent height, while the chain goes on. Thread-safe.</summary>
+/// <param name="maxEdges">Bounds the memory of a set, since anybody can add edges.</param>
+internal sealed class EdgeReader(IRelation relation, IChain chain, int maxEdges, TimeProvider clock, ILogger log)
 {
     /// <summary>Whose turns the reads of the chain take.</summary>
     public const string Caller = "graphsync";
+
+    /// <summary>Any peer can ask for a set, and finding that it is still too large means reading it.</summary>
+    private static readonly TimeSpan RefusalLifetime = TimeSpan.FromHours(1);
+
+    private volatile Refused? refused;
+
+    public IRelation Relation => relation;
+
+    /// <summary>Why the last read was refused, if the relation had too many edges.</summary>
+    public string? Refusal => refused?.Reason;
 
     /// <summary>The last height that the projection has reached and a later block certifies, or null.</summary>
     public ulong? CertifiedHeight =>
@@ -18,13 +30,21 @@ internal sealed class EdgeReader(IRelation relation, IChain chain)
             : null;
 
     /// <param name="height">At most the projection's.</param>
-    /// <exception cref="CallRefusedException">SYNC_EXPIRED: the node lacks the events since then.</exception>
+    /// <exception cref="CallRefusedException">
+    /// SYNC_EXPIRED: the node lacks the events since then. OUT_OF_MEMORY: the relation has too many edges.
+    /// </exception>
     public async Task<EdgeSet> Read(ulong height, CancellationToken cancellation)
     {
+        if (refused is { } last && clock.GetElapsedTime(last.At) < RefusalLifetime)
+        {
+            throw ErrorReason.OutOfMemory.Because(last.Reason);
+        }
+
         var builder = new EdgeSet.Builder();
         await foreach (var page in relation.ReadAll(cancellation))
         {
             foreach (var edge in page) builder.Add(edge);
+            RequireRoom(builder);
         }
 
         try
@@ -33,6 +53,7 @@ internal sealed class EdgeReader(IRelation relation, IChain chain)
             await foreach (var item in chain.Events.Read(Caller, relation.Events, from, watch: false, cancellation))
             {
                 if (item.Event is { } happened) relation.Undo(happened, builder);
+                RequireRoom(builder);
             }
         }
         catch (EventsPrunedException)
@@ -40,7 +61,21 @@ internal sealed class EdgeReader(IRelation relation, IChain chain)
             throw ErrorReason.SyncExpired.Because($"this node lacks the events after height {height}");
         }
 
+        refused = null;
         return await Task.Factory.StartNew(
             () => builder.Build(height), cancellation, TaskCreationOptions.LongRunning, TaskScheduler.Default);
     }
+
+    private void RequireRoom(EdgeSet.Builder builder)
+    {
+        if (builder.Count <= maxEdges) return;
+        var reason = $"this node does not compare its {(relation.IsOfFriendships ? "friendships" : "follows")}, "
+            + $"because it has more than {maxEdges:N0}: its operator can raise workers.graphsync.max-edges";
+        refused = new Refused(reason, clock.GetTimestamp());
+        log.LogWarning("{Refusal}", reason);
+        throw ErrorReason.OutOfMemory.Because(reason);
+    }
+
+    /// <param name="At">A timestamp.</param>
+    private sealed record Refused(string Reason, long At);
 }

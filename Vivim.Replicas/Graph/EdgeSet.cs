@@ -41,6 +41,9 @@ internal sealed class EdgeSet
         private readonly List<Pair> pairs = [];
         private readonly Dictionary<(int From, int To), Pair?> earlier = [];
 
+        /// <summary>The edges that it holds, with those that are to be undone.</summary>
+        public int Count => pairs.Count + earlier.Count;
+
         public void Add(GraphEdge edge) => pairs.Add(Compress(edge));
 
         /// <summary>

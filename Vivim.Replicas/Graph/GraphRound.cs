@@ -17,7 +17,7 @@ internal sealed record GraphOutcome(
     ulong Height, Hash256 Digest, int Differences, IReadOnlyList<SocialFact> Repaired, long Bytes);
 
 /// <summary>Compares one relation with a peer's, and repairs this node's (docs/spec/sync.md#the-graph).</summary>
-internal sealed class GraphRound(IRelation relation, IChain chain, TimeProvider clock)
+internal sealed class GraphRound(EdgeReader reader, IChain chain, TimeProvider clock)
 {
     private const int MaxDifferences = 20_000;
 
@@ -29,7 +29,10 @@ internal sealed class GraphRound(IRelation relation, IChain chain, TimeProvider 
 
     private static readonly TimeSpan CatchUpPoll = TimeSpan.FromMilliseconds(100);
 
-    private readonly EdgeReader reader = new(relation, chain);
+    private readonly IRelation relation = reader.Relation;
+
+    /// <summary>Why this node compares nothing, if its relation is too large.</summary>
+    public string? Refusal => reader.Refusal;
 
     /// <exception cref="CallRefusedException">One of the two nodes cannot compare now.</exception>
     /// <exception cref="MalformedException">The peer has sent what no honest one sends.</exception>

@@ -10,7 +10,7 @@ namespace Vivim.Replicas.Graph;
 /// <summary>
 /// Answers the peers that compare one relation with this node's. All of them share its sets. Thread-safe.
 /// </summary>
-internal sealed class GraphServer(IRelation relation, IChain chain, TimeProvider clock, CancellationToken stopping)
+internal sealed class GraphServer(EdgeReader reader, IChain chain, TimeProvider clock, CancellationToken stopping)
 {
     /// <summary>The most edges in one proof.</summary>
     public const int MaxProvenEdges = 100;
@@ -20,7 +20,6 @@ internal sealed class GraphServer(IRelation relation, IChain chain, TimeProvider
 
     private static readonly TimeSpan MinLifetime = TimeSpan.FromSeconds(1);
 
-    private readonly EdgeReader reader = new(relation, chain);
     private readonly Lock gate = new();
     private Task<EdgeSet>? building;
     private EdgeSet? latest;
@@ -39,7 +38,7 @@ internal sealed class GraphServer(IRelation relation, IChain chain, TimeProvider
             { Get: { } get } => await Prove(FindSet(request.Height), get),
             _ => throw ErrorReason.SyncUnsupported.Because(),
         };
-        answer.IsOfFriendships = relation.IsOfFriendships;
+        answer.IsOfFriendships = reader.Relation.IsOfFriendships;
         return answer;
     }
 

@@ -40,7 +40,9 @@ internal sealed class GraphSyncWorker(
     }
 
     public override Task<WorkerHealth> CheckHealth(CancellationToken cancellationToken) =>
-        Task.FromResult(new WorkerHealth(HealthStatus.Healthy, lastOutcome));
+        Task.FromResult((follows.Refusal ?? friendships.Refusal) is { } refusal
+            ? new WorkerHealth(HealthStatus.Degraded, refusal)
+            : new WorkerHealth(HealthStatus.Healthy, lastOutcome));
 
     private static string Describe(GraphOutcome outcome, string items)
     {

@@ -1,5 +1,6 @@
 using System.Text;
 using Google.Protobuf;
+using Microsoft.Extensions.Logging.Abstractions;
 using Vivim.Chain.Queries;
 using Vivim.Client;
 using Vivim.Protocol.Encoding;
@@ -224,9 +225,9 @@ public sealed class SyncNodeTests(SyncOperators net) : IClassFixture<SyncOperato
         // A server of its own, since the node's would keep its sets for the next test.
         var peer = net.Nodes[0].Node.Offers;
         var theirs = new FriendshipRelation(peer.Require<IFollowProjection>());
-        var server = new GraphServer(theirs, peer.Require<IChain>(), TimeProvider.System, default);
+        var server = CreateServer(theirs, peer.Require<IChain>());
         var chain = net.Nodes[1].Node.Offers.Require<IChain>();
-        var round = new GraphRound(new FriendshipRelation(projection), chain, TimeProvider.System);
+        var round = CreateRound(new FriendshipRelation(projection), chain);
         await Eventually.Async(async () =>
             (await round.Run((request, _) => server.Answer(request), default)).Differences == 0
             && sides.SequenceEqual(await ListSides()));
@@ -240,12 +241,32 @@ public sealed class SyncNodeTests(SyncOperators net) : IClassFixture<SyncOperato
     {
         var offers = net.Nodes[0].Node.Offers;
         var friendships = new FriendshipRelation(offers.Require<IFollowProjection>());
-        var round = new GraphRound(friendships, offers.Require<IChain>(), TimeProvider.System);
+        var round = CreateRound(friendships, offers.Require<IChain>());
 
         var refused = await Assert.ThrowsAsync<CallRefusedException>(
             () => round.Run((_, _) => Task.FromResult(SyncMessages.Head(new StateExchange())), default));
 
         Assert.Equal(ErrorReason.SyncUnsupported, refused.Reason);
+    }
+
+    [Fact]
+    public async Task A_node_with_too_many_follows_compares_none_and_names_the_setting()
+    {
+        await net.Register("lena");
+        await net.Register("milo");
+        await net.Run("follow lena --key milo");
+        await net.CatchUp();
+        var offers = net.Nodes[0].Node.Offers;
+        var chain = offers.Require<IChain>();
+        var follows = new FollowRelation(offers.Require<IFollowProjection>());
+        var server = CreateServer(follows, chain);
+        var round = CreateRound(follows, chain, maxEdges: 0);
+
+        var refused = await Assert.ThrowsAsync<CallRefusedException>(
+            () => round.Run((request, _) => server.Answer(request), default));
+
+        Assert.Equal(ErrorReason.OutOfMemory, refused.Reason);
+        Assert.Contains("workers.graphsync.max-edges", round.Refusal, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -280,13 +301,22 @@ public sealed class SyncNodeTests(SyncOperators net) : IClassFixture<SyncOperato
         Assert.Empty((await net.Invoke("feed --key kira", keys: "fresh")).Error);
     }
 
+    private static EdgeReader CreateReader(IRelation relation, IChain chain, int maxEdges) =>
+        new(relation, chain, maxEdges, TimeProvider.System, NullLogger.Instance);
+
+    private static GraphServer CreateServer(IRelation relation, IChain chain) =>
+        new(CreateReader(relation, chain, int.MaxValue), chain, TimeProvider.System, default);
+
+    private static GraphRound CreateRound(IRelation relation, IChain chain, int maxEdges = int.MaxValue) =>
+        new(CreateReader(relation, chain, maxEdges), chain, TimeProvider.System);
+
     /// <summary>Runs a round of the second node against the first, which changes one bit of each proof.</summary>
     private Task<GraphOutcome> CompareWithAlteredProofs()
     {
         var chains = net.Nodes.ConvertAll(node => node.Node.Offers.Require<IChain>());
         var follows = net.Nodes.ConvertAll(node => node.Node.Offers.Require<IFollowProjection>());
-        var server = new GraphServer(new FollowRelation(follows[0]), chains[0], TimeProvider.System, default);
-        var round = new GraphRound(new FollowRelation(follows[1]), chains[1], TimeProvider.System);
+        var server = CreateServer(new FollowRelation(follows[0]), chains[0]);
+        var round = CreateRound(new FollowRelation(follows[1]), chains[1]);
         return round.Run(
             async (request, _) =>
             {

@@ -21,6 +21,9 @@ internal sealed class ChainFollower(string caller, IChain chain, IReadOnlyList<L
     /// <summary>Whether the mirror must be emptied and filled by <see cref="Copy"/>.</summary>
     public bool NeedsCopy => next is null;
 
+    /// <summary>Notes that the mirror has been emptied.</summary>
+    public void Reset() => next = null;
+
     /// <summary>Copies rows while the chain goes on.</summary>
     public async Task Copy(IEnumerable<byte[]> prefixes, Action<byte[], byte[]> take, LoopStep step)
     {

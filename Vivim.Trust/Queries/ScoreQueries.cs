@@ -29,7 +29,7 @@ public sealed class ScoreQueries
     }
 
     /// <summary>
-    /// Returns a did:vivim's score in the latest round, without waiting. It is 0 before the first round.
+    /// Returns a did:vivim's score in the latest round, without waiting. It is 0 while the node has no scores.
     /// </summary>
     public long GetLatest(Did person) => board.Latest?.Table.GetScore(person.Identifier) ?? 0;
 
@@ -43,7 +43,7 @@ public sealed class ScoreQueries
     }
 
     /// <summary>Explains the score of a did:vivim, or of the identity that a did:key signs for.</summary>
-    /// <exception cref="CallRefusedException">DID_UNKNOWN, INVALID_ARGUMENT or NOT_READY.</exception>
+    /// <exception cref="CallRefusedException">DID_UNKNOWN, INVALID_ARGUMENT, NOT_READY or OUT_OF_MEMORY.</exception>
     public async Task<V1.ReputationScore> Explain(
         string caller, Did did, uint maxSources, ulong minHeight, CancellationToken cancellation)
     {

@@ -1,7 +1,10 @@
+using Microsoft.Extensions.Logging;
 using Vivim.Actors.Loops;
 using Vivim.Actors.Workers;
 using Vivim.Chain.Queries;
 using Vivim.Protocol;
+using Vivim.Protocol.Errors;
+using Vivim.Protocol.Transactions;
 using Vivim.Trust.Loops;
 
 namespace Vivim.Trust.Scores;
@@ -9,9 +12,10 @@ namespace Vivim.Trust.Scores;
 /// <summary>
 /// Computes its node's scores: when a reader asks for newer ones, and otherwise at an interval. They depend only on the
 /// state of their height, so it stores nothing, and a node that began with a snapshot gets the same.
+/// While the graph exceeds its budget, the node has no scores.
 /// </summary>
-internal sealed class RepuCalcWorker(IChain chain, ScoreBoard board, TimeSpan interval, TimeProvider clock)
-    : ServiceWorker
+internal sealed class RepuCalcWorker(
+    IChain chain, ScoreBoard board, TimeSpan interval, GraphBudget budget, TimeProvider clock, ILogger log) : ServiceWorker
 {
     public const string TypeName = "repucalc";
 
@@ -27,20 +31,36 @@ internal sealed class RepuCalcWorker(IChain chain, ScoreBoard board, TimeSpan in
     public override IReadOnlyList<Loop> Loops => [new(TypeName, Step)];
 
     public override Task<WorkerHealth> CheckHealth(CancellationToken cancellationToken) =>
-        Task.FromResult(new WorkerHealth(HealthStatus.Healthy, status));
+        Task.FromResult(board.Refusal is { } refusal
+            ? new WorkerHealth(HealthStatus.Degraded, refusal)
+            : new WorkerHealth(HealthStatus.Healthy, status));
 
     private async Task Step(LoopStep step)
+    {
+        try
+        {
+            await RunRound(step);
+        }
+        catch (CallRefusedException refusal) when (refusal.Reason == ErrorReason.OutOfMemory)
+        {
+            DropMirror();
+            board.Refuse(refusal.Message);
+            log.LogWarning("{Refusal}", refusal.Message);
+            await step.Idle(Task.Delay(GraphBudget.RetryAfter, clock, step.Cancellation));
+        }
+    }
+
+    private async Task RunRound(LoopStep step)
     {
         var cancellation = step.Cancellation;
         if (follower.NeedsCopy)
         {
-            inputs = new ScoreInputs();
-            table = null;
-            await follower.Copy(ScoreInputs.Prefixes, inputs.Copy, step);
+            DropMirror();
+            await follower.Copy(ScoreInputs.Prefixes, Copy, step);
         }
 
         var facts = (await chain.State.Read(TypeName, ValidatorFacts.Read, cancellation)).Value;
-        if (!await follower.TryAdvance(facts.Height, inputs.Apply, cancellation)) return;
+        if (!await follower.TryAdvance(facts.Height, Apply, cancellation)) return;
 
         var begun = clock.GetTimestamp();
         table = await Task.Factory.StartNew(
@@ -53,6 +73,27 @@ internal sealed class RepuCalcWorker(IChain chain, ScoreBoard board, TimeSpan in
         await step.Idle(Task.Delay(clock.GetElapsedTime(begun) * RestFactor, clock, cancellation));
         await step.Idle(board.WaitForDemand(interval, cancellation));
     }
+
+    private void DropMirror()
+    {
+        follower.Reset();
+        inputs = new ScoreInputs();
+        table = null;
+    }
+
+    private void Copy(byte[] key, byte[] value)
+    {
+        inputs.Copy(key, value);
+        RequireBudget();
+    }
+
+    private void Apply(LedgerEvent happened)
+    {
+        inputs.Apply(happened);
+        RequireBudget();
+    }
+
+    private void RequireBudget() => budget.Require(inputs.EntryCount, inputs.Follows.FollowCount, "compute scores");
 
     private static bool AreEqual(IReadOnlyDictionary<Hash256, ScoreBase> left, Dictionary<Hash256, ScoreBase> right) =>
         left.Count == right.Count && left.All(entry => right.GetValueOrDefault(entry.Key) == entry.Value);

@@ -1,4 +1,5 @@
 using Vivim.Actors.Loops;
+using Vivim.Protocol.Errors;
 
 namespace Vivim.Trust.Scores;
 
@@ -15,18 +16,32 @@ internal sealed class ScoreBoard(TimeProvider clock)
 
     private TaskCompletionSource published = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile ScoreRound? latest;
+    private volatile string? refusal;
 
-    /// <summary>Null before the first round.</summary>
+    /// <summary>Null before the first round, and during a refusal.</summary>
     public ScoreRound? Latest => latest;
+
+    /// <summary>Why the node has no scores, if the graph exceeds its budget.</summary>
+    public string? Refusal => refusal;
 
     public void Publish(ScoreRound round)
     {
         latest = round;
-        Interlocked.Exchange(ref published, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
+        refusal = null;
+        WakeReaders();
+    }
+
+    /// <summary>Withdraws the scores until the next round, since they would grow ever older.</summary>
+    public void Refuse(string reason)
+    {
+        refusal = reason;
+        latest = null;
+        WakeReaders();
     }
 
     /// <summary>Waits for a round of a height or a later one, and asks for it if needed.</summary>
     /// <returns>Null if the time is over first.</returns>
+    /// <exception cref="CallRefusedException">OUT_OF_MEMORY, with the <see cref="Refusal"/>.</exception>
     public async Task<ScoreRound?> Reach(ulong height, TimeSpan timeout, CancellationToken cancellation)
     {
         var begun = clock.GetTimestamp();
@@ -34,6 +49,7 @@ internal sealed class ScoreBoard(TimeProvider clock)
         {
             var next = Volatile.Read(ref published).Task;
             if (latest is { } round && round.Height >= height) return round;
+            if (refusal is { } reason) throw ErrorReason.OutOfMemory.Because(reason, retryAfter: GraphBudget.RetryAfter);
             var left = timeout - clock.GetElapsedTime(begun);
             if (left <= TimeSpan.Zero) return null;
             demands.Set();
@@ -50,4 +66,7 @@ internal sealed class ScoreBoard(TimeProvider clock)
         await demands.Wait(either.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         cancellation.ThrowIfCancellationRequested();
     }
+
+    private void WakeReaders() =>
+        Interlocked.Exchange(ref published, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
 }

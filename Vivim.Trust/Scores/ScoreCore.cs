@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Vivim.Ledger.Graphs;
 
 namespace Vivim.Trust.Scores;
 

@@ -1,5 +1,6 @@
 using Vivim.Ledger.Execution.Claims;
 using Vivim.Ledger.Execution.Staking;
+using Vivim.Ledger.Graphs;
 using Vivim.Protocol;
 using Vivim.Protocol.Governance;
 using Vivim.Protocol.Identities;
@@ -33,6 +34,9 @@ internal sealed class ScoreInputs
     private readonly Dictionary<Hash256, (Hash256 Parent, long UntilMs)> domains = [];
 
     public FollowGraph Follows { get; } = new();
+
+    /// <summary>The accounts of the graph, and the delegations and domains, each of which may add one.</summary>
+    public long EntryCount => (long)Follows.Count + shares.Count + domains.Count;
 
     /// <summary>Takes a row that has one of the <see cref="Prefixes"/>.</summary>
     public void Copy(byte[] key, byte[] value)

@@ -1,3 +1,4 @@
+using Vivim.Ledger.Graphs;
 using Vivim.Protocol;
 using Vivim.Protocol.Merkle;
 

@@ -67,7 +67,7 @@ public sealed class ReputationCoreTests
         const int count = 100_000;
         var graph = new FollowerGraph(count, [.. Enumerable.Range(0, count).Select(i => (i, (i + 1) % count))]);
 
-        Assert.Equal(count, Assert.Single(graph.FindStrongComponents()).Count);
+        Assert.Equal(count, Assert.Single(graph.FindStrongComponents(partition: new int[count])).Count);
     }
 
     private static List<Ring> FindRings(FollowerGraph graph, params int[] seeds) =>

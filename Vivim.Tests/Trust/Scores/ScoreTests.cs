@@ -4,7 +4,7 @@ using Vivim.Protocol;
 using Vivim.Tests.Ledger;
 using Vivim.Trust.Scores;
 using static Vivim.Tests.Ledger.GovernedChain;
-using FollowGraph = Vivim.Trust.Scores.FollowGraph;
+using FollowGraph = Vivim.Ledger.Graphs.FollowGraph;
 
 namespace Vivim.Tests.Trust.Scores;
 

@@ -1,12 +1,12 @@
 using System.Runtime.InteropServices;
 using Vivim.Protocol;
 
-namespace Vivim.Trust.Scores;
+namespace Vivim.Ledger.Graphs;
 
 /// <summary>
-/// Who follows whom, with accounts numbered from 0. A follow takes four bytes. Used by one thread at a time.
+/// Who follows whom, with accounts numbered from 0. A follow takes four to eight bytes. Used by one thread at a time.
 /// </summary>
-internal sealed class FollowGraph
+public sealed class FollowGraph
 {
     private readonly Dictionary<Hash256, int> numbers = [];
     private readonly List<Hash256> accounts = [];
@@ -17,6 +17,7 @@ internal sealed class FollowGraph
     /// <summary>The number of accounts.</summary>
     public int Count => accounts.Count;
 
+    /// <summary>The number of follows.</summary>
     public long FollowCount { get; private set; }
 
     /// <summary>Grows with each change of a follow.</summary>

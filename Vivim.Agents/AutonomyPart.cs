@@ -87,7 +87,10 @@ public sealed class AutonomyPart : INodePart
         var offers = node.Offers;
 
         yield return NodeStage.Stores;
-        var tables = node.Tables.Open(AgentData.Tables, sql => RestoredAgents.Stop(new AgentTables(sql, node.Clock)));
+        var tables = node.Tables.Open(
+            AgentData.Tables,
+            sql => RestoredAgents.Stop(new AgentTables(sql, node.Clock)),
+            settings.Archive.Keep is null ? "nothing: decision-log.keep is not set" : null);
         node.Holdings.AddOwners(tables, GrantTable.Owners);
         var store = new AgentStore(tables, node.Clock);
         node.Holdings.Erasers.Add(store.Erase);

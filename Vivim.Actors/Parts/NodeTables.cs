@@ -17,13 +17,14 @@ public sealed class NodeTables(PartContext node)
 
     /// <summary>Opens declared tables, in the stage Stores. They have their restored rows from the stage Sync on.</summary>
     /// <param name="adjustRestored">Changes restored rows before anybody can see them.</param>
-    public TableStore Open(PartTables tables, Action<Sql>? adjustRestored = null)
+    /// <param name="bound">Replaces <see cref="PartTables.Bound"/> where that depends on the settings.</param>
+    public TableStore Open(PartTables tables, Action<Sql>? adjustRestored = null, string? bound = null)
     {
         var path = node.Folder.PathOf(tables.File);
         var shared = OpenShared(tables.SharedSchema);
         if (shared is null) node.Databases.Add(path);
         var store = node.Own(new TableStore(node.Part, () => shared ?? (SqlDatabase)tables.OpenFile(path), node.Meters));
-        node.StorageParts.Add(new StoragePart(tables.Name, tables.Bound)
+        node.StorageParts.Add(new StoragePart(tables.Name, bound ?? tables.Bound)
         {
             Paths = shared is null ? [path] : [],
             SharedTables = shared is null ? [] : tables.ListTables(),

@@ -27,7 +27,7 @@ internal static class AgentData
             "agent_baseline",
         ])
     {
-        Bound = "decision-log.keep, if it is set",
+        Bound = "decision-log.keep",
         LastResort = "go on without the agents' identities, memory and log, and people's grants",
         ErasesDeleted = true,
     };

@@ -30,9 +30,9 @@ internal sealed class AnchorTable(Sql sql)
     /// <summary>Deletes the anchors up to an entry, and returns the nonce that follows them.</summary>
     public ulong DeleteThrough(long sequence)
     {
-        var last = sql.Number("SELECT coalesce(max(nonce), -1) FROM agent_anchor WHERE last_sequence <= @p0", sequence);
-        sql.Execute("DELETE FROM agent_anchor WHERE nonce <= @p0", last);
-        return (ulong)(last + 1);
+        var last = Select("WHERE last_sequence <= @p0 ORDER BY last_sequence DESC LIMIT 1", sequence).FirstOrDefault();
+        sql.Execute("DELETE FROM agent_anchor WHERE last_sequence <= @p0", sequence);
+        return last?.Nonce + 1 ?? 0;
     }
 
     /// <summary>Adds an anchor, or replaces its expired transaction.</summary>

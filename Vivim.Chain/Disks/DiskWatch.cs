@@ -80,7 +80,7 @@ internal sealed class DiskWatch
         };
 
         List<Growth> onDisk = [];
-        foreach (var size in sizes)
+        foreach (var size in sizes.OrderBy(size => size.Name == StorageMeter.Others).ThenByDescending(size => size.Bytes))
         {
             var part = new StorageUse { Name = size.Name, Place = size.Place, Bytes = size.Bytes, Bound = size.Bound };
             report.Parts.Add(part);

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Spectre.Console;
 using Vivim.Cli.Commands.Auditing;
 using Vivim.Cli.Output;
+using Vivim.Cli.Usage;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands;
@@ -11,7 +12,7 @@ internal static class AuditCommand
 {
     public static Command Build(CommandRunner vivim)
     {
-        var command = new Command("audit", "Check the agents' log: completeness, approvals, budgets, disparities and costs")
+        var command = new DefaultCommand("audit", "Check the agents' log: completeness, approvals, budgets, disparities and costs")
         {
             SegmentCommands.Export(vivim),
             SegmentCommands.Verify(vivim),

@@ -65,7 +65,7 @@ public sealed class LogArchiveTests : IDisposable
                 report => $"{report}");
 
             Assert.Equal(reads.Answers, (await ReadAll(agents, done, rated, archived)).Answers);
-            await agents.AssertAuditPasses();
+            Assert.Matches("of the entries lie in segments", await Run(node, "audit"));
             await AssertTamperingIsFound(agents, "UPDATE agent_segment SET file = x'1f8b00'", "are missing|do not match");
             await AssertTamperingIsFound(agents, $"UPDATE agent_log SET entry = x'08' WHERE sequence = {open.Id}", "are missing");
             await AssertExportVerifies(node, archived);

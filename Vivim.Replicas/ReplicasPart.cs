@@ -48,7 +48,9 @@ public sealed class ReplicasPart : INodePart
         yield return NodeStage.Workers;
         var chain = node.Offers.Require<IChain>();
         var disk = node.Database is DatabaseSettings.PostgreSql ? null : node.Offers.Require<IDiskRoom>();
-        node.Offers.Add(new OperatorReplicas(store, scanner, chain, disk, settings.Quota, node.Clock)
+        var gate = node.Own(new CompactionGate(node.Clock));
+        var meter = new CompactionMeter(node.Meter);
+        node.Offers.Add(new OperatorReplicas(store, scanner, chain, disk, settings.Quota, gate, meter, node.Clock)
         {
             Residents = node.Offers.Require<IResidents>(),
             Total = total,

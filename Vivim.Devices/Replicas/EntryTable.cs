@@ -71,17 +71,26 @@ internal sealed class EntryTable(Sql sql)
             FindPending(key)?.Change.Replaces
             ?? ReadRegister(key).Live.Take(EntryRules.MaxReplaced).Select(write => ByteString.CopyFrom(write.Id.Bytes)));
         EntryRules.Validate(change);
-        sql.Execute($"DELETE FROM pending WHERE {HasKey}", key.Document, key.Name, key.Item);
-        if (value is null && change.Replaces.Count == 0) return;
-        sql.Execute(
-            "INSERT INTO pending VALUES (@p0, @p1, @p2, @p3, @p4)",
-            key.Document, key.Name, key.Item, change.ToByteArray(), (long)clock);
+        WritePending(key, new PendingEdit(key.Document, change, clock));
+    }
+
+    /// <summary>Makes a signed change pending again. An edit that is pending already is the later one, and wins.</summary>
+    public void Reopen(Hash256 id, PendingEdit signed)
+    {
+        var key = new EntryKey(signed.Document, signed.Change.Name, signed.Change.Item);
+        var edit = FindPending(key) ?? signed;
+        var replaced = edit.Change.Replaces.Append(ByteString.CopyFrom(id.Bytes)).Union(signed.Change.Replaces).ToList();
+        edit.Change.Replaces.Clear();
+        edit.Change.Replaces.AddRange(replaced.TakeLast(EntryRules.MaxReplaced));
+        WritePending(key, edit);
     }
 
     /// <summary>Lists the pending edits, oldest first.</summary>
     public List<PendingEdit> ListPending() => QueryPending("ORDER BY clock, rowid");
 
     public void ClearPending() => sql.Execute("DELETE FROM pending");
+
+    public void ClearMerged() => sql.Execute("DELETE FROM entry");
 
     public void Merge(EntryKey key, IEnumerable<Register> states) => sql.Execute(
         "REPLACE INTO entry VALUES (@p0, @p1, @p2, @p3)",
@@ -103,6 +112,15 @@ internal sealed class EntryTable(Sql sql)
         return key.Document == Documents.Reads && ToCursor(merged?.Value) > ToCursor(edit.Change.Value)
             ? merged
             : new Entry(key, edit.Change.Value, (long)(edit.Clock / 1_000), IsPending: true);
+    }
+
+    private void WritePending(EntryKey key, PendingEdit edit)
+    {
+        sql.Execute($"DELETE FROM pending WHERE {HasKey}", key.Document, key.Name, key.Item);
+        if (!edit.Change.HasValue && edit.Change.Replaces.Count == 0) return;
+        sql.Execute(
+            "INSERT INTO pending VALUES (@p0, @p1, @p2, @p3, @p4)",
+            key.Document, key.Name, key.Item, edit.Change.ToByteArray(), (long)edit.Clock);
     }
 
     private PendingEdit? FindPending(EntryKey key) =>

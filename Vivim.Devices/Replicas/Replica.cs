@@ -6,6 +6,7 @@ using Vivim.Protocol;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
+using Vivim.Sync.Compaction;
 using Vivim.Sync.Logs;
 
 namespace Vivim.Devices.Replicas;
@@ -18,6 +19,9 @@ internal sealed record ReplicaReport(int Received, int Sent, int Rounds, bool Is
 {
     /// <summary>What reading the mailbox, for the archive keys, has warned of.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
+
+    /// <summary>Null if no compaction was due.</summary>
+    public CompactionOutcome? Compaction { get; init; }
 }
 
 /// <summary>The state of a replica.</summary>
@@ -100,7 +104,12 @@ internal sealed class Replica : IDisposable
     /// <summary>Receives the other devices' changes from the called operator, and sends the own ones.</summary>
     /// <param name="device">The same key's store of messages, which has the archive keys.</param>
     public Task<ReplicaReport> SyncAsync(MessageDevice device, CancellationToken cancellation) =>
-        RunAsync(device, imported: null, cancellation);
+        RunAsync(device, imported: null, CompactionMode.WhenDue, cancellation);
+
+    /// <summary>Synchronises, and compacts the logs now. The report says what has prevented that.</summary>
+    /// <param name="isForced">Whether to go on without older devices, missing keys and missing changes.</param>
+    public Task<ReplicaReport> CompactAsync(MessageDevice device, bool isForced, CancellationToken cancellation) =>
+        RunAsync(device, imported: null, isForced ? CompactionMode.Forced : CompactionMode.Now, cancellation);
 
     /// <summary>Returns this device's operations as a file for <see cref="LogExport.Read"/>. It calls no node.</summary>
     public byte[] Export(MessageDevice device) => file.Read(
@@ -110,7 +119,7 @@ internal sealed class Replica : IDisposable
     /// <summary>Makes the called operator the person's own, takes the exported operations, and synchronises.</summary>
     /// <param name="device">Must have the person's signing key.</param>
     public Task<ReplicaReport> ImportAsync(MessageDevice device, LogExport logs, CancellationToken cancellation) =>
-        RunAsync(device, logs, cancellation);
+        RunAsync(device, logs, CompactionMode.WhenDue, cancellation);
 
     /// <summary>Closes the store.</summary>
     public void Dispose() => file.Dispose();
@@ -136,7 +145,8 @@ internal sealed class Replica : IDisposable
         return new ReplicaSession(file, author, clock);
     }
 
-    private async Task<ReplicaReport> RunAsync(MessageDevice device, LogExport? imported, CancellationToken cancellation)
+    private async Task<ReplicaReport> RunAsync(
+        MessageDevice device, LogExport? imported, CompactionMode mode, CancellationToken cancellation)
     {
         var options = device.Options;
         var claim = imported is null ? MailboxClaim.None : MailboxClaim.Move;
@@ -146,14 +156,8 @@ internal sealed class Replica : IDisposable
         if (imported is not null) session.StoreVerified(imported.Operations);
         try
         {
-            var report = await session.RunAsync(options.Client.Sync(options.Key).ExchangeAsync, cancellation);
+            var report = await session.RunAsync(options.Client.Sync(options.Key).ExchangeAsync, mode, cancellation);
             return report with { Warnings = mail.Warnings };
-        }
-        catch (VivimException e) when (e.Reason == ErrorReason.SyncQuotaExceeded.Name)
-        {
-            // All has been received by now, and only signed edits can move to another operator.
-            session.SignPending();
-            throw;
         }
         catch (CallRefusedException e)
         {

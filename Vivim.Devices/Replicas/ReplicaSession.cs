@@ -1,14 +1,10 @@
-using System.Security.Cryptography;
-using Google.Protobuf;
+using Vivim.Client;
 using Vivim.Devices.Circles;
-using Vivim.Devices.Crypto;
-using Vivim.Devices.V1;
-using Vivim.Protocol;
-using Vivim.Protocol.Encoding;
+using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 using Vivim.Storage.Tables;
-using Vivim.Sync.Documents;
+using Vivim.Sync.Compaction;
 using Vivim.Sync.Logs;
 using Vivim.Sync.Sessions;
 
@@ -24,16 +20,35 @@ internal sealed class ReplicaSession(SqlDatabase database, LogAuthor author, Tim
     /// <summary>Whether the store has turned out to be an old copy, and has begun a new log.</summary>
     public bool HasNewLog { get; private set; }
 
-    /// <summary>Receives first, so that an old copy of a store notices it before it signs anything.</summary>
-    public async Task<ReplicaReport> RunAsync(Exchange exchange, CancellationToken cancellation)
+    /// <summary>Exchanges all changes, and compacts the logs if the mode or a full quota asks for it.</summary>
+    public async Task<ReplicaReport> RunAsync(Exchange exchange, CompactionMode mode, CancellationToken cancellation)
     {
         var peer = new PeerSession(exchange);
         var reconciler = new Reconciler(this, peer);
-        database.Transact(OpenAll);
-        var isEqual = await reconciler.RunAsync(cancellation);
-        if (SignPending() > 0) isEqual = await reconciler.RunAsync(cancellation);
+        // New keys may open what has waited for them.
+        StoreVerified([]);
+        var isEqual = false;
+        CompactionOutcome? compaction;
+        try
+        {
+            isEqual = await ExchangeAsync(reconciler, cancellation);
+            compaction = Compact(mode, reconciler, isEqual);
+        }
+        catch (VivimException e) when (e.Reason == ErrorReason.SyncQuotaExceeded.Name)
+        {
+            // All has been received by now. Only signed edits can free room, or move to another operator.
+            SignPending();
+            var isAsked = mode != CompactionMode.WhenDue;
+            compaction = Compact(isAsked ? mode : CompactionMode.Now, reconciler, isEqual: false);
+            if (compaction is null || (compaction.Obstacle != Obstacle.None && !isAsked)) throw;
+        }
+
+        if (compaction is { Obstacle: Obstacle.None }) isEqual = await ExchangeAsync(reconciler, cancellation);
         if (isEqual) database.Transact(NoteSynced);
-        return new ReplicaReport(reconciler.Received, reconciler.Sent, peer.Rounds, isEqual, HasNewLog);
+        return new ReplicaReport(reconciler.Received, reconciler.Sent, peer.Rounds, isEqual, HasNewLog)
+        {
+            Compaction = compaction,
+        };
     }
 
     public T Read<T>(Func<OperationTable, T> read) => database.Read(sql => read(new OperationTable(sql, author.Person)));
@@ -43,12 +58,7 @@ internal sealed class ReplicaSession(SqlDatabase database, LogAuthor author, Tim
 
     /// <summary>Stores operations, and merges those that it can open, in one transaction.</summary>
     /// <returns>The number of new ones.</returns>
-    public int StoreVerified(IReadOnlyList<Operation> operations)
-    {
-        var added = 0;
-        database.Transact(sql => added = Add(sql, operations));
-        return added;
-    }
+    public int StoreVerified(IReadOnlyList<Operation> operations) => Write(logs => logs.Add(operations));
 
     /// <summary>
     /// Only the signing key vouches for a former key's operations, and only for those that it could open.
@@ -56,101 +66,63 @@ internal sealed class ReplicaSession(SqlDatabase database, LogAuthor author, Tim
     public bool MaySend(Operation operation) => author.Access.Writers.Contains(operation.Key)
         || (author.Access.HasSigningKey && database.Read(sql => new ReplicaStore(sql).IsOpened(operation.Id)));
 
-    /// <summary>Turns the pending edits into operations of the own log.</summary>
-    /// <returns>Their number.</returns>
-    public int SignPending()
+    /// <inheritdoc cref="DeviceLogs.SignPending"/>
+    public int SignPending() => Write(logs => logs.SignPending());
+
+    /// <summary>Receives first, so that an old copy of a store notices it before it signs anything.</summary>
+    private async Task<bool> ExchangeAsync(Reconciler reconciler, CancellationToken cancellation)
     {
-        var count = 0;
+        var isEqual = await ReconcileAsync(reconciler, cancellation);
+        return SignPending() > 0 ? await ReconcileAsync(reconciler, cancellation) : isEqual;
+    }
+
+    private async Task<bool> ReconcileAsync(Reconciler reconciler, CancellationToken cancellation)
+    {
+        // Another process may sign more meanwhile.
+        var offered = database.Read(sql => new ReplicaStore(sql).ReadState().Unsent);
+        var isEqual = await reconciler.RunAsync(cancellation);
+        if (offered.Count > 0) database.Transact(sql => NoteSent(sql, offered, isEqual));
+        return isEqual;
+    }
+
+    private CompactionOutcome? Compact(CompactionMode mode, Reconciler reconciler, bool isEqual)
+    {
+        var standing = new OperatorStanding(reconciler.Terms, isEqual, reconciler.HasWithheld);
+        return Write(logs => new Compactor(logs, author, clock.GetUtcNow()).Run(mode, standing));
+    }
+
+    private T Write<T>(Func<DeviceLogs, T> write)
+    {
+        T result = default!;
+        var hasCompacted = false;
         database.Transact(sql =>
         {
-            var store = new ReplicaStore(sql);
-            var entries = new EntryTable(sql);
-            var table = new OperationTable(sql, author.Person);
-            var state = store.ReadState();
-            RenewLogIfCopied(state, table);
-            var signed = entries.ListPending().ConvertAll(edit => Sign(edit, state, table));
-            count = Add(sql, signed);
-            entries.ClearPending();
-            store.WriteState(state);
+            var logs = new DeviceLogs(sql, author, clock.GetUtcNow());
+            result = write(logs);
+            HasNewLog |= logs.HasNewLog;
+            hasCompacted = logs.HasCompacted;
         });
-        return count;
+        if (hasCompacted) EraseRemains();
+        return result;
     }
 
-    private void RenewLogIfCopied(ReplicaState state, OperationTable table)
+    /// <summary>Dropped texts are still in the write-ahead log, and in the pages that an older release has freed.</summary>
+    private void EraseRemains()
     {
-        if (!state.Salt.IsEmpty)
-        {
-            if (table.CountInLog(Operation.NameLog(author.Key.PublicKey, state.Salt)) == (long)state.Sequence) return;
-            HasNewLog = true;
-        }
-
-        state.Salt = ByteString.CopyFrom(RandomNumberGenerator.GetBytes(Operation.SaltSize));
-        state.Sequence = 0;
+        database.Execute("PRAGMA temp_store = MEMORY; VACUUM");
+        database.Purge();
     }
 
-    /// <summary>Moves the state on to the new operation.</summary>
-    private Operation Sign(PendingEdit edit, ReplicaState state, OperationTable table)
-    {
-        var predecessors = edit.Change.Replaces.Select(id => table.FindClock(new Hash256(id.Span)) ?? 0)
-            .Append(state.Clock);
-        // The device's clock may have been corrected since the edit, and no replica takes an operation from the future.
-        var edited = Math.Min(edit.Clock, Operation.ToClock(clock.GetUtcNow()));
-        state.Clock = Math.Max(edited, predecessors.Max() + 1);
-        state.Sequence++;
-        var body = new OperationBody
-        {
-            Person = author.Person,
-            Key = Did.OfKey(author.Key.PublicKey).ToString(),
-            Salt = state.Salt,
-            Sequence = state.Sequence,
-            Clock = state.Clock,
-            Document = edit.Document,
-        };
-        ChangeCipher.Encrypt(body, edit.Change, author.Access.OwnKey);
-        return Operation.Sign(body, author.Key, author.ChainId);
-    }
-
-    private int Add(Sql sql, IEnumerable<Operation> operations)
-    {
-        var added = new OperationTable(sql, author.Person).Add(operations).Added;
-        new ReplicaStore(sql).AddUnopened(added);
-        OpenAll(sql);
-        return added.Count;
-    }
-
-    private void OpenAll(Sql sql)
+    private static void NoteSent(Sql sql, IEnumerable<ulong> offered, bool isEqual)
     {
         var store = new ReplicaStore(sql);
-        foreach (var key in author.Access.Keys)
-        {
-            while (store.ListUnopened(Aead.Identify(key.Span)) is { Count: > 0 } ids) Open(sql, ids, key);
-        }
-    }
-
-    private void Open(Sql sql, List<Hash256> ids, ByteString key)
-    {
-        var store = new ReplicaStore(sql);
-        var table = new OperationTable(sql, author.Person);
-        List<(EntryKey Key, Register State)> opened = [];
-        foreach (var id in ids)
-        {
-            try
-            {
-                var body = table.Find(id)?.Body ?? throw new MalformedException("the operation is missing");
-                var change = ChangeCipher.Decrypt(body, key);
-                var write = new Write(id, body.Clock, change.HasValue ? change.Value : null);
-                var state = Register.Of(write, change.Replaces.Select(replaced => new Hash256(replaced.Span)));
-                opened.Add((new EntryKey(body.Document, change.Name, change.Item), state));
-                store.MarkOpened(id);
-            }
-            catch (MalformedException)
-            {
-                store.MarkInvalid(id);
-            }
-        }
-
-        var entries = new EntryTable(sql);
-        foreach (var entry in opened.GroupBy(one => one.Key, one => one.State)) entries.Merge(entry.Key, entry);
+        // The operator may have dropped them by a checkpoint that this device has yet to apply.
+        if (!isEqual && store.ListUnappliedCheckpoints().Count > 0) return;
+        var state = store.ReadState();
+        var left = state.Unsent.Except(offered).ToList();
+        state.Unsent.Clear();
+        state.Unsent.AddRange(left);
+        store.WriteState(state);
     }
 
     private void NoteSynced(Sql sql)

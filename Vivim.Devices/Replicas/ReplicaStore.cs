@@ -8,10 +8,14 @@ using Vivim.Sync.Logs;
 namespace Vivim.Devices.Replicas;
 
 /// <summary>A replica's SQLite file. Each change is one transaction, so several processes may share it.</summary>
-internal sealed class ReplicaFile(string path) : FileDatabase(path, Tables)
+internal sealed class ReplicaFile : FileDatabase
 {
-    private static readonly Schema Tables =
-        new(new Migration(1, OperationTable.Schema + EntryTable.Schema + ReplicaStore.Schema));
+    internal static readonly Schema Tables = new(
+        new Migration(1, OperationTable.Schema + EntryTable.Schema + ReplicaStore.Schema),
+        new Migration(2, OperationTable.CheckpointSchema + ReplicaStore.CheckpointIndex));
+
+    public ReplicaFile(string path)
+        : base(path, Tables) => Execute("PRAGMA secure_delete = ON");
 }
 
 /// <summary>A replica's own state, and which of its operations have had no effect.</summary>
@@ -24,6 +28,11 @@ internal sealed class ReplicaStore(Sql sql)
         CREATE TABLE replica (id INTEGER PRIMARY KEY, state BLOB NOT NULL);
         CREATE TABLE unopened (id BLOB PRIMARY KEY, key_id BLOB) WITHOUT ROWID;
         CREATE INDEX unopened_by_key ON unopened (key_id);
+        """;
+
+    /// <summary>Finds the checkpoints that are not applied. An older release may have stored one as a change.</summary>
+    public const string CheckpointIndex = $"""
+        CREATE INDEX sync_operation_checkpoints ON sync_operation (id) WHERE document = '{Checkpoint.Document}';
         """;
 
     public ReplicaState ReadState() =>
@@ -41,6 +50,13 @@ internal sealed class ReplicaStore(Sql sql)
         row => new Hash256((byte[])row[0]),
         keyId.ToByteArray(),
         Batch.MaxCount);
+
+    /// <summary>Lists the operations that may have a checkpoint, and are not applied.</summary>
+    public List<Hash256> ListUnappliedCheckpoints() => sql.Query(
+        $"SELECT id FROM sync_operation WHERE document = '{Checkpoint.Document}' EXCEPT SELECT id FROM sync_checkpoint",
+        row => new Hash256((byte[])row[0]));
+
+    public void ClearUnopened() => sql.Execute("DELETE FROM unopened");
 
     public bool IsOpened(Hash256 id) => sql.Number("SELECT count(*) FROM unopened WHERE id = @p0", id.ToArray()) == 0;
 

@@ -365,7 +365,7 @@ public sealed record ErrorReason(string Name, StatusCode Code, string Remedy)
     public static readonly ErrorReason SyncQuotaExceeded =
         Row(StatusCode.ResourceExhausted, "ask the operator for more; the changes stay on the device", "limit unit");
     public static readonly ErrorReason SyncUnsupported =
-        Row(StatusCode.Unimplemented, "send one of the five messages, with version 1");
+        Row(StatusCode.Unimplemented, "upgrade the device, or send one of the five messages with version 1");
     public static readonly ErrorReason SyncExpired =
         Row(StatusCode.Aborted, "the peer has replaced its set of follows: begin again with head");
     public static readonly ErrorReason SyncUnfinished =

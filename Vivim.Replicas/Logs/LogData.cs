@@ -13,14 +13,21 @@ internal static class LogData
     public static readonly string[] Erasure =
     [
         "DELETE FROM sync_summary WHERE person = @p0", "DELETE FROM sync_log WHERE person = @p0",
-        "DELETE FROM sync_operation WHERE person = @p0",
+        "DELETE FROM sync_operation WHERE person = @p0", "DELETE FROM sync_checkpoint WHERE person = @p0",
+        "DELETE FROM sync_caller WHERE person = @p0",
     ];
 
-    public static readonly Schema Schema = new(new Migration(1, OperationTable.Schema));
+    public static readonly Schema Schema = new(
+        new Migration(1, OperationTable.Schema),
+        new Migration(2, OperationTable.CheckpointSchema + CallerTable.Schema) { IsAdditive = true });
 
     public static readonly PartTables Tables = new(
-        "sync", Schema, mainTable: "sync_summary", ["sync_summary", "sync_log", "sync_operation"])
+        "sync",
+        Schema,
+        mainTable: "sync_summary",
+        ["sync_summary", "sync_log", "sync_operation", "sync_checkpoint", "sync_caller"])
     {
+        ErasesDeleted = true,
         LastResort = "let people's devices fill it again",
     };
 }

@@ -1,3 +1,4 @@
+using Google.Protobuf;
 using Vivim.Actors.Residents;
 using Vivim.Actors.Stores;
 using Vivim.Chain.Queries;
@@ -5,6 +6,7 @@ using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 using Vivim.Social.Content;
+using Vivim.Storage.Tables;
 using Vivim.Sync.Logs;
 using Vivim.Sync.Sessions;
 
@@ -13,10 +15,11 @@ namespace Vivim.Replicas.Logs;
 /// <summary>A person who calls for their own logs.</summary>
 /// <param name="HasSigningKey">False for a device.</param>
 /// <param name="Origin">Whose turn a read of the chain takes.</param>
-public sealed record LogOwner(Did Person, bool HasSigningKey, string Origin);
-
-/// <summary>What one person may store.</summary>
-internal sealed record LogQuota(long MaxBytes, int MaxLogs);
+public sealed record LogOwner(Did Person, bool HasSigningKey, string Origin)
+{
+    /// <summary>The did:key that has signed the token.</summary>
+    public required Did Key { get; init; }
+}
 
 /// <summary>
 /// The operator's replica of each person's logs. sync.proto documents the calls, which throw
@@ -24,11 +27,17 @@ internal sealed record LogQuota(long MaxBytes, int MaxLogs);
 /// </summary>
 public sealed class OperatorReplicas
 {
+    private const int PurgeAttempts = 5;
+
+    private static readonly TimeSpan PurgePause = TimeSpan.FromMilliseconds(100);
+
     private readonly TableStore store;
     private readonly LogScanner scanner;
     private readonly IChain chain;
     private readonly IDiskRoom? disk;
     private readonly LogQuota quota;
+    private readonly CompactionGate gate;
+    private readonly CompactionMeter meter;
     private readonly TimeProvider clock;
 
     /// <param name="disk">Null if the logs are in PostgreSQL.</param>
@@ -38,6 +47,8 @@ public sealed class OperatorReplicas
         IChain chain,
         IDiskRoom? disk,
         LogQuota quota,
+        CompactionGate gate,
+        CompactionMeter meter,
         TimeProvider clock)
     {
         this.store = store;
@@ -45,6 +56,8 @@ public sealed class OperatorReplicas
         this.chain = chain;
         this.disk = disk;
         this.quota = quota;
+        this.gate = gate;
+        this.meter = meter;
         this.clock = clock;
     }
 
@@ -60,7 +73,7 @@ public sealed class OperatorReplicas
     /// <summary>Compares digests.</summary>
     public Task<StateExchange> ExchangeState(
         LogOwner owner, ExchangeStateRequest request, CancellationToken cancellation) =>
-        Read(owner, table => table.Compare(request.Digest), cancellation);
+        Compare(owner, request.Digest, request.SupportsCheckpoints, cancellation);
 
     /// <summary>Reads a page of the operations that a vector clock does not cover.</summary>
     public Task<ChangeSet> GetChanges(LogOwner owner, GetChangesRequest request, CancellationToken cancellation) =>
@@ -101,10 +114,17 @@ public sealed class OperatorReplicas
     {
         SyncMessages.RequireSupported(message);
         if (message.Have is { } have) return await scanner.AnswerHave(owner.Person, have, cancellation);
+        if (message.Head is { } head)
+        {
+            return SyncMessages.Head(await Compare(owner, head.Digest, head.SupportsCheckpoints, cancellation));
+        }
+
         return message.Object is { } sent
             ? SyncMessages.Head((await ApplyChanges(owner, sent.Changes ?? new ChangeSet(), cancellation)).State)
             : await Read(owner, table => table.Answer(message), cancellation);
     }
+
+    private static bool HasCheckpoint(List<Operation> operations) => operations.Exists(one => one.Checkpoint is not null);
 
     private Task<T> Read<T>(LogOwner owner, Func<OperationTable, T> read, CancellationToken cancellation) =>
         store.Read(sql => read(new OperationTable(sql, owner.Person.ToString())), cancellation);
@@ -112,38 +132,81 @@ public sealed class OperatorReplicas
     private List<Operation> Verify(LogOwner owner, IReadOnlyList<SignedOperation> batch) =>
         Batch.Verify(batch, owner.Person.ToString(), chain.Genesis.ChainId, clock.GetUtcNow());
 
+    private async Task<StateExchange> Compare(
+        LogOwner owner, ByteString digest, bool supportsCheckpoints, CancellationToken cancellation)
+    {
+        var caller = new SyncCaller
+        {
+            Key = owner.Key.ToString(),
+            SupportsCheckpoints = supportsCheckpoints,
+            SeenMs = clock.GetUtcNow().ToUnixTimeMilliseconds(),
+        };
+        var compared = await store.Read(sql => OpenLogs(sql, owner).Compare(digest, caller), cancellation);
+        if (compared.IsCallerNew) await Write(owner, logs => logs.NoteCaller(caller), cancellation);
+        return compared.State;
+    }
+
     private async Task<ApplyChangesResponse> Store(
         LogOwner owner, List<Operation> operations, CancellationToken cancellation)
+    {
+        StoredChanges stored;
+        try
+        {
+            stored = await Commit(owner, operations, cancellation);
+        }
+        catch (Exception e) when (e is not OperationCanceledException && HasCheckpoint(operations))
+        {
+            meter.CountFailure();
+            throw;
+        }
+
+        if (stored.Answer.Added > 0) SignalChange(owner.Person);
+        if (stored.Checkpoints > 0)
+        {
+            meter.Count(stored);
+            await Purge();
+        }
+
+        return stored.Answer;
+    }
+
+    private async Task<StoredChanges> Commit(LogOwner owner, List<Operation> operations, CancellationToken cancellation)
     {
         await Residents.Require(owner.Person, cancellation);
         if (!owner.HasSigningKey) await RequirePresentKeys(owner, operations, cancellation);
         disk?.RequireRoom(operations.Sum(operation => operation.Message.CalculateSize()));
-        var answer = await store.Write(
-            sql =>
-            {
-                store.Writer.Exclude(sql, $"sync {owner.Person}");
-                var table = new OperationTable(sql, owner.Person.ToString());
-                var stored = table.Add(operations);
-                if (stored.Added.Count > 0)
-                {
-                    RequireQuota(table);
-                    var bytes = stored.Added.Sum(operation => operation.Message.CalculateSize());
-                    Total.RequireRoom(bytes);
-                    Total.Add(bytes);
-                }
+        return HasCheckpoint(operations)
+            ? await gate.Run(() => Write(owner, StoreWithinTotal, cancellation), cancellation)
+            : await Write(owner, StoreWithinTotal, cancellation);
 
-                return new ApplyChangesResponse
-                {
-                    Added = (uint)stored.Added.Count,
-                    Repeated = (uint)(operations.Count - stored.Added.Count),
-                    Early = (uint)stored.Early,
-                    State = table.Describe(),
-                };
-            },
-            cancellation);
-        if (answer.Added > 0) SignalChange(owner.Person);
-        return answer;
+        StoredChanges StoreWithinTotal(PersonLogs logs)
+        {
+            var stored = logs.Store(operations);
+            if (stored.GrownBytes > 0) Total.RequireRoom(stored.GrownBytes);
+            Total.Add(stored.GrownBytes);
+            return stored;
+        }
     }
+
+    /// <summary>The write-ahead log still has the dropped texts. If a long read holds it, later writes overwrite them.</summary>
+    private async Task Purge()
+    {
+        for (var attempt = 0; attempt < PurgeAttempts; attempt++)
+        {
+            if (await store.Run(store.Writer.TryPurge, CancellationToken.None)) return;
+            await Task.Delay(PurgePause, clock);
+        }
+    }
+
+    private Task<T> Write<T>(LogOwner owner, Func<PersonLogs, T> write, CancellationToken cancellation) => store.Write(
+        sql =>
+        {
+            store.Writer.Exclude(sql, $"sync {owner.Person}");
+            return write(OpenLogs(sql, owner));
+        },
+        cancellation);
+
+    private PersonLogs OpenLogs(Sql sql, LogOwner owner) => new(sql, owner.Person.ToString(), quota);
 
     /// <summary>The state has no former keys. Their logs must still move, so the signing key vouches for them.</summary>
     private async Task RequirePresentKeys(LogOwner owner, List<Operation> operations, CancellationToken cancellation)
@@ -158,23 +221,6 @@ public sealed class OperatorReplicas
         {
             throw ErrorReason.SignerNotAuthorized.Because(
                 $"{other.Body.Key} is no message key of {owner.Person}: only the signing key may upload its operations");
-        }
-    }
-
-    private void RequireQuota(OperationTable table)
-    {
-        if (table.ReadSummary().Bytes > quota.MaxBytes)
-        {
-            throw ErrorReason.SyncQuotaExceeded.Because(
-                $"a person's logs may have {quota.MaxBytes} bytes here: ask the operator to raise sync.max-bytes",
-                ErrorMetadata.OfLimit(quota.MaxBytes, "bytes"));
-        }
-
-        if (table.ReadClock().Logs.Count > quota.MaxLogs)
-        {
-            throw ErrorReason.SyncQuotaExceeded.Because(
-                $"a person may have {quota.MaxLogs} logs here: ask the operator to raise sync.max-logs",
-                ErrorMetadata.OfLimit(quota.MaxLogs, "logs"));
         }
     }
 }

@@ -7,17 +7,21 @@ using Vivim.Protocol.V1;
 
 namespace Vivim.Sync.Logs;
 
+/// <summary>Where an operation lies, which is all that a checkpoint knows of it.</summary>
+/// <param name="Bytes">What it counts against a quota.</param>
+public sealed record OperationHead(Hash256 Id, string Log, ulong Sequence, ulong Clock, long Bytes);
+
 /// <summary>A well-formed operation of a person's logs (docs/spec/sync.md).</summary>
 public sealed class Operation
 {
-    /// <summary>The largest body, in bytes.</summary>
+    /// <summary>The largest body without a checkpoint, in bytes.</summary>
     public const int MaxBodyBytes = 128 << 10;
 
     /// <summary>The size of a log's salt, in bytes.</summary>
     public const int SaltSize = 16;
 
     /// <summary>Leaves room to count on in a signed 64-bit column.</summary>
-    private const ulong MaxNumber = 1UL << 62;
+    internal const ulong MaxNumber = 1UL << 62;
 
     private const int MaxDocumentLength = 32;
     private const int KeyIdSize = 8;
@@ -29,6 +33,8 @@ public sealed class Operation
         Id = Hash256.Of(signed.Body.Span);
         Key = CircleFields.ParseKey(body.Key, "its key");
         Log = NameLog(Key, body.Salt);
+        Head = new OperationHead(Id, Log, body.Sequence, body.Clock, signed.CalculateSize());
+        Checkpoint = body.Checkpoint is null ? null : Checkpoint.Parse(body.Checkpoint, body.Clock);
     }
 
     /// <summary>The operation as it travels.</summary>
@@ -45,6 +51,12 @@ public sealed class Operation
 
     /// <summary>The name of its log.</summary>
     public string Log { get; }
+
+    /// <summary>Its place and size.</summary>
+    public OperationHead Head { get; }
+
+    /// <summary>Null for an ordinary change.</summary>
+    public Checkpoint? Checkpoint { get; }
 
     /// <summary>Derives a log's name. It depends on the key, so that nobody can write into another's log.</summary>
     public static string NameLog(PublicKey key, ByteString salt) =>
@@ -83,10 +95,13 @@ public sealed class Operation
     /// <exception cref="MalformedException">The message says what is wrong.</exception>
     public static Operation Decode(SignedOperation signed)
     {
-        if (signed.Body.Length > MaxBodyBytes) throw new MalformedException($"its body has over {MaxBodyBytes} bytes");
         var body = CircleFields.Parse(OperationBody.Parser, signed.Body.Span);
+        var maxBytes = body.Checkpoint is null ? MaxBodyBytes : Checkpoint.MaxBodyBytes;
         var problem = body switch
         {
+            _ when signed.Body.Length > maxBytes => $"its body has over {maxBytes} bytes",
+            { Checkpoint: not null, Document: not Checkpoint.Document } =>
+                $"a checkpoint's document must be {Checkpoint.Document}",
             { Salt.Length: not SaltSize } => $"its salt must have {SaltSize} bytes",
             { Sequence: 0 or > MaxNumber } => "its sequence must be from 1 to 2^62",
             { Clock: 0 or > MaxNumber } => "its clock must be from 1 to 2^62",

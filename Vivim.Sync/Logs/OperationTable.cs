@@ -19,7 +19,7 @@ public sealed record ReplicaSummary(long Count, long Bytes, IdSum Sum)
 public sealed record StoredBatch(IReadOnlyList<Operation> Added, int Early);
 
 /// <summary>One person's operations, in SQLite or PostgreSQL. Devices and operators use the same tables.</summary>
-/// <param name="sql">Must be a transaction for <see cref="Add"/>.</param>
+/// <param name="sql">Must be a transaction for <see cref="Add"/> and <see cref="Compact"/>.</param>
 public sealed class OperationTable(Sql sql, string person)
 {
     /// <summary>
@@ -38,7 +38,15 @@ public sealed class OperationTable(Sql sql, string person)
         CREATE INDEX IF NOT EXISTS sync_operation_by_log ON sync_operation (person, log, sequence, clock);
         """;
 
+    /// <summary>The operations whose checkpoints this replica has applied.</summary>
+    public const string CheckpointSchema = """
+        CREATE TABLE sync_checkpoint (person TEXT NOT NULL, id BYTEA NOT NULL, PRIMARY KEY (person, id));
+        """;
+
     private const int MaxForks = 100;
+
+    /// <summary>A first checkpoint may drop 200,000 rows, and each statement is a round trip to PostgreSQL.</summary>
+    private const int RowsPerDeletion = 250;
 
     /// <summary>Reads the totals from one row.</summary>
     public ReplicaSummary ReadSummary() => sql.Query(
@@ -50,9 +58,41 @@ public sealed class OperationTable(Sql sql, string person)
     public VectorClock ReadClock() =>
         new() { Logs = { ListLogs().ToDictionary(log => log.Name, log => (ulong)log.Complete) } };
 
-    /// <summary>Counts the operations of one log, forks included.</summary>
-    public long CountInLog(string log) =>
-        sql.Number("SELECT count(*) FROM sync_operation WHERE person = @p0 AND log = @p1", person, log);
+    /// <summary>Counts the operations that one log has had, with forks and with those that are dropped.</summary>
+    public long CountInLog(string log)
+    {
+        var covered = ReadCheckpoints().FindEnd(log);
+        return (long)covered.Sequence + sql.Number(
+            "SELECT count(*) FROM sync_operation WHERE person = @p0 AND log = @p1 AND (sequence > @p2 OR clock > @p3)",
+            person,
+            log,
+            (long)covered.Sequence,
+            (long)covered.Clock);
+    }
+
+    /// <summary>Counts the logs that go on beyond the checkpoints.</summary>
+    public int CountOpenLogs()
+    {
+        var checkpoints = ReadCheckpoints();
+        return ListLogs().Count(log => (ulong)log.Highest > checkpoints.FindEnd(log.Name).Sequence);
+    }
+
+    /// <summary>Lists all operations without their bytes, in causal order.</summary>
+    public List<OperationHead> ListHeads() => sql.Query(
+        """
+        SELECT id, log, sequence, clock, CAST(length(signed) AS BIGINT) FROM sync_operation WHERE person = @p0
+        ORDER BY clock, id
+        """,
+        row => new OperationHead(
+            new Hash256((byte[])row[0]), row.GetString(1), (ulong)row.GetInt64(2), (ulong)row.GetInt64(3), row.GetInt64(4)),
+        person);
+
+    /// <summary>Lists the operations whose checkpoints are applied.</summary>
+    public List<Hash256> ListCheckpointIds() =>
+        sql.Query("SELECT id FROM sync_checkpoint WHERE person = @p0", row => new Hash256((byte[])row[0]), person);
+
+    /// <summary>Reads the applied checkpoints.</summary>
+    public CheckpointSet ReadCheckpoints() => new(ListCheckpointIds().Select(Find).OfType<Operation>());
 
     /// <summary>Reads an operation, or null.</summary>
     public Operation? Find(Hash256 id) => sql.Query(
@@ -84,22 +124,15 @@ public sealed class OperationTable(Sql sql, string person)
             new LogFork { Log = row.GetString(0), Sequence = (ulong)row.GetInt64(1), Operations = (uint)row.GetInt64(2) },
         person);
 
-    /// <summary>Stores verified operations of this person, and skips those that are there.</summary>
+    /// <summary>Stores verified operations of this person, and skips those that are there or dropped.</summary>
     public StoredBatch Add(IEnumerable<Operation> operations)
     {
-        var added = operations.Where(TryInsert).ToList();
+        var checkpoints = ReadCheckpoints();
+        var added = operations.Where(operation => !checkpoints.Drops(operation.Head) && TryInsert(operation)).ToList();
         if (added.Count == 0) return new StoredBatch(added, 0);
 
         var before = ReadSummary();
-        sql.Execute(
-            """
-            INSERT INTO sync_summary VALUES (@p0, @p1, @p2, @p3) ON CONFLICT (person)
-            DO UPDATE SET operations = excluded.operations, bytes = excluded.bytes, id_sum = excluded.id_sum
-            """,
-            person,
-            before.Count + added.Count,
-            before.Bytes + added.Sum(operation => (long)operation.Message.CalculateSize()),
-            added.Aggregate(before.Sum, (sum, operation) => sum.Add(operation.Id)).ToBytes());
+        WriteSummary(before, [.. added.Select(operation => operation.Head)]);
 
         var logs = ListLogs().ToDictionary(log => log.Name);
         var early = 0;
@@ -113,14 +146,31 @@ public sealed class OperationTable(Sql sql, string person)
         return new StoredBatch(added, early);
     }
 
+    /// <summary>Applies the checkpoints of stored operations: deletes what they drop, and refuses it from now on.</summary>
+    public void Compact(IEnumerable<Operation> stored)
+    {
+        var checkpoints = new CheckpointSet([.. ReadCheckpoints().Operations, .. stored]);
+        sql.Execute("DELETE FROM sync_checkpoint WHERE person = @p0", person);
+        sql.ExecuteEach(
+            "INSERT INTO sync_checkpoint VALUES (@p0, @p1)",
+            checkpoints.Operations.Select(object[] (operation) => [person, operation.Id.ToArray()]));
+
+        var byFate = ListHeads().ToLookup(checkpoints.Drops);
+        foreach (var dropped in byFate[true].Chunk(RowsPerDeletion)) Delete(dropped);
+        var left = byFate[false].ToList();
+        WriteSummary(new ReplicaSummary(0, 0, default), left);
+        RebuildLogs(checkpoints, left.ToLookup(head => head.Log));
+    }
+
     /// <summary>The lowest clock of the operations that a vector clock does not cover, or null if there are none.</summary>
     internal long? FindFirstClockAfter(VectorClock since) => ListLogs()
         .Where(log => since.Logs.GetValueOrDefault(log.Name) < (ulong)log.Highest)
-        .Min(log => (long?)sql.Number(
+        .Min(log => sql.Query(
             "SELECT min(clock) FROM sync_operation WHERE person = @p0 AND log = @p1 AND sequence > @p2",
+            row => row.IsDBNull(0) ? null : (long?)row.GetInt64(0),
             person,
             log.Name,
-            (long)since.Logs.GetValueOrDefault(log.Name)));
+            (long)since.Logs.GetValueOrDefault(log.Name))[0]);
 
     /// <summary>Lists the operations after a clock and an id, in that order.</summary>
     internal List<OperationRow> ListAfter(long clock, Hash256 id, int limit) => sql.Query(
@@ -149,6 +199,41 @@ public sealed class OperationTable(Sql sql, string person)
             ],
         ]) > 0;
 
+    /// <summary>A short chunk repeats its last id, so that one compiled statement serves all.</summary>
+    private void Delete(OperationHead[] chunk)
+    {
+        var places = Enumerable.Range(1, RowsPerDeletion).ToList();
+        sql.Execute(
+            $"DELETE FROM sync_operation WHERE person = @p0 AND id IN ({string.Join(", ", places.Select(n => $"@p{n}"))})",
+            [person, .. places.Select(n => chunk[Math.Min(n, chunk.Length) - 1].Id.ToArray())]);
+    }
+
+    private void WriteSummary(ReplicaSummary before, List<OperationHead> added) => sql.Execute(
+        """
+        INSERT INTO sync_summary VALUES (@p0, @p1, @p2, @p3) ON CONFLICT (person)
+        DO UPDATE SET operations = excluded.operations, bytes = excluded.bytes, id_sum = excluded.id_sum
+        """,
+        person,
+        before.Count + added.Count,
+        before.Bytes + added.Sum(head => head.Bytes),
+        added.Aggregate(before.Sum, (sum, head) => sum.Add(head.Id)).ToBytes());
+
+    /// <summary>What a checkpoint covers is no gap. A log that it has forgotten leaves the vector clock.</summary>
+    private void RebuildLogs(CheckpointSet checkpoints, ILookup<string, OperationHead> left)
+    {
+        var former = ListLogs().ToDictionary(log => log.Name);
+        foreach (var name in checkpoints.Logs.Union(left.Select(log => log.Key)))
+        {
+            var complete = checkpoints.FindComplete(name, left[name]);
+            var highest = left[name].Select(head => head.Sequence).Append(complete).Max();
+            var log = new LogRow(name, (long)complete, (long)highest);
+            if (!former.Remove(name, out var before) || before != log) WriteLog(log);
+        }
+
+        sql.ExecuteEach(
+            "DELETE FROM sync_log WHERE person = @p0 AND log = @p1", former.Keys.Select(object[] (name) => [person, name]));
+    }
+
     /// <summary>Moves a log's entry in the vector clock up to its next gap, and returns it.</summary>
     private long Advance(LogRow log, long highestAdded)
     {
@@ -171,17 +256,19 @@ public sealed class OperationTable(Sql sql, string person)
         }
         while (complete == before + Batch.MaxCount);
 
-        sql.Execute(
-            """
-            INSERT INTO sync_log VALUES (@p0, @p1, @p2, @p3) ON CONFLICT (person, log)
-            DO UPDATE SET complete = excluded.complete, highest = excluded.highest
-            """,
-            person,
-            log.Name,
-            complete,
-            Math.Max(log.Highest, highestAdded));
+        WriteLog(new LogRow(log.Name, complete, Math.Max(log.Highest, highestAdded)));
         return complete;
     }
+
+    private void WriteLog(LogRow log) => sql.Execute(
+        """
+        INSERT INTO sync_log VALUES (@p0, @p1, @p2, @p3) ON CONFLICT (person, log)
+        DO UPDATE SET complete = excluded.complete, highest = excluded.highest
+        """,
+        person,
+        log.Name,
+        log.Complete,
+        log.Highest);
 
     private sealed record LogRow(string Name, long Complete, long Highest);
 }

@@ -27,25 +27,35 @@ public sealed class Reconciler(ILocalReplica replica, PeerSession peer)
     private const int MaxDifferencesPerPass = 100_000;
 
     private readonly HashSet<Hash256> seen = [];
-    private readonly HashSet<Hash256> offered = [];
+    private readonly HashSet<Hash256> sent = [];
 
     /// <summary>The new operations that the replica has got.</summary>
     public int Received { get; private set; }
 
     /// <summary>The operations that the peer has been sent.</summary>
-    public int Sent { get; private set; }
+    public int Sent => sent.Count;
+
+    /// <summary>Whether the last run has kept back a change that the peer lacks.</summary>
+    public bool HasWithheld { get; private set; }
+
+    /// <summary>What the peer has last said of checkpoints, or null if it applies none.</summary>
+    public CompactionTerms? Terms { get; private set; }
 
     /// <summary>Transfers all differences. What was stored before a failure stays.</summary>
     /// <returns>False if the digests still differ, because one side keeps operations back.</returns>
     public async Task<bool> RunAsync(CancellationToken cancellation)
     {
+        HasWithheld = false;
         var difference = await CompareAsync(cancellation);
         for (var pass = 0; pass < MaxPasses && difference is not null; pass++)
         {
             var before = Received + Sent;
-            await PullAsync(difference, cancellation);
-            await PushAsync(difference, cancellation);
+            var clock = difference.Clock ?? new VectorClock();
+            await PullAsync(clock, cancellation);
+            if (!MayHideCheckpoints(difference, clock)) await PushAsync(clock, cancellation);
             if (await CompareAsync(cancellation) is null) return true;
+            // Only ranges tell exactly what the peer lacks.
+            HasWithheld = false;
             await ReconcileRangesAsync(cancellation);
             difference = await CompareAsync(cancellation);
             if (Received + Sent == before) break;
@@ -56,12 +66,21 @@ public sealed class Reconciler(ILocalReplica replica, PeerSession peer)
 
     private static Hash256 IdOf(SignedOperation operation) => Hash256.Of(operation.Body.Span);
 
-    /// <returns>The peer's vector clock, or null if the digests are equal.</returns>
-    private async Task<VectorClock?> CompareAsync(CancellationToken cancellation)
+    /// <summary>
+    /// To a peer that applies no checkpoints, compacted logs begin with a gap. Its clock then asks for operations that
+    /// it has, or that a checkpoint behind the gap drops. Ranges receive that one first.
+    /// </summary>
+    private static bool MayHideCheckpoints(StateExchange theirs, VectorClock clock) =>
+        theirs.Compaction is null && theirs.Count > clock.Logs.Values.Sum(sequence => (decimal)sequence);
+
+    /// <returns>The peer's state, or null if the digests are equal.</returns>
+    private async Task<StateExchange?> CompareAsync(CancellationToken cancellation)
     {
         var own = replica.Read(table => table.Describe());
+        own.SupportsCheckpoints = true;
         var theirs = (await peer.AskAsync(SyncMessages.Head(own), cancellation)).Head;
-        return theirs.Digest == own.Digest ? null : theirs.Clock ?? new VectorClock();
+        Terms = theirs.Compaction;
+        return theirs.Digest == own.Digest ? null : theirs;
     }
 
     private async Task PullAsync(VectorClock theirs, CancellationToken cancellation)
@@ -83,6 +102,13 @@ public sealed class Reconciler(ILocalReplica replica, PeerSession peer)
 
     private async Task PushAsync(VectorClock theirs, CancellationToken cancellation)
     {
+        var checkpoints = replica.Read(table => table.ReadCheckpoints()).Operations;
+        // Checkpoints go first, because they make room for the rest.
+        foreach (var checkpoint in checkpoints.Where(one => one.Body.Sequence > theirs.Logs.GetValueOrDefault(one.Log)))
+        {
+            await SendAsync(new ChangeSet { Operations = { checkpoint.Message } }, cancellation);
+        }
+
         var request = new GetChangesRequest { Since = theirs };
         do
         {
@@ -134,12 +160,17 @@ public sealed class Reconciler(ILocalReplica replica, PeerSession peer)
     /// <summary>Sends each operation once, also to a peer that keeps asking for it.</summary>
     private async Task SendAsync(ChangeSet page, CancellationToken cancellation)
     {
-        var batch = page.Operations.Select(Operation.Decode)
-            .Where(operation => !seen.Contains(operation.Id) && offered.Add(operation.Id) && replica.MaySend(operation))
-            .Select(operation => operation.Message)
-            .ToList();
-        if (batch.Count == 0) return;
-        await peer.AskAsync(SyncMessages.Object(new ChangeSet { Operations = { batch } }), cancellation);
-        Sent += batch.Count;
+        var byLeave = page.Operations.Select(Operation.Decode)
+            .Where(operation => !seen.Contains(operation.Id) && !sent.Contains(operation.Id))
+            .ToLookup(MaySend);
+        HasWithheld |= byLeave[false].Any(operation => operation.Checkpoint is null);
+        var batch = new ChangeSet { Operations = { byLeave[true].Select(operation => operation.Message) } };
+        if (batch.Operations.Count == 0) return;
+        await peer.AskAsync(SyncMessages.Object(batch), cancellation);
+        sent.UnionWith(byLeave[true].Select(operation => operation.Id));
     }
+
+    /// <summary>A peer that applies no checkpoints would refuse a large one, and its batch too.</summary>
+    private bool MaySend(Operation operation) =>
+        (Terms is not null || operation.Message.Body.Length <= Operation.MaxBodyBytes) && replica.MaySend(operation);
 }

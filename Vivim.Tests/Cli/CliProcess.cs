@@ -27,6 +27,14 @@ internal sealed class CliProcess(NodeFiles files, string? assembly = null)
         return (output.ToJsonString(), await File.ReadAllTextAsync(errors));
     }
 
+    /// <summary>Runs a command that must fail with the exit code 1, and returns its standard error.</summary>
+    public async Task<string> FailAsync(NodeProcess node, string command)
+    {
+        var errors = files.PathOf("stderr");
+        await RunAsync(["sh", "-c", "\"$@\" 2> \"$0\"; [ $? = 1 ]", errors], node, command);
+        return await File.ReadAllTextAsync(errors);
+    }
+
     /// <summary>Repeats a query until its JSON has some text, and returns that JSON.</summary>
     public Task<JsonNode> AwaitAsync(NodeProcess node, string query, string expected) => Eventually.ValueAsync(
         () => RunAsync(node, query),

@@ -86,6 +86,7 @@ public sealed class HostileNodeTests : IDisposable
         ["messages move"] = [],
         ["bookmark add"] = [Id[..8]],
         ["unread"] = [],
+        ["sync compact"] = [],
         ["takedown add"] = [Id, "--reason", "r"],
         ["takedown list"] = [],
         ["takedown lift"] = [Id],

@@ -18,7 +18,7 @@ namespace Vivim.Tests.Replicas;
 
 /// <summary>Devices, accounts and projections at two real operators.</summary>
 [SystemTest(SystemPart.Messages)]
-public sealed class SyncNodeTests(SyncOperators net) : IClassFixture<SyncOperators>
+public sealed partial class SyncNodeTests(SyncOperators net) : IClassFixture<SyncOperators>
 {
     [Fact]
     public async Task Two_devices_that_have_edited_apart_end_with_one_digest_and_a_removed_one_is_shut_out()

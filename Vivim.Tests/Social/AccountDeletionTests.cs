@@ -70,7 +70,7 @@ public sealed class AccountDeletionTests : IAsyncLifetime, IDisposable
         await operators.Run("account delete --yes --key ann2", Home);
         await AssertHidden();
         Assert.All([0, Home], node => Assert.NotEmpty(FindCopies(node, Encoding.UTF8.GetBytes(Word))));
-        Assert.Equal(10, ListTablesNaming(ann, Home).Count);
+        Assert.Equal(12, ListTablesNaming(ann, Home).Count);
 
         // The gc must not do the work. A reader keeps the write-ahead log, and with it the erased bytes, for a while.
         await operators.RestartLater(TimeSpan.FromHours(73), ("workers.gc.content-schedule", "cron 0 0 29 2 *"));
@@ -108,7 +108,7 @@ public sealed class AccountDeletionTests : IAsyncLifetime, IDisposable
         [
             $"edit {edited} {Word}-after", $"delete {await Publish($"post {Word}-regret")}", $"profile set {Word}-old",
             $"profile set {Word}-new", $"mute-word {Word}", $"content put {privateFile} --reason {Word}-reason",
-            $"message {bob.Did} {Word}-letter", $"draft set note {Word}-draft", "sync", $"chat ask {Word}-question",
+            $"message {bob.Did} {Word}-letter", $"draft set note {Word}-draft", "sync compact", $"chat ask {Word}-question",
             $"ai remember {Word}-note", "mcp grant --name helper", "circle create choir",
             $"report {cy.Did} other --private --comment {Word}-comment",
         ];
@@ -172,6 +172,7 @@ public sealed class AccountDeletionTests : IAsyncLifetime, IDisposable
         [
             ("messages", "mailbox WHERE owner"), ("messages", "circle_member WHERE person"),
             ("messages", "circle_entry WHERE class IN (1, 2, 4) AND sender"), ("sync", "sync_operation WHERE person"),
+            ("sync", "sync_checkpoint WHERE person"), ("sync", "sync_log WHERE person"),
             ("chat", "chat_thread WHERE owner"), ("agents", "agent_grant WHERE owner"), ("residents", "resident WHERE person"),
             ("content", "claim WHERE expires_at_ms IS NULL AND owner"), ("content", "preference WHERE owner"),
             ("content", "upload WHERE owner"),

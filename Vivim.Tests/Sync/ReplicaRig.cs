@@ -5,7 +5,9 @@ using Vivim.Devices.Replicas;
 using Vivim.Protocol;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
+using Vivim.Replicas.Logs;
 using Vivim.Storage.Tables;
+using Vivim.Sync.Compaction;
 using Vivim.Sync.Logs;
 using Vivim.Sync.Sessions;
 
@@ -20,7 +22,7 @@ internal sealed class ReplicaRig : IDisposable
     private readonly List<IDisposable> opened = [];
     private readonly HashSet<PublicKey> writers = [];
 
-    public string Person { get; } = $"{new Did(DidMethod.Vivim, Hash256.Of("alice"u8))}";
+    public string Person { get; init; } = $"{new Did(DidMethod.Vivim, Hash256.Of("alice"u8))}";
 
     public ByteString ArchiveKey { get; } = Aead.GenerateKey();
 
@@ -49,7 +51,7 @@ internal sealed class ReplicaRig : IDisposable
         return OpenDevice(key, store);
     }
 
-    /// <summary>Answers as an operator does, without its checks of keys and quota.</summary>
+    /// <summary>Answers as an operator that applies no checkpoints, without its checks of keys and quota.</summary>
     public Exchange OpenOperator(SqlDatabase? database = null)
     {
         var file = database ?? new ReplicaFile(folder.PathOf($"operator-{opened.Count}.db"));
@@ -71,6 +73,22 @@ internal sealed class ReplicaRig : IDisposable
         };
     }
 
+    /// <summary>Opens an operator that applies checkpoints.</summary>
+    /// <param name="backup">An operator whose present state the new one begins with.</param>
+    public RigOperator OpenHome(LogQuota? quota = null, RigOperator? backup = null, SqlDatabase? database = null)
+    {
+        var path = folder.PathOf($"operator-{opened.Count}.db");
+        backup?.Database.Execute("VACUUM INTO @p0", path);
+        database ??= LogData.Tables.OpenFile(path);
+        opened.Add(database);
+        return new RigOperator(this, database, quota ?? backup?.Quota ?? new LogQuota(1 << 20, 10_000));
+    }
+
+    public string PathOf(string store) => folder.PathOf($"{store}/replica.db");
+
+    /// <summary>Takes a key off the chain.</summary>
+    public void Remove(RigDevice device) => writers.Remove(device.Author.Key.PublicKey);
+
     public void Dispose()
     {
         opened.ForEach(one => one.Dispose());
@@ -82,7 +100,23 @@ internal sealed record RigDevice(Replica Replica, LogAuthor Author)
 {
     public ReplicaSession Begin() => Replica.BeginSession(Author, Hash256.Zero);
 
-    public Task<ReplicaReport> Sync(Exchange peer) => Begin().RunAsync(peer, default);
+    public Task<ReplicaReport> Sync(Exchange peer) => Begin().RunAsync(peer, CompactionMode.WhenDue, default);
+
+    public Task<ReplicaReport> Sync(RigOperator home, CompactionMode mode = CompactionMode.WhenDue) =>
+        Begin().RunAsync(home.Serve(this), mode, default);
+
+    /// <summary>The peer carries out one more request than it answers.</summary>
+    public async Task SyncWithCut(Exchange peer, int answers, CompactionMode mode = CompactionMode.WhenDue)
+    {
+        var failure = await Record.ExceptionAsync(() => Begin().RunAsync(Cut, mode, default));
+        Assert.True(failure is null or IOException, $"{failure}");
+
+        async Task<SyncPacket> Cut(SyncPacket request, CancellationToken cancellation)
+        {
+            var answer = await peer(request, cancellation);
+            return answers-- > 0 ? answer : throw new IOException("cut");
+        }
+    }
 
     public void Draft(string name, string? text) => Replica.Write([new EntryKey(Documents.Drafts, name)], text);
 

@@ -38,7 +38,7 @@ public sealed class ReplicaTests : IDisposable
                 device.Begin().Store(random.GetItems(operations.ToArray(), random.Next(2 * operations.Count)));
             }
 
-            if (random.Next(4) == 0) await SyncWithCut(device, home, answers: random.Next(6));
+            if (random.Next(4) == 0) await device.SyncWithCut(home, answers: random.Next(6));
         }
 
         var all = devices.SelectMany(device => device.Operations()).ToArray();
@@ -230,17 +230,6 @@ public sealed class ReplicaTests : IDisposable
             { Have: not null } => SyncMessages.Have(frame),
             _ => SyncMessages.Head(head),
         });
-    }
-
-    /// <summary>The peer carries out one more request than it answers.</summary>
-    private static async Task SyncWithCut(RigDevice device, Exchange peer, int answers)
-    {
-        var failure = await Record.ExceptionAsync(() => device.Sync(async (request, cancellation) =>
-        {
-            var answer = await peer(request, cancellation);
-            return answers-- > 0 ? answer : throw new IOException("cut");
-        }));
-        Assert.True(failure is null or IOException, $"{failure}");
     }
 
     private static async Task SyncAll(Exchange home, params RigDevice[] devices)

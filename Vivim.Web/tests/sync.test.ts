@@ -3,9 +3,10 @@ import { createDecipheriv, createHash } from "node:crypto";
 import { test } from "node:test";
 import { Invalid, toHex } from "@vivim/client/internal/protocol/encoding.ts";
 import { keyFromSeed } from "@vivim/client/internal/protocol/signing.ts";
+import { CheckpointSet, type Head } from "../src/sync/checkpoint.ts";
 import { addIds, toDigest } from "../src/sync/digest.ts";
 import { idOf, openChange, type Operation, signOperation, toClock, verifyBatch } from "../src/sync/operation.ts";
-import { type Head, type LocalReplica, type Peer, Reconciler, toVectorClock } from "../src/sync/reconciler.ts";
+import { type LocalReplica, type Peer, Reconciler, toVectorClock } from "../src/sync/reconciler.ts";
 import { addWrite, createRegister, listValues, planEdit, type Register } from "../src/sync/register.ts";
 
 const OWNER = { person: "did:vivim:ada", chainId: "test" };
@@ -28,22 +29,28 @@ function merge(...writes: [id: string, clock: bigint, value: string | undefined,
 /** A replica in memory, which can play either side. */
 function hold(...operations: Operation[]): LocalReplica<Head> & Peer {
   const held = new Map(operations.map((operation) => [operation.id, operation]));
-  const listHeads = async () =>
-    [...held.values()].map(({ id, log, body: { sequence, clock } }) => ({ id, log, sequence, clock }));
+  const listHeads = async () => [...held.values()].map(({ head }) => head);
+  const checkpoints = new CheckpointSet([]);
   const readDigest = async () => toDigest(addIds({ sum: 0n, count: 0 }, [...held.keys()]));
   const store: LocalReplica<Head>["store"] = async (batch) => {
+    const before = held.size;
     for (const operation of await verifyBatch(batch, OWNER, NOW_MS)) held.set(operation.id, operation);
+    return held.size - before;
   };
   return {
     listHeads,
     readDigest,
+    readCheckpoints: async () => checkpoints,
     store,
     read: async (id) => held.get(id)!.signed,
     maySend: () => true,
-    exchangeState: async () => ({ digest: await readDigest(), clock: { logs: toVectorClock(await listHeads()) } }),
+    exchangeState: async () => ({
+      digest: await readDigest(),
+      clock: { logs: toVectorClock(await listHeads(), checkpoints) },
+    }),
     applyChanges: ({ operations }) => store(operations),
     async getChanges({ since }) {
-      const later = [...held.values()].filter(({ log, body }) => body.sequence > (since.logs[log] ?? 0n));
+      const later = [...held.values()].filter(({ head }) => head.sequence > (since.logs[head.log] ?? 0n));
       return { operations: later.map(({ signed }) => signed), nextPageToken: "" };
     },
   };

@@ -4,12 +4,13 @@ using Vivim.Cli.Output;
 using Vivim.Cli.Usage;
 using Vivim.Devices.Replicas;
 using Vivim.Protocol;
+using Vivim.Sync.Compaction;
 using Vivim.Sync.Documents;
 using Vivim.Sync.Sessions;
 
 namespace Vivim.Cli.Commands.Syncing;
 
-/// <summary><c>vivim sync [status|conflicts]</c>.</summary>
+/// <summary><c>vivim sync [status|conflicts|compact]</c>.</summary>
 internal static class SyncCommands
 {
     public static Command Build(CommandRunner vivim)
@@ -18,6 +19,7 @@ internal static class SyncCommands
         {
             Status(vivim),
             Conflicts(vivim),
+            CompactCommand.Build(vivim),
         };
         return vivim.Run(command, async (context, cancellationToken) =>
         {
@@ -28,10 +30,21 @@ internal static class SyncCommands
             await new PreferenceCopy(context, key).SyncAsync(isMove: false, cancellationToken);
             var status = replica.ReadStatus();
             var conflicts = replica.ListConflicts().Count;
+            var dropped = report.Compaction?.Dropped ?? 0;
             context.Terminal.Show(
-                new { report.Received, report.Sent, report.Rounds, report.IsEqual, conflicts, digest = $"{status.Digest}" },
+                new
+                {
+                    report.Received,
+                    report.Sent,
+                    report.Rounds,
+                    report.IsEqual,
+                    conflicts,
+                    dropped,
+                    digest = $"{status.Digest}",
+                },
                 ("received", report.Received),
                 ("sent", report.Sent),
+                ("dropped", dropped > 0 ? dropped : null),
                 ("conflicts", conflicts > 0 ? $"{conflicts}; see: vivim sync conflicts" : null),
                 ("digest", status.Digest));
             Warn(context.Terminal, report, status);
@@ -52,6 +65,12 @@ internal static class SyncCommands
         }
 
         if (status.Invalid > 0) terminal.Warn($"{status.Invalid} changes are forged or invalid, and have no effect");
+        // The person can do nothing about their operator's release.
+        if (report.Compaction is { Obstacle: not (Obstacle.None or Obstacle.OldOperator) })
+        {
+            terminal.Warn("your logs cannot be compacted, and so keep growing. For the cause, run: vivim sync compact");
+        }
+
         if (!report.IsEqual)
         {
             terminal.Warn(

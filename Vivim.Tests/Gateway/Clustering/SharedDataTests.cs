@@ -5,6 +5,7 @@ using Vivim.Replicas.Logs;
 using Vivim.Storage.Content;
 using Vivim.Storage.Postgres;
 using Vivim.Storage.Schemas;
+using Vivim.Sync.Compaction;
 using Vivim.Tests.Cli;
 using Vivim.Tests.Sync;
 
@@ -104,7 +105,28 @@ public sealed class SharedDataTests(PreparedNetwork prepared) : IClassFixture<Pr
         foreach (var device in new[] { laptop, copy, phone }) Assert.True((await device.Sync(home)).IsEqual);
 
         Assert.Equal(copy.Show(), phone.Show());
-        Assert.Equal(["3"], await QueryAsync("SELECT operations FROM sync_summary"));
+        Assert.Equal(["3"], await QueryAsync($"SELECT operations FROM sync_summary WHERE person = '{rig.Person}'"));
+    }
+
+    [PostgresFact]
+    public async Task A_checkpoint_deletes_rows_from_the_tables_that_init_has_made()
+    {
+        using var rig = new ReplicaRig { Person = "did:vivim:compacting" };
+        var rows = $"WHERE person = '{rig.Person}'";
+        var home = rig.OpenHome(database: prepared.OpenTables(LogData.Tables.SharedSchema));
+        var laptop = await rig.OpenDevice("laptop");
+        var phone = await rig.OpenDevice("phone");
+        laptop.Draft("kept", "text");
+        laptop.Draft("gone", "text");
+        foreach (var device in new[] { laptop, phone }) await device.Sync(home);
+        Assert.Equal(["2"], await QueryAsync($"SELECT count(*) FROM sync_caller {rows}"));
+        laptop.Draft("gone", null);
+
+        Assert.True((await laptop.Sync(home, CompactionMode.Now)).IsEqual);
+
+        Assert.True((await phone.Sync(home)).IsEqual);
+        Assert.Equal(["drafts", "checkpoint"], await QueryAsync($"SELECT document FROM sync_operation {rows} ORDER BY clock"));
+        Assert.Equal(["0"], await QueryAsync($"SELECT count(*) FROM sync_caller {rows}"));
     }
 
     [PostgresFact]

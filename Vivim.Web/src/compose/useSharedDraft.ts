@@ -25,7 +25,7 @@ export type SharedDraft = DraftState<PostDraft> & {
   hold: () => void;
 };
 
-/** Nothing compacts a log, so only a real pause makes an operation. */
+/** Each operation carries the whole text, so only a real pause makes an operation. */
 const PAUSE_MS = 5_000;
 
 /** As `useDraft`. It synchronises when the composer opens and closes, and after a pause in typing. */

@@ -44,7 +44,7 @@ export default function AccountSettings(): ReactNode {
       </Card>
       <RecoverySettings />
       <TokenSettings />
-      <SyncSettings />
+      <SyncSettings devices={access.data?.devices ?? []} />
       <AiClients role={role} />
       <OperatorCard />
       <ResidenceNotice />

@@ -11,7 +11,7 @@ import { download } from "../node/files.ts";
 import { queryClient } from "../node/query-client.ts";
 import { listEntries } from "../outbox/outbox.ts";
 import { requestSync } from "../sync/background.ts";
-import { storeOperations } from "../sync/session.ts";
+import { storeOperations } from "../sync/logs.ts";
 import { listPins, type OnProgress, type OwnFile, provePublished, type Report, takeEach } from "./files.ts";
 import { type ExportSource, openExport } from "./import.ts";
 import { closeOffer } from "./offer.ts";

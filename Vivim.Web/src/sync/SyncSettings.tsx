@@ -5,13 +5,15 @@ import { ErrorAlert } from "../ui/alert.tsx";
 import { Button } from "../ui/button.tsx";
 import { Card, CardDescription, CardTitle } from "../ui/card.tsx";
 import { Copyable } from "../ui/copyable.tsx";
-import { requestSync } from "./background.ts";
+import { compactNow, requestSync } from "./background.ts";
+import { CompactionNotice, type NamedDevices } from "./CompactionNotice.tsx";
 import { readStatus } from "./replica.ts";
 
 /** The state of this browser's replica. */
-export function SyncSettings(): ReactNode {
+export function SyncSettings({ devices }: { devices: NamedDevices }): ReactNode {
   const { data: status, error } = useQuery({ queryKey: ["replica", "status"], queryFn: readStatus });
   const sync = useMutation({ mutationFn: requestSync });
+  const compaction = useMutation({ mutationFn: () => compactNow("now") });
   return (
     <Card aria-label="Sync">
       <CardTitle>Sync</CardTitle>
@@ -23,19 +25,26 @@ export function SyncSettings(): ReactNode {
         <>
           <Copyable label="Digest" value={status.digest} />
           <div aria-live="polite" className="grid grid-cols-1 gap-1 text-sm wrap-anywhere">
+            <p>Stored changes: {status.changes}</p>
             <p>Waiting edits: {status.pending}</p>
             <p>Last in sync: {status.syncedMs ? formatDateTime(BigInt(status.syncedMs)) : "never"}</p>
             {status.locked > 0 && (
               <p>This browser has no key for {pluralize(status.locked, "change")}. Sync on an older device.</p>
             )}
             {status.failure && <p className="text-destructive">Last failure: {status.failure}</p>}
+            {status.obstacle && <CompactionNotice obstacle={status.obstacle} devices={devices} />}
           </div>
         </>
       )}
-      <ErrorAlert error={error} />
-      <Button variant="outline" className="self-start" disabled={sync.isPending} onClick={() => sync.mutate()}>
-        Sync now
-      </Button>
+      <ErrorAlert error={error ?? compaction.error} />
+      <div className="flex flex-wrap gap-2">
+        <Button variant="outline" disabled={sync.isPending} onClick={() => sync.mutate()}>
+          Sync now
+        </Button>
+        <Button variant="outline" disabled={compaction.isPending} onClick={() => compaction.mutate()}>
+          Compact now
+        </Button>
+      </div>
     </Card>
   );
 }

@@ -5,6 +5,7 @@ import { subscribe } from "../device/tabs.ts";
 import { describeError } from "../node/errors.ts";
 import { queryClient } from "../node/query-client.ts";
 import { listBookmarks, writeBookmark } from "./bookmarks.ts";
+import type { CompactionMode } from "./compaction.ts";
 import { saveDrafts } from "./drafts.ts";
 import { noteOutcome } from "./replica.ts";
 import { bookmarkedPosts } from "./summary.ts";
@@ -40,8 +41,18 @@ export function watchReplica(): void {
 
 /** Saves the drafts and synchronises, in one tab at a time. It never rejects: Settings shows a failure. */
 export function requestSync(): Promise<void> {
-  waiting ??= takeTurn().catch(console.warn);
+  waiting ??= navigator.locks
+    .request("sync", () => {
+      waiting = undefined;
+      return synchronize("when-due");
+    })
+    .then(() => undefined, console.warn);
   return waiting;
+}
+
+/** As `requestSync`, and compacts the logs. Settings shows what has prevented that. */
+export async function compactNow(mode: "now" | "forced"): Promise<void> {
+  await navigator.locks.request("sync", () => synchronize(mode));
 }
 
 /** Adds or removes a bookmark. It does not wait for the node. */
@@ -50,20 +61,17 @@ export async function setBookmark(post: string, isBookmarked: boolean): Promise<
   void requestSync();
 }
 
-async function takeTurn(): Promise<void> {
-  await navigator.locks.request("sync", async () => {
-    waiting = undefined;
-    clearTimeout(retryTimer);
-    try {
-      const unsaved = await saveDrafts();
-      const isEqual = await (await loadSession()).synchronizeReplica();
-      const failure = unsaved ? describeError(unsaved) : undefined;
-      await noteOutcome(isEqual ? { syncedMs: Date.now(), failure } : { failure: UNEQUAL });
-    } catch (error) {
-      if (isPassing(error)) retryTimer = window.setTimeout(requestSync, RETRY_MS);
-      await noteOutcome({ failure: describeError(error) });
-    }
-  });
+async function synchronize(mode: CompactionMode): Promise<void> {
+  clearTimeout(retryTimer);
+  try {
+    const unsaved = await saveDrafts();
+    const isEqual = await (await loadSession()).synchronizeReplica(mode);
+    const failure = unsaved ? describeError(unsaved) : undefined;
+    await noteOutcome(isEqual ? { syncedMs: Date.now(), failure } : { failure: UNEQUAL });
+  } catch (error) {
+    if (isPassing(error)) retryTimer = window.setTimeout(requestSync, RETRY_MS);
+    await noteOutcome({ failure: describeError(error) });
+  }
 }
 
 function refresh(): void {

@@ -8,7 +8,7 @@ import { toDigest } from "./digest.ts";
 import { readState } from "./replica.ts";
 import { fetchDigest } from "./session.ts";
 
-/** Scrolling moves a mark many times, and each operation stays in the log for ever. */
+/** Scrolling moves a mark many times, and each operation wakes the other devices. */
 const SAVE_DELAY_MS = 1_000;
 const SAVE_PAUSE_MS = 5_000;
 

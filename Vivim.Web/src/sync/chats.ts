@@ -66,7 +66,7 @@ export async function saveReadMarks(): Promise<boolean> {
   let hasSaved = false;
   for (const { id, readOrder, readThrough, isUnread, isRequest } of conversations) {
     const known = shared.get(id)?.readOrder;
-    // An answer tells the other devices as much as a mark below it, and the logs only grow.
+    // An answer tells the other devices as much as a mark below it, and costs no operation.
     const isNews = readOrder === readThrough && readOrder > (known ?? 0);
     // Without any mark, a new device would take the unread messages for history.
     const isNeeded = known === undefined && isUnread && !isRequest && isComplete;

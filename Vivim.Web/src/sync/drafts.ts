@@ -5,7 +5,7 @@ import type { DraftText } from "../compose/post-draft.ts";
 import { joinWarning } from "../posts/content-warning.ts";
 import { encodeMentions } from "../text/mentions.ts";
 import { listValues } from "./register.ts";
-import { readEntry, writeEntry } from "./replica.ts";
+import { readEntry, readState, writeEntry } from "./replica.ts";
 
 /** `texts` has the winner first. `isCurrent` says that the replica knows the entry, and all of this browser's changes. */
 export type Versions = { texts: string[]; base: string; isCurrent: boolean };
@@ -52,9 +52,11 @@ export async function saveDrafts(): Promise<unknown> {
 export async function followDraft(key: string, follow: (versions: Versions) => void): Promise<void> {
   await inTurn(async () => {
     const entry = await readEntry(DOCUMENT, toName(key));
+    // A checkpoint leaves no trace of a removed draft.
+    const isCompacted = (await readState()).checkpoints !== undefined;
     const texts = listValues(entry).filter(Boolean);
     const base = readBase(key);
-    const isKnown = entry.edit !== undefined || entry.register.live.length > 0;
+    const isKnown = entry.edit !== undefined || entry.register.live.length > 0 || isCompacted;
     const isCurrent = isKnown && readText(key) === base;
     follow({ texts, base, isCurrent });
     if (isCurrent) writeBase(key, readText(key));

@@ -19,13 +19,14 @@ import { isSignedBy } from "@vivim/client/internal/protocol/signature.ts";
 import { type Key, sign } from "@vivim/client/internal/protocol/signing.ts";
 import { KeyedBoxSchema } from "@vivim/client/protos/circle_pb.js";
 import { EntryChangeSchema, type OperationBody, OperationBodySchema } from "@vivim/client/protos/sync_pb.js";
+import { CHECKPOINT, Checkpoint, type Head, MAX_CHECKPOINT_BYTES, MAX_LISTED_LOGS } from "./checkpoint.ts";
 import { MAX_REPLACED, MAX_VALUE_BYTES } from "./register.ts";
 
 /** An operation as it travels. */
 export type Signed = { body: Uint8Array; signature: Uint8Array };
 
-/** A well-formed operation. `id` and `log` are in hexadecimal. */
-export type Operation = { id: string; log: string; body: OperationBody; signed: Signed };
+/** A well-formed operation. Its id and its log's name are in hexadecimal. */
+export type Operation = { id: string; head: Head; body: OperationBody; signed: Signed; checkpoint?: Checkpoint };
 
 /** One write to one entry. `value` is undefined for a removal. */
 export type Change = { name: string; item: string; value: string | undefined; replaces: string[] };
@@ -33,8 +34,8 @@ export type Change = { name: string; item: string; value: string | undefined; re
 /** Whose logs these are, and on which chain. */
 export type Owner = { person: string; chainId: string };
 
-/** The fields of a body that say where and when it was written. */
-export type Place = Pick<OperationBody, "salt" | "sequence" | "clock" | "document">;
+/** The fields of a body that its writer chooses. */
+export type Place = Pick<OperationBody, "salt" | "sequence" | "clock" | "document" | "checkpoint">;
 
 /** The size of a log's salt. */
 export const SALT_BYTES = 16;
@@ -46,6 +47,9 @@ const DOMAIN = "vivim/sync-operation/v1";
 const MAX_BODY_BYTES = 128 * 1024;
 const MAX_NUMBER = 2n ** 62n;
 const MAX_SKEW_MS = 5 * 60_000;
+
+/** The most bytes of tags and lengths around an operation. */
+const FRAMING_BYTES = 10;
 
 /** Verifying blocks the page, so it pauses after this many signatures. */
 const SIGNATURES_PER_TASK = 25;
@@ -59,17 +63,26 @@ export const nameLog = (key: Uint8Array, salt: Uint8Array): string => toHex(sha2
 /** Derives an operation's id. */
 export const idOf = ({ body }: Signed): string => toHex(sha256(body));
 
+/** The most that an operation counts in a batch, or against a quota. */
+export const sizeOf = ({ body, signature }: Signed): number => body.length + signature.length + FRAMING_BYTES;
+
 /** Decodes an operation without checking its signature, or throws Invalid. */
 export function decodeOperation(signed: Signed): Operation {
-  ensure(signed.body.length <= MAX_BODY_BYTES, "an operation is too large");
   const body = parse(OperationBodySchema, signed.body);
+  ensure(signed.body.length <= (body.checkpoint ? MAX_CHECKPOINT_BYTES : MAX_BODY_BYTES), "an operation is too large");
   const isInRange = [body.sequence, body.clock].every((number) => number > 0n && number <= MAX_NUMBER);
   ensure(isInRange, "an operation's sequence or clock is out of range");
   ensure(body.salt.length === SALT_BYTES && body.keyId.length === 8, "an operation's salt or key id has a wrong size");
   ensure(/^[a-z]{1,32}$/.test(body.document), "an operation's document has no valid name");
+  if (body.checkpoint) {
+    ensure(body.document === CHECKPOINT, "a checkpoint is in another document");
+    ensure(body.checkpoint.logs.length <= MAX_LISTED_LOGS, "a checkpoint lists too many logs");
+  }
   // IndexedDB would store the whole answer that a view points into.
   const copy = { body: concat(signed.body), signature: concat(signed.signature) };
-  return { id: idOf(signed), log: nameLog(keyOf(body.key), body.salt), body, signed: copy };
+  const id = idOf(signed);
+  const head = { id, log: nameLog(keyOf(body.key), body.salt), sequence: body.sequence, clock: body.clock };
+  return { id, head, body, signed: copy, checkpoint: body.checkpoint && new Checkpoint(body.checkpoint, body.clock) };
 }
 
 /** Returns all of a batch, or throws Invalid if any of it is forged, foreign or from the future. */

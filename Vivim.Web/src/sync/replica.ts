@@ -1,29 +1,42 @@
 // This browser's replica in IndexedDB. Reading and editing need no node. Values lie here unencrypted, as messages do.
 import { toHex, utf8 } from "@vivim/client/internal/protocol/encoding.ts";
 import { DURABLE } from "@vivim/client/internal/storage/storage.ts";
-import { type DBSchema, type IDBPDatabase, openDB } from "idb";
+import { type DBSchema, type IDBPDatabase, type IDBPTransaction, openDB, type StoreNames } from "idb";
 import { getReplicaName } from "../device/database.ts";
 import { requireSession } from "../device/device.ts";
 import { publish } from "../device/tabs.ts";
+import type { Head } from "./checkpoint.ts";
+import type { Obstacle } from "./compaction.ts";
 import { toDigest, type Totals } from "./digest.ts";
 import type { Signed } from "./operation.ts";
-import type { Head } from "./reconciler.ts";
 import { createRegister, type Edit, type Entry, MAX_VALUE_BYTES, planEdit, type Register } from "./register.ts";
 
 /** Names an entry. */
 export type EntryKey = [document: string, name: string, item: string];
 
 /** `key` has signed it. It has `lockedBy` while it waits for the archive key of that id. */
-export type StoredHead = Head & { key: string; lockedBy?: string; isOpened: boolean };
+export type StoredHead = Head & { key: string; lockedBy?: string; isOpened: boolean; isCheckpoint?: boolean };
 
 /** The own log, with the sequence and the clock of the last operation that this store has written. */
 export type OwnLog = { salt: Uint8Array; sequence: bigint; clock: bigint };
 
-/** `failure` says why the last synchronisation has failed, and `syncedMs` when one last ended with equal digests. */
-export type State = Totals & { own?: OwnLog; syncedMs?: number; failure?: string };
+/** What synchronisations have found. */
+export type Findings = {
+  /** When one last ended with equal digests. */
+  syncedMs?: number;
+  /** Why the last one has failed. */
+  failure?: string;
+  /** Why the last one has not compacted, although it should have. */
+  obstacle?: Obstacle;
+  /** The clocks of the operations that this store has written, and that no operator is known to have. */
+  unsent?: bigint[];
+};
+
+/** `checkpoints` has the ids of those that are applied. */
+export type State = Totals & Findings & { own?: OwnLog; checkpoints?: string[] };
 
 /** `locked` counts the operations whose key this browser lacks. */
-export type Status = Pick<State, "syncedMs" | "failure"> & { digest: string; pending: number; locked: number };
+export type Status = Findings & { digest: string; changes: number; pending: number; locked: number };
 
 interface Schema extends DBSchema {
   state: { key: "current"; value: State };
@@ -32,6 +45,9 @@ interface Schema extends DBSchema {
   registers: { key: EntryKey; value: Register & { key: EntryKey } };
   pending: { key: EntryKey; value: Edit & { key: EntryKey } };
 }
+
+/** A durable transaction over all stores. */
+export type Writing = IDBPTransaction<Schema, StoreNames<Schema>[], "readwrite">;
 
 /** The state of a new replica. */
 export const EMPTY_STATE: State = { sum: 0n, count: 0 };
@@ -78,6 +94,15 @@ export async function inTurn<T>(work: () => Promise<T>): Promise<T> {
   return navigator.locks.request("replica", work);
 }
 
+/** Begins a transaction, which must wait for nothing but its own requests. */
+export async function beginWriting(): Promise<Writing> {
+  const database = await openReplica();
+  const transaction = database.transaction([...database.objectStoreNames], "readwrite", DURABLE);
+  // The failure of a request is the one to report.
+  transaction.done.catch(() => undefined);
+  return transaction;
+}
+
 /** Reads the totals and the own log. */
 export async function readState(): Promise<State> {
   return (await (await openReplica()).get("state", "current")) ?? EMPTY_STATE;
@@ -91,7 +116,8 @@ export async function readStatus(): Promise<Status> {
     transaction.objectStore("pending").count(),
     transaction.objectStore("heads").index("lockedBy").count(),
   ]);
-  return { digest: toHex(toDigest(state)), pending, locked, syncedMs: state.syncedMs, failure: state.failure };
+  const { count: changes, syncedMs, failure, obstacle } = state;
+  return { digest: toHex(toDigest(state)), changes, pending, locked, syncedMs, failure, obstacle };
 }
 
 /** Reads an entry of a document without items. */
@@ -138,8 +164,8 @@ export async function writeEntry(
   publish("replicaChanged", null);
 }
 
-/** Records how a synchronisation has ended. */
-export async function noteOutcome(outcome: Pick<State, "syncedMs" | "failure">): Promise<void> {
+/** Records what a synchronisation has found. */
+export async function noteOutcome(outcome: Findings): Promise<void> {
   await inTurn(async () => (await openReplica()).put("state", { ...(await readState()), ...outcome }, "current"));
   publish("replicaChanged", null);
 }

@@ -79,6 +79,33 @@ test("drafts and bookmarks move between the browser and the command line", async
     await expectAccessible(page);
   });
 
+  await test.step("each side takes the other's checkpoint, and a draft that it drops leaves the composer", async () => {
+    const settings = page.getByRole("region", { name: "Sync" });
+    await findButton(settings, "Compact now").click();
+    await expect(settings).toContainText("Stored changes: 1");
+    await laptop("draft", "set", "new", "Soon regretted");
+    await laptop("list", "add", "shop", "tea");
+    expect((await laptop("sync")).isEqual).toBe(true);
+    expect(await laptop("sync", "status")).toMatchObject({ operations: 3 });
+    await openView(page, "Home");
+    await findButton(page, "New post").click();
+    await expect(text).toHaveValue("Soon regretted");
+
+    // The browser is away, and never sees the removal.
+    await page.goto("about:blank");
+    await laptop("draft", "remove", "new");
+    const { digest } = await laptop("sync", "compact");
+    await page.goto("/");
+    await openSettings();
+    await expect.poll(() => readCopyable(page, "Digest")).toBe(digest);
+    await openView(page, "Home");
+    await findButton(page, "New post").click();
+    await expect(text).toHaveValue("");
+    await page.keyboard.press("Escape");
+    await openSettings();
+    await expect(settings).toContainText("Stored changes: 2");
+  });
+
   await findButton(page, "Sign out").click();
   await Promise.all([page.waitForEvent("load"), findButton(page.getByRole("alertdialog"), "Sign out").click()]);
   expect(JSON.stringify(await page.evaluate(() => indexedDB.databases()))).not.toContain("vivim-replica");

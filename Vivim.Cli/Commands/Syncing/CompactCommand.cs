@@ -1,0 +1,72 @@
+using System.CommandLine;
+using Vivim.Cli.Commands.Messages;
+using Vivim.Cli.Output;
+using Vivim.Protocol.Keys;
+using Vivim.Sync.Compaction;
+
+namespace Vivim.Cli.Commands.Syncing;
+
+/// <summary><c>vivim sync compact</c>.</summary>
+internal static class CompactCommand
+{
+    public static Command Build(CommandRunner vivim)
+    {
+        var force = new Option<bool>("--force")
+        {
+            Description = "Lock out devices of an older release, and give up changes that no device can deliver",
+        };
+        var command = new Command("compact", "Drop replaced and deleted texts from your logs now") { force };
+        return vivim.Run(command, async (context, cancellationToken) =>
+        {
+            using var key = context.OpenKey();
+            using var device = await DeviceFolder.OpenAsync(context, key, cancellationToken);
+            using var replica = await ReplicaFolder.OpenAsync(context, key, cancellationToken);
+            var report = await replica.CompactAsync(device, context.Arguments.GetValue(force), cancellationToken);
+            var outcome = report.Compaction ?? new CompactionOutcome(Obstacle.None);
+            if (outcome.Obstacle != Obstacle.None)
+            {
+                var devices = await NameDevicesAsync(context, device.Person, outcome.OldDevices, cancellationToken);
+                throw new CommandFailedException("SYNC_NOT_COMPACTED", Explain(outcome.Obstacle, devices));
+            }
+
+            var status = replica.ReadStatus();
+            context.Terminal.Show(
+                new { outcome.Dropped, outcome.DroppedBytes, status.Operations, digest = $"{status.Digest}" },
+                ("dropped", outcome.Dropped),
+                ("freed bytes", outcome.DroppedBytes),
+                ("changes", status.Operations),
+                ("digest", status.Digest));
+            SyncCommands.Warn(context.Terminal, report, status);
+            return ExitCodes.Success;
+        });
+    }
+
+    private static async Task<string> NameDevicesAsync(
+        CommandContext context, Did person, IReadOnlyList<OldDevice> old, CancellationToken cancellationToken)
+    {
+        if (old.Count == 0) return "";
+        var devices = (await context.Client.GetIdentityAsync(person, cancellationToken)).Devices;
+        return string.Join(", ", old.Select(one => $"{Name(one.Key)} (last seen {UtcTime.Of(one.SeenMs)})"));
+
+        string Name(string key) =>
+            devices.FirstOrDefault(device => device.Key == key) is { } device ? $"the device {device.Name}" : "your signing key";
+    }
+
+    private static string Explain(Obstacle obstacle, string devices) => obstacle switch
+    {
+        Obstacle.OldOperator => "this operator's release cannot compact logs: ask the operator to upgrade",
+        Obstacle.OldDevices =>
+            $"support for compaction is missing on {devices}: upgrade and sync there, or run 'vivim device remove'. "
+            + $"After {CompactionCore.Patience.Days} days of absence, or with --force, it is locked out until its upgrade",
+        Obstacle.MissingKey =>
+            "this device has no key for some changes: run 'vivim sync' on an older device and then here. "
+            + "If none has the key, use --force",
+        Obstacle.MissingOperations =>
+            "your operator lacks changes that the last checkpoint keeps: sync on your other devices and with your "
+            + "signing key, and then here. If none has them, --force gives them up",
+        Obstacle.WithheldOperations =>
+            "your operator lacks changes by a former key: sync with your signing key. If they are forged, use --force",
+        _ => "what you still keep is too much for a checkpoint, or for the operator's sync.max-bytes: remove drafts, "
+            + "list items or bookmarks, and try again",
+    };
+}

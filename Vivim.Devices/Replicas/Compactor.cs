@@ -1,0 +1,80 @@
+using Vivim.Protocol;
+using Vivim.Protocol.Keys;
+using Vivim.Protocol.V1;
+using Vivim.Sync.Compaction;
+using Vivim.Sync.Logs;
+
+namespace Vivim.Devices.Replicas;
+
+/// <summary>What a device has just learnt of its operator.</summary>
+/// <param name="Terms">Null if the operator applies no checkpoints.</param>
+/// <param name="IsEqual">Whether it has the device's operations.</param>
+/// <param name="HasWithheld">Whether it lacks some that the device may not send.</param>
+internal sealed record OperatorStanding(CompactionTerms? Terms, bool IsEqual, bool HasWithheld);
+
+/// <summary>Signs a checkpoint, or says why not (docs/spec/sync.md#compacting).</summary>
+internal sealed class Compactor(DeviceLogs logs, LogAuthor author, DateTimeOffset now)
+{
+    private readonly CheckpointSet applied = logs.Table.ReadCheckpoints();
+    private readonly List<Operation> waiting = logs.ListWaitingCheckpoints(areOpened: true);
+    private readonly List<OperationHead> heads = logs.Table.ListHeads();
+
+    /// <returns>Null if there is nothing to do.</returns>
+    public CompactionOutcome? Run(CompactionMode mode, OperatorStanding standing)
+    {
+        if (!IsWanted(mode)) return null;
+        if (standing.Terms is not { } terms) return new CompactionOutcome(Obstacle.OldOperator);
+        var isForced = mode == CompactionMode.Forced;
+        if (!isForced && FindObstacle(standing, terms) is { } obstacle) return obstacle;
+
+        var held = heads.ConvertAll(Describe);
+        if (!isForced && CheckpointCore.HidesReplacements(held)) return new CompactionOutcome(Obstacle.MissingKey);
+        var plan = CheckpointCore.Plan(new CheckpointSet([.. applied.Operations, .. waiting]), held, logs.NameOwnLog());
+        var bytes = heads.Sum(head => head.Bytes);
+        // Above a lowered quota, the operator still takes what shrinks the logs.
+        var maxBytes = Math.Max(terms.MaxBytes, standing.IsEqual ? (ulong)bytes : 0);
+        if (!CompactionCore.Fits(plan, maxBytes)) return new CompactionOutcome(Obstacle.TooMuchLive);
+
+        logs.SignCheckpoint(plan.Message);
+        return new CompactionOutcome(Obstacle.None)
+        {
+            Dropped = heads.Count - plan.Kept.Count,
+            DroppedBytes = bytes - plan.Kept.Sum(head => head.Bytes),
+        };
+    }
+
+    private bool IsWanted(CompactionMode mode) => waiting.Count > 0 || (mode == CompactionMode.WhenDue
+        ? CompactionCore.IsDue(applied, heads, now)
+        : applied.Operations.Count > 1 || CompactionCore.ListUncovered(applied, heads).Count > 0);
+
+    private CompactionOutcome? FindObstacle(OperatorStanding standing, CompactionTerms terms)
+    {
+        if (waiting.Count > 0) return new CompactionOutcome(Obstacle.MissingOperations);
+        if (logs.ListWaitingCheckpoints(areOpened: false).Exists(locked => !applied.Covers(locked.Head)))
+        {
+            return new CompactionOutcome(Obstacle.MissingKey);
+        }
+
+        if (standing is { IsEqual: false, HasWithheld: true }) return new CompactionOutcome(Obstacle.WithheldOperations);
+        // The first checkpoint has locked older devices out already.
+        return applied.Operations.Count == 0 && ListOldDevices(terms) is { Count: > 0 } devices
+            ? new CompactionOutcome(Obstacle.OldDevices) { OldDevices = devices }
+            : null;
+    }
+
+    private List<OldDevice> ListOldDevices(CompactionTerms terms)
+    {
+        var writtenMs = heads.GroupBy(head => head.Log, (_, log) => logs.Read(log.Last().Id).Body)
+            .GroupBy(body => body.Key)
+            .ToDictionary(key => key.Key, key => (long)(key.Max(body => body.Clock) / 1_000));
+        var others = author.Access.Writers.Where(key => key != author.Key.PublicKey).Select(key => $"{Did.OfKey(key)}");
+        return CompactionCore.ListOldDevices(others, terms, writtenMs, now);
+    }
+
+    private HeldOperation Describe(OperationHead head)
+    {
+        if (logs.TryOpen(head.Id) is not { Change: var change } edit) return new HeldOperation(head, Effect: null);
+        var replaces = change.Replaces.Select(id => new Hash256(id.Span)).ToList();
+        return new HeldOperation(head, new Effect((edit.Document, change.Name, change.Item), !change.HasValue, replaces));
+    }
+}

@@ -1,0 +1,112 @@
+using Vivim.Protocol.V1;
+using Vivim.Sync.Logs;
+
+namespace Vivim.Sync.Compaction;
+
+/// <summary>How much a device wants to compact.</summary>
+public enum CompactionMode
+{
+    /// <summary>As part of an ordinary synchronisation.</summary>
+    WhenDue,
+
+    /// <summary>If anything has changed since the last checkpoint.</summary>
+    Now,
+
+    /// <summary>As <see cref="Now"/>, and without waiting for devices, keys or changes.</summary>
+    Forced,
+}
+
+/// <summary>Why a device signs no checkpoint.</summary>
+public enum Obstacle
+{
+    /// <summary>Nothing prevents it.</summary>
+    None,
+
+    /// <summary>The operator applies no checkpoints.</summary>
+    OldOperator,
+
+    /// <summary>A checkpoint would lock out devices that are still in use.</summary>
+    OldDevices,
+
+    /// <summary>The device cannot open an operation that the outcome depends on.</summary>
+    MissingKey,
+
+    /// <summary>The device lacks operations that a checkpoint keeps.</summary>
+    MissingOperations,
+
+    /// <summary>The operator lacks operations that the device may not send.</summary>
+    WithheldOperations,
+
+    /// <summary>What is live does not fit the quota, or a checkpoint.</summary>
+    TooMuchLive,
+}
+
+/// <summary>A key that is not known to support checkpoints.</summary>
+/// <param name="Key">A did:key.</param>
+/// <param name="SeenMs">When it has last synchronised, in milliseconds since 1970.</param>
+public sealed record OldDevice(string Key, long SeenMs);
+
+/// <summary>What came of a compaction.</summary>
+public sealed record CompactionOutcome(Obstacle Obstacle)
+{
+    /// <summary>The operations that the checkpoint has dropped.</summary>
+    public int Dropped { get; init; }
+
+    /// <summary>Their size.</summary>
+    public long DroppedBytes { get; init; }
+
+    /// <summary>Who is meant by <see cref="Obstacle.OldDevices"/>.</summary>
+    public IReadOnlyList<OldDevice> OldDevices { get; init; } = [];
+}
+
+/// <summary>Decides when a device compacts, and whom it waits for (docs/spec/sync.md#compacting).</summary>
+public static class CompactionCore
+{
+    /// <summary>How long an absent device of an older release holds up the first checkpoint.</summary>
+    public static readonly TimeSpan Patience = TimeSpan.FromDays(90);
+
+    private const int MinOperations = 500;
+
+    /// <summary>The most that a body's other fields and its signature add to a checkpoint.</summary>
+    private const int EnvelopeBytes = 512;
+
+    /// <summary>Bounds how long a deleted text stays.</summary>
+    private static readonly TimeSpan MaxAge = TimeSpan.FromDays(7);
+
+    /// <summary>Lists the changes since the checkpoints.</summary>
+    public static List<OperationHead> ListUncovered(CheckpointSet applied, IEnumerable<OperationHead> held) =>
+        [.. held.Where(head => !applied.Covers(head)).ExceptBy(applied.Operations.Select(one => one.Id), head => head.Id)];
+
+    /// <summary>Whether the logs have doubled, which keeps the work linear, or have a change that is a week old.</summary>
+    public static bool IsDue(CheckpointSet applied, IReadOnlyList<OperationHead> held, DateTimeOffset now)
+    {
+        var uncovered = ListUncovered(applied, held);
+        if (uncovered.Count >= Math.Max(MinOperations, held.Count - uncovered.Count)) return true;
+        // Otherwise an operation behind a gap, which no checkpoint covers, would be due at every synchronisation.
+        var last = applied.Operations.Select(operation => operation.Body.Clock).DefaultIfEmpty().Max();
+        return uncovered.Exists(head => Math.Max(head.Clock, last) <= Operation.ToClock(now - MaxAge));
+    }
+
+    /// <summary>Lists the present message keys that have synchronised lately, and have not shown support.</summary>
+    /// <param name="keys">The did:keys of the person's other devices, without those of AIs.</param>
+    /// <param name="writtenMs">When keys have last written. It stands in where the operator has no record.</param>
+    public static List<OldDevice> ListOldDevices(
+        IEnumerable<string> keys, CompactionTerms terms, IReadOnlyDictionary<string, long> writtenMs, DateTimeOffset now) =>
+    [
+        .. from key in keys.Order(StringComparer.Ordinal)
+           let caller = terms.Callers.FirstOrDefault(caller => caller.Key == key)
+           let seenMs = caller?.SeenMs ?? writtenMs.GetValueOrDefault(key)
+           where caller is not { SupportsCheckpoints: true } && seenMs > (now - Patience).ToUnixTimeMilliseconds()
+           select new OldDevice(key, seenMs),
+    ];
+
+    /// <summary>Whether the operator will take a checkpoint, and all that it keeps.</summary>
+    /// <param name="maxBytes">What the operator can hold.</param>
+    public static bool Fits(CheckpointPlan plan, ulong maxBytes)
+    {
+        var bytes = plan.Message.CalculateSize() + EnvelopeBytes;
+        return bytes <= Checkpoint.MaxBodyBytes
+            && plan.Message.Logs.Count <= Checkpoint.MaxLogs
+            && (ulong)(bytes + plan.Kept.Sum(head => head.Bytes)) <= maxBytes;
+    }
+}

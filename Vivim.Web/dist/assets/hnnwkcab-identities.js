@@ -1,1 +1,0 @@
-import{gn as e}from"./cttazah4-libraries.js";import{t}from"./l5bwi7yk-identity_pb.js";import{Tr as n}from"./l8t52der-index.js";var r=e(t,n);export{r as identities};

@@ -1,0 +1,60 @@
+// When this browser compacts, and whom it waits for: docs/spec/sync.md#compacting.
+import { toBinary } from "@bufbuild/protobuf";
+import { type SyncCaller, type SyncCheckpoint, SyncCheckpointSchema } from "@vivim/client/protos/sync_pb.js";
+import { type CheckpointSet, findMax, type Head, MAX_CHECKPOINT_BYTES, MAX_LISTED_LOGS } from "./checkpoint.ts";
+import { toClock } from "./operation.ts";
+
+/** "now" compacts if anything has changed. "forced" also goes on without older devices, keys and missing changes. */
+export type CompactionMode = "when-due" | "now" | "forced";
+
+/** A key that is not known to support checkpoints, and when it has last synchronised. */
+export type OldDevice = { key: string; seenMs: number };
+
+/** Why this browser signs no checkpoint. */
+export type Obstacle =
+  | { cause: "old-operator" | "missing-key" | "missing-operations" | "withheld-operations" | "too-much-live" }
+  | { cause: "old-devices"; devices: OldDevice[] };
+
+const DAY_MS = 24 * 60 * 60_000;
+const MIN_OPERATIONS = 500;
+
+/** Bounds how long a deleted text stays. */
+const MAX_AGE_MS = 7 * DAY_MS;
+
+/** How long an absent device of an older release holds up the first checkpoint. */
+const PATIENCE_MS = 90 * DAY_MS;
+
+/** The most that a body's other fields and its signature add to a checkpoint. */
+const ENVELOPE_BYTES = 512;
+
+/** Due are logs that have doubled, which keeps the work linear, or that have a change that is a week old. */
+export function isWanted(mode: CompactionMode, applied: CheckpointSet, held: Head[], nowMs: number): boolean {
+  const own = applied.carried.map(({ head }) => head);
+  const uncovered = held.filter((head) => !applied.covers(head) && !own.some(({ id }) => id === head.id));
+  if (mode !== "when-due") return own.length > 1 || uncovered.length > 0;
+  if (uncovered.length >= Math.max(MIN_OPERATIONS, held.length - uncovered.length)) return true;
+  // Otherwise an operation behind a gap, which no checkpoint covers, would be due at every synchronisation.
+  const last = findMax(own.map(({ clock }) => clock));
+  return uncovered.some(({ clock }) => findMax([clock, last]) <= toClock(nowMs - MAX_AGE_MS));
+}
+
+/** Lists the keys that have synchronised lately without support. Where the operator has no record, a write counts. */
+export function listOldDevices(
+  keys: string[],
+  callers: Pick<SyncCaller, "key" | "supportsCheckpoints" | "seenMs">[],
+  held: { key: string; clock: bigint }[],
+  nowMs: number,
+): OldDevice[] {
+  return keys.toSorted().flatMap((key) => {
+    const caller = callers.find((one) => one.key === key);
+    const written = findMax(held.filter((head) => head.key === key).map(({ clock }) => clock));
+    const seenMs = Number(caller?.seenMs ?? written / 1_000n);
+    return !caller?.supportsCheckpoints && seenMs > nowMs - PATIENCE_MS ? { key, seenMs } : [];
+  });
+}
+
+/** Whether an operator that can hold `maxBytes` will take a checkpoint, and all that it keeps. */
+export function fits(message: SyncCheckpoint, keptBytes: number, maxBytes: number): boolean {
+  const bytes = toBinary(SyncCheckpointSchema, message).length + ENVELOPE_BYTES;
+  return bytes <= MAX_CHECKPOINT_BYTES && message.logs.length <= MAX_LISTED_LOGS && bytes + keptBytes <= maxBytes;
+}

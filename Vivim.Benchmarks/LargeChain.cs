@@ -35,7 +35,7 @@ internal sealed class LargeChain
     /// <summary>An idle node takes half an hour for so many blocks, and has its feeds by then.</summary>
     private const ulong HeightsBeforeSnapshot = 60;
 
-    /// <summary>Of the 145 that a key takes. So the tree outgrows its budget, and stores its pages, just before the end.</summary>
+    /// <summary>A little less than a key takes, so that the tree is first paged just before the end.</summary>
     private const long TreeBytesPerKey = 142;
 
     private readonly SigningKey validator;
@@ -67,7 +67,7 @@ internal sealed class LargeChain
     {
         var folder = new OperatorFolder(data);
         var genesis = GenesisFile.FromJson(RegularFile.Read(folder.Genesis, GenesisFile.MaxSize));
-        using var validator = SigningKey.ReadFrom(folder.ValidatorKey(1));
+        using var key = SigningKey.ReadFrom(folder.ValidatorKey(1));
         var chainFile = Path.Combine(data, BackupFolder.Chain);
         var stateFile = Path.Combine(data, BackupFolder.State);
         SqliteDatabase.Delete(chainFile);
@@ -75,9 +75,9 @@ internal sealed class LargeChain
 
         using var unlogged = SqliteDatabase.OpenWriter(stateFile, SqliteStateStore.Schema);
         unlogged.Execute("PRAGMA journal_mode = OFF; PRAGMA synchronous = OFF; DROP INDEX state_by_hash;");
-        using var values = new SqliteStateStore(unlogged, unlogged);
-        using var chain = new SqliteChainStore(chainFile);
-        var made = new LargeChain(genesis, validator, chain, values, (int)graph.EdgeCount);
+        using var stateStore = new SqliteStateStore(unlogged, unlogged);
+        using var chainStore = new SqliteChainStore(chainFile);
+        var made = new LargeChain(genesis, key, chainStore, stateStore, (int)graph.EdgeCount);
         made.CommitAll(graph, people);
         unlogged.Execute("CREATE INDEX state_by_hash ON state (hash)");
         using var indexer = SqliteDatabase.OpenWriter(chainFile);
@@ -85,8 +85,8 @@ internal sealed class LargeChain
 
         // A validator signs nothing while its row is behind the blocks that it has signed.
         using var signers = new SqliteSignerStore(Path.Combine(data, "signer.db"));
-        var version = signers.Require(validator.PublicKey).Version;
-        signers.Record(validator.PublicKey, SignerRow.ClosedAt(made.tip.Height) with { Version = version + 1 });
+        var version = signers.Require(key.PublicKey).Version;
+        signers.Record(key.PublicKey, SignerRow.ClosedAt(made.tip.Height) with { Version = version + 1 });
     }
 
     private void CommitAll(FollowGraph graph, GraphPeople people)

@@ -67,8 +67,7 @@ internal sealed class LargeNodeBenchmark(string folder, FollowGraph graph, Graph
         var fileMb = new DirectoryInfo(data.FullPath).EnumerateFiles("*.db").Where(file => file.Length > 1 << 20)
             .ToDictionary(file => file.Name, file => file.Length >> 20);
         var backup = BackupFolder.List(Backups)[0];
-        await Measure("backup verify", () =>
-            Describe(["backup", "verify", backup.Path, "--genesis", data.Genesis, "--scratch", folder], "stateKeys", "transactions"));
+        await Measure("backup verify", () => Verify("backup", backup.Path));
         Directory.Delete(Backups, recursive: true);
         return new { people = people.Count, follows = graph.EdgeCount, fileMb, backupMb = backup.Manifest.Size >> 20, steps };
     }
@@ -116,8 +115,7 @@ internal sealed class LargeNodeBenchmark(string folder, FollowGraph graph, Graph
         await Measure("score", () => Describe(["reputation", "show", followee, .. at], "score"));
         await Measure("rings", () => Describe(["reputation", "rings", .. asOperator], "total", "seeds"));
         await Measure("backup create", () => Describe(["backup", "create", .. asOperator], "seconds"));
-        await Measure("chain verify", () =>
-            Describe(["chain", "verify", "--genesis", data.Genesis, "--scratch", folder, .. at], "stateKeys", "transactions", "matches"));
+        await Measure("chain verify", () => Verify("chain", at));
         nodeProcess = null;
     }
 
@@ -165,6 +163,9 @@ internal sealed class LargeNodeBenchmark(string folder, FollowGraph graph, Graph
         await Wait.UntilAsync(() => Task.FromResult(HasSnapshot), Limit, "the node offers a snapshot", default);
         return $"{Directory.GetFiles(Snapshots, "*.chunks").Max(file => new FileInfo(file).Length) >> 20} MiB";
     }
+
+    private Task<string> Verify(string subject, params string[] arguments) => Describe(
+        [subject, "verify", .. arguments, "--genesis", data.Genesis, "--scratch", folder], "stateKeys", "transactions");
 
     /// <summary>Runs a command, and returns some fields of its output.</summary>
     private async Task<string> Describe(IReadOnlyList<string> arguments, params string[] fields)

@@ -18,6 +18,7 @@ internal sealed record MeasuredCommand(JsonElement Output, TimeSpan ProcessorTim
         var start = new ProcessStartInfo(program[0], [.. program.Skip(1), .. arguments, "--json"])
         {
             RedirectStandardOutput = true,
+            UseShellExecute = false,
         };
         using var process = Process.Start(start)!;
         var output = process.StandardOutput.ReadToEndAsync();

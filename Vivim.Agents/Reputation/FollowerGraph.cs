@@ -1,6 +1,6 @@
 namespace Vivim.Agents.Reputation;
 
-/// <summary>An immutable graph of follows between accounts that are numbered from 0. A follow takes at most eight bytes.</summary>
+/// <summary>An immutable graph of follows between accounts that are numbered from 0. A follow takes 8 bytes.</summary>
 internal sealed class FollowerGraph
 {
     private readonly int[][] followers;
@@ -33,7 +33,7 @@ internal sealed class FollowerGraph
     /// <summary>Returns those that follow an account, ascending.</summary>
     public ReadOnlySpan<int> GetFollowers(int account) => followers[account];
 
-    /// <summary>Copies the graph with only the follows that are returned.</summary>
+    /// <summary>Copies the graph with only the mutual follows.</summary>
     public FollowerGraph KeepMutual()
     {
         var mutual = new int[Count][];
@@ -76,13 +76,13 @@ internal sealed class FollowerGraph
             foreach (var followee in list) missing[followee]++;
         }
 
-        var followers = Array.ConvertAll(missing, count => count == 0 ? [] : new int[count]);
+        var transposed = Array.ConvertAll(missing, count => count == 0 ? [] : new int[count]);
         for (var follower = 0; follower < followees.Length; follower++)
         {
-            foreach (var followee in followees[follower]) followers[followee][^missing[followee]--] = follower;
+            foreach (var followee in followees[follower]) transposed[followee][^missing[followee]--] = follower;
         }
 
-        return followers;
+        return transposed;
     }
 
     /// <summary>

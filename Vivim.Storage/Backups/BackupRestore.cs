@@ -189,9 +189,11 @@ public sealed class BackupRestore(BackupCheck check, GenesisFile? trusted = null
         var done = 0L;
         foreach (var file in source.Manifest.Files)
         {
-            Copy(source, file, target, bytes => report?.Invoke("MiB copied", done + CountBuffers(bytes), total), cancellationToken);
+            Copy(source, file, target, Report, cancellationToken);
             done += CountBuffers(file.Size);
         }
+
+        void Report(long bytes) => report?.Invoke("MiB copied", done + CountBuffers(bytes), total);
 
         static long CountBuffers(long bytes) => (bytes + Buffer - 1) / Buffer;
     }
@@ -246,7 +248,8 @@ public sealed class BackupRestore(BackupCheck check, GenesisFile? trusted = null
             : new RestoredBackup(stated, 0, 0, keys);
     }
 
-    /// <summary>Computes the root from the stored values, opens the ledger as a node does, and returns its number of keys.</summary>
+    /// <summary>Computes the root from the stored values, and opens the ledger as a node does.</summary>
+    /// <returns>The number of keys.</returns>
     private long CheckState(
         GenesisFile genesis, SqliteChainStore chain, BackupManifest stated, string target, CancellationToken cancellationToken)
     {

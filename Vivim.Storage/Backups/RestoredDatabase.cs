@@ -34,7 +34,7 @@ internal static class RestoredDatabase
             var problem = e.InnerException is SqliteException ? BackupProblem.FolderUnusable : BackupProblem.BackupForbidden;
             throw new BackupException(problem, e.Message, e);
         }
-        catch (Exception e) when (e is SqliteException or DataDamagedException && DiskFailure.Classify(e) is null)
+        catch (Exception e) when ((e is SqliteException or DataDamagedException) && DiskFailure.Classify(e) is null)
         {
             throw backup.Damaged(name, DataDamage.Of(e)?.Part ?? e.Message.TrimEnd('.'), e);
         }

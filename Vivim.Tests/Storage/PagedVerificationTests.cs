@@ -49,6 +49,23 @@ public sealed class PagedVerificationTests : IDisposable
         Assert.Empty(Directory.GetFileSystemEntries(scratchFolder));
     }
 
+    [Theory]
+    [InlineData("", "61 6100 6101 62")]
+    [InlineData("60ff", "61 6100 6101 62")]
+    [InlineData("61", "6100 6101 62")]
+    [InlineData("6100", "6101 62")]
+    public void A_range_begins_right_after_its_key(string after, string expected)
+    {
+        using var scratch = new ScratchState(scratchFolder);
+        var keys = "60 61 6100 6101 62".Split(' ').Select(Convert.FromHexString);
+        scratch.Store.Write(1, keys.ToDictionary(key => key, byte[]? (_) => [1]), new Dictionary<long, byte[]?>());
+
+        var start = Convert.FromHexString(after);
+        var listed = scratch.Store.Range([0x61], start).Concat(scratch.Store.Range([0x62], start));
+
+        Assert.Equal(expected, string.Join(' ', listed.Select(row => Convert.ToHexStringLower(row.Key))));
+    }
+
     [Fact]
     public void Each_phase_of_a_verification_is_reported_to_its_end()
     {
@@ -105,6 +122,6 @@ public sealed class PagedVerificationTests : IDisposable
         source.Flush(toEnd: true);
         source.Commit(2);
         var restore = new BackupRestore(BackupCheck.Chain, source.Chain.Genesis, report) { TreeBudget = 0 };
-        return restore.Verify(source.Backup().Path, scratchFolder, cancellation);
+        return restore.Verify(source.Backup(cancellation: cancellation).Path, scratchFolder, cancellation);
     }
 }

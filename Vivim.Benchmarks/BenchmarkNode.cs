@@ -10,14 +10,14 @@ internal sealed class BenchmarkNode : IAsyncDisposable
 {
     private readonly LoggedProcess process;
 
-    private BenchmarkNode(string folder, IEnumerable<string> settings)
+    private BenchmarkNode(string folder, IEnumerable<string> settings, IReadOnlyDictionary<string, string>? environment)
     {
         Data = Path.Combine(folder, "data");
         var file = Path.Combine(folder, "node.conf");
         File.WriteAllLines(file, [$"vivim.grpc.port = {Grpc.Port}", .. settings]);
         if (File.Exists(AddressFile)) File.Delete(AddressFile);
         string[] arguments = ["--data", Data, "--http-port", $"{Http.Port}", "--config", file];
-        process = LoggedProcess.Start([.. BuiltProgram.Gateway(), .. arguments], Path.Combine(folder, "node.log"));
+        process = LoggedProcess.Start([.. BuiltProgram.Gateway(), .. arguments], Path.Combine(folder, "node.log"), environment);
         Client = VivimClient.Connect(Grpc, patience: TimeSpan.FromSeconds(30));
     }
 
@@ -35,9 +35,10 @@ internal sealed class BenchmarkNode : IAsyncDisposable
 
     /// <summary>Starts a node, and waits until it serves.</summary>
     /// <param name="folder">Holds its settings, its log and its data, which an earlier node may have left.</param>
-    public static async Task<BenchmarkNode> Start(string folder, IEnumerable<string> settings)
+    public static async Task<BenchmarkNode> Start(
+        string folder, IEnumerable<string> settings, IReadOnlyDictionary<string, string>? environment = null)
     {
-        var node = new BenchmarkNode(folder, settings);
+        var node = new BenchmarkNode(folder, settings, environment);
         try
         {
             await Wait.UntilAsync(

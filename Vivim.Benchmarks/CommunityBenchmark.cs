@@ -1,8 +1,6 @@
 using System.Diagnostics;
 using Vivim.Cli.Load;
-using Vivim.Client;
 using Vivim.Faults.Processes;
-using Vivim.Protocol;
 using Vivim.Protocol.V1;
 using Vivim.Storage.Content;
 
@@ -30,12 +28,6 @@ internal sealed class CommunityBenchmark(BenchmarkNode node, IReadOnlyList<Autho
 {
     private const int Posts = 200_000;
 
-    /// <summary>The mean seconds between one person's calls of each kind.</summary>
-    private const double ReadSeconds = 20;
-    private const double MessageSeconds = 120;
-    private const double ReactionSeconds = 180;
-    private const double PostSeconds = 900;
-
     private static readonly int[] Levels = [500, 1_000, 1_500, 2_000, 3_000, 4_000, 5_000, 7_000];
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan Duration = TimeSpan.FromSeconds(30);
@@ -45,10 +37,7 @@ internal sealed class CommunityBenchmark(BenchmarkNode node, IReadOnlyList<Autho
 
     private readonly CancellationTokenSource closing = new();
     private readonly List<CommunityMember> members = [];
-    private readonly Random random = new(1);
-
-    /// <summary>The posts that people have last seen, to which they react.</summary>
-    private volatile IReadOnlyList<FeedPost> seen = [];
+    private readonly CommunityLoad activity = new();
 
     /// <param name="keep">A folder for the node, which later runs then need not fill. Null for a temporary one.</param>
     /// <param name="only">The one number of people to measure, or null to rise until the node fails.</param>
@@ -99,29 +88,15 @@ internal sealed class CommunityBenchmark(BenchmarkNode node, IReadOnlyList<Autho
             () => Task.FromResult(FeedBenchmark.CountTexts(node.Data) == Posts), SeedLimit, "the feeds have all texts", default);
     }
 
-    private static async Task Time(Task call, long due, Latencies? latencies)
-    {
-        try
-        {
-            await call;
-            latencies?.Add(Stopwatch.GetElapsedTime(due));
-        }
-        catch (VivimException e)
-        {
-            latencies?.AddFailure(e.Reason);
-        }
-    }
-
     private async Task<CommunityLevel> Measure(int count)
     {
         await Join(count);
-        await Read(members[0], FeedKind.Public);
-        await Apply(WarmUp, null, null, null, null);
+        await activity.Read(members[0], FeedKind.Public);
+        await activity.Apply(members, WarmUp);
         using var process = Process.GetProcessById(node.ProcessId);
         var cpuBefore = process.TotalProcessorTime;
         var begun = Stopwatch.GetTimestamp();
-        Latencies reads = new(), messages = new(), reactions = new(), posts = new();
-        await Apply(Duration, reads, messages, reactions, posts);
+        var (reads, messages, reactions, posts) = await activity.Apply(members, Duration);
         process.Refresh();
         var ended = members.Sum(member => member.EndedStreams);
         return new CommunityLevel(count, reads.Report(), messages.Report(), reactions.Report(), posts.Report(), ended)
@@ -141,39 +116,5 @@ internal sealed class CommunityBenchmark(BenchmarkNode node, IReadOnlyList<Autho
         var height = (await node.Client.GetStatusAsync()).Height;
         var options = new ParallelOptions { MaxDegreeOfParallelism = 8 };
         await Parallel.ForEachAsync(joining, options, async (member, _) => await member.Open(height, closing.Token));
-    }
-
-    /// <summary>Makes calls as a Poisson process, and waits for the last answer.</summary>
-    private async Task Apply(TimeSpan duration, Latencies? reads, Latencies? messages, Latencies? reactions, Latencies? posts)
-    {
-        const double perPerson = (1 / ReadSeconds) + (1 / MessageSeconds) + (1 / ReactionSeconds) + (1 / PostSeconds);
-        List<Task> calls = [];
-        var start = Stopwatch.GetTimestamp();
-        for (var at = 0.0; at < duration.TotalSeconds; at -= Math.Log(1 - random.NextDouble()) / (perPerson * members.Count))
-        {
-            var due = start + (long)(at * Stopwatch.Frequency);
-            while (Stopwatch.GetTimestamp() < due) await Task.Delay(1);
-            var member = members[random.Next(members.Count)];
-            calls.Add((random.NextDouble() * perPerson) switch
-            {
-                < 1 / ReadSeconds => Time(Read(member, random.Next(5) == 0 ? FeedKind.Public : FeedKind.Home), due, reads),
-                < (1 / ReadSeconds) + (1 / MessageSeconds) => Time(member.SendMessage(), due, messages),
-                < perPerson - (1 / PostSeconds) => Time(React(member), due, reactions),
-                _ => Time(member.Post($"w{random.Next()} of a person who is here now"), due, posts),
-            });
-        }
-
-        await Task.WhenAll(calls);
-    }
-
-    private async Task Read(CommunityMember member, FeedKind feed)
-    {
-        if ((await member.Read(feed)).Posts is [_, ..] page) seen = page;
-    }
-
-    private Task React(CommunityMember member)
-    {
-        var page = seen;
-        return member.React(Hash256.FromHex(page[random.Next(page.Count)].Id), $"{Random.Shared.Next(1_000_000)}");
     }
 }

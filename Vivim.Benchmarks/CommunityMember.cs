@@ -1,6 +1,8 @@
 using System.Net;
+using System.Security.Cryptography;
 using Vivim.Client;
 using Vivim.Protocol;
+using Vivim.Protocol.Content;
 using Vivim.Protocol.Transactions;
 using Vivim.Protocol.V1;
 
@@ -51,6 +53,15 @@ internal sealed class CommunityMember : IDisposable
 
     /// <summary>Uploads a text, posts it, and waits for the receipt.</summary>
     public Task Post(string text) => person.PostAsync(new Draft(text));
+
+    /// <summary>Uploads and pins a file of random bytes.</summary>
+    public async Task<Cid> Upload(int bytes)
+    {
+        using var file = new MemoryStream(RandomNumberGenerator.GetBytes(bytes));
+        return (await client.Content(author.Key).PutAsync(file)).File.Cid;
+    }
+
+    public Task Unpin(Cid file) => client.Content(author.Key).UnpinAsync(file);
 
     /// <summary>Appends a message after the previous one, and reads it back as a device does. Calls must not overlap.</summary>
     public Task SendMessage()

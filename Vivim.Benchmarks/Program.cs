@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Vivim.Benchmarks;
+using Vivim.Benchmarks.Ageing;
 using Vivim.Benchmarks.Moderation;
 using Vivim.Protocol.Errors;
 
@@ -25,6 +26,12 @@ if (args is ["transport-peer"])
 {
     await TransportPeer.Serve();
     return 0;
+}
+
+if (args is ["ageing", var minutes, var record, .. ([] or ["leaks"]) and var planted]
+    && int.TryParse(minutes, out var length) && length >= 2)
+{
+    return await AgeingRun.Run(TimeSpan.FromMinutes(length), record, plantsLeaks: planted.Length > 0);
 }
 
 object? report = args switch
@@ -90,6 +97,7 @@ if (report is null)
         + "agents|chat [first-token|offline]|community GRAPH-FILE [FOLDER-TO-KEEP [PEOPLE]]|load [cluster]|pages|"
         + "checksums|gossip|mcp|messages [receipts]|reach|sync|work|state [KEYS]|upgrade RELEASE-FOLDER GRAPH-FILE|"
         + "moderation TEXTS-FOLDER [HARMLESS-FILE...]|train TEXTS-FOLDER OUTPUT-FILE [MODEL-FOLDER]|"
+        + "ageing MINUTES CSV-FILE [leaks]|"
         + "rings GRAPH-FILE [RANDOM-SEED]|graph-file GRAPH-FILE|large-node KEYS [FOLDER-TO-KEEP]|"
         + "governance [GRAPH-FILE]|ai PORTKEY-FILE|content|transport [websocket|http3|webrtc]|"
         + "feed GRAPH-FILE [POSTS]|state-sync GRAPH-FILE|cluster-state-sync GRAPH-FILE [FOLDER-TO-KEEP]");

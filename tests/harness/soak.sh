@@ -4,7 +4,7 @@
 
 soak_parts=(
   actors nodes crashes clusters floods tor engines webrtc work properties histories simulator mutants operations readme
-  outages guides hosts releases compose overrides failover public operators packages kubernetes sdk
+  outages guides hosts releases compose overrides failover public operators packages kubernetes sdk ageing leaks
   web-{1..2} faults-{1..3} alerts-{1..4}
 )
 
@@ -74,6 +74,21 @@ soak_outages() {
 }
 
 soak_floods() { run_soak_tests Floods; }
+
+soak_ageing() { step "25 minutes of a community" 29 run_ageing 25 artifacts/tests/ageing.csv; }
+
+soak_leaks() { step "the ageing run finds planted leaks" 15 find_planted_leaks; }
+
+run_ageing() { dotnet "$(built Vivim.Benchmarks)" ageing "$@"; }
+
+find_planted_leaks() {
+  local report=artifacts/tests/leaks.txt figure
+  run_ageing 10 artifacts/tests/leaks.csv leaks | tee "$report"
+  [ "${PIPESTATUS[0]}" = 1 ] || { echo "the run should end with 1"; return 1; }
+  for figure in "live heap" handles chain/blocks; do
+    grep -q "^$figure .* LEAK$" "$report" || { echo "the leak of $figure was not found"; return 1; }
+  done
+}
 
 soak_tor() {
   install_debian tor iproute2 iptables

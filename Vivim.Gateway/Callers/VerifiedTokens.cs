@@ -13,8 +13,12 @@ internal sealed class VerifiedTokens
     /// <summary>About 15 MB.</summary>
     private const int Capacity = 20_000;
 
+    /// <summary>Clients renew their tokens, so a cache that only evicts when full would fill with expired ones.</summary>
+    private const long RotateEveryMs = TimeSpan.MillisecondsPerMinute;
+
     private readonly Lock gate = new();
     private readonly BoundedCache<string, CallerToken> tokens = new(Capacity, StringComparer.Ordinal);
+    private long rotatedAtMs;
 
     /// <inheritdoc cref="CallerToken.TryVerify"/>
     public bool TryVerify(
@@ -23,6 +27,12 @@ internal sealed class VerifiedTokens
         refusal = null;
         lock (gate)
         {
+            if (Math.Abs(now - rotatedAtMs) >= RotateEveryMs)
+            {
+                tokens.Rotate();
+                rotatedAtMs = now;
+            }
+
             if (tokens.TryGet(text, out token) && token.ChainId == chainId && IsCurrent(token, now)) return true;
         }
 

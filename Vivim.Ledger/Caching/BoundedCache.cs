@@ -29,15 +29,17 @@ public sealed class BoundedCache<TKey, TValue>(long capacity, IEqualityComparer<
     /// <summary>Adds or replaces a value.</summary>
     public void Add(TKey key, TValue value)
     {
-        if (youngWeight >= capacity / 2)
-        {
-            old = young;
-            young = new Dictionary<TKey, TValue>(comparer);
-            youngWeight = 0;
-        }
-
+        if (youngWeight >= capacity / 2) Rotate();
         young[key] = value;
         youngWeight += weigh?.Invoke(value) ?? 1;
+    }
+
+    /// <summary>Begins a new generation, and so drops what was not used since the last time.</summary>
+    public void Rotate()
+    {
+        old = young;
+        young = new Dictionary<TKey, TValue>(comparer);
+        youngWeight = 0;
     }
 
     /// <summary>Removes a value, if it is there.</summary>

@@ -73,6 +73,9 @@ internal static class AgeingCore
         Heap => 3 << 20,
         Resident or Disk => level / 8,
         Handles or Actors => 20 + (level / 20),
+
+        // Each entity trims its journal after some hundred events, at its own pace.
+        _ when name.StartsWith("journal-", StringComparison.Ordinal) => 400,
         _ => 20 + (level / 4),
     };
 

@@ -19,6 +19,9 @@ internal sealed class DeviceLogs(Sql sql, LogAuthor author, DateTimeOffset now)
     private readonly ReplicaStore store = new(sql);
     private readonly EntryTable entries = new(sql);
 
+    private readonly Dictionary<ByteString, ByteString> keysById =
+        author.Access.Keys.Select(key => (Id: Aead.Identify(key.Span), Key: key)).DistinctBy(one => one.Id).ToDictionary();
+
     public OperationTable Table { get; } = new(sql, author.Person);
 
     /// <summary>Whether the store has turned out to be an old copy, and has begun a new log.</summary>
@@ -61,8 +64,9 @@ internal sealed class DeviceLogs(Sql sql, LogAuthor author, DateTimeOffset now)
     public void SignCheckpoint(SyncCheckpoint checkpoint)
     {
         var state = ContinueLog();
-        var edit = new PendingEdit(Checkpoint.Document, new EntryChange { Name = Checkpoint.Document }, Operation.ToClock(now));
-        var signed = Sign(edit, state, after: checkpoint.Logs.Select(log => log.Clock).Append(checkpoint.Floor).Max(), checkpoint);
+        var removal = new EntryChange { Name = Checkpoint.Document };
+        var after = checkpoint.Logs.Select(log => log.Clock).Append(checkpoint.Floor).Max();
+        var signed = Sign(new PendingEdit(Checkpoint.Document, removal, Operation.ToClock(now)), state, after, checkpoint);
         store.WriteState(state);
         Add([signed]);
     }
@@ -79,7 +83,7 @@ internal sealed class DeviceLogs(Sql sql, LogAuthor author, DateTimeOffset now)
     public PendingEdit? TryOpen(Hash256 id)
     {
         var body = Read(id).Body;
-        return store.IsOpened(id) && author.Access.Keys.FirstOrDefault(key => Aead.Identify(key.Span) == body.KeyId) is { } key
+        return store.IsOpened(id) && keysById.TryGetValue(body.KeyId, out var key)
             ? new PendingEdit(body.Document, ChangeCipher.Decrypt(body, key), body.Clock)
             : null;
     }
@@ -125,7 +129,7 @@ internal sealed class DeviceLogs(Sql sql, LogAuthor author, DateTimeOffset now)
         return Operation.Sign(body, author.Key, author.ChainId);
     }
 
-    /// <summary>Waits for all that they keep. Else an operator could take a value away by withholding its successor.</summary>
+    /// <summary>Waits for all that they keep, or an operator could erase a value by withholding its successor.</summary>
     private void ApplyCheckpoints()
     {
         if (ListWaitingCheckpoints(areOpened: true) is not { Count: > 0 } waiting) return;
@@ -157,9 +161,9 @@ internal sealed class DeviceLogs(Sql sql, LogAuthor author, DateTimeOffset now)
 
     private void OpenAll()
     {
-        foreach (var key in author.Access.Keys)
+        foreach (var (keyId, key) in keysById)
         {
-            while (store.ListUnopened(Aead.Identify(key.Span)) is { Count: > 0 } ids) Open(ids, key);
+            while (store.ListUnopened(keyId) is { Count: > 0 } ids) Open(ids, key);
         }
     }
 

@@ -34,12 +34,14 @@ internal sealed class ReplicaSession(SqlDatabase database, LogAuthor author, Tim
             isEqual = await ExchangeAsync(reconciler, cancellation);
             compaction = Compact(mode, reconciler, isEqual);
         }
-        catch (VivimException e) when (e.Reason == ErrorReason.SyncQuotaExceeded.Name)
+        catch (VivimException e) when (e.Reason == ErrorReason.SyncQuotaExceeded.Name || e.Reason == ErrorReason.DiskFull.Name)
         {
             // All has been received by now. Only signed edits can free room, or move to another operator.
             SignPending();
             var isAsked = mode != CompactionMode.WhenDue;
-            compaction = Compact(isAsked ? mode : CompactionMode.Now, reconciler, isEqual: false);
+            // The operator's total is everybody's, so it makes no compaction due.
+            var isUrgent = !isAsked && e.Reason == ErrorReason.SyncQuotaExceeded.Name;
+            compaction = Compact(isUrgent ? CompactionMode.Now : mode, reconciler, isEqual: false);
             if (compaction is null || (compaction.Obstacle != Obstacle.None && !isAsked)) throw;
         }
 

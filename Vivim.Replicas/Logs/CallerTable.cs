@@ -18,7 +18,12 @@ internal sealed class CallerTable(Sql sql, string person)
 
     public List<SyncCaller> List() => sql.Query(
         "SELECT caller, supports, seen_ms FROM sync_caller WHERE person = @p0 ORDER BY seen_ms DESC, caller",
-        row => new SyncCaller { Key = row.GetString(0), SupportsCheckpoints = row.GetInt64(1) != 0, SeenMs = row.GetInt64(2) },
+        row => new SyncCaller
+        {
+            Key = row.GetString(0),
+            SupportsCheckpoints = row.GetInt64(1) != 0,
+            SeenMs = row.GetInt64(2),
+        },
         person);
 
     /// <summary>Records a call, and forgets the keys that no longer count.</summary>
@@ -34,9 +39,10 @@ internal sealed class CallerTable(Sql sql, string person)
             caller.SupportsCheckpoints ? 1L : 0L,
             caller.SeenMs);
         var oldestMs = caller.SeenMs - (long)CompactionCore.Patience.TotalMilliseconds;
+        var stale = List().Where((one, rank) => rank >= MaxCallers || one.SeenMs < oldestMs);
         sql.ExecuteEach(
             "DELETE FROM sync_caller WHERE person = @p0 AND caller = @p1",
-            List().Where((one, rank) => rank >= MaxCallers || one.SeenMs < oldestMs).Select(object[] (one) => [person, one.Key]));
+            stale.Select(object[] (one) => [person, one.Key]));
     }
 
     public void Clear() => sql.Execute("DELETE FROM sync_caller WHERE person = @p0", person);

@@ -1,3 +1,4 @@
+using System.Data.Common;
 using Google.Protobuf;
 using Vivim.Actors.Residents;
 using Vivim.Actors.Stores;
@@ -142,7 +143,15 @@ public sealed class OperatorReplicas
             SeenMs = clock.GetUtcNow().ToUnixTimeMilliseconds(),
         };
         var compared = await store.Read(sql => OpenLogs(sql, owner).Compare(digest, caller), cancellation);
-        if (compared.IsCallerNew) await Write(owner, logs => logs.NoteCaller(caller), cancellation);
+        try
+        {
+            if (compared.IsCallerNew) await Write(owner, logs => logs.NoteCaller(caller), cancellation);
+        }
+        catch (DbException)
+        {
+            // The store has counted the failure, and the next call tries again. Devices must still be able to receive.
+        }
+
         return compared.State;
     }
 
@@ -188,7 +197,7 @@ public sealed class OperatorReplicas
         }
     }
 
-    /// <summary>The write-ahead log still has the dropped texts. If a long read holds it, later writes overwrite them.</summary>
+    /// <summary>Empties the write-ahead log of the dropped texts. After a long read, later writes overwrite them.</summary>
     private async Task Purge()
     {
         for (var attempt = 0; attempt < PurgeAttempts; attempt++)

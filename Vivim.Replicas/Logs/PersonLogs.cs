@@ -17,7 +17,7 @@ internal sealed record Comparison(StateExchange State, bool IsCallerNew);
 
 /// <summary>What a batch has done at the operator.</summary>
 /// <param name="GrownBytes">Negative if checkpoints have freed more than the batch has brought.</param>
-/// <param name="Checkpoints">The new ones.</param>
+/// <param name="Checkpoints">The newly applied ones.</param>
 /// <param name="DroppedBytes">The size of the operations that those have dropped.</param>
 internal sealed record StoredChanges(ApplyChangesResponse Answer, long GrownBytes, int Checkpoints, long DroppedBytes);
 
@@ -78,7 +78,10 @@ internal sealed class PersonLogs(Sql sql, string person, LogQuota quota)
     {
         var before = table.ReadSummary().Bytes;
         var stored = table.Add(operations);
-        var checkpoints = stored.Added.Where(operation => operation.Checkpoint is not null).ToList();
+        // A repeated one may be unapplied too, if an older release has stored it.
+        var checkpoints = operations.Where(one => one.Checkpoint is not null && table.FindClock(one.Id) is not null)
+            .ExceptBy(table.ListCheckpointIds(), one => one.Id)
+            .ToList();
         if (checkpoints.Count > 0)
         {
             Require(checkpoints.Count, MaxCheckpoints, "checkpoints", "sync again");

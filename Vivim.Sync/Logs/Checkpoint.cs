@@ -50,7 +50,8 @@ public sealed class Checkpoint
     public IReadOnlyDictionary<string, LogEnd> Ends => ends;
 
     /// <summary>The covered operations that stay.</summary>
-    public IEnumerable<KeptOperation> Kept => kept.SelectMany(log => log.Value.Select(clock => new KeptOperation(log.Key, clock)));
+    public IEnumerable<KeptOperation> Kept =>
+        kept.SelectMany(log => log.Value.Select(clock => new KeptOperation(log.Key, clock)));
 
     /// <summary>The fingerprints of further operations to drop, the newest first.</summary>
     public IReadOnlyList<ulong> Dropped { get; }

@@ -160,14 +160,14 @@ public sealed class Reconciler(ILocalReplica replica, PeerSession peer)
     /// <summary>Sends each operation once, also to a peer that keeps asking for it.</summary>
     private async Task SendAsync(ChangeSet page, CancellationToken cancellation)
     {
-        var byLeave = page.Operations.Select(Operation.Decode)
+        var byPermission = page.Operations.Select(Operation.Decode)
             .Where(operation => !seen.Contains(operation.Id) && !sent.Contains(operation.Id))
             .ToLookup(MaySend);
-        HasWithheld |= byLeave[false].Any(operation => operation.Checkpoint is null);
-        var batch = new ChangeSet { Operations = { byLeave[true].Select(operation => operation.Message) } };
+        HasWithheld |= byPermission[false].Any(operation => operation.Checkpoint is null);
+        var batch = new ChangeSet { Operations = { byPermission[true].Select(operation => operation.Message) } };
         if (batch.Operations.Count == 0) return;
         await peer.AskAsync(SyncMessages.Object(batch), cancellation);
-        sent.UnionWith(byLeave[true].Select(operation => operation.Id));
+        sent.UnionWith(byPermission[true].Select(operation => operation.Id));
     }
 
     /// <summary>A peer that applies no checkpoints would refuse a large one, and its batch too.</summary>

@@ -27,7 +27,8 @@ public sealed class ReleasedSyncTests : IDisposable
         await RegisterAsync(released, OldCli);
         await RunAsync(released, OldCli, "draft set gone text --key phone", "sync --key phone");
         await RunAsync(released, Cli, "sync --key ann", "draft remove gone --key ann", "sync --key ann");
-        Assert.Contains("ask the operator to upgrade", await Cli.FailAsync(released, "sync compact --key ann"), StringComparison.Ordinal);
+        var refusal = await Cli.FailAsync(released, "sync compact --key ann");
+        Assert.Contains("ask the operator to upgrade", refusal, StringComparison.Ordinal);
         await released.StopAsync();
 
         await using var node = await NodeProcess.StartAsync(Start);

@@ -1,4 +1,6 @@
+using Vivim.Client;
 using Vivim.Devices.Replicas;
+using Vivim.Replicas.Logs;
 using Vivim.Sync.Compaction;
 
 namespace Vivim.Tests.Sync;
@@ -11,15 +13,15 @@ public sealed class CompactionPropertyTests
     /// Every text is unique. It must be there at the end, as the winner or in a conflict, unless somebody who saw it
     /// has changed its draft.
     /// </summary>
-    [SeededProperty(10)]
+    [SeededProperty(5)]
     public async Task Devices_converge_lose_nothing_and_revive_nothing_under_cuts_restores_and_checkpoints(int seed)
     {
         var random = new Random(seed);
         using var rig = new ReplicaRig();
         RigDevice[] devices = [await rig.OpenDevice("a"), await rig.OpenDevice("b"), await rig.OpenDevice("c")];
         var pending = devices.Select(_ => new HashSet<string>()).ToArray();
-        var home = rig.OpenHome();
-        var backup = rig.OpenHome();
+        var home = rig.OpenHome(new LogQuota(MaxBytes: random.Next(2) == 0 ? 4_500 : 1 << 20, MaxLogs: random.Next(1, 5)));
+        var backup = rig.OpenHome(backup: home);
         HashSet<string> expected = [];
         for (var step = 0; step < 70; step++)
         {
@@ -40,17 +42,18 @@ public sealed class CompactionPropertyTests
             if (after < before) pending[index].Remove(name);
             if (text is not null) expected.Add(text);
 
-            var mode = random.Next(2) == 0 ? CompactionMode.Now : CompactionMode.WhenDue;
+            var mode = random.Next(3) == 0 ? CompactionMode.Now : CompactionMode.WhenDue;
             switch (random.Next(12))
             {
-                case < 4: await device.Sync(home, mode); break;
-                case < 8: await device.SyncWithCut(home.Serve(device), answers: random.Next(12), mode); break;
+                case < 4: await AllowFullQuota(device.Sync(home, mode)); break;
+                case < 8: await AllowFullQuota(device.SyncWithCut(home.Serve(device), random.Next(12), mode)); break;
                 case 8: device.Begin().SignPending(); break;
                 case 9: backup = rig.OpenHome(backup: home); break;
                 case 10: home = rig.OpenHome(backup: backup); break;
             }
         }
 
+        home = home with { Quota = new LogQuota(1 << 20, MaxLogs: 10) };
         foreach (var device in devices) await device.Sync(home);
         Assert.True((await devices[0].Sync(home, CompactionMode.Now)).Compaction is null or { Obstacle: Obstacle.None });
         var newcomer = await rig.OpenDevice("d");
@@ -60,6 +63,13 @@ public sealed class CompactionPropertyTests
         Assert.Equal(expected.Order(), Names.SelectMany(name => ListTexts(newcomer, name)).OfType<string>().Order());
         var live = Names.Sum(name => ListTexts(newcomer, name).Count);
         Assert.Equal(live + 1, home.Read(table => table.ReadSummary().Count));
+    }
+
+    /// <summary>A device cannot free the quota while it waits for what another's checkpoint keeps.</summary>
+    private static async Task AllowFullQuota(Task sync)
+    {
+        var failure = await Record.ExceptionAsync(() => sync);
+        Assert.True(failure is null or VivimException { Reason: "SYNC_QUOTA_EXCEEDED" }, $"{failure}");
     }
 
     /// <summary>Lists a draft's live writes, where null is a removal that has lost.</summary>

@@ -294,7 +294,8 @@ public sealed class CompactionTests : IAsyncLifetime, IDisposable
         Assert.Equal("second", keyed.DraftOf("locked"));
 
         // With the first key, the laptop opens this removal but not what it replaces.
-        await Write(keyed with { Author = keyed.Author with { Access = access with { OwnKey = rig.ArchiveKey } } }, "locked", null);
+        var withFirstKey = keyed.Author with { Access = access with { OwnKey = rig.ArchiveKey } };
+        await Write(keyed with { Author = withFirstKey }, "locked", null);
         Assert.Equal(Obstacle.MissingKey, await TryCompact(laptop));
         Assert.Equal(Obstacle.None, await TryCompact(keyed));
         Assert.Equal(Obstacle.MissingKey, await TryCompact(laptop));
@@ -330,6 +331,39 @@ public sealed class CompactionTests : IAsyncLifetime, IDisposable
         laptop.Draft("new", "text");
         var report = await laptop.Begin().RunAsync(old, CompactionMode.Now, default);
         Assert.True(report is { IsEqual: true, Sent: 1, Compaction.Obstacle: Obstacle.OldOperator });
+    }
+
+    [Fact]
+    public async Task An_upgraded_operator_applies_the_checkpoint_that_it_has_stored_as_a_change()
+    {
+        await Write(laptop, "gone", "text");
+        await phone.Sync(home);
+        await Write(laptop, "gone", null);
+        await TryCompact(laptop);
+        home = rig.OpenHome();
+        var old = rig.OpenOperator(home.Database);
+        await phone.Sync(old);
+        Assert.False((await laptop.Sync(old)).IsEqual);
+
+        Assert.True(await laptop.Sync(home) is { IsEqual: true, Compaction: null });
+    }
+
+    [Fact]
+    public async Task A_checkpoint_gets_through_to_an_operator_whose_total_is_full()
+    {
+        await Write(laptop, "a", new string('1', 2_000));
+        var full = home.Read(table => table.ReadSummary().Bytes);
+        laptop.Draft("a", "short");
+        var refusal = await Assert.ThrowsAsync<VivimException>(() => laptop.Sync(RefuseWhileFull));
+        Assert.Equal("DISK_FULL", refusal.Reason);
+
+        Assert.True((await laptop.Begin().RunAsync(RefuseWhileFull, CompactionMode.Now, default)).IsEqual);
+
+        Task<SyncPacket> RefuseWhileFull(SyncPacket request, CancellationToken cancellation) =>
+            request.Object?.Changes.Operations.Any(one => Operation.Decode(one).Checkpoint is null) is true
+            && home.Read(table => table.ReadSummary().Bytes) >= full
+                ? throw new VivimException("DISK_FULL", "the total is reached")
+                : home.Serve(laptop)(request, cancellation);
     }
 
     private async Task Write(RigDevice device, string name, string? text)

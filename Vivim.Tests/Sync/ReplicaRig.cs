@@ -108,8 +108,14 @@ internal sealed record RigDevice(Replica Replica, LogAuthor Author)
     /// <summary>The peer carries out one more request than it answers.</summary>
     public async Task SyncWithCut(Exchange peer, int answers, CompactionMode mode = CompactionMode.WhenDue)
     {
-        var failure = await Record.ExceptionAsync(() => Begin().RunAsync(Cut, mode, default));
-        Assert.True(failure is null or IOException, $"{failure}");
+        try
+        {
+            await Begin().RunAsync(Cut, mode, default);
+        }
+        catch (IOException e) when (e.Message == "cut")
+        {
+            // The next synchronisation must go on from there.
+        }
 
         async Task<SyncPacket> Cut(SyncPacket request, CancellationToken cancellation)
         {

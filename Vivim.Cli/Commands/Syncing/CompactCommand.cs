@@ -48,16 +48,18 @@ internal static class CompactCommand
         var devices = (await context.Client.GetIdentityAsync(person, cancellationToken)).Devices;
         return string.Join(", ", old.Select(one => $"{Name(one.Key)} (last seen {UtcTime.Of(one.SeenMs)})"));
 
-        string Name(string key) =>
-            devices.FirstOrDefault(device => device.Key == key) is { } device ? $"the device {device.Name}" : "your signing key";
+        string Name(string key) => devices.FirstOrDefault(device => device.Key == key) is { } device
+            ? $"the device {device.Name}"
+            : "your signing key";
     }
 
     private static string Explain(Obstacle obstacle, string devices) => obstacle switch
     {
         Obstacle.OldOperator => "this operator's release cannot compact logs: ask the operator to upgrade",
         Obstacle.OldDevices =>
-            $"support for compaction is missing on {devices}: upgrade and sync there, or run 'vivim device remove'. "
-            + $"After {CompactionCore.Patience.Days} days of absence, or with --force, it is locked out until its upgrade",
+            $"compaction waits for {devices}, which has not shown support for it: upgrade and sync there, "
+            + $"or run 'vivim device remove'. After {CompactionCore.Patience.Days} days of absence, or with --force, "
+            + "it is locked out until its upgrade",
         Obstacle.MissingKey =>
             "this device has no key for some changes: run 'vivim sync' on an older device and then here. "
             + "If none has the key, use --force",

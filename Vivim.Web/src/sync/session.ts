@@ -76,10 +76,13 @@ export async function synchronizeReplica(mode: CompactionMode): Promise<boolean>
     const isEqual = await exchange();
     if (!(await tryCompact(mode, isEqual))) return isEqual;
   } catch (error) {
-    if (getReason(error) !== "SYNC_QUOTA_EXCEEDED") throw error;
+    const reason = getReason(error);
+    if (reason !== "SYNC_QUOTA_EXCEEDED" && reason !== "DISK_FULL") throw error;
     // All has been received by now, and only signed edits can free room.
     await sign();
-    if (!(await tryCompact(mode === "forced" ? mode : "now", false))) throw error;
+    // The operator's total is everybody's, so it makes no compaction due.
+    const isUrgent = mode === "when-due" && reason === "SYNC_QUOTA_EXCEEDED";
+    if (!(await tryCompact(isUrgent ? "now" : mode, false))) throw error;
   }
   return exchange();
 }

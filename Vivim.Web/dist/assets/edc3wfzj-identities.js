@@ -1,1 +1,0 @@
-import{gn as e}from"./cttazah4-libraries.js";import{t}from"./l0vhhcmh-identity_pb.js";import{Tr as n}from"./cc8j9epf-index.js";var r=e(t,n);export{r as identities};

@@ -110,7 +110,8 @@ internal sealed class LargeNodeBenchmark(string folder, FollowGraph graph, Graph
         await Measure("commit", () => Commit(node, crowd));
         await ReachSnapshot(node, crowd);
         await Measure("snapshot", AwaitSnapshot);
-        await Measure("prove", () => Describe(["proof", "follow", person, followee, "--genesis", data.Genesis, .. at], "height"));
+        string[] prove = ["proof", "follow", person, followee, "--genesis", data.Genesis, .. at];
+        await Measure("prove", () => Describe(prove, "height"));
         await MeasuredCommand.Run(["gov", "appoint", person, "--key", data.ValidatorKey(1), .. at]);
         await Measure("score", () => Describe(["reputation", "show", followee, .. at], "score"));
         await Measure("rings", () => Describe(["reputation", "rings", .. asOperator], "total", "seeds"));

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging.Abstractions;
+using Vivim.Actors.Disks;
 using Vivim.Actors.Peers;
 using Vivim.Actors.Settings;
 using Vivim.Actors.Telemetry;
@@ -81,7 +82,10 @@ internal static class TextSpreadBenchmark
             var folder = new ContentFolder(path);
             folder.Create();
             database = new ContentDatabase(folder.Database);
-            stores = new ContentStores(Defaults, folder, database, database, TimeProvider.System);
+            stores = new ContentStores(Defaults, folder, database, database, TimeProvider.System)
+            {
+                Reserve = new DiskReserve(folder.Files, minFreeBytes: 0),
+            };
             peers = new ContentPeers(
                 (to, message) => Send(new PeerEnvelope(to, ContentPeers.Lane.Channel, message.ToBytes())),
                 () => [],

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Akka.Actor;
+using Vivim.Actors.Disks;
 using Vivim.Actors.Dispatch;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
@@ -41,7 +42,11 @@ public sealed class ChainPart : INodePart
     };
 
     /// <inheritdoc/>
-    public void CheckSettings(SettingsReader settings) => ChainSettings.From(settings);
+    public void CheckSettings(SettingsReader settings)
+    {
+        ChainSettings.From(settings);
+        DiskReserve.ReadMinFreeBytes(settings);
+    }
 
     /// <inheritdoc/>
     public async IAsyncEnumerable<NodeStage> Start(PartContext node, [EnumeratorCancellation] CancellationToken cancellation)
@@ -87,11 +92,14 @@ public sealed class ChainPart : INodePart
         actors.Mining?.Start(actors.Pool, chain.Submissions);
 
         yield return NodeStage.Workers;
-        ChainStorage.Declare(node, settings, actors.StateSync);
+        ChainStorage.Declare(node, settings, actors.StateSync, backups?.Directory);
         var disk = DiskWatch.Create(node);
+        var lowBytes = Math.Max(GcWorker.LowDisk, node.Disk.CacheThreshold);
         node.AddWorkers(new WorkerType(
-            settings.Gc.Config, 0, _ => new GcWorker(node.Databases, settings.Gc, node.GcJobs) { Watch = disk }));
-        node.Offers.Add<INodeStorage>(new NodeStorage(node.Folder.FullPath, node.Databases, backups));
+            settings.Gc.Config,
+            0,
+            _ => new GcWorker(node.Databases, settings.Gc, node.GcJobs) { Watch = disk, LowBytes = lowBytes }));
+        node.Offers.Add<INodeStorage>(new NodeStorage(node.Folder.FullPath, lowBytes, node.Databases, backups));
         node.AddWorkers(entities.WorkerTypes());
         if (backups is not null) node.AddWorkers(new WorkerType(backups.Settings.Config, 0, _ => new BackupWorker(backups)));
 

@@ -13,7 +13,6 @@ using Vivim.Chats.Entities;
 using Vivim.Chats.Settings;
 using Vivim.Chats.Tables;
 using Vivim.Messaging.Calls;
-using Vivim.Social.Content;
 
 namespace Vivim.Chats;
 
@@ -75,7 +74,7 @@ public sealed class ChatPart : INodePart
         await region.Start(owner => new ChatActor(owner, store, limits, runner, node.Clock));
 
         var threads = offers.Add(new ThreadReader(region, store, node.Clock));
-        var disk = node.Database is DatabaseSettings.PostgreSql ? null : offers.Require<IDiskRoom>();
+        var disk = node.Database is DatabaseSettings.PostgreSql ? null : node.Disk;
         offers.Add(new NodeChat(region, threads, assistant, tools, limits, chain, disk) { Total = total });
         offers.Add(new Consultant(region, assistant, workers, limits));
     }

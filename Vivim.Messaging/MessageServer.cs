@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Logging;
+using Vivim.Actors.Disks;
 using Vivim.Actors.Loops;
 using Vivim.Actors.Peers;
 using Vivim.Actors.Residents;
@@ -9,7 +10,6 @@ using Vivim.Messaging.Entities;
 using Vivim.Messaging.Operators;
 using Vivim.Messaging.Queries;
 using Vivim.Messaging.Tables;
-using Vivim.Social.Content;
 using Vivim.Social.Feeds;
 using Vivim.Storage.Tables;
 
@@ -25,7 +25,7 @@ internal sealed record MessageHost(
     TotalQuota Total,
     PeerRouter Peers,
     bool HasMembers,
-    IDiskRoom? Disk,
+    DiskReserve? Disk,
     Meter Meter,
     ActivityMeter Pushes,
     ILogger Log,

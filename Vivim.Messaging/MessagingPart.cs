@@ -11,7 +11,6 @@ using Vivim.Messaging.Entities;
 using Vivim.Messaging.Operators;
 using Vivim.Messaging.Queries;
 using Vivim.Messaging.Tables;
-using Vivim.Social.Content;
 using Vivim.Social.Content.Outsiders;
 using Vivim.Social.Feeds;
 
@@ -98,7 +97,7 @@ public sealed class MessagingPart : INodePart
         total,
         node.Peers,
         HasMembers: !node.Cluster.IsAlone,
-        node.Database is DatabaseSettings.PostgreSql ? null : node.Offers.Require<IDiskRoom>(),
+        node.Database is DatabaseSettings.PostgreSql ? null : node.Disk,
         node.Meter,
         node.Measure("pushes"),
         node.Loggers.CreateLogger<MessagingPart>(),

@@ -8,7 +8,6 @@ using Vivim.Chain.Queries;
 using Vivim.Messaging.Calls;
 using Vivim.Replicas.Graph;
 using Vivim.Replicas.Logs;
-using Vivim.Social.Content;
 using Vivim.Social.Projections;
 
 namespace Vivim.Replicas;
@@ -47,7 +46,7 @@ public sealed class ReplicasPart : INodePart
 
         yield return NodeStage.Workers;
         var chain = node.Offers.Require<IChain>();
-        var disk = node.Database is DatabaseSettings.PostgreSql ? null : node.Offers.Require<IDiskRoom>();
+        var disk = node.Database is DatabaseSettings.PostgreSql ? null : node.Disk;
         var gate = node.Own(new CompactionGate(node.Clock));
         var meter = new CompactionMeter(node.Meter);
         node.Offers.Add(new OperatorReplicas(store, scanner, chain, disk, settings.Quota, gate, meter, node.Clock)

@@ -27,7 +27,7 @@ namespace Vivim.Social;
 /// Content and feeds, as a part of a node.
 /// It offers <see cref="NodeContent"/>, <see cref="FeedQueries"/>, <see cref="PeopleQueries"/> and <see cref="Preferences"/>.
 /// Other parts get <see cref="IPostIndex"/>, <see cref="ISocialReader"/>, <see cref="IPostFileStore"/>,
-/// <see cref="IDiskRoom"/>, <see cref="IBlockList"/>, <see cref="IFollowProjection"/> and, before any feed is served,
+/// <see cref="IBlockList"/>, <see cref="IFollowProjection"/> and, before any feed is served,
 /// <see cref="IFollowedLabelers"/>. Moderation gets <see cref="ITakedownFilter"/>, <see cref="IContentReview"/> and
 /// <see cref="ITargetFiles"/>, and reputation <see cref="IConductIndex"/>.
 /// </summary>
@@ -80,7 +80,6 @@ public sealed class SocialPart : INodePart
         yield return NodeStage.Workers;
         node.Offers.Add(content);
         node.Offers.Add<IPostFileStore>(new PostFileStore(content, stores));
-        node.Offers.Add<IDiskRoom>(stores);
         node.Offers.Add<IBlockList>(new BlockList(stores));
         node.Meter.CreateObservableGauge("vivim.content.stored", () => content.Summary.Bytes, "By", "Bytes of the files on this node");
         node.Meter.CreateObservableGauge(
@@ -101,10 +100,15 @@ public sealed class SocialPart : INodePart
                 Paths = [folder.Files, folder.Uploads, folder.Copies, folder.Database],
                 Quota = stores.Total,
             },
-            new StoragePart("file cache", "storage.cache-bytes") { Paths = [folder.Cache], MaxBytes = stores.Settings.CacheBytes });
+            new StoragePart("file cache", "storage.cache-bytes")
+            {
+                Paths = [folder.Cache],
+                MaxBytes = stores.Settings.CacheBytes,
+                IsCache = true,
+            });
 
         // These copies go before the snapshots, which a joining node may depend on.
-        node.Disk.Caches.Insert(0, content.Public.DiskCache);
+        stores.Reserve.Caches.Insert(0, content.Public.DiskCache);
     }
 
     private static void StartFeeds(PartContext node, ContentStores stores, NodeContent content, FollowedLabelers labelers)

@@ -1,3 +1,5 @@
+using Vivim.Actors.Residents;
+using Vivim.Actors.Settings;
 using Vivim.Protocol.Errors;
 
 namespace Vivim.Actors.Disks;
@@ -19,9 +21,6 @@ public sealed class DiskCache(Func<long> measure, Func<long, CancellationToken, 
 /// <param name="readFree">Returns the free bytes of a folder's disk. Null asks the operating system.</param>
 public sealed class DiskReserve(string folder, long minFreeBytes, Func<string, long>? readFree = null)
 {
-    /// <summary>The setting that holds <see cref="MinFreeBytes"/>.</summary>
-    public const string Setting = "storage.min-free-bytes";
-
     /// <summary>Caches leave this much more free, so that they are gone well before the first upload is refused.</summary>
     private const long MaxCacheMargin = 512 << 20;
 
@@ -32,7 +31,13 @@ public sealed class DiskReserve(string folder, long minFreeBytes, Func<string, l
     public long MinFreeBytes => minFreeBytes;
 
     /// <summary>The caches, in the order in which they go. Parts add theirs while the node starts.</summary>
-    public List<DiskCache> Caches { get; init; } = [];
+    public List<DiskCache> Caches { get; } = [];
+
+    /// <summary>The reserves of subfolders on other disks. Parts add them by <see cref="ForFolder"/>.</summary>
+    public List<DiskReserve> Others { get; } = [];
+
+    /// <summary>With fewer free bytes, the caches give way.</summary>
+    public long CacheThreshold => minFreeBytes + Math.Min(minFreeBytes, MaxCacheMargin);
 
     /// <summary>The free bytes of the disk.</summary>
     public long FreeBytes => readFree?.Invoke(folder) ?? new DriveInfo(folder).AvailableFreeSpace;
@@ -41,10 +46,30 @@ public sealed class DiskReserve(string folder, long minFreeBytes, Func<string, l
     public long SpareBytes => Math.Max(0, FreeBytes - minFreeBytes);
 
     /// <summary>The bytes that caches may still take. Negative if they must give some back.</summary>
-    public long CacheRoom => FreeBytes - minFreeBytes - Math.Min(minFreeBytes, MaxCacheMargin);
+    public long CacheRoom => FreeBytes - CacheThreshold;
+
+    /// <summary>Reads the setting for <see cref="MinFreeBytes"/>.</summary>
+    public static long ReadMinFreeBytes(SettingsReader settings) =>
+        settings.Bytes("storage.min-free-bytes", 0, TotalQuota.MaxBytes);
 
     /// <summary>Returns the reserve of a subfolder, which an operator may have mounted from another disk.</summary>
-    public DiskReserve ForFolder(string other) => new(other, minFreeBytes, readFree) { Caches = Caches };
+    public DiskReserve ForFolder(string other)
+    {
+        if (Holds(other)) return this;
+        Others.Add(new DiskReserve(other, minFreeBytes, readFree));
+        return Others[^1];
+    }
+
+    /// <summary>Whether a folder lies on this disk. A file or a missing folder is taken to.</summary>
+    public bool Holds(string path)
+    {
+        if (!Directory.Exists(path)) return true;
+
+        // .NET names no path's device, but two disks hardly agree in both their size and their free space.
+        var own = new DriveInfo(folder);
+        var other = new DriveInfo(path);
+        return own.TotalSize == other.TotalSize && Math.Abs(own.TotalFreeSpace - other.TotalFreeSpace) < own.TotalSize / 100;
+    }
 
     /// <summary>Checks that people may store so many more bytes.</summary>
     /// <exception cref="CallRefusedException">DISK_FULL.</exception>
@@ -52,7 +77,8 @@ public sealed class DiskReserve(string folder, long minFreeBytes, Func<string, l
     {
         if (bytes <= SpareBytes) return;
         throw ErrorReason.DiskFull.Because(
-            $"the node's disk has no room for {bytes} more bytes: use another node, or ask the operator to look at 'vivim storage'");
+            $"the node's disk has no room for {bytes} more bytes: "
+            + "use another node, or ask the operator to look at 'vivim storage'");
     }
 
     /// <summary>As <see cref="RequireRoom"/>, but first drops caches if that makes the room.</summary>

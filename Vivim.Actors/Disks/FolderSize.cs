@@ -10,6 +10,10 @@ public static class FolderSize
     public static long Measure(string path, IReadOnlySet<string>? excluded = null) =>
         Measure(Directory.Exists(path) ? new DirectoryInfo(path) : new FileInfo(path), excluded);
 
+    /// <summary>Lists the paths in a folder. A missing or closed one has none.</summary>
+    public static string[] ListEntries(string folder) =>
+        Directory.Exists(folder) ? Directory.GetFileSystemEntries(folder, "*", Options) : [];
+
     private static long Measure(FileSystemInfo entry, IReadOnlySet<string>? excluded)
     {
         if (excluded?.Contains(entry.FullName) == true) return 0;

@@ -15,6 +15,12 @@ public sealed class StoragePart(string name, string bound)
     /// <summary>Its files and folders. A SQLite file's log counts too.</summary>
     public IReadOnlyList<string> Paths { get; init; } = [];
 
+    /// <summary>Selects its own entries, by name, in folders that it shares with others. Null takes all.</summary>
+    public Func<string, bool>? OwnsEntry { get; init; }
+
+    /// <summary>Whether it gives way when the disk fills, so that its growth never fills it.</summary>
+    public bool IsCache { get; init; }
+
     /// <summary>Its tables in the cluster's PostgreSQL, if it lies there instead.</summary>
     public IReadOnlyList<string> SharedTables { get; init; } = [];
 

@@ -76,7 +76,7 @@ public sealed class PartContext(TimeProvider clock, ILoggerFactory loggers) : IA
     public NodeFolder Folder { get => Invariant.Present(field, "the folder is used from the stage Stores on"); set; }
 
     /// <summary>The room on the data folder's disk, from <see cref="NodeStage.Stores"/> on.</summary>
-    public DiskReserve Disk => field ??= new(Folder.FullPath, Settings.Bytes(DiskReserve.Setting, 0, TotalQuota.MaxBytes));
+    public DiskReserve Disk => field ??= new(Folder.FullPath, DiskReserve.ReadMinFreeBytes(Settings));
 
     /// <summary>A part adds its files by <see cref="NodeStage.Workers"/>. <see cref="Tables"/> adds the tables.</summary>
     public List<StoragePart> StorageParts { get; } = [];

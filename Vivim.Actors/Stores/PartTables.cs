@@ -57,6 +57,7 @@ public sealed partial class PartTables(string name, Schema schema, string mainTa
             .Distinct(),
     ];
 
-    [GeneratedRegex(@"CREATE TABLE (?:IF NOT EXISTS )?(?<name>\w+)", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: -1)]
+    [GeneratedRegex(
+        @"CREATE TABLE (?:IF NOT EXISTS )?(?<name>\w+)", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: -1)]
     private static partial Regex CreatedTable();
 }

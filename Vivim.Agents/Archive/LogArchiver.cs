@@ -69,7 +69,8 @@ internal sealed class LogArchiver(AgentRuntime runtime, IChain chain, ArchiveSet
             return (await chain.Identities.Account("agents", sender, prove: false, cancellation)).Value.Record.Nonce;
         }
 
-        // Where only people's assistants write to the log, it has no anchors. They are public, so only a wish to delete starts them.
+        // Where only people's assistants write to the log, it has no anchors.
+        // They are public, so only a wish to delete starts them.
         if (settings.Keep is null) return 0;
         var first = await Store.Read(tables => tables.Log.ReadAfter(0, limit: 1).FirstOrDefault(), cancellation);
         if (first?.TryParse()?.AtMs < beforeMs) await runtime.Keys.EnsureLogKey(cancellation);
@@ -81,7 +82,7 @@ internal sealed class LogArchiver(AgentRuntime runtime, IChain chain, ArchiveSet
     {
         // The next entry and the next anchor continue from the last ones, so those stay in their tables.
         var nonceLimit = Math.Min(anchorsOnChain, tables.Anchors.FindLast()?.Nonce ?? 0);
-        var segment = new SegmentBuilder(runtime.ChainId, tables.Segments.FindEnd() + 1);
+        var segment = new SegmentBuilder(runtime.ChainId, tables.Segments.FindEnd() + 1, NowMs);
         while (tables.Anchors.ListAfterEntry(segment.Info.LastSequence, AnchorsPerPage) is [_, ..] page && page.All(TryAdd))
         {
             // Each anchor of the page was added, so the next page follows.
@@ -122,6 +123,13 @@ internal sealed class LogArchiver(AgentRuntime runtime, IChain chain, ArchiveSet
 
         var approvals = new ApprovalAudit(runtime.ChainId, former.Approvals);
         var entries = tables.Segments.ReadEntries(segment);
+        if (entries.Count == 0)
+        {
+            // A baseline without its starts and approvals would make every later audit fail.
+            throw new InvalidDataException(
+                $"the segment from entry {segment.FirstSequence} is damaged, and stays: see vivim audit, and restore a backup");
+        }
+
         foreach (var entry in entries.Select(stored => stored.TryParse()).OfType<DecisionLogEntry>()) approvals.Visit(entry);
         var last = entries.Find(entry => entry.Sequence == segment.LastSequence);
         return new LogBaseline

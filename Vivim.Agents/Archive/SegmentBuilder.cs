@@ -6,8 +6,8 @@ using Vivim.Protocol.V1;
 
 namespace Vivim.Agents.Archive;
 
-/// <summary>Collects whole anchors into a segment. It copies bytes and judges none, so a fault stays for the audit.</summary>
-internal sealed class SegmentBuilder(string chainId, long firstSequence)
+/// <summary>Collects whole anchors into a segment. It copies bytes and validates none, so a fault stays for the audit.</summary>
+internal sealed class SegmentBuilder(string chainId, long firstSequence, long nowMs)
 {
     /// <summary>Reading one archived entry unpacks its whole segment.</summary>
     private const int FullBytes = 1 << 20;
@@ -27,7 +27,7 @@ internal sealed class SegmentBuilder(string chainId, long firstSequence)
     public IReadOnlyCollection<string> Agents => agents;
 
     /// <summary>Adds the next anchor, unless one of its entries is too young.</summary>
-    /// <exception cref="InvalidDataException">The anchor's row is damaged.</exception>
+    /// <exception cref="InvalidDataException">The anchor's row is damaged, or an entry is dated in the future.</exception>
     public bool TryAdd(LogAnchor anchor, LogTable log, long beforeMs)
     {
         var count = anchor.LastSequence - Info.LastSequence;
@@ -39,6 +39,14 @@ internal sealed class SegmentBuilder(string chainId, long firstSequence)
 
         var rows = log.ReadRange(Info.LastSequence + 1, anchor.LastSequence).ToDictionary(row => row.Sequence);
         var entries = rows.Values.Select(row => row.TryParse()).OfType<DecisionLogEntry>().ToList();
+        if (entries.Find(entry => entry.AtMs > nowMs + TimeSpan.MillisecondsPerDay) is { } ahead)
+        {
+            // Either clock may be the wrong one, and a guess could delete entries too early.
+            var time = DateTimeOffset.FromUnixTimeMilliseconds(ahead.AtMs);
+            throw new InvalidDataException(
+                $"entry {ahead.Sequence} of the agents' log is dated {time:u}, so archiving waits: check the nodes' clocks");
+        }
+
         if (entries.Exists(entry => entry.AtMs >= beforeMs)) return false;
 
         var batch = new AnchoredEntries { Anchor = ByteString.CopyFrom(anchor.Transaction.IdOn(chainId).Bytes) };

@@ -61,7 +61,8 @@ public sealed class AgentAuditor
             : 0;
 
         var anchoredBefore = runtime.Clock.GetUtcNow() - anchorInterval - AnchorGracePeriod;
-        var completeness = new CompletenessAudit(anchoredBefore.ToUnixTimeMilliseconds(), baseline, Hash256.Of(storedBaseline));
+        var completeness =
+            new CompletenessAudit(anchoredBefore.ToUnixTimeMilliseconds(), baseline, Hash256.Of(storedBaseline));
         var approvals = new ApprovalAudit(runtime.ChainId, baseline.Approvals);
         var budgets = new BudgetAudit(deletedThroughMs);
         var disparities = new DisparityAudit();

@@ -17,7 +17,8 @@ internal sealed class LogCursor(AgentStore store, long after)
         {
             if (page.Count == 0)
             {
-                page = new(await store.Read(tables => tables.Log.ReadPageAfter(position, LogAnchorer.MaxEntries), cancellation));
+                page = new(await store.Read(
+                    tables => tables.Log.ReadPageAfter(position, LogAnchorer.MaxEntries), cancellation));
             }
 
             if (!page.TryPeek(out var next) || next.Sequence > last) break;

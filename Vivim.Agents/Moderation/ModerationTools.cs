@@ -172,6 +172,12 @@ internal sealed class ModerationTools(
             return null;
         }
 
+        if (wave.Id <= await store.Read(tables => tables.Segments.FindDeletedEnd(), cancellation))
+        {
+            throw new NothingDoneException(
+                "the wave is older than decision-log.keep, so not all of its posts are known: change their labels one by one");
+        }
+
         var others = await store.Read(tables => WaveLog.ListOthers(tables, wave), cancellation);
         List<Hash256> present = [];
         foreach (var id in others.Prepend(GetPost(arguments)))

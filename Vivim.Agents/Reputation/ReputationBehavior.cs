@@ -56,16 +56,23 @@ internal sealed class ReputationBehavior(IChain chain, ReputationQueries reputat
         var tasks = appeals.Events.Select(item => item.Event).OfType<LedgerEvent>()
             .Select(appeal => CreateAppealTask($"{ReviewAppeal}/{appeal.Cursor}", appeal.Actor))
             .ToList();
-        var found = await reputation.ListRings(ReputationQueries.MaxAccounts, cancellation);
-        foreach (var ring in found.Rings) tasks.AddRange(await CreateRingTasks(ring, labeler, cancellation));
-        var headline = found.Seeds == 0
-            ? "nobody is trusted yet, so no ring is found: name people whom you know in reputation.seeds"
-            : $"suspected rings: {found.Total}, from trusted accounts: {found.Seeds}";
-        return new Observation(tasks, [headline, .. found.Rings.Take(5).Select(Describe)])
+        List<string> findings;
+        try
         {
-            Cursor = $"{appeals.Next}",
-            HasMore = appeals.HasMore,
-        };
+            var found = await reputation.ListRings(ReputationQueries.MaxAccounts, cancellation);
+            foreach (var ring in found.Rings) tasks.AddRange(await CreateRingTasks(ring, labeler, cancellation));
+            var headline = found.Seeds == 0
+                ? "nobody is trusted yet, so no ring is found: name people whom you know in reputation.seeds"
+                : $"suspected rings: {found.Total}, from trusted accounts: {found.Seeds}";
+            findings = [headline, .. found.Rings.Take(5).Select(Describe)];
+        }
+        catch (CallRefusedException refusal) when (refusal.Reason == ErrorReason.OutOfMemory)
+        {
+            // Appeals need no graph, and must still reach an operator.
+            findings = [refusal.Message];
+        }
+
+        return new Observation(tasks, findings) { Cursor = $"{appeals.Next}", HasMore = appeals.HasMore };
     }
 
     public override Task<AgentTask> Prepare(AgentTask task, CancellationToken cancellation)
@@ -88,10 +95,7 @@ internal sealed class ReputationBehavior(IChain chain, ReputationQueries reputat
         var label = await new AgentLabeler(chain, agent, clock).Find(
             account.Identifier, ReputationTools.LabelValue, cancellation);
         if (label is null) return [Proposal.NoAction("the account has no label of this agent")];
-        var score = await reputation.Explain(account, maxSources: 0, cancellation);
-        var reason =
-            $"the account is {(score.InRing ? "still" : "no longer")} in a ring, and has a score of {score.Score} "
-            + $"and replies from {score.Standing.Replies.Count} trusted people: approve to grant the appeal, or deny it";
+        var reason = $"{await DescribeAccount(account, cancellation)}: approve to grant the appeal, or deny it";
         return [new Proposal(Proposal.CreateCall(ReputationTools.UnlabelAccounts, new { accounts }), reason, Confidence)];
     }
 
@@ -128,6 +132,20 @@ internal sealed class ReputationBehavior(IChain chain, ReputationQueries reputat
                 Priority = 50,
                 BoundArguments = { [Accounts] = string.Join(' ', unlabeled) },
             };
+    }
+
+    private async Task<string> DescribeAccount(Did account, CancellationToken cancellation)
+    {
+        try
+        {
+            var score = await reputation.Explain(account, maxSources: 0, cancellation);
+            return $"the account is {(score.InRing ? "still" : "no longer")} in a ring, and has a score of {score.Score} "
+                + $"and replies from {score.Standing.Replies.Count} trusted people";
+        }
+        catch (CallRefusedException refusal) when (refusal.Reason == ErrorReason.OutOfMemory)
+        {
+            return "the account's score is unknown, because the follows exceed reputation.memory-bytes";
+        }
     }
 
     private async Task<EventPage> ReadAppeals(Did labeler, string cursor, CancellationToken cancellation)

@@ -8,13 +8,17 @@ using Vivim.Trust.Scores;
 namespace Vivim.Agents.Reputation;
 
 /// <summary>Analyzes the follows on demand, and again only after a change. Callers share one analysis. Thread-safe.</summary>
-internal sealed class RingSearch(IChain chain, GraphBudget budget, TimeProvider clock, ILogger log, CancellationToken stopping)
+internal sealed class RingSearch(
+    IChain chain, GraphBudget budget, TimeProvider clock, ILogger log, CancellationToken stopping)
 {
     /// <summary>A larger graph changes while it is analyzed, so every caller would start the next analysis.</summary>
     private const int MaxAlwaysFreshFollows = 1_000_000;
 
     /// <summary>The analysis of such a graph is reused for so many times its duration.</summary>
     private const int ReuseFactor = 20;
+
+    /// <summary>A slower analysis may outlast its caller, who must then find the result on asking again.</summary>
+    private static readonly TimeSpan MaxAlwaysFreshDuration = TimeSpan.FromSeconds(10);
 
     private readonly Lock gate = new();
     private Task<Outcome>? latest;
@@ -55,8 +59,12 @@ internal sealed class RingSearch(IChain chain, GraphBudget budget, TimeProvider 
             var snapshot = await FollowSnapshot.Read(chain, budget, stopping);
             var isLarge = snapshot.FollowCount > MaxAlwaysFreshFollows;
             var analysis = await Task.Factory.StartNew(
-                () => new ReputationAnalysis(snapshot, seeds), stopping, TaskCreationOptions.LongRunning, TaskScheduler.Default);
-            var lifetime = isLarge ? clock.GetElapsedTime(begun) * ReuseFactor : TimeSpan.Zero;
+                () => new ReputationAnalysis(snapshot, seeds),
+                stopping,
+                TaskCreationOptions.LongRunning,
+                TaskScheduler.Default);
+            var duration = clock.GetElapsedTime(begun);
+            var lifetime = isLarge || duration > MaxAlwaysFreshDuration ? duration * ReuseFactor : TimeSpan.Zero;
             return new Outcome(analysis, Refusal: null, clock.GetTimestamp(), lifetime);
         }
         catch (CallRefusedException refusal) when (refusal.Reason == ErrorReason.OutOfMemory)

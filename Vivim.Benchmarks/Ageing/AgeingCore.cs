@@ -32,9 +32,9 @@ internal static class AgeingCore
     /// <summary>Compares the floors of the first and the last third of the samples after the warm-up.</summary>
     public static List<Trend> FindTrends(IReadOnlyList<AgeingSample> samples)
     {
-        var judged = samples.Skip((int)(samples.Count * WarmUp)).ToList();
-        var early = judged[..(judged.Count / 3)];
-        var late = judged[^(judged.Count / 3)..];
+        var settled = samples.Skip((int)(samples.Count * WarmUp)).ToList();
+        var early = settled[..(settled.Count / 3)];
+        var late = settled[^(settled.Count / 3)..];
         return [.. samples[^1].Figures.Keys.Order(StringComparer.Ordinal).Select(FindTrend)];
 
         Trend FindTrend(string name)

@@ -59,18 +59,21 @@ internal static class AgeingRun
             $"vivim.workers.backup.directory = \"{Path.Combine(work.Root, "backups")}\"",
             $"vivim.ledger.keep-blocks = {(plantsLeaks ? 0 : 90)}",
         ];
-        await using var node = await BenchmarkNode.Start(work.Root, settings, HeapProbe.CreateEnvironment(heapFile, plantsLeaks));
+        var environment = HeapProbe.CreateEnvironment(heapFile, plantsLeaks);
+        await using var node = await BenchmarkNode.Start(work.Root, settings, environment);
         using var key = SigningKey.ReadFrom(Path.Combine(node.Data, "keys", "operator.key"));
         var agents = node.Client.OperateAgents(key);
         foreach (var name in Agents) await agents.StartAgentAsync(new() { Name = name });
 
-        var samples = await Record(node, key, new NodeSampler(node, node.Client.Operate(key), heapFile), duration, plantsLeaks);
+        var sampler = new NodeSampler(node, node.Client.Operate(key), heapFile);
+        var samples = await Record(node, key, sampler, duration, plantsLeaks);
         await WriteCsv(record, samples);
         var trends = AgeingCore.FindTrends(samples);
         Console.WriteLine($"{"",-36} {"early",12} {"late",12} {"may grow by",12}");
         foreach (var trend in trends.Where(trend => trend.Late > 0))
         {
-            Console.WriteLine($"{trend.Name,-36} {trend.Early,12} {trend.Late,12} {trend.AllowedGrowth,12}{(trend.Leaks ? "  LEAK" : "")}");
+            var mark = trend.Leaks ? "  LEAK" : "";
+            Console.WriteLine($"{trend.Name,-36} {trend.Early,12} {trend.Late,12} {trend.AllowedGrowth,12}{mark}");
         }
 
         var audit = await agents.AuditAgentsAsync(new());
@@ -117,7 +120,9 @@ internal static class AgeingRun
         }
 
         // A node that refuses its load would leak nothing.
-        return failures <= calls * MaxFailureShare ? samples : throw new FaultsException($"{failures} of {calls} calls have failed");
+        return failures <= calls * MaxFailureShare
+            ? samples
+            : throw new FaultsException($"{failures} of {calls} calls have failed");
     }
 
     private static async Task<string> ReadHome(VivimClient client)
@@ -131,7 +136,8 @@ internal static class AgeingRun
     {
         var names = samples[^1].Figures.Keys.Order(StringComparer.Ordinal).ToList();
         var rows = samples.Select(sample =>
-            $"{sample.Second},{sample.Kept.Keys},{string.Join(',', names.Select(name => sample.Figures.GetValueOrDefault(name)))}");
+            $"{sample.Second},{sample.Kept.Keys},"
+            + $"{string.Join(',', names.Select(name => sample.Figures.GetValueOrDefault(name)))}");
         return File.WriteAllLinesAsync(file, rows.Prepend($"second,kept keys,{string.Join(',', names)}"));
     }
 }

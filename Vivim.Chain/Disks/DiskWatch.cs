@@ -7,7 +7,9 @@ using Vivim.Protocol.V1;
 
 namespace Vivim.Chain.Disks;
 
-/// <summary>Drops a node's caches when its disk fills, and reports what uses the disk and when it will be full. Thread-safe.</summary>
+/// <summary>
+/// Drops a node's caches when its disk fills, and reports what uses the disk and when it will be full. Thread-safe.
+/// </summary>
 internal sealed class DiskWatch
 {
     /// <summary>Measuring walks folders, so it takes at most this fraction of the time, whoever asks.</summary>
@@ -26,7 +28,7 @@ internal sealed class DiskWatch
     private readonly ILogger log;
     private volatile List<StorageSample> samples;
     private volatile NodeStorageReport latest = new();
-    private volatile DiskState state = DiskState.Normal;
+    private volatile List<DiskReserve> refusing = [];
     private Task<List<PartSize>>? files;
     private long filesFreshUntil;
 
@@ -36,7 +38,7 @@ internal sealed class DiskWatch
         name = node.Cluster.NodeName;
         clock = node.Clock;
         log = node.Loggers.CreateLogger<DiskWatch>();
-        meter = new StorageMeter(disk.Folder, node.StorageParts, node.Holdings);
+        meter = new StorageMeter(disk, node.StorageParts, node.Holdings);
         history = new StorageHistory(node.Folder.PathOf(StorageHistory.FileName), log);
         samples = history.Read();
     }
@@ -72,17 +74,17 @@ internal sealed class DiskWatch
         {
             Node = name,
             Folder = disk.Folder,
-            State = ReadState(),
+            State = ReadState(disk),
             TotalBytes = new DriveInfo(disk.Folder).TotalSize,
             FreeBytes = disk.FreeBytes,
             MinFreeBytes = disk.MinFreeBytes,
             Problem = tables is null ? "the cluster's database does not answer, so its tables are left out" : "",
         };
 
-        List<Growth> onDisk = [];
+        var growth = disk.Others.Prepend(disk).ToDictionary(one => one, _ => new List<Growth>());
         foreach (var size in sizes.OrderBy(size => size.Name == StorageMeter.Others).ThenByDescending(size => size.Bytes))
         {
-            var part = new StorageUse { Name = size.Name, Place = size.Place, Bytes = size.Bytes, Bound = size.Bound };
+            var part = new StorageUse { Name = size.Name, Location = size.Location, Bytes = size.Bytes, Bound = size.Bound };
             report.Parts.Add(part);
             if (size.LimitBytes is { } limit) part.LimitBytes = limit;
             if (GrowthCore.EstimateBytesPerDay(known, size.Name) is not { } rate) continue;
@@ -92,18 +94,36 @@ internal sealed class DiskWatch
                 part.LimitInMs = (long)toLimit.TotalMilliseconds;
             }
 
-            if (size.Place == StoragePlace.Disk) onDisk.Add(new Growth(rate, size.RoomBytes));
+            if (size.Fills is { } filled) growth[filled].Add(new Growth(rate, size.RoomBytes));
         }
 
-        if (onDisk.Count > 0) report.ObservedMs = known[^1].AtMs - known[0].AtMs;
-
-        // The caches will give way, so their bytes are as good as free.
-        var spare = report.FreeBytes - disk.MinFreeBytes + disk.Caches.Sum(cache => cache.Measure());
-        if (GrowthCore.Forecast(spare, onDisk) is { } toFull) report.FullInMs = (long)toFull.TotalMilliseconds;
+        if (growth.Values.Any(parts => parts.Count > 0)) report.ObservedMs = known[^1].AtMs - known[0].AtMs;
+        if (ForecastMs(disk, growth[disk]) is { } fullInMs) report.FullInMs = fullInMs;
+        report.OtherDisks.AddRange(disk.Others.Select(other => Describe(other, growth[other])));
         return report;
     }
 
-    private DiskState ReadState() =>
+    private static OtherDisk Describe(DiskReserve disk, List<Growth> parts)
+    {
+        var described = new OtherDisk
+        {
+            Folder = disk.Folder,
+            State = ReadState(disk),
+            TotalBytes = new DriveInfo(disk.Folder).TotalSize,
+            FreeBytes = disk.FreeBytes,
+        };
+        if (ForecastMs(disk, parts) is { } fullInMs) described.FullInMs = fullInMs;
+        return described;
+    }
+
+    private static long? ForecastMs(DiskReserve disk, List<Growth> parts)
+    {
+        // The caches will give way, so their bytes are as good as free.
+        var spare = disk.FreeBytes - disk.MinFreeBytes + disk.Caches.Sum(cache => cache.Measure());
+        return (long?)GrowthCore.Forecast(spare, parts)?.TotalMilliseconds;
+    }
+
+    private static DiskState ReadState(DiskReserve disk) =>
         disk.SpareBytes == 0 ? DiskState.RefusesUploads : disk.CacheRoom <= 0 ? DiskState.DropsCaches : DiskState.Normal;
 
     private Task<List<PartSize>> MeasureFiles()
@@ -117,7 +137,7 @@ internal sealed class DiskWatch
         List<PartSize> Measure()
         {
             var begun = clock.GetTimestamp();
-            var sizes = meter.MeasureFiles(new DriveInfo(disk.Folder));
+            var sizes = meter.MeasureFiles();
             lock (gate) filesFreshUntil = begun + ((clock.GetTimestamp() - begun) * PauseFactor);
             return sizes;
         }
@@ -125,22 +145,30 @@ internal sealed class DiskWatch
 
     private async Task Guard(CancellationToken cancellation)
     {
-        if (await disk.TrimCaches(cancellation) is var dropped and > 0)
+        List<DiskReserve> all = [disk, .. disk.Others];
+        foreach (var one in all)
         {
-            log.LogWarning("the disk is nearly full, so {MiB:0.0} MiB of caches are dropped; see: vivim storage", dropped / 1048576.0);
+            if (await one.TrimCaches(cancellation) is not (var dropped and > 0)) continue;
+            log.LogWarning(
+                "the disk of {Folder} is nearly full, so {MiB:0.0} MiB of caches are dropped; see: vivim storage",
+                one.Folder,
+                dropped / 1048576.0);
         }
 
-        var former = state;
-        state = ReadState();
-        if (state == DiskState.RefusesUploads && former != state)
+        var former = refusing;
+        refusing = all.FindAll(one => one.SpareBytes == 0);
+        foreach (var one in refusing.Except(former))
         {
             log.LogWarning(
-                "the disk has only {MiB} MiB free, so uploads are refused while the chain goes on; see: vivim storage",
-                disk.FreeBytes >> 20);
+                "the disk of {Folder} has only {MiB} MiB free, so uploads are refused while the chain goes on; "
+                + "see: vivim storage",
+                one.Folder,
+                one.FreeBytes >> 20);
         }
-        else if (former == DiskState.RefusesUploads && former != state)
+
+        foreach (var one in former.Except(refusing))
         {
-            log.LogInformation("the disk has room for uploads again");
+            log.LogInformation("the disk of {Folder} has room for uploads again", one.Folder);
         }
     }
 
@@ -158,9 +186,13 @@ internal sealed class DiskWatch
     /// <summary>Anybody can read it, so it has no figures.</summary>
     private string? FindWarning()
     {
-        if (state == DiskState.RefusesUploads) return "the disk is nearly full, so uploads are refused: see vivim storage";
-        var isSoon = latest is { HasFullInMs: true, ObservedMs: >= TimeSpan.MillisecondsPerDay } report
-            && report.FullInMs < WarnAhead.TotalMilliseconds;
+        if (refusing.Count > 0) return "the disk is nearly full, so uploads are refused: see vivim storage";
+        var report = latest;
+        var soonestMs = report.OtherDisks.Where(other => other.HasFullInMs)
+            .Select(other => other.FullInMs)
+            .Append(report.HasFullInMs ? report.FullInMs : long.MaxValue)
+            .Min();
+        var isSoon = report.ObservedMs >= TimeSpan.MillisecondsPerDay && soonestMs < WarnAhead.TotalMilliseconds;
         return isSoon ? "the disk will be full within a week: see vivim storage" : null;
     }
 }

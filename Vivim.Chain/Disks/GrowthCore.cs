@@ -24,7 +24,8 @@ internal static class GrowthCore
     /// <summary>Adds a sample, and thins the others out evenly. Samples from a clock that was ahead are dropped.</summary>
     public static List<StorageSample> Add(IEnumerable<StorageSample> samples, StorageSample latest)
     {
-        List<StorageSample> kept = [.. samples.Where(one => one.AtMs < latest.AtMs && one.AtMs >= latest.AtMs - WindowMs), latest];
+        List<StorageSample> kept =
+            [.. samples.Where(one => one.AtMs < latest.AtMs && one.AtMs >= latest.AtMs - WindowMs), latest];
         while (kept.Count > MaxSamples)
         {
             kept.RemoveAt(Enumerable.Range(1, kept.Count - 2).MinBy(i => kept[i + 1].AtMs - kept[i - 1].AtMs));

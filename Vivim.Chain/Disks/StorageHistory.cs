@@ -17,7 +17,9 @@ internal sealed class StorageHistory(string path, ILogger log)
         {
             if (!File.Exists(path)) return [];
             var samples = JsonSerializer.Deserialize<List<StorageSample?>>(RegularFile.Read(path, MaxFileBytes)) ?? [];
-            return [.. samples.OfType<StorageSample>().Where(sample => sample.Bytes is not null).OrderBy(sample => sample.AtMs)];
+            return [.. samples.OfType<StorageSample>()
+                .Where(sample => sample.Bytes is not null)
+                .OrderBy(sample => sample.AtMs)];
         }
         catch (Exception e) when (e is JsonException or InvalidDataException or IOException or UnauthorizedAccessException)
         {

@@ -8,13 +8,17 @@ namespace Vivim.Chain.Disks;
 
 /// <summary>A part's size at one time.</summary>
 /// <param name="UsedBytes">What counts against <paramref name="LimitBytes"/>. A quota counts data, and not its tables.</param>
-internal sealed record PartSize(string Name, string Bound, StoragePlace Place, long Bytes, long? LimitBytes = null, long UsedBytes = 0)
+internal sealed record PartSize(
+    string Name, string Bound, StorageLocation Location, long Bytes, long? LimitBytes = null, long UsedBytes = 0)
 {
+    /// <summary>The disk that its growth fills. Null for a cache, and for what lies where the node keeps no reserve.</summary>
+    public DiskReserve? Fills { get; init; }
+
     public long? RoomBytes => LimitBytes is { } limit ? Math.Max(0, limit - UsedBytes) : null;
 }
 
 /// <summary>Measures what the parts of a node store, in its data folder and in the cluster's database.</summary>
-internal sealed class StorageMeter(string folder, IReadOnlyList<StoragePart> parts, Holdings holdings)
+internal sealed class StorageMeter(DiskReserve disk, IReadOnlyList<StoragePart> parts, Holdings holdings)
 {
     /// <summary>The name of what fills the disk beside the node. It counts for the forecast.</summary>
     public const string Others = "other programs";
@@ -27,17 +31,19 @@ internal sealed class StorageMeter(string folder, IReadOnlyList<StoragePart> par
     private static readonly TimeSpan DatabaseTimeout = TimeSpan.FromSeconds(2);
 
     /// <summary>Measures the files. It blocks on the disk.</summary>
-    public List<PartSize> MeasureFiles(DriveInfo disk)
+    public List<PartSize> MeasureFiles()
     {
         var local = parts.Where(part => part.Paths.Count > 0).ToList();
+        var rest = FolderSize.Measure(disk.Folder, local.SelectMany(ListPaths).ToHashSet());
         List<PartSize> sizes =
         [
-            .. local.Select(part => Describe(part, Locate(part), ListPaths(part).Sum(path => FolderSize.Measure(path)))),
-            new("other files", "nothing to set: journals trim themselves", StoragePlace.Disk,
-                FolderSize.Measure(folder, local.SelectMany(ListPaths).ToHashSet())),
+            .. local.Select(Measure),
+            new("other files", "nothing to set: journals trim themselves", StorageLocation.Disk, rest) { Fills = disk },
         ];
-        var own = sizes.Where(size => size.Place == StoragePlace.Disk).Sum(size => size.Bytes);
-        return [.. sizes, new(Others, "", StoragePlace.Disk, Math.Max(0, disk.TotalSize - disk.TotalFreeSpace - own))];
+        var own = sizes.Where(size => size.Location == StorageLocation.Disk).Sum(size => size.Bytes);
+        var drive = new DriveInfo(disk.Folder);
+        var foreign = Math.Max(0, drive.TotalSize - drive.TotalFreeSpace - own);
+        return [.. sizes, new(Others, "", StorageLocation.Disk, foreign) { Fills = disk }];
     }
 
     /// <summary>Measures the tables of a cluster. Returns null if the database does not answer.</summary>
@@ -49,9 +55,10 @@ internal sealed class StorageMeter(string folder, IReadOnlyList<StoragePart> par
         {
             var tables = await store.Read(ReadTableSizes, cancellation).WaitAsync(DatabaseTimeout, cancellation);
             var sizes = shared.ConvertAll(part => Describe(
-                part, StoragePlace.Database, part.SharedTables.Sum(table => tables.GetValueOrDefault(table))));
+                part, StorageLocation.Database, part.SharedTables.Sum(table => tables.GetValueOrDefault(table))));
             var rest = tables.Values.Sum() - sizes.Sum(size => size.Bytes);
-            return [.. sizes, new("other tables", "journals trim themselves; pins: storage.quota-pins", StoragePlace.Database, rest)];
+            const string bound = "journals trim themselves; pins: storage.quota-pins";
+            return [.. sizes, new("other tables", bound, StorageLocation.Database, rest)];
         }
         catch (Exception e) when (e is DbException or TimeoutException)
         {
@@ -67,21 +74,23 @@ internal sealed class StorageMeter(string folder, IReadOnlyList<StoragePart> par
         .Select(path => Path.TrimEndingDirectorySeparator(Path.GetFullPath(path)))
         .SelectMany(path => new[] { path, $"{path}-wal", $"{path}-shm" });
 
-    /// <summary>.NET names no path's device, but two disks hardly agree in both their size and their free space.</summary>
-    private StoragePlace Locate(StoragePart part)
+    private static IEnumerable<string> ListOwnPaths(StoragePart part) => part.OwnsEntry is not { } owns
+        ? ListPaths(part)
+        : part.Paths.SelectMany(FolderSize.ListEntries).Where(path => owns(Path.GetFileName(path)));
+
+    private PartSize Measure(StoragePart part)
     {
-        if (!Directory.Exists(part.Paths[0])) return StoragePlace.Disk;
-        var own = new DriveInfo(part.Paths[0]);
-        var data = new DriveInfo(folder);
-        var isSame = own.TotalSize == data.TotalSize && Math.Abs(own.TotalFreeSpace - data.TotalFreeSpace) < data.TotalSize / 100;
-        return isSame ? StoragePlace.Disk : StoragePlace.OtherDisk;
+        var holder = disk.Others.Prepend(disk).FirstOrDefault(one => one.Holds(part.Paths[0]));
+        var location = holder == disk ? StorageLocation.Disk : StorageLocation.OtherDisk;
+        var size = Describe(part, location, ListOwnPaths(part).Sum(path => FolderSize.Measure(path)));
+        return size with { Fills = part.IsCache ? null : holder };
     }
 
-    private PartSize Describe(StoragePart part, StoragePlace place, long bytes)
+    private PartSize Describe(StoragePart part, StorageLocation location, long bytes)
     {
         var quota = part.Quota ?? holdings.Totals.Find(total => total.Store is not null && total.Store == part.Store)?.Quota;
-        if (quota is null) return new PartSize(part.Name, part.Bound, place, bytes, part.MaxBytes, bytes);
+        if (quota is null) return new PartSize(part.Name, part.Bound, location, bytes, part.MaxBytes, bytes);
         var bound = part.Bound.Length > 0 ? $"{quota.Setting}, {part.Bound}" : quota.Setting;
-        return new PartSize(part.Name, bound, place, bytes, quota.Limit, quota.Used);
+        return new PartSize(part.Name, bound, location, bytes, quota.Limit, quota.Used);
     }
 }

@@ -53,7 +53,8 @@ internal sealed class ChainActors
         var verified = new VerifiedSignatures();
         var hasPeers = !node.Cluster.IsAlone || node.Peers.Outsiders is not null;
         // A snapshot is trusted for its certificate, so a mined chain has none.
-        var snapshots = settings.StateSync.Of(genesis, node.Folder, hasPeers && stores.Branches is null) with { Disk = node.Disk };
+        var servesSnapshots = hasPeers && stores.Branches is null;
+        var snapshots = settings.StateSync.Of(genesis, node.Folder, servesSnapshots) with { Disk = node.Disk };
 
         // A later snapshot could only be of a branch that a recovery has given up, and would replace the new blocks.
         var leaders = stores.ListRecoveredKeys(node.Folder);

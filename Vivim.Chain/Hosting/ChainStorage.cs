@@ -3,6 +3,7 @@ using Vivim.Actors.Disks;
 using Vivim.Actors.Parts;
 using Vivim.Chain.StateSync;
 using Vivim.Chain.Stores;
+using Vivim.Storage.Backups;
 
 namespace Vivim.Chain.Hosting;
 
@@ -11,7 +12,7 @@ internal static class ChainStorage
 {
     private static readonly TimeSpan DropTimeout = TimeSpan.FromSeconds(5);
 
-    public static void Declare(PartContext node, ChainSettings settings, IActorRef stateSync)
+    public static void Declare(PartContext node, ChainSettings settings, IActorRef stateSync, BackupDirectory? backups)
     {
         var folder = node.Folder;
         var snapshots = folder.PathOf(ChainFiles.Snapshots);
@@ -21,11 +22,12 @@ internal static class ChainStorage
             [
                 new("blocks", kept) { Paths = [folder.PathOf(ChainFiles.Blocks), folder.PathOf(ChainFiles.Branches)] },
                 new("state", "the chain's quotas for each person") { Paths = [folder.PathOf(ChainFiles.State)] },
-                new("snapshots", "state-sync.keep; a cache") { Paths = [snapshots] },
+                new("snapshots", "state-sync.keep; a cache") { Paths = [snapshots], IsCache = true },
             ]);
-        if (settings.Backup is { } backup)
+        if (backups is not null)
         {
-            node.StorageParts.Add(new StoragePart("backups", "workers.backup.keep") { Paths = [backup.Directory] });
+            node.StorageParts.Add(
+                new StoragePart("backups", "workers.backup.keep") { Paths = [backups.Path], OwnsEntry = backups.IsOwn });
         }
 
         node.Disk.Caches.Add(new DiskCache(() => FolderSize.Measure(snapshots), DropSnapshots));

@@ -1,6 +1,7 @@
 using System.Threading.Channels;
 using Akka.Actor;
 using Akka.Event;
+using Vivim.Actors.Disks;
 using Vivim.Actors.Peers;
 using Vivim.Chain.Drops;
 using Vivim.Chain.Ledger;
@@ -109,15 +110,24 @@ internal sealed class SnapshotServer : ReceiveActor, IWithTimers
         isWanted = false;
         Make(() =>
         {
-            // A snapshot takes a third to a half of state.db.
-            if (settings.Disk?.CacheRoom < new FileInfo(settings.StateDatabase).Length / 2)
+            if (settings.Disk is { } disk && !TryMakeRoom(disk))
             {
-                return new Made(null, "no snapshot was made, because the disk is nearly full; see: vivim storage");
+                return new Made(null, "no snapshot was made, because the disk has no room for it; see: vivim storage");
             }
 
             var cut = folder.Cut(settings.StateDatabase, flushed.Height);
             return new Made(cut, IsOvertaken: cut is null);
         });
+    }
+
+    /// <summary>Old snapshots give way to a new one, because they are useless once their blocks are pruned.</summary>
+    private bool TryMakeRoom(DiskReserve disk)
+    {
+        // A snapshot takes at most half of state.db.
+        var needed = new FileInfo(settings.StateDatabase).Length / 2;
+        if (disk.CacheRoom + FolderSize.Measure(settings.SnapshotFolder) < needed) return false;
+        foreach (var offer in folder.Offers.Reverse().TakeWhile(_ => disk.CacheRoom < needed)) folder.Drop(offer.Height);
+        return true;
     }
 
     private void Make(Func<Made> make)

@@ -37,9 +37,11 @@ internal sealed class ClusterStorage(PartContext node, DiskWatch watch) : IClust
                 .WaitAsync(timeout.Token);
             return NodeStorageReport.Parser.ParseFrom(answer.Span);
         }
-        catch (Exception e) when (e is WorkerRequestException or OperationCanceledException && !cancellation.IsCancellationRequested)
+        catch (Exception e)
+            when (e is WorkerRequestException or OperationCanceledException && !cancellation.IsCancellationRequested)
         {
-            return new NodeStorageReport { Node = name, Problem = $"its worker {worker} does not answer: call that node itself" };
+            var problem = $"its worker {worker} does not answer: call that node itself";
+            return new NodeStorageReport { Node = name, Problem = problem };
         }
     }
 }

@@ -32,6 +32,9 @@ internal sealed class GcWorker(IReadOnlyList<string> files, GcSettings settings,
 
     private readonly FileScrub scrub = new(files, settings.ScrubBytes);
 
+    /// <summary>With fewer free bytes, the worker is degraded. A large reserve raises it.</summary>
+    public long LowBytes { get; init; } = LowDisk;
+
     /// <summary>Answers <see cref="ReportStorage"/>.</summary>
     public DiskWatch? Watch { get; init; }
 
@@ -67,7 +70,7 @@ internal sealed class GcWorker(IReadOnlyList<string> files, GcSettings settings,
             return Task.FromResult(new WorkerHealth(HealthStatus.Unhealthy, string.Join("; ", damaged.Select(damage => damage.Message))));
         var free = files.Select(SqliteSpace.Measure).Sum(space => space.FreePages * space.PageSize);
         var left = new DriveInfo(folder).AvailableFreeSpace;
-        return Task.FromResult(left < LowDisk
+        return Task.FromResult(left < LowBytes
             ? new WorkerHealth(HealthStatus.Degraded, $"only {left >> 20} MiB are left on the disk")
             : new WorkerHealth(HealthStatus.Healthy, $"{files.Count} files can be read, {free} bytes in them are free"));
     }

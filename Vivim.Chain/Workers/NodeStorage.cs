@@ -6,14 +6,16 @@ namespace Vivim.Chain.Workers;
 
 /// <inheritdoc/>
 /// <param name="folder">The data folder.</param>
+/// <param name="lowBytes">With fewer free bytes, the disk is low.</param>
 /// <param name="databases">The node's SQLite files.</param>
 /// <param name="backups">Null if the node makes none.</param>
-internal sealed class NodeStorage(string folder, IReadOnlyList<string> databases, NodeBackups? backups) : INodeStorage
+internal sealed class NodeStorage(string folder, long lowBytes, IReadOnlyList<string> databases, NodeBackups? backups)
+    : INodeStorage
 {
     public LowDisk? FindLowDisk()
     {
         var free = new DriveInfo(folder).AvailableFreeSpace;
-        return free < GcWorker.LowDisk ? new LowDisk(folder, free, databases.Sum(MeasureReclaimable)) : null;
+        return free < lowBytes ? new LowDisk(folder, free, databases.Sum(MeasureReclaimable)) : null;
     }
 
     public BackupState? ReadBackups()

@@ -1,4 +1,5 @@
 using System.Text;
+using Vivim.Actors.Disks;
 using Vivim.Actors.Residents;
 using Vivim.Ai.Calls;
 using Vivim.Ai.Workers;
@@ -10,7 +11,6 @@ using Vivim.Protocol.Chats;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
-using Vivim.Social.Content;
 using Vivim.Social.Feeds;
 
 namespace Vivim.Chats.Calls;
@@ -31,7 +31,7 @@ public sealed class NodeChat
     private readonly ChatTools tools;
     private readonly ChatLimits limits;
     private readonly IChain chain;
-    private readonly IDiskRoom? disk;
+    private readonly DiskReserve? disk;
 
     /// <param name="disk">The disk that holds the threads, or null if they are in PostgreSQL.</param>
     internal NodeChat(
@@ -41,7 +41,7 @@ public sealed class NodeChat
         ChatTools tools,
         ChatLimits limits,
         IChain chain,
-        IDiskRoom? disk)
+        DiskReserve? disk)
     {
         this.entities = entities;
         this.threads = threads;

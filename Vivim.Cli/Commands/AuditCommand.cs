@@ -12,7 +12,8 @@ internal static class AuditCommand
 {
     public static Command Build(CommandRunner vivim)
     {
-        var command = new DefaultCommand("audit", "Check the agents' log: completeness, approvals, budgets, disparities and costs")
+        var command = new DefaultCommand(
+            "audit", "Check the agents' log: completeness, approvals, budgets, disparities and costs")
         {
             SegmentCommands.Export(vivim),
             SegmentCommands.Verify(vivim),

@@ -75,7 +75,8 @@ internal static class PeerOutput
     private static object?[] Row(V1.PeerConnection one) =>
         [
             one.Address, one.IsInbound ? "inbound" : "outbound", one.IsActive ? "accepted" : "none", Age(one.AgeMs / 1_000),
-            RoundTripOf(one), ByteSize.Of(one.BytesReceived), ByteSize.Of(one.BytesSent), one.Streams, TransportOutput.GetName(one.Transport) ?? "",
+            RoundTripOf(one), ByteSize.Of(one.BytesReceived), ByteSize.Of(one.BytesSent), one.Streams,
+            TransportOutput.GetName(one.Transport) ?? "",
         ];
 
     private static object?[] Row(V1.PeerOffence offence) => [offence.Reason, offence.Count, -offence.Points, UtcTime.Of(offence.LastAtMs)];

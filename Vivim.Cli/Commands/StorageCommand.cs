@@ -29,7 +29,8 @@ internal static class StorageCommand
         var shared = answer.Nodes.Select(node => node.Parts.Where(IsShared).ToList()).FirstOrDefault(parts => parts.Count > 0);
         if (shared is null) return;
         page.Line($"");
-        page.Line($"The cluster's PostgreSQL has {ByteSize.Of(shared.Sum(part => (double)part.Bytes))} in tables. Watch its disk yourself.");
+        var size = ByteSize.Of(shared.Sum(part => (double)part.Bytes));
+        page.Line($"The cluster's PostgreSQL has {size} in tables. Watch its disk yourself.");
         WriteParts(page, shared);
     }
 
@@ -37,31 +38,43 @@ internal static class StorageCommand
     {
         if (node.Problem.Length > 0) page.Line($"Node {node.Node}: {node.Problem}");
         if (node.State == DiskState.Unspecified) return;
-        page.Line($"Node {node.Node} has {ByteSize.Of(node.FreeBytes)} of {ByteSize.Of(node.TotalBytes)} free, in {node.Folder}");
-        var reserve = ByteSize.Of(node.MinFreeBytes);
-        if (node.State == DiskState.RefusesUploads)
+        page.Line($"Node {node.Node} has {DescribeRoom(node.FreeBytes, node.TotalBytes)} free, in {node.Folder}");
+        WriteOutlook(page, node, node.State, node.HasFullInMs ? node.FullInMs : null);
+        foreach (var disk in node.OtherDisks)
         {
-            page.Line($"The disk is nearly full: the node refuses uploads below {reserve} free. The chain goes on with the rest.");
-        }
-        else
-        {
-            if (node.State == DiskState.DropsCaches)
-            {
-                page.Line($"The disk is nearly full: the node keeps no caches, and will refuse uploads below {reserve} free.");
-            }
-
-            page.Line($"{DescribeForecast(node)}");
+            page.Line($"Its other disk has {DescribeRoom(disk.FreeBytes, disk.TotalBytes)} free, in {disk.Folder}");
+            WriteOutlook(page, node, disk.State, disk.HasFullInMs ? disk.FullInMs : null);
         }
 
         WriteParts(page, node.Parts.Where(part => !IsShared(part)));
     }
 
-    private static string DescribeForecast(NodeStorageReport node)
+    private static string DescribeRoom(long free, long total) => $"{ByteSize.Of(free)} of {ByteSize.Of(total)}";
+
+    private static void WriteOutlook(Page page, NodeStorageReport node, DiskState state, long? fullInMs)
     {
-        if (node.ObservedMs == 0) return "When it will be full is known once the node has run for ten minutes.";
-        var basis = $"At the growth of the last {DescribeTime(node.ObservedMs)}";
-        return node.HasFullInMs
-            ? $"{basis}, it is full in about {DescribeTime(node.FullInMs)}."
+        var reserve = ByteSize.Of(node.MinFreeBytes);
+        if (state == DiskState.RefusesUploads)
+        {
+            page.Line(
+                $"The disk is nearly full: the node refuses uploads below {reserve} free. The chain goes on with the rest.");
+            return;
+        }
+
+        if (state == DiskState.DropsCaches)
+        {
+            page.Line($"The disk is nearly full: the node keeps no caches, and will refuse uploads below {reserve} free.");
+        }
+
+        page.Line($"{DescribeForecast(node.ObservedMs, fullInMs)}");
+    }
+
+    private static string DescribeForecast(long observedMs, long? fullInMs)
+    {
+        if (observedMs == 0) return "When it will be full is known once the node has run for ten minutes.";
+        var basis = $"At the growth of the last {DescribeTime(observedMs)}";
+        return fullInMs is { } left
+            ? $"{basis}, it is full in about {DescribeTime(left)}."
             : $"{basis}, it is not full within ten years.";
     }
 
@@ -69,7 +82,7 @@ internal static class StorageCommand
         ["part", "size", "per day", "limit", "bounded by"],
         parts.Select(object[] (part) =>
         [
-            part.Place == StoragePlace.OtherDisk ? $"{part.Name} (other disk)" : part.Name,
+            part.Location == StorageLocation.OtherDisk ? $"{part.Name} (other disk)" : part.Name,
             ByteSize.Of(part.Bytes),
             part.HasBytesPerDay ? $"{(part.BytesPerDay > 0 ? "+" : "")}{ByteSize.Of(part.BytesPerDay)}" : "",
             DescribeLimit(part),
@@ -92,5 +105,5 @@ internal static class StorageCommand
         var hours => $"{hours / 24 / 365:0} years",
     };
 
-    private static bool IsShared(StorageUse part) => part.Place == StoragePlace.Database;
+    private static bool IsShared(StorageUse part) => part.Location == StorageLocation.Database;
 }

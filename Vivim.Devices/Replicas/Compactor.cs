@@ -56,19 +56,20 @@ internal sealed class Compactor(DeviceLogs logs, LogAuthor author, DateTimeOffse
         }
 
         if (standing is { IsEqual: false, HasWithheld: true }) return new CompactionOutcome(Obstacle.WithheldOperations);
-        // The first checkpoint has locked older devices out already.
-        return applied.Operations.Count == 0 && ListOldDevices(terms) is { Count: > 0 } devices
+        return ListOldDevices(terms) is { Count: > 0 } devices
             ? new CompactionOutcome(Obstacle.OldDevices) { OldDevices = devices }
             : null;
     }
 
     private List<OldDevice> ListOldDevices(CompactionTerms terms)
     {
-        var writtenMs = heads.GroupBy(head => head.Log, (_, log) => logs.Read(log.Last().Id).Body)
+        // A device that has written before a checkpoint either supports them, or is locked out already.
+        var writtenMs = (applied.Operations.Count == 0 ? heads : [])
+            .GroupBy(head => head.Log, (_, log) => logs.Read(log.Last().Id).Body)
             .GroupBy(body => body.Key)
             .ToDictionary(key => key.Key, key => (long)(key.Max(body => body.Clock) / 1_000));
         var others = author.Access.Writers.Where(key => key != author.Key.PublicKey).Select(key => $"{Did.OfKey(key)}");
-        return CompactionCore.ListOldDevices(others, terms, writtenMs, now);
+        return CompactionCore.ListOldDevices(others, terms, writtenMs);
     }
 
     private HeldOperation Describe(OperationHead head)

@@ -34,7 +34,8 @@ internal sealed class ReplicaSession(SqlDatabase database, LogAuthor author, Tim
             isEqual = await ExchangeAsync(reconciler, cancellation);
             compaction = Compact(mode, reconciler, isEqual);
         }
-        catch (VivimException e) when (e.Reason == ErrorReason.SyncQuotaExceeded.Name || e.Reason == ErrorReason.DiskFull.Name)
+        catch (VivimException e)
+            when (e.Reason == ErrorReason.SyncQuotaExceeded.Name || e.Reason == ErrorReason.DiskFull.Name)
         {
             // All has been received by now. Only signed edits can free room, or move to another operator.
             SignPending();

@@ -12,7 +12,7 @@ internal sealed class ReputationService(Offered<ReputationQueries> reputation, T
     : V1.Reputation.ReputationBase
 {
     /// <summary>Less than a client waits for an answer. The search in a large graph takes longer.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan SearchTimeout = TimeSpan.FromSeconds(20);
 
     public override Task<V1.ReputationScore> GetReputation(V1.GetReputationRequest request, ServerCallContext context) =>
         Await(token => reputation.Value.Explain(RequestValues.Did(request.Did), request.MaxSources, token), context);
@@ -22,7 +22,7 @@ internal sealed class ReputationService(Offered<ReputationQueries> reputation, T
 
     private async Task<T> Await<T>(Func<CancellationToken, Task<T>> query, ServerCallContext context)
     {
-        using var timer = new CancellationTokenSource(Patience, clock);
+        using var timer = new CancellationTokenSource(SearchTimeout, clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timer.Token, context.CancellationToken);
         try
         {

@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using Vivim.Actors.Disks;
 using Vivim.Actors.Residents;
 using Vivim.Actors.Stores;
 using Vivim.Messaging.Entities;
@@ -12,7 +13,6 @@ using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using Vivim.Protocol.V1;
-using Vivim.Social.Content;
 using Vivim.Social.Feeds;
 
 namespace Vivim.Messaging.Calls;
@@ -39,7 +39,7 @@ internal sealed class EntryIntake(
     private static readonly TimeSpan MaxClockSkew = TimeSpan.FromDays(1);
 
     /// <summary>The disk that holds the logs, or null if they are in PostgreSQL.</summary>
-    public required IDiskRoom? Disk { get; init; }
+    public required DiskReserve? Disk { get; init; }
 
     public required TotalQuota Total { get; init; }
 
@@ -95,8 +95,7 @@ internal sealed class EntryIntake(
         var entry = entries.MaxBy(one => one.Body.Height)!;
         var body = entry.Body;
         var size = entries.Sum(one => one.Message.CalculateSize());
-        Disk?.RequireRoom(size);
-        RequireTotal(entries, size);
+        RequireRoom(entries, size);
         await RequireKey(entry, origin, cancellation);
         if (body.Grant is { } grant) await RequireFriends(entry.Sender, grant, origin, cancellation);
         await RequireRecipient(body, origin, cancellation);
@@ -146,8 +145,7 @@ internal sealed class EntryIntake(
         }
 
         var size = push.CalculateSize();
-        Disk?.RequireRoom(size);
-        RequireTotal(entries, size);
+        RequireRoom(entries, size);
         var charge = ChargeOperator(push.Proof.Home, isStranger, size);
         charge.Charge.Requests = entries.Count(entry => entry.Body.Create is not null);
         if (entries.Count > 0 && entries.TrueForAll(IsOfNotices)) charge.Owner += MailboxTable.NoticesSuffix;
@@ -200,9 +198,10 @@ internal sealed class EntryIntake(
     };
 
     /// <summary>A full operator must keep nobody in a circle.</summary>
-    private void RequireTotal(List<CircleEntry> entries, int size)
+    private void RequireRoom(List<CircleEntry> entries, int size)
     {
         if (entries.TrueForAll(entry => entry.Body.Change?.Action is RosterAction.Leave or RosterAction.Remove)) return;
+        Disk?.RequireRoom(size);
         Total.RequireRoom(size);
     }
 

@@ -287,7 +287,9 @@ public sealed record ErrorReason(string Name, StatusCode Code, string Remedy)
     public static readonly ErrorReason AiRecordUnknown =
         Row(StatusCode.NotFound, "take the id of an open call, a batch or a note that exists");
     public static readonly ErrorReason AiLimited =
-        Row(StatusCode.ResourceExhausted, "there are as many keys, open calls, notes or stored items as there may be: end or delete some");
+        Row(
+            StatusCode.ResourceExhausted,
+            "there are as many keys, open calls, notes or stored items as there may be: end or delete some");
 
     // Agents
     public static readonly ErrorReason AgentUnknown =

@@ -1,6 +1,5 @@
 using Vivim.Protocol.V1;
 using Vivim.Storage.Tables;
-using Vivim.Sync.Compaction;
 
 namespace Vivim.Replicas.Logs;
 
@@ -26,7 +25,7 @@ internal sealed class CallerTable(Sql sql, string person)
         },
         person);
 
-    /// <summary>Records a call, and forgets the keys that no longer count.</summary>
+    /// <summary>Records a call, and forgets the keys beyond the most recent ones.</summary>
     public void Write(SyncCaller caller)
     {
         sql.Execute(
@@ -38,11 +37,9 @@ internal sealed class CallerTable(Sql sql, string person)
             caller.Key,
             caller.SupportsCheckpoints ? 1L : 0L,
             caller.SeenMs);
-        var oldestMs = caller.SeenMs - (long)CompactionCore.Patience.TotalMilliseconds;
-        var stale = List().Where((one, rank) => rank >= MaxCallers || one.SeenMs < oldestMs);
         sql.ExecuteEach(
             "DELETE FROM sync_caller WHERE person = @p0 AND caller = @p1",
-            stale.Select(object[] (one) => [person, one.Key]));
+            List().Skip(MaxCallers).Select(object[] (one) => [person, one.Key]));
     }
 
     public void Clear() => sql.Execute("DELETE FROM sync_caller WHERE person = @p0", person);

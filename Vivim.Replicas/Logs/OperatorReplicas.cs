@@ -1,12 +1,12 @@
 using System.Data.Common;
 using Google.Protobuf;
+using Vivim.Actors.Disks;
 using Vivim.Actors.Residents;
 using Vivim.Actors.Stores;
 using Vivim.Chain.Queries;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
-using Vivim.Social.Content;
 using Vivim.Storage.Tables;
 using Vivim.Sync.Logs;
 using Vivim.Sync.Sessions;
@@ -35,7 +35,7 @@ public sealed class OperatorReplicas
     private readonly TableStore store;
     private readonly LogScanner scanner;
     private readonly IChain chain;
-    private readonly IDiskRoom? disk;
+    private readonly DiskReserve? disk;
     private readonly LogQuota quota;
     private readonly CompactionGate gate;
     private readonly CompactionMeter meter;
@@ -46,7 +46,7 @@ public sealed class OperatorReplicas
         TableStore store,
         LogScanner scanner,
         IChain chain,
-        IDiskRoom? disk,
+        DiskReserve? disk,
         LogQuota quota,
         CompactionGate gate,
         CompactionMeter meter,
@@ -145,7 +145,7 @@ public sealed class OperatorReplicas
         var compared = await store.Read(sql => OpenLogs(sql, owner).Compare(digest, caller), cancellation);
         try
         {
-            if (compared.IsCallerNew) await Write(owner, logs => logs.NoteCaller(caller), cancellation);
+            if (compared.IsCallerNew) await Write(owner, logs => logs.NoteCaller(digest, caller), cancellation);
         }
         catch (DbException)
         {
@@ -183,7 +183,6 @@ public sealed class OperatorReplicas
     {
         await Residents.Require(owner.Person, cancellation);
         if (!owner.HasSigningKey) await RequirePresentKeys(owner, operations, cancellation);
-        disk?.RequireRoom(operations.Sum(operation => operation.Message.CalculateSize()));
         return HasCheckpoint(operations)
             ? await gate.Run(() => Write(owner, StoreWithinTotal, cancellation), cancellation)
             : await Write(owner, StoreWithinTotal, cancellation);
@@ -191,7 +190,13 @@ public sealed class OperatorReplicas
         StoredChanges StoreWithinTotal(PersonLogs logs)
         {
             var stored = logs.Store(operations);
-            if (stored.GrownBytes > 0) Total.RequireRoom(stored.GrownBytes);
+            // What frees room must get through to a full node.
+            if (stored.GrownBytes > 0)
+            {
+                disk?.RequireRoom(stored.GrownBytes);
+                Total.RequireRoom(stored.GrownBytes);
+            }
+
             Total.Add(stored.GrownBytes);
             return stored;
         }

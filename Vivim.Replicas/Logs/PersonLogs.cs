@@ -37,21 +37,20 @@ internal sealed class PersonLogs(Sql sql, string person, LogQuota quota)
     private readonly OperationTable table = new(sql, person);
     private readonly CallerTable callers = new(sql, person);
 
-    private bool IsCompacted => table.ListCheckpointIds().Count > 0;
-
     /// <summary>Compares digests. Every device begins with that, so one that would miss a checkpoint ends here.</summary>
     public Comparison Compare(ByteString digest, SyncCaller caller)
     {
-        var isCompacted = IsCompacted;
-        if (isCompacted && !caller.SupportsCheckpoints)
+        var state = table.Compare(digest);
+        var known = callers.List();
+        if (!MayServe(digest, caller, known))
         {
+            // A call without a digest only asks for the totals.
+            if (digest.IsEmpty) return new Comparison(state, IsCallerNew: false);
             throw ErrorReason.SyncUnsupported.Because(
                 "your synced logs are compacted, and this program is too old for that: upgrade it, and sync again. "
                 + "Its unsent changes stay on the device until then");
         }
 
-        var state = table.Compare(digest);
-        var known = isCompacted ? [] : callers.List();
         if (caller.SupportsCheckpoints)
         {
             state.Compaction = new CompactionTerms { MaxBytes = (ulong)quota.MaxBytes, Callers = { known } };
@@ -61,14 +60,14 @@ internal sealed class PersonLogs(Sql sql, string person, LogQuota quota)
             && one.SupportsCheckpoints == caller.SupportsCheckpoints
             && caller.SeenMs - one.SeenMs < CallerRefreshMs);
         // Somebody who stores no logs here must not get a row by asking.
-        return new Comparison(state, IsCallerNew: !isKnown && !isCompacted && state.Count > 0);
+        return new Comparison(state, IsCallerNew: !isKnown && state.Count > 0);
     }
 
     /// <summary>Records whether a key supports checkpoints.</summary>
-    /// <returns>False if a checkpoint or the account's deletion has come first.</returns>
-    public bool NoteCaller(SyncCaller caller)
+    /// <returns>False if a checkpoint or the account's deletion has come since the comparison.</returns>
+    public bool NoteCaller(ByteString digest, SyncCaller caller)
     {
-        if (IsCompacted || table.ReadSummary().Count == 0) return false;
+        if (table.ReadSummary().Count == 0 || !MayServe(digest, caller, callers.List())) return false;
         callers.Write(caller);
         return true;
     }
@@ -107,6 +106,21 @@ internal sealed class PersonLogs(Sql sql, string person, LogQuota quota)
         };
         var addedBytes = stored.Added.Sum(operation => operation.Head.Bytes);
         return new StoredChanges(answer, after - before, checkpoints.Count, before + addedBytes - after);
+    }
+
+    /// <summary>
+    /// An older device ignores checkpoints, so it must hold nothing that they drop. That is so if its store is empty
+    /// or equal to this one, and stays so until the next checkpoint clears its record.
+    /// </summary>
+    private bool MayServe(ByteString digest, SyncCaller caller, List<SyncCaller> known)
+    {
+        if (caller.SupportsCheckpoints) return true;
+        var checkpoints = table.ReadCheckpoints().Operations;
+        if (checkpoints.Count == 0) return true;
+        if (checkpoints.Any(one => one.Message.Body.Length > Operation.MaxBodyBytes)) return false;
+        return known.Exists(one => one.Key == caller.Key && !one.SupportsCheckpoints)
+            || digest.Span.SequenceEqual(ReplicaSummary.Empty.Digest.ToArray())
+            || digest == table.Describe().Digest;
     }
 
     private static string Advise(string setting) => $"run 'vivim sync compact', or ask the operator to raise {setting}";

@@ -1,4 +1,3 @@
-using Vivim.Actors.Disks;
 using Vivim.Actors.Settings;
 using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
@@ -16,8 +15,6 @@ internal sealed record ContentSettings
     public required Quota Quota { get; init; }
 
     public required long TotalBytes { get; init; }
-
-    public required long MinFreeBytes { get; init; }
 
     public required long CacheBytes { get; init; }
 
@@ -52,7 +49,6 @@ internal sealed record ContentSettings
             Quota = new Quota(
                 reader.Bytes("storage.quota-bytes", 0, mostBytes), reader.Number("storage.quota-pins", 0, 1_000_000)),
             TotalBytes = reader.Bytes("storage.total-bytes", 0, mostBytes),
-            MinFreeBytes = reader.Bytes(DiskReserve.Setting, 0, mostBytes),
             CacheBytes = reader.Bytes("storage.cache-bytes", 0, mostBytes),
             UploadExpiresAfter = reader.Duration("storage.upload-expires-after", TimeSpan.FromSeconds(1), month),
             Grace = reader.Duration("storage.grace", TimeSpan.Zero, month),

@@ -13,7 +13,7 @@ namespace Vivim.Social.Content;
 /// <param name="claims">Holds the claims: the node's own database, or the cluster's.</param>
 internal sealed class ContentStores(
     ContentSettings settings, ContentFolder folder, ContentDatabase database, SqlDatabase claims, TimeProvider clock)
-    : IDiskRoom, IDisposable
+    : IDisposable
 {
     private readonly ClaimTable claimTable = new(claims, clock);
 
@@ -51,7 +51,7 @@ internal sealed class ContentStores(
     public long SpareBytes => Reserve.SpareBytes;
 
     /// <summary>The room on the disk of the files.</summary>
-    public DiskReserve Reserve { get; init; } = new(folder.Files, settings.MinFreeBytes);
+    public required DiskReserve Reserve { get; init; }
 
     public Quota QuotaOf(ContentCaller caller) => caller.IsOperator ? Quota.Unlimited : settings.Quota;
 

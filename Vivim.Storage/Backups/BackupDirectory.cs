@@ -40,8 +40,6 @@ public sealed class BackupDirectory(string directory, string chainId, string nod
     /// <summary>Room for what the node itself writes meanwhile.</summary>
     private const long SpareSpace = 64L << 20;
 
-    private const int SqliteFull = 13;
-
     private readonly Func<string, long> spaceLeft = spaceLeft ?? (static folder => new DriveInfo(folder).AvailableFreeSpace);
 
     private readonly Regex ownName = new(
@@ -50,6 +48,9 @@ public sealed class BackupDirectory(string directory, string chainId, string nod
         TimeSpan.FromSeconds(1));
 
     public string Path { get; } = System.IO.Path.GetFullPath(directory);
+
+    /// <summary>Whether a name in the directory is that of one of this node's backups, whole or not.</summary>
+    public bool IsOwn(string name) => ownName.IsMatch(name);
 
     /// <summary>This node's whole backups, newest first.</summary>
     /// <exception cref="BackupException">The directory cannot be read.</exception>
@@ -211,7 +212,7 @@ public sealed class BackupDirectory(string directory, string chainId, string nod
         {
             return action();
         }
-        catch (SqliteException e) when (e.SqliteErrorCode == SqliteFull)
+        catch (Exception e) when (DiskFailure.Classify(e) == BackupProblem.NoSpace)
         {
             throw NoSpace("it became full while the backup was written", e);
         }

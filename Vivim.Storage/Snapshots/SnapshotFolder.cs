@@ -120,6 +120,15 @@ public sealed class SnapshotFolder
         return true;
     }
 
+    /// <summary>Deletes one snapshot.</summary>
+    /// <exception cref="IOException">The disk.</exception>
+    public void Drop(ulong height)
+    {
+        lock (gate) held.Remove(height);
+        File.Delete(PathOf(height, ManifestSuffix));
+        File.Delete(PathOf(height, ChunksSuffix));
+    }
+
     /// <summary>Deletes the offered snapshots.</summary>
     /// <exception cref="IOException">The disk.</exception>
     public void DropAll()
@@ -231,13 +240,6 @@ public sealed class SnapshotFolder
     {
         Drop(height);
         return $"the snapshot of height {height} is damaged on this node's disk and no longer offered: {cause.Message}";
-    }
-
-    private void Drop(ulong height)
-    {
-        lock (gate) held.Remove(height);
-        File.Delete(PathOf(height, ManifestSuffix));
-        File.Delete(PathOf(height, ChunksSuffix));
     }
 
     private SnapshotDraft WriteChunks(SqliteStateView view, ulong height, int chunkLimit)

@@ -104,10 +104,10 @@ public static class CheckpointCore
     /// Either would live again once its successor is gone.
     /// </summary>
     private static IEnumerable<ulong> ListNames(
-        CheckpointSet previous, List<HeldOperation> held, HashSet<Hash256> dead, Checkpoint byPlace)
+        CheckpointSet previous, List<HeldOperation> held, HashSet<Hash256> dead, Checkpoint byPosition)
     {
         var heads = held.ConvertAll(operation => operation.Head);
-        var spared = heads.Where(head => dead.Contains(head.Id) && !byPlace.Drops(head)).Select(head => head.Id);
+        var spared = heads.Where(head => dead.Contains(head.Id) && !byPosition.Drops(head)).Select(head => head.Id);
         // What a covered operation replaces, its checkpoint has dropped already.
         var unseen = held.Where(operation => !previous.Covers(operation.Head))
             .SelectMany(operation => operation.Effect?.Replaces ?? [])

@@ -25,7 +25,7 @@ public enum Obstacle
     /// <summary>The operator applies no checkpoints.</summary>
     OldOperator,
 
-    /// <summary>A checkpoint would lock out devices that are still in use.</summary>
+    /// <summary>A checkpoint would lock out devices of an older release.</summary>
     OldDevices,
 
     /// <summary>The device cannot open an operation that the outcome depends on.</summary>
@@ -62,9 +62,6 @@ public sealed record CompactionOutcome(Obstacle Obstacle)
 /// <summary>Decides when a device compacts, and whom it waits for (docs/spec/sync.md#compacting).</summary>
 public static class CompactionCore
 {
-    /// <summary>How long an absent device of an older release holds up the first checkpoint.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromDays(90);
-
     private const int MinOperations = 500;
 
     /// <summary>The most that a body's other fields and its signature add to a checkpoint.</summary>
@@ -87,16 +84,16 @@ public static class CompactionCore
         return uncovered.Exists(head => Math.Max(head.Clock, last) <= Operation.ToClock(now - MaxAge));
     }
 
-    /// <summary>Lists the present message keys that have synchronised lately, and have not shown support.</summary>
+    /// <summary>Lists the present message keys that have synchronised, and have not shown support.</summary>
     /// <param name="keys">The did:keys of the person's other devices, without those of AIs.</param>
     /// <param name="writtenMs">When keys have last written. It stands in where the operator has no record.</param>
     public static List<OldDevice> ListOldDevices(
-        IEnumerable<string> keys, CompactionTerms terms, IReadOnlyDictionary<string, long> writtenMs, DateTimeOffset now) =>
+        IEnumerable<string> keys, CompactionTerms terms, IReadOnlyDictionary<string, long> writtenMs) =>
     [
         .. from key in keys.Order(StringComparer.Ordinal)
            let caller = terms.Callers.FirstOrDefault(caller => caller.Key == key)
            let seenMs = caller?.SeenMs ?? writtenMs.GetValueOrDefault(key)
-           where caller is not { SupportsCheckpoints: true } && seenMs > (now - Patience).ToUnixTimeMilliseconds()
+           where caller is not { SupportsCheckpoints: true } && seenMs > 0
            select new OldDevice(key, seenMs),
     ];
 

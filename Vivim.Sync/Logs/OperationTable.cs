@@ -9,6 +9,9 @@ namespace Vivim.Sync.Logs;
 /// <summary>The totals of one person's operations.</summary>
 public sealed record ReplicaSummary(long Count, long Bytes, IdSum Sum)
 {
+    /// <summary>The totals of a replica without operations.</summary>
+    public static ReplicaSummary Empty { get; } = new(0, 0, default);
+
     /// <summary>Equal on replicas with the same operations.</summary>
     public Hash256 Digest => Sum.ToDigest(Count);
 }
@@ -52,7 +55,7 @@ public sealed class OperationTable(Sql sql, string person)
     public ReplicaSummary ReadSummary() => sql.Query(
         "SELECT operations, bytes, id_sum FROM sync_summary WHERE person = @p0",
         row => new ReplicaSummary(row.GetInt64(0), row.GetInt64(1), IdSum.FromBytes((byte[])row[2])),
-        person).SingleOrDefault() ?? new ReplicaSummary(0, 0, default);
+        person).SingleOrDefault() ?? ReplicaSummary.Empty;
 
     /// <summary>Reads how far each log is there without a gap.</summary>
     public VectorClock ReadClock() =>
@@ -158,7 +161,7 @@ public sealed class OperationTable(Sql sql, string person)
         var byFate = ListHeads().ToLookup(checkpoints.Drops);
         foreach (var dropped in byFate[true].Chunk(RowsPerDeletion)) Delete(dropped);
         var left = byFate[false].ToList();
-        WriteSummary(new ReplicaSummary(0, 0, default), left);
+        WriteSummary(ReplicaSummary.Empty, left);
         RebuildLogs(checkpoints, left.ToLookup(head => head.Log));
     }
 
@@ -202,10 +205,10 @@ public sealed class OperationTable(Sql sql, string person)
     /// <summary>A short chunk repeats its last id, so that one compiled statement serves all.</summary>
     private void Delete(OperationHead[] chunk)
     {
-        var places = Enumerable.Range(1, RowsPerDeletion).ToList();
+        var slots = Enumerable.Range(1, RowsPerDeletion).ToList();
         sql.Execute(
-            $"DELETE FROM sync_operation WHERE person = @p0 AND id IN ({string.Join(", ", places.Select(n => $"@p{n}"))})",
-            [person, .. places.Select(n => chunk[Math.Min(n, chunk.Length) - 1].Id.ToArray())]);
+            $"DELETE FROM sync_operation WHERE person = @p0 AND id IN ({string.Join(", ", slots.Select(n => $"@p{n}"))})",
+            [person, .. slots.Select(n => chunk[Math.Min(n, chunk.Length) - 1].Id.ToArray())]);
     }
 
     private void WriteSummary(ReplicaSummary before, List<OperationHead> added) => sql.Execute(

@@ -44,6 +44,27 @@ public sealed class ReleasedSyncTests : IDisposable
     }
 
     [ReleaseFact]
+    public async Task A_released_device_joins_compacted_logs_and_holds_up_the_next_checkpoint()
+    {
+        await using var node = await NodeProcess.StartAsync(Start);
+        await RegisterAsync(node, Cli);
+        await RunAsync(node, Cli, "draft set gone text --key ann", "draft set kept text --key ann", "sync --key ann");
+        await RunAsync(node, Cli, "draft remove gone --key ann", "sync compact --key ann");
+
+        await RunAsync(node, OldCli, "draft set older text --key phone", "sync --key phone");
+        await RunAsync(node, Cli, "draft remove kept --key ann", "draft set newer text --key ann", "sync --key ann");
+
+        Assert.True((bool)(await OldCli.RunAsync(node, "sync --key phone"))["isEqual"]!);
+        Assert.Equal(["newer", "older"], await ListDraftsAsync(node, "phone", OldCli));
+        Assert.Equal(["newer", "older"], await ListDraftsAsync(node, "ann"));
+        Assert.Contains("the device phone", await Cli.FailAsync(node, "sync compact --key ann"), StringComparison.Ordinal);
+
+        await RunAsync(node, Cli, "sync --key phone", "sync compact --key ann");
+        Assert.True((bool)(await Cli.RunAsync(node, "sync --key phone"))["isEqual"]!);
+        Assert.Equal(["newer", "older"], await ListDraftsAsync(node, "phone"));
+    }
+
+    [ReleaseFact]
     public async Task A_node_from_a_released_backup_gets_the_checkpoint_back_and_revives_nothing()
     {
         await using var released = await NodeProcess.StartAsync(Start with { Assembly = Release.Latest.Gateway });
@@ -78,6 +99,9 @@ public sealed class ReleasedSyncTests : IDisposable
         await cli.RunAsync(node, $"device approve phone {request} --allow message --key ann");
     }
 
-    private async Task<IEnumerable<string>> ListDraftsAsync(NodeProcess node, string key) =>
-        (await Cli.RunAsync(node, $"draft list --key {key}"))["drafts"]!.AsArray().Select(draft => $"{draft!["name"]}");
+    private async Task<IEnumerable<string>> ListDraftsAsync(NodeProcess node, string key, CliProcess? cli = null)
+    {
+        var listed = await (cli ?? Cli).RunAsync(node, $"draft list --key {key}");
+        return listed["drafts"]!.AsArray().Select(draft => $"{draft!["name"]}");
+    }
 }

@@ -145,7 +145,7 @@ public sealed class CompactionTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task An_older_device_holds_up_the_first_checkpoint_until_it_upgrades_leaves_or_stays_away()
+    public async Task An_older_device_holds_up_a_checkpoint_until_it_upgrades_or_leaves()
     {
         await Write(laptop, "a", "text");
         var tablet = await rig.OpenDevice("tablet");
@@ -161,21 +161,35 @@ public sealed class CompactionTests : IAsyncLifetime, IDisposable
 
         await tablet.Sync(home);
         Assert.Equal(NameKeys(phone, reader), await ListOldDevices());
-        rig.Clock.Now += CompactionCore.Patience - TimeSpan.FromHours(1);
-        Assert.Equal(NameKeys(phone), await ListOldDevices());
+        rig.Clock.Now += TimeSpan.FromDays(1_000);
         rig.Remove(phone);
+        Assert.Equal(NameKeys(reader), await ListOldDevices());
+        Assert.Equal(Obstacle.None, await TryCompact(reader));
+    }
+
+    [Fact]
+    public async Task After_a_checkpoint_an_older_device_is_served_unless_it_may_hold_what_was_dropped()
+    {
+        await Write(laptop, "gone", "text");
+        var stale = home.Read(table => table.ReadSummary());
+        await Write(laptop, "gone", null);
+        await TryCompact(laptop);
+        await CallAsOldDevice(phone);
+        await AssertRefused(stale);
+
+        await CallAsOldDevice(phone, ReplicaSummary.Empty);
+        var joined = home.Read(table => table.ReadSummary());
+        await Write(laptop, "new", "text");
+        await CallAsOldDevice(phone, joined);
+        Assert.Equal(NameKeys(phone), await ListOldDevices());
+
+        await laptop.Sync(home, CompactionMode.Forced);
+        await AssertRefused(joined);
+        await Write(laptop, "new", null);
         Assert.Equal(Obstacle.None, await TryCompact(laptop));
 
-        var refusal = await Assert.ThrowsAsync<VivimException>(() => CallAsOldDevice(reader));
-        Assert.Equal("SYNC_UNSUPPORTED", refusal.Reason);
-
-        Task CallAsOldDevice(RigDevice device) => home.Serve(device)(SyncMessages.Head(new StateExchange()), default);
-
-        async Task<IEnumerable<string>> ListOldDevices() =>
-            (await laptop.Sync(home, CompactionMode.Now)).Compaction!.OldDevices.Select(device => device.Key);
-
-        static IEnumerable<string> NameKeys(params RigDevice[] devices) =>
-            devices.Select(device => $"{Did.OfKey(device.Author.Key.PublicKey)}").Order(StringComparer.Ordinal);
+        async Task AssertRefused(ReplicaSummary held) => Assert.Equal(
+            "SYNC_UNSUPPORTED", (await Assert.ThrowsAsync<VivimException>(() => CallAsOldDevice(phone, held))).Reason);
     }
 
     [Fact]
@@ -373,6 +387,18 @@ public sealed class CompactionTests : IAsyncLifetime, IDisposable
         device.Draft(name, text);
         Assert.True((await device.Sync(home)).IsEqual);
     }
+
+    private Task<SyncPacket> CallAsOldDevice(RigDevice device, ReplicaSummary? held = null)
+    {
+        var head = new StateExchange { Digest = ByteString.CopyFrom(held?.Digest.ToArray() ?? []) };
+        return home.Serve(device)(SyncMessages.Head(head), default);
+    }
+
+    private async Task<IEnumerable<string>> ListOldDevices() =>
+        (await laptop.Sync(home, CompactionMode.Now)).Compaction!.OldDevices.Select(device => device.Key);
+
+    private static IEnumerable<string> NameKeys(params RigDevice[] devices) =>
+        devices.Select(device => $"{Did.OfKey(device.Author.Key.PublicKey)}").Order(StringComparer.Ordinal);
 
     private async Task<Obstacle> TryCompact(RigDevice device) =>
         (await device.Sync(home, CompactionMode.Now)).Compaction!.Obstacle;

@@ -46,7 +46,7 @@ internal sealed record RigOperator(ReplicaRig Rig, SqlDatabase Database, LogQuot
             SeenMs = Rig.Clock.Now.ToUnixTimeMilliseconds(),
         };
         var compared = logs.Compare(head.Digest, caller);
-        if (compared.IsCallerNew) logs.NoteCaller(caller);
+        if (compared.IsCallerNew) logs.NoteCaller(head.Digest, caller);
         return SyncMessages.Head(compared.State);
     }
 }

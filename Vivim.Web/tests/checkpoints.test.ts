@@ -99,9 +99,9 @@ test("compaction is due after a week or 500 changes, and waits for older devices
   });
   const callers = [seen("new", true, 99), seen("old", false, 99), seen("gone", false, 9), seen("removed", false, 99)];
   const written = [{ key: "writer", clock: BigInt(50 * DAY_MS) * 1_000n }];
-  const old = listOldDevices(["new", "old", "gone", "writer", "unused"], callers, written, 100 * DAY_MS);
+  const old = listOldDevices(["new", "old", "gone", "writer", "unused"], callers, written);
   assert.deepEqual(
     old.map(({ key }) => key),
-    ["old", "writer"],
+    ["gone", "old", "writer"],
   );
 });

@@ -69,7 +69,8 @@ internal static class SegmentCommands
                 ("anchors", verifier.Anchors),
                 ("anchored by", $"{verifier.Sender}"));
             return ranges is [var first, var second, ..]
-                ? throw new CommandFailedException("SEGMENT_MISSING", $"no file has entries {first.Last + 1} to {second.First - 1}")
+                ? throw new CommandFailedException(
+                    "SEGMENT_MISSING", $"no file has entries {first.Last + 1} to {second.First - 1}")
                 : ExitCodes.Success;
         });
     }
@@ -82,7 +83,8 @@ internal static class SegmentCommands
         {
             foreach (var file in SegmentFile.List(context.Arguments.GetRequiredValue(paths)))
             {
-                foreach (var bytes in SegmentFile.Read(file).Batches.SelectMany(batch => batch.Entries).Where(one => !one.IsEmpty))
+                var entries = SegmentFile.Read(file).Batches.SelectMany(batch => batch.Entries);
+                foreach (var bytes in entries.Where(one => !one.IsEmpty))
                 {
                     cancellationToken.ThrowIfCancellationRequested();
                     var entry = ParseEntry(file, bytes);
@@ -103,7 +105,8 @@ internal static class SegmentCommands
         if (text is null) return null;
         return Did.TryParse(text, out var did) && did.Method == DidMethod.Vivim
             ? did
-            : throw new CommandFailedException("INVALID_ARGUMENT", "--anchored-by needs a did:vivim, as 'vivim audit' shows it");
+            : throw new CommandFailedException(
+                "INVALID_ARGUMENT", "--anchored-by needs a did:vivim, as 'vivim audit' shows it");
     }
 
     private static V1.DecisionLogEntry ParseEntry(string file, ByteString bytes)
@@ -121,14 +124,16 @@ internal static class SegmentCommands
         throw new InvalidDataException($"{file} has a damaged entry");
     }
 
-    private static async Task<List<V1.LogSegmentInfo>> ListSegmentsAsync(AgentOperator agents, CancellationToken cancellationToken)
+    private static async Task<List<V1.LogSegmentInfo>> ListSegmentsAsync(
+        AgentOperator agents, CancellationToken cancellationToken)
     {
         List<V1.LogSegmentInfo> segments = [];
         var request = new V1.ListLogSegmentsRequest { PageSize = AgentArguments.MaxPage };
         while (true)
         {
             var page = await agents.ListLogSegmentsAsync(request, cancellationToken);
-            var isAscending = page.Segments.Count > 0 && page.Segments[0].FirstSequence > (segments.LastOrDefault()?.FirstSequence ?? 0);
+            var isAscending = page.Segments.Count > 0
+                && page.Segments[0].FirstSequence > (segments.LastOrDefault()?.FirstSequence ?? 0);
             if (!isAscending) return segments;
             segments.AddRange(page.Segments);
             if (page.NextPageToken.Length == 0) return segments;
@@ -146,7 +151,8 @@ internal static class SegmentCommands
         {
             return AnchorCommand.HashOf(file) == hash
                 ? false
-                : throw new CommandFailedException("FILE_EXISTS", $"{file} differs from its segment: remove it, and export again");
+                : throw new CommandFailedException(
+                    "FILE_EXISTS", $"{file} differs from its segment: remove it, and export again");
         }
 
         using var bytes = new MemoryStream();

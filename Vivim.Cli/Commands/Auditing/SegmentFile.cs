@@ -10,7 +10,7 @@ internal static class SegmentFile
 {
     private const string Suffix = ".segment.gz";
 
-    /// <summary>Names a segment's file. After a restore, other entries can have the same numbers, so it has the hash too.</summary>
+    /// <summary>Names a segment's file. It has the hash, because a restore can reuse the numbers.</summary>
     public static string GetName(V1.LogSegmentInfo segment, Hash256 hash) =>
         $"{segment.FirstSequence:D12}-{segment.LastSequence:D12}-{$"{hash}"[..8]}{Suffix}";
 

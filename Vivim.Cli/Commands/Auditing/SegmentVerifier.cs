@@ -29,7 +29,11 @@ internal sealed class SegmentVerifier(VivimClient client, GenesisFile genesis, D
     public async Task VerifyAsync(string path, CancellationToken cancellationToken)
     {
         var segment = SegmentFile.Read(path);
-        if (segment.ChainId != genesis.ChainId) throw Refuse(path, $"it is of the chain {segment.ChainId}, not {genesis.ChainId}");
+        if (segment.ChainId != genesis.ChainId)
+        {
+            throw Refuse(path, $"it is of the chain {segment.ChainId}, not {genesis.ChainId}");
+        }
+
         var next = segment.FirstSequence;
         foreach (var batches in segment.Batches.Chunk(KeysPerProof))
         {
@@ -90,7 +94,11 @@ internal sealed class SegmentVerifier(VivimClient client, GenesisFile genesis, D
         Sender ??= anchor.Author;
         if (anchor.Author != Sender) return $"are anchored by {anchor.Author}, not by {Sender}";
         var root = LogSegmentCodec.ComputeRoot(batch.Entries.Select(entry => Hash256.Of(entry.Span)));
-        if (anchor.Count != batch.Entries.Count || anchor.Root != root) return $"do not match their anchor in block {anchor.Height}";
+        if (anchor.Count != batch.Entries.Count || anchor.Root != root)
+        {
+            return $"do not match their anchor in block {anchor.Height}";
+        }
+
 
         // Each batch has its own anchor, so only the numbers show one that is left out or moved.
         return batch.Entries.Index().All(entry => IsNumbered(entry.Item, first + entry.Index))

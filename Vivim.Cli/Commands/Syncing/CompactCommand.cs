@@ -58,8 +58,7 @@ internal static class CompactCommand
         Obstacle.OldOperator => "this operator's release cannot compact logs: ask the operator to upgrade",
         Obstacle.OldDevices =>
             $"compaction waits for {devices}, which has not shown support for it: upgrade and sync there, "
-            + $"or run 'vivim device remove'. After {CompactionCore.Patience.Days} days of absence, or with --force, "
-            + "it is locked out until its upgrade",
+            + "or run 'vivim device remove'. With --force, it is locked out until its upgrade",
         Obstacle.MissingKey =>
             "this device has no key for some changes: run 'vivim sync' on an older device and then here. "
             + "If none has the key, use --force",

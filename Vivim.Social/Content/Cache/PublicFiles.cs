@@ -57,7 +57,8 @@ internal sealed class PublicFiles(ContentStores stores, OutsiderClient outsiders
     public long CachedBytes => cache.Bytes;
 
     /// <summary>The copies, for a nearly full disk to drop.</summary>
-    public DiskCache DiskCache => new(() => cache.Bytes, (bytes, cancellation) => stores.Disk.Run(() => cache.Free(bytes), cancellation));
+    public DiskCache DiskCache =>
+        new(() => cache.Bytes, (bytes, cancellation) => stores.Disk.Run(() => cache.Free(bytes), cancellation));
 
     /// <summary>Erases the copies of deleted posts and replaced profiles. No read serves them meanwhile.</summary>
     public Loop PurgeLoop => Loop.Every(TimeSpan.FromSeconds(5), "file-cache", Purge);

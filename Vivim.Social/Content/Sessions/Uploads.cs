@@ -207,11 +207,20 @@ public sealed class Uploads : IDisposable
         if (open is { OfOwner: >= MaxOfOwner } or { OfOrigin: >= MaxOfOrigin } or { InAll: >= MaxInAll })
             throw ErrorReason.UploadsLimited.Because();
 
-        // Only a file that the caller may store is worth the caches.
-        if (upload.Size <= quota.Bytes) await stores.Reserve.MakeRoom(upload.Size, cancellation);
         if (quota != Quota.Unlimited && upload.Size <= quota.Bytes) stores.Total.RequireRoom(upload.Size);
         await stores.Claims(
             claims => claims.Reserve(upload.Owner, Reservation(upload.Id), upload.Size, upload.ExpiresAtMs, quota), cancellation);
+        try
+        {
+            // Only a file that the caller may store is worth the caches.
+            await stores.Reserve.MakeRoom(upload.Size, cancellation);
+        }
+        catch
+        {
+            await stores.Claims(claims => claims.Release(upload.Owner, Reservation(upload.Id)), CancellationToken.None);
+            throw;
+        }
+
         stores.Total.Add(upload.Size);
         await stores.Disk.Run(
             () =>

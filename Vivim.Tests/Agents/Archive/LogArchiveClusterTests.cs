@@ -48,8 +48,8 @@ public sealed class LogArchiveClusterTests(PreparedNetwork prepared) : IClassFix
         Assert.Equal(["node1: ", "node2: "], storage.Nodes.Select(node => $"{node.Node}: {node.Problem}"));
         Assert.All(storage.Nodes, node =>
         {
-            Assert.Contains(node.Parts, one => one is { Name: "agents", Place: StoragePlace.Database, Bytes: > 0 });
-            Assert.Contains(node.Parts, one => one is { Name: "blocks", Place: StoragePlace.Disk, Bytes: > 0 });
+            Assert.Contains(node.Parts, one => one is { Name: "agents", Location: StorageLocation.Database, Bytes: > 0 });
+            Assert.Contains(node.Parts, one => one is { Name: "blocks", Location: StorageLocation.Disk, Bytes: > 0 });
         });
     }
 }

@@ -1,5 +1,6 @@
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
+using Vivim.Trust.Scores;
 
 namespace Vivim.Tests.Agents.Reputation;
 
@@ -40,6 +41,31 @@ public sealed class ReputationAgentTests : IDisposable
         await Eventually.Async(() => node.IsShownAsync(posts[1]));
     }
 
-    private Task<CommunityNode> StartAsync() => CommunityNode.StartAsync(
-        folder, ("reputation.seeds", $"{Vivim.Client.Person.DidOf(seedKey.PublicKey)}"), ("agents.reputation.interval", "100ms"));
+    [Fact]
+    public async Task An_appeal_reaches_an_operator_although_the_graph_has_outgrown_the_budget()
+    {
+        await using var node = await StartAsync(("reputation.memory-bytes", $"{GraphBudget.Estimate(8, 56)}"));
+        var fakes = await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => node.RegisterAsync()));
+        await Task.WhenAll(from one in fakes from other in fakes where one != other select one.FollowAsync(other.Did));
+        var post = await CommunityNode.PostAsync(fakes[0], "hello");
+        var agent = await node.StartAgentAsync("reputation");
+        await node.ApproveAsync(await node.AwaitDecisionAsync("review_ring/", DecisionState.AwaitingApproval));
+        await Eventually.Async(async () => !await node.IsShownAsync(post));
+        await (await node.RegisterAsync()).FollowAsync(fakes[0].Did);
+
+        await fakes[0].AppealAsync(fakes[0].Did.Identifier, agent, "fake-account", "I am real");
+
+        var appeal = await node.AwaitDecisionAsync("review_ring_appeal", DecisionState.AwaitingApproval);
+        Assert.Contains("reputation.memory-bytes", $"{appeal}", StringComparison.Ordinal);
+        await node.ApproveAsync(appeal);
+        await Eventually.Async(() => node.IsShownAsync(post));
+    }
+
+    private Task<CommunityNode> StartAsync(params (string Key, string Value)[] settings) => CommunityNode.StartAsync(
+        folder,
+        [
+            ("reputation.seeds", $"{Vivim.Client.Person.DidOf(seedKey.PublicKey)}"),
+            ("agents.reputation.interval", "100ms"),
+            .. settings,
+        ]);
 }

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Reflection;
 using Akka.Configuration;
 using Akka.Configuration.Hocon;
+using Vivim.Actors.Disks;
 using Vivim.Actors.Settings;
 using Vivim.Agents;
 using Vivim.Agents.Grants;
@@ -481,7 +482,7 @@ public sealed class SettingsTests : IDisposable
             + Describe(ModerationSettings.From(reader)) + Describe(ReputationSettings.From(reader))
             + Describe(AutonomySettings.From(reader)) + Describe(NetworkHealthBehavior.ReadGracePeriod(reader))
             + Describe(GrantSettings.From(reader)) + Describe(MessageSettings.From(reader))
-            + Describe(ReplicaSettings.From(reader))
+            + Describe(ReplicaSettings.From(reader)) + Describe(DiskReserve.ReadMinFreeBytes(reader))
             + Describe(ChatSettings.From(reader)) + Describe(GovernanceSettings.From(reader)) + Describe(TrustSettings.From(reader))
             + Describe(FeedSettings.From(reader)) + Describe(PeerSettings.From(reader)) + Describe(AiSettings.From(reader)),
         IEnumerable list => $"[{string.Join(", ", list.Cast<object?>().Select(Describe))}]",

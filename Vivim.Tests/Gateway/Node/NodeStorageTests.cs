@@ -46,6 +46,10 @@ public sealed class NodeStorageTests : IDisposable
         Assert.InRange(TimeSpan.FromMilliseconds(before.FullInMs).TotalDays, 7, 10);
         Assert.Matches(@"(?s)last 3 days, it is full in about \d+ days.*content .*\+20.0 MiB .*storage.total-bytes", await Show());
 
+        await Run("key", "new", "ann");
+        await Run("id", "register", "--key", "ann");
+        await Run("draft", "set", "long", new string('x', 5_000), "--key", "ann");
+        await Run("sync", "--key", "ann");
         await Fill(leaving: 80 * MiB);
         await AwaitReport(report => report.State == DiskState.DropsCaches && SizeOf(report, "snapshots") == 0);
         Assert.False(Directory.Exists(cached.FullName));
@@ -56,6 +60,8 @@ public sealed class NodeStorageTests : IDisposable
         Assert.Matches("DISK_FULL: .*no room.*vivim storage", $"{refusal.Reason}: {refusal.Message}");
         Assert.Contains("refuses uploads below 50.0 MiB free", await Show(), StringComparison.Ordinal);
         await node.RegisterPeopleAsync(2);
+        await Run("draft", "set", "long", "short now", "--key", "ann");
+        await Run("sync", "compact", "--key", "ann");
 
         File.Delete(Path.Combine(data, "filler"));
         await content.PutAsync(new MemoryStream([1, 2, 3]));
@@ -64,8 +70,14 @@ public sealed class NodeStorageTests : IDisposable
         Task<NodeStorageReport> AwaitReport(Func<NodeStorageReport, bool> holds) => Eventually.ValueAsync(
             async () => Assert.Single((await node.Client.Operate(key).ShowStorageAsync()).Nodes), holds, report => $"{report}");
 
-        async Task<string> Show() =>
-            (await new CommandLine(files.PathOf("keys")).RunAsync(node, "storage", "--key", keyFile)).Output;
+        Task<string> Show() => Run("storage", "--key", keyFile);
+
+        async Task<string> Run(params string[] words)
+        {
+            var (exitCode, output, error) = await new CommandLine(files.PathOf("keys")).RunAsync(node, words);
+            Assert.True(exitCode == 0, error);
+            return output;
+        }
 
         Task Fill(long leaving)
         {
@@ -73,6 +85,40 @@ public sealed class NodeStorageTests : IDisposable
             var length = (filler.Exists ? filler.Length : 0) + new DriveInfo(data).AvailableFreeSpace - leaving;
             return SystemProgram.RunAsync(["fallocate", "--length", $"{length}", filler.FullName]);
         }
+    }
+
+    [RootFact]
+    public async Task A_full_disk_for_the_files_is_reported_and_leaves_the_snapshots_and_other_nodes_backups_alone()
+    {
+        await using var folder = await WorkFolder.CreateAsync();
+        var data = folder.Folder("data");
+        var mounted = Directory.CreateDirectory(Path.Combine(data, "content")).FullName;
+        await SmallDisk.MountAsync(mounted, CancellationToken.None);
+        var backups = folder.Folder("backups");
+        await File.WriteAllBytesAsync(Path.Combine(backups, "other-node-000000000001-20270101T000000000Z"), new byte[64 * MiB]);
+        var settings = $$"""
+            storage.min-free-bytes = 50MiB, peers.listen = "/ip4/127.0.0.1/tcp/0", state-sync.every-heights = 2
+            genesis { block-interval = 250ms, empty-block-interval = 500ms }, workers.backup.directory = "{{backups}}"
+            """;
+        await using var node = await NodeProcess.StartAsync(new NodeStart(files) { Data = data, Settings = settings });
+        var keyFile = Path.Combine(data, "keys", "operator.key");
+        using var key = SigningKey.ReadFrom(keyFile);
+        var cli = new CommandLine(files.PathOf("keys"));
+        Assert.Equal(0, (await cli.RunAsync(node, "backup", "create", "--key", keyFile)).ExitCode);
+
+        await SystemProgram.RunAsync(["fallocate", "--length", $"{220 * MiB}", Path.Combine(mounted, "filler")]);
+
+        var refusal = await Assert.ThrowsAsync<VivimException>(() => node.Client.Content(key).PutAsync(new MemoryStream([1])));
+        Assert.Equal("DISK_FULL", refusal.Reason);
+        var report = await Eventually.ValueAsync(
+            async () => Assert.Single((await node.Client.Operate(key).ShowStorageAsync()).Nodes),
+            now => SizeOf(now, "snapshots") > 0 && SizeOf(now, "backups") > 0,
+            now => $"{now}");
+        Assert.Equal(DiskState.Normal, report.State);
+        Assert.InRange(SizeOf(report, "backups"), 1, 32 * MiB);
+        Assert.Matches(
+            "(?s)Its other disk has .* of 256.* free.*refuses uploads.*content \\(other disk\\)",
+            (await cli.RunAsync(node, "storage", "--key", keyFile)).Output);
     }
 
     private static long SizeOf(NodeStorageReport report, string part) => report.Parts.Single(one => one.Name == part).Bytes;

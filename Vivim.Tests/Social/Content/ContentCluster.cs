@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging.Abstractions;
+using Vivim.Actors.Disks;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Peers;
@@ -21,7 +22,7 @@ internal sealed class ContentCluster : IDisposable
 
     public ContentCluster(Func<ContentSettings, ContentSettings>? change = null, int nodes = 3)
     {
-        var usual = ContentSettings.From(TestSettings.Of().Reader) with { Replicas = 2, MinFreeBytes = 0, Grace = TimeSpan.Zero };
+        var usual = ContentSettings.From(TestSettings.Of().Reader) with { Replicas = 2, Grace = TimeSpan.Zero };
         settings = change?.Invoke(usual) ?? usual;
         claims = new ContentDatabase(folder.PathOf("claims.db"));
         Nodes = [.. Enumerable.Range(1, nodes).Select(number => new Node(this, $"node{number}"))];
@@ -33,6 +34,8 @@ internal sealed class ContentCluster : IDisposable
     public VirtualTime Timeouts { get; } = new();
 
     public List<Node> Nodes { get; }
+
+    public long FreeBytes { get; set; } = 1L << 40;
 
     /// <summary>Changes the messages that a node sends. Null drops a message.</summary>
     public Func<string, ContentMessage, ContentMessage?> Tamper { get; set; } = (_, message) => message;
@@ -83,7 +86,10 @@ internal sealed class ContentCluster : IDisposable
             (Name, Folder) = (name, new ContentFolder(cluster.folder.PathOf(name)));
             Folder.Create();
             database = new ContentDatabase(Folder.Database);
-            stores = new ContentStores(cluster.settings, Folder, database, cluster.claims, cluster.Clock);
+            stores = new ContentStores(cluster.settings, Folder, database, cluster.claims, cluster.Clock)
+            {
+                Reserve = new DiskReserve(Folder.Files, minFreeBytes: 0, _ => cluster.FreeBytes),
+            };
             peers = new ContentPeers(
                 Transmit,
                 () => cluster.Nodes.Where(node => node != this).Select(node => (node.Name, node.Id)),

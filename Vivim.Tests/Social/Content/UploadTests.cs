@@ -140,8 +140,10 @@ public sealed class UploadTests
         await Refused(ErrorReason.UploadsLimited, () => cluster[1].Begin(File));
         await cluster[1].Begin(File, Bob);
 
-        using var full = new ContentCluster(usual => usual with { MinFreeBytes = 1L << 50 });
+        using var full = new ContentCluster(usual => usual with { Quota = new(File.Bytes.Length, 1) }) { FreeBytes = 0 };
         await Refused(ErrorReason.DiskFull, () => full[1].Begin(File));
+        full.FreeBytes = File.Bytes.Length;
+        await full[1].Begin(File);
     }
 
     [LinuxFact]

@@ -10,9 +10,7 @@ export type NamedDevices = { key: string; name: string }[];
 
 const CAUSES: Record<Obstacle["cause"], string> = {
   "old-operator": "Your operator must upgrade first.",
-  "old-devices":
-    "These devices have not yet shown that they support it. Upgrade and open them, or revoke them. " +
-    "After 90 days of absence, a device no longer counts.",
+  "old-devices": "These devices have not yet shown that they support it. Upgrade and open them, or revoke them.",
   "missing-key": "This browser has no key for some changes. Sync on an older device.",
   "missing-operations":
     "Your operator lacks changes that must stay. Sync on your other devices, and with your signing key.",

@@ -5,7 +5,7 @@ import type { SyncCheckpoint } from "@vivim/client/protos/sync_pb.js";
 /** An operation without its bytes. */
 export type Head = { id: string; log: string; sequence: bigint; clock: bigint };
 
-/** How far a log is covered. The clock tells a later fork from the operation that had its place. */
+/** How far a log is covered. The clock tells a later fork from the operation that had its position. */
 export type LogEnd = { sequence: bigint; clock: bigint };
 
 /** A checkpoint, with the operation that carries it. */
@@ -61,7 +61,7 @@ export class Checkpoint {
     return this.logs.get(log) ?? UNLISTED;
   }
 
-  /** Whether it decides on an operation by that one's place. */
+  /** Whether it decides on an operation by that one's position. */
   covers(head: Head): boolean {
     return head.clock <= this.message.floor || isWithin(head, this.findEnd(head.log));
   }
@@ -135,9 +135,9 @@ export class CheckpointSet {
 
   /** Whether a replica has all operations that are kept. */
   isHeldBy(held: Head[]): boolean {
-    const places = new Set(held.map(({ log, clock }) => `${log} ${clock}`));
+    const positions = new Set(held.map(({ log, clock }) => `${log} ${clock}`));
     const isSettled = (log: string, clock: bigint) =>
-      places.has(`${log} ${clock}`) || this.#checkpoints.some((checkpoint) => checkpoint.dropsKept(log, clock));
+      positions.has(`${log} ${clock}`) || this.#checkpoints.some((checkpoint) => checkpoint.dropsKept(log, clock));
     return this.#checkpoints.every(({ logs }) =>
       [...logs].every(([log, { kept }]) => [...kept].every((clock) => isSettled(log, clock))),
     );

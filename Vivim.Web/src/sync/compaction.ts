@@ -21,9 +21,6 @@ const MIN_OPERATIONS = 500;
 /** Bounds how long a deleted text stays. */
 const MAX_AGE_MS = 7 * DAY_MS;
 
-/** How long an absent device of an older release holds up the first checkpoint. */
-const PATIENCE_MS = 90 * DAY_MS;
-
 /** The most that a body's other fields and its signature add to a checkpoint. */
 const ENVELOPE_BYTES = 512;
 
@@ -38,18 +35,17 @@ export function isWanted(mode: CompactionMode, applied: CheckpointSet, held: Hea
   return uncovered.some(({ clock }) => findMax([clock, last]) <= toClock(nowMs - MAX_AGE_MS));
 }
 
-/** Lists the keys that have synchronised lately without support. Where the operator has no record, a write counts. */
+/** Lists the keys that have synchronised without support. Where the operator has no record, a write counts. */
 export function listOldDevices(
   keys: string[],
   callers: Pick<SyncCaller, "key" | "supportsCheckpoints" | "seenMs">[],
   held: { key: string; clock: bigint }[],
-  nowMs: number,
 ): OldDevice[] {
   return keys.toSorted().flatMap((key) => {
     const caller = callers.find((one) => one.key === key);
     const written = findMax(held.filter((head) => head.key === key).map(({ clock }) => clock));
     const seenMs = Number(caller?.seenMs ?? written / 1_000n);
-    return !caller?.supportsCheckpoints && seenMs > nowMs - PATIENCE_MS ? { key, seenMs } : [];
+    return !caller?.supportsCheckpoints && seenMs > 0 ? { key, seenMs } : [];
   });
 }
 

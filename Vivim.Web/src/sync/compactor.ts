@@ -66,10 +66,9 @@ function findObstacle(
     return { cause: "missing-key" };
   }
   if (hasWithheld && !isEqual) return { cause: "withheld-operations" };
-  // The first checkpoint has locked older devices out already.
-  if (applied.carried.length > 0) return undefined;
   const others = writers.filter((key) => key !== didKey(requireSession().key.publicKey));
-  const devices = listOldDevices(others, callers, heads, getNowMs());
+  // A device that has written before a checkpoint either supports them, or is locked out already.
+  const devices = listOldDevices(others, callers, applied.carried.length === 0 ? heads : []);
   return devices.length > 0 ? { cause: "old-devices", devices } : undefined;
 }
 

@@ -114,8 +114,8 @@ export async function signPending(archiveKey: Uint8Array): Promise<boolean> {
 export async function signCheckpoint(checkpoint: SyncCheckpoint, own: OwnLog, archiveKey: Uint8Array): Promise<void> {
   advance(own, toClock(getNowMs()), [checkpoint.floor, ...checkpoint.logs.map((log) => log.clock)]);
   const change = { name: CHECKPOINT, item: "", value: undefined, replaces: [] };
-  const place = { ...own, document: CHECKPOINT, checkpoint };
-  const operation = await signOperation(getOwner(), requireSession().key, archiveKey, place, change);
+  const fields = { ...own, document: CHECKPOINT, checkpoint };
+  const operation = await signOperation(getOwner(), requireSession().key, archiveKey, fields, change);
   await commit([{ operation, change }], own);
 }
 

@@ -99,8 +99,8 @@ function encodeKept(kept: Head[], end: LogEnd, floor: bigint): bigint[] {
  * Names the dead operations that their place does not drop, and the replaced ones that this browser has never seen.
  * Either would live again once its successor is gone.
  */
-function listNames(previous: CheckpointSet, held: Held[], dead: Set<string>, byPlace: Checkpoint): bigint[] {
-  const spared = held.filter((head) => dead.has(head.id) && !byPlace.drops(head)).map(({ id }) => id);
+function listNames(previous: CheckpointSet, held: Held[], dead: Set<string>, byPosition: Checkpoint): bigint[] {
+  const spared = held.filter((head) => dead.has(head.id) && !byPosition.drops(head)).map(({ id }) => id);
   const ids = new Set(held.map(({ id }) => id));
   // What a covered operation replaces, its checkpoint has dropped already.
   const unseen = listReplaced(held.filter((head) => !previous.covers(head))).filter((id) => !ids.has(id));

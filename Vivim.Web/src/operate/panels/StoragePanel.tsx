@@ -1,4 +1,10 @@
-import { DiskState, type NodeStorageReport, StoragePlace, type StorageUse } from "@vivim/client/protos/cluster_pb.js";
+import {
+  DiskState,
+  type NodeStorageReport,
+  type OtherDisk,
+  StorageLocation,
+  type StorageUse,
+} from "@vivim/client/protos/cluster_pb.js";
 import type { ReactNode } from "react";
 import { Alert } from "../../ui/alert.tsx";
 import { Table, TableCell } from "../../ui/table.tsx";
@@ -6,6 +12,8 @@ import { Panel } from "../Panel.tsx";
 import { cluster } from "../clients.ts";
 import { formatBytes, formatSpan } from "../format.ts";
 import { usePoll } from "../queries.ts";
+
+type Disk = NodeStorageReport | OtherDisk;
 
 const COLUMNS = ["Part", "Size", "Per day", "Limit", "Bounded by"];
 
@@ -37,32 +45,47 @@ export function StoragePanel(): ReactNode {
 }
 
 function NodeDisk({ node }: { node: NodeStorageReport }): ReactNode {
-  const reserve = formatBytes(node.minFreeBytes);
   return (
     <div className="space-y-2">
       <h3 className="font-bold" title={node.folder}>
         Node {node.node}
       </h3>
       {node.problem && <Alert variant="warning">The report is incomplete: {node.problem}</Alert>}
-      {node.state === DiskState.DROPS_CACHES && (
-        <Alert variant="warning">
-          The disk is nearly full. The node keeps no caches, and will refuse uploads below {reserve} free.
-        </Alert>
-      )}
-      {node.state === DiskState.REFUSES_UPLOADS && (
-        <Alert variant="warning">
-          The disk is nearly full. The node refuses uploads below {reserve} free, and the chain goes on with the rest.
-        </Alert>
-      )}
       {node.state !== DiskState.UNSPECIFIED && (
         <>
-          <p className="text-sm">
-            {formatBytes(node.freeBytes)} of {formatBytes(node.totalBytes)} are free. {describeForecast(node)}
-          </p>
+          <Outlook node={node} disk={node} />
+          {node.otherDisks.map((disk) => (
+            <div key={disk.folder} className="space-y-2">
+              <h4 className="text-sm font-semibold wrap-anywhere">Its other disk, in {disk.folder}</h4>
+              <Outlook node={node} disk={disk} />
+            </div>
+          ))}
           <PartTable label={`Storage of ${node.node}`} parts={node.parts.filter((part) => !isShared(part))} />
         </>
       )}
     </div>
+  );
+}
+
+function Outlook({ node, disk }: { node: NodeStorageReport; disk: Disk }): ReactNode {
+  const reserve = formatBytes(node.minFreeBytes);
+  return (
+    <>
+      {disk.state === DiskState.DROPS_CACHES && (
+        <Alert variant="warning">
+          The disk is nearly full. The node keeps no caches, and will refuse uploads below {reserve} free.
+        </Alert>
+      )}
+      {disk.state === DiskState.REFUSES_UPLOADS && (
+        <Alert variant="warning">
+          The disk is nearly full. The node refuses uploads below {reserve} free, and the chain goes on with the rest.
+        </Alert>
+      )}
+      <p className="text-sm">
+        {formatBytes(disk.freeBytes)} of {formatBytes(disk.totalBytes)} are free.{" "}
+        {describeForecast(disk, node.observedMs)}
+      </p>
+    </>
   );
 }
 
@@ -73,7 +96,7 @@ function PartTable({ label, parts }: { label: string; parts: StorageUse[] }): Re
         <tr key={part.name}>
           <TableCell className="font-semibold">
             {part.name}
-            {part.place === StoragePlace.OTHER_DISK && " (other disk)"}
+            {part.location === StorageLocation.OTHER_DISK && " (other disk)"}
           </TableCell>
           <TableCell>{formatBytes(part.bytes)}</TableCell>
           <TableCell>{describeGrowth(part.bytesPerDay)}</TableCell>
@@ -85,7 +108,7 @@ function PartTable({ label, parts }: { label: string; parts: StorageUse[] }): Re
   );
 }
 
-function describeForecast({ state, observedMs, fullInMs }: NodeStorageReport): string {
+function describeForecast({ state, fullInMs }: Disk, observedMs: bigint): string {
   if (state === DiskState.REFUSES_UPLOADS) return "";
   if (observedMs === 0n) return "When it will be full is known once the node has run for ten minutes.";
   const outlook = fullInMs === undefined ? "not full within ten years" : `full in about ${formatSpan(fullInMs)}`;
@@ -104,5 +127,5 @@ function describeLimit({ limitBytes, limitInMs }: StorageUse): string {
 }
 
 function isShared(part: StorageUse): boolean {
-  return part.place === StoragePlace.DATABASE;
+  return part.location === StorageLocation.DATABASE;
 }

@@ -1,1 +1,0 @@
-import{gn as e}from"./cttazah4-libraries.js";import{t}from"./moodp6ie-identity_pb.js";import{Tr as n}from"./moi82g3h-index.js";var r=e(t,n);export{r as identities};

@@ -99,7 +99,6 @@ internal sealed class SegmentVerifier(VivimClient client, GenesisFile genesis, D
             return $"do not match their anchor in block {anchor.Height}";
         }
 
-
         // Each batch has its own anchor, so only the numbers show one that is left out or moved.
         return batch.Entries.Index().All(entry => IsNumbered(entry.Item, first + entry.Index))
             ? null

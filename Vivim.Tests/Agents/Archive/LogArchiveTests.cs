@@ -4,6 +4,7 @@ using Vivim.Client;
 using Vivim.Protocol.Decisions;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
+using Vivim.Storage.Tables;
 using Vivim.Tests.Ai.Tools;
 using Vivim.Tests.Gateway;
 using Vivim.Tests.Gateway.Content;
@@ -20,8 +21,6 @@ public sealed class LogArchiveTests : IDisposable
         agents.defaults { on-demand = true, model = rules, level = autonomous, tools = "lock, unlock" }
         agents { worker.weight = 1, careful.level = advisory, idle.weight = 1, thinker { model = auto, max-steps = 1 } }
         """;
-
-    internal const string Often = "workers.gc.log-schedule = \"every 1s\"";
 
     private readonly NodeFiles files = new();
 
@@ -55,14 +54,7 @@ public sealed class LogArchiveTests : IDisposable
             archived = reads.Last;
             await agents.Start("idle");
 
-            await Eventually.ValueAsync(
-                async () =>
-                {
-                    await Run(node, "workers", "run", "gc-local", "archive-log");
-                    return await agents.AuditAgentsAsync(new());
-                },
-                report => report.ArchivedEntries >= archived,
-                report => $"{report}");
+            await ArchiveUntil(node, agents, report => report.ArchivedEntries >= archived);
 
             Assert.Equal(reads.Answers, (await ReadAll(agents, done, rated, archived)).Answers);
             Assert.Matches("of the entries lie in segments", await Run(node, "audit"));
@@ -73,11 +65,12 @@ public sealed class LogArchiveTests : IDisposable
         }
 
         await RestoreKeepingTheKeys();
-        await using var restored = await NodeProcess.StartAsync(files, $"{settings}\n{Often}, decision-log.keep = 1s");
+        await using var restored = await NodeProcess.StartAsync(files, $"{settings}\ndecision-log.keep = 1s");
         using var operatorKey = SigningKey.ReadFrom(KeyFile);
         var later = restored.Client.OperateAgents(operatorKey);
+        await AssertDamagedSegmentStays(restored);
 
-        var audit = await Eventually.ValueAsync(() => later.AuditAgentsAsync(new()), now => now.DeletedThrough >= archived, now => $"{now}");
+        var audit = await ArchiveUntil(restored, later, report => report.DeletedThrough >= archived);
 
         Assert.True(audit.Passed, $"{audit}");
         Assert.Matches(@"Entries 1 to \d+ are deleted", await Run(restored, "agents", "log"));
@@ -112,6 +105,29 @@ public sealed class LogArchiveTests : IDisposable
         return (last, answers);
     }
 
+    private Task<AuditReport> ArchiveUntil(NodeProcess node, AgentOperator agents, Func<AuditReport, bool> holds) =>
+        Eventually.ValueAsync(
+            async () =>
+            {
+                await Run(node, "workers", "run", "gc-local", "archive-log");
+                return await agents.AuditAgentsAsync(new());
+            },
+            holds,
+            report => $"{report}");
+
+    private async Task AssertDamagedSegmentStays(NodeProcess node)
+    {
+        using var database = OpenDatabase();
+        database.Execute("CREATE TEMP TABLE segments AS SELECT * FROM agent_segment; UPDATE agent_segment SET file = x'1f8b00'");
+        var (exitCode, output, error) = await new CommandLine(files.PathOf("keys"))
+            .RunAsync(node, "workers", "run", "gc-local", "archive-log", "--key", KeyFile);
+        database.Execute("REPLACE INTO agent_segment SELECT * FROM segments");
+        Assert.Contains("the segment from entry 1 is damaged, and stays", output + error, StringComparison.Ordinal);
+        Assert.Equal(1, exitCode);
+    }
+
+    private FileDatabase OpenDatabase() => AgentData.Tables.OpenFile(Path.Combine(files.Data, "agents.db"));
+
     private async Task RestoreKeepingTheKeys()
     {
         var former = files.PathOf("former");
@@ -122,7 +138,7 @@ public sealed class LogArchiveTests : IDisposable
 
     private async Task AssertTamperingIsFound(AgentOperator agents, string tampering, string finding)
     {
-        using var database = AgentData.Tables.OpenFile(Path.Combine(files.Data, "agents.db"));
+        using var database = OpenDatabase();
         database.Execute("CREATE TEMP TABLE log AS SELECT * FROM agent_log; CREATE TEMP TABLE segments AS SELECT * FROM agent_segment");
         database.Execute(tampering);
         var report = await agents.AuditAgentsAsync(new());

@@ -11,14 +11,18 @@ namespace Vivim.Agents.Persistence;
 /// <summary>The log's archive: its old entries in compressed segments, and the baseline of the deleted ones.</summary>
 internal sealed class SegmentTable(Sql sql)
 {
+    /// <summary>Segments that outlast the restore of an older dump would hide the entries that its log gets next.</summary>
     public const string Schema = """
-        CREATE TABLE IF NOT EXISTS agent_segment (
+        DROP TABLE IF EXISTS agent_segment;
+        DROP TABLE IF EXISTS agent_segment_agent;
+        DROP TABLE IF EXISTS agent_baseline;
+        CREATE TABLE agent_segment (
           first_sequence BIGINT PRIMARY KEY, last_sequence BIGINT NOT NULL, last_ms BIGINT NOT NULL, sha256 TEXT NOT NULL,
           file BYTEA NOT NULL);
-        CREATE TABLE IF NOT EXISTS agent_segment_agent (
+        CREATE TABLE agent_segment_agent (
           agent TEXT NOT NULL, first_sequence BIGINT NOT NULL, PRIMARY KEY (agent, first_sequence));
-        CREATE INDEX IF NOT EXISTS agent_segment_agent_first ON agent_segment_agent (first_sequence);
-        CREATE TABLE IF NOT EXISTS agent_baseline (id INTEGER PRIMARY KEY, last_sequence BIGINT NOT NULL, record BYTEA NOT NULL);
+        CREATE INDEX agent_segment_agent_first ON agent_segment_agent (first_sequence);
+        CREATE TABLE agent_baseline (id INTEGER PRIMARY KEY, last_sequence BIGINT NOT NULL, record BYTEA NOT NULL);
         """;
 
     /// <summary>The segment that was decoded last. Lists ask for neighbouring entries.</summary>

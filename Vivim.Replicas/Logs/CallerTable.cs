@@ -7,6 +7,7 @@ namespace Vivim.Replicas.Logs;
 internal sealed class CallerTable(Sql sql, string person)
 {
     public const string Schema = """
+        DROP TABLE IF EXISTS sync_caller;
         CREATE TABLE sync_caller (
           person TEXT NOT NULL, caller TEXT NOT NULL, supports BIGINT NOT NULL, seen_ms BIGINT NOT NULL,
           PRIMARY KEY (person, caller));

@@ -43,6 +43,7 @@ public sealed class OperationTable(Sql sql, string person)
 
     /// <summary>The operations whose checkpoints this replica has applied.</summary>
     public const string CheckpointSchema = """
+        DROP TABLE IF EXISTS sync_checkpoint;
         CREATE TABLE sync_checkpoint (person TEXT NOT NULL, id BYTEA NOT NULL, PRIMARY KEY (person, id));
         """;
 

@@ -9,6 +9,7 @@ public sealed class AdditiveMigrationTests
 {
     private const string NewTable = @"^CREATE TABLE (?:IF NOT EXISTS )?(?<table>\w+) ?\(";
     private const string NewIndex = @"^CREATE (?:UNIQUE )?INDEX (?:IF NOT EXISTS )?\w+ ON (?<table>\w+)";
+    private const string Leftover = @"^DROP TABLE IF EXISTS (?<table>\w+)$";
     private const string NewRows = @"^INSERT INTO (?<table>\w+)";
 
     /// <summary>A constant default rewrites no row.</summary>
@@ -30,6 +31,8 @@ public sealed class AdditiveMigrationTests
 
     [Theory]
     [InlineData("CREATE TABLE b (n INTEGER); CREATE UNIQUE INDEX i ON b (n)", true)]
+    [InlineData("DROP TABLE IF EXISTS b; CREATE TABLE b (n INTEGER)", true)]
+    [InlineData("DROP TABLE IF EXISTS a; CREATE TABLE a (n INTEGER)", false)]
     [InlineData(NextBuild.MigrationSql, true)]
     [InlineData("ALTER TABLE a ADD COLUMN m INTEGER NOT NULL", false)]
     [InlineData("ALTER TABLE a ADD COLUMN m REAL DEFAULT random()", false)]
@@ -59,7 +62,7 @@ public sealed class AdditiveMigrationTests
 
     private static bool OnlyAdds(string statement, HashSet<string> created)
     {
-        string[] forms = [NewTable, NewIndex, NewRows];
+        string[] forms = [NewTable, NewIndex, NewRows, Leftover];
         var references = Regex.Matches(statement, @"REFERENCES (?<table>\w+)", Options, Limit);
         if (references.Any(match => !created.Contains(match.Groups["table"].Value))) return false;
         return forms.Any(form => created.Contains(FindTable(statement, form)))

@@ -29,6 +29,29 @@ public sealed class OlderDumpTests(PreparedNetwork prepared) : IClassFixture<Pre
         }
     }
 
+    [PostgresFact]
+    public async Task No_later_segment_or_checkpoint_applies_to_the_logs_of_an_older_dump()
+    {
+        var latest = Schemas.Max(shared => shared.Schema.Version);
+        await prepared.Server.QueryAsync("DROP SCHEMA public CASCADE; CREATE SCHEMA public", default);
+        MigrateTo(1);
+        await prepared.Server.DumpAsync("older.sql", without: ["signer"], default);
+        MigrateTo(latest);
+        await prepared.Server.QueryAsync(
+            """
+            INSERT INTO agent_segment VALUES (8, 9, 0, '', ''); INSERT INTO agent_baseline VALUES (0, 7, '');
+            INSERT INTO sync_checkpoint VALUES ('person', '')
+            """,
+            default);
+        await prepared.Server.RestoreAsync("older.sql", default);
+
+        MigrateTo(latest);
+
+        Assert.Empty(await prepared.Server.QueryAsync(
+            "SELECT 'segment' FROM agent_segment UNION SELECT 'baseline' FROM agent_baseline UNION SELECT person FROM sync_checkpoint",
+            default));
+    }
+
     private void MigrateTo(int version)
     {
         foreach (var shared in Schemas)

@@ -97,7 +97,7 @@ internal static class AgeingRun
         var kept = new KeptData(0, 0, 0, Posts: 1, Reactions: 0, Anchors: 0);
         List<AgeingSample> samples = [];
         long calls = 0;
-        long failures = 0;
+        SortedDictionary<string, int> failures = new(StringComparer.Ordinal);
         for (var clock = Stopwatch.StartNew(); clock.Elapsed < duration;)
         {
             var applying = load.Apply(population.ListPresent(), TimeSpan.FromSeconds(RoundSeconds));
@@ -107,7 +107,11 @@ internal static class AgeingRun
 
             LatencyReport[] reports = [reads.Report(), messages.Report(), reactions.Report(), posts.Report()];
             calls += reports.Sum(report => report.Calls);
-            failures += reports.Sum(report => report.Failures.Values.Sum());
+            foreach (var (reason, count) in reports.SelectMany(report => report.Failures))
+            {
+                failures[reason] = failures.GetValueOrDefault(reason) + count;
+            }
+
             kept = new KeptData(
                 population.People,
                 population.Visits,
@@ -116,13 +120,16 @@ internal static class AgeingRun
                 kept.Reactions + reactions.Report().Calls,
                 (long)(await node.Client.GetAccountAsync(logIdentity)).Nonce);
             samples.Add(new AgeingSample((int)clock.Elapsed.TotalSeconds, kept, await sampler.Read()));
-            if (samples.Count % 6 == 0) Console.WriteLine($"{clock.Elapsed:mm\\:ss}  {calls} calls, {failures} failed; {kept}");
+            if (samples.Count % 6 == 0) Console.WriteLine($"{clock.Elapsed:mm\\:ss}  {DescribeCalls()}; {kept}");
         }
 
         // A node that refuses its load would leak nothing.
-        return failures <= calls * MaxFailureShare
+        return failures.Values.Sum() <= calls * MaxFailureShare
             ? samples
-            : throw new FaultsException($"{failures} of {calls} calls have failed");
+            : throw new FaultsException($"too many calls have failed: {DescribeCalls()}");
+
+        string DescribeCalls() =>
+            string.Join(", ", failures.Select(failure => $"{failure.Value} {failure.Key}").Prepend($"{calls} calls"));
     }
 
     private static async Task<string> ReadHome(VivimClient client)

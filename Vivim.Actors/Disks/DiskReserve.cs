@@ -24,6 +24,8 @@ public sealed class DiskReserve(string folder, long minFreeBytes, Func<string, l
     /// <summary>Caches leave this much more free, so that they are gone well before the first upload is refused.</summary>
     private const long MaxCacheMargin = 512 << 20;
 
+    private const long SmallChangeBytes = 64 << 10;
+
     /// <summary>A folder on the disk.</summary>
     public string Folder => folder;
 
@@ -79,6 +81,16 @@ public sealed class DiskReserve(string folder, long minFreeBytes, Func<string, l
         throw ErrorReason.DiskFull.Because(
             $"the node's disk has no room for {bytes} more bytes: "
             + "use another node, or ask the operator to look at 'vivim storage'");
+    }
+
+    /// <summary>
+    /// As <see cref="RequireRoom"/>, but a small change may use half of the reserve. A device must send its last edits
+    /// before it can compact its logs, and to delete a text is such an edit.
+    /// </summary>
+    /// <exception cref="CallRefusedException">DISK_FULL.</exception>
+    public void RequireRoomForChange(long bytes)
+    {
+        if (bytes > SmallChangeBytes || bytes > FreeBytes - (minFreeBytes / 2)) RequireRoom(bytes);
     }
 
     /// <summary>As <see cref="RequireRoom"/>, but first drops caches if that makes the room.</summary>

@@ -193,7 +193,7 @@ public sealed class OperatorReplicas
             // What frees room must get through to a full node.
             if (stored.GrownBytes > 0)
             {
-                disk?.RequireRoom(stored.GrownBytes);
+                disk?.RequireRoomForChange(stored.GrownBytes);
                 Total.RequireRoom(stored.GrownBytes);
             }
 

@@ -34,6 +34,19 @@ public sealed class DiskReserveTests
         Assert.Equal([first, second], caches);
     }
 
+    [Theory]
+    [InlineData(1_000_000, 1_000, true)]
+    [InlineData(501_000, 1_000, true)]
+    [InlineData(501_000, 1_001, false)]
+    [InlineData(1_000_000, 100_000, false)]
+    [InlineData(1_100_000, 100_000, true)]
+    public void Only_a_small_change_may_use_half_of_the_reserve(long freeBytes, long bytes, bool fits)
+    {
+        var reserve = new DiskReserve("", minFreeBytes: 1_000_000, _ => freeBytes);
+
+        Assert.Equal(fits, Record.Exception(() => reserve.RequireRoomForChange(bytes)) is null);
+    }
+
     [Fact]
     public async Task An_upload_takes_the_room_of_the_caches_unless_that_is_too_little_too()
     {

@@ -37,6 +37,7 @@ internal sealed record BackupSource(
         yield return "the settings";
         yield return "the workers' tasks, which could be done twice";
         yield return "state-sync snapshots, which the node makes again";
+        yield return "the history of the disk's use, which begins again";
         foreach (var omission in node.Backup.Omissions) yield return omission;
         if (node.Database is not DatabaseSettings.PostgreSql shared) yield break;
 

@@ -116,7 +116,7 @@ public sealed partial class MetricsTests
         var lines = (await answer.Content.ReadAsStringAsync()).Split('\n', StringSplitOptions.RemoveEmptyEntries);
         return lines.Where(line => !line.StartsWith('#')).Select(line => Sample().Match(line)).ToDictionary(
             sample => sample.Groups["series"].Value + (sample.Groups["labels"].Length > 0 ? $"{{{sample.Groups["labels"].Value}}}" : ""),
-            sample => double.Parse(sample.Groups["value"].Value, CultureInfo.InvariantCulture));
+            sample => double.Parse(sample.Groups["value"].Value.Replace("+Inf", "Infinity"), CultureInfo.InvariantCulture));
     }
 
     [GeneratedRegex(

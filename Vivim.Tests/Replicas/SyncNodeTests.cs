@@ -252,9 +252,9 @@ public sealed partial class SyncNodeTests(SyncOperators net) : IClassFixture<Syn
     [Fact]
     public async Task A_node_with_too_many_follows_compares_none_and_names_the_setting()
     {
-        await net.Register("lena");
+        await net.Register("nora");
         await net.Register("milo");
-        await net.Run("follow lena --key milo");
+        await net.Run("follow nora --key milo");
         await net.CatchUp();
         var offers = net.Nodes[0].Node.Offers;
         var chain = offers.Require<IChain>();

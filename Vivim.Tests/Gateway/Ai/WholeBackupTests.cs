@@ -22,6 +22,7 @@ public sealed class WholeBackupTests : IAsyncLifetime, IDisposable
         ["ai-marks"] = "ai-marks",
         ["ai.db"] = "AI jobs",
         ["snapshots"] = "snapshots",
+        ["storage-history.json"] = "disk's use",
     };
 
     private static readonly string[] WrittenAtEachStart = ["LOCK", "address", "key-places.json"];

@@ -118,15 +118,17 @@ public sealed class SharedDataTests(PreparedNetwork prepared) : IClassFixture<Pr
         var phone = await rig.OpenDevice("phone");
         laptop.Draft("kept", "text");
         laptop.Draft("gone", "text");
-        foreach (var device in new[] { laptop, phone }) await device.Sync(home);
-        Assert.Equal(["2"], await QueryAsync($"SELECT count(*) FROM sync_caller {rows}"));
+        await laptop.Sync(home);
+        var laptopKeys = await QueryAsync($"SELECT caller FROM sync_caller {rows}");
+        await phone.Sync(home);
+        var phoneKey = Assert.Single((await QueryAsync($"SELECT caller FROM sync_caller {rows}")).Except(laptopKeys));
         laptop.Draft("gone", null);
 
         Assert.True((await laptop.Sync(home, CompactionMode.Now)).IsEqual);
 
+        Assert.Equal(["0"], await QueryAsync($"SELECT count(*) FROM sync_caller {rows} AND caller = '{phoneKey}'"));
         Assert.True((await phone.Sync(home)).IsEqual);
         Assert.Equal(["drafts", "checkpoint"], await QueryAsync($"SELECT document FROM sync_operation {rows} ORDER BY clock"));
-        Assert.Equal(["0"], await QueryAsync($"SELECT count(*) FROM sync_caller {rows}"));
     }
 
     [PostgresFact]

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Builds samples/bot.cs against the packages of ./pack.sh, as a user would, and prints the path of the program.
-#   build-bot.sh PACKAGES FOLDER   FOLDER must be empty or missing, and outside the checkout
+# Builds a C# sample against the packages of ./pack.sh, as a user would, and prints the path of the program.
+#   build-bot.sh PACKAGES FOLDER [SAMPLE]
+# FOLDER must be empty or missing, and outside the checkout. SAMPLE is samples/bot.cs by default.
 set -euo pipefail
 root=$(readlink -f "$(dirname "$0")/..")
 
@@ -9,11 +10,14 @@ fail() {
   exit 2
 }
 
-[ $# -eq 2 ] || fail "usage: build-bot.sh PACKAGES FOLDER"
+[[ $# -eq 2 || $# -eq 3 ]] || fail "usage: build-bot.sh PACKAGES FOLDER [SAMPLE]"
+sample=$(readlink -f "${3:-$root/samples/bot.cs}")
+library=$(sed -n 's|^#:project \.\./||p' "$sample")
+name=$(basename "$sample" .cs)
 packages=$(readlink -f "$1")
-found=("$packages"/Vivim.Devices.*.nupkg)
-if [ ${#found[@]} -ne 1 ] || [ ! -f "${found[0]}" ]; then fail "$packages must hold one Vivim.Devices package"; fi
-version=${found[0]##*/Vivim.Devices.}
+found=("$packages/$library".*.nupkg)
+if [ ${#found[@]} -ne 1 ] || [ ! -f "${found[0]}" ]; then fail "$packages must hold one $library package"; fi
+version=${found[0]##*/"$library".}
 version=${version%.nupkg}
 folder=$(readlink -m "$2")
 [[ $folder/ != "$root"/* ]] || fail "$folder is inside the checkout, whose build files would apply"
@@ -21,7 +25,7 @@ mkdir -p "$folder"
 cd "$folder"
 [ -z "$(ls -A)" ] || fail "$folder is not empty"
 
-# The user's cache may hold an older build under the same version. So the bot gets a cache of its own, which links only
+# The user's cache may hold an older build under the same version. So it gets a cache of its own, which links only
 # the other packages.
 shared=${NUGET_PACKAGES:-$HOME/.nuget/packages}
 mkdir cache
@@ -31,8 +35,8 @@ cat > nuget.config << END
   <packageSources><add key="vivim" value="$packages" /></packageSources>
 </configuration>
 END
-sed "s|^#:project .*|#:package Vivim.Devices@$version|" "$root/samples/bot.cs" > bot.cs
-NUGET_PACKAGES=$folder/cache dotnet build bot.cs -o bin --artifacts-path artifacts -v quiet -nologo \
+sed "s|^#:project .*|#:package $library@$version|" "$sample" > "$name.cs"
+NUGET_PACKAGES=$folder/cache dotnet build "$name.cs" -o bin --artifacts-path artifacts -v quiet -nologo \
   --disable-build-servers -p:NuGetAudit=false -p:TreatWarningsAsErrors=true >&2
-cmp "${found[0]}" "cache/vivim.devices/$version/vivim.devices.$version.nupkg" >&2
-echo "$folder/bin/bot"
+cmp "${found[0]}" "cache/${library,,}/$version/${library,,}.$version.nupkg" >&2
+echo "$folder/bin/$name"

@@ -1,5 +1,5 @@
 import { test as base, expect, type Page } from "@playwright/test";
-import { createAccount, expectAccessible, expectNoOverflow, readCopyable, readDid } from "./fixtures.ts";
+import { expectAccessible, expectNoOverflow, readCopyable, readDid } from "./fixtures.ts";
 import {
   callAndAccept,
   expectPicture,
@@ -7,13 +7,11 @@ import {
   findCall,
   findPrompt,
   findTile,
-  hasReleasedApp,
   measureTone,
   meet,
   moveIn,
   readRemoteAddress,
   readSentDevices,
-  serveReleasedApp,
   skipAudioProcessing,
   unplugDevices,
 } from "./support/calls.ts";
@@ -422,26 +420,6 @@ test("a relayed call survives a change of network @soak", async ({ openInternet 
   await internet.plugIn(2, 22);
   await expect(findCall(ann).getByRole("status")).toHaveText("Connected");
   await expectBothTones(ann, ben);
-});
-
-test("a call with the released app works, and is not restarted @soak", async ({ openInternet }) => {
-  test.skip(!hasReleasedApp(), "the git history lacks the release");
-  const internet = await openInternet(CONE);
-  const [ann, ben] = await Promise.all([moveIn(internet, 1, "Ann"), internet.openPage(2)]);
-  await serveReleasedApp(ben);
-  await createAccount(ben, "Ben");
-  await ann.goto(`/chat/${await readDid(ben)}`);
-  await say(ann, "May I call?");
-  await ben.goto(`/chat/${await readDid(ann)}`);
-  await callAndAccept(ben, ann);
-  await expectBothTones(ann, ben);
-  await expect(findButton(ben, "Choose devices")).toBeHidden();
-
-  await ann.evaluate(() => dispatchEvent(new Event("online")));
-  await findButton(ann, "Turn the camera on").click();
-  await expectPicture(findTile(ben, "Ann"));
-  await expectBothTones(ann, ben);
-  expect(await ann.evaluate(() => window.connections.map(({ signalingState }) => signalingState))).toEqual(["stable"]);
 });
 
 test("the microphone and the camera are switched, remembered, and replaced when unplugged @soak", async ({

@@ -108,9 +108,7 @@ export async function fillInJoining(page: Page, name: string): Promise<string> {
   await page.getByRole("button", { name: "Continue" }).click();
   const code = await readCopyable(page, "Recovery code");
   await page.getByLabel("I have saved my recovery code").check();
-  // The released app does not ask for it.
-  const end = page.getByLabel("End of your saved code");
-  if (await end.isVisible()) await end.fill(code);
+  await page.getByLabel("End of your saved code").fill(code);
   await page.getByRole("button", { name: "Create account" }).click();
   return code;
 }

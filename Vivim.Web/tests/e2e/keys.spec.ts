@@ -65,7 +65,7 @@ async function submitNewCode(page: Page, code: string): Promise<void> {
   await findButton(page, "Replace my code").click();
 }
 
-/** Leaves the storage as the earlier release has it, which did not watch the keys. */
+/** Leaves the storage as 0.1 wrote it, which did not watch the keys. */
 async function forgetWatch(page: Page): Promise<void> {
   await page.goto("/readyz");
   await page.evaluate(async () => {
@@ -219,7 +219,7 @@ test("a new device is warned of until the person answers, also one that is gone 
   await findButton(page, "That was me").click();
   await expect(findDeviceNotice(page)).toBeHidden();
 
-  await test.step("a newly linked browser, and one of the earlier release, know the older devices", async () => {
+  await test.step("a newly linked browser, and one with data written by 0.1, know the older devices", async () => {
     const linked = await openBrowser();
     const approve = (request: string) =>
       node.cli("device", "approve", "new", request, ...PERMISSIONS, "--key", "watched");

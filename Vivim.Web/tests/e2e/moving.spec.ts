@@ -1,6 +1,5 @@
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { join as joinPath } from "node:path";
-import type { Page } from "@playwright/test";
 import { unzipSync } from "fflate";
 import { createAccount, expect, expectAccessible, readDid, test } from "./fixtures.ts";
 import {
@@ -14,32 +13,13 @@ import {
   say,
 } from "./support/chat.ts";
 import { hasArchivedAll } from "./support/message-store.ts";
+import { downloadExport, moveHere, moveWith } from "./support/moving.ts";
 import { chooseOption, expectVerified, findButton, findPost, openView, publish, submitText } from "./support/social.ts";
 
 const PHOTO = joinPath(import.meta.dirname, "support/gps-photo.jpg");
 const PEERS = `peers.listen = "/ip4/127.0.0.1/tcp/0", peers.discovery.mdns = false`;
 
 test.use({ nodeSettings: PEERS });
-
-async function downloadExport(page: Page): Promise<Buffer> {
-  await openView(page, "Settings");
-  const [download] = await Promise.all([page.waitForEvent("download"), findButton(page, "Download export").click()]);
-  return readFileSync(await download.path());
-}
-
-async function moveHere(page: Page): Promise<void> {
-  await findButton(page, "Move here").click();
-  await expect(page.getByRole("alertdialog")).toContainText(/stays? behind/);
-  await findButton(page.getByRole("alertdialog"), "Move").click();
-}
-
-async function moveWith(page: Page, buffer: Buffer, code: string, outcome: string): Promise<void> {
-  await openView(page, "Settings");
-  await page.getByLabel("Your export").setInputFiles({ name: "account.zip", mimeType: "application/zip", buffer });
-  await page.getByLabel("Recovery code").fill(code);
-  await moveHere(page);
-  await expect(page.getByRole("region", { name: "Move" })).toContainText(outcome);
-}
 
 test("a person exports, outlives their operator, and imports at the command line @soak", async ({
   page,

@@ -1,243 +1,208 @@
-// Browser profiles that the released app has written, opened by this app after the node's upgrade.
-import { existsSync } from "node:fs";
+// What earlier releases have stored in a browser, opened by this app, and their libraries at this node.
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { Code } from "@connectrpc/connect";
-import { type BrowserContext, chromium, type Page, type Route } from "@playwright/test";
+import type { Page } from "@playwright/test";
 import { ListHeadersRequestSchema } from "@vivim/client/protos/mining_pb.js";
-import { createAccount, expect, readDid, recordViolations, test as base } from "./fixtures.ts";
-import {
-  askAssistant,
-  choose,
-  createCircle,
-  expectState,
-  findCard,
-  findMessage,
-  openChat,
-  say,
-  sayOffline,
-} from "./support/chat.ts";
+import { expect, readDid } from "./fixtures.ts";
+import { choose, exchange, expectState, findBox, findCard, findMessage, openChat, recover } from "./support/chat.ts";
 import { decode } from "./support/grpc-web.ts";
-import { CURRENT, locateRelease, TestNode } from "./support/node.ts";
-import { admit } from "./support/operate.ts";
+import { listReported } from "./support/moderation.ts";
+import { moveWith } from "./support/moving.ts";
+import { BUILT_RELEASES, findFreePort, TestNode } from "./support/node.ts";
+import { test } from "./support/profiles.ts";
+import { Recording } from "./support/recordings.ts";
+import { expectAnswers, Installation } from "./support/sdk.ts";
 import { chooseOption, expectVerified, findButton, findPost, openView, publish, submitText } from "./support/social.ts";
 
-const RELEASE = "b4d60a0c";
-const RELEASED = locateRelease(RELEASE);
-const DIST = join(import.meta.dirname, "../../dist");
-const PHOTO = join(import.meta.dirname, "support/gps-photo.jpg");
+/** The release whose samples must keep running. */
+const BASELINE = "0.2.0";
 
-const test = base.extend<{ openProfile: (name: string) => Promise<Page> }>({
-  node: [
-    ({ node }, use) => {
-      node.programs = RELEASED;
-      return use(node);
-    },
-    { scope: "worker" },
-  ],
-  openProfile: async ({ node, baseURL, violations }, use) => {
-    const contexts: BrowserContext[] = [];
-    await use(async (name) => {
-      const context = await chromium.launchPersistentContext(join(node.folder, "profiles", name), { baseURL });
-      contexts.push(context);
-      await recordViolations(context, node.url, violations);
-      return context.newPage();
+const PEERS = `peers.listen = "/ip4/127.0.0.1/tcp/0", peers.discovery.mdns = false`;
+
+async function expectMessages(page: Page, texts: string[]): Promise<void> {
+  await expect(findMessage(page, /./)).toHaveCount(texts.length);
+  await expect(findMessage(page, /./)).toContainText(texts);
+}
+
+/** Expects a muted word and one blocked person in the open settings. */
+async function expectPreferences(page: Page, mutedWord: string): Promise<void> {
+  await expect(findButton(page, `Unmute ${mutedWord}`)).toBeVisible();
+  await expect(findButton(page, "Unblock")).toBeVisible();
+}
+
+for (const recording of Recording.list("browser")) {
+  const { version, answers } = recording;
+  const { dids, operatorCode, bookmark, draft, bensPosts, direct, circle, assistant, extras } = answers;
+  const tag = version.startsWith("0.1.") ? "@soak" : [];
+
+  test(`the profiles of ${version} open whole, and go on posting and messaging`, { tag }, async ({ openProfile }) => {
+    await using node = await recording.startNode();
+    const [ann, ben] = await Promise.all([openProfile(node, "ann"), openProfile(node, "ben")]);
+
+    await test.step("the history comes from the browser's own store", async () => {
+      await ann.route("**/vivim.v1.Messaging/*", (route) => route.abort());
+      await ann.goto(`/chat/${dids.ben}`);
+      await expectMessages(ann, direct.messages);
+      await expect(findBox(ann)).toHaveValue(direct.draft);
+      await ann.unrouteAll();
     });
-    await Promise.all(contexts.map((context) => context.close()));
-  },
-});
 
-const minedTest = test.extend({ nodeSettings: ["genesis { engine = work, finality-depth = 3 }", { scope: "worker" }] });
+    await test.step("the accounts stay, and the waiting post is sent once", async () => {
+      await Promise.all([ann.goto("/"), ben.goto("/")]);
+      expect({ ann: await readDid(ann), ben: await readDid(ben) }).toEqual(dids);
+      await publish(ben, "A new post");
+      await ben.reload();
+      await expect(findPost(ben, " post")).toHaveText(
+        [...bensPosts, "A new post"].reverse().map((text) => RegExp(text)),
+      );
+    });
 
-test.skip(
-  !existsSync(RELEASED.gateway),
-  `it needs artifacts/releases/${RELEASE}; run tests/release.sh build ${RELEASE}`,
-);
-test.slow();
+    await test.step("the draft is published with its picture, and the bookmark is there", async () => {
+      await findButton(ann, "New post").click();
+      await expect(ann.getByLabel("Post text")).toHaveValue(draft.text);
+      await findButton(ann, "Post").click();
+      const post = findPost(ann, draft.text);
+      await expectVerified(post);
+      await expect(post.getByAltText(draft.alt)).toHaveJSProperty("naturalHeight", draft.height);
+      await ann.goto("/bookmarks");
+      await expectVerified(findPost(ann, bookmark));
+    });
 
-/** Quits the browsers, and starts this build on the node's data and origin. */
-async function upgrade(node: TestNode, ...pages: Page[]): Promise<void> {
-  await Promise.all(pages.map((page) => page.context().close()));
-  await node.stop("SIGTERM");
-  node.programs = CURRENT;
-  await node.start();
+    await test.step("the conversations are whole, and go on", async () => {
+      await Promise.all([ann.goto(`/chat/${dids.ben}`), ben.goto(`/chat/${dids.ann}`)]);
+      await exchange(ann, ben, "Coffee");
+      if (extras) await expect(findMessage(ann, extras.picture).locator("img[src^=blob]")).toBeVisible();
+      for (const page of [ann, ben]) {
+        await expectMessages(page, [...direct.messages, "Coffee?", "Coffee!"]);
+        await openChat(page, circle.name);
+        await expectMessages(page, circle.messages);
+      }
+      await exchange(ann, ben, "Salad");
+      await expectState(ann, "Salad?", "Delivered");
+      await expectState(ann, circle.messages[0]!, circle.state);
+      await openChat(ann, assistant.question);
+      await expect(findCard(ann, "New post").getByLabel("Text")).toHaveValue(assistant.proposal);
+    });
+
+    await test.step("the settings and the operator's key stay", async () => {
+      await openView(ann, "Settings");
+      await expect(ann.getByRole("region", { name: "Sync" })).toContainText("Waiting edits: 0");
+      await expect(ann.getByRole("region", { name: "Sync" })).not.toContainText(/Last failure|no key/);
+      if (extras) await expectPreferences(ann, extras.mutedWord);
+      // The recorded admission expires, so the key gets a new one.
+      await node.cli("operator", "admit", operatorCode);
+      await ann.goto("/operate");
+      await expect(ann.getByText("Admitted until")).toBeVisible();
+    });
+  });
+
+  test(`a message of ${version} can be reported @soak`, async ({ openProfile }) => {
+    await using node = await recording.startNode();
+    const ann = await openProfile(node, "ann");
+    const text = direct.messages[1]!;
+    await ann.goto(`/chat/${dids.ben}`);
+
+    await choose(findMessage(ann, text), "Message options", "Report");
+    await findButton(ann, "Review").click();
+    await findButton(ann, "Send report").click();
+    await expect(ann.getByRole("dialog")).toBeHidden();
+
+    expect(await listReported(node, dids.ben)).toEqual([[text, 0, direct.areProven]]);
+  });
+
+  if (!extras) continue;
+  test(`an export of ${version} takes its history to another operator @soak`, async ({ openBrowser }) => {
+    await using old = await recording.startNode(PEERS);
+    await using node = await old.createPeer(PEERS);
+    await node.start();
+    const page = await openBrowser({ baseURL: node.url });
+    await recover(page, extras.recoveryCode);
+
+    await moveWith(page, readFileSync(join(old.folder, "export.zip")), extras.recoveryCode, "No file is missing");
+
+    await expectPreferences(page, extras.mutedWord);
+    await openView(page, "Bookmarks");
+    await expect(findPost(page, bookmark)).toBeVisible();
+    await page.goto(`/chat/${dids.ben}`);
+    await expect(findMessage(page, /./)).toContainText(direct.messages.slice(0, -2));
+    await expect(findMessage(page, extras.picture).locator("img[src^=blob]")).toBeVisible();
+  });
 }
 
-/** The app's entry, whose name differs between builds. */
-function readEntry(page: Page): Promise<string | null> {
-  return page.locator("script[type=module]").getAttribute("src");
+for (const recording of Recording.list("browser-mined")) {
+  test(`a profile of ${recording.version} goes on from its mined checkpoints @soak`, async ({ openProfile }) => {
+    await using node = await recording.startNode();
+    const page = await openProfile(node, "mina");
+
+    const listing = page.waitForRequest("**/vivim.v1.Mining/ListHeaders");
+    await page.goto("/");
+    await publish(page, "A new post");
+    // Until a new block is final, every proof is as old as the recording.
+    await page.reload();
+    await expectVerified(findPost(page, recording.answers.post));
+
+    expect(decode(ListHeadersRequestSchema, (await listing).postDataBuffer()!).fromHeight).toBeGreaterThan(1n);
+  });
 }
 
-/** Answers for pages and their files with this build's, and leaves the calls to the node. */
-function serveThisApp(route: Route): Promise<void> {
-  const { pathname } = new URL(route.request().url());
-  if (route.request().isNavigationRequest()) return route.fulfill({ path: join(DIST, "index.html") });
-  return pathname.startsWith("/assets/") ? route.fulfill({ path: join(DIST, pathname) }) : route.fallback();
-}
+test("on a chain of 0.1 the app says which rules threads and deletion need, and reposts @soak", async ({ join }) => {
+  await using node = await new Recording("0.1.0c", "browser").startNode();
+  const activation = "vivim validators activate-rules 4";
+  const page = await join("Olga Alt", { baseURL: node.url });
+  await findButton(page, "New post").click();
+  await page.getByLabel("Post text").fill("An old chain");
+  await page.getByLabel("Who can reply").selectOption("Replies: nobody");
+  await expect(page.getByRole("dialog")).toContainText(activation);
+  await expect(findButton(page.getByRole("dialog"), "Post")).toBeDisabled();
+  await page.getByLabel("Who can reply").selectOption("Replies: anybody");
+  await submitText(page, "An old chain");
+  const post = findPost(page, "An old chain");
+  await expectVerified(post);
+  await findButton(post, "Repost").click();
+  await openView(page, "Profile");
+  await expect(page.getByText("Reposted by")).toBeVisible();
+  await chooseOption(post, "Who can reply");
+  await expect(page.getByRole("dialog")).toContainText(activation);
 
-/** Sends a message each way in the chat that both have open. */
-async function exchange(ann: Page, ben: Page, topic: string): Promise<void> {
-  await say(ann, `${topic}?`);
-  await expect(findMessage(ben, `${topic}?`)).toBeVisible();
-  await say(ben, `${topic}!`);
-  await expect(findMessage(ann, `${topic}!`)).toBeVisible();
-}
-
-test(`a profile of ${RELEASE} opens whole, and goes on posting and messaging @soak`, async ({ node, openProfile }) => {
-  const openBoth = () => Promise.all([openProfile("ann"), openProfile("ben")]);
-  let [ann, ben] = await openBoth();
-  await Promise.all([createAccount(ann, "Ann"), createAccount(ben, "Ben")]);
-  const [annsDid, bensDid, oldEntry] = await Promise.all([readDid(ann), readDid(ben), readEntry(ann)]);
-  const openDirectChat = () => Promise.all([ann.goto(`/chat/${bensDid}`), ben.goto(`/chat/${annsDid}`)]);
-  const findComposer = () => ann.getByRole("textbox", { name: "Message", exact: true });
-
-  await test.step("the old app stores an operator's key, a bookmark and a draft with a picture", async () => {
-    await ann.goto("/operate");
-    await admit(ann, node);
-    await ann.goto("/");
-    await chooseOption(await publish(ann, "An old post"), "Bookmark");
-    await findButton(ann, "New post").click();
-    await ann.getByLabel("Post text").fill("An old draft");
-    await ann.locator("input[type=file]").setInputFiles(PHOTO);
-    await ann.getByLabel("Alt text").fill("Red above blue");
-    await ann.keyboard.press("Escape");
-  });
-
-  await test.step("the old app stores a thread, a circle and direct messages", async () => {
-    await askAssistant(ann, "post hello to my friends");
-    await expect(findCard(ann, "New post")).toBeVisible();
-    await choose(ann, "New chat", "Create a circle");
-    await ann.getByLabel("Circle name").fill("Lunch");
-    await ann.getByLabel("Invite people").fill(bensDid);
-    await ann.getByRole("dialog").getByRole("button", { name: "Ben" }).click();
-    await findButton(ann, "Create circle").click();
-    await openView(ben, "Chat");
-    await openChat(ben, "Lunch");
-    await findButton(ben, "Join").click();
-    await expect(ann.getByRole("log")).toContainText("joined");
-    await exchange(ann, ben, "Soup");
-    await openDirectChat();
-    await exchange(ann, ben, "Tea");
-  });
-
-  await test.step("the old app is left with an unread message, an unsent one and an unsent post", async () => {
-    await ben.goto("/");
-    await publish(ben, "A sent post");
-    await ben.context().setOffline(true);
-    await findButton(ben, "New post").click();
-    await submitText(ben, "A queued post");
-    await expect(findPost(ben, "A queued post")).toContainText("Waiting to send");
-    await ben.context().close();
-    await say(ann, "An unread message");
-    await expect(findMessage(ann, "An unread message")).not.toContainText("Not sent");
-    await node.stop("SIGTERM");
-    await say(ann, "A queued message");
-    await expect(findMessage(ann, "A queued message")).toContainText("Not sent yet");
-    await findComposer().fill("Half a thought");
-  });
-
-  await upgrade(node, ann);
-  [ann, ben] = await openBoth();
-
-  await test.step("the new app keeps the accounts, and sends the waiting post once", async () => {
-    await Promise.all([ann.goto("/"), ben.goto("/")]);
-    expect(await readEntry(ann)).not.toBe(oldEntry);
-    expect([await readDid(ann), await readDid(ben)]).toEqual([annsDid, bensDid]);
-    await publish(ben, "A new post");
-    await ben.reload();
-    await expect(findPost(ben, " post")).toHaveText([/A new post/, /A queued post/, /A sent post/]);
-  });
-
-  await test.step("the draft is published with its picture, and the bookmark is there", async () => {
-    await findButton(ann, "New post").click();
-    await expect(ann.getByLabel("Post text")).toHaveValue("An old draft");
-    await findButton(ann, "Post").click();
-    const post = findPost(ann, "An old draft");
-    await expectVerified(post);
-    await expect(post.getByAltText("Red above blue")).toHaveJSProperty("naturalHeight", 120);
-    await openView(ann, "Bookmarks");
-    await expectVerified(findPost(ann, "An old post"));
-  });
-
-  await test.step("the conversations are whole, and go on", async () => {
-    await openDirectChat();
-    await expect(findComposer()).toHaveValue("Half a thought");
-    await exchange(ann, ben, "Coffee");
-    for (const page of [ann, ben]) {
-      await expect(findMessage(page, /./)).toHaveText([/Tea\?/, /Tea!/, /unread/, /queued/, /Coffee\?/, /Coffee!/]);
-      await openChat(page, "Lunch");
-      await expect(findMessage(page, "Soup")).toHaveText([/Soup\?/, /Soup!/]);
-    }
-    await exchange(ann, ben, "Salad");
-    await expectState(ann, "Salad?", "Delivered");
-    await expectState(ann, "Soup?", "Sent");
-    await openChat(ann, "post hello");
-    await expect(findCard(ann, "New post").getByLabel("Text")).toHaveValue("hello");
-  });
-
-  await ann.goto("/operate");
-  await expect(ann.getByText("Admitted until")).toBeVisible();
-});
-
-test(`this app chats through a node of ${RELEASE}, which has no notices or batches @soak`, async ({ openBrowser }) => {
-  // An earlier test leaves the node upgraded, so this one has its own.
-  const old = new TestNode();
-  old.programs = RELEASED;
-  try {
-    await old.start();
-    const open = async (name: string) => {
-      const page = await openBrowser({ baseURL: old.url });
-      await page.route("**/*", serveThisApp);
-      await createAccount(page, name);
-      return page;
-    };
-    const [ann, ben] = await Promise.all([open("Ann"), open("Ben")]);
-    await openView(ann, "Chat");
-    await createCircle(ann, "Lunch", [await readDid(ben)]);
-    await expect(ann.getByText("They will not get what you write before they join.")).toBeVisible();
-    await say(ann, "Too early");
-    await expectState(ann, "Too early", "Sent");
-    await openView(ben, "Chat");
-    await openChat(ben, "Lunch");
-    await findButton(ben, "Join").click();
-    await expect(ann.getByRole("log")).toContainText("joined");
-    await exchange(ann, ben, "Soup");
-    await expect(findMessage(ben, /./)).toHaveText([/Soup\?/, /Soup!/]);
-    await expectState(ann, "Soup?", "Sent");
-    const texts = [1, 2, 3, 4, 5].map((n) => `Offline ${n}`);
-    expect(await sayOffline(ann, texts)).toEqual([`${Code.Unimplemented}`]);
-    await expect(findMessage(ben, "Offline")).toContainText(texts);
-    for (const page of [ann, ben]) await expect(page.getByRole("alert")).toHaveCount(0);
-  } finally {
-    await old.dispose();
-  }
-});
-
-minedTest(`a profile of ${RELEASE} goes on from its mined checkpoints @soak`, async ({ node, openProfile }) => {
-  const old = await openProfile("mina");
-  await createAccount(old, "Mina");
-  await publish(old, "An old post");
-  await upgrade(node, old);
-
-  const page = await openProfile("mina");
-  const listing = page.waitForRequest("**/vivim.v1.Mining/ListHeaders");
-  await page.goto("/");
-  await expectVerified(findPost(page, "An old post"));
-  await publish(page, "A new post");
-  expect(decode(ListHeadersRequestSchema, (await listing).postDataBuffer()!).fromHeight).toBeGreaterThan(1n);
-});
-
-test("at a released node, this app says what deletion and muted words need @soak", async ({ openBrowser }) => {
-  await using node = new TestNode();
-  node.programs = RELEASED;
-  await node.start();
-  const page = await openBrowser({ baseURL: node.url });
-  await page.route("**/*", serveThisApp);
-  await createAccount(page, "Early Bird");
-  await openView(page, "Settings");
+  await page.goto("/settings");
   const deletion = page.getByRole("region", { name: "Delete account" });
-  await expect(deletion).toContainText("vivim validators activate-rules 4 --height N");
+  await expect(deletion).toContainText(activation);
   await expect(deletion.getByRole("button")).toBeHidden();
-  await page.getByLabel("Word or phrase").fill("spoiler");
-  await findButton(page, "Add").click();
-  await expect(page.getByText("This node’s release cannot mute words")).toBeVisible();
+});
+
+test(`the samples of ${BASELINE} run on its libraries at this node @soak`, async ({ browser }) => {
+  test.skip(!existsSync(join(BUILT_RELEASES, BASELINE, "packages")), `run: tests/release.sh packages ${BASELINE}`);
+  using installation = new Installation(BASELINE);
+  await installation.create();
+  await using node = new TestNode();
+  await node.start();
+  const { Account } = await installation.load();
+  const ann = await Account.open({ node: node.url, folder: installation.nameFolder(), onWarning() {} });
+  await using _ = { [Symbol.asyncDispose]: () => ann.close() };
+
+  await test.step("hello.cs registers, follows and proves", async () => {
+    expect(await installation.runHello(node)).toMatch(/FOLLOWED.*\n.*ann follows bob/i);
+  });
+
+  await test.step("both bots answer", async () => {
+    await using csharp = await installation.createCSharpBot(node);
+    await using typescript = installation.createTypeScriptBot(node);
+    const csharpDid = await csharp.start();
+    const typescriptDid = await typescript.start(csharpDid);
+    await typescript.expectLine(`${csharpDid}: You said: ping`);
+    for (const did of [csharpDid, typescriptDid]) {
+      await ann.follow(did);
+      expect(await ann.client.proveFollow(ann.did, did)).toBe(true);
+      await ann.messages.send(did, "Hello");
+      await expectAnswers(ann, ["Hello"]);
+    }
+  });
+
+  await test.step("feed.ts verifies a post", async () => {
+    await ann.post("Tea at four");
+    await using site = await installation.serve(await findFreePort());
+    await using page = await browser.newPage();
+    await page.goto(`${site.url}/?node=${node.url}&genesis=${ann.client.genesisHash}`);
+    await expect(page.getByText(`${ann.did}: Tea at four (verified)`)).toBeVisible();
+  });
 });

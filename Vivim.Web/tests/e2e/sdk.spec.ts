@@ -1,15 +1,15 @@
 // Other people's programs, on the packages that ./pack.sh builds.
-import { existsSync, readFileSync, rmSync } from "node:fs";
+import { readFileSync, rmSync } from "node:fs";
 import { join as joinPath } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { brotliCompressSync } from "node:zlib";
-import type { Account, Message } from "@vivim/client/internal/index.ts";
-import { createAccount, expect, readDid, test as base } from "./fixtures.ts";
+import type { Account } from "@vivim/client/internal/index.ts";
+import { expect, test as base } from "./fixtures.ts";
 import { createCircle, findMessage, registerAtCli, say } from "./support/chat.ts";
 import { TestCluster } from "./support/cluster.ts";
-import { findFreePort, locateRelease, TestNode } from "./support/node.ts";
-import { type Bot, Installation, type Sdk } from "./support/sdk.ts";
-import { findPost, publish } from "./support/social.ts";
+import { findFreePort, TestNode } from "./support/node.ts";
+import { Recording } from "./support/recordings.ts";
+import { type Bot, expectAnswers, Installation, receiveUntil, type Sdk } from "./support/sdk.ts";
 
 type Open = (node: TestNode, name?: string) => Promise<Account>;
 
@@ -19,10 +19,9 @@ const test = base.extend<{ open: Open }, { installation: Installation; sdk: Sdk 
   installation: [
     // eslint-disable-next-line no-empty-pattern -- Playwright reads a fixture's dependencies from this pattern.
     async ({}, use) => {
-      const installation = new Installation();
+      using installation = new Installation();
       await installation.create();
       await use(installation);
-      installation.dispose();
     },
     { scope: "worker", timeout: 600_000 },
   ],
@@ -37,23 +36,6 @@ const test = base.extend<{ open: Open }, { installation: Installation; sdk: Sdk 
     await Promise.all(accounts.map((account) => account.close()));
   },
 });
-
-/** Reads an inbox until a text comes, and returns all its messages so far. */
-async function receiveUntil(account: Account, last: string): Promise<Message[]> {
-  const messages: Message[] = [];
-  for await (const message of account.messages.inbox({ signal: AbortSignal.timeout(120_000) })) {
-    messages.push(message);
-    await account.messages.acknowledge(message);
-    if (message.content.text === last) break;
-  }
-  return messages;
-}
-
-async function expectAnswers(account: Account, texts: string[]): Promise<void> {
-  const answers = texts.map((text) => `You said: ${text}`);
-  const received = await receiveUntil(account, answers.at(-1)!);
-  expect(received.map(({ content }) => content.text)).toEqual(answers);
-}
 
 /** Sends texts while the bot is down, and kills it after each pause from the moment that it prints one. */
 async function askOverKills(asker: Account, bot: Bot, pausesMs: number[]): Promise<void> {
@@ -102,6 +84,32 @@ test("the TypeScript bot misses nothing and answers nothing twice, over kill -9"
   await using bot = installation.createTypeScriptBot(node);
   await askOverKills(await open(node), bot, [0, 15, 60]);
 });
+
+for (const recording of Recording.list("sdk")) {
+  test(`the folders of ${recording.version} open, and their bot answers nothing twice`, async ({
+    installation,
+    sdk,
+  }) => {
+    await using node = await recording.startNode();
+    const { dids, acknowledged, inInbox, atNode, inOutbox } = recording.answers;
+    await using bot = installation.createTypeScriptBot(node, joinPath(node.folder, "bot"));
+    const asker = await sdk.Account.open({ node: node.url, folder: joinPath(node.folder, "asker"), onWarning() {} });
+    try {
+      expect({ bot: await bot.start(), asker: asker.did }).toEqual(dids);
+      await asker.messages.send(dids.bot, "After the upgrade");
+
+      const open = [atNode, inOutbox, "After the upgrade"];
+      await expectAnswers(asker, [inInbox, ...open]);
+      expect(bot.output.trim().split("\n")).toEqual([dids.bot, ...open.map((text) => `${dids.asker}: ${text}`)]);
+      const history = (await asker.messages.list(dids.bot)).map(({ content }) => content.text);
+      const texts = [acknowledged, inInbox, ...open].flatMap((text) => [text, `You said: ${text}`]);
+      expect(history.toSorted()).toEqual(texts.toSorted());
+      expect((await asker.client.getPost((await asker.post("Still me")).id))?.author).toBe(dids.asker);
+    } finally {
+      await asker.close();
+    }
+  });
+}
 
 test("a page at another origin verifies a feed, and notices a forged post", async ({
   installation,
@@ -318,35 +326,18 @@ test("an account in a browser keeps its key and its inbox over a reload @soak", 
   await expectAnswers(ann, ["one", "two", "three"]);
 });
 
-test("a bot answers a browser at another operator, which is of the last release @soak", async ({
-  installation,
-  openBrowser,
-  open,
-}) => {
-  await using node = new TestNode(`${PEERS}`);
-  node.programs = locateRelease("b4d60a0c");
-  test.skip(!existsSync(node.programs.gateway), "it needs the release: tests/release.sh build b4d60a0c");
+test("a bot answers a browser at another operator @soak", async ({ installation, join }) => {
+  await using node = new TestNode(PEERS);
   await node.start();
   await using peer = await node.createPeer(PEERS);
   await peer.start();
   await using bot = installation.createTypeScriptBot(peer);
-  const page = await openBrowser({ baseURL: node.url });
-  const [did, old] = await Promise.all([bot.start(), open(node, "Olga Old"), createAccount(page, "Rita Release")]);
+  const [did, page] = await Promise.all([bot.start(), join("Rita Remote", { baseURL: node.url })]);
 
   await page.goto(`/chat/${did}`);
-  await say(page, "From the release");
-  await expect(findMessage(page, "You said: From the release")).toBeVisible();
-  await old.messages.send(did, "At an old node");
-  await expectAnswers(old, ["At an old node"]);
-  await old.messages.send(await readDid(page), "Hello");
-  await page.goto("/");
-  await publish(page, "Old tea");
-  await expect(findPost(page, "Old tea")).toBeVisible();
-  const [post] = (await old.client.listPosts({ author: await readDid(page) })).posts;
-  expect(await old.client.verifyPost(post!)).toMatchObject({
-    state: "verified",
-    record: { author: await readDid(page) },
-  });
+  await say(page, "From afar");
+
+  await expect(findMessage(page, "You said: From afar")).toBeVisible();
 });
 
 test("a bot goes on at another node of its cluster, and after a restored dump @soak", async ({

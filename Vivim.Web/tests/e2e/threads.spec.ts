@@ -1,8 +1,7 @@
 // Reposts, the control of threads, and grouped notifications.
-import { existsSync } from "node:fs";
 import { expect, expectAccessible, expectNoOverflow, readDid, test } from "./fixtures.ts";
 import { inspect, PHONE } from "./support/chat.ts";
-import { CURRENT, locateRelease, TestNode } from "./support/node.ts";
+import type { TestNode } from "./support/node.ts";
 import {
   chooseOption,
   expectVerified,
@@ -13,8 +12,6 @@ import {
   publish,
   submitText,
 } from "./support/social.ts";
-
-const RELEASED = locateRelease("b4d60a0c");
 
 /** Registers a person at the command line, and returns the function that runs their commands. */
 async function register(node: TestNode, key: string, name: string) {
@@ -150,32 +147,4 @@ test("reactions, reposts and follows are grouped, with their emoji and times @so
   await expect(follows.getByRole("button", { name: "Follow" })).toHaveCount(2);
   await expectAccessible(page);
   await inspect(page, "grouped");
-});
-
-test("on the released chain the app says how to activate the control of threads, and still reposts @soak", async ({
-  join,
-}) => {
-  test.skip(!existsSync(RELEASED.gateway), "run: tests/release.sh build b4d60a0c");
-  await using old = new TestNode();
-  old.programs = RELEASED;
-  await old.start();
-  await old.stop("SIGTERM");
-  old.programs = { gateway: CURRENT.gateway, cli: RELEASED.cli };
-  await old.start();
-  const page = await join("Olga Alt", { baseURL: old.url });
-  await findButton(page, "New post").click();
-  await page.getByLabel("Post text").fill("An old chain");
-  await page.getByLabel("Who can reply").selectOption("Replies: nobody");
-  await expect(page.getByRole("dialog")).toContainText("vivim validators activate-rules 4");
-  await expect(findButton(page.getByRole("dialog"), "Post")).toBeDisabled();
-  await page.getByLabel("Who can reply").selectOption("Replies: anybody");
-  await submitText(page, "An old chain");
-  const post = findPost(page, "An old chain");
-  await expectVerified(post);
-  await findButton(post, "Repost").click();
-  await openView(page, "Profile");
-  await expect(page.getByText("Reposted by")).toBeVisible();
-  expect(await old.cli("feed", "--public")).toMatch(/^quotes [0-9a-f]{64}$/m);
-  await chooseOption(post, "Who can reply");
-  await expect(page.getByRole("dialog")).toContainText("vivim validators activate-rules 4");
 });

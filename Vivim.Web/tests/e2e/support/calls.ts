@@ -1,7 +1,4 @@
 // What a user does in a call, and what their browser then plays.
-import { execFileSync, spawnSync } from "node:child_process";
-import { extname } from "node:path";
-import { brotliDecompressSync } from "node:zlib";
 import { type BrowserContextOptions, expect, type Locator, type Page } from "@playwright/test";
 import { createAccount, readDid } from "../fixtures.ts";
 import { findMessage, openChat, say } from "./chat.ts";
@@ -16,8 +13,6 @@ declare global {
 }
 
 const TOLERANCE_HZ = 25;
-const RELEASED_APP = "b4d60a0c:Vivim.Web/dist";
-const MEDIA_TYPES: Record<string, string> = { ".js": "text/javascript", ".css": "text/css" };
 
 /** The panel of the call that a page is in. */
 export const findCall = (page: Page): Locator => page.getByRole("region", { name: "Call", exact: true });
@@ -59,21 +54,6 @@ export async function meet(internet: Internet, bensOptions?: BrowserContextOptio
   await say(ben, "Please do");
   await expect(findMessage(ann, "Please do")).toBeVisible();
   return [ann, ben];
-}
-
-/** Whether the git history reaches back to the release. */
-export const hasReleasedApp = (): boolean => spawnSync("git", ["cat-file", "-e", RELEASED_APP]).status === 0;
-
-/** Makes a page load the released app from now on, whose calls still go to this build's node. */
-export async function serveReleasedApp(page: Page): Promise<void> {
-  const read = (path: string) => brotliDecompressSync(execFileSync("git", ["show", `${RELEASED_APP}${path}.br`]));
-  await page.route("**/*", (route) => {
-    const { pathname } = new URL(route.request().url());
-    if (route.request().isNavigationRequest())
-      return route.fulfill({ contentType: "text/html", body: read("/index.html") });
-    if (!pathname.startsWith("/assets/")) return route.fallback();
-    return route.fulfill({ contentType: MEDIA_TYPES[extname(pathname)], body: read(pathname) });
-  });
 }
 
 /** The names of the microphone and the camera whose tracks a page's last connection sends. */

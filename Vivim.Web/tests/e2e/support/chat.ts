@@ -93,6 +93,14 @@ export async function sayAll(page: Page, texts: string[]): Promise<void> {
   }
 }
 
+/** Sends a question and its answer in the chat that both have open. */
+export async function exchange(asker: Page, answerer: Page, topic: string): Promise<void> {
+  await say(asker, `${topic}?`);
+  await expect(findMessage(answerer, `${topic}?`)).toBeVisible();
+  await say(answerer, `${topic}!`);
+  await expect(findMessage(asker, `${topic}!`)).toBeVisible();
+}
+
 /** Opens a chat between two people on both sides, with one message that is accepted. */
 export async function startChat(first: Page, second: Page): Promise<void> {
   const [firstDid, secondDid] = await Promise.all([readDid(first), readDid(second)]);

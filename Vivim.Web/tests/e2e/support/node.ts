@@ -29,9 +29,12 @@ export const CURRENT: Programs = {
   cli: join(ROOT, "artifacts/bin/Vivim.Cli", CONFIGURATION, "vivim.dll"),
 };
 
-/** Where `tests/release.sh build` puts a commit's programs. */
-export function locateRelease(commit: string): Programs {
-  const folder = join(ROOT, "artifacts/releases", commit);
+/** The folder in which tests/release.sh puts each release, under its version. */
+export const BUILT_RELEASES = join(ROOT, "artifacts/releases");
+
+/** Where `tests/release.sh build` puts a release's programs. */
+export function locateRelease(version: string): Programs {
+  const folder = join(BUILT_RELEASES, version);
   return { gateway: join(folder, "Vivim.Gateway/Vivim.Gateway.dll"), cli: join(folder, "Vivim.Cli/vivim.dll") };
 }
 

@@ -10,7 +10,7 @@ import { promisify } from "node:util";
 import { expect } from "@playwright/test";
 import type * as Library from "@vivim/client/internal/index.ts";
 import { build, preview } from "vite";
-import type { TestNode } from "./node.ts";
+import { BUILT_RELEASES, type TestNode } from "./node.ts";
 
 const ROOT = join(import.meta.dirname, "../../../..");
 
@@ -19,22 +19,35 @@ export type Sdk = typeof Library;
 
 const run = (cwd: string, program: string, ...args: string[]) => promisify(execFile)(program, args, { cwd });
 
-/** The packages of the last Release build, and a project that has installed the tarball. */
+function getEnvironment({ grpcUrl, url }: TestNode): NodeJS.ProcessEnv {
+  return { ...process.env, VIVIM_NODE: grpcUrl, VIVIM_NODE_URL: url, no_proxy: "127.0.0.1" };
+}
+
+/** The packages of a release or of the last Release build, and a project that has installed the tarball. */
 export class Installation {
   readonly #folder = mkdtempSync(join(tmpdir(), "vivim-sdk-"));
-  readonly #packages = join(this.#folder, "packages");
+  readonly #release: string | undefined;
+  readonly #packages: string;
+  readonly #samples: string;
   readonly #project = join(this.#folder, "my project");
   #csharpBot: Promise<string> | undefined;
 
-  /** Packs both libraries, and installs the tarball beside copies of the samples. */
+  /** A release needs `tests/release.sh packages VERSION`. */
+  constructor(version?: string) {
+    this.#release = version && join(BUILT_RELEASES, version);
+    this.#packages = join(this.#release ?? this.#folder, "packages");
+    this.#samples = join(this.#release ?? ROOT, "samples");
+  }
+
+  /** Installs the tarball beside copies of the samples. Without a release, it packs both libraries first. */
   async create(): Promise<void> {
-    await run(ROOT, "./pack.sh", this.#packages, "--libraries");
+    if (!this.#release) await run(ROOT, "./pack.sh", this.#packages, "--libraries");
     const tarball = readdirSync(this.#packages).find((name) => name.endsWith(".tgz"));
     mkdirSync(this.#project);
     writeFileSync(join(this.#project, "package.json"), `{ "type": "module" }`);
-    await run(this.#project, "npm", "install", "--prefer-offline", "--no-audit", `../packages/${tarball}`);
+    await run(this.#project, "npm", "install", "--prefer-offline", "--no-audit", join(this.#packages, tarball!));
     for (const name of ["bot.ts", "feed.ts", "index.html", "tsconfig.json"]) {
-      cpSync(join(ROOT, "samples/sdk", name), join(this.#project, name));
+      cpSync(join(this.#samples, "sdk", name), join(this.#project, name));
     }
   }
 
@@ -55,14 +68,20 @@ export class Installation {
   }
 
   /** Prepares samples/sdk/bot.ts. */
-  createTypeScriptBot(node: TestNode): Bot {
-    return new Bot([process.execPath, join(this.#project, "bot.ts"), this.nameFolder()], node);
+  createTypeScriptBot(node: TestNode, folder = this.nameFolder()): Bot {
+    return new Bot([process.execPath, join(this.#project, "bot.ts"), folder], node);
   }
 
   /** Prepares samples/bot.cs. */
   async createCSharpBot(node: TestNode): Promise<Bot> {
-    this.#csharpBot ??= run(ROOT, "tests/build-bot.sh", this.#packages, this.nameFolder()).then(({ stdout }) => stdout);
-    return new Bot([(await this.#csharpBot).trim(), this.nameFolder()], node);
+    this.#csharpBot ??= this.#buildCSharp("bot.cs");
+    return new Bot([await this.#csharpBot, this.nameFolder()], node);
+  }
+
+  /** Runs samples/hello.cs, and returns its output. */
+  async runHello(node: TestNode): Promise<string> {
+    const program = await this.#buildCSharp("hello.cs");
+    return (await promisify(execFile)(program, { env: getEnvironment(node) })).stdout;
   }
 
   /** Bundles and serves the sample's page, and library.html, which puts the library into `globalThis.sdk`. */
@@ -79,8 +98,13 @@ export class Installation {
     return { url, [Symbol.asyncDispose]: () => server.close() };
   }
 
-  dispose(): void {
+  [Symbol.dispose](): void {
     rmSync(this.#folder, { recursive: true, force: true });
+  }
+
+  async #buildCSharp(sample: string): Promise<string> {
+    const args = [this.#packages, this.nameFolder(), join(this.#samples, sample)];
+    return (await run(ROOT, "tests/build-bot.sh", ...args)).stdout.trim();
   }
 }
 
@@ -102,9 +126,8 @@ export class Bot {
   /** Starts it, and returns its DID. It greets the person that `args` names. */
   async start(...args: string[]): Promise<string> {
     const [program = "", ...rest] = [...this.#command, ...args];
-    const env = { ...process.env, VIVIM_NODE: this.node.grpcUrl, VIVIM_NODE_URL: this.node.url, no_proxy: "127.0.0.1" };
     const start = this.output.length;
-    this.#process = spawn(program, rest, { env });
+    this.#process = spawn(program, rest, { env: getEnvironment(this.node) });
     this.#process.stdout!.on("data", (data) => (this.output += data));
     this.#process.stderr!.on("data", (data) => (this.errors += data));
     await this.expectLine(/^did:vivim:\w+\n/, start);
@@ -128,4 +151,22 @@ export class Bot {
   [Symbol.asyncDispose](): Promise<void> {
     return this.kill();
   }
+}
+
+/** Reads an inbox until a text comes, and returns all its messages so far. */
+export async function receiveUntil(account: Library.Account, last: string): Promise<Library.Message[]> {
+  const messages: Library.Message[] = [];
+  for await (const message of account.messages.inbox({ signal: AbortSignal.timeout(120_000) })) {
+    messages.push(message);
+    await account.messages.acknowledge(message);
+    if (message.content.text === last) break;
+  }
+  return messages;
+}
+
+/** Expects that a sample bot answers these texts next, each once. */
+export async function expectAnswers(account: Library.Account, texts: string[]): Promise<void> {
+  const answers = texts.map((text) => `You said: ${text}`);
+  const received = await receiveUntil(account, answers.at(-1)!);
+  expect(received.map(({ content }) => content.text)).toEqual(answers);
 }

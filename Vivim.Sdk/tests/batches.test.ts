@@ -186,29 +186,6 @@ test("a batch whose answer is lost arrives once, and cannot be withdrawn meanwhi
   await expectSent(peer);
 });
 
-for (const reason of ["METHOD_UNKNOWN", undefined]) {
-  test(`a home that answers ${reason ?? "a bare UNIMPLEMENTED"} gets a commit, and the messages singly`, async () => {
-    const { peer, read } = await writeOffline();
-    onBatch = () => refuse(Code.Unimplemented, reason);
-    await send(peer);
-
-    deepEqual(batches, [4]);
-    deepEqual(await read(), ["1*", "2*", "3", "4", "5"]);
-    await expectSent(peer);
-  });
-}
-
-test("an old home's refusal of an earlier operation's batch warns of nothing", async () => {
-  const { peer, read } = await writeOffline();
-  onBatch = () => refuse(Code.Unavailable);
-  await rejects(send(peer), /no answer/);
-  onBatch = () => refuse(Code.Unimplemented, "METHOD_UNKNOWN");
-  await send(peer);
-
-  deepEqual(await read(), ["1*", "2*", "3*", "4", "5"]);
-  await expectSent(peer);
-});
-
 test("a batch that a commit has overtaken is encrypted anew, in order", async () => {
   const { peer, read, commitAsPeer } = await writeOffline();
   onBatch = async (append) => {

@@ -42,6 +42,7 @@ const count = (from: number, to: number) => Array.from({ length: to - from + 1 }
 actAs(await signIn(SELF));
 serveLogs();
 mock.method(Session.prototype, "listBlocked", async () => new Set());
+mock.getter(Session.prototype, "isAgent", () => false);
 const database = await device.getDatabase();
 await sync();
 const [ownPackage] = (await readRecord(database, "installation"))?.packages ?? [];
@@ -49,7 +50,7 @@ ok(ownPackage);
 
 async function sync(): Promise<void> {
   const session = await Session.begin(device);
-  Object.assign(session, { home: HOME, hasHealing: true });
+  session.home = HOME;
   await synchronize(session);
   await session.staging.commit();
 }

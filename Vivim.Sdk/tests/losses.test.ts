@@ -27,7 +27,7 @@ const readWarnings = async () => (await readRecord(database, "lossWarnings")) ??
 let operator: { preferences: Preference[]; refusal?: string };
 mock.method(device.messaging, "publishKeyPackage", async () => ({}));
 mock.method(device.messaging, "answerContact", async () => ({}));
-mock.method(device.social, "listPreferences", async () => ({ preferences: operator.preferences, hasChanges: true }));
+mock.method(device.social, "listPreferences", async () => ({ preferences: operator.preferences }));
 mock.method(device.social, "setPreference", async (change: Preference) => {
   if (operator.refusal) throw new Refusal(operator.refusal, "no");
   operator.preferences = [...operator.preferences.filter(({ name }) => name !== change.name), change];

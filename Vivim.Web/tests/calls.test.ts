@@ -229,11 +229,11 @@ test("a path that never works or goes silent ends the call, and one that recover
   // No signal renews her seat meanwhile.
   assert.deepEqual(tick(600_000), []);
   machine.changePath("ann", "interrupted", START_MS + 600_000);
-  assert.deepEqual(tick(614_000), []);
-  assert.deepEqual(tick(615_000), ["close ann", "end lost", "report ANSWERED 615"]);
+  assert.deepEqual(tick(659_000), []);
+  assert.deepEqual(tick(660_000), ["close ann", "end lost", "report ANSWERED 660"]);
 });
 
-/** Ben's machine, connected to one person whose app knows restarts. Ann offers to him, and he to Cleo. */
+/** Ben's machine, connected to one person. Ann offers to him, and he to Cleo. */
 function connect(person: "ann" | "cleo") {
   const seated = seat(person, "ben");
   const path = (event: PathEvent, afterMs: number) =>
@@ -242,7 +242,7 @@ function connect(person: "ann" | "cleo") {
     const timeMs = START_MS + afterMs;
     return seated.receive([negotiate(person, draft, { timeMs, expiresMs: timeMs + SIGNAL_LIFETIME_MS })], timeMs);
   };
-  hear({ ...(person === "ann" ? OFFER : ANSWER), canRestart: true }, 0);
+  hear(person === "ann" ? OFFER : ANSWER, 0);
   path("connected", 0);
   return { ...seated, path, hear };
 }
@@ -279,17 +279,13 @@ test("a change of network or a request restarts a path that seems to work, at mo
   assert.deepEqual([tick(11_000), tick(600_000)], [["restart cleo 3"], []]);
 });
 
-test("a restart cannot replace the certificate, come from the answerer, or reach an app that knows none", () => {
+test("a restart cannot replace the certificate, come from the answerer, or precede the first answer", () => {
   const forged = { case: "offer", value: SDP.replaceAll("AB:", "CD:") } as const;
   assert.deepEqual(connect("ann").hear({ description: forged, generation: 1 }, 0), ["refuse malformed"]);
   assert.deepEqual(connect("cleo").hear({ ...OFFER, generation: 1 }, 0), ["refuse malformed"]);
   assert.deepEqual(connect("cleo").hear({ ...ANSWER, generation: 1 }, 0), ["refuse malformed"]);
 
-  const { machine, receive, tick } = seat("cleo", "ben");
-  receive([negotiate("cleo", ANSWER)]);
-  machine.changePath("cleo", "connected", START_MS);
-  assert.deepEqual([machine.changeNetwork(START_MS), machine.changePath("cleo", "interrupted", START_MS)], [[], []]);
-  assert.ok(tick(15_000).includes("end lost"));
+  assert.deepEqual(seat("cleo", "ben").machine.changeNetwork(START_MS), []);
 });
 
 test("negotiations that wait are joined within a generation, and replaced by a later one", () => {

@@ -6,7 +6,7 @@ import { test } from "node:test";
 import { create, fromJson, type JsonValue, toBinary } from "@bufbuild/protobuf";
 import { type SyncCheckpoint, SyncCheckpointSchema } from "@vivim/client/protos/sync_pb.js";
 import { Checkpoint, CheckpointSet } from "../src/sync/checkpoint.ts";
-import { fits, isWanted, listOldDevices } from "../src/sync/compaction.ts";
+import { fits, isWanted } from "../src/sync/compaction.ts";
 import { type Held, hidesReplacements, planCheckpoint } from "../src/sync/plan.ts";
 
 type Added = { id: string; log: number; sequence: number; clock: number } & Partial<{
@@ -84,24 +84,11 @@ test("an unsent operation is overlooked only if the covered log ends with anothe
   assert.equal(carry(plan(removal)).overlooks(fork, new Set([fork.clock])), true);
 });
 
-test("compaction is due after a week or 500 changes, and waits for older devices that are in use", () => {
+test("compaction is due after a week or 500 changes", () => {
   const held = Array.from({ length: 500 }, (_, i) => toHeld({ id: `${i}`, log: 1, sequence: i + 1, clock: i + 1 }));
   assert.equal(isWanted("when-due", NONE, held.slice(1), 6 * DAY_MS), false);
   assert.equal(isWanted("when-due", NONE, held.slice(1), 8 * DAY_MS), true);
   assert.equal(isWanted("when-due", NONE, held, 0), true);
   assert.equal(isWanted("now", carry(plan(...held)), held, 0), false);
   assert.equal(fits(create(SyncCheckpointSchema), 1_000, 1_000), false);
-
-  const seen = (key: string, supportsCheckpoints: boolean, day: number) => ({
-    key,
-    supportsCheckpoints,
-    seenMs: BigInt(day * DAY_MS),
-  });
-  const callers = [seen("new", true, 99), seen("old", false, 99), seen("gone", false, 9), seen("removed", false, 99)];
-  const written = [{ key: "writer", clock: BigInt(50 * DAY_MS) * 1_000n }];
-  const old = listOldDevices(["new", "old", "gone", "writer", "unused"], callers, written);
-  assert.deepEqual(
-    old.map(({ key }) => key),
-    ["gone", "old", "writer"],
-  );
 });

@@ -183,7 +183,7 @@ test("a friend's pruned post is meant for the user only if a grant has named its
   ok(!follow("packet", 4), "the grant's own post was never sent");
 });
 
-test("an older device's post is meant for the user only under the key that has followed a grant", () => {
+test("a post written by 0.1 is meant for the user only under the key that has followed a grant", () => {
   const { state } = new LocalCircle({} as Database, createId(), undefined);
 
   function follow(kind: "grant" | "packet", keyId?: number): boolean {

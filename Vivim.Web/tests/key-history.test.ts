@@ -70,7 +70,7 @@ test("an operation that keeps this browser's signing key is not its own", () => 
   assert.equal(listNewOperations(beginLateWatch(snapshot, "first"), history).length, 1);
 });
 
-test("a newly linked browser, and one of an earlier release, know what exists", () => {
+test("a newly linked browser, and one with data written by 0.1, know what exists", () => {
   const snapshot = createSnapshot(createHistory([[1, "code", "second"]]), ["old", "own"]);
   for (const watch of [
     beginWatch(snapshot, "own"),
@@ -82,7 +82,7 @@ test("a newly linked browser, and one of an earlier release, know what exists", 
   }
 });
 
-test("a signed-out browser of an earlier release warns only of what can still be undone", () => {
+test("a signed-out browser with data written by 0.1 warns only of what can still be undone", () => {
   for (const [timeMs, count] of [
     [HOUR_MS, 1],
     [2 * UNDO_WINDOW_MS, 0],

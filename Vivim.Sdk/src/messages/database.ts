@@ -229,8 +229,6 @@ export type Records = {
   openers: StoredOpener[];
   options: ChatMessageOptions;
   archiveUsage: ArchiveUsage;
-  /** Whether the operator carries receipts, requests and resends. */
-  hasNotices: boolean;
   /** When this device has last read all logs, to within a day. */
   syncedMs: number;
   /** An absence that has outlasted the operator's memory, until the user dismisses it. */

@@ -63,8 +63,7 @@ export async function sync(device: MessageDevice, claim: Claim = "none"): Promis
   await run(device, claim, async (session) => {
     await eraseExpired(device);
     await synchronize(session);
-    // An older node would also remove the user's own pin of a file that a sender has named.
-    if (session.hasHealing && !session.isAgent) void keepAttachments(device).catch(console.warn);
+    if (!session.isAgent) void keepAttachments(device).catch(console.warn);
   });
 }
 

@@ -27,8 +27,7 @@ export function syncPreferences(device: MessageDevice, imported: Preference[] = 
   return device.storage.locks.run("preferences", async () => {
     const own = await readPreferences(device);
     let answer = await listChanges(device);
-    // An earlier release lists no removals, so what it lacks need not be lost.
-    const lost = listNewer(answer.hasChanges ? [...own, ...imported] : imported, answer.preferences);
+    const lost = listNewer([...own, ...imported], answer.preferences);
     if (lost.length > 0) {
       // Removals come first, since they make room.
       try {
@@ -41,8 +40,8 @@ export function syncPreferences(device: MessageDevice, imported: Preference[] = 
       device.host.publish("preferencesChanged", null);
       answer = await listChanges(device);
     }
-    const { preferences, hasChanges } = answer;
-    if (hasChanges && (lost.length > 0 || listNewer(preferences, own).length > 0)) {
+    const { preferences } = answer;
+    if (lost.length > 0 || listNewer(preferences, own).length > 0) {
       await device.commit((transaction) => transaction.objectStore("records").put(preferences, "preferences"));
       // The chats show their mutes and blocks from the copy.
       device.host.publish("messagesChanged", null);

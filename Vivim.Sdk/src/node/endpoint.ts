@@ -69,6 +69,7 @@ export class Endpoint {
   /** Returns the node's genesis file. On a chain that began with tokens, only the full file has the chain's hash. */
   async fetchGenesis(): Promise<string> {
     const { genesis, fullGenesis } = await this.chain.getGenesis({});
+    // A node of 0.2.0 has the whole file only in `fullGenesis`.
     return new TextDecoder().decode(fullGenesis.length > 0 ? fullGenesis : genesis);
   }
 }

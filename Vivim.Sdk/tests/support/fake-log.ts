@@ -110,6 +110,7 @@ export function serveLogs(): void {
     if (!log) throw new Refusal("MALFORMED", "the node has no such log");
     const entries = log.entries.filter(({ sequence }) => sequence > after).slice(0, PAGE_ENTRIES);
     const next = entries.at(-1)?.sequence ?? after;
-    return create(ReadEntriesResponseSchema, { entries, next, hasMore: next < log.head, epoch: log.epoch });
+    const rosterHash = isNamed(log.kind) ? fromHex(log.id) : undefined;
+    return create(ReadEntriesResponseSchema, { entries, next, hasMore: next < log.head, epoch: log.epoch, rosterHash });
   });
 }

@@ -27,7 +27,7 @@ export async function alterPackage(
   return signKeyPackage({ ...original, initKey, leafNode }, seed, suite.signature);
 }
 
-/** Commits adds with only the checks of ts-mls, as an earlier release of the web app does. */
+/** Commits adds with only the checks of ts-mls, as in data written by 0.1. */
 export async function commitUnchecked(group: Group, adds: KeyPackage[]): Promise<Staged> {
   const extraProposals = adds.map((keyPackage): Proposal => ({ proposalType: "add", add: { keyPackage } }));
   const options = { extraProposals, wireAsPublicMessage: true, ratchetTreeExtension: true };

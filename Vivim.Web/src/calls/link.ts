@@ -138,6 +138,7 @@ export class Link {
     this.#candidateCount = 0;
     // A later description repeats the candidates that were gathered before it.
     const value = (description.sdp ?? "").replace(/^a=(candidate:|end-of-candidates).*\r?\n/gm, "");
+    // Without `canRestart`, the app of 0.2.0 would take part in no restart.
     this.#addToBatch({ description: { case: type, value }, canRestart: true });
     await this.#connection.setLocalDescription(description);
   }

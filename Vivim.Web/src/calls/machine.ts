@@ -53,11 +53,8 @@ const CONNECT_MS = 28_000;
 /** A description passes through two outboxes and the log, which takes a busy device a while. */
 const DESCRIPTION_MS = 45_000;
 
-/** How long a path may be silent if the other side knows no restarts. A browser takes 5 to 7 s to notice. */
-const INTERRUPTED_MS = 15_000;
-
-/** With restarts, a device may be offline for as long as their signals last. */
-const RESTARTING_MS = SIGNAL_LIFETIME_MS;
+/** A device may be offline for as long as the signals of its restarts last. */
+const INTERRUPTED_MS = SIGNAL_LIFETIME_MS;
 
 /** A person who moves to another device closes the old connection, perhaps before their new join has been read. */
 const CLOSING_MS = 5_000;
@@ -128,8 +125,7 @@ export class CallMachine {
       if (event === "closed" && peer.state !== "connecting") {
         Object.assign(peer, { state: "closing", deadlineMs: nowMs + CLOSING_MS });
       } else if (peer.state === "connected") {
-        const patienceMs = peer.restarts.isSupported ? RESTARTING_MS : INTERRUPTED_MS;
-        Object.assign(peer, { state: "interrupted", deadlineMs: nowMs + patienceMs });
+        Object.assign(peer, { state: "interrupted", deadlineMs: nowMs + INTERRUPTED_MS });
       }
     });
   }
@@ -228,11 +224,10 @@ export class CallMachine {
     if (counter <= peer.counter) return "replayed";
     const refusal = this.#checkOrder(peer, negotiation) ?? checkContent(peer, negotiation);
     if (refusal) return refusal;
-    const { description, candidates, generation, canRestart, wantsRestart } = negotiation;
+    const { description, candidates, generation, wantsRestart } = negotiation;
     if (description.case) {
       // The path can be tried only from now on.
       if (peer.counter === 0 && peer.state === "connecting") peer.deadlineMs = nowMs + CONNECT_MS;
-      if (peer.counter === 0) peer.restarts.isSupported = canRestart;
       peer.restarts.describe(generation, nowMs);
       peer.fingerprint = readFingerprint(description.value);
       peer.candidates = 0;
@@ -249,7 +244,7 @@ export class CallMachine {
     const { restarts } = peer;
     if (generation < restarts.generation) return "stale";
     if (generation > restarts.generation) {
-      return restarts.isSupported && !this.#isOfferer(peer) && description.case === "offer" ? undefined : "malformed";
+      return restarts.isNegotiated && !this.#isOfferer(peer) && description.case === "offer" ? undefined : "malformed";
     }
     if (restarts.isDescribed) return description.case ? "replayed" : undefined;
     return description.case === (this.#isOfferer(peer) ? "answer" : "offer") ? undefined : "malformed";

@@ -13,8 +13,8 @@ export class Restarts {
   generation = 0;
   /** Whether this side has the other's description of that generation. */
   isDescribed = false;
-  /** Whether the other side has said that it takes part. */
-  isSupported = false;
+  /** Whether the other side's first description has arrived. Until then there is nothing to restart. */
+  isNegotiated = false;
   readonly #isOfferer: boolean;
   #isWanted = false;
   #lastMs = -Infinity;
@@ -26,13 +26,14 @@ export class Restarts {
 
   /** Asks for a restart, even if the connection seems to work. */
   want(): void {
-    this.#isWanted = this.isSupported;
+    this.#isWanted = this.isNegotiated;
   }
 
   /** Notes that the other side's description has arrived. */
   describe(generation: number, nowMs: number): void {
     this.generation = generation;
     this.isDescribed = true;
+    this.isNegotiated = true;
     this.#retryAtMs = generation === 0 ? 0 : nowMs + RETRY_MS;
     // Answering gathers candidates anew.
     if (!this.#isOfferer) this.#isWanted = false;
@@ -41,7 +42,7 @@ export class Restarts {
   /** Begins a restart if one is due, and returns whether it has. */
   tryBegin(isInterrupted: boolean, nowMs: number): boolean {
     const isDue = this.#isWanted || (isInterrupted && nowMs >= this.#retryAtMs);
-    if (!this.isSupported || !isDue || nowMs < this.#lastMs + SPACING_MS) return false;
+    if (!this.isNegotiated || !isDue || nowMs < this.#lastMs + SPACING_MS) return false;
     this.#isWanted = false;
     this.#lastMs = nowMs;
     // The outbox keeps a signal while the node is out of reach, so another would only overtake its reply.

@@ -44,7 +44,7 @@ export default function AccountSettings(): ReactNode {
       </Card>
       <RecoverySettings />
       <TokenSettings />
-      <SyncSettings devices={access.data?.devices ?? []} />
+      <SyncSettings />
       <AiClients role={role} />
       <OperatorCard />
       <ResidenceNotice />

@@ -31,7 +31,7 @@ export function beginWatch({ history, devices, height }: Snapshot, ownKey: strin
 }
 
 /**
- * Begins the watch of a key that an earlier release has stored. It takes all that exists for the user's, except the
+ * Begins the watch of a key in data written by 0.1. It takes all that exists for the user's, except the
  * operations that came after this key and can still be undone.
  */
 export function beginLateWatch({ history, devices, height }: Snapshot, ownKey: string): Watch {

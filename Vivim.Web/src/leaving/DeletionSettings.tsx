@@ -29,8 +29,7 @@ function Controls(): ReactNode {
   if (status.rulesVersion < DELETION_RULES_VERSION) {
     return (
       <Alert variant="warning">
-        Deleting needs rules-version {DELETION_RULES_VERSION}, and nodes whose release has it.{" "}
-        <RulesActivation status={status} />
+        Deleting needs rules-version {DELETION_RULES_VERSION}. <RulesActivation status={status} />
       </Alert>
     );
   }

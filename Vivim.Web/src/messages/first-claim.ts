@@ -10,7 +10,7 @@ import { getMessageDevice } from "./device.ts";
 
 /** Names this operator as the user's mailbox, unless they have one or seem to be at home elsewhere. */
 export async function claimFirstMailbox(): Promise<void> {
-  if (!(await getMessageDevice().messaging.getMailbox({})).hasPeers) return;
+  if (!(await getMessageDevice().messaging.getMailbox({ withNotices: true, withHealing: true })).hasPeers) return;
   const { did, key } = requireSession();
   const [endpoints, { signingKey }] = await Promise.all([prove(getEndpointsKey(did)), proveKeys(did)]);
   if (signingKey !== didKey(key.publicKey)) return;

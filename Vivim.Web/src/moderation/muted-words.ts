@@ -1,5 +1,4 @@
 // Changes the user's muted words: docs/spec/social.md#mutes-blocks-and-labels.
-import { getReason } from "@vivim/client/internal/node/errors.ts";
 import { PreferenceKind } from "@vivim/client/protos/social_pb.js";
 import { listTokens } from "../text/matcher.ts";
 import { setPreference } from "./preferences.ts";
@@ -14,13 +13,7 @@ export async function muteWord(typed: string): Promise<void> {
     .toLowerCase();
   if (listTokens(word).length === 0) throw new Error("Enter a letter, a digit or an emoji.");
   if ([...word].length > MAX_LENGTH) throw new Error(`A phrase has at most ${MAX_LENGTH} characters.`);
-  try {
-    await setPreference(PreferenceKind.MUTE_WORD, word, "on");
-  } catch (cause) {
-    // The word is valid, so the node does not know the kind.
-    if (getReason(cause) !== "INVALID_ARGUMENT") throw cause;
-    throw new Error("This node’s release cannot mute words. Ask its operator to upgrade it.", { cause });
-  }
+  await setPreference(PreferenceKind.MUTE_WORD, word, "on");
 }
 
 /** Removes a word as the node lists it. */

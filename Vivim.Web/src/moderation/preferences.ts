@@ -22,8 +22,10 @@ export function useHiddenPeople(): UseQueryResult<Record<HideMode | "silenced" |
   return useQuery({
     queryKey: ["preferences"],
     async queryFn() {
-      const { preferences } = await social.listPreferences({});
-      const list = (kind: PreferenceKind) => preferences.filter((one) => one.kind === kind).map(({ name }) => name);
+      const { preferences } = await social.listPreferences({ withChanges: true });
+      // A removal has no value.
+      const list = (kind: PreferenceKind) =>
+        preferences.filter((one) => one.kind === kind && one.value).map(({ name }) => name);
       return {
         mute: list(PreferenceKind.MUTE),
         block: list(PreferenceKind.BLOCK),

@@ -23,7 +23,7 @@ export async function fetchLatestBlocks(known: BlockSummary[] = []): Promise<Blo
     if (cached) {
       blocks.push(cached);
     } else if (bytes < BYTES_PER_REFRESH) {
-      const { block, receipts, events, timeMs } = await chain.getBlock({ height, omitLegacyReceipts: true });
+      const { block, receipts, events, timeMs } = await chain.getBlock({ height });
       bytes += block.length + receipts.length + events.length;
       blocks.push({ height, timeMs, transactions: receipts.length / RECEIPT_BYTES });
     }

@@ -1,16 +1,10 @@
 import { type ReactNode, useState } from "react";
-import { formatDateTime } from "../text/format.ts";
 import { Button } from "../ui/button.tsx";
 import { ConfirmDialog } from "../ui/confirm-dialog.tsx";
 import { compactNow } from "./background.ts";
 import type { Obstacle } from "./compaction.ts";
 
-/** The account's devices, without its signing key. */
-export type NamedDevices = { key: string; name: string }[];
-
 const CAUSES: Record<Obstacle["cause"], string> = {
-  "old-operator": "Your operator must upgrade first.",
-  "old-devices": "These devices have not yet shown that they support it. Upgrade and open them, or revoke them.",
   "missing-key": "This browser has no key for some changes. Sync on an older device.",
   "missing-operations":
     "Your operator lacks changes that must stay. Sync on your other devices, and with your signing key.",
@@ -19,23 +13,13 @@ const CAUSES: Record<Obstacle["cause"], string> = {
 };
 
 /** Says why the logs cannot be compacted, and offers to stop waiting. */
-export function CompactionNotice({ obstacle, devices }: { obstacle: Obstacle; devices: NamedDevices }): ReactNode {
+export function CompactionNotice({ obstacle }: { obstacle: Obstacle }): ReactNode {
   const [isConfirming, setConfirming] = useState(false);
   const { cause } = obstacle;
   return (
     <div className="grid grid-cols-1 gap-1 text-sm wrap-anywhere">
       <p>Replaced and deleted changes cannot be cleared away. {CAUSES[cause]}</p>
-      {cause === "old-devices" && (
-        <ul aria-label="Older devices" className="list-inside list-disc">
-          {obstacle.devices.map(({ key, seenMs }) => (
-            <li key={key}>
-              {devices.find((device) => device.key === key)?.name ?? "The device with your signing key"}, last seen{" "}
-              {formatDateTime(BigInt(seenMs))}
-            </li>
-          ))}
-        </ul>
-      )}
-      {cause !== "old-operator" && cause !== "too-much-live" && (
+      {cause !== "too-much-live" && (
         <Button variant="outline" className="justify-self-start" onClick={() => setConfirming(true)}>
           Compact anyway
         </Button>
@@ -43,7 +27,7 @@ export function CompactionNotice({ obstacle, devices }: { obstacle: Obstacle; de
       {isConfirming && (
         <ConfirmDialog
           title="Compact without waiting?"
-          description="Older devices cannot sync until you upgrade them. Changes that no device has delivered may be lost."
+          description="Changes that no device has delivered may be lost."
           confirmLabel="Compact"
           onConfirm={() => compactNow("forced")}
           onClose={() => setConfirming(false)}

@@ -6,11 +6,11 @@ import { Button } from "../ui/button.tsx";
 import { Card, CardDescription, CardTitle } from "../ui/card.tsx";
 import { Copyable } from "../ui/copyable.tsx";
 import { compactNow, requestSync } from "./background.ts";
-import { CompactionNotice, type NamedDevices } from "./CompactionNotice.tsx";
+import { CompactionNotice } from "./CompactionNotice.tsx";
 import { readStatus } from "./replica.ts";
 
 /** The state of this browser's replica. */
-export function SyncSettings({ devices }: { devices: NamedDevices }): ReactNode {
+export function SyncSettings(): ReactNode {
   const { data: status, error } = useQuery({ queryKey: ["replica", "status"], queryFn: readStatus });
   const sync = useMutation({ mutationFn: requestSync });
   const compaction = useMutation({ mutationFn: () => compactNow("now") });
@@ -32,7 +32,7 @@ export function SyncSettings({ devices }: { devices: NamedDevices }): ReactNode 
               <p>This browser has no key for {pluralize(status.locked, "change")}. Sync on an older device.</p>
             )}
             {status.failure && <p className="text-destructive">Last failure: {status.failure}</p>}
-            {status.obstacle && <CompactionNotice obstacle={status.obstacle} devices={devices} />}
+            {status.obstacle && <CompactionNotice obstacle={status.obstacle} />}
           </div>
         </>
       )}

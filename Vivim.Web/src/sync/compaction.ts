@@ -1,19 +1,14 @@
-// When this browser compacts, and whom it waits for: docs/spec/sync.md#compacting.
+// When this browser compacts: docs/spec/sync.md#compacting.
 import { toBinary } from "@bufbuild/protobuf";
-import { type SyncCaller, type SyncCheckpoint, SyncCheckpointSchema } from "@vivim/client/protos/sync_pb.js";
+import { type SyncCheckpoint, SyncCheckpointSchema } from "@vivim/client/protos/sync_pb.js";
 import { type CheckpointSet, findMax, type Head, MAX_CHECKPOINT_BYTES, MAX_LISTED_LOGS } from "./checkpoint.ts";
 import { toClock } from "./operation.ts";
 
-/** "now" compacts if anything has changed. "forced" also goes on without older devices, keys and missing changes. */
+/** "now" compacts if anything has changed. "forced" also goes on without missing keys and changes. */
 export type CompactionMode = "when-due" | "now" | "forced";
 
-/** A key that is not known to support checkpoints, and when it has last synchronised. */
-export type OldDevice = { key: string; seenMs: number };
-
 /** Why this browser signs no checkpoint. */
-export type Obstacle =
-  | { cause: "old-operator" | "missing-key" | "missing-operations" | "withheld-operations" | "too-much-live" }
-  | { cause: "old-devices"; devices: OldDevice[] };
+export type Obstacle = { cause: "missing-key" | "missing-operations" | "withheld-operations" | "too-much-live" };
 
 const DAY_MS = 24 * 60 * 60_000;
 const MIN_OPERATIONS = 500;
@@ -33,20 +28,6 @@ export function isWanted(mode: CompactionMode, applied: CheckpointSet, held: Hea
   // Otherwise an operation behind a gap, which no checkpoint covers, would be due at every synchronisation.
   const last = findMax(own.map(({ clock }) => clock));
   return uncovered.some(({ clock }) => findMax([clock, last]) <= toClock(nowMs - MAX_AGE_MS));
-}
-
-/** Lists the keys that have synchronised without support. Where the operator has no record, a write counts. */
-export function listOldDevices(
-  keys: string[],
-  callers: Pick<SyncCaller, "key" | "supportsCheckpoints" | "seenMs">[],
-  held: { key: string; clock: bigint }[],
-): OldDevice[] {
-  return keys.toSorted().flatMap((key) => {
-    const caller = callers.find((one) => one.key === key);
-    const written = findMax(held.filter((head) => head.key === key).map(({ clock }) => clock));
-    const seenMs = Number(caller?.seenMs ?? written / 1_000n);
-    return !caller?.supportsCheckpoints && seenMs > 0 ? { key, seenMs } : [];
-  });
 }
 
 /** Whether an operator that can hold `maxBytes` will take a checkpoint, and all that it keeps. */

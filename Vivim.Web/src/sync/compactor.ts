@@ -1,22 +1,19 @@
 // Signs a checkpoint, or says why not. It mirrors Vivim.Devices/Replicas/Compactor.cs.
 import { chunk } from "@vivim/client/internal/messages/bytes.ts";
-import { didKey } from "@vivim/client/internal/protocol/did.ts";
 import type { CompactionTerms } from "@vivim/client/protos/sync_pb.js";
 import { requireSession } from "../device/device.ts";
 import { type Carried, CheckpointSet } from "./checkpoint.ts";
-import { type CompactionMode, fits, isWanted, listOldDevices, type Obstacle } from "./compaction.ts";
+import { type CompactionMode, fits, isWanted, type Obstacle } from "./compaction.ts";
 import { continueLog, getNowMs, listWaiting, readApplied, reopen, signCheckpoint } from "./logs.ts";
 import { MAX_BATCH, nameLog, sizeOf } from "./operation.ts";
 import { type Held, hidesReplacements, planCheckpoint } from "./plan.ts";
 import { inTurn, openReplica, type StoredHead } from "./replica.ts";
 
-/** What this browser has just learnt. `terms` are missing if the operator applies no checkpoints. */
+/** What this browser has just learnt. `terms` are missing if the node runs 0.1. */
 export type Standing = {
   terms: CompactionTerms | undefined;
   isEqual: boolean;
   hasWithheld: boolean;
-  /** The person's message keys, without those of AIs. */
-  writers: string[];
 };
 
 /** What came of a compaction. */
@@ -32,8 +29,9 @@ export async function compact(
   const [applied, waiting] = await Promise.all([readApplied(), listWaiting()]);
   if (waiting.length === 0 && !isWanted(mode, applied, heads, getNowMs())) return "needless";
   const { terms } = standing;
-  if (!terms) return { cause: "old-operator" };
-  const obstacle = mode === "forced" ? undefined : findObstacle(standing, terms, applied, waiting, heads);
+  if (!terms && mode === "when-due") return "needless";
+  if (!terms) throw new Error("This node runs VIVIM 0.1. Its operator must upgrade it to 0.2.0 or later.");
+  const obstacle = mode === "forced" ? undefined : findObstacle(standing, applied, waiting, heads);
   if (obstacle) return obstacle;
 
   const archiveKey = await getArchiveKey();
@@ -55,8 +53,7 @@ export async function compact(
 }
 
 function findObstacle(
-  { isEqual, hasWithheld, writers }: Standing,
-  { callers }: CompactionTerms,
+  { isEqual, hasWithheld }: Standing,
   applied: CheckpointSet,
   waiting: Carried[],
   heads: StoredHead[],
@@ -65,11 +62,7 @@ function findObstacle(
   if (heads.some((head) => head.isCheckpoint && !head.isOpened && !applied.covers(head))) {
     return { cause: "missing-key" };
   }
-  if (hasWithheld && !isEqual) return { cause: "withheld-operations" };
-  const others = writers.filter((key) => key !== didKey(requireSession().key.publicKey));
-  // A device that has written before a checkpoint either supports them, or is locked out already.
-  const devices = listOldDevices(others, callers, applied.carried.length === 0 ? heads : []);
-  return devices.length > 0 ? { cause: "old-devices", devices } : undefined;
+  return hasWithheld && !isEqual ? { cause: "withheld-operations" } : undefined;
 }
 
 function sumBytes(held: { bytes: number }[]): number {

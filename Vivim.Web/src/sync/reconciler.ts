@@ -47,7 +47,7 @@ export function toVectorClock(heads: Head[], checkpoints: CheckpointSet): Vector
 
 /** One synchronisation's exchange with the operator. Its limits hold for all runs together. */
 export class Reconciler<H extends Head> {
-  /** What the peer has last said of checkpoints, or undefined if it applies none. */
+  /** What the peer has last said of checkpoints, or undefined if it runs 0.1. */
   terms: CompactionTerms | undefined;
   /** Whether the last run has kept back a change that the peer lacks. */
   hasWithheld = false;

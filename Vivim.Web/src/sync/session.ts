@@ -63,7 +63,7 @@ export async function synchronizeReplica(mode: CompactionMode): Promise<boolean>
 
   async function tryCompact(wanted: CompactionMode, isEqual: boolean): Promise<boolean> {
     const { terms, hasWithheld } = reconciler;
-    const outcome = await compact(wanted, { terms, hasWithheld, isEqual, writers }, getOwnKey);
+    const outcome = await compact(wanted, { terms, hasWithheld, isEqual }, getOwnKey);
     const obstacle = typeof outcome === "string" ? undefined : outcome;
     if (obstacle || (await readState()).obstacle) await noteOutcome({ obstacle });
     return outcome === "signed";

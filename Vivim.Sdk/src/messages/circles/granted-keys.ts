@@ -10,8 +10,8 @@ const MAX_INSTALLATIONS = 256;
 const MAX_KEY_ID_BYTES = 32;
 
 /**
- * Follows an entry of a FRIENDS circle. An older device's grant names no key, and is for that of its next post.
- * Throws Invalid.
+ * Follows an entry of a FRIENDS circle. In data written by 0.1, a grant names no key, and is for that of its device's
+ * next post. Throws Invalid.
  */
 export function followGrants(state: CircleState, entry: Entry): void {
   state.grantedKeys ??= new Map();

@@ -106,7 +106,7 @@ async function heal(session: Session, circle: LocalCircle, last: Page): Promise<
     if (isLevel()) break;
     await new Promise((resolve) => setTimeout(resolve, POLL_PAUSE_MS));
   }
-  // An older home does not say whether it has the circle, and may be about to push it.
+  // Without a stamped entry the home does not say whether it has the circle, and it may be about to push it.
   const isAwaited = !end && head === 0n && isNamed(circle.kind) && circle.home !== session.home;
   if (isAwaited || !isLevel()) return end;
   state.isRewound = false;
@@ -116,7 +116,7 @@ async function heal(session: Session, circle: LocalCircle, last: Page): Promise<
 
 /** Takes the roster and the epoch in which the log ends, since the home takes entries only on those. */
 async function align(session: Session, circle: LocalCircle, end: Page): Promise<void> {
-  const isChanged = session.hasHealing && (await alignRoster(session, circle, end?.rosterHash ?? EMPTY));
+  const isChanged = await alignRoster(session, circle, end?.rosterHash ?? EMPTY);
   const hasMissedCommit = end && end.epoch !== circle.state.epoch;
   if (hasMissedCommit) {
     circle.loseGroup();

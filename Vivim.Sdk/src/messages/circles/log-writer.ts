@@ -1,7 +1,6 @@
 // Appends entries: docs/spec/messages.md#the-outbox. An entry is durable here before it leaves, and the same bytes are
 // sent until the home has answered.
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
-import { Code, ConnectError } from "@connectrpc/connect";
 import {
   CircleKind,
   type CircleTerms,
@@ -112,8 +111,7 @@ export async function settle(session: Session, circle: LocalCircle): Promise<boo
   } catch (error) {
     if (circle.state.pending || !isOfCircle(error)) throw error;
     // An event is still in the outbox, and will be encrypted anew.
-    const isQuiet = isWorthRebuilding(error) || reasonOf(error) === "METHOD_UNKNOWN";
-    if (!isQuiet) session.warnings.push(`An earlier entry has failed: ${causeOf(error)}`);
+    if (!isWorthRebuilding(error)) session.warnings.push(`An earlier entry has failed: ${causeOf(error)}`);
   }
   return readLog(session, circle);
 }
@@ -193,7 +191,7 @@ async function awaitEcho(session: Session, circle: LocalCircle, latest: bigint):
  */
 async function offerAgain(session: Session, { id, state }: LocalCircle, pending: PendingEntry): Promise<bigint> {
   const { request, stamp, sequence = 0n } = pending;
-  if (!stamp?.length || !session.hasHealing) return sequence;
+  if (!stamp?.length) return sequence;
   const entries = [{ sequence, stamp, entry: request.entry }];
   const { head, refused } = await session.device.messaging.restoreEntries({ circle: id, home: request.home, entries });
   return refused > 0 || state.isShutOut ? 0n : head;
@@ -225,11 +223,5 @@ async function send(session: Session, circle: LocalCircle, pending: PendingEntry
 
 async function sendBatch(device: MessageDevice, pending: PendingEntry): Promise<bigint> {
   const entries = listEntries(pending).flatMap(({ request }) => request.entry ?? []);
-  try {
-    return (await device.messaging.appendEntries({ entries, home: pending.request.home })).sequence;
-  } catch (error) {
-    // A proxy that does not know the route gives no reason, and the conversation would wait for good.
-    const isUnknown = error instanceof ConnectError && error.code === Code.Unimplemented;
-    throw isUnknown ? new Refusal("METHOD_UNKNOWN", "The circle's operator takes no batches.") : error;
-  }
+  return (await device.messaging.appendEntries({ entries, home: pending.request.home })).sequence;
 }

@@ -40,6 +40,9 @@ export type Claim = "none" | "if-missing" | "move";
 /** The type of the endpoint that names a mailbox's operator. */
 export const ENDPOINT_TYPE = "vivim-mailbox";
 
+/** A node of 0.2.0 leaves out the notices, and what healing needs, unless it is asked for them. */
+const WHOLE_MAILBOX = { withNotices: true, withHealing: true };
+
 const DAY_MS = 86_400_000;
 
 /** Bounds the listing of a node that never ends it. */
@@ -47,14 +50,15 @@ const MAX_PAGES = 200;
 
 /** Checks this device's key, and makes it reachable. */
 export async function connect(session: Session, claim: Claim): Promise<void> {
-  const [{ home, hasPeers, options, hasNotices, hasHealing, keepHeadersMs }, certified] = await Promise.all([
-    session.device.messaging.getMailbox({ withNotices: true, withHealing: true }),
+  const [{ home, hasPeers, options, hasHealing, keepHeadersMs }, certified] = await Promise.all([
+    session.device.messaging.getMailbox(WHOLE_MAILBOX),
     session.device.prover.proveCertified(getEndpointsKey(session.self)),
     session.chain.loadSelf(session.self, session.key),
   ]);
+  if (!hasHealing) {
+    throw new Refusal("METHOD_UNKNOWN", "This node runs VIVIM 0.1. Its operator must upgrade it to 0.2.0 or later.");
+  }
   session.home = home;
-  session.hasNotices = hasNotices;
-  session.hasHealing = hasHealing;
   session.keepHeadersMs = Number(keepHeadersMs);
   const { keys, signingKey } = session.chain.get(session.self);
   if (!keys.has(session.key)) throw new Refusal("SIGNER_NOT_AUTHORIZED", "This device's key may not use messages.");
@@ -71,7 +75,6 @@ export async function connect(session: Session, claim: Claim): Promise<void> {
     throw new Refusal("MAILBOX_ELSEWHERE", "Only the device with your signing key can move your mailbox.");
   }
   if (options) session.staging.add((transaction) => transaction.objectStore("records").put(options, "options"));
-  session.staging.add((transaction) => transaction.objectStore("records").put(hasNotices, "hasNotices"));
   session.hasChanged ||= session.installation.state.publishedAt !== home;
   await session.installation.showUse(home);
 
@@ -103,7 +106,7 @@ export async function synchronize(session: Session): Promise<void> {
   await keepGroupsUp(session);
   // A receipt follows the archive, so that the loss of this device rarely undoes it.
   await session.tolerate("Your archive is not up to date", () => updateArchive(session));
-  if (!session.hasNotices || session.isAgent) return;
+  if (session.isAgent) return;
   await session.staging.commit();
   await sendReceipts(session);
   await sendRequests(session);
@@ -228,7 +231,7 @@ async function noteSynchronization(session: Session): Promise<void> {
   const syncedMs = (await readRecord(session.database, "syncedMs")) ?? 0;
   const awayMs = Date.now() - syncedMs;
   if (awayMs < DAY_MS) return;
-  if (syncedMs > 0 && keepHeadersMs > 0 && awayMs > keepHeadersMs) {
+  if (syncedMs > 0 && awayMs > keepHeadersMs) {
     // It is stored, because the chat may not be open now.
     const absence = { awayDays: Math.floor(awayMs / DAY_MS), keptDays: Math.floor(keepHeadersMs / DAY_MS) };
     staging.add((transaction) => transaction.objectStore("records").put(absence, "absence"));
@@ -241,7 +244,7 @@ async function listMailbox(device: MessageDevice): Promise<MailboxItem[]> {
   const items: MailboxItem[] = [];
   let pageToken = "";
   for (let pages = 0; pages === 0 || (pageToken && pages < MAX_PAGES); pages++) {
-    const page = await device.messaging.getMailbox({ pageToken, withNotices: true, withHealing: true });
+    const page = await device.messaging.getMailbox({ pageToken, ...WHOLE_MAILBOX });
     items.push(...page.items.filter(({ circle }) => isId(circle)));
     pageToken = page.nextPageToken;
   }
@@ -258,8 +261,7 @@ async function readItem(session: Session, item: MailboxItem): Promise<void> {
   if ((status === MailboxStatus.HIDDEN && !hasJoined) || Date.now() < state.retryAtMs) return;
   try {
     if (state.pending && !state.isLeaving && !state.successor) await settle(session, circle);
-    else if (head > state.cursor || (session.hasHealing && needsHealing(session, circle, item)))
-      await readLog(session, circle);
+    else if (head > state.cursor || needsHealing(session, circle, item)) await readLog(session, circle);
   } catch (error) {
     if (reasonOf(error) === ROSTER_UNPROVEN) {
       // Another operator can plant such circles, and each attempt searches the chain.
@@ -271,5 +273,5 @@ async function readItem(session: Session, item: MailboxItem): Promise<void> {
     const isOutside = isNamed(circle.kind) && !isInRoster(state.roster, session.self);
     if (reasonOf(error) !== "HOME_UNREACHABLE" || !(isRenewal || isOutside)) throw error;
   }
-  if (session.hasNotices && !state.isRewound) await readBacklog(session, circle);
+  if (!state.isRewound) await readBacklog(session, circle);
 }

@@ -51,12 +51,7 @@ export async function readPage(
   const kept = sinceInvitation ? undefined : session.pages.take(circle, after);
   if (kept) return kept;
   try {
-    return await session.device.messaging.readEntries({
-      circle: circle.id,
-      after,
-      sinceInvitation,
-      withHealing: session.hasHealing,
-    });
+    return await session.device.messaging.readEntries({ circle: circle.id, after, sinceInvitation, withHealing: true });
   } catch (error) {
     if (reasonOf(error) === "CIRCLE_UNKNOWN") return undefined;
     throw error;

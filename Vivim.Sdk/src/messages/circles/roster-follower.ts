@@ -99,7 +99,7 @@ async function followInvitation(
   const wasLost = isMerge || isRestored;
   if ((wasLost || roleOf(before, self) === CircleRole.INVITED) && (isFresh || position > (state.rereadThrough ?? 0n))) {
     state.backlog ??= [];
-    // An older app has stored no sequence. The node then decides where the stretch begins.
+    // Data written by 0.1 has no sequence. The node then decides where the stretch begins.
     state.backlog.push({ after: wasLost ? 0n : (state.invited ?? 0n), before: position });
   }
   state.invited = undefined;

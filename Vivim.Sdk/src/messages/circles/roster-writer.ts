@@ -59,7 +59,6 @@ export async function writeName(session: Session, id: string, name: string): Pro
     throw new Refusal("MALFORMED", `A circle's name is one line of 1 to ${MAX_NAME_LENGTH} characters.`);
   const circle = await session.getNewest(id);
   await append(session, circle, () => {
-    // An older home would take the entry from anybody.
     if (!isNamed(circle.kind) || roleOf(circle.readers, session.self) < CircleRole.ADMIN) {
       throw new Refusal("CIRCLE_FORBIDDEN", "Only admins may rename a circle.");
     }

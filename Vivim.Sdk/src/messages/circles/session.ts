@@ -43,12 +43,8 @@ export class Session {
   isDelayed = false;
   /** The name of the node's operator. */
   home = "";
-  /** Whether that operator carries receipts, requests and resends. */
-  hasNotices = false;
-  /** For how long it can show that a message has existed, or 0 if it does not say. */
+  /** For how long it can show that a message has existed. */
   keepHeadersMs = 0;
-  /** Whether the operator tells of logs that have gone back, and takes lost entries. */
-  hasHealing = false;
   /** The operators that have not answered in this operation. */
   readonly awayHomes = new Set<string>();
   /** The gaps that a resend has closed, which the store may not show yet. */

@@ -21,8 +21,7 @@ export async function handBack(session: Session, circle: LocalCircle): Promise<R
   }
 
   // A friend has not seen the grants to others, which must come back before the posts.
-  if (!session.hasHealing || (circle.kind === CircleKind.FRIENDS && circle.roster.creator !== session.self))
-    return total;
+  if (circle.kind === CircleKind.FRIENDS && circle.roster.creator !== session.self) return total;
   for (let after = 0n; ;) {
     const page = await listMissing(session.database, circle.id, after);
     const last = page.at(-1);

@@ -16,10 +16,10 @@ const DATA_LOST =
   "Your operator has lost recent data, as after a restore. What no device or other operator still has is gone " +
   "without a placeholder. Check your circles' members, and your blocks in Settings.";
 
-/** An older app has kept no entries, and has not noticed a restore. So its logs are read once more. */
+/** Data written by 0.1 has no journal, and may have missed a restore. So its logs are read once more. */
 export async function beginJournal(session: Session, circle: LocalCircle): Promise<void> {
   const { state } = circle;
-  if (!session.hasHealing || state.journalSince !== undefined) return;
+  if (state.journalSince !== undefined) return;
   state.journalSince = state.cursor;
   if (state.cursor === 0n) return;
   await (circle.kind === CircleKind.NOTICES ? session.save(circle) : rewind(session, circle));

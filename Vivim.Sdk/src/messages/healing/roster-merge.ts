@@ -1,5 +1,5 @@
 // Merges into a home's roster the branches that it has lost, and the members of a predecessor: docs/spec/healing.md.
-// The merge is signed as ordinary changes, so every release follows it, and the home orders those of several admins.
+// The merge is signed as ordinary changes, so the home orders those of several admins.
 import { create } from "@bufbuild/protobuf";
 import {
   CircleMemberSchema,

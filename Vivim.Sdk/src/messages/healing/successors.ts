@@ -40,8 +40,6 @@ export async function draftSuccessor(
   if (!isNamed(circle.kind) || circle.state.isLeaving || !isOwner(circle, session.self)) {
     throw new Refusal("CIRCLE_FORBIDDEN", "Only its owner may move a circle.");
   }
-  if (!session.hasHealing)
-    throw new Refusal("METHOD_UNKNOWN", "Your operator must upgrade before a circle can move to it.");
   const roster = getMerged(circle);
   const terms = create(CircleTermsSchema, {
     kind: circle.kind,
@@ -76,7 +74,7 @@ export async function observeSuccession(session: Session, circle: LocalCircle, e
   const { content, sender, succession: stated } = entry.body;
   if (content.case === "create" && stated && !state.succession) {
     state.succession = { created: entry.sequence, isTrusted: false, vouched: [], isFollowed: false };
-    // An older app has read the creation as an ordinary one.
+    // Data written by 0.1 holds the creation as an ordinary one.
     if (roster.predecessors.length === 0) roster.predecessors = entry.roster.predecessors;
   }
   const { succession } = state;

@@ -63,7 +63,7 @@ async function proveDevice(
     if (item.case !== "event" || item.value.actor !== person) continue;
     const id = item.value.transactionId;
     const { height } = parseCursor(item.value.cursor);
-    const { block } = await device.endpoint.chain.getBlock({ height, omitLegacyReceipts: true });
+    const { block } = await device.endpoint.chain.getBlock({ height });
     const standing = findAdded(findTransaction(block, device.chainId, fromHex(id)).body, person, key);
     if (!standing) continue;
     await device.prover.awaitProvable(height);

@@ -169,7 +169,7 @@ function OpenDialog({ name, chat, onClose }: { name: DialogName; chat: Chat; onC
       return (
         <ConfirmDialog
           title="Move this circle to your operator?"
-          description="It goes on here under a new id, also if its own operator is gone. Its members follow when they are next online, and keep its history. Older apps show an invitation."
+          description="It goes on here under a new id, also if its own operator is gone. Its members follow when they are next online, and keep its history."
           confirmLabel="Move"
           confirmVariant="default"
           onConfirm={() => moveCircle(getMessageDevice(), findCircle(id) ?? "")}

@@ -13,7 +13,6 @@ import { pluralize } from "../../text/format.ts";
 import { Alert, ErrorAlert } from "../../ui/alert.tsx";
 import { Button } from "../../ui/button.tsx";
 import { PersonName } from "../ChatIdentity.tsx";
-import { useRecord } from "../queries.ts";
 import { ReportPersonDialog } from "../report/ReportPersonDialog.tsx";
 import type { Chat } from "./ConversationMenu.tsx";
 import { BlockDialog, DeclineDialog, setBlocked } from "./dialogs.tsx";
@@ -38,17 +37,14 @@ export function Closable({
   );
 }
 
-/** Tells a circle's writer whether those who are only invited will get the messages. */
+/** Tells a circle's writer when those who are only invited will get the messages. */
 export function InviteesNote({ roster }: { roster: Roster }): ReactNode {
-  const hasNotices = useRecord("hasNotices");
   const { length } = roster.members.filter(({ role }) => role === CircleRole.INVITED);
-  if (length === 0 || hasNotices === undefined) return null;
+  if (length === 0) return null;
   return (
     <p className="px-1 text-xs text-muted-foreground">
-      {pluralize(length, "invited person has", "invited people have")} not joined yet.{" "}
-      {hasNotices
-        ? "They get your messages after joining, while one of your devices is online."
-        : "They will not get what you write before they join."}
+      {pluralize(length, "invited person has", "invited people have")} not joined yet. They get your messages after
+      joining, while one of your devices is online.
     </p>
   );
 }

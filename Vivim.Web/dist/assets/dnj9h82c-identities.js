@@ -1,1 +1,0 @@
-import{gn as e}from"./cttazah4-libraries.js";import{t}from"./hm3ekxg4-identity_pb.js";import{Tr as n}from"./2obnn687-index.js";var r=e(t,n);export{r as identities};

@@ -200,7 +200,7 @@ public sealed class ContentClient
     public Task PinReceivedAsync(Cid cid, CancellationToken cancellationToken = default) =>
         calls.CallAsync(o => content.AddPinAsync(new() { Cid = $"{cid}", IsReceived = true }, o), cancellationToken);
 
-    /// <summary>Takes <see cref="PinReceivedAsync"/> back. A node of an earlier release removes any pin of the file.</summary>
+    /// <summary>Takes <see cref="PinReceivedAsync"/> back.</summary>
     public Task UnpinReceivedAsync(Cid cid, CancellationToken cancellationToken = default) =>
         calls.CallAsync(o => content.RemovePinAsync(new() { Cid = $"{cid}", IsReceived = true }, o), cancellationToken);
 

@@ -9,10 +9,8 @@ public interface IMessagingClient
     Task<V1.GetMailboxResponse> GetMailboxAsync(string pageToken = "", CancellationToken cancellationToken = default);
 
     /// <summary>As <see cref="GetMailboxAsync"/>, with all options of the request.</summary>
-    /// <remarks>An implementation that does not override it lists no notices.</remarks>
     Task<V1.GetMailboxResponse> ListMailboxAsync(
-        V1.GetMailboxRequest request, CancellationToken cancellationToken = default) =>
-        GetMailboxAsync(request.PageToken, cancellationToken);
+        V1.GetMailboxRequest request, CancellationToken cancellationToken = default);
 
     /// <summary>Signals whenever the mailbox may have changed. It retries an unreachable node for 5 minutes.</summary>
     IAsyncEnumerable<V1.MailboxSignal> WatchMailboxAsync(CancellationToken cancellationToken = default);
@@ -32,16 +30,12 @@ public interface IMessagingClient
         V1.AppendEntryRequest request, CancellationToken cancellationToken = default);
 
     /// <summary>Appends several messages to a circle's log, all or none. It is safe to repeat.</summary>
-    /// <remarks>An implementation that does not override it refuses with METHOD_UNKNOWN, as an older home does.</remarks>
     Task<V1.AppendEntriesResponse> AppendEntriesAsync(
-        V1.AppendEntriesRequest request, CancellationToken cancellationToken = default) =>
-        Task.FromException<V1.AppendEntriesResponse>(new VivimException("METHOD_UNKNOWN", "this client appends no batches"));
+        V1.AppendEntriesRequest request, CancellationToken cancellationToken = default);
 
     /// <summary>Hands entries back to a home that has lost them. It is safe to repeat.</summary>
-    /// <remarks>An implementation that does not override it refuses them all.</remarks>
     Task<V1.RestoreEntriesResponse> RestoreEntriesAsync(
-        V1.RestoreEntriesRequest request, CancellationToken cancellationToken = default) =>
-        Task.FromResult(new V1.RestoreEntriesResponse { Refused = (uint)request.Entries.Count });
+        V1.RestoreEntriesRequest request, CancellationToken cancellationToken = default);
 
     /// <summary>Reads one page of a circle's log.</summary>
     Task<V1.ReadEntriesResponse> ReadEntriesAsync(

@@ -67,7 +67,6 @@ public sealed partial class VivimClient
         {
             Height = height,
             Prove = true,
-            OmitLegacyReceipts = true,
             MinHeight = MinHeight,
         };
         var answer = await CallAsync(o => chain.GetBlockAsync(request, o), cancellationToken).ConfigureAwait(false);

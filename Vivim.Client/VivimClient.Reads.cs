@@ -23,6 +23,7 @@ public sealed partial class VivimClient
     public async Task<GenesisFile> GetGenesisAsync(CancellationToken cancellationToken = default)
     {
         var answer = await CallAsync(o => chain.GetGenesisAsync(new(), o), cancellationToken).ConfigureAwait(false);
+        // At a node of 0.2.0, which may run beside newer ones during an upgrade, `genesis` lacks the tokens.
         return GenesisFile.FromJson((answer.FullGenesis.IsEmpty ? answer.Genesis : answer.FullGenesis).Span);
     }
 
@@ -30,7 +31,7 @@ public sealed partial class VivimClient
     /// <param name="height">The block's height, or 0 for the latest block.</param>
     public Task<V1.GetBlockResponse> GetBlockAsync(ulong height, CancellationToken cancellationToken = default) =>
         CallAsync(
-            o => chain.GetBlockAsync(new() { Height = height, MinHeight = MinHeight, OmitLegacyReceipts = true }, o),
+            o => chain.GetBlockAsync(new() { Height = height, MinHeight = MinHeight }, o),
             cancellationToken);
 
     /// <summary>Lists the validators of the next heights and the authorities' open proposals.</summary>

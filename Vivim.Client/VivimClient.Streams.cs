@@ -21,7 +21,7 @@ public sealed partial class VivimClient
         var next = Math.Max(from, 1);
         var stream = ResumableStream.ReadAsync(
             Selector.BeginAsync,
-            o => chain.StreamBlocks(new() { FromHeight = next, Watch = watch, OmitLegacyReceipts = true }, o),
+            o => chain.StreamBlocks(new() { FromHeight = next, Watch = watch }, o),
             watch, time, cancellationToken);
         await foreach (var block in stream.ConfigureAwait(false))
         {

@@ -22,8 +22,7 @@ internal sealed class AttachmentKeeper(DeviceSession session, ContentClient cont
 
     public async Task RunAsync(CancellationToken cancellation)
     {
-        // An older node would also remove the person's own pin of a file that a sender has named.
-        if (!session.HasHealing || session.IsAgent) return;
+        if (session.IsAgent) return;
         session.Store.Commit();
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         timeout.CancelAfter(TurnTimeout);

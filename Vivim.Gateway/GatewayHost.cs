@@ -156,7 +156,6 @@ internal static class GatewayHost
         app.Use(PartCalls.Serve);
         app.Use(SitePages.ServeUnknownPath);
         app.UseReasons();
-        app.UseQueryAliases();
         app.UseKnownQueryFields();
         foreach (var wing in wings) wing.Map(app.CountAs(wing.Part.Declaration.Name, "api"));
         app.MapGrpcService<ClusterService>();

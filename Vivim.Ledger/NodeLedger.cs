@@ -329,7 +329,7 @@ public sealed class NodeLedger
         return transactions;
     }
 
-    /// <summary>Only a chain with elections skips, because the released verifiers need every change.</summary>
+    /// <summary>Only a chain with elections skips, because a saved proof of another chain may rely on every change.</summary>
     private ValidatorSetChange? FindSetChange(BlockHeader header, CommitCertificate certificate)
     {
         if (Tip.NextValidators.Hash == Tip.Validators.Hash) return null;

@@ -3,7 +3,7 @@ using Vivim.Protocol.V1;
 
 namespace Vivim.Residents;
 
-/// <summary>Decides who may move in, and words the refusals. An older client shows nothing but their text.</summary>
+/// <summary>Decides who may move in, and words the refusals.</summary>
 internal sealed class ResidenceCore(OperatorTerms terms, long maxPeople)
 {
     private string Operator => terms.Name.Length > 0 ? terms.Name : "this operator";

@@ -282,16 +282,7 @@ public sealed class SettingsReader
         var given = environment.Keys.Where(name => name.StartsWith(Variable(""), StringComparison.Ordinal));
         foreach (var variable in given.Except(ClientVariables).Except(SecretKeys.Select(Variable)).Order(StringComparer.Ordinal))
         {
-            var source = SourceOfVariable(variable);
-            if (!keys.TryGetValue(variable, out var key))
-            {
-                key = FindRenamed(former => Variable(former) == variable) ?? throw Unknown(variable);
-                var isOverridden = environment.ContainsKey(Variable(key));
-                WarnOfRename(source, Variable(key), isOverridden);
-                if (isOverridden) continue;
-            }
-
-            Set(key, environment[variable], source);
+            Set(keys.GetValueOrDefault(variable) ?? throw Unknown(variable), environment[variable], SourceOfVariable(variable));
         }
     }
 
@@ -301,27 +292,12 @@ public sealed class SettingsReader
         DeclareAgents(given.Select(setting => setting.Key));
         foreach (var (key, value, line, isList) in given)
         {
-            if (values.ContainsKey(key))
-            {
-                Set(key, value, file);
-                lines[key] = line;
-                if (isList && !key.StartsWith($"{SettingsFile.Agents}.", StringComparison.Ordinal)) unreadLists[key] = true;
-                continue;
-            }
-
-            var current = FindRenamed(former => former == key) ?? throw Unknown(key, file, line);
-            var isOverridden = given.Exists(other => other.Key == current);
-            WarnOfRename($"{file}: the key {Root}.{key}", $"{Root}.{current}", isOverridden);
-            if (!isOverridden) Set(current, value, $"{file}, as {Root}.{key}");
+            if (!values.ContainsKey(key)) throw Unknown(key, file, line);
+            Set(key, value, file);
+            lines[key] = line;
+            if (isList && !key.StartsWith($"{SettingsFile.Agents}.", StringComparison.Ordinal)) unreadLists[key] = true;
         }
     }
-
-    private string? FindRenamed(Func<string, bool> isFormerKey) =>
-        values.Keys.FirstOrDefault(key => RenamedSettings.FormerKeys(key).Any(isFormerKey));
-
-    private void WarnOfRename(string former, string current, bool isOverridden) => warnings.Add(isOverridden
-        ? $"{former} is ignored, because its new name {current} is set too: remove it"
-        : $"{former} is now called {current}: rename it");
 
     /// <summary>The message never quotes the value, because a misspelt variable may hold a secret.</summary>
     private SettingsException Unknown(string variable)
@@ -341,7 +317,7 @@ public sealed class SettingsReader
     }
 
     /// <summary>
-    /// Earlier releases took the tilde for a folder's name. A node that has its data there must not start empty.
+    /// Data written by 0.1 may lie in a folder that is named by the tilde itself. A node that has its data there must not start empty.
     /// </summary>
     private string ExpandHome(string key, string value)
     {

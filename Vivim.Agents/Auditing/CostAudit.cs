@@ -41,7 +41,7 @@ internal sealed class CostAudit(long lastSequence, long nowMs, long? deletedThro
 
         OwnMicros += call.CostMicros;
 
-        // An entry without a purpose is an earlier release's, or stands for what a restore has lost.
+        // An entry without a purpose was written by 0.1, or stands for what a restore has lost.
         if (call.Purpose.Length == 0) ledgerOnlyMicros += call.CostMicros;
         else charges[call.Id] = new Charge(call.AtMs, call.CostMicros, Classify(call));
     }

@@ -81,14 +81,10 @@ internal sealed class ClusterAccess(IExpectedNodes nodes, Offered<NodeWorkers> w
     }
 
     /// <summary>Reads a node that measures its disk, backups and deliveries.</summary>
-    /// <exception cref="NothingDoneException">It is absent or silent, or of an earlier release.</exception>
+    /// <exception cref="NothingDoneException">It is absent or silent.</exception>
     public async Task<NodeMetrics> RequireMetrics(string node, CancellationToken cancellation) =>
-        (await ReadNode(node, nodes.Expected().Contains((node, IsUp: true)), cancellation)).Metrics switch
-        {
-            null => throw new NothingDoneException($"no node {node} answers; see: vivim nodes list"),
-            { StuckDeliveries: null } => throw new NothingDoneException($"node {node} runs a release without this remedy"),
-            var metrics => metrics,
-        };
+        (await ReadNode(node, nodes.Expected().Contains((node, IsUp: true)), cancellation)).Metrics
+        ?? throw new NothingDoneException($"no node {node} answers; see: vivim nodes list");
 
     /// <summary>Sends a node a request about one of its peers, or about another operator.</summary>
     /// <exception cref="WorkerRequestException">The node has not answered.</exception>

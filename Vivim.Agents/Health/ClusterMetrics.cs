@@ -12,10 +12,7 @@ internal sealed record ClusterMetrics(IReadOnlyList<NodeReading> Nodes, IReadOnl
 /// <param name="Metrics">Null if it has not answered.</param>
 internal sealed record NodeReading(string Name, bool IsUp, NodeMetrics? Metrics);
 
-/// <summary>
-/// What a node measures of itself. It crosses the bus as JSON, so its names must stay. What a node of an earlier release
-/// leaves out reads as healthy.
-/// </summary>
+/// <summary>What a node measures of itself. It crosses the bus as JSON, so its names must stay.</summary>
 internal sealed record NodeMetrics
 {
     public ulong Height { get; init; }
@@ -26,7 +23,7 @@ internal sealed record NodeMetrics
     /// <summary>The age of the node's newest block.</summary>
     public TimeSpan BlockAge { get; init; }
 
-    /// <summary>The current parameter, which proposals can change. Null from a node that does not report it.</summary>
+    /// <summary>The current parameter, which proposals can change. Null while the node has no ledger.</summary>
     public TimeSpan? EmptyBlockInterval { get; init; }
 
     public long PendingTransactions { get; init; }
@@ -51,8 +48,8 @@ internal sealed record NodeMetrics
 
     public BackupState? Backups { get; init; }
 
-    /// <summary>The few that have waited longest. Null from a node that does not report them.</summary>
-    public IReadOnlyList<StuckDelivery>? StuckDeliveries { get; init; }
+    /// <summary>The few that have waited longest.</summary>
+    public IReadOnlyList<StuckDelivery> StuckDeliveries { get; init; } = [];
 }
 
 /// <summary>A wanted or protected peer that a node has no active connection to.</summary>

@@ -69,7 +69,7 @@ internal sealed class RemedyTools(ClusterAccess cluster)
             Remedy.RetryDelivery,
             "Has a node search for another operator now, and push the overdue messages.",
             DeliverySchema,
-            (arguments, _, cancellation) => RetryDelivery(arguments, cancellation))
+            (arguments, _, cancellation) => ChangeLink(Remedy.RetryDelivery, arguments, cancellation))
         {
             Effect = V1.ToolEffect.Compensable,
             IsIdempotent = true,
@@ -110,13 +110,6 @@ internal sealed class RemedyTools(ClusterAccess cluster)
         var answer = await AskAboutLink(type, arguments, cancellation);
         if (answer.Problem is { } problem) throw new NothingDoneException(problem);
         return JsonSerializer.Serialize(new { changed = answer.Changed });
-    }
-
-    private async Task<string> RetryDelivery(JsonElement arguments, CancellationToken cancellation)
-    {
-        // A node of an earlier release would take the operator for a peer.
-        await cluster.RequireMetrics(GetText(arguments, "node"), cancellation);
-        return await ChangeLink(Remedy.RetryDelivery, arguments, cancellation);
     }
 
     private Task<string?> VerifyLink(JsonElement arguments, CancellationToken cancellation) =>

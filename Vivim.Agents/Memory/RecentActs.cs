@@ -50,7 +50,7 @@ internal static class RecentActs
     private static bool IsAct(Decision decision) =>
         decision is { Call: not null, State: not DecisionState.Refused, FailedReviews: 0 } && !decision.BeginsTask();
 
-    /// <summary>An earlier release has kept no list, so its acts are looked for among the agent's last entries.</summary>
+    /// <summary>Data written by 0.1 has no list, so its acts are looked for among the agent's last entries.</summary>
     private static IEnumerable<long> ListIds(AgentTables tables, AgentRecord record) => record.RecentActs.Count > 0
         ? record.RecentActs
         : tables.Log.List(new() { Agent = record.Name }, limit: 5 * MaxActs)

@@ -66,8 +66,8 @@ internal static class SharedActs
     };
 
     /// <summary>
-    /// A device's form of <see cref="CreatePost"/> with <c>reply_to</c>. It has a name of its own, since an older device
-    /// refuses an unknown tool, but would ignore that argument and publish the reply as a new post.
+    /// A device's form of <see cref="CreatePost"/> with <c>reply_to</c>. It has a name of its own, since a device of
+    /// 0.2.0 would ignore that argument and publish the reply as a new post.
     /// </summary>
     public static SharedAct ReplyToPost { get; } = new(
         "reply_to_post",

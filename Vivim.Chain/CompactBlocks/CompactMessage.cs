@@ -23,7 +23,7 @@ internal abstract record CompactMessage
     {
     }
 
-    /// <summary>The sender can rebuild compact blocks.</summary>
+    /// <summary>0.2.0 offers to take compact blocks with this. It needs no answer.</summary>
     public sealed record Accept : CompactMessage;
 
     /// <summary>A proposal with a compact block.</summary>

@@ -9,20 +9,16 @@ using Vivim.Protocol.Transactions;
 namespace Vivim.Chain.CompactBlocks;
 
 /// <summary>
-/// Sends and rebuilds blocks that name their transactions by leaf hash (docs/spec/operators.md). A peer gets one only after
-/// it has said that it can rebuild them, and only as the first copy of a block. So every failure ends in a whole block.
-/// Thread-safe.
+/// Sends and rebuilds blocks that name their transactions by leaf hash (docs/spec/operators.md). A peer gets one only as the
+/// first copy of a block, so every failure ends in a whole block. Thread-safe.
 /// </summary>
-internal sealed class CompactRelay(PeerRouter router, RecentEnvelopes recent, int maxBlockMessageBytes, TimeProvider clock)
+internal sealed class CompactRelay(PeerRouter router, RecentEnvelopes recent, int maxBlockMessageBytes)
 {
     /// <summary>A smaller block saves too little to risk a second round trip.</summary>
     internal const int MinTransactions = 32;
 
     /// <summary>A newer transaction is sent whole, because the peer is probably still pulling it.</summary>
     internal static readonly TimeSpan SpreadTime = TimeSpan.FromMilliseconds(200);
-
-    private static readonly TimeSpan AcceptInterval = TimeSpan.FromMinutes(1);
-    private static readonly TimeSpan AcceptLifetime = TimeSpan.FromMinutes(10);
 
     private static readonly Counter<long> Received = new Meter("Vivim.Peers").CreateCounter<long>(
         "vivim.blocks.compact", description: "Compact blocks from other operators, by result: rebuilt or incomplete");
@@ -46,9 +42,6 @@ internal sealed class CompactRelay(PeerRouter router, RecentEnvelopes recent, in
             if (!isSpeaker(from)) return Task.CompletedTask;
             switch (message)
             {
-                case CompactMessage.Accept:
-                    lock (gate) GetPeer(from).AcceptedAt = clock.GetTimestamp();
-                    break;
                 case CompactMessage.Missing missing:
                     SendAgain(from, missing);
                     break;
@@ -59,20 +52,6 @@ internal sealed class CompactRelay(PeerRouter router, RecentEnvelopes recent, in
             return Task.CompletedTask;
         });
 
-    /// <summary>Tells a speaker that has sent a large block, now and then, that a compact one will do.</summary>
-    public void Accept(PeerId from, Block block)
-    {
-        if (block.Transactions.Count < MinTransactions) return;
-        lock (gate)
-        {
-            var peer = GetPeer(from);
-            if (IsWithin(peer.OfferedAt, AcceptInterval)) return;
-            peer.OfferedAt = clock.GetTimestamp();
-        }
-
-        channel.Send(from, new CompactMessage.Accept());
-    }
-
     /// <summary>Sends a proposal with a compact block, or returns false if the peer needs the whole one.</summary>
     public bool TrySend(PeerId to, AddressedMessage addressed)
     {
@@ -80,7 +59,7 @@ internal sealed class CompactRelay(PeerRouter router, RecentEnvelopes recent, in
         if (block.Transactions.Count < MinTransactions) return false;
         lock (gate)
         {
-            if (!peers.TryGetValue(to, out var peer) || !IsWithin(peer.AcceptedAt, AcceptLifetime)) return false;
+            var peer = GetPeer(to);
             if (peer.LastBlockId == block.Id) return false;
             peer.LastBlockId = block.Id;
         }
@@ -168,8 +147,6 @@ internal sealed class CompactRelay(PeerRouter router, RecentEnvelopes recent, in
         return null;
     }
 
-    private bool IsWithin(long? timestamp, TimeSpan limit) => timestamp is { } at && clock.GetElapsedTime(at) < limit;
-
     private Peer GetPeer(PeerId id)
     {
         if (!peers.TryGetValue(id, out var peer))
@@ -185,12 +162,6 @@ internal sealed class CompactRelay(PeerRouter router, RecentEnvelopes recent, in
 
     private sealed class Peer
     {
-        /// <summary>When it has last said that it takes compact blocks.</summary>
-        public long? AcceptedAt { get; set; }
-
-        /// <summary>When this node has last said so.</summary>
-        public long? OfferedAt { get; set; }
-
         public Hash256 LastBlockId { get; set; }
 
         /// <summary>The last proposal, until the peer has asked for its missing envelopes.</summary>

@@ -40,7 +40,7 @@ internal sealed class ForeignValidators(
     private readonly PeerChannel<AddressedMessage> blocks =
         ChannelOf(router, new PeerLane("consensus", AddressBytes + ConsensusMessage.MaxSize) { MessagesPerSecond = 100 });
 
-    private readonly CompactRelay compact = new(router, recent, AddressBytes + ConsensusMessage.MaxSize, clock);
+    private readonly CompactRelay compact = new(router, recent, AddressBytes + ConsensusMessage.MaxSize);
 
     private readonly PeerChannel<AddressedMessage> votes =
         ChannelOf(router, new PeerLane("votes", AddressBytes + 1_024) { MessagesPerSecond = 2_000 });
@@ -66,11 +66,7 @@ internal sealed class ForeignValidators(
 
         Task OnMessage(PeerId peer, AddressedMessage addressed)
         {
-            if (With(now => core.SpeaksFor(peer, addressed.From, now)))
-            {
-                if (addressed.Message is ConsensusMessage.Proposed { Block: { } block }) compact.Accept(peer, block);
-                return deliver(addressed);
-            }
+            if (With(now => core.SpeaksFor(peer, addressed.From, now))) return deliver(addressed);
 
             log.LogDrop(peer, addressed.Message, DropReason.NotASpeaker);
             if (IsForeign(addressed.From) && With(_ => core.IsImpostor(peer)))

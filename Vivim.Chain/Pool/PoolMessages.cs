@@ -153,7 +153,7 @@ public sealed record WorkAvailable
 
 /// <summary>Journalled: these are acknowledged once this is durable.</summary>
 /// <param name="NextHeight">
-/// One above the ledger's height when this was written. No older state may judge them. 0 if an older program wrote it.
+/// One above the ledger's height when this was written. No older state may judge them. 0 in data written by 0.1.
 /// </param>
 public sealed record TransactionsAdmitted(IReadOnlyList<TransactionEnvelope> Transactions, ulong NextHeight);
 

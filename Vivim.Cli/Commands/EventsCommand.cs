@@ -31,7 +31,7 @@ internal static class EventsCommand
                 }
             },
         };
-        var watch = new Option<bool>("--watch", "--follow") { Description = "Go on with new events" };
+        var watch = new Option<bool>("--watch") { Description = "Go on with new events" };
         var authors = new Option<string[]>("--author") { Description = "Only events of this person; may be repeated", HelpName = "WHO" };
         var types = new Option<string[]>("--type")
         {

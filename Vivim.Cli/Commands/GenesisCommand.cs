@@ -69,6 +69,7 @@ internal static class GenesisCommand
         {
             var json = JsonElement.Parse(TextDecoder.Decode(saved));
             if (json.ValueKind != JsonValueKind.Object || !json.TryGetProperty("genesis", out var inner)) return saved;
+            // In an answer that was saved from 0.2.0, `genesis` lacks the tokens.
             if (json.TryGetProperty("fullGenesis", out var full) && $"{full}".Length > 0) inner = full;
             return inner.ValueKind == JsonValueKind.String && inner.TryGetBytesFromBase64(out var bytes)
                 ? bytes

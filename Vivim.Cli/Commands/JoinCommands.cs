@@ -22,7 +22,7 @@ internal static class JoinCommands
         }
         catch (VivimException e) when (invitation is null && e.Reason != VivimException.Unreachable)
         {
-            // Any other refusal, such as that of an older node, says nothing against a registration.
+            // Any other refusal says nothing against a registration.
             if (e.Reason == ErrorReason.NotAResident.Name || e.Reason == ErrorReason.ResidentsLimited.Name)
                 await context.Terminal.ConfirmOrWarnAsync(e.Message, cancellationToken);
         }

@@ -54,7 +54,7 @@ internal static class LogCommands
             Description = $"So many of the newest records, at most 1,000; by default {DefaultCount}, with --since 1,000",
             HelpName = "N",
         };
-        var watch = new Option<bool>("--watch", "--follow", "-f") { Description = "Go on with what comes, until stopped" };
+        var watch = new Option<bool>("--watch", "-f") { Description = "Go on with what comes, until stopped" };
         const string description = "Show the newest log records, and with --watch what comes";
         var tail = ClusterCommands.Operate(vivim, "tail", description, async (operation, context, cancellationToken) =>
         {

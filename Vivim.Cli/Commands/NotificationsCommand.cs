@@ -33,13 +33,10 @@ internal static class NotificationsCommand
             : await PrivateFeed.TryOpenAsync(context, cancellationToken, mayClaim: true);
         var own = feed?.ListNotifications().OrderBy(one => one.IsRead).Take(limit).ToList() ?? [];
         var described = feed is null ? [] : await DescribeAsync(context, feed.Device, own, cancellationToken);
-        // A node of an earlier release gives no times by which to merge the two lists.
-        List<Row> notifications =
-        [
-            .. described.Where(one => !one.IsRead),
-            .. answer.Notifications.Take(LargestPage).Select(Describe),
-            .. described.Where(one => one.IsRead),
-        ];
+        var notifications = answer.Notifications.Take(LargestPage).Select(Describe)
+            .Concat(described)
+            .OrderByDescending(one => one.TimeMs)
+            .ToList();
         context.Terminal.Show(new { notifications, nextPage = NextOf(answer.NextPageToken) }, page =>
         {
             foreach (var one in notifications)
@@ -83,6 +80,7 @@ internal static class NotificationsCommand
             one.IsRead,
             output.NameOf(one.Message.Sender))
         {
+            TimeMs = one.Message.TimestampMs,
             Audience = one.Message.Conversation,
             AudienceName = output.NameOf(one.Message.Conversation),
         });

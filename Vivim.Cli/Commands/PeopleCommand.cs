@@ -34,19 +34,10 @@ internal static class PeopleCommand
         });
     }
 
-    /// <summary>Finds the best few matches. A node of an earlier release finds none.</summary>
+    /// <summary>Finds the best few matches.</summary>
     public static async Task<IReadOnlyList<V1.PersonProfile>> PreviewAsync(
-        CommandContext context, string query, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await SearchAsync(context, query, PreviewLimit, cancellationToken);
-        }
-        catch (VivimException e) when (e.Reason == ErrorReason.MethodUnknown.Name)
-        {
-            return [];
-        }
-    }
+        CommandContext context, string query, CancellationToken cancellationToken) =>
+        await SearchAsync(context, query, PreviewLimit, cancellationToken);
 
     /// <summary>Writes each person's whole DID, and the profile as a quotation.</summary>
     public static void Write(Page page, IEnumerable<V1.PersonProfile> people)

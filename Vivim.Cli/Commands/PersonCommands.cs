@@ -64,29 +64,15 @@ internal static class PersonCommands
             var text = await context.ReadPublicAsync(key => ReadProfileTextAsync(context.Client, key, did, revision, cancellationToken))
                 ?? throw new CommandFailedException("CONTENT_UNKNOWN", $"this cluster lacks the profile's text, {revision.Files.Document}");
             var (lines, picture) = (text.Split('\n'), revision.Files.Attachments is [var first, ..] ? $"{first}" : null);
-            var (domain, score) = await ReadTrustAsync(context.Client, did, cancellationToken);
+            var claim = (await context.Client.GetClaimsAsync(did, cancellationToken)).Domain;
+            var domain = claim?.Status == V1.DomainStatus.Verified ? claim.Domain : null;
+            var score = await ReadScoreAsync(context.Client, did, cancellationToken);
             context.Terminal.Show(
                 new { did = $"{did}", name = lines[0], about = string.Join('\n', lines[1..]), picture, domain, score },
                 ("name", lines[0]), ("did", did), ("domain", domain), ("score", score),
                 ("about", lines.Length > 1 ? lines[1..] : null), ("picture", picture));
             return ExitCodes.Success;
         });
-    }
-
-    /// <summary>A node of an earlier release knows neither a verified domain nor a score.</summary>
-    private static async Task<(string? Domain, long? Score)> ReadTrustAsync(
-        VivimClient client, Did person, CancellationToken cancellationToken)
-    {
-        try
-        {
-            var claim = (await client.GetClaimsAsync(person, cancellationToken)).Domain;
-            var score = await ReadScoreAsync(client, person, cancellationToken);
-            return (claim?.Status == V1.DomainStatus.Verified ? claim.Domain : null, score);
-        }
-        catch (VivimException e) when (e.Reason == ErrorReason.MethodUnknown.Name)
-        {
-            return (null, null);
-        }
     }
 
     /// <summary>A node with a large graph has no scores soon after its start, and none above its budget.</summary>

@@ -27,10 +27,6 @@ internal sealed record RiskReport(IReadOnlyList<string>? Risks, IReadOnlyList<st
         {
             return Unknown(NeedsKey);
         }
-        catch (VivimException e) when (e.Reason == ErrorReason.MethodUnknown.Name)
-        {
-            return Unknown("the node's release does not report them");
-        }
         catch (Exception e) when (e is VivimException or CommandFailedException or IOException or UnauthorizedAccessException)
         {
             return Unknown(e.Message);

@@ -131,8 +131,7 @@ public sealed class People(KeyStore keys)
             var found = await client.ResolveDomainAsync(domain, cancellationToken);
             return Did.TryParse(found.Did, out var did) ? new FoundPerson(did) : null;
         }
-        catch (VivimException e)
-            when (e.Reason == ErrorReason.DomainNotVerified.Name || e.Reason == ErrorReason.MethodUnknown.Name)
+        catch (VivimException e) when (e.Reason == ErrorReason.DomainNotVerified.Name)
         {
             return null;
         }
@@ -145,17 +144,7 @@ public sealed class People(KeyStore keys)
         var folded = UnicodeText.FoldCase(name);
         var words = folded.Split(' ', StringSplitOptions.RemoveEmptyEntries);
         if (words.Length == 0) return null;
-        List<V1.PersonProfile> similar;
-        try
-        {
-            similar = [.. await client.People().SearchAsync(name, MaxSearched, cancellationToken)];
-        }
-        catch (VivimException e) when (e.Reason == ErrorReason.MethodUnknown.Name)
-        {
-            // A node of an earlier release knows no names.
-            return null;
-        }
-
+        List<V1.PersonProfile> similar = [.. await client.People().SearchAsync(name, MaxSearched, cancellationToken)];
         var matches = similar.FindAll(profile => UnicodeText.FoldCase(profile.Name) == folded);
         if (matches.Count == 0)
         {

@@ -78,12 +78,6 @@ internal sealed class DeviceSession
     /// <summary>What that operator lets its people send.</summary>
     public ChatMessageOptions? MessageOptions { get; set; }
 
-    /// <summary>Whether that operator carries receipts, requests and resends.</summary>
-    public bool HasNotices { get; set; }
-
-    /// <summary>Whether that operator tells of logs that have gone back, and takes lost entries.</summary>
-    public bool HasHealing { get; set; }
-
     /// <summary>The operators that have not answered in this operation.</summary>
     public HashSet<string> AwayHomes { get; } = [];
 

@@ -15,7 +15,7 @@ internal static class GrantedKeys
     private const int MaxKeyIdBytes = 32;
 
     /// <summary>
-    /// Follows an entry of a FRIENDS circle. An older device's grant names no key, and is for that of its next post.
+    /// Follows an entry of a FRIENDS circle. A grant written by 0.1 names no key, and is for that of its next post.
     /// </summary>
     public static void Follow(CircleState state, CircleEntry entry)
     {

@@ -14,7 +14,7 @@ internal static class HandBack
         var total = new RestoreEntriesResponse();
 
         // A friend has not seen the grants to others, which must come back before the posts.
-        if (!session.HasHealing || (circle.Kind == CircleKind.Friends && roster.Creator != session.Self)) return total;
+        if (circle.Kind == CircleKind.Friends && roster.Creator != session.Self) return total;
         var after = 0UL;
         while (session.Store.Read(sql => JournalTable.ListMissing(sql, circle.Id, after)) is [.., var last] page)
         {

@@ -118,7 +118,7 @@ internal sealed class LogReader(DeviceSession session)
             await Task.Delay(PollPause, session.Options.Clock, cancellation);
         }
 
-        // An older home does not say whether it has the circle, and may be about to push it.
+        // Another operator's circle may be about to be pushed here.
         var isAwaited = end is null && answer.Head == 0 && circle.Kind.IsNamed() && state.Roster.Terms.Home != session.Home;
         if (isAwaited || !IsLevel()) return end;
         state.IsRewound = false;
@@ -134,7 +134,7 @@ internal sealed class LogReader(DeviceSession session)
     /// <summary>Takes the roster and the epoch in which the log ends, since the home takes entries only on those.</summary>
     private void Align(LocalCircle circle, ReadEntriesResponse? end)
     {
-        var isChanged = session.HasHealing && RosterFollower.Align(session, circle, end?.RosterHash);
+        var isChanged = RosterFollower.Align(session, circle, end?.RosterHash);
         if (end is not null && end.Epoch != circle.State.Epoch)
         {
             circle.LoseGroup();
@@ -149,7 +149,7 @@ internal sealed class LogReader(DeviceSession session)
         LocalCircle circle, ReadEntriesRequest request, CancellationToken cancellation)
     {
         request.Circle = circle.Id;
-        request.WithHealing = session.HasHealing;
+        request.WithHealing = true;
         try
         {
             return await session.Service.ReadEntriesAsync(request, cancellation);

@@ -13,11 +13,11 @@ internal static class LogRewinder
     private const string LossWarning = "your operator has lost recent data, as after a restore; what no device or other "
         + "operator still has is gone without a placeholder, so check your circles' members and your blocks";
 
-    /// <summary>An older program has kept no entries, and has not noticed a restore. So its logs are read once more.</summary>
+    /// <summary>A store written by 0.1 has kept no entries, and may have missed a restore. So its logs are read once more.</summary>
     public static void BeginJournal(DeviceSession session, LocalCircle circle)
     {
         var state = circle.State;
-        if (!session.HasHealing || state.HasJournalSince) return;
+        if (state.HasJournalSince) return;
         state.JournalSince = state.Cursor;
         if (state.Cursor > 0 && circle.Kind != CircleKind.Notices) Rewind(session, circle, isLoss: false);
         else if (state.Cursor > 0) session.Save(circle);

@@ -129,8 +129,7 @@ internal sealed class LogWriter(DeviceSession session, LogReader reader)
         catch (VivimException e) when (circle.State.Pending is null)
         {
             // An event is still in the outbox, and will be encrypted anew.
-            var isQuiet = IsWorthRebuilding(e) || e.Reason == ErrorReason.MethodUnknown.Name;
-            if (!isQuiet) session.Report.Warnings.Add($"an earlier entry has failed: {e.Message}");
+            if (!IsWorthRebuilding(e)) session.Report.Warnings.Add($"an earlier entry has failed: {e.Message}");
         }
 
         return await reader.ReadAsync(circle, cancellation);
@@ -226,7 +225,7 @@ internal sealed class LogWriter(DeviceSession session, LogReader reader)
     private async Task<ulong> HandBackAsync(LocalCircle circle, CancellationToken cancellation)
     {
         var pending = circle.State.Pending;
-        if (pending.Stamp.IsEmpty || !session.HasHealing) return pending.Sequence;
+        if (pending.Stamp.IsEmpty) return pending.Sequence;
         var entry = new LoggedEntry { Sequence = pending.Sequence, Entry = pending.Request.Entry, Stamp = pending.Stamp };
         var request = new RestoreEntriesRequest { Circle = circle.Id, Home = pending.Request.Home, Entries = { entry } };
         var answer = await session.Service.RestoreEntriesAsync(request, cancellation);

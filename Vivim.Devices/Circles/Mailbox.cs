@@ -47,10 +47,14 @@ internal sealed class Mailbox
     public async Task ConnectAsync(MailboxClaim claim, CancellationToken cancellation)
     {
         var mailbox = await ListPageAsync("", cancellation);
+        if (!mailbox.HasHealing)
+        {
+            throw new VivimException(
+                ErrorReason.MethodUnknown.Name, "the node runs 0.1: its operator must upgrade to 0.2.0 or later");
+        }
+
         session.Home = mailbox.Home;
         session.MessageOptions = mailbox.Options;
-        session.HasNotices = mailbox.HasNotices;
-        session.HasHealing = mailbox.HasHealing;
         keepHeadersMs = mailbox.KeepHeadersMs;
         var key = session.Options.Key.PublicKey;
         await session.Chain.LoadSelfAsync(session.Self, key, cancellation);
@@ -255,7 +259,7 @@ internal sealed class Mailbox
         if ((item.Status == MailboxStatus.Hidden && !hasJoined) || session.NowMs < state.RetryAtMs) return;
         try
         {
-            var isBehind = item.Head > state.Cursor || (session.HasHealing && NeedsHealing(circle, item));
+            var isBehind = item.Head > state.Cursor || NeedsHealing(circle, item);
             if (state is { Pending: not null, IsLeaving: false, Successor: "" }) await Writer.SettleAsync(circle, cancellation);
             else if (isBehind) await reader.ReadAsync(circle, cancellation);
         }
@@ -273,6 +277,6 @@ internal sealed class Mailbox
             // The log is read. Only a renewal of the group waits, or the joining of somebody who cannot leave to end it.
         }
 
-        if (session.HasNotices && !state.IsRewound) await reader.ReadBacklogAsync(circle, cancellation);
+        if (!state.IsRewound) await reader.ReadBacklogAsync(circle, cancellation);
     }
 }

@@ -113,11 +113,6 @@ internal sealed class Outbox(DeviceSession session, LogWriter writer, GroupWrite
     {
         var circle = await OpenAsync(conversation, cancellation);
         await SendWaitingAsync(circle, conversation, cancellation);
-        if (!session.HasNotices && circle.State.Roster.Members.Any(member => member.Role == CircleRole.Invited))
-        {
-            session.Report.Warnings.Add("invited people who have not joined will not get this: your operator cannot resend");
-        }
-
         if (circle.State.Merge is { Excluded: [_, ..] excluded })
         {
             session.Report.Warnings.Add(

@@ -108,7 +108,7 @@ internal static class RosterFollower
         var wasLost = body.Change.IsMerge || position != verified.Sequence;
         if ((wasLost || before?.RoleOf(session.Self) == CircleRole.Invited) && (isFresh || position > state.RereadThrough))
         {
-            // An older program has stored no sequence. The node then decides where the stretch begins.
+            // A store written by 0.1 has no sequence. The node then decides where the stretch begins.
             state.Backlog.Add(new SequenceRange { After = wasLost ? 0 : state.Invited, Before = position });
         }
 

@@ -47,7 +47,6 @@ internal static class RosterWriter
         await writer.AppendAsync(circle, BuildAsync, cancellation);
         RequireEcho(circle);
 
-        // An older home would take the entry from anybody.
         Task<EntryDraft> BuildAsync() => circle.Kind.IsNamed() && circle.Readers!.RoleOf(session.Self) >= CircleRole.Admin
             ? Task.FromResult(new EntryDraft(new EntryBody { Name = name, Packet = new() { Epoch = circle.State.Epoch } }))
             : throw new VivimException(ErrorReason.CircleForbidden.Name, "only admins may rename a circle");

@@ -25,11 +25,6 @@ internal static class Successors
             throw new VivimException(ErrorReason.CircleForbidden.Name, "only its owner may move a circle");
         }
 
-        if (!session.HasHealing)
-        {
-            throw new VivimException(ErrorReason.MethodUnknown.Name, "your operator must upgrade before a circle can move to it");
-        }
-
         var roster = RosterMerge.Complete(circle.State);
         var terms = new CircleTerms(roster.Terms)
         {
@@ -66,7 +61,7 @@ internal static class Successors
         {
             state.Succession = new SuccessionState { Created = verified.Sequence };
 
-            // An older program has read the creation as an ordinary one.
+            // A store written by 0.1 has the creation as an ordinary one.
             if (state.Roster.Predecessors.Count == 0) state.Roster.Predecessors.AddRange(verified.Roster.Predecessors);
         }
 

@@ -34,16 +34,8 @@ internal static class FormerKeys
 
         async Task<KeyStanding?> ProveByPeersAsync()
         {
-            try
-            {
-                var device = await client.ProveDeviceAsync(person, key, genesis, cancellation);
-                return device is null ? null : new KeyStanding(device.IsAgent, IsFormer: true);
-            }
-            catch (VivimException e) when (e.Reason == ErrorReason.MethodUnknown.Name)
-            {
-                // A node of an earlier release does not know the call.
-                return null;
-            }
+            var device = await client.ProveDeviceAsync(person, key, genesis, cancellation);
+            return device is null ? null : new KeyStanding(device.IsAgent, IsFormer: true);
         }
 
         async Task<KeyStanding?> ProveDeviceAsync()

@@ -9,7 +9,7 @@ internal static class NoticeExchange
     /// <summary>Call it after the archive is updated, so that the loss of this device rarely undoes a receipt.</summary>
     public static async Task RunAsync(DeviceSession session, Mailbox mailbox, CancellationToken cancellation)
     {
-        if (!MaySend(session)) return;
+        if (session.IsAgent) return;
         var notices = new NoticeWriter(session, mailbox.Writer);
         await Receipts.SendAsync(session, notices, cancellation);
         await RepairRequests.SendAsync(session, notices, cancellation);
@@ -21,13 +21,11 @@ internal static class NoticeExchange
     {
         try
         {
-            if (MaySend(session)) await Receipts.SendAsync(session, new NoticeWriter(session, mailbox.Writer), cancellation);
+            if (!session.IsAgent) await Receipts.SendAsync(session, new NoticeWriter(session, mailbox.Writer), cancellation);
         }
         catch (VivimException e)
         {
             session.Report.Warnings.Add($"receipts are not sent: {e.Message}");
         }
     }
-
-    private static bool MaySend(DeviceSession session) => session.HasNotices && !session.IsAgent;
 }

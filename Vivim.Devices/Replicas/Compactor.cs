@@ -1,19 +1,17 @@
 using Vivim.Protocol;
-using Vivim.Protocol.Keys;
-using Vivim.Protocol.V1;
 using Vivim.Sync.Compaction;
 using Vivim.Sync.Logs;
 
 namespace Vivim.Devices.Replicas;
 
 /// <summary>What a device has just learnt of its operator.</summary>
-/// <param name="Terms">Null if the operator applies no checkpoints.</param>
+/// <param name="MaxBytes">The most that the person may store there.</param>
 /// <param name="IsEqual">Whether it has the device's operations.</param>
 /// <param name="HasWithheld">Whether it lacks some that the device may not send.</param>
-internal sealed record OperatorStanding(CompactionTerms? Terms, bool IsEqual, bool HasWithheld);
+internal sealed record OperatorStanding(ulong MaxBytes, bool IsEqual, bool HasWithheld);
 
 /// <summary>Signs a checkpoint, or says why not (docs/spec/sync.md#compacting).</summary>
-internal sealed class Compactor(DeviceLogs logs, LogAuthor author, DateTimeOffset now)
+internal sealed class Compactor(DeviceLogs logs, DateTimeOffset now)
 {
     private readonly CheckpointSet applied = logs.Table.ReadCheckpoints();
     private readonly List<Operation> waiting = logs.ListWaitingCheckpoints(areOpened: true);
@@ -23,16 +21,15 @@ internal sealed class Compactor(DeviceLogs logs, LogAuthor author, DateTimeOffse
     public CompactionOutcome? Run(CompactionMode mode, OperatorStanding standing)
     {
         if (!IsWanted(mode)) return null;
-        if (standing.Terms is not { } terms) return new CompactionOutcome(Obstacle.OldOperator);
         var isForced = mode == CompactionMode.Forced;
-        if (!isForced && FindObstacle(standing, terms) is { } obstacle) return obstacle;
+        if (!isForced && FindObstacle(standing) is { } obstacle) return obstacle;
 
         var held = heads.ConvertAll(Describe);
         if (!isForced && CheckpointCore.HidesReplacements(held)) return new CompactionOutcome(Obstacle.MissingKey);
         var plan = CheckpointCore.Plan(new CheckpointSet([.. applied.Operations, .. waiting]), held, logs.NameOwnLog());
         var bytes = heads.Sum(head => head.Bytes);
         // Above a lowered quota, the operator still takes what shrinks the logs.
-        var maxBytes = Math.Max(terms.MaxBytes, standing.IsEqual ? (ulong)bytes : 0);
+        var maxBytes = Math.Max(standing.MaxBytes, standing.IsEqual ? (ulong)bytes : 0);
         if (!CompactionCore.Fits(plan, maxBytes)) return new CompactionOutcome(Obstacle.TooMuchLive);
 
         logs.SignCheckpoint(plan.Message);
@@ -47,7 +44,7 @@ internal sealed class Compactor(DeviceLogs logs, LogAuthor author, DateTimeOffse
         ? CompactionCore.IsDue(applied, heads, now)
         : applied.Operations.Count > 1 || CompactionCore.ListUncovered(applied, heads).Count > 0);
 
-    private CompactionOutcome? FindObstacle(OperatorStanding standing, CompactionTerms terms)
+    private CompactionOutcome? FindObstacle(OperatorStanding standing)
     {
         if (waiting.Count > 0) return new CompactionOutcome(Obstacle.MissingOperations);
         if (logs.ListWaitingCheckpoints(areOpened: false).Exists(locked => !applied.Covers(locked.Head)))
@@ -55,21 +52,7 @@ internal sealed class Compactor(DeviceLogs logs, LogAuthor author, DateTimeOffse
             return new CompactionOutcome(Obstacle.MissingKey);
         }
 
-        if (standing is { IsEqual: false, HasWithheld: true }) return new CompactionOutcome(Obstacle.WithheldOperations);
-        return ListOldDevices(terms) is { Count: > 0 } devices
-            ? new CompactionOutcome(Obstacle.OldDevices) { OldDevices = devices }
-            : null;
-    }
-
-    private List<OldDevice> ListOldDevices(CompactionTerms terms)
-    {
-        // A device that has written before a checkpoint either supports them, or is locked out already.
-        var writtenMs = (applied.Operations.Count == 0 ? heads : [])
-            .GroupBy(head => head.Log, (_, log) => logs.Read(log.Last().Id).Body)
-            .GroupBy(body => body.Key)
-            .ToDictionary(key => key.Key, key => (long)(key.Max(body => body.Clock) / 1_000));
-        var others = author.Access.Writers.Where(key => key != author.Key.PublicKey).Select(key => $"{Did.OfKey(key)}");
-        return CompactionCore.ListOldDevices(others, terms, writtenMs);
+        return standing is { IsEqual: false, HasWithheld: true } ? new CompactionOutcome(Obstacle.WithheldOperations) : null;
     }
 
     private HeldOperation Describe(OperationHead head)

@@ -107,7 +107,7 @@ internal sealed class Replica : IDisposable
         RunAsync(device, imported: null, CompactionMode.WhenDue, cancellation);
 
     /// <summary>Synchronises, and compacts the logs now. The report says what has prevented that.</summary>
-    /// <param name="isForced">Whether to go on without older devices, missing keys and missing changes.</param>
+    /// <param name="isForced">Whether to go on without missing keys and missing changes.</param>
     public Task<ReplicaReport> CompactAsync(MessageDevice device, bool isForced, CancellationToken cancellation) =>
         RunAsync(device, imported: null, isForced ? CompactionMode.Forced : CompactionMode.Now, cancellation);
 

@@ -90,8 +90,8 @@ internal sealed class ReplicaSession(SqlDatabase database, LogAuthor author, Tim
 
     private CompactionOutcome? Compact(CompactionMode mode, Reconciler reconciler, bool isEqual)
     {
-        var standing = new OperatorStanding(reconciler.Terms, isEqual, reconciler.HasWithheld);
-        return Write(logs => new Compactor(logs, author, clock.GetUtcNow()).Run(mode, standing));
+        var standing = new OperatorStanding(reconciler.PeerMaxBytes, isEqual, reconciler.HasWithheld);
+        return Write(logs => new Compactor(logs, clock.GetUtcNow()).Run(mode, standing));
     }
 
     private T Write<T>(Func<DeviceLogs, T> write)
@@ -109,7 +109,7 @@ internal sealed class ReplicaSession(SqlDatabase database, LogAuthor author, Tim
         return result;
     }
 
-    /// <summary>Dropped texts are still in the write-ahead log, and in the pages that an older release has freed.</summary>
+    /// <summary>Dropped texts are still in the write-ahead log, and in the pages that 0.1 has freed.</summary>
     private void EraseRemains()
     {
         database.Execute("PRAGMA temp_store = MEMORY; VACUUM");

@@ -30,7 +30,7 @@ internal sealed class ReplicaStore(Sql sql)
         CREATE INDEX unopened_by_key ON unopened (key_id);
         """;
 
-    /// <summary>Finds the checkpoints that are not applied. An older release may have stored one as a change.</summary>
+    /// <summary>Finds the checkpoints that are not applied. A store written by 0.1 may have one as a change.</summary>
     public const string CheckpointIndex = $"""
         CREATE INDEX sync_operation_checkpoints ON sync_operation (id) WHERE document = '{Checkpoint.Document}';
         """;

@@ -107,12 +107,9 @@ internal sealed class ChainService(Offered<IChain> chain, Offered<DatabasePools>
         await chain.Value.Reach(request.MinHeight, prove: false, context);
         var height = await blocks.Reach(request.Height, cancellation);
         var http = context.GetHttpContext();
-        var omitsLegacy = request.OmitLegacyReceipts || CallForm.IsJson(http);
-        var bytes = LegacyReceipts.EstimateBytes(blocks.SizeOf(height), omitsLegacy);
-        await context.TakeBytes(bytes + (request.Prove ? AnswerBytes.ProofBytes : 0));
+        await context.TakeBytes(blocks.SizeOf(height) + (request.Prove ? AnswerBytes.ProofBytes : 0));
         var (block, proof) = await blocks.Read(context.Caller().Origin, height, request.Prove, cancellation);
         var message = block.ToMessage(proof);
-        if (!omitsLegacy) LegacyReceipts.AddTo(message);
         return CallForm.IsJson(http) ? await BlockJson.Answer(http.Response, message, cancellation) : message;
     }
 
@@ -122,12 +119,9 @@ internal sealed class ChainService(Offered<IChain> chain, Offered<DatabasePools>
         var (blocks, cancellation) = (chain.Value.Blocks, context.CancellationToken);
         await foreach (var height in blocks.Heights(request.FromHeight, request.Watch, cancellation))
         {
-            var bytes = LegacyReceipts.EstimateBytes(blocks.SizeOf(height), request.OmitLegacyReceipts);
-            using var held = await context.TakeBytes(bytes);
+            using var held = await context.TakeBytes(blocks.SizeOf(height));
             var block = await blocks.Scan(context.Caller().Origin, height, cancellation);
-            var message = block.ToMessage();
-            if (!request.OmitLegacyReceipts) LegacyReceipts.AddTo(message);
-            await responseStream.WriteAsync(message, cancellation);
+            await responseStream.WriteAsync(block.ToMessage(), cancellation);
         }
     }
 

@@ -21,7 +21,7 @@ internal sealed class StatusAnswers(
     public GetGenesisResponse Genesis =>
         genesis ??= new()
         {
-            Genesis = ByteString.CopyFrom((chain.Value.Genesis with { Tokens = null }).ToJson()),
+            Genesis = ByteString.CopyFrom(chain.Value.Genesis.ToJson()),
             FullGenesis = chain.Value.Genesis.Tokens is null ? ByteString.Empty : ByteString.CopyFrom(chain.Value.Genesis.ToJson()),
             GenesisHash = chain.Value.Genesis.Hash.ToString(),
         };

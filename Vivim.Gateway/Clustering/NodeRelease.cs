@@ -11,7 +11,7 @@ internal sealed record NodeRelease(string Version, int OldestProtocol, int Newes
     public static NodeRelease Current { get; } = new(ProgramVersion.Full, OldestProtocol: 1, NewestProtocol: 1);
 
     /// <summary>Stands for the releases that record nothing about themselves.</summary>
-    public static NodeRelease Unrecorded { get; } = new("0.1.0 (b4d60a0c or earlier)", 0, 0);
+    public static NodeRelease Unrecorded { get; } = new("0.1", 0, 0);
 
     public bool CanJoin(NodeRelease other) => OldestProtocol <= other.NewestProtocol && other.OldestProtocol <= NewestProtocol;
 

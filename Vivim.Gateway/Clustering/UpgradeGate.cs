@@ -63,7 +63,7 @@ internal sealed class UpgradeGate : IDisposable
         RequireCompatible(recorded, breaking);
 
         var absent = recorded.Keys.Where(name => breaking.Count > 0 || !release.CanJoin(recorded[name])).ToArray();
-        // Nodes of b4d60a0c record no release.
+        // Nodes of 0.1 record no release.
         var mayReturn = absent.Length > 0 || (breaking.Count > 0 && sql.Number("SELECT count(*) FROM node WHERE is_up") > 0);
         if (!mayReturn) return;
         await Task.Delay(ReturnLimit, cancellation);
@@ -137,7 +137,7 @@ internal sealed class UpgradeGate : IDisposable
 
     /// <summary>
     /// Leaves out rows above the database's own level. They have outlived the restore of an older dump, after which
-    /// b4d60a0c may run under their names.
+    /// 0.1 may run under their names.
     /// </summary>
     private Dictionary<string, NodeRelease> ReadReleases()
     {

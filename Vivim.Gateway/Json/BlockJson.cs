@@ -42,9 +42,6 @@ internal static class BlockJson
             json.WriteBase64StringSegment(rest.Span, isFinalSegment: true);
         }
 
-        // Every field is present in JSON, but no JSON client has ever read this one.
-        json.WriteStartArray("legacyReceipts");
-        json.WriteEndArray();
         json.WriteEndObject();
     }
 }

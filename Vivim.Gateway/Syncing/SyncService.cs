@@ -58,13 +58,13 @@ internal sealed class SyncService(Offered<OperatorReplicas> replicas) : Protocol
     private static LogOwner Admit(ServerCallContext context)
     {
         var caller = context.Caller();
-        if (caller is not { Kind: CallerKind.Person, Did: { } person, Key: { } key })
+        if (caller is not { Kind: CallerKind.Person, Did: { } person })
         {
             throw ErrorReason.NotAPerson.Because();
         }
 
         return caller.Device is null or { UsesMessages: true, IsAgent: false }
-            ? new LogOwner(person, HasSigningKey: caller.Device is null, caller.Origin) { Key = key }
+            ? new LogOwner(person, HasSigningKey: caller.Device is null, caller.Origin)
             : throw ErrorReason.SignerNotAuthorized.Because(
                 "this device may not sync: it needs --allow message, and must not be an AI's");
     }

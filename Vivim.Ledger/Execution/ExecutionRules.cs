@@ -78,7 +78,7 @@ public sealed record ExecutionRules
         AllowsTokens = true,
     };
 
-    // Versions 1 to 3 are released, and therefore frozen. New rules go into version 4.
+    // Versions 1 to 4 are released, and therefore frozen. New rules go into version 5.
     private static readonly ExecutionRules Version4 = Version3 with
     {
         Version = 4,

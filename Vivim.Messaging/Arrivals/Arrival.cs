@@ -20,9 +20,6 @@ public enum ArrivalKind
 /// <param name="IsDirect">Whether the chat is that of two people.</param>
 public sealed record Arrival(string Circle, bool IsDirect, ulong Sequence, string Sender, ArrivalKind Kind)
 {
-    /// <summary>A call's signals last a minute. The rest allows for clocks.</summary>
-    private const long MaxSignalLifetimeMs = 90_000;
-
     /// <summary>When the circle's home has taken the entry, in Unix milliseconds.</summary>
     public required long TimeMs { get; init; }
 
@@ -34,26 +31,22 @@ public sealed record Arrival(string Circle, bool IsDirect, ulong Sequence, strin
     {
         var body = entry.Body;
         var isDirect = circle == CircleKind.Direct;
-        if ((!isDirect && !circle.IsNamed()) || Classify(entry, timeMs, circle) is not { } kind) return null;
+        if ((!isDirect && !circle.IsNamed()) || Classify(entry, circle) is not { } kind) return null;
         return new Arrival(body.Circle, isDirect, sequence, body.Sender, kind) { TimeMs = timeMs, ExpiresMs = body.ExpiresMs };
     }
 
-    private static ArrivalKind? Classify(CircleEntry entry, long timeMs, CircleKind circle)
+    private static ArrivalKind? Classify(CircleEntry entry, CircleKind circle)
     {
         var body = entry.Body;
         if (body.Change is { Action: RosterAction.Invite, IsMerge: false }) return ArrivalKind.Invitation;
         if (body.Packet is null || entry.Message.Payload.IsEmpty) return null;
-        var mayBeSignal = body.ExpiresMs > 0 && body.ExpiresMs <= timeMs + MaxSignalLifetimeMs;
         return body.Packet.PushHint switch
         {
-            PushHint.Message => ArrivalKind.Message,
+            PushHint.Silent => null,
 
             // Anybody can join a public circle, so its calls do not ring.
-            PushHint.Call => circle == CircleKind.Public ? ArrivalKind.Message : ArrivalKind.Call,
-
-            // To miss an older sender's message is worse than to be woken by their reaction.
-            PushHint.Unspecified when !mayBeSignal => ArrivalKind.Message,
-            _ => null,
+            PushHint.Call when circle != CircleKind.Public => ArrivalKind.Call,
+            _ => ArrivalKind.Message,
         };
     }
 }

@@ -48,7 +48,7 @@ internal sealed class MailboxReader(TableStore store, IChainState chain, IBlockL
                 Other = circle.Member.Other,
                 Status = Classify(circle, tie, blocked.Contains(circle.Member.Other)),
             };
-            if (request.WithHealing && circle.Kind.IsNamed() && circle.RosterHash is { } hash)
+            if (circle.Kind.IsNamed() && circle.RosterHash is { } hash)
             {
                 item.RosterHash = circle.Member.Until == 0 ? hash : ByteString.Empty;
             }
@@ -81,20 +81,21 @@ internal sealed class MailboxReader(TableStore store, IChainState chain, IBlockL
             throw ErrorReason.CircleUnknown.Because($"you are in no circle {circle}");
         }
 
-        if (request.WithHealing && await store.Read(sql => HasGoneBack(sql, end, request.After), cancellation))
+        if (await store.Read(sql => HasGoneBack(sql, end, request.After), cancellation))
         {
-            return new ReadEntriesResponse { HasGoneBack = true };
+            return request.WithHealing ? new ReadEntriesResponse { HasGoneBack = true } : throw RefuseWithoutHealing();
         }
 
         var head = Math.Min(membership.Head, end.Head);
         var isInRoster = membership.Member.Until == 0 || membership.Member.Until > end.Head;
         var stays = await ListStays(membership, request, cancellation);
         var since = stays.Count > 0 ? stays.Min(stay => stay.Since) : long.MaxValue;
-        var lostSince = request is { SinceInvitation: true, WithHealing: true }
+        var lostSince = request.SinceInvitation
             ? await store.Read(sql => FindLostStay(sql, circle, membership.Member), cancellation)
             : null;
         since = Math.Min(since, lostSince ?? since);
         var page = await store.Read(sql => EntryTable.Read(sql, circle, request.After, head, since), cancellation);
+        if (!request.WithHealing && page.Rows.Exists(row => row.OriginalSequence > 0)) throw RefuseWithoutHealing();
         var hasOthers = page.Rows.Exists(row => row.Sender != person);
         var blocked = hasOthers ? await blocks.ListBlocked(reader.Person, cancellation) : new HashSet<string>();
         var nowMs = clock.GetUtcNow().ToUnixTimeMilliseconds();
@@ -103,7 +104,7 @@ internal sealed class MailboxReader(TableStore store, IChainState chain, IBlockL
             Next = page.Through,
             HasMore = page.Through < head,
             Epoch = end.Epoch,
-            RosterHash = request.WithHealing && isInRoster ? end.Roster.Hash : ByteString.Empty,
+            RosterHash = isInRoster ? end.Roster.Hash : ByteString.Empty,
         };
         foreach (var row in page.Rows)
         {
@@ -119,8 +120,7 @@ internal sealed class MailboxReader(TableStore store, IChainState chain, IBlockL
             response.Entries.Add(new LoggedEntry(row.ToLogged()) { IsPruned = isPruned });
         }
 
-        if (request.WithHealing) await Stamp(response.Entries, end.Roster, cancellation);
-        else Renumber(response.Entries, request.After);
+        await Stamp(response.Entries, end.Roster, cancellation);
         return response;
     }
 
@@ -169,19 +169,10 @@ internal sealed class MailboxReader(TableStore store, IChainState chain, IBlockL
         return row.OriginalSequence > 0 ? row.OriginalSequence : null;
     }
 
-    /// <summary>
-    /// An older device takes a commit's sequence for the epoch, so it gets the first ones wherever they are in order.
-    /// </summary>
-    private static void Renumber(IEnumerable<LoggedEntry> entries, ulong previous)
-    {
-        foreach (var logged in entries)
-        {
-            if (logged.OriginalSequence > previous) logged.Sequence = logged.OriginalSequence;
-            previous = logged.Sequence;
-            logged.OriginalSequence = 0;
-            logged.Stamp = ByteString.Empty;
-        }
-    }
+    /// <summary>A reader that knows no healing would miss the loss, or take a restored commit for another epoch.</summary>
+    private static CallRefusedException RefuseWithoutHealing() => ErrorReason.CircleForbidden.Because(
+        "this circle's log has been restored, and this program cannot follow that: upgrade it to 0.2.0 or later, "
+        + "or set with_healing");
 
     private static PublicCircle Describe(Roster roster) => new()
     {

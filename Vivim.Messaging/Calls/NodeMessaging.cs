@@ -99,8 +99,8 @@ public sealed class NodeMessaging : IMessaging
     {
         ValidatePageToken(request.PageToken);
         var response = await mailboxes.ListMailbox(reader, request, cancellation);
-        response.HasNotices = request.WithNotices;
-        response.HasHealing = request.WithHealing;
+        response.HasNotices = true;
+        response.HasHealing = true;
         response.KeepHeadersMs = (long)KeepHeaders.TotalMilliseconds;
         response.Home = await home.GetName(cancellation);
         response.HasPeers = operators.IsEnabled;

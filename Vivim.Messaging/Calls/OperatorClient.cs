@@ -36,23 +36,20 @@ internal sealed class OperatorClient(
             _ => throw RefuseUnreachable(),
         };
 
-    /// <summary>Passes a batch on to its circle's home. An older home refuses it with METHOD_UNKNOWN.</summary>
+    /// <summary>Passes a batch on to its circle's home.</summary>
     public async Task<AppendEntriesResponse> Append(AppendEntriesRequest request, CancellationToken cancellation) =>
         await dialer.Ask(request.Home, new PeerRequest { AppendBatch = request }, PeerServer.AppendTimeout, cancellation) switch
         {
             { HasSequence: true } answer => new AppendEntriesResponse { Sequence = answer.Sequence },
-            { Refusal: { } refusal } when FinalReasons.Contains(refusal.Reason) || refusal.Reason == ErrorReason.MethodUnknown.Name =>
-                throw refusal.ToException(),
+            { Refusal: { } refusal } when FinalReasons.Contains(refusal.Reason) => throw refusal.ToException(),
             _ => throw RefuseUnreachable(),
         };
 
-    /// <summary>Passes lost entries on to their circle's home. An older home takes none.</summary>
+    /// <summary>Passes lost entries on to their circle's home.</summary>
     public async Task<RestoreEntriesResponse> Restore(RestoreEntriesRequest request, CancellationToken cancellation) =>
         await dialer.Ask(request.Home, new PeerRequest { Restore = request }, PeerServer.AppendTimeout, cancellation) switch
         {
             { Restored: { } restored } => restored,
-            { Refusal: { } refusal } when refusal.Reason == ErrorReason.MethodUnknown.Name =>
-                new RestoreEntriesResponse { Refused = (uint)request.Entries.Count },
             _ => throw RefuseUnreachable(),
         };
 

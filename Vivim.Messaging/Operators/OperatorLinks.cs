@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Vivim.Actors.Peers;
 using Vivim.Messaging.V1;
+using Vivim.Protocol.Errors;
 using Vivim.Protocol.Peers;
 
 namespace Vivim.Messaging.Operators;
@@ -15,7 +16,7 @@ internal sealed class OperatorLinks(PeerRouter router, PeerCalls calls, HomeKey 
 
     private static readonly TimeSpan IdentifyTimeout = TimeSpan.FromSeconds(2);
 
-    /// <summary>A peer of an earlier release never answers, so it is asked more and more rarely.</summary>
+    /// <summary>A peer that is no operator never answers, so it is asked more and more rarely.</summary>
     private static readonly TimeSpan MaxIdentifyPause = TimeSpan.FromMinutes(5);
 
     private readonly ConcurrentDictionary<PeerId, Link> links = new();
@@ -82,13 +83,19 @@ internal sealed class OperatorLinks(PeerRouter router, PeerCalls calls, HomeKey 
 
     /// <summary>Asks an operator over this node's own connection.</summary>
     /// <returns>Null if there is no connection, or no answer has come.</returns>
+    /// <exception cref="CallRefusedException">The request has entries, and the operator must upgrade first.</exception>
     public async Task<PeerAnswer?> AskDirectly(
         string @operator, PeerRequest request, TimeSpan timeout, CancellationToken cancellation)
     {
         // A random one, so that one stuck node of a cluster does not get every retry.
         var (peer, link) = links.Where(one => one.Value.Operator == @operator).Shuffle().FirstOrDefault();
         if (link is null) return null;
-        return request.Append is not null && link.TakesAppends
+        if (link.IsTooOld && request is not { Push: null, Append: null, AppendBatch: null, Restore: null })
+        {
+            throw ErrorReason.HomeUnreachable.Because($"the operator {@operator} runs 0.1, and must upgrade to 0.2.0 or later");
+        }
+
+        return request.Append is not null
             ? await calls.AskToAppend(peer, request, timeout, cancellation)
             : await calls.Ask(peer, request, timeout, cancellation);
     }
@@ -110,7 +117,7 @@ internal sealed class OperatorLinks(PeerRouter router, PeerCalls calls, HomeKey 
         if (answer is not null && home.Verify(answer.Home, peer) is { } name)
         {
             link.IsOwn = name == await home.GetName(cancellation);
-            link.TakesAppends = answer.TakesAppends;
+            link.IsTooOld = !answer.TakesAppends;
             // A copy, because the peer may have padded its proof with unknown fields.
             link.Proof = new HomeProof { Home = name, Signature = answer.Home.Signature };
             return;
@@ -126,7 +133,8 @@ internal sealed class OperatorLinks(PeerRouter router, PeerCalls calls, HomeKey 
 
         public string? Operator => Proof?.Home;
 
-        public bool TakesAppends { get; set; }
+        /// <summary>Such a peer would take today's entries for an attack, so it gets none.</summary>
+        public bool IsTooOld { get; set; }
 
         /// <summary>Whether the peer is a member of this cluster, which discovery finds like any other node.</summary>
         public bool IsOwn { get; set; }

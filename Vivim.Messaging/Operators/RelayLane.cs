@@ -30,9 +30,6 @@ internal sealed class RelayLane(string self, string @operator, TableStore store,
     private bool needsScan = true;
     private long? lastCompared;
 
-    /// <summary>The operator runs a release without notices. Each scan asks it again.</summary>
-    private volatile bool refusesNotices;
-
     /// <summary>Whether the operator has refused a circle since the last scan began.</summary>
     private volatile bool hasRefused;
 
@@ -110,7 +107,6 @@ internal sealed class RelayLane(string self, string @operator, TableStore store,
 
     private async Task PushAllDue(CancellationToken cancellation)
     {
-        refusesNotices = false;
         hasRefused = false;
         if (lastCompared is not { } compared || clock.GetElapsedTime(compared) >= CompareInterval)
         {
@@ -177,8 +173,6 @@ internal sealed class RelayLane(string self, string @operator, TableStore store,
 
     private async ValueTask Push(Delivery delivery, CancellationToken cancellation)
     {
-        var isOfNotices = delivery.Kind == CircleKind.Notices;
-        if (isOfNotices && refusesNotices) return;
         var proof = await links.ProveSelf(cancellation);
         for (var sent = 0; sent < MaxSlices; sent++)
         {
@@ -191,16 +185,9 @@ internal sealed class RelayLane(string self, string @operator, TableStore store,
                 Slice = slice,
                 Height = Routes.Height,
             };
-            var request = isOfNotices ? new PeerRequest { PushNotices = push } : new PeerRequest { Push = push };
-            var answer = await links.AskDirectly(@operator, request, PushTimeout, cancellation);
+            var answer = await links.AskDirectly(@operator, new PeerRequest { Push = push }, PushTimeout, cancellation);
             // A lasting refusal, such as a quota, concerns this circle alone, and waits for the next scan.
             var reason = ErrorReason.All.GetValueOrDefault(answer?.Refusal?.Reason ?? "");
-            if (isOfNotices && reason == ErrorReason.MethodUnknown)
-            {
-                refusesNotices = true;
-                return;
-            }
-
             Pushes.Count(hasFailed: answer is not { HasSequence: true });
             if (answer?.Refusal is not null && reason is not { IsTemporary: true })
             {

@@ -109,7 +109,7 @@ internal sealed class ReplicaExchange(TableStore store, OperatorLinks links, Res
         }
     }
 
-    /// <summary>Returns a lasting refusal too, such as that of an older operator.</summary>
+    /// <summary>Returns a lasting refusal too.</summary>
     private async Task<PeerAnswer> Ask(string @operator, PeerRequest request, CancellationToken cancellation)
     {
         var answer = await links.AskDirectly(@operator, request, Timeout, cancellation);

@@ -12,7 +12,7 @@ internal sealed record Membership(string Circle, CircleKind Kind, LogPosition Po
     /// <summary>The last sequence that the person may read.</summary>
     public ulong Head => Member.Until > 0 ? Member.Until : Position.Head;
 
-    /// <summary>Null if an older release has changed the roster last.</summary>
+    /// <summary>Null in data written by 0.1, until the roster changes.</summary>
     public ByteString? RosterHash { get; init; }
 }
 

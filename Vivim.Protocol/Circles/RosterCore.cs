@@ -107,7 +107,7 @@ public static class RosterCore
         return roster;
     }
 
-    /// <summary>An older home passes the field on unchecked, so a bad one must not count as that home's fault.</summary>
+    /// <summary>Logs written by 0.1 have the field unchecked, so a bad one must not count as the home's fault.</summary>
     private static void Succeed(Roster roster, Succession succession)
     {
         Require(roster.Terms.Kind.IsNamed(), "this kind of circle continues no other");

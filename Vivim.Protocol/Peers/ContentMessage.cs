@@ -60,7 +60,7 @@ public sealed record ContentMessage(
 
     /// <summary>
     /// As the leaf of a <see cref="ContentMessageKind.Document"/> request: send the document later if you lack it now.
-    /// As that of a <see cref="ContentMessageKind.Find"/> request: fetch the file if you lack it. Earlier releases ignore it.
+    /// As that of a <see cref="ContentMessageKind.Find"/> request: fetch the file if you lack it.
     /// </summary>
     public const int IfMissing = 1;
 

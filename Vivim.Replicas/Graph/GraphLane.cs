@@ -71,7 +71,7 @@ internal sealed class GraphLane
         where T : class
     {
         var frame = await requests.Ask(peer, id => channel.Send(peer, new(request) { Id = id }), timeout, cancellation)
-            ?? throw ErrorReason.SyncUnfinished.Because("the peer does not answer, and may run an earlier release");
+            ?? throw ErrorReason.SyncUnfinished.Because("the peer does not answer");
         if (answerOf(frame) is { } answer) return answer;
         throw ErrorReason.All.GetValueOrDefault(frame.Refusal, ErrorReason.SyncUnsupported).Because("the peer has refused");
     }

@@ -44,7 +44,7 @@ internal sealed class GraphRound(EdgeReader reader, IChain chain, TimeProvider c
         var first = await peer.AskAsync(SyncMessages.Head(new StateExchange()), cancellation);
         if (first.IsOfFriendships != relation.IsOfFriendships)
         {
-            throw ErrorReason.SyncUnsupported.Because("the peer's release compares only follows");
+            throw ErrorReason.SyncUnsupported.Because("the peer runs 0.1, and must upgrade to compare friendships");
         }
 
         var head = first.Head;

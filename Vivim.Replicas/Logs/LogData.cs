@@ -10,6 +10,14 @@ internal static class LogData
     public const string Owners = "SELECT person FROM sync_summary";
     public const string Sizes = "SELECT person, bytes FROM sync_summary WHERE person > @p0";
 
+    /// <summary>Only 0.2.0 writes this table. Dropping it would stop its nodes in the middle of a rolling upgrade.</summary>
+    private const string CallerSchema = """
+        DROP TABLE IF EXISTS sync_caller;
+        CREATE TABLE sync_caller (
+          person TEXT NOT NULL, caller TEXT NOT NULL, supports BIGINT NOT NULL, seen_ms BIGINT NOT NULL,
+          PRIMARY KEY (person, caller));
+        """;
+
     public static readonly string[] Erasure =
     [
         "DELETE FROM sync_summary WHERE person = @p0", "DELETE FROM sync_log WHERE person = @p0",
@@ -19,7 +27,7 @@ internal static class LogData
 
     public static readonly Schema Schema = new(
         new Migration(1, OperationTable.Schema),
-        new Migration(2, OperationTable.CheckpointSchema + CallerTable.Schema) { IsAdditive = true });
+        new Migration(2, OperationTable.CheckpointSchema + CallerSchema) { IsAdditive = true });
 
     public static readonly PartTables Tables = new(
         "sync",

@@ -1,4 +1,3 @@
-using System.Data.Common;
 using Google.Protobuf;
 using Vivim.Actors.Disks;
 using Vivim.Actors.Residents;
@@ -16,11 +15,7 @@ namespace Vivim.Replicas.Logs;
 /// <summary>A person who calls for their own logs.</summary>
 /// <param name="HasSigningKey">False for a device.</param>
 /// <param name="Origin">Whose turn a read of the chain takes.</param>
-public sealed record LogOwner(Did Person, bool HasSigningKey, string Origin)
-{
-    /// <summary>The did:key that has signed the token.</summary>
-    public required Did Key { get; init; }
-}
+public sealed record LogOwner(Did Person, bool HasSigningKey, string Origin);
 
 /// <summary>
 /// The operator's replica of each person's logs. sync.proto documents the calls, which throw
@@ -136,23 +131,12 @@ public sealed class OperatorReplicas
     private async Task<StateExchange> Compare(
         LogOwner owner, ByteString digest, bool supportsCheckpoints, CancellationToken cancellation)
     {
-        var caller = new SyncCaller
-        {
-            Key = owner.Key.ToString(),
-            SupportsCheckpoints = supportsCheckpoints,
-            SeenMs = clock.GetUtcNow().ToUnixTimeMilliseconds(),
-        };
-        var compared = await store.Read(sql => OpenLogs(sql, owner).Compare(digest, caller), cancellation);
-        try
-        {
-            if (compared.IsCallerNew) await Write(owner, logs => logs.NoteCaller(digest, caller), cancellation);
-        }
-        catch (DbException)
-        {
-            // The store has counted the failure, and the next call tries again. Devices must still be able to receive.
-        }
-
-        return compared.State;
+        var state = await store.Read(sql => OpenLogs(sql, owner).Compare(digest, supportsCheckpoints), cancellation);
+        // A device of 0.2.0 does not compact while another of the person's keys is missing from this list.
+        state.Compaction.Callers.AddRange(
+            from key in await ListPresentKeys(owner, cancellation)
+            select new SyncCaller { Key = $"{Did.OfKey(key)}", SupportsCheckpoints = true });
+        return state;
     }
 
     private async Task<ApplyChangesResponse> Store(
@@ -222,8 +206,8 @@ public sealed class OperatorReplicas
 
     private PersonLogs OpenLogs(Sql sql, LogOwner owner) => new(sql, owner.Person.ToString(), quota);
 
-    /// <summary>The state has no former keys. Their logs must still move, so the signing key vouches for them.</summary>
-    private async Task RequirePresentKeys(LogOwner owner, List<Operation> operations, CancellationToken cancellation)
+    /// <summary>Lists the keys that may write a person's logs now.</summary>
+    private async Task<HashSet<PublicKey>> ListPresentKeys(LogOwner owner, CancellationToken cancellation)
     {
         var (identity, height, _) = await chain.Identities.Find(owner.Origin, owner.Person, prove: false, cancellation);
         var keys = identity.Devices
@@ -231,6 +215,13 @@ public sealed class OperatorReplicas
             .Select(device => device.Key)
             .ToHashSet();
         if (identity.Record is { } record) keys.Add(record.SigningKey);
+        return keys;
+    }
+
+    /// <summary>The state has no former keys. Their logs must still move, so the signing key vouches for them.</summary>
+    private async Task RequirePresentKeys(LogOwner owner, List<Operation> operations, CancellationToken cancellation)
+    {
+        var keys = await ListPresentKeys(owner, cancellation);
         if (operations.Find(operation => !keys.Contains(operation.Key)) is { } other)
         {
             throw ErrorReason.SignerNotAuthorized.Because(

@@ -11,10 +11,6 @@ namespace Vivim.Replicas.Logs;
 /// <param name="MaxLogs">Of those that go on beyond the checkpoints.</param>
 internal sealed record LogQuota(long MaxBytes, int MaxLogs);
 
-/// <summary>The answer to a caller's digest.</summary>
-/// <param name="IsCallerNew">Whether <see cref="PersonLogs.NoteCaller"/> has something to record.</param>
-internal sealed record Comparison(StateExchange State, bool IsCallerNew);
-
 /// <summary>What a batch has done at the operator.</summary>
 /// <param name="GrownBytes">Negative if checkpoints have freed more than the batch has brought.</param>
 /// <param name="Checkpoints">The newly applied ones.</param>
@@ -31,45 +27,22 @@ internal sealed class PersonLogs(Sql sql, string person, LogQuota quota)
     /// <summary>A vector clock has the covered logs too, and must fit one message.</summary>
     private const int MaxListedLogs = 12_000;
 
-    /// <summary>Comparing digests is frequent, and must seldom write.</summary>
-    private const long CallerRefreshMs = 24 * 60 * 60 * 1_000;
-
     private readonly OperationTable table = new(sql, person);
-    private readonly CallerTable callers = new(sql, person);
 
     /// <summary>Compares digests. Every device begins with that, so one that would miss a checkpoint ends here.</summary>
-    public Comparison Compare(ByteString digest, SyncCaller caller)
+    public StateExchange Compare(ByteString digest, bool supportsCheckpoints)
     {
-        var state = table.Compare(digest);
-        var known = callers.List();
-        if (!MayServe(digest, caller, known))
+        // A call without a digest only asks for the totals.
+        if (!supportsCheckpoints && !digest.IsEmpty && table.ListCheckpointIds().Count > 0)
         {
-            // A call without a digest only asks for the totals.
-            if (digest.IsEmpty) return new Comparison(state, IsCallerNew: false);
             throw ErrorReason.SyncUnsupported.Because(
-                "your synced logs are compacted, and this program is too old for that: upgrade it, and sync again. "
-                + "Its unsent changes stay on the device until then");
+                "your synced logs are compacted, and this program is too old for that: upgrade it to 0.2.0 or later, "
+                + "and sync again. Its unsent changes stay on the device until then");
         }
 
-        if (caller.SupportsCheckpoints)
-        {
-            state.Compaction = new CompactionTerms { MaxBytes = (ulong)quota.MaxBytes, Callers = { known } };
-        }
-
-        var isKnown = known.Exists(one => one.Key == caller.Key
-            && one.SupportsCheckpoints == caller.SupportsCheckpoints
-            && caller.SeenMs - one.SeenMs < CallerRefreshMs);
-        // Somebody who stores no logs here must not get a row by asking.
-        return new Comparison(state, IsCallerNew: !isKnown && state.Count > 0);
-    }
-
-    /// <summary>Records whether a key supports checkpoints.</summary>
-    /// <returns>False if a checkpoint or the account's deletion has come since the comparison.</returns>
-    public bool NoteCaller(ByteString digest, SyncCaller caller)
-    {
-        if (table.ReadSummary().Count == 0 || !MayServe(digest, caller, callers.List())) return false;
-        callers.Write(caller);
-        return true;
+        var state = table.Compare(digest);
+        state.Compaction = new CompactionTerms { MaxBytes = (ulong)quota.MaxBytes };
+        return state;
     }
 
     /// <summary>Stores verified operations, and applies their checkpoints before it checks the quota.</summary>
@@ -77,7 +50,7 @@ internal sealed class PersonLogs(Sql sql, string person, LogQuota quota)
     {
         var before = table.ReadSummary().Bytes;
         var stored = table.Add(operations);
-        // A repeated one may be unapplied too, if an older release has stored it.
+        // A repeated one may be unapplied too, if 0.1 has stored it.
         var checkpoints = operations.Where(one => one.Checkpoint is not null && table.FindClock(one.Id) is not null)
             .ExceptBy(table.ListCheckpointIds(), one => one.Id)
             .ToList();
@@ -85,7 +58,6 @@ internal sealed class PersonLogs(Sql sql, string person, LogQuota quota)
         {
             Require(checkpoints.Count, MaxCheckpoints, "checkpoints", "sync again");
             table.Compact(checkpoints);
-            callers.Clear();
             Require(table.ListCheckpointIds().Count, MaxCheckpoints, "checkpoints", "sync again");
         }
 
@@ -106,21 +78,6 @@ internal sealed class PersonLogs(Sql sql, string person, LogQuota quota)
         };
         var addedBytes = stored.Added.Sum(operation => operation.Head.Bytes);
         return new StoredChanges(answer, after - before, checkpoints.Count, before + addedBytes - after);
-    }
-
-    /// <summary>
-    /// An older device ignores checkpoints, so it must hold nothing that they drop. That is so if its store is empty
-    /// or equal to this one, and stays so until the next checkpoint clears its record.
-    /// </summary>
-    private bool MayServe(ByteString digest, SyncCaller caller, List<SyncCaller> known)
-    {
-        if (caller.SupportsCheckpoints) return true;
-        var checkpoints = table.ReadCheckpoints().Operations;
-        if (checkpoints.Count == 0) return true;
-        if (checkpoints.Any(one => one.Message.Body.Length > Operation.MaxBodyBytes)) return false;
-        return known.Exists(one => one.Key == caller.Key && !one.SupportsCheckpoints)
-            || digest.Span.SequenceEqual(ReplicaSummary.Empty.Digest.ToArray())
-            || digest == table.Describe().Digest;
     }
 
     private static string Advise(string setting) => $"run 'vivim sync compact', or ask the operator to raise {setting}";

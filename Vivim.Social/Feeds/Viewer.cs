@@ -44,7 +44,7 @@ public sealed class Viewer
         foreach (var value in settings.Warn) labels.TryAdd(value, LabelEffect.Warn);
         HashSet<Did> blocked = [.. byKind[PreferenceKind.Block].Select(block => Did.Parse(block.Name))];
         HashSet<Did> muted = [.. blocked, .. byKind[PreferenceKind.Mute].Select(mute => Did.Parse(mute.Name))];
-        // An earlier release let persons hide themselves.
+        // In data written by 0.1, persons may have hidden themselves.
         blocked.RemoveWhere(one => one == person);
         muted.RemoveWhere(one => one == person);
         Filter = new FeedFilter(muted, blocked, settings.Labelers, [.. labels.Keys.Where(value => EffectOf(value) != LabelEffect.Hide)])

@@ -88,7 +88,7 @@ internal abstract class Projection(string name, IFactSource source, FeedStore st
 
     protected abstract void Apply(FeedConnection feeds, SocialFact fact);
 
-    /// <summary>Completes the tables that an earlier release has built. It runs before every batch.</summary>
+    /// <summary>Completes the tables that were written by 0.1. It runs before every batch.</summary>
     protected virtual Task Migrate(LoopStep step) => Task.CompletedTask;
 
     private async Task Copy(LoopStep step)

@@ -30,7 +30,7 @@ internal static class PeopleTables
         INSERT INTO backfill VALUES ('people');
         """;
 
-    /// <summary>Whether the tables have started from a copy of the state. In an earlier release's file they have not.</summary>
+    /// <summary>Whether the tables have started from a copy of the state. In a file written by 0.1 they have not.</summary>
     public static bool AreFilled(FeedConnection feeds) =>
         feeds.Query("SELECT 1 FROM backfill WHERE name = 'people'", static _ => true).Count == 0;
 

@@ -5,7 +5,7 @@ namespace Vivim.Social.Tables;
 /// <summary>Finds profiles by their pictures.</summary>
 internal static class ProfileFileTable
 {
-    /// <summary><see cref="Backfill"/> adds the profiles of an earlier release, which SQL cannot decode.</summary>
+    /// <summary><see cref="Backfill"/> adds the profiles written by 0.1, which SQL cannot decode.</summary>
     internal const string Schema = """
         CREATE TABLE IF NOT EXISTS profile_file (person INTEGER, cid BLOB, PRIMARY KEY (person, cid)) WITHOUT ROWID;
         CREATE INDEX IF NOT EXISTS profile_by_file ON profile_file (cid);

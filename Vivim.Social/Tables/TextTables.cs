@@ -45,7 +45,7 @@ internal static class TextTables
         """;
 
     /// <summary>
-    /// Empties the indexes, whose tokens an earlier release has made.
+    /// Empties the indexes, whose tokens were written by 0.1.
     /// The documents stay, since only this file may have them.
     /// </summary>
     internal const string ResetIndexes = $"""
@@ -56,7 +56,7 @@ internal static class TextTables
         REPLACE INTO unindexed SELECT cursor FROM document;
         """;
 
-    /// <summary>Finds documents by their CIDs. <see cref="FillDigests"/> completes the rows of an earlier release.</summary>
+    /// <summary>Finds documents by their CIDs. <see cref="FillDigests"/> completes the rows written by 0.1.</summary>
     internal const string DigestSchema = """
         CREATE TABLE IF NOT EXISTS document_digest (cursor INTEGER PRIMARY KEY, digest BLOB);
         CREATE INDEX IF NOT EXISTS document_by_digest ON document_digest (digest);
@@ -112,7 +112,7 @@ internal static class TextTables
         row => (byte[])row[0],
         digest.ToArray()).SingleOrDefault();
 
-    /// <summary>Hashes the documents that an earlier release has stored, which a migration's SQL cannot do.</summary>
+    /// <summary>Hashes the documents that were written by 0.1, which a migration's SQL cannot do.</summary>
     public static void FillDigests(FeedConnection feeds)
     {
         feeds.Connection.CreateFunction("sha256", (byte[] bytes) => Hash256.Of(bytes).ToArray());

@@ -13,10 +13,4 @@ public sealed record Migration(int Version, string Sql)
     /// these, and add columns that old inserts can leave out. Any other step of a cluster needs a full stop.
     /// </summary>
     public bool IsAdditive { get; init; } = Version == 1;
-
-    /// <summary>
-    /// Whether opening a SQLite file skips this step and all later ones. Its store applies it when it first needs it, and until then an
-    /// older release can still open the file.
-    /// </summary>
-    public bool IsDeferred { get; init; }
 }

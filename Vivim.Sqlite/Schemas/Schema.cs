@@ -2,7 +2,7 @@ namespace Vivim.Storage.Schemas;
 
 /// <summary>A set of tables, defined by its numbered migrations.</summary>
 /// <remarks>
-/// The releases 9fd30ea and e290383 recorded no version, so their databases have version 0, as empty ones do.
+/// Databases written by 0.1.0a and 0.1.0b record no version, so they have version 0, as empty ones do.
 /// The first migration of their tables therefore creates everything with IF NOT EXISTS.
 /// </remarks>
 public sealed class Schema

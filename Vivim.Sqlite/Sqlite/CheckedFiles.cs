@@ -33,7 +33,7 @@ internal static unsafe class CheckedFiles
         _ = Control(connection.Handle!, null, ReserveBytes, &size);
     }
 
-    /// <summary>Whether a database that is not empty has room for checksums: those of earlier versions have none.</summary>
+    /// <summary>Whether a database that is not empty has room for checksums: those written by 0.1.0a have none.</summary>
     public static bool HasRoom(SqliteConnection connection)
     {
         var header = stackalloc byte[HeaderSize];

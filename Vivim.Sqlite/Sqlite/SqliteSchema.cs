@@ -31,16 +31,16 @@ public static class SqliteSchema
     /// <exception cref="InvalidDataException">The file has other tables than the schema. It is unchanged.</exception>
     internal static void Migrate(SqliteConnection connection, string path, Schema schema)
     {
-        var pending = schema.ListPending(ReadVersion(connection), path).TakeWhile(migration => !migration.IsDeferred).ToList();
+        var pending = schema.ListPending(ReadVersion(connection), path);
         using var transaction = connection.BeginTransaction(deferred: pending.Count == 0);
         foreach (var migration in pending) Apply(connection, migration);
-        if (FindDifference(connection, schema.Migrations.Take(ReadVersion(connection))) is { } difference)
+        if (FindDifference(connection, schema.Migrations) is { } difference)
             throw new InvalidDataException($"{path} cannot be used: {difference}; put back the file as it was before");
         transaction.Commit();
     }
 
     /// <summary>Applies one migration, within the caller's transaction.</summary>
-    internal static void Apply(SqliteConnection connection, Migration migration)
+    private static void Apply(SqliteConnection connection, Migration migration)
     {
         connection.Execute(migration.Sql);
         connection.Execute($"PRAGMA user_version = {migration.Version}");

@@ -20,7 +20,7 @@ public sealed class PreferenceTable(SqlDatabase database)
 
     /// <summary>
     /// When each preference was set or removed, so that a device can tell a lost one from a removed one.
-    /// Those of an earlier release get the earliest time. Kind 5, the read mark, has none.
+    /// Those written by 0.1 get the earliest time. Kind 5, the read mark, has none.
     /// </summary>
     internal const string ChangeSchema = """
         DROP TABLE IF EXISTS preference_change;

@@ -9,7 +9,7 @@ namespace Vivim.Storage.Postgres;
 /// The version is a comment on the main table. A central table of versions would go wrong after a restore, because
 /// dumps leave the signer rows out, and old dumps lack that table.
 /// A comment on that table's first column names the oldest version whose programs may still use the tables. It cannot be
-/// part of the table's comment: b4d60a0c would read that as version 0, and not refuse it.
+/// part of the table's comment: 0.1.0c would read that as version 0, and not refuse it.
 /// </remarks>
 /// <param name="MainTable">A table that every version has.</param>
 /// <param name="Schema">The tables.</param>

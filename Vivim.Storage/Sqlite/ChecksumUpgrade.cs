@@ -6,7 +6,7 @@ using Vivim.Storage.Schemas;
 namespace Vivim.Storage.Sqlite;
 
 /// <summary>
-/// Converts the SQLite files of the release 9fd30ea, whose pages have no room for a <see cref="PageChecksum"/>.
+/// Converts the SQLite files written by 0.1.0a, whose pages have no room for a <see cref="PageChecksum"/>.
 /// It copies each file's rows into a new file at schema version 1, and renames that over the old one.
 /// After a crash, every file is whole in one of the two formats, and the next run converts the rest.
 /// </summary>

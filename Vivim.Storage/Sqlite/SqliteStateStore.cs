@@ -12,9 +12,6 @@ namespace Vivim.Storage.Sqlite;
 /// </summary>
 public sealed class SqliteStateStore : IStateStore, IDisposable
 {
-    private static readonly Migration AddTree =
-        new(2, "CREATE TABLE tree (id INTEGER PRIMARY KEY, page BLOB NOT NULL);") { IsDeferred = true };
-
     /// <summary>The tables.</summary>
     public static readonly Schema Schema = new(
         new Migration(1, """
@@ -22,7 +19,7 @@ public sealed class SqliteStateStore : IStateStore, IDisposable
             CREATE INDEX IF NOT EXISTS state_by_hash ON state (hash);
             CREATE TABLE IF NOT EXISTS head (id INTEGER PRIMARY KEY CHECK (id = 0), height INTEGER NOT NULL);
             """),
-        AddTree);
+        new Migration(2, "CREATE TABLE tree (id INTEGER PRIMARY KEY, page BLOB NOT NULL);"));
 
     // Lets Dispose wait for a flush, which runs on its own thread and may outlast the actors.
     private readonly Lock gate = new();
@@ -30,8 +27,7 @@ public sealed class SqliteStateStore : IStateStore, IDisposable
     private readonly SqliteConnection reader;
     private readonly SqliteCommand get;
     private readonly SqliteCommand findKey;
-    private SqliteCommand? readPage;
-    private volatile bool hasTree;
+    private readonly SqliteCommand readPage;
 
     /// <exception cref="InvalidDataException">The file is not such a database.</exception>
     /// <exception cref="DataDamagedException">It is damaged.</exception>
@@ -47,7 +43,7 @@ public sealed class SqliteStateStore : IStateStore, IDisposable
         this.reader = reader;
         get = reader.Statement("SELECT value FROM state WHERE key = $0", 1);
         findKey = reader.Statement("SELECT key FROM state WHERE hash = $0", 1);
-        hasTree = SqliteSchema.ReadVersion(writer) >= AddTree.Version;
+        readPage = reader.Statement("SELECT page FROM tree WHERE id = $0", 1);
     }
 
     public ulong? Height
@@ -92,22 +88,12 @@ public sealed class SqliteStateStore : IStateStore, IDisposable
         return listed;
     }
 
-    public byte[]? ReadPage(long id)
-    {
-        if (!hasTree) return null;
-        readPage ??= reader.Statement("SELECT page FROM tree WHERE id = $0", 1);
-        return readPage.With(id).ReadBlob();
-    }
+    public byte[]? ReadPage(long id) => readPage.With(id).ReadBlob();
 
-    /// <summary>Also undoes the table's migration, so that an older release can open the file again.</summary>
     public void DeletePages()
     {
         using var writing = gate.EnterScope();
-        if (!hasTree) return;
-        using var transaction = writer.BeginTransaction();
-        writer.Execute($"DROP TABLE tree; PRAGMA user_version = {AddTree.Version - 1};");
-        transaction.Commit();
-        hasTree = false;
+        writer.Execute("DELETE FROM tree");
     }
 
     public void Write(ulong height, IReadOnlyDictionary<byte[], byte[]?> changes, IReadOnlyDictionary<long, byte[]?> pages)
@@ -126,7 +112,6 @@ public sealed class SqliteStateStore : IStateStore, IDisposable
         if (pages.Count > 0) WritePages(pages);
         WriteHeight(height);
         transaction.Commit();
-        if (pages.Count > 0) hasTree = true;
     }
 
     public void Replace(ulong height, IEnumerable<KeyValuePair<byte[], byte[]>> rows)
@@ -153,20 +138,15 @@ public sealed class SqliteStateStore : IStateStore, IDisposable
         using var closing = gate.EnterScope();
         get.Dispose();
         findKey.Dispose();
-        readPage?.Dispose();
+        readPage.Dispose();
         reader.Dispose();
         writer.Dispose();
     }
 
-    private void DeleteAll()
-    {
-        writer.Execute("DELETE FROM state; DELETE FROM head;");
-        if (hasTree) writer.Execute("DELETE FROM tree");
-    }
+    private void DeleteAll() => writer.Execute("DELETE FROM state; DELETE FROM head; DELETE FROM tree;");
 
     private void WritePages(IReadOnlyDictionary<long, byte[]?> pages)
     {
-        if (!hasTree) SqliteSchema.Apply(writer, AddTree);
         using var put = writer.Statement(
             "INSERT INTO tree (id, page) VALUES ($0, $1) ON CONFLICT (id) DO UPDATE SET page = excluded.page", 2);
         using var delete = writer.Statement("DELETE FROM tree WHERE id = $0", 1);

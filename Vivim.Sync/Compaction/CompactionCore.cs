@@ -1,4 +1,3 @@
-using Vivim.Protocol.V1;
 using Vivim.Sync.Logs;
 
 namespace Vivim.Sync.Compaction;
@@ -12,7 +11,7 @@ public enum CompactionMode
     /// <summary>If anything has changed since the last checkpoint.</summary>
     Now,
 
-    /// <summary>As <see cref="Now"/>, and without waiting for devices, keys or changes.</summary>
+    /// <summary>As <see cref="Now"/>, and without waiting for keys or changes.</summary>
     Forced,
 }
 
@@ -21,12 +20,6 @@ public enum Obstacle
 {
     /// <summary>Nothing prevents it.</summary>
     None,
-
-    /// <summary>The operator applies no checkpoints.</summary>
-    OldOperator,
-
-    /// <summary>A checkpoint would lock out devices of an older release.</summary>
-    OldDevices,
 
     /// <summary>The device cannot open an operation that the outcome depends on.</summary>
     MissingKey,
@@ -41,11 +34,6 @@ public enum Obstacle
     TooMuchLive,
 }
 
-/// <summary>A key that is not known to support checkpoints.</summary>
-/// <param name="Key">A did:key.</param>
-/// <param name="SeenMs">When it has last synchronised, in milliseconds since 1970.</param>
-public sealed record OldDevice(string Key, long SeenMs);
-
 /// <summary>What came of a compaction.</summary>
 public sealed record CompactionOutcome(Obstacle Obstacle)
 {
@@ -54,12 +42,9 @@ public sealed record CompactionOutcome(Obstacle Obstacle)
 
     /// <summary>Their size.</summary>
     public long DroppedBytes { get; init; }
-
-    /// <summary>Who is meant by <see cref="Obstacle.OldDevices"/>.</summary>
-    public IReadOnlyList<OldDevice> OldDevices { get; init; } = [];
 }
 
-/// <summary>Decides when a device compacts, and whom it waits for (docs/spec/sync.md#compacting).</summary>
+/// <summary>Decides when a device compacts (docs/spec/sync.md#compacting).</summary>
 public static class CompactionCore
 {
     private const int MinOperations = 500;
@@ -83,19 +68,6 @@ public static class CompactionCore
         var last = applied.Operations.Select(operation => operation.Body.Clock).DefaultIfEmpty().Max();
         return uncovered.Exists(head => Math.Max(head.Clock, last) <= Operation.ToClock(now - MaxAge));
     }
-
-    /// <summary>Lists the present message keys that have synchronised, and have not shown support.</summary>
-    /// <param name="keys">The did:keys of the person's other devices, without those of AIs.</param>
-    /// <param name="writtenMs">When keys have last written. It stands in where the operator has no record.</param>
-    public static List<OldDevice> ListOldDevices(
-        IEnumerable<string> keys, CompactionTerms terms, IReadOnlyDictionary<string, long> writtenMs) =>
-    [
-        .. from key in keys.Order(StringComparer.Ordinal)
-           let caller = terms.Callers.FirstOrDefault(caller => caller.Key == key)
-           let seenMs = caller?.SeenMs ?? writtenMs.GetValueOrDefault(key)
-           where caller is not { SupportsCheckpoints: true } && seenMs > 0
-           select new OldDevice(key, seenMs),
-    ];
 
     /// <summary>Whether the operator will take a checkpoint, and all that it keeps.</summary>
     /// <param name="maxBytes">What the operator can hold.</param>

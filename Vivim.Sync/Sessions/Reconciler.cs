@@ -38,8 +38,8 @@ public sealed class Reconciler(ILocalReplica replica, PeerSession peer)
     /// <summary>Whether the last run has kept back a change that the peer lacks.</summary>
     public bool HasWithheld { get; private set; }
 
-    /// <summary>What the peer has last said of checkpoints, or null if it applies none.</summary>
-    public CompactionTerms? Terms { get; private set; }
+    /// <summary>The most bytes that the peer stores for the person, as it has last said.</summary>
+    public ulong PeerMaxBytes { get; private set; }
 
     /// <summary>Transfers all differences. What was stored before a failure stays.</summary>
     /// <returns>False if the digests still differ, because one side keeps operations back.</returns>
@@ -52,7 +52,7 @@ public sealed class Reconciler(ILocalReplica replica, PeerSession peer)
             var before = Received + Sent;
             var clock = difference.Clock ?? new VectorClock();
             await PullAsync(clock, cancellation);
-            if (!MayHideCheckpoints(difference, clock)) await PushAsync(clock, cancellation);
+            await PushAsync(clock, cancellation);
             if (await CompareAsync(cancellation) is null) return true;
             // Only ranges tell exactly what the peer lacks.
             HasWithheld = false;
@@ -66,20 +66,13 @@ public sealed class Reconciler(ILocalReplica replica, PeerSession peer)
 
     private static Hash256 IdOf(SignedOperation operation) => Hash256.Of(operation.Body.Span);
 
-    /// <summary>
-    /// To a peer that applies no checkpoints, compacted logs begin with a gap. Its clock then asks for operations that
-    /// it has, or that a checkpoint behind the gap drops. Ranges receive that one first.
-    /// </summary>
-    private static bool MayHideCheckpoints(StateExchange theirs, VectorClock clock) =>
-        theirs.Compaction is null && theirs.Count > clock.Logs.Values.Sum(sequence => (decimal)sequence);
-
     /// <returns>The peer's state, or null if the digests are equal.</returns>
     private async Task<StateExchange?> CompareAsync(CancellationToken cancellation)
     {
         var own = replica.Read(table => table.Describe());
         own.SupportsCheckpoints = true;
         var theirs = (await peer.AskAsync(SyncMessages.Head(own), cancellation)).Head;
-        Terms = theirs.Compaction;
+        PeerMaxBytes = theirs.Compaction?.MaxBytes ?? 0;
         return theirs.Digest == own.Digest ? null : theirs;
     }
 
@@ -162,15 +155,11 @@ public sealed class Reconciler(ILocalReplica replica, PeerSession peer)
     {
         var byPermission = page.Operations.Select(Operation.Decode)
             .Where(operation => !seen.Contains(operation.Id) && !sent.Contains(operation.Id))
-            .ToLookup(MaySend);
+            .ToLookup(replica.MaySend);
         HasWithheld |= byPermission[false].Any(operation => operation.Checkpoint is null);
         var batch = new ChangeSet { Operations = { byPermission[true].Select(operation => operation.Message) } };
         if (batch.Operations.Count == 0) return;
         await peer.AskAsync(SyncMessages.Object(batch), cancellation);
         sent.UnionWith(byPermission[true].Select(operation => operation.Id));
     }
-
-    /// <summary>A peer that applies no checkpoints would refuse a large one, and its batch too.</summary>
-    private bool MaySend(Operation operation) =>
-        (Terms is not null || operation.Message.Body.Length <= Operation.MaxBodyBytes) && replica.MaySend(operation);
 }

@@ -3,7 +3,6 @@ using Vivim.Ledger.Storage;
 using Vivim.Protocol;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Proofs;
-using Vivim.Storage.Schemas;
 using Vivim.Storage.Sqlite;
 
 namespace Vivim.Tests.Ledger;
@@ -62,11 +61,10 @@ public sealed class PagedStateTests
     }
 
     [Fact]
-    public void A_file_has_the_released_tables_while_its_tree_fits_and_loses_its_pages_with_its_values()
+    public void A_files_tree_is_paged_returns_to_memory_and_loses_its_pages_with_its_values()
     {
         using var folder = new TemporaryFolder();
         var path = folder.PathOf("state.db");
-        var released = new Schema(SqliteStateStore.Schema.Migrations[0]);
         Hash256 root;
         using (var store = new SqliteStateStore(path))
         {
@@ -75,14 +73,11 @@ public sealed class PagedStateTests
             Flush(state, store);
         }
 
-        SqliteDatabase.OpenWriter(path, released).Dispose();
         using (var store = new SqliteStateStore(path)) Assert.Equal(root, new LedgerState(store, treeBudget: Budget).Root);
-        Assert.Throws<NewerSchemaException>(() => SqliteDatabase.OpenWriter(path, released));
 
         using var paged = new SqliteStateStore(path);
         Assert.InRange(new LedgerState(paged, treeBudget: Budget).TreeBytes, 1, 4_096);
         Assert.Equal(root, new LedgerState(paged).Root);
-        SqliteDatabase.OpenWriter(path, released).Dispose();
         new LedgerState(paged, treeBudget: Budget).Prove(0, KeyOf(1)).Verify(root);
         paged.Replace(7, [new([1], [1])]);
         Assert.Equal(1, new LedgerState(paged).KeyCount);

@@ -41,22 +41,6 @@ public sealed class BatchTests(MessageNode node) : IClassFixture<MessageNode>
     }
 
     [Fact]
-    public async Task A_home_that_knows_no_batches_gets_the_messages_singly()
-    {
-        var (alice, bob) = await WriteOffline();
-        alice.Node.OnBatch = (request, _) =>
-        {
-            batches.Add(request);
-            throw new VivimException(ErrorReason.MethodUnknown.Name, "an older release");
-        };
-
-        Assert.Empty((await alice.Sync()).Warnings);
-
-        Assert.Single(batches);
-        Assert.Equal(["hello", .. Texts], await bob.Read(alice));
-    }
-
-    [Fact]
     public async Task A_batch_that_another_commit_has_overtaken_is_encrypted_anew_in_order()
     {
         var alice = await node.Install();

@@ -1,3 +1,4 @@
+using Vivim.Client;
 using Vivim.Protocol.Identities;
 using Vivim.Protocol.V1;
 using Vivim.Tests.Messaging.Histories;
@@ -80,8 +81,8 @@ public sealed class HealingTests(HistoryStage stage) : IClassFixture<HistoryStag
         Assert.Equal(1U, (await HandBack(lost)).Restored);
         Assert.Equal(0U, (await HandBack(lost)).Restored);
 
-        // An older device gets it as if it had never been lost.
-        Assert.Equal(lost.Sequence, (await node.ReadEntriesAsync(new() { Circle = choir.Id })).Entries[^1].Sequence);
+        var refusal = await Assert.ThrowsAsync<VivimException>(() => node.ReadEntriesAsync(new() { Circle = choir.Id }));
+        Assert.Contains("upgrade it to 0.2.0", refusal.Message, StringComparison.Ordinal);
 
         Task<RestoreEntriesResponse> HandBack(LoggedEntry entry) =>
             node.RestoreEntriesAsync(new() { Circle = choir.Id, Home = choir.Home.Name, Entries = { entry } });
@@ -124,16 +125,12 @@ public sealed class HealingTests(HistoryStage stage) : IClassFixture<HistoryStag
     [InlineData(1)]
     public async Task A_circle_heals_that_has_broken_before_devices_kept_entries(int backup)
     {
-        await using var choir = await Choir.Start(stage, hasHealing: false);
+        await using var choir = await Choir.Start(stage);
         await choir.Change(choir.Alma, RosterAction.Remove, choir.Bruno);
         await choir.Change(choir.Alma, RosterAction.SetRole, choir.Cleo, CircleRole.Admin);
         await choir.Sync(choir.Cleo);
         await choir.Restore(backup);
-        foreach (var device in choir.World.Devices)
-        {
-            device.DropJournal();
-            device.Connection.HasHealing = true;
-        }
+        foreach (var device in choir.World.Devices) await device.DropJournal();
 
         await choir.Sync(choir.Cleo, choir.Alma, choir.Cleo, choir.Alma);
         await choir.World.Link(true);

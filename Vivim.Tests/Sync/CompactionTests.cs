@@ -145,51 +145,19 @@ public sealed class CompactionTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task An_older_device_holds_up_a_checkpoint_until_it_upgrades_or_leaves()
-    {
-        await Write(laptop, "a", "text");
-        var tablet = await rig.OpenDevice("tablet");
-        var reader = await rig.OpenDevice("reader");
-        await rig.OpenDevice("never used");
-        // The tablet has written before the operator's upgrade, which has left no record of its support.
-        tablet.Draft("b", "text");
-        await home.Serve(tablet)(SyncMessages.Object(new ChangeSet { Operations = { tablet.Operations() } }), default);
-        await CallAsOldDevice(reader);
-        rig.Clock.Now += TimeSpan.FromDays(1);
-        await CallAsOldDevice(phone);
-        Assert.Equal(NameKeys(phone, reader, tablet), await ListOldDevices());
-
-        await tablet.Sync(home);
-        Assert.Equal(NameKeys(phone, reader), await ListOldDevices());
-        rig.Clock.Now += TimeSpan.FromDays(1_000);
-        rig.Remove(phone);
-        Assert.Equal(NameKeys(reader), await ListOldDevices());
-        Assert.Equal(Obstacle.None, await TryCompact(reader));
-    }
-
-    [Fact]
-    public async Task After_a_checkpoint_an_older_device_is_served_unless_it_may_hold_what_was_dropped()
+    public async Task A_caller_that_applies_no_checkpoints_is_told_to_upgrade_once_there_is_one()
     {
         await Write(laptop, "gone", "text");
-        var stale = home.Read(table => table.ReadSummary());
+        var digest = home.Read(table => table.Describe().Digest);
+        var head = SyncMessages.Head(new StateExchange { Digest = digest });
+        Assert.Equal(digest, (await home.Serve(phone)(head, default)).Head.Digest);
         await Write(laptop, "gone", null);
-        await TryCompact(laptop);
-        await CallAsOldDevice(phone);
-        await AssertRefused(stale);
 
-        await CallAsOldDevice(phone, ReplicaSummary.Empty);
-        var joined = home.Read(table => table.ReadSummary());
-        await Write(laptop, "new", "text");
-        await CallAsOldDevice(phone, joined);
-        Assert.Equal(NameKeys(phone), await ListOldDevices());
-
-        await laptop.Sync(home, CompactionMode.Forced);
-        await AssertRefused(joined);
-        await Write(laptop, "new", null);
         Assert.Equal(Obstacle.None, await TryCompact(laptop));
 
-        async Task AssertRefused(ReplicaSummary held) => Assert.Equal(
-            "SYNC_UNSUPPORTED", (await Assert.ThrowsAsync<VivimException>(() => CallAsOldDevice(phone, held))).Reason);
+        var refusal = await Assert.ThrowsAsync<VivimException>(() => home.Serve(phone)(head, default));
+        Assert.Equal("SYNC_UNSUPPORTED", refusal.Reason);
+        Assert.Contains("upgrade it to 0.2.0", refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -330,24 +298,6 @@ public sealed class CompactionTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task A_checkpoint_reaches_other_devices_through_an_operator_that_applies_none()
-    {
-        await Write(laptop, "gone", "text");
-        await Write(laptop, "kept", "text");
-        await phone.Sync(home);
-        await Write(laptop, "gone", null);
-        await TryCompact(laptop);
-        var old = rig.OpenOperator();
-
-        foreach (var device in new[] { laptop, phone }) Assert.True((await device.Sync(old)).IsEqual);
-
-        Assert.Null(phone.DraftOf("gone"));
-        laptop.Draft("new", "text");
-        var report = await laptop.Begin().RunAsync(old, CompactionMode.Now, default);
-        Assert.True(report is { IsEqual: true, Sent: 1, Compaction.Obstacle: Obstacle.OldOperator });
-    }
-
-    [Fact]
     public async Task An_upgraded_operator_applies_the_checkpoint_that_it_has_stored_as_a_change()
     {
         await Write(laptop, "gone", "text");
@@ -387,18 +337,6 @@ public sealed class CompactionTests : IAsyncLifetime, IDisposable
         device.Draft(name, text);
         Assert.True((await device.Sync(home)).IsEqual);
     }
-
-    private Task<SyncPacket> CallAsOldDevice(RigDevice device, ReplicaSummary? held = null)
-    {
-        var head = new StateExchange { Digest = ByteString.CopyFrom(held?.Digest.ToArray() ?? []) };
-        return home.Serve(device)(SyncMessages.Head(head), default);
-    }
-
-    private async Task<IEnumerable<string>> ListOldDevices() =>
-        (await laptop.Sync(home, CompactionMode.Now)).Compaction!.OldDevices.Select(device => device.Key);
-
-    private static IEnumerable<string> NameKeys(params RigDevice[] devices) =>
-        devices.Select(device => $"{Did.OfKey(device.Author.Key.PublicKey)}").Order(StringComparer.Ordinal);
 
     private async Task<Obstacle> TryCompact(RigDevice device) =>
         (await device.Sync(home, CompactionMode.Now)).Compaction!.Obstacle;

@@ -38,15 +38,8 @@ internal sealed record RigOperator(ReplicaRig Rig, SqlDatabase Database, LogQuot
             return SyncMessages.Head(logs.Store(operations).Answer.State);
         }
 
-        if (request.Head is not { } head) return new OperationTable(sql, Rig.Person).Answer(request);
-        var caller = new SyncCaller
-        {
-            Key = $"{Did.OfKey(device.Author.Key.PublicKey)}",
-            SupportsCheckpoints = head.SupportsCheckpoints,
-            SeenMs = Rig.Clock.Now.ToUnixTimeMilliseconds(),
-        };
-        var compared = logs.Compare(head.Digest, caller);
-        if (compared.IsCallerNew) logs.NoteCaller(head.Digest, caller);
-        return SyncMessages.Head(compared.State);
+        return request.Head is { } head
+            ? SyncMessages.Head(logs.Compare(head.Digest, head.SupportsCheckpoints))
+            : new OperationTable(sql, Rig.Person).Answer(request);
     }
 }

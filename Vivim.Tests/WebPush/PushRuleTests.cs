@@ -50,11 +50,9 @@ public sealed class PushRuleTests
     [InlineData(CircleKind.Private, PushHint.Call, 0, ArrivalKind.Call)]
     [InlineData(CircleKind.Public, PushHint.Call, 0, ArrivalKind.Message)]
     [InlineData(CircleKind.Direct, PushHint.Unspecified, 0, ArrivalKind.Message)]
-    [InlineData(CircleKind.Direct, PushHint.Unspecified, 3_600_000, ArrivalKind.Message)]
-    [InlineData(CircleKind.Direct, PushHint.Unspecified, 60_000, null)]
     [InlineData(CircleKind.Archive, PushHint.Message, 0, null)]
     [InlineData(CircleKind.Friends, PushHint.Message, 0, null)]
-    public void The_hint_decides_and_an_older_senders_signals_stay_silent(
+    public void The_hint_decides_who_is_woken(
         CircleKind kind, PushHint hint, long lifetimeMs, ArrivalKind? expected)
     {
         var body = new EntryBody { Packet = new() { PushHint = hint }, ExpiresMs = lifetimeMs == 0 ? 0 : NowMs + lifetimeMs };

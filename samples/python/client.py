@@ -41,7 +41,7 @@ class Node:
 
     def genesis(self) -> bytes:
         response: chain.GetGenesisResponse = call(self._chain.GetGenesis, chain.GetGenesisRequest())
-        return response.full_genesis or response.genesis
+        return response.genesis
 
     def next_free_nonce(self, did: str) -> int:
         response: chain.GetNonceResponse = call(self._chain.GetNonce, chain.GetNonceRequest(did=did))

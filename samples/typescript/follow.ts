@@ -40,17 +40,16 @@ export async function follow(client: Client, count: number, folder: string, paus
 
   const edge = { follower: follower.did, followee: followees.at(-1)!.did };
   const { proof } = await client.call(Graph.method.getEdge, { ...edge, prove: true, minHeight });
-  const { genesis, fullGenesis } = await client.call(Chain.method.getGenesis, {});
+  const { genesis } = await client.call(Chain.method.getGenesis, {});
   await mkdir(folder, { recursive: true });
-  const genesisFile = fullGenesis.length > 0 ? fullGenesis : genesis;
-  await writeFile(join(folder, "genesis.json"), genesisFile);
-  await writeFile(join(folder, "follow.proof"), await exportProof(client, genesisFile, proof));
+  await writeFile(join(folder, "genesis.json"), genesis);
+  await writeFile(join(folder, "follow.proof"), await exportProof(client, genesis, proof));
   console.log(`proof ${edge.follower} ${edge.followee}`);
 }
 
 /** A mined chain's proof lacks the headers before it, which an offline verifier needs: docs/spec/work.md#proofs. */
-async function exportProof(client: Client, genesisFile: Uint8Array, proof: Uint8Array): Promise<Uint8Array> {
-  const genesis = parseGenesis(new TextDecoder().decode(genesisFile));
+async function exportProof(client: Client, genesis: Uint8Array, proof: Uint8Array): Promise<Uint8Array> {
+  const genesis = parseGenesis(new TextDecoder().decode(genesis));
   if (!genesis.work) return proof;
   const headers = new HeaderChain(genesis, async (request) => (await client.call(Mining.method.listHeaders, request)).headers);
   const whole = await headers.export(proof);

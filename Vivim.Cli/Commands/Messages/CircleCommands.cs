@@ -81,7 +81,7 @@ internal static class CircleCommands
             var former = device.FindCircle(context.Arguments.GetRequiredValue(circle));
             var id = await device.MoveCircleAsync(former.Circle, cancellationToken);
             context.Terminal.ShowLine(new { id, name = former.ShownName(), formerId = former.Circle }, $"circle {id}");
-            context.Terminal.Remark($"Its members follow when they are next online. Older programs show an invitation.");
+            context.Terminal.Remark($"Its members follow when they are next online.");
         });
     }
 

@@ -74,8 +74,7 @@ internal static class DeviceFolder
         CommandContext context, MessageDevice device, SigningKey key, MailboxClaim claim, CancellationToken cancellationToken)
     {
         var preferences = new PreferenceCopy(context, key);
-        var report = await device.SyncAsync(
-            claim, () => preferences.SyncAsync(isMove: claim == MailboxClaim.Move, cancellationToken), cancellationToken);
+        var report = await device.SyncAsync(claim, () => preferences.SyncAsync(cancellationToken), cancellationToken);
         context.Terminal.ShowWarnings(report);
     }
 

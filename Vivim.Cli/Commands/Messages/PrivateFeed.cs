@@ -151,12 +151,11 @@ internal sealed class PrivateFeed : IDisposable
         return identity.Endpoints.All(endpoint => endpoint.Type != MailboxEndpoint.Type);
     }
 
-    /// <returns>Null if the key or the node cannot use messages.</returns>
+    /// <returns>Null if the key cannot use messages.</returns>
     private static async Task<V1.GetMailboxResponse?> FindMailboxAsync(
         CommandContext context, SigningKey key, CancellationToken cancellationToken)
     {
-        ErrorReason[] unable =
-            [ErrorReason.MethodUnknown, ErrorReason.NotAPerson, ErrorReason.NotAResident, ErrorReason.SignerNotAuthorized];
+        ErrorReason[] unable = [ErrorReason.NotAPerson, ErrorReason.NotAResident, ErrorReason.SignerNotAuthorized];
         try
         {
             return await context.Client.Messaging(key).GetMailboxAsync("", cancellationToken);

@@ -58,19 +58,7 @@ internal static class PrivatePosts
     /// </summary>
     public static async Task RequirePublicAsync(CommandContext context, Hash256? post, CancellationToken cancellationToken)
     {
-        try
-        {
-            if (post is null || await context.Client.CompleteIdAsync(V1.IdKind.Post, $"{post}", cancellationToken) is [_])
-            {
-                return;
-            }
-        }
-        catch (VivimException e) when (e.Reason == ErrorReason.MethodUnknown.Name)
-        {
-            // A node of an earlier release has no private posts either.
-            return;
-        }
-
+        if (post is null || await context.Client.CompleteIdAsync(V1.IdKind.Post, $"{post}", cancellationToken) is [_]) return;
         throw new CommandFailedException("POST_UNKNOWN", "neither the chain nor this device has such a post; check its id");
     }
 

@@ -25,15 +25,8 @@ internal static class TakedownCommands
     {
         if (context.Terminal.IsJson) return;
         using var key = context.OpenKey();
-        try
-        {
-            var own = await context.Client.Moderation(key).ListOwnTakedownsAsync(cancellationToken);
-            if (own.Count > 0) context.Terminal.Remark($"This operator has taken something of yours down: vivim takedown mine");
-        }
-        catch (VivimException e) when (e.Reason == ErrorReason.MethodUnknown.Name)
-        {
-            // An earlier release has no takedowns.
-        }
+        var own = await context.Client.Moderation(key).ListOwnTakedownsAsync(cancellationToken);
+        if (own.Count > 0) context.Terminal.Remark($"This operator has taken something of yours down: vivim takedown mine");
     }
 
     private static Command Add(CommandRunner vivim)

@@ -47,8 +47,7 @@ internal static class TakedownOutput
         });
         if (result.UnconfirmedNodes.Count == 0) return;
         terminal.WarnOfEffect(
-            $"not confirmed by {string.Join(", ", result.UnconfirmedNodes)}. A node follows once it reaches the database, "
-            + "but one of an earlier release ignores takedowns until you upgrade it");
+            $"not confirmed by {string.Join(", ", result.UnconfirmedNodes)}. A node follows once it reaches the database");
     }
 
     public static void Write(Page page, Takedown takedown)

@@ -49,7 +49,7 @@ internal static class AccountImport
 
         using var replica = await ReplicaFolder.OpenAsync(context, key, cancellationToken);
         var report = await replica.ImportAsync(device, logs, cancellationToken);
-        await new PreferenceCopy(context, key).SyncAsync(isMove: true, cancellationToken);
+        await new PreferenceCopy(context, key).SyncAsync(cancellationToken);
         var status = replica.ReadStatus();
         var stored = published.Files.Keys.Union(files.Keys).Except(missing).Count();
         new MovedAccount(published, stored, manifest.Preferences.Count, status, missing).Show(context.Terminal);

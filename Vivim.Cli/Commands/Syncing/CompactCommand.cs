@@ -13,7 +13,7 @@ internal static class CompactCommand
     {
         var force = new Option<bool>("--force")
         {
-            Description = "Lock out devices of an older release, and give up changes that no device can deliver",
+            Description = "Give up changes that no device can deliver",
         };
         var command = new Command("compact", "Drop replaced and deleted texts from your logs now") { force };
         return vivim.Run(command, async (context, cancellationToken) =>
@@ -25,8 +25,7 @@ internal static class CompactCommand
             var outcome = report.Compaction ?? new CompactionOutcome(Obstacle.None);
             if (outcome.Obstacle != Obstacle.None)
             {
-                var devices = await NameDevicesAsync(context, device.Person, outcome.OldDevices, cancellationToken);
-                throw new CommandFailedException("SYNC_NOT_COMPACTED", Explain(outcome.Obstacle, devices));
+                throw new CommandFailedException("SYNC_NOT_COMPACTED", Explain(outcome.Obstacle));
             }
 
             var status = replica.ReadStatus();
@@ -41,24 +40,8 @@ internal static class CompactCommand
         });
     }
 
-    private static async Task<string> NameDevicesAsync(
-        CommandContext context, Did person, IReadOnlyList<OldDevice> old, CancellationToken cancellationToken)
+    private static string Explain(Obstacle obstacle) => obstacle switch
     {
-        if (old.Count == 0) return "";
-        var devices = (await context.Client.GetIdentityAsync(person, cancellationToken)).Devices;
-        return string.Join(", ", old.Select(one => $"{Name(one.Key)} (last seen {UtcTime.Of(one.SeenMs)})"));
-
-        string Name(string key) => devices.FirstOrDefault(device => device.Key == key) is { } device
-            ? $"the device {device.Name}"
-            : "your signing key";
-    }
-
-    private static string Explain(Obstacle obstacle, string devices) => obstacle switch
-    {
-        Obstacle.OldOperator => "this operator's release cannot compact logs: ask the operator to upgrade",
-        Obstacle.OldDevices =>
-            $"compaction waits for {devices}, which has not shown support for it: upgrade and sync there, "
-            + "or run 'vivim device remove'. With --force, it is locked out until its upgrade",
         Obstacle.MissingKey =>
             "this device has no key for some changes: run 'vivim sync' on an older device and then here. "
             + "If none has the key, use --force",

@@ -24,7 +24,7 @@ internal sealed class PreferenceCopy(CommandContext context, SigningKey key)
     /// <summary>Copies one preference that was just changed. The called operator need not be the person's own.</summary>
     public Task NoteAsync(V1.PreferenceKind kind, string name, CancellationToken cancellationToken) => TryAsync(async () =>
     {
-        var listed = ChangesOf(await feeds.ListPreferenceChangesAsync(cancellationToken));
+        var listed = (await feeds.ListPreferenceChangesAsync(cancellationToken)).Preferences;
         Write([.. Read().Where(one => KeyOf(one) != (kind, name)), .. listed.Where(one => KeyOf(one) == (kind, name))]);
     });
 
@@ -32,32 +32,23 @@ internal sealed class PreferenceCopy(CommandContext context, SigningKey key)
     /// Hands back the changes that the operator lacks, and copies its own. Call it only at the operator of the person's
     /// mailbox, since no other may learn whom they block.
     /// </summary>
-    /// <param name="isMove">An earlier release lists no removals, so only after a move has it lost what it lacks.</param>
-    public Task SyncAsync(bool isMove, CancellationToken cancellationToken) => TryAsync(async () =>
+    public Task SyncAsync(CancellationToken cancellationToken) => TryAsync(async () =>
     {
         var own = Read();
         var answer = await feeds.ListPreferenceChangesAsync(cancellationToken);
-        var listed = ChangesOf(answer).ToLookup(KeyOf);
+        var listed = answer.Preferences.ToLookup(KeyOf);
         var lost = own.FindAll(one => listed[KeyOf(one)].All(other => other.ChangedMs < one.ChangedMs));
-        if (lost.Count > 0 && (answer.HasChanges || isMove))
+        if (lost.Count > 0)
         {
             // Removals come first, since they make room.
             foreach (var one in lost.OrderBy(one => one.Value.Length)) await RestoreAsync(one, cancellationToken);
             answer = await feeds.ListPreferenceChangesAsync(cancellationToken);
         }
 
-        var latest = ChangesOf(answer);
-        if (!latest.SequenceEqual(own)) Write(latest);
+        if (!answer.Preferences.SequenceEqual(own)) Write(answer.Preferences);
     });
 
     private static (V1.PreferenceKind, string) KeyOf(V1.Preference preference) => (preference.Kind, preference.Name);
-
-    /// <summary>An earlier release tells no times, so its preferences get the earliest.</summary>
-    private static List<V1.Preference> ChangesOf(V1.ListPreferencesResponse answer) =>
-    [
-        .. answer.Preferences.Where(one => one.Kind != V1.PreferenceKind.Read)
-            .Select(one => new V1.Preference(one) { ChangedMs = Math.Max(1, one.ChangedMs) }),
-    ];
 
     private async Task RestoreAsync(V1.Preference change, CancellationToken cancellationToken)
     {
@@ -89,7 +80,7 @@ internal sealed class PreferenceCopy(CommandContext context, SigningKey key)
         if (!File.Exists(FilePath)) return [];
         try
         {
-            return ChangesOf(V1.ListPreferencesResponse.Parser.ParseFrom(RegularFile.Read(FilePath, MaxBytes)));
+            return [.. V1.ListPreferencesResponse.Parser.ParseFrom(RegularFile.Read(FilePath, MaxBytes)).Preferences];
         }
         catch (InvalidProtocolBufferException)
         {
@@ -99,7 +90,7 @@ internal sealed class PreferenceCopy(CommandContext context, SigningKey key)
         }
     }
 
-    private void Write(List<V1.Preference> preferences)
+    private void Write(IEnumerable<V1.Preference> preferences)
     {
         AccountFolder.CreatePrivate(context.Keys.Folder, Path.GetDirectoryName(folder)!, folder);
         var next = $"{FilePath}.{Guid.NewGuid():n}";

@@ -27,7 +27,7 @@ internal static class SyncCommands
             using var device = await DeviceFolder.OpenAsync(context, key, cancellationToken);
             using var replica = await ReplicaFolder.OpenAsync(context, key, cancellationToken);
             var report = await replica.SyncAsync(device, cancellationToken);
-            await new PreferenceCopy(context, key).SyncAsync(isMove: false, cancellationToken);
+            await new PreferenceCopy(context, key).SyncAsync(cancellationToken);
             var status = replica.ReadStatus();
             var conflicts = replica.ListConflicts().Count;
             var dropped = report.Compaction?.Dropped ?? 0;
@@ -65,8 +65,7 @@ internal static class SyncCommands
         }
 
         if (status.Invalid > 0) terminal.Warn($"{status.Invalid} changes are forged or invalid, and have no effect");
-        // The person can do nothing about their operator's release.
-        if (report.Compaction is { Obstacle: not (Obstacle.None or Obstacle.OldOperator) })
+        if (report.Compaction is { Obstacle: not Obstacle.None })
         {
             terminal.Warn("your logs cannot be compacted, and so keep growing. For the cause, run: vivim sync compact");
         }

@@ -91,19 +91,6 @@ public sealed class FaultDiagnosisTests
     }
 
     [Fact]
-    public void A_node_of_the_last_release_gets_no_new_remedy_and_its_workers_still_show_its_faults()
-    {
-        var released = JsonSerializer.Deserialize<NodeMetrics>("""
-            {"Height":7,"NetworkHeight":7,"BlockAge":"00:00:01","EmptyBlockInterval":"00:00:30",
-             "PendingTransactions":0,"LinkedPeers":0,"CutLinks":[],"Problems":[]}
-            """);
-
-        var issues = Analyze([Gc, Backup], released!);
-
-        Assert.Equal(["worker-degraded/gc-a", "worker-degraded/backup-a"], issues.Select(issue => issue.Id));
-    }
-
-    [Fact]
     public void A_problem_is_logged_once_and_so_is_its_end()
     {
         using var log = new LogLines();

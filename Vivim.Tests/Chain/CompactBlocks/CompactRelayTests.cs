@@ -28,11 +28,8 @@ public sealed class CompactRelayTests
     }
 
     [Fact]
-    public void A_peer_that_has_not_accepted_compact_blocks_gets_whole_ones_and_so_does_one_that_needs_a_second_copy()
+    public void Only_the_first_copy_of_a_block_is_compact()
     {
-        Assert.False(Propose(block));
-
-        receiver.Relay.Accept(proposer.Self, block);
         Assert.True(Propose(block));
         Assert.False(Propose(block));
     }
@@ -40,7 +37,6 @@ public sealed class CompactRelayTests
     [Fact]
     public void Known_transactions_travel_as_hashes_and_new_ones_whole()
     {
-        receiver.Relay.Accept(proposer.Self, block);
         receiver.Recent.Add(transactions[1..].Select(TestChain.Decode));
         proposer.Recent.Add([TestChain.Decode(transactions[0])]);
 
@@ -53,7 +49,6 @@ public sealed class CompactRelayTests
     [Fact]
     public void Missing_transactions_are_fetched_once_and_an_id_stands_for_no_signature()
     {
-        receiver.Relay.Accept(proposer.Self, block);
         var forged = transactions[7] with { Signature = default };
         receiver.Recent.Add(transactions[10..].Append(forged).Select(TestChain.Decode));
 
@@ -67,7 +62,6 @@ public sealed class CompactRelayTests
     [Fact]
     public void A_request_beyond_the_block_and_a_block_that_repeats_a_hash_are_malformed()
     {
-        receiver.Relay.Accept(proposer.Self, block);
         receiver.Recent.Add(transactions.Select(TestChain.Decode));
         Propose(block);
         var sent = (CompactMessage.Proposal)CompactMessage.FromBytes(proposer.Sent[0].Bytes.Span);
@@ -108,7 +102,7 @@ public sealed class CompactRelayTests
             Self = new PeerId(name);
             router.ConnectOutsiders(this);
             Recent = new RecentEnvelopes(clock);
-            Relay = new CompactRelay(router, Recent, ConsensusMessage.MaxSize, clock);
+            Relay = new CompactRelay(router, Recent, ConsensusMessage.MaxSize);
             Relay.Listen(_ => true, (_, addressed) =>
             {
                 Delivered.Add(((ConsensusMessage.Proposed)addressed.Message).Block!);

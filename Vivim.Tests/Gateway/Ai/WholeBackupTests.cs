@@ -50,7 +50,7 @@ public sealed class WholeBackupTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task Posts_files_keys_spending_and_notes_return_and_keys_wait_for_the_operator()
     {
-        var attachment = Releases.ReleasedData.Attachment;
+        var attachment = new SampleFile(1_300_000).Bytes;
         await File.WriteAllBytesAsync(node.Files.PathOf("attachment"), attachment);
         string[] commands =
             ["key new ann", "id register --key ann", "post hello --attach @attachment --key ann", "ai remember tea --key ann"];

@@ -119,14 +119,11 @@ public sealed class SharedDataTests(PreparedNetwork prepared) : IClassFixture<Pr
         laptop.Draft("kept", "text");
         laptop.Draft("gone", "text");
         await laptop.Sync(home);
-        var laptopKeys = await QueryAsync($"SELECT caller FROM sync_caller {rows}");
         await phone.Sync(home);
-        var phoneKey = Assert.Single((await QueryAsync($"SELECT caller FROM sync_caller {rows}")).Except(laptopKeys));
         laptop.Draft("gone", null);
 
         Assert.True((await laptop.Sync(home, CompactionMode.Now)).IsEqual);
 
-        Assert.Equal(["0"], await QueryAsync($"SELECT count(*) FROM sync_caller {rows} AND caller = '{phoneKey}'"));
         Assert.True((await phone.Sync(home)).IsEqual);
         Assert.Equal(["drafts", "checkpoint"], await QueryAsync($"SELECT document FROM sync_operation {rows} ORDER BY clock"));
     }

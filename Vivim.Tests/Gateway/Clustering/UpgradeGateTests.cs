@@ -45,7 +45,7 @@ public sealed class UpgradeGateTests(PreparedNetwork prepared) : IClassFixture<P
 
         var refusal = await Assert.ThrowsAsync<StartException>(() => MigrateAsync(Old, Create));
 
-        Assert.Contains("b4d60a0c", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("0.1 with", refusal.Message, StringComparison.Ordinal);
     }
 
     [PostgresFact]

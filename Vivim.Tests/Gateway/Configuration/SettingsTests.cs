@@ -246,39 +246,6 @@ public sealed class SettingsTests : IDisposable
             [7, 8, 9], new[] { workers.BlockMaker, workers.Pool, workers.Validator }.Select(worker => worker.RetryPolicy.Attempts));
     }
 
-    [Theory]
-    [InlineData("workers.txpool.timeout", "workers.pool.timeout")]
-    [InlineData("workers.blockmaker.retry.jitter", "workers.block-maker.retry.jitter-percent")]
-    [InlineData("workers.statesync.max-cpu-percent", "workers.state-sync.max-cpu-percent")]
-    [InlineData("workers.gc.max-cpu", "workers.gc.max-cpu-percent")]
-    [InlineData("workers.defaults.max-memory", "workers.defaults.max-memory-bytes")]
-    [InlineData("ledger.history-memory", "ledger.history-bytes")]
-    [InlineData("state-sync.every", "state-sync.every-heights")]
-    [InlineData("state-sync.least-ahead", "state-sync.least-ahead-heights")]
-    [InlineData("grpc.max-message-size", "limits.max-message-bytes")]
-    [InlineData("grpc.max-connections", "limits.max-connections")]
-    [InlineData("grpc.max-streams-per-connection", "limits.max-streams-per-connection")]
-    public void A_former_name_works_with_a_warning_unless_the_present_one_stands_beside_it(string former, string present)
-    {
-        AssertRead($"{former} = 1", "1", $"vivim.{former} is now called vivim.{present}");
-        AssertRead($"{present} = 2, {former} = 1", "2", $"vivim.{former} is ignored");
-
-        environment[Variable(former)] = "3";
-        AssertRead($"{present} = 2", "3", $"{Variable(former)} is now called {Variable(present)}");
-        environment[Variable(present)] = "4";
-        AssertRead($"{present} = 2", "4", $"{Variable(former)} is ignored");
-
-        void AssertRead(string content, string value, string warning)
-        {
-            File.WriteAllText(OperatorFile, $"vivim {{ {content} }}");
-            var reader = new SettingsReader(Reference, OperatorFile, environment, commandLine);
-            Assert.Equal(value, reader.Text(present));
-            Assert.Contains(warning, Assert.Single(reader.Warnings), StringComparison.Ordinal);
-        }
-
-        static string Variable(string key) => $"VIVIM_{key.ToUpperInvariant().Replace('.', '_').Replace('-', '_')}";
-    }
-
     [Fact]
     public void Operators_are_separated_by_commas_and_perhaps_spaces()
     {

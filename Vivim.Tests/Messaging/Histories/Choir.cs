@@ -23,9 +23,9 @@ internal sealed class Choir(HistoryWorld world) : IAsyncDisposable
     public string Id => world.Model.Circles[0].Id;
 
     /// <summary>The home has a backup from before the circle, and one from after its first message.</summary>
-    public static async Task<Choir> Start(HistoryStage stage, bool hasHealing = true)
+    public static async Task<Choir> Start(HistoryStage stage)
     {
-        var world = new HistoryWorld(stage, new Random(1)) { HasHealing = hasHealing };
+        var world = new HistoryWorld(stage, new Random(1));
         await world.Start();
         var choir = new Choir(world);
         choir.Home.BackUp(isSnapshot: false);

@@ -29,14 +29,11 @@ internal sealed class HistoryConnection(HistoryPerson person, Func<SignedEntry, 
     /// <summary>Learns of each entry before it leaves the device.</summary>
     public required Action<SignedEntry> OnSubmit { get; init; }
 
-    /// <summary>False to look like an operator without notices, which switches the repair off.</summary>
+    /// <summary>False to hide all notices from the device, which switches the repair off.</summary>
     public bool HasNotices { get; init; } = true;
 
     /// <summary>Learns how many entries a home has taken back.</summary>
     public required Func<uint, Task> OnRestored { get; init; }
-
-    /// <summary>False to look like an operator without stamps, which switches the healing off.</summary>
-    public bool HasHealing { get; set; } = true;
 
     public int Calls { get; private set; }
 
@@ -47,9 +44,7 @@ internal sealed class HistoryConnection(HistoryPerson person, Func<SignedEntry, 
 
     public Task<GetMailboxResponse> ListMailboxAsync(
         GetMailboxRequest request, CancellationToken cancellationToken = default) =>
-        HasNotices
-            ? Call(() => Node.GetMailbox(caller, new(request) { WithHealing = HasHealing }, cancellationToken))
-            : GetMailboxAsync(request.PageToken, cancellationToken);
+        Call(() => Node.GetMailbox(caller, new(request) { WithNotices = HasNotices }, cancellationToken));
 
     public Task AnswerContactAsync(AnswerContactRequest request, CancellationToken cancellationToken = default) =>
         Call(() => Node.AnswerContact(person.Did, request, cancellationToken));

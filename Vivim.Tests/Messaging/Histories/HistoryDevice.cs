@@ -41,11 +41,21 @@ internal sealed class HistoryDevice(string name, HistoryPerson person, string pa
         return ReplaceFile(path + ".copy", path);
     }
 
-    /// <summary>Leaves the store as a program without a journal would have.</summary>
-    public void DropJournal()
+    /// <summary>Leaves the store as 0.1 has written it, which kept no journal.</summary>
+    public Task DropJournal()
     {
         observer!.Stage(sql => sql.Execute("DELETE FROM journal"));
+        foreach (var id in observer.ListCircles())
+        {
+            var state = observer.ReadCircle(id);
+            state.ClearJournalSince();
+            var conversation = observer.Read(
+                sql => sql.Query("SELECT conversation FROM circle WHERE id = @p0", row => row.GetString(0), id));
+            observer.StageCircle(id, conversation.Single(), state);
+        }
+
         observer.Commit();
+        return Open();
     }
 
     /// <summary>Returns the event in the entry that the device is appending, which the model cannot decrypt.</summary>

@@ -29,8 +29,6 @@ internal sealed class HistoryWorld : IAsyncDisposable
 
     public bool HasRepair { get; init; } = true;
 
-    public bool HasHealing { get; init; } = true;
-
     public HistoryChain Chain { get; } = new();
 
     public HistoryModel Model { get; }
@@ -97,7 +95,6 @@ internal sealed class HistoryWorld : IAsyncDisposable
             Service = new HistoryConnection(person, NoteStored)
             {
                 HasNotices = HasRepair,
-                HasHealing = HasHealing,
                 OnRestored = count =>
                 {
                     if (count > 0) Model.Appended.Add($"{device}: {count} restored");

@@ -133,15 +133,15 @@ public sealed class SharingTests : IDisposable
     }
 
     [Fact]
-    public async Task A_neighbour_that_gets_a_text_later_sends_it_unasked_but_not_to_an_earlier_release()
+    public async Task A_neighbour_that_gets_a_text_later_sends_it_unasked_but_only_to_those_who_expect_it()
     {
         List<byte[]> taken = [];
         var exchange = here[1].Content.Outsiders.Exchange;
         exchange.Expect(Text.Cid, taken.Add);
         Assert.Null(await here[1].Content.Posts.Fetch(Text.Cid, Author, Reach.Strangers, default));
-        var (released, inbox) = middle[1].Link.AddSilent(isProtected: false);
-        await middle[1].Receive(released, new ContentMessage(ContentMessageKind.Document, 1, [Text.Cid]));
-        Assert.Throws<MalformedException>(() => exchange.Receive(released, Text.Cid, [1]));
+        var (silent, inbox) = middle[1].Link.AddSilent(isProtected: false);
+        await middle[1].Receive(silent, new ContentMessage(ContentMessageKind.Document, 1, [Text.Cid]));
+        Assert.Throws<MalformedException>(() => exchange.Receive(silent, Text.Cid, [1]));
 
         middle[1].Content.Outsiders.Exchange.Spread(Text.Cid, Text.Bytes);
 

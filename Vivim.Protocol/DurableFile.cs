@@ -16,9 +16,11 @@ public static partial class DurableFile
     public static void Create(string path, ReadOnlySpan<byte> content, UnixFileMode mode)
     {
         if (File.Exists(path)) throw new IOException($"{path} exists already");
+        var folder = Path.GetDirectoryName(Path.GetFullPath(path))!;
+        if (!Directory.Exists(folder)) throw new DirectoryNotFoundException($"{path} cannot be written: there is no folder {folder}");
         // A unique name avoids overwriting an existing file, which could be a key.
         // A power loss may leave this temporary file behind, which is harmless.
-        var temporary = Path.Combine(Path.GetDirectoryName(Path.GetFullPath(path))!, $".{Path.GetFileName(path)}.{Guid.NewGuid():n}");
+        var temporary = Path.Combine(folder, $".{Path.GetFileName(path)}.{Guid.NewGuid():n}");
         var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
         if (!OperatingSystem.IsWindows()) options.UnixCreateMode = mode;
         try
@@ -31,14 +33,18 @@ public static partial class DurableFile
 
             File.Move(temporary, path, overwrite: false);
         }
-        catch
+        catch (Exception e)
         {
             // Otherwise every failed attempt, such as on a full disk, would leave a partial file behind.
             File.Delete(temporary);
+            // The system's words name the temporary file, which the user does not know.
+            var message = $"{path} cannot be written: {e.Message.Replace(temporary, path, StringComparison.Ordinal)}";
+            if (e is UnauthorizedAccessException) throw new UnauthorizedAccessException(message, e);
+            if (e is IOException) throw new IOException(message, e) { HResult = e.HResult };
             throw;
         }
 
-        SyncFolder(Path.GetDirectoryName(Path.GetFullPath(path))!);
+        SyncFolder(folder);
     }
 
     /// <summary>Makes what was written to a file durable.</summary>

@@ -33,7 +33,7 @@ public static partial class RegularFile
         return Read(file, path, maxBytes);
     }
 
-    /// <summary>Reads a text file with <see cref="TextDecoder"/>.</summary>
+    /// <summary>Reads a text file with <see cref="StrictText"/>.</summary>
     /// <exception cref="IOException"><see cref="Read(string, int)"/> failed, or some bytes are no text.</exception>
     public static string ReadText(string path, int maxBytes) => Decode(path, Read(path, maxBytes));
 
@@ -64,7 +64,7 @@ public static partial class RegularFile
     {
         try
         {
-            return TextDecoder.Decode(bytes);
+            return StrictText.Decode(bytes);
         }
         catch (InvalidDataException e)
         {

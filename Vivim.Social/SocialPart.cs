@@ -9,6 +9,7 @@ using Vivim.Actors.Peers;
 using Vivim.Actors.Settings;
 using Vivim.Actors.Workers;
 using Vivim.Chain.Queries;
+using Vivim.Protocol.Input;
 using Vivim.Protocol.Peers;
 using Vivim.Social.Content;
 using Vivim.Social.Content.Outsiders;
@@ -164,7 +165,7 @@ public sealed class SocialPart : INodePart
     private static ContentDatabase Open(ContentFolder folder)
     {
         folder.Create();
-        if (!File.Exists(folder.Database) && Directory.EnumerateFiles(folder.Files).Any())
+        if (!File.Exists(folder.Database) && FolderEntries.List(folder.Files).Any())
             throw new StartException($"{folder.Database} is missing, although the node has files: {SocialData.Content.Remedy}");
         return new ContentDatabase(folder.Database);
     }

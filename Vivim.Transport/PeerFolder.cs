@@ -1,6 +1,5 @@
 using Vivim.Actors.Parts;
 using Vivim.Protocol;
-using Vivim.Protocol.Input;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Peers;
 using Vivim.Storage.Networks;
@@ -20,7 +19,7 @@ internal sealed class PeerFolder(string network, string data)
         return Explained(file, () =>
         {
             var own = (Directory.Exists(keys) ? Directory.GetFiles(keys, "peer*.key") : []).Select(IdIn).ToHashSet();
-            var text = TextDecoder.DecodeMarkingInvalid(RegularFile.Read(file, PeerFile.MaxSize));
+            var text = RegularFile.ReadText(file, PeerFile.MaxSize);
             return PeerFile.Parse(text).Where(address => !own.Contains(address.Peer)).ToList();
         });
 

@@ -52,7 +52,7 @@ VARIABLE = [
     (r"did:key:z[A-Za-z0-9]+", r"did:key:z6Mk[A-Za-z0-9]{44}"),
     (r"vivim-dev-[a-z0-9]{4}", r"vivim-dev-[a-z0-9]{4}"),
     (r"\b[0-9a-f]{64}\b", r"[0-9a-f]{64}"),
-    (r"\b\d\d:\d\d:\d\d\.\d{3}\b", r"\d\d:\d\d:\d\d\.\d{3}"),
+    (r"\b\d\d:\d\d:\d\d\.\d{3}Z", r"\d\d:\d\d:\d\d\.\d{3}Z"),
     (r"\bUp \d+ \w+", r"Up [^(]*\w"),
     (r"(?<![\w.-])0(?![\w.])", None),
     (r"(?<![\w-])\d+(?:[.,]\d+)*\b", r"\d+(?:[.,]\d+)*"),

@@ -1,4 +1,5 @@
 using Vivim.Protocol;
+using Vivim.Protocol.Input;
 using Vivim.Storage.Backups;
 using Vivim.Storage.Schemas;
 using Vivim.Storage.Sqlite;
@@ -71,7 +72,7 @@ public sealed class NodeFolder : IDisposable
         var opened = TakeLock(full, databases);
         try
         {
-            foreach (var database in Directory.GetFiles(full, "*.db")) WriteAheadLog.Require(database);
+            foreach (var database in FolderEntries.List(full, "*.db")) WriteAheadLog.Require(database);
             return opened;
         }
         catch

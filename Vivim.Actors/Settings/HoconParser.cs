@@ -154,7 +154,7 @@ internal sealed class HoconParser
         while (Next is not (End or '\n' or '=' or ':' or '{' or '}' or ',') && !IsAt("+=") && !IsAtComment)
         {
             if (OpeningQuotes.Contains(Next)) key.Append(ReadQuoted());
-            else key.Append(TakeText());
+            else key.Append(Take());
         }
 
         return PastedText.Trim(key.ToString());
@@ -240,7 +240,7 @@ internal sealed class HoconParser
             var isQuote = Next == '"' || (unquoted.Length == 0 && OpeningQuotes.Contains(Next));
             if (!isQuote && !IsAt("${"))
             {
-                unquoted.Append(TakeText());
+                unquoted.Append(Take());
                 continue;
             }
 
@@ -283,7 +283,7 @@ internal sealed class HoconParser
         {
             if (Next == End) throw Fail("has a quote that is never closed, or the file is cut short", opened);
             if (Next == '\n' && !isRaw) lineOfLongQuote ??= opened;
-            quoted.Append(!isRaw && TryTake("\\") ? ReadEscape() : TakeText());
+            quoted.Append(!isRaw && TryTake("\\") ? ReadEscape() : Take());
         }
 
         position += isRaw ? Triple.Length : 1;
@@ -349,12 +349,6 @@ internal sealed class HoconParser
         if (taken != End) position++;
         return taken;
     }
-
-    /// <summary>Only a comment may have bytes of another encoding.</summary>
-    private char TakeText() =>
-        Next == TextDecoder.Invalid
-            ? throw Fail($"{TextDecoder.InvalidCause}: save the file in the encoding UTF-8")
-            : Take();
 
     private FormatException Fail(string cause, int? at = null)
     {

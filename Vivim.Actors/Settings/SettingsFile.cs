@@ -36,7 +36,7 @@ internal sealed class SettingsFile
     {
         try
         {
-            return Parse(file, TextDecoder.DecodeMarkingInvalid(RegularFile.Read(file, MaxBytes)), environment);
+            return Parse(file, RegularFile.ReadText(file, MaxBytes), environment);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -70,6 +70,9 @@ internal sealed class SettingsFile
             throw new SettingsException($"{source} cannot be read as HOCON: {e.Message}");
         }
     }
+
+    private string? ReadVariable(string name) =>
+        environment.TryGetValue(name, out var value) ? EnvironmentText.Clean(name, value) : null;
 
     private static bool IsInSection(HoconAssignment assignment) =>
         assignment.Key.StartsWith($"{Root}.", StringComparison.Ordinal);
@@ -105,7 +108,7 @@ internal sealed class SettingsFile
         {
             var text = !part.IsReference ? part.Text
                 : part.Text == assignment.Key ? earlier?.Value
-                : Resolve(part.Text)?.Value ?? environment.GetValueOrDefault(part.Text);
+                : Resolve(part.Text)?.Value ?? ReadVariable(part.Text);
             if (text is null && !part.IsOptional)
             {
                 throw new FormatException(

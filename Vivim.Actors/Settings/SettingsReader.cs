@@ -90,7 +90,7 @@ public sealed class SettingsReader
         unreadLists = new(original.unreadLists, StringComparer.Ordinal);
     }
 
-    /// <summary>One sentence for each setting that was given by a former name, or in a former sense.</summary>
+    /// <summary>One sentence for each path that keeps its former sense.</summary>
     public IReadOnlyList<string> Warnings => warnings;
 
     /// <summary>Every setting that has a value, ordered by key. A secret appears only if it is given, and without its value.</summary>
@@ -127,7 +127,7 @@ public sealed class SettingsReader
     public string Secret(string key)
     {
         var file = values[key + SecretFile];
-        if (file.Length == 0) return environment.GetValueOrDefault(Variable(key), "");
+        if (file.Length == 0) return ReadVariable(Variable(key));
         try
         {
             return PastedText.Trim(RegularFile.ReadSecret(file));
@@ -280,9 +280,24 @@ public sealed class SettingsReader
     {
         var keys = values.Keys.DistinctBy(Variable).ToDictionary(Variable, StringComparer.Ordinal);
         var given = environment.Keys.Where(name => name.StartsWith(Variable(""), StringComparison.Ordinal));
-        foreach (var variable in given.Except(ClientVariables).Except(SecretKeys.Select(Variable)).Order(StringComparer.Ordinal))
+        var secrets = SecretKeys.Select(Variable).ToHashSet();
+        foreach (var variable in given.Except(ClientVariables).Order(StringComparer.Ordinal))
         {
-            Set(keys.GetValueOrDefault(variable) ?? throw Unknown(variable), environment[variable], SourceOfVariable(variable));
+            var value = ReadVariable(variable);
+            if (secrets.Contains(variable)) continue;
+            Set(keys.GetValueOrDefault(variable) ?? throw Unknown(variable), value, SourceOfVariable(variable));
+        }
+    }
+
+    private string ReadVariable(string name)
+    {
+        try
+        {
+            return EnvironmentText.Clean(name, environment.GetValueOrDefault(name, ""));
+        }
+        catch (FormatException e)
+        {
+            throw new SettingsException(e.Message);
         }
     }
 

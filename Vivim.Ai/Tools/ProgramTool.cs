@@ -8,6 +8,7 @@ using Vivim.Actors.Dispatch;
 using Vivim.Actors.Settings;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
+using Vivim.Protocol.Input;
 using Vivim.Protocol.V1;
 
 namespace Vivim.Ai.Tools;
@@ -55,7 +56,7 @@ internal sealed record ProgramTool(string Description, string[] Command, JsonEle
         try
         {
             if (folder.Length == 0) return [];
-            var tools = Directory.GetFiles(folder, "*.json").ToDictionary(file => NameOf(place = file), Parse);
+            var tools = FolderEntries.List(folder, "*.json").ToDictionary(file => NameOf(place = file), Parse);
             foreach (var (name, tool) in tools)
             {
                 place = Path.Combine(folder, $"{name}.json");

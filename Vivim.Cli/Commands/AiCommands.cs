@@ -150,13 +150,12 @@ internal static class AiCommands
 
     private static Command Submit(CommandRunner vivim)
     {
-        var file = new Argument<string>("FILE") { Description = "One prompt on each line, at most 100" };
+        var file = new Argument<string>("FILE") { Description = "Plain text with one prompt on each line, at most 100" };
         return Use(vivim, new("submit", "Submit a batch") { file, Model, MaxOutput }, async (ai, context, token) =>
         {
             var given = context.Arguments;
             var request = new V1.SubmitBatchRequest { Model = given.GetValue(Model) ?? "", MaxOutputTokens = given.GetValue(MaxOutput) };
-            request.Prompts.Add(RegularFile.ReadText(given.GetRequiredValue(file), MaxBatchBytes)
-                .Split(['\r', '\n'], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries));
+            request.Prompts.Add(PromptFile.Read(given.GetRequiredValue(file), MaxBatchBytes));
             var batch = await ai.SubmitBatchAsync(request, token);
             context.ShowAnswer(batch, page => page.Line($"Submitted. For the answers, run: vivim ai batch show {batch.Id}"));
         });

@@ -158,6 +158,18 @@ internal static class ApiKeyCommands
     private static string SecretOf(ParseResult given) =>
         given.GetValue(FromFile) is { } file ? PastedText.Trim(RegularFile.ReadSecret(file))
         : given.GetValue(FromEnvironment) is not { } variable ? ""
-        : PastedText.Trim(Environment.GetEnvironmentVariable(variable) ?? "") is { Length: > 0 } secret ? secret
+        : PastedText.Trim(ReadVariable(variable)) is { Length: > 0 } secret ? secret
         : throw new CommandFailedException("SECRET_NOT_FOUND", "that environment variable is empty: give its name, and export it");
+
+    private static string ReadVariable(string name)
+    {
+        try
+        {
+            return EnvironmentText.Read(name) ?? "";
+        }
+        catch (FormatException e)
+        {
+            throw new CommandFailedException("MALFORMED", e.Message, e);
+        }
+    }
 }

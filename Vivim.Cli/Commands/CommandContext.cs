@@ -8,6 +8,7 @@ using Vivim.Cli.Usage;
 using Vivim.Client;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
+using Vivim.Protocol.Input;
 using Vivim.Protocol.Keys;
 
 namespace Vivim.Cli.Commands;
@@ -105,7 +106,7 @@ internal sealed class CommandContext : IDisposable
     public SigningKey OpenOperatorKey()
     {
         if (Arguments.GetResult(GlobalOptions.Key) is { Implicit: false }) return OpenKey();
-        if (Environment.GetEnvironmentVariable("VIVIM_OPERATOR_KEY") is { Length: > 0 } file)
+        if (EnvironmentText.Read("VIVIM_OPERATOR_KEY") is { } file)
         {
             return KeyStore.OpenFile(PathArguments.ExpandHome(file));
         }

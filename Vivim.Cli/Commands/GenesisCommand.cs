@@ -67,7 +67,7 @@ internal static class GenesisCommand
     {
         try
         {
-            var json = JsonElement.Parse(TextDecoder.Decode(saved));
+            var json = JsonElement.Parse(StrictText.Decode(saved));
             if (json.ValueKind != JsonValueKind.Object || !json.TryGetProperty("genesis", out var inner)) return saved;
             // In an answer that was saved from 0.2.0, `genesis` lacks the tokens.
             if (json.TryGetProperty("fullGenesis", out var full) && $"{full}".Length > 0) inner = full;

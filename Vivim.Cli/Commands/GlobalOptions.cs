@@ -38,13 +38,13 @@ internal static class GlobalOptions
 
     /// <summary>What VIVIM_KEY names; null where it is not set.</summary>
     public static string? KeyOfEnvironment =>
-        Environment.GetEnvironmentVariable("VIVIM_KEY") is { Length: > 0 } name ? PathArguments.ExpandHome(name) : null;
+        EnvironmentText.Read("VIVIM_KEY") is { } name ? PathArguments.ExpandHome(name) : null;
 
     /// <summary>Reads a node's address, or adds an error to the result.</summary>
     public static Uri? ParseNode(ArgumentResult result) => ParseNode(result.Tokens[0].Value, result);
 
     private static Uri[] NodeOfEnvironment(ArgumentResult result) =>
-        Environment.GetEnvironmentVariable("VIVIM_NODE") is { Length: > 0 } text
+        EnvironmentText.Read("VIVIM_NODE") is { } text
             ? ParseNodes(text, result) ?? [VivimClient.DefaultNode]
             : [VivimClient.DefaultNode];
 

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Vivim.Cli.Keys;
 using Vivim.Cli.Output;
 using Vivim.Protocol;
+using Vivim.Protocol.Input;
 using Vivim.Protocol.Peers;
 using Vivim.Storage.Backups;
 using Vivim.Storage.Networks;
@@ -93,7 +94,7 @@ internal static class KeyExportCommands
         var places = data is null ? null : KeyPlaces.Read(data);
         var keys = Collect(network ?? places?.Network ?? data!, data, places);
         var passphrase = await Passphrase.ChooseAsync(context, cancellationToken);
-        DurableFile.Create(file.FullName, SealedKeys.Seal(keys, passphrase), KeyStore.OwnerOnly);
+        DurableFile.Create(file.ToString(), SealedKeys.Seal(keys, passphrase), KeyStore.OwnerOnly);
 
         context.Terminal.Show(
             new { file = file.FullName, chainId = keys.Genesis.ChainId, validators = keys.Validators, files = keys.Names },
@@ -105,8 +106,7 @@ internal static class KeyExportCommands
         return ExitCodes.Success;
     }
 
-    private static string FindDefaultData() =>
-        Environment.GetEnvironmentVariable("VIVIM_DATA") is { Length: > 0 } data ? data : "data";
+    private static string FindDefaultData() => EnvironmentText.Read("VIVIM_DATA") ?? "data";
 
     private static KeyArchive Collect(string network, string? data, KeyPlaces? places)
     {

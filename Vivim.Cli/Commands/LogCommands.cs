@@ -124,7 +124,7 @@ internal static class LogCommands
                 error = record.FailureType.Length > 0 ? new { type = record.FailureType, message = record.FailureMessage } : null,
             },
             text => text.Line(
-                $"{at.ToLocalTime():HH:mm:ss.fff} {item.Node} ",
+                $"{at.UtcDateTime:HH:mm:ss.fff}Z {item.Node} ",
                 $"{level,-7}",
                 $" {record.Source} {record.Message}{failure}",
                 ColorOf(record.Level)));

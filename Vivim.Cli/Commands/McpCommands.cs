@@ -121,7 +121,7 @@ internal static class McpCommands
         var description = $"Serve MCP on the standard streams, with the token in {ClientConfiguration.TokenVariable}";
         return vivim.Run(new Command("stdio", description) { url }, async (context, cancellationToken) =>
         {
-            var token = Environment.GetEnvironmentVariable(ClientConfiguration.TokenVariable)?.Trim() ?? "";
+            var token = EnvironmentText.Read(ClientConfiguration.TokenVariable) ?? "";
             if (token.Length == 0 || !token.All(c => char.IsAsciiLetterOrDigit(c) || c == '_'))
             {
                 throw new CommandFailedException(

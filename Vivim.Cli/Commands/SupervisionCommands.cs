@@ -110,7 +110,7 @@ internal static class SupervisionCommands
                 detail = NullIfEmpty(e.Detail),
             },
             text => text.Line(
-                $"{at.ToLocalTime():HH:mm:ss.fff} {item.Node} ", $"{NameOf(e.Kind),-14}", $" {e.Path}{cause}{detail}", ColorOf(e)));
+                $"{at.UtcDateTime:HH:mm:ss.fff}Z {item.Node} ", $"{NameOf(e.Kind),-14}", $" {e.Path}{cause}{detail}", ColorOf(e)));
     }
 
     private static string? NullIfEmpty(string text) => text.Length > 0 ? text : null;

@@ -3,6 +3,7 @@ using Vivim.Ledger.Execution;
 using Vivim.Protocol;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Genesis;
+using Vivim.Protocol.Input;
 using Vivim.Protocol.Peers;
 using Vivim.Storage.Networks;
 
@@ -89,7 +90,7 @@ internal sealed class CeremonyFolder(string folder)
 
     private List<(string File, T Content)> ReadAll<T>(string suffix, int maxBytes, Func<ReadOnlySpan<byte>, T> parse)
     {
-        var files = Directory.EnumerateFileSystemEntries(folder, $"*{suffix}").Take(ValidatorSet.MaxValidators + 1).ToList();
+        var files = FolderEntries.List(folder, $"*{suffix}").Take(ValidatorSet.MaxValidators + 1).ToList();
         return files.Count <= ValidatorSet.MaxValidators
             ? [.. files.Order(StringComparer.Ordinal).Select(file => (Path.GetFileName(file), Read(file, maxBytes, parse)))]
             : throw new CommandFailedException("BAD_CEREMONY_FILE", $"{folder} has more than {ValidatorSet.MaxValidators} files *{suffix}");

@@ -1,5 +1,6 @@
 using Vivim.Cli.Output;
 using Vivim.Protocol;
+using Vivim.Protocol.Input;
 using Vivim.Protocol.Keys;
 
 namespace Vivim.Cli.Keys;
@@ -21,10 +22,8 @@ public sealed class KeyStore(string folder)
     /// <summary>The store below <c>XDG_CONFIG_HOME</c>, else below <c>~/.config</c>.</summary>
     public static KeyStore OfUser()
     {
-        var configured = Environment.GetEnvironmentVariable("XDG_CONFIG_HOME");
-        var home = string.IsNullOrEmpty(configured)
-            ? Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".config")
-            : configured;
+        var home = EnvironmentText.Read("XDG_CONFIG_HOME")
+            ?? Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".config");
         return new KeyStore(Path.Combine(home, "vivim", "keys"));
     }
 
@@ -98,7 +97,7 @@ public sealed class KeyStore(string folder)
     /// <summary>All names, in order.</summary>
     public IReadOnlyList<string> Names() =>
         Directory.Exists(Folder)
-            ? [.. Directory.EnumerateFiles(Folder).Select(f => Path.GetFileName(f)).Where(IsName).Order(StringComparer.Ordinal)]
+            ? [.. FolderEntries.List(Folder).Where(File.Exists).Select(f => Path.GetFileName(f)).Where(IsName).Order(StringComparer.Ordinal)]
             : [];
 
     private static SigningKey Read(string path, string name, string absent)

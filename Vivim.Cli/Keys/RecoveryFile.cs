@@ -24,7 +24,7 @@ internal static class RecoveryFile
     public static void Write(FileInfo file, RecoveryCode code)
     {
         OutputFile.RequireNew(file);
-        DurableFile.Create(file.FullName, System.Text.Encoding.ASCII.GetBytes($"{code.ToText()}\n"), KeyStore.OwnerOnly);
+        DurableFile.Create(file.ToString(), System.Text.Encoding.ASCII.GetBytes($"{code.ToText()}\n"), KeyStore.OwnerOnly);
     }
 
     /// <exception cref="CommandFailedException">BAD_RECOVERY_CODE: the file is missing, open to others, or holds no code.</exception>

@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace Vivim.Cli.Load;
 
 /// <summary>Shows the start of a text before it is parsed, and limits how much a parser may read for one record.</summary>
@@ -39,7 +41,7 @@ internal sealed class BoundedReader : TextReader
         if (++records > MaxRecords) throw new InvalidDataException($"it has more than {MaxRecords} lines");
     }
 
-    /// <exception cref="InvalidDataException">The record is too long, or the compressed file is damaged.</exception>
+    /// <exception cref="InvalidDataException">The record is too long or no text, or the compressed file is damaged.</exception>
     public override int Read(char[] buffer, int index, int count)
     {
         if (recordLength > MaxRecordLength)
@@ -61,6 +63,13 @@ internal sealed class BoundedReader : TextReader
         try
         {
             return read();
+        }
+        catch (DecoderFallbackException e)
+        {
+            throw new InvalidDataException(
+                $"it has bytes that are not UTF-8 text, such as 0x{Convert.ToHexString(e.BytesUnknown ?? [])}: "
+                + "save it as UTF-8, or name its encoding, as in --encoding windows-1252",
+                e);
         }
         catch (InvalidDataException e)
         {

@@ -80,8 +80,7 @@ internal sealed partial class GraphBuilder(bool isMutual)
     {
         var fault = name switch
         {
-            _ when name.Contains(TextDecoder.Invalid, StringComparison.Ordinal) =>
-                $"{TextDecoder.InvalidCause}: save the file as UTF-8, or name its encoding, as in --encoding windows-1252",
+            _ when name.Contains('\0', StringComparison.Ordinal) => StrictText.ZeroCause,
             { Length: > GraphFile.MaxNameLength } => $"has a name of more than {GraphFile.MaxNameLength} characters",
             _ when name.AsSpan().ContainsAny('\r', '\n') => "has a line break within a name, or a quote too many",
             _ when LostBySpreadsheet.IsMatch(name) =>
@@ -95,7 +94,7 @@ internal sealed partial class GraphBuilder(bool isMutual)
         name.AsSpan().ContainsAny('.', 'e', 'E')
             && decimal.TryParse(name, NumberStyles.Float, CultureInfo.InvariantCulture, out var number)
             ? number.ToString("0.##########", CultureInfo.InvariantCulture)
-            : UnicodeText.FoldCase(name).TrimEnd('.');
+            : string.Join(' ', UnicodeText.FoldCase(name).TrimEnd('.').Split(default(char[]), StringSplitOptions.RemoveEmptyEntries));
 
     /// <summary>
     /// Names are exact, as they are for every graph program.

@@ -64,7 +64,7 @@ public static partial class GraphFile
         using var unzipped = start is [0x1F, 0x8B, ..]
             ? new GZipStream(file, CompressionMode.Decompress, leaveOpen: true)
             : null;
-        using var text = TextDecoder.Open(unzipped ?? file, options.Encoding);
+        using var text = StrictText.Open(unzipped ?? file, options.Encoding);
         return Read(text, options);
     }
 
@@ -99,16 +99,12 @@ public static partial class GraphFile
 
     private static void RefuseOtherFormat(string sample)
     {
-        if (sample.Contains($"{TextDecoder.Invalid}ustar", StringComparison.Ordinal))
+        if (sample.Contains("\0ustar", StringComparison.Ordinal))
         {
             throw new InvalidDataException("it is a tar archive: unpack it, and name the file with the edges");
         }
 
-        if (sample.Count(c => c == TextDecoder.Invalid || (char.IsControl(c) && !char.IsWhiteSpace(c))) > sample.Length / 4
-            && sample.Any(c => c is > '\0' and < '\t'))
-        {
-            throw new InvalidDataException($"it is no text file: {Remedy}");
-        }
+        if (sample.Contains('\0', StringComparison.Ordinal)) throw new InvalidDataException($"it {StrictText.ZeroCause}");
 
         if (OtherFormat.Match(sample).Groups.Values.Skip(1).FirstOrDefault(group => group.Success) is { } format)
         {

@@ -23,7 +23,7 @@ internal static class OutputFile
     public static void Write(FileInfo file, ReadOnlySpan<byte> content)
     {
         RequireNew(file);
-        DurableFile.Create(file.FullName, content, ForAllToRead);
+        DurableFile.Create(file.ToString(), content, ForAllToRead);
     }
 
     /// <summary>

@@ -34,7 +34,7 @@ public sealed class UserInput(Func<Stream> open, bool isInteractive)
 
         try
         {
-            return TextDecoder.Decode(bytes.AsSpan(0, count));
+            return StrictText.Decode(bytes.AsSpan(0, count));
         }
         catch (InvalidDataException e)
         {
@@ -77,6 +77,6 @@ public sealed class UserInput(Func<Stream> open, bool isInteractive)
         var input = open();
         var line = new List<byte>();
         while (line.Count < MaxBytes && input.ReadByte() is var next and >= 0 and not '\n') line.Add((byte)next);
-        return TextDecoder.DecodeMarkingInvalid([.. line]).Trim();
+        return System.Text.Encoding.UTF8.GetString([.. line]).Trim();
     }
 }

@@ -4,7 +4,6 @@ using Vivim.Actors.Parts;
 using Vivim.Actors.Remoting;
 using Vivim.Actors.Settings;
 using Vivim.Protocol;
-using Vivim.Protocol.Input;
 
 namespace Vivim.Gateway.Clustering;
 
@@ -41,14 +40,13 @@ internal static class RemotingTls
         return new MutualTls(certificate, authority);
     }
 
-    /// <summary>Reads a certificate in PEM.</summary>
+    /// <summary>Reads a certificate in PEM or DER.</summary>
     public static X509Certificate2 ReadCertificate(string file)
     {
-        var bytes = RegularFile.Read(file, MaxPemBytes);
-        var text = TextDecoder.DecodeMarkingInvalid(bytes);
-        return text.Contains("-----BEGIN CERTIFICATE-----", StringComparison.Ordinal)
-            ? X509Certificate2.CreateFromPem(text)
-            : X509CertificateLoader.LoadCertificate(bytes);
+        const byte DerSequence = 0x30;
+        return RegularFile.Read(file, MaxPemBytes) is [DerSequence, ..] bytes
+            ? X509CertificateLoader.LoadCertificate(bytes)
+            : X509Certificate2.CreateFromPem(RegularFile.ReadText(file, MaxPemBytes));
     }
 
     /// <summary>Reads a certificate in PEM and its private key, which nobody else may be able to read.</summary>
@@ -57,7 +55,7 @@ internal static class RemotingTls
     {
         try
         {
-            var text = TextDecoder.DecodeMarkingInvalid(RegularFile.Read(certificate, MaxPemBytes));
+            var text = RegularFile.ReadText(certificate, MaxPemBytes);
             return X509Certificate2.CreateFromPem(text, RegularFile.ReadSecret(key));
         }
         catch (Exception e) when (e is ArgumentException or CryptographicException)

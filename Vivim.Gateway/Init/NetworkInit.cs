@@ -9,6 +9,7 @@ using Vivim.Gateway.Clustering;
 using Vivim.Gateway.Configuration;
 using Vivim.Gateway.Node;
 using Vivim.Protocol.Genesis;
+using Vivim.Protocol.Input;
 using Vivim.Protocol.Keys;
 using Vivim.Storage.Postgres;
 using Vivim.Storage.Schemas;
@@ -105,7 +106,7 @@ internal static class NetworkInit
         {
             var wasEmpty = await MakeTables(database, genesis, settings.Parts, cancellation);
             var done = $"The database {database.Place} has the tables of {genesis.ChainId}.";
-            var hasExports = Directory.Exists(settings.Data) && Directory.EnumerateFiles(settings.Data, "*.export.db").Any();
+            var hasExports = Directory.Exists(settings.Data) && FolderEntries.List(settings.Data, "*.export.db").Any();
             if (!wasEmpty || hasExports) return done;
             return $"{done}\nWarning: it has no messages, pins, API keys, notes or agents' data. Before any node starts, "
                 + "copy a backup's *.export.db files into the first seed node's data folder, "

@@ -21,7 +21,8 @@ internal sealed class TextLineFormatter(TimeProvider clock) : ConsoleFormatter(F
         var failure = logEntry.Exception is { } exception ? $" {exception}" : "";
         var text = $"{logEntry.Category}[{logEntry.EventId.Id}] {message}{failure}".ReplaceLineEndings(" ");
         var (level, colour) = LevelOf(logEntry.LogLevel);
-        textWriter.WriteLine($"{clock.GetLocalNow():HH:mm:ss.fff} {Coloured(level, colour)}: {PrintableText.Of(text, MaxLine)}");
+        var time = $"{clock.GetUtcNow():yyyy-MM-dd'T'HH:mm:ss.fff'Z'}";
+        textWriter.WriteLine($"{time} {Coloured(level, colour)}: {PrintableText.Of(text, MaxLine)}");
     }
 
     private static (string Name, int Colour) LevelOf(LogLevel level) => level switch

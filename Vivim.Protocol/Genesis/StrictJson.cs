@@ -33,7 +33,7 @@ internal static class StrictJson
         T value;
         try
         {
-            value = JsonSerializer.Deserialize<T>(TextDecoder.Decode(json), Options)
+            value = JsonSerializer.Deserialize<T>(StrictText.Decode(json), Options)
                 ?? throw new InvalidDataException($"the {noun} is empty");
         }
         catch (JsonException e)

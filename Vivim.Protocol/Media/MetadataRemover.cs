@@ -1,5 +1,4 @@
 using Vivim.Protocol.Content;
-using Vivim.Protocol.Input;
 
 namespace Vivim.Protocol.Media;
 
@@ -72,6 +71,10 @@ public static class MetadataRemover
     }
 
     /// <summary>SVG, GPX and RTF are text, but hold more than their viewers show.</summary>
-    private static bool IsMarkup(ReadOnlySpan<byte> header) =>
-        TextDecoder.DecodeMarkingInvalid(header).AsSpan().TrimStart() is ['<', not ('3' or ' '), ..] or ['{', '\\', ..];
+    private static bool IsMarkup(ReadOnlySpan<byte> header)
+    {
+        // Not strict, because the header may end within a character.
+        using var text = new StreamReader(new MemoryStream(header.ToArray()));
+        return text.ReadToEnd().AsSpan().TrimStart() is ['<', not ('3' or ' '), ..] or ['{', '\\', ..];
+    }
 }

@@ -32,9 +32,7 @@ public static class PeerFile
             }
             catch (FormatException e)
             {
-                var isText = !address.Contains(TextDecoder.Invalid, StringComparison.Ordinal);
-                throw new FormatException(
-                    $"line {index + 1}{(isText ? $": {e.Message}" : $" {TextDecoder.InvalidCause}")}", e);
+                throw new FormatException($"line {index + 1}: {e.Message}", e);
             }
         }
 

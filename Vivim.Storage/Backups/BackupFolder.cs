@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using Vivim.Protocol;
+using Vivim.Protocol.Input;
 using Vivim.Storage.Content;
 using Vivim.Storage.Schemas;
 using Vivim.Storage.Sqlite;
@@ -156,7 +157,7 @@ public sealed class BackupFolder
     private void RequireFiles()
     {
         var named = Manifest.Files.Select(file => file.Name).ToList();
-        var there = Directory.EnumerateFileSystemEntries(Path).Select(entry => System.IO.Path.GetFileName(entry)!)
+        var there = FolderEntries.List(Path).Select(entry => System.IO.Path.GetFileName(entry)!)
             .ToHashSet(StringComparer.Ordinal);
         if (named.Contains(ContentFolder.DatabaseName)) there.Remove(ContentFolder.Name);
         if (named.Except(Allowed).FirstOrDefault(name => !TableExport.IsFileName(name)) is { } forbidden)

@@ -7,6 +7,7 @@ using Vivim.Ledger.Storage;
 using Vivim.Protocol;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Genesis;
+using Vivim.Protocol.Input;
 using Vivim.Protocol.Keys;
 using Vivim.Storage.Content;
 using Vivim.Storage.Sqlite;
@@ -115,7 +116,7 @@ public sealed class BackupRestore(BackupCheck check, GenesisFile? trusted = null
         if (File.Exists(target))
             throw new BackupException(BackupProblem.TargetNotEmpty, $"{target} is a file: name a folder that does not exist yet");
         if (!Directory.Exists(target)) return;
-        if (new DirectoryInfo(target).EnumerateFileSystemInfos().All(entry => entry.Name is Unfinished or "lost+found")) return;
+        if (FolderEntries.List(target).All(entry => Path.GetFileName(entry) is Unfinished or "lost+found")) return;
         var isNodes = File.Exists(Path.Combine(target, "LOCK"));
         throw new BackupException(
             BackupProblem.TargetNotEmpty,

@@ -1,6 +1,7 @@
 using Vivim.Protocol;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Genesis;
+using Vivim.Protocol.Input;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Peers;
 using Vivim.Storage.Networks;
@@ -171,8 +172,10 @@ public sealed class KeyArchive
 
     private static IEnumerable<string> ListNames(OperatorFolder folder, string subfolder)
     {
-        var found = new DirectoryInfo(Path.Combine(folder.FullPath, subfolder));
-        return found.Exists ? found.EnumerateFiles().Select(file => $"{subfolder}/{file.Name}") : [];
+        var path = Path.Combine(folder.FullPath, subfolder);
+        return Directory.Exists(path)
+            ? FolderEntries.List(path).Where(File.Exists).Select(file => $"{subfolder}/{Path.GetFileName(file)}")
+            : [];
     }
 
     private static string ReadDid(string keyFile)

@@ -53,10 +53,10 @@ public sealed class SealedKeys
 
     /// <summary>Reads a file and checks that it is whole, which needs no passphrase.</summary>
     /// <exception cref="BackupException">It is no such file, is damaged, or is of a newer release.</exception>
-    /// <exception cref="IOException">It cannot be read.</exception>
+    /// <exception cref="IOException">It cannot be read, or is no text.</exception>
     public static SealedKeys Read(string path)
     {
-        var text = TextDecoder.DecodeMarkingInvalid(RegularFile.Read(path, 2 * KeyArchive.MaxBytes));
+        var text = RegularFile.ReadText(path, 2 * KeyArchive.MaxBytes);
         if (text.Split(FirstLine) is not [_, var rest])
         {
             throw new BackupException(

@@ -5,6 +5,7 @@ using Vivim.Protocol;
 using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Encoding;
+using Vivim.Protocol.Input;
 using Vivim.Protocol.Peers;
 using Vivim.Protocol.Proofs;
 using Vivim.Storage.Sqlite;
@@ -36,7 +37,7 @@ public sealed class SnapshotFolder
         this.path = path;
         this.keep = keep;
         Directory.CreateDirectory(path);
-        foreach (var file in Directory.GetFiles(path, "*" + ManifestSuffix)) Open(file);
+        foreach (var file in FolderEntries.List(path, "*" + ManifestSuffix).ToList()) Open(file);
         DeleteUnoffered();
         DropOldest();
     }

@@ -100,14 +100,17 @@ public sealed class GraphFormatTests
         Assert.Contains(note, Assert.Single(Read(text).Notes));
 
     [Fact]
-    public void A_legacy_encoding_must_be_named_unless_only_a_comment_has_it()
+    public void A_legacy_encoding_must_be_named()
     {
         var bytes = Encoding.Latin1.GetBytes("# für alle\nMüller\tkim\nMöller\tlee\n");
 
-        Assert.StartsWith("line 2 has bytes", Assert.Throws<InvalidDataException>(() => Read(bytes)).Message);
+        Assert.Contains("0xFC: save it as UTF-8, or name its encoding", Assert.Throws<InvalidDataException>(() => Read(bytes)).Message);
         Assert.Equal("Möller>lee Müller>kim", ListEdges(Read(bytes, new() { Encoding = Encoding.Latin1 })));
-        Assert.Equal("a>b", ListEdges(Read(Encoding.Latin1.GetBytes("# für alle\na b\n"))));
     }
+
+    [Fact]
+    public void Names_that_differ_only_in_their_inner_spaces_are_noted() =>
+        Assert.Contains("differ only", Assert.Single(Read("from,to\nUna Reed,Kai Holt\nKai  Holt,Una Reed\n").Notes));
 
     [Fact]
     public void A_gzipped_file_is_read_to_its_end_and_refused_if_cut_short()

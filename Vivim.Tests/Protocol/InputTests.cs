@@ -14,9 +14,7 @@ public sealed class InputTests
     [Theory]
     [InlineData("utf-8", false)]
     [InlineData("utf-8", true)]
-    [InlineData("utf-16", false)]
     [InlineData("utf-16", true)]
-    [InlineData("utf-16BE", false)]
     [InlineData("utf-16BE", true)]
     [InlineData("utf-32", true)]
     [InlineData("utf-32BE", true)]
@@ -25,19 +23,73 @@ public sealed class InputTests
         var encoding = Encoding.GetEncoding(name);
         var text = string.Concat(Enumerable.Repeat("Zoë 東京 🌍.\n", 5_000));
         byte[] bytes = [.. hasMark ? encoding.GetPreamble() : [], .. encoding.GetBytes(text)];
-        using var reader = TextDecoder.Open(new MemoryStream(bytes));
+        using var reader = StrictText.Open(new MemoryStream(bytes));
 
-        Assert.Equal(text, TextDecoder.Decode(bytes));
+        Assert.Equal(text, StrictText.Decode(bytes));
         Assert.Equal(text, reader.ReadToEnd());
     }
 
     [Theory]
     [InlineData("one\ntwo\nMüller", 3)]
     [InlineData("cut\n\u00e6\u009d", 2)]
-    [InlineData("zero \0", 1)]
+    [InlineData("\u00ef\u00bb\u00bfbehind a mark\nMüller", 2)]
     public void Bytes_that_are_no_text_are_refused_with_their_line(string latin1, int line) => Assert.StartsWith(
         $"line {line} has bytes that are not UTF-8",
-        Assert.Throws<InvalidDataException>(() => TextDecoder.Decode(Encoding.Latin1.GetBytes(latin1))).Message);
+        Assert.Throws<InvalidDataException>(() => StrictText.Decode(Encoding.Latin1.GetBytes(latin1))).Message);
+
+    [Fact]
+    public void Utf16_without_a_mark_is_refused_by_name() => Assert.Contains(
+        "UTF-16 without a byte order mark",
+        Assert.Throws<InvalidDataException>(() => StrictText.Decode(Encoding.Unicode.GetBytes("a b"))).Message);
+
+    [Theory]
+    [InlineData(" 8080 \r", "8080")]
+    [InlineData("it's \"quoted\"", "it's \"quoted\"")]
+    [InlineData("\"", "\"")]
+    public void A_variable_is_trimmed(string value, string expected) =>
+        Assert.Equal(expected, EnvironmentText.Clean("VIVIM_X", value));
+
+    [Theory]
+    [InlineData("\"secret\"", "quotes")]
+    [InlineData(" 'secret' ", "quotes")]
+    [InlineData("“secret”", "quotes")]
+    [InlineData("secret\nmore", "U+000A")]
+    [InlineData("secret\u001b[D", "U+001B")]
+    public void A_variable_with_quotes_or_a_control_character_is_refused_by_its_name_alone(string value, string cause)
+    {
+        var message = Assert.Throws<FormatException>(() => EnvironmentText.Clean("VIVIM_X", value)).Message;
+
+        Assert.Contains("VIVIM_X", message, StringComparison.Ordinal);
+        Assert.Contains(cause, message, StringComparison.Ordinal);
+        Assert.DoesNotContain("secret", message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_folder_is_listed_without_what_desktops_leave_there()
+    {
+        using var folder = new TemporaryFolder();
+        string[] names = ["chain.db", "._chain.db", "Thumbs.db", ".DS_Store", "chain.db:Zone.Identifier", ".hidden"];
+        foreach (var name in names) File.WriteAllText(folder.PathOf(name), "");
+
+        var listed = FolderEntries.List(folder.PathOf("")).Select(Path.GetFileName);
+
+        Assert.Equal([".hidden", "chain.db"], listed.Order(StringComparer.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("missing/code", "there is no folder")]
+    [InlineData("/proc/code", "cannot be written")]
+    public void A_file_that_cannot_be_created_is_named_as_given(string name, string cause)
+    {
+        using var folder = new TemporaryFolder();
+        var path = folder.PathOf(name);
+
+        var failure = Assert.ThrowsAny<Exception>(() => DurableFile.Create(path, [1], UnixFileMode.UserRead));
+
+        Assert.Contains(path, failure.Message, StringComparison.Ordinal);
+        Assert.Contains(cause, failure.Message, StringComparison.Ordinal);
+        Assert.DoesNotContain(".code.", failure.Message, StringComparison.Ordinal);
+    }
 
     [Fact]
     public void A_genesis_survives_an_editor()

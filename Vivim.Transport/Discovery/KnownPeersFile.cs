@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Logging;
 using Vivim.Protocol;
-using Vivim.Protocol.Input;
 using Vivim.Protocol.Peers;
 using Vivim.Transport.Addressing;
 
@@ -26,7 +25,7 @@ internal sealed class KnownPeersFile(string path, ILogger log)
         try
         {
             if (!File.Exists(path)) return [];
-            var addresses = PeerFile.Parse(TextDecoder.DecodeMarkingInvalid(RegularFile.Read(path, PeerFile.MaxSize)));
+            var addresses = PeerFile.Parse(RegularFile.ReadText(path, PeerFile.MaxSize));
             earlier =
             [
                 .. addresses.GroupBy(address => address.Peer.GetValueOrDefault(), address => address.WithoutPeer())

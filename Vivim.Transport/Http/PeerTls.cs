@@ -4,7 +4,6 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging;
 using Vivim.Protocol;
-using Vivim.Protocol.Input;
 using Vivim.Transport.Connections;
 
 namespace Vivim.Transport.Http;
@@ -95,11 +94,9 @@ internal sealed class PeerTls
     private static X509Certificate2Collection ReadCertificates(string file)
     {
         var certificates = new X509Certificate2Collection();
-        certificates.ImportFromPem(ReadText(file));
+        certificates.ImportFromPem(RegularFile.ReadText(file, MaxPemBytes));
         return certificates.Count > 0 ? certificates : throw new IOException("it holds no certificate in PEM");
     }
-
-    private static string ReadText(string file) => TextDecoder.DecodeMarkingInvalid(RegularFile.Read(file, MaxPemBytes));
 
     private static T Read<T>(string setting, string file, Func<string, T> read)
     {

@@ -170,7 +170,7 @@ internal static class SegmentCommands
                 "SEGMENT_INVALID", $"the node's segment from entry {segment.FirstSequence} is damaged; see: vivim audit");
         }
 
-        DurableFile.Create(file.FullName, content, OwnerOnly);
+        DurableFile.Create(file.ToString(), content, OwnerOnly);
         return true;
     }
 }

@@ -1,6 +1,7 @@
 using Vivim.Cli.Output;
 using Vivim.Protocol;
 using Vivim.Protocol.Decisions;
+using Vivim.Protocol.Input;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands.Auditing;
@@ -36,7 +37,7 @@ internal static class SegmentFile
     private static IEnumerable<string> Expand(FileSystemInfo path)
     {
         if (!Directory.Exists(path.FullName)) return [path.FullName];
-        return Directory.GetFiles(path.FullName, $"*{Suffix}") is [_, ..] files
+        return FolderEntries.List(path.FullName, $"*{Suffix}").ToList() is [_, ..] files
             ? files.Order(StringComparer.Ordinal)
             : throw new CommandFailedException("NO_SEGMENTS", $"the folder {path} has no files that end in {Suffix}");
     }

@@ -4,6 +4,7 @@ using Vivim.Cli.Keys;
 using Vivim.Cli.Output;
 using Vivim.Protocol;
 using Vivim.Protocol.Content;
+using Vivim.Protocol.Input;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands.Syncing;
@@ -58,7 +59,7 @@ internal sealed class AccountFolder(DirectoryInfo folder)
     /// <exception cref="CommandFailedException">FILE_EXISTS.</exception>
     public void Begin()
     {
-        if (folder.Exists && folder.EnumerateFileSystemInfos().Any(entry => entry.FullName != FilesPath))
+        if (folder.Exists && FolderEntries.List(folder.FullName).Any(entry => entry != FilesPath))
         {
             throw new CommandFailedException(
                 "FILE_EXISTS", $"{folder} is not empty, and nothing is written over: name a new folder");

@@ -83,7 +83,7 @@ public sealed class OtherMembersTests(PreparedNetwork prepared) : IClassFixture<
         Assert.Equal(ExitCodes.Success, await watching);
         var lines = output.ToString().Split('\n', StringSplitOptions.RemoveEmptyEntries);
         Assert.Equal(2, lines.Length);
-        Assert.Matches($@"^\d\d:\d\d:\d\d\.\d{{3}} node1 +member-up      {address}$", lines[0]);
+        Assert.Matches($@"^\d\d:\d\d:\d\d\.\d{{3}}Z node1 +member-up      {address}$", lines[0]);
         Assert.EndsWith($"member-removed {address}", lines[1], StringComparison.Ordinal);
     }
 

@@ -119,9 +119,8 @@ public sealed class SettingsSyntaxTests : IDisposable
     }
 
     [Fact]
-    public void Only_a_comment_may_have_a_legacy_encoding()
+    public void A_legacy_encoding_is_refused_with_its_line()
     {
-        Assert.Equal("x", Read("vivim.data = x # für alle", Encoding.Latin1).Text("data"));
         Assert.Equal("für", Read("vivim.data = für", Encoding.Unicode).Text("data"));
         Assert.Contains("line 2 has bytes", Assert.Throws<SettingsException>(() => Read("\nvivim.data = für", Encoding.Latin1)).Message);
     }

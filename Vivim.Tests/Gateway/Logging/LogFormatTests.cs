@@ -16,7 +16,7 @@ public sealed class LogFormatTests
     public void A_line_of_text_is_one_line_whatever_is_logged()
     {
         var line = Format(new TextLineFormatter(clock));
-        Assert.Matches(@"^\d\d:00:00\.000 warn: A\.Category\[0\] task \\u\{1B\}\]0;PWNED", line);
+        Assert.Matches(@"^2026-01-31T12:00:00\.000Z warn: A\.Category\[0\] task \\u\{1B\}\]0;PWNED", line);
         Assert.Contains(
             $"red]markup[/]{{0}}\\u{{E0041}} \\u{{9}} {HostileNode.FeignedLine} line is in doubt "
             + $"System.InvalidOperationException: \\u{{1B}}",

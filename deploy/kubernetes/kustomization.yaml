@@ -6,7 +6,7 @@ resources: [namespace.yaml, services.yaml, statefulset.yaml, disruption-budget.y
 
 # Name your own build of the Dockerfile. Stop all nodes before you change the version, because versions must not mix.
 images:
-  - { name: vivim, newName: registry.example/vivim, newTag: 0.2.0 }
+  - { name: vivim, newName: registry.example/vivim, newTag: 0.3.0 }
 
 # The generated name changes with the file, so new settings restart the nodes one at a time.
 configMapGenerator:

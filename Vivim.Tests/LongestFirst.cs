@@ -1,6 +1,11 @@
-using Xunit.Abstractions;
+using Xunit.Sdk;
+using Xunit.v3;
 
-[assembly: TestCollectionOrderer("Vivim.Tests.LongestFirst", "Vivim.Tests")]
+[assembly: TestCollectionOrderer<Vivim.Tests.LongestFirst>]
+// Within a collection, tests run as they are declared. xunit's default order changes with the checkout's path.
+[assembly: TestClassOrderer<UnorderedTestClassOrderer>]
+[assembly: TestMethodOrderer<UnorderedTestMethodOrderer>]
+[assembly: TestCaseOrderer<UnorderedTestCaseOrderer>]
 
 namespace Vivim.Tests;
 
@@ -9,7 +14,9 @@ public sealed class LongestFirst : ITestCollectionOrderer
 {
     private static readonly string[] LongClasses = [nameof(Simulator.SimulationTests), nameof(Cli.HostileNodeTests)];
 
-    public IEnumerable<ITestCollection> OrderTestCollections(IEnumerable<ITestCollection> testCollections) =>
-        testCollections.OrderByDescending(collection => collection.CollectionDefinition is not null
-            || LongClasses.Any(name => collection.DisplayName.EndsWith(name, StringComparison.Ordinal)));
+    public IReadOnlyCollection<T> OrderTestCollections<T>(IReadOnlyCollection<T> testCollections)
+        where T : ITestCollection => [.. testCollections.OrderByDescending(collection => IsLong(collection))];
+
+    private static bool IsLong(ITestCollection collection) => collection.TestCollectionClassName is not null
+        || LongClasses.Any(name => collection.TestCollectionDisplayName.Contains($".{name} ", StringComparison.Ordinal));
 }

@@ -1,5 +1,5 @@
 using FsCheck.Xunit;
-using Xunit.Sdk;
+using Xunit.v3;
 
 namespace Vivim.Tests;
 
@@ -7,7 +7,6 @@ namespace Vivim.Tests;
 /// A property test that tries the same cases in every run.
 /// <c>./test.sh soak properties</c> sets PROPERTY_SEED, and so tries ten times as many other cases.
 /// </summary>
-[TraitDiscoverer("Vivim.Tests.TierDiscoverer", "Vivim.Tests")]
 [AttributeUsage(AttributeTargets.Method)]
 internal sealed class SeededPropertyAttribute : PropertyAttribute, ITraitAttribute
 {
@@ -22,4 +21,6 @@ internal sealed class SeededPropertyAttribute : PropertyAttribute, ITraitAttribu
         MaxTest = soakSeed is null ? cases : SoakFactor * cases;
         Replay = $"{soakSeed ?? "1"},{Gamma}";
     }
+
+    public IReadOnlyCollection<KeyValuePair<string, string>> GetTraits() => [new("Kind", "property")];
 }

@@ -7,7 +7,7 @@ internal static class SharedMaterial
     public static string? Root { get; } = Find();
 
     /// <summary>The path of a file or folder below it.</summary>
-    /// <exception cref="FileNotFoundException">The folder is absent. Use <see cref="SharedFactAttribute"/> to skip the test.</exception>
+    /// <exception cref="FileNotFoundException">The folder is absent. <see cref="Need.SharedFolder"/> skips the test.</exception>
     public static string PathOf(string relative) =>
         Path.Combine(Root ?? throw new FileNotFoundException("no shared/ folder beside the checkout"), relative);
 
@@ -21,16 +21,5 @@ internal static class SharedMaterial
         }
 
         return null;
-    }
-}
-
-/// <summary>A test that reads <see cref="SharedMaterial"/>; skipped, saying so, where it is absent.</summary>
-[AttributeUsage(AttributeTargets.Method)]
-internal sealed class SharedFactAttribute : FactAttribute
-{
-    public SharedFactAttribute()
-    {
-        if (SharedMaterial.Root is null)
-            Skip = "it needs the folder ../shared (public vectors and the sample graph); see docs/internals/test-data.md";
     }
 }

@@ -1,5 +1,4 @@
-using Xunit.Abstractions;
-using Xunit.Sdk;
+using Xunit.v3;
 
 namespace Vivim.Tests;
 
@@ -16,30 +15,19 @@ internal enum SoakPart { Actors, Nodes, Crashes, Clusters, Outages, Floods, Tor,
 /// Moves a test from the quick tier to the system tier, because it needs a node or another program.
 /// On a method, it overrides the <see cref="SoakTestAttribute"/> of the class.
 /// </summary>
-[TraitDiscoverer("Vivim.Tests.TierDiscoverer", "Vivim.Tests")]
 [AttributeUsage(AttributeTargets.Class | AttributeTargets.Method, AllowMultiple = true)]
 internal sealed class SystemTestAttribute(SystemPart part) : Attribute, ITraitAttribute
 {
     public SystemPart Part => part;
+
+    public IReadOnlyCollection<KeyValuePair<string, string>> GetTraits() => [new("Tier", "system"), new("System", $"{part}")];
 }
 
 /// <summary>Moves a test from the quick tier to the soak tier, because it takes long.</summary>
-[TraitDiscoverer("Vivim.Tests.TierDiscoverer", "Vivim.Tests")]
 [AttributeUsage(AttributeTargets.Class | AttributeTargets.Method)]
 internal sealed class SoakTestAttribute(SoakPart part) : Attribute, ITraitAttribute
 {
     public SoakPart Part => part;
-}
 
-/// <summary>Turns the attributes into the traits by which test.sh filters.</summary>
-internal sealed class TierDiscoverer : ITraitDiscoverer
-{
-    public IEnumerable<KeyValuePair<string, string>> GetTraits(IAttributeInfo traitAttribute) =>
-        ((IReflectionAttributeInfo)traitAttribute).Attribute switch
-        {
-            SystemTestAttribute system => [new("Tier", "system"), new("System", $"{system.Part}")],
-            SoakTestAttribute soak => [new("Tier", "soak"), new("Soak", $"{soak.Part}")],
-            SeededPropertyAttribute => [new("Kind", "property")],
-            _ => [],
-        };
+    public IReadOnlyCollection<KeyValuePair<string, string>> GetTraits() => [new("Tier", "soak"), new("Soak", $"{part}")];
 }

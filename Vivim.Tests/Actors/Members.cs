@@ -39,6 +39,8 @@ internal sealed class Members
         begin?.Invoke(system);
         using var limit = new CancellationTokenSource(Limit);
         await Cluster.Get(system).JoinAsync(Cluster.Get(systems.First()).SelfAddress, limit.Token);
+        // The member's own view of the cluster learns of that by a message of its own.
+        await Eventually.Async(() => Task.FromResult(Cluster.Get(system).SelfMember.Status == MemberStatus.Up));
         return system;
     }
 

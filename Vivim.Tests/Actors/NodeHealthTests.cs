@@ -4,18 +4,16 @@ using Vivim.Actors.Health;
 namespace Vivim.Tests.Actors;
 
 /// <summary>Health is the last answer of each thing that a node needs, and no old one. Time is the test's.</summary>
-public sealed class NodeHealthTests : IAsyncLifetime, IAsyncDisposable
+public sealed class NodeHealthTests : IAsyncLifetime
 {
     private readonly VirtualTime time = new();
     private readonly NodeHealth health;
 
     public NodeHealthTests() => health = new NodeHealth(time, NullLogger.Instance) { WaitingFor = null };
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
     public ValueTask DisposeAsync() => health.DisposeAsync();
-
-    Task IAsyncLifetime.DisposeAsync() => DisposeAsync().AsTask();
 
     [Fact]
     public async Task Each_thing_that_is_not_well_is_named_and_so_is_what_the_node_waits_for()

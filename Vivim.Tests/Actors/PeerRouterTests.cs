@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Cluster;
-using Akka.TestKit.Xunit2;
+using Akka.TestKit.Xunit;
 using Vivim.Actors.Peers;
 using Vivim.Chain.Sync;
 using Vivim.Protocol.Encoding;

@@ -14,7 +14,7 @@ public sealed class AgentCollection : ICollectionFixture<AgentNode>
 }
 
 /// <summary>A node in the test's process, whose agents wait for assigned tasks.</summary>
-public sealed class AgentNode : IAsyncLifetime, IDisposable
+public sealed class AgentNode : IAsyncLifetime
 {
     private const string Definitions = """
         defaults on-demand=true model=rules level=autonomous tools=lock,unlock,demolish,paint,current_time
@@ -64,7 +64,7 @@ public sealed class AgentNode : IAsyncLifetime, IDisposable
 
     internal ActorSystem Actors => ((ActorMaterializer)Gateway.Node.Offers.Require<IMaterializer>()).System;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         World = await OutsideWorld.StartAsync();
         (string, string)[] settings =
@@ -83,12 +83,11 @@ public sealed class AgentNode : IAsyncLifetime, IDisposable
         await Keys.CreateApiKeyAsync(World.ProviderKey);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         Client.Dispose();
         await Gateway.DisposeAsync();
         await World.DisposeAsync();
+        folder.Dispose();
     }
-
-    public void Dispose() => folder.Dispose();
 }

@@ -12,7 +12,7 @@ public sealed class OwnAgentCollection : ICollectionFixture<OwnAgentNode>
 }
 
 /// <summary>A node with a scripted provider.</summary>
-public sealed class OwnAgentNode : IAsyncLifetime, IDisposable
+public sealed class OwnAgentNode : IAsyncLifetime
 {
     private readonly TemporaryFolder folder = new();
     private readonly List<string> started = [];
@@ -27,7 +27,7 @@ public sealed class OwnAgentNode : IAsyncLifetime, IDisposable
 
     internal FeedClient Feeds => Community.Client.Feeds(Community.Gateway.OperatorKey);
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         World = await OutsideWorld.StartAsync();
         Community = await CommunityNode.StartAsync(
@@ -35,13 +35,12 @@ public sealed class OwnAgentNode : IAsyncLifetime, IDisposable
         await Community.Client.OperateApiKeys(Community.Gateway.OperatorKey).CreateApiKeyAsync(World.ProviderKey);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await Community.DisposeAsync();
         await World.DisposeAsync();
+        folder.Dispose();
     }
-
-    public void Dispose() => folder.Dispose();
 
     /// <summary>Defines and starts an agent.</summary>
     internal async Task<Did> Start(string name, params string[] settings)

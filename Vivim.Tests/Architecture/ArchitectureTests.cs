@@ -281,6 +281,13 @@ public sealed class ArchitectureTests
             found);
     }
 
+    /// <summary>xunit calls only <c>DisposeAsync</c> of a class that has both. That of Akka's TestKit does the work of both.</summary>
+    [Fact]
+    public void No_test_or_fixture_has_a_Dispose_that_never_runs() =>
+        Assert.DoesNotContain(typeof(ArchitectureTests).Assembly.GetTypes(), type =>
+            type.IsAssignableTo(typeof(IAsyncLifetime)) && type.IsAssignableTo(typeof(IDisposable))
+            && !type.IsAssignableTo(typeof(Akka.TestKit.Xunit.TestKit)));
+
     [Fact]
     public void Messages_are_sealed() =>
         Assert.DoesNotContain(Reflected("Vivim.Actors", "Vivim.Chain", "Vivim.Social", "Vivim.Ai", "Vivim.Agents"), t =>

@@ -18,6 +18,8 @@ public sealed class TestLayoutTests
     [Fact]
     public void Only_the_smoke_test_of_the_quick_tier_reaches_a_node_or_another_program()
     {
+        // Need only asks whether a program is installed.
+        known.Remove(typeof(Need).FullName!);
         var used = known.Values.ToDictionary(type => type, type => CompiledCode.Used(type, known).ToList());
         var starters = known.Values.Where(type => CompiledCode.UsesOf(type, NodesAndPrograms).Any()).ToHashSet();
 

@@ -12,9 +12,10 @@ namespace Vivim.Tests.Chats;
 [SystemTest(SystemPart.Cluster)]
 public sealed class ChatClusterTests(PreparedNetwork prepared) : IClassFixture<PreparedNetwork>
 {
-    [PostgresFact]
+    [Fact]
     public async Task A_thread_is_the_same_at_every_node_and_its_card_outlives_the_node_that_has_made_it()
     {
+        Need.Postgres();
         using var folder = new TemporaryFolder();
         using NodeFiles firstFiles = new(), secondFiles = new();
         var seed = FreePort.Next();

@@ -15,7 +15,7 @@ public sealed class ChatCollection : ICollectionFixture<ChatNode>
 }
 
 /// <summary>A node in its own process, with one provider key at a time.</summary>
-public sealed class ChatNode : IAsyncLifetime, IDisposable
+public sealed class ChatNode : IAsyncLifetime
 {
     private readonly TemporaryFolder folder = new();
     private readonly List<TestDevice> devices = [];
@@ -29,17 +29,12 @@ public sealed class ChatNode : IAsyncLifetime, IDisposable
 
     internal VivimClient Client => Ai.Process.Client;
 
-    public Task InitializeAsync() => Ai.InitializeAsync();
+    public ValueTask InitializeAsync() => Ai.InitializeAsync();
 
-    public Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         devices.ForEach(device => device.Dispose());
-        return Ai.DisposeAsync();
-    }
-
-    public void Dispose()
-    {
-        Ai.Dispose();
+        await Ai.DisposeAsync();
         folder.Dispose();
     }
 

@@ -8,7 +8,7 @@ namespace Vivim.Tests.Chats;
 
 /// <summary>Every way to a model, under the audit and the emergency stop.</summary>
 [SystemTest(SystemPart.Ai)]
-public sealed class ModelGateTests : IAsyncLifetime, IDisposable
+public sealed class ModelGateTests : IAsyncLifetime
 {
     private const string Model = "gpt-4o-mini";
     private const string Secret = "the zorblat is by the mill";
@@ -21,11 +21,9 @@ public sealed class ModelGateTests : IAsyncLifetime, IDisposable
 
     private AgentOperator Agents => node.Process.Client.OperateAgents(node.OperatorKey);
 
-    public Task InitializeAsync() => node.InitializeAsync();
+    public ValueTask InitializeAsync() => node.InitializeAsync();
 
-    public Task DisposeAsync() => node.DisposeAsync();
-
-    public void Dispose() => node.Dispose();
+    public ValueTask DisposeAsync() => node.DisposeAsync();
 
     [Fact]
     public async Task Each_entry_point_is_audited_and_none_reaches_the_provider_after_a_stop_or_its_restart()

@@ -25,9 +25,9 @@ public sealed class CeremonyCommandTests : IAsyncLifetime
     private readonly List<OperatorNode> nodes = [];
     private PostgresServer? server;
 
-    public Task InitializeAsync() => Do("init founded --parameter blockIntervalMs=250 --parameter emptyBlockIntervalMs=250");
+    public async ValueTask InitializeAsync() => await Do("init founded --parameter blockIntervalMs=250 --parameter emptyBlockIntervalMs=250");
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await Task.WhenAll(nodes.Select(node => node.DisposeAsync().AsTask()));
         if (server is not null) await server.DisposeAsync();
@@ -101,16 +101,18 @@ public sealed class CeremonyCommandTests : IAsyncLifetime
         Assert.False(Directory.Exists(PathOf("bob")));
     }
 
-    [LinuxFact]
+    [Fact]
     public async Task An_entry_that_is_a_pipe_is_refused_at_once()
     {
+        Need.Linux();
         NamedPipe.Create(PathOf("ceremony/eve.entry.json"));
         await Fails("build", "eve.entry.json is a pipe");
     }
 
-    [PostgresFact]
+    [Fact]
     public async Task A_cluster_makes_its_rows_before_the_ceremony_and_adopts_the_genesis_after_it()
     {
+        Need.Postgres();
         if (!OperatingSystem.IsWindows()) folder.UnixFileMode |= UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
         server = await PostgresServer.CreateAsync(folder.CreateSubdirectory("server").FullName, ["127.0.0.1"], CancellationToken.None);
         await server.QueryAsync("CREATE DATABASE other", CancellationToken.None);

@@ -15,7 +15,7 @@ namespace Vivim.Tests.Cli;
 
 /// <summary>What a new user types, against a whole node.</summary>
 [SystemTest(SystemPart.Node)]
-public sealed class EverydayCommandTests : IAsyncLifetime, IDisposable
+public sealed class EverydayCommandTests : IAsyncLifetime
 {
     private static readonly string Photo = Repository.PathOf("tests", "media", "tagged.jpg");
 
@@ -26,7 +26,7 @@ public sealed class EverydayCommandTests : IAsyncLifetime, IDisposable
 
     private KeyStore Keys => new(folder.PathOf("keys"));
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         gateway = await InnerGateway.StartAsync(
             folder.PathOf("data"), [], ("genesis.block-interval", "250ms"), ("feeds.patience", "10s"));
@@ -37,9 +37,11 @@ public sealed class EverydayCommandTests : IAsyncLifetime, IDisposable
         }
     }
 
-    public async Task DisposeAsync() => await gateway.DisposeAsync();
-
-    public void Dispose() => folder.Dispose();
+    public async ValueTask DisposeAsync()
+    {
+        await gateway.DisposeAsync();
+        folder.Dispose();
+    }
 
     [Fact]
     public async Task Only_what_was_meant_is_published_and_a_deletion_ends_it()

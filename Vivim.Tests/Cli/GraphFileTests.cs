@@ -54,9 +54,10 @@ public sealed class GraphFileTests
         Assert.NotEqual(Parse("a b\na c\n").Fingerprint(), Parse("a c\na b\n").Fingerprint());
     }
 
-    [SharedFact]
+    [Fact]
     public void The_real_graph_has_its_people_and_friendships()
     {
+        Need.SharedFolder();
         using var text = File.OpenText(SharedMaterial.PathOf("data/ego-facebook.txt"));
         var graph = GraphFile.Parse(text);
 

@@ -36,10 +36,11 @@ public sealed class HostileFileTests : IDisposable
 
     public static IEnumerable<object[]> Cases => Commands.SelectMany(command => Kinds.Select(kind => (object[])[command, kind]));
 
-    [LinuxTheory]
+    [Theory]
     [MemberData(nameof(Cases))]
     public async Task What_is_no_regular_file_or_too_large_is_refused_at_once(string command, string kind)
     {
+        Need.Linux();
         var file = Make(kind);
 
         var (exitCode, output, error) =
@@ -55,11 +56,12 @@ public sealed class HostileFileTests : IDisposable
             StringComparison.Ordinal);
     }
 
-    [LinuxTheory]
+    [Theory]
     [InlineData("cluster show --key FILE")]
     [InlineData("id register --key FILE")]
     public async Task A_key_that_others_can_read_is_refused_with_what_to_do(string command)
     {
+        Need.Linux();
         var file = folder.PathOf("operator.key");
         using (var key = SigningKey.Generate()) key.WriteTo(file);
         PrivateFile.SetMode(file, OwnerOnly | UnixFileMode.GroupRead);
@@ -73,9 +75,10 @@ public sealed class HostileFileTests : IDisposable
             StringComparison.Ordinal);
     }
 
-    [LinuxFact]
+    [Fact]
     public async Task A_key_of_the_store_that_others_can_read_is_refused()
     {
+        Need.Linux();
         var keys = folder.PathOf("keys");
         new KeyStore(keys).Create("ann").Dispose();
         PrivateFile.SetMode(Path.Combine(keys, "ann"), OwnerOnly | UnixFileMode.OtherRead);

@@ -17,7 +17,7 @@ public sealed class NodeFixture : IAsyncLifetime
 
     public string PathOf(string name) => Path.Combine(folder.FullName, name);
 
-    public Task InitializeAsync() => Node.StartAsync(CancellationToken.None);
+    public async ValueTask InitializeAsync() => await Node.StartAsync(CancellationToken.None);
 
     /// <summary>Runs a command line as a shell would.</summary>
     public async Task<(int ExitCode, string Output, string Error)> RunAsync(string command)
@@ -45,10 +45,10 @@ public sealed class NodeFixture : IAsyncLifetime
         return JsonDocument.Parse(error).RootElement.GetProperty("error").GetProperty("reason").GetString();
     }
 
-    public Task DisposeAsync()
+    public ValueTask DisposeAsync()
     {
         Node.Dispose();
         folder.Delete(recursive: true);
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 }

@@ -10,7 +10,7 @@ namespace Vivim.Tests.Cli;
 
 /// <summary>What the command line says before tokens or a chain are lost, against a real node.</summary>
 [SystemTest(SystemPart.Node)]
-public sealed class SafeguardTests : IAsyncLifetime, IDisposable
+public sealed class SafeguardTests : IAsyncLifetime
 {
     private const string AsValidator = "--key @data/keys/validator.key";
     private const string AsOperator = "--key @data/keys/operator.key";
@@ -18,16 +18,18 @@ public sealed class SafeguardTests : IAsyncLifetime, IDisposable
     private readonly NodeFiles files = new();
     private NodeProcess node = null!;
 
-    public async Task InitializeAsync() => node = await NodeProcess.StartAsync(
+    public async ValueTask InitializeAsync() => node = await NodeProcess.StartAsync(
         files,
         $$"""
         genesis.block-interval = 250ms
         workers.backup { directory = "{{files.PathOf("backups")}}", schedule = "every 24h" }
         """);
 
-    public async Task DisposeAsync() => await node.DisposeAsync();
-
-    public void Dispose() => files.Dispose();
+    public async ValueTask DisposeAsync()
+    {
+        await node.DisposeAsync();
+        files.Dispose();
+    }
 
     [Fact]
     public async Task A_payment_reaches_a_keys_former_owner_and_a_doubtful_key_is_questioned()

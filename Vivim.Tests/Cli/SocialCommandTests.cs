@@ -10,7 +10,7 @@ namespace Vivim.Tests.Cli;
 
 /// <summary>Posts, feeds and moderation, by the command line against a whole node that follows one labeler.</summary>
 [SystemTest(SystemPart.Node)]
-public sealed class SocialCommandTests : IAsyncLifetime, IDisposable
+public sealed class SocialCommandTests : IAsyncLifetime
 {
     private readonly TemporaryFolder folder = new();
     private InnerGateway gateway = null!;
@@ -18,7 +18,7 @@ public sealed class SocialCommandTests : IAsyncLifetime, IDisposable
 
     private KeyStore Keys => new(folder.PathOf("keys"));
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         using var key = Keys.Create("labeler");
         labeler = Vivim.Client.Person.DidOf(key.PublicKey);
@@ -29,9 +29,11 @@ public sealed class SocialCommandTests : IAsyncLifetime, IDisposable
         await Task.WhenAll(client.As(key).RegisterAsync(), RegisterAsync("ann"), RegisterAsync("bob"), RegisterAsync("eve"));
     }
 
-    public async Task DisposeAsync() => await gateway.DisposeAsync();
-
-    public void Dispose() => folder.Dispose();
+    public async ValueTask DisposeAsync()
+    {
+        await gateway.DisposeAsync();
+        folder.Dispose();
+    }
 
     [Fact]
     public async Task The_social_demo_passes_and_an_anchored_file_is_proven()

@@ -6,9 +6,10 @@ namespace Vivim.Tests.Cli;
 [SystemTest(SystemPart.Node)]
 public sealed class UnfinishedFileTests
 {
-    [LinuxFact]
+    [Fact]
     public async Task A_download_writes_through_no_link_or_pipe_that_has_the_name_of_its_unfinished_file()
     {
+        Need.Linux();
         using var folder = new TemporaryFolder();
         var victim = folder.PathOf("victim");
         await File.WriteAllTextAsync(victim, "precious");

@@ -17,7 +17,7 @@ public sealed class VivimProgramTests(AdministeredNode fixture)
     /// <summary>The folder in which the node was started, as it were: the data folder lies in it.</summary>
     private string Folder => Path.GetFullPath(Path.Combine(fixture.OwnKeyFile, "..", "..", ".."));
 
-    [LinuxTheory]
+    [Theory]
     [InlineData("events --watch")]
     [InlineData("events --watch --json")]
     [InlineData("supervision watch --all")]
@@ -25,6 +25,7 @@ public sealed class VivimProgramTests(AdministeredNode fixture)
     [InlineData("log tail --watch")]
     public async Task A_stream_ends_at_once_and_quietly_when_its_reader_has_ended(string command)
     {
+        Need.Linux();
         await fixture.RunAsync("key", "new", "reader");
         await fixture.RunAsync("id", "register", "--key", "reader");
 
@@ -34,7 +35,7 @@ public sealed class VivimProgramTests(AdministeredNode fixture)
         Assert.Equal(($"{ExitCodes.ReaderGone}\n", ""), (output, error));
     }
 
-    [LinuxTheory]
+    [Theory]
     [InlineData("status > /dev/full", ExitCodes.Failure, "The output cannot be written: No space left on device.\n")]
     [InlineData(
         "status --json > /dev/full",
@@ -44,12 +45,16 @@ public sealed class VivimProgramTests(AdministeredNode fixture)
     [InlineData("status >&-", ExitCodes.Failure, "The output cannot be written: Bad file descriptor.\n")]
     [InlineData("bogus 2>&-", ExitCodes.Usage, "")]
     [InlineData("bogus 2> /dev/full", ExitCodes.Usage, "")]
-    public async Task An_output_that_cannot_be_written_is_told_in_one_sentence(string command, int exitCode, string error) =>
+    public async Task An_output_that_cannot_be_written_is_told_in_one_sentence(string command, int exitCode, string error)
+    {
+        Need.Linux();
         Assert.Equal(($"{exitCode}\n", error), await ShellAsync($"vivim {command}; echo $?"));
+    }
 
-    [LinuxFact]
+    [Fact]
     public async Task The_operators_key_is_found_in_the_folder_in_which_the_node_was_started_and_never_leaves_the_machine()
     {
+        Need.Linux();
         var (members, _) = await ShellAsync("vivim cluster show");
         Assert.EndsWith("Count: 1 node\n", members, StringComparison.Ordinal);
 
@@ -64,9 +69,10 @@ public sealed class VivimProgramTests(AdministeredNode fixture)
         Assert.Equal(away, neighbour);
     }
 
-    [LinuxFact]
+    [Fact]
     public async Task An_argument_that_begins_with_an_at_sign_names_no_file()
     {
+        Need.Linux();
         var (_, error) = await ShellAsync("echo hidden > words; vivim status @words");
         Assert.Contains("@words", error, StringComparison.Ordinal);
         Assert.DoesNotContain("hidden", error, StringComparison.Ordinal);

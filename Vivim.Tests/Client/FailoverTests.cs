@@ -24,7 +24,7 @@ public sealed class FailoverTests : IAsyncLifetime
 
     private ClusterOperator Operator => field ??= client.Operate(Examples.Alice.Key);
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         firstNode = await FakeNode.StartAsync(first, first.Calls);
         secondNode = await FakeNode.StartAsync(second, second.Calls);
@@ -32,7 +32,7 @@ public sealed class FailoverTests : IAsyncLifetime
             [firstNode.Client.Node, new($"http://localhost:{secondNode.Client.Node.Port}")], time: new NoGrace());
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         client.Dispose();
         await firstNode.DisposeAsync();

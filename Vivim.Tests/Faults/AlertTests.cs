@@ -5,7 +5,6 @@ using Vivim.Faults.Postgres;
 using Vivim.Faults.Processes;
 using Vivim.Faults.Table;
 using Vivim.Tests.Gateway;
-using Xunit.Abstractions;
 
 namespace Vivim.Tests.Faults;
 
@@ -14,9 +13,11 @@ namespace Vivim.Tests.Faults;
 [SoakTest(SoakPart.Clusters)]
 public sealed class AlertTests(ITestOutputHelper output)
 {
-    [PrometheusFact]
+    [Fact]
     public async Task A_dead_node_is_reported_and_listed_until_it_returns_and_can_be_forgotten()
     {
+        Need.Present(Prometheus.Missing);
+        Need.Postgres();
         var dead = OutageTable.All.Single(outage => outage.Fault.Number == "dead");
         var impatient = Regex.Replace(Prometheus.ShippedRules, @"for: \w+", "for: 0s", RegexOptions.None, TimeSpan.FromSeconds(10));
         var outage = dead with { Mend = run => ForgetAsync(run, dead) };
@@ -26,10 +27,14 @@ public sealed class AlertTests(ITestOutputHelper output)
         Assert.DoesNotContain("DatabaseDown", report.Others);
     }
 
-    [PrometheusFact]
+    [Fact]
     [SystemTest(SystemPart.Cluster)]
-    public Task The_rules_pass_their_cases_of_recorded_series() =>
-        SystemProgram.RunAsync(["promtool", "test", "rules", Repository.PathOf("monitoring", "alerts.test.yml")]);
+    public Task The_rules_pass_their_cases_of_recorded_series()
+    {
+        Need.Present(Prometheus.Missing);
+        Need.Postgres();
+        return SystemProgram.RunAsync(["promtool", "test", "rules", Repository.PathOf("monitoring", "alerts.test.yml")]);
+    }
 
     private static async Task ForgetAsync(FaultRun run, Outage dead)
     {
@@ -40,11 +45,5 @@ public sealed class AlertTests(ITestOutputHelper output)
         Assert.Equal("the cluster no longer expects node3\n", said);
         await Eventually.Async(async () => (await cluster.ListNodesAsync()).Missing.Count == 0);
         await dead.Mend(run);
-    }
-
-    [AttributeUsage(AttributeTargets.Method)]
-    private sealed class PrometheusFactAttribute : FactAttribute
-    {
-        public PrometheusFactAttribute() => Skip = Prometheus.Missing ?? PostgresServer.Missing;
     }
 }

@@ -1,6 +1,5 @@
 using Vivim.Faults.Table;
 using Vivim.Tests.Gateway;
-using Xunit.Abstractions;
 
 namespace Vivim.Tests.Faults;
 
@@ -13,15 +12,20 @@ public sealed class ClusterFaultTests(ITestOutputHelper output)
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(8);
 
-    [PostgresFact]
+    [Fact]
     [SystemTest(SystemPart.Cluster)]
-    public Task A_cluster_survives_the_kill_of_a_node() => A_cluster_survives("1a");
+    public Task A_cluster_survives_the_kill_of_a_node()
+    {
+        Need.Postgres();
+        return A_cluster_survives("1a");
+    }
 
-    [ClusterTheory]
+    [Theory]
     [InlineData("9")]
     [InlineData("10")]
     public async Task A_cluster_survives(string number)
     {
+        Need.Postgres();
         using var limit = new CancellationTokenSource(Limit);
 
         var report = await new FaultRunner(new Load(People: 50, PerSecond: 30), output.WriteLine, keep: null).RunAsync(

@@ -15,7 +15,7 @@ public sealed class AdministeredCollection : ICollectionFixture<AdministeredNode
 }
 
 /// <summary>A node of two validators with its operator key, and a key that its settings name as an operator's.</summary>
-public sealed class AdministeredNode : IAsyncLifetime, IDisposable
+public sealed class AdministeredNode : IAsyncLifetime
 {
     private readonly NodeFiles files = new();
 
@@ -29,17 +29,16 @@ public sealed class AdministeredNode : IAsyncLifetime, IDisposable
 
     internal string OwnKeyFile => Path.Combine(files.Data, "keys", "operator.key");
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         Node = await NodeProcess.StartAsync(files, $"operators = \"{Did.OfKey(Named.PublicKey)}\", genesis.validators = 2");
         ChainId = (await Node.Client.GetStatusAsync()).ChainId;
         Own = SigningKey.ReadFrom(OwnKeyFile);
     }
 
-    public async Task DisposeAsync() => await Node.DisposeAsync();
-
-    public void Dispose()
+    public async ValueTask DisposeAsync()
     {
+        await Node.DisposeAsync();
         Named.Dispose();
         Own?.Dispose();
         files.Dispose();

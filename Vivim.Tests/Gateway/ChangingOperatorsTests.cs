@@ -27,9 +27,9 @@ public sealed class ChangingOperatorsTests : IAsyncLifetime
         nodes = [.. validators.Select((v, i) => OperatorNode.Prepare(i, folder, network, genesis, v.Key))];
     }
 
-    public Task InitializeAsync() => Task.WhenAll(nodes.Select(node => node.Start()));
+    public async ValueTask InitializeAsync() => await Task.WhenAll(nodes.Select(node => node.Start()));
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         foreach (var node in nodes) await node.DisposeAsync();
         folder.Delete(recursive: true);

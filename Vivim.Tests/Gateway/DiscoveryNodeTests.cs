@@ -33,9 +33,9 @@ public sealed class DiscoveryNodeTests : IAsyncLifetime
         }
     }
 
-    public Task InitializeAsync() => nodes[0].Start();
+    public async ValueTask InitializeAsync() => await nodes[0].Start();
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         foreach (var node in nodes) await node.DisposeAsync();
         folder.Delete(recursive: true);

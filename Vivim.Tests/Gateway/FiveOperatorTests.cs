@@ -16,7 +16,7 @@ namespace Vivim.Tests.Gateway;
 /// </summary>
 [Collection(ClusterCollection.Name)]
 [SoakTest(SoakPart.Clusters)]
-public sealed class FiveOperatorTests : IAsyncLifetime, IAsyncDisposable
+public sealed class FiveOperatorTests : IAsyncLifetime
 {
     private readonly NatLab lab = new();
     private readonly TemporaryFolder folder = new();
@@ -24,9 +24,11 @@ public sealed class FiveOperatorTests : IAsyncLifetime, IAsyncDisposable
     private readonly List<Resident> people = [];
     private PostgresServer? database;
 
-    public Task InitializeAsync() => lab.Up("symmetric");
-
-    Task IAsyncLifetime.DisposeAsync() => DisposeAsync().AsTask();
+    public async ValueTask InitializeAsync()
+    {
+        Need.Namespaces();
+        await lab.Up("symmetric");
+    }
 
     public async ValueTask DisposeAsync()
     {
@@ -36,7 +38,7 @@ public sealed class FiveOperatorTests : IAsyncLifetime, IAsyncDisposable
         folder.Dispose();
     }
 
-    [NamespaceFact]
+    [Fact]
     public async Task Every_pair_exchanges_posts_pictures_and_messages_also_after_a_relay_has_died()
     {
         var validator = lab.Prepare("public2");

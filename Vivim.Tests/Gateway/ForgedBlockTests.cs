@@ -22,9 +22,9 @@ public sealed class ForgedBlockTests : IAsyncLifetime
     private readonly PeerNetwork network = new(seed: 1);
     private OperatorNode node = null!;
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await node.DisposeAsync();
         folder.Delete(recursive: true);

@@ -24,9 +24,9 @@ public abstract class FourOperatorsTests : IAsyncLifetime
         if (network is null) OperatorNode.ConnectAll(nodes);
     }
 
-    public Task InitializeAsync() => Task.WhenAll(nodes.Select(node => node.Start()));
+    public async ValueTask InitializeAsync() => await Task.WhenAll(nodes.Select(node => node.Start()));
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         foreach (var node in nodes) await node.DisposeAsync();
         folder.Delete(recursive: true);

@@ -31,9 +31,9 @@ public sealed class HostileOperatorTests : IAsyncLifetime
         OperatorNode.ConnectAll([node, guest]);
     }
 
-    public Task InitializeAsync() => Task.WhenAll(node.Start(), guest.Start());
+    public async ValueTask InitializeAsync() => await Task.WhenAll(node.Start(), guest.Start());
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await guest.DisposeAsync();
         await node.DisposeAsync();

@@ -4,7 +4,6 @@ using Vivim.Faults.Network;
 using Vivim.Faults.Postgres;
 using Vivim.Protocol.Keys;
 using Vivim.Tests.Gateway.Clustering;
-using Xunit.Abstractions;
 
 namespace Vivim.Tests.Gateway;
 
@@ -24,9 +23,10 @@ public sealed class ListeningSocketsTests(PreparedNetwork prepared, ITestOutputH
         new("diagnostics", ".NET's diagnostics (dotnet-counters, dotnet-dump)", "a file that only the node's own user may open"),
     ];
 
-    [LinuxFact]
+    [Fact]
     public async Task A_node_on_its_own_listens_for_HTTP_and_gRPC_on_loopback_and_for_no_other_node()
     {
+        Need.Linux();
         using var files = new NodeFiles();
         await using var node = await NodeProcess.StartAsync(files);
         Assert.Equal(
@@ -37,9 +37,10 @@ public sealed class ListeningSocketsTests(PreparedNetwork prepared, ITestOutputH
         await node.StopAsync();
     }
 
-    [PostgresFact]
+    [Fact]
     public async Task A_node_as_the_compose_file_has_it_listens_for_other_nodes_by_mutual_TLS()
     {
+        Need.Postgres();
         using var files = new NodeFiles();
         var remoting = FreePort.Next();
         await using var node = await NodeProcess.StartAsync(new NodeStart(files)

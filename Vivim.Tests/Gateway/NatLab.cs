@@ -23,14 +23,6 @@ internal sealed record NatNode(string Host, PeerId Id, string Folder)
     public Uri? Grpc { get; init; }
 }
 
-/// <summary>A test that is skipped where it cannot make network namespaces.</summary>
-internal class NamespaceFactAttribute : FactAttribute
-{
-    public bool NeedsNode { get; set; }
-
-    public override string? Skip => NamespaceNetwork.Missing ?? (NeedsNode ? Interop.Missing : null);
-}
-
 /// <summary>
 /// Node processes in the namespaces of tests/nat.sh, which a test sees only through the command line.
 /// </summary>

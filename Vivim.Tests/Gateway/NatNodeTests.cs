@@ -7,20 +7,19 @@ namespace Vivim.Tests.Gateway;
 /// <summary>Relays, hole punching and mDNS between node processes in network namespaces.</summary>
 [Collection(ClusterCollection.Name)]
 [SoakTest(SoakPart.Nodes)]
-public sealed class NatNodeTests : IAsyncLifetime, IAsyncDisposable
+public sealed class NatNodeTests : IAsyncLifetime
 {
     private readonly NatLab lab = new();
 
-    public Task InitializeAsync() => Task.CompletedTask;
-
-    Task IAsyncLifetime.DisposeAsync() => DisposeAsync().AsTask();
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
     public ValueTask DisposeAsync() => lab.DisposeAsync();
 
-    [NamespaceFact]
+    [Fact]
     [SystemTest(SystemPart.Discovery)]
     public async Task Two_nodes_behind_NATs_meet_by_relay_and_then_connect_directly()
     {
+        Need.Namespaces();
         var (relay, one, other) = await StartHomes("cone");
 
         var relayed = await AwaitRelayedPeer(one, "direct");
@@ -33,9 +32,10 @@ public sealed class NatNodeTests : IAsyncLifetime, IAsyncDisposable
             "connected over tcp, because a hole punch", await lab.Run(other, "peers", "why", $"{one.Id}"));
     }
 
-    [NamespaceFact]
+    [Fact]
     public async Task Behind_symmetric_NATs_they_stay_on_the_relay()
     {
+        Need.Namespaces();
         var (relay, one, other) = await StartHomes("symmetric");
 
         await AwaitRelayedPeer(one, "relayed", "most likely symmetric");
@@ -49,9 +49,11 @@ public sealed class NatNodeTests : IAsyncLifetime, IAsyncDisposable
         Assert.All(NatLab.ListTransports(peer), transport => Assert.Equal("relay", transport));
     }
 
-    [NamespaceFact(NeedsNode = true)]
+    [Fact]
     public async Task A_node_and_js_libp2p_find_each_other_by_mDNS()
     {
+        Need.Namespaces();
+        Need.NodeJs();
         await lab.Up("cone");
         var node = lab.Start("router1", "discovery.mdns = true");
         using var js = StartJs("home1");
@@ -64,9 +66,11 @@ public sealed class NatNodeTests : IAsyncLifetime, IAsyncDisposable
         await Eventually.Async(async () => $"{await js.Ask("answered", new { node = "js" })}".Contains(address));
     }
 
-    [NamespaceFact(NeedsNode = true)]
+    [Fact]
     public async Task Js_libp2p_leads_a_node_from_the_relay_to_a_direct_connection()
     {
+        Need.Namespaces();
+        Need.NodeJs();
         await lab.Up("cone");
         using var js = StartJs("public2");
         var relay = lab.Start("public1", "relay.serve = true");

@@ -25,9 +25,9 @@ public sealed class NodeWithoutValidatorTests : IAsyncLifetime
         validating = OperatorNode.Prepare(0, folder, network, genesis, keys);
     }
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await validating.DisposeAsync();
         folder.Delete(recursive: true);

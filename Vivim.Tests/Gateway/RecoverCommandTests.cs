@@ -6,16 +6,18 @@ namespace Vivim.Tests.Gateway;
 
 /// <summary>The steps of docs/operations/backup.md, with real programs.</summary>
 [SoakTest(SoakPart.Crashes)]
-public sealed class RecoverCommandTests : IAsyncLifetime, IDisposable
+public sealed class RecoverCommandTests : IAsyncLifetime
 {
     private readonly NodeFiles files = new();
     private readonly List<OperatorNode> founders = [];
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public Task DisposeAsync() => Task.WhenAll(founders.Select(node => node.DisposeAsync().AsTask()));
-
-    public void Dispose() => files.Dispose();
+    public async ValueTask DisposeAsync()
+    {
+        await Task.WhenAll(founders.Select(node => node.DisposeAsync().AsTask()));
+        files.Dispose();
+    }
 
     [Fact]
     [SystemTest(SystemPart.Node)]

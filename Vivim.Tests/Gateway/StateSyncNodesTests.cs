@@ -37,9 +37,9 @@ public sealed class StateSyncNodesTests : IAsyncLifetime
         nodes = [.. keys.Select((key, i) => OperatorNode.Prepare(i, folder, network, genesis, key))];
     }
 
-    public Task InitializeAsync() => Task.WhenAll(nodes.Select(node => node.Start(Settings)));
+    public async ValueTask InitializeAsync() => await Task.WhenAll(nodes.Select(node => node.Start(Settings)));
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         foreach (var node in nodes) await node.DisposeAsync();
         folder.Delete(recursive: true);

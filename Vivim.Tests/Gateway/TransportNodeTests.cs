@@ -69,9 +69,11 @@ public sealed class TransportNodeTests : IDisposable
         Assert.EndsWith("add /ip4/0.0.0.0/tcp/4002/ws to peers.listen", checks[1].GetProperty("detail").GetString());
     }
 
-    [TorInNamespaceFact]
+    [Fact]
     public async Task A_tor_only_node_without_a_network_follows_the_chain_also_after_Tor_restarts()
     {
+        Need.Present(TorNetwork.Missing);
+        Need.Namespaces();
         await using var network = await TorNetwork.Start();
         var annTor = await network.AddClient();
         var bobTor = await network.AddClient();
@@ -111,7 +113,7 @@ public sealed class TransportNodeTests : IDisposable
             string[] show =
                 ["nsenter", "--net", "--target", $"{bobNode.Id}", .. BuiltProgram.Cli(), "id", "show", $"{person.Did}"];
             await Eventually.ValueAsync(
-                () => Record.ExceptionAsync(() => SystemProgram.RunAsync(show)),
+                () => Record.ExceptionAsync(() => SystemProgram.RunAsync(show)).AsTask(),
                 failure => failure is null,
                 failure =>
                     $"{failure?.Message}\n{string.Join('\n', bobNode.Output)}\n{string.Join('\n', annNode.Output)}",
@@ -158,10 +160,5 @@ public sealed class TransportNodeTests : IDisposable
         Task Genesis(params string[] arguments) =>
             new CommandLine(ann.PathOf("keys")).DoAsync(
                 null, ["genesis", .. arguments, "--ceremony", ann.PathOf("ceremony")]);
-    }
-
-    private sealed class TorInNamespaceFactAttribute : FactAttribute
-    {
-        public TorInNamespaceFactAttribute() => Skip = (TorNetwork.Missing ?? NamespaceNetwork.Missing)!;
     }
 }

@@ -12,17 +12,19 @@ namespace Vivim.Tests.Gateway;
 /// <summary>Operators without listeners, who share only their bootstrap peer.</summary>
 [Collection(ClusterCollection.Name)]
 [SystemTest(SystemPart.Discovery)]
-public sealed class UnlinkedOperatorTests : IAsyncLifetime, IDisposable
+public sealed class UnlinkedOperatorTests : IAsyncLifetime
 {
     private readonly TemporaryFolder folder = new();
     private readonly Dictionary<string, InnerGateway> nodes = [];
     private readonly string listener = $"/ip4/127.0.0.1/tcp/{FreePort.Next()}";
 
-    public Task InitializeAsync() => Start("hub", ("peers.listen", listener));
+    public async ValueTask InitializeAsync() => await Start("hub", ("peers.listen", listener));
 
-    public Task DisposeAsync() => Task.WhenAll(nodes.Values.Select(node => node.DisposeAsync().AsTask()));
-
-    public void Dispose() => folder.Dispose();
+    public async ValueTask DisposeAsync()
+    {
+        await Task.WhenAll(nodes.Values.Select(node => node.DisposeAsync().AsTask()));
+        folder.Dispose();
+    }
 
     [Fact]
     public async Task A_text_needs_no_link_and_a_message_follows_as_soon_as_a_relay_gives_one()

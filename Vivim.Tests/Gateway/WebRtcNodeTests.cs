@@ -5,14 +5,13 @@ using Vivim.Faults.Peers;
 using Vivim.Faults.Processes;
 using Vivim.Protocol.Keys;
 using Vivim.Tests.WebRtc;
-using Xunit.Abstractions;
 
 namespace Vivim.Tests.Gateway;
 
 /// <summary>WebRTC between node processes in network namespaces, and between a node and two other stacks.</summary>
 [Collection(ClusterCollection.Name)]
 [SoakTest(SoakPart.WebRtc)]
-public sealed class WebRtcNodeTests(ITestOutputHelper output) : IAsyncLifetime, IAsyncDisposable
+public sealed class WebRtcNodeTests(ITestOutputHelper output) : IAsyncLifetime
 {
     private const int FileBytes = 20_000_000;
 
@@ -24,13 +23,19 @@ public sealed class WebRtcNodeTests(ITestOutputHelper output) : IAsyncLifetime, 
         Aiortc,
     }
 
-    public Task InitializeAsync() => Task.CompletedTask;
-
-    Task IAsyncLifetime.DisposeAsync() => DisposeAsync().AsTask();
+    public ValueTask InitializeAsync()
+    {
+        Need.Namespaces();
+        Need.NodeJs();
+        Need.Present(Coturn.Missing);
+        Need.Program("chromium");
+        Need.PythonModule("aiortc");
+        return ValueTask.CompletedTask;
+    }
 
     public ValueTask DisposeAsync() => lab.DisposeAsync();
 
-    [WebRtcFact]
+    [Fact]
     [SystemTest(SystemPart.WebRtc)]
     public async Task Two_operators_behind_symmetric_NATs_keep_a_chain_through_TURN()
     {
@@ -39,7 +44,7 @@ public sealed class WebRtcNodeTests(ITestOutputHelper output) : IAsyncLifetime, 
         await KeepAChain("stun:11.0.0.2, turn:11.0.0.2", path: "UDP to 11.0.0.[0-9]+:[0-9]+ through TURN$");
     }
 
-    [WebRtcFact]
+    [Fact]
     public async Task Where_only_UDP_crosses_the_NATs_they_keep_it_directly()
     {
         await lab.Up("cone");
@@ -48,13 +53,13 @@ public sealed class WebRtcNodeTests(ITestOutputHelper output) : IAsyncLifetime, 
         await KeepAChain("stun:11.0.0.2, turn:11.0.0.2", path: "UDP to 11.0.0.12:[0-9]+$");
     }
 
-    [WebRtcFact]
+    [Fact]
     [SystemTest(SystemPart.WebRtc)]
     public Task Chromium_and_aiortc_each_exchange_a_file_with_a_node() => Exchange(
         new Case(Stack.Chromium, NodeOffers: false, Loss: 0),
         new Case(Stack.Aiortc, NodeOffers: false, Loss: 0));
 
-    [WebRtcFact]
+    [Fact]
     public Task They_do_so_in_the_other_roles_and_at_two_percent_loss() => Exchange(
         new Case(Stack.Chromium, NodeOffers: false, Loss: 0.02),
         new Case(Stack.Chromium, NodeOffers: true, Loss: 0.02),
@@ -175,11 +180,4 @@ public sealed class WebRtcNodeTests(ITestOutputHelper output) : IAsyncLifetime, 
 
     /// <param name="Loss">The share of datagrams that is dropped, in each direction.</param>
     private sealed record Case(Stack Stack, bool NodeOffers, double Loss);
-
-    private sealed class WebRtcFactAttribute : NamespaceFactAttribute
-    {
-        public override string? Skip => base.Skip ?? Interop.Missing ?? Coturn.Missing
-            ?? (SystemProgram.Find("chromium") is null ? "it needs Chromium" : null)
-            ?? (Directory.Exists("/usr/lib/python3/dist-packages/aiortc") ? null : "it needs Debian's python3-aiortc");
-    }
 }

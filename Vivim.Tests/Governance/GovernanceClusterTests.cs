@@ -25,17 +25,18 @@ public sealed class GovernanceClusterTests(PreparedNetwork prepared) : IClassFix
 
     private string Keys => Path.Combine(prepared.Network, "keys");
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         foreach (var node in nodes.Values) await node.DisposeAsync();
         foreach (var own in files) own.Dispose();
     }
 
-    [PostgresFact]
+    [Fact]
     public async Task Killing_the_workers_node_when_proposals_are_due_gives_one_effect_each()
     {
+        Need.Postgres();
         await StartCluster();
         using var key = SigningKey.ReadFrom(Path.Combine(Keys, "operator.key"));
         var recipient = new Person("recipient").KeyDid;

@@ -50,9 +50,9 @@ public sealed class VotingPowerTests : IAsyncLifetime
             [.. validators.Select((validator, i) => OperatorNode.Prepare(i, folder, network, genesis, validator.Key))];
     }
 
-    public Task InitializeAsync() => Task.WhenAll(nodes.Select(node => node.Start()));
+    public async ValueTask InitializeAsync() => await Task.WhenAll(nodes.Select(node => node.Start()));
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         foreach (var node in nodes) await node.DisposeAsync();
         folder.Delete(recursive: true);

@@ -60,7 +60,7 @@ public sealed class BlockValidityTests
             [nameof(BlockHeader.Id), nameof(BlockHeader.IsMined), nameof(BlockHeader.Target), nameof(BlockHeader.Nonce)];
         Assert.Equal(
             typeof(BlockHeader).GetProperties().Select(p => p.Name).Except(unencoded).Order(StringComparer.Ordinal),
-            Changes.Select(row => (string)row[0]).Order(StringComparer.Ordinal));
+            Changes.Select(row => row.Data.Item1).Order(StringComparer.Ordinal));
     }
 
     [Fact]

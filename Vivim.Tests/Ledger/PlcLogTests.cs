@@ -9,9 +9,10 @@ namespace Vivim.Tests.Ledger;
 /// </summary>
 public sealed class PlcLogTests
 {
-    [SharedFact]
+    [Fact]
     public void The_valid_logs_of_did_plc_replay_and_nullify_the_same_operations()
     {
+        Need.SharedFolder();
         var files = Directory.GetFiles(SharedMaterial.PathOf("vectors/did-plc/valid"));
         Assert.Equal(10, files.Length);
         Assert.All(files, file =>
@@ -22,9 +23,10 @@ public sealed class PlcLogTests
         });
     }
 
-    [SharedFact]
+    [Fact]
     public void The_invalid_logs_of_did_plc_are_refused_at_their_last_operation()
     {
+        Need.SharedFolder();
         (string Name, string Reason)[] logs =
         [
             ("nullification_reused_key", "KEY_TOO_WEAK"), ("nullification_too_slow", "UNDO_TOO_LATE"),

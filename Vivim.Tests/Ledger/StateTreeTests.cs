@@ -46,9 +46,10 @@ public sealed class StateTreeTests
         }
     }
 
-    [SharedFact]
+    [Fact]
     public void The_public_roots_are_reached()
     {
+        Need.SharedFolder();
         var file = JsonSerializer.Deserialize<VectorFile>(
             File.ReadAllText(SharedMaterial.PathOf("vectors/jellyfish/src/tests/sha2_256_vectors.json")), JsonSerializerOptions.Web)!;
         Assert.Equal(3, file.Vectors.Length);

@@ -11,9 +11,9 @@ public sealed class McpActingTests(McpNode node) : IAsyncLifetime
     private const string Yes = """{"action":"accept","content":{"approve":true}}""";
     private const string Png = "iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mNk+M9QDwADhgGAWjR9awAAAABJRU5ErkJggg==";
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public Task DisposeAsync() => node.Agents.AssertAuditPasses();
+    public async ValueTask DisposeAsync() => await node.Agents.AssertAuditPasses();
 
     [Fact]
     public async Task A_stored_photo_loses_its_metadata()

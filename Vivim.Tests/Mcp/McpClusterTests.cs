@@ -13,9 +13,10 @@ namespace Vivim.Tests.Mcp;
 [SystemTest(SystemPart.Cluster)]
 public sealed class McpClusterTests(PreparedNetwork prepared) : IClassFixture<PreparedNetwork>
 {
-    [PostgresFact]
+    [Fact]
     public async Task A_grant_its_approvals_and_its_revocation_hold_on_every_node()
     {
+        Need.Postgres();
         using var firstFiles = new NodeFiles();
         using var secondFiles = new NodeFiles();
         var seed = FreePort.Next();

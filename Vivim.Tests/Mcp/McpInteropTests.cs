@@ -18,9 +18,10 @@ public sealed partial class McpInteropTests(McpNode node)
     [GeneratedRegex(@"^server:\n(?:  - (?<name>\S+).*\n)+", RegexOptions.Multiline, 1_000)]
     private static partial Regex ScoredScenarios { get; }
 
-    [OfficialToolsFact]
+    [Fact]
     public async Task The_inspector_lists_everything_and_reads_the_home_feed()
     {
+        Need.Present(OfficialTools.Missing);
         var alice = await node.Register();
         var client = await alice.Grant(AutonomyLevel.Advisory);
         await alice.Post("Hello, Inspector");
@@ -44,9 +45,10 @@ public sealed partial class McpInteropTests(McpNode node)
         static HashSet<string> Names(JsonNode? list) => [.. list!.AsArray().Select(item => $"{item!["name"]}")];
     }
 
-    [OfficialToolsFact]
+    [Fact]
     public async Task Every_scored_scenario_of_the_conformance_runner_passes_for_both_revisions()
     {
+        Need.Present(OfficialTools.Missing);
         using var folder = new TemporaryFolder();
         var token = new TokenFilter();
         await using var gateway = await InnerGateway.StartAsync(

@@ -13,7 +13,7 @@ public sealed class McpCollection : ICollectionFixture<McpNode>
 }
 
 /// <summary>A node in the test's process, with fast blocks and a scripted model.</summary>
-public sealed class McpNode : IAsyncLifetime, IDisposable
+public sealed class McpNode : IAsyncLifetime
 {
     private readonly TemporaryFolder folder = new();
 
@@ -27,7 +27,7 @@ public sealed class McpNode : IAsyncLifetime, IDisposable
 
     internal AgentRuntime Runtime => Gateway.Node.Offers.Require<AgentRuntime>();
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         World = await OutsideWorld.StartAsync();
         Gateway = await InnerGateway.StartAsync(
@@ -42,14 +42,13 @@ public sealed class McpNode : IAsyncLifetime, IDisposable
         await Client.OperateApiKeys(Gateway.OperatorKey).CreateApiKeyAsync(World.ProviderKey);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         Client.Dispose();
         await Gateway.DisposeAsync();
         await World.DisposeAsync();
+        folder.Dispose();
     }
-
-    public void Dispose() => folder.Dispose();
 
     internal Task<McpUser> Register() => McpUser.Register(Client);
 

@@ -11,22 +11,25 @@ namespace Vivim.Tests.Mcp;
 /// <summary>A node in its own process, which is killed while clients use it.</summary>
 [Collection(McpCollection.Name)]
 [SoakTest(SoakPart.Crashes)]
-public sealed class McpRestartTests : IAsyncLifetime, IDisposable
+public sealed class McpRestartTests : IAsyncLifetime
 {
     private readonly NodeFiles files = new();
     private readonly int httpPort = FreePort.Next();
     private NodeProcess node = null!;
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await node.DisposeAsync();
+    public async ValueTask DisposeAsync()
+    {
+        await node.DisposeAsync();
+        files.Dispose();
+    }
 
-    public void Dispose() => files.Dispose();
-
-    [OfficialToolsFact]
+    [Fact]
     [SystemTest(SystemPart.Mcp)]
     public async Task The_official_clients_go_on_after_a_kill_and_grpc_shows_their_posts()
     {
+        Need.Present(OfficialTools.Missing);
         await Start("250ms");
         var cli = new CliProcess(files);
         await cli.RunAsync(node, "key new alice");

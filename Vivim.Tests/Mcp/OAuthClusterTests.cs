@@ -11,9 +11,10 @@ namespace Vivim.Tests.Mcp;
 [SoakTest(SoakPart.Clusters)]
 public sealed class OAuthClusterTests(PreparedNetwork prepared) : IClassFixture<PreparedNetwork>
 {
-    [PostgresFact]
+    [Fact]
     public async Task A_code_from_one_node_gives_tokens_at_another_which_work_at_a_third()
     {
+        Need.Postgres();
         using var firstFiles = new NodeFiles();
         using var secondFiles = new NodeFiles();
         using var thirdFiles = new NodeFiles();

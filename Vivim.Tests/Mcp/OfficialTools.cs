@@ -6,6 +6,10 @@ namespace Vivim.Tests.Mcp;
 /// <summary>Runs the programs in tests/interop/mcp.</summary>
 internal static class OfficialTools
 {
+    /// <summary>Why the tests are skipped, or null.</summary>
+    public static string? Missing =>
+        File.Exists(Interop.Node) && Directory.Exists(PathOf("node_modules")) ? null : "it needs MCP's tools: run ./test.sh system mcp";
+
     public static string PathOf(params string[] parts) => Repository.PathOf(["tests", "interop", "mcp", .. parts]);
 
     /// <summary>Runs a program with the tests' Node.js, also for the programs that it starts.</summary>
@@ -18,11 +22,4 @@ internal static class OfficialTools
 
     public static async Task<JsonNode> RunForJson(string program, params IEnumerable<string> arguments) =>
         JsonNode.Parse(await Run(program, arguments))!;
-}
-
-/// <summary>A test that uses <see cref="OfficialTools"/>. It is skipped if they are not installed.</summary>
-internal sealed class OfficialToolsFactAttribute : FactAttribute
-{
-    public OfficialToolsFactAttribute() => Skip = Interop.Missing
-        ?? (Directory.Exists(OfficialTools.PathOf("node_modules")) ? null! : "it needs MCP's tools: run ./test.sh system mcp");
 }

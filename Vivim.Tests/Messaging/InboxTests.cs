@@ -8,7 +8,7 @@ using Vivim.Tests.Messaging.Histories;
 namespace Vivim.Tests.Messaging;
 
 /// <summary>A bot with a real store, at an operator without a chain. Alma and Cleo write to it from the other operator.</summary>
-public sealed class InboxTests(HistoryStage stage) : IClassFixture<HistoryStage>, IAsyncLifetime, IAsyncDisposable
+public sealed class InboxTests(HistoryStage stage) : IClassFixture<HistoryStage>, IAsyncLifetime
 {
     private readonly HistoryWorld world = new(stage, new Random(1));
     private readonly List<string> warnings = [];
@@ -19,7 +19,7 @@ public sealed class InboxTests(HistoryStage stage) : IClassFixture<HistoryStage>
     private AccountMessages Messages =>
         new(bot.Device, new AccountOptions { Folder = "unused", JoinsCircles = true, OnWarning = warnings.Add });
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await world.Start();
         alma = world.Devices[0];
@@ -29,8 +29,6 @@ public sealed class InboxTests(HistoryStage stage) : IClassFixture<HistoryStage>
     }
 
     public ValueTask DisposeAsync() => world.DisposeAsync();
-
-    Task IAsyncLifetime.DisposeAsync() => DisposeAsync().AsTask();
 
     [Theory]
     [InlineData(false)]

@@ -19,9 +19,10 @@ public sealed class MessageClusterTests(PreparedNetwork prepared) : IClassFixtur
 {
     private const int MessagesEach = 20;
 
-    [PostgresFact]
+    [Fact]
     public async Task A_killed_node_loses_and_repeats_no_message_and_the_cluster_holds_no_text()
     {
+        Need.Postgres();
         using var folder = new TemporaryFolder();
         using NodeFiles firstFiles = new(), secondFiles = new(), thirdFiles = new();
         var seed = FreePort.Next();

@@ -11,14 +11,14 @@ namespace Vivim.Tests.Messaging;
 
 /// <summary>Messages, circles and private posts by the command line, against a whole node.</summary>
 [SystemTest(SystemPart.Messages)]
-public sealed class MessageCommandTests : IAsyncLifetime, IDisposable
+public sealed class MessageCommandTests : IAsyncLifetime
 {
     private const string NewKey = "changed to a new key";
 
     private readonly TemporaryFolder folder = new();
     private InnerGateway gateway = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await StartAsync();
         await Task.WhenAll(((string[])["alice", "bob", "carol"]).Select(async name =>
@@ -28,9 +28,11 @@ public sealed class MessageCommandTests : IAsyncLifetime, IDisposable
         }));
     }
 
-    public async Task DisposeAsync() => await gateway.DisposeAsync();
-
-    public void Dispose() => folder.Dispose();
+    public async ValueTask DisposeAsync()
+    {
+        await gateway.DisposeAsync();
+        folder.Dispose();
+    }
 
     [Fact]
     public async Task A_strangers_first_message_shows_as_a_request_and_a_conversation_follows()

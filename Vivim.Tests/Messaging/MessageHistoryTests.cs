@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Globalization;
 using Vivim.Protocol.V1;
 using Vivim.Tests.Messaging.Histories;
-using Xunit.Abstractions;
 
 namespace Vivim.Tests.Messaging;
 

@@ -12,7 +12,7 @@ using Vivim.Tests.Gateway;
 namespace Vivim.Tests.Messaging;
 
 /// <summary>One node that the tests of a class share, each with people of its own.</summary>
-public sealed class MessageNode : IAsyncLifetime, IDisposable
+public sealed class MessageNode : IAsyncLifetime
 {
     internal static readonly (string, string)[] Settings =
         [("genesis.block-interval", "250ms"), ("limits.calls-per-second", "10000")];
@@ -27,20 +27,19 @@ public sealed class MessageNode : IAsyncLifetime, IDisposable
 
     internal string ChainId => Gateway.Node.Offers.Require<NetworkIdentity>().Genesis.ChainId;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         Gateway = await InnerGateway.StartAsync(Folder.PathOf("data"), [], Settings);
         Client = VivimClient.Connect(Gateway.Grpc);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         devices.ForEach(device => device.Dispose());
         Client.Dispose();
         await Gateway.DisposeAsync();
+        Folder.Dispose();
     }
-
-    public void Dispose() => Folder.Dispose();
 
     /// <summary>Registers a person who has never opened their messages.</summary>
     internal async Task<TestDevice> Register()

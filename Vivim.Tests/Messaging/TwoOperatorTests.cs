@@ -10,7 +10,7 @@ namespace Vivim.Tests.Messaging;
 
 /// <summary>Alice and Bob at two operators, whose nodes are connected by libp2p. Alice's has the validator.</summary>
 [SystemTest(SystemPart.Messages)]
-public sealed class TwoOperatorTests : IAsyncLifetime, IDisposable
+public sealed class TwoOperatorTests : IAsyncLifetime
 {
     private readonly TemporaryFolder folder = new();
     private readonly int peerPort = FreePort.Next();
@@ -20,7 +20,7 @@ public sealed class TwoOperatorTests : IAsyncLifetime, IDisposable
     private TestDevice alice = null!;
     private TestDevice bob = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         var first = await Start(0);
         address = (await first.OperatePeers(nodes[0]!.OperatorKey).ListAsync()).OwnAddresses[0];
@@ -32,14 +32,10 @@ public sealed class TwoOperatorTests : IAsyncLifetime, IDisposable
         await bob.Open(second);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await Stop(1);
         await Stop(0);
-    }
-
-    public void Dispose()
-    {
         alice.Dispose();
         bob.Dispose();
         clients.ForEach(client => client.Dispose());

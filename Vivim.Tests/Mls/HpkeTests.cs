@@ -21,9 +21,10 @@ public sealed class HpkeTests
     ];
 
     /// <summary>Left out: the exports, and the messages after the first, which single-shot HPKE does not have.</summary>
-    [SharedFact]
+    [Fact]
     public void Base_mode_with_AES_128_GCM_matches_RFC_9180()
     {
+        Need.SharedFolder();
         var vector = Assert.Single(LoadCases(), vector => NameOf(vector) == "base/AES-128-GCM");
         var setup = vector.GetProperty("setup");
         var first = vector.GetList("encryptions")[0];
@@ -47,9 +48,10 @@ public sealed class HpkeTests
     }
 
     /// <summary>An HPKE message names neither its mode nor its AEAD, so these can only fail to open.</summary>
-    [SharedFact]
+    [Fact]
     public void The_other_modes_and_AEADs_are_left_out_and_do_not_open()
     {
+        Need.SharedFolder();
         string[] leftOut =
         [
             "psk/AES-128-GCM", "auth/AES-128-GCM", "auth_psk/AES-128-GCM",
@@ -98,9 +100,10 @@ public sealed class HpkeTests
         }
     }
 
-    [SharedFact]
+    [Fact]
     public void Ed25519_keys_convert_as_in_the_did_key_vectors()
     {
+        Need.SharedFolder();
         var vectors = Vectors.Load("did-key/ed25519-x25519.json").EnumerateObject().Select(entry => entry.Value).ToList();
 
         Assert.NotEmpty(vectors);

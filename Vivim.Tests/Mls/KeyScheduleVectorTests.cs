@@ -5,9 +5,10 @@ namespace Vivim.Tests.Mls;
 
 public sealed class KeyScheduleVectorTests
 {
-    [SharedFact]
+    [Fact]
     public void Labeled_derivations_match_crypto_basics()
     {
+        Need.SharedFolder();
         var vector = Assert.Single(Vectors.LoadCases("crypto-basics"));
         var hash = vector.GetProperty("ref_hash");
         var expand = vector.GetProperty("expand_with_label");
@@ -26,9 +27,10 @@ public sealed class KeyScheduleVectorTests
             CipherSuite.DeriveTreeSecret(tree.GetHex("secret"), tree.GetLabel(), generation, tree.GetInt("length")));
     }
 
-    [SharedFact]
+    [Fact]
     public void Labeled_signatures_and_encryption_match_crypto_basics()
     {
+        Need.SharedFolder();
         var vector = Assert.Single(Vectors.LoadCases("crypto-basics"));
         var sign = vector.GetProperty("sign_with_label");
         var encrypt = vector.GetProperty("encrypt_with_label");
@@ -43,9 +45,10 @@ public sealed class KeyScheduleVectorTests
         Assert.Equal(encrypt.GetHex("plaintext"), hpke.Open(encrypt.GetHex("priv"), ours, []));
     }
 
-    [SharedFact]
+    [Fact]
     public void Every_epoch_matches_key_schedule()
     {
+        Need.SharedFolder();
         var vector = Assert.Single(Vectors.LoadCases("key-schedule"));
         var initSecret = vector.GetHex("initial_init_secret");
         foreach (var (number, epoch) in vector.GetList("epochs").Index())
@@ -71,9 +74,10 @@ public sealed class KeyScheduleVectorTests
         }
     }
 
-    [SharedFact]
+    [Fact]
     public void An_epoch_without_PSKs_matches_psk_secret()
     {
+        Need.SharedFolder();
         var vector = Assert.Single(Vectors.LoadCases("psk_secret"), vector => vector.GetList("psks").Count == 0);
         var joinerSecret = CipherSuite.CreateSecret();
 
@@ -82,9 +86,10 @@ public sealed class KeyScheduleVectorTests
             new KeySchedule(joinerSecret).DeriveWelcomeSecret());
     }
 
-    [SharedFact]
+    [Fact]
     public void Every_key_matches_secret_tree()
     {
+        Need.SharedFolder();
         foreach (var vector in Vectors.LoadCases("secret-tree"))
         {
             var sender = vector.GetProperty("sender_data");
@@ -107,9 +112,10 @@ public sealed class KeyScheduleVectorTests
         }
     }
 
-    [SharedFact]
+    [Fact]
     public void A_commit_matches_transcript_hashes()
     {
+        Need.SharedFolder();
         var vector = Assert.Single(Vectors.LoadCases("transcript-hashes"));
         var reader = new TlsReader(vector.GetHex("authenticated_content"));
         var format = (WireFormat)reader.ReadUInt16();
@@ -125,9 +131,10 @@ public sealed class KeyScheduleVectorTests
             TranscriptHash.ComputeInterim(confirmed, commit.ConfirmationTag));
     }
 
-    [SharedFact]
+    [Fact]
     public void A_new_member_opens_welcome()
     {
+        Need.SharedFolder();
         var vector = Assert.Single(Vectors.LoadCases("welcome"));
         var package = KeyPackage.Decode(vector.GetHex("key_package"));
         var welcome = Welcome.Decode(vector.GetHex("welcome"));

@@ -12,9 +12,10 @@ namespace Vivim.Tests.Mls;
 /// </remarks>
 public sealed class MessageVectorTests
 {
-    [SharedFact]
+    [Fact]
     public void Every_vector_file_has_a_test()
     {
+        Need.SharedFolder();
         string[] tested =
         [
             "crypto-basics", "deserialization", "key-schedule", "message-protection", "messages", "passive-client-random",
@@ -27,9 +28,10 @@ public sealed class MessageVectorTests
         Assert.Equal(tested, files.Order(StringComparer.Ordinal));
     }
 
-    [SharedFact]
+    [Fact]
     public void A_member_follows_every_epoch_of_passive_client_random()
     {
+        Need.SharedFolder();
         var vector = Assert.Single(Vectors.LoadCases("passive-client-random"));
         var secrets = new KeyPackageSecrets(
             KeyPackage.Decode(vector.GetHex("key_package")),
@@ -48,9 +50,10 @@ public sealed class MessageVectorTests
         }
     }
 
-    [SharedFact]
+    [Fact]
     public void Vector_headers_match_deserialization()
     {
+        Need.SharedFolder();
         foreach (var vector in Vectors.LoadCases("deserialization"))
         {
             Assert.Equal(
@@ -74,9 +77,10 @@ public sealed class MessageVectorTests
         Refusal.Expect(
             reason, () => TlsReader.Decode(Convert.FromHexString(encoding), (ref reader) => reader.ReadOpaque()));
 
-    [SharedFact]
+    [Fact]
     public void The_supported_structures_of_messages_encode_as_they_were_decoded()
     {
+        Need.SharedFolder();
         foreach (var vector in Vectors.LoadCases("messages"))
         {
             Check("mls_welcome", bytes => Welcome.Decode(bytes).Encode());
@@ -98,9 +102,10 @@ public sealed class MessageVectorTests
         }
     }
 
-    [SharedFact]
+    [Fact]
     public void The_removes_of_messages_decode_unless_their_random_index_fits_no_tree()
     {
+        Need.SharedFolder();
         var removes = Vectors.LoadCases("messages").Select(vector => vector.GetHex("remove_proposal"));
         foreach (var remove in removes)
         {
@@ -112,9 +117,10 @@ public sealed class MessageVectorTests
         }
     }
 
-    [SharedFact]
+    [Fact]
     public void The_other_structures_of_messages_are_refused_by_name()
     {
+        Need.SharedFolder();
         foreach (var vector in Vectors.LoadCases("messages"))
         {
             Refusal.Expect("not supported: PSK", () => TlsReader.Decode(vector.GetHex("group_secrets"), GroupSecrets.Read));
@@ -128,9 +134,10 @@ public sealed class MessageVectorTests
         }
     }
 
-    [SharedFact]
+    [Fact]
     public void Cipher_suite_3_is_refused_by_name()
     {
+        Need.SharedFolder();
         const string reason = "not supported: cipher suite 0x0003";
         var welcome = Assert.Single(Vectors.LoadCases("welcome", suite: 3));
         var epoch = Assert.Single(Vectors.LoadCases("key-schedule", suite: 3)).GetList("epochs")[0];
@@ -140,9 +147,10 @@ public sealed class MessageVectorTests
         Refusal.Expect(reason, () => TlsReader.Decode(epoch.GetHex("group_context"), GroupContext.Read));
     }
 
-    [SharedFact]
+    [Fact]
     public void The_messages_of_message_protection_are_unprotected()
     {
+        Need.SharedFolder();
         var epoch = new ProtectionVector();
 
         Assert.Equal(
@@ -158,9 +166,10 @@ public sealed class MessageVectorTests
         Refusal.Expect("not supported: PSK", () => epoch.Unprotect(epoch.Vector.GetHex("commit_priv")));
     }
 
-    [SharedFact]
+    [Fact]
     public void The_contents_of_message_protection_are_protected()
     {
+        Need.SharedFolder();
         var epoch = new ProtectionVector();
         var proposal = TlsReader.Decode(epoch.Vector.GetHex("proposal"), Proposal.Read);
         var data = new ApplicationData(epoch.Vector.GetHex("application"));

@@ -14,14 +14,20 @@ namespace Vivim.Tests.Mls;
 [SystemTest(SystemPart.Clients)]
 public sealed class MlsInteropTests : IDisposable
 {
-    private readonly PeerProcess tsMls = new(Interop.Node, Repository.PathOf("tests", "interop", "mls.mjs"));
+    private readonly PeerProcess tsMls;
     private readonly List<string> theirs = [];
     private List<MlsGroup> ours = [];
     private int lastClient;
 
+    public MlsInteropTests()
+    {
+        Need.NodeJs();
+        tsMls = new PeerProcess(Interop.Node, Repository.PathOf("tests", "interop", "mls.mjs"));
+    }
+
     public void Dispose() => tsMls.Dispose();
 
-    [InteropTheory]
+    [Theory]
     [InlineData(true, true)]
     [InlineData(true, false)]
     [InlineData(false, true)]
@@ -47,7 +53,7 @@ public sealed class MlsInteropTests : IDisposable
         Assert.Equal(5, ours.Count);
     }
 
-    [InteropTheory]
+    [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public async Task Proposals_are_committed_by_reference(bool isPublic)
@@ -70,13 +76,14 @@ public sealed class MlsInteropTests : IDisposable
         Assert.Equal(added.KeyPackage.Identity, ours[0].Members.Single(member => member.LeafIndex == removed).Identity);
     }
 
-    [WebAppTheory]
+    [Theory]
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
     [InlineData(4)]
     public async Task The_web_app_stays_in_a_group_whose_oldest_members_leave(int seed)
     {
+        Need.ClientLibrary();
         var random = new Random(seed);
         List<GroupMember> byAge = [];
         await tsMls.Ask("useWebApp", new { });

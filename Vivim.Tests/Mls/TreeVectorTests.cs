@@ -5,9 +5,10 @@ namespace Vivim.Tests.Mls;
 
 public sealed class TreeVectorTests
 {
-    [SharedFact]
+    [Fact]
     public void Relatives_match_tree_math()
     {
+        Need.SharedFolder();
         foreach (var vector in Vectors.LoadCases("tree-math"))
         {
             var leafCount = vector.GetInt("n_leaves");
@@ -25,9 +26,10 @@ public sealed class TreeVectorTests
         }
     }
 
-    [SharedFact]
+    [Fact]
     public void Resolutions_hashes_and_validity_match_tree_validation()
     {
+        Need.SharedFolder();
         foreach (var vector in Vectors.LoadCases("tree-validation"))
         {
             var tree = vector.GetTree("tree");
@@ -43,9 +45,10 @@ public sealed class TreeVectorTests
         }
     }
 
-    [SharedFact]
+    [Fact]
     public void Proposals_change_the_tree_as_in_tree_operations()
     {
+        Need.SharedFolder();
         foreach (var vector in Vectors.LoadCases("tree-operations"))
         {
             var tree = vector.GetTree("tree_before");
@@ -61,9 +64,10 @@ public sealed class TreeVectorTests
         }
     }
 
-    [SharedFact]
+    [Fact]
     public void Every_member_decrypts_the_paths_of_treekem()
     {
+        Need.SharedFolder();
         foreach (var vector in Vectors.LoadCases("treekem"))
         {
             var keys = ReadPrivateKeys(vector);
@@ -87,9 +91,10 @@ public sealed class TreeVectorTests
         }
     }
 
-    [SharedFact]
+    [Fact]
     public void Every_member_of_treekem_decrypts_a_path_that_we_create()
     {
+        Need.SharedFolder();
         foreach (var vector in Vectors.LoadCases("treekem"))
         {
             var keys = ReadPrivateKeys(vector);

@@ -9,7 +9,7 @@ using Vivim.Tests.Gateway.Content;
 namespace Vivim.Tests.Moderation;
 
 /// <summary>A node in its own process, whose tests each bring their own people and files.</summary>
-public sealed class ModeratedNode : IAsyncLifetime, IDisposable
+public sealed class ModeratedNode : IAsyncLifetime
 {
     internal NodeFiles Files { get; } = new();
 
@@ -21,15 +21,14 @@ public sealed class ModeratedNode : IAsyncLifetime, IDisposable
 
     private string KeyFile => Path.Combine(Files.Data, "keys", "operator.key");
 
-    public async Task InitializeAsync() => Process = await NodeProcess.StartAsync(Files, $"""
+    public async ValueTask InitializeAsync() => Process = await NodeProcess.StartAsync(Files, $"""
         genesis.block-interval = 250ms, workers.backup.directory = "{Files.PathOf("backups")}"
         moderation.terms = "free money", agents.moderation.level = advisory, agents.moderation.interval = 100ms
         """);
 
-    public async Task DisposeAsync() => await Process.DisposeAsync();
-
-    public void Dispose()
+    public async ValueTask DisposeAsync()
     {
+        await Process.DisposeAsync();
         OperatorKey.Dispose();
         Files.Dispose();
     }

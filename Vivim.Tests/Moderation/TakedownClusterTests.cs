@@ -13,9 +13,10 @@ namespace Vivim.Tests.Moderation;
 [SoakTest(SoakPart.Clusters)]
 public sealed class TakedownClusterTests(PreparedNetwork prepared) : IClassFixture<PreparedNetwork>
 {
-    [PostgresFact]
+    [Fact]
     public async Task All_nodes_obey_when_the_call_returns_and_one_that_was_down_erases_at_its_start()
     {
+        Need.Postgres();
         using NodeFiles firstFiles = new(), secondFiles = new();
         var seed = FreePort.Next();
         var joining = prepared.Node(

@@ -10,9 +10,10 @@ public sealed class DidTests
 {
     private const string Alphabet = "123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz0OIl:=-+ \u00e9\ud800";
 
-    [SharedFact]
+    [Fact]
     public void The_public_did_keys_are_read_and_written()
     {
+        Need.SharedFolder();
         using var file = JsonDocument.Parse(File.ReadAllText(SharedMaterial.PathOf("vectors/did-key/ed25519-x25519.json")));
         var entries = file.RootElement.EnumerateObject().ToList();
         Assert.Equal(5, entries.Count);

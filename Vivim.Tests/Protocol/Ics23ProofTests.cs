@@ -38,53 +38,66 @@ public sealed class Ics23ProofTests
         }
     }
 
-    [SharedFact]
+    [Fact]
     public void All_eighteen_public_proofs_hold()
     {
+        Need.SharedFolder();
         var cases = ReadAll();
         Assert.Equal(18, cases.Count);
         Assert.Equal(9, cases.Count(c => c.Exists is not null));
         Assert.All(cases, c => c.Verify());
     }
 
-    [SharedFact]
-    public void A_proof_fails_for_another_root_key_or_value() => Assert.All(ReadAll(), c =>
+    [Fact]
+    public void A_proof_fails_for_another_root_key_or_value()
     {
-        Refused(() => c.Verify(Flip(c.Root), c.Key, c.Value));
-        if (c.Exists is null) Assert.All(c.Paths, path => Refused(() => c.Verify(c.Root, path.Key.ToArray(), c.Value)));
-        if (c.Exists is null) return;
-        Refused(() => c.Verify(c.Root, Flip(c.Key), c.Value));
-        Refused(() => c.Verify(c.Root, c.Key, Flip(c.Value)));
-    });
-
-    [SharedFact]
-    public void A_proof_fails_when_any_part_of_a_path_changes() => Assert.All(ReadAll(), c =>
-    {
-        foreach (var path in c.Paths)
+        Need.SharedFolder();
+        Assert.All(ReadAll(), c =>
         {
-            Refused(() => With(c, path, path with { Key = Flip(path.Key) }).Verify());
-            Refused(() => With(c, path, path with { Value = Flip(path.Value) }).Verify());
-            Refused(() => With(c, path, path with { Leaf = null }).Verify());
-            Refused(() => With(c, path, path with { Leaf = path.Leaf! with { Prefix = Flip(path.Leaf.Prefix) } }).Verify());
-            Refused(() => With(c, path, path with { Path = [.. path.Path.Skip(1)] }).Verify());
-            for (var i = 0; i < path.Path.Count; i++)
-            {
-                var step = path.Path[i];
-                Refused(() => With(c, path, path with { Path = Replace(path.Path, i, step with { Prefix = Flip(step.Prefix) }) }).Verify());
-                Refused(() => With(c, path, path with { Path = Replace(path.Path, i, step with { Suffix = Flip(step.Suffix) }) }).Verify());
-                Refused(() => With(c, path, path with { Path = Replace(path.Path, i, step with { Hash = HashOp.Sha512 }) }).Verify());
-            }
-        }
-    });
+            Refused(() => c.Verify(Flip(c.Root), c.Key, c.Value));
+            if (c.Exists is null) Assert.All(c.Paths, path => Refused(() => c.Verify(c.Root, path.Key.ToArray(), c.Value)));
+            if (c.Exists is null) return;
+            Refused(() => c.Verify(c.Root, Flip(c.Key), c.Value));
+            Refused(() => c.Verify(c.Root, c.Key, Flip(c.Value)));
+        });
+    }
 
-    [SharedFact]
-    public void Leaving_out_a_neighbour_that_exists_is_noticed() => Assert.All(ReadAll().Where(c =>
-        c.Absent is { Left: not null, Right: not null }), c =>
+    [Fact]
+    public void A_proof_fails_when_any_part_of_a_path_changes()
     {
-        Refused(() => (c with { Absent = c.Absent! with { Left = null } }).Verify());
-        Refused(() => (c with { Absent = c.Absent! with { Right = null } }).Verify());
-        Refused(() => (c with { Absent = new NonExistenceProof(null, null) }).Verify());
-    });
+        Need.SharedFolder();
+        Assert.All(ReadAll(), c =>
+        {
+            foreach (var path in c.Paths)
+            {
+                Refused(() => With(c, path, path with { Key = Flip(path.Key) }).Verify());
+                Refused(() => With(c, path, path with { Value = Flip(path.Value) }).Verify());
+                Refused(() => With(c, path, path with { Leaf = null }).Verify());
+                Refused(() => With(c, path, path with { Leaf = path.Leaf! with { Prefix = Flip(path.Leaf.Prefix) } }).Verify());
+                Refused(() => With(c, path, path with { Path = [.. path.Path.Skip(1)] }).Verify());
+                for (var i = 0; i < path.Path.Count; i++)
+                {
+                    var step = path.Path[i];
+                    Refused(() => With(c, path, path with { Path = Replace(path.Path, i, step with { Prefix = Flip(step.Prefix) }) }).Verify());
+                    Refused(() => With(c, path, path with { Path = Replace(path.Path, i, step with { Suffix = Flip(step.Suffix) }) }).Verify());
+                    Refused(() => With(c, path, path with { Path = Replace(path.Path, i, step with { Hash = HashOp.Sha512 }) }).Verify());
+                }
+            }
+        });
+    }
+
+    [Fact]
+    public void Leaving_out_a_neighbour_that_exists_is_noticed()
+    {
+        Need.SharedFolder();
+        Assert.All(ReadAll().Where(c =>
+            c.Absent is { Left: not null, Right: not null }), c =>
+        {
+            Refused(() => (c with { Absent = c.Absent! with { Left = null } }).Verify());
+            Refused(() => (c with { Absent = c.Absent! with { Right = null } }).Verify());
+            Refused(() => (c with { Absent = new NonExistenceProof(null, null) }).Verify());
+        });
+    }
 
     [Fact]
     public void The_same_leaf_twice_is_no_gap()

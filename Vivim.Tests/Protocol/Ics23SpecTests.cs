@@ -37,9 +37,10 @@ public sealed class Ics23SpecTests
     private sealed record EmptyBranchCase(InnerOp Op, ProofSpec Spec, [property: JsonPropertyName(
         "IsLeft")] bool IsLeft, [property: JsonPropertyName("IsRight")] bool IsRight);
 
-    [SharedFact]
+    [Fact]
     public void Supported_hash_functions_match_and_the_others_are_refused_by_name()
     {
+        Need.SharedFolder();
         var cases = Read<Dictionary<string, HashCase>>("TestDoHashData.json");
         Assert.Equal(7, cases.Count);
         foreach (var c in cases.Values)
@@ -50,30 +51,46 @@ public sealed class Ics23SpecTests
         }
     }
 
-    [SharedFact]
-    public void Leaves_hash_as_published() =>
+    [Fact]
+    public void Leaves_hash_as_published()
+    {
+        Need.SharedFolder();
         CheckEach<LeafCase>("TestLeafOpData.json", 11, c => c.IsErr, c => Assert.Equal(c.Expected, c.Op.Apply(c.Key, c.Value)));
+    }
 
-    [SharedFact]
-    public void Leaves_are_checked_against_their_spec() =>
+    [Fact]
+    public void Leaves_are_checked_against_their_spec()
+    {
+        Need.SharedFolder();
         CheckEach<CheckLeafCase>("TestCheckLeafData.json", 10, c => c.IsErr, c => c.Leaf.CheckAgainst(c.Spec));
+    }
 
-    [SharedFact]
-    public void Inner_steps_hash_as_published() =>
+    [Fact]
+    public void Inner_steps_hash_as_published()
+    {
+        Need.SharedFolder();
         CheckEach<InnerCase>("TestInnerOpData.json", 4, c => c.IsErr, c => Assert.Equal(c.Expected, c.Op.Apply(c.Child)));
+    }
 
-    [SharedFact]
-    public void Paths_lead_to_the_published_root() =>
+    [Fact]
+    public void Paths_lead_to_the_published_root()
+    {
+        Need.SharedFolder();
         CheckEach<ExistenceCase>(
             "TestExistenceProofData.json", 6, c => c.IsErr, c => Assert.Equal(c.Expected, c.Proof.ToProof().CalculateRoot()));
+    }
 
-    [SharedFact]
-    public void Proofs_are_checked_against_their_spec() =>
+    [Fact]
+    public void Proofs_are_checked_against_their_spec()
+    {
+        Need.SharedFolder();
         CheckEach<CheckCase>("TestCheckAgainstSpecData.json", 11, c => c.Err.Length > 0, c => c.Proof.ToProof().CheckAgainst(c.Spec));
+    }
 
-    [SharedFact]
+    [Fact]
     public void Empty_siblings_are_recognised_on_their_side()
     {
+        Need.SharedFolder();
         var cases = Read<List<EmptyBranchCase>>("TestEmptyBranchData.json");
         Assert.Equal(8, cases.Count);
         Assert.All(cases, c =>

@@ -45,18 +45,20 @@ public sealed class KeyTests
         Assert.True(new PublicKey(Convert.FromHexString("0100000000000000000000000000000000000000000000000000000000000001")).CanVerify);
     }
 
-    [SharedFact]
+    [Fact]
     public void Of_the_twelve_cases_on_which_verifiers_differ_only_the_fourth_is_accepted()
     {
+        Need.SharedFolder();
         var cases = Read<SpecCase[]>("ed25519-speccheck/cases.json");
         var accepted = Enumerable.Range(0, cases.Length).Where(i => Verifies(cases[i].PublicKey, cases[i].Message, cases[i].Signature));
         Assert.Equal(12, cases.Length);
         Assert.Equal([3], accepted);
     }
 
-    [SharedFact]
+    [Fact]
     public void Every_wycheproof_case_is_judged_as_published()
     {
+        Need.SharedFolder();
         var cases = Read<WycheproofFile>("wycheproof/testvectors_v1/ed25519_test.json").TestGroups
             .SelectMany(group => group.Tests.Select(test => (group.PublicKey.Pk, Test: test))).ToList();
         Assert.Equal(151, cases.Count);

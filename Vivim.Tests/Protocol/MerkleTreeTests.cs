@@ -13,9 +13,10 @@ public sealed class MerkleTreeTests
 
     private sealed record ConsistencyCase(ulong Size1, ulong Size2, byte[] Root1, byte[] Root2, byte[][]? Proof, string Desc, bool WantErr);
 
-    [SharedFact]
+    [Fact]
     public void Every_public_inclusion_case_is_judged_as_published()
     {
+        Need.SharedFolder();
         var cases = Read<InclusionCase>("inclusion");
         Assert.Equal(98, cases.Count);
         Assert.All(cases, c => Assert.True(
@@ -24,9 +25,10 @@ public sealed class MerkleTreeTests
             c.Desc));
     }
 
-    [SharedFact]
+    [Fact]
     public void Every_public_consistency_case_is_judged_as_published()
     {
+        Need.SharedFolder();
         var cases = Read<ConsistencyCase>("consistency");
         Assert.Equal(98, cases.Count);
         Assert.All(cases, c => Assert.True(

@@ -6,9 +6,10 @@ namespace Vivim.Tests.Protocol;
 [SystemTest(SystemPart.Clients)]
 public sealed class ProtoFileTests
 {
-    [ProtocFact]
+    [Fact]
     public async Task The_systems_protoc_compiles_them_with_nothing_but_their_own_folder()
     {
+        Assert.SkipUnless(HasProtoc(), "it needs the program protoc, with its own .proto files");
         using var output = new TemporaryFolder();
         var root = Repository.PathOf("Vivim.Protocol", "protos");
         var files = Directory.GetFiles(root, "*.proto", SearchOption.AllDirectories);
@@ -18,11 +19,6 @@ public sealed class ProtoFileTests
         Assert.Equal(files.Length, Directory.GetFiles(output.PathOf(""), "*_pb2.py", SearchOption.AllDirectories).Length);
     }
 
-    private sealed class ProtocFactAttribute : FactAttribute
-    {
-        public ProtocFactAttribute() => Skip = SystemProgram.Find("protoc") is { } protoc
-            && Directory.Exists(Path.Combine(Path.GetDirectoryName(protoc)!, "..", "include", "google", "protobuf"))
-                ? null!
-                : "it needs the program protoc, with its own .proto files";
-    }
+    private static bool HasProtoc() => SystemProgram.Find("protoc") is { } protoc
+        && Directory.Exists(Path.Combine(Path.GetDirectoryName(protoc)!, "..", "include", "google", "protobuf"));
 }

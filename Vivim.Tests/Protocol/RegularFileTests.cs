@@ -49,16 +49,20 @@ public sealed class RegularFileTests : IDisposable
         Assert.Throws<FileNotFoundException>(() => RegularFile.Read(folder.PathOf("file/below"), 1));
     }
 
-    [LinuxTheory]
+    [Theory]
     [InlineData("/dev/zero", "a device")]
     [InlineData("/dev/null", "a device")]
     [InlineData("/tmp", "a folder")]
-    public void What_is_no_regular_file_is_refused_by_its_kind(string path, string kind) =>
+    public void What_is_no_regular_file_is_refused_by_its_kind(string path, string kind)
+    {
+        Need.Linux();
         Assert.Equal($"{path} is {kind}, not a regular file", Assert.Throws<IOException>(() => RegularFile.Read(path, 1 << 20)).Message);
+    }
 
-    [LinuxFact]
+    [Fact]
     public async Task A_pipe_is_refused_at_once_though_nobody_writes_to_it()
     {
+        Need.Linux();
         var pipe = NamedPipe.Create(folder.PathOf("pipe"));
         var refused = await Assert.ThrowsAsync<IOException>(() =>
             Task.Run(() => RegularFile.Read(pipe, 100)).WaitAsync(TimeSpan.FromSeconds(60)));
@@ -66,16 +70,18 @@ public sealed class RegularFileTests : IDisposable
     }
 
     /// <summary>Files of /proc are regular, state a length of 0, and have content all the same.</summary>
-    [LinuxFact]
+    [Fact]
     public void The_limit_holds_by_what_is_read_not_by_the_length_that_is_stated()
     {
+        Need.Linux();
         Assert.StartsWith("Linux", RegularFile.ReadText("/proc/version", 10_000), StringComparison.Ordinal);
         Assert.Throws<IOException>(() => RegularFile.Read("/proc/self/maps", 100));
     }
 
-    [LinuxFact]
+    [Fact]
     public void A_secret_that_others_can_use_is_refused_with_its_mode_and_what_to_do()
     {
+        Need.Linux();
         var path = folder.PathOf("key");
         using var key = SigningKey.Generate();
         key.WriteTo(path);
@@ -100,9 +106,10 @@ public sealed class RegularFileTests : IDisposable
     /// <summary>
     /// What a container engine mounts, root's and readable by a group, is not the reader's to change. Only root can make such a file.
     /// </summary>
-    [RootFact]
+    [Fact]
     public void A_secret_of_another_user_is_that_users_to_protect()
     {
+        Need.Root();
         var path = folder.PathOf("mounted");
         File.WriteAllText(path, "secret");
         PrivateFile.SetMode(path, OwnerOnly | UnixFileMode.GroupRead);
@@ -111,9 +118,10 @@ public sealed class RegularFileTests : IDisposable
         Assert.Equal("secret", RegularFile.ReadSecret(path));
     }
 
-    [LinuxFact]
+    [Fact]
     public void A_new_file_touches_nothing_that_is_there()
     {
+        Need.Linux();
         string[] names = ["result.new", "result.tmp", ".result.new", "precious"];
         foreach (var name in names) File.WriteAllText(folder.PathOf(name), name);
 

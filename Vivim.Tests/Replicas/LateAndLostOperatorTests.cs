@@ -9,15 +9,13 @@ namespace Vivim.Tests.Replicas;
 
 /// <summary>Operators that join a chain late, or leave it for good.</summary>
 [SystemTest(SystemPart.Messages)]
-public sealed class LateAndLostOperatorTests : IAsyncLifetime, IDisposable
+public sealed class LateAndLostOperatorTests : IAsyncLifetime
 {
     private readonly SyncOperators net = new();
 
-    public Task InitializeAsync() => net.Found(("genesis.empty-block-interval", "250ms"), ("state-sync.every-heights", "10"));
+    public async ValueTask InitializeAsync() => await net.Found(("genesis.empty-block-interval", "250ms"), ("state-sync.every-heights", "10"));
 
-    public Task DisposeAsync() => net.DisposeAsync();
-
-    public void Dispose() => net.Dispose();
+    public ValueTask DisposeAsync() => net.DisposeAsync();
 
     [Fact]
     public async Task A_move_without_the_old_operator_collects_from_feeds_and_devices_and_names_the_rest()

@@ -10,7 +10,7 @@ using Vivim.Tests.Messaging;
 namespace Vivim.Tests.Replicas;
 
 /// <summary>Two operators' nodes, connected by libp2p, and a command line for both. The first has the validator.</summary>
-public sealed class SyncOperators : IAsyncLifetime, IDisposable
+public sealed class SyncOperators : IAsyncLifetime
 {
     internal const int MaxLogs = 5;
 
@@ -24,7 +24,7 @@ public sealed class SyncOperators : IAsyncLifetime, IDisposable
 
     internal KeyStore Keys => new(Folder.PathOf("keys"));
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await Found();
         await Join();
@@ -68,13 +68,12 @@ public sealed class SyncOperators : IAsyncLifetime, IDisposable
         Directory.Delete(Folder.PathOf($"node{last}"), recursive: true);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         Clients.ForEach(client => client.Dispose());
         foreach (var node in Enumerable.Reverse(Nodes)) await node.DisposeAsync();
+        Folder.Dispose();
     }
-
-    public void Dispose() => Folder.Dispose();
 
     internal async Task<(int ExitCode, string Output, string Error)> Invoke(
         string command, int node = 0, string keys = "keys")

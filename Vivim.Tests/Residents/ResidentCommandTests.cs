@@ -10,7 +10,7 @@ namespace Vivim.Tests.Residents;
 
 /// <summary>Residents by the command line, against a whole node.</summary>
 [SoakTest(SoakPart.Clusters)]
-public sealed class ResidentCommandTests : IAsyncLifetime, IDisposable
+public sealed class ResidentCommandTests : IAsyncLifetime
 {
     private const string AsOperator = "--key @data/keys/operator.key";
 
@@ -19,11 +19,13 @@ public sealed class ResidentCommandTests : IAsyncLifetime, IDisposable
     private readonly TemporaryFolder folder = new();
     private InnerGateway gateway = null!;
 
-    public Task InitializeAsync() => StartAsync(("residents.policy", "invitation"), ("operator.contact", "op@example.org"));
+    public async ValueTask InitializeAsync() => await StartAsync(("residents.policy", "invitation"), ("operator.contact", "op@example.org"));
 
-    public async Task DisposeAsync() => await gateway.DisposeAsync();
-
-    public void Dispose() => folder.Dispose();
+    public async ValueTask DisposeAsync()
+    {
+        await gateway.DisposeAsync();
+        folder.Dispose();
+    }
 
     [Fact]
     public async Task Invited_people_live_here_until_they_are_removed_and_within_the_totals()

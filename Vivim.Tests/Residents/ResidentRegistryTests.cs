@@ -45,7 +45,7 @@ public sealed class ResidentRegistryTests : IDisposable
         var registry = Start(ResidentPolicy.Invitation);
         var link = await Invite(3);
         await Task.WhenAll(Enumerable.Range(0, 20).Select(
-            i => Record.ExceptionAsync(() => registry.MoveIn(Person(i / 2), link, default))));
+            i => Record.ExceptionAsync(() => registry.MoveIn(Person(i / 2), link, default)).AsTask()));
 
         Assert.Equal(3, (await registry.List("", 100, default)).Count);
         Assert.Equal(3U, Assert.Single(await links.List(default)).Uses);

@@ -16,9 +16,10 @@ public sealed class AccountDeletionClusterTests(PreparedNetwork prepared) : ICla
 {
     private const string Later = "testing.clock-offset = 73h";
 
-    [PostgresFact]
+    [Fact]
     public async Task Every_node_erases_and_neither_a_dump_nor_a_friends_device_brings_the_account_back()
     {
+        Need.Postgres();
         using NodeFiles firstFiles = new(), secondFiles = new();
         using var folder = new TemporaryFolder();
         var seed = FreePort.Next();

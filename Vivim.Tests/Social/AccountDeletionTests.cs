@@ -13,7 +13,7 @@ namespace Vivim.Tests.Social;
 
 /// <summary>Ann lives at the second of two operators, and uses the command line. Bob lives at the first, and Cy beside her.</summary>
 [SystemTest(SystemPart.Messages)]
-public sealed class AccountDeletionTests : IAsyncLifetime, IDisposable
+public sealed class AccountDeletionTests : IAsyncLifetime
 {
     /// <summary>A word of each text. Search indexes keep words in lower case.</summary>
     private const string Word = "quokka";
@@ -27,7 +27,7 @@ public sealed class AccountDeletionTests : IAsyncLifetime, IDisposable
     private TestDevice cy = null!;
     private Did ann;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await operators.Found(("genesis.empty-block-interval", "1s"));
         await operators.Join();
@@ -38,13 +38,11 @@ public sealed class AccountDeletionTests : IAsyncLifetime, IDisposable
         await Task.WhenAll(bob.Sync(), cy.Sync());
     }
 
-    public Task DisposeAsync() => operators.DisposeAsync();
-
-    public void Dispose()
+    public async ValueTask DisposeAsync()
     {
+        await operators.DisposeAsync();
         bob.Dispose();
         cy.Dispose();
-        operators.Dispose();
     }
 
     [Fact]

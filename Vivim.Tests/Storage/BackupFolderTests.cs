@@ -265,12 +265,13 @@ public sealed class BackupFolderTests
         Assert.Single(Directory.GetFileSystemEntries(directory.Path));
     }
 
-    [LinuxTheory]
+    [Theory]
     [InlineData(UnixFileMode.GroupWrite)]
     [InlineData(UnixFileMode.OtherWrite)]
     [SupportedOSPlatform("linux")]
     public void A_directory_in_which_others_can_write_is_neither_read_nor_written(UnixFileMode others)
     {
+        Need.Linux();
         using var chain = new BackedUpChain(1);
         var made = chain.Backup();
         File.SetUnixFileMode(chain.Directory.Path, File.GetUnixFileMode(chain.Directory.Path) | others);

@@ -2,7 +2,6 @@ using System.Globalization;
 using Vivim.Client;
 using Vivim.Storage.Sqlite;
 using Vivim.Tests.Gateway;
-using Xunit.Abstractions;
 
 namespace Vivim.Tests.Storage;
 

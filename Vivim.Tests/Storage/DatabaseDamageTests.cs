@@ -35,9 +35,10 @@ public sealed class DatabaseDamageTests : IDisposable
         Assert.StartsWith($"{File} is damaged: its page 1", DataDamage.Of(failure)!.Message, StringComparison.Ordinal);
     }
 
-    [LinuxFact]
+    [Fact]
     public void A_page_of_zeros_that_a_table_needs_is_found_also_behind_a_link()
     {
+        Need.Linux();
         using (var database = TestDatabase.Open(File, Table)) Run(database, "INSERT INTO t VALUES (1, randomblob(100000))");
         var bytes = System.IO.File.ReadAllBytes(File);
         Page(bytes, 10).Clear();

@@ -9,7 +9,7 @@ using Vivim.Tests.Gateway;
 namespace Vivim.Tests.Storage;
 
 /// <summary>The data folder of a real node with people, follows, a state on disk and a snapshot.</summary>
-public sealed class FilledDataFolder : IAsyncLifetime, IDisposable
+public sealed class FilledDataFolder : IAsyncLifetime
 {
     private readonly NodeFiles files = new();
 
@@ -18,7 +18,7 @@ public sealed class FilledDataFolder : IAsyncLifetime, IDisposable
     /// <summary>A copy to spoil.</summary>
     internal NodeFiles Copy() => files.Copy();
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await Run();
         SnapshotDraft draft;
@@ -39,9 +39,11 @@ public sealed class FilledDataFolder : IAsyncLifetime, IDisposable
         Directory.Move(files.PathOf("snapshots"), Path.Combine(Data, "snapshots"));
     }
 
-    public Task DisposeAsync() => Task.CompletedTask;
-
-    public void Dispose() => files.Dispose();
+    public ValueTask DisposeAsync()
+    {
+        files.Dispose();
+        return ValueTask.CompletedTask;
+    }
 
     private async Task Run()
     {

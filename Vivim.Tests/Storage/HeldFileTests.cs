@@ -15,12 +15,13 @@ public sealed class HeldFileTests : IDisposable
 
     public void Dispose() => folder.Dispose();
 
-    [LinuxTheory]
+    [Theory]
     [InlineData("deleted")]
     [InlineData("replaced")]
     [InlineData("emptied")]
     public void A_file_is_the_same_while_it_is_written_and_not_when_it_is_taken_away(string how)
     {
+        Need.Linux();
         File.WriteAllText(ChainFile, "blocks");
         using var open = new FileStream(ChainFile, FileMode.Append, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete);
         var held = new HeldFile(ChainFile);
@@ -42,11 +43,12 @@ public sealed class HeldFileTests : IDisposable
         }
     }
 
-    [LinuxTheory]
+    [Theory]
     [InlineData("chain.db")]
     [InlineData("chain.db-wal")]
     public void A_block_counts_as_committed_only_while_its_file_is_there(string name)
     {
+        Need.Linux();
         using var store = new SqliteChainStore(ChainFile);
         var chain = new TestChain(chain: store);
         chain.Commit(new Person("ann").Register());
@@ -59,9 +61,10 @@ public sealed class HeldFileTests : IDisposable
         Assert.Equal(1UL, chain.Ledger.Tip.Height);
     }
 
-    [LinuxFact]
+    [Fact]
     public void Only_SQLite_may_empty_a_log()
     {
+        Need.Linux();
         using var database = TestDatabase.Open(ChainFile, "CREATE TABLE entry (id INTEGER PRIMARY KEY);");
         var held = HeldFile.OfDatabase(ChainFile);
         Assert.Null(LossAfter("PRAGMA wal_checkpoint(TRUNCATE)"));

@@ -12,23 +12,25 @@ using Vivim.Sync.Sessions;
 
 namespace Vivim.Tests.Sync;
 
-public sealed class CompactionTests : IAsyncLifetime, IDisposable
+public sealed class CompactionTests : IAsyncLifetime
 {
     private readonly ReplicaRig rig = new();
     private RigOperator home = null!;
     private RigDevice laptop = null!;
     private RigDevice phone = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         home = rig.OpenHome();
         laptop = await rig.OpenDevice("laptop");
         phone = await rig.OpenDevice("phone");
     }
 
-    public Task DisposeAsync() => Task.CompletedTask;
-
-    public void Dispose() => rig.Dispose();
+    public ValueTask DisposeAsync()
+    {
+        rig.Dispose();
+        return ValueTask.CompletedTask;
+    }
 
     [Fact]
     public async Task A_deleted_text_leaves_by_itself_after_a_week_also_from_the_files_of_a_device_that_was_away()

@@ -8,7 +8,7 @@ namespace Vivim.Tests.Sync;
 [SystemTest(SystemPart.Clients)]
 public sealed class NostrToolsTests
 {
-    [InteropTheory]
+    [Theory]
     [InlineData(0, 1, 1)]
     [InlineData(20, 3, 7)]
     [InlineData(20_000, 997, 1_201)]
@@ -16,6 +16,7 @@ public sealed class NostrToolsTests
     [InlineData(20_000, 7, 11)]
     public async Task It_finds_the_differences_to_our_set(int count, int theyLackEvery, int weLackEvery)
     {
+        Need.NodeJs();
         var theyLack = Enumerable.Range(0, count).Where(n => n % theyLackEvery == 0).ToList();
         var weLack = Enumerable.Range(0, count).Where(n => n % weLackEvery == 1).ToList();
         var ours = RangeSet.Of(Enumerable.Range(0, count).Except(weLack).Select(NegentropyTests.Item));

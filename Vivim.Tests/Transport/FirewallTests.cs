@@ -27,13 +27,14 @@ public sealed class FirewallTests
     /// <summary>Small, so that the sender's timeouts stay far away on a busy machine.</summary>
     private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(25);
 
-    [NamespaceTheory]
+    [Theory]
     [SystemTest(SystemPart.Transports)]
-    [LinkData(Link.Tcp)]
-    [LinkData(Link.Http3ByCaddy)]
-    [LinkData(Link.Http3Native)]
+    [InlineData(Link.Tcp)]
+    [InlineData(Link.Http3ByCaddy)]
+    [InlineData(Link.Http3Native)]
     public async Task A_rule_in_the_middle_of_a_send_moves_the_peer_to_WebSocket_and_the_message_arrives_once(Link first)
     {
+        Need.Namespaces();
         await using var network = await NamespaceNetwork.CreateAsync(nodes: 1, default);
         var router = await StartRouter(network);
         await using var lab = new ProgramLab { Host = network.HostAddress, CertifiedHost = router };
@@ -74,9 +75,10 @@ public sealed class FirewallTests
             sender.Transport.ExplainChoice(receiver.Id));
     }
 
-    [NamespaceFact]
+    [Fact]
     public async Task A_private_message_that_meets_the_rule_arrives_once_over_WebSocket_without_its_sender()
     {
+        Need.Namespaces();
         await using var network = await NamespaceNetwork.CreateAsync(nodes: 1, default);
         var router = await StartRouter(network);
         using var folder = new TemporaryFolder();
@@ -144,10 +146,5 @@ public sealed class FirewallTests
         }
 
         return (topics, release);
-    }
-
-    private sealed class NamespaceTheoryAttribute : TheoryAttribute
-    {
-        public NamespaceTheoryAttribute() => Skip = NamespaceNetwork.Missing!;
     }
 }

@@ -20,9 +20,9 @@ public abstract class LoopbackTests : IAsyncLifetime
 
     private protected VirtualTime Time { get; } = new();
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public virtual async Task DisposeAsync()
+    public virtual async ValueTask DisposeAsync()
     {
         owned.ForEach(one => one.Dispose());
         var stopped = Task.WhenAll(peers.Select(peer => peer.DisposeAsync().AsTask()));

@@ -1,36 +1,14 @@
 using System.Net.Quic;
-using System.Reflection;
 using Vivim.Faults.Peers;
 using Vivim.Protocol.Peers;
 using Vivim.Tests.Transport.Tor;
 using Vivim.Transport;
 using Vivim.Transport.Http;
-using Xunit.Sdk;
 
 namespace Vivim.Tests.Transport;
 
-/// <summary>One row of a theory. It is skipped where the link's program or library is missing.</summary>
-[AttributeUsage(AttributeTargets.Method, AllowMultiple = true)]
-internal sealed class LinkDataAttribute : DataAttribute
-{
-    public LinkDataAttribute(Link link)
-    {
-        Link = link;
-        Skip = link switch
-        {
-            Link.Http3ByCaddy => Caddy.Missing!,
-            Link.Http3Native when !QuicListener.IsSupported => "native QUIC needs libmsquic, which this machine lacks",
-            Link.Tor => TorNetwork.Missing!,
-            _ => null!,
-        };
-    }
-
-    public Link Link { get; }
-
-    public override IEnumerable<object[]> GetData(MethodInfo testMethod) => [[Link]];
-}
-
 /// <summary>A lab whose peers can also use the links that need a program. Each peer on HTTP/3 gets a Caddy.</summary>
+/// <remarks>It skips the test where HTTP/3 lacks its program or library.</remarks>
 internal sealed class ProgramLab : TransportLab
 {
     private readonly List<Caddy> caddies = [];
@@ -47,7 +25,10 @@ internal sealed class ProgramLab : TransportLab
     protected override async Task<TransportSettings> Equip(TransportSettings settings, Link[] links)
     {
         if (links.Contains(Link.Tor)) settings = settings with { Tor = Tor!.Settings };
+        if (links.Contains(Link.Http3Native))
+            Assert.SkipUnless(QuicListener.IsSupported, "native QUIC needs libmsquic, which this machine lacks");
         if (!links.Contains(Link.Http3ByCaddy)) return settings;
+        Need.Present(Caddy.Missing);
         var tls = new CaddyTls(settings.Tls.Certificate, settings.Tls.Key, settings.Tls.Authority);
         caddies.Add(await Caddy.Start(Repository.PathOf("deploy", "caddy", "Caddyfile"), tls, Host));
         return settings with { Http3Proxy = caddies[^1].Proxy };

@@ -14,7 +14,7 @@ namespace Vivim.Tests.Transport;
 
 /// <summary>What <see cref="ITransport"/> promises, over every transport.</summary>
 [SoakTest(SoakPart.Tor)]
-public sealed class TransportContractTests : IAsyncLifetime, IAsyncDisposable
+public sealed class TransportContractTests : IAsyncLifetime
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
@@ -22,21 +22,19 @@ public sealed class TransportContractTests : IAsyncLifetime, IAsyncDisposable
     private TestPeer dialer = null!;
     private TestPeer listener = null!;
 
-    public Task InitializeAsync() => Task.CompletedTask;
-
-    Task IAsyncLifetime.DisposeAsync() => DisposeAsync().AsTask();
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
     public ValueTask DisposeAsync() => lab.DisposeAsync();
 
     [Theory]
     [SystemTest(SystemPart.Transports)]
     [SystemTest(SystemPart.WebRtc)]
-    [LinkData(Link.Tcp)]
-    [LinkData(Link.Ws)]
-    [LinkData(Link.Wss)]
-    [LinkData(Link.Http3ByCaddy)]
-    [LinkData(Link.Http3Native)]
-    [LinkData(Link.WebRtc)]
+    [InlineData(Link.Tcp)]
+    [InlineData(Link.Ws)]
+    [InlineData(Link.Wss)]
+    [InlineData(Link.Http3ByCaddy)]
+    [InlineData(Link.Http3Native)]
+    [InlineData(Link.WebRtc)]
     public async Task A_transport_keeps_the_contract(Link link)
     {
         dialer = await lab.Start(link);
@@ -55,9 +53,10 @@ public sealed class TransportContractTests : IAsyncLifetime, IAsyncDisposable
     }
 
     [Theory]
-    [LinkData(Link.Tor)]
+    [InlineData(Link.Tor)]
     public async Task Tor_keeps_the_contract(Link link)
     {
+        Need.Present(TorNetwork.Missing);
         await using var network = await TorNetwork.Start();
         lab.Tor = await network.AddClient();
         await A_transport_keeps_the_contract(link);
@@ -67,7 +66,7 @@ public sealed class TransportContractTests : IAsyncLifetime, IAsyncDisposable
 
     /// <summary>An onion service is reachable some seconds after its start.</summary>
     private Task AwaitListener() => Eventually.ValueAsync(
-        () => Record.ExceptionAsync(() => dialer.Transport.Probe(listener.Id, listener.Address, default)),
+        () => Record.ExceptionAsync(() => dialer.Transport.Probe(listener.Id, listener.Address, default)).AsTask(),
         failure => failure is null,
         failure => $"{failure}");
 

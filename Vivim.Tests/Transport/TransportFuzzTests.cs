@@ -21,7 +21,6 @@ using Vivim.Transport.Noise;
 using Vivim.Transport.Selection;
 using Vivim.Transport.Streams;
 using Vivim.Transport.Yamux;
-using Xunit.Abstractions;
 using Wire = Vivim.Transport.V1;
 
 namespace Vivim.Tests.Transport;

@@ -6,7 +6,7 @@ using Vivim.Tests.Messaging;
 namespace Vivim.Tests.WebPush;
 
 /// <summary>A node that lists one push service, and that the tests of a class share.</summary>
-public sealed class PushNode : IAsyncLifetime, IDisposable
+public sealed class PushNode : IAsyncLifetime
 {
     private readonly List<TestDevice> devices = [];
 
@@ -20,7 +20,7 @@ public sealed class PushNode : IAsyncLifetime, IDisposable
 
     internal (string, string)[] Settings => [.. MessageNode.Settings, ("web-push.services", Service.Origin)];
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         Service = await FakePushService.StartAsync();
         Gateway = await InnerGateway.StartAsync(
@@ -28,15 +28,14 @@ public sealed class PushNode : IAsyncLifetime, IDisposable
         Client = VivimClient.Connect(Gateway.Grpc);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         devices.ForEach(device => device.Dispose());
         Client.Dispose();
         await Gateway.DisposeAsync();
         await Service.DisposeAsync();
+        Folder.Dispose();
     }
-
-    public void Dispose() => Folder.Dispose();
 
     internal static Task Prefer(TestDevice device, PreferenceKind kind, string name, string value) =>
         device.Client.Feeds(device.Key).PreferAsync(kind, name, value);

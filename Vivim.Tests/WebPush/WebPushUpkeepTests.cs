@@ -14,9 +14,10 @@ namespace Vivim.Tests.WebPush;
 [SoakTest(SoakPart.Clusters)]
 public sealed class WebPushUpkeepTests(PreparedNetwork prepared) : IClassFixture<PreparedNetwork>
 {
-    [PostgresFact]
+    [Fact]
     public async Task A_cluster_has_one_key_and_pushes_each_cause_once_from_whichever_node_sees_it()
     {
+        Need.Postgres();
         await using var service = await FakePushService.StartAsync();
         using var folder = new TemporaryFolder();
         using NodeFiles firstFiles = new(), secondFiles = new();

@@ -7,14 +7,12 @@ using Vivim.WebRtc.Sdp;
 namespace Vivim.Tests.WebRtc;
 
 /// <summary>Whole associations over real sockets.</summary>
-public sealed class AssociationTests : IAsyncLifetime, IAsyncDisposable
+public sealed class AssociationTests : IAsyncLifetime
 {
     private readonly WebRtcEndpoint endpoint = new(AssociationPair.Options with { MaxAssociations = 8 }, _ => []);
     private readonly UdpProxy proxy = new();
 
-    public Task InitializeAsync() => Task.CompletedTask;
-
-    Task IAsyncLifetime.DisposeAsync() => DisposeAsync().AsTask();
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
     public async ValueTask DisposeAsync()
     {

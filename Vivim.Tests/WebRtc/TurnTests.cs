@@ -10,13 +10,14 @@ namespace Vivim.Tests.WebRtc;
 /// The TURN client and the node's credentials, against a coturn on loopback whose nonces expire quickly.
 /// </summary>
 [SoakTest(SoakPart.WebRtc)]
-public sealed class TurnTests : IAsyncLifetime, IAsyncDisposable
+public sealed class TurnTests : IAsyncLifetime
 {
     private readonly int port = FreePort.Next();
     private Coturn? coturn;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
+        Need.Present(Coturn.Missing);
         coturn = new Coturn(
             [],
             "127.0.0.1",
@@ -26,11 +27,9 @@ public sealed class TurnTests : IAsyncLifetime, IAsyncDisposable
         await Eventually.Async(async () => await Check(new IceServer("127.0.0.1", port)) is []);
     }
 
-    Task IAsyncLifetime.DisposeAsync() => DisposeAsync().AsTask();
-
     public ValueTask DisposeAsync() => coturn?.DisposeAsync() ?? ValueTask.CompletedTask;
 
-    [CoturnFact]
+    [Fact]
     [SystemTest(SystemPart.WebRtc)]
     public async Task Only_a_current_credential_of_the_right_secret_relays()
     {
@@ -49,7 +48,7 @@ public sealed class TurnTests : IAsyncLifetime, IAsyncDisposable
         Assert.EndsWith("does not answer", Assert.Single(await Check(new IceServer("127.0.0.1", FreePort.Next()))));
     }
 
-    [CoturnFact]
+    [Fact]
     [SystemTest(SystemPart.WebRtc)]
     public async Task An_end_without_candidates_gets_in_by_the_address_of_its_offer()
     {
@@ -65,7 +64,7 @@ public sealed class TurnTests : IAsyncLifetime, IAsyncDisposable
         Assert.True((await answerer.Opened).IsRelayed);
     }
 
-    [CoturnFact]
+    [Fact]
     public async Task A_direct_path_gives_its_allocations_back()
     {
         var server = Issue(Coturn.Settings, DateTimeOffset.UtcNow);
@@ -78,7 +77,7 @@ public sealed class TurnTests : IAsyncLifetime, IAsyncDisposable
         await pair.Exchange(1_000);
     }
 
-    [CoturnFact]
+    [Fact]
     public async Task A_channel_outlasts_its_credential_its_nonces_its_allocations_and_its_permissions()
     {
         var brief = Coturn.Settings with { CredentialLifetime = TimeSpan.FromSeconds(20) };
@@ -107,10 +106,5 @@ public sealed class TurnTests : IAsyncLifetime, IAsyncDisposable
     {
         var credential = settings.IssueCredential("ann", now);
         return new IceServer("127.0.0.1", port, credential.Username, credential.Password);
-    }
-
-    private sealed class CoturnFactAttribute : FactAttribute
-    {
-        public override string? Skip => Coturn.Missing;
     }
 }

@@ -8,7 +8,6 @@ using Vivim.WebRtc.Ice;
 using Vivim.WebRtc.Sctp;
 using Vivim.WebRtc.Sdp;
 using Vivim.WebRtc.Stun;
-using Xunit.Abstractions;
 
 namespace Vivim.Tests.WebRtc;
 

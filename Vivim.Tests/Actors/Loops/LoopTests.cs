@@ -4,7 +4,7 @@ using Vivim.Actors.Telemetry;
 
 namespace Vivim.Tests.Actors.Loops;
 
-public sealed class LoopTests : IAsyncLifetime, IDisposable
+public sealed class LoopTests : IAsyncLifetime
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
@@ -21,11 +21,13 @@ public sealed class LoopTests : IAsyncLifetime, IDisposable
 
     private ActivityMeter Meter => meters.Get("part", "work");
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await runtime.DisposeAsync();
-
-    public void Dispose() => log.Dispose();
+    public async ValueTask DisposeAsync()
+    {
+        await runtime.DisposeAsync();
+        log.Dispose();
+    }
 
     [Fact]
     public async Task An_outage_is_retried_and_logged_once_with_its_end()

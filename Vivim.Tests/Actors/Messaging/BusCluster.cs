@@ -9,7 +9,7 @@ using Vivim.Tests.Gateway;
 namespace Vivim.Tests.Actors.Messaging;
 
 /// <summary>Three actor systems that form a cluster over loopback, configured as nodes are.</summary>
-public sealed class BusCluster : IAsyncLifetime, IDisposable
+public sealed class BusCluster : IAsyncLifetime
 {
     private readonly DirectoryInfo folder = Directory.CreateTempSubdirectory("vivim-bus-");
     private readonly List<ActorSystem> systems = [];
@@ -20,7 +20,7 @@ public sealed class BusCluster : IAsyncLifetime, IDisposable
 
     internal IReadOnlyList<ActorSystem> Systems => systems;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         var config = ConfigurationFactory.ParseString("akka.loggers = []").WithFallback(TestSettings.AkkaOfMember(folder, "OFF"));
         for (var i = 0; i < 3; i++) systems.Add(ActorSystem.Create("vivim", config));
@@ -33,13 +33,12 @@ public sealed class BusCluster : IAsyncLifetime, IDisposable
         Buses = [.. systems.Select(system => new WorkerBus(system, TimeProvider.System))];
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         var refused = refusals.ByReason();
         foreach (var system in systems) await system.Terminate();
         folder.Delete(recursive: true);
+        refusals.Dispose();
         Assert.Empty(refused);
     }
-
-    public void Dispose() => refusals.Dispose();
 }

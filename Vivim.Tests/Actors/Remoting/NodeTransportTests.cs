@@ -21,13 +21,13 @@ public sealed class NodeTransportTests : IAsyncLifetime
     private Pki pki = null!;
     private Pki foreign = null!;
 
-    public Task InitializeAsync()
+    public ValueTask InitializeAsync()
     {
         (pki, foreign) = (new Pki(), new Pki());
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await members.EndAsync();
         pki.Dispose();

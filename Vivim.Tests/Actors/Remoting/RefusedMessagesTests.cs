@@ -1,5 +1,5 @@
 using Akka.Event;
-using Akka.TestKit.Xunit2;
+using Akka.TestKit.Xunit;
 using Vivim.Actors.Remoting;
 
 namespace Vivim.Tests.Actors.Remoting;

@@ -26,7 +26,7 @@ public sealed class StrangerTests : IAsyncLifetime
     private ActorSystem node = null!;
     private Address address = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         Trap.Reset();
         stranger = new Stranger();
@@ -36,7 +36,7 @@ public sealed class StrangerTests : IAsyncLifetime
         node.ActorOf(Props.Create(() => new Listener(heard)), MemberInbox.Name);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await stranger.EndAsync();
         await members.EndAsync();

@@ -10,9 +10,9 @@ public sealed class HomeAllocationTests : IAsyncLifetime
 {
     private readonly Members members = new();
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public Task DisposeAsync() => members.EndAsync();
+    public async ValueTask DisposeAsync() => await members.EndAsync();
 
     [Fact]
     public async Task Bound_shards_return_together_and_the_others_one_at_a_time()

@@ -17,9 +17,9 @@ public sealed class SupervisionOfTwoNodesTests : IAsyncLifetime
 
     private readonly Members members = new();
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public Task DisposeAsync() => members.EndAsync();
+    public async ValueTask DisposeAsync() => await members.EndAsync();
 
     [Fact]
     public async Task A_watcher_hears_of_every_node_of_shards_that_move_and_of_members_that_come_and_go()

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Configuration;
-using Akka.TestKit.Xunit2;
+using Akka.TestKit.Xunit;
 using Vivim.Actors.Sharding;
 using Vivim.Actors.Supervision;
 using Vivim.Tests.Gateway;

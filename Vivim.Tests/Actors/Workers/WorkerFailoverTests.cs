@@ -20,9 +20,9 @@ public sealed class WorkerFailoverTests : IAsyncLifetime
 
     private readonly Members members = new();
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public Task DisposeAsync() => members.EndAsync();
+    public async ValueTask DisposeAsync() => await members.EndAsync();
 
     [Fact]
     public async Task What_waits_on_a_node_that_is_gone_is_done_once_by_another()

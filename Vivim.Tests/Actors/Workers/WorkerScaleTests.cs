@@ -8,7 +8,6 @@ using Vivim.Actors.Messaging;
 using Vivim.Actors.Sharding;
 using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
-using Xunit.Abstractions;
 
 namespace Vivim.Tests.Actors.Workers;
 

@@ -15,9 +15,10 @@ public sealed class LogArchiveClusterTests(PreparedNetwork prepared) : IClassFix
         agents.ticker { model = rules, level = autonomous, interval = 200ms, tools = current_time, instructions = "current_time {}" }
         """;
 
-    [PostgresFact]
+    [Fact]
     public async Task Two_nodes_archive_and_delete_at_once_beside_the_audit_and_report_their_storage()
     {
+        Need.Postgres();
         using NodeFiles firstFiles = new(), secondFiles = new();
         var seed = FreePort.Next();
         var joining = $"cluster.seed-nodes = \"127.0.0.1:{seed}\", cluster.home-of = \"\"\n{Settings}";

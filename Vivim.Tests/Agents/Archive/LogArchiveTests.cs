@@ -31,9 +31,10 @@ public sealed class LogArchiveTests : IDisposable
     public void Dispose() => files.Dispose();
 
     /// <summary>One test goes through a log's life, because each start takes seconds.</summary>
-    [SandboxFact]
+    [Fact]
     public async Task An_archived_log_reads_as_before_survives_a_restore_and_is_deleted_only_by_the_setting()
     {
+        Need.Sandbox();
         await using var world = await OutsideWorld.StartAsync();
         var settings = $"{Quick}\nai.tools = \"{world.Tools}\", workers.backup.directory = \"{files.PathOf("backups")}\"";
         Decision done, rated, open;

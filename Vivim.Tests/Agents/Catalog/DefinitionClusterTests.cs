@@ -10,9 +10,10 @@ namespace Vivim.Tests.Agents.Catalog;
 [SystemTest(SystemPart.Cluster)]
 public sealed class DefinitionClusterTests(PreparedNetwork prepared) : IClassFixture<PreparedNetwork>
 {
-    [PostgresFact]
+    [Fact]
     public async Task Any_node_defines_starts_and_changes_an_agent_which_answers_each_mention_once_across_a_move()
     {
+        Need.Postgres();
         await using var world = await OutsideWorld.StartAsync();
         world.Model = request => request.Results.Count == 0 ? request.ReplyToEvent() : null;
         using NodeFiles firstFiles = new(), secondFiles = new();

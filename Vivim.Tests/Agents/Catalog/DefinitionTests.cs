@@ -6,9 +6,9 @@ namespace Vivim.Tests.Agents.Catalog;
 [SystemTest(SystemPart.Ai)]
 public sealed class DefinitionTests(OwnAgentNode node) : IAsyncLifetime
 {
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public Task DisposeAsync() => node.Reset();
+    public async ValueTask DisposeAsync() => await node.Reset();
 
     [Fact]
     public async Task An_agent_is_named_at_its_start_and_a_change_reaches_its_actor_profile_and_budget()

@@ -20,13 +20,14 @@ public sealed class CoordinationTests(AgentNode node) : IAsyncLifetime
 {
     private AgentOperator Agents => node.Agents;
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public Task DisposeAsync() => Agents.AssertAuditPasses();
+    public async ValueTask DisposeAsync() => await Agents.AssertAuditPasses();
 
-    [SandboxFact]
+    [Fact]
     public async Task A_task_moves_on_when_its_lease_expires_and_takes_effect_once()
     {
+        Need.Sandbox();
         await Agents.Start("first", "second");
         var stuck = node.World.Hold("stuck");
         var blocker = await Agents.Propose("errand", "lock", "stuck");
@@ -57,9 +58,10 @@ public sealed class CoordinationTests(AgentNode node) : IAsyncLifetime
         Assert.Single(node.World.ListEffects("e1"));
     }
 
-    [SandboxFact]
+    [Fact]
     public async Task A_critical_call_needs_two_thirds_of_the_weight_and_anybody_can_recount()
     {
+        Need.Sandbox();
         await Agents.Start("chair");
         Assert.Matches("no other agent can vote", (await Agents.Propose("council", "lock", "cellar")).Note);
         await Agents.Start("ally", "sceptic");
@@ -115,9 +117,10 @@ public sealed class CoordinationTests(AgentNode node) : IAsyncLifetime
         Assert.Equal(DecisionState.Refused, later.State);
     }
 
-    [SandboxFact]
+    [Fact]
     public async Task A_person_settles_a_close_conflict_and_the_outcome_binds_other_agents()
     {
+        Need.Sandbox();
         await Agents.Start("weak", "peer", "worker");
         var locking = await Agents.Propose("weak", "lock", "hatch");
         var unlocking = await Agents.Propose("peer", "unlock", "hatch");

@@ -8,9 +8,9 @@ namespace Vivim.Tests.Agents.Exchanges;
 [SystemTest(SystemPart.Ai)]
 public sealed class ExchangeTests(OwnAgentNode node) : IAsyncLifetime
 {
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public Task DisposeAsync() => node.Reset();
+    public async ValueTask DisposeAsync() => await node.Reset();
 
     [Fact]
     public async Task Two_agents_that_poll_and_reply_fall_silent()

@@ -15,9 +15,10 @@ public sealed class ClusterHealthTests(PreparedNetwork prepared) : IClassFixture
     private const string Name = "network-health";
 
     /// <summary>Both nodes have each fault, so one of the repairs crosses the cluster wherever the agent runs.</summary>
-    [PostgresFact]
+    [Fact]
     public async Task The_agent_repairs_the_links_and_backups_of_all_nodes_and_reports_a_missing_node()
     {
+        Need.Postgres();
         await using var peer = new TestPeer();
         peer.Transport.Handle("/vivim/hello/1", 1, (stream, cancellation) => stream.CopyToAsync(stream, cancellation));
         using var folder = new TemporaryFolder();

@@ -8,7 +8,7 @@ namespace Vivim.Tests.Agents.Health;
 
 /// <summary>An autonomous agent looks after a real link. The node's own redial would come only after minutes.</summary>
 [SoakTest(SoakPart.Nodes)]
-public sealed class NetworkHealthTests : IAsyncLifetime, IDisposable
+public sealed class NetworkHealthTests : IAsyncLifetime
 {
     private const string Name = "network-health";
 
@@ -23,7 +23,7 @@ public sealed class NetworkHealthTests : IAsyncLifetime, IDisposable
 
     private bool IsLinked => Peers.Show(peer.Id).Connections.Any(connection => connection.IsActive);
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         // The node's own hello, sent back, is that of a node of its network.
         peer.Transport.Handle("/vivim/hello/1", 1, (stream, cancellation) => stream.CopyToAsync(stream, cancellation));
@@ -41,14 +41,13 @@ public sealed class NetworkHealthTests : IAsyncLifetime, IDisposable
         await Agents.StartAgentAsync(new() { Name = Name });
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         client.Dispose();
         await gateway.DisposeAsync();
         await peer.DisposeAsync();
+        folder.Dispose();
     }
-
-    public void Dispose() => folder.Dispose();
 
     [Fact]
     [SystemTest(SystemPart.Ai)]

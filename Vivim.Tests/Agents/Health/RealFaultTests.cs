@@ -56,11 +56,12 @@ public sealed class RealFaultTests : IDisposable
         Assert.True(node.Chain.State.Height >= firstHeight + 12);
     }
 
-    [LinuxFact]
+    [Fact]
     [SupportedOSPlatform("linux")]
     [SystemTest(SystemPart.Ai)]
     public async Task A_blocked_backup_is_only_reported_and_the_overdue_one_is_made_once_the_folder_is_usable()
     {
+        Need.Linux();
         var backups = folder.PathOf("backups");
         await using var node = await StartAsync(("workers.backup.directory", backups));
         var workers = node.Client.OperateWorkers(node.Gateway.OperatorKey);
@@ -81,9 +82,10 @@ public sealed class RealFaultTests : IDisposable
         Assert.Equal(2, Directory.GetDirectories(backups).Length);
     }
 
-    [RootFact]
+    [Fact]
     public async Task A_nearly_full_disk_is_compacted_alone_and_deleting_needs_an_approval()
     {
+        Need.Root();
         var data = Directory.CreateDirectory(folder.PathOf("data")).FullName;
         await SystemProgram.RunAsync(["mount", "-t", "tmpfs", "-o", "size=1100m,mode=700", "vivim-tests", data]);
         try

@@ -15,7 +15,7 @@ namespace Vivim.Tests.Agents.Health;
 
 /// <summary>The tools on a real node, called as a model or a late approval might call them.</summary>
 [SoakTest(SoakPart.Nodes)]
-public sealed class RemedyToolsTests : IAsyncLifetime, IDisposable
+public sealed class RemedyToolsTests : IAsyncLifetime
 {
     private const string Changed = """{"changed":true}""";
     private const string Unchanged = """{"changed":false}""";
@@ -29,7 +29,7 @@ public sealed class RemedyToolsTests : IAsyncLifetime, IDisposable
 
     private Offers Offers => gateway.Node.Offers;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         peer.Transport.Handle("/vivim/hello/1", 1, (stream, cancellation) => stream.CopyToAsync(stream, cancellation));
         gateway = await InnerGateway.StartAsync(
@@ -48,13 +48,12 @@ public sealed class RemedyToolsTests : IAsyncLifetime, IDisposable
             Observe, seen => seen.Report.Contains("no problems"), seen => string.Join('\n', seen.Report));
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await gateway.DisposeAsync();
         await peer.DisposeAsync();
+        folder.Dispose();
     }
-
-    public void Dispose() => folder.Dispose();
 
     [Fact]
     public async Task A_worker_is_restarted_only_while_it_needs_it()

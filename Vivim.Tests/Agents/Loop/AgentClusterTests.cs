@@ -32,13 +32,14 @@ public sealed class AgentClusterTests(PreparedNetwork prepared) : IClassFixture<
 
     private AgentOperator Agents => nodes.Values.Last().Client.OperateAgents(key);
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
+        Need.Postgres();
         world = await OutsideWorld.StartAsync();
         key = SigningKey.ReadFrom(Path.Combine(prepared.Network, "keys", "operator.key"));
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         foreach (var name in nodes.Keys.ToList()) await Kill(name);
         foreach (var own in files.Values) own.Dispose();
@@ -46,7 +47,7 @@ public sealed class AgentClusterTests(PreparedNetwork prepared) : IClassFixture<
         key.Dispose();
     }
 
-    [PostgresFact]
+    [Fact]
     public async Task A_kill_during_a_call_repeats_nothing_and_a_stop_outlasts_a_restart()
     {
         await StartCluster();

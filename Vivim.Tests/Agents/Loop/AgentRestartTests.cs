@@ -12,7 +12,7 @@ namespace Vivim.Tests.Agents.Loop;
 
 /// <summary>A node in its own process is killed, and later loses its disk.</summary>
 [SystemTest(SystemPart.Ai)]
-public sealed class AgentRestartTests : IAsyncLifetime, IDisposable
+public sealed class AgentRestartTests : IAsyncLifetime
 {
     private readonly NodeFiles files = new();
     private OutsideWorld world = null!;
@@ -40,26 +40,23 @@ public sealed class AgentRestartTests : IAsyncLifetime, IDisposable
         }
         """";
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
+        Need.Sandbox();
         world = await OutsideWorld.StartAsync();
         node = await NodeProcess.StartAsync(files, Settings);
         key = SigningKey.ReadFrom(Path.Combine(Keys, "operator.key"));
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await node.DisposeAsync();
         await world.DisposeAsync();
-    }
-
-    public void Dispose()
-    {
         key.Dispose();
         files.Dispose();
     }
 
-    [SandboxFact]
+    [Fact]
     public async Task An_approval_survives_a_kill_and_neither_a_kill_nor_a_restore_repeats_an_act()
     {
         world.Hold("front");

@@ -10,7 +10,7 @@ namespace Vivim.Tests.Agents.Loop;
 
 /// <summary>An agent that only the database defines, on a node that is killed, and later loses its disk.</summary>
 [SystemTest(SystemPart.Ai)]
-public sealed class OwnAgentRestartTests : IAsyncLifetime, IDisposable
+public sealed class OwnAgentRestartTests : IAsyncLifetime
 {
     private readonly NodeFiles files = new();
     private OutsideWorld world = null!;
@@ -26,21 +26,17 @@ public sealed class OwnAgentRestartTests : IAsyncLifetime, IDisposable
         genesis.block-interval = 250ms
         """;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         world = await OutsideWorld.StartAsync();
         node = await NodeProcess.StartAsync(files, Settings);
         key = SigningKey.ReadFrom(Path.Combine(Keys, "operator.key"));
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await node.DisposeAsync();
         await world.DisposeAsync();
-    }
-
-    public void Dispose()
-    {
         key.Dispose();
         files.Dispose();
     }

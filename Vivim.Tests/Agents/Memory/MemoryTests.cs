@@ -8,9 +8,9 @@ namespace Vivim.Tests.Agents.Memory;
 [SystemTest(SystemPart.Ai)]
 public sealed class MemoryTests(OwnAgentNode node) : IAsyncLifetime
 {
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public Task DisposeAsync() => node.Reset();
+    public async ValueTask DisposeAsync() => await node.Reset();
 
     [Fact]
     public async Task An_agent_is_told_its_acts_and_notes_and_cannot_forget_an_operators()

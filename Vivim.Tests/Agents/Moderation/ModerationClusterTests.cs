@@ -11,9 +11,10 @@ namespace Vivim.Tests.Agents.Moderation;
 [SoakTest(SoakPart.Clusters)]
 public sealed class ModerationClusterTests(PreparedNetwork prepared) : IClassFixture<PreparedNetwork>
 {
-    [PostgresFact]
+    [Fact]
     public async Task Every_node_hides_a_labeled_post_until_the_appeal_is_granted()
     {
+        Need.Postgres();
         using NodeFiles firstFiles = new(), secondFiles = new();
         var seed = FreePort.Next();
         var joining = $"cluster.seed-nodes = \"127.0.0.1:{seed}\", cluster.home-of = \"\"";

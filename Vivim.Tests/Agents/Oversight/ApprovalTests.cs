@@ -12,13 +12,14 @@ public sealed class ApprovalTests(AgentNode node) : IAsyncLifetime
 {
     private AgentOperator Agents => node.Agents;
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public Task DisposeAsync() => Agents.AssertAuditPasses();
+    public async ValueTask DisposeAsync() => await Agents.AssertAuditPasses();
 
-    [SandboxFact]
+    [Fact]
     public async Task One_task_gets_five_behaviours()
     {
+        Need.Sandbox();
         await Agents.Start("manual", "advisory", "assisted", "autonomous", "full");
 
         Assert.Equal(["begin_task asks"], await Describe("manual"));
@@ -50,9 +51,10 @@ public sealed class ApprovalTests(AgentNode node) : IAsyncLifetime
         }
     }
 
-    [SandboxFact]
+    [Fact]
     public async Task An_assisted_act_begins_after_its_delay()
     {
+        Need.Sandbox();
         await Agents.Start("prompt");
 
         var done = await Agents.Await((await Agents.Propose("prompt", "lock", "delayed")).Id, DecisionState.Done);
@@ -62,16 +64,17 @@ public sealed class ApprovalTests(AgentNode node) : IAsyncLifetime
             log.Entries.Single(entry => entry.Decision.State == DecisionState.Started).AtMs >= done.CreatedMs + 200);
     }
 
-    [SandboxFact]
+    [Fact]
     public async Task An_approval_fits_one_call_and_works_once()
     {
+        Need.Sandbox();
         await Agents.Start("careful");
         var shed = await Agents.Propose("careful", "demolish", "shed");
         var house = await Agents.Propose("careful", "demolish", "house");
         await Agents.ApproveDecisionAsync(new() { Id = house.Id, Digest = shed.Digest }).AssertRefused("DECISION_CONFLICT.*digest");
 
         var refusals = await Task.WhenAll(
-            Enumerable.Range(0, 8).Select(_ => Record.ExceptionAsync(() => Agents.Approve(shed))));
+            Enumerable.Range(0, 8).Select(_ => Record.ExceptionAsync(() => Agents.Approve(shed)).AsTask()));
 
         await Agents.Await(shed.Id, DecisionState.Done);
         Assert.Single(refusals, refusal => refusal is null);
@@ -120,9 +123,10 @@ public sealed class ApprovalTests(AgentNode node) : IAsyncLifetime
         Assert.Matches("limit of 0 acts", (await Agents.Propose("limited", "lock", "surplus")).Note);
     }
 
-    [SandboxFact]
+    [Fact]
     public async Task After_a_failure_only_an_idempotent_call_is_repeated_without_a_person()
     {
+        Need.Sandbox();
         await Agents.Start("worker");
         var paint = await Agents.Propose("worker", "paint", "fails-once-a");
         var doubtful = await Agents.Propose("worker", "lock", "fails-once-b");

@@ -16,13 +16,14 @@ public sealed class OversightTests(AgentNode node) : IAsyncLifetime
 {
     private AgentOperator Agents => node.Agents;
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public Task DisposeAsync() => Agents.AssertAuditPasses();
+    public async ValueTask DisposeAsync() => await Agents.AssertAuditPasses();
 
-    [SandboxFact]
+    [Fact]
     public async Task An_override_undoes_the_act_and_the_same_task_then_needs_a_person()
     {
+        Need.Sandbox();
         await Agents.Start("overruled");
         var done = await Agents.Await((await Agents.Propose("overruled", "lock", "exit")).Id, DecisionState.Done);
         await Agents.StopAgentAsync(new() { Name = "overruled" });
@@ -39,9 +40,10 @@ public sealed class OversightTests(AgentNode node) : IAsyncLifetime
         Assert.Equal("it is the fire exit", Assert.Single(rated.Decisions).Feedback.Note);
     }
 
-    [SandboxFact]
+    [Fact]
     public async Task Feedback_reorders_the_next_cycle()
     {
+        Need.Sandbox();
         await Agents.Start("learner");
         var before = await DecideTogether("before");
         Assert.True(before.Sweep < before.Polish);
@@ -81,9 +83,10 @@ public sealed class OversightTests(AgentNode node) : IAsyncLifetime
         }
     }
 
-    [SandboxFact]
+    [Fact]
     public async Task The_emergency_stop_cancels_the_running_call_and_holds_back_the_next()
     {
+        Need.Sandbox();
         await Agents.Start("halted");
         node.World.Hold("running");
         var calls = await Agents.Decide("halted", OutsideWorld.Call("lock", "running"), OutsideWorld.Call("lock", "next"));
@@ -118,9 +121,10 @@ public sealed class OversightTests(AgentNode node) : IAsyncLifetime
         Assert.Equal(ErrorReason.DatabaseUnavailable, refusal.Reason);
     }
 
-    [SandboxFact]
+    [Fact]
     public async Task A_successor_fences_a_live_incarnation_whose_call_still_ends_the_doubt()
     {
+        Need.Sandbox();
         await Agents.Start("fenced");
         var hold = node.World.Hold("contested");
         var decision = await Agents.Propose("fenced", "lock", "contested");

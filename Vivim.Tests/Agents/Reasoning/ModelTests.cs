@@ -11,13 +11,14 @@ public sealed class ModelTests(AgentNode node) : IAsyncLifetime
 {
     private AgentOperator Agents => node.Agents;
 
-    public Task InitializeAsync() => Agents.Start("thinker");
+    public async ValueTask InitializeAsync() => await Agents.Start("thinker");
 
-    public Task DisposeAsync() => Agents.AssertAuditPasses();
+    public async ValueTask DisposeAsync() => await Agents.AssertAuditPasses();
 
-    [SandboxFact]
+    [Fact]
     public async Task A_model_reads_then_acts_and_its_agents_budget_pays()
     {
+        Need.Sandbox();
         Script("current_time {}", Lock("night", "0.91"));
 
         var decision = Assert.Single(await Agents.Decide("thinker", "Lock up if it is late."));

@@ -10,9 +10,10 @@ public sealed class TokenBoundTests
     public void A_long_run_of_any_white_space_never_reaches_the_tokenizer() =>
         Assert.Equal(3_000, TokenBound.OfText("o200k_base", string.Concat(Enumerable.Repeat("\u00a0 ", 1_000))));
 
-    [InteropFact]
+    [Fact]
     public async Task The_bound_is_never_below_the_count_of_js_tiktoken_and_equals_it_for_prose()
     {
+        Need.NodeJs();
         string[] pieces =
         [
             "the", " quick", "Brown", "FOX", "'s", "'LL", " ", "  ", "\n", "\r\n", "\t", "123", "4", "…", "!?", "/", "東京", "한국", "é",

@@ -9,12 +9,6 @@ using Vivim.Protocol.Errors;
 
 namespace Vivim.Tests.Ai.Tools;
 
-/// <summary>Runs where bubblewrap is installed.</summary>
-public sealed class SandboxFactAttribute : FactAttribute
-{
-    public SandboxFactAttribute() => Skip = SystemProgram.Find("bwrap") is null ? "it needs bubblewrap" : null;
-}
-
 [SystemTest(SystemPart.Ai)]
 public sealed class ToolboxTests : IDisposable
 {
@@ -48,9 +42,10 @@ public sealed class ToolboxTests : IDisposable
         Assert.EndsWith("was abandoned", await RunAsync(deaf), StringComparison.Ordinal);
     }
 
-    [SandboxFact]
+    [Fact]
     public async Task A_program_has_no_environment_network_or_files_and_is_held_to_its_limits()
     {
+        Need.Sandbox();
         Assert.Equal("""{"arguments":{"city":"Oslo"},"idempotencyKey":"key"}""", await RunAsync(Shell("cat"), """{"city":"Oslo"}"""));
         Assert.Equal("0", await RunAsync(Shell("wc -c < /proc/$$/environ")));
         Assert.Equal("0", await RunAsync(Shell("grep : /proc/net/dev | grep -vE 'lo:|tunl|sit|gre|vti|tnl|erspan' | wc -l")));
@@ -60,18 +55,20 @@ public sealed class ToolboxTests : IDisposable
             Assert.StartsWith("TOOL_FAILED: the program has", await RunAsync(Shell($"set -e; {script}; echo 1")), StringComparison.Ordinal);
     }
 
-    [SandboxFact]
+    [Fact]
     public async Task A_hanging_program_is_killed_with_its_children()
     {
+        Need.Sandbox();
         var hanging = Shell("trap '' TERM; setsid sleep 98765 & sleep 98765") with { Timeout = TimeSpan.FromSeconds(1) };
         Assert.Contains("TOOL_FAILED: the tool", await RunAsync(hanging), StringComparison.Ordinal);
         await Eventually.Async(async () =>
             !(await SystemProgram.RunAsync(["sh", "-c", "cat /proc/[0-9]*/cmdline; true"])).Contains("98765", StringComparison.Ordinal));
     }
 
-    [SandboxFact]
+    [Fact]
     public async Task A_sandbox_that_cannot_start_is_refused_with_its_reason()
     {
+        Need.Sandbox();
         await ProgramTool.RequireSandbox("/usr/share", starter, CancellationToken.None);
 
         var refusal = await Assert.ThrowsAsync<SettingsException>(

@@ -20,9 +20,10 @@ public sealed class MinedLoadTests
     /// The chain has the default depth and interval, so each kill finds many blocks that are not final.
     /// The tree outgrows its budget between the kills.
     /// </summary>
-    [SharedFact]
+    [Fact]
     public async Task The_sample_graph_loads_across_kills_and_the_chain_executes_again_alike()
     {
+        Need.SharedFolder();
         using var files = new NodeFiles();
         var cli = new CliProcess(files) { Timeout = 2 * Limit };
         var start = new NodeStart(files)

@@ -35,9 +35,9 @@ public sealed class MinedNetworkTests : IAsyncLifetime
     private readonly Person bob = new("bob");
     private GenesisFile genesis = null!;
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         foreach (var node in nodes) await node.DisposeAsync();
         folder.Delete(recursive: true);

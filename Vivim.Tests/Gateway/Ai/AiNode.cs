@@ -16,7 +16,7 @@ public sealed class AiCollection : ICollectionFixture<AiNode>
 }
 
 /// <summary>A node in its own process, beside a fake provider. Its table also has prices for ollama and local.</summary>
-public sealed class AiNode : IAsyncLifetime, IDisposable
+public sealed class AiNode : IAsyncLifetime
 {
     private int names;
 
@@ -36,7 +36,7 @@ public sealed class AiNode : IAsyncLifetime, IDisposable
 
     private string KeyFile => Path.Combine(Files.Data, "keys", "operator.key");
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         var table = JsonNode.Parse(await File.ReadAllTextAsync(Repository.PathOf("hocon", "prices.json")))!;
         foreach (var price in table["prices"]!.AsArray().Where(price => (string?)price!["model"] == "*"))
@@ -47,14 +47,10 @@ public sealed class AiNode : IAsyncLifetime, IDisposable
         OperatorKey = SigningKey.ReadFrom(KeyFile);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await Process.DisposeAsync();
         await Fake.DisposeAsync();
-    }
-
-    public void Dispose()
-    {
         OperatorKey.Dispose();
         Files.Dispose();
     }

@@ -6,27 +6,25 @@ using Vivim.Tests.Gateway.Telemetry;
 namespace Vivim.Tests.Gateway.Ai;
 
 [SoakTest(SoakPart.Nodes)]
-public sealed class AiRestartTests : IAsyncLifetime, IDisposable
+public sealed class AiRestartTests : IAsyncLifetime
 {
     private OtlpReceiver traces = null!;
     private AiNode node = null!;
 
     private string MasterKey => Path.Combine(node.Files.Data, "keys", "master.key");
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         traces = await OtlpReceiver.StartAsync();
         node = new() { Settings = $"log-level = DEBUG, telemetry {{ otlp.endpoint = \"{traces.Address}\", trace-one-in = 1 }}" };
         await node.InitializeAsync();
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await node.DisposeAsync();
         await traces.DisposeAsync();
     }
-
-    public void Dispose() => node.Dispose();
 
     [Fact]
     public async Task A_first_day_leaks_no_secret_and_a_restored_database_brings_nothing_back()

@@ -58,9 +58,10 @@ public sealed class AiWorkerTests(AiWorkerTests.Fixture fixture) : IClassFixture
         Assert.Equal((account.BillMicros, 0), ((await node.TotalAsync(key)).CostMicros, (await node.TotalAsync(key)).ReservedMicros));
     }
 
-    [SandboxFact]
+    [Fact]
     public async Task A_hanging_tool_is_killed_while_another_worker_goes_on_and_an_id_runs_once()
     {
+        Need.Sandbox();
         await node.RunAsync("workers", "scale", "tool-exec", "2");
         var ids = Enumerable.Range(0, 20).Select(i => $"id{i}").ToLookup(id => TaskPlacement.Of($"tool-exec-{id}", 2));
         // The tool outlasts one call, so the command line must ask again.
@@ -148,7 +149,7 @@ public sealed class AiWorkerTests(AiWorkerTests.Fixture fixture) : IClassFixture
             Enumerable.Range(0, 24).Where(hour => settings.ModelsAt(DateTimeOffset.UnixEpoch.AddHours(hour)) is ["cheap", "dear"]));
     }
 
-    public sealed class Fixture : IAsyncLifetime, IDisposable
+    public sealed class Fixture : IAsyncLifetime
     {
         private readonly DirectoryInfo tools = Directory.CreateTempSubdirectory("vivim-tools-");
 
@@ -157,7 +158,7 @@ public sealed class AiWorkerTests(AiWorkerTests.Fixture fixture) : IClassFixture
 
         internal AiNode Node { get; }
 
-        public async Task InitializeAsync()
+        public async ValueTask InitializeAsync()
         {
             var hang = new { description = "Hangs.", command = (string[])["/bin/sleep", "1000"], arguments = new { }, timeoutMs = 30_000 };
             await File.WriteAllTextAsync(Path.Combine(tools.FullName, "hang.json"), JsonSerializer.Serialize(hang));
@@ -165,11 +166,9 @@ public sealed class AiWorkerTests(AiWorkerTests.Fixture fixture) : IClassFixture
             await Node.InitializeAsync();
         }
 
-        public Task DisposeAsync() => Node.DisposeAsync();
-
-        public void Dispose()
+        public async ValueTask DisposeAsync()
         {
-            Node.Dispose();
+            await Node.DisposeAsync();
             tools.Delete(recursive: true);
         }
     }

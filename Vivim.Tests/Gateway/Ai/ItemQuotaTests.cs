@@ -3,15 +3,13 @@ using System.Text.Json.Nodes;
 namespace Vivim.Tests.Gateway.Ai;
 
 [SystemTest(SystemPart.Ai)]
-public sealed class ItemQuotaTests : IAsyncLifetime, IDisposable
+public sealed class ItemQuotaTests : IAsyncLifetime
 {
     private readonly AiNode node = new() { Settings = "ai.max-item-bytes = 500" };
 
-    public Task InitializeAsync() => node.InitializeAsync();
+    public ValueTask InitializeAsync() => node.InitializeAsync();
 
-    public Task DisposeAsync() => node.DisposeAsync();
-
-    public void Dispose() => node.Dispose();
+    public ValueTask DisposeAsync() => node.DisposeAsync();
 
     [Fact]
     public async Task A_full_key_is_refused_before_it_pays_keeps_its_items_and_stays_full_after_a_restart()

@@ -10,9 +10,10 @@ namespace Vivim.Tests.Gateway.Ai;
 [SystemTest(SystemPart.Ai)]
 public sealed class OpenAiRoutesTests(AiNode node)
 {
-    [InteropFact]
+    [Fact]
     public async Task The_official_npm_client_chats_streams_calls_tools_and_sees_errors()
     {
+        Need.NodeJs();
         var (key, stalling) = (await node.AddAsync("openai"), await node.AddAsync("local"));
         node.AccountOf(stalling).Faults.Enqueue(ProviderFault.Stall);
         var (_, secret) = await node.CreateAsync(
@@ -45,9 +46,10 @@ public sealed class OpenAiRoutesTests(AiNode node)
         await Eventually.Async(async () => (await node.LogAsync(stalling)).Single().Phase == V1.AiCallPhase.InDoubt);
     }
 
-    [InteropFact]
+    [Fact]
     public async Task Real_clients_get_embeddings_from_the_embedded_model_with_their_defaults()
     {
+        Need.NodeJs();
         var (_, secret) = await node.CreateAsync([]);
 
         var seen = await Interop.RunAsync("ai.mjs", "embeddings", $"{node.Process.Http}v1", secret);
@@ -64,7 +66,7 @@ public sealed class OpenAiRoutesTests(AiNode node)
         Assert.Equal(expected, seen.EnumerateObject().Select(call => $"{call.Name} = {call.Value}"));
     }
 
-    [InteropTheory]
+    [Theory]
     [InlineData("openai", "gpt-5")]
     [InlineData("anthropic", "claude-haiku-4-5")]
     [InlineData("google", "gemini-2.5-flash")]
@@ -73,6 +75,7 @@ public sealed class OpenAiRoutesTests(AiNode node)
     [InlineData("local", "stalling")]
     public async Task Three_frameworks_hold_two_turns_with_tools_with_their_defaults(string provider, string model)
     {
+        Need.NodeJs();
         var key = await node.AddAsync(provider);
         var (_, secret) = await node.CreateAsync([key]);
 

@@ -14,9 +14,10 @@ public sealed class ProviderBehaviorTests(AiNode node)
     private const string Blocked =
         """{"promptFeedback":{"blockReason":"SAFETY"},"usageMetadata":{"promptTokenCount":10}}""";
 
-    [InteropFact]
+    [Fact]
     public async Task Every_finish_reason_in_the_providers_libraries_has_a_meaning()
     {
+        Need.NodeJs();
         var listed = await Interop.RunAsync("ai.mjs", "finishes");
         foreach (var (provider, known) in new[]
         {
@@ -29,9 +30,10 @@ public sealed class ProviderBehaviorTests(AiNode node)
         }
     }
 
-    [InteropFact]
+    [Fact]
     public async Task A_translation_equals_what_Googles_and_Mistrals_libraries_send()
     {
+        Need.NodeJs();
         var theirs = JsonNode.Parse((await Interop.RunAsync("ai.mjs", "requests")).GetRawText())!;
         const string request = """
             "max_tokens":20,"temperature":0.5,"seed":7,"stop":["END"],"reasoning_effort":"high","tool_choice":"required",

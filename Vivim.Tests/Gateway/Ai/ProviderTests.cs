@@ -10,9 +10,10 @@ public sealed class ProviderTests(AiNode node)
 {
     public static TheoryData<string> Providers => ["openai", "anthropic", "google", "mistral", "ollama", "local"];
 
-    [InteropFact]
+    [Fact]
     public async Task The_providers_own_clients_accept_the_fake()
     {
+        Need.NodeJs();
         var seen = (await Interop.RunAsync("ai.mjs", "clients", node.Fake.Root)).EnumerateObject().ToList();
         Assert.Equal(6, seen.Count);
         Assert.All(seen, one => Assert.Equal($"{FakeAnswer.Text}|{FakeAnswer.Text}|5", string.Join('|', one.Value.EnumerateArray())));

@@ -9,7 +9,7 @@ namespace Vivim.Tests.Gateway.Ai;
 
 /// <summary>A node loses its disk. Its operator has a backup and a copy of keys/.</summary>
 [SystemTest(SystemPart.Ai)]
-public sealed class WholeBackupTests : IAsyncLifetime, IDisposable
+public sealed class WholeBackupTests : IAsyncLifetime
 {
     /// <summary>How a backup's output names the files that it does not hold. A new file needs a line, or an export.</summary>
     private static readonly Dictionary<string, string> Omissions = new()
@@ -37,13 +37,11 @@ public sealed class WholeBackupTests : IAsyncLifetime, IDisposable
 
     private string Lost => node.Files.PathOf("lost");
 
-    public Task InitializeAsync() => node.InitializeAsync();
+    public ValueTask InitializeAsync() => node.InitializeAsync();
 
-    public Task DisposeAsync() => node.DisposeAsync();
-
-    public void Dispose()
+    public async ValueTask DisposeAsync()
     {
-        node.Dispose();
+        await node.DisposeAsync();
         backups.Dispose();
     }
 

@@ -9,7 +9,7 @@ namespace Vivim.Tests.Gateway.Callers;
 
 /// <summary>What a node lets an admitted key do.</summary>
 [SystemTest(SystemPart.Node)]
-public sealed class AdmissionTests : IAsyncLifetime, IDisposable
+public sealed class AdmissionTests : IAsyncLifetime
 {
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
     private static readonly V1.OperatorRight[] View = [V1.OperatorRight.View];
@@ -23,20 +23,16 @@ public sealed class AdmissionTests : IAsyncLifetime, IDisposable
 
     private AdmissionOperator Operator => client.OperateAdmissions(gateway.OperatorKey);
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         gateway = await InnerGateway.StartAsync(folder.PathOf("data"), []);
         client = VivimClient.Connect(gateway.Grpc);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         client.Dispose();
         await gateway.DisposeAsync();
-    }
-
-    public void Dispose()
-    {
         browser.Dispose();
         folder.Dispose();
     }

@@ -16,18 +16,20 @@ namespace Vivim.Tests.Gateway.Callers;
 
 /// <summary>Who may call what, at a node with a service and a page that nobody has put on any list.</summary>
 [SystemTest(SystemPart.Node)]
-public sealed partial class CallerTests : IAsyncLifetime, IDisposable
+public sealed partial class CallerTests : IAsyncLifetime
 {
     private const int Burst = 50;
 
     private readonly TemporaryFolder folder = new();
     private InnerGateway gateway = null!;
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await gateway.DisposeAsync();
-
-    public void Dispose() => folder.Dispose();
+    public async ValueTask DisposeAsync()
+    {
+        await gateway.DisposeAsync();
+        folder.Dispose();
+    }
 
     [Fact]
     public async Task Every_endpoint_that_is_not_on_the_list_refuses_a_call_without_a_token()

@@ -22,9 +22,9 @@ public sealed class ClusterAmongOperatorsTests : IAsyncLifetime
     private readonly List<OperatorNode> nodes = [];
     private PostgresServer? server;
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await Task.WhenAll(nodes.Select(node => node.DisposeAsync().AsTask()));
         if (server is not null) await server.DisposeAsync();
@@ -32,9 +32,10 @@ public sealed class ClusterAmongOperatorsTests : IAsyncLifetime
     }
 
     /// <summary>No block is final without the second member, which has no connection of its own to any other operator.</summary>
-    [PostgresFact]
+    [Fact]
     public async Task A_cluster_of_two_nodes_and_two_single_operators_commit_one_chain()
     {
+        Need.Postgres();
         var genesis = TestChain.GenesisWith(new ChainParameters { BlockIntervalMs = 250, EmptyBlockIntervalMs = 2_000 }) with
         {
             Validators = [.. keys.Select((key, i) => new GenesisValidator(Did.OfKey(key.PublicKey).ToString(), i == 1 ? 3UL : 1))],

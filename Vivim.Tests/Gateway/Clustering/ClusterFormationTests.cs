@@ -12,9 +12,10 @@ namespace Vivim.Tests.Gateway.Clustering;
 [SoakTest(SoakPart.Clusters)]
 public sealed class ClusterFormationTests(PreparedNetwork prepared) : IClassFixture<PreparedNetwork>
 {
-    [PostgresFact]
+    [Fact]
     public async Task Nodes_with_certificates_of_one_authority_form_a_cluster_trace_transactions_across_it_and_let_no_other_in()
     {
+        Need.Postgres();
         await using var receiver = await OtlpReceiver.StartAsync();
         using var pki = new Pki();
         using var first = new NodeFiles();

@@ -18,9 +18,10 @@ namespace Vivim.Tests.Gateway.Clustering;
 [SoakTest(SoakPart.Clusters)]
 public sealed class ClusterStartTests(PreparedNetwork prepared) : IClassFixture<PreparedNetwork>
 {
-    [PostgresFact]
+    [Fact]
     public async Task A_network_is_prepared_once_and_a_second_time_changes_nothing()
     {
+        Need.Postgres();
         Assert.Equal((0, ""), (prepared.Prepared.Code, prepared.Prepared.Error));
         using var files = new NodeFiles();
         var genesis = await File.ReadAllBytesAsync(Path.Combine(prepared.Network, "genesis"));
@@ -30,18 +31,20 @@ public sealed class ClusterStartTests(PreparedNetwork prepared) : IClassFixture<
         Assert.Equal(rows, await prepared.Server.QueryAsync("SELECT * FROM signer ORDER BY key", CancellationToken.None));
     }
 
-    [PostgresFact]
+    [Fact]
     public async Task A_database_that_does_not_answer()
     {
+        Need.Postgres();
         using var files = new NodeFiles();
         await RefusesAsync(
             prepared.Node(files, "node9", FreePort.Next(), prepared.Database(port: FreePort.Next())),
             "vivim.database.host", "vivim.database.port");
     }
 
-    [PostgresFact]
+    [Fact]
     public async Task A_wrong_password()
     {
+        Need.Postgres();
         using var files = new NodeFiles();
         var password = files.PathOf("password");
         PrivateFile.Write(password, "wrong");
@@ -51,9 +54,10 @@ public sealed class ClusterStartTests(PreparedNetwork prepared) : IClassFixture<
             "vivim.database.password-file");
     }
 
-    [PostgresFact]
+    [Fact]
     public async Task A_database_or_a_folder_that_was_not_prepared()
     {
+        Need.Postgres();
         using var files = new NodeFiles();
         await RefusesAsync(prepared.Node(files, "node9", FreePort.Next(), network: files.PathOf("nothing")), "nothing/genesis", "`init`");
         await prepared.Server.QueryAsync("CREATE DATABASE empty", CancellationToken.None);
@@ -62,9 +66,10 @@ public sealed class ClusterStartTests(PreparedNetwork prepared) : IClassFixture<
             prepared.Node(files, "node9", FreePort.Next(), prepared.Database() + "\ndatabase.name = empty"), "the signer row", "/empty");
     }
 
-    [PostgresFact]
+    [Fact]
     public async Task A_database_of_another_chain()
     {
+        Need.Postgres();
         using var files = new NodeFiles();
         var other = files.PathOf("other");
         var init = await prepared.InitAsync(files, other);
@@ -78,9 +83,10 @@ public sealed class ClusterStartTests(PreparedNetwork prepared) : IClassFixture<
         Assert.Equal(0, (await prepared.InitAsync(files, prepared.Network)).Code);
     }
 
-    [PostgresFact]
+    [Fact]
     public async Task A_second_node_of_a_name_and_the_first_goes_on()
     {
+        Need.Postgres();
         using var files = new NodeFiles();
         using var copy = new NodeFiles();
         await using var first = await NodeProcess.StartAsync(prepared.Node(files, "node1", FreePort.Next()));
@@ -93,9 +99,10 @@ public sealed class ClusterStartTests(PreparedNetwork prepared) : IClassFixture<
         await again.StopAsync();
     }
 
-    [PostgresFact]
+    [Fact]
     public async Task A_certificate_that_is_damaged_expired_or_another_authoritys()
     {
+        Need.Postgres();
         using var files = new NodeFiles();
         using var pki = new Pki();
         var port = FreePort.Next();
@@ -116,9 +123,10 @@ public sealed class ClusterStartTests(PreparedNetwork prepared) : IClassFixture<
             "vivim.cluster.tls.certificate");
     }
 
-    [PostgresFact]
+    [Fact]
     public async Task A_cluster_without_certificates_does_not_start_unless_it_is_told_to()
     {
+        Need.Postgres();
         using var files = new NodeFiles();
         var port = FreePort.Next();
         // `init` was told of 127.0.0.1 only.
@@ -132,9 +140,10 @@ public sealed class ClusterStartTests(PreparedNetwork prepared) : IClassFixture<
         await node.StopAsync();
     }
 
-    [PostgresFact]
+    [Fact]
     public async Task A_validator_that_is_added_gets_its_key_and_its_row()
     {
+        Need.Postgres();
         using var files = new NodeFiles();
         var before = await CountRows();
         Assert.Equal(0, (await prepared.InitAsync(files, prepared.Network, null, "--add-validator")).Code);
@@ -147,9 +156,10 @@ public sealed class ClusterStartTests(PreparedNetwork prepared) : IClassFixture<
     }
 
     /// <summary>A node that stood still and goes on would else write where its replacement has deleted, and nobody would read it.</summary>
-    [PostgresFact]
+    [Fact]
     public async Task A_journal_takes_no_number_below_its_highest_also_where_that_was_deleted()
     {
+        Need.Postgres();
         const string insert =
             "INSERT INTO pool_journal (created, deleted, persistence_id, sequence_number, message) VALUES (0, false, 'pool-test', {0}, '')";
         await Insert(5);
@@ -166,9 +176,10 @@ public sealed class ClusterStartTests(PreparedNetwork prepared) : IClassFixture<
             prepared.Server.QueryAsync(string.Format(CultureInfo.InvariantCulture, insert, number), CancellationToken.None);
     }
 
-    [PostgresFact]
+    [Fact]
     public async Task The_registry_tells_who_is_up_and_forgets_who_is_gone()
     {
+        Need.Postgres();
         using var database = await DatabasePools.Connect(prepared.Settings, CancellationToken.None);
         var genesis = new NetworkFolder(prepared.Network).Read(ChainSettings.From(TestSettings.Of().Reader).Genesis).Genesis;
         var first = await NodeRegistry.Register(database, Named("first", 1), genesis, CancellationToken.None);
@@ -182,9 +193,10 @@ public sealed class ClusterStartTests(PreparedNetwork prepared) : IClassFixture<
         Assert.Empty(await second.OthersUp(CancellationToken.None));
     }
 
-    [PostgresFact]
+    [Fact]
     public async Task Of_many_nodes_that_name_themselves_first_only_one_founds_the_cluster()
     {
+        Need.Postgres();
         var genesis = new NetworkFolder(prepared.Network).Read(ChainSettings.From(TestSettings.Of().Reader).Genesis).Genesis;
         using var database = await DatabasePools.Connect(prepared.Settings, CancellationToken.None);
         var rivals = await Task.WhenAll(Enumerable.Range(1, 8).Select(number =>
@@ -194,9 +206,10 @@ public sealed class ClusterStartTests(PreparedNetwork prepared) : IClassFixture<
         Assert.Single(found, others => others.Count == 0);
     }
 
-    [PostgresFact]
+    [Fact]
     public async Task A_member_that_has_yet_to_lock_its_name_again_prevents_a_second_cluster()
     {
+        Need.Postgres();
         var genesis = new NetworkFolder(prepared.Network).Read(ChainSettings.From(TestSettings.Of().Reader).Genesis).Genesis;
         using var database = await DatabasePools.Connect(prepared.Settings, default);
         var member = Named("member", FreePort.Next());

@@ -9,9 +9,10 @@ namespace Vivim.Tests.Gateway.Clustering;
 [SystemTest(SystemPart.Cluster)]
 public sealed class ConnectionBudgetTests(PreparedNetwork prepared) : IClassFixture<PreparedNetwork>
 {
-    [PostgresFact]
+    [Fact]
     public async Task A_node_whose_tables_hang_stays_within_its_budget_and_goes_on_voting()
     {
+        Need.Postgres();
         var budget = new ConnectionBudget(ConnectionBudget.Minimum);
         using var files = new NodeFiles();
         await using var node = await NodeProcess.StartAsync(

@@ -23,9 +23,10 @@ namespace Vivim.Tests.Gateway.Clustering;
 [SystemTest(SystemPart.Cluster)]
 public sealed class DatabaseServerTests(PreparedNetwork prepared) : IClassFixture<PreparedNetwork>
 {
-    [PostgresFact]
+    [Fact]
     public async Task A_row_that_the_standby_lacks_is_neither_confirmed_nor_loaded()
     {
+        Need.Postgres();
         using var pool = new PostgresPool(prepared.Settings.ConnectionString + ";Command Timeout=3", prepared.Settings.Hosts.Single);
         var store = PostgresSignerStore.Open(pool);
         using var tables = new SharedDatabase(pool, PostgresSignerStore.Schema);
@@ -75,9 +76,10 @@ public sealed class DatabaseServerTests(PreparedNetwork prepared) : IClassFixtur
         }
     }
 
-    [PostgresFact]
+    [Fact]
     public async Task Pools_and_the_name_follow_the_primary_past_a_dead_host_and_through_an_outage()
     {
+        Need.Postgres();
         var settings = prepared.Settings with { Host = $"127.0.0.1:{FreePort.Next()}, 127.0.0.1" };
         using var pools = await DatabasePools.Connect(settings, default);
         var pool = pools.Get(ConnectionPool.Signer);
@@ -103,9 +105,10 @@ public sealed class DatabaseServerTests(PreparedNetwork prepared) : IClassFixtur
         Assert.True(await name.Hold(default));
     }
 
-    [PostgresFact]
+    [Fact]
     public async Task A_failing_write_spares_its_group_and_undelivered_messages_are_found()
     {
+        Need.Postgres();
         using var numbers = Open(TableStoreTests.Tables);
         await TableStoreTests.AssertIsolates(numbers);
         using var messages = Open(MessageData.Tables);
@@ -115,9 +118,10 @@ public sealed class DatabaseServerTests(PreparedNetwork prepared) : IClassFixtur
             new("test", () => prepared.OpenTables(tables.SharedSchema), TestMeter.CreateRegistry());
     }
 
-    [PostgresFact]
+    [Fact]
     public void The_table_of_admissions_understands_PostgreSQL()
     {
+        Need.Postgres();
         using var database = prepared.OpenTables(AdmissionTable.Tables.SharedSchema);
         var table = new AdmissionTable(database);
         var admission = new V1.Admission { Code = "code", Rights = { V1.OperatorRight.View }, ExpiresAtMs = long.MaxValue };
@@ -130,9 +134,10 @@ public sealed class DatabaseServerTests(PreparedNetwork prepared) : IClassFixtur
         Assert.Empty(table.List(nowMs: 3));
     }
 
-    [PostgresFact]
+    [Fact]
     public void The_AI_tables_understand_PostgreSQL_and_refuse_a_stale_entity()
     {
+        Need.Postgres();
         using var database = prepared.OpenTables(AiData.Tables.SharedSchema);
         var (keys, calls, notes, jobs) = (new KeyTable(database), new CallTable(database), new NoteTable(database), new JobTable(database));
         var call = new V1.AiCall { Id = "a", ProviderKey = "k", AtMs = 5, CostMicros = 7 };
@@ -156,20 +161,29 @@ public sealed class DatabaseServerTests(PreparedNetwork prepared) : IClassFixtur
         Assert.Equal((0, 1), (items.DeleteBefore(1), items.DeleteBefore(2)));
     }
 
-    [PostgresFact]
-    public Task A_server_without_fsync_is_refused() => With("fsync", "off", async () =>
+    [Fact]
+    public Task A_server_without_fsync_is_refused()
     {
-        var refusal = await Assert.ThrowsAsync<StartException>(() => DatabaseServer.Require(prepared.Settings, CancellationToken.None));
-        Assert.EndsWith("switch fsync on", refusal.Message, StringComparison.Ordinal);
-    });
+        Need.Postgres();
+        return With("fsync", "off", async () =>
+        {
+            var refusal = await Assert.ThrowsAsync<StartException>(() => DatabaseServer.Require(prepared.Settings, CancellationToken.None));
+            Assert.EndsWith("switch fsync on", refusal.Message, StringComparison.Ordinal);
+        });
+    }
 
-    [PostgresFact]
-    public Task A_node_commits_synchronously_whatever_the_server_prefers() => With("synchronous_commit", "off", async () =>
-        Assert.True((await DatabaseServer.Require(prepared.Settings, CancellationToken.None)).CommitsSynchronously));
+    [Fact]
+    public Task A_node_commits_synchronously_whatever_the_server_prefers()
+    {
+        Need.Postgres();
+        return With("synchronous_commit", "off", async () =>
+            Assert.True((await DatabaseServer.Require(prepared.Settings, CancellationToken.None)).CommitsSynchronously));
+    }
 
-    [PostgresFact]
+    [Fact]
     public async Task A_server_without_TLS_is_refused_if_an_authority_is_named()
     {
+        Need.Postgres();
         var verifying = prepared.Settings with { Authority = Path.Combine(prepared.Network, "tls", "authority.crt") };
         var failure = await Assert.ThrowsAsync<NpgsqlException>(() => DatabaseServer.Require(verifying, CancellationToken.None));
         Assert.EndsWith("vivim.database.tls.authority", DatabaseRefusal.Of(verifying, failure).Message, StringComparison.Ordinal);

@@ -9,9 +9,10 @@ namespace Vivim.Tests.Gateway.Clustering;
 [SoakTest(SoakPart.Clusters)]
 public sealed class JoiningTests(PreparedNetwork prepared) : IClassFixture<PreparedNetwork>
 {
-    [PostgresFact]
+    [Fact]
     public async Task Without_the_first_seed_node_a_node_names_the_way_out()
     {
+        Need.Postgres();
         using var files = new NodeFiles();
         var lost = FreePort.Next();
         var exit = await NodeProcess.RunAsync(Joining(files, "node2", lost, "cluster.join-timeout = 1s"));
@@ -23,9 +24,10 @@ public sealed class JoiningTests(PreparedNetwork prepared) : IClassFixture<Prepa
             exit);
     }
 
-    [PostgresFact]
+    [Fact]
     public async Task SIGTERM_ends_a_joining_node_in_peace()
     {
+        Need.Postgres();
         using var files = new NodeFiles();
         await using var node = NodeProcess.Launch(Joining(files, "node2", FreePort.Next()));
         await Logs(node, "cannot be reached: Connection refused");
@@ -33,18 +35,20 @@ public sealed class JoiningTests(PreparedNetwork prepared) : IClassFixture<Prepa
         AssertCalm(node);
     }
 
-    [PostgresFact]
+    [Fact]
     public async Task A_remoting_port_that_is_taken_is_named()
     {
+        Need.Postgres();
         using var files = new NodeFiles();
         var exit = await NodeProcess.RunAsync(prepared.Node(files, "node1", prepared.Server.Port));
         Assert.Equal(1, exit.Code);
         Assert.Matches($@"^vivim: .*127\.0\.0\.1:{prepared.Server.Port} .*vivim\.cluster\.port.*\n$", exit.Error);
     }
 
-    [PostgresFact]
+    [Fact]
     public async Task A_cluster_starts_without_errors_and_a_node_of_another_authority_is_told_why_it_stays_outside()
     {
+        Need.Postgres();
         using NodeFiles first = new(), second = new(), third = new();
         var seed = FreePort.Next();
         await using var two = NodeProcess.Launch(Joining(second, "node2", seed));

@@ -11,9 +11,10 @@ public sealed class LostDatabaseTests(PreparedNetwork prepared) : IClassFixture<
     private readonly int[] ports = [FreePort.Next(), FreePort.Next()];
     private string database = PostgresServer.Database;
 
-    [PostgresFact]
+    [Fact]
     public async Task A_cluster_goes_on_from_the_longest_chain_of_its_nodes()
     {
+        Need.Postgres();
         using var longer = new NodeFiles();
         using var shorter = new NodeFiles();
         ulong height;

@@ -10,9 +10,10 @@ public sealed class OlderDumpTests(PreparedNetwork prepared) : IClassFixture<Pre
     private static readonly List<SharedSchema> Schemas =
         [.. TestSettings.Parts.SelectMany(part => part.Declaration.SharedSchemas)];
 
-    [PostgresFact]
+    [Fact]
     public async Task Every_part_migrates_again_after_a_dump_of_any_older_version_is_restored()
     {
+        Need.Postgres();
         var latest = Schemas.Max(shared => shared.Schema.Version);
         for (var version = 1; version < latest; version++)
         {
@@ -29,9 +30,10 @@ public sealed class OlderDumpTests(PreparedNetwork prepared) : IClassFixture<Pre
         }
     }
 
-    [PostgresFact]
+    [Fact]
     public async Task No_later_segment_or_checkpoint_applies_to_the_logs_of_an_older_dump()
     {
+        Need.Postgres();
         var latest = Schemas.Max(shared => shared.Schema.Version);
         await prepared.Server.QueryAsync("DROP SCHEMA public CASCADE; CREATE SCHEMA public", default);
         MigrateTo(1);

@@ -19,9 +19,10 @@ public sealed class OtherMembersTests(PreparedNetwork prepared) : IClassFixture<
 
     private string KeyFile => Path.Combine(prepared.Network, "keys", "operator.key");
 
-    [PostgresFact]
+    [Fact]
     public async Task Another_member_is_shown_and_leaves_and_one_is_declared_down_while_the_node_goes_on()
     {
+        Need.Postgres();
         using var files = new NodeFiles();
         await using var node = await StartAsync(files);
         using var key = SigningKey.ReadFrom(KeyFile);
@@ -53,9 +54,10 @@ public sealed class OtherMembersTests(PreparedNetwork prepared) : IClassFixture<
         Assert.True(await node.IsReadyAsync());
     }
 
-    [PostgresFact]
+    [Fact]
     public async Task What_happens_now_is_told_as_it_happens_and_in_words()
     {
+        Need.Postgres();
         using var files = new NodeFiles();
         await using var node = await StartAsync(files);
         using var key = SigningKey.ReadFrom(KeyFile);

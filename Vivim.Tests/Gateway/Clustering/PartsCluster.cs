@@ -10,7 +10,7 @@ namespace Vivim.Tests.Gateway.Clustering;
 /// Three processes on PostgreSQL, with agents, listeners, and so little memory for the tree that it is soon paged.
 /// The first has the validators, and is the others' bootstrap peer. One of those trusts no member's signature checks.
 /// </summary>
-public sealed class PartsCluster : IAsyncLifetime, IDisposable
+public sealed class PartsCluster : IAsyncLifetime
 {
     private const string Settings = """
         agents.defaults { level = fully-autonomous, model = rules }
@@ -36,7 +36,7 @@ public sealed class PartsCluster : IAsyncLifetime, IDisposable
 
     internal string Network => prepared.Network;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         if (PostgresServer.Missing is not null) return;
         await prepared.InitializeAsync();
@@ -52,18 +52,13 @@ public sealed class PartsCluster : IAsyncLifetime, IDisposable
             Add(FreePort.Next(), joining), Add(FreePort.Next(), $"{joining}\nledger.verify-all-signatures = true"));
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         foreach (var node in Nodes) await node.DisposeAsync();
         if (World is not null) await World.DisposeAsync();
         await prepared.DisposeAsync();
-    }
-
-    public void Dispose()
-    {
         foreach (var start in Starts) start.Files.Dispose();
         Key?.Dispose();
-        prepared.Dispose();
     }
 
     internal static async Task<string> ReadAddress(PeerOperator peers) => (await peers.ListAsync()).OwnAddresses[0];

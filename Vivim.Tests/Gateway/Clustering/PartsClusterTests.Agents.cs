@@ -11,7 +11,7 @@ public sealed partial class PartsClusterTests
 
     private OutsideWorld World => cluster.World;
 
-    [PostgresFact]
+    [Fact]
     public async Task An_act_that_ends_while_the_database_is_away_is_logged_afterwards_without_a_doubt()
     {
         await Demolish("old tower");
@@ -36,7 +36,7 @@ public sealed partial class PartsClusterTests
             Nodes.SelectMany(node => node.Output).Count(line => line.Contains("wrecker rests", StringComparison.Ordinal));
     }
 
-    [PostgresFact]
+    [Fact]
     public async Task A_stop_at_one_node_refuses_chats_at_all_until_another_resumes()
     {
         var person = await RegisterEverywhere();
@@ -49,10 +49,10 @@ public sealed partial class PartsClusterTests
         foreach (var node in Nodes) Assert.Matches("heron", await Chat(node, person));
     }
 
-    [PostgresFact]
+    [Fact]
     public Task A_stop_holds_although_the_database_is_dead() => StopDuring(cluster.RunWithoutDatabase, door: "bridge");
 
-    [PostgresFact]
+    [Fact]
     public Task A_stop_holds_although_the_database_hangs() => StopDuring(cluster.RunWithFrozenDatabase, door: "gate");
 
     /// <returns>The answer, or why there is none.</returns>

@@ -6,7 +6,6 @@ using Vivim.Protocol.Peers;
 using Vivim.Protocol.V1;
 using Vivim.Tests.Governance;
 using Vivim.Tests.Releases;
-using Xunit.Abstractions;
 
 namespace Vivim.Tests.Gateway.Clustering;
 
@@ -22,19 +21,23 @@ public sealed partial class PartsClusterTests(PartsCluster cluster, ITestOutputH
 
     private WorkerOperator Workers => Client.OperateWorkers(cluster.Key);
 
-    public Task InitializeAsync() => Task.WhenAll(Nodes.Select(node => node.ReadyAsync()));
+    public async ValueTask InitializeAsync()
+    {
+        Need.Postgres();
+        await Task.WhenAll(Nodes.Select(node => node.ReadyAsync()));
+    }
 
-    public Task DisposeAsync()
+    public ValueTask DisposeAsync()
     {
         foreach (var (i, node) in Nodes.Index())
         {
             foreach (var line in node.Output) output.WriteLine($"node{i + 1}: {line}");
         }
 
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 
-    [PostgresFact]
+    [Fact]
     public async Task Every_node_proves_from_a_paged_tree_also_after_a_kill_and_a_rebuild()
     {
         var people = await Nodes[0].RegisterPeopleAsync(400);
@@ -57,7 +60,7 @@ public sealed partial class PartsClusterTests(PartsCluster cluster, ITestOutputH
         await AssertProvenEverywhere(people[2], people[3]);
     }
 
-    [PostgresFact]
+    [Fact]
     public async Task Members_vouch_for_signatures_except_to_the_one_that_verifies_all()
     {
         await Nodes[0].RegisterPeopleAsync(100);
@@ -70,7 +73,7 @@ public sealed partial class PartsClusterTests(PartsCluster cluster, ITestOutputH
         }
     }
 
-    [PostgresFact]
+    [Fact]
     public async Task GraphSync_restores_a_follow_from_another_member()
     {
         var people = await Nodes[0].RegisterPeopleAsync(2);
@@ -83,7 +86,7 @@ public sealed partial class PartsClusterTests(PartsCluster cluster, ITestOutputH
         Assert.Matches("equal, with the digest .* Friendships: equal", await Compare("graphsync-node1", "node3"));
     }
 
-    [PostgresFact]
+    [Fact]
     public async Task An_outsider_finds_every_member_and_is_redialled_while_the_database_is_away()
     {
         using var files = new NodeFiles();
@@ -116,7 +119,7 @@ public sealed partial class PartsClusterTests(PartsCluster cluster, ITestOutputH
         await AwaitWorkers();
     }
 
-    [PostgresFact]
+    [Fact]
     public async Task An_order_reaches_every_node_and_after_an_outage_only_the_removed_workers_are_down()
     {
         string[] removed = ["repucalc-node1", "repucalc-node2", "repucalc-node3"];

@@ -7,7 +7,7 @@ using Vivim.Storage.Tables;
 namespace Vivim.Tests.Gateway.Clustering;
 
 /// <summary>A PostgreSQL server, and a network of two validators prepared in it.</summary>
-public sealed class PreparedNetwork : IAsyncLifetime, IDisposable
+public sealed class PreparedNetwork : IAsyncLifetime
 {
     private readonly DirectoryInfo folder = Directory.CreateTempSubdirectory("vivim-postgres-");
     private readonly NodeFiles files = new();
@@ -21,7 +21,7 @@ public sealed class PreparedNetwork : IAsyncLifetime, IDisposable
     internal DatabaseSettings.PostgreSql Settings =>
         new("127.0.0.1", Server.Port, PostgresServer.Database, PostgresServer.User, File.ReadAllText(Server.PasswordFile));
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         if (PostgresServer.Missing is not null) return;
         if (!OperatingSystem.IsWindows()) folder.UnixFileMode |= UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
@@ -29,13 +29,12 @@ public sealed class PreparedNetwork : IAsyncLifetime, IDisposable
         Prepared = await InitAsync(files, Network);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         if (Server is not null) await Server.DisposeAsync();
         folder.Delete(recursive: true);
+        files.Dispose();
     }
-
-    public void Dispose() => files.Dispose();
 
     /// <summary>Runs <c>init</c> and then the node, as compose does at each start.</summary>
     internal static async Task<NodeProcess> InitAndStartAsync(NodeStart start)

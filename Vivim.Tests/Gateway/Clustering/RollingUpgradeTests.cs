@@ -27,17 +27,18 @@ public sealed class RollingUpgradeTests(PreparedNetwork prepared) : IClassFixtur
 
     private IEnumerable<Uri> Addresses => grpcPorts.Select(port => new Uri($"http://127.0.0.1:{port}"));
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         foreach (var node in nodes.OfType<NodeProcess>()) await node.DisposeAsync();
         foreach (var folder in files) folder.Dispose();
     }
 
-    [PostgresFact]
+    [Fact]
     public async Task Three_nodes_are_upgraded_one_by_one_and_their_client_notices_nothing()
     {
+        Need.Postgres();
         var next = await NextBuild.CreateAsync(files[0].PathOf("next"));
         await prepared.Server.QueryAsync("CREATE DATABASE rolling", default);
         await InitAsync(NodeProcess.Assembly);

@@ -16,9 +16,10 @@ namespace Vivim.Tests.Gateway.Clustering;
 [SystemTest(SystemPart.Cluster)]
 public sealed class SharedDataTests(PreparedNetwork prepared) : IClassFixture<PreparedNetwork>
 {
-    [PostgresFact]
+    [Fact]
     public async Task Nodes_that_start_together_migrate_once_and_a_broken_connection_changes_nothing()
     {
+        Need.Postgres();
         var create = new Migration(1, "CREATE TABLE counter (n INTEGER); INSERT INTO counter VALUES (0)");
         var raise = new Migration(2, "only for SQLite") { PostgresSql = "UPDATE counter SET n = n + 1" };
         var die = new Migration(3, "SELECT pg_terminate_backend(pg_backend_pid())");
@@ -35,9 +36,10 @@ public sealed class SharedDataTests(PreparedNetwork prepared) : IClassFixture<Pr
             prepared.OpenTables(new SharedSchema("counter", new(migrations))).Dispose();
     }
 
-    [PostgresFact]
+    [Fact]
     public async Task A_newer_table_stops_init_and_the_node_before_they_create_any_other()
     {
+        Need.Postgres();
         using var files = new NodeFiles();
         await QueryAsync("CREATE DATABASE newer");
         var future = Enumerable.Range(1, 99).Select(n => new Migration(n, "CREATE TABLE IF NOT EXISTS admission ()"));
@@ -54,9 +56,10 @@ public sealed class SharedDataTests(PreparedNetwork prepared) : IClassFixture<Pr
         Assert.Single(database.Query("SELECT tablename FROM pg_tables WHERE schemaname = 'public'", row => row[0]));
     }
 
-    [PostgresFact]
+    [Fact]
     public async Task A_backup_refills_lost_tables_and_leaves_living_ones_alone()
     {
+        Need.Postgres();
         using var files = new NodeFiles();
         var cli = new CliProcess(files);
         var keyFile = Path.Combine(prepared.Network, "keys", "operator.key");
@@ -88,9 +91,10 @@ public sealed class SharedDataTests(PreparedNetwork prepared) : IClassFixture<Pr
         Assert.Empty(Directory.GetFiles(files.Data, "*.export.db*"));
     }
 
-    [PostgresFact]
+    [Fact]
     public async Task Logs_with_a_fork_are_reconciled_through_the_tables_that_init_has_made()
     {
+        Need.Postgres();
         using var rig = new ReplicaRig();
         var home = rig.OpenOperator(prepared.OpenTables(LogData.Tables.SharedSchema));
         var laptop = await rig.OpenDevice("laptop");
@@ -108,9 +112,10 @@ public sealed class SharedDataTests(PreparedNetwork prepared) : IClassFixture<Pr
         Assert.Equal(["3"], await QueryAsync($"SELECT operations FROM sync_summary WHERE person = '{rig.Person}'"));
     }
 
-    [PostgresFact]
+    [Fact]
     public async Task A_checkpoint_deletes_rows_from_the_tables_that_init_has_made()
     {
+        Need.Postgres();
         using var rig = new ReplicaRig { Person = "did:vivim:compacting" };
         var rows = $"WHERE person = '{rig.Person}'";
         var home = rig.OpenHome(database: prepared.OpenTables(LogData.Tables.SharedSchema));
@@ -128,9 +133,10 @@ public sealed class SharedDataTests(PreparedNetwork prepared) : IClassFixture<Pr
         Assert.Equal(["drafts", "checkpoint"], await QueryAsync($"SELECT document FROM sync_operation {rows} ORDER BY clock"));
     }
 
-    [PostgresFact]
+    [Fact]
     public void The_oldest_removal_of_a_preference_is_forgotten()
     {
+        Need.Postgres();
         const int most = PreferenceTable.MaxCount;
         using var database = prepared.OpenTables(ContentDatabase.SharedSchema);
         database.Execute($"INSERT INTO preference_change SELECT 'dan', 2, n::text, n FROM generate_series(1, {most}) n");

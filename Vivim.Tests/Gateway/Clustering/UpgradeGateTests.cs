@@ -19,9 +19,10 @@ public sealed class UpgradeGateTests(PreparedNetwork prepared) : IClassFixture<P
     private static readonly Migration Widen = new(2, "ALTER TABLE note ADD COLUMN m INTEGER") { IsAdditive = true };
     private static readonly Migration Rename = new(3, "ALTER TABLE note RENAME COLUMN n TO o");
 
-    [PostgresFact]
+    [Fact]
     public async Task A_program_needs_a_protocol_in_common_with_each_running_node()
     {
+        Need.Postgres();
         await using var old = await StartOldNodeAsync();
         var late = new NodeRelease("0.4.0", 2, 3);
 
@@ -37,9 +38,10 @@ public sealed class UpgradeGateTests(PreparedNetwork prepared) : IClassFixture<P
         await MigrateAsync(late, Create, Widen);
     }
 
-    [PostgresFact]
+    [Fact]
     public async Task A_record_that_has_outlived_an_older_dump_proves_nothing()
     {
+        Need.Postgres();
         await using var old = await StartOldNodeAsync();
         Execute(old, "UPDATE node_release SET schema_level = 1000");
 
@@ -48,9 +50,10 @@ public sealed class UpgradeGateTests(PreparedNetwork prepared) : IClassFixture<P
         Assert.Contains("0.1 with", refusal.Message, StringComparison.Ordinal);
     }
 
-    [PostgresFact]
+    [Fact]
     public async Task An_old_program_restarts_and_backs_up_after_an_addition_and_any_other_migration_needs_a_full_stop()
     {
+        Need.Postgres();
         using var folder = new TemporaryFolder();
         await using var old = await StartOldNodeAsync();
         await MigrateAsync(Old, Create, Widen);
@@ -69,9 +72,10 @@ public sealed class UpgradeGateTests(PreparedNetwork prepared) : IClassFixture<P
         await Assert.ThrowsAsync<NewerSchemaException>(() => MigrateAsync(Old, Create, Widen));
     }
 
-    [PostgresFact]
+    [Fact]
     public async Task Writes_pass_a_migration_that_waits_for_a_long_transaction()
     {
+        Need.Postgres();
         await using var old = await StartOldNodeAsync();
         using var tables = prepared.OpenTables(CreateSchema(Create));
         Execute(old, "BEGIN; SELECT * FROM note; LOCK consensus_journal IN ROW EXCLUSIVE MODE");

@@ -380,9 +380,10 @@ public sealed class SettingsTests : IDisposable
             StringComparison.Ordinal);
     }
 
-    [LinuxFact]
+    [Fact]
     public void A_password_that_others_can_read_is_refused_with_what_to_do()
     {
+        Need.Linux();
         var file = PrivateFile.Write(Path.Combine(folder.FullName, "exposed"), "hidden");
         PrivateFile.SetMode(file, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead);
         var problem =
@@ -391,9 +392,10 @@ public sealed class SettingsTests : IDisposable
         Assert.DoesNotContain("hidden", problem, StringComparison.Ordinal);
     }
 
-    [LinuxFact]
+    [Fact]
     public async Task Settings_and_secrets_are_read_from_regular_files_only_and_up_to_a_limit()
     {
+        Need.Linux();
         var pipe = NamedPipe.Create(Path.Combine(folder.FullName, "pipe"));
         using (var large = new FileStream(Path.Combine(folder.FullName, "large"), FileMode.CreateNew)) large.SetLength(2 << 20);
         foreach (var (file, why) in (IEnumerable<(string, string)>)

@@ -104,9 +104,10 @@ public sealed class ContentFacesTests(AdministeredNode fixture) : IDisposable
         Assert.Equal((ulong)Part.Bytes, (await service.GetUploadSessionAsync(new() { SessionId = session.SessionId }, headers)).Offset);
     }
 
-    [InteropFact]
+    [Fact]
     public async Task The_exporter_reads_our_CAR_files_whole_and_in_ranges()
     {
+        Need.NodeJs();
         var url = new Uri(fixture.Node.Http, $"ipfs/{(await PutAsync(Large)).Cid}?format=car").ToString();
         const int from = 2_000_000, length = 1_200_000;
         var range = $"{url}&dag-scope=entity&entity-bytes={from}:{from + length - 1}";
@@ -156,9 +157,10 @@ public sealed class ContentFacesTests(AdministeredNode fixture) : IDisposable
         Assert.Equal((HttpStatusCode.PartialContent, text[1..4]), (answer.StatusCode, await answer.Content.ReadAsStringAsync()));
     }
 
-    [InteropFact]
+    [Fact]
     public async Task The_tus_client_uploads_when_it_is_cut_off_and_resumes_and_in_parallel()
     {
+        Need.NodeJs();
         using var folder = new TemporaryFolder();
         foreach (var (seed, how) in new[] { "cut", "parallel" }.Index())
         {

@@ -9,7 +9,6 @@ using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Peers;
 using Vivim.Social.Content.Sources;
-using Xunit.Abstractions;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Tests.Gateway.Content;

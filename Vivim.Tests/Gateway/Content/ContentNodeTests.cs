@@ -69,9 +69,10 @@ public sealed class ContentNodeTests(PreparedNetwork prepared) : IClassFixture<P
             "BACKUP_DAMAGED", (await Vivim.RunAsync(null, "backup", "verify", backup, "--json")).Error, StringComparison.Ordinal);
     }
 
-    [RootFact]
+    [Fact]
     public async Task An_upload_stops_by_name_when_the_disk_fills_and_resumes_when_there_is_room()
     {
+        Need.Root();
         await using var folder = await WorkFolder.CreateAsync();
         var data = folder.Folder("data");
         await SmallDisk.MountAsync(data, CancellationToken.None);
@@ -90,9 +91,10 @@ public sealed class ContentNodeTests(PreparedNetwork prepared) : IClassFixture<P
         Assert.Equal(Big.Cid, (await content.PutAsync(bytes, "key", resume: true)).File.Cid);
     }
 
-    [PostgresFact]
+    [Fact]
     public async Task Three_nodes_copy_a_file_name_the_one_that_sends_wrong_bytes_replace_a_deleted_replica_and_free_an_orphan()
     {
+        Need.Postgres();
         using NodeFiles second = new(), third = new();
         var (folders, seed) = (new[] { files, second, third }, FreePort.Next());
         // The jobs run only when the test says so.

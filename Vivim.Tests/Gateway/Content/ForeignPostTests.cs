@@ -30,9 +30,9 @@ public sealed class ForeignPostTests : IAsyncLifetime
         nodes = [.. keys.Select((key, i) => OperatorNode.Prepare(i, folder, network, genesis, key))];
     }
 
-    public Task InitializeAsync() => Task.WhenAll(nodes.Select(node => node.Start(("storage.min-free-bytes", "0"))));
+    public async ValueTask InitializeAsync() => await Task.WhenAll(nodes.Select(node => node.Start(("storage.min-free-bytes", "0"))));
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         foreach (var node in nodes) await node.DisposeAsync();
         folder.Delete(recursive: true);

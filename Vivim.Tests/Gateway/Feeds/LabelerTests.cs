@@ -11,9 +11,10 @@ namespace Vivim.Tests.Gateway.Feeds;
 [SoakTest(SoakPart.Clusters)]
 public sealed class LabelerTests(PreparedNetwork prepared) : IClassFixture<PreparedNetwork>
 {
-    [PostgresFact]
+    [Fact]
     public async Task A_label_hides_a_post_only_at_the_node_that_follows_its_labeler_until_the_appeal_is_granted()
     {
+        Need.Postgres();
         using NodeFiles first = new(), second = new();
         var (vivim, seed) = (new CommandLine(first.PathOf("keys")), FreePort.Next());
         using var key = new KeyStore(first.PathOf("keys")).Create("labeler");

@@ -9,22 +9,24 @@ namespace Vivim.Tests.Gateway.Health;
 
 /// <summary>A whole node but for its ports, on which things fail from within.</summary>
 [SoakTest(SoakPart.Nodes)]
-public sealed class AbleNodeTests : IAsyncLifetime, IDisposable
+public sealed class AbleNodeTests : IAsyncLifetime
 {
     private readonly TemporaryFolder folder = new();
     private readonly TaskCompletionSource<string> fault = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private RunningNode node = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         var settings = TestSettings.Of(("data", folder.PathOf("data")), ("log-level", "ERROR"));
         node = InnerNode.Create(settings, reason => fault.TrySetResult(reason!));
         await node.Start(CancellationToken.None);
     }
 
-    public async Task DisposeAsync() => await node.DisposeAsync();
-
-    public void Dispose() => folder.Dispose();
+    public async ValueTask DisposeAsync()
+    {
+        await node.DisposeAsync();
+        folder.Dispose();
+    }
 
     [Theory]
     [InlineData("/user/ledger")]

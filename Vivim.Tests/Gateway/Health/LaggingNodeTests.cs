@@ -26,7 +26,7 @@ public sealed class LaggingNodeTests : IAsyncLifetime
         nodes = [.. keys.Select((key, i) => OperatorNode.Prepare(i, folder, network, genesis, key))];
     }
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await Task.WhenAll(nodes.Select(node => node.Start()));
         await nodes[0].Reaches(5);
@@ -39,7 +39,7 @@ public sealed class LaggingNodeTests : IAsyncLifetime
         }));
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         foreach (var node in nodes) await node.DisposeAsync();
         folder.Delete(recursive: true);

@@ -7,13 +7,14 @@ namespace Vivim.Tests.Gateway.Health;
 [SoakTest(SoakPart.Crashes)]
 public sealed class LostFileTests
 {
-    [LinuxTheory]
+    [Theory]
     [InlineData("chain.db", false)]
     [InlineData("journal-pool.db", true)]
     [InlineData("journal-pool.db-wal", false)]
     [InlineData("signer.db", false)]
     public async Task A_node_whose_file_is_taken_away_ends_with_its_name(string name, bool isReplaced)
     {
+        Need.Linux();
         using var files = new NodeFiles();
         await using var node = await NodeProcess.StartAsync(files);
         await node.RegisterPersonAsync();
@@ -29,9 +30,10 @@ public sealed class LostFileTests
             $"{name} was {(isReplaced ? "replaced" : "deleted")} while the node runs ({database})", exit.Error, StringComparison.Ordinal);
     }
 
-    [RootFact]
+    [Fact]
     public async Task A_full_disk_is_told_everywhere_within_seconds_and_so_is_its_end()
     {
+        Need.Root();
         await using var folder = await WorkFolder.CreateAsync();
         var data = folder.Folder("data");
         await SmallDisk.MountAsync(data, CancellationToken.None);

@@ -8,18 +8,20 @@ namespace Vivim.Tests.Gateway.Limits;
 
 /// <summary>One address cannot keep a node from answering others: each has its own turns.</summary>
 [SoakTest(SoakPart.Floods)]
-public sealed class ScanFloodTests : IAsyncLifetime, IDisposable
+public sealed class ScanFloodTests : IAsyncLifetime
 {
     private readonly NodeFiles files = new();
     private NodeProcess node = null!;
 
     private V1.Chain.ChainClient Chain => new(node.Channel);
 
-    public async Task InitializeAsync() => node = await NodeProcess.StartAsync(files);
+    public async ValueTask InitializeAsync() => node = await NodeProcess.StartAsync(files);
 
-    public async Task DisposeAsync() => await node.DisposeAsync();
-
-    public void Dispose() => files.Dispose();
+    public async ValueTask DisposeAsync()
+    {
+        await node.DisposeAsync();
+        files.Dispose();
+    }
 
     [Fact]
     public async Task Two_thousand_scans_at_once_end_or_are_refused_and_the_status_is_answered()

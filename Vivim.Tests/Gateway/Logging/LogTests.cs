@@ -11,19 +11,21 @@ namespace Vivim.Tests.Gateway.Logging;
 
 /// <summary>What a real node logs, on its standard output and for operators who ask.</summary>
 [SystemTest(SystemPart.Node)]
-public sealed class LogTests : IAsyncLifetime, IDisposable
+public sealed class LogTests : IAsyncLifetime
 {
     private readonly NodeFiles files = new();
     private NodeProcess node = null!;
 
     private string KeyFile => Path.Combine(files.Data, "keys", "operator.key");
 
-    public async Task InitializeAsync() => node = await NodeProcess.StartAsync(
+    public async ValueTask InitializeAsync() => node = await NodeProcess.StartAsync(
         files, $"log-level = DEBUG, logging.format = json, genesis.block-interval = 250ms, {TestSettings.OneRoundPerHeight}");
 
-    public async Task DisposeAsync() => await node.DisposeAsync();
-
-    public void Dispose() => files.Dispose();
+    public async ValueTask DisposeAsync()
+    {
+        await node.DisposeAsync();
+        files.Dispose();
+    }
 
     [Fact]
     public async Task A_transaction_is_followed_from_the_call_to_its_commit_by_the_id_that_the_call_has_answered()

@@ -21,19 +21,21 @@ public sealed class CrashTests
         await LoadAcrossCrashesAsync(files, () => NodeProcess.StartAsync(files, Quick), node => node.KillAsync());
     }
 
-    [PowerLossFact]
+    [Fact]
     [SystemTest(SystemPart.Node)]
     public async Task Nothing_acknowledged_is_lost_when_the_power_fails_under_load()
     {
+        Need.Present(PowerLoss.Missing);
         using var files = new NodeFiles();
         var disk = await PowerLoss.PrepareAsync(files);
 
         await LoadAcrossCrashesAsync(files, () => NodeProcess.StartAsync(disk.Start(Quick)), disk.CutAsync);
     }
 
-    [PowerLossFact]
+    [Fact]
     public async Task Nothing_acknowledged_is_lost_when_the_power_fails_while_the_tree_is_paged()
     {
+        Need.Present(PowerLoss.Missing);
         using var files = new NodeFiles();
         var disk = await PowerLoss.PrepareAsync(files);
         const string paged = $"{Quick}\nledger.tree-bytes = 65536";
@@ -45,7 +47,7 @@ public sealed class CrashTests
     }
 
     /// <summary>The power fails as soon as the first start creates a given file. The next start must succeed.</summary>
-    [PowerLossTheory]
+    [Theory]
     [InlineData("keys/validator.key")]
     [InlineData("genesis")]
     [InlineData("chain.db")]
@@ -53,6 +55,7 @@ public sealed class CrashTests
     [InlineData("journal-pool.db-wal")]
     public async Task A_first_start_that_the_power_cuts_short_can_be_made_again(string moment)
     {
+        Need.Present(PowerLoss.Missing);
         using var files = new NodeFiles();
         var disk = await PowerLoss.PrepareAsync(files);
         await using (var first = NodeProcess.Launch(disk.Start(Quick)))

@@ -20,9 +20,10 @@ public sealed class NodeStorageTests : IDisposable
 
     public void Dispose() => files.Dispose();
 
-    [RootFact]
+    [Fact]
     public async Task A_filling_disk_is_foreseen_then_drops_its_caches_then_refuses_uploads_and_the_chain_goes_on()
     {
+        Need.Root();
         await using var folder = await WorkFolder.CreateAsync();
         var data = folder.Folder("data");
         await SmallDisk.MountAsync(data, CancellationToken.None);
@@ -87,9 +88,10 @@ public sealed class NodeStorageTests : IDisposable
         }
     }
 
-    [RootFact]
+    [Fact]
     public async Task A_full_disk_for_the_files_is_reported_and_leaves_the_snapshots_and_other_nodes_backups_alone()
     {
+        Need.Root();
         await using var folder = await WorkFolder.CreateAsync();
         var data = folder.Folder("data");
         var mounted = Directory.CreateDirectory(Path.Combine(data, "content")).FullName;

@@ -9,10 +9,11 @@ public sealed class OwnFilesTests
     private const UnixFileMode Others = UnixFileMode.GroupRead | UnixFileMode.GroupWrite | UnixFileMode.GroupExecute
         | UnixFileMode.OtherRead | UnixFileMode.OtherWrite | UnixFileMode.OtherExecute;
 
-    [LinuxFact]
+    [Fact]
     [SupportedOSPlatform("linux")]
     public async Task No_other_user_can_open_a_file_of_a_node_not_even_one_that_was_copied_back()
     {
+        Need.Linux();
         using var files = new NodeFiles();
         await using (var node = await NodeProcess.StartAsync(files)) await node.StopAsync();
         Assert.Empty(Open(files.Data));

@@ -84,17 +84,3 @@ internal sealed class PowerLoss
         TestTools.RunAsync("bash", TestTools.PathOf("power-loss.sh"), "crash", $"{node.Id}", files.Data, shadow);
 
 }
-
-/// <summary>A test that cuts the power; skipped, saying so, where its tools are absent.</summary>
-[AttributeUsage(AttributeTargets.Method)]
-internal sealed class PowerLossFactAttribute : FactAttribute
-{
-    public PowerLossFactAttribute() => Skip = PowerLoss.Missing;
-}
-
-/// <summary>The same for several moments.</summary>
-[AttributeUsage(AttributeTargets.Method)]
-internal sealed class PowerLossTheoryAttribute : TheoryAttribute
-{
-    public PowerLossTheoryAttribute() => Skip = PowerLoss.Missing;
-}

@@ -110,9 +110,10 @@ public sealed class StartRefusalTests(UsedDataFolder used) : IClassFixture<UsedD
         await RefusesAsync(CannotRun, new NodeStart(files), name, "is missing");
     }
 
-    [LinuxFact]
+    [Fact]
     public async Task A_key_that_others_can_read()
     {
+        Need.Linux();
         using var files = used.Copy();
         var key = Path.Combine(files.Data, "keys", "validator.key");
         PrivateFile.SetMode(key, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.OtherRead);
@@ -197,9 +198,10 @@ public sealed class StartRefusalTests(UsedDataFolder used) : IClassFixture<UsedD
     }
 
     /// <summary>In /proc nobody can make a file, as on a disk that is mounted read-only.</summary>
-    [LinuxFact]
+    [Fact]
     public async Task A_data_folder_in_which_nothing_can_be_written()
     {
+        Need.Linux();
         using var files = new NodeFiles();
 
         await RefusesAsync(CannotRun, new NodeStart(files) { Data = "/proc" }, "the data folder /proc cannot be written");

@@ -16,9 +16,12 @@ public sealed class SyncTraceTests
 
     private const string Calls = "fsync,fdatasync,write,writev,pwrite64,pwritev,pwritev2,sendto,sendmsg,sendmmsg";
 
-    [TracedFact]
+    [Fact]
     public async Task A_sync_precedes_every_acknowledgement()
     {
+        Need.Linux();
+        Need.Program("strace");
+        Need.Program("python3");
         using var files = new NodeFiles();
         var log = files.PathOf("strace.log");
         string[] tracer = ["strace", "-D", "-f", "-ttt", "-yy", "-xx", "-s", "65536", "--seccomp-bpf", "-o", log, "-e", $"trace={Calls}"];
@@ -49,14 +52,5 @@ public sealed class SyncTraceTests
             $"{all.Count}");
 
         Assert.Equal(all.Count, JsonDocument.Parse(summary).RootElement.GetProperty("keys").GetInt32());
-    }
-
-    /// <summary>Skipped, saying so, where the tracer is absent.</summary>
-    [AttributeUsage(AttributeTargets.Method)]
-    private sealed class TracedFactAttribute : FactAttribute
-    {
-        public TracedFactAttribute() => Skip = OperatingSystem.IsLinux() && TestTools.Has("strace") && TestTools.Has("python3")
-            ? null
-            : "needs Linux, strace and python3, to trace a node's system calls";
     }
 }

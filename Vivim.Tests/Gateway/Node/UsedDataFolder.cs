@@ -1,11 +1,11 @@
 namespace Vivim.Tests.Gateway.Node;
 
 /// <summary>A data folder with a chain of a few blocks, whose node was stopped in peace.</summary>
-public sealed class UsedDataFolder : IAsyncLifetime, IDisposable
+public sealed class UsedDataFolder : IAsyncLifetime
 {
     private readonly NodeFiles files = new();
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await using var node = await NodeProcess.StartAsync(files, "genesis.block-interval = 250ms");
         var person = await node.RegisterPersonAsync();
@@ -14,9 +14,11 @@ public sealed class UsedDataFolder : IAsyncLifetime, IDisposable
         await node.StopAsync();
     }
 
-    public Task DisposeAsync() => Task.CompletedTask;
-
-    public void Dispose() => files.Dispose();
+    public ValueTask DisposeAsync()
+    {
+        files.Dispose();
+        return ValueTask.CompletedTask;
+    }
 
     /// <summary>A copy to spoil.</summary>
     internal NodeFiles Copy() => files.Copy();

@@ -21,10 +21,10 @@ public sealed partial class BadInputTests(SmallNodes nodes) : IClassFixture<Smal
 
     private Person Alice => nodes.Alice;
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
     /// <summary>After each test, whatever was sent: both nodes are ready.</summary>
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         Assert.True(await nodes.Fast.IsReadyAsync());
         Assert.True(await nodes.Stalled.IsReadyAsync());

@@ -5,7 +5,7 @@ using Vivim.Protocol.Keys;
 namespace Vivim.Tests.Gateway.Rpc;
 
 /// <summary>A node with fast blocks and a small quota, and a client of it.</summary>
-public sealed class BusyNode : IAsyncLifetime, IDisposable
+public sealed class BusyNode : IAsyncLifetime
 {
     /// <summary>Actions of one sender in a window of 8 heights.</summary>
     public const int Quota = 12;
@@ -18,7 +18,7 @@ public sealed class BusyNode : IAsyncLifetime, IDisposable
 
     internal GenesisFile Genesis { get; private set; } = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         Gateway = await InnerGateway.StartAsync(
             folder.PathOf("data"),
@@ -29,13 +29,12 @@ public sealed class BusyNode : IAsyncLifetime, IDisposable
         Genesis = await Client.GetGenesisAsync();
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         Client.Dispose();
         await Gateway.DisposeAsync();
+        folder.Dispose();
     }
-
-    public void Dispose() => folder.Dispose();
 
     internal async Task<Vivim.Client.Person[]> RegisterAsync(int count)
     {

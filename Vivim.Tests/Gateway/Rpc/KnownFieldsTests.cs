@@ -21,7 +21,7 @@ public sealed class KnownFieldsTests : IAsyncLifetime
     private WebApplication app = null!;
     private GrpcChannel channel = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         var builder = WebApplication.CreateSlimBuilder();
         builder.WebHost.ConfigureKestrel(kestrel =>
@@ -35,7 +35,7 @@ public sealed class KnownFieldsTests : IAsyncLifetime
         channel = GrpcChannel.ForAddress(app.Urls.Single());
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         channel.Dispose();
         await app.DisposeAsync();

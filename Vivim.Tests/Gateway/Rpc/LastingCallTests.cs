@@ -19,7 +19,7 @@ public sealed class LastingCallTests : IAsyncLifetime
 
     private Uri Address => new(app.Urls.Single());
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         var builder = WebApplication.CreateSlimBuilder();
         builder.WebHost.ConfigureKestrel(kestrel =>
@@ -34,7 +34,7 @@ public sealed class LastingCallTests : IAsyncLifetime
         await app.StartAsync();
     }
 
-    public async Task DisposeAsync() => await app.DisposeAsync();
+    public async ValueTask DisposeAsync() => await app.DisposeAsync();
 
     [Fact]
     public async Task A_health_check_of_a_service_with_a_long_name_is_refused()

@@ -4,7 +4,7 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Tests.Gateway.Rpc;
 
 /// <summary>One running node on which Alice follows Bob, and Carol nobody.</summary>
-public sealed class NodeWithGraph : IAsyncLifetime, IDisposable
+public sealed class NodeWithGraph : IAsyncLifetime
 {
     private readonly NodeFiles files = new();
 
@@ -21,7 +21,7 @@ public sealed class NodeWithGraph : IAsyncLifetime, IDisposable
     /// <summary>Of the follow.</summary>
     internal V1.TransactionReceipt Receipt { get; private set; } = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         Node = await NodeProcess.StartAsync(files, "genesis.block-interval = 250ms");
         Genesis = GenesisFile.FromJson(await File.ReadAllBytesAsync(files.Genesis));
@@ -31,7 +31,9 @@ public sealed class NodeWithGraph : IAsyncLifetime, IDisposable
         await Node.Client.AwaitCertifiedAsync();
     }
 
-    public async Task DisposeAsync() => await Node.DisposeAsync();
-
-    public void Dispose() => files.Dispose();
+    public async ValueTask DisposeAsync()
+    {
+        await Node.DisposeAsync();
+        files.Dispose();
+    }
 }

@@ -16,7 +16,7 @@ namespace Vivim.Tests.Gateway.Rpc;
 
 /// <summary>An operator looks after the peers of a real node. One test goes through all verbs, because each start takes seconds.</summary>
 [SystemTest(SystemPart.Node)]
-public sealed class PeerOperatorTests : IAsyncLifetime, IDisposable
+public sealed class PeerOperatorTests : IAsyncLifetime
 {
     private const string HelloProtocol = "/vivim/hello/1";
     private const string Settings = "peers { listen = \"/ip4/127.0.0.1/tcp/0\", high-water = 40 }";
@@ -27,15 +27,14 @@ public sealed class PeerOperatorTests : IAsyncLifetime, IDisposable
 
     private string KeyFile => Path.Combine(files.Data, "keys", "operator.key");
 
-    public async Task InitializeAsync() => node = await NodeProcess.StartAsync(files, Settings);
+    public async ValueTask InitializeAsync() => node = await NodeProcess.StartAsync(files, Settings);
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await node.DisposeAsync();
         foreach (var peer in (TestPeer[])[friend, stranger, foreigner]) await peer.DisposeAsync();
+        files.Dispose();
     }
-
-    public void Dispose() => files.Dispose();
 
     [Fact]
     public async Task An_operator_connects_inspects_bans_and_disconnects_peers_and_a_ban_survives_a_restart()

@@ -12,7 +12,7 @@ namespace Vivim.Tests.Gateway.Rpc;
 
 /// <summary>A whole node in this process, so that as much can happen on it as a test wants, watched over a real connection.</summary>
 [SoakTest(SoakPart.Floods)]
-public sealed class SlowWatcherTests : IAsyncLifetime, IDisposable
+public sealed class SlowWatcherTests : IAsyncLifetime
 {
     private const int Kept = 8_192;
     private const int Published = 20_000;
@@ -24,14 +24,13 @@ public sealed class SlowWatcherTests : IAsyncLifetime, IDisposable
     private InnerGateway gateway = null!;
 
     // Not ended for not reading: that is another test's.
-    public async Task InitializeAsync() =>
+    public async ValueTask InitializeAsync() =>
         gateway =
             await InnerGateway.StartAsync(folder.FullName, [], ("supervision.keep-events", $"{Kept}"), ("limits.stalled-after", "600s"));
 
-    public async Task DisposeAsync() => await gateway.DisposeAsync();
-
-    public void Dispose()
+    public async ValueTask DisposeAsync()
     {
+        await gateway.DisposeAsync();
         limit.Dispose();
         folder.Delete(recursive: true);
     }

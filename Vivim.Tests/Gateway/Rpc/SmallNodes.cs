@@ -4,7 +4,7 @@ namespace Vivim.Tests.Gateway.Rpc;
 /// Two nodes with small limits: on one blocks come fast, on the other there is none after the first, so that what is admitted waits.
 /// Alice is registered on the fast one.
 /// </summary>
-public sealed class SmallNodes : IAsyncLifetime, IDisposable
+public sealed class SmallNodes : IAsyncLifetime
 {
     /// <summary>Actions per window on both.</summary>
     public const int Quota = 6;
@@ -28,7 +28,7 @@ public sealed class SmallNodes : IAsyncLifetime, IDisposable
 
     internal Person Alice { get; private set; } = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         Fast = await NodeProcess.StartAsync(
             fastFiles,
@@ -44,14 +44,10 @@ public sealed class SmallNodes : IAsyncLifetime, IDisposable
         await Eventually.Async(async () => (await Stalled.Client.GetStatusAsync()).Height == 1);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await Fast.DisposeAsync();
         await Stalled.DisposeAsync();
-    }
-
-    public void Dispose()
-    {
         fastFiles.Dispose();
         stalledFiles.Dispose();
     }

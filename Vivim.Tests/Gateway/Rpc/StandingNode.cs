@@ -9,7 +9,7 @@ using Vivim.Gateway;
 namespace Vivim.Tests.Gateway.Rpc;
 
 /// <summary>A node that makes no block after the first, with a worker that finishes nothing.</summary>
-public sealed class StandingNode : IAsyncLifetime, IDisposable
+public sealed class StandingNode : IAsyncLifetime
 {
     /// <summary>Streams that one connection may have.</summary>
     public const int Streams = 5;
@@ -20,7 +20,7 @@ public sealed class StandingNode : IAsyncLifetime, IDisposable
 
     internal string ChainId => Gateway.Node.Offers.Require<NetworkIdentity>().Genesis.ChainId;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         Gateway = await InnerGateway.StartAsync(
             folder.PathOf("data"),
@@ -30,9 +30,11 @@ public sealed class StandingNode : IAsyncLifetime, IDisposable
         await Eventually.Async(() => Task.FromResult(Gateway.Node.Offers.Require<Vivim.Chain.Queries.IChain>().State.Height == 1));
     }
 
-    public async Task DisposeAsync() => await Gateway.DisposeAsync();
-
-    public void Dispose() => folder.Dispose();
+    public async ValueTask DisposeAsync()
+    {
+        await Gateway.DisposeAsync();
+        folder.Dispose();
+    }
 
     private sealed class StuckPart : INodePart
     {

@@ -7,7 +7,7 @@ namespace Vivim.Tests.Gateway.Web;
 
 /// <summary>A node that trusts a proxy, with small limits.</summary>
 [CollectionDefinition(nameof(PublicNode))]
-public sealed class PublicNode : ICollectionFixture<PublicNode>, IAsyncLifetime, IDisposable
+public sealed class PublicNode : ICollectionFixture<PublicNode>, IAsyncLifetime
 {
     public const string Url = "https://social.example";
     public const string AllowedOrigin = "https://app.example";
@@ -23,7 +23,7 @@ public sealed class PublicNode : ICollectionFixture<PublicNode>, IAsyncLifetime,
 
     internal SigningKey Labeler { get; } = SigningKey.Generate();
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         Gateway = await InnerGateway.StartAsync(
             folder.PathOf("data"),
@@ -67,10 +67,9 @@ public sealed class PublicNode : ICollectionFixture<PublicNode>, IAsyncLifetime,
         return await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
     }
 
-    public async Task DisposeAsync() => await Gateway.DisposeAsync();
-
-    public void Dispose()
+    public async ValueTask DisposeAsync()
     {
+        await Gateway.DisposeAsync();
         Client.Dispose();
         Labeler.Dispose();
         folder.Dispose();

@@ -38,9 +38,10 @@ public sealed class SharedLinkTests(PublicNode node)
 
     private HttpClient Http => node.Gateway.Http;
 
-    [FeedParserFact]
+    [Fact]
     public async Task Foreign_parsers_read_peoples_text_as_text()
     {
+        Need.PythonModule("feedparser");
         using var key = SigningKey.Generate();
         var ann = await JoinAsync(key, $"{Markup}\n{Markup}");
         using var gif = new MemoryStream(Convert.FromBase64String("R0lGODlhAQABAIAAAAAAAP///ywAAAAAAQABAAACAkQBADs="));
@@ -106,10 +107,4 @@ public sealed class SharedLinkTests(PublicNode node)
         using var answer = await PublicNode.SendAsync(Http, $"GET {path}");
         return await answer.Content.ReadAsStringAsync();
     })));
-
-    private sealed class FeedParserFactAttribute : FactAttribute
-    {
-        public FeedParserFactAttribute() =>
-            Skip = Directory.Exists("/usr/lib/python3/dist-packages/feedparser") ? null : "it needs python3-feedparser";
-    }
 }

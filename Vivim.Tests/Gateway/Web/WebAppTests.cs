@@ -153,7 +153,7 @@ public sealed class WebAppTests(WebAppTests.Node node) : IClassFixture<WebAppTes
         return await node.Gateway.Http.SendAsync(request);
     }
 
-    public sealed class Node : IAsyncLifetime, IDisposable
+    public sealed class Node : IAsyncLifetime
     {
         public const int MaxCalls = 128;
 
@@ -161,11 +161,13 @@ public sealed class WebAppTests(WebAppTests.Node node) : IClassFixture<WebAppTes
 
         internal InnerGateway Gateway { get; private set; } = null!;
 
-        public async Task InitializeAsync() =>
+        public async ValueTask InitializeAsync() =>
             Gateway = await InnerGateway.StartAsync(folder.PathOf("data"), [], ("names", Named), ("limits.max-calls", $"{MaxCalls}"));
 
-        public async Task DisposeAsync() => await Gateway.DisposeAsync();
-
-        public void Dispose() => folder.Dispose();
+        public async ValueTask DisposeAsync()
+        {
+            await Gateway.DisposeAsync();
+            folder.Dispose();
+        }
     }
 }

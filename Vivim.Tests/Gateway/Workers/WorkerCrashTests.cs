@@ -66,8 +66,12 @@ public sealed class WorkerCrashTests(WorkerCrashTests.Network network) : IClassF
     [MemberData(nameof(LocalTypes))]
     public Task A_crashed_worker_comes_back_and_does_its_job(string type) => Check(network.Main, type);
 
-    [ProgramFact(Dnsmasq.Program)]
-    public Task A_crashed_identityver_comes_back_and_does_its_job() => Check(network.Main, "identityver");
+    [Fact]
+    public Task A_crashed_identityver_comes_back_and_does_its_job()
+    {
+        Need.Program(Dnsmasq.Program);
+        return Check(network.Main, "identityver");
+    }
 
     /// <summary>These rows run together, since each needs a new node, which first waits ten seconds for a peer.</summary>
     [Fact]
@@ -251,7 +255,7 @@ public sealed class WorkerCrashTests(WorkerCrashTests.Network network) : IClassF
     private sealed record Row(Func<CrashedWorker, Network, Task> Job, bool IsAtPeer = false);
 
     /// <summary>An operator with two validators, so that no block is made without the one that a row has crashed.</summary>
-    public sealed class Network : IAsyncLifetime, IDisposable
+    public sealed class Network : IAsyncLifetime
     {
         private static readonly (string, string) Listen = ("peers.listen", "/ip4/127.0.0.1/tcp/0");
 
@@ -263,7 +267,7 @@ public sealed class WorkerCrashTests(WorkerCrashTests.Network network) : IClassF
 
         internal NodePeers Peers => Main.Gateway.Node.Offers.Require<NodePeers>();
 
-        public async Task InitializeAsync() => Main = await CommunityNode.StartAsync(
+        public async ValueTask InitializeAsync() => Main = await CommunityNode.StartAsync(
             folder,
             Listen,
             ("peers.relay.serve", "true"),
@@ -279,10 +283,9 @@ public sealed class WorkerCrashTests(WorkerCrashTests.Network network) : IClassF
             ("workers.pinmanager.retry.longest-pause", Downtime),
             ("workers.pinmanager.retry.first-pause", Downtime));
 
-        public async Task DisposeAsync() => await Main.DisposeAsync();
-
-        public void Dispose()
+        public async ValueTask DisposeAsync()
         {
+            await Main.DisposeAsync();
             Dns.Dispose();
             folder.Dispose();
         }

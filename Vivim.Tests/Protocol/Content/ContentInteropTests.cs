@@ -12,9 +12,10 @@ public sealed class ContentInteropTests
 {
     private const long Leaf = UnixFs.LeafBytes;
 
-    [InteropFact]
+    [Fact]
     public async Task The_files_of_IPIP_499_and_sizes_around_every_boundary_have_the_importers_CIDs()
     {
+        Need.NodeJs();
         (string Seed, long Size, string? Cid)[] published =
         [
             ("chunk-v1-seed", Leaf, "bafkreiacndfy443ter6qr2tmbbdhadvxxheowwf75s6zehscklu6ezxmta"),
@@ -45,9 +46,10 @@ public sealed class ContentInteropTests
         });
     }
 
-    [FileProgramFact]
+    [Fact]
     public async Task The_program_file_agrees_on_types()
     {
+        Need.Program("file");
         using var folder = new TemporaryFolder();
         byte[] frame = [0xFF, 0xFB, 0x90, 0x64, .. new byte[413]];
         (string Type, byte[] Bytes)[] samples =
@@ -84,10 +86,5 @@ public sealed class ContentInteropTests
             using (var stream = wrap(bytes)) stream.Write("cat"u8);
             return bytes.ToArray();
         }
-    }
-
-    private sealed class FileProgramFactAttribute : FactAttribute
-    {
-        public FileProgramFactAttribute() => Skip = SystemProgram.Find("file") is null ? "it needs the program file" : null!;
     }
 }

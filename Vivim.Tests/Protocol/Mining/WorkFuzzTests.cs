@@ -7,7 +7,6 @@ using Vivim.Protocol.Proofs;
 using Vivim.Protocol.State;
 using Vivim.Tests.Chain.Branches;
 using Vivim.Tests.Ledger;
-using Xunit.Abstractions;
 
 namespace Vivim.Tests.Protocol.Mining;
 

@@ -15,9 +15,10 @@ public sealed class WorkRulesTests
     private static readonly WorkRules Hard =
         (MinedChain.Genesis with { Work = new WorkParameters { Target = $"{WorkTarget.FromWork(1 << 20)}" } }).GetWorkRules();
 
-    [SharedFact]
+    [Fact]
     public void Retargeting_matches_the_public_vectors()
     {
+        Need.SharedFolder();
         const long spacing = 600;
         var cases = 0;
         foreach (var file in Directory.GetFiles(SharedMaterial.PathOf("vectors/asert"), "run*"))

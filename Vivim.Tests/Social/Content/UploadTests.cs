@@ -117,7 +117,7 @@ public sealed class UploadTests
     {
         var grace = TimeSpan.FromHours(1);
         using var cluster = new ContentCluster(usual => usual with { Quota = new Quota(File.Bytes.Length + 1, 100), Grace = grace });
-        var tries = await Task.WhenAll(cluster.Nodes.Select(node => Record.ExceptionAsync(() => node.Begin(File))));
+        var tries = await Task.WhenAll(cluster.Nodes.Select(node => Record.ExceptionAsync(() => node.Begin(File)).AsTask()));
         Assert.Single(tries, failure => failure is null);
 
         cluster.Clock.Now += TimeSpan.FromDays(1);
@@ -146,9 +146,10 @@ public sealed class UploadTests
         await full[1].Begin(File);
     }
 
-    [LinuxFact]
+    [Fact]
     public async Task A_stream_that_stays_open_keeps_no_space_of_an_aborted_upload()
     {
+        Need.Linux();
         using var cluster = new ContentCluster();
         var id = await cluster[1].Begin(File);
         var idle = await cluster[1].Uploads.Open(Ann, id, default);

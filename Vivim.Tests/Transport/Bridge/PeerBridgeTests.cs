@@ -18,7 +18,7 @@ public sealed class PeerBridgeTests : LoopbackTests
 
     private readonly ActorSystem system = ActorSystem.Create("bridge", "akka.loggers = [], akka.stdout-loglevel = OFF");
 
-    public override async Task DisposeAsync()
+    public override async ValueTask DisposeAsync()
     {
         await base.DisposeAsync();
         await system.Terminate();

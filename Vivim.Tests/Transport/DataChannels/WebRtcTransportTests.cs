@@ -11,16 +11,14 @@ using Vivim.WebRtc.Stun;
 
 namespace Vivim.Tests.Transport.DataChannels;
 
-public sealed class WebRtcTransportTests : IAsyncLifetime, IAsyncDisposable
+public sealed class WebRtcTransportTests : IAsyncLifetime
 {
     private static readonly string Offer = SdpCodecTests.CreateIdleOffer("user");
 
     private readonly TransportLab lab = new();
     private readonly HttpClient http = new(new SocketsHttpHandler { UseProxy = false });
 
-    public Task InitializeAsync() => Task.CompletedTask;
-
-    Task IAsyncLifetime.DisposeAsync() => DisposeAsync().AsTask();
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
     public async ValueTask DisposeAsync()
     {

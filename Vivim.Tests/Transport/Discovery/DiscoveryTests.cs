@@ -11,16 +11,14 @@ using Vivim.Transport.Overlays;
 
 namespace Vivim.Tests.Transport.Discovery;
 
-public sealed class DiscoveryTests : IAsyncLifetime, IAsyncDisposable
+public sealed class DiscoveryTests : IAsyncLifetime
 {
     private readonly OverlayLab lab = new(new VirtualTime());
     private readonly DirectoryInfo folder = Directory.CreateTempSubdirectory("vivim-discovery-");
 
     private string FilePath => Path.Combine(folder.FullName, KnownPeersFile.Name);
 
-    public Task InitializeAsync() => Task.CompletedTask;
-
-    Task IAsyncLifetime.DisposeAsync() => DisposeAsync().AsTask();
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
     public async ValueTask DisposeAsync()
     {

@@ -12,14 +12,16 @@ namespace Vivim.Tests.Transport.Discovery;
 
 /// <summary>Gossip, Kademlia and relays against js-libp2p (docs/internals/interop.md).</summary>
 [SystemTest(SystemPart.Discovery)]
-public sealed class JsDiscoveryTests : IAsyncLifetime, IAsyncDisposable
+public sealed class JsDiscoveryTests : IAsyncDisposable
 {
     private readonly OverlayLab lab = new(TimeProvider.System);
-    private readonly PeerProcess js = new(Interop.Node, Repository.PathOf("tests", "interop", "discovery.mjs"));
+    private readonly PeerProcess js;
 
-    public Task InitializeAsync() => Task.CompletedTask;
-
-    Task IAsyncLifetime.DisposeAsync() => DisposeAsync().AsTask();
+    public JsDiscoveryTests()
+    {
+        Need.NodeJs();
+        js = new PeerProcess(Interop.Node, Repository.PathOf("tests", "interop", "discovery.mjs"));
+    }
 
     public async ValueTask DisposeAsync()
     {
@@ -27,7 +29,7 @@ public sealed class JsDiscoveryTests : IAsyncLifetime, IAsyncDisposable
         await lab.DisposeAsync();
     }
 
-    [InteropFact]
+    [Fact]
     public async Task Messages_cross_a_mesh_in_which_the_two_implementations_alternate()
     {
         const string Topic = Subscriber.Topic;
@@ -54,7 +56,7 @@ public sealed class JsDiscoveryTests : IAsyncLifetime, IAsyncDisposable
         Assert.Empty(third.Peer.Peer.Book.StandingOf(second.Peer!.Value).Offences);
     }
 
-    [InteropFact]
+    [Fact]
     public async Task We_find_a_peer_that_only_a_js_node_knows()
     {
         var guide = await StartJs("guide", "dht");
@@ -68,7 +70,7 @@ public sealed class JsDiscoveryTests : IAsyncLifetime, IAsyncDisposable
         Assert.Equal(sought.Address.WithoutPeer(), (await seeker.Overlay.Finder.Find(sought.Id, default)).Address);
     }
 
-    [InteropFact]
+    [Fact]
     public async Task A_js_node_finds_a_peer_that_only_we_know()
     {
         var guide = await lab.Start();
@@ -83,7 +85,7 @@ public sealed class JsDiscoveryTests : IAsyncLifetime, IAsyncDisposable
             await Texts("findPeer", new { node = "seeker", peer = sought.Id.Value }));
     }
 
-    [InteropFact]
+    [Fact]
     public async Task Our_relay_carries_circuits_to_and_from_js_nodes_and_refuses_one_beyond_its_quota()
     {
         var relay = await lab.StartRelay(new RelayLimits { MaxReservations = 2 });
@@ -101,7 +103,7 @@ public sealed class JsDiscoveryTests : IAsyncLifetime, IAsyncDisposable
         Assert.Contains("RESERVATION_REFUSED", refusal.Message);
     }
 
-    [InteropFact]
+    [Fact]
     public async Task A_js_relay_carries_our_circuits_and_our_errors_name_its_quotas()
     {
         var started = await js.Ask(
@@ -125,7 +127,7 @@ public sealed class JsDiscoveryTests : IAsyncLifetime, IAsyncDisposable
     }
 
     /// <summary>js-libp2p dials back only public addresses, so it gets as far as checking ours.</summary>
-    [InteropFact]
+    [Fact]
     public async Task A_js_AutoNAT_server_reads_our_request_and_we_read_its_answer()
     {
         var node = await lab.Start();

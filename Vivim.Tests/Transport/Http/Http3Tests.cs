@@ -15,7 +15,7 @@ namespace Vivim.Tests.Transport.Http;
 public sealed class Http3Tests
 {
     [Theory]
-    [LinkData(Link.Http3ByCaddy)]
+    [InlineData(Link.Http3ByCaddy)]
     public async Task A_request_that_reaches_Caddy_by_TCP_is_refused_even_with_a_forged_Via(Link link)
     {
         await using var lab = new ProgramLab();
@@ -36,8 +36,8 @@ public sealed class Http3Tests
     }
 
     [Theory]
-    [LinkData(Link.Http3ByCaddy)]
-    [LinkData(Link.Http3Native)]
+    [InlineData(Link.Http3ByCaddy)]
+    [InlineData(Link.Http3Native)]
     public async Task A_certificate_of_another_authority_is_refused(Link link)
     {
         await using var lab = new ProgramLab();
@@ -48,11 +48,12 @@ public sealed class Http3Tests
         Assert.Contains("certificate", await Failure(await lab.Start(link), peer, peer.Address));
     }
 
-    [ProgramTheory("gtlsclient")]
-    [LinkData(Link.Http3ByCaddy)]
-    [LinkData(Link.Http3Native)]
+    [Theory]
+    [InlineData(Link.Http3ByCaddy)]
+    [InlineData(Link.Http3Native)]
     public async Task The_client_of_ngtcp2_negotiates_Noise_with_a_node(Link link)
     {
+        Need.Program("gtlsclient");
         await using var lab = new ProgramLab();
         using var folder = new TemporaryFolder();
         var peer = await lab.Start(link);

@@ -14,9 +14,10 @@ public sealed class PeerVectorTests
 {
     private const string SomePeer = "QmYyQSo1c1Ym7orWxLYvCrM2EmxFTANf8wXmmE7DWjhx5N";
 
-    [SharedFact]
+    [Fact]
     public void Multihashes_match_the_public_vectors()
     {
+        Need.SharedFolder();
         var rows = File.ReadLines(SharedMaterial.PathOf("vectors/multihash/test_cases.csv")).Skip(1).Select(row => row.Split(',')).ToList();
         Assert.Equal(260, rows.Count);
         Assert.All(rows, row =>
@@ -30,9 +31,10 @@ public sealed class PeerVectorTests
         });
     }
 
-    [SharedFact]
+    [Fact]
     public void Keys_of_all_four_types_verify_what_their_private_vectors_sign_and_have_their_ids()
     {
+        Need.SharedFolder();
         var keys = JsonNode.Parse(File.ReadAllText(SharedMaterial.PathOf("vectors/libp2p/peer-id-keys.json")))!["keys"]!;
         (string Name, string Prefix)[] types = [("ED25519", "12D3KooW"), ("secp256k1", "16Uiu2"), ("ECDSA", "Qm"), ("rsa", "Qm")];
         Assert.All(types, type =>
@@ -60,9 +62,10 @@ public sealed class PeerVectorTests
         Assert.Equal(SomePeer, peer.Value);
     }
 
-    [SharedFact]
+    [Fact]
     public void Multiaddrs_match_the_public_vectors()
     {
+        Need.SharedFolder();
         var cases = JsonNode.Parse(File.ReadAllText(SharedMaterial.PathOf("vectors/libp2p/multiaddr.json")))!["cases"]!.AsArray();
         Assert.NotEmpty(cases);
         Assert.All(cases, one =>
@@ -74,9 +77,10 @@ public sealed class PeerVectorTests
         });
     }
 
-    [SharedFact]
+    [Fact]
     public void Each_known_protocol_has_the_code_and_the_size_of_the_public_table()
     {
+        Need.SharedFolder();
         var table = File.ReadLines(SharedMaterial.PathOf("vectors/libp2p/multiaddr-protocols.csv")).Skip(1)
             .Select(row => row.Split(',', StringSplitOptions.TrimEntries)).Where(row => row.Length > 2).ToDictionary(row => row[2]);
         string[] samples =

@@ -13,7 +13,7 @@ namespace Vivim.Tests.Transport.Libp2p;
 
 /// <summary>Our transport against js-libp2p (docs/internals/interop.md). Each test has a new node on either side.</summary>
 [SystemTest(SystemPart.Clients)]
-public sealed class JsLibp2pTests(JsPeer fixture) : IClassFixture<JsPeer>, IAsyncLifetime, IAsyncDisposable
+public sealed class JsLibp2pTests(JsPeer fixture) : IClassFixture<JsPeer>, IAsyncLifetime
 {
     private const string Held = "/held/1.0.0";
     private const int Mib = 1 << 20;
@@ -34,17 +34,16 @@ public sealed class JsLibp2pTests(JsPeer fixture) : IClassFixture<JsPeer>, IAsyn
 
     private PeerProcess Js => fixture.Shared;
 
-    public Task InitializeAsync()
+    public ValueTask InitializeAsync()
     {
+        Need.NodeJs();
         ours.Transport.Handle(Perf.ProtocolId, 4, Perf.Answer);
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
-
-    Task IAsyncLifetime.DisposeAsync() => DisposeAsync().AsTask();
 
     public async ValueTask DisposeAsync() => await ours.DisposeAsync();
 
-    [InteropTheory]
+    [Theory]
     [InlineData(Side.Vivim, "Ed25519")]
     [InlineData(Side.Js, "Ed25519")]
     [InlineData(Side.Vivim, "secp256k1")]
@@ -70,7 +69,7 @@ public sealed class JsLibp2pTests(JsPeer fixture) : IClassFixture<JsPeer>, IAsyn
         AssertNoOffence(connection);
     }
 
-    [InteropTheory]
+    [Theory]
     [MemberData(nameof(BothWays))]
     public async Task Each_side_pushes_a_new_protocol_and_pings(Side dialer)
     {
@@ -90,7 +89,7 @@ public sealed class JsLibp2pTests(JsPeer fixture) : IClassFixture<JsPeer>, IAsyn
         AssertNoOffence(connection);
     }
 
-    [InteropTheory]
+    [Theory]
     [MemberData(nameof(BothWays))]
     public async Task An_echo_returns_every_byte_and_perf_moves_the_bytes_asked_for(Side dialer)
     {
@@ -105,11 +104,11 @@ public sealed class JsLibp2pTests(JsPeer fixture) : IClassFixture<JsPeer>, IAsyn
         AssertNoOffence(connection);
     }
 
-    [InteropFact]
+    [Fact]
     public async Task A_gigabyte_goes_to_js_and_comes_back_unchanged() =>
         await Echo(await Connect(Side.Vivim, await Start()), 1_000_000_000);
 
-    [InteropTheory]
+    [Theory]
     [MemberData(nameof(BothWays))]
     public async Task A_thousand_streams_are_open_at_once_and_none_is_left_behind(Side dialer)
     {
@@ -130,7 +129,7 @@ public sealed class JsLibp2pTests(JsPeer fixture) : IClassFixture<JsPeer>, IAsyn
         AssertNoOffence(connection);
     }
 
-    [InteropTheory]
+    [Theory]
     [MemberData(nameof(BothWays))]
     public async Task We_go_on_writing_after_js_has_closed_its_half(Side opener)
     {
@@ -144,7 +143,7 @@ public sealed class JsLibp2pTests(JsPeer fixture) : IClassFixture<JsPeer>, IAsyn
         Assert.Equal(Mib, (await read).GetInt32());
     }
 
-    [InteropTheory]
+    [Theory]
     [MemberData(nameof(BothWays))]
     public async Task Js_goes_on_writing_after_we_have_closed_our_half(Side opener)
     {
@@ -158,7 +157,7 @@ public sealed class JsLibp2pTests(JsPeer fixture) : IClassFixture<JsPeer>, IAsyn
         await written;
     }
 
-    [InteropTheory]
+    [Theory]
     [MemberData(nameof(BothWays))]
     public async Task A_reset_fails_the_other_sides_read_and_spares_the_connection(Side resetter)
     {
@@ -177,7 +176,7 @@ public sealed class JsLibp2pTests(JsPeer fixture) : IClassFixture<JsPeer>, IAsyn
         await Echo(stream.Connection, Mib);
     }
 
-    [InteropFact]
+    [Fact]
     public async Task A_stalled_reader_in_js_holds_up_only_its_own_stream_and_we_buffer_little()
     {
         await using var stream = await Hold(Side.Vivim);
@@ -198,7 +197,7 @@ public sealed class JsLibp2pTests(JsPeer fixture) : IClassFixture<JsPeer>, IAsyn
         await writing;
     }
 
-    [InteropFact]
+    [Fact]
     public async Task A_stalled_reader_here_holds_up_only_its_own_stream_and_js_gets_no_more_credit()
     {
         await using var stream = await Hold(Side.Js);
@@ -211,7 +210,7 @@ public sealed class JsLibp2pTests(JsPeer fixture) : IClassFixture<JsPeer>, IAsyn
         await writing;
     }
 
-    [InteropFact]
+    [Fact]
     public async Task Our_window_grows_over_a_round_trip_of_60_ms()
     {
         await using var proxy = new DelayingProxy(await Start(), TimeSpan.FromMilliseconds(60));
@@ -223,7 +222,7 @@ public sealed class JsLibp2pTests(JsPeer fixture) : IClassFixture<JsPeer>, IAsyn
         });
     }
 
-    [InteropFact]
+    [Fact]
     public async Task Each_side_refuses_another_peer_than_the_one_it_has_dialled()
     {
         await using var absent = new TestPeer();
@@ -236,7 +235,7 @@ public sealed class JsLibp2pTests(JsPeer fixture) : IClassFixture<JsPeer>, IAsyn
         Assert.Empty(ours.Transport.Connections);
     }
 
-    [InteropTheory]
+    [Theory]
     [InlineData("tls", "yamux", DialCause.NoCommonSecurity, "no common security: the peer refuses /noise", "Could not negotiate")]
     [InlineData("noise", "mplex", DialCause.NoCommonMuxer, "no common muxer: the peer speaks /mplex/6.7.0", "no common muxers")]
     public async Task Each_side_says_what_it_has_not_in_common_with_the_other(
@@ -252,7 +251,7 @@ public sealed class JsLibp2pTests(JsPeer fixture) : IClassFixture<JsPeer>, IAsyn
         Assert.Empty(ours.Transport.Connections);
     }
 
-    [InteropFact]
+    [Fact]
     public async Task A_protocol_that_js_does_not_speak_is_refused_by_its_name()
     {
         var connection = await Connect(Side.Vivim, await Start());
@@ -262,7 +261,7 @@ public sealed class JsLibp2pTests(JsPeer fixture) : IClassFixture<JsPeer>, IAsyn
         await Echo(connection, Mib);
     }
 
-    [InteropFact]
+    [Fact]
     public async Task A_killed_peer_leaves_Connected_and_gets_no_new_stream()
     {
         using var doomed = JsPeer.Start();

@@ -5,13 +5,11 @@ using Vivim.Transport.Libp2p;
 namespace Vivim.Tests.Transport.Libp2p;
 
 /// <summary>Two transports over loopback.</summary>
-public sealed class MultiTransportTests : IAsyncLifetime, IAsyncDisposable
+public sealed class MultiTransportTests : IAsyncLifetime
 {
     private readonly TestPeer dialer = new(), listener = new();
 
-    public Task InitializeAsync() => Task.CompletedTask;
-
-    Task IAsyncLifetime.DisposeAsync() => DisposeAsync().AsTask();
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
     public async ValueTask DisposeAsync()
     {

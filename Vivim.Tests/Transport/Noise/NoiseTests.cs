@@ -12,9 +12,10 @@ namespace Vivim.Tests.Transport.Noise;
 
 public sealed class NoiseTests
 {
-    [SharedFact]
+    [Fact]
     public void The_handshake_and_the_messages_after_it_match_the_public_vector()
     {
+        Need.SharedFolder();
         var path = SharedMaterial.PathOf("vectors/noise/noise_xx_25519_chachapoly_sha256.json");
         var vector = JsonNode.Parse(File.ReadAllText(path))!["vectors"]![0]!;
         using Key initStatic = KeyOf(Hex(vector, "init_static")), initEphemeral = KeyOf(Hex(vector, "init_ephemeral"));

@@ -6,13 +6,11 @@ using Vivim.Transport.Relay;
 
 namespace Vivim.Tests.Transport.Relay;
 
-public sealed class RelayTests : IAsyncLifetime, IAsyncDisposable
+public sealed class RelayTests : IAsyncLifetime
 {
     private readonly OverlayLab lab = new(new VirtualTime());
 
-    public Task InitializeAsync() => Task.CompletedTask;
-
-    Task IAsyncLifetime.DisposeAsync() => DisposeAsync().AsTask();
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
     public ValueTask DisposeAsync() => lab.DisposeAsync();
 

@@ -19,7 +19,7 @@ public sealed class TorDaemonTests
 
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
-    [ProgramTheory("tor")]
+    [Theory]
     [InlineData("cookie", "", Published)]
     [InlineData("none", "", Published)]
     [InlineData("password", Password, Published)]
@@ -28,6 +28,7 @@ public sealed class TorDaemonTests
     public async Task A_node_authenticates_as_Tor_asks_and_publishes_its_service(
         string method, string password, string outcome)
     {
+        Need.Program("tor");
         var authentication = method switch
         {
             "cookie" => "CookieAuthentication 1",
@@ -45,9 +46,10 @@ public sealed class TorDaemonTests
         await Reports(lab, node, outcome);
     }
 
-    [ProgramFact("tor")]
+    [Fact]
     public async Task A_node_starts_without_Tor_names_the_dead_daemon_and_publishes_again_after_each_start()
     {
+        Need.Program("tor");
         await using var tor = new TorDaemon(TorDaemon.Offline, "CookieAuthentication 1");
         await using var lab = new ProgramLab { Tor = tor };
         var target = new UnixDomainSocketEndPoint(tor.PathOf("target"));

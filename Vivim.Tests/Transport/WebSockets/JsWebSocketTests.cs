@@ -11,11 +11,12 @@ public sealed class JsWebSocketTests
 {
     private const int Bytes = 8 << 20;
 
-    [InteropTheory]
+    [Theory]
     [InlineData(Link.Ws)]
     [InlineData(Link.Wss)]
     public async Task Each_side_dials_the_other_and_gets_its_bytes_echoed(Link link)
     {
+        Need.NodeJs();
         await using var lab = new TransportLab();
         var ours = await lab.Start(link);
         var (certificate, key) = lab.Pki.Issue("js", TimeSpan.FromDays(1));

@@ -12,13 +12,11 @@ using Vivim.Transport.Libp2p;
 namespace Vivim.Tests.Transport.WebSockets;
 
 /// <summary>What only WebSocket and its TLS can get wrong.</summary>
-public sealed class WebSocketTests : IAsyncLifetime, IAsyncDisposable
+public sealed class WebSocketTests : IAsyncLifetime
 {
     private readonly TransportLab lab = new();
 
-    public Task InitializeAsync() => Task.CompletedTask;
-
-    Task IAsyncLifetime.DisposeAsync() => DisposeAsync().AsTask();
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
     public ValueTask DisposeAsync() => lab.DisposeAsync();
 

@@ -22,9 +22,10 @@ public sealed class IdentityVerTests : IDisposable
         folder.Dispose();
     }
 
-    [ProgramFact(Dnsmasq.Program)]
+    [Fact]
     public async Task A_domain_is_verified_once_all_resolvers_agree_works_as_a_name_and_lapses_without_its_record()
     {
+        Need.Program(Dnsmasq.Program);
         await using var node = await CommunityNode.StartAsync(
             folder,
             ("genesis.validators", "4"),
@@ -58,9 +59,10 @@ public sealed class IdentityVerTests : IDisposable
             claims => $"{claims}");
     }
 
-    [ProgramFact(Dnsmasq.Program)]
+    [Fact]
     public async Task A_large_answer_arrives_whole_and_a_refusal_is_no_missing_record()
     {
+        Need.Program(Dnsmasq.Program);
         await first.ServeAsync([.. Enumerable.Range(0, 40).Select(i => $"{Name},{i}{new string('x', 200)}")]);
         var resolver = new TxtResolver(first.Address, TimeSpan.FromSeconds(10));
 

@@ -51,9 +51,10 @@ public sealed class ScoreTests
         Assert.InRange(Sum(table, 1, fakes), 4 * 9_999, 8 * 9_999);
     }
 
-    [SharedFact]
+    [Fact]
     public void A_ring_of_1000_fakes_in_the_real_graph_stays_under_the_bound_in_every_shape()
     {
+        Need.SharedFolder();
         using var text = File.OpenText(SharedMaterial.PathOf("data/ego-facebook.txt"));
         var real = GraphFile.Parse(text);
         var people = real.People.Count;

@@ -1,9 +1,0 @@
-using Vivim.Faults.Postgres;
-
-namespace Vivim.Tests.Gateway;
-
-/// <summary>Runs where PostgreSQL is installed.</summary>
-public sealed class PostgresFactAttribute : FactAttribute
-{
-    public PostgresFactAttribute() => Skip = PostgresServer.Missing;
-}

@@ -81,7 +81,8 @@ for (const recording of Recording.list("browser")) {
       await expectState(ann, "Salad?", "Delivered");
       await expectState(ann, circle.messages[0]!, circle.state);
       await openChat(ann, assistant.question);
-      await expect(findCard(ann, "New post").getByLabel("Text")).toHaveValue(assistant.proposal);
+      // After a day the card is no form any more.
+      await expect(findCard(ann, "New post")).toContainText(assistant.proposal);
     });
 
     await test.step("the settings and the operator's key stay", async () => {

@@ -1,1 +1,0 @@
-import{n as e}from"./c3iebi93-rolldown-runtime.js";import{gn as t}from"./cttazah4-libraries.js";import{n}from"./bol4f5v4-moderation_pb.js";import{Mr as r}from"./mvpbzk9z-index.js";var i=e({moderation:()=>a}),a=t(n,r);export{a as n,i as t};

@@ -1,1 +1,0 @@
-import{gn as e}from"./cttazah4-libraries.js";import{t}from"./fmqkvc4g-identity_pb.js";import{Tr as n}from"./mvpbzk9z-index.js";var r=e(t,n);export{r as identities};

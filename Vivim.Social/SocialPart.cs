@@ -123,8 +123,8 @@ public sealed class SocialPart : INodePart
         content.Deleted.AreDeleted = store.AreDeleted;
         content.Texts.Find = store.FindDocument;
         var facts = new ChainFacts(chain, "feeds");
-        var posts =
-            new PostProjection(facts, store, content.Posts, clock) { Attributions = new AttributionIndex(chain, store) };
+        var posts = node.Own(
+            new PostProjection(facts, store, content.Posts, clock) { Attributions = new AttributionIndex(chain, store) });
         var notifications = new NotificationProjection(facts, store, clock);
         var texts = new TextIndex(store, content.Posts, clock) { Exchange = content.Outsiders.Exchange };
         StartSharing(node, content, store, texts);
@@ -132,7 +132,7 @@ public sealed class SocialPart : INodePart
         var people = node.Offers.Add(new PeopleQueries(store, queries));
         var cache = node.Pools is null ? null : new PreferenceCache(stores);
         if (cache is not null) node.StartLoop(cache.Loop);
-        var preferences = node.Offers.Add(new Preferences(stores, settings, labelers) { Cache = cache });
+        var preferences = node.Offers.Add(node.Own(new Preferences(stores, settings, labelers) { Cache = cache }));
         node.Offers.Add<ISocialReader>(new SocialReader(queries, people, preferences));
         node.Offers.Add(new PersonLabels(store));
         node.Offers.Add<IPostIndex>(new PostIndex(store, queries));

@@ -20,6 +20,7 @@ public sealed class NodeContent : IDisposable
     private readonly ContentPeers peers;
     private readonly ContentStores stores;
     private readonly ContentSources sources;
+    private readonly OutsiderServer server;
 
     internal NodeContent(string name, ContentStores stores, ContentPeers peers)
     {
@@ -35,7 +36,8 @@ public sealed class NodeContent : IDisposable
         Posts = new PostContent(stores, sources);
         Scrub = new ContentScrub(stores, local);
         Sweep = new ContentSweep(stores, sources, Uploads, Downloads, Replication);
-        peers.Serve(local, Replication.Notice, sources.Outsiders, new OutsiderServer(sources, Posts, peers.Clock));
+        server = new OutsiderServer(sources, Posts, peers.Clock);
+        peers.Serve(local, Replication.Notice, sources.Outsiders, server);
     }
 
     public Uploads Uploads { get; }
@@ -102,5 +104,8 @@ public sealed class NodeContent : IDisposable
     {
         Uploads.Dispose();
         Replication.Dispose();
+        server.Dispose();
+        Public.Dispose();
+        Outsiders.Dispose();
     }
 }

@@ -11,7 +11,7 @@ namespace Vivim.Social.Feeds;
 /// <summary>
 /// The preferences of all persons at this cluster. Every node gives the same answers. Callers take turns by their addresses.
 /// </summary>
-public sealed class Preferences
+public sealed class Preferences : IDisposable
 {
     /// <summary>Each post of a page is compared with them all.</summary>
     private const int MaxMutedWords = 200;
@@ -19,7 +19,7 @@ public sealed class Preferences
     private readonly ContentStores stores;
     private readonly FeedSettings settings;
     private readonly FollowedLabelers labelers;
-    private readonly AddressTurns turns = new();
+    private readonly KeyedLimiter turns = KeyedLimiter.CreateOnePerKey();
 
     internal Preferences(ContentStores stores, FeedSettings settings, FollowedLabelers labelers)
     {
@@ -32,11 +32,11 @@ public sealed class Preferences
     internal PreferenceCache? Cache { get; init; }
 
     public Task<List<Preference>> List(Did person, string origin, CancellationToken cancellation) =>
-        turns.Run(origin, () => stores.Preferences(table => table.List($"{person}"), cancellation), cancellation);
+        UseTable(origin, table => table.List($"{person}"), cancellation);
 
     /// <inheritdoc cref="PreferenceTable.ListChanges"/>
     public Task<List<Preference>> ListChanges(Did person, string origin, CancellationToken cancellation) =>
-        turns.Run(origin, () => stores.Preferences(table => table.ListChanges($"{person}"), cancellation), cancellation);
+        UseTable(origin, table => table.ListChanges($"{person}"), cancellation);
 
     /// <summary>How a person wants to see things now. A visitor, who is null, has no preferences.</summary>
     public async Task<Viewer> ViewerOf(Did? person, string origin, CancellationToken cancellation)
@@ -61,7 +61,7 @@ public sealed class Preferences
             throw ErrorReason.InvalidArgument.Because("changed_ms is 0, or a time in milliseconds since 1970");
         }
 
-        return turns.Run(origin, () => stores.Preferences(Write, cancellation), cancellation);
+        return UseTable(origin, Write, cancellation);
 
         bool Write(PreferenceTable table)
         {
@@ -75,6 +75,14 @@ public sealed class Preferences
         string MoveOn(string present) => preference.Value.Length == 0
             ? preference.Value
             : $"{new[] { present, preference.Value }.Where(mark => mark.Length > 0).Max(EventCursor.Parse)}";
+    }
+
+    public void Dispose() => turns.Dispose();
+
+    private async Task<T> UseTable<T>(string origin, Func<PreferenceTable, T> work, CancellationToken cancellation)
+    {
+        using var turn = await turns.Take(origin, cancellation);
+        return await stores.Preferences(work, cancellation);
     }
 
     private static void RequireRoom(PreferenceTable table, Did person, string word)

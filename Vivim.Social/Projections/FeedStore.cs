@@ -2,6 +2,7 @@ using Vivim.Actors.Dispatch;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
+using Vivim.Social.Content;
 using Vivim.Social.Content.Cache;
 using Vivim.Social.Tables;
 using Vivim.Social.Takedowns;
@@ -22,7 +23,11 @@ internal sealed class FeedStore(FeedDatabase database) : IDisposable
     /// <summary>Every download looks up one row, and must not wait behind a page.</summary>
     private readonly BlockingThreads lookups = new("feeds lookup", 1);
 
-    private readonly AddressTurns readTurns = new(), searchTurns = new();
+    // Each address has one piece of work on the threads, so addresses take turns. CallerTurns could give one address
+    // all threads, and a read here may take seconds. The gateway's limit on calls bounds how much can wait.
+    private readonly KeyedLimiter readTurns = KeyedLimiter.CreateOnePerKey();
+    private readonly KeyedLimiter searchTurns = KeyedLimiter.CreateOnePerKey();
+
     private TaskCompletionSource written = NewSignal(), reset = NewSignal();
 
     /// <summary>Completes after the next write. Take it before you read, so that no write slips in between.</summary>
@@ -67,12 +72,18 @@ internal sealed class FeedStore(FeedDatabase database) : IDisposable
     public Task<bool> Purge(CancellationToken cancellation) => writer.Run(database.Purge, cancellation);
 
     /// <summary>Reads for a caller at an address.</summary>
-    public Task<T> Read<T>(string origin, Func<FeedConnection, T> work, CancellationToken cancellation) =>
-        readTurns.Run(origin, () => readers.Run(() => database.Read(work), cancellation), cancellation);
+    public async Task<T> Read<T>(string origin, Func<FeedConnection, T> work, CancellationToken cancellation)
+    {
+        using var turn = await readTurns.Take(origin, cancellation);
+        return await readers.Run(() => database.Read(work), cancellation);
+    }
 
     /// <summary>As <see cref="Read"/>, for work that can be long, such as a use of the full-text index.</summary>
-    public Task<T> Search<T>(string origin, Func<FeedConnection, T> work, CancellationToken cancellation) =>
-        searchTurns.Run(origin, () => searcher.Run(() => database.Read(work), cancellation), cancellation);
+    public async Task<T> Search<T>(string origin, Func<FeedConnection, T> work, CancellationToken cancellation)
+    {
+        using var turn = await searchTurns.Take(origin, cancellation);
+        return await searcher.Run(() => database.Read(work), cancellation);
+    }
 
     /// <summary>Whether a deleted post or account has a file. If the database cannot tell, the file counts as one.</summary>
     public Task<bool> IsOfDeletedPost(Cid file, CancellationToken cancellation) =>
@@ -96,6 +107,8 @@ internal sealed class FeedStore(FeedDatabase database) : IDisposable
 
     public void Dispose()
     {
+        searchTurns.Dispose();
+        readTurns.Dispose();
         lookups.Dispose();
         searcher.Dispose();
         readers.Dispose();

@@ -1,3 +1,4 @@
+using System.Threading.RateLimiting;
 using Vivim.Actors.Loops;
 using Vivim.Protocol.State;
 using Vivim.Social.Content;
@@ -7,12 +8,12 @@ namespace Vivim.Social.Projections;
 
 /// <summary>The worker <c>feedagg</c>: keeps the tables from which feeds are read.</summary>
 internal sealed class PostProjection(IFactSource source, FeedStore store, IPostContent content, TimeProvider clock)
-    : Projection(TypeName, source, store, clock)
+    : Projection(TypeName, source, store, clock), IDisposable
 {
     /// <summary>The name of its worker type.</summary>
     public const string TypeName = "feedagg";
 
-    private readonly Turns commits = new(perKey: 1, inAll: 1, waitingPerKey: int.MaxValue);
+    private readonly ConcurrencyLimiter commits = new(new() { PermitLimit = 1, QueueLimit = int.MaxValue });
 
     private ulong newestPostHeight;
     private bool isMigrated;
@@ -24,7 +25,10 @@ internal sealed class PostProjection(IFactSource source, FeedStore store, IPostC
     public AttributionIndex? Attributions { get; init; }
 
     /// <summary>Keeps batches out until disposed, so that no release undoes the pin that a new post has kept.</summary>
-    public Task<IDisposable?> HoldPosition(CancellationToken cancellation) => commits.Take(TypeName, cancellation);
+    public ValueTask<RateLimitLease> HoldPosition(CancellationToken cancellation) =>
+        commits.AcquireAsync(permitCount: 1, cancellation);
+
+    public void Dispose() => commits.Dispose();
 
     protected override async Task Commit(IReadOnlyList<SocialFact> facts, Position to, LoopStep step)
     {

@@ -23,7 +23,7 @@ internal sealed record FileUse(IReadOnlyList<Did> Authors, bool IsRetracted)
 }
 
 /// <summary>Reads the files of other operators' public posts and profiles through a <see cref="FileCache"/>. Thread-safe.</summary>
-internal sealed class PublicFiles(ContentStores stores, OutsiderClient outsiders)
+internal sealed class PublicFiles(ContentStores stores, OutsiderClient outsiders) : IDisposable
 {
     /// <summary>The largest file that the node fetches for a neighbour, which waits for all of it.</summary>
     private const int MaxDelegatedBytes = 32 << 20;
@@ -34,15 +34,15 @@ internal sealed class PublicFiles(ContentStores stores, OutsiderClient outsiders
     private readonly FileCache cache = new(stores.Folder.Cache, stores.Settings.CacheBytes);
 
     /// <summary>By file, so that the readers of a new picture share one download.</summary>
-    private readonly Turns searches = new(perKey: 1, inAll: 64, waitingPerKey: 256);
+    private readonly KeyedLimiter searches = new(perKey: 1, inAll: 64, waitingPerKey: 256);
 
     private readonly OutsiderShare delegated = new(
-        asks: new Turns(perKey: 4, inAll: 16, waitingPerKey: 8, waitingInAll: 64),
-        reads: new Turns(perKey: 1, inAll: 4, waitingPerKey: 4),
+        asks: new KeyedLimiter(perKey: 4, inAll: 16, waitingPerKey: 8, waitingInAll: 64),
+        reads: new KeyedLimiter(perKey: 1, inAll: 4, waitingPerKey: 4),
         DelegatedBytesPerSecond,
         outsiders.Clock);
 
-    private readonly Turns visitors = new(perKey: 8, inAll: 48, waitingPerKey: 128);
+    private readonly KeyedLimiter visitors = new(perKey: 8, inAll: 48, waitingPerKey: 128);
 
     /// <summary>The last failed search for each file, while readers may wait behind it.</summary>
     private readonly ConcurrentDictionary<Cid, long> failedAt = new();
@@ -147,6 +147,13 @@ internal sealed class PublicFiles(ContentStores stores, OutsiderClient outsiders
         {
             if (bytes.Length <= stores.Reserve.CacheRoom && stores.Takedowns.Allows(tree.Cid)) cache.Add(tree, leaf, bytes);
         }
+    }
+
+    public void Dispose()
+    {
+        visitors.Dispose();
+        delegated.Dispose();
+        searches.Dispose();
     }
 
     private static CallRefusedException RefuseBusy() =>

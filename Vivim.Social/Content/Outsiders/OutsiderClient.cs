@@ -17,7 +17,7 @@ internal sealed record Outsider(PeerId Id, bool IsProtected, PeerId? Via = null)
 /// Asks outsiders, over this node's connections or those of other members. The node that holds a connection limits its use.
 /// The node that wants a file verifies it. No request to an outsider takes a turn of the requests to members. Thread-safe.
 /// </summary>
-internal sealed class OutsiderClient(ContentPeers peers, TimeProvider clock)
+internal sealed class OutsiderClient(ContentPeers peers, TimeProvider clock) : IDisposable
 {
     /// <summary>The most peers of each kind that one lookup asks.</summary>
     internal const int MaxProtected = 64, MaxStrangers = 8;
@@ -37,10 +37,10 @@ internal sealed class OutsiderClient(ContentPeers peers, TimeProvider clock)
     private static readonly TimeSpan WaveInterval = TimeSpan.FromMilliseconds(300);
 
     // An outsider's queue for this node holds 8 MiB and drops the rest, so few leaves may be under way.
-    private readonly Turns protectedFetches = new(perKey: 4, inAll: 32, waitingPerKey: 128);
-    private readonly Turns strangerFetches = new(perKey: 2, inAll: 8, waitingPerKey: 32, waitingInAll: 128);
-    private readonly Turns protectedAsks = new(perKey: 16, inAll: 16 * MaxProtected, waitingPerKey: 256);
-    private readonly Turns strangerAsks = new(perKey: 4, inAll: 64, waitingPerKey: 256, waitingInAll: 1_024);
+    private readonly KeyedLimiter protectedFetches = new(perKey: 4, inAll: 32, waitingPerKey: 128);
+    private readonly KeyedLimiter strangerFetches = new(perKey: 2, inAll: 8, waitingPerKey: 32, waitingInAll: 128);
+    private readonly KeyedLimiter protectedAsks = new(perKey: 16, inAll: 16 * MaxProtected, waitingPerKey: 256);
+    private readonly KeyedLimiter strangerAsks = new(perKey: 4, inAll: 64, waitingPerKey: 256, waitingInAll: 1_024);
 
     public TimeProvider Clock => clock;
 
@@ -139,6 +139,14 @@ internal sealed class OutsiderClient(ContentPeers peers, TimeProvider clock)
             var answer = await RequestConnected(id, request with { Body = default }, CancellationToken.None);
             peers.Reply(member, request, answer?.Kind ?? ContentMessageKind.Unavailable, answer?.Body ?? default);
         }
+    }
+
+    public void Dispose()
+    {
+        protectedFetches.Dispose();
+        strangerFetches.Dispose();
+        protectedAsks.Dispose();
+        strangerAsks.Dispose();
     }
 
     private static bool IsFetch(ContentMessage request) => request.Kind is ContentMessageKind.Tree or ContentMessageKind.Leaf;

@@ -12,7 +12,7 @@ namespace Vivim.Social.Content.Outsiders;
 /// Answers outsiders from the whole cluster, and from this node's feeds and cache. Thread-safe.
 /// It sends only verified bytes, because outsiders would ban this node for a damaged disk, and the ban would cut the chain off too.
 /// </summary>
-internal sealed class OutsiderServer(ContentSources sources, IPostContent posts, TimeProvider clock)
+internal sealed class OutsiderServer(ContentSources sources, IPostContent posts, TimeProvider clock) : IDisposable
 {
     /// <summary>What all strangers together get.</summary>
     internal const int StrangerBytesPerSecond = 8 << 20;
@@ -28,11 +28,14 @@ internal sealed class OutsiderServer(ContentSources sources, IPostContent posts,
 
     // Together the reads take at most five of this node's eight turns for fetching from members.
     private readonly OutsiderShare ofProtected = new(
-        asks: new Turns(perKey: 4, inAll: 16, MaxWaiting), reads: new Turns(perKey: 2, inAll: 4, MaxWaiting), 64 << 20, clock);
+        asks: new KeyedLimiter(perKey: 4, inAll: 16, MaxWaiting),
+        reads: new KeyedLimiter(perKey: 2, inAll: 4, MaxWaiting),
+        64 << 20,
+        clock);
 
     private readonly OutsiderShare ofStrangers = new(
-        asks: new Turns(perKey: 1, inAll: 2, MaxWaiting, waitingInAll: 256),
-        reads: new Turns(perKey: 1, inAll: 1, MaxWaiting, waitingInAll: 128),
+        asks: new KeyedLimiter(perKey: 1, inAll: 2, MaxWaiting, waitingInAll: 256),
+        reads: new KeyedLimiter(perKey: 1, inAll: 1, MaxWaiting, waitingInAll: 128),
         StrangerBytesPerSecond,
         clock);
 
@@ -86,6 +89,12 @@ internal sealed class OutsiderServer(ContentSources sources, IPostContent posts,
             if (body is not null) exchange.RemoveWant(peer, file);
             sources.Peers.Reply(peer, request, kind, body);
         }
+    }
+
+    public void Dispose()
+    {
+        ofProtected.Dispose();
+        ofStrangers.Dispose();
     }
 
     /// <param name="text">The file, if the feeds have it.</param>

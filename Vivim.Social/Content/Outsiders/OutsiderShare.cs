@@ -7,7 +7,7 @@ namespace Vivim.Social.Content.Outsiders;
 /// <param name="asks">The turns for small answers.</param>
 /// <param name="reads">The turns for trees and leaves.</param>
 /// <param name="bytesPerSecond">The sustained rate. A burst may have as many bytes again.</param>
-internal sealed class OutsiderShare(Turns asks, Turns reads, int bytesPerSecond, TimeProvider clock)
+internal sealed class OutsiderShare(KeyedLimiter asks, KeyedLimiter reads, int bytesPerSecond, TimeProvider clock) : IDisposable
 {
     private const int MaxReaders = 8;
 
@@ -23,9 +23,9 @@ internal sealed class OutsiderShare(Turns asks, Turns reads, int bytesPerSecond,
     /// <summary>When the rate will have paid for all work so far.</summary>
     private TimeSpan paidAt;
 
-    public Turns Asks => asks;
+    public KeyedLimiter Asks => asks;
 
-    public Turns Reads => reads;
+    public KeyedLimiter Reads => reads;
 
     private TimeSpan Now => clock.GetElapsedTime(createdAt);
 
@@ -61,5 +61,11 @@ internal sealed class OutsiderShare(Turns asks, Turns reads, int bytesPerSecond,
     public void Forget(Cid file)
     {
         lock (gate) readers.RemoveAll(entry => entry.Reader.Tree.Cid == file);
+    }
+
+    public void Dispose()
+    {
+        asks.Dispose();
+        reads.Dispose();
     }
 }

@@ -28,10 +28,10 @@ internal sealed class Replication(ContentStores stores, ContentSources sources) 
     private readonly SemaphoreSlim copying = new(1);
 
     /// <summary>Each part file has one user at a time. The key is the file's path.</summary>
-    private readonly Turns partFiles = new(perKey: 1, inAll: int.MaxValue, waitingPerKey: int.MaxValue);
+    private readonly KeyedLimiter partFiles = KeyedLimiter.CreateOnePerKey();
 
     /// <summary>The key is the caller's address.</summary>
-    private readonly Turns imports = new(perKey: 2, inAll: 16, waitingPerKey: 16, waitingInAll: 256);
+    private readonly KeyedLimiter imports = new(perKey: 2, inAll: 16, waitingPerKey: 16, waitingInAll: 256);
 
     /// <summary>
     /// The part files that this process has checked. A stuck copy is retried in every pass, and must not be read each time.
@@ -114,7 +114,12 @@ internal sealed class Replication(ContentStores stores, ContentSources sources) 
         }
     }
 
-    public void Dispose() => copying.Dispose();
+    public void Dispose()
+    {
+        imports.Dispose();
+        partFiles.Dispose();
+        copying.Dispose();
+    }
 
     private async Task<int> Replicate(List<(Cid Cid, long Size)> files, CancellationToken cancellation)
     {

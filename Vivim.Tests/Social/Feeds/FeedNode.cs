@@ -53,5 +53,9 @@ internal sealed class FeedNode : IDisposable
     public async Task<IReadOnlyList<PostView>> Read(Viewer viewer, Feed feed) =>
         (await Queries.Posts(viewer, feed, null, FeedQueries.MaxPageSize, default)).Items;
 
-    public void Dispose() => Store.Dispose();
+    public void Dispose()
+    {
+        Posts.Dispose();
+        Store.Dispose();
+    }
 }

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Vivim.Protocol;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Keys;
@@ -10,8 +9,6 @@ namespace Vivim.Client;
 // Reads without proofs. Their results are the node's claims.
 public sealed partial class VivimClient
 {
-    private const uint LargestPage = 1_000;
-
     /// <summary>Gets the node's status and its position in the chain. It answers also below <see cref="MinHeight"/>.</summary>
     public Task<V1.GetStatusResponse> GetStatusAsync(CancellationToken cancellationToken = default) =>
         CallAsync(o => chain.GetStatusAsync(new(), o), cancellationToken);
@@ -92,14 +89,6 @@ public sealed partial class VivimClient
         o => graph.ListFollowingAsync(new() { Did = $"{did}", PageSize = pageSize, PageToken = pageToken, MinHeight = MinHeight }, o),
         cancellationToken);
 
-    /// <summary>All followers of a person, page by page.</summary>
-    public IAsyncEnumerable<V1.Neighbor> FollowersAsync(Did did, CancellationToken cancellationToken = default) => AllPages(
-        (token, ct) => ListFollowersAsync(did, LargestPage, token, ct), page => (page.Followers, page.NextPageToken), cancellationToken);
-
-    /// <summary>All persons that a person follows, page by page.</summary>
-    public IAsyncEnumerable<V1.Neighbor> FollowingAsync(Did did, CancellationToken cancellationToken = default) => AllPages(
-        (token, ct) => ListFollowingAsync(did, LargestPage, token, ct), page => (page.Following, page.NextPageToken), cancellationToken);
-
     /// <summary>One page of the events whose actor or subject is a DID, oldest first. Go on while the page says <c>HasMore</c>.</summary>
     /// <param name="from">The cursor to start at, inclusive: the <c>NextCursor</c> of the previous page.</param>
     /// <param name="pageSize">At most 500, or 0 for the node's default.</param>
@@ -154,18 +143,4 @@ public sealed partial class VivimClient
     }
 
     private static IEnumerable<string> TextsOf(IEnumerable<Did>? dids) => (dids ?? []).Select(did => did.ToString());
-
-    private static async IAsyncEnumerable<V1.Neighbor> AllPages<TPage>(
-        Func<string, CancellationToken, Task<TPage>> read,
-        Func<TPage, (IEnumerable<V1.Neighbor>, string)> open,
-        [EnumeratorCancellation] CancellationToken cancellationToken)
-    {
-        var token = "";
-        do
-        {
-            (var neighbors, token) = open(await read(token, cancellationToken).ConfigureAwait(false));
-            foreach (var neighbor in neighbors) yield return neighbor;
-        }
-        while (token.Length > 0);
-    }
 }

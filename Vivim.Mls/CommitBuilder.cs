@@ -8,7 +8,6 @@ internal static class CommitBuilder
     {
         ProposalOrRef[] proposals =
         [
-            .. SelectUpdates(state, adds, removes),
             .. removes.Select(leaf => new ProposalOrRef.ByValue(new RemoveProposal(leaf))),
             .. adds.Select(package => new ProposalOrRef.ByValue(new AddProposal(package))),
         ];
@@ -31,21 +30,5 @@ internal static class CommitBuilder
     {
         var tree = new Extension(ExtensionType.RatchetTree, TlsWriter.Encode(state.Tree.Write));
         return new GroupInfo(state.Context, [tree], state.ConfirmationTag, state.Own.Index, Signature: []).Sign(signer);
-    }
-
-    /// <summary>
-    /// Selects the latest Update of each other member who stays (§12.2). One that repeats a key is left out, so that it
-    /// cannot make the commit invalid.
-    /// </summary>
-    private static IEnumerable<ProposalOrRef> SelectUpdates(
-        GroupState state, IReadOnlyList<KeyPackage> adds, IReadOnlyList<int> removes)
-    {
-        HashSet<int> settledLeaves = [state.Own.Index, .. removes];
-        var usedKeys = adds.Select(package => package.Leaf.EncryptionKey).ToHashSet(BytesComparer.Instance);
-        foreach (var (reference, sender, proposal) in state.PendingProposals.Reverse())
-        {
-            if (proposal is UpdateProposal update && settledLeaves.Add(sender) && usedKeys.Add(update.Leaf.EncryptionKey))
-                yield return new ProposalOrRef.ByReference(reference);
-        }
     }
 }

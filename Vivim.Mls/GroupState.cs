@@ -102,19 +102,4 @@ internal sealed record GroupState(
         if (!CryptographicOperations.FixedTimeEquals(received, ConfirmationTag))
             throw new MlsException("the confirmation tag is invalid");
     }
-
-    /// <summary>Validates a proposal whose message has been authenticated, and keeps it for a commit.</summary>
-    public GroupState AddProposal(AuthenticatedContent signed)
-    {
-        var proposal = (Proposal)signed.Content.Body;
-        var reference = signed.ComputeProposalReference();
-        if (PendingProposals.Exists(pending => pending.Reference.SequenceEqual(reference)))
-            throw new MlsException("the proposal is a replay");
-        if (PendingProposals.Count >= Limits.MaxProposals)
-            throw new MlsException($"an epoch can have at most {Limits.MaxProposals} proposals");
-
-        proposal.Validate(Tree, GetPosition(signed.Content.Sender));
-        var added = new PendingProposal(reference, signed.Content.Sender, proposal);
-        return this with { PendingProposals = PendingProposals.Add(added) };
-    }
 }

@@ -81,10 +81,6 @@ public sealed class MlsGroup
     /// <summary>
     /// Creates a commit that adds and removes members and renews this member's keys. It does not change this group.
     /// </summary>
-    /// <remarks>
-    /// The commit also refers to the Update proposals that were received. It leaves out received Add and Remove
-    /// proposals, because the caller decides who is a member.
-    /// </remarks>
     /// <param name="adds">The new members. Their signatures are verified, but not their lifetimes.</param>
     /// <param name="removes">The leaf indices of other members.</param>
     /// <exception cref="MlsException">An add or a remove is invalid, or the group would exceed 1,000 members.</exception>
@@ -104,44 +100,12 @@ public sealed class MlsGroup
     }
 
     /// <summary>
-    /// Proposes a new encryption key for this member's leaf, for another member to commit. The group keeps the
-    /// proposal and its private key until the epoch ends.
-    /// </summary>
-    /// <returns>A PublicMessage, as an MLSMessage.</returns>
-    /// <exception cref="MlsException">The epoch has too many proposals.</exception>
-    public byte[] ProposeUpdate()
-    {
-        var own = State.Own;
-        using var signer = new Signer(own.SignatureSeed);
-        var keys = DhKem.GenerateKeyPair();
-        var leaf = State.Tree.GetLeaf(own.Index)
-            .Renew(keys.PublicKey, LeafNodeSource.Update, parentHash: [])
-            .Sign(signer, State.GetPosition(own.Index));
-        var signed = MessageProtection.Sign(State, WireFormat.PublicMessage, new UpdateProposal(leaf), signer);
-        State = State.AddProposal(signed) with { Own = own with { Keys = own.Keys.Add(keys) } };
-        return MessageProtection.ProtectPublic(State, signed);
-    }
-
-    /// <summary>Keeps another member's Add, Update or Remove proposal, so that a commit can refer to it.</summary>
-    /// <returns>The proposal's sender.</returns>
-    /// <exception cref="MlsException">The message is not a new, valid proposal for this epoch.</exception>
-    public GroupMember ProcessProposal(ReadOnlySpan<byte> message)
-    {
-        var (signed, state) = MessageProtection.Unprotect(State, message, ContentType.Proposal);
-        State = state.AddProposal(signed);
-        return GetMember(signed.Content.Sender);
-    }
-
-    /// <summary>
     /// Encrypts application data, and advances this member's ratchet. Store the group before sending the message:
     /// receivers refuse a generation that is used twice.
     /// </summary>
     /// <returns>A PrivateMessage, as an MLSMessage.</returns>
-    /// <exception cref="MlsException">The epoch has proposals, so a commit must come first (§12.4).</exception>
     public byte[] Encrypt(ReadOnlySpan<byte> data)
     {
-        if (!State.PendingProposals.IsEmpty)
-            throw new MlsException("the epoch has proposals, so a commit must come first");
         using var signer = new Signer(State.Own.SignatureSeed);
         var body = new ApplicationData(data.ToArray());
         var signed = MessageProtection.Sign(State, WireFormat.PrivateMessage, body, signer);

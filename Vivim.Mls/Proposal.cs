@@ -77,6 +77,9 @@ internal sealed record RemoveProposal(int Removed) : Proposal
 }
 
 /// <summary>A validated proposal that was sent in a message of its own, and waits for a commit to refer to it.</summary>
+/// <remarks>
+/// Devices neither send nor take such messages. The public test vectors do, and they check how commits are processed.
+/// </remarks>
 internal sealed record PendingProposal(byte[] Reference, int Sender, Proposal Proposal)
 {
     public static PendingProposal Read(ref TlsReader reader) =>

@@ -4,8 +4,8 @@ using Vivim.Protocol.Encoding;
 namespace Vivim.Protocol.Merkle;
 
 /// <summary>
-/// The Merkle tree of RFC 6962 §2.1 over an ordered list of leaf hashes. Computes roots, and short proofs that a leaf is in the list or
-/// that a list was only appended to. Building takes linear time in the number of leaves, and verifying takes logarithmic time.
+/// The Merkle tree of RFC 6962 §2.1 over an ordered list of leaf hashes. Computes roots, and short proofs that a leaf is in the list.
+/// Building takes linear time in the number of leaves, and verifying takes logarithmic time.
 /// </summary>
 public static class MerkleTree
 {
@@ -102,77 +102,6 @@ public static class MerkleTree
         }
 
         return last == 0 && hash == root;
-    }
-
-    /// <summary>
-    /// The proof that the first <paramref name="firstSize"/> leaves are a prefix of the list (RFC 6962 §2.1.2).
-    /// Empty when that is the whole list.
-    /// </summary>
-    /// <exception cref="ArgumentOutOfRangeException"><paramref name="firstSize"/> is not between 1 and the number of leaves.</exception>
-    public static Hash256[] ConsistencyProof(IReadOnlyList<Hash256> leafHashes, int firstSize)
-    {
-        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(firstSize);
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(firstSize, leafHashes.Count);
-        var path = new List<Hash256>();
-        var (start, count, known) = (0, leafHashes.Count, true);
-        while (firstSize != count)
-        {
-            var split = Split(count);
-            if (firstSize <= split)
-            {
-                path.Add(Root(leafHashes, start + split, count - split));
-                count = split;
-            }
-            else
-            {
-                path.Add(Root(leafHashes, start, split));
-                (start, count, firstSize, known) = (start + split, count - split, firstSize - split, false);
-            }
-        }
-
-        // The verifier already knows the first root. If this subtree is only a part of the first list, the proof must include its hash.
-        if (!known) path.Add(Root(leafHashes, start, count));
-        path.Reverse();
-        return [.. path];
-    }
-
-    /// <summary>
-    /// Whether <paramref name="path"/> shows that the first list is a prefix of the second (RFC 9162 §2.1.4.2).
-    /// False for an empty first list: every list extends it, so a proof would say nothing.
-    /// </summary>
-    public static bool VerifyConsistency(
-        ulong firstSize, ulong secondSize, in Hash256 firstRoot, in Hash256 secondRoot, ReadOnlySpan<Hash256> path)
-    {
-        if (firstSize == 0 || firstSize > secondSize) return false;
-        if (firstSize == secondSize) return path.IsEmpty && firstRoot == secondRoot;
-
-        var (position, last) = (firstSize - 1, secondSize - 1);
-        var shared = BitOperations.TrailingZeroCount(~position);
-        (position, last) = (position >> shared, last >> shared);
-
-        // If the first list's size is a power of two, it is a whole subtree of the second. The path then starts at its root.
-        var startsAtRoot = BitOperations.IsPow2(firstSize);
-        if (!startsAtRoot && path.IsEmpty) return false;
-        var first = startsAtRoot ? firstRoot : path[0];
-        var second = first;
-        foreach (var sibling in startsAtRoot ? path : path[1..])
-        {
-            if (last == 0) return false;
-            if (IsRightChild(position, last))
-            {
-                first = InnerHash(sibling, first);
-                second = InnerHash(sibling, second);
-                (position, last) = SkipLonelyLevels(position, last);
-            }
-            else
-            {
-                second = InnerHash(second, sibling);
-            }
-
-            (position, last) = (position >> 1, last >> 1);
-        }
-
-        return last == 0 && first == firstRoot && second == secondRoot;
     }
 
     private static Hash256 Root(IReadOnlyList<Hash256> leafHashes, int start, int count)

@@ -25,29 +25,12 @@ public sealed class CommitValidationTests
     }
 
     [Fact]
-    public void Adds_updates_and_removes_are_committed_by_reference()
-    {
-        var package = TestGroup.CreatePackage().KeyPackage;
-        Propose(new Insider(group[1]).Send(new AddProposal(package), WireFormat.PrivateMessage));
-        Propose(new Insider(group[1]).Send(new RemoveProposal(2)));
-        group.ProposeUpdate(3);
-
-        var (message, next) = Sender.Commit(ReferToAll(), WireFormat.PublicMessage, hasPath: true);
-
-        TestGroup.AssertSameEpoch(next, group[3].ProcessCommit(message).Next);
-        Assert.Equal(package.Identity, next.Members[2].Identity);
-        Assert.Equal(group[0].Members, group[0].Commit([], []).Next.Members);
-    }
-
-    [Fact]
-    public void A_commit_that_is_empty_updates_or_removes_needs_a_path()
+    public void A_commit_that_is_empty_or_removes_needs_a_path()
     {
         var add = new AddProposal(TestGroup.CreatePackage().KeyPackage);
-        group.ProposeUpdate(1);
 
         Expect("needs an update path", new Commit([], null));
         Expect("needs an update path", new Commit(Insider.ByValue(add, new RemoveProposal(1)), null));
-        Expect("needs an update path", new Commit([.. ReferToAll(), .. Insider.ByValue(add)], null));
     }
 
     [Fact]
@@ -55,13 +38,12 @@ public sealed class CommitValidationTests
     {
         var add = new AddProposal(TestGroup.CreatePackage().KeyPackage);
         var ownUpdate = new UpdateProposal(Sender.SignLeaf(CreateUpdateLeaf()));
-        group.ProposeUpdate(1);
 
         Expect("cannot update the committer", new Commit(Insider.ByValue(ownUpdate), null));
         Expect("cannot remove the committer", new Commit(Insider.ByValue(new RemoveProposal(0)), null));
         Expect("not a member", new Commit(Insider.ByValue(new RemoveProposal(4)), null));
-        Expect("more than once", new Commit([.. ReferToAll(), .. Insider.ByValue(new RemoveProposal(1))], null));
-        Expect("more than once", new Commit([.. ReferToAll(), .. ReferToAll()], null));
+        Expect("more than once", new Commit(Insider.ByValue(new RemoveProposal(1), new RemoveProposal(1)), null));
+        Expect("was not received", new Commit([new ProposalOrRef.ByReference(new byte[CipherSuite.HashSize])], null));
         Expect("same signature key", new Commit(Insider.ByValue(add, add), null));
     }
 
@@ -76,22 +58,7 @@ public sealed class CommitValidationTests
         Check("changing a member's identity", Sender.SignLeaf(leaf with { Identity = group[1].Self.Identity }));
 
         void Check(string reason, LeafNode update) =>
-            Refusal.Expect(reason, group[3], member => member.ProcessProposal(Sender.Send(new UpdateProposal(update))));
-    }
-
-    [Fact]
-    public void An_update_that_copies_the_key_of_another_does_not_block_commits()
-    {
-        var other = new Insider(group[1]);
-        var key = DhKem.GenerateKeyPair().PublicKey;
-        group[3].ProcessProposal(
-            Sender.Send(new UpdateProposal(Sender.SignLeaf(Sender.Leaf.Renew(key, LeafNodeSource.Update, [])))));
-        group[3].ProcessProposal(
-            other.Send(new UpdateProposal(other.SignLeaf(other.Leaf.Renew(key, LeafNodeSource.Update, [])))));
-
-        var commit = (Commit)PublicMessage.Decode(group[3].Commit([], []).Commit).Signed.Content.Body;
-
-        Assert.Single(commit.Proposals);
+            Expect(reason, new Commit(Insider.ByValue(new UpdateProposal(update)), null));
     }
 
     [Fact]
@@ -138,10 +105,10 @@ public sealed class CommitValidationTests
     public void The_confirmation_tag_and_the_membership_tag_are_checked()
     {
         var outsider =
-            PublicMessage.Protect(Sender.Sign(new RemoveProposal(1)), Sender.State.Context, CipherSuite.CreateSecret());
+            PublicMessage.Protect(Sender.Sign(new Commit([], null)), Sender.State.Context, CipherSuite.CreateSecret());
 
         Expect("confirmation tag", new Commit([], CreatePath()));
-        Refusal.Expect("membership tag", group[3], member => member.ProcessProposal(outsider.Encode()));
+        Refusal.Expect("membership tag", group[3], member => member.ProcessCommit(outsider.Encode()));
     }
 
     [Fact]
@@ -191,20 +158,10 @@ public sealed class CommitValidationTests
         var proposal = new OtherProposal(type);
 
         Expect($"not supported: {feature}", new Commit(Insider.ByValue(proposal), null));
-        Refusal.Expect($"not supported: {feature}", group[3], member => member.ProcessProposal(Sender.Send(proposal)));
     }
 
     private void Expect(string reason, Commit commit) =>
         Refusal.Expect(reason, group[3], member => member.ProcessCommit(Sender.Send(commit)));
-
-    private void Propose(byte[] message)
-    {
-        group[0].ProcessProposal(message);
-        group[3].ProcessProposal(message);
-    }
-
-    private ProposalOrRef[] ReferToAll() =>
-        [.. Sender.State.PendingProposals.Select(pending => new ProposalOrRef.ByReference(pending.Reference))];
 
     private LeafNode CreateUpdateLeaf() => Sender.Leaf.Renew(DhKem.GenerateKeyPair().PublicKey, LeafNodeSource.Update, []);
 

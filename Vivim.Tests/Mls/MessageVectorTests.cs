@@ -44,7 +44,7 @@ public sealed class MessageVectorTests
         Assert.Equal(vector.GetHex("initial_epoch_authenticator"), group.EpochAuthenticator);
         foreach (var epoch in vector.GetList("epochs"))
         {
-            foreach (var proposal in epoch.GetList("proposals")) group.ProcessProposal(proposal.GetHex());
+            foreach (var proposal in epoch.GetList("proposals")) group = KeepProposal(group, proposal.GetHex());
             group = group.ProcessCommit(epoch.GetHex("commit")).Next!;
             Assert.Equal(epoch.GetHex("epoch_authenticator"), group.EpochAuthenticator);
         }
@@ -225,5 +225,13 @@ public sealed class MessageVectorTests
             var key = SecretTree.TakeKey(senderData.Sender, message.ContentType, senderData.Generation).Key;
             return message.DecryptContent(senderData, key);
         }
+    }
+
+    /// <summary>Gives a group a proposal from a message of its own, to which the vectors' commits refer.</summary>
+    private static MlsGroup KeepProposal(MlsGroup group, byte[] message)
+    {
+        var (signed, state) = MessageProtection.Unprotect(group.State, message, ContentType.Proposal);
+        var pending = new PendingProposal(signed.ComputeProposalReference(), signed.Content.Sender, (Proposal)signed.Content.Body);
+        return new MlsGroup(state with { PendingProposals = state.PendingProposals.Add(pending) });
     }
 }

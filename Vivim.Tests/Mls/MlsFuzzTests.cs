@@ -23,7 +23,6 @@ public sealed class MlsFuzzTests
     {
         AssertRefused(Staged.Commit, seed, bytes => Group[3].ProcessCommit(bytes));
         AssertRefused(Copy(0).Encrypt([1, 2, 3]), seed, bytes => Copy(3).Decrypt(bytes));
-        AssertRefused(Sender.Send(new RemoveProposal(1)), seed, bytes => Copy(3).ProcessProposal(bytes));
     }
 
     [SeededProperty]
@@ -39,15 +38,6 @@ public sealed class MlsFuzzTests
         var commit = TlsWriter.Encode(PublicMessage.Decode(Staged.Commit).Signed.Content.Body.Write);
 
         AssertRefused(commit, seed, bytes => Group[3].ProcessCommit(Sender.Send(new RawBody(ContentType.Commit, bytes))));
-    }
-
-    [SeededProperty]
-    public void An_update_that_is_mutated_and_then_signed_and_encrypted_is_refused(DoNotSize<int> seed)
-    {
-        var update = TlsWriter.Encode(PublicMessage.Decode(Copy(0).ProposeUpdate()).Signed.Content.Body.Write);
-
-        AssertRefused(update, seed, bytes =>
-            Copy(3).ProcessProposal(Sender.Send(new RawBody(ContentType.Proposal, bytes), WireFormat.PrivateMessage)));
     }
 
     [SeededProperty]
@@ -92,7 +82,6 @@ public sealed class MlsFuzzTests
         var member = Copy(3);
         var sender = Copy(0);
         member.Decrypt(sender.Encrypt([1]));
-        if (seed.Item % 2 == 0) member.ProposeUpdate();
         var mutated = Mutate(member.Serialize(), seed);
 
         AssertOnlyMlsException(() => MlsGroup.Deserialize(mutated).Encrypt([1]));

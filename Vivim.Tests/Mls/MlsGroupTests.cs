@@ -26,14 +26,13 @@ public sealed class MlsGroupTests
     }
 
     [SeededProperty(4)]
-    public void Random_adds_removes_updates_and_restarts_keep_all_members_equal(DoNotSize<int> seed)
+    public void Random_adds_removes_and_restarts_keep_all_members_equal(DoNotSize<int> seed)
     {
         var random = new System.Random(seed.Item);
         var group = new TestGroup(random.Next(1, 7));
         for (var epoch = 0; epoch < 12; epoch++)
         {
             var committer = Pick();
-            if (random.Next(3) == 0) group.ProposeUpdate(Pick());
             group.Restart(Pick());
             var removes = group.Leaves.Where(leaf => leaf != committer && random.Next(6) == 0).ToArray();
             group.Commit(committer, adds: random.Next(3), removes);
@@ -216,10 +215,8 @@ public sealed class MlsGroupTests
     public void The_next_epoch_keeps_neither_replaced_private_keys_nor_old_secrets()
     {
         var group = new TestGroup(2);
-        group[1].ProposeUpdate();
         var old = group[1].State;
-        var proposedKey = ((UpdateProposal)old.PendingProposals[0].Proposal).Leaf.EncryptionKey;
-        byte[][] publicKeys = [old.Tree.GetEncryptionKey(1), old.Tree.GetEncryptionKey(2), proposedKey];
+        byte[][] publicKeys = [old.Tree.GetEncryptionKey(1), old.Tree.GetEncryptionKey(2)];
         byte[][] secrets =
             [old.Secrets.InitSecret, old.Secrets.SenderDataSecret, .. publicKeys.Select(key => old.Own.Keys.Find(key)!.PrivateKey)];
         Assert.All(secrets, secret => Assert.True(Holds(group[1], secret)));
@@ -227,32 +224,6 @@ public sealed class MlsGroupTests
         group.Commit(1);
 
         Assert.DoesNotContain(secrets, secret => Holds(group[1], secret));
-    }
-
-    [Fact]
-    public void The_latest_proposed_update_is_committed_and_must_be_before_anyone_sends()
-    {
-        var group = new TestGroup(3);
-        group.ProposeUpdate(1);
-        group.ProposeUpdate(1);
-        var latest = (UpdateProposal)group[0].State.PendingProposals[^1].Proposal;
-
-        Refusal.Expect("a commit must come first", group[0], member => member.Encrypt([1]));
-        group.Commit(0);
-
-        Assert.Equal(latest.Leaf.EncryptionKey, group[2].State.Tree.GetLeaf(1).EncryptionKey);
-        group.Send(1);
-    }
-
-    [Fact]
-    public void A_proposal_is_received_once_and_before_its_commit()
-    {
-        var group = new TestGroup(3);
-        var proposal = group[1].ProposeUpdate();
-        group[0].ProcessProposal(proposal);
-
-        Refusal.Expect("is a replay", group[0], member => member.ProcessProposal(proposal));
-        Refusal.Expect("was not received", group[2], member => member.ProcessCommit(group[0].Commit([], []).Commit));
     }
 
     [Fact]

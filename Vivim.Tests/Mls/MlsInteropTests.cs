@@ -54,29 +54,6 @@ public sealed class MlsInteropTests : IDisposable
     }
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task Proposals_are_committed_by_reference(bool isPublic)
-    {
-        await CreateGroup(weCreate: true);
-        await CommitOurs(ours[0], addOurs: 2, addTheirs: ["bo"]);
-        var added = TestGroup.CreatePackage();
-        var removed = ours[2].Self.LeafIndex;
-
-        await ProposeUpdate(ours[1]);
-        await CommitOurs(ours[0]);
-
-        await ProposeUpdate(ours[1]);
-        await ProposeTheirs(new { name = "bo", isPublic, adds = new[] { added.KeyPackage.Encode() } });
-        await ProposeTheirs(new { name = "bo", isPublic, removes = new[] { removed } });
-        var sent = await tsMls.Ask("commit", new { name = "ada", isPublic });
-        await DeliverCommit("ada", sent.GetProperty("commit").GetBytesFromBase64(), [removed]);
-        await Welcome(sent.GetProperty("welcome").GetBytesFromBase64(), [added], []);
-
-        Assert.Equal(added.KeyPackage.Identity, ours[0].Members.Single(member => member.LeafIndex == removed).Identity);
-    }
-
-    [Theory]
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
@@ -205,23 +182,6 @@ public sealed class MlsInteropTests : IDisposable
 
         await AssertSameEpoch();
         await ExchangeMessages();
-    }
-
-    private async Task ProposeUpdate(MlsGroup sender)
-    {
-        var message = sender.ProposeUpdate();
-        Assert.All(ours.Except([sender]), member => Assert.Equal(sender.Self, member.ProcessProposal(message)));
-        foreach (var name in theirs) await tsMls.Ask("receive", new { name, message });
-    }
-
-    private async Task ProposeTheirs(object arguments)
-    {
-        var message = (await tsMls.Ask("propose", arguments)).GetBytesFromBase64();
-        var sender = Assert.Single(ours.Select(member => member.ProcessProposal(message).LeafIndex).Distinct());
-        foreach (var name in theirs.Where(name => LeafOf(name) != sender))
-        {
-            await tsMls.Ask("receive", new { name, message });
-        }
     }
 
     private async Task AssertSameEpoch()

@@ -46,14 +46,6 @@ internal sealed class TestGroup
         return staged;
     }
 
-    public void ProposeUpdate(int sender)
-    {
-        var proposal = members[sender].ProposeUpdate();
-        Assert.All(
-            Leaves.Except([sender]),
-            leaf => Assert.Equal(members[sender].Self, members[leaf].ProcessProposal(proposal)));
-    }
-
     /// <summary>Sends a message, and asserts that every other member reads it.</summary>
     public void Send(int sender)
     {

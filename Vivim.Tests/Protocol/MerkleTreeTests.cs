@@ -11,29 +11,15 @@ public sealed class MerkleTreeTests
     private sealed record InclusionCase(
         ulong LeafIdx, ulong TreeSize, byte[] Root, byte[] LeafHash, byte[][]? Proof, string Desc, bool WantErr);
 
-    private sealed record ConsistencyCase(ulong Size1, ulong Size2, byte[] Root1, byte[] Root2, byte[][]? Proof, string Desc, bool WantErr);
-
     [Fact]
     public void Every_public_inclusion_case_is_judged_as_published()
     {
         Need.SharedFolder();
-        var cases = Read<InclusionCase>("inclusion");
+        var cases = ReadCases();
         Assert.Equal(98, cases.Count);
         Assert.All(cases, c => Assert.True(
             c.WantErr != (Adapt(c.LeafHash) is { } leaf && Adapt(c.Root) is { } root && AdaptAll(c.Proof) is { } proof
                 && MerkleTree.VerifyInclusion(leaf, c.LeafIdx, c.TreeSize, proof, root)),
-            c.Desc));
-    }
-
-    [Fact]
-    public void Every_public_consistency_case_is_judged_as_published()
-    {
-        Need.SharedFolder();
-        var cases = Read<ConsistencyCase>("consistency");
-        Assert.Equal(98, cases.Count);
-        Assert.All(cases, c => Assert.True(
-            c.WantErr != (Adapt(c.Root1) is { } first && Adapt(c.Root2) is { } second && AdaptAll(c.Proof) is { } proof
-                && MerkleTree.VerifyConsistency(c.Size1, c.Size2, first, second, proof)),
             c.Desc));
     }
 
@@ -49,8 +35,6 @@ public sealed class MerkleTreeTests
     {
         Assert.Throws<ArgumentOutOfRangeException>(() => MerkleTree.InclusionProof(Leaves(3), 3));
         Assert.Throws<ArgumentOutOfRangeException>(() => MerkleTree.InclusionProof([], 0));
-        Assert.Throws<ArgumentOutOfRangeException>(() => MerkleTree.ConsistencyProof(Leaves(3), 0));
-        Assert.Throws<ArgumentOutOfRangeException>(() => MerkleTree.ConsistencyProof(Leaves(3), 4));
     }
 
     [SeededProperty]
@@ -76,27 +60,6 @@ public sealed class MerkleTreeTests
         }
     }
 
-    [SeededProperty]
-    public void Every_prefix_is_consistent_with_the_list_and_nothing_else_is(byte sizeMinusOne, byte prefix, byte tamper)
-    {
-        var leaves = Leaves(sizeMinusOne + 1);
-        var first = prefix % leaves.Length + 1;
-        var (firstRoot, root) = (MerkleTree.Root(leaves[..first]), MerkleTree.Root(leaves));
-        var path = MerkleTree.ConsistencyProof(leaves, first);
-        var (firstSize, size) = ((ulong)first, (ulong)leaves.Length);
-
-        Assert.True(MerkleTree.VerifyConsistency(firstSize, size, firstRoot, root, path));
-        Assert.False(MerkleTree.VerifyConsistency(firstSize, size, Flip(firstRoot, tamper), root, path));
-        Assert.False(MerkleTree.VerifyConsistency(firstSize, size, firstRoot, Flip(root, tamper), path));
-        Assert.False(MerkleTree.VerifyConsistency(firstSize, size, firstRoot, root, [.. path, root]));
-        for (var i = 0; i < path.Length; i++)
-        {
-            Hash256[] tampered = [.. path];
-            tampered[i] = Flip(tampered[i], tamper);
-            Assert.False(MerkleTree.VerifyConsistency(firstSize, size, firstRoot, root, tampered));
-        }
-    }
-
     private static Hash256[] Leaves(int count) =>
         [.. Enumerable.Range(0, count).Select(i => MerkleTree.LeafHash(BitConverter.GetBytes(i)))];
 
@@ -107,9 +70,9 @@ public sealed class MerkleTreeTests
         return new Hash256(bytes);
     }
 
-    private static List<T> Read<T>(string folder) =>
-        [.. Directory.EnumerateFiles(SharedMaterial.PathOf($"vectors/rfc6962/testdata/{folder}"), "*.json", SearchOption.AllDirectories)
-            .Select(file => JsonSerializer.Deserialize<T>(File.ReadAllText(file), CamelCase)!)];
+    private static List<InclusionCase> ReadCases() =>
+        [.. Directory.EnumerateFiles(SharedMaterial.PathOf("vectors/rfc6962/testdata/inclusion"), "*.json", SearchOption.AllDirectories)
+            .Select(file => JsonSerializer.Deserialize<InclusionCase>(File.ReadAllText(file), CamelCase)!)];
 
     /// <summary>
     /// Our hashes have a fixed length. This method hashes the vectors' words ("WrongRoot") so that the verifier sees them.

@@ -64,12 +64,6 @@ let commands = {
     return { commit: encode(commit), welcome: welcome && encode({ wireformat: "mls_welcome", welcome }) };
   },
 
-  async propose(client, { isPublic = false, ...change }) {
-    const { newState, message } = await mls.createProposal(client.state, isPublic, toProposals(change)[0], suite);
-    client.state = newState;
-    return encode(message);
-  },
-
   async send(client, { data }) {
     const { newState, privateMessage } = await mls.createApplicationMessage(client.state, toBytes(data), suite);
     client.state = newState;

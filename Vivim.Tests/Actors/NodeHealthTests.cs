@@ -6,7 +6,7 @@ namespace Vivim.Tests.Actors;
 /// <summary>Health is the last answer of each thing that a node needs, and no old one. Time is the test's.</summary>
 public sealed class NodeHealthTests : IAsyncLifetime
 {
-    private readonly VirtualTime time = new();
+    private readonly FakeTimeProvider time = new();
     private readonly NodeHealth health;
 
     public NodeHealthTests() => health = new NodeHealth(time, NullLogger.Instance) { WaitingFor = null };

@@ -8,7 +8,7 @@ public sealed class PromptAnswersTests
     [Fact]
     public async Task Who_does_not_answer_holds_nobody_up_for_long()
     {
-        var time = new VirtualTime();
+        var time = new CountingTime();
         var dead = new TaskCompletionSource<string?>();
         var late = new TaskCompletionSource<string?>();
         var gathered = PromptAnswers.Gather(
@@ -23,7 +23,7 @@ public sealed class PromptAnswersTests
     [Fact]
     public async Task Where_all_answer_nothing_is_waited_for()
     {
-        var time = new VirtualTime();
+        var time = new CountingTime();
         Assert.Equal(
             ["ann", "bob"],
             await PromptAnswers.Gather([Task.FromResult<string?>("ann"), Task.FromResult<string?>("bob")], time, CancellationToken.None));

@@ -6,17 +6,17 @@ namespace Vivim.Tests.Chain;
 /// <summary>How long transactions take to their commit.</summary>
 public sealed class AcceptedTransactionsTests
 {
-    private readonly SetTime clock = new(DateTimeOffset.UnixEpoch);
+    private readonly FakeTimeProvider clock = new(DateTimeOffset.UnixEpoch);
 
     [Fact]
     public void The_first_time_counts_and_each_commit_is_measured_once()
     {
         var accepted = new AcceptedTransactions(clock);
         accepted.StartTimer(Id(1));
-        clock.Now += TimeSpan.FromSeconds(2);
+        clock.Advance(TimeSpan.FromSeconds(2));
         accepted.StartTimer(Id(1));
         accepted.StartTimer(Id(2));
-        clock.Now += TimeSpan.FromSeconds(3);
+        clock.Advance(TimeSpan.FromSeconds(3));
         accepted.Forget(Id(2));
 
         Assert.Equal(TimeSpan.FromSeconds(5), accepted.Commit(Id(1)));

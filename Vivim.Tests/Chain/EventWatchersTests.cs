@@ -16,7 +16,7 @@ public sealed class EventWatchersTests : IDisposable
     private readonly SqliteChainStore store;
     private readonly TestChain chain;
     private readonly HeightSignal heights = new();
-    private readonly VirtualTime clock = new();
+    private readonly FakeTimeProvider clock = new();
     private readonly Person ann = new("ann");
     private readonly Person bob = new("bob");
     private readonly EventWatchers watchers;

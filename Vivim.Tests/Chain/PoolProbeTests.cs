@@ -12,7 +12,7 @@ public sealed class PoolProbeTests
     public async Task An_own_partition_counts_at_once_and_another_nodes_after_the_time_of_a_failover()
     {
         using var system = ActorSystem.Create("probed");
-        var clock = new VirtualTime();
+        var clock = new FakeTimeProvider();
         var probe = new PoolProbe(system.ActorOf(Props.Create(() => new SilentPool())), clock).Probe;
         Assert.StartsWith("1 of 8 partitions of the pool do not answer (3)", await probe.Ask(default), StringComparison.Ordinal);
         clock.Advance(TimeSpan.FromSeconds(31));

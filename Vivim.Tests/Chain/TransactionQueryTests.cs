@@ -16,7 +16,7 @@ public sealed class TransactionQueryTests
 
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(1);
 
-    private readonly VirtualTime time = new();
+    private readonly CountingTime time = new();
     private readonly MemoryChainStore chain = new();
     private readonly HeightSignal heights = new();
     private readonly TransactionWaits waits = new();

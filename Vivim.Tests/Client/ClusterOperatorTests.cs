@@ -12,7 +12,7 @@ public sealed class ClusterOperatorTests
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
-    private readonly SetTime clock = new(DateTimeOffset.UtcNow);
+    private readonly FakeDate clock = new(DateTimeOffset.UtcNow);
     private readonly RecordingCluster cluster = new();
 
     [Fact]
@@ -30,10 +30,10 @@ public sealed class ClusterOperatorTests
 
         async Task CallAsync(TimeSpan later)
         {
-            clock.Now += later;
+            clock.AdjustTime(clock.GetUtcNow() + later);
             await operation.ShowAsync();
             var text = cluster.Authorizations[^1]["Bearer ".Length..];
-            Assert.True(CallerToken.TryVerify(text, TestChain.ChainId, clock.Now.ToUnixTimeMilliseconds(), out var token, out _));
+            Assert.True(CallerToken.TryVerify(text, TestChain.ChainId, clock.GetUtcNow().ToUnixTimeMilliseconds(), out var token, out _));
             Assert.Equal((Examples.Alice.KeyDid, "127.0.0.1"), (token.Caller, token.Node));
         }
     }
@@ -45,13 +45,13 @@ public sealed class ClusterOperatorTests
         using var client = VivimClient.Connect(node.Client.Node, TimeSpan.FromMinutes(5), clock);
         cluster.OnFirstCall = () =>
         {
-            clock.Now += TimeSpan.FromMinutes(4);
+            clock.Advance(TimeSpan.FromMinutes(4));
             throw new RpcException(new Status(StatusCode.Unavailable, "down"));
         };
 
         await client.Operate(Examples.Alice.Key).ShowAsync();
 
-        var now = clock.Now.ToUnixTimeMilliseconds();
+        var now = clock.GetUtcNow().ToUnixTimeMilliseconds();
         var tokens = cluster.Authorizations.Select(header => header["Bearer ".Length..]);
         Assert.Equal([false, true], tokens.Select(text => CallerToken.TryVerify(text, TestChain.ChainId, now, out _, out _)));
     }

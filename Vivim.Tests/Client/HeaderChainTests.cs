@@ -49,7 +49,7 @@ public sealed class HeaderChainTests : IDisposable
     [Fact]
     public async Task Headers_from_the_future_are_refused()
     {
-        var clock = new SetTime(DateTimeOffset.FromUnixTimeMilliseconds(Long.Blocks[4].Header.TimeMs).AddHours(-2));
+        var clock = new FakeTimeProvider(DateTimeOffset.FromUnixTimeMilliseconds(Long.Blocks[4].Header.TimeMs).AddHours(-2));
 
         var refusal = await Assert.ThrowsAsync<ProofException>(() => Open(clock).ReachAsync(10, default));
 

@@ -86,7 +86,7 @@ public sealed class StreamTests
     }
 
     /// <summary>Marks progress for ever, or says nothing at all.</summary>
-    private sealed class EndlessChain(VirtualTime time, bool isSilent) : ScriptedChain
+    private sealed class EndlessChain(FakeTimeProvider time, bool isSilent) : ScriptedChain
     {
         public override async Task SubscribeEvents(
             V1.SubscribeEventsRequest request, IServerStreamWriter<V1.SubscribeEventsResponse> responseStream, ServerCallContext context)
@@ -105,7 +105,7 @@ public sealed class StreamTests
     [InlineData(true)]
     public async Task A_list_of_events_ends_at_a_node_that_never_comes_to_an_end(bool isSilent)
     {
-        var time = new VirtualTime();
+        var time = new FakeTimeProvider();
         // The deadline of a call is a time of day.
         time.Advance(DateTimeOffset.UtcNow - time.GetUtcNow());
         await using var node = await FakeNode.StartAsync(new EndlessChain(time, isSilent), new NoCluster(), time);

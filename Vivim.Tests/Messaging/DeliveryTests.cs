@@ -97,7 +97,7 @@ public sealed class DeliveryTests(MessageNode node) : IClassFixture<MessageNode>
 
         await alice.Device.DeleteAsync(alice.Device.History.Find(deleted.Id)[0], default);
         Assert.Equal(2, (await ListPins()).Count);
-        bob.Clock = new SetTime(DateTimeOffset.UtcNow.AddHours(2));
+        bob.Clock = new FakeDate(DateTimeOffset.UtcNow.AddHours(2));
         await bob.Open();
         Assert.Equal([own.Cid], await ListPins());
 
@@ -173,7 +173,7 @@ public sealed class DeliveryTests(MessageNode node) : IClassFixture<MessageNode>
         await bob.Sync();
         bob.Dispose();
         File.Copy(bob.Path, bob.Path + ".stolen");
-        bob.Clock = new SetTime(DateTimeOffset.UtcNow.AddDays(8));
+        bob.Clock = new FakeDate(DateTimeOffset.UtcNow.AddDays(8));
         alice.Clock = bob.Clock;
         await alice.Open();
         await (await bob.Open()).Sync();

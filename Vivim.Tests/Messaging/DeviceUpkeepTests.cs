@@ -11,7 +11,7 @@ namespace Vivim.Tests.Messaging;
 [SystemTest(SystemPart.Messages)]
 public sealed class DeviceUpkeepTests(MessageNode node) : IClassFixture<MessageNode>
 {
-    private readonly SetTime clock = new(DateTimeOffset.UtcNow);
+    private readonly FakeDate clock = new(DateTimeOffset.UtcNow);
 
     [Fact]
     public async Task The_key_package_and_the_friends_key_are_replaced_after_a_week()
@@ -26,7 +26,7 @@ public sealed class DeviceUpkeepTests(MessageNode node) : IClassFixture<MessageN
         await alice.Send(friends, "two");
         await alice.Send(bob, "to the old package");
 
-        clock.Now += TimeSpan.FromDays(8);
+        clock.Advance(TimeSpan.FromDays(8));
         await alice.Send(friends, "three");
 
         Assert.Equal(["one", "two", "three"], await bob.Read(friends));
@@ -49,7 +49,7 @@ public sealed class DeviceUpkeepTests(MessageNode node) : IClassFixture<MessageN
         await bob.Sync();
         await bob.Sync();
         var firstDay = ListBoxes(bob, CircleKind.Archive).Sum(box => box.Ciphertext.Length);
-        clock.Now += TimeSpan.FromDays(1);
+        clock.Advance(TimeSpan.FromDays(1));
         await bob.Sync();
 
         Assert.InRange(firstDay, 2 << 20, (2 << 20) + (300 << 10));
@@ -69,7 +69,7 @@ public sealed class DeviceUpkeepTests(MessageNode node) : IClassFixture<MessageN
 
         var first = await alice.Device.SendAsync($"{bob.Did}", TestDevice.Text("one"), null, default);
         await alice.Send(bob, "two");
-        clock.Now += TimeSpan.FromDays(1);
+        clock.Advance(TimeSpan.FromDays(1));
 
         Assert.Contains("archive is full", Assert.Single(first.Report.Warnings), StringComparison.Ordinal);
         Assert.Single((await alice.Sync()).Warnings);
@@ -112,7 +112,7 @@ public sealed class DeviceUpkeepTests(MessageNode node) : IClassFixture<MessageN
         Assert.Contains("cannot be verified", Assert.Single((await bob.Sync()).Warnings), StringComparison.Ordinal);
         bob.Node.OnRead = (_, _) => { };
         Assert.Empty(await bob.Read(alice));
-        clock.Now += TimeSpan.FromDays(1);
+        clock.Advance(TimeSpan.FromDays(1));
         Assert.Equal(["hello"], await bob.Read(alice));
     }
 

@@ -133,7 +133,7 @@ public sealed class MessageDeviceTests(MessageNode node) : IClassFixture<Message
     {
         var alice = await node.Install();
         var bob = await node.Install();
-        alice.Clock = new SetTime(DateTimeOffset.UtcNow.AddMinutes(-10));
+        alice.Clock = new FakeDate(DateTimeOffset.UtcNow.AddMinutes(-10));
         await alice.Open();
         await alice.Device.SendAsync($"{bob.Did}", TestDevice.Text("fleeting"), TimeSpan.FromHours(1), default);
         await alice.Device.SendAsync($"{bob.Did}", TestDevice.Text("too late"), TimeSpan.FromMinutes(1), default);
@@ -147,7 +147,7 @@ public sealed class MessageDeviceTests(MessageNode node) : IClassFixture<Message
         using var phone = await bob.AddDevice();
         await bob.Sync();
         Assert.Equal(["lasting"], await phone.Read(alice));
-        bob.Clock = new SetTime(DateTimeOffset.UtcNow.AddHours(2));
+        bob.Clock = new FakeDate(DateTimeOffset.UtcNow.AddHours(2));
         Assert.Equal(["lasting"], await (await bob.Open()).Read(alice));
     }
 

@@ -11,7 +11,7 @@ namespace Vivim.Tests.Residents;
 public sealed class ResidentRegistryTests : IDisposable
 {
     private readonly TemporaryFolder folder = new();
-    private readonly SetTime clock = new(DateTimeOffset.UnixEpoch);
+    private readonly FakeTimeProvider clock = new(DateTimeOffset.UnixEpoch);
     private readonly TableStore store;
     private readonly InvitationLinks links;
 
@@ -62,7 +62,7 @@ public sealed class ResidentRegistryTests : IDisposable
 
         await AssertRefused("copy the whole link", registry.CheckMoveIn(link[..^1], default));
         await AssertRefused("not from this operator", registry.CheckMoveIn(new string('0', 32), default));
-        clock.Now += TimeSpan.FromMinutes(1);
+        clock.Advance(TimeSpan.FromMinutes(1));
         await AssertRefused("expired", registry.CheckMoveIn(link, default));
         await links.Revoke(link);
         await AssertRefused("revoked", registry.CheckMoveIn(link, default));
@@ -79,7 +79,7 @@ public sealed class ResidentRegistryTests : IDisposable
         await other.Require(Person(1), default);
 
         await Start(policy).SetState(Person(1), ResidenceState.Removed, "spam");
-        clock.Now += TimeSpan.FromSeconds(1);
+        clock.Advance(TimeSpan.FromSeconds(1));
         await other.Adopt(holdings, default);
 
         await AssertRefused("removed you (spam)", other.MoveIn(Person(1), await Invite(1), default));

@@ -25,7 +25,7 @@ public sealed class CompactionPropertyTests
         HashSet<string> expected = [];
         for (var step = 0; step < 70; step++)
         {
-            rig.Clock.Now += TimeSpan.FromSeconds(random.Next(-1, 4));
+            rig.Clock.AdjustTime(rig.Clock.GetUtcNow() + TimeSpan.FromSeconds(random.Next(-1, 4)));
             // The last device is mostly away.
             var index = random.Next(7) / 3;
             var device = devices[index];

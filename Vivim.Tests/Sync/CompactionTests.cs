@@ -42,14 +42,14 @@ public sealed class CompactionTests : IAsyncLifetime
         Assert.Contains("regretted", ReadFiles("phone"), StringComparison.Ordinal);
         Assert.Null((await laptop.Sync(home)).Compaction);
 
-        rig.Clock.Now += TimeSpan.FromDays(7);
+        rig.Clock.Advance(TimeSpan.FromDays(7));
         Assert.True(await laptop.Sync(home) is { IsEqual: true, Compaction.Dropped: 2 });
 
         Assert.True(await phone.Sync(home) is { IsEqual: true, Sent: 0, Compaction: null });
         Assert.All(["laptop", "phone"], store => Assert.DoesNotContain("regretted", ReadFiles(store), StringComparison.Ordinal));
         Assert.Contains("lasting", ReadFiles("phone"), StringComparison.Ordinal);
         Assert.Equal(2, home.Read(table => table.ReadSummary().Count));
-        rig.Clock.Now += TimeSpan.FromDays(30);
+        rig.Clock.Advance(TimeSpan.FromDays(30));
         Assert.True(await phone.Sync(home) is { Rounds: 1, Compaction: null });
     }
 
@@ -101,7 +101,7 @@ public sealed class CompactionTests : IAsyncLifetime
         phone.Draft("signed", "text");
         phone.Begin().SignPending();
         phone.Draft("pending", "text");
-        rig.Clock.Now += TimeSpan.FromSeconds(1);
+        rig.Clock.Advance(TimeSpan.FromSeconds(1));
         laptop.Begin().StoreVerified([.. Enumerable.Range(1, 1_010).Select(SignInOwnLog)]);
         Assert.Equal(1_012, (await laptop.Sync(home)).Compaction!.Dropped);
         Assert.Equal(1_001, home.Read(table => table.ReadClock()).Logs.Count);
@@ -118,7 +118,7 @@ public sealed class CompactionTests : IAsyncLifetime
                 Key = $"{Did.OfKey(laptop.Author.Key.PublicKey)}",
                 Salt = ByteString.CopyFromUtf8($"{n:D16}"),
                 Sequence = 1,
-                Clock = Operation.ToClock(rig.Clock.Now) + (ulong)n,
+                Clock = Operation.ToClock(rig.Clock.GetUtcNow()) + (ulong)n,
                 Document = Documents.Drafts,
             };
             ChangeCipher.Encrypt(body, new EntryChange { Name = "removed" }, rig.ArchiveKey);
@@ -188,7 +188,7 @@ public sealed class CompactionTests : IAsyncLifetime
         copy.Draft("apart", "second");
         copy.Draft("removed apart", null);
         copy.Begin().SignPending();
-        rig.Clock.Now += TimeSpan.FromSeconds(1);
+        rig.Clock.Advance(TimeSpan.FromSeconds(1));
         await Write(laptop, "gone", null);
         await Write(laptop, "kept", "text");
         await TryCompact(laptop);
@@ -334,7 +334,7 @@ public sealed class CompactionTests : IAsyncLifetime
 
     private async Task Write(RigDevice device, string name, string? text)
     {
-        rig.Clock.Now += TimeSpan.FromSeconds(1);
+        rig.Clock.Advance(TimeSpan.FromSeconds(1));
         if (device.Replica.ReadStatus().Operations == 0) await device.Sync(home);
         device.Draft(name, text);
         Assert.True((await device.Sync(home)).IsEqual);

@@ -26,7 +26,7 @@ internal sealed class ReplicaRig : IDisposable
 
     public ByteString ArchiveKey { get; } = Aead.GenerateKey();
 
-    public SetTime Clock { get; } = new(DateTimeOffset.FromUnixTimeSeconds(1_800_000_000));
+    public FakeTimeProvider Clock { get; } = new(DateTimeOffset.FromUnixTimeSeconds(1_800_000_000));
 
     /// <param name="store">Another name than the key's, for a copy.</param>
     public async Task<RigDevice> OpenDevice(string key, string? store = null)
@@ -64,7 +64,7 @@ internal sealed class ReplicaRig : IDisposable
                 var table = new OperationTable(sql, Person);
                 if (request.Object is { } sent)
                 {
-                    table.Add(Batch.Verify(sent.Changes.Operations, Person, ChainId, Clock.Now));
+                    table.Add(Batch.Verify(sent.Changes.Operations, Person, ChainId, Clock.GetUtcNow()));
                 }
 
                 answer = request.Object is null ? table.Answer(request) : SyncMessages.Head(table.Describe());

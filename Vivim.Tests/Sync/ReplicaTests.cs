@@ -28,7 +28,7 @@ public sealed class ReplicaTests : IDisposable
         var home = own.OpenOperator();
         for (var step = 0; step < 40; step++)
         {
-            own.Clock.Now += TimeSpan.FromSeconds(random.Next(-2, 4));
+            own.Clock.AdjustTime(own.Clock.GetUtcNow() + TimeSpan.FromSeconds(random.Next(-2, 4)));
             var device = devices[random.Next(devices.Length)];
             var value = random.Next(4) == 0 ? null : $"{random.Next(100)}:0";
             var document = random.GetItems([Documents.Drafts, Documents.Lists, Documents.Reads], 1)[0];
@@ -79,7 +79,7 @@ public sealed class ReplicaTests : IDisposable
         laptop.Draft("trip", "earlier");
         laptop.Draft("kept", "edited");
         laptop.Replica.Write([mark], "10:0");
-        rig.Clock.Now += TimeSpan.FromSeconds(1);
+        rig.Clock.Advance(TimeSpan.FromSeconds(1));
         phone.Draft("trip", "later");
         phone.Draft("kept", null);
         phone.Replica.Write([mark], "9:5");
@@ -201,9 +201,9 @@ public sealed class ReplicaTests : IDisposable
     public async Task An_edit_under_a_wrong_clock_still_reaches_the_operator_once_the_clock_is_right()
     {
         var (laptop, phone, home) = await OpenPair();
-        rig.Clock.Now += TimeSpan.FromDays(365);
+        rig.Clock.Advance(TimeSpan.FromDays(365));
         laptop.Draft("a", "text");
-        rig.Clock.Now -= TimeSpan.FromDays(365);
+        rig.Clock.AdjustTime(rig.Clock.GetUtcNow() - TimeSpan.FromDays(365));
 
         await SyncAll(home, laptop, phone);
 

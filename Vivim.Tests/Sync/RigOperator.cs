@@ -34,7 +34,7 @@ internal sealed record RigOperator(ReplicaRig Rig, SqlDatabase Database, LogQuot
         var logs = new PersonLogs(sql, Rig.Person, Quota);
         if (request.Object is { } sent)
         {
-            var operations = Batch.Verify(sent.Changes.Operations, Rig.Person, ReplicaRig.ChainId, Rig.Clock.Now);
+            var operations = Batch.Verify(sent.Changes.Operations, Rig.Person, ReplicaRig.ChainId, Rig.Clock.GetUtcNow());
             return SyncMessages.Head(logs.Store(operations).Answer.State);
         }
 

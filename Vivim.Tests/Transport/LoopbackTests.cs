@@ -18,7 +18,7 @@ public abstract class LoopbackTests : IAsyncLifetime
     private readonly List<TestPeer> peers = [];
     private readonly List<IDisposable> owned = [];
 
-    private protected VirtualTime Time { get; } = new();
+    private protected FakeTimeProvider Time { get; } = new();
 
     public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
@@ -36,7 +36,7 @@ public abstract class LoopbackTests : IAsyncLifetime
 
     /// <summary>Moves a clock on in steps, because the timer that a test waits for may not be set yet.</summary>
     private protected static Task AdvanceUntil(
-        VirtualTime time, TimeSpan step, Func<bool> condition, [CallerArgumentExpression(nameof(condition))] string what = "") => Until(
+        FakeTimeProvider time, TimeSpan step, Func<bool> condition, [CallerArgumentExpression(nameof(condition))] string what = "") => Until(
         () =>
         {
             if (condition()) return true;

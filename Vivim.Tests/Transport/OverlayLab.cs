@@ -37,7 +37,7 @@ internal sealed record OverlayPeer(TestPeer Peer, Overlay Overlay)
 }
 
 /// <summary>Starts overlays that share one clock, and stops them all.</summary>
-/// <param name="clock">A <see cref="VirtualTime"/> moves only while a test waits in <see cref="AdvanceUntil"/>.</param>
+/// <param name="clock">A <see cref="FakeTimeProvider"/> moves only while a test waits in <see cref="AdvanceUntil"/>.</param>
 internal sealed class OverlayLab(TimeProvider clock) : IAsyncDisposable
 {
     private static readonly ConnectionLimits Roomy = new()
@@ -80,7 +80,7 @@ internal sealed class OverlayLab(TimeProvider clock) : IAsyncDisposable
                 if (condition()) return Task.FromResult(true);
                 var totals = peers.Select(peer => peer.Transport.Totals).ToList();
                 var traffic = totals.Sum(one => one.BytesReceived + one.BytesSent);
-                if (traffic == before) (clock as VirtualTime)?.Advance(TimeSpan.FromSeconds(1));
+                if (traffic == before) (clock as FakeTimeProvider)?.Advance(TimeSpan.FromSeconds(1));
                 before = traffic;
                 return Task.FromResult(false);
             },
@@ -94,7 +94,7 @@ internal sealed class OverlayLab(TimeProvider clock) : IAsyncDisposable
         // A goodbye that nobody answers ends only by its timeout.
         while (await Task.WhenAny(stopped, Task.Delay(200)) != stopped)
         {
-            (clock as VirtualTime)?.Advance(TimeSpan.FromSeconds(1));
+            (clock as FakeTimeProvider)?.Advance(TimeSpan.FromSeconds(1));
         }
         await stopped;
         peer.Overlay.Dispose();

@@ -194,7 +194,7 @@ public sealed partial class TransportFuzzTests(ITestOutputHelper output)
     private static byte[] GossipRpc() => new Wire.Rpc
     {
         Subscriptions = { new Wire.Rpc.Types.Subscription { Subscribe = true, Topic = "t" } },
-        Publish = { new MessageSigner(Key, new VirtualTime()).Sign("t", [1]) },
+        Publish = { new MessageSigner(Key, new FakeTimeProvider()).Sign("t", [1]) },
         Control = new Wire.Control
         {
             Grafts = { new Wire.Control.Types.Graft { Topic = "t" } },

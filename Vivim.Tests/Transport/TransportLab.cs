@@ -36,7 +36,7 @@ internal class TransportLab : IAsyncDisposable
         ProtectedBytesPerSecond = 1L << 40,
     };
 
-    private readonly Dictionary<TestPeer, VirtualTime> clocks = [];
+    private readonly Dictionary<TestPeer, FakeTimeProvider> clocks = [];
     private int certificates;
 
     public Pki Pki { get; } = new();
@@ -56,7 +56,7 @@ internal class TransportLab : IAsyncDisposable
         _ => TransportType.Http3,
     };
 
-    public VirtualTime ClockOf(TestPeer peer) => clocks[peer];
+    public FakeTimeProvider ClockOf(TestPeer peer) => clocks[peer];
 
     /// <summary>Starts a peer that listens on these links. Its addresses are in the same order.</summary>
     public Task<TestPeer> Start(params Link[] links) => Start(settings => settings, links);
@@ -66,7 +66,7 @@ internal class TransportLab : IAsyncDisposable
     {
         var (certificate, key) = Pki.Issue($"peer-{++certificates}", TimeSpan.FromDays(1), CertifiedHost ?? Host);
         var settings = await Equip(new TransportSettings { Tls = new TlsFiles(certificate, key, Pki.Authority) }, links);
-        var clock = new VirtualTime();
+        var clock = new FakeTimeProvider();
         var peer = new TestPeer(change(settings), Roomy, clock);
         clocks[peer] = clock;
         await peer.Transport.Listen(links.Select(link => Multiaddr.Parse(GetListenAddress(link, peer))), []);

@@ -57,7 +57,7 @@ let commands = {
     client.state = await mls.joinGroup(decode(welcome).welcome, publicPackage, privatePackage, mls.emptyPskIndex, suite);
   },
 
-  /** Commits the given adds and removes by value, and all received proposals by reference. */
+  /** Commits the given adds and removes. */
   async commit(client, options) {
     const { newState, commit, welcome } = await createCommit(client.state, options);
     client.state = newState;

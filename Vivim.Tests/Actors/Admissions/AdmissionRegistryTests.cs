@@ -14,7 +14,7 @@ public sealed class AdmissionRegistryTests : IDisposable
     private const string AlicesCode = "M0DK-5683-GY9D-A5GS-9HGG-AF0Z";
 
     private readonly TemporaryFolder folder = new();
-    private readonly ManualClock clock = new();
+    private readonly FakeTimeProvider clock = new(DateTimeOffset.UnixEpoch);
     private readonly TableStore file;
     private readonly AdmissionRegistry registry;
 
@@ -47,12 +47,12 @@ public sealed class AdmissionRegistryTests : IDisposable
     public async Task Rights_end_at_their_expiry_even_while_they_are_cached()
     {
         await registry.Admit(AdmissionOf(AlicesCode, expiresAtMs: 500), default);
-        clock.NowMs = 499;
+        clock.SetUtcNow(DateTimeOffset.FromUnixTimeMilliseconds(499));
         Assert.True(await MayAliceView(registry));
         Assert.False(await registry.Allows(Examples.Alice.KeyDid, OperatorRight.RestartWorkers, default));
         Assert.False(await registry.Allows(Examples.Bob.KeyDid, OperatorRight.View, default));
 
-        clock.NowMs = 500;
+        clock.SetUtcNow(DateTimeOffset.FromUnixTimeMilliseconds(500));
         Assert.False(await MayAliceView(registry));
         Assert.Empty(await registry.List(default));
     }
@@ -68,7 +68,7 @@ public sealed class AdmissionRegistryTests : IDisposable
         await registry.Revoke(AlicesCode, default);
 
         Assert.False(await MayAliceView(registry));
-        clock.NowMs = 1_000;
+        clock.SetUtcNow(DateTimeOffset.FromUnixTimeMilliseconds(1_000));
         Assert.False(await MayAliceView(other));
     }
 
@@ -81,7 +81,7 @@ public sealed class AdmissionRegistryTests : IDisposable
         var refusal = await Assert.ThrowsAsync<CallRefusedException>(() => registry.Admit(extra, default));
         Assert.Equal(ErrorReason.AdmissionsLimited, SeenRefusal.ReasonOf(refusal));
 
-        clock.NowMs = 1;
+        clock.SetUtcNow(DateTimeOffset.FromUnixTimeMilliseconds(1));
         await registry.Admit(extra, default);
         Assert.True(await MayAliceView(registry));
     }
@@ -90,15 +90,4 @@ public sealed class AdmissionRegistryTests : IDisposable
         new() { Code = code, Rights = { OperatorRight.View }, ExpiresAtMs = expiresAtMs };
 
     private static Task<bool> MayAliceView(AdmissionRegistry at) => at.Allows(Examples.Alice.KeyDid, OperatorRight.View, default);
-
-    private sealed class ManualClock : TimeProvider
-    {
-        public long NowMs { get; set; }
-
-        public override long TimestampFrequency => 1_000;
-
-        public override long GetTimestamp() => NowMs;
-
-        public override DateTimeOffset GetUtcNow() => DateTimeOffset.FromUnixTimeMilliseconds(NowMs);
-    }
 }

@@ -8,7 +8,7 @@ public sealed class LoopTests : IAsyncLifetime
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
-    private readonly VirtualTime time = new();
+    private readonly CountingTime time = new();
     private readonly LogLines log = new();
     private readonly PartMeters meters;
     private readonly LoopRuntime runtime;

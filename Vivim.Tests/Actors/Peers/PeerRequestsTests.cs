@@ -9,7 +9,7 @@ public sealed class PeerRequestsTests
     private static readonly PeerId Member = new("akka.tcp://vivim@member:1");
     private static readonly PeerId Outsider = new("outsider");
 
-    private readonly VirtualTime time = new();
+    private readonly FakeTimeProvider time = new();
     private readonly ActivityMeter meter = TestMeter.Create();
     private readonly PeerRequests<string> requests;
     private ulong lastId;

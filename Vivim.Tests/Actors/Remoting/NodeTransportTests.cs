@@ -187,7 +187,7 @@ public sealed class NodeTransportTests : IAsyncLifetime
     [Fact]
     public void A_network_gets_few_key_exchanges_in_a_second_and_takes_none_of_another()
     {
-        var clock = new VirtualTime();
+        var clock = new FakeTimeProvider();
         var handshakes = new Handshakes(2, 4, clock);
         Assert.Equal(2, Enumerable.Range(2, 200).Count(host => Exchanges($"127.0.0.{host}")));
         Assert.True(Exchanges("127.0.0.1"));

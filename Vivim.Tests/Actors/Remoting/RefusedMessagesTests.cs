@@ -13,12 +13,12 @@ public sealed class RefusedMessagesTests()
     public async Task A_flood_of_refusals_makes_one_line_and_says_how_many_they_were()
     {
         using var counted = new RefusalCount(Sys);
-        var clock = new SetTime(DateTimeOffset.UnixEpoch);
+        var clock = new FakeTimeProvider(DateTimeOffset.UnixEpoch);
         var refused = new RefusedMessages(Sys, clock);
         var log = CreateTestProbe();
         Sys.EventStream.Subscribe<Warning>(log);
         for (var i = 0; i < 1_000; i++) refused.Add(new InboundRefusal(InboundRefusalReason.Form, "first"));
-        clock.Now += RefusedMessages.Pause;
+        clock.Advance(RefusedMessages.Pause);
         refused.Add(new InboundRefusal(InboundRefusalReason.Recipient, "second"));
         Assert.Contains("refused 1 messages", (await log.ExpectMsgAsync<Warning>()).ToString(), StringComparison.Ordinal);
         Assert.Contains("refused 1000 messages", (await log.ExpectMsgAsync<Warning>()).ToString(), StringComparison.Ordinal);

@@ -40,7 +40,7 @@ public sealed class TableStoreTests
     [Fact]
     public async Task An_outage_of_commits_outlasts_good_reads_but_not_its_callers()
     {
-        var time = new VirtualTime();
+        var time = new FakeTimeProvider();
         var meters = new PartMeters(NullLogger.Instance, time);
         using var folder = new TemporaryFolder();
         using var store = new TableStore("test", () => Tables.OpenFile(folder.PathOf("numbers.db")), meters);

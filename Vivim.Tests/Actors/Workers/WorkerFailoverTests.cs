@@ -30,7 +30,7 @@ public sealed class WorkerFailoverTests : IAsyncLifetime
         var (lost, taken) = (new Effects { Job = Hang }, new Effects());
         var first = await Join("first");
         // The first node's clock stands still, so its attempt never times out, however slow this machine is.
-        var region = await Host(first, "first", lost, new VirtualTime());
+        var region = await Host(first, "first", lost, new FakeTimeProvider());
         // A region registers some time after its start. The worker must be placed before the second region can be chosen.
         await region.Ask<WorkerReport>(new ReadWorker(Worker), Patience);
         var second = await Join("second");

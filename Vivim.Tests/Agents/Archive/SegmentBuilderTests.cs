@@ -40,7 +40,7 @@ public sealed class SegmentBuilderTests : IDisposable
     {
         using var key = SigningKey.Generate();
         var anchor = new LogAnchor(Nonce: 0, LastSequence: 1, TransactionEnvelope.Sign(new() { ChainId = "chain" }, key));
-        var store = new AgentStore(file, new SetTime(Written));
+        var store = new AgentStore(file, new FakeTimeProvider(Written));
         await store.Write(tables => tables.Log.Append(new() { Detail = "entry" }));
         var nowMs = now.ToUnixTimeMilliseconds();
         var segment = new SegmentBuilder("chain", firstSequence: 1, nowMs);

@@ -12,7 +12,7 @@ public sealed class GrantUpkeepTests
     {
         using var folder = new TemporaryFolder();
         using var file = AgentData.Tables.OpenStore(folder.PathOf("agents.db"));
-        var clock = new VirtualTime();
+        var clock = new FakeTimeProvider();
         var store = new AgentStore(file, clock);
         var upkeep = new GrantUpkeep(store);
         var id = GrantToken.CreateId();

@@ -34,7 +34,7 @@ public sealed class RealFaultTests : IDisposable
         await using var node = await CommunityNode.StartAsync(folder);
         var people = await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => node.RegisterAsync()));
         using var log = new LogLines();
-        var time = new VirtualTime();
+        var time = new FakeTimeProvider();
         var behavior = CreateBehavior(node, TimeSpan.FromSeconds(15), log, time);
         await Eventually.ValueAsync(
             () => behavior.Observe(Agent, "", default), seen => seen.Report.Contains("no problems"), seen => seen.Report[1]);
@@ -52,7 +52,7 @@ public sealed class RealFaultTests : IDisposable
             await load;
         }
 
-        Assert.Equal(DateTimeOffset.UnixEpoch.AddHours(1), time.GetUtcNow());
+        Assert.Equal(time.Start.AddHours(1), time.GetUtcNow());
         Assert.True(node.Chain.State.Height >= firstHeight + 12);
     }
 

@@ -7,7 +7,7 @@ namespace Vivim.Tests.Agents.Persistence;
 public sealed class AgentStoreTests : IDisposable
 {
     private readonly TemporaryFolder folder = new();
-    private readonly SetTime clock = new(DateTimeOffset.UnixEpoch.AddDays(1));
+    private readonly FakeTimeProvider clock = new(DateTimeOffset.UnixEpoch.AddDays(1));
     private readonly TableStore file;
     private readonly AgentStore store;
 
@@ -72,7 +72,7 @@ public sealed class AgentStoreTests : IDisposable
         var task = new AgentTask { Id = "t", RepeatAfterMs = repeatAfterMs };
         await store.Write(tables => tables.Decisions.Save(new() { Agent = "a", Task = task, State = state }));
 
-        clock.Now += TimeSpan.FromSeconds(1);
+        clock.Advance(TimeSpan.FromSeconds(1));
 
         Assert.Equal(isDecided, await store.Read(tables => tables.Decisions.IsDecided("a", task), default));
     }

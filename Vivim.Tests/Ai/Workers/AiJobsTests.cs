@@ -27,7 +27,7 @@ public sealed class AiJobsTests : IClassFixture<BusCluster>, IDisposable
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(90);
 
     private readonly TemporaryFolder folder = new();
-    private readonly VirtualTime clock = new();
+    private readonly CountingTime clock = new();
     private readonly TableStore file;
     private readonly AiStores stores;
     private readonly JobSignals callerSignals;

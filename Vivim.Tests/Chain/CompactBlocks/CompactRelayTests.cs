@@ -10,7 +10,7 @@ namespace Vivim.Tests.Chain.CompactBlocks;
 
 public sealed class CompactRelayTests
 {
-    private readonly SetTime clock = new(DateTimeOffset.UnixEpoch);
+    private readonly FakeTimeProvider clock = new(DateTimeOffset.UnixEpoch);
     private readonly TestChain chain = new();
     private readonly List<TransactionEnvelope> transactions =
         [.. Enumerable.Range(0, 64).Select(i => new Person($"person {i}").Register())];

@@ -9,7 +9,7 @@ namespace Vivim.Tests.Chain.Gossip;
 public sealed class AnnouncementTopicTests
 {
     private readonly FakeGossip gossip = new();
-    private readonly VirtualTime time = new();
+    private readonly FakeTimeProvider time = new();
     private readonly AnnouncementTopic topic;
 
     public AnnouncementTopicTests()

@@ -54,7 +54,7 @@ public sealed class BacklogTests
     [Fact]
     public async Task Only_a_sender_who_is_blocks_from_its_turn_is_answered_late()
     {
-        var (heights, clock) = (new HeightSignal(), new VirtualTime());
+        var (heights, clock) = (new HeightSignal(), new FakeTimeProvider());
         var pressure = new BackPressure(() => chain.Ledger.Tip, new BlockCapacity(), heights, clock);
         Submit(partitions[0], people[0], (BackPressure.AllowedBlocks + 1) * BlockTransactions / PoolPartitions.Count);
         Submit(partitions[0], people[1], 1);

@@ -7,7 +7,7 @@ namespace Vivim.Tests.Chain.Pool;
 
 public sealed class SingleSubmissionsTests
 {
-    private readonly VirtualTime clock = new();
+    private readonly FakeTimeProvider clock = new();
     private readonly Channel<Question> questions = Channel.CreateUnbounded<Question>();
     private readonly SingleSubmissions singles;
 

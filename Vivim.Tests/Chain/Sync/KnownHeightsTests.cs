@@ -10,7 +10,7 @@ public sealed class KnownHeightsTests
     private static readonly PeerId Ann = new("akka.tcp://vivim@ann:4053");
     private static readonly PeerId Bob = new("akka.tcp://vivim@bob:4053");
 
-    private readonly VirtualTime time = new();
+    private readonly CountingTime time = new();
     private readonly HeightSignal own = new();
     private readonly KnownHeights known;
 

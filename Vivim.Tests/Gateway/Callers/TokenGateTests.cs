@@ -23,7 +23,7 @@ public sealed class TokenGateTests
     private static readonly NetworkIdentity Own = new(Examples.Genesis with { ChainId = TestChain.ChainId }, Examples.Validator.KeyDid);
     private static readonly IPAddress Remote = IPAddress.Parse("192.0.2.7");
 
-    private readonly SetTime clock = new(DateTimeOffset.FromUnixTimeMilliseconds(TestChain.GenesisTime));
+    private readonly FakeTimeProvider clock = new(DateTimeOffset.FromUnixTimeMilliseconds(TestChain.GenesisTime));
     private readonly KeptLog log = new();
     private readonly TokenGate gate;
 
@@ -61,13 +61,13 @@ public sealed class TokenGateTests
     public void A_token_is_good_until_the_clock_reaches_its_end()
     {
         var authorization = $"Bearer {TokenOf(Examples.Alice)}";
-        clock.Now += CallerToken.MaxLifetime - TimeSpan.FromMilliseconds(1);
+        clock.Advance(CallerToken.MaxLifetime - TimeSpan.FromMilliseconds(1));
         Admit(authorization);
-        clock.Now += TimeSpan.FromMilliseconds(1);
+        clock.Advance(TimeSpan.FromMilliseconds(1));
         Refuses(StatusCode.Unauthenticated, "TOKEN_EXPIRED", authorization);
-        clock.Now -= CallerToken.MaxLifetime + CallerToken.ClockDifference;
+        clock.AdjustTime(clock.GetUtcNow() - CallerToken.MaxLifetime - CallerToken.ClockDifference);
         Admit(authorization);
-        clock.Now -= TimeSpan.FromMilliseconds(1);
+        clock.AdjustTime(clock.GetUtcNow() - TimeSpan.FromMilliseconds(1));
         Refuses(StatusCode.Unauthenticated, "TOKEN_NOT_YET_VALID", authorization);
     }
 
@@ -77,7 +77,7 @@ public sealed class TokenGateTests
         var (alice, bob) = (TokenOf(Examples.Alice), TokenOf(Examples.Bob));
         var stolen = CallerToken.Parse(bob) with { Caller = Examples.Alice.KeyDid };
         var foreign =
-            CallerToken.Sign("another", "127.0.0.1", Examples.Alice.Key, clock.Now.ToUnixTimeMilliseconds(), CallerToken.MaxLifetime);
+            CallerToken.Sign("another", "127.0.0.1", Examples.Alice.Key, clock.GetUtcNow().ToUnixTimeMilliseconds(), CallerToken.MaxLifetime);
 
         Refuses(StatusCode.Unauthenticated, "TOKEN_MISSING", null);
         Refuses(StatusCode.Unauthenticated, "TOKEN_MISSING", alice);
@@ -126,7 +126,7 @@ public sealed class TokenGateTests
         for (var i = 0; i < 1_000; i++) Refuses(StatusCode.Unauthenticated, "TOKEN_MISSING", null);
         Assert.Equal(RefusalLogBudget.AddressBurst, log.Lines.Count);
 
-        clock.Now += TimeSpan.FromSeconds(1);
+        clock.Advance(TimeSpan.FromSeconds(1));
         for (var i = 0; i < 1_000; i++) Refuses(StatusCode.Unauthenticated, "TOKEN_MISSING", null);
         Assert.Equal(RefusalLogBudget.AddressBurst + 2, log.Lines.Count);
         Assert.Equal("990 refusals before that one are not in the log", log.Lines[^1].Text);
@@ -147,7 +147,7 @@ public sealed class TokenGateTests
     }
 
     private string TokenOf(Person person, string node = "127.0.0.1") =>
-        CallerToken.Sign(TestChain.ChainId, node, person.Key, clock.Now.ToUnixTimeMilliseconds(), CallerToken.MaxLifetime).ToText();
+        CallerToken.Sign(TestChain.ChainId, node, person.Key, clock.GetUtcNow().ToUnixTimeMilliseconds(), CallerToken.MaxLifetime).ToText();
 
     private Did Admit(string? authorization) => Admit(authorization, Remote);
 

@@ -12,7 +12,7 @@ public sealed class NodeCertificatesTests : IDisposable
     private static readonly string[] Hosts = ["node1", "node2", "127.0.0.1"];
 
     private readonly TemporaryFolder folder = new();
-    private readonly SetTime clock = new(DateTimeOffset.UtcNow);
+    private readonly FakeTimeProvider clock = new(DateTimeOffset.UtcNow);
 
     public void Dispose() => folder.Dispose();
 
@@ -50,9 +50,9 @@ public sealed class NodeCertificatesTests : IDisposable
     {
         Issue(Hosts);
         var (authority, certificate) = (File.ReadAllText(Of("node1").Authority), File.ReadAllText(Of("node1").Certificate));
-        clock.Now += TimeSpan.FromDays(300);
+        clock.Advance(TimeSpan.FromDays(300));
         Assert.Empty(Issue(Hosts));
-        clock.Now += TimeSpan.FromDays(100);
+        clock.Advance(TimeSpan.FromDays(100));
         Assert.Equal(Hosts, Issue(Hosts));
         Assert.NotEqual(certificate, File.ReadAllText(Of("node1").Certificate));
         Assert.Equal(authority, File.ReadAllText(Of("node1").Authority));

@@ -7,7 +7,7 @@ public sealed class ContentLimiterTests
 {
     private const long Held = 2 << 20;
 
-    private readonly VirtualTime clock = new();
+    private readonly FakeTimeProvider clock = new();
     private readonly List<int> ended = [];
 
     /// <summary>Sixty transfers fill the memory. Address 0 has two of them, and each other address has one.</summary>

@@ -122,7 +122,7 @@ public sealed class InputTests
     public async Task Many_small_frames_cost_more_than_their_bytes_and_no_refund_pays_for_them(
         int frames, int bytes, int refund, bool pauses)
     {
-        var (clock, socket) = (new VirtualTime(), new Pipe());
+        var (clock, socket) = (new FakeTimeProvider(), new Pipe());
         await using var connection = new DefaultConnectionContext { Transport = new Ends(socket.Reader, new Pipe().Writer) };
         var address = CallerAddress.Of(IPAddress.Parse("192.0.2.1"));
         connection.Features.Set(new ConnectionPlace(address, TimeSpan.Zero, () => { }));
@@ -152,7 +152,7 @@ public sealed class InputTests
             using var tally = new LimitTally();
             var http = new DefaultHttpContext();
             http.Features.Set(new ConnectionPlace(CallerAddress.Of(IPAddress.Parse("192.0.2.1")), TimeSpan.Zero, () => { }));
-            var input = new InputLimiter(TestSettings.Of().Limits, tally, new VirtualTime());
+            var input = new InputLimiter(TestSettings.Of().Limits, tally, new FakeTimeProvider());
             var requests = new MessageLimiter.PacedRequests<T>(new Repeated<T>(message), input, http);
             return Enumerable.Range(0, 10_000).TakeWhile(_ => requests.MoveNext(CancellationToken.None).IsCompleted).Count();
         }
@@ -161,7 +161,7 @@ public sealed class InputTests
     [Fact]
     public async Task A_connection_keeps_its_place_until_its_socket_is_closed_and_is_ended_where_nobody_reads_its_last_bytes()
     {
-        var (clock, settings) = (new VirtualTime(), TestSettings.Of().Limits);
+        var (clock, settings) = (new FakeTimeProvider(), TestSettings.Of().Limits);
         using var tally = new LimitTally();
         var limiter =
             new ConnectionLimiter(settings, new BytesInFlight(1 << 20, clock), tally, clock, NullLogger<ConnectionLimiter>.Instance);
@@ -181,7 +181,7 @@ public sealed class InputTests
     [Fact]
     public async Task An_address_that_sends_too_fast_waits_and_no_other_does()
     {
-        var clock = new VirtualTime();
+        var clock = new FakeTimeProvider();
         var pace = new ReadingPace(1_000, clock);
         var (flood, other) = (CallerAddress.Of(IPAddress.Parse("192.0.2.1")), CallerAddress.Of(IPAddress.Parse("192.0.2.2")));
         clock.Advance(TimeSpan.FromHours(1));

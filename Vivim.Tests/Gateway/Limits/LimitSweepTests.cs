@@ -14,7 +14,7 @@ public sealed class LimitSweepTests
     [Fact]
     public async Task A_connection_that_cannot_be_ended_keeps_no_other_from_being_ended()
     {
-        var clock = new SetTime(DateTimeOffset.UnixEpoch.AddDays(1));
+        var clock = new FakeTimeProvider(DateTimeOffset.UnixEpoch.AddDays(1));
         var settings = TestSettings.Of(("data", "unused")).Limits;
         using var tally = new LimitTally();
         var bytes = new BytesInFlight(settings.MaxBytesInFlight, clock);
@@ -28,7 +28,7 @@ public sealed class LimitSweepTests
         var silent = Enumerable.Range(0, 3).Select(i => new Stubborn(isStubborn: i == 0)).ToList();
         var serving = silent.Select(connection => connections.Serve(connection, one => ((Stubborn)one).Ended)).ToList();
 
-        clock.Now += settings.FirstCallWithin;
+        clock.Advance(settings.FirstCallWithin);
         for (var i = 0; i < 2; i++) sweep.Sweep();
 
         Assert.All(silent.Skip(1), connection => Assert.True(connection.Ended.IsCompleted));

@@ -12,7 +12,7 @@ public sealed class PacedWriterTests : IDisposable
 
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(20);
 
-    private readonly SetTime clock = new(DateTimeOffset.UnixEpoch.AddDays(1));
+    private readonly FakeTimeProvider clock = new(DateTimeOffset.UnixEpoch.AddDays(1));
     private readonly BytesInFlight bytes;
     private readonly LimitTally tally = new();
     private readonly Lifetime lifetime = new();
@@ -45,7 +45,7 @@ public sealed class PacedWriterTests : IDisposable
         var writing = writer.WriteAsync(new byte[1 << 20]).AsTask();
         for (var i = 0; i < 10; i++)
         {
-            clock.Now += Limit - TimeSpan.FromSeconds(1);
+            clock.Advance(Limit - TimeSpan.FromSeconds(1));
             Assert.False(call.EndIfStalled(Limit));
             var taken = await server.Reader.ReadAtLeastAsync(PacedWriter.ChunkBytes);
             server.Reader.AdvanceTo(taken.Buffer.GetPosition(PacedWriter.ChunkBytes));
@@ -57,7 +57,7 @@ public sealed class PacedWriterTests : IDisposable
         // The writer's thread notes its wait only after the chunk has become readable.
         await Eventually.Async(() =>
         {
-            clock.Now += Limit;
+            clock.Advance(Limit);
             return Task.FromResult(call.EndIfStalled(Limit));
         });
         Assert.Equal(1, lifetime.Aborts);
@@ -117,7 +117,7 @@ public sealed class PacedWriterTests : IDisposable
         held[0].Dispose();
         held[0].Dispose();
         Assert.NotNull(await first);
-        clock.Now += BytesInFlight.Patience;
+        clock.Advance(BytesInFlight.Patience);
         bytes.Sweep();
         Assert.Null(await third);
         Assert.Equal("1 calls ANSWERS_LIMITED", tally.Report());

@@ -10,7 +10,7 @@ namespace Vivim.Tests.Gateway.Logging;
 /// <summary>Whatever callers send, a record of the node's log is one line, and nothing in it is for the terminal to obey.</summary>
 public sealed class LogFormatTests
 {
-    private readonly SetTime clock = new(new DateTimeOffset(2026, 1, 31, 12, 0, 0, TimeSpan.Zero));
+    private readonly FakeTimeProvider clock = new(new DateTimeOffset(2026, 1, 31, 12, 0, 0, TimeSpan.Zero));
 
     [Fact]
     public void A_line_of_text_is_one_line_whatever_is_logged()

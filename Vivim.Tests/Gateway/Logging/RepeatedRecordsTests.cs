@@ -53,7 +53,7 @@ public sealed class RepeatedRecordsTests
     [Fact]
     public void Every_logger_of_the_node_writes_the_counts_in_place_of_what_repeats_itself()
     {
-        var time = new VirtualTime();
+        var time = new FakeTimeProvider();
         using var book = new LogLines();
         using (var factory = new SparingLoggerFactory(LoggerFactory.Create(logging => logging.AddProvider(book)), time))
         {

@@ -8,7 +8,7 @@ namespace Vivim.Tests.Gateway.OAuth;
 public sealed class ClientDocumentsTests : IDisposable
 {
     private readonly DocumentHost host = new();
-    private readonly VirtualTime clock = new();
+    private readonly FakeTimeProvider clock = new();
     private readonly ClientDocuments documents;
 
     public ClientDocumentsTests() => documents = new ClientDocuments(host, clock);

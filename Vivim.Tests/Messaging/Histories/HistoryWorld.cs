@@ -12,7 +12,7 @@ namespace Vivim.Tests.Messaging.Histories;
 internal sealed class HistoryWorld : IAsyncDisposable
 {
     private readonly TemporaryFolder folder = new(isInMemory: true);
-    private readonly SetTime clock = new(new DateTimeOffset(2030, 1, 1, 0, 0, 0, TimeSpan.Zero));
+    private readonly FakeDate clock = new(new DateTimeOffset(2030, 1, 1, 0, 0, 0, TimeSpan.Zero));
     private readonly List<SigningKey> keys = [];
     private readonly HistoryStage stage;
     private readonly Random random;
@@ -42,7 +42,7 @@ internal sealed class HistoryWorld : IAsyncDisposable
 
     public List<string> Log { get; } = [];
 
-    public long NowMs => clock.Now.ToUnixTimeMilliseconds();
+    public long NowMs => clock.GetUtcNow().ToUnixTimeMilliseconds();
 
     public bool IsLinked => Operators[0].IsLinked;
 
@@ -144,7 +144,7 @@ internal sealed class HistoryWorld : IAsyncDisposable
     /// <returns>False after a refusal or a warning.</returns>
     public async Task<bool> Operate(HistoryDevice device, string step, Func<Task<SyncReport>> operation)
     {
-        clock.Now += TimeSpan.FromSeconds(1);
+        clock.Advance(TimeSpan.FromSeconds(1));
         Log.Add(step);
         List<string> problems;
         try
@@ -171,7 +171,7 @@ internal sealed class HistoryWorld : IAsyncDisposable
     public async Task Wait(TimeSpan time)
     {
         Log.Add($"{time} pass");
-        clock.Now += time;
+        clock.Advance(time);
         foreach (var one in Operators) await one.Server.Prune(default);
     }
 
@@ -180,7 +180,7 @@ internal sealed class HistoryWorld : IAsyncDisposable
     {
         await Link(false);
         Log.Add($"{restored} is restored from its backup {restored.Backups.IndexOf(backup)}");
-        clock.Now += TimeSpan.FromSeconds(1);
+        clock.Advance(TimeSpan.FromSeconds(1));
         await restored.Restore(backup);
         Model.NoteRestore(restored);
     }
@@ -216,7 +216,7 @@ internal sealed class HistoryWorld : IAsyncDisposable
     public async Task Link(bool isLinked)
     {
         isLinked &= !Operators.Any(one => one.IsDead);
-        clock.Now += TimeSpan.FromSeconds(1);
+        clock.Advance(TimeSpan.FromSeconds(1));
         Log.Add(isLinked ? "the operators connect" : "the operators lose their link");
         foreach (var one in Operators) one.IsLinked = isLinked;
         await Relay();

@@ -19,7 +19,7 @@ public sealed class DeliveryMonitorTests
     {
         using var log = new LogLines();
         var home = new HomeKey(store, "chain");
-        var monitor = new DeliveryMonitor(store, home, log, new SetTime(DateTimeOffset.UnixEpoch.AddMinutes(60)));
+        var monitor = new DeliveryMonitor(store, home, log, new FakeTimeProvider(DateTimeOffset.UnixEpoch.AddMinutes(60)));
         store.Writer.Execute(
             """
             INSERT INTO circle (id, home, kind, head, epoch, bytes) VALUES ('c', @p0, 1, @p1, 0, 0);

@@ -56,7 +56,7 @@ public sealed class OperatorSearchTests : IDisposable
             router.ConnectOutsiders(this);
             Store = MessageData.Tables.OpenStore(path);
             Home = new HomeKey(Store, "test");
-            Calls = new PeerCalls(router, TestMeter.Create(), new VirtualTime());
+            Calls = new PeerCalls(router, TestMeter.Create(), new FakeTimeProvider());
             Links = new OperatorLinks(router, Calls, Home, TimeProvider.System);
             Calls.Listen(Answer, _ => { });
         }

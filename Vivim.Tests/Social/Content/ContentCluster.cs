@@ -28,10 +28,10 @@ internal sealed class ContentCluster : IDisposable
         Nodes = [.. Enumerable.Range(1, nodes).Select(number => new Node(this, $"node{number}"))];
     }
 
-    public SetTime Clock { get; } = new(DateTimeOffset.UnixEpoch);
+    public FakeTimeProvider Clock { get; } = new(DateTimeOffset.UnixEpoch);
 
     /// <summary>The clock of timeouts and rates. It stands still, so no request times out on a busy machine.</summary>
-    public VirtualTime Timeouts { get; } = new();
+    public FakeTimeProvider Timeouts { get; } = new();
 
     public List<Node> Nodes { get; }
 

@@ -85,7 +85,7 @@ public sealed class ReplicaTests
         await cluster[1].Put(Small);
         File.Delete(cluster[1].PathOf(Small));
         await cluster.Replicate();
-        cluster.Clock.Now += TimeSpan.FromHours(1);
+        cluster.Clock.Advance(TimeSpan.FromHours(1));
         await cluster.Replicate();
 
         var missing = cluster[2].Content.Replication.Missing[Small.Cid];
@@ -150,7 +150,7 @@ public sealed class ReplicaTests
         var id = await node.Begin(Large);
         await node.Send(id, Large, Enumerable.Range(0, 5));
         Assert.StartsWith("freed 0 bytes", await node.Sweep(), StringComparison.Ordinal);
-        cluster.Clock.Now += grace;
+        cluster.Clock.Advance(grace);
         await cluster[2].Content.Pins.Add(Bob, Small.Cid, "", default);
         await node.Content.Downloads.Create(Ann, read.Cid, default);
 
@@ -190,7 +190,7 @@ public sealed class ReplicaTests
         using var cluster = new ContentCluster();
         await Task.WhenAll(cluster.Nodes.Select(node => node.Put(Small)));
         await cluster[1].Send(await cluster[1].Begin(Large), Large, [0]);
-        cluster.Clock.Now += TimeSpan.FromDays(1);
+        cluster.Clock.Advance(TimeSpan.FromDays(1));
 
         await Task.WhenAll(cluster.Nodes.Select(node => node.Sweep()));
 
@@ -209,7 +209,7 @@ public sealed class ReplicaTests
         {
             await cluster[1].Content.Downloads.Create(Ann, Small.Cid, default);
             Assert.StartsWith($"freed {freed} bytes", await cluster[1].Sweep(), StringComparison.Ordinal);
-            cluster.Clock.Now += TimeSpan.FromMinutes(40);
+            cluster.Clock.Advance(TimeSpan.FromMinutes(40));
         }
     }
 

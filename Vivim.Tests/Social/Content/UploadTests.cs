@@ -120,7 +120,7 @@ public sealed class UploadTests
         var tries = await Task.WhenAll(cluster.Nodes.Select(node => Record.ExceptionAsync(() => node.Begin(File)).AsTask()));
         Assert.Single(tries, failure => failure is null);
 
-        cluster.Clock.Now += TimeSpan.FromDays(1);
+        cluster.Clock.Advance(TimeSpan.FromDays(1));
         var id = await cluster[1].Begin(File);
         var open = await cluster[1].Uploads.Open(Ann, id, default);
         await cluster[1].Uploads.Abort(Ann, id, default);
@@ -128,7 +128,7 @@ public sealed class UploadTests
         await cluster[2].Put(File);
         await cluster[3].Content.Pins.Remove(Ann, File.Cid, null, default);
         await Refused(ErrorReason.StorageQuotaExceeded, () => cluster[1].Begin(File));
-        cluster.Clock.Now += grace;
+        cluster.Clock.Advance(grace);
         await cluster[1].Begin(File);
     }
 

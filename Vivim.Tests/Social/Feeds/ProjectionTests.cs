@@ -237,7 +237,7 @@ public sealed class ProjectionTests : IDisposable
     [Fact]
     public async Task Readers_wait_out_two_failed_fetches_and_are_then_told_why_a_text_is_missing()
     {
-        var clock = new SetTime(DateTimeOffset.UnixEpoch);
+        var clock = new FakeTimeProvider(DateTimeOffset.UnixEpoch);
         using var patient = new FeedNode(folder.PathOf("patient.db"), chain, clock);
         chain.Post(Ann, "slow");
         chain.IsSilent = true;
@@ -246,7 +246,7 @@ public sealed class ProjectionTests : IDisposable
         foreach (var isPending in (bool[])[true, true, false])
         {
             Assert.Equal(isPending, (await patient.Read(Bob, Public)).Single().IsPending);
-            clock.Now += TimeSpan.FromMinutes(1);
+            clock.Advance(TimeSpan.FromMinutes(1));
             chain.IsSilent = isPending;
             await patient.Texts.Advance(default);
         }
@@ -257,7 +257,7 @@ public sealed class ProjectionTests : IDisposable
     [Fact]
     public async Task A_text_that_its_author_uploads_late_shows_without_the_long_pause()
     {
-        var clock = new SetTime(DateTimeOffset.UnixEpoch);
+        var clock = new FakeTimeProvider(DateTimeOffset.UnixEpoch);
         using var moved = new FeedNode(folder.PathOf("moved.db"), chain, clock);
         chain.Post(Ann, "brought along");
         await moved.Posts.Advance(default);
@@ -266,7 +266,7 @@ public sealed class ProjectionTests : IDisposable
         chain.Post(Ann, "fresh");
         await moved.Posts.Advance(default);
 
-        clock.Now += TimeSpan.FromSeconds(10);
+        clock.Advance(TimeSpan.FromSeconds(10));
         await moved.Texts.Advance(default);
 
         Assert.Equal(["fresh", "brought along"], (await moved.Read(Bob, Public)).Select(post => post.Document?.Text));

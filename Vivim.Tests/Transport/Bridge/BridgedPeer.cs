@@ -41,7 +41,7 @@ internal sealed class BridgedPeer
     public BridgeContext Context { get; }
 
     /// <summary>The clock of the lanes alone. Moving it neither times out a ping nor restores a score.</summary>
-    public VirtualTime LaneTime { get; } = new();
+    public FakeTimeProvider LaneTime { get; } = new();
 
     public PeerChannel<byte[]> Small { get; }
 

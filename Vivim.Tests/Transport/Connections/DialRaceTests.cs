@@ -13,7 +13,7 @@ public sealed class DialRaceTests
     private static readonly Multiaddr Near = Multiaddr.Parse("/ip4/127.0.0.1/tcp/1"), Far = Multiaddr.Parse("/ip4/192.0.2.1/tcp/1"),
         Named = Multiaddr.Parse("/dns4/example.org/tcp/1");
 
-    private readonly VirtualTime time = new();
+    private readonly FakeTimeProvider time = new();
 
     [Fact]
     public async Task A_failure_gives_way_at_once_and_each_address_keeps_its_cause_in_the_order_of_its_rank()

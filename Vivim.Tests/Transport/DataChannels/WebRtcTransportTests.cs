@@ -180,7 +180,7 @@ public sealed class WebRtcTransportTests : IAsyncLifetime
     [Fact]
     public void Offers_can_aim_only_so_many_checks_at_a_third_party()
     {
-        var budget = OriginFilter.CreateBudget(new VirtualTime());
+        var budget = OriginFilter.CreateBudget(new FakeTimeProvider());
         var filter = new OriginFilter("203.0.113.9", budget);
 
         var bystander = IPEndPoint.Parse("198.51.100.1:5000");

@@ -13,7 +13,7 @@ namespace Vivim.Tests.Transport.Discovery;
 
 public sealed class DiscoveryTests : IAsyncLifetime
 {
-    private readonly OverlayLab lab = new(new VirtualTime());
+    private readonly OverlayLab lab = new(new FakeTimeProvider());
     private readonly DirectoryInfo folder = Directory.CreateTempSubdirectory("vivim-discovery-");
 
     private string FilePath => Path.Combine(folder.FullName, KnownPeersFile.Name);

@@ -12,7 +12,7 @@ public sealed class OnDemandDialerTests
     [Fact]
     public async Task A_peer_without_a_listener_is_reached_and_its_link_is_held_beside_the_degree()
     {
-        var clock = new VirtualTime();
+        var clock = new FakeTimeProvider();
         await using var lab = new OverlayLab(clock);
         var hub = await lab.StartRelay();
         var settings = new OverlaySettings { Bootstrap = [hub.Address], Degree = 1, TraversesNat = false };
@@ -38,7 +38,7 @@ public sealed class OnDemandDialerTests
     [InlineData(false, Privacy.TorOnly, "dials no such address")]
     public async Task A_closed_or_hidden_node_does_not_dial_what_a_lookup_names(bool listsPeers, Privacy privacy, string reason)
     {
-        var clock = new VirtualTime();
+        var clock = new FakeTimeProvider();
         await using var lab = new OverlayLab(clock);
         var hub = await lab.Start();
         var target = await lab.Start();

@@ -12,7 +12,7 @@ public sealed class GossipRouterTests
     [Fact]
     public async Task A_broadcast_crosses_three_hops_once_and_an_ignored_message_ends_at_the_first()
     {
-        await using var lab = new OverlayLab(new VirtualTime());
+        await using var lab = new OverlayLab(new FakeTimeProvider());
         var line = new List<Subscriber> { new(await lab.Start()) };
         Assert.Equal(0, await new Subscriber(await lab.Start()).Publish("to nobody"));
         for (var i = 1; i < 4; i++)
@@ -34,7 +34,7 @@ public sealed class GossipRouterTests
     [Fact]
     public async Task A_message_with_another_payload_or_author_costs_its_sender_points_and_is_not_delivered()
     {
-        var time = new VirtualTime();
+        var time = new FakeTimeProvider();
         await using var lab = new OverlayLab(time);
         var node = new Subscriber(await lab.Start());
         var forger = await lab.Start();

@@ -15,7 +15,7 @@ public sealed class MessengerTests : LoopbackTests
     private readonly Subscribers<TransportMessage> inbox = new(capacity: 1, NullLogger.Instance);
 
     /// <summary>The clock of a sender's retries alone.</summary>
-    private readonly VirtualTime retries = new();
+    private readonly CountingTime retries = new();
 
     [Fact]
     public async Task A_message_is_queued_while_its_peer_is_away_and_arrives_in_order_when_the_peer_is_back()

@@ -18,7 +18,7 @@ public sealed class AutoNatTests
     [Fact]
     public async Task A_node_that_peers_can_dial_is_public_and_reserves_at_no_relay()
     {
-        await using var lab = new OverlayLab(new VirtualTime());
+        await using var lab = new OverlayLab(new FakeTimeProvider());
         var relay = await lab.StartRelay();
         var node = await lab.Start(new OverlaySettings { Bootstrap = [relay.Address] });
 
@@ -31,7 +31,7 @@ public sealed class AutoNatTests
     [Fact]
     public async Task A_peer_dials_back_only_the_askers_own_address_and_only_a_few_times()
     {
-        await using var lab = new OverlayLab(new VirtualTime());
+        await using var lab = new OverlayLab(new FakeTimeProvider());
         var server = await lab.Start();
         var asker = await lab.Start();
         using var bystander = Tcp.Listen(System.Net.IPEndPoint.Parse("127.0.0.2:0"));
@@ -53,7 +53,7 @@ public sealed class AutoNatTests
     public async Task A_node_that_hides_neither_dials_back_nor_punches(Privacy privacy)
     {
         var settings = new TransportSettings { Preferences = TransportPreferences.Default with { Privacy = privacy } };
-        await using var peer = new TestPeer(settings, TestPeer.Patient, new VirtualTime());
+        await using var peer = new TestPeer(settings, TestPeer.Patient, new FakeTimeProvider());
         using var overlay = new Overlay(
             peer.Transport, peer.Key, new OverlaySettings { Bootstrap = [Own.WithPeer(Ids.Of(1))] });
 

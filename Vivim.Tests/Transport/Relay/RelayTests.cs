@@ -8,7 +8,7 @@ namespace Vivim.Tests.Transport.Relay;
 
 public sealed class RelayTests : IAsyncLifetime
 {
-    private readonly OverlayLab lab = new(new VirtualTime());
+    private readonly OverlayLab lab = new(new FakeTimeProvider(DateTimeOffset.UnixEpoch));
 
     public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
@@ -45,7 +45,7 @@ public sealed class RelayTests : IAsyncLifetime
         {
             // The echo keeps the clock from running ahead of the connections.
             await TestPeer.EchoOver(connection, [1]);
-            ((VirtualTime)target.Transport.Context.Clock).Advance(TimeSpan.FromSeconds(2));
+            ((FakeTimeProvider)target.Transport.Context.Clock).Advance(TimeSpan.FromSeconds(2));
             return target.Overlay.Puncher!.Totals.Failed > 6;
         });
 

@@ -112,7 +112,7 @@ public sealed class FallbackTests
     [Fact]
     public void Each_break_doubles_the_time_until_a_route_is_measured_again()
     {
-        var time = new VirtualTime();
+        var time = new FakeTimeProvider();
         var table = new RouteTable(address => new Route(address, TransportType.Tcp), TransportPreferences.Default, time);
         var peer = new PeerId("peer");
         var flaky = Multiaddr.Parse("/ip4/192.0.2.1/tcp/1");

@@ -70,7 +70,7 @@ public sealed class TorOnlyTests
     public async Task Another_program_at_the_control_port_is_named(string answer, string cause)
     {
         using var port = Tcp.Listen(new IPEndPoint(IPAddress.Loopback, 0));
-        var opening = TorControl.Open(port.LocalEndPoint!, "", new VirtualTime(), default);
+        var opening = TorControl.Open(port.LocalEndPoint!, "", new FakeTimeProvider(), default);
         await using (var stream = Tcp.StreamOf(await port.AcceptAsync()))
         {
             await stream.ReadBody("PROTOCOLINFO 1\r\n".Length, default);

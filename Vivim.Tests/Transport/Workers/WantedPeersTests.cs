@@ -12,7 +12,7 @@ public sealed class WantedPeersTests : LoopbackTests
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
     /// <summary>The clock of the pauses between dials alone.</summary>
-    private readonly VirtualTime pauses = new();
+    private readonly CountingTime pauses = new();
 
     [Fact]
     public async Task A_wanted_peer_is_dialled_for_ever_with_pauses_that_double_up_to_a_cap()

@@ -145,7 +145,7 @@ public sealed class YamuxCoreTests
     public async Task A_flood_of_tiny_reads_uses_up_the_allowance_until_the_next_tick()
     {
         await using var flood = new ScriptedStream(Data(7, 100_000), bytesPerRead: 1);
-        var session = new YamuxSession(flood, core, writeBytes: 1_024, new VirtualTime());
+        var session = new YamuxSession(flood, core, writeBytes: 1_024, new FakeTimeProvider());
         session.Tick(readBytes: 50_000, core.MaxUnreadBytes);
         var running = session.Run(_ => { });
         await Eventually.Async(() => Task.FromResult(session.Counts.BytesReceived > 90));

@@ -28,7 +28,7 @@ internal sealed class FeedFileBenchmark(string path, Hash256 genesis, Dictionary
         var cursors = Page().ConvertAll(post => FeedConnection.NumberOf(post.Record.Created));
         var (pageMs, byKeyMs) = (Median(() => Page()), Median(() => database.Read(feeds => cursors.ConvertAll(cursor => feeds.Query(
             "SELECT record, bytes FROM post JOIN document USING (cursor) WHERE cursor = $0",
-            row => (PostRecord.FromBytes((byte[])row[0]), Document.FromBytes((byte[])row[1])),
+            row => (PostRecord.FromBytes((byte[])row["record"]), Document.FromBytes((byte[])row["bytes"])),
             cursor)))));
         return new { pageMs, byKeyMs, ratio = Math.Round(pageMs / byKeyMs, 1) };
 
@@ -77,7 +77,7 @@ internal sealed class FeedFileBenchmark(string path, Hash256 genesis, Dictionary
         foreach (var batch in texts.Chunk(Batch))
         {
             using var transaction = connection.BeginTransaction();
-            using var insert = new SqliteCommand("INSERT INTO bare VALUES ($words)", connection, transaction);
+            using var insert = new SqliteCommand("INSERT INTO bare (words) VALUES ($words)", connection, transaction);
             var words = insert.Parameters.Add("$words", SqliteType.Text);
             foreach (var text in batch)
             {

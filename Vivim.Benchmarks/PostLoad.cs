@@ -57,8 +57,9 @@ internal sealed class PostLoad
         using var connection = SqliteDatabase.OpenWriter(database);
         using var transaction = connection.BeginTransaction();
         using var insert = new SqliteCommand(
-            "INSERT INTO file VALUES ($cid, length($bytes), 'application/octet-stream', 0, 1, $leaf, $sum, $bytes); "
-            + "INSERT INTO block VALUES ($cid, $cid)",
+            "INSERT INTO file (cid, size, media_type, is_damaged, is_inline, leaves, checksums, bytes) "
+            + "VALUES ($cid, length($bytes), 'application/octet-stream', 0, 1, $leaf, $sum, $bytes); "
+            + "INSERT INTO block (cid, file) VALUES ($cid, $cid)",
             connection,
             transaction);
         foreach (var (cid, bytes) in Documents.OrderBy(document => $"{document.Key}", StringComparer.Ordinal))
@@ -78,7 +79,10 @@ internal sealed class PostLoad
     {
         using var connection = SqliteDatabase.OpenWriter(database);
         using var transaction = connection.BeginTransaction();
-        using var insert = new SqliteCommand("INSERT INTO claim VALUES ($owner, $cid, $size, $reason, NULL)", connection, transaction);
+        using var insert = new SqliteCommand(
+            "INSERT INTO claim (owner, name, size, reason, expires_at_ms) VALUES ($owner, $cid, $size, $reason, NULL)",
+            connection,
+            transaction);
         foreach (var (cid, bytes) in Documents)
         {
             insert.Parameters.Clear();

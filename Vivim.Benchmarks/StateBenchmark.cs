@@ -50,7 +50,8 @@ internal static class StateBenchmark
             insert.With(key, Hash256.Of(key).ToArray(), new byte[sizeof(long)]).ExecuteNonQuery();
         }
 
-        connection.Execute("CREATE INDEX state_by_hash ON state (hash); INSERT INTO head VALUES (0, 0); COMMIT;");
+        connection.Execute(
+            "CREATE INDEX state_by_hash ON state (hash); INSERT INTO head (id, height) VALUES (0, 0); COMMIT;");
     }
 
     private static async Task<StateRun> RunChild(string file, int keys, long budget, int rounds)

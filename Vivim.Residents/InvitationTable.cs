@@ -1,4 +1,3 @@
-using System.Data.Common;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
 using Vivim.Storage.Tables;
@@ -22,10 +21,11 @@ internal static class InvitationTable
         "DELETE FROM resident_invitation WHERE is_revoked = 1 OR uses >= max_uses OR expires_at_ms <= @p0";
 
     public static ResidentInvitation? Find(Sql sql, string hash) =>
-        sql.Query($"{Select} WHERE id = @p0 AND hash = @p1", ToInvitation, hash[..InvitationCode.IdLength], hash)
+        sql.QueryAs<ResidentInvitation>($"{Select} WHERE id = @p0 AND hash = @p1", hash[..InvitationCode.IdLength], hash)
             .SingleOrDefault();
 
-    public static List<ResidentInvitation> List(Sql sql) => sql.Query($"{Select} ORDER BY 5 DESC, 1", ToInvitation);
+    public static List<ResidentInvitation> List(Sql sql) =>
+        sql.QueryAs<ResidentInvitation>($"{Select} ORDER BY expires_at_ms DESC, id");
 
     /// <summary>Adds an invitation. A full table first forgets those that have ended.</summary>
     /// <exception cref="CallRefusedException">RESIDENTS_LIMITED.</exception>
@@ -37,7 +37,10 @@ internal static class InvitationTable
         }
 
         return sql.Execute(
-            "INSERT INTO resident_invitation VALUES (@p0, @p1, @p2, 0, @p3, @p4, 0)",
+            """
+            INSERT INTO resident_invitation (id, hash, note, uses, max_uses, expires_at_ms, is_revoked)
+            VALUES (@p0, @p1, @p2, 0, @p3, @p4, 0)
+            """,
             invitation.Id, hash, invitation.Note, (long)invitation.MaxUses, invitation.ExpiresAtMs);
     }
 
@@ -48,18 +51,8 @@ internal static class InvitationTable
     public static ResidentInvitation? Revoke(Sql sql, string id)
     {
         sql.Execute("UPDATE resident_invitation SET is_revoked = 1 WHERE id = @p0", id);
-        return sql.Query($"{Select} WHERE id = @p0", ToInvitation, id).SingleOrDefault();
+        return sql.QueryAs<ResidentInvitation>($"{Select} WHERE id = @p0", id).SingleOrDefault();
     }
 
     public static void RevokeAll(Sql sql) => sql.Execute("UPDATE resident_invitation SET is_revoked = 1");
-
-    private static ResidentInvitation ToInvitation(DbDataReader row) => new()
-    {
-        Id = row.GetString(0),
-        Note = row.GetString(1),
-        Uses = (uint)row.GetInt64(2),
-        MaxUses = (uint)row.GetInt64(3),
-        ExpiresAtMs = row.GetInt64(4),
-        IsRevoked = row.GetInt64(5) != 0,
-    };
 }

@@ -1,4 +1,3 @@
-using System.Data.Common;
 using Vivim.Protocol.V1;
 using Vivim.Storage.Tables;
 
@@ -19,10 +18,10 @@ internal static class ResidentTable
 
     /// <summary>Reads a residence, which has no state if the person has never lived here.</summary>
     public static Residence Read(Sql sql, string person) =>
-        sql.Query($"{Select} WHERE person = @p0", ToResidence, person).SingleOrDefault() ?? new Residence { Person = person };
+        sql.QueryAs<Residence>($"{Select} WHERE person = @p0", person).SingleOrDefault() ?? new Residence { Person = person };
 
     public static List<Residence> List(Sql sql, string after, int limit) =>
-        sql.Query($"{Select} WHERE person > @p0 ORDER BY person LIMIT @p1", ToResidence, after, limit);
+        sql.QueryAs<Residence>($"{Select} WHERE person > @p0 ORDER BY person LIMIT @p1", after, limit);
 
     public static List<string> ListPersons(Sql sql) => sql.Query("SELECT person FROM resident", row => row.GetString(0));
 
@@ -36,22 +35,17 @@ internal static class ResidentTable
 
     public static void Write(Sql sql, Residence residence) => sql.Execute(
         """
-        INSERT INTO resident VALUES (@p0, @p1, @p2, @p3, @p4) ON CONFLICT (person)
+        INSERT INTO resident (person, state, since_ms, invitation, reason) VALUES (@p0, @p1, @p2, @p3, @p4)
+        ON CONFLICT (person)
         DO UPDATE SET state = excluded.state, since_ms = excluded.since_ms, reason = excluded.reason
         """,
         residence.Person, (long)residence.State, residence.SinceMs, residence.Invitation, residence.Reason);
 
     /// <summary>Makes residents of those who have no row.</summary>
     public static int AddMissing(Sql sql, IEnumerable<string> persons, long nowMs) => sql.ExecuteEach(
-        "INSERT INTO resident VALUES (@p0, @p1, @p2, '', '') ON CONFLICT DO NOTHING",
+        """
+        INSERT INTO resident (person, state, since_ms, invitation, reason) VALUES (@p0, @p1, @p2, '', '')
+        ON CONFLICT DO NOTHING
+        """,
         persons.Select(object[] (person) => [person, (long)ResidenceState.Resident, nowMs]));
-
-    private static Residence ToResidence(DbDataReader row) => new()
-    {
-        Person = row.GetString(0),
-        State = (ResidenceState)row.GetInt64(1),
-        SinceMs = row.GetInt64(2),
-        Invitation = row.GetString(3),
-        Reason = row.GetString(4),
-    };
 }

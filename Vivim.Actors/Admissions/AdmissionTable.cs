@@ -1,3 +1,4 @@
+using System.Data;
 using Vivim.Actors.Stores;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
@@ -28,14 +29,17 @@ public sealed class AdmissionTable(SqlDatabase database)
 
     /// <summary>Lists the admissions that have not expired, the next to expire first.</summary>
     public List<Admission> List(long nowMs) => database.Query(
-        "SELECT code, name, rights, expires_at_ms, admitted_by FROM admission WHERE expires_at_ms > @p0 ORDER BY 4, 1",
+        """
+        SELECT code, name, rights, expires_at_ms, admitted_by FROM admission
+        WHERE expires_at_ms > @p0 ORDER BY expires_at_ms, code
+        """,
         row => new Admission
         {
-            Code = row.GetString(0),
-            Name = row.GetString(1),
-            Rights = { row.GetString(2).Split(',').Select(Enum.Parse<OperatorRight>) },
-            ExpiresAtMs = row.GetInt64(3),
-            AdmittedBy = row.GetString(4),
+            Code = row.GetString("code"),
+            Name = row.GetString("name"),
+            Rights = { row.GetString("rights").Split(',').Select(Enum.Parse<OperatorRight>) },
+            ExpiresAtMs = row.GetInt64("expires_at_ms"),
+            AdmittedBy = row.GetString("admitted_by"),
         },
         nowMs);
 
@@ -53,7 +57,7 @@ public sealed class AdmissionTable(SqlDatabase database)
 
         var rights = string.Join(',', admission.Rights.Select(right => (int)right));
         sql.Execute(
-            "INSERT INTO admission VALUES (@p0, @p1, @p2, @p3, @p4)",
+            "INSERT INTO admission (code, name, rights, expires_at_ms, admitted_by) VALUES (@p0, @p1, @p2, @p3, @p4)",
             admission.Code, admission.Name, rights, admission.ExpiresAtMs, admission.AdmittedBy);
     });
 

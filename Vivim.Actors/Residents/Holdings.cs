@@ -43,7 +43,7 @@ public sealed class Holdings
     });
 
     /// <summary>Adds a total that is counted in pages, so that no other read waits for long.</summary>
-    /// <param name="query">Selects a key after <c>@p0</c> and its bytes, without an order or a limit.</param>
+    /// <param name="query">Selects each <c>key</c> after <c>@p0</c> and its <c>bytes</c>, with no order or limit.</param>
     public void AddTotal(TotalQuota quota, TableStore store, string query) =>
         Totals.Add(new CountedTotal(quota, step => Sum(store, query, step)) { Store = store });
 
@@ -60,7 +60,8 @@ public sealed class Holdings
 
         return total;
 
-        List<(string Key, long Bytes)> ReadPage(Sql sql) =>
-            sql.Query($"{query} ORDER BY 1 LIMIT {PageSize}", row => (row.GetString(0), row.GetInt64(1)), after);
+        List<KeySize> ReadPage(Sql sql) => sql.QueryAs<KeySize>($"{query} ORDER BY key LIMIT {PageSize}", after);
     }
+
+    private sealed record KeySize(string Key, long Bytes);
 }

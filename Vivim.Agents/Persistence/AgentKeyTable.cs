@@ -1,3 +1,4 @@
+using System.Data;
 using System.Data.Common;
 using Google.Protobuf;
 using Vivim.Agents.Forms.V1;
@@ -23,11 +24,13 @@ internal sealed class AgentKeyTable(Sql sql)
 
     /// <summary>Adds a key, or replaces the envelope of its seed.</summary>
     public void Save(SealedKey key) => sql.Execute(
-        "INSERT INTO agent_key VALUES (@p0, @p1, @p2) ON CONFLICT (name) DO UPDATE SET seed = @p2",
+        "INSERT INTO agent_key (name, public_key, seed) VALUES (@p0, @p1, @p2) ON CONFLICT (name) DO UPDATE SET seed = @p2",
         key.Name, key.PublicKey.Bytes.ToArray(), key.Seed.ToByteArray());
 
     public void Delete(string name) => sql.Execute("DELETE FROM agent_key WHERE name = @p0", name);
 
-    private static SealedKey Read(DbDataReader row) =>
-        new(row.GetString(0), new PublicKey((byte[])row[1]), KeySecret.Parser.ParseFrom((byte[])row[2]));
+    private static SealedKey Read(DbDataReader row) => new(
+        row.GetString("name"),
+        new PublicKey((byte[])row["public_key"]),
+        KeySecret.Parser.ParseFrom((byte[])row["seed"]));
 }

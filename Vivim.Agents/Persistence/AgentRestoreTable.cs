@@ -8,5 +8,6 @@ internal sealed class AgentRestoreTable(Sql sql)
     public const string Schema = "CREATE TABLE IF NOT EXISTS agent_restore (id TEXT PRIMARY KEY);";
 
     /// <summary>Records a restore, and returns whether it is new to this database.</summary>
-    public bool TryAdd(string id) => sql.Execute("INSERT INTO agent_restore VALUES (@p0) ON CONFLICT DO NOTHING", id) == 1;
+    public bool TryAdd(string id) =>
+        sql.Execute("INSERT INTO agent_restore (id) VALUES (@p0) ON CONFLICT DO NOTHING", id) == 1;
 }

@@ -26,7 +26,10 @@ internal sealed class AgentTable(Sql sql, LogTable log, long nowMs)
         var record = Get(name);
         change(record);
         sql.Execute(
-            "INSERT INTO agent_state VALUES (@p0, @p1, @p2) ON CONFLICT (name) DO UPDATE SET running = @p1, record = @p2",
+            """
+            INSERT INTO agent_state (name, running, record) VALUES (@p0, @p1, @p2)
+            ON CONFLICT (name) DO UPDATE SET running = @p1, record = @p2
+            """,
             name, record.Running ? 1 : 0, record.ToByteArray());
         return record;
     }
@@ -99,7 +102,8 @@ internal sealed class AgentTable(Sql sql, LogTable log, long nowMs)
         // Pressing the button again must not let the programs go.
         stop.IncludesPrograms = isStopped && (includePrograms || ReadStop().IncludesPrograms);
         sql.Execute(
-            "INSERT INTO agent_stop VALUES (1, @p0) ON CONFLICT (id) DO UPDATE SET record = @p0", stop.ToByteArray());
+            "INSERT INTO agent_stop (id, record) VALUES (1, @p0) ON CONFLICT (id) DO UPDATE SET record = @p0",
+            stop.ToByteArray());
         log.Append(new()
         {
             Kind = isStopped ? DecisionLogKind.EmergencyStop : DecisionLogKind.Resumed,

@@ -1,3 +1,4 @@
+using System.Data;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Transactions;
 using Vivim.Storage.Tables;
@@ -41,7 +42,10 @@ internal sealed class AnchorTable(Sql sql)
         var envelope = new CanonicalWriter();
         anchor.Transaction.Encode(envelope);
         sql.Execute(
-            "INSERT INTO agent_anchor VALUES (@p0, @p1, @p2) ON CONFLICT (nonce) DO UPDATE SET envelope = @p2",
+            """
+            INSERT INTO agent_anchor (nonce, last_sequence, envelope) VALUES (@p0, @p1, @p2)
+            ON CONFLICT (nonce) DO UPDATE SET envelope = @p2
+            """,
             (long)anchor.Nonce, anchor.LastSequence, envelope.ToArray());
     }
 
@@ -49,8 +53,9 @@ internal sealed class AnchorTable(Sql sql)
         $"SELECT nonce, last_sequence, envelope FROM agent_anchor {clauses}",
         row =>
         {
-            var envelope = new CanonicalReader((byte[])row[2]);
-            return new LogAnchor((ulong)row.GetInt64(0), row.GetInt64(1), TransactionEnvelope.Decode(ref envelope));
+            var envelope = new CanonicalReader((byte[])row["envelope"]);
+            return new LogAnchor(
+                (ulong)row.GetInt64("nonce"), row.GetInt64("last_sequence"), TransactionEnvelope.Decode(ref envelope));
         },
         values);
 }

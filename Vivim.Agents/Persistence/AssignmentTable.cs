@@ -36,7 +36,7 @@ internal sealed class AssignmentTable(Sql sql, LogTable log)
     public void Add(AgentAssignment assignment, AssignTaskRequest request, string by)
     {
         sql.Execute(
-            "INSERT INTO agent_assignment VALUES (@p0, @p1, @p2, @p3)",
+            "INSERT INTO agent_assignment (id, request_hash, holder, record) VALUES (@p0, @p1, @p2, @p3)",
             assignment.Id, Hash(request), assignment.Agent, assignment.ToByteArray());
         Log(assignment, by);
     }

@@ -1,3 +1,4 @@
+using System.Data;
 using System.Text;
 using Vivim.Agents.Decisions;
 using Vivim.Agents.Definitions;
@@ -67,7 +68,8 @@ internal sealed class DecisionTable(Sql sql, LogTable log, SegmentTable segments
         });
         sql.Execute(
             """
-            INSERT INTO agent_decision VALUES (@p0, @p1, @p2, @p3, @p4, @p5, @p6, @p7, @p8, @p9)
+            INSERT INTO agent_decision (id, agent, task, tool, target, state, due_ms, updated_ms, rating, sequence)
+            VALUES (@p0, @p1, @p2, @p3, @p4, @p5, @p6, @p7, @p8, @p9)
             ON CONFLICT (id) DO UPDATE SET state = @p5, due_ms = @p6, updated_ms = @p7, rating = @p8, sequence = @p9
             """,
             decision.Id, decision.Agent, decision.Task.Id, decision.Call?.Tool ?? "", HashTarget(decision),
@@ -190,8 +192,11 @@ internal sealed class DecisionTable(Sql sql, LogTable log, SegmentTable segments
 
     /// <summary>Counts the decisions that wait for an operator, by agent.</summary>
     public Dictionary<string, long> CountWaiting() => sql.Query(
-        $"SELECT agent, count(*) FROM agent_decision d WHERE {IsOpen} AND state IN (@p0, @p1) AND {IsOperators} GROUP BY agent",
-        row => KeyValuePair.Create(row.GetString(0), row.GetInt64(1)),
+        $"""
+        SELECT agent, count(*) AS waiting FROM agent_decision d WHERE {IsOpen} AND state IN (@p0, @p1) AND {IsOperators}
+        GROUP BY agent
+        """,
+        row => KeyValuePair.Create(row.GetString("agent"), row.GetInt64("waiting")),
         (int)DecisionState.AwaitingApproval, (int)DecisionState.InDoubt).ToDictionary();
 
     /// <summary>A target can be longer than PostgreSQL's index entries.</summary>
@@ -204,7 +209,7 @@ internal sealed class DecisionTable(Sql sql, LogTable log, SegmentTable segments
     {
         var rows = sql.Query(
             $"SELECT d.sequence, entry FROM agent_decision d LEFT JOIN agent_log l ON l.sequence = d.sequence WHERE {condition}",
-            row => new StoredEntry(row.GetInt64(0), row[1] as byte[] ?? []),
+            row => new StoredEntry(row.GetInt64("sequence"), row["entry"] as byte[] ?? []),
             values);
         return
         [

@@ -40,7 +40,7 @@ internal sealed class GrantTable(Sql sql, AgentTables tables)
         var isLive = grant.State == GrantState.Active;
         sql.Execute(
             """
-            INSERT INTO agent_grant VALUES (@p0, @p1, @p2, @p3, @p4, @p5)
+            INSERT INTO agent_grant (id, owner, created_ms, ends_ms, is_live, record) VALUES (@p0, @p1, @p2, @p3, @p4, @p5)
             ON CONFLICT (id) DO UPDATE SET ends_ms = @p3, is_live = @p4, record = @p5
             """,
             grant.Id, grant.Owner, grant.CreatedMs, isLive ? grant.ExpiresMs : tables.NowMs, isLive ? 1 : 0,

@@ -1,3 +1,4 @@
+using System.Data;
 using System.Data.Common;
 using Google.Protobuf;
 using Vivim.Protocol;
@@ -54,7 +55,7 @@ internal sealed class LogTable(Sql sql, SegmentTable segments, long nowMs)
         entry.AtMs = nowMs;
         head = new StoredEntry(entry.Sequence, entry.ToByteArray());
         sql.Execute(
-            "INSERT INTO agent_log VALUES (@p0, @p1, @p2, @p3)",
+            "INSERT INTO agent_log (sequence, agent, decision, entry) VALUES (@p0, @p1, @p2, @p3)",
             entry.Sequence, entry.Agent, entry.Decision?.Id ?? 0, head.Bytes);
     }
 
@@ -154,5 +155,5 @@ internal sealed class LogTable(Sql sql, SegmentTable segments, long nowMs)
             filter.Decision);
     }
 
-    private static StoredEntry ReadStored(DbDataReader row) => new(row.GetInt64(0), (byte[])row[1]);
+    private static StoredEntry ReadStored(DbDataReader row) => new(row.GetInt64("sequence"), (byte[])row["entry"]);
 }

@@ -20,7 +20,7 @@ internal sealed class RequestTable(Sql sql)
     private const string IsOpen = $"decision IN (SELECT id FROM agent_decision WHERE {DecisionTable.IsOpen})";
 
     public void Add(Decision decision, string owner, string arguments) => sql.Execute(
-        "INSERT INTO agent_request VALUES (@p0, @p1, @p2, @p3, @p4)",
+        "INSERT INTO agent_request (decision, digest, grant_id, owner, arguments) VALUES (@p0, @p1, @p2, @p3, @p4)",
         decision.Id, decision.Digest, decision.Agent, owner, arguments);
 
     /// <summary>Returns the arguments of an open decision, or null.</summary>

@@ -1,4 +1,3 @@
-using System.Data.Common;
 using Google.Protobuf;
 using Vivim.Agents.Forms.V1;
 using Vivim.Protocol;
@@ -117,17 +116,7 @@ internal sealed class SegmentTable(Sql sql)
         return Hash256.Of(record);
     }
 
-    private static LogSegmentInfo ReadInfo(DbDataReader row) => new()
-    {
-        FirstSequence = row.GetInt64(0),
-        LastSequence = row.GetInt64(1),
-        LastMs = row.GetInt64(2),
-        Sha256 = row.GetString(3),
-        Bytes = row.GetInt32(4),
-    };
-
-    private List<LogSegmentInfo> Select(string clauses, params object[] values) => sql.Query(
-        $"SELECT first_sequence, last_sequence, last_ms, sha256, length(file) FROM agent_segment WHERE {clauses}",
-        ReadInfo,
+    private List<LogSegmentInfo> Select(string clauses, params object[] values) => sql.QueryAs<LogSegmentInfo>(
+        $"SELECT first_sequence, last_sequence, last_ms, sha256, length(file) AS bytes FROM agent_segment WHERE {clauses}",
         values);
 }

@@ -25,7 +25,10 @@ internal sealed class TransactionTable(Sql sql, long nowMs)
     {
         if (Find(key) is { } present && present != expected) return present;
         sql.Execute(
-            "INSERT INTO agent_transaction VALUES (@p0, @p1, @p2) ON CONFLICT (name) DO UPDATE SET at_ms = @p1, envelope = @p2",
+            """
+            INSERT INTO agent_transaction (name, at_ms, envelope) VALUES (@p0, @p1, @p2)
+            ON CONFLICT (name) DO UPDATE SET at_ms = @p1, envelope = @p2
+            """,
             key, nowMs, envelope.ToMessage().ToByteArray());
         return envelope;
     }

@@ -11,7 +11,7 @@ internal sealed class BatchTable(SqlDatabase database)
 
     /// <summary>Adds an open batch.</summary>
     public void Add(string id, long atMs, byte[] record) =>
-        database.Execute("INSERT INTO ai_batch VALUES (@p0, @p1, 1, @p2)", id, atMs, record);
+        database.Execute("INSERT INTO ai_batch (id, at_ms, is_open, record) VALUES (@p0, @p1, 1, @p2)", id, atMs, record);
 
     /// <summary>A batch's record, or null.</summary>
     public byte[]? Find(string id) =>

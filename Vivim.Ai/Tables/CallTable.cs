@@ -1,3 +1,4 @@
+using System.Data;
 using System.Data.Common;
 using Google.Protobuf;
 using Vivim.Storage.Tables;
@@ -23,7 +24,10 @@ internal sealed class CallTable(SqlDatabase database)
     private const long DayMs = 86_400_000;
 
     private const string Upsert = """
-        INSERT INTO ai_call VALUES (@p0, @p1, @p2, @p3, @p4, @p5, @p6, @p7, @p8, @p9, @p10, @p11, @p12, @p13, @p14, @p15)
+        INSERT INTO ai_call (
+          key_name, at_ms, id, is_provider_key, virtual_key, worker, agent, model, due_at_ms, is_in_doubt, input_tokens,
+          cached_tokens, output_tokens, cost_micros, reserved_micros, entry)
+        VALUES (@p0, @p1, @p2, @p3, @p4, @p5, @p6, @p7, @p8, @p9, @p10, @p11, @p12, @p13, @p14, @p15)
         ON CONFLICT (key_name, at_ms, id) DO UPDATE SET due_at_ms = @p8, is_in_doubt = @p9, input_tokens = @p10, cached_tokens = @p11,
           output_tokens = @p12, cost_micros = @p13, reserved_micros = @p14, entry = @p15
         """;
@@ -34,9 +38,11 @@ internal sealed class CallTable(SqlDatabase database)
           AND (is_provider_key = 1 OR @p0 <> '')
         """;
 
-    private static readonly string Sums = string.Join(", ", ((string[])
-        ["1", "is_in_doubt", "input_tokens", "cached_tokens", "output_tokens", "cost_micros", "reserved_micros"])
-        .Select(column => $"CAST(coalesce(sum({column}), 0) AS BIGINT)"));
+    private static readonly string Sums = $"""
+        count(*) AS calls, {Sum("is_in_doubt")} AS calls_in_doubt, {Sum("input_tokens")} AS input_tokens,
+        {Sum("cached_tokens")} AS cached_tokens, {Sum("output_tokens")} AS output_tokens,
+        {Sum("cost_micros")} AS cost_micros, {Sum("reserved_micros")} AS reserved_micros
+        """;
 
     /// <summary>The calls of a key that are started or in doubt.</summary>
     public List<V1.AiCall> Open(string key) =>
@@ -49,8 +55,11 @@ internal sealed class CallTable(SqlDatabase database)
 
     /// <summary>For each key with open calls: when the first is due, and how many calls of a provider key are in doubt.</summary>
     public List<(string Key, long DueAtMs, long InDoubt)> OpenByKey() => database.Query(
-        "SELECT key_name, min(due_at_ms), sum(is_in_doubt * is_provider_key) FROM ai_call WHERE due_at_ms > 0 GROUP BY key_name",
-        row => (row.GetString(0), row.GetInt64(1), row.GetInt64(2)));
+        """
+        SELECT key_name, min(due_at_ms) AS due_ms, sum(is_in_doubt * is_provider_key) AS in_doubt FROM ai_call
+        WHERE due_at_ms > 0 GROUP BY key_name
+        """,
+        row => (row.GetString("key_name"), row.GetInt64("due_ms"), row.GetInt64("in_doubt")));
 
     /// <summary>Lists entries, newest first.</summary>
     public List<V1.AiCall> List(V1.AiCallFilter filter, bool onlyInDoubt, int limit) => database.Query(
@@ -64,7 +73,7 @@ internal sealed class CallTable(SqlDatabase database)
         SELECT entry, cost_micros FROM ai_call WHERE key_name = @p0 AND (at_ms, id) > (@p1, @p2) AND is_provider_key = 1
         ORDER BY at_ms, id LIMIT {MaxRows}
         """,
-        row => new V1.AiCall(Read(row)) { CostMicros = row.GetInt64(1) },
+        row => new V1.AiCall(Read(row)) { CostMicros = row.GetInt64("cost_micros") },
         key, last.AtMs, last.Id);
 
     /// <summary>Sums entries. One statement reads the total and the rows, so both come from the same moment.</summary>
@@ -79,9 +88,12 @@ internal sealed class CallTable(SqlDatabase database)
             V1.CostGroup.Day => $"CAST(at_ms / {DayMs} AS TEXT)",
             _ => "key_name",
         };
-        var rows = database.Query(
-            $"SELECT 0, '', {Sums} {Selected} UNION ALL SELECT 1, {column}, {Sums} {Selected} GROUP BY 2 ORDER BY 1, 2 LIMIT {MaxRows + 1}",
-            ReadSums,
+        var rows = database.QueryAs<V1.CostRow>(
+            $"""
+            SELECT 0 AS is_group, '' AS name, {Sums} {Selected}
+            UNION ALL SELECT 1, {column}, {Sums} {Selected} GROUP BY {column}
+            ORDER BY is_group, name LIMIT {MaxRows + 1}
+            """,
             ValuesOf(filter));
         if (group == V1.CostGroup.Day)
             rows[1..].ForEach(row => row.Name = $"{DateTimeOffset.FromUnixTimeMilliseconds(long.Parse(row.Name) * DayMs):yyyy-MM-dd}");
@@ -108,17 +120,7 @@ internal sealed class CallTable(SqlDatabase database)
     private static object[] ValuesOf(V1.AiCallFilter filter) =>
         [filter.Key, filter.SinceMs, filter.UntilMs == 0 ? long.MaxValue : filter.UntilMs];
 
-    private static V1.AiCall Read(DbDataReader row) => V1.AiCall.Parser.ParseFrom((byte[])row[0]);
+    private static string Sum(string column) => $"CAST(coalesce(sum({column}), 0) AS BIGINT)";
 
-    private static V1.CostRow ReadSums(DbDataReader row) => new()
-    {
-        Name = row.GetString(1),
-        Calls = row.GetInt64(2),
-        CallsInDoubt = row.GetInt64(3),
-        InputTokens = row.GetInt64(4),
-        CachedTokens = row.GetInt64(5),
-        OutputTokens = row.GetInt64(6),
-        CostMicros = row.GetInt64(7),
-        ReservedMicros = row.GetInt64(8),
-    };
+    private static V1.AiCall Read(DbDataReader row) => V1.AiCall.Parser.ParseFrom((byte[])row["entry"]);
 }

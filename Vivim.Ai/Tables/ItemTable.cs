@@ -1,3 +1,4 @@
+using System.Data;
 using Vivim.Storage.Tables;
 
 namespace Vivim.Ai.Tables;
@@ -26,23 +27,27 @@ internal sealed class ItemTable(SqlDatabase database)
 
     /// <summary>Adds rows in one transaction. An id keeps its first owner.</summary>
     public void Add(IReadOnlyList<ItemRow> rows, long atMs) => database.Transact(sql => sql.ExecuteEach(
-        "INSERT INTO ai_item VALUES (@p0, @p1, @p2, @p3, @p4, @p5, @p6) ON CONFLICT DO NOTHING",
+        """
+        INSERT INTO ai_item (id_hash, owner, held_by, tokens, images, content, at_ms)
+        VALUES (@p0, @p1, @p2, @p3, @p4, @p5, @p6) ON CONFLICT DO NOTHING
+        """,
         rows.Select(object[] (row) => [row.IdHash, row.Owner, row.HeldBy, row.Tokens, row.Images, row.Content, atMs])));
 
     public List<ItemRow> Find(IReadOnlyCollection<string> idHashes)
     {
         var parameters = string.Join(", ", Enumerable.Range(0, idHashes.Count).Select(i => $"@p{i}"));
-        return database.Query(
+        return database.QueryAs<ItemRow>(
             $"SELECT id_hash, owner, held_by, tokens, images, content FROM ai_item WHERE id_hash IN ({parameters})",
-            row => new ItemRow(
-                row.GetString(0), row.GetString(1), row.GetString(2), row.GetInt64(3), row.GetInt64(4), (byte[])row[5]),
             [.. idHashes]);
     }
 
     /// <summary>Lists the sizes of the next rows after a hash.</summary>
     public List<ItemSize> Measure(string afterHash) => database.Query(
-        $"SELECT id_hash, owner, length(content) FROM ai_item WHERE id_hash > @p0 ORDER BY id_hash LIMIT {MeasuredAtOnce}",
-        row => new ItemSize(row.GetString(0), row.GetString(1), RowBytes + row.GetInt32(2)),
+        $"""
+        SELECT id_hash, owner, length(content) AS bytes FROM ai_item
+        WHERE id_hash > @p0 ORDER BY id_hash LIMIT {MeasuredAtOnce}
+        """,
+        row => new ItemSize(row.GetString("id_hash"), row.GetString("owner"), RowBytes + row.GetInt32("bytes")),
         afterHash);
 
     /// <summary>Deletes some of the rows that were added before a time.</summary>

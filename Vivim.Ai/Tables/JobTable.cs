@@ -17,7 +17,15 @@ internal sealed class JobTable(SqlDatabase database)
     /// <summary>Adds a job, unless its id exists.</summary>
     /// <param name="owner">Whose notes the job may quote.</param>
     public void Add(string id, string owner, long atMs, byte[] request) =>
-        database.Execute("INSERT INTO ai_job VALUES (@p0, @p1, @p2, @p3, NULL) ON CONFLICT DO NOTHING", id, owner, atMs, request);
+        database.Execute(
+            """
+            INSERT INTO ai_job (id, owner, at_ms, request, outcome) VALUES (@p0, @p1, @p2, @p3, NULL)
+            ON CONFLICT DO NOTHING
+            """,
+            id,
+            owner,
+            atMs,
+            request);
 
     /// <summary>A job's request, or null if there is no such job.</summary>
     public byte[]? RequestOf(string id) => Read("request", id);

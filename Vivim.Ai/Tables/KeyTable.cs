@@ -1,3 +1,4 @@
+using System.Data;
 using Vivim.Storage.Tables;
 using V1 = Vivim.Protocol.V1;
 
@@ -14,7 +15,8 @@ internal sealed class KeyTable(SqlDatabase database)
         CREATE TABLE IF NOT EXISTS ai_key (name TEXT PRIMARY KEY, version BIGINT NOT NULL, record BYTEA NOT NULL);
         """;
 
-    private const string Insert = "INSERT INTO ai_key VALUES (@p0, @p1, @p2) ON CONFLICT DO NOTHING";
+    private const string Insert =
+        "INSERT INTO ai_key (name, version, record) VALUES (@p0, @p1, @p2) ON CONFLICT DO NOTHING";
     private const string Update = "UPDATE ai_key SET version = @p1, record = @p2 WHERE name = @p0 AND version = @p3";
 
     /// <summary>The records of all keys.</summary>
@@ -28,7 +30,8 @@ internal sealed class KeyTable(SqlDatabase database)
     /// <param name="change">Returns the new record, or null to keep the old one.</param>
     public static void Rewrite(Sql sql, Func<byte[], byte[]?> change)
     {
-        foreach (var (name, record) in sql.Query("SELECT name, record FROM ai_key", row => (row.GetString(0), (byte[])row[1])))
+        var keys = sql.Query("SELECT name, record FROM ai_key", row => (row.GetString("name"), (byte[])row["record"]));
+        foreach (var (name, record) in keys)
         {
             if (change(record) is { } changed) sql.Execute("UPDATE ai_key SET record = @p1 WHERE name = @p0", name, changed);
         }

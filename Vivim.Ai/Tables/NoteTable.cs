@@ -22,10 +22,8 @@ internal sealed class NoteTable(SqlDatabase database)
         """;
 
     /// <summary>An owner's notes, newest first.</summary>
-    public List<V1.Note> List(string owner) => database.Query(
-        "SELECT id, text, at_ms FROM ai_note WHERE owner = @p0 ORDER BY at_ms DESC, id",
-        row => new V1.Note { Id = row.GetString(0), Text = row.GetString(1), AtMs = row.GetInt64(2) },
-        owner);
+    public List<V1.Note> List(string owner) =>
+        database.QueryAs<V1.Note>("SELECT id, text, at_ms FROM ai_note WHERE owner = @p0 ORDER BY at_ms DESC, id", owner);
 
     /// <summary>Adds a note, unless its id exists.</summary>
     /// <exception cref="CallRefusedException">AI_LIMITED.</exception>
@@ -36,7 +34,12 @@ internal sealed class NoteTable(SqlDatabase database)
             throw ErrorReason.AiLimited.Because($"an owner has at most {MaxPerOwner} notes: forget some");
         if (sql.Number("SELECT count(*) FROM ai_note") >= MaxInAll)
             throw ErrorReason.AiLimited.Because($"this operator keeps at most {MaxInAll} notes");
-        sql.Execute("INSERT INTO ai_note VALUES (@p0, @p1, @p2, @p3) ON CONFLICT DO NOTHING", owner, note.Id, note.AtMs, note.Text);
+        sql.Execute(
+            "INSERT INTO ai_note (owner, id, at_ms, text) VALUES (@p0, @p1, @p2, @p3) ON CONFLICT DO NOTHING",
+            owner,
+            note.Id,
+            note.AtMs,
+            note.Text);
     });
 
     /// <summary>Deletes notes, and the finished jobs that may quote them.</summary>

@@ -9,5 +9,5 @@ internal static class RestoreTable
 
     /// <summary>Records a restore, and returns whether it is new to this database.</summary>
     public static bool TryAdd(Sql sql, string id) =>
-        sql.Execute("INSERT INTO ai_restore VALUES (@p0) ON CONFLICT DO NOTHING", id) == 1;
+        sql.Execute("INSERT INTO ai_restore (id) VALUES (@p0) ON CONFLICT DO NOTHING", id) == 1;
 }

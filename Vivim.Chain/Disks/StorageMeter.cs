@@ -1,3 +1,4 @@
+using System.Data;
 using System.Data.Common;
 using Vivim.Actors.Disks;
 using Vivim.Actors.Residents;
@@ -24,7 +25,7 @@ internal sealed class StorageMeter(DiskReserve disk, IReadOnlyList<StoragePart> 
     public const string Others = "other programs";
 
     private const string TableSizes = """
-        SELECT relname::text, pg_total_relation_size(oid) FROM pg_class
+        SELECT relname::text AS name, pg_total_relation_size(oid) AS bytes FROM pg_class
         WHERE relkind = 'r' AND relnamespace <> 'pg_catalog'::regnamespace AND pg_table_is_visible(oid)
         """;
 
@@ -68,7 +69,7 @@ internal sealed class StorageMeter(DiskReserve disk, IReadOnlyList<StoragePart> 
 
     /// <summary>A table that is dropped meanwhile has no size.</summary>
     private static Dictionary<string, long> ReadTableSizes(Sql sql) =>
-        sql.Query(TableSizes, row => KeyValuePair.Create(row.GetString(0), row[1] as long? ?? 0)).ToDictionary();
+        sql.Query(TableSizes, row => KeyValuePair.Create(row.GetString("name"), row["bytes"] as long? ?? 0)).ToDictionary();
 
     private static IEnumerable<string> ListPaths(StoragePart part) => part.Paths
         .Select(path => Path.TrimEndingDirectorySeparator(Path.GetFullPath(path)))

@@ -7,7 +7,8 @@ namespace Vivim.Chats.Tables;
 internal static class ChatData
 {
     public const string Owners = "SELECT DISTINCT owner FROM chat_thread";
-    public const string Sizes = "SELECT owner, sum(length(record)) FROM chat_message WHERE owner > @p0 GROUP BY owner";
+    public const string Sizes =
+        "SELECT owner AS key, sum(length(record)) AS bytes FROM chat_message WHERE owner > @p0 GROUP BY owner";
 
     public static readonly string[] Erasure =
     [

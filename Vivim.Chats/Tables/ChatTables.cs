@@ -1,3 +1,4 @@
+using System.Data;
 using System.Data.Common;
 using Google.Protobuf;
 using Vivim.Chats.V1;
@@ -19,7 +20,7 @@ internal static class ChatTables
 
     public static AccountRow ReadAccount(Sql sql, string owner) => sql.Query(
         "SELECT version, record FROM chat_account WHERE owner = @p0",
-        row => new AccountRow(row.GetInt64(0), AccountRecord.Parser.ParseFrom((byte[])row[1])),
+        row => new AccountRow(row.GetInt64("version"), AccountRecord.Parser.ParseFrom((byte[])row["record"])),
         owner).SingleOrDefault() ?? new AccountRow(0, new AccountRecord());
 
     public static List<ThreadRecord> ListThreads(Sql sql, string owner) => sql.Query(
@@ -39,7 +40,7 @@ internal static class ChatTables
         var owner = commit.Owner;
         var changed = sql.ExecuteEach(
             """
-            INSERT INTO chat_account VALUES (@p0, @p1, @p2) ON CONFLICT (owner) DO UPDATE
+            INSERT INTO chat_account (owner, version, record) VALUES (@p0, @p1, @p2) ON CONFLICT (owner) DO UPDATE
             SET version = excluded.version, record = excluded.record WHERE chat_account.version = excluded.version - 1
             """,
             [[owner, commit.Account.Version, commit.Account.Record.ToByteArray()]]);
@@ -49,11 +50,14 @@ internal static class ChatTables
         sql.ExecuteEach("DELETE FROM chat_thread WHERE owner = @p0 AND id = @p1", deleted);
         sql.ExecuteEach("DELETE FROM chat_message WHERE owner = @p0 AND thread = @p1", deleted);
         sql.ExecuteEach(
-            "INSERT INTO chat_thread VALUES (@p0, @p1, @p2) ON CONFLICT (owner, id) DO UPDATE SET record = excluded.record",
+            """
+            INSERT INTO chat_thread (owner, id, record) VALUES (@p0, @p1, @p2)
+            ON CONFLICT (owner, id) DO UPDATE SET record = excluded.record
+            """,
             commit.Threads.Select(object[] (record) => [owner, record.Thread.Id, record.ToByteArray()]));
         sql.ExecuteEach(
             """
-            INSERT INTO chat_message VALUES (@p0, @p1, @p2, @p3)
+            INSERT INTO chat_message (owner, thread, number, record) VALUES (@p0, @p1, @p2, @p3)
             ON CONFLICT (owner, thread, number) DO UPDATE SET record = excluded.record
             """,
             commit.Messages.Select(

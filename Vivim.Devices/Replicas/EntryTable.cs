@@ -1,3 +1,4 @@
+using System.Data;
 using Google.Protobuf;
 using Vivim.Protocol;
 using Vivim.Protocol.Transactions;
@@ -93,7 +94,7 @@ internal sealed class EntryTable(Sql sql)
     public void ClearMerged() => sql.Execute("DELETE FROM entry");
 
     public void Merge(EntryKey key, IEnumerable<Register> states) => sql.Execute(
-        "REPLACE INTO entry VALUES (@p0, @p1, @p2, @p3)",
+        "REPLACE INTO entry (document, name, item, state) VALUES (@p0, @p1, @p2, @p3)",
         key.Document, key.Name, key.Item, Register.Merge([ReadRegister(key), .. states]).ToBytes());
 
     private static Write Choose(string document, IReadOnlyList<Write> live) => document == Documents.Reads
@@ -119,7 +120,7 @@ internal sealed class EntryTable(Sql sql)
         sql.Execute($"DELETE FROM pending WHERE {HasKey}", key.Document, key.Name, key.Item);
         if (!edit.Change.HasValue && edit.Change.Replaces.Count == 0) return;
         sql.Execute(
-            "INSERT INTO pending VALUES (@p0, @p1, @p2, @p3, @p4)",
+            "INSERT INTO pending (document, name, item, change, clock) VALUES (@p0, @p1, @p2, @p3, @p4)",
             key.Document, key.Name, key.Item, edit.Change.ToByteArray(), (long)edit.Clock);
     }
 
@@ -128,7 +129,10 @@ internal sealed class EntryTable(Sql sql)
 
     private List<PendingEdit> QueryPending(string clause, params object[] values) => sql.Query(
         $"SELECT document, change, clock FROM pending {clause}",
-        row => new PendingEdit(row.GetString(0), EntryChange.Parser.ParseFrom((byte[])row[1]), (ulong)row.GetInt64(2)),
+        row => new PendingEdit(
+            row.GetString("document"),
+            EntryChange.Parser.ParseFrom((byte[])row["change"]),
+            (ulong)row.GetInt64("clock")),
         values);
 
     private Register ReadRegister(EntryKey key) => sql.Query(
@@ -139,6 +143,6 @@ internal sealed class EntryTable(Sql sql)
     private List<KeyValuePair<EntryKey, Register>> ListRegisters(string document) => sql.Query(
         "SELECT name, item, state FROM entry WHERE document = @p0 ORDER BY name, item",
         row => KeyValuePair.Create(
-            new EntryKey(document, row.GetString(0), row.GetString(1)), Register.FromBytes((byte[])row[2])),
+            new EntryKey(document, row.GetString("name"), row.GetString("item")), Register.FromBytes((byte[])row["state"])),
         document);
 }

@@ -38,10 +38,11 @@ internal sealed class ReplicaStore(Sql sql)
     public ReplicaState ReadState() =>
         ReplicaState.Parser.ParseFrom(sql.Query("SELECT state FROM replica", row => (byte[])row[0]).SingleOrDefault([]));
 
-    public void WriteState(ReplicaState state) => sql.Execute("REPLACE INTO replica VALUES (1, @p0)", state.ToByteArray());
+    public void WriteState(ReplicaState state) =>
+        sql.Execute("REPLACE INTO replica (id, state) VALUES (1, @p0)", state.ToByteArray());
 
     public void AddUnopened(IEnumerable<Operation> operations) => sql.ExecuteEach(
-        "INSERT INTO unopened VALUES (@p0, @p1)",
+        "INSERT INTO unopened (id, key_id) VALUES (@p0, @p1)",
         operations.Select(object[] (operation) => [operation.Id.ToArray(), operation.Body.KeyId.ToByteArray()]));
 
     /// <summary>Lists some operations that wait for a key.</summary>

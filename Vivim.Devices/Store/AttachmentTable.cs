@@ -1,3 +1,4 @@
+using System.Data;
 using Vivim.Storage.Tables;
 
 namespace Vivim.Devices.Store;
@@ -25,7 +26,10 @@ internal static class AttachmentTable
         foreach (var file in row.Event.Message?.Attachments ?? [])
         {
             sql.Execute(
-                "INSERT OR REPLACE INTO attachment VALUES (@p0, @p1, @p2, 0, @p3, 0)",
+                """
+                INSERT OR REPLACE INTO attachment (message, cid, conversation, attempts, due_ms, is_released)
+                VALUES (@p0, @p1, @p2, 0, @p3, 0)
+                """,
                 [row.Record.Id, file.Cid, row.Record.Conversation, row.Stage == EventStage.Outbox ? Never : 0]);
         }
     }
@@ -34,7 +38,7 @@ internal static class AttachmentTable
     public static List<DueAttachment> ListDue(Sql sql, long nowMs, int limit) => sql.Query(
         "SELECT cid, attempts FROM attachment WHERE is_released = 0 AND due_ms <= @p0 "
             + $"AND {EventTable.IsAccepted} ORDER BY attempts, rowid DESC LIMIT @p1",
-        row => new DueAttachment(row.GetString(0), row.GetInt32(1)),
+        row => new DueAttachment(row.GetString("cid"), row.GetInt32("attempts")),
         nowMs,
         limit);
 

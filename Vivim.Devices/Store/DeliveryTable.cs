@@ -1,3 +1,4 @@
+using System.Data;
 using Vivim.Storage.Tables;
 
 namespace Vivim.Devices.Store;
@@ -31,7 +32,7 @@ internal static class DeliveryTable
     public static ILookup<string, string> ListOwed(Sql sql) => sql.Query(
             $"SELECT sender, message FROM owed_receipt WHERE {EventTable.IsAccepted} "
                 + "AND conversation IN (SELECT conversation FROM circle WHERE status = 1)",
-            row => (Sender: row.GetString(0), Message: row.GetString(1)))
+            row => (Sender: row.GetString("sender"), Message: row.GetString("message")))
         .ToLookup(owed => owed.Sender, owed => owed.Message);
 
     public static void ClearOwed(Sql sql, IEnumerable<string> ids) =>

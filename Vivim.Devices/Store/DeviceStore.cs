@@ -85,7 +85,7 @@ internal sealed class DeviceStore : IDisposable
     public void StageRecord(string name, IMessage record)
     {
         var value = record.ToByteArray();
-        Stage(sql => sql.Execute("INSERT OR REPLACE INTO record VALUES (@p0, @p1)", name, value));
+        Stage(sql => sql.Execute("INSERT OR REPLACE INTO record (name, value) VALUES (@p0, @p1)", name, value));
     }
 
     /// <summary>Returns an empty state for an unknown circle.</summary>
@@ -100,7 +100,8 @@ internal sealed class DeviceStore : IDisposable
     public void StageCircle(string id, string conversation, CircleState state)
     {
         object[] values = [id, conversation, (int)state.Status, state.ToByteArray()];
-        Stage(sql => sql.Execute("INSERT OR REPLACE INTO circle VALUES (@p0, @p1, @p2, @p3)", values));
+        Stage(sql => sql.Execute(
+            "INSERT OR REPLACE INTO circle (id, conversation, status, state) VALUES (@p0, @p1, @p2, @p3)", values));
     }
 
     public void Dispose()

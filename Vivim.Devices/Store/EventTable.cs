@@ -1,3 +1,4 @@
+using System.Data;
 using System.Data.Common;
 using Google.Protobuf;
 using Vivim.Protocol;
@@ -95,7 +96,8 @@ internal static class EventTable
         if (sql.Number($"SELECT count(*) FROM event WHERE {IsOwnChange}", [.. owner, Delete]) > 0) Erase(sql, owner);
         if (known is not null) return;
         sql.ExecuteEach(
-            "INSERT OR REPLACE INTO change SELECT @p0, coalesce(max(number), 0) + 1 FROM change", [[TargetOf(row)]]);
+            "INSERT OR REPLACE INTO change (message, number) SELECT @p0, coalesce(max(number), 0) + 1 FROM change",
+            [[TargetOf(row)]]);
     }
 
     /// <summary>Counts the changes, so that a watcher also learns of those which another process has read.</summary>
@@ -255,7 +257,11 @@ internal static class EventTable
     }
 
     private static void Write(Sql sql, EventRow row) => sql.ExecuteEach(
-        "INSERT OR REPLACE INTO event VALUES (@p0, @p1, @p2, @p3, @p4, @p5, @p6, @p7, @p8, @p9)",
+        """
+        INSERT OR REPLACE INTO event (
+          id, conversation, sequence, sender, action, is_post, target, expires_ms, stage, record)
+        VALUES (@p0, @p1, @p2, @p3, @p4, @p5, @p6, @p7, @p8, @p9)
+        """,
         [[
             row.Record.Id, row.Record.Conversation, (long)row.Record.Sequence, row.Event.Sender, (int)row.Event.ActionCase,
             row.Event.Message?.IsPost == true
@@ -264,5 +270,5 @@ internal static class EventTable
         ]]);
 
     private static EventRow ReadRow(DbDataReader row) =>
-        new(ReceivedEvent.Parser.ParseFrom((byte[])row[0]), (EventStage)row.GetInt32(1));
+        new(ReceivedEvent.Parser.ParseFrom((byte[])row["record"]), (EventStage)row.GetInt32("stage"));
 }

@@ -1,3 +1,4 @@
+using System.Data;
 using System.Data.Common;
 using Vivim.Protocol.V1;
 using Vivim.Storage.Tables;
@@ -92,9 +93,9 @@ internal static class GapTable
     public static void Remove(Sql sql, string id) => sql.Execute("DELETE FROM gap WHERE id = @p0", id);
 
     private static Gap ReadRow(DbDataReader row) => new(
-        row.GetString(0),
-        new EntrySlot(row.GetString(1), row.GetString(2), (ulong)row.GetInt64(3)),
-        row.GetString(4),
-        row.GetInt64(5) != 0,
-        row.GetInt32(6));
+        row.GetString("id"),
+        new EntrySlot(row.GetString("conversation"), row.GetString("sender"), (ulong)row.GetInt64("sequence")),
+        row.GetString("key"),
+        row.GetInt64("is_by_agent") != 0,
+        row.GetInt32("attempts"));
 }

@@ -1,3 +1,4 @@
+using System.Data;
 using System.Data.Common;
 using Google.Protobuf;
 using Vivim.Protocol.Circles;
@@ -30,7 +31,9 @@ internal static class JournalTable
     /// <summary>Adds an entry, or notes that the log has it again.</summary>
     public static void Add(Sql sql, CircleEntry entry, LoggedEntry logged, ByteString payload) => sql.ExecuteEach(
         """
-        INSERT INTO journal VALUES (@p0, @p1, @p2, @p3, 0, @p4, @p5, @p6, @p7, @p8) ON CONFLICT (id) DO UPDATE
+        INSERT INTO journal (
+          id, circle, first_sequence, is_lasting, is_missing, expires_ms, stamp, signature, body, payload)
+        VALUES (@p0, @p1, @p2, @p3, 0, @p4, @p5, @p6, @p7, @p8) ON CONFLICT (id) DO UPDATE
         SET is_missing = 0, stamp = iif(length(@p5) > 0 AND first_sequence = @p2, @p5, stamp)
         """,
         [[
@@ -79,13 +82,13 @@ internal static class JournalTable
 
     private static LoggedEntry ReadRow(DbDataReader row) => new()
     {
-        Sequence = (ulong)row.GetInt64(0),
-        Stamp = UnsafeByteOperations.UnsafeWrap((byte[])row[1]),
+        Sequence = (ulong)row.GetInt64("first_sequence"),
+        Stamp = UnsafeByteOperations.UnsafeWrap((byte[])row["stamp"]),
         Entry = new SignedEntry
         {
-            Signature = UnsafeByteOperations.UnsafeWrap((byte[])row[2]),
-            Body = UnsafeByteOperations.UnsafeWrap((byte[])row[3]),
-            Payload = UnsafeByteOperations.UnsafeWrap((byte[])row[4]),
+            Signature = UnsafeByteOperations.UnsafeWrap((byte[])row["signature"]),
+            Body = UnsafeByteOperations.UnsafeWrap((byte[])row["body"]),
+            Payload = UnsafeByteOperations.UnsafeWrap((byte[])row["payload"]),
         },
     };
 }

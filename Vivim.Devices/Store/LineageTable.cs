@@ -18,7 +18,7 @@ internal static class LineageTable
     public static void Link(Sql sql, string former, string newest)
     {
         sql.Execute("UPDATE lineage SET newest = @p1 WHERE newest = @p0", former, newest);
-        sql.Execute("INSERT OR REPLACE INTO lineage VALUES (@p0, @p1), (@p1, @p1)", former, newest);
+        sql.Execute("INSERT OR REPLACE INTO lineage (conversation, newest) VALUES (@p0, @p1), (@p1, @p1)", former, newest);
     }
 
     /// <summary>Returns null for a conversation that has only one circle.</summary>

@@ -1,3 +1,4 @@
+using System.Data;
 using Vivim.Storage.Tables;
 
 namespace Vivim.Devices.Store;
@@ -40,7 +41,11 @@ internal static class RequestTable
     /// <summary>Lists all, newest entry first.</summary>
     public static List<ResendRequest> List(Sql sql) => sql.Query(
         "SELECT person, key, conversation, sequence FROM resend_request ORDER BY sequence DESC",
-        row => new ResendRequest(row.GetString(0), row.GetString(1), row.GetString(2), (ulong)row.GetInt64(3)));
+        row => new ResendRequest(
+            row.GetString("person"),
+            row.GetString("key"),
+            row.GetString("conversation"),
+            (ulong)row.GetInt64("sequence")));
 
     public static void Remove(Sql sql, IEnumerable<ResendRequest> requests) => sql.ExecuteEach(
         "DELETE FROM resend_request WHERE person = @p0 AND key = @p1 AND conversation = @p2 AND sequence = @p3",

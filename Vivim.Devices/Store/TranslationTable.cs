@@ -20,7 +20,8 @@ internal static class TranslationTable
         [message.Id, language, HashText(message)]).SingleOrDefault();
 
     public static void Add(Sql sql, SocialMessage message, string language, string text) => sql.Execute(
-        "INSERT OR REPLACE INTO translation VALUES (@p0, @p1, @p2, @p3)", [message.Id, language, HashText(message), text]);
+        "INSERT OR REPLACE INTO translation (message, language, source, text) VALUES (@p0, @p1, @p2, @p3)",
+        [message.Id, language, HashText(message), text]);
 
     public static void Remove(Sql sql, string message) =>
         sql.Execute("DELETE FROM translation WHERE message = @p0", message);

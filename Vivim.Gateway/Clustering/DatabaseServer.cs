@@ -1,3 +1,4 @@
+using System.Data;
 using Npgsql;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
@@ -15,10 +16,12 @@ internal sealed record DatabaseServer(
     private const int OldestVersion = 15;
 
     private const string Query = """
-        SELECT current_setting('server_version_num')::int / 10000, current_setting('fsync')::boolean,
-          current_setting('synchronous_commit') = 'on', current_setting('data_checksums')::boolean,
-          current_setting('synchronous_standby_names') = '' AND EXISTS (SELECT 1 FROM pg_stat_replication),
-          current_setting('synchronous_standby_names') LIKE '%*%'
+        SELECT current_setting('server_version_num')::int / 10000 AS version, current_setting('fsync')::boolean AS fsyncs,
+          current_setting('synchronous_commit') = 'on' AS commits_synchronously,
+          current_setting('data_checksums')::boolean AS has_checksums,
+          current_setting('synchronous_standby_names') = '' AND EXISTS (SELECT 1 FROM pg_stat_replication)
+            AS has_asynchronous_standby,
+          current_setting('synchronous_standby_names') LIKE '%*%' AS trusts_any_standby
         """;
 
     /// <summary>Why the server could lose a committed write; null if nothing shows that.</summary>
@@ -52,7 +55,12 @@ internal sealed record DatabaseServer(
         await using var row = await command.ExecuteReaderAsync(cancellation);
         await row.ReadAsync(cancellation);
         var server = new DatabaseServer(
-            row.GetInt32(0), row.GetBoolean(1), row.GetBoolean(2), row.GetBoolean(3), row.GetBoolean(4), row.GetBoolean(5));
+            row.GetInt32("version"),
+            row.GetBoolean("fsyncs"),
+            row.GetBoolean("commits_synchronously"),
+            row.GetBoolean("has_checksums"),
+            row.GetBoolean("has_asynchronous_standby"),
+            row.GetBoolean("trusts_any_standby"));
         return server.Problem is { } problem ? throw new StartException($"the database {database} cannot be used: {problem}") : server;
     }
 }

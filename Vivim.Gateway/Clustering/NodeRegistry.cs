@@ -1,3 +1,4 @@
+using System.Data;
 using System.Net.Sockets;
 using Npgsql;
 using Vivim.Actors.Loops;
@@ -180,10 +181,11 @@ internal sealed class NodeRegistry : IAsyncDisposable
         {
             await using var select = new NpgsqlCommand("SELECT chain_id, genesis FROM network", opened);
             await using var reader = await select.ExecuteReaderAsync(cancellation);
-            if (!await reader.ReadAsync(cancellation) || reader.GetString(1) == genesis.Hash.ToString()) return;
+            if (!await reader.ReadAsync(cancellation) || reader.GetString("genesis") == genesis.Hash.ToString()) return;
             throw new StartException(
-                $"the database {database.Place} belongs to the chain {reader.GetString(0)} (genesis {reader.GetString(1)}), "
-                + $"this node to {genesis.ChainId} (genesis {genesis.Hash}): give vivim.network and vivim.database of the same chain");
+                $"the database {database.Place} belongs to the chain {reader.GetString("chain_id")} "
+                + $"(genesis {reader.GetString("genesis")}), this node to {genesis.ChainId} (genesis {genesis.Hash}): "
+                + "give vivim.network and vivim.database of the same chain");
         }
         catch (PostgresException e) when (e.SqlState == PostgresErrorCodes.UndefinedTable)
         {
@@ -229,7 +231,7 @@ internal sealed class NodeRegistry : IAsyncDisposable
         await using var reader = await command.ExecuteReaderAsync(cancellation);
         var nodes = new List<(string, HostPort)>();
         while (await reader.ReadAsync(cancellation))
-            nodes.Add((reader.GetString(0), new HostPort(reader.GetString(1), reader.GetInt32(2))));
+            nodes.Add((reader.GetString("name"), new HostPort(reader.GetString("host"), reader.GetInt32("port"))));
         return nodes;
     }
 

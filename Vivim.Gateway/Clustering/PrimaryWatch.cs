@@ -1,3 +1,4 @@
+using System.Data;
 using Npgsql;
 using Vivim.Actors.Loops;
 using Vivim.Actors.Parts;
@@ -37,12 +38,18 @@ internal sealed class PrimaryWatch(PartContext node, DatabasePools pools)
     {
         await using var connection = await database.Get(ConnectionPool.General).OpenAsync(cancellation);
         await using var command = new NpgsqlCommand(
-            "SELECT current_setting('synchronous_standby_names') = '', count(*) FROM pg_stat_replication", connection);
+            """
+            SELECT current_setting('synchronous_standby_names') = '' AS is_asynchronous, count(*) AS standbys
+            FROM pg_stat_replication
+            """,
+            connection);
         await using var row = await command.ExecuteReaderAsync(cancellation);
         await row.ReadAsync(cancellation);
-        if (row.GetBoolean(0)) return "commits wait for no standby, so a failover could make a validator sign twice";
+        if (row.GetBoolean("is_asynchronous"))
+            return "commits wait for no standby, so a failover could make a validator sign twice";
         var expected = database.Settings.Hosts.Count - 1;
-        return row.GetInt64(1) < expected ? $"only {row.GetInt64(1)} of {expected} standbys follow the primary" : null;
+        var standbys = row.GetInt64("standbys");
+        return standbys < expected ? $"only {standbys} of {expected} standbys follow the primary" : null;
     }
 
     private async Task Check(CancellationToken cancellation)

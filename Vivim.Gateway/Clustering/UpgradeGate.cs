@@ -1,3 +1,4 @@
+using System.Data;
 using Npgsql;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
@@ -91,11 +92,14 @@ internal sealed class UpgradeGate : IDisposable
     {
         sql.Execute(
             """
-            INSERT INTO node_release VALUES (@p0, @p1, @p2, @p3, @p4) ON CONFLICT (name)
+            INSERT INTO node_release (name, version, oldest_protocol, newest_protocol, schema_level)
+            VALUES (@p0, @p1, @p2, @p3, @p4) ON CONFLICT (name)
             DO UPDATE SET version = @p1, oldest_protocol = @p2, newest_protocol = @p3, schema_level = @p4
             """,
             name, release.Version, release.OldestProtocol, release.NewestProtocol, schemas.Sum(shared => shared.Schema.Version));
-        sql.Execute("INSERT INTO cluster_identity VALUES (true, @p0) ON CONFLICT DO NOTHING", $"{Guid.NewGuid():N}");
+        sql.Execute(
+            "INSERT INTO cluster_identity (only_one, id) VALUES (true, @p0) ON CONFLICT DO NOTHING",
+            $"{Guid.NewGuid():N}");
         return sql.Query("SELECT id FROM cluster_identity", row => new ClusterIdentity(row.GetString(0)))[0];
     }
 
@@ -144,7 +148,10 @@ internal sealed class UpgradeGate : IDisposable
         if (!HasTable(Schema.MainTable)) return [];
         var rows = sql.Query(
             "SELECT name, version, oldest_protocol, newest_protocol FROM node_release WHERE schema_level <= @p0",
-            row => KeyValuePair.Create(row.GetString(0), new NodeRelease(row.GetString(1), row.GetInt32(2), row.GetInt32(3))),
+            row => KeyValuePair.Create(
+                row.GetString("name"),
+                new NodeRelease(
+                    row.GetString("version"), row.GetInt32("oldest_protocol"), row.GetInt32("newest_protocol"))),
             SharedSchema.SumVersions(connection));
         return new(rows, StringComparer.Ordinal);
     }

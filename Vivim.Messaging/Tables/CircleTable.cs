@@ -1,3 +1,4 @@
+using System.Data;
 using Google.Protobuf;
 using Vivim.Protocol.V1;
 using Vivim.Storage.Tables;
@@ -24,7 +25,7 @@ internal static class CircleTable
     /// <summary>Returns the default for a circle that does not exist.</summary>
     public static LogPosition ReadPosition(Sql sql, string circle) => sql.Query(
         "SELECT head, epoch, bytes FROM circle WHERE id = @p0",
-        row => new LogPosition((ulong)row.GetInt64(0), (ulong)row.GetInt64(1), row.GetInt64(2)),
+        row => new LogPosition((ulong)row.GetInt64("head"), (ulong)row.GetInt64("epoch"), row.GetInt64("bytes")),
         circle).SingleOrDefault();
 
     public static Roster? FindRoster(Sql sql, string circle) => sql.Query(
@@ -34,13 +35,18 @@ internal static class CircleTable
     /// <summary>Reads the roster and the position of one moment, or returns null.</summary>
     public static LogEnd? FindEnd(Sql sql, string circle) => sql.Query(
         "SELECT roster, head, epoch FROM circle JOIN circle_roster ON circle = id WHERE id = @p0",
-        row => new LogEnd(Roster.Parser.ParseFrom((byte[])row[0]), (ulong)row.GetInt64(1), (ulong)row.GetInt64(2)),
+        row => new LogEnd(
+            Roster.Parser.ParseFrom((byte[])row["roster"]), (ulong)row.GetInt64("head"), (ulong)row.GetInt64("epoch")),
         circle).SingleOrDefault();
 
     /// <summary>Lists the installations that have written last.</summary>
     public static List<SourceRow> ListSources(Sql sql, string circle, int limit) => sql.Query(
         "SELECT source, counter, entry_id, sequence FROM circle_source WHERE circle = @p0 ORDER BY sequence DESC LIMIT @p1",
-        row => new SourceRow(row.GetString(0), (ulong)row.GetInt64(1), row.GetString(2), (ulong)row.GetInt64(3)),
+        row => new SourceRow(
+            row.GetString("source"),
+            (ulong)row.GetInt64("counter"),
+            row.GetString("entry_id"),
+            (ulong)row.GetInt64("sequence")),
         circle,
         limit);
 
@@ -57,7 +63,10 @@ internal static class CircleTable
         if (commit.Roster is { } roster)
         {
             sql.Execute(
-                "INSERT INTO circle_roster VALUES (@p0, @p1) ON CONFLICT (circle) DO UPDATE SET roster = excluded.roster",
+                """
+                INSERT INTO circle_roster (circle, roster) VALUES (@p0, @p1)
+                ON CONFLICT (circle) DO UPDATE SET roster = excluded.roster
+                """,
                 commit.Circle,
                 roster.ToByteArray());
             sql.Execute("UPDATE circle SET roster_hash = @p1 WHERE id = @p0", commit.Circle, roster.Hash.ToByteArray());
@@ -65,7 +74,8 @@ internal static class CircleTable
 
         sql.ExecuteEach(
             """
-            INSERT INTO circle_source VALUES (@p0, @p1, @p2, @p3, @p4) ON CONFLICT (circle, source)
+            INSERT INTO circle_source (circle, source, counter, entry_id, sequence) VALUES (@p0, @p1, @p2, @p3, @p4)
+            ON CONFLICT (circle, source)
             DO UPDATE SET counter = excluded.counter, entry_id = excluded.entry_id, sequence = excluded.sequence
             """,
             commit.Sources.Values.Select(
@@ -81,7 +91,10 @@ internal static class CircleTable
         var (head, epoch, bytes) = commit.Position;
         var changed = commit is { Before: 0, Roster.Terms: { } terms }
             ? sql.Execute(
-                "INSERT INTO circle VALUES (@p0, @p1, @p2, @p3, @p4, @p5, NULL) ON CONFLICT DO NOTHING",
+                """
+                INSERT INTO circle (id, home, kind, head, epoch, bytes, roster_hash)
+                VALUES (@p0, @p1, @p2, @p3, @p4, @p5, NULL) ON CONFLICT DO NOTHING
+                """,
                 [commit.Circle, terms.Home, (long)terms.Kind, (long)head, (long)epoch, bytes])
             : sql.ExecuteEach(
                 "UPDATE circle SET head = @p0, epoch = @p1, bytes = @p2 WHERE id = @p3 AND head = @p4",

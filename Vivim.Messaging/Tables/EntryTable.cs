@@ -1,3 +1,4 @@
+using System.Data;
 using System.Data.Common;
 using Google.Protobuf;
 using Vivim.Protocol.Circles;
@@ -46,7 +47,12 @@ internal static class EntryTable
         + "AND (class = 0 OR sequence >= @p3) ORDER BY sequence";
 
     public static void Add(Sql sql, string circle, IEnumerable<EntryRow> rows) => sql.ExecuteEach(
-        "INSERT INTO circle_entry VALUES (@p0, @p1, @p2, @p3, @p4, @p5, @p6, @p7, @p8, @p9, @p10, @p11)",
+        """
+        INSERT INTO circle_entry (
+          circle, sequence, sender, class, expires_ms, is_withheld, audience, signature, body, payload,
+          original_sequence, stamp)
+        VALUES (@p0, @p1, @p2, @p3, @p4, @p5, @p6, @p7, @p8, @p9, @p10, @p11)
+        """,
         rows.Select(object[] (row) =>
         [
             circle, (long)row.Sequence, row.Sender, (long)row.Class, row.ExpiresMs, row.IsWithheld ? 1L : 0L, row.Audience,
@@ -60,8 +66,8 @@ internal static class EntryTable
     {
         if (after >= through) return new EntryPage([], after);
         var sizes = sql.Query(
-            $"SELECT sequence, length(body) + length(payload) {InRange} LIMIT {PageSize}",
-            row => (Sequence: (ulong)row.GetInt64(0), Bytes: row.GetInt64(1)),
+            $"SELECT sequence, length(body) + length(payload) AS bytes {InRange} LIMIT {PageSize}",
+            row => (Sequence: (ulong)row.GetInt64("sequence"), Bytes: row.GetInt64("bytes")),
             [circle, (long)after, (long)through, (long)since]);
         var count = 0;
         for (var bytes = 0L; count < sizes.Count && (count == 0 || bytes + sizes[count].Bytes <= PageBytes); count++)
@@ -85,7 +91,10 @@ internal static class EntryTable
             person);
         var written = latest.SelectMany(circle => sql.Query(
             $"SELECT sender, sequence, class FROM circle_entry WHERE circle = @p0 ORDER BY sequence DESC LIMIT {entries}",
-            row => (Sender: row.GetString(0), Sequence: row.GetInt64(1), Class: (EntryClass)row.GetInt64(2)),
+            row => (
+                Sender: row.GetString("sender"),
+                Sequence: row.GetInt64("sequence"),
+                Class: (EntryClass)row.GetInt64("class")),
             circle));
         return
         [
@@ -170,20 +179,20 @@ internal static class EntryTable
         $"SELECT circle, sequence FROM circle_entry WHERE class = {(int)old} AND sequence < @p0 LIMIT {DeletedAtOnce}";
 
     private static EntryRow ReadRow(DbDataReader row) => new(
-        (ulong)row.GetInt64(0),
-        row.GetString(1),
-        (EntryClass)row.GetInt64(2),
-        row.GetString(3),
-        row.GetInt64(4),
-        row.GetInt64(5) != 0,
+        (ulong)row.GetInt64("sequence"),
+        row.GetString("sender"),
+        (EntryClass)row.GetInt64("class"),
+        row.GetString("audience"),
+        row.GetInt64("expires_ms"),
+        row.GetInt64("is_withheld") != 0,
         new SignedEntry
         {
-            Signature = UnsafeByteOperations.UnsafeWrap((byte[])row[6]),
-            Body = UnsafeByteOperations.UnsafeWrap((byte[])row[7]),
-            Payload = UnsafeByteOperations.UnsafeWrap((byte[])row[8]),
+            Signature = UnsafeByteOperations.UnsafeWrap((byte[])row["signature"]),
+            Body = UnsafeByteOperations.UnsafeWrap((byte[])row["body"]),
+            Payload = UnsafeByteOperations.UnsafeWrap((byte[])row["payload"]),
         })
     {
-        OriginalSequence = (ulong)row.GetInt64(9),
-        Stamp = row.IsDBNull(10) ? ByteString.Empty : UnsafeByteOperations.UnsafeWrap((byte[])row[10]),
+        OriginalSequence = (ulong)row.GetInt64("original_sequence"),
+        Stamp = row.IsDBNull("stamp") ? ByteString.Empty : UnsafeByteOperations.UnsafeWrap((byte[])row["stamp"]),
     };
 }

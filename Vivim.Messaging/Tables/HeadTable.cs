@@ -1,4 +1,3 @@
-using System.Data.Common;
 using System.Security.Cryptography;
 using Google.Protobuf;
 using Vivim.Messaging.V1;
@@ -18,15 +17,19 @@ internal static class HeadTable
         """;
 
     /// <summary>Lists one page of this operator's replicas of a home's logs.</summary>
-    public static List<Head> ListHeld(Sql sql, string home, string after) => sql.Query(
-        $"SELECT id, head FROM circle WHERE home = @p0 AND id > @p1 ORDER BY id LIMIT {PageSize}", ReadRow, home, after);
+    public static List<Head> ListHeld(Sql sql, string home, string after) => sql.QueryAs<Head>(
+        $"SELECT id AS circle, head AS sequence FROM circle WHERE home = @p0 AND id > @p1 ORDER BY id LIMIT {PageSize}",
+        home,
+        after);
 
     public static List<Head> ListHeld(Sql sql, string home) =>
-        sql.Query("SELECT id, head FROM circle WHERE home = @p0", ReadRow, home);
+        sql.QueryAs<Head>("SELECT id AS circle, head AS sequence FROM circle WHERE home = @p0", home);
 
     /// <summary>Lists what this home believes that an operator has.</summary>
     public static List<Head> ListRecorded(Sql sql, string @operator) =>
-        sql.Query("SELECT circle, delivered FROM circle_delivery WHERE operator = @p0 AND delivered > 0", ReadRow, @operator);
+        sql.QueryAs<Head>(
+            "SELECT circle, delivered AS sequence FROM circle_delivery WHERE operator = @p0 AND delivered > 0",
+            @operator);
 
     public static ByteString Digest(IEnumerable<Head> heads)
     {
@@ -38,6 +41,4 @@ internal static class HeadTable
 
         return ByteString.CopyFrom(hash.GetHashAndReset());
     }
-
-    private static Head ReadRow(DbDataReader row) => new() { Circle = row.GetString(0), Sequence = (ulong)row.GetInt64(1) };
 }

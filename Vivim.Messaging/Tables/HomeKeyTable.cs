@@ -13,7 +13,7 @@ internal static class HomeKeyTable
     public static SigningKey ReadOrCreate(Sql sql)
     {
         var seed = RandomNumberGenerator.GetBytes(SigningKey.SeedSize);
-        sql.Execute("INSERT INTO home_key VALUES (1, @p0) ON CONFLICT DO NOTHING", seed);
+        sql.Execute("INSERT INTO home_key (id, seed) VALUES (1, @p0) ON CONFLICT DO NOTHING", seed);
         return sql.Query("SELECT seed FROM home_key", row => new SigningKey((byte[])row[0]))[0];
     }
 }

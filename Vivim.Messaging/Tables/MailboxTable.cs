@@ -1,3 +1,4 @@
+using System.Data;
 using Google.Protobuf;
 using Vivim.Messaging.V1;
 using Vivim.Storage.Tables;
@@ -25,7 +26,7 @@ internal static class MailboxTable
 
     public static MailboxRow Read(Sql sql, string owner) => sql.Query(
         "SELECT version, record FROM mailbox WHERE owner = @p0",
-        row => new MailboxRow(row.GetInt64(0), MailboxRecord.Parser.ParseFrom((byte[])row[1])),
+        row => new MailboxRow(row.GetInt64("version"), MailboxRecord.Parser.ParseFrom((byte[])row["record"])),
         owner).SingleOrDefault() ?? new MailboxRow(0, new MailboxRecord());
 
     /// <summary>Lists those who have used a device here. An outsider's row holds only their quota.</summary>
@@ -33,14 +34,14 @@ internal static class MailboxTable
     [
         .. sql.Query(
             "SELECT owner, record FROM mailbox",
-            row => MailboxRecord.Parser.ParseFrom((byte[])row[1]).KeyPackages.Count > 0 ? row.GetString(0) : null)
+            row => MailboxRecord.Parser.ParseFrom((byte[])row["record"]).KeyPackages.Count > 0
+                ? row.GetString("owner")
+                : null)
             .OfType<string>(),
     ];
 
-    public static List<Contact> ListContacts(Sql sql, string owner) => sql.Query(
-        "SELECT person, is_accepted FROM mailbox_contact WHERE owner = @p0",
-        row => new Contact { Person = row.GetString(0), IsAccepted = row.GetInt64(1) != 0 },
-        owner);
+    public static List<Contact> ListContacts(Sql sql, string owner) =>
+        sql.QueryAs<Contact>("SELECT person, is_accepted FROM mailbox_contact WHERE owner = @p0", owner);
 
     /// <returns>The number of deleted rows.</returns>
     public static int Delete(Sql sql, string owner) =>
@@ -52,14 +53,14 @@ internal static class MailboxTable
     {
         var changed = sql.ExecuteEach(
             """
-            INSERT INTO mailbox VALUES (@p0, @p1, @p2) ON CONFLICT (owner)
+            INSERT INTO mailbox (owner, version, record) VALUES (@p0, @p1, @p2) ON CONFLICT (owner)
             DO UPDATE SET version = excluded.version, record = excluded.record WHERE mailbox.version = excluded.version - 1
             """,
             [[commit.Owner, commit.Row.Version, commit.Row.Record.ToByteArray()]]);
         if (changed == 0) return false;
         sql.ExecuteEach(
             """
-            INSERT INTO mailbox_contact VALUES (@p0, @p1, @p2) ON CONFLICT (owner, person)
+            INSERT INTO mailbox_contact (owner, person, is_accepted) VALUES (@p0, @p1, @p2) ON CONFLICT (owner, person)
             DO UPDATE SET is_accepted = excluded.is_accepted
             """,
             commit.Contacts.Select(object[] (contact) => [commit.Owner, contact.Person, contact.IsAccepted ? 1L : 0L]));

@@ -1,3 +1,4 @@
+using System.Data;
 using System.Data.Common;
 using Google.Protobuf;
 using Vivim.Protocol.V1;
@@ -79,7 +80,10 @@ internal static class MemberTable
     /// <summary>Lists the latest stays of a person that have ended before the present row began.</summary>
     public static List<MemberRow> ListFormer(Sql sql, string person, string circle) => sql.Query(
         "SELECT since, until, invited FROM circle_stay WHERE person = @p0 AND circle = @p1 ORDER BY since DESC LIMIT 100",
-        row => new MemberRow(person, "", (ulong)row.GetInt64(0), (ulong)row.GetInt64(1)) { Invited = (ulong)row.GetInt64(2) },
+        row => new MemberRow(person, "", (ulong)row.GetInt64("since"), (ulong)row.GetInt64("until"))
+        {
+            Invited = (ulong)row.GetInt64("invited"),
+        },
         person,
         circle);
 
@@ -112,15 +116,16 @@ internal static class MemberTable
         + sql.Execute("DELETE FROM circle_stay WHERE person = @p0", person);
 
     private static Membership ReadRow(DbDataReader row) => new(
-        row.GetString(0),
-        (CircleKind)row.GetInt64(1),
-        new LogPosition((ulong)row.GetInt64(2), (ulong)row.GetInt64(3), row.GetInt64(4)),
-        new MemberRow(row.GetString(5), row.GetString(6), (ulong)row.GetInt64(7), (ulong)row.GetInt64(8))
+        row.GetString("id"),
+        (CircleKind)row.GetInt64("kind"),
+        new LogPosition((ulong)row.GetInt64("head"), (ulong)row.GetInt64("epoch"), row.GetInt64("bytes")),
+        new MemberRow(
+            row.GetString("person"), row.GetString("other"), (ulong)row.GetInt64("since"), (ulong)row.GetInt64("until"))
         {
-            Invited = (ulong)row.GetInt64(10),
+            Invited = (ulong)row.GetInt64("invited"),
         },
-        row.IsDBNull(9) ? null : row.GetInt64(9) != 0)
+        row.IsDBNull("is_accepted") ? null : row.GetInt64("is_accepted") != 0)
     {
-        RosterHash = row.IsDBNull(11) ? null : ByteString.CopyFrom((byte[])row[11]),
+        RosterHash = row.IsDBNull("roster_hash") ? null : ByteString.CopyFrom((byte[])row["roster_hash"]),
     };
 }

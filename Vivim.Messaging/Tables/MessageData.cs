@@ -8,8 +8,9 @@ internal static class MessageData
 {
     /// <summary>A circle's own column of bytes does not shrink with the retention.</summary>
     public const string Sizes = """
-        SELECT c.id, (
-          SELECT coalesce(sum(length(signature) + length(body) + length(payload)), 0) FROM circle_entry WHERE circle = c.id)
+        SELECT c.id AS key, (
+          SELECT coalesce(sum(length(signature) + length(body) + length(payload)), 0) FROM circle_entry
+          WHERE circle = c.id) AS bytes
         FROM circle c WHERE c.id > @p0
         """;
 

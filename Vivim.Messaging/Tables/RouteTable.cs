@@ -1,3 +1,4 @@
+using System.Data;
 using System.Data.Common;
 using Vivim.Protocol.V1;
 using Vivim.Storage.Tables;
@@ -31,8 +32,10 @@ internal static class RouteTable
         WHERE c.home = @p0 AND r.operator <> @p0 AND r.operator <> ''
         """;
 
-    private const string SelectRouted =
-        $"SELECT c.id, r.operator, min(m.person), coalesce(min(d.delivered), 0), min(c.kind) {Routed}";
+    private const string SelectRouted = $"""
+        SELECT c.id, r.operator, min(m.person) AS person, coalesce(min(d.delivered), 0) AS delivered, min(c.kind) AS kind
+        {Routed}
+        """;
 
     private const string LastDue = "CASE WHEN m.until > 0 THEN m.until ELSE c.head END";
     private const string IsDue = $"coalesce(d.delivered, 0) < {LastDue}";
@@ -53,7 +56,7 @@ internal static class RouteTable
     /// <summary>Sets each person's operator, which is empty if the person has named none.</summary>
     public static int Set(Sql sql, IReadOnlyDictionary<string, string> routes) => sql.ExecuteEach(
         """
-        INSERT INTO circle_route VALUES (@p0, @p1) ON CONFLICT (person)
+        INSERT INTO circle_route (person, operator) VALUES (@p0, @p1) ON CONFLICT (person)
         DO UPDATE SET operator = excluded.operator WHERE circle_route.operator <> excluded.operator
         """,
         // One order on all nodes, so that their transactions cannot deadlock.
@@ -91,7 +94,7 @@ internal static class RouteTable
     /// <summary>Lists the operators that lack messages. Notices and pruned entries do not count.</summary>
     public static List<Undelivered> ListUndelivered(Sql sql, string home) => sql.Query(
         $"""
-        SELECT operator, count(*), min(oldest) FROM (
+        SELECT operator, count(*) AS circles, min(oldest) AS oldest FROM (
           SELECT operator, (
             SELECT sequence FROM circle_entry e
             WHERE e.circle = due.id AND sequence > due.delivered AND sequence <= due.last_due AND class = @p1
@@ -101,7 +104,7 @@ internal static class RouteTable
             {Routed} AND {IsDue} GROUP BY c.id, r.operator) AS due) AS lacking
         WHERE oldest IS NOT NULL GROUP BY operator
         """,
-        row => new Undelivered(row.GetString(0), row.GetInt64(1), (ulong)row.GetInt64(2)),
+        row => new Undelivered(row.GetString("operator"), row.GetInt64("circles"), (ulong)row.GetInt64("oldest")),
         home,
         (long)EntryClass.Packet);
 
@@ -113,11 +116,15 @@ internal static class RouteTable
 
     public static int Record(Sql sql, string circle, string @operator, ulong delivered) => sql.ExecuteEach(
         """
-        INSERT INTO circle_delivery VALUES (@p0, @p1, @p2) ON CONFLICT (circle, operator)
+        INSERT INTO circle_delivery (circle, operator, delivered) VALUES (@p0, @p1, @p2) ON CONFLICT (circle, operator)
         DO UPDATE SET delivered = excluded.delivered
         """,
         [[circle, @operator, (long)delivered]]);
 
-    private static Delivery ReadRow(DbDataReader row) =>
-        new(row.GetString(0), row.GetString(1), row.GetString(2), (ulong)row.GetInt64(3), (CircleKind)row.GetInt64(4));
+    private static Delivery ReadRow(DbDataReader row) => new(
+        row.GetString("id"),
+        row.GetString("operator"),
+        row.GetString("person"),
+        (ulong)row.GetInt64("delivered"),
+        (CircleKind)row.GetInt64("kind"));
 }

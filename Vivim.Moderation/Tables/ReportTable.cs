@@ -31,7 +31,8 @@ internal sealed class ReportTable(Sql sql)
         """;
 
     private const int MaxBytesPerItem = 512 << 10;
-    private const string InsertPicture = "INSERT INTO report_picture VALUES (@p0, @p1, @p2) ON CONFLICT DO NOTHING";
+    private const string InsertPicture =
+        "INSERT INTO report_picture (cid, report, bytes) VALUES (@p0, @p1, @p2) ON CONFLICT DO NOTHING";
     private const string IsAbout = "(target = @p0 OR author = @p0)";
 
     public bool IsOpen(string id) => sql.Number("SELECT count(*) FROM report WHERE id = @p0 AND closed_ms = 0", id) > 0;
@@ -49,7 +50,10 @@ internal sealed class ReportTable(Sql sql)
         }
 
         sql.Execute(
-            "INSERT INTO report VALUES (@p0, @p1, @p2, @p3, @p4, 0, @p5, @p6)",
+            """
+            INSERT INTO report (id, target, author, reporter, created_ms, closed_ms, size, record)
+            VALUES (@p0, @p1, @p2, @p3, @p4, 0, @p5, @p6)
+            """,
             report.Id, report.Target, report.Snapshot.Author, report.Reporter, report.CreatedMs, report.CalculateSize(),
             record.ToByteArray());
     }
@@ -69,14 +73,15 @@ internal sealed class ReportTable(Sql sql)
         sql.ExecuteEach("DELETE FROM report_picture WHERE cid = @p0", files.Select(file => new object[] { $"{file}" }));
 
     /// <summary>Measures the open reports of a reporter, or with an empty name those of all.</summary>
-    public ReportUsage MeasureOpen(string reporter = "") => sql.Query(
-        "SELECT count(*), CAST(coalesce(sum(size), 0) AS BIGINT) FROM report WHERE closed_ms = 0 AND @p0 IN ('', reporter)",
-        row => new ReportUsage(row.GetInt64(0), row.GetInt64(1)),
+    public ReportUsage MeasureOpen(string reporter = "") => sql.QueryAs<ReportUsage>(
+        """
+        SELECT count(*) AS reports, CAST(coalesce(sum(size), 0) AS BIGINT) AS bytes FROM report
+        WHERE closed_ms = 0 AND @p0 IN ('', reporter)
+        """,
         reporter)[0];
 
-    public List<ReportedTarget> ListTargets() => sql.Query(
-        "SELECT target, min(created_ms) FROM report WHERE closed_ms = 0 GROUP BY target",
-        row => new ReportedTarget(row.GetString(0), row.GetInt64(1)));
+    public List<ReportedTarget> ListTargets() => sql.QueryAs<ReportedTarget>(
+        "SELECT target, min(created_ms) AS since_ms FROM report WHERE closed_ms = 0 GROUP BY target");
 
     /// <summary>The oldest open reports of a target, as far as they fit into an item of the queue.</summary>
     public List<PrivateReport> ListOpen(Target target) => List("target = @p0 AND closed_ms = 0", target);

@@ -55,7 +55,7 @@ internal sealed class TakedownTable(Sql sql)
         var isAppealed = takedown.Appeals.Any(appeal => appeal.Rejection.Length == 0);
         sql.Execute(
             """
-            INSERT INTO takedown VALUES (@p0, @p1, @p2, @p3, @p4, @p5)
+            INSERT INTO takedown (id, target, version, is_lifted, is_appealed, record) VALUES (@p0, @p1, @p2, @p3, @p4, @p5)
             ON CONFLICT (id) DO UPDATE SET version = @p2, is_lifted = @p3, is_appealed = @p4, record = @p5
             """,
             takedown.Id, takedown.Target, ReadVersion() + 1, takedown.IsLifted ? 1 : 0, isAppealed ? 1 : 0, takedown.ToByteArray());
@@ -82,11 +82,14 @@ internal sealed class TakedownTable(Sql sql)
     }
 
     public void AddAuthors(long id, IEnumerable<string> authors) => sql.ExecuteEach(
-        "INSERT INTO takedown_author VALUES (@p0, @p1) ON CONFLICT DO NOTHING", authors.Select(one => new object[] { one, id }));
+        "INSERT INTO takedown_author (author, takedown) VALUES (@p0, @p1) ON CONFLICT DO NOTHING",
+        authors.Select(one => new object[] { one, id }));
 
     /// <returns>The number of new ones.</returns>
     public int AddFiles(long id, IEnumerable<Cid> files) =>
-        sql.ExecuteEach("INSERT INTO takedown_file VALUES (@p0, @p1, 0) ON CONFLICT DO NOTHING", ToRows(id, files));
+        sql.ExecuteEach(
+            "INSERT INTO takedown_file (takedown, cid, is_purged) VALUES (@p0, @p1, 0) ON CONFLICT DO NOTHING",
+            ToRows(id, files));
 
     public void RemoveFiles(long id, IEnumerable<Cid> files) =>
         sql.ExecuteEach("DELETE FROM takedown_file WHERE takedown = @p0 AND cid = @p1 AND is_purged = 0", ToRows(id, files));
@@ -101,13 +104,18 @@ internal sealed class TakedownTable(Sql sql)
     public List<string> ListOverlapping(long id, int limit) => sql.Query(
         """
         SELECT DISTINCT target FROM takedown_file own JOIN takedown_file other USING (cid) JOIN takedown ON id = other.takedown
-        WHERE own.takedown = @p0 AND is_lifted = 0 ORDER BY 1 LIMIT @p1
+        WHERE own.takedown = @p0 AND is_lifted = 0 ORDER BY target LIMIT @p1
         """,
         row => row.GetString(0),
         id, limit);
 
     public int Confirm(string node, long version) =>
-        sql.Execute("INSERT INTO takedown_node VALUES (@p0, @p1) ON CONFLICT (name) DO UPDATE SET version = @p1", node, version);
+        sql.Execute(
+            """
+            INSERT INTO takedown_node (name, version) VALUES (@p0, @p1) ON CONFLICT (name) DO UPDATE SET version = @p1
+            """,
+            node,
+            version);
 
     public List<string> ListConfirming(long version) =>
         sql.Query("SELECT name FROM takedown_node WHERE version >= @p0", row => row.GetString(0), version);

@@ -8,7 +8,7 @@ namespace Vivim.Replicas.Logs;
 internal static class LogData
 {
     public const string Owners = "SELECT person FROM sync_summary";
-    public const string Sizes = "SELECT person, bytes FROM sync_summary WHERE person > @p0";
+    public const string Sizes = "SELECT person AS key, bytes FROM sync_summary WHERE person > @p0";
 
     /// <summary>Only 0.2.0 writes this table. Dropping it would stop its nodes in the middle of a rolling upgrade.</summary>
     private const string CallerSchema = """

@@ -1,3 +1,4 @@
+using System.Data;
 using System.Runtime.CompilerServices;
 using Vivim.Protocol;
 using Vivim.Protocol.Keys;
@@ -86,18 +87,22 @@ internal sealed class FollowProjection(FeedStore store, PostProjection posts) : 
     private static bool Correct(FeedConnection feeds, SocialFact.Edge edge) => feeds.Execute(
         edge.Since is null
             ? "DELETE FROM follow WHERE follower = $0 AND followee = $1"
-            : "INSERT OR IGNORE INTO follow VALUES ($0, $1)",
+            : "INSERT OR IGNORE INTO follow (follower, followee) VALUES ($0, $1)",
         feeds.Name(edge.Follower),
         feeds.Name(edge.Followee)) > 0;
 
     private static List<Row> ReadPage(FeedConnection feeds, string source, Row? after) => feeds.Query(
         $"""
-        SELECT person, other, one.hash, two.hash, state
+        SELECT person, other, one.hash AS person_hash, two.hash AS other_hash, state
         FROM ({source}) CROSS JOIN name one ON one.id = person CROSS JOIN name two ON two.id = other
         WHERE (person, other) > ($0, $1) ORDER BY person, other LIMIT $2
         """,
         row => new Row(
-            row.GetInt64(0), row.GetInt64(1), ToPerson((byte[])row[2]), ToPerson((byte[])row[3]), row.GetInt32(4)),
+            row.GetInt64("person"),
+            row.GetInt64("other"),
+            ToPerson((byte[])row["person_hash"]),
+            ToPerson((byte[])row["other_hash"]),
+            row.GetInt32("state")),
         after?.PersonId ?? 0,
         after?.OtherId ?? 0,
         PageSize);

@@ -25,7 +25,7 @@ internal static class AttributionTables
         .SingleOrDefault();
 
     public static void WritePosition(FeedConnection feeds, EventCursor next) =>
-        feeds.Execute("REPLACE INTO attribution_position VALUES (1, $0)", FeedConnection.NumberOf(next));
+        feeds.Execute("REPLACE INTO attribution_position (id, next) VALUES (1, $0)", FeedConnection.NumberOf(next));
 
     /// <summary>Records an agent's device, or that such a device's key has got another purpose.</summary>
     public static void AddDevice(FeedConnection feeds, Hash256 person, Device device, EventCursor since)
@@ -33,7 +33,7 @@ internal static class AttributionTables
         var isAgent = device.IsAgent;
         if (!isAgent && !HasAgent(feeds, person)) return;
         feeds.Execute(
-            "REPLACE INTO agent_device VALUES ($0, $1, $2, nullif($3, ''))",
+            "REPLACE INTO agent_device (person, key, cursor, name) VALUES ($0, $1, $2, nullif($3, ''))",
             feeds.Name(person), device.Key.Bytes.ToArray(), FeedConnection.NumberOf(since), isAgent ? device.Name : "");
     }
 
@@ -51,7 +51,7 @@ internal static class AttributionTables
         feeds.Changes.MarkPost(post);
         feeds.Execute(
             """
-            REPLACE INTO attribution SELECT $0, name FROM (
+            REPLACE INTO attribution (post, device) SELECT $0, name FROM (
               SELECT name FROM agent_device WHERE person = $1 AND key = $2 AND cursor < $3 ORDER BY cursor DESC LIMIT 1)
             WHERE name IS NOT NULL
             """,

@@ -1,3 +1,4 @@
+using System.Data;
 using System.Text.Json;
 using Vivim.Protocol;
 using Vivim.Protocol.Keys;
@@ -52,25 +53,31 @@ internal sealed class ConductTables(FeedConnection feeds, IEnumerable<Did> label
     /// </summary>
     public List<GivenReply> ListReplies(Did author) => feeds.Query(
         $"""
-        SELECT (SELECT hash FROM name WHERE id = own.id), (SELECT hash FROM name WHERE id = parent_author),
-          EXISTS (SELECT 1 FROM follow WHERE follower = $0 AND followee = parent_author), min(cursor) AS first
+        SELECT (SELECT hash FROM name WHERE id = own.id) AS post_hash,
+          (SELECT hash FROM name WHERE id = parent_author) AS recipient,
+          EXISTS (SELECT 1 FROM follow WHERE follower = $0 AND followee = parent_author) AS is_following,
+          min(cursor) AS first
         FROM {NewestPosts} own
         WHERE parent > 0 AND parent_author <> $0 AND NOT is_deleted AND own.id NOT IN (SELECT post FROM attribution)
           AND NOT EXISTS (SELECT 1 FROM label WHERE target IN (own.id, own.parent) AND {IsUpheld})
         GROUP BY parent_author ORDER BY first
         """,
-        row => new GivenReply(new Hash256((byte[])row[0]), author, ToPerson(row[1]), IsFollowing: row.GetBoolean(2)),
+        row => new GivenReply(
+            new Hash256((byte[])row["post_hash"]), author, ToPerson(row["recipient"]), row.GetBoolean("is_following")),
         feeds.Find(author.Identifier), labelerIds, warningValues);
 
     /// <summary>Deleting a post does not clear its label.</summary>
     private List<UpheldLabel> ListLabels(long person) => feeds.Query(
         $"""
-        SELECT (SELECT hash FROM name WHERE id = target AND id <> $0), (SELECT hash FROM name WHERE id = labeler), label.record
+        SELECT (SELECT hash FROM name WHERE id = target AND id <> $0) AS post_hash,
+          (SELECT hash FROM name WHERE id = labeler) AS labeler_hash, label.record
         FROM (SELECT $0 AS id UNION ALL SELECT id FROM {NewestPosts}) own CROSS JOIN label ON target = own.id
         WHERE {IsUpheld}
         """,
         row => new UpheldLabel(
-            row[0] is byte[] post ? new Hash256(post) : null, ToPerson(row[1]), LabelRecord.FromBytes((byte[])row[2])),
+            row["post_hash"] is byte[] post ? new Hash256(post) : null,
+            ToPerson(row["labeler_hash"]),
+            LabelRecord.FromBytes((byte[])row["record"])),
         person, labelerIds, warningValues);
 
     private bool Exists(string source, long person) => feeds.Query($"SELECT 1 FROM {source} LIMIT 1", _ => 1, person).Count > 0;

@@ -185,7 +185,7 @@ internal sealed class FeedDatabase : IDisposable
     {
         writer = new FeedConnection(SqliteDatabase.OpenWriter(path, Schema), Takedowns);
         writer.Connection.Execute("PRAGMA synchronous = NORMAL; PRAGMA secure_delete = ON;");
-        writer.Execute("INSERT OR IGNORE INTO chain VALUES ($0)", genesis.ToArray());
+        writer.Execute("INSERT OR IGNORE INTO chain (genesis) VALUES ($0)", genesis.ToArray());
         if (writer.Query("SELECT 1 FROM chain", static _ => true).Count > 1) throw new InvalidDataException($"{path} is another chain's");
         TextTables.FillDigests(writer);
         writer.Transact(ProfileFileTable.Backfill);

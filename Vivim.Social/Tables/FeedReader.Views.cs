@@ -1,3 +1,4 @@
+using System.Data;
 using System.Text.Json;
 using Microsoft.Data.Sqlite;
 using Vivim.Protocol;
@@ -26,11 +27,13 @@ internal sealed partial class FeedReader
 
     private static readonly string ViewStatement = $"""
         SELECT own.cursor, own.id, own.author, name.hash, own.record, document.bytes, missing.problem,
-          {CountOf("parent")}, {CountOf("quote")}, (SELECT device FROM attribution WHERE post = own.id),
-          CASE WHEN EXISTS (SELECT 1 FROM reaction WHERE post = own.id) THEN ({ReactionCounts}) END,
-          {CountOf("quote", IsRepost)}, (SELECT value FROM reply_limit WHERE post = own.thread),
-          own.id IN (SELECT post FROM hidden_reply),
-          CASE WHEN own.parent > 0 THEN (SELECT hash FROM post first CROSS JOIN name n ON n.id = author WHERE first.id = own.thread) END
+          {CountOf("parent")} AS replies, {CountOf("quote")} AS quotes, {CountOf("quote", IsRepost)} AS reposts,
+          (SELECT device FROM attribution WHERE post = own.id) AS device,
+          CASE WHEN EXISTS (SELECT 1 FROM reaction WHERE post = own.id) THEN ({ReactionCounts}) END AS reactions,
+          (SELECT value FROM reply_limit WHERE post = own.thread) AS reply_limit,
+          own.id IN (SELECT post FROM hidden_reply) AS is_hidden,
+          CASE WHEN own.parent > 0 THEN (
+            SELECT hash FROM post first CROSS JOIN name n ON n.id = author WHERE first.id = own.thread) END AS thread_author
         FROM post own CROSS JOIN name ON name.id = own.id LEFT JOIN document USING (cursor) LEFT JOIN missing USING (cursor)
         WHERE own.cursor IN (SELECT value FROM json_each($5))
         """;
@@ -46,21 +49,25 @@ internal sealed partial class FeedReader
 
     private static ViewRow ReadViewRow(SqliteDataReader row)
     {
-        var record = PostRecord.FromBytes((byte[])row[4]);
-        var document = row[5] is byte[] bytes ? Document.FromBytes(bytes) : null;
-        var reactions = row[10] as string;
-        var view = new PostView(new Hash256((byte[])row[3]), record, document, row[6] as string)
+        var record = PostRecord.FromBytes((byte[])row["record"]);
+        var document = row["bytes"] is byte[] bytes ? Document.FromBytes(bytes) : null;
+        var reactions = row["reactions"] as string;
+        var view = new PostView(new Hash256((byte[])row["hash"]), record, document, row["problem"] as string)
         {
-            Replies = row.GetInt32(7),
-            Quotes = row.GetInt32(8),
-            Through = row[9] as string,
-            Reposts = row.GetInt32(11),
-            ReplyLimit = (ReplyLimit)(row[12] as long? ?? 0),
-            IsHidden = row.GetBoolean(13),
-            ThreadAuthor = record.ReplyTo is null ? record.Author : row[14] is byte[] first ? PersonOf(first) : null,
+            Replies = row.GetInt32("replies"),
+            Quotes = row.GetInt32("quotes"),
+            Through = row["device"] as string,
+            Reposts = row.GetInt32("reposts"),
+            ReplyLimit = (ReplyLimit)(row["reply_limit"] as long? ?? 0),
+            IsHidden = row.GetBoolean("is_hidden"),
+            ThreadAuthor = record.ReplyTo is null ? record.Author
+                : row["thread_author"] is byte[] first ? PersonOf(first) : null,
             Reactions = reactions is null || record.IsDeleted ? [] : ParseReactions(reactions),
         };
-        return new ViewRow(row.GetInt64(0), row.GetInt64(2), new StoredView(view, row.GetInt64(1), reactions is not null));
+        return new ViewRow(
+            row.GetInt64("cursor"),
+            row.GetInt64("author"),
+            new StoredView(view, row.GetInt64("id"), reactions is not null));
     }
 
     private static List<(string Emoji, int Count)> ParseReactions(string json)
@@ -111,7 +118,7 @@ internal sealed partial class FeedReader
             SELECT p.quote, hash FROM post p INDEXED BY post_by_quoter CROSS JOIN name USING (id)
             WHERE p.author = $0 AND p.quote IN (SELECT value FROM json_each($1)) AND {IsRepost} GROUP BY p.quote
             """,
-            row => KeyValuePair.Create(row.GetInt64(0), new Hash256((byte[])row[1])),
+            row => KeyValuePair.Create(row.GetInt64("quote"), new Hash256((byte[])row["hash"])),
             readerId,
             JsonSerializer.Serialize(reposted)).ToDictionary();
         return page.ConvertAll(stored =>
@@ -142,7 +149,7 @@ internal sealed partial class FeedReader
         if (readerId == 0 || reacted.Count == 0) return page.ConvertAll(stored => stored.View);
         var own = feeds.Query(
             "SELECT post, emoji FROM reaction WHERE person = $0 AND post IN (SELECT value FROM json_each($1))",
-            row => KeyValuePair.Create(row.GetInt64(0), row.GetString(1)),
+            row => KeyValuePair.Create(row.GetInt64("post"), row.GetString("emoji")),
             readerId,
             JsonSerializer.Serialize(reacted)).ToDictionary();
         return page.ConvertAll(stored => own.TryGetValue(stored.Row, out var emoji)
@@ -156,13 +163,18 @@ internal sealed partial class FeedReader
     {
         var found = Query(
             $"""
-            SELECT wanted.key, (SELECT hash FROM name WHERE id = labeler), target = wanted.value ->> 1, record
+            SELECT wanted.key, (SELECT hash FROM name WHERE id = labeler) AS labeler_hash,
+              target = wanted.value ->> 1 AS is_on_author, record
             FROM json_each($5) wanted CROSS JOIN label WHERE (target, labeler, slot) IN (
               SELECT target, labeler, slot FROM label
               WHERE target IN (wanted.value ->> 0, wanted.value ->> 1) AND labeler {among} {Labelers} LIMIT {MaxLabels})
             """,
             row => KeyValuePair.Create(
-                row.GetInt32(0), new FoundLabel(PersonOf(row[1]), row.GetBoolean(2), LabelRecord.FromBytes((byte[])row[3]))),
+                row.GetInt32("key"),
+                new FoundLabel(
+                    PersonOf(row["labeler_hash"]),
+                    row.GetBoolean("is_on_author"),
+                    LabelRecord.FromBytes((byte[])row["record"]))),
             JsonSerializer.Serialize(posts.Zip(authors, (post, author) => new[] { post, author })));
         var byPost = found.ToLookup(label => label.Key, label => label.Value);
         return [.. posts.Select((_, index) => byPost[index].ToList())];

@@ -1,3 +1,4 @@
+using System.Data;
 using System.Text.Json;
 using Vivim.Protocol;
 using Vivim.Protocol.Feeds;
@@ -122,21 +123,25 @@ internal sealed partial class FeedReader
     /// <param name="silenced">The kinds to leave out.</param>
     public List<NotificationView> Notifications(Did person, FeedRange range, IEnumerable<NotificationKind> silenced) => Query(
         $"""
-        SELECT n.cursor, n.kind, (SELECT hash FROM name WHERE id = n.actor), (SELECT hash FROM name WHERE id = n.post),
-          CASE n.kind WHEN {(int)NotificationKind.Reaction} THEN (SELECT emoji FROM reaction WHERE post = n.post AND person = n.actor) END,
+        SELECT n.cursor, n.kind, (SELECT hash FROM name WHERE id = n.actor) AS actor_hash,
+          (SELECT hash FROM name WHERE id = n.post) AS post_hash,
+          CASE n.kind WHEN {(int)NotificationKind.Reaction} THEN (
+            SELECT emoji FROM reaction WHERE post = n.post AND person = n.actor) END AS emoji,
           CASE n.kind WHEN {(int)NotificationKind.Quote} THEN (
-            SELECT hash FROM post p CROSS JOIN name ON name.id = p.quote WHERE p.id = n.post AND {IsRepost}) END
+            SELECT hash FROM post p CROSS JOIN name ON name.id = p.quote WHERE p.id = n.post AND {IsRepost}) END AS reposted
         FROM notification n INDEXED BY notification_by_cursor
         WHERE n.recipient = $5 AND n.cursor < $6 AND n.kind NOT IN (SELECT value FROM json_each($8)) AND {IsSeen("n.actor")}
           AND (n.post = 0 OR EXISTS (SELECT 1 FROM post p WHERE p.id = n.post AND NOT p.is_deleted AND {PostIsListed}))
         ORDER BY n.cursor DESC LIMIT $7
         """,
         row => new NotificationView(
-            FeedConnection.CursorOf(row.GetInt64(0)), (NotificationKind)row.GetInt32(1), PersonOf(row[2]),
-            row[3] is byte[] post ? new Hash256(post) : null)
+            FeedConnection.CursorOf(row.GetInt64("cursor")),
+            (NotificationKind)row.GetInt32("kind"),
+            PersonOf(row["actor_hash"]),
+            row["post_hash"] is byte[] post ? new Hash256(post) : null)
         {
-            Emoji = row[4] as string,
-            Reposted = row[5] is byte[] reposted ? new Hash256(reposted) : null,
+            Emoji = row["emoji"] as string,
+            Reposted = row["reposted"] is byte[] reposted ? new Hash256(reposted) : null,
         },
         feeds.Find(person.Identifier), FeedConnection.NumberOf(range.Before), range.Limit, JsonSerializer.Serialize(silenced),
         mutedPhrases);

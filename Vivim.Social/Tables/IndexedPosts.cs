@@ -45,9 +45,9 @@ internal static class IndexedPosts
         feeds.Find(author.Identifier));
 
     private static IndexedPost Read(SqliteDataReader row) => new(
-        new Hash256((byte[])row[0]),
-        PostRecord.FromBytes((byte[])row[1]),
-        row[2] is byte[] document ? Document.FromBytes(document) : null,
+        new Hash256((byte[])row["hash"]),
+        PostRecord.FromBytes((byte[])row["record"]),
+        row["bytes"] is byte[] document ? Document.FromBytes(document) : null,
         // An invalid document is never due again.
-        IsAwaitingDocument: row[3] is long and not long.MaxValue);
+        IsAwaitingDocument: row["due_at_ms"] is long and not long.MaxValue);
 }

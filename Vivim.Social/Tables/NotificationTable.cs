@@ -70,7 +70,7 @@ internal static class NotificationTable
         feeds.Execute(
             cursor is null
                 ? "DELETE FROM notification WHERE recipient = $0 AND actor = $1 AND kind = $2 AND post = $3"
-                : "REPLACE INTO notification VALUES ($0, $1, $2, $3, $4)",
+                : "REPLACE INTO notification (recipient, actor, kind, post, cursor) VALUES ($0, $1, $2, $3, $4)",
             feeds.Name(recipient), feeds.Name(actor), (int)kind, post is { } id ? feeds.Name(id) : 0,
             FeedConnection.NumberOf(cursor.GetValueOrDefault()));
     }

@@ -1,3 +1,4 @@
+using System.Data;
 using System.Text.Json;
 using Microsoft.Data.Sqlite;
 using Vivim.Protocol;
@@ -27,7 +28,7 @@ internal static class PeopleTables
           WITHOUT ROWID;
         CREATE INDEX IF NOT EXISTS friendship_by_cursor ON friendship (person, state, cursor);
         CREATE TABLE backfill (name TEXT PRIMARY KEY);
-        INSERT INTO backfill VALUES ('people');
+        INSERT INTO backfill (name) VALUES ('people');
         """;
 
     /// <summary>Whether the tables have started from a copy of the state. In a file written by 0.1 they have not.</summary>
@@ -89,7 +90,8 @@ internal static class PeopleTables
             ORDER BY cursor DESC LIMIT $3
             """,
             row => new Friend(
-                new Did(DidMethod.Vivim, new Hash256((byte[])row[0])), FeedConnection.CursorOf(row.GetInt64(1))),
+                new Did(DidMethod.Vivim, new Hash256((byte[])row["hash"])),
+                FeedConnection.CursorOf(row.GetInt64("cursor"))),
             feeds.Find(person.Identifier), (int)state, FeedConnection.NumberOf(range.Before), range.Limit);
 
     private static ProfileView CreateEmpty(Did person) => new(person, null, null, IsPending: false);
@@ -107,12 +109,12 @@ internal static class PeopleTables
 
         var stored = feeds.Query(
             $"""
-            SELECT wanted.key, record, document.bytes, missing.cursor IS NOT NULL AND missing.problem IS NULL,
-              name.id IN {DeletionTable.Persons}
+            SELECT wanted.key, record, document.bytes, missing.cursor IS NOT NULL AND missing.problem IS NULL AS is_pending,
+              name.id IN {DeletionTable.Persons} AS is_deleted
             FROM json_each($0) wanted CROSS JOIN name ON hash = unhex(wanted.value) LEFT JOIN profile ON person = name.id
               LEFT JOIN document USING (cursor) LEFT JOIN missing USING (cursor)
             """,
-            row => ReadProfile(persons[uncached[row.GetInt32(0)]], row),
+            row => ReadProfile(persons[uncached[row.GetInt32("key")]], row),
             JsonSerializer.Serialize(uncached.Select(i => $"{persons[i].Identifier}")));
         foreach (var i in uncached)
         {
@@ -127,10 +129,10 @@ internal static class PeopleTables
 
     private static ProfileView ReadProfile(Did person, SqliteDataReader row)
     {
-        if (row.GetBoolean(4)) return CreateEmpty(person) with { IsDeleted = true };
-        if (row[1] is not byte[] record) return CreateEmpty(person);
-        var document = row[2] is byte[] bytes ? Document.FromBytes(bytes) : null;
-        return new ProfileView(person, Revision.FromBytes(record), document, IsPending: row.GetBoolean(3));
+        if (row.GetBoolean("is_deleted")) return CreateEmpty(person) with { IsDeleted = true };
+        if (row["record"] is not byte[] record) return CreateEmpty(person);
+        var document = row["bytes"] is byte[] bytes ? Document.FromBytes(bytes) : null;
+        return new ProfileView(person, Revision.FromBytes(record), document, IsPending: row.GetBoolean("is_pending"));
     }
 
     private static void PutProfile(FeedConnection feeds, SocialFact.Profile profile)
@@ -143,7 +145,12 @@ internal static class PeopleTables
         TextTables.Replace(feeds, key, isWanted: true);
         feeds.Takedowns.MarkChanged(profile.Person.Identifier);
         ProfileFileTable.Replace(feeds, person, profile.Record);
-        feeds.Execute("REPLACE INTO profile VALUES ($0, $1, $2, $3)", key, person, (long)profile.Record.Height, record);
+        feeds.Execute(
+            "REPLACE INTO profile (cursor, person, height, record) VALUES ($0, $1, $2, $3)",
+            key,
+            person,
+            (long)profile.Record.Height,
+            record);
     }
 
     private static int PutSide(FeedConnection feeds, Did person, Did other, FriendshipRecord? record)
@@ -158,7 +165,7 @@ internal static class PeopleTables
         var state = record.IsAccepted ? FriendState.Friends : request;
         return feeds.Execute(
             """
-            INSERT INTO friendship VALUES ($0, $1, $2, $3)
+            INSERT INTO friendship (person, other, state, cursor) VALUES ($0, $1, $2, $3)
             ON CONFLICT DO UPDATE SET state = $2, cursor = $3 WHERE state <> $2 OR cursor <> $3
             """,
             feeds.Name(person), feeds.Name(other), (int)state, FeedConnection.NumberOf(record.Since));

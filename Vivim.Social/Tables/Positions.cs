@@ -1,3 +1,4 @@
+using System.Data;
 using Vivim.Protocol.Transactions;
 
 namespace Vivim.Social.Tables;
@@ -21,7 +22,7 @@ internal static class Positions
     /// <summary>Null until the projection has copied the state.</summary>
     public static Position? PositionOf(this FeedConnection feeds, string name) => feeds.Query(
         "SELECT next, copied_at FROM position WHERE name = $0 AND next IS NOT NULL",
-        row => new Position(FeedConnection.CursorOf(row.GetInt64(0)), (ulong)row.GetInt64(1)),
+        row => new Position(FeedConnection.CursorOf(row.GetInt64("next")), (ulong)row.GetInt64("copied_at")),
         name).SingleOrDefault();
 
     /// <summary>Forgets a projection's position, before it copies the state.</summary>

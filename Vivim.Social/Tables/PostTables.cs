@@ -1,3 +1,4 @@
+using System.Data;
 using Vivim.Protocol;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Keys;
@@ -49,7 +50,9 @@ internal static class PostTables
         SocialFact.Post post => Put(feeds, post.Id, post.Record),
         SocialFact.OldRevision { Record.Files: var files } old => Use(feeds, old.PostId, [files.Document, .. files.Attachments]),
         SocialFact.Edge edge => feeds.Execute(
-            edge.Since is null ? "DELETE FROM follow WHERE follower = $0 AND followee = $1" : "REPLACE INTO follow VALUES ($0, $1)",
+            edge.Since is null
+                ? "DELETE FROM follow WHERE follower = $0 AND followee = $1"
+                : "REPLACE INTO follow (follower, followee) VALUES ($0, $1)",
             feeds.Name(edge.Follower),
             feeds.Name(edge.Followee)),
         SocialFact.Reaction reaction => PutReaction(feeds, reaction),
@@ -97,7 +100,7 @@ internal static class PostTables
     /// <summary>Some deleted posts whose files are still to be unpinned.</summary>
     public static List<DeletedPost> Unreleased(FeedConnection feeds, int limit) => feeds.Query(
         "SELECT id, author, record FROM unreleased CROSS JOIN post ON id = unreleased.post LIMIT $0",
-        row => (Id: row.GetInt64(0), Author: row.GetInt64(1), Post: PostRecord.FromBytes((byte[])row[2])),
+        row => (Id: row.GetInt64("id"), Author: row.GetInt64("author"), Post: PostRecord.FromBytes((byte[])row["record"])),
         limit).ConvertAll(
             one => new DeletedPost(
                 one.Id, one.Post.Author, [.. Unused(feeds, one.Id, one.Author).Prepend(one.Post.Latest.Files.Document).Distinct()]));
@@ -120,7 +123,11 @@ internal static class PostTables
         feeds.Takedowns.MarkChanged(post.Author.Identifier);
         TextTables.Replace(feeds, cursor, isWanted: !post.IsDeleted);
         feeds.Execute(
-            "REPLACE INTO post VALUES ($0, $1, $2, $3, $4, $5, $6, $7, $8, $9)",
+            """
+            REPLACE INTO post (
+              cursor, id, author, thread, parent, parent_author, quote, quote_author, is_deleted, record)
+            VALUES ($0, $1, $2, $3, $4, $5, $6, $7, $8, $9)
+            """,
             cursor, name, feeds.Name(post.Author), NameOf(post.Thread ?? id),
             NameOf(post.ReplyTo?.Id), NameOf(post.ReplyTo?.Author.Identifier), NameOf(post.Quote?.Id),
             NameOf(post.Quote?.Author.Identifier),
@@ -128,7 +135,7 @@ internal static class PostTables
         if (post.IsDeleted)
         {
             feeds.Execute("UPDATE post_file SET user = 0 WHERE post = $0", name);
-            feeds.Execute("INSERT OR IGNORE INTO unreleased VALUES ($0)", name);
+            feeds.Execute("INSERT OR IGNORE INTO unreleased (post) VALUES ($0)", name);
             Use(feeds, id, [post.Latest.Files.Document]);
         }
 
@@ -142,7 +149,9 @@ internal static class PostTables
         var post = feeds.Name(reaction.PostId);
         feeds.Changes.MarkPost(post);
         return feeds.Execute(
-            reaction.Record is null ? "DELETE FROM reaction WHERE post = $0 AND person = $1" : "REPLACE INTO reaction VALUES ($0, $1, $2)",
+            reaction.Record is null
+                ? "DELETE FROM reaction WHERE post = $0 AND person = $1"
+                : "REPLACE INTO reaction (post, person, emoji) VALUES ($0, $1, $2)",
             post,
             feeds.Name(reaction.Person),
             reaction.Record?.Emoji ?? "");
@@ -154,7 +163,7 @@ internal static class PostTables
         return feeds.Execute(
             label.Record is null
                 ? "DELETE FROM label WHERE target = $0 AND labeler = $1 AND slot = $2"
-                : "REPLACE INTO label VALUES ($0, $1, $2, $3, $4)",
+                : "REPLACE INTO label (target, labeler, slot, value, record) VALUES ($0, $1, $2, $3, $4)",
             feeds.Name(label.Target),
             feeds.Name(label.Labeler),
             unchecked((long)label.Slot),
@@ -163,5 +172,7 @@ internal static class PostTables
     }
 
     private static int Use(FeedConnection feeds, Hash256 post, IEnumerable<Cid> files) => files.Sum(file => feeds.Execute(
-        "REPLACE INTO post_file SELECT id, $1, iif(is_deleted, 0, author) FROM post WHERE id = $0", feeds.Name(post), file.ToBytes()));
+        "REPLACE INTO post_file (post, cid, user) SELECT id, $1, iif(is_deleted, 0, author) FROM post WHERE id = $0",
+        feeds.Name(post),
+        file.ToBytes()));
 }

@@ -1,3 +1,4 @@
+using System.Data;
 using Vivim.Protocol.State;
 
 namespace Vivim.Social.Tables;
@@ -9,7 +10,7 @@ internal static class ProfileFileTable
     internal const string Schema = """
         CREATE TABLE IF NOT EXISTS profile_file (person INTEGER, cid BLOB, PRIMARY KEY (person, cid)) WITHOUT ROWID;
         CREATE INDEX IF NOT EXISTS profile_by_file ON profile_file (cid);
-        REPLACE INTO backfill VALUES ('profile-files');
+        REPLACE INTO backfill (name) VALUES ('profile-files');
         """;
 
     public static void Replace(FeedConnection feeds, long person, Revision profile)
@@ -17,7 +18,7 @@ internal static class ProfileFileTable
         feeds.Execute("DELETE FROM profile_file WHERE person = $0", person);
         foreach (var file in profile.Files.Attachments)
         {
-            feeds.Execute("REPLACE INTO profile_file VALUES ($0, $1)", person, file.ToBytes());
+            feeds.Execute("REPLACE INTO profile_file (person, cid) VALUES ($0, $1)", person, file.ToBytes());
         }
     }
 
@@ -26,7 +27,7 @@ internal static class ProfileFileTable
     {
         if (feeds.Execute("DELETE FROM backfill WHERE name = 'profile-files'") == 0) return 0;
         var profiles = feeds.Query(
-            "SELECT person, record FROM profile", row => (Person: row.GetInt64(0), Record: (byte[])row[1]));
+            "SELECT person, record FROM profile", row => (Person: row.GetInt64("person"), Record: (byte[])row["record"]));
         foreach (var (person, record) in profiles) Replace(feeds, person, Revision.FromBytes(record));
         return profiles.Count;
     }

@@ -1,3 +1,4 @@
+using System.Data;
 using Vivim.Protocol;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Keys;
@@ -32,7 +33,9 @@ internal static class TargetTables
     /// <summary>Some of the present posts and profiles that have a file, apart from a target's own.</summary>
     public static List<FileUser> ListUsers(FeedConnection feeds, Cid file, Target except, int limit) => feeds.Query(
         """
-        SELECT (SELECT hash FROM name WHERE id = post), (SELECT hash FROM name WHERE id = author), is_text FROM (
+        SELECT (SELECT hash FROM name WHERE id = post) AS post_hash,
+          (SELECT hash FROM name WHERE id = author) AS author_hash, is_text
+        FROM (
           SELECT id AS post, author, 1 AS is_text FROM document_digest CROSS JOIN post USING (cursor) WHERE digest = $1
           UNION ALL SELECT -1, person, 1 FROM document_digest CROSS JOIN profile USING (cursor) WHERE digest = $1
           UNION ALL SELECT -1, person, 0 FROM profile_file WHERE cid = $0
@@ -41,9 +44,9 @@ internal static class TargetTables
         """,
         row =>
         {
-            var author = new Did(DidMethod.Vivim, new Hash256((byte[])row[1]));
-            var user = row[0] is byte[] post ? Target.Of(new Hash256(post)) : Target.Of(author);
-            return new FileUser(user, author, row.GetBoolean(2));
+            var author = new Did(DidMethod.Vivim, new Hash256((byte[])row["author_hash"]));
+            var user = row["post_hash"] is byte[] post ? Target.Of(new Hash256(post)) : Target.Of(author);
+            return new FileUser(user, author, row.GetBoolean("is_text"));
         },
         file.ToBytes(), file.Digest.ToArray(), feeds.Find(except.Hash), limit);
 

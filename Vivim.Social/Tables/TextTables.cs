@@ -1,3 +1,4 @@
+using System.Data;
 using Vivim.Protocol;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Errors;
@@ -53,7 +54,7 @@ internal static class TextTables
         DROP TABLE IF EXISTS name_search;
         {Schema}
         CREATE TABLE IF NOT EXISTS unindexed (cursor INTEGER PRIMARY KEY);
-        REPLACE INTO unindexed SELECT cursor FROM document;
+        REPLACE INTO unindexed (cursor) SELECT cursor FROM document;
         """;
 
     /// <summary>Finds documents by their CIDs. <see cref="FillDigests"/> completes the rows written by 0.1.</summary>
@@ -67,7 +68,8 @@ internal static class TextTables
         "cursor = $0 AND $1 = coalesce((SELECT record FROM post WHERE cursor = $0), (SELECT record FROM profile WHERE cursor = $0))";
 
     private const string Missing = """
-        SELECT missing.cursor, coalesce(post.record, profile.record), attempts, name.hash, (SELECT hash FROM name WHERE id = post.id)
+        SELECT missing.cursor, coalesce(post.record, profile.record) AS record, attempts, name.hash AS person_hash,
+          (SELECT hash FROM name WHERE id = post.id) AS post_hash
         FROM missing LEFT JOIN post USING (cursor) LEFT JOIN profile USING (cursor) LEFT JOIN name ON name.id = profile.person
         """;
 
@@ -95,9 +97,11 @@ internal static class TextTables
         if (TryWithhold(feeds, text)) return false;
         if (feeds.Execute($"DELETE FROM missing WHERE {IsUnchanged}", text.Key, text.Record) == 0) return false;
         feeds.Changes.MarkText(text.Key);
-        feeds.Execute("INSERT INTO document VALUES ($0, $1)", text.Key, document);
+        feeds.Execute("INSERT INTO document (cursor, bytes) VALUES ($0, $1)", text.Key, document);
         feeds.Execute(
-            "REPLACE INTO document_digest VALUES ($0, $1)", text.Key, text.Revision.Files.Document.Digest.ToArray());
+            "REPLACE INTO document_digest (cursor, digest) VALUES ($0, $1)",
+            text.Key,
+            text.Revision.Files.Document.Digest.ToArray());
         feeds.Execute($"INSERT INTO {IndexOf(text.Key)} (rowid, words) VALUES ($0, $1)", text.Key, words);
         return true;
     }
@@ -128,7 +132,7 @@ internal static class TextTables
     {
         var rows = feeds.Query(
             "SELECT cursor, bytes FROM unindexed LEFT JOIN document USING (cursor) ORDER BY cursor LIMIT $0",
-            row => (Key: row.GetInt64(0), Bytes: row[1] as byte[]),
+            row => (Key: row.GetInt64("cursor"), Bytes: row["bytes"] as byte[]),
             limit);
         foreach (var (key, bytes) in rows)
         {
@@ -244,13 +248,16 @@ internal static class TextTables
 
     private static MissingText Read(Microsoft.Data.Sqlite.SqliteDataReader row)
     {
-        var key = row.GetInt64(0);
-        var record = (byte[])row[1];
-        var attempts = row.GetInt32(2);
-        if (row[3] is byte[] person)
+        var key = row.GetInt64("cursor");
+        var record = (byte[])row["record"];
+        var attempts = row.GetInt32("attempts");
+        if (row["person_hash"] is byte[] person)
             return new MissingText(key, new Did(DidMethod.Vivim, new Hash256(person)), Revision.FromBytes(record), record, attempts);
 
         var post = PostRecord.FromBytes(record);
-        return new MissingText(key, post.Author, post.Latest, record, attempts) { Post = new Hash256((byte[])row[4]) };
+        return new MissingText(key, post.Author, post.Latest, record, attempts)
+        {
+            Post = new Hash256((byte[])row["post_hash"]),
+        };
     }
 }

@@ -34,13 +34,16 @@ internal static class ThreadTables
     private static void PutLimit(FeedConnection feeds, long thread, ReplyLimit limit)
     {
         feeds.Execute("DELETE FROM reply_limit WHERE post = $0", thread);
-        if (limit != ReplyLimit.None) feeds.Execute("INSERT INTO reply_limit VALUES ($0, $1)", thread, (int)limit);
+        if (limit != ReplyLimit.None)
+            feeds.Execute("INSERT INTO reply_limit (post, value) VALUES ($0, $1)", thread, (int)limit);
         feeds.Query("SELECT id FROM post WHERE thread = $0", row => row.GetInt64(0), thread).ForEach(feeds.Changes.MarkPost);
     }
 
     private static void PutHidden(FeedConnection feeds, long reply, bool isHidden)
     {
-        feeds.Execute(isHidden ? "REPLACE INTO hidden_reply VALUES ($0)" : "DELETE FROM hidden_reply WHERE post = $0", reply);
+        feeds.Execute(
+            isHidden ? "REPLACE INTO hidden_reply (post) VALUES ($0)" : "DELETE FROM hidden_reply WHERE post = $0",
+            reply);
         feeds.Query("SELECT cursor FROM post WHERE id = $0", row => row.GetInt64(0), reply).ForEach(feeds.Changes.MarkText);
     }
 }

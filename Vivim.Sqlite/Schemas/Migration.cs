@@ -1,6 +1,6 @@
 namespace Vivim.Storage.Schemas;
 
-/// <summary>One step of a <see cref="Schema"/>. Once released, its statements must never change.</summary>
+/// <summary>One step of a <see cref="Schema"/>. Once released, its effect must never change.</summary>
 /// <param name="Version">The schema's version after this step.</param>
 /// <param name="Sql">The statements.</param>
 public sealed record Migration(int Version, string Sql)

@@ -1,3 +1,4 @@
+using System.Data;
 using Microsoft.Data.Sqlite;
 using Vivim.Storage.Schemas;
 
@@ -71,9 +72,9 @@ public static class SqliteSchema
     internal static SortedDictionary<string, string?> Read(SqliteConnection connection)
     {
         var things = new SortedDictionary<string, string?>(StringComparer.Ordinal);
-        using var command = connection.Statement("SELECT type || ' ' || name, sql FROM sqlite_schema", 0);
+        using var command = connection.Statement("SELECT type || ' ' || name AS thing, sql FROM sqlite_schema", 0);
         using var rows = command.ExecuteReader();
-        while (rows.Read()) things[rows.GetString(0)] = rows.IsDBNull(1) ? null : rows.GetString(1);
+        while (rows.Read()) things[rows.GetString("thing")] = rows.IsDBNull("sql") ? null : rows.GetString("sql");
         return things;
     }
 }

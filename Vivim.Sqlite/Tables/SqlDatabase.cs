@@ -8,6 +8,7 @@ public abstract class SqlDatabase : IDisposable
     public abstract void Dispose();
 
     /// <summary>Reads rows. Parameters are named <c>@p0</c>, <c>@p1</c> and so on.</summary>
+    /// <remarks>Read each of several columns by its name. An expression needs an alias in lower case for that.</remarks>
     public List<T> Query<T>(string text, Func<DbDataReader, T> read, params object[] values) =>
         Use(connection => new Sql(connection, null) { Compiled = Compiled }.Query(text, read, values));
 

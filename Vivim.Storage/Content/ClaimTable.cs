@@ -1,3 +1,4 @@
+using System.Data;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Errors;
 using Vivim.Storage.Tables;
@@ -32,7 +33,7 @@ public sealed class ClaimTable(SqlDatabase database, TimeProvider clock)
 
     private const string IsPin = "expires_at_ms IS NULL";
     private const string IsForPost = $"owner = @p0 AND name = @p1 AND reason = '{PostFiles.PinReason}'";
-    private const string Totals = "SELECT CAST(coalesce(sum(size), 0) AS BIGINT), count(*) FROM claim";
+    private const string Totals = "SELECT CAST(coalesce(sum(size), 0) AS BIGINT) AS bytes, count(*) AS claims FROM claim";
     private const string Pins = $"SELECT owner, name, size, reason FROM claim WHERE {IsPin}";
 
     private long Now => clock.GetUtcNow().ToUnixTimeMilliseconds();
@@ -40,7 +41,7 @@ public sealed class ClaimTable(SqlDatabase database, TimeProvider clock)
     /// <summary>A random id that the table gets at its first use. A restored copy of the table keeps it.</summary>
     public string Id()
     {
-        database.Execute("INSERT INTO claim_table VALUES (1, @p0) ON CONFLICT DO NOTHING", $"{Guid.NewGuid():n}");
+        database.Execute("INSERT INTO claim_table (one, id) VALUES (1, @p0) ON CONFLICT DO NOTHING", $"{Guid.NewGuid():n}");
         return database.Query("SELECT id FROM claim_table", row => row.GetString(0))[0];
     }
 
@@ -53,7 +54,8 @@ public sealed class ClaimTable(SqlDatabase database, TimeProvider clock)
     {
         var name = pin.Cid.ToString();
         var kept = pin.Reason == PostFiles.PinReason
-            ? sql.Query($"{Pins} AND owner = @p0 AND name = @p1", row => row.GetString(3), pin.Owner, name).SingleOrDefault()
+            ? sql.Query($"{Pins} AND owner = @p0 AND name = @p1", row => row.GetString("reason"), pin.Owner, name)
+                .SingleOrDefault()
             : null;
         var reason = kept is null or ReceivedReason ? pin.Reason : kept;
         Claim(sql, pin.Owner, name, pin.Size, quota, reservation, reason, DBNull.Value);
@@ -107,10 +109,15 @@ public sealed class ClaimTable(SqlDatabase database, TimeProvider clock)
 
     /// <summary>The bytes that count against an owner's quota.</summary>
     public long UsedBytes(string owner) =>
-        database.Query($"{Totals} WHERE owner = @p0 AND ({IsPin} OR expires_at_ms > @p1)", row => row.GetInt64(0), owner, Now)[0];
+        database.Query(
+            $"{Totals} WHERE owner = @p0 AND ({IsPin} OR expires_at_ms > @p1)",
+            row => row.GetInt64("bytes"),
+            owner,
+            Now)[0];
 
     /// <summary>The number of pins of all owners, and the sum of their sizes in bytes.</summary>
-    public (long Pins, long Bytes) Total() => database.Query($"{Totals} WHERE {IsPin}", row => (row.GetInt64(1), row.GetInt64(0)))[0];
+    public (long Pins, long Bytes) Total() =>
+        database.Query($"{Totals} WHERE {IsPin}", row => (row.GetInt64("claims"), row.GetInt64("bytes")))[0];
 
     /// <summary>The bytes of all claimed files, each once, and of open uploads. A download stores nothing.</summary>
     public long SumStoredBytes() => database.Query(
@@ -170,13 +177,20 @@ public sealed class ClaimTable(SqlDatabase database, TimeProvider clock)
     /// <summary>Lists the files that have a pin, each once, with their sizes in bytes.</summary>
     /// <param name="after">The last file of the previous page, or null.</param>
     public List<(Cid Cid, long Size)> Wanted(Cid? after, int limit) => database.Query(
-        $"SELECT name, max(size) FROM claim WHERE {IsPin} AND name > @p0 GROUP BY name ORDER BY name LIMIT @p1",
-        row => (Cid.Parse(row.GetString(0)), row.GetInt64(1)),
+        $"SELECT name, max(size) AS size FROM claim WHERE {IsPin} AND name > @p0 GROUP BY name ORDER BY name LIMIT @p1",
+        row => (Cid.Parse(row.GetString("name")), row.GetInt64("size")),
         after?.ToString() ?? "",
         limit);
 
     private List<Pin> Read(string text, params object[] values) =>
-        database.Query(text, row => new Pin(row.GetString(0), Cid.Parse(row.GetString(1)), row.GetInt64(2), row.GetString(3)), values);
+        database.Query(
+            text,
+            row => new Pin(
+                row.GetString("owner"),
+                Cid.Parse(row.GetString("name")),
+                row.GetInt64("size"),
+                row.GetString("reason")),
+            values);
 
     private void Claim(Sql sql, string owner, string name, long size, Quota quota, string? replaced, string reason, object expiresAtMs)
     {
@@ -185,7 +199,7 @@ public sealed class ClaimTable(SqlDatabase database, TimeProvider clock)
         {
             var (bytes, claims) = sql.Query(
                 $"{Totals} WHERE owner = @p0 AND name NOT IN (@p1, @p2) AND ({IsPin} OR expires_at_ms > @p3)",
-                row => (row.GetInt64(0), row.GetInt64(1)),
+                row => (row.GetInt64("bytes"), row.GetInt64("claims")),
                 owner, name, replaced ?? name, Now)[0];
             if (claims >= quota.Claims)
                 throw ErrorReason.StorageQuotaExceeded.Because(
@@ -197,7 +211,8 @@ public sealed class ClaimTable(SqlDatabase database, TimeProvider clock)
         }
 
         sql.Execute(
-            "INSERT INTO claim VALUES (@p0, @p1, @p2, @p3, CAST(@p4 AS BIGINT)) ON CONFLICT (owner, name) "
+            "INSERT INTO claim (owner, name, size, reason, expires_at_ms) "
+            + "VALUES (@p0, @p1, @p2, @p3, CAST(@p4 AS BIGINT)) ON CONFLICT (owner, name) "
             + "DO UPDATE SET size = excluded.size, reason = excluded.reason, expires_at_ms = excluded.expires_at_ms",
             owner, name, size, reason, expiresAtMs);
     }

@@ -1,3 +1,4 @@
+using System.Data;
 using System.Runtime.InteropServices;
 using Vivim.Protocol;
 using Vivim.Protocol.Content;
@@ -39,13 +40,17 @@ public sealed class FileStore(ContentDatabase database, string folder)
 
     /// <summary>The number of entries, and the sum of their sizes in bytes.</summary>
     public (long Files, long Bytes) Total() =>
-        database.Query("SELECT count(*), coalesce(sum(size), 0) FROM file", row => (row.GetInt64(0), row.GetInt64(1)))[0];
+        database.Query(
+            "SELECT count(*) AS files, coalesce(sum(size), 0) AS bytes FROM file",
+            row => (row.GetInt64("files"), row.GetInt64("bytes")))[0];
 
     /// <summary>Looks at the disk, so that a file that somebody has deleted or cut does not count.</summary>
     public Holding HoldingOf(Cid cid)
     {
         var rows = database.Query(
-            "SELECT size, is_damaged FROM file WHERE cid = @p0", row => (Size: row.GetInt64(0), IsDamaged: row.GetBoolean(1)), $"{cid}");
+            "SELECT size, is_damaged FROM file WHERE cid = @p0",
+            row => (Size: row.GetInt64("size"), IsDamaged: row.GetBoolean("is_damaged")),
+            $"{cid}");
         if (rows is not [var entry]) return Holding.None;
         var length = entry.Size <= InlineBytes ? entry.Size : new FileInfo(PathOf(cid)) is { Exists: true } file ? file.Length : -1;
         return length < 0 ? Holding.None : length != entry.Size || entry.IsDamaged ? Holding.Damaged : Holding.Whole;
@@ -55,7 +60,9 @@ public sealed class FileStore(ContentDatabase database, string folder)
     public FileIndex? IndexOf(Cid cid)
     {
         var rows = database.Query(
-            "SELECT size, leaves, checksums FROM file WHERE cid = @p0", row => (row.GetInt64(0), (byte[])row[1], (byte[])row[2]), $"{cid}");
+            "SELECT size, leaves, checksums FROM file WHERE cid = @p0",
+            row => (row.GetInt64("size"), (byte[])row["leaves"], (byte[])row["checksums"]),
+            $"{cid}");
         if (rows is not [var (size, leaves, checksums)]) return null;
         var tree = new FileTree(size, MemoryMarshal.Cast<byte, Hash256>(leaves).ToArray());
         return tree.Cid == cid && checksums.Length == sizeof(uint) * Part.Count(size)
@@ -103,10 +110,12 @@ public sealed class FileStore(ContentDatabase database, string folder)
         database.Transact(sql =>
         {
             sql.Execute(
-                "INSERT INTO file VALUES (@p0, @p1, @p2, 0, @p3, @p4, @p5, @p6) "
+                "INSERT INTO file (cid, size, media_type, is_damaged, is_inline, leaves, checksums, bytes) "
+                + "VALUES (@p0, @p1, @p2, 0, @p3, @p4, @p5, @p6) "
                 + "ON CONFLICT DO UPDATE SET size = @p1, leaves = @p4, checksums = @p5, bytes = @p6",
                 cid, file.Size, file.MediaType, isInline, leaves, checksums, isInline ? start : []);
-            foreach (var block in tree.Blocks) sql.Execute("INSERT OR IGNORE INTO block VALUES (@p0, @p1)", block.Cid.ToString(), cid);
+            foreach (var block in tree.Blocks)
+                sql.Execute("INSERT OR IGNORE INTO block (cid, file) VALUES (@p0, @p1)", block.Cid.ToString(), cid);
         });
         if (!isInline)
         {
@@ -138,6 +147,6 @@ public sealed class FileStore(ContentDatabase database, string folder)
 
     private List<ContentFile> Read(string clause, params object[] values) => database.Query(
         $"SELECT cid, size, media_type FROM file {clause}",
-        row => new ContentFile(Cid.Parse(row.GetString(0)), row.GetInt64(1), row.GetString(2)),
+        row => new ContentFile(Cid.Parse(row.GetString("cid")), row.GetInt64("size"), row.GetString("media_type")),
         values);
 }

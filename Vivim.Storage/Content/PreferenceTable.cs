@@ -1,3 +1,4 @@
+using System.Data;
 using System.Data.Common;
 using Vivim.Protocol.Errors;
 using Vivim.Storage.Tables;
@@ -27,7 +28,8 @@ public sealed class PreferenceTable(SqlDatabase database)
         CREATE TABLE preference_change (
           owner TEXT NOT NULL, kind INTEGER NOT NULL, name TEXT NOT NULL, changed_ms BIGINT NOT NULL,
           PRIMARY KEY (owner, kind, name));
-        INSERT INTO preference_change SELECT owner, kind, name, 1 FROM preference WHERE kind <> 5;
+        INSERT INTO preference_change (owner, kind, name, changed_ms)
+        SELECT owner, kind, name, 1 FROM preference WHERE kind <> 5;
         """;
 
     private const string IsNamed = "owner = @p0 AND kind = @p1 AND name = @p2";
@@ -43,7 +45,8 @@ public sealed class PreferenceTable(SqlDatabase database)
     {
         if (sql.Number("SELECT count(*) FROM preference") > maxRows) return null;
         var rows = sql.Query(
-            "SELECT kind, name, value, owner FROM preference", row => KeyValuePair.Create(row.GetString(3), ReadPreference(row)));
+            "SELECT kind, name, value, owner FROM preference",
+            row => KeyValuePair.Create(row.GetString("owner"), ReadPreference(row)));
         return rows.ToLookup(row => row.Key, row => row.Value);
     });
 
@@ -73,18 +76,11 @@ public sealed class PreferenceTable(SqlDatabase database)
     }
 
     /// <summary>Lists the preferences but the read mark, and the latest removals, each with the time of its change.</summary>
-    public List<V1.Preference> ListChanges(string owner) => database.Query(
+    public List<V1.Preference> ListChanges(string owner) => database.QueryAs<V1.Preference>(
         """
-        SELECT kind, name, coalesce(value, ''), changed_ms
+        SELECT kind, name, coalesce(value, '') AS value, changed_ms
         FROM preference_change LEFT JOIN preference USING (owner, kind, name) WHERE owner = @p0 ORDER BY kind, name
         """,
-        row => new V1.Preference
-        {
-            Kind = (V1.PreferenceKind)row.GetInt32(0),
-            Name = row.GetString(1),
-            Value = row.GetString(2),
-            ChangedMs = row.GetInt64(3),
-        },
         owner);
 
     /// <summary>Sets or removes a preference, and notes when. One that has a time counts only if that is the latest.</summary>
@@ -99,7 +95,9 @@ public sealed class PreferenceTable(SqlDatabase database)
         var changedMs = preference.ChangedMs != 0 ? preference.ChangedMs : Math.Max(nowMs, lastMs + 1);
         Write(sql, owner, preference.Kind, preference.Name, preference.Value);
         sql.Execute($"DELETE FROM preference_change WHERE {IsNamed}", named);
-        sql.Execute("INSERT INTO preference_change VALUES (@p0, @p1, @p2, @p3)", [.. named, changedMs]);
+        sql.Execute(
+            "INSERT INTO preference_change (owner, kind, name, changed_ms) VALUES (@p0, @p1, @p2, @p3)",
+            [.. named, changedMs]);
         if (preference.Value.Length == 0) ForgetOldestRemoval(sql, owner);
     });
 
@@ -109,8 +107,12 @@ public sealed class PreferenceTable(SqlDatabase database)
         database.Execute("DELETE FROM preference WHERE owner = @p0", owner)
         + database.Execute("DELETE FROM preference_change WHERE owner = @p0", owner);
 
-    private static V1.Preference ReadPreference(DbDataReader row) =>
-        new() { Kind = (V1.PreferenceKind)row.GetInt32(0), Name = row.GetString(1), Value = row.GetString(2) };
+    private static V1.Preference ReadPreference(DbDataReader row) => new()
+    {
+        Kind = (V1.PreferenceKind)row.GetInt32("kind"),
+        Name = row.GetString("name"),
+        Value = row.GetString("value"),
+    };
 
     /// <summary>Keeps a person's removals at <see cref="MaxCount"/>.</summary>
     private static void ForgetOldestRemoval(Sql sql, string owner) => sql.Execute(
@@ -128,6 +130,11 @@ public sealed class PreferenceTable(SqlDatabase database)
         if (sql.Number("SELECT count(*) FROM preference WHERE owner = @p0", owner) >= MaxCount)
             throw ErrorReason.PreferencesLimited.Because(
                 $"a person has at most {MaxCount} preferences: remove one", ErrorMetadata.OfLimit(MaxCount, "preferences"));
-        sql.Execute("INSERT INTO preference VALUES (@p0, @p1, @p2, @p3)", owner, (int)kind, name, value);
+        sql.Execute(
+            "INSERT INTO preference (owner, kind, name, value) VALUES (@p0, @p1, @p2, @p3)",
+            owner,
+            (int)kind,
+            name,
+            value);
     }
 }

@@ -1,3 +1,4 @@
+using System.Data;
 using Vivim.Protocol.Content;
 
 namespace Vivim.Storage.Content;
@@ -27,9 +28,12 @@ public sealed class UploadTable(ContentDatabase database)
 
     /// <summary>Counts the sessions that are neither complete nor expired: of one owner, of one address, and in all.</summary>
     public (long OfOwner, long OfOrigin, long InAll) CountOpen(string owner, string origin, long nowMs) => database.Query(
-        "SELECT count(*) FILTER (WHERE owner = @p0), count(*) FILTER (WHERE origin = @p1), count(*) FROM upload "
-        + "WHERE cid = '' AND expires_at_ms > @p2",
-        row => (row.GetInt64(0), row.GetInt64(1), row.GetInt64(2)),
+        """
+        SELECT count(*) FILTER (WHERE owner = @p0) AS of_owner, count(*) FILTER (WHERE origin = @p1) AS of_origin,
+          count(*) AS in_all
+        FROM upload WHERE cid = '' AND expires_at_ms > @p2
+        """,
+        row => (row.GetInt64("of_owner"), row.GetInt64("of_origin"), row.GetInt64("in_all")),
         owner, origin, nowMs)[0];
 
     /// <summary>Adds a session durably.</summary>
@@ -53,13 +57,13 @@ public sealed class UploadTable(ContentDatabase database)
 
     private List<Upload> Read(string condition, object value) => database.Query(
         $"SELECT {Columns} FROM upload WHERE {condition}",
-        row => new Upload(row.GetString(0), row.GetString(1), row.GetInt64(2), row.GetInt64(3))
+        row => new Upload(row.GetString("id"), row.GetString("owner"), row.GetInt64("size"), row.GetInt64("expires_at_ms"))
         {
-            Origin = row.GetString(4),
-            Reason = row.GetString(5),
-            Metadata = row.GetString(6),
-            Concat = row.GetString(7),
-            Cid = row.GetString(8) is { Length: > 0 } cid ? Cid.Parse(cid) : null,
+            Origin = row.GetString("origin"),
+            Reason = row.GetString("reason"),
+            Metadata = row.GetString("metadata"),
+            Concat = row.GetString("concat"),
+            Cid = row.GetString("cid") is { Length: > 0 } cid ? Cid.Parse(cid) : null,
         },
         value);
 }

@@ -1,3 +1,4 @@
+using System.Data;
 using Npgsql;
 
 namespace Vivim.Storage.Postgres;
@@ -11,7 +12,8 @@ public static class ReplicationBarrier
 {
     /// <summary>Only a commit that has written to the log waits. This message needs no table and takes no lock.</summary>
     private const string Statement = """
-        SELECT pg_is_in_recovery(), CASE WHEN NOT pg_is_in_recovery() AND current_setting('synchronous_standby_names') <> ''
+        SELECT pg_is_in_recovery() AS is_standby,
+          CASE WHEN NOT pg_is_in_recovery() AND current_setting('synchronous_standby_names') <> ''
           THEN pg_logical_emit_message(true, 'vivim', '')::text END
         """;
 
@@ -39,7 +41,7 @@ public static class ReplicationBarrier
 
     private static void RequirePrimary(NpgsqlDataReader row)
     {
-        if (!row.GetBoolean(0)) return;
+        if (!row.GetBoolean("is_standby")) return;
         throw new PostgresException("the server is a standby", "ERROR", "ERROR", PostgresErrorCodes.ReadOnlySqlTransaction);
     }
 }

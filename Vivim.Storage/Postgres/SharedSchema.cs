@@ -102,14 +102,14 @@ public sealed record SharedSchema(string MainTable, Schema Schema)
     {
         // to_regclass would answer from the session's cache, which can miss a table that another node has just created.
         using var command = new NpgsqlCommand(
-            "SELECT obj_description(oid, 'pg_class'), col_description(oid, 1) "
+            "SELECT obj_description(oid, 'pg_class') AS table_comment, col_description(oid, 1) AS column_comment "
             + "FROM pg_class WHERE relname = $1 AND pg_table_is_visible(oid)",
             connection);
         command.Parameters.AddWithValue(MainTable);
         using var row = command.ExecuteReader();
         if (!row.Read()) return (0, 0);
-        var version = ParseNumber(row[0], VersionPrefix) ?? 0;
-        return (version, ParseNumber(row[1], FormatCompatiblePrefix(version)) ?? version);
+        var version = ParseNumber(row["table_comment"], VersionPrefix) ?? 0;
+        return (version, ParseNumber(row["column_comment"], FormatCompatiblePrefix(version)) ?? version);
     }
 
     private static string FormatCompatiblePrefix(int version) => $"{VersionPrefix}{version} only adds to version ";

@@ -1,3 +1,4 @@
+using System.Data;
 using Microsoft.Data.Sqlite;
 using SQLitePCL;
 using Vivim.Ledger.Events;
@@ -48,7 +49,8 @@ public sealed class SqliteChainReader : IChainReader, IDisposable
     {
         this.path = path;
         connection = SqliteDatabase.OpenReader(path);
-        heights = connection.Statement("SELECT (SELECT min(height) FROM blocks), (SELECT max(height) FROM blocks)", 0);
+        heights = connection.Statement(
+            "SELECT (SELECT min(height) FROM blocks) AS oldest, (SELECT max(height) FROM blocks) AS newest", 0);
         read = connection.Statement("SELECT block, certificate, receipts, events FROM blocks WHERE height = $0", 1);
         sizeOf = connection.Statement(
             "SELECT length(block) + length(certificate) + length(receipts) + length(events) FROM blocks WHERE height = $0", 1);
@@ -56,10 +58,14 @@ public sealed class SqliteChainReader : IChainReader, IDisposable
         readSeal = connection.Statement("SELECT certificate FROM blocks WHERE height = $0", 1);
         find = connection.Statement("SELECT height, position FROM transactions WHERE id = $0", 1);
         setChanges = connection.Statement("SELECT change FROM set_changes WHERE height < $0 ORDER BY height DESC LIMIT 1", 1);
-        blockSummaries =
-            connection.Statement("SELECT height, summary FROM event_summaries WHERE height >= $0 AND height <= $1 ORDER BY height", 2);
+        blockSummaries = connection.Statement(
+            "SELECT height AS number, summary FROM event_summaries WHERE height >= $0 AND height <= $1 ORDER BY height", 2);
         sectionSummaries = connection.Statement(
-            "SELECT section, summary FROM section_summaries WHERE section >= $0 AND section <= $1 ORDER BY section", 2);
+            """
+            SELECT section AS number, summary FROM section_summaries
+            WHERE section >= $0 AND section <= $1 ORDER BY section
+            """,
+            2);
     }
 
     public (ulong Oldest, ulong Newest) Heights()
@@ -68,7 +74,7 @@ public sealed class SqliteChainReader : IChainReader, IDisposable
         {
             using var row = heights.ExecuteReader();
             row.Read();
-            return row.IsDBNull(0) ? (0, 0) : ((ulong)row.GetInt64(0), (ulong)row.GetInt64(1));
+            return row.IsDBNull("oldest") ? (0, 0) : ((ulong)row.GetInt64("oldest"), (ulong)row.GetInt64("newest"));
         }
     }
 
@@ -149,7 +155,7 @@ public sealed class SqliteChainReader : IChainReader, IDisposable
         lock (gate)
         {
             using var row = find.With(transactionId.ToArray()).ExecuteReader();
-            return row.Read() ? new TransactionPosition((ulong)row.GetInt64(0), (uint)row.GetInt64(1)) : null;
+            return row.Read() ? new TransactionPosition((ulong)row.GetInt64("height"), (uint)row.GetInt64("position")) : null;
         }
     }
 
@@ -174,9 +180,9 @@ public sealed class SqliteChainReader : IChainReader, IDisposable
             using var row = find.With(transactionId.ToArray()).ExecuteReader();
             if (!row.Read()) return null;
             // SQL's substr would load all receipts of the block.
-            using var receipts = new SqliteBlob(connection, "blocks", "receipts", row.GetInt64(0), readOnly: true);
+            using var receipts = new SqliteBlob(connection, "blocks", "receipts", row.GetInt64("height"), readOnly: true);
             Span<byte> stored = stackalloc byte[Receipt.Size];
-            receipts.Position = row.GetInt64(1) * Receipt.Size;
+            receipts.Position = row.GetInt64("position") * Receipt.Size;
             receipts.ReadExactly(stored);
             return StoredReceipts.At(stored, 0);
         }
@@ -213,7 +219,7 @@ public sealed class SqliteChainReader : IChainReader, IDisposable
     {
         if (lastSummary.Height == height && lastSummary.Summary is not null) return lastSummary.Summary;
         using var row = blockSummaries.With((long)height, (long)height).ExecuteReader();
-        lastSummary = (height, row.Read() ? row.GetFieldValue<byte[]>(1) : null);
+        lastSummary = (height, row.Read() ? row.GetFieldValue<byte[]>("summary") : null);
         return lastSummary.Summary;
     }
 
@@ -223,10 +229,10 @@ public sealed class SqliteChainReader : IChainReader, IDisposable
         return row.Read()
             ? new BlockRecord(
                 height,
-                row.GetFieldValue<byte[]>(0),
-                row.GetFieldValue<byte[]>(1),
-                row.GetFieldValue<byte[]>(2),
-                row.GetFieldValue<byte[]>(3))
+                row.GetFieldValue<byte[]>("block"),
+                row.GetFieldValue<byte[]>("certificate"),
+                row.GetFieldValue<byte[]>("receipts"),
+                row.GetFieldValue<byte[]>("events"))
             : null;
     }
 
@@ -280,8 +286,15 @@ public sealed class SqliteChainReader : IChainReader, IDisposable
     private static ulong Skip(SqliteCommand summaries, EventFilter filter, ulong from, ulong to)
     {
         using var rows = summaries.With((long)from, (long)to).ExecuteReader();
+        var number = rows.GetOrdinal("number");
+        var summary = rows.GetOrdinal("summary");
         // The summary is looked at where SQLite has it: a copy of each would cost more than the look.
-        while (rows.Read() && (ulong)rows.GetInt64(0) == from && !filter.MayMatch(raw.sqlite3_column_blob(rows.Handle, 1))) from++;
+        while (rows.Read() && (ulong)rows.GetInt64(number) == from
+            && !filter.MayMatch(raw.sqlite3_column_blob(rows.Handle, summary)))
+        {
+            from++;
+        }
+
         return from;
     }
 }

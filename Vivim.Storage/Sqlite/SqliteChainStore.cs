@@ -1,3 +1,4 @@
+using System.Data;
 using Microsoft.Data.Sqlite;
 using Vivim.Ledger.Events;
 using Vivim.Ledger.Storage;
@@ -102,7 +103,7 @@ public sealed class SqliteChainStore : IChainStore, IDisposable
         using var command = connection.Statement("SELECT height, changes FROM changes WHERE height > $0 ORDER BY height", 1)
             .With((long)height);
         using var rows = command.ExecuteReader();
-        while (rows.Read()) yield return new((ulong)rows.GetInt64(0), rows.GetFieldValue<byte[]>(1));
+        while (rows.Read()) yield return new((ulong)rows.GetInt64("height"), rows.GetFieldValue<byte[]>("changes"));
     }
 
     public void DropChangesUpTo(ulong height)

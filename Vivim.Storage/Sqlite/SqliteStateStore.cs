@@ -1,3 +1,4 @@
+using System.Data;
 using Microsoft.Data.Sqlite;
 using Vivim.Ledger.State;
 using Vivim.Ledger.Storage;
@@ -73,9 +74,9 @@ public sealed class SqliteStateStore : IStateStore, IDisposable
         using var rows = command.ExecuteReader();
         while (rows.Read())
         {
-            var key = rows.GetFieldValue<byte[]>(0);
+            var key = rows.GetFieldValue<byte[]>("key");
             if (!key.AsSpan().StartsWith(prefix)) yield break;
-            yield return new(key, rows.GetFieldValue<byte[]>(1));
+            yield return new(key, rows.GetFieldValue<byte[]>("value"));
         }
     }
 
@@ -84,7 +85,7 @@ public sealed class SqliteStateStore : IStateStore, IDisposable
         using var command = reader.Statement("SELECT key, value FROM state WHERE hash > $0 ORDER BY hash LIMIT $1", 2);
         using var rows = command.With(afterHash, limit).ExecuteReader();
         var listed = new List<KeyValuePair<byte[], byte[]>>();
-        while (rows.Read()) listed.Add(new(rows.GetFieldValue<byte[]>(0), rows.GetFieldValue<byte[]>(1)));
+        while (rows.Read()) listed.Add(new(rows.GetFieldValue<byte[]>("key"), rows.GetFieldValue<byte[]>("value")));
         return listed;
     }
 

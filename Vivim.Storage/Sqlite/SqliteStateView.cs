@@ -1,3 +1,4 @@
+using System.Data;
 using Microsoft.Data.Sqlite;
 
 namespace Vivim.Storage.Sqlite;
@@ -29,7 +30,7 @@ public sealed class SqliteStateView : IDisposable
     {
         using var command = connection.Statement("SELECT key, value FROM state ORDER BY hash", 0);
         using var rows = command.ExecuteReader();
-        while (rows.Read()) yield return new(rows.GetFieldValue<byte[]>(0), rows.GetFieldValue<byte[]>(1));
+        while (rows.Read()) yield return new(rows.GetFieldValue<byte[]>("key"), rows.GetFieldValue<byte[]>("value"));
     }
 
     public void Dispose()

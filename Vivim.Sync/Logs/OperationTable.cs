@@ -1,3 +1,4 @@
+using System.Data;
 using Google.Protobuf;
 using Vivim.Protocol;
 using Vivim.Protocol.V1;
@@ -55,7 +56,8 @@ public sealed class OperationTable(Sql sql, string person)
     /// <summary>Reads the totals from one row.</summary>
     public ReplicaSummary ReadSummary() => sql.Query(
         "SELECT operations, bytes, id_sum FROM sync_summary WHERE person = @p0",
-        row => new ReplicaSummary(row.GetInt64(0), row.GetInt64(1), IdSum.FromBytes((byte[])row[2])),
+        row => new ReplicaSummary(
+            row.GetInt64("operations"), row.GetInt64("bytes"), IdSum.FromBytes((byte[])row["id_sum"])),
         person).SingleOrDefault() ?? ReplicaSummary.Empty;
 
     /// <summary>Reads how far each log is there without a gap.</summary>
@@ -84,11 +86,15 @@ public sealed class OperationTable(Sql sql, string person)
     /// <summary>Lists all operations without their bytes, in causal order.</summary>
     public List<OperationHead> ListHeads() => sql.Query(
         """
-        SELECT id, log, sequence, clock, CAST(length(signed) AS BIGINT) FROM sync_operation WHERE person = @p0
+        SELECT id, log, sequence, clock, CAST(length(signed) AS BIGINT) AS bytes FROM sync_operation WHERE person = @p0
         ORDER BY clock, id
         """,
         row => new OperationHead(
-            new Hash256((byte[])row[0]), row.GetString(1), (ulong)row.GetInt64(2), (ulong)row.GetInt64(3), row.GetInt64(4)),
+            new Hash256((byte[])row["id"]),
+            row.GetString("log"),
+            (ulong)row.GetInt64("sequence"),
+            (ulong)row.GetInt64("clock"),
+            row.GetInt64("bytes")),
         person);
 
     /// <summary>Lists the operations whose checkpoints are applied.</summary>
@@ -115,17 +121,21 @@ public sealed class OperationTable(Sql sql, string person)
     /// <summary>Reads all ids, for a reconciliation by ranges.</summary>
     public RangeSet ReadRangeSet() => RangeSet.Of(sql.Query(
         "SELECT clock, id FROM sync_operation WHERE person = @p0",
-        row => new RangeItem((ulong)row.GetInt64(0) / 1_000_000, new Hash256((byte[])row[1])),
+        row => new RangeItem((ulong)row.GetInt64("clock") / 1_000_000, new Hash256((byte[])row["id"])),
         person));
 
     /// <summary>Lists the first places that have several operations.</summary>
     public List<LogFork> ListForks() => sql.Query(
         $"""
-        SELECT log, sequence, count(*) FROM sync_operation WHERE person = @p0
+        SELECT log, sequence, count(*) AS operations FROM sync_operation WHERE person = @p0
         GROUP BY log, sequence HAVING count(*) > 1 ORDER BY log, sequence LIMIT {MaxForks}
         """,
-        row =>
-            new LogFork { Log = row.GetString(0), Sequence = (ulong)row.GetInt64(1), Operations = (uint)row.GetInt64(2) },
+        row => new LogFork
+        {
+            Log = row.GetString("log"),
+            Sequence = (ulong)row.GetInt64("sequence"),
+            Operations = (uint)row.GetInt64("operations"),
+        },
         person);
 
     /// <summary>Stores verified operations of this person, and skips those that are there or dropped.</summary>
@@ -156,7 +166,7 @@ public sealed class OperationTable(Sql sql, string person)
         var checkpoints = new CheckpointSet([.. ReadCheckpoints().Operations, .. stored]);
         sql.Execute("DELETE FROM sync_checkpoint WHERE person = @p0", person);
         sql.ExecuteEach(
-            "INSERT INTO sync_checkpoint VALUES (@p0, @p1)",
+            "INSERT INTO sync_checkpoint (person, id) VALUES (@p0, @p1)",
             checkpoints.Operations.Select(object[] (operation) => [person, operation.Id.ToArray()]));
 
         var byFate = ListHeads().ToLookup(checkpoints.Drops);
@@ -183,7 +193,11 @@ public sealed class OperationTable(Sql sql, string person)
         ORDER BY clock, id LIMIT @p3
         """,
         row => new OperationRow(
-            row.GetInt64(0), new Hash256((byte[])row[1]), row.GetString(2), (ulong)row.GetInt64(3), row.GetString(4)),
+            row.GetInt64("clock"),
+            new Hash256((byte[])row["id"]),
+            row.GetString("log"),
+            (ulong)row.GetInt64("sequence"),
+            row.GetString("document")),
         person,
         clock,
         id.ToArray(),
@@ -191,11 +205,14 @@ public sealed class OperationTable(Sql sql, string person)
 
     private List<LogRow> ListLogs() => sql.Query(
         "SELECT log, complete, highest FROM sync_log WHERE person = @p0",
-        row => new LogRow(row.GetString(0), row.GetInt64(1), row.GetInt64(2)),
+        row => new LogRow(row.GetString("log"), row.GetInt64("complete"), row.GetInt64("highest")),
         person);
 
     private bool TryInsert(Operation operation) => sql.ExecuteEach(
-        "INSERT INTO sync_operation VALUES (@p0, @p1, @p2, @p3, @p4, @p5, @p6) ON CONFLICT DO NOTHING",
+        """
+        INSERT INTO sync_operation (person, id, log, sequence, clock, document, signed)
+        VALUES (@p0, @p1, @p2, @p3, @p4, @p5, @p6) ON CONFLICT DO NOTHING
+        """,
         [
             [
                 person, operation.Id.ToArray(), operation.Log, (long)operation.Body.Sequence, (long)operation.Body.Clock,
@@ -214,7 +231,7 @@ public sealed class OperationTable(Sql sql, string person)
 
     private void WriteSummary(ReplicaSummary before, List<OperationHead> added) => sql.Execute(
         """
-        INSERT INTO sync_summary VALUES (@p0, @p1, @p2, @p3) ON CONFLICT (person)
+        INSERT INTO sync_summary (person, operations, bytes, id_sum) VALUES (@p0, @p1, @p2, @p3) ON CONFLICT (person)
         DO UPDATE SET operations = excluded.operations, bytes = excluded.bytes, id_sum = excluded.id_sum
         """,
         person,
@@ -266,7 +283,7 @@ public sealed class OperationTable(Sql sql, string person)
 
     private void WriteLog(LogRow log) => sql.Execute(
         """
-        INSERT INTO sync_log VALUES (@p0, @p1, @p2, @p3) ON CONFLICT (person, log)
+        INSERT INTO sync_log (person, log, complete, highest) VALUES (@p0, @p1, @p2, @p3) ON CONFLICT (person, log)
         DO UPDATE SET complete = excluded.complete, highest = excluded.highest
         """,
         person,

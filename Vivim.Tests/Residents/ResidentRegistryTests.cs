@@ -105,7 +105,7 @@ public sealed class ResidentRegistryTests : IDisposable
         await store.Write(sql => ResidentTable.AddMissing(sql, Enumerable.Range(0, 85).Select(i => $"{i}"), 0), default);
         var quota = new TotalQuota("limit", "files", 100 * MiB);
         var holdings = new Holdings();
-        holdings.AddTotal(quota, store, $"SELECT person, {MiB} FROM resident WHERE person > @p0");
+        holdings.AddTotal(quota, store, $"SELECT person AS key, {MiB} AS bytes FROM resident WHERE person > @p0");
         quota.Add(7 * MiB);
         Assert.Null(quota.Warning);
 

@@ -1,3 +1,4 @@
+using System.Data;
 using System.Data.Common;
 using Vivim.Storage.Tables;
 
@@ -72,11 +73,12 @@ internal static class SubscriptionTable
     public static int Delete(Sql sql, string person, string key) =>
         sql.Execute("DELETE FROM push_subscription WHERE person = @p0 AND device = @p1", person, key);
 
-    private static Subscription ReadRow(DbDataReader row) => new(row.GetString(0), row.GetString(1), row.GetString(2))
+    private static Subscription ReadRow(DbDataReader row) => new(
+        row.GetString("person"), row.GetString("device"), row.GetString("endpoint"))
     {
-        P256dh = (byte[])row[3],
-        Auth = (byte[])row[4],
-        Site = row.GetString(5),
-        Height = (ulong)row.GetInt64(6),
+        P256dh = (byte[])row["p256dh"],
+        Auth = (byte[])row["auth"],
+        Site = row.GetString("site"),
+        Height = (ulong)row.GetInt64("height"),
     };
 }

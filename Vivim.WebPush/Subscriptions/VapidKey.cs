@@ -14,9 +14,8 @@ internal sealed record VapidKey(byte[] PublicKey, byte[] PrivateKey)
     /// <summary>The first byte of an uncompressed point.</summary>
     public const byte UncompressedTag = 4;
 
-    public static VapidKey? Find(Sql sql) => sql
-        .Query("SELECT public_key, private_key FROM push_key", row => new VapidKey((byte[])row[0], (byte[])row[1]))
-        .SingleOrDefault();
+    public static VapidKey? Find(Sql sql) =>
+        sql.QueryAs<VapidKey>("SELECT public_key, private_key FROM push_key").SingleOrDefault();
 
     /// <summary>Makes the key, unless another node has come first.</summary>
     public static VapidKey Create(Sql sql)

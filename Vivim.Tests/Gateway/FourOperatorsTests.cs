@@ -30,6 +30,7 @@ public abstract class FourOperatorsTests : IAsyncLifetime
     {
         foreach (var node in nodes) await node.DisposeAsync();
         folder.Delete(recursive: true);
+        GC.SuppressFinalize(this);
     }
 
     [Fact]

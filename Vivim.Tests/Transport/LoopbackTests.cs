@@ -29,6 +29,7 @@ public abstract class LoopbackTests : IAsyncLifetime
         // A goodbye that nobody answers ends only by its timeout.
         while (await Task.WhenAny(stopped, Task.Delay(50)) != stopped) Time.Advance(TimeSpan.FromSeconds(1));
         await stopped;
+        GC.SuppressFinalize(this);
     }
 
     private protected static Task Until(Func<bool> condition, [CallerArgumentExpression(nameof(condition))] string what = "") =>

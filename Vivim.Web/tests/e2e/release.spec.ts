@@ -179,31 +179,33 @@ test(`the samples of ${BASELINE} run on its libraries at this node @soak`, async
   await node.start();
   const { Account } = await installation.load();
   const ann = await Account.open({ node: node.url, folder: installation.nameFolder(), onWarning() {} });
-  await using _ = { [Symbol.asyncDispose]: () => ann.close() };
+  try {
+    await test.step("hello.cs registers, follows and proves", async () => {
+      expect(await installation.runHello(node)).toMatch(/FOLLOWED.*\n.*ann follows bob/i);
+    });
 
-  await test.step("hello.cs registers, follows and proves", async () => {
-    expect(await installation.runHello(node)).toMatch(/FOLLOWED.*\n.*ann follows bob/i);
-  });
+    await test.step("both bots answer", async () => {
+      await using csharp = await installation.createCSharpBot(node);
+      await using typescript = installation.createTypeScriptBot(node);
+      const csharpDid = await csharp.start();
+      const typescriptDid = await typescript.start(csharpDid);
+      await typescript.expectLine(`${csharpDid}: You said: ping`);
+      for (const did of [csharpDid, typescriptDid]) {
+        await ann.follow(did);
+        expect(await ann.client.proveFollow(ann.did, did)).toBe(true);
+        await ann.messages.send(did, "Hello");
+        await expectAnswers(ann, ["Hello"]);
+      }
+    });
 
-  await test.step("both bots answer", async () => {
-    await using csharp = await installation.createCSharpBot(node);
-    await using typescript = installation.createTypeScriptBot(node);
-    const csharpDid = await csharp.start();
-    const typescriptDid = await typescript.start(csharpDid);
-    await typescript.expectLine(`${csharpDid}: You said: ping`);
-    for (const did of [csharpDid, typescriptDid]) {
-      await ann.follow(did);
-      expect(await ann.client.proveFollow(ann.did, did)).toBe(true);
-      await ann.messages.send(did, "Hello");
-      await expectAnswers(ann, ["Hello"]);
-    }
-  });
-
-  await test.step("feed.ts verifies a post", async () => {
-    await ann.post("Tea at four");
-    await using site = await installation.serve(await findFreePort());
-    await using page = await browser.newPage();
-    await page.goto(`${site.url}/?node=${node.url}&genesis=${ann.client.genesisHash}`);
-    await expect(page.getByText(`${ann.did}: Tea at four (verified)`)).toBeVisible();
-  });
+    await test.step("feed.ts verifies a post", async () => {
+      await ann.post("Tea at four");
+      await using site = await installation.serve(await findFreePort());
+      await using page = await browser.newPage();
+      await page.goto(`${site.url}/?node=${node.url}&genesis=${ann.client.genesisHash}`);
+      await expect(page.getByText(`${ann.did}: Tea at four (verified)`)).toBeVisible();
+    });
+  } finally {
+    await ann.close();
+  }
 });

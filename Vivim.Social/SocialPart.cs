@@ -9,7 +9,7 @@ using Vivim.Actors.Peers;
 using Vivim.Actors.Settings;
 using Vivim.Actors.Workers;
 using Vivim.Chain.Queries;
-using Vivim.Protocol.Input;
+using Vivim.Protocol;
 using Vivim.Protocol.Peers;
 using Vivim.Social.Content;
 using Vivim.Social.Content.Outsiders;

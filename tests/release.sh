@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Makes a release's programs from the git history, as artifacts/releases/VERSION. CHANGELOG.md names its commit.
+#   release.sh commit VERSION     only prints that commit
 #   release.sh build VERSION      its node and command line
 #   release.sh packages VERSION   those, and its packed libraries and its samples
 set -euo pipefail
@@ -10,10 +11,11 @@ fail() {
   exit 2
 }
 
-[[ $# -eq 2 && $1 =~ ^(build|packages)$ ]] || fail "usage: release.sh build|packages VERSION"
+[[ $# -eq 2 && $1 =~ ^(commit|build|packages)$ ]] || fail "usage: release.sh commit|build|packages VERSION"
 version=$2
 commit=$(awk -v version="$version" '$1 == "##" && $2 == version && $3 == "(commit" { print $4 }' CHANGELOG.md | tr -d ')')
 [ -n "$commit" ] || fail "CHANGELOG.md has no release $version"
+[ "$1" != commit ] || exec echo "$commit"
 release=${XDG_CACHE_HOME:-$HOME/.cache}/vivim-tests/releases/$commit
 mkdir -p "$(dirname "$release")"
 work=$(mktemp -d "$release.XXXXXX")
@@ -40,6 +42,7 @@ if [ ! -d "$release" ]; then
   compile
   mkdir "$work/built"
   for project in Vivim.Gateway Vivim.Cli; do cp -R "$work/artifacts/bin/$project/release" "$work/built/$project"; done
+  [ ! -f "$work/Vivim.Sdk/client.api.md" ] || cp "$work/Vivim.Sdk/client.api.md" "$work/built"
   mv "$work/built" "$release"
 fi
 if [ "$1" = packages ] && [ ! -d "$release/packages" ]; then

@@ -1,5 +1,4 @@
 using Vivim.Protocol;
-using Vivim.Protocol.Input;
 using Vivim.Storage.Backups;
 using Vivim.Storage.Schemas;
 using Vivim.Storage.Sqlite;

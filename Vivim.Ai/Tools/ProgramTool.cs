@@ -8,7 +8,6 @@ using Vivim.Actors.Dispatch;
 using Vivim.Actors.Settings;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
-using Vivim.Protocol.Input;
 using Vivim.Protocol.V1;
 
 namespace Vivim.Ai.Tools;

@@ -3,7 +3,6 @@ using Vivim.Ledger.Execution;
 using Vivim.Protocol;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Genesis;
-using Vivim.Protocol.Input;
 using Vivim.Protocol.Peers;
 using Vivim.Storage.Networks;
 

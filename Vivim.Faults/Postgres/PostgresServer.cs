@@ -131,10 +131,10 @@ internal sealed class PostgresServer : IClusterDatabase
             cancellationToken);
 
     /// <summary>Replaces the tables of a dump by what they were then; other tables stay as they are.</summary>
-    public Task RestoreAsync(string file, CancellationToken cancellationToken) =>
+    public Task RestoreAsync(string file, CancellationToken cancellationToken, string database = Database) =>
         RunAsync(
             "psql",
-            [.. Connection, "-q", "-v", "ON_ERROR_STOP=1", "--single-transaction", "-f", Path.Combine(folder, file), Database],
+            [.. Connection, "-q", "-v", "ON_ERROR_STOP=1", "--single-transaction", "-f", Path.Combine(folder, file), database],
             cancellationToken);
 
     /// <summary>The answer to a query, a line a row, columns separated by '|'.</summary>

@@ -46,13 +46,14 @@ internal sealed class FakeProvider : IAsyncDisposable
     public string Root => server.Urls.Single();
 
     /// <param name="host">An address of this machine that the nodes can reach.</param>
-    public static async Task<FakeProvider> StartAsync(string host = "127.0.0.1")
+    /// <param name="port">0 for a free one.</param>
+    public static async Task<FakeProvider> StartAsync(string host = "127.0.0.1", int port = 0)
     {
         var builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
         builder.WebHost.ConfigureKestrel(kestrel =>
         {
-            kestrel.Listen(IPAddress.Parse(host), 0);
+            kestrel.Listen(IPAddress.Parse(host), port);
             kestrel.Limits.MaxRequestBodySize = 50 << 20;
         });
         var fake = new FakeProvider(builder.Build());

@@ -2,7 +2,6 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using Vivim.Protocol;
-using Vivim.Protocol.Input;
 using Vivim.Storage.Content;
 using Vivim.Storage.Schemas;
 using Vivim.Storage.Sqlite;

@@ -7,7 +7,6 @@ using Vivim.Ledger.Storage;
 using Vivim.Protocol;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Genesis;
-using Vivim.Protocol.Input;
 using Vivim.Protocol.Keys;
 using Vivim.Storage.Content;
 using Vivim.Storage.Sqlite;

@@ -1,7 +1,6 @@
 using Vivim.Protocol;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Genesis;
-using Vivim.Protocol.Input;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Peers;
 using Vivim.Storage.Networks;

@@ -5,7 +5,6 @@ using Vivim.Protocol;
 using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Encoding;
-using Vivim.Protocol.Input;
 using Vivim.Protocol.Peers;
 using Vivim.Protocol.Proofs;
 using Vivim.Storage.Sqlite;

@@ -107,7 +107,8 @@ public sealed class ArchitectureTests
     [Fact]
     public void The_cores_touch_no_clock_disk_network_chance_or_actor()
     {
-        string[] ofFiles = [.. new[] { "DurableFile", "FileStatus", "HeldFile", "RegularFile" }.Select(name => $"Vivim.Protocol.{name}")];
+        string[] ofFiles = [.. new[] { "DurableFile", "FileStatus", "FolderEntries", "HeldFile", "RegularFile" }
+            .Select(name => $"Vivim.Protocol.{name}")];
         var whole = Written("Vivim.Protocol", "Vivim.Ledger").Values.Where(t => !ofFiles.Contains(t.FullName) && t.Name != "SigningKey");
         var above = Written(Layers.Except(["Vivim.Protocol", "Vivim.Ledger"]));
         var cores = above.Values.Where(IsCore).SelectMany(core => Reach(core, type => Used(type, above)).Append(core)).Union(whole)

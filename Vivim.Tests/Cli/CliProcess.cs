@@ -6,26 +6,22 @@ using Vivim.Tests.Gateway;
 namespace Vivim.Tests.Cli;
 
 /// <summary>Runs the command line as a process. Its keys lie beside a node's files.</summary>
-/// <param name="assembly">The vivim.dll of another build, or null for this build's.</param>
-internal sealed class CliProcess(NodeFiles files, string? assembly = null)
+internal sealed class CliProcess(NodeFiles files)
 {
     public TimeSpan Timeout { get; init; } = TimeSpan.FromMinutes(2);
 
     /// <summary>The folder of the node's keys. A cluster has it in its network folder.</summary>
     public string NodeKeys { get; init; } = Path.Combine(files.Data, "keys");
 
+    public IReadOnlyList<string> Program { get; init; } = BuiltProgram.Cli();
+
+    /// <summary>Further variables of the process.</summary>
+    public IReadOnlyDictionary<string, string> Environment { get; init; } = new Dictionary<string, string>();
+
     /// <summary>Runs a command that must succeed, and returns its JSON. Several lines become an array.</summary>
     /// <param name="node">Null for a command that needs none.</param>
     /// <param name="command">Its words, of which <c>@NAME</c> is a path beside the node's data folder.</param>
     public Task<JsonNode> RunAsync(NodeProcess? node, string command) => RunAsync([], node, command);
-
-    /// <summary>Runs a command that must succeed, and returns its JSON and its standard error.</summary>
-    public async Task<(string Output, string Warnings)> RunWithWarningsAsync(NodeProcess node, string command)
-    {
-        var errors = files.PathOf("stderr");
-        var output = await RunAsync(["sh", "-c", "exec \"$@\" 2> \"$0\"", errors], node, command);
-        return (output.ToJsonString(), await File.ReadAllTextAsync(errors));
-    }
 
     /// <summary>Runs a command that must fail with the exit code 1, and returns its standard error.</summary>
     public async Task<string> FailAsync(NodeProcess node, string command)
@@ -43,16 +39,15 @@ internal sealed class CliProcess(NodeFiles files, string? assembly = null)
 
     private async Task<JsonNode> RunAsync(string[] wrapper, NodeProcess? node, string command)
     {
-        var program = assembly is null ? BuiltProgram.Cli() : ["dotnet", assembly];
         var words = command.Split(' ').Select(word => word.StartsWith('@') ? files.PathOf(word[1..]) : word);
-        var environment = new Dictionary<string, string>
+        var environment = new Dictionary<string, string>(Environment)
         {
             ["XDG_CONFIG_HOME"] = files.PathOf("config"),
             ["VIVIM_OPERATOR_KEY"] = Path.Combine(NodeKeys, "operator.key"),
         };
         if (node is not null) environment["VIVIM_NODE"] = node.Grpc.OriginalString;
 
-        var output = await SystemProgram.RunWithinAsync(Timeout, [.. wrapper, .. program, .. words, "--json"], environment);
+        var output = await SystemProgram.RunWithinAsync(Timeout, [.. wrapper, .. Program, .. words, "--json"], environment);
         var lines = output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => JsonNode.Parse(line)!).ToArray();
         return lines is [var only] ? only : new JsonArray(lines);
     }

@@ -51,7 +51,7 @@ public sealed class HostileFileTests : IDisposable
         Assert.Contains(
             kind != "large"
                 ? $"is a {kind}, not a regular file"
-                : command.StartsWith("load", StringComparison.Ordinal) ? "line 1 has more than " : "has more than ",
+                : command.StartsWith("load", StringComparison.Ordinal) ? "has zero bytes" : "has more than ",
             error,
             StringComparison.Ordinal);
     }

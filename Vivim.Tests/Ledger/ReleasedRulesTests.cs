@@ -26,6 +26,11 @@ public sealed class ReleasedRulesTests
         $"{Version1Actions} PaidRegistration Invite KeyOperation AddDevice RemoveDevice SetEndpoints Post "
         + "EditPost DeletePost React Unreact ChangeFriendship SetProfile Anchor Label Unlabel Report Appeal";
 
+    private const string Version3Actions =
+        $"{Version2Actions} ApproveAllocation Transfer AppointVoter SubmitProposal VoteOnProposal "
+        + "ExecuteProposal SignalUpgrade RegisterCandidate SetCommission Delegate Undelegate Withdraw Unjail "
+        + "ClaimDomain AttestDomains LinkKey UnlinkKey";
+
     [Fact]
     public void Version_1_is_as_released() => Assert.Equal(
         [
@@ -54,9 +59,7 @@ public sealed class ReleasedRulesTests
     [Fact]
     public void Version_3_is_as_released() => Assert.Equal(
         [
-            $"Actions = {Version2Actions} ApproveAllocation Transfer AppointVoter SubmitProposal VoteOnProposal "
-                + "ExecuteProposal SignalUpgrade RegisterCandidate SetCommission Delegate Undelegate Withdraw Unjail "
-                + "ClaimDomain AttestDomains LinkKey UnlinkKey",
+            $"Actions = {Version3Actions}",
             "AllowsTokens = True",
             "HasEventDetails = True",
             "HasLongReactions = True",
@@ -68,6 +71,26 @@ public sealed class ReleasedRulesTests
             "Version = 3",
         ],
         DescribeRules(3));
+
+    [Fact]
+    public void Version_4_is_as_released() => Assert.Equal(
+        [
+            $"Actions = {Version3Actions} LimitReplies HideReply UnhideReply DeleteAccount",
+            "AllowsTokens = True",
+            "BondsShareOfSupply = True",
+            "CapsAbsentKeys = True",
+            "HasEventDetails = True",
+            "HasLongReactions = True",
+            "HasRegistrationPrice = True",
+            "HasReplyLimits = True",
+            "HasWorkerSettings = True",
+            "LastReceiptCode = 72",
+            "MaxSetsByAuthorities = 512",
+            "MaxValidatorSets = 1536",
+            "PursuesFormerValidators = True",
+            "Version = 4",
+        ],
+        DescribeRules(4));
 
     /// <summary>A released node refuses a block that proposes another parameter, or a value beyond its bounds.</summary>
     [Fact]
@@ -103,15 +126,13 @@ public sealed class ReleasedRulesTests
     }
 
     /// <summary>A new field is compatible for protobuf, but a released node would not execute it.</summary>
-    [Theory]
-    [InlineData(V1.TransactionBody.AppealFieldNumber, "9ed602802b47f014c04193c26e4e51ce")]
-    [InlineData(V1.TransactionBody.UnlinkKeyFieldNumber, "2f399a12b5f569de0275fce6b1793ff9")]
-    public void A_released_action_gains_no_field_and_no_enum_value(int lastAction, string hash)
+    [Fact]
+    public void A_released_action_gains_no_field_and_no_enum_value()
     {
         var released = V1.TransactionBody.Descriptor.Fields.InFieldNumberOrder()
-            .Where(field => field.ContainingOneof is null || field.FieldNumber <= lastAction);
+            .Where(field => field.ContainingOneof is null || field.FieldNumber <= V1.TransactionBody.DeleteAccountFieldNumber);
 
-        Assert.Equal(hash, Hash(released.SelectMany(DescribeField)));
+        Assert.Equal("b7c911bf25a4c2e969d490103f4b8c78", Hash(released.SelectMany(DescribeField)));
     }
 
     /// <summary><see cref="GoldenChainTests"/> replays these files, so they pin what the actions do.</summary>
@@ -119,6 +140,7 @@ public sealed class ReleasedRulesTests
     [InlineData("golden-chain", "b4d7669bc5c672584019266b41af7b28")]
     [InlineData("golden-chain-2", "ae57ba2c13090ce32cf35c0c1915827c")]
     [InlineData("golden-chain-3", "ca58870f6e8399f362c5dbb558166e84")]
+    [InlineData("golden-chain-4", "46ccb0674c0a1f9db611c44eacc4f6e4")]
     public void A_released_golden_chain_is_not_rewritten(string folder, string hash)
     {
         var files = Directory.GetFiles(Repository.PathOf("tests", folder), "roots.json", SearchOption.AllDirectories);
@@ -144,8 +166,6 @@ public sealed class ReleasedRulesTests
 
     private static IEnumerable<string> DescribeField(FieldDescriptor field)
     {
-        // The released versions refuse these fields, which GoldenChainTests and its story golden-chain-4/workers pin.
-        if (field.FullName is "vivim.v1.WorkerOrder.settings" or "vivim.v1.Post.reply_limit") return [];
         var members = field.FieldType switch
         {
             FieldType.Message => field.MessageType.Fields.InFieldNumberOrder().SelectMany(DescribeField),

@@ -48,8 +48,8 @@ export async function follow(client: Client, count: number, folder: string, paus
 }
 
 /** A mined chain's proof lacks the headers before it, which an offline verifier needs: docs/spec/work.md#proofs. */
-async function exportProof(client: Client, genesis: Uint8Array, proof: Uint8Array): Promise<Uint8Array> {
-  const genesis = parseGenesis(new TextDecoder().decode(genesis));
+async function exportProof(client: Client, genesisFile: Uint8Array, proof: Uint8Array): Promise<Uint8Array> {
+  const genesis = parseGenesis(new TextDecoder().decode(genesisFile));
   if (!genesis.work) return proof;
   const headers = new HeaderChain(genesis, async (request) => (await client.call(Mining.method.listHeaders, request)).headers);
   const whole = await headers.export(proof);

@@ -2,7 +2,7 @@
 # Installs what a part of the system or soak tier needs. Where it may not, it says so, and the affected tests skip.
 
 tool_cache=${XDG_CACHE_HOME:-$HOME/.cache}/vivim-tests/tools
-latest_release=b4d60a0c
+latest_release=$(awk '$1 == "##" && $3 == "(commit" { print $2; exit }' CHANGELOG.md)
 has_node=
 has_web=
 has_web_packages=
@@ -59,9 +59,8 @@ install_for() {
       install_conda grpcurl=1.9.3
       ;;
     release)
-      install_debian postgresql
+      install_debian postgresql libfaketime
       install_conda buf=1.66.0
-      install_release $latest_release
       ;;
     compose) install_docker ;;
   esac
@@ -127,9 +126,6 @@ install_docker() {
     install_debian docker.io mmdebstrap iptables iproute2
   fi
 }
-
-# install_release COMMIT
-install_release() { prepare "build $1" 20 tests/release.sh build "$1"; }
 
 install_mcp_tools() {
   require tests/interop/node_modules/.bin/node

@@ -46,8 +46,8 @@ soak_engines() {
 
 soak_sdk() {
   install_debian postgresql
-  install_web && install_release "$latest_release" || return
-  suite "both libraries over crashes, clusters and releases" 20 run_playwright sdk.spec --grep @soak
+  install_web || return
+  suite "both libraries over crashes and clusters" 20 run_playwright sdk.spec --grep @soak
 }
 
 soak_webrtc() {
@@ -145,12 +145,11 @@ soak_hosts() {
 }
 
 soak_releases() {
-  local release
   install_debian postgresql
-  for release in 9fd30ea e290383 "$latest_release"; do install_release "$release" || return; done
-  run_soak_tests Releases
   install_web || return
-  suite "browser profiles of $latest_release" 10 run_playwright release.spec
+  prepare "build and pack $latest_release" 20 tests/release.sh packages "$latest_release" || return
+  run_soak_tests Releases
+  suite "the samples of $latest_release on its libraries" 15 run_playwright release.spec --grep @soak
 }
 
 soak_compose() {

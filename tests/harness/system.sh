@@ -72,8 +72,7 @@ system_deploy() {
 system_readme() { step "the commands of the README and the tutorial" 15 tests/newcomer.py --reuse-build; }
 
 system_release() {
-  step "the protos and routes are compatible with $latest_release" 2 tests/release.sh protos "$latest_release"
-  step "the libraries keep the API of $latest_release" 5 tests/release.sh api "$latest_release"
+  step "the protos read the bytes of $latest_release" 2 tests/releases/protos.sh check "$latest_release"
   # These take minutes, and the scripts would otherwise end long before the other xunit tests.
   run_xunit "release tests" 20 System=Release
 }

@@ -1,7 +1,6 @@
 using Vivim.Cli.Output;
 using Vivim.Protocol;
 using Vivim.Protocol.Decisions;
-using Vivim.Protocol.Input;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands.Auditing;

@@ -8,6 +8,7 @@ using Vivim.Faults.Processes;
 using Vivim.Protocol;
 using Vivim.Protocol.Keys;
 using Vivim.Residents;
+using Vivim.Tests.Releases;
 
 namespace Vivim.Tests.Gateway.Clustering;
 
@@ -20,6 +21,7 @@ public sealed class RollingUpgradeTests(PreparedNetwork prepared) : IClassFixtur
     private readonly int[] clusterPorts = [FreePort.Next(), FreePort.Next(), FreePort.Next()];
     private readonly int[] grpcPorts = [FreePort.Next(), FreePort.Next(), FreePort.Next()];
     private readonly NodeProcess?[] nodes = new NodeProcess?[3];
+    private string database = "rolling";
 
     private string Network => files[0].PathOf("network");
 
@@ -83,6 +85,33 @@ public sealed class RollingUpgradeTests(PreparedNetwork prepared) : IClassFixtur
 
         await traffic.FinishAsync();
         await AssertUploadOutlastsFrozenNodeAsync(client, key);
+    }
+
+    [Fact]
+    public async Task Three_nodes_of_the_latest_release_are_upgraded_one_by_one()
+    {
+        Need.Postgres();
+        LatestRelease.Require();
+        database = "rolling_from_release";
+        await prepared.Server.QueryAsync($"CREATE DATABASE {database}", default);
+        await InitAsync(LatestRelease.Gateway);
+        await Task.WhenAll(Enumerable.Range(0, nodes.Length).Select(index => StartAsync(index, LatestRelease.Gateway)));
+        using var client = VivimClient.ConnectToCluster(Addresses);
+        await using var traffic = new UpgradeTraffic(client);
+        await traffic.StartAsync();
+        await traffic.AwaitProgressAsync();
+
+        await InitAsync(NodeProcess.Assembly);
+        for (var index = 0; index < nodes.Length; index++)
+        {
+            await StopAsync(index);
+            await StartAsync(index, NodeProcess.Assembly);
+            await traffic.AwaitProgressAsync();
+        }
+
+        await traffic.FinishAsync();
+        using var key = SigningKey.ReadFrom(KeyFile);
+        await AwaitVersionsAsync(client.Operate(key), upgraded: 0);
     }
 
     private async Task AssertUploadOutlastsFrozenNodeAsync(VivimClient client, SigningKey key)
@@ -153,7 +182,7 @@ public sealed class RollingUpgradeTests(PreparedNetwork prepared) : IClassFixtur
     private NodeStart Describe(int index, string assembly)
     {
         var settings = $"""
-            database.name = rolling
+            database.name = {database}
             genesis.validators = 3
             cluster.seed-nodes = "127.0.0.1:{clusterPorts[0]}"
             cluster.home-of = "{index + 1}"

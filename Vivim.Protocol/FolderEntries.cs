@@ -1,4 +1,4 @@
-namespace Vivim.Protocol.Input;
+namespace Vivim.Protocol;
 
 /// <summary>Lists folders that people open and copy, without what their desktops leave there.</summary>
 public static class FolderEntries

@@ -1,0 +1,29 @@
+#!/usr/bin/env bash
+# Guards the encoding of all protos, since journals, signatures, peers and other members depend on it.
+#   protos.sh check VERSION    fails if this checkout reads that release's bytes differently
+#   protos.sh record VERSION   writes that release's baseline, from the commit that CHANGELOG.md names
+set -euo pipefail
+cd "$(dirname "$0")/../.."
+baseline=tests/releases/${2:?usage: protos.sh check|record VERSION}/protos.binpb.gz
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+if ! command -v buf > /dev/null; then
+  echo "SKIPPED: buf is not installed"
+  exit 77
+fi
+
+# merge_protos CHECKOUT: the projects' proto roots import from each other.
+merge_protos() {
+  local root
+  mkdir "$work/protos"
+  for root in "$1"/Vivim.*/protos; do cp -R "$root/." "$work/protos"; done
+}
+
+if [ "$1" = record ]; then
+  git archive "$(tests/release.sh commit "$2")" | tar -x -C "$work"
+  merge_protos "$work"
+  buf build "$work/protos" --exclude-source-info -o "$baseline"
+else
+  merge_protos .
+  buf breaking "$work/protos" --against "$baseline" --config '{"version": "v2", "breaking": {"use": ["WIRE"]}}'
+fi

@@ -11,7 +11,9 @@ try
 {
     // The parser reads some of these for its defaults, where it could not report a bad one.
     string[] variables =
-        ["VIVIM_NODE", "VIVIM_KEY", "VIVIM_OPERATOR_KEY", "VIVIM_DATA", ClientConfiguration.TokenVariable, "XDG_CONFIG_HOME"];
+    [
+        "VIVIM_NODE", "VIVIM_KEY", "VIVIM_OPERATOR_KEY", "VIVIM_DATA", ClientConfiguration.TokenVariable, "XDG_CONFIG_HOME", "TMPDIR",
+    ];
     foreach (var name in variables) EnvironmentText.Read(name);
 }
 catch (FormatException e)

@@ -100,8 +100,8 @@ public sealed class ResidentRegistry : IResidents
         store.Read(sql => ResidentTable.List(sql, after, limit), cancellation);
 
     /// <summary>
-    /// Makes residents of those who have data here and no row. An older release has let them in, perhaps during a rolling
-    /// upgrade, or the table has been lost.
+    /// Makes residents of those who have data here and no row. Data written by 0.1 has no rows, or the table has
+    /// been lost.
     /// </summary>
     internal async Task Adopt(Holdings holdings, CancellationToken cancellation)
     {

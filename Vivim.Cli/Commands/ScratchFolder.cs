@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Vivim.Protocol.Input;
 using Vivim.Storage.Backups;
 
 namespace Vivim.Cli.Commands;
@@ -26,8 +27,8 @@ internal static class ScratchFolder
                 : throw new BackupException(BackupProblem.FolderUnusable, $"--scratch names {named}, which is no folder");
         }
 
-        var isSet = Environment.GetEnvironmentVariable("TMPDIR") is { Length: > 0 };
-        return !isSet && !OperatingSystem.IsWindows() && IsWritable(LargeTemporaries) ? LargeTemporaries : Path.GetTempPath();
+        return EnvironmentText.Read("TMPDIR")
+            ?? (!OperatingSystem.IsWindows() && IsWritable(LargeTemporaries) ? LargeTemporaries : Path.GetTempPath());
     }
 
     /// <summary>Creates a new folder inside one, which only this user can enter.</summary>

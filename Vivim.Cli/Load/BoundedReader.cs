@@ -67,7 +67,7 @@ internal sealed class BoundedReader : TextReader
         catch (DecoderFallbackException e)
         {
             throw new InvalidDataException(
-                $"it has bytes that are not UTF-8 text, such as 0x{Convert.ToHexString(e.BytesUnknown ?? [])}: "
+                $"it has bytes that are no text in its encoding, such as 0x{Convert.ToHexString(e.BytesUnknown ?? [])}: "
                 + "save it as UTF-8, or name its encoding, as in --encoding windows-1252",
                 e);
         }

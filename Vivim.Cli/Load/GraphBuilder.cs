@@ -81,6 +81,8 @@ internal sealed partial class GraphBuilder(bool isMutual)
         var fault = name switch
         {
             _ when name.Contains('\0', StringComparison.Ordinal) => StrictText.ZeroCause,
+            // Different names would become one.
+            _ when name.Contains('\uFFFD', StringComparison.Ordinal) => "has a name with a damaged character: correct it",
             { Length: > GraphFile.MaxNameLength } => $"has a name of more than {GraphFile.MaxNameLength} characters",
             _ when name.AsSpan().ContainsAny('\r', '\n') => "has a line break within a name, or a quote too many",
             _ when LostBySpreadsheet.IsMatch(name) =>

@@ -36,10 +36,14 @@ internal static class OutputFile
     {
         RequireNew(file);
         var unfinished = new FileInfo($"{file.FullName}.{tag}.partial");
-        if (file.Directory is { Exists: false } folder) throw new DirectoryNotFoundException($"there is no folder {folder.FullName}");
+        if (file.Directory is { Exists: false } folder)
+        {
+            throw new DirectoryNotFoundException($"{file} cannot be written: there is no folder {folder.FullName}");
+        }
+
         if (unfinished.LinkTarget is not null) throw Exists(unfinished);
         var mode = unfinished.Exists ? FileMode.Open : FileMode.CreateNew;
-        await using var bytes = new FileStream(unfinished.FullName, mode, FileAccess.ReadWrite, FileShare.Delete, bufferSize: 0);
+        await using var bytes = OpenUnfinished(file, unfinished, mode);
         // Anybody can predict the name, and could have put a pipe there, or a second name of another file.
         if (mode == FileMode.Open && !RegularFile.IsOwn(bytes)) throw Exists(unfinished);
         try
@@ -53,6 +57,20 @@ internal static class OutputFile
         {
             File.Delete(unfinished.FullName);
             throw;
+        }
+    }
+
+    private static FileStream OpenUnfinished(FileInfo file, FileInfo unfinished, FileMode mode)
+    {
+        try
+        {
+            return new FileStream(unfinished.FullName, mode, FileAccess.ReadWrite, FileShare.Delete, bufferSize: 0);
+        }
+        catch (Exception e) when (mode == FileMode.CreateNew && e is IOException or UnauthorizedAccessException)
+        {
+            // The system's words name a file that the user does not know.
+            var cause = e.Message.Replace(unfinished.FullName, file.ToString(), StringComparison.Ordinal);
+            throw new IOException($"{file} cannot be written: {cause}", e);
         }
     }
 

@@ -9,13 +9,14 @@ public static class StrictText
     /// <summary>Why a text with a zero is refused. Such bytes are valid UTF-8, but would be misread.</summary>
     public const string ZeroCause = "has zero bytes, as UTF-16 without a byte order mark has: save it in the encoding UTF-8";
 
-    /// <summary>It has a preamble, because a reader that detects UTF-8's mark changes to a lenient decoder.</summary>
-    private static readonly UTF8Encoding Utf8 = new(encoderShouldEmitUTF8Identifier: true, throwOnInvalidBytes: true);
-
     /// <summary>Opens a reader that throws <see cref="DecoderFallbackException"/>. It does not own the stream.</summary>
     /// <param name="unmarked">The encoding of a text without a byte order mark. The default is UTF-8.</param>
-    public static StreamReader Open(Stream stream, TextEncoding? unmarked = null) =>
-        new(stream, unmarked ?? Utf8, detectEncodingFromByteOrderMarks: true, leaveOpen: true);
+    public static StreamReader Open(Stream stream, TextEncoding? unmarked = null)
+    {
+        var strict = (TextEncoding)(unmarked ?? TextEncoding.UTF8).Clone();
+        strict.DecoderFallback = DecoderFallback.ExceptionFallback;
+        return new StreamReader(stream, strict, detectEncodingFromByteOrderMarks: true, leaveOpen: true);
+    }
 
     /// <summary>Decodes a whole text.</summary>
     /// <exception cref="InvalidDataException">Some bytes are no text. The message names the cause.</exception>

@@ -106,6 +106,8 @@ public sealed class GraphFormatTests
 
         Assert.Contains("0xFC: save it as UTF-8, or name its encoding", Assert.Throws<InvalidDataException>(() => Read(bytes)).Message);
         Assert.Equal("Möller>lee Müller>kim", ListEdges(Read(bytes, new() { Encoding = Encoding.Latin1 })));
+        Assert.All([Encoding.UTF8, Encoding.ASCII], wrong =>
+            Assert.Contains("0xFC", Assert.Throws<InvalidDataException>(() => Read(bytes, new() { Encoding = wrong })).Message));
     }
 
     [Fact]

@@ -4,6 +4,7 @@ using Vivim.Tests.Gateway;
 namespace Vivim.Tests.Releases;
 
 /// <summary>This build offers all that the latest release has offered, except for what CHANGELOG.md names.</summary>
+[SystemTest(SystemPart.Release)]
 public sealed class PublicInterfaceTests
 {
     [Fact]

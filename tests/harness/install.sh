@@ -2,6 +2,7 @@
 # Installs what a part of the system or soak tier needs. Where it may not, it says so, and the affected tests skip.
 
 tool_cache=${XDG_CACHE_HOME:-$HOME/.cache}/vivim-tests/tools
+# shellcheck disable=SC2034 # The tiers read it.
 latest_release=$(awk '$1 == "##" && $3 == "(commit" { print $2; exit }' CHANGELOG.md)
 has_node=
 has_web=

@@ -28,10 +28,10 @@ from story import Story
 FIRST_DAYS_AGO = 40
 LAST_DAYS_AGO = 5
 PASSWORD = "of-a-throwaway-server"
-KEPT = (
-    "data network config backups export segments bot genesis proof node.keys passphrase forbidden dump.sql "
-    "ann.recovery gus.recovery hal.recovery"
-).split()
+KEPT = [
+    "data", "network", "config", "backups", "export", "segments", "bot", "genesis", "proof", "node.keys", "passphrase",
+    "forbidden", "dump.sql", "ann.recovery", "gus.recovery", "hal.recovery",
+]
 
 
 class Provider(http.server.BaseHTTPRequestHandler):

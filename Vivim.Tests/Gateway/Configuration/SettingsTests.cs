@@ -258,6 +258,31 @@ public sealed class SettingsTests : IDisposable
     }
 
     [Fact]
+    public void A_variable_is_trimmed_also_where_a_file_refers_to_it()
+    {
+        environment["VIVIM_HTTP_PORT"] = "2 \r";
+        environment["PORT"] = " 3 ";
+
+        var settings = Read("grpc.port = ${PORT}");
+
+        Assert.Equal(2, settings.Http.Port);
+        Assert.Equal(3, settings.Grpc.Port);
+    }
+
+    [Theory]
+    [InlineData("VIVIM_WORKERS_BACKUP_DIRECTORY")]
+    [InlineData("VIVIM_DATABASE_PASSWORD")]
+    [InlineData("FOLDER")]
+    public void A_variable_in_quotes_is_refused_by_name(string name)
+    {
+        environment[name] = "\"/backups\"";
+
+        var refusal = Assert.Throws<SettingsException>(() => Read("data = ${?FOLDER}"));
+
+        Assert.Contains($"{name} has quotes", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void The_file_is_overridden_by_the_environment_and_that_by_the_command_line()
     {
         const string file = "grpc.port = 1, http.port = 1";

@@ -16,6 +16,8 @@ const CAUSES: Record<Obstacle["cause"], string> = {
 export function CompactionNotice({ obstacle }: { obstacle: Obstacle }): ReactNode {
   const [isConfirming, setConfirming] = useState(false);
   const { cause } = obstacle;
+  // A store written by 0.2.0 may have a cause that is none any more, until the next sync.
+  if (!(cause in CAUSES)) return null;
   return (
     <div className="grid grid-cols-1 gap-1 text-sm wrap-anywhere">
       <p>Replaced and deleted changes cannot be cleared away. {CAUSES[cause]}</p>

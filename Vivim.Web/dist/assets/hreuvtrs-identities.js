@@ -1,1 +1,0 @@
-import{gn as e}from"./cttazah4-libraries.js";import{t}from"./ka4lhwvz-identity_pb.js";import{Tr as n}from"./cwjmbai6-index.js";var r=e(t,n);export{r as identities};

@@ -1,1 +1,0 @@
-import{n as e}from"./c3iebi93-rolldown-runtime.js";import{gn as t}from"./cttazah4-libraries.js";import{n}from"./enn3o2ji-moderation_pb.js";import{Mr as r}from"./cwjmbai6-index.js";var i=e({moderation:()=>a}),a=t(n,r);export{a as n,i as t};

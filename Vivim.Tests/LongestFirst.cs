@@ -2,7 +2,7 @@ using Xunit.Sdk;
 using Xunit.v3;
 
 [assembly: TestCollectionOrderer<Vivim.Tests.LongestFirst>]
-// Within a collection, tests run as they are declared. xunit's default order changes with the checkout's path.
+// xunit's default order within a collection changes with the checkout's path. These give the same one everywhere.
 [assembly: TestClassOrderer<UnorderedTestClassOrderer>]
 [assembly: TestMethodOrderer<UnorderedTestMethodOrderer>]
 [assembly: TestCaseOrderer<UnorderedTestCaseOrderer>]

@@ -21,14 +21,19 @@ internal sealed record Promise(string Name, string Detail)
 
 /// <summary>Lists what a build offers: commands, flags, settings, metrics, routes, protos and the libraries' members.</summary>
 /// <param name="gateway">The path of its Vivim.Gateway.dll.</param>
-/// <param name="cli">The path of its vivim.dll.</param>
+/// <param name="assemblies">Has its command line and its libraries.</param>
 /// <param name="typeScriptApi">The path of its client.api.md.</param>
-internal sealed class PublicInterface(string gateway, string cli, string typeScriptApi)
+internal sealed class PublicInterface(string gateway, AssemblyLoadContext assemblies, string typeScriptApi)
 {
     /// <summary>Stands for any number of values.</summary>
     private const int ManyValues = 4;
 
-    private readonly BuildContext assemblies = new(Path.GetDirectoryName(cli)!);
+    /// <summary>It uses this process's assemblies. A second copy of precompiled ones would break other tests' calls.</summary>
+    public static PublicInterface Current =>
+        new(NodeProcess.Assembly, AssemblyLoadContext.Default, Repository.PathOf("Vivim.Sdk", "client.api.md"));
+
+    public static PublicInterface Released =>
+        new(LatestRelease.Gateway, new BuildContext(Path.GetDirectoryName(LatestRelease.Cli)!), LatestRelease.TypeScriptApi);
 
     public async Task<List<Promise>> ListAsync()
     {

@@ -1,6 +1,3 @@
-using Vivim.Faults.Cluster;
-using Vivim.Tests.Gateway;
-
 namespace Vivim.Tests.Releases;
 
 /// <summary>This build offers all that the latest release has offered, except for what CHANGELOG.md names.</summary>
@@ -14,15 +11,15 @@ public sealed class PublicInterfaceTests
         var baseline = Repository.PathOf("tests", "releases", release, "interface.tsv");
         if (Environment.GetEnvironmentVariable("RECORD_INTERFACE") == "1")
         {
-            var released = new PublicInterface(LatestRelease.Gateway, LatestRelease.Cli, LatestRelease.TypeScriptApi);
-            await File.WriteAllLinesAsync(baseline, (await released.ListAsync()).Select(promise => $"{promise}"));
+            var released = await PublicInterface.Released.ListAsync();
+            await File.WriteAllLinesAsync(baseline, released.Select(promise => $"{promise}"));
         }
 
-        var current = new PublicInterface(
-            NodeProcess.Assembly, BuiltProgram.Cli()[^1], Repository.PathOf("Vivim.Sdk", "client.api.md"));
         var promised = (await File.ReadAllLinesAsync(baseline)).Select(Promise.Parse).ToList();
 
-        var breaks = promised.Except(await current.ListAsync()).Where(promise => !Changelog.Current.Names(promise.Name)).ToList();
+        var breaks = promised.Except(await PublicInterface.Current.ListAsync())
+            .Where(promise => !Changelog.Current.Names(promise.Name))
+            .ToList();
 
         Assert.True(
             breaks.Count == 0,

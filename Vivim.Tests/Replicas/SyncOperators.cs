@@ -47,7 +47,7 @@ public sealed class SyncOperators : IAsyncLifetime
     /// <summary>Starts both operators again, with clocks that are ahead. The command line's tokens are then too old for them.</summary>
     internal async Task RestartLater(TimeSpan offset, params (string, string)[] settings)
     {
-        await DisposeAsync();
+        await Stop();
         Clients.Clear();
         Nodes.Clear();
         Clock = OffsetClock.Of(offset);
@@ -70,9 +70,14 @@ public sealed class SyncOperators : IAsyncLifetime
 
     public async ValueTask DisposeAsync()
     {
+        await Stop();
+        Folder.Dispose();
+    }
+
+    private async Task Stop()
+    {
         Clients.ForEach(client => client.Dispose());
         foreach (var node in Enumerable.Reverse(Nodes)) await node.DisposeAsync();
-        Folder.Dispose();
     }
 
     internal async Task<(int ExitCode, string Output, string Error)> Invoke(

@@ -63,6 +63,8 @@ public sealed class CoordinationTests(AgentNode node) : IAsyncLifetime
     {
         Need.Sandbox();
         await Agents.Start("chair");
+        // Other tests of this node start them.
+        foreach (var name in (string[])["ally", "sceptic"]) await Agents.StopAgentAsync(new() { Name = name });
         Assert.Matches("no other agent can vote", (await Agents.Propose("council", "lock", "cellar")).Note);
         await Agents.Start("ally", "sceptic");
 

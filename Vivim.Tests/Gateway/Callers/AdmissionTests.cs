@@ -73,7 +73,8 @@ public sealed class AdmissionTests : IAsyncLifetime
     public async Task An_admission_outlasts_a_restart_and_its_revocation_ends_an_open_stream()
     {
         var admission = await Operator.AdmitAsync(Code, View, Hour, "Ann's laptop");
-        await DisposeAsync();
+        client.Dispose();
+        await gateway.DisposeAsync();
         await InitializeAsync();
         Assert.Equal([admission], await Operator.ListAsync());
 

@@ -55,7 +55,7 @@ public sealed class ModeratedNode : IAsyncLifetime
     [
         .. Directory.GetFiles(data, "*.db*")
             .Concat(Directory.GetFiles(Path.Combine(data, "content"), "*", SearchOption.AllDirectories))
-            .Where(path => File.ReadAllBytes(path).AsSpan().IndexOf(bytes) >= 0),
+            .Where(path => Holds(path, bytes)),
     ];
 
     internal Task<Poster> JoinAsync() => Poster.JoinAsync(Process.Client);
@@ -69,6 +69,19 @@ public sealed class ModeratedNode : IAsyncLifetime
     {
         var (_, output, error) = await new CommandLine(Files.PathOf("keys")).RunAsync(Process, [.. command, "--key", KeyFile]);
         return output + error;
+    }
+
+    private static bool Holds(string path, byte[] bytes)
+    {
+        try
+        {
+            return File.ReadAllBytes(path).AsSpan().IndexOf(bytes) >= 0;
+        }
+        catch (IOException e) when (e is FileNotFoundException or DirectoryNotFoundException)
+        {
+            // The node has erased it since the listing.
+            return false;
+        }
     }
 
     internal async Task<QueueItem?> FindItemAsync(string target) =>

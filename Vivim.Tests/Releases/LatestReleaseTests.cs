@@ -47,6 +47,7 @@ public sealed class LatestReleaseTests
 
         using var alice = await TestDevice.Register(current.Client, folder);
         using var bob = await TestDevice.Register(released.Client, folder);
+        await bob.Sync();
         await Eventually.Async(async () => (await current.Client.GetIdentityAsync(bob.Did)).Endpoints.Count > 0);
         await alice.Send(bob, "hello");
         await Eventually.Async(async () => await bob.Read(alice) is ["hello"]);

@@ -83,7 +83,8 @@ public sealed class AccountDeletionTests : IAsyncLifetime
                 () => Task.FromResult(FindCopies(node, Encoding.UTF8.GetBytes(Word))),
                 copies => copies.Count == 0,
                 copies => $"the text stays in {string.Join(", ", copies)}");
-            Assert.Empty(FindCopies(node, picture.Bytes[..1_000]));
+            // Another loop empties the cache of other operators' files.
+            await Eventually.Async(() => Task.FromResult(FindCopies(node, picture.Bytes[..1_000]).Count == 0));
             Assert.Empty(ListTablesNaming(ann, node));
         }
 

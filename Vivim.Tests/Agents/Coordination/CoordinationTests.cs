@@ -88,7 +88,7 @@ public sealed class CoordinationTests(AgentNode node) : IAsyncLifetime
     public async Task An_agents_reputation_multiplies_its_weight_in_a_vote()
     {
         await Agents.Start("chair", "ally", "sceptic");
-        var plain = await Agents.Await((await Agents.Propose("council", "lock", "vault")).Id, DecisionState.Done);
+        var plain = await Agents.Await((await Agents.Propose("council", "lock", "attic")).Id, DecisionState.Done);
         var scores = plain.Votes.Select(vote => ChainAccount.DeriveDid(new PublicKey(vote.Key.Span)))
             .Zip([999L, 1_000, 1_000_000])
             .ToDictionary();

@@ -101,6 +101,8 @@ public sealed class LatestReleaseTests
             File.Copy(file, Path.Combine(to, Path.GetFileName(file)));
         }
 
+        // Each operator needs a home key of its own.
+        foreach (var file in Directory.GetFiles(to, "messages.db*")) File.Delete(file);
         File.Copy(Path.Combine(from, "keys", "operator.key"), Path.Combine(to, "keys", "operator.key"));
         File.Move(Path.Combine(from, "keys", "validator-2.key"), Path.Combine(to, "keys", "validator.key"));
         foreach (var folder in new[] { from, to })

@@ -41,7 +41,7 @@ RUN dotnet publish Vivim.Gateway --no-restore -o /app -p:UseAppHost=false -p:Run
     -p:VivimPetabridgeCmd=$PETABRIDGE_CMD \
  && dotnet publish Vivim.Cli --no-restore -o /app/cli -p:UseAppHost=false -p:RunAnalyzers=false
 # `vivim node` and `vivim config` go straight to the node's own program.
-RUN mkdir /data /network /backups \
+RUN mkdir /data /network /backups /code \
  && printf '%s\n' '#!/bin/sh' \
       '[ "$1" = node ] && shift && exec dotnet /app/Vivim.Gateway.dll "$@"' \
       '[ "$1" = config ] && exec dotnet /app/Vivim.Gateway.dll "$@"' \
@@ -54,10 +54,13 @@ COPY --from=build /vivim /usr/local/bin/vivim
 COPY --from=build --chown=app:app /data /data
 COPY --from=build --chown=app:app /network /network
 COPY --from=build --chown=app:app /backups /backups
+COPY --from=build --chown=app:app /code /code
+# The default place of the backups. A variable would override the directory that a settings file names.
+RUN ln -s /backups /data-backups
 COPY --from=build /app /app
 WORKDIR /app
 USER app
 # The base image names a port of its own; the node binds those of its settings.
-ENV VIVIM_DATA=/data ASPNETCORE_HTTP_PORTS=
+ENV VIVIM_DATA=/data VIVIM_WORKERS_BACKUP_CODE_PATH=/code/backup-code ASPNETCORE_HTTP_PORTS=
 EXPOSE 8080 8081
 ENTRYPOINT ["dotnet", "Vivim.Gateway.dll"]

@@ -38,12 +38,12 @@ x-environment: &environment
   VIVIM_DATABASE_PASSWORD: ${VIVIM_DATABASE_PASSWORD:-for-demonstration-only}
   # Who `docker compose exec node1 vivim ...` acts as.
   VIVIM_KEY: /network/keys/operator.key
-  # Every node makes a backup each night, because each stores other files. An empty value turns that off.
+  # The nodes share this directory for their backups and logs, which cover PostgreSQL too. An empty value turns them off.
   VIVIM_WORKERS_BACKUP_DIRECTORY: ${VIVIM_WORKERS_BACKUP_DIRECTORY-/backups}
   VIVIM_WORKERS_BACKUP_KEEP: ${VIVIM_WORKERS_BACKUP_KEEP:-3}
 
 services:
-  # Writes genesis, keys, the signers' rows and the nodes' certificates once; later it finds them, renews certificates that are near their end, and ends.
+  # Writes genesis, keys, the backup code, the signers' rows and the nodes' certificates once; later it finds them, renews certificates that are near their end, and ends.
   init:
     build: .
     image: vivim
@@ -51,7 +51,7 @@ services:
     command: [init, --config, /etc/vivim/cluster.conf]
     configs: *settings
     environment: *environment
-    volumes: [network:/network, backups:/backups]
+    volumes: [network:/network, "${BACKUPS:-backups}:/backups", code:/code]
     depends_on:
       postgres: { condition: service_healthy }
     read_only: true
@@ -62,25 +62,25 @@ services:
   node1:
     <<: *node
     environment: { <<: *environment, VIVIM_CLUSTER_NAME: node1, VIVIM_CLUSTER_HOST: node1, VIVIM_CLUSTER_HOME_OF: "1" }
-    volumes: [node1:/data, network:/network:ro, backups:/backups]
+    volumes: [node1:/data, network:/network:ro, "${BACKUPS:-backups}:/backups", code:/code]
     ports: [127.0.0.1:8081:8081, 127.0.0.1:8080:8080]
 
   node2:
     <<: *node
     environment: { <<: *environment, VIVIM_CLUSTER_NAME: node2, VIVIM_CLUSTER_HOST: node2, VIVIM_CLUSTER_HOME_OF: "2" }
-    volumes: [node2:/data, network:/network:ro, backups:/backups]
+    volumes: [node2:/data, network:/network:ro, "${BACKUPS:-backups}:/backups", code:/code]
     ports: [127.0.0.1:8082:8081]
 
   node3:
     <<: *node
     environment: { <<: *environment, VIVIM_CLUSTER_NAME: node3, VIVIM_CLUSTER_HOST: node3, VIVIM_CLUSTER_HOME_OF: "3" }
-    volumes: [node3:/data, network:/network:ro, backups:/backups]
+    volumes: [node3:/data, network:/network:ro, "${BACKUPS:-backups}:/backups", code:/code]
     ports: [127.0.0.1:8083:8081]
 
   node4:
     <<: *node
     environment: { <<: *environment, VIVIM_CLUSTER_NAME: node4, VIVIM_CLUSTER_HOST: node4, VIVIM_CLUSTER_HOME_OF: "4" }
-    volumes: [node4:/data, network:/network:ro, backups:/backups]
+    volumes: [node4:/data, network:/network:ro, "${BACKUPS:-backups}:/backups", code:/code]
     ports: [127.0.0.1:8084:8081]
 
   postgres:
@@ -130,4 +130,4 @@ configs:
   prometheus: { file: ./monitoring/prometheus.yml }
   alerts: { file: ./monitoring/alerts.yml }
 
-volumes: { network: , backups: , node1: , node2: , node3: , node4: , postgres: , prometheus: }
+volumes: { network: , backups: , code: , node1: , node2: , node3: , node4: , postgres: , prometheus: }

@@ -65,7 +65,6 @@ public sealed class AiPart : INodePart
         node.Holdings.AddEraser(tables, NoteTable.Erasure, JobTable.Erasure);
         var stores = new AiStores(tables);
         var witness = new KeyWitness(settings.Marks.Length > 0 ? settings.Marks : node.Folder.PathOf(KeyWitness.FileName));
-        node.Backup.LeaveOut("the master key, without which the providers' API keys and the agents' keys stay sealed");
         node.Backup.LeaveOut($"AI jobs, and {KeyWitness.FileName}, which must not go back in time");
 
         yield return NodeStage.Sync;

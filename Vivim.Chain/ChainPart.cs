@@ -26,7 +26,11 @@ public sealed class ChainPart : INodePart
     {
         Serializer = (typeof(ChainSerializer), ChainSerializer.Forms),
         Journals = ChainStores.Journals,
-        Files = [ChainFiles.Blocks, ChainFiles.State, ChainFiles.Signer, ChainFiles.Branches, .. ChainFiles.Journals],
+        Files =
+        [
+            ChainFiles.Blocks, ChainFiles.State, ChainFiles.Signer, ChainFiles.Branches, .. ChainFiles.Journals,
+            .. BackupHost.Journals.Select(journal => journal.File),
+        ],
         SharedSchemas = [PostgresSignerStore.Schema],
         Regions = ChainEntities.Regions,
         // What may block does so on threads of its own.
@@ -60,11 +64,12 @@ public sealed class ChainPart : INodePart
 
         yield return NodeStage.Cluster;
         var actors = new ChainActors(node, settings, stores);
-        var backups = BackupsOf(node, settings, stores, actors);
+        var backups = BackupHost.Create(node, settings, stores, actors);
         // Before the node joins: one that is stuck there must still report its chain.
         ChainMetrics.Watch(node, actors, backups);
 
         yield return NodeStage.Sync;
+        BackupHost.OpenLog(node, stores, backups);
         var entities = new ChainEntities(node, settings, new EntityNeeds(
             stores.Network.Proposers, stores.Signers, stores.Reader, actors.Ledger, actors.Verifiers, actors.Pool, actors.Known,
             actors.Foreign, actors.Gossip, () => actors.IdleGrowth, actors.Mining?.Heads)
@@ -92,7 +97,7 @@ public sealed class ChainPart : INodePart
         actors.Mining?.Start(actors.Pool, chain.Submissions);
 
         yield return NodeStage.Workers;
-        ChainStorage.Declare(node, settings, actors.StateSync, backups?.Directory);
+        ChainStorage.Declare(node, settings, actors.StateSync);
         var disk = DiskWatch.Create(node);
         var lowBytes = Math.Max(GcWorker.LowDisk, node.Disk.CacheThreshold);
         node.AddWorkers(new WorkerType(
@@ -101,18 +106,11 @@ public sealed class ChainPart : INodePart
             _ => new GcWorker(node.Databases, settings.Gc, node.GcJobs) { Watch = disk, LowBytes = lowBytes }));
         node.Offers.Add<INodeStorage>(new NodeStorage(node.Folder.FullPath, lowBytes, node.Databases, backups));
         node.AddWorkers(entities.WorkerTypes());
-        if (backups is not null) node.AddWorkers(new WorkerType(backups.Settings.Config, 0, _ => new BackupWorker(backups)));
+        if (backups is not null) BackupHost.Start(node, backups);
 
         yield return NodeStage.Serve;
         foreach (var loop in disk.Loops) node.StartLoop(loop);
         node.Offers.Add<IClusterStorage>(new ClusterStorage(node, disk));
         await entities.Watch();
-    }
-
-    private static NodeBackups? BackupsOf(PartContext node, ChainSettings settings, ChainStores stores, ChainActors actors)
-    {
-        if (settings.Backup is not { } backup) return null;
-        var source = BackupSource.Of(settings.Network, node, isMined: stores.Branches is not null);
-        return new NodeBackups(backup, source, node.Cluster.NodeName, stores.Network, actors.Ledger, node.Clock);
     }
 }

@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Diagnostics.HealthChecks;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Vivim.Actors.Parts;
+using Vivim.Chain.Queries;
 using Vivim.Gateway.Callers;
 using Vivim.Gateway.Chain;
 using Vivim.Gateway.Configuration;
@@ -78,7 +79,7 @@ internal static class GatewayHost
             return e.Message;
         }
 
-        Greet(app, host.Node.Offers.Require<NetworkIdentity>().Genesis, settings);
+        Greet(app, host.Node.Offers.Require<NetworkIdentity>().Genesis, settings, host.Node.Offers.Find<IBackups>());
         await app.WaitForShutdownAsync();
         await host.DisposeAsync();
         return host.Fault;
@@ -112,6 +113,7 @@ internal static class GatewayHost
                 grpc.Interceptors.Add<ServerSentEvents>();
                 grpc.Interceptors.Add<FailureInterceptor>();
                 grpc.Interceptors.Add<MessageLimiter>();
+                grpc.Interceptors.Add<LoggedAnswers>();
             })
             .AddJsonTranscoding()
             .AddServiceOptions<ChainService>(chain => chain.MaxReceiveMessageSize = settings.Limits.MaxMessageBytes)
@@ -120,6 +122,7 @@ internal static class GatewayHost
         builder.Services.AddJsonForms();
         builder.Services.KeepKnownFieldsOnly();
         builder.Services.AddSingleton<TokenGate>().AddSingleton<CallRates>().AddSingleton<CallerGate>().AddSingleton<OriginGate>();
+        builder.Services.AddSingleton<LoggedAnswers>();
         builder.Services.AddSingleton<SourceResolver>().AddCors().AddSingleton<CrossOrigin>();
         builder.Services.AddSingleton<PublicReader>();
         builder.Services.AddSingleton<OperatorStreams>();
@@ -178,7 +181,7 @@ internal static class GatewayHost
         app.MapSitePages();
     }
 
-    private static void Greet(WebApplication app, GenesisFile genesis, NodeSettings settings)
+    private static void Greet(WebApplication app, GenesisFile genesis, NodeSettings settings, IBackups? backups)
     {
         var addresses = app.Urls.ToList();
         if (settings.Logging.Json)
@@ -193,12 +196,14 @@ internal static class GatewayHost
         // A checkout's launcher sets the variable.
         var vivim = Environment.GetEnvironmentVariable("_VIVIM_COMMAND") ?? "vivim";
         var export = settings.Grpc.Port == DefaultGrpcPort ? "" : $"\n  export VIVIM_NODE={addresses[1]}";
+        var saved = backups is null ? "" : $"\n  backups  {backups.Directory}";
+        if (backups?.UncollectedCode is { } code) saved += $"\n  code     {code}   opens the keys in the backups: move it to another machine";
         NodeConsole.Write($"""
 
             VIVIM node of the chain {genesis.ChainId} with {makers} is ready.
               HTTP  {addresses[0]}   the web app; health at /readyz, the API as JSON at /v1/status
               gRPC  {addresses[1]}
-              data  {Path.GetFullPath(settings.Data)}
+              data  {Path.GetFullPath(settings.Data)}{saved}
 
             It runs until Ctrl+C. Next, in another terminal:{export}
               {vivim} key new alice

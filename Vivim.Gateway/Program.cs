@@ -39,7 +39,7 @@ var network = new Option<string?>("--network")
 
 var backups = new Option<string?>("--backups")
 {
-    Description = "folder for nightly backups and for `vivim backup create`, preferably on another disk",
+    Description = "folder of the backups and their log, preferably on another disk; by default beside the data folder",
     Recursive = true,
 };
 var command = new RootCommand("Runs a VIVIM node. With no options: a whole network of one node, in ./data.")

@@ -44,7 +44,7 @@ public sealed class ModerationPart : INodePart
 
         yield return NodeStage.Stores;
         var tables = node.Tables.Open(ModerationData.Tables, _ => log.LogWarning(
-            "takedowns, purges and reports from after the backup are lost: check vivim takedown list, and repeat what it lacks"));
+            "takedowns are restored: if the restore had no log, check vivim takedown list, and repeat what it lacks"));
         var store = new ModerationStore(tables, node.Clock);
         node.Holdings.Erasers.Add(store.Erase);
         var filter = offers.Require<ITakedownFilter>();

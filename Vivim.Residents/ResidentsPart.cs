@@ -42,7 +42,7 @@ public sealed class ResidentsPart : INodePart
         {
             InvitationTable.RevokeAll(sql);
             node.Loggers.CreateLogger<ResidentsPart>().LogWarning(
-                "all invitations are revoked, and joins and removals from after the backup are lost: check vivim resident list");
+                "all invitations are revoked; if the restore had no log, check vivim resident list for lost joins and removals");
         });
         node.Holdings.Totals.Add(new CountedTotal(
             new TotalQuota("residents.max-people", "residents", settings.MaxPeople),

@@ -1,8 +1,10 @@
+using System.Runtime.CompilerServices;
+using Vivim.Protocol.Content;
+using Vivim.Social.Content;
 using Vivim.Social.Tables;
 using Vivim.Storage.Backups;
 using Vivim.Storage.Content;
 using Vivim.Storage.Schemas;
-using Vivim.Storage.Tables;
 
 namespace Vivim.Social;
 
@@ -21,20 +23,22 @@ internal static class SocialData
         IsDerived = true,
     };
 
-    /// <summary>
-    /// A cluster's pins and preferences. The id of the pins' table stays out, so that the gc does not free the files
-    /// that were pinned after the backup.
-    /// </summary>
-    public static readonly TableExport Export =
-        new("social", ContentDatabase.SharedSchema.Schema, ["claim", "preference", "preference_change"]);
-
-    /// <param name="claims">Holds the pins and preferences: the node's content database, or the cluster's.</param>
-    public static void PlanBackup(BackupPlan backup, ContentFolder folder, SqlDatabase claims)
+    public static void PlanBackup(BackupPlan backup, BackedUpContent content)
     {
-        backup.Content = folder;
+        backup.Content = content;
         backup.LeaveOut("unfinished uploads");
         backup.LeaveOut("feeds and the search index, which the node builds again from the chain and the stored files");
         backup.LeaveOut("the cache of other operators' files");
-        if (claims is SharedDatabase) backup.LeaveOut("files that only other nodes store");
+    }
+
+    /// <inheritdoc cref="BackedUpContent.ReadElsewhere"/>
+    public static async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadElsewhere(
+        NodeContent content, Cid file, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        if (await content.Deleted.IsWithheld(file, cancellation)) yield break;
+
+        // A file that is taken down returns if its author's appeal succeeds.
+        var reader = await content.Sources.OpenForReview(file, cancellation);
+        await foreach (var (_, bytes) in reader.Read(Enumerable.Range(0, reader.Tree.Leaves.Count), cancellation)) yield return bytes;
     }
 }

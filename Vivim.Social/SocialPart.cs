@@ -20,6 +20,7 @@ using Vivim.Social.Projections;
 using Vivim.Social.Review;
 using Vivim.Social.Tables;
 using Vivim.Social.Takedowns;
+using Vivim.Storage.Backups;
 using Vivim.Storage.Content;
 
 namespace Vivim.Social;
@@ -37,7 +38,7 @@ public sealed class SocialPart : INodePart
     /// <inheritdoc/>
     public PartDeclaration Declaration { get; } = new("social")
     {
-        Files = [SocialData.Content, SocialData.Feeds, SocialData.Export.File],
+        Files = [SocialData.Content, SocialData.Feeds, BackedUpContent.SharedExport.File],
         SharedSchemas = [ContentDatabase.SharedSchema],
     };
 
@@ -55,8 +56,10 @@ public sealed class SocialPart : INodePart
         // Small files lie in this database, and a purge must leave no copy of them.
         database.Execute("PRAGMA secure_delete = ON");
         node.Databases.Add(folder.Database);
-        var claims = node.Tables.Open(ContentDatabase.SharedSchema, SocialData.Export, database);
-        SocialData.PlanBackup(node.Backup, folder, claims);
+        var claims = node.Tables.Open(
+            ContentDatabase.SharedSchema, BackedUpContent.SharedExport, database, () => new ContentDatabase(folder.Database));
+        var backedUp = new BackedUpContent(folder, database);
+        SocialData.PlanBackup(node.Backup, backedUp);
         var stores = node.Own(new ContentStores(settings, folder, database, claims, node.Clock)
         {
             Queries = node.Measure("queries"),
@@ -76,6 +79,7 @@ public sealed class SocialPart : INodePart
             channel.Send, () => Members(node.System), () => node.Peers.Outsiders, requests, node.Clock, node.Loggers));
         var content = node.Own(new NodeContent(node.Cluster.NodeName, stores, peers));
         channel.ListenAndHold(peers.Receive);
+        if (node.Pools is not null) backedUp.ReadElsewhere = (file, token) => SocialData.ReadElsewhere(content, file, token);
         await content.Uploads.DeleteUnfinishedJoins(cancellation);
 
         yield return NodeStage.Workers;

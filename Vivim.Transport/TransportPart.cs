@@ -38,7 +38,7 @@ public sealed class TransportPart : INodePart
         var (settings, log) = (PeerSettings.From(node.Settings), node.Loggers.CreateLogger<TransportPart>());
 
         yield return NodeStage.Stores;
-        node.Backup.LeaveOut("the file peers and the folder banned-peers, which you can copy");
+        node.Backup.LeaveOut("the folder banned-peers, which you can copy");
         var folder = new PeerFolder(settings.Network, node.Folder.FullPath);
         List<Multiaddr> configured = [.. settings.Connect, .. folder.ListedPeers(), .. settings.Overlay.Relays];
         var hasPeers = configured.Count > 0 || settings.Overlay.Discovers;

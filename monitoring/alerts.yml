@@ -40,7 +40,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has failed to write the journal {{ $labels.journal }} in the last five minutes"
       - alert: DiskFilling
-        expr: last_over_time(vivim_disk_free_bytes[5m]) < 1073741824
+        expr: last_over_time(vivim_disk_free_bytes[5m]) < 2147483648
         for: 1m
         annotations:
           summary: "{{ $labels.instance }} has {{ $value | humanize1024 }}B left on the disk of its data folder"

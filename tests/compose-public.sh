@@ -106,16 +106,13 @@ survives_recreation() {
 
 # The commands of docs/operations/public.md, with new volumes.
 restores() {
-  local backup keys=(/backups/node.keys --passphrase-file /backups/passphrase)
-  docker compose exec -T node sh -c 'umask 077; echo only for this test of a restore > /backups/passphrase'
   at node backup create
-  at node backup export-keys "${keys[@]}" --data /data
+  docker compose cp node:/code/backup-code "$work"
   docker compose cp node:/backups "$work"
   docker compose rm --stop --force node
-  docker volume rm "$COMPOSE_PROJECT_NAME"_{data,backups}
-  backup=$(basename "$work"/backups/*/)
+  docker volume rm "$COMPOSE_PROJECT_NAME"_{data,backups,code}
   tar -c -C "$work/backups" . | docker compose run --rm -T --entrypoint tar node -x -C /backups
-  docker compose run --rm -T --entrypoint vivim node backup restore "/backups/$backup" --to /data --keys "${keys[@]}"
+  docker compose run --rm -T --entrypoint vivim node backup restore /backups --to /data --code - < "$work/backup-code"
   docker compose run --rm -T node init --recover-validator --accept-risk
   up node
   within 60 at visitor id show ann
@@ -150,7 +147,7 @@ check "gRPC, with the caller's address in the log" serves_grpc
 check "peers over wss" serves_peers node
 check "a browser joins by invitation and posts, and a moderator takes the reported post down" serves_browsers
 check "new containers have the data and the certificate" survives_recreation
-check "a backup and the keys restore the node" restores
+check "a backup and its code restore the node" restores
 check "down" down
 
 COMPOSE_FILE=docker-compose.yml:deploy/public/cluster.yml:$work/local.yml:$work/cluster.yml

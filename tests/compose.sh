@@ -83,26 +83,23 @@ serves_web_app() {
   docker compose exec -T node2 vivim operator revoke $code
 }
 
-# Follows docs/operations/keys.md. The restore goes into new volumes, which vanish with their container.
+# Follows docs/operations/backup.md. The restore goes into new volumes, which vanish with their container.
 backs_up() {
-  local backup passphrase='only for this test'
+  local backup
   docker compose exec -T node1 vivim backup create --on node1
-  docker compose exec -T node1 vivim backup export-keys /backups/cluster.keys --passphrase-file - <<< "$passphrase"
   backup=$(docker compose exec -T node1 sh -c 'ls -d /backups/*-node1-*Z | tail -n 1')
-  docker run --rm -i --read-only --tmpfs /tmp -v /data -v /network -v "${COMPOSE_PROJECT_NAME}_backups:/backups:ro" \
-    --entrypoint vivim vivim backup restore "$backup" --to /data --network /network \
-    --keys /backups/cluster.keys --passphrase-file - <<< "$passphrase"
+  docker compose exec -T node1 cat /code/backup-code |
+    docker run --rm -i --read-only --tmpfs /tmp -v /data -v /network -v "${COMPOSE_PROJECT_NAME}_backups:/backups:ro" \
+      --entrypoint vivim vivim backup restore "$backup" --to /data --network /network --code -
 }
 
-# Follows docs/operations/database.md. The painter's pin comes back from the backup.
+# Follows the README. The painter's pin comes back from the backup.
 loses_database() {
-  local backup node
-  backup=$(docker compose exec -T node1 sh -c 'ls -d /backups/*-node1-*Z | tail -n 1')
+  local node
   docker compose kill postgres
   docker compose down --timeout 5
   docker volume rm "${COMPOSE_PROJECT_NAME}_postgres"
   docker compose up --detach --wait postgres
-  docker compose run --rm --no-deps -T --entrypoint sh node1 -c "cp $backup/*.export.db /data"
   for node in node1 node2 node3 node4; do
     docker compose run --rm --no-deps -T $node init --recover-validator --accept-risk --config /etc/vivim/cluster.conf
   done
@@ -262,7 +259,7 @@ check "the nodes are confined" confined
 [ -z "$short" ] || finish
 check "a file travels between nodes" file_travels
 check "a post travels between nodes, with its proofs" vivim 1 demo social --reader-node http://127.0.0.1:8082
-check "a backup and the exported keys fill new volumes" backs_up
+check "a backup and its code fill new volumes" backs_up
 check "Prometheus sees every node" watched
 check "a worker crashed on purpose comes back" worker_crashes
 if can_cut; then check "a node that was cut off comes back" node_comes_back; fi

@@ -15,8 +15,8 @@ public sealed class DiskCache(Func<long> measure, Func<long, CancellationToken, 
 }
 
 /// <summary>
-/// Keeps the last free bytes of a disk for the chain. As the disk fills, caches go first, and then what people store is
-/// refused. Thread-safe.
+/// Keeps the last free bytes of a disk for the chain. As the disk fills, caches go first, then files are refused, and
+/// only then messages and texts. Thread-safe.
 /// </summary>
 /// <param name="readFree">Returns the free bytes of a folder's disk. Null asks the operating system.</param>
 public sealed class DiskReserve(string folder, long minFreeBytes, Func<string, long>? readFree = null)
@@ -24,6 +24,10 @@ public sealed class DiskReserve(string folder, long minFreeBytes, Func<string, l
     /// <summary>Caches leave this much more free, so that they are gone well before the first upload is refused.</summary>
     private const long MaxCacheMargin = 512 << 20;
 
+    /// <summary>Files leave this much more free: room for about a million messages.</summary>
+    private const long MaxFileMargin = 1 << 30;
+
+    /// <summary>A post's text is a file too, and is never larger.</summary>
     private const long SmallChangeBytes = 64 << 10;
 
     /// <summary>A folder on the disk.</summary>
@@ -38,14 +42,23 @@ public sealed class DiskReserve(string folder, long minFreeBytes, Func<string, l
     /// <summary>The reserves of subfolders on other disks. Parts add them by <see cref="ForFolder"/>.</summary>
     public List<DiskReserve> Others { get; } = [];
 
+    /// <summary>With fewer free bytes, files are refused, except small ones.</summary>
+    public long FileThreshold => minFreeBytes + Math.Min(2 * minFreeBytes, MaxFileMargin);
+
     /// <summary>With fewer free bytes, the caches give way.</summary>
-    public long CacheThreshold => minFreeBytes + Math.Min(minFreeBytes, MaxCacheMargin);
+    public long CacheThreshold => FileThreshold + Math.Min(minFreeBytes, MaxCacheMargin);
 
     /// <summary>The free bytes of the disk.</summary>
     public long FreeBytes => readFree?.Invoke(folder) ?? new DriveInfo(folder).AvailableFreeSpace;
 
     /// <summary>The bytes that people may still store.</summary>
     public long SpareBytes => Math.Max(0, FreeBytes - minFreeBytes);
+
+    /// <summary>The bytes that large files may still take.</summary>
+    public long FileRoom => Math.Max(0, FreeBytes - FileThreshold);
+
+    /// <summary>The size of the largest file that fits.</summary>
+    public long LargestFile => Math.Max(FileRoom, Math.Min(SpareBytes, SmallChangeBytes));
 
     /// <summary>The bytes that caches may still take. Negative if they must give some back.</summary>
     public long CacheRoom => FreeBytes - CacheThreshold;
@@ -77,10 +90,15 @@ public sealed class DiskReserve(string folder, long minFreeBytes, Func<string, l
     /// <exception cref="CallRefusedException">DISK_FULL.</exception>
     public void RequireRoom(long bytes)
     {
-        if (bytes <= SpareBytes) return;
-        throw ErrorReason.DiskFull.Because(
-            $"the node's disk has no room for {bytes} more bytes: "
-            + "use another node, or ask the operator to look at 'vivim storage'");
+        if (bytes > SpareBytes) throw Refuse(bytes);
+    }
+
+    /// <summary>Checks that so many more bytes of a file may be stored.</summary>
+    /// <param name="size">The bytes of the whole file.</param>
+    /// <exception cref="CallRefusedException">DISK_FULL.</exception>
+    public void RequireRoomForFile(long size, long bytes)
+    {
+        if (bytes > FreeBytes - GetThreshold(size)) throw Refuse(bytes);
     }
 
     /// <summary>
@@ -93,23 +111,28 @@ public sealed class DiskReserve(string folder, long minFreeBytes, Func<string, l
         if (bytes > SmallChangeBytes || bytes > FreeBytes - (minFreeBytes / 2)) RequireRoom(bytes);
     }
 
-    /// <summary>As <see cref="RequireRoom"/>, but first drops caches if that makes the room.</summary>
+    /// <summary>Checks that a whole file may be stored, but first drops caches if that makes the room.</summary>
     /// <exception cref="CallRefusedException">DISK_FULL.</exception>
     public async Task MakeRoom(long bytes, CancellationToken cancellation)
     {
-        var missing = bytes + minFreeBytes - FreeBytes;
+        var missing = bytes + GetThreshold(bytes) - FreeBytes;
         if (missing <= 0) return;
         if (missing <= Caches.Sum(cache => cache.Measure()))
         {
-            await DropCaches(() => bytes + minFreeBytes - FreeBytes, cancellation);
+            await DropCaches(() => bytes + GetThreshold(bytes) - FreeBytes, cancellation);
         }
 
-        RequireRoom(bytes);
+        RequireRoomForFile(bytes, bytes);
     }
 
     /// <summary>Drops as much of the caches as lies beyond their room.</summary>
     /// <returns>The bytes that were dropped.</returns>
     public Task<long> TrimCaches(CancellationToken cancellation) => DropCaches(() => -CacheRoom, cancellation);
+
+    private static CallRefusedException Refuse(long bytes) => ErrorReason.DiskFull.Because(
+        $"the node's disk has no room for {bytes} more bytes: use another node, or ask the operator to look at 'vivim storage'");
+
+    private long GetThreshold(long fileSize) => fileSize > SmallChangeBytes ? FileThreshold : minFreeBytes;
 
     private async Task<long> DropCaches(Func<long> measureMissing, CancellationToken cancellation)
     {

@@ -10,10 +10,11 @@ using Vivim.Storage.Tables;
 
 namespace Vivim.Actors.Parts;
 
-/// <summary>Opens the parts' tables, adds them to the backup, and finishes their restore.</summary>
+/// <summary>Opens the parts' tables, adds them to the backup and its log, and finishes their restore.</summary>
 public sealed class NodeTables(PartContext node)
 {
     private readonly List<Action> imports = [];
+    private readonly List<(TableExport Export, SqlDatabase Database)> sharedTables = [];
 
     /// <summary>Opens declared tables, in the stage Stores. They have their restored rows from the stage Sync on.</summary>
     /// <param name="adjustRestored">Changes restored rows before anybody can see them.</param>
@@ -32,17 +33,45 @@ public sealed class NodeTables(PartContext node)
         });
         if (tables.Export is not { } export) return store;
         node.Backup.Include(export, store.Connect());
+        node.Backup.Logged.Add(export.ToLogged(store.Connect(), store.Writer));
+        if (shared is not null) sharedTables.Add((export, shared));
         imports.Add(() => Import(export, store.Writer, adjustRestored));
         return store;
     }
 
     /// <summary>Opens tables that a lone node keeps inside another file, which a backup copies whole.</summary>
-    public SqlDatabase Open(SharedSchema schema, TableExport export, SqlDatabase file)
+    /// <param name="connect">Opens another connection to that file.</param>
+    public SqlDatabase Open(SharedSchema schema, TableExport export, SqlDatabase file, Func<SqlDatabase> connect)
     {
-        var database = OpenShared(schema) ?? file;
-        if (database != file) node.Backup.Include(export, database);
+        var shared = OpenShared(schema);
+        var database = shared ?? file;
+        node.Backup.Logged.Add(export.ToLogged(shared ?? node.Own(connect()), database));
         imports.Add(() => Import(export, database, adjust: null));
-        return database;
+        if (shared is null) return file;
+
+        node.Backup.Include(export, shared);
+        sharedTables.Add((export, shared));
+        return shared;
+    }
+
+    /// <summary>Adds a cluster's journal to the backup. A lone node's is a file, which a backup copies whole.</summary>
+    public void Include(JournalExport journal)
+    {
+        if (node.Pools is not { } pools) return;
+        var database = new SharedDatabase(pools.Get(ConnectionPool.Tables));
+        node.Backup.Include(journal, database);
+        imports.Add(() => Import(journal, database, adjust: null));
+    }
+
+    /// <summary>
+    /// Fetches the exports from the node's backups if the cluster's database has no rows, and the operator has supplied
+    /// none. The host calls this before the node joins, because other nodes write as soon as it has.
+    /// </summary>
+    public void FetchIfLost()
+    {
+        var isLost = sharedTables.Count > 0 && sharedTables.TrueForAll(tables =>
+            !File.Exists(node.Folder.PathOf(tables.Export.File)) && tables.Database.Read(tables.Export.IsEmpty));
+        if (isLost) node.Backup.FetchExports?.Invoke();
     }
 
     /// <summary>

@@ -77,7 +77,7 @@ internal sealed class DiskWatch
             State = ReadState(disk),
             TotalBytes = new DriveInfo(disk.Folder).TotalSize,
             FreeBytes = disk.FreeBytes,
-            MinFreeBytes = disk.MinFreeBytes,
+            MinFreeBytes = disk.FileThreshold,
             Problem = tables is null ? "the cluster's database does not answer, so its tables are left out" : "",
         };
 
@@ -119,12 +119,12 @@ internal sealed class DiskWatch
     private static long? ForecastMs(DiskReserve disk, List<Growth> parts)
     {
         // The caches will give way, so their bytes are as good as free.
-        var spare = disk.FreeBytes - disk.MinFreeBytes + disk.Caches.Sum(cache => cache.Measure());
+        var spare = disk.FreeBytes - disk.FileThreshold + disk.Caches.Sum(cache => cache.Measure());
         return (long?)GrowthCore.Forecast(spare, parts)?.TotalMilliseconds;
     }
 
     private static DiskState ReadState(DiskReserve disk) =>
-        disk.SpareBytes == 0 ? DiskState.RefusesUploads : disk.CacheRoom <= 0 ? DiskState.DropsCaches : DiskState.Normal;
+        disk.FileRoom == 0 ? DiskState.RefusesUploads : disk.CacheRoom <= 0 ? DiskState.DropsCaches : DiskState.Normal;
 
     private Task<List<PartSize>> MeasureFiles()
     {
@@ -156,7 +156,7 @@ internal sealed class DiskWatch
         }
 
         var former = refusing;
-        refusing = all.FindAll(one => one.SpareBytes == 0);
+        refusing = all.FindAll(one => one.FileRoom == 0);
         foreach (var one in refusing.Except(former))
         {
             log.LogWarning(

@@ -58,7 +58,7 @@ internal sealed class StorageMeter(DiskReserve disk, IReadOnlyList<StoragePart> 
             var sizes = shared.ConvertAll(part => Describe(
                 part, StorageLocation.Database, part.SharedTables.Sum(table => tables.GetValueOrDefault(table))));
             var rest = tables.Values.Sum() - sizes.Sum(size => size.Bytes);
-            const string bound = "journals trim themselves; pins: storage.quota-pins";
+            const string bound = "journals trim themselves; pins: storage.quota-bytes";
             return [.. sizes, new("other tables", bound, StorageLocation.Database, rest)];
         }
         catch (Exception e) when (e is DbException or TimeoutException)

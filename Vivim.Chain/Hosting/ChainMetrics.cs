@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Vivim.Actors.Parts;
+using Vivim.Chain.Backups;
 using Vivim.Chain.Metrics;
 using Vivim.Chain.Pool;
 using Vivim.Chain.Sync;

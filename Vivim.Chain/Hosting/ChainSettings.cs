@@ -1,4 +1,5 @@
 using Vivim.Actors.Settings;
+using Vivim.Chain.Backups;
 using Vivim.Chain.Consensus;
 using Vivim.Chain.Mining;
 using Vivim.Chain.Networks;

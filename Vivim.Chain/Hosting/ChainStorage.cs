@@ -3,7 +3,6 @@ using Vivim.Actors.Disks;
 using Vivim.Actors.Parts;
 using Vivim.Chain.StateSync;
 using Vivim.Chain.Stores;
-using Vivim.Storage.Backups;
 
 namespace Vivim.Chain.Hosting;
 
@@ -12,7 +11,7 @@ internal static class ChainStorage
 {
     private static readonly TimeSpan DropTimeout = TimeSpan.FromSeconds(5);
 
-    public static void Declare(PartContext node, ChainSettings settings, IActorRef stateSync, BackupDirectory? backups)
+    public static void Declare(PartContext node, ChainSettings settings, IActorRef stateSync)
     {
         var folder = node.Folder;
         var snapshots = folder.PathOf(ChainFiles.Snapshots);
@@ -24,12 +23,6 @@ internal static class ChainStorage
                 new("state", "the chain's quotas for each person") { Paths = [folder.PathOf(ChainFiles.State)] },
                 new("snapshots", "state-sync.keep; a cache") { Paths = [snapshots], IsCache = true },
             ]);
-        if (backups is not null)
-        {
-            node.StorageParts.Add(
-                new StoragePart("backups", "workers.backup.keep") { Paths = [backups.Path], OwnsEntry = backups.IsOwn });
-        }
-
         node.Disk.Caches.Add(new DiskCache(() => FolderSize.Measure(snapshots), DropSnapshots));
 
         Task DropSnapshots(long bytes, CancellationToken cancellation) =>

@@ -32,6 +32,7 @@ internal sealed class OfferedChain : IChain
         Transactions = new TransactionQuery(stores.Reader, pool, actors.Waits, actors.Heights, node.Clock)
         {
             Heads = actors.Mining?.Heads,
+            Backups = node.Offers.Find<IBackups>(),
         };
         Events = new EventQuery(stores.Scanned, scans, actors.Heights, actors.Known, node.Clock);
         Status = new StatusQuery(actors.Ledger, actors.Sync, actors.Pool, stores.Reader, node.Clock);

@@ -4,6 +4,8 @@ using Vivim.Chain.Networks;
 using Vivim.Ledger.Storage;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Keys;
+using Vivim.Storage.Backups;
+using Vivim.Storage.Networks;
 
 namespace Vivim.Chain.Hosting;
 
@@ -31,6 +33,24 @@ public sealed class SharedNetwork(SettingsReader reader, ISignerStore signers)
     /// <exception cref="StartException">The genesis or all keys are missing.</exception>
     public static GenesisFile RequireValidators(SettingsReader reader) =>
         new NetworkFolder(ChainSettings.From(reader).Network).RequireValidators();
+
+    /// <summary>Makes the cluster's one backup code, since its nodes may have the folder read-only.</summary>
+    /// <returns>The code's file, or null if the cluster has a code or makes no backups.</returns>
+    /// <exception cref="StartException">The code cannot be written.</exception>
+    public string? CreateBackupCode()
+    {
+        var folder = new OperatorFolder(Folder);
+        try
+        {
+            if (settings.Backup is not { } backup || BackupRecipient.Read(folder) is not null) return null;
+            return BackupRecipient.Create(folder, backup.CodeFile).CodeFile;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException or BackupException)
+        {
+            throw new StartException(
+                $"the backup code cannot be made: {e.Message.TrimEnd('.')}; name another place in vivim.workers.backup.code-path");
+        }
+    }
 
     /// <inheritdoc cref="NetworkFolder.RetireValidator"/>
     public string RetireValidator(PublicKey validator) => Files.RetireValidator(validator, signers);

@@ -28,11 +28,21 @@ public sealed class TransactionQuery(IChainReader chain, PoolLookup pool, Transa
     /// </summary>
     public HeadSignal? Heads { get; init; }
 
+    /// <summary>Null if the node makes none. A receipt waits until their log has its block.</summary>
+    public IBackups? Backups { get; init; }
+
     /// <summary>Where the transaction is.</summary>
     /// <param name="wait">Whether to wait while the transaction is pending. Nobody waits for an unknown one.</param>
     /// <param name="limit">When to stop waiting. The outcome is then still pending.</param>
     /// <exception cref="CallRefusedException">POOL_SILENT. NOT_ANSWERED if this node lacks a block for the whole limit.</exception>
     public async Task<TransactionOutcome> Find(Hash256 id, bool wait, TimeSpan limit, CancellationToken cancellation)
+    {
+        var outcome = await Look(id, wait, limit, cancellation);
+        if (Backups is not null && outcome.Position is { } position) await Backups.AwaitBlock(position.Height);
+        return outcome;
+    }
+
+    private async Task<TransactionOutcome> Look(Hash256 id, bool wait, TimeSpan limit, CancellationToken cancellation)
     {
         var begun = clock.GetTimestamp();
         while (true)

@@ -1,3 +1,4 @@
+using Vivim.Chain.Backups;
 using Vivim.Chain.Queries;
 using Vivim.Chain.Workers;
 using Vivim.Protocol;
@@ -16,24 +17,39 @@ internal sealed class NodeRisks(
 {
     public IEnumerable<string> List()
     {
-        if (CheckBackups() is { } missing) yield return missing;
+        var ofBackups = backups is null ? ["this node makes no backups: start it with --backups FOLDER"] : ListBackupRisks(backups);
+        foreach (var risk in ofBackups) yield return risk;
         if (validators() is not { } set) yield break;
 
         foreach (var needed in operators.Describe(set, ReadNames())) yield return needed;
     }
 
-    private string? CheckBackups()
+    private static IEnumerable<string> ListBackupRisks(NodeBackups made)
     {
-        if (backups is null) return "this node makes no backups: start it with --backups FOLDER";
+        if (CheckNewest(made) is { } missing) yield return missing;
+        if (made.Keys.Problem is { } unsealed) yield return $"the backups cannot hold this node's keys: {unsealed}";
+        if (made.UncollectedCode is { } file)
+        {
+            yield return $"nobody has collected the backup code, which alone opens the keys in a backup: move {file} to another machine";
+        }
 
+        if (made.Place.SharesDataDisk)
+        {
+            yield return $"the backups in {made.Directory} are on the data's own disk: name another with --backups FOLDER";
+        }
+    }
+
+    private static string? CheckNewest(NodeBackups made)
+    {
         try
         {
-            // The worker creates the directory, and may not have run yet.
-            var newest = Directory.Exists(backups.Directory.Path) ? backups.Newest() : null;
-            if (newest is null) return "this node has no backup yet: run vivim backup create";
+            made.Place.RequireDisk();
+            if (made.Newest() is not { } newest) return "this node has no backup yet: run vivim backup create";
+            if (made.Log.Problem is { } behind) return $"the backup log is behind, so a restore would lose recent acts: {behind}";
+            if (made.HasGap) return "the backup log has a gap, so a restore would lose recent acts until the next backup is made";
 
-            var age = backups.Age(newest);
-            return age > backups.Settings.OldAfter
+            var age = made.Age(newest);
+            return age > made.Settings.OldAfter
                 ? $"this node has no recent backup, the newest is {(long)age.TotalHours} hours old: run vivim backup create"
                 : null;
         }

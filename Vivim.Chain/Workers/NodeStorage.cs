@@ -1,3 +1,4 @@
+using Vivim.Chain.Backups;
 using Vivim.Chain.Queries;
 using Vivim.Storage.Backups;
 using Vivim.Storage.Sqlite;

@@ -2,7 +2,9 @@ using System.CommandLine;
 using System.Globalization;
 using Vivim.Cli.Output;
 using Vivim.Client;
+using Vivim.Protocol.Genesis;
 using Vivim.Storage.Backups;
+using Vivim.Storage.Backups.Log;
 
 namespace Vivim.Cli.Commands;
 
@@ -14,7 +16,7 @@ internal static class BackupCommands
 
     private static readonly Argument<string> Backup = new("PATH")
     {
-        Description = "The folder of one backup, as 'vivim backup list' prints it",
+        Description = "The folder of one backup, or a directory of one node's backups for its newest",
     };
 
     private static readonly Option<bool> Quick = new("--quick")
@@ -30,14 +32,19 @@ internal static class BackupCommands
         HelpName = "FILE",
     };
 
+    private static readonly Option<bool> NoLog = new("--no-log")
+    {
+        Description = "Go back to the moment of the backup, and ignore the log of later changes that lies beside it",
+    };
+
     private static readonly Option<string?> Network = new("--network")
     {
-        Description = "Where a cluster's --keys go: the folder that its nodes share",
+        Description = "Where a cluster's keys go: the folder that its nodes share",
         HelpName = "FOLDER",
     };
 
     public static Command Build(CommandRunner vivim) => new(
-        "backup", "Backups of a node's chain, files, sealed API keys and notes, and the export of its keys")
+        "backup", "Backups of a node's chain, tables, files and keys, and the export of its keys")
     {
         Create(vivim),
         List(vivim),
@@ -90,7 +97,7 @@ internal static class BackupCommands
             [var only] => only,
             [] => throw new CommandFailedException(
                 "BACKUP_OFF",
-                "no node makes backups: start one again with --backups FOLDER, or with the setting vivim.workers.backup.directory"),
+                "no node makes backups: start one again with --backups FOLDER, or remove the empty setting vivim.workers.backup.directory"),
             _ => throw new CommandFailedException(
                 "BACKUP_WHERE", $"name the node with --on: {string.Join(", ", workers.Select(worker => worker[(Worker.Length + 1)..]))}"),
         };
@@ -118,10 +125,16 @@ internal static class BackupCommands
     {
         var command = new Command("verify", "Restore a backup into a temporary folder, execute its chain again and compare the state")
         {
-            Backup, Trusted, Quick, Keys, Passphrase.File, ScratchFolder.Option,
+            Backup, Trusted, Quick, NoLog, CodeFile.Option, Keys, Passphrase.File, ScratchFolder.Option,
         };
         return vivim.Run(command, async (context, cancellationToken) =>
-            await UseAsync(context, await OpenKeysAsync(context, cancellationToken), (restore, path) =>
+        {
+            var trusted = ReadTrusted(context);
+            var backup = OpenBackup(context);
+            var keys = await OpenKeysAsync(context, backup, cancellationToken);
+            return await UseAsync(context, backup, trusted ?? keys?.Genesis, Rehearse, null, cancellationToken);
+
+            RestoredBackup Rehearse(BackupRestore restore, string path)
             {
                 var scratch = ScratchFolder.Choose(context);
                 var temporary = ScratchFolder.CreatePrivate(scratch);
@@ -137,7 +150,8 @@ internal static class BackupCommands
                 {
                     temporary.Delete(recursive: true);
                 }
-            }, null, cancellationToken));
+            }
+        });
     }
 
     private static Command Restore(CommandRunner vivim)
@@ -150,11 +164,12 @@ internal static class BackupCommands
         };
         var command = new Command("restore", "Restore a backup, verified, as the data folder of a node that is not running")
         {
-            Backup, to, Trusted, Quick, Keys, Network, Passphrase.File,
+            Backup, to, Trusted, Quick, NoLog, CodeFile.Option, Keys, Network, Passphrase.File,
         };
         command.Validators.Add(given =>
         {
-            if (given.GetResult(Network) is not null && given.GetResult(Keys) is null) given.AddError("--network needs --keys FILE");
+            var hasKeys = given.GetResult(Keys) is not null || given.GetResult(CodeFile.Option) is not null;
+            if (given.GetResult(Network) is not null && !hasKeys) given.AddError("--network needs --code FILE or --keys FILE");
         });
         return vivim.Run(command, (context, token) => RestoreAsync(context, context.Arguments.GetRequiredValue(to), token));
     }
@@ -162,7 +177,9 @@ internal static class BackupCommands
     private static async Task<int> RestoreAsync(CommandContext context, string target, CancellationToken cancellationToken)
     {
         var network = context.Arguments.GetValue(Network);
-        var keys = await OpenKeysAsync(context, cancellationToken);
+        var trusted = ReadTrusted(context);
+        var backup = OpenBackup(context);
+        var keys = await OpenKeysAsync(context, backup, cancellationToken);
         if (keys is { IsShared: true } && network is null)
         {
             throw new CommandFailedException(
@@ -170,8 +187,8 @@ internal static class BackupCommands
         }
 
         if (network is not null) keys?.RequireFits(network);
-        await UseAsync(context, keys, RestoreWithKeys, target, cancellationToken);
-        NameNextSteps(context.Terminal, keys, target, isCluster: network is not null);
+        await UseAsync(context, backup, trusted ?? keys?.Genesis, RestoreWithKeys, target, cancellationToken);
+        NameNextSteps(context.Terminal, backup, keys, target, isCluster: network is not null);
         return ExitCodes.Success;
 
         RestoredBackup RestoreWithKeys(BackupRestore restore, string path) => restore.Restore(
@@ -187,14 +204,15 @@ internal static class BackupCommands
             cancellationToken);
     }
 
-    private static void NameNextSteps(Terminal terminal, KeyArchive? keys, string target, bool isCluster)
+    private static void NameNextSteps(Terminal terminal, BackupFolder backup, KeyArchive? keys, string target, bool isCluster)
     {
         var vivim = Environment.GetEnvironmentVariable("_VIVIM_COMMAND") ?? "vivim";
-        terminal.Remark(
-            $"API keys stay locked until you run '{vivim} keys unlock NAME'. "
-            + $"Ask people, and circles' admins first, to open their messages: their devices hand back what is newer, "
-            + $"and until then a removed member can read.");
-        if (keys is null)
+        terminal.Remark($"API keys stay locked until you run '{vivim} keys unlock NAME'.");
+        if (keys is null && backup.HasKeys)
+        {
+            terminal.Remark($"The keys are still sealed. Run: {vivim} backup restore-keys {backup.Path} --code FILE --to {target}");
+        }
+        else if (keys is null)
         {
             terminal.Remark($"Put your copy of keys/ into {target}, or run: {vivim} backup restore-keys FILE --to {target}");
         }
@@ -212,12 +230,25 @@ internal static class BackupCommands
             + $"run next: {vivim} node init --recover-validator {settings}");
     }
 
-    /// <summary>Opens the file of --keys, if there is one, and compares it with the backup.</summary>
-    private static async Task<KeyArchive?> OpenKeysAsync(CommandContext context, CancellationToken cancellationToken)
-    {
-        if (context.Arguments.GetValue(Keys) is not { } file) return null;
+    private static GenesisFile? ReadTrusted(CommandContext context) =>
+        context.Arguments.GetValue(Trusted) is { } file ? GenesisCommand.Read(file) : null;
 
-        var manifest = BackupFolder.Open(context.Arguments.GetRequiredValue(Backup)).Manifest;
+    private static BackupFolder OpenBackup(CommandContext context) =>
+        BackupFolder.OpenOrNewest(context.Arguments.GetRequiredValue(Backup));
+
+    /// <summary>Opens the backup's keys by their code, or the file of --keys, which it compares with the backup.</summary>
+    private static async Task<KeyArchive?> OpenKeysAsync(
+        CommandContext context, BackupFolder backup, CancellationToken cancellationToken)
+    {
+        var readsLog = !context.Arguments.GetValue(NoLog);
+        if (context.Arguments.GetValue(Keys) is not { } file)
+        {
+            return await CodeFile.ReadAsync(context, cancellationToken) is { } code
+                ? SealedKeys.OpenNewest(backup, code, readsLog, cancellationToken)
+                : null;
+        }
+
+        var manifest = backup.Manifest;
         var keys = await KeyExportCommands.OpenAsync(context, file, cancellationToken);
         if (keys.Genesis.Hash.ToString() != manifest.GenesisHash)
         {
@@ -237,18 +268,19 @@ internal static class BackupCommands
 
     private static async Task<int> UseAsync(
         CommandContext context,
-        KeyArchive? keys,
+        BackupFolder backup,
+        GenesisFile? genesis,
         Func<BackupRestore, string, RestoredBackup> use,
         string? target,
         CancellationToken cancellationToken)
     {
-        var genesis = context.Arguments.GetValue(Trusted) is { } file ? GenesisCommand.Read(file) : keys?.Genesis;
         if (genesis is null) context.Terminal.Remark($"Using the backup's own genesis; to trust nobody, name one with --genesis FILE.");
-        var (path, check) =
-            (context.Arguments.GetRequiredValue(Backup), context.Arguments.GetValue(Quick) ? BackupCheck.Restore : BackupCheck.Chain);
+        var path = backup.Path;
+        var check = context.Arguments.GetValue(Quick) ? BackupCheck.Restore : BackupCheck.Chain;
+        var replaysLog = !context.Arguments.GetValue(NoLog);
         var clock = System.Diagnostics.Stopwatch.StartNew();
         var found = await ProgressBars.RunAsync(context.Terminal, report => Task.Run(
-            () => use(new BackupRestore(check, genesis, report.Invoke), path),
+            () => use(new BackupRestore(check, genesis, report.Invoke) { ReplaysLog = replaysLog }, path),
             cancellationToken));
         var (manifest, seconds) = (found.Manifest, Math.Round(clock.Elapsed.TotalSeconds, 3));
         var view = new
@@ -259,6 +291,7 @@ internal static class BackupCommands
             executedBlocks = found.Executed,
             transactions = found.Transactions,
             stateKeys = found.StateKeys,
+            log = found.Log is { } log ? new { height = log.Height, entries = log.Entries, until = log.UntilMs, problems = log.Problems } : null,
             seconds,
         };
         (string, object?)[] fields =
@@ -266,12 +299,22 @@ internal static class BackupCommands
             ("backup", path), ("chain", manifest.ChainId), ("height", manifest.Height), ("block", manifest.BlockId),
             ("state root", $"{manifest.StateRoot} (the same)"),
             ("executed", check == BackupCheck.Chain ? $"{found.Executed} blocks, {found.Transactions} transactions" : "nothing, as asked"),
-            ("state", $"{found.StateKeys} keys"), ("seconds", seconds),
+            ("state", $"{found.StateKeys} keys"), ("log", Describe(found.Log)), ("seconds", seconds),
             .. ListOmissions(manifest.NotIncluded),
         ];
         context.Terminal.Show(view, target is null ? fields : [.. fields, ("restored to", target)]);
+        foreach (var problem in found.Log?.Problems ?? []) context.Terminal.Warn(problem);
+        if (target is not null && found.Log is not { Problems: [] }) WarnOfLoss(context.Terminal, found.Log?.UntilMs ?? manifest.MadeAt);
         return ExitCodes.Success;
     }
+
+    private static string Describe(ReplayedLog? log) =>
+        log is null ? "none replayed" : $"{log.Entries} entries replayed, up to height {log.Height} and {Time(log.UntilMs)}";
+
+    private static void WarnOfLoss(Terminal terminal, long sinceMs) => terminal.Warn(
+        $"later changes are lost, at the latest from {Time(sinceMs)} on. Repeat your takedowns and removals of residents. "
+        + "Ask people, and circles' admins first, to open their apps: until their devices have handed back what is newer, "
+        + "a replaced key works and a removed member reads");
 
     private static string Short(string root) => root.Length > 12 ? root[..12] : root;
 

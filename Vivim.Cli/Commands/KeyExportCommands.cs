@@ -3,7 +3,6 @@ using Vivim.Cli.Keys;
 using Vivim.Cli.Output;
 using Vivim.Protocol;
 using Vivim.Protocol.Input;
-using Vivim.Protocol.Peers;
 using Vivim.Storage.Backups;
 using Vivim.Storage.Networks;
 
@@ -41,14 +40,18 @@ internal static class KeyExportCommands
             HelpName = "FOLDER",
             Required = true,
         };
-        var command = new Command("restore-keys", "Put back the exported keys that a folder lacks, without a backup")
+        var source = new Argument<string>("FILE") { Description = "The file of exported keys, or with --code a backup" };
+        var command = new Command("restore-keys", "Put back the keys that a folder lacks, and nothing else")
         {
-            KeyFile, to, Passphrase.File,
+            source, to, Passphrase.File, CodeFile.Option,
         };
         return vivim.Run(command, async (context, cancellationToken) =>
         {
             var target = context.Arguments.GetRequiredValue(to);
-            var keys = await OpenAsync(context, context.Arguments.GetRequiredValue(KeyFile), cancellationToken);
+            var path = context.Arguments.GetRequiredValue(source);
+            var keys = await CodeFile.ReadAsync(context, cancellationToken) is { } code
+                ? SealedKeys.OpenNewest(BackupFolder.OpenOrNewest(path), code, readsLog: true, cancellationToken)
+                : await OpenAsync(context, new FileInfo(path), cancellationToken);
             var written = WriteMissing(context.Terminal, keys, target);
             context.Terminal.Show(
                 new { restoredTo = target, chainId = keys.Genesis.ChainId, files = written },
@@ -92,7 +95,7 @@ internal static class KeyExportCommands
         }
 
         var places = data is null ? null : KeyPlaces.Read(data);
-        var keys = Collect(network ?? places?.Network ?? data!, data, places);
+        var keys = KeyArchive.Collect(network ?? places?.Network ?? data!, data, places);
         var passphrase = await Passphrase.ChooseAsync(context, cancellationToken);
         DurableFile.Create(file.ToString(), SealedKeys.Seal(keys, passphrase), KeyStore.OwnerOnly);
 
@@ -107,20 +110,6 @@ internal static class KeyExportCommands
     }
 
     private static string FindDefaultData() => EnvironmentText.Read("VIVIM_DATA") ?? "data";
-
-    private static KeyArchive Collect(string network, string? data, KeyPlaces? places)
-    {
-        var folder = new OperatorFolder(network);
-        var peerKeys = new Dictionary<string, string>();
-        if (data is not null && places is not null)
-        {
-            // Under the node's name it can lie in the shared folder, where no other node takes it for its own.
-            peerKeys[PeerFile.KeyName(places.Node)] = Path.Combine(new OperatorFolder(data).Keys, PeerFile.KeyName(null));
-        }
-
-        var isShared = data is null || new OperatorFolder(data).Keys != folder.Keys;
-        return KeyArchive.Collect(folder, isShared, peerKeys);
-    }
 
     private static IEnumerable<string> ListOmissions(KeyArchive keys, KeyPlaces? places)
     {

@@ -46,6 +46,8 @@ internal sealed class GatewayProcess : IDisposable
 
     private string[] Arguments =>
     [
+        // The demo's chain is deleted at its end, and must leave no backups beside its folder.
+        "--backups", "",
         "--data", dataFolder, "--http-port", $"{httpPort}", "--grpc-port", $"{grpcPort}",
         .. ConfigFile is null ? [] : (string[])["--config", ConfigFile],
     ];

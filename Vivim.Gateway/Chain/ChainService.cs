@@ -19,7 +19,12 @@ using Vivim.Protocol.V1;
 namespace Vivim.Gateway.Chain;
 
 /// <summary>Implements the gRPC service vivim.v1.Chain. Vivim.Protocol/protos/vivim/v1/chain.proto documents each call.</summary>
-internal sealed class ChainService(Offered<IChain> chain, Offered<DatabasePools> database, Offered<IMaterializer> streams, StatusAnswers status)
+internal sealed class ChainService(
+    Offered<IChain> chain,
+    Offered<DatabasePools> database,
+    Offered<IBackups> backups,
+    Offered<IMaterializer> streams,
+    StatusAnswers status)
     : Protocol.V1.Chain.ChainBase
 {
     /// <summary>What a subscription keeps of events that its reader has not taken.</summary>
@@ -177,5 +182,5 @@ internal sealed class ChainService(Offered<IChain> chain, Offered<DatabasePools>
     };
 
     private Submission CreateSubmission(ServerCallContext context) =>
-        new(chain.Value, context.Caller().Origin, database.Find());
+        new(chain.Value, context.Caller().Origin, database.Find(), backups.Find());
 }

@@ -5,6 +5,7 @@ using Grpc.Core;
 using Vivim.Actors.Stores;
 using Vivim.Chain.Pool;
 using Vivim.Chain.Queries;
+using Vivim.Gateway.Callers;
 using Vivim.Gateway.Rpc;
 using Vivim.Gateway.Telemetry;
 using Vivim.Protocol.Errors;
@@ -16,7 +17,8 @@ namespace Vivim.Gateway.Chain;
 /// <summary>The transactions of one call, and their outcomes as messages, in order.</summary>
 /// <param name="origin">The address that they come from.</param>
 /// <param name="database">Null with SQLite.</param>
-internal sealed class Submission(IChain chain, string origin, DatabasePools? database)
+/// <param name="backups">Null if the node makes none.</param>
+internal sealed class Submission(IChain chain, string origin, DatabasePools? database, IBackups? backups)
 {
     /// <summary>Batches of one stream in flight; the client is read no faster. They keep the verifiers busy during a commit.</summary>
     private const int BatchesUnderWay = 16;
@@ -104,10 +106,18 @@ internal sealed class Submission(IChain chain, string origin, DatabasePools? dat
             await chain.BackPressure.Wait(ahead, size, maxDelay, cancellation);
         }
 
+        if (backups is not null) await AwaitLog(backups, envelopes, outcomes);
         var heights = outcomes.Select(outcome => outcome?.Receipt?.Height).OfType<ulong>();
         var times = await chain.Blocks.TimesOf(origin, heights, cancellation);
         var answers = new Queue<SubmitManyResponse>(envelopes.Zip(outcomes, (envelope, outcome) => ToResponse(envelope, outcome, times)));
         return [.. messages.Select(message => message.Refusal is { } early ? Refuse(early, "") : answers.Dequeue())];
+    }
+
+    private static async Task AwaitLog(IBackups log, List<TransactionEnvelope> envelopes, IReadOnlyList<SubmitOutcome?> outcomes)
+    {
+        if (outcomes.Max(outcome => outcome?.Receipt?.Height) is { } height) await log.AwaitBlock(height);
+        var pending = envelopes.Where((_, i) => outcomes[i] is { Refusal: null, Receipt: null });
+        if (pending.Any(LoggedAnswers.MayProtect)) await log.AwaitTables();
     }
 
     private SubmitManyResponse ToResponse(TransactionEnvelope envelope, SubmitOutcome? outcome, Dictionary<ulong, long> times)

@@ -59,6 +59,7 @@ internal static class NetworkInit
                 + $"New certificates for {string.Join(", ", hosts)}: "
                 + (hadAuthority ? "start those nodes again, one after another." : "their authority is new, so stop all nodes first."),
         };
+        if (CreateBackupCode(network) is { } note) done += $"\n{note}";
         return hasNewOperator ? $"{done}\nThe operator key is new. Restart the nodes: until then they accept only the former key." : done;
     });
 
@@ -108,10 +109,24 @@ internal static class NetworkInit
             var done = $"The database {database.Place} has the tables of {genesis.ChainId}.";
             var hasExports = Directory.Exists(settings.Data) && FolderEntries.List(settings.Data, "*.export.db").Any();
             if (!wasEmpty || hasExports) return done;
-            return $"{done}\nWarning: it has no messages, pins, API keys, notes or agents' data. Before any node starts, "
-                + "copy a backup's *.export.db files into the first seed node's data folder, "
-                + "or restore a dump and run this again (docs/operations/database.md).";
+            return $"{done}\nThey are empty. The node that starts first fills them from its newest backup and the log, "
+                + "so start the first seed node with its usual backup directory (docs/operations/database.md).";
         });
+
+    /// <summary>A code that cannot be written must not keep a cluster from starting. Its nodes then report the risk.</summary>
+    private static string? CreateBackupCode(SharedNetwork network)
+    {
+        try
+        {
+            return network.CreateBackupCode() is { } file
+                ? $"The code that opens the keys in the backups is in {file}: move that file to another machine."
+                : null;
+        }
+        catch (StartException e)
+        {
+            return $"Warning: {e.Message}.";
+        }
+    }
 
     /// <returns>Whether the database belonged to no chain before.</returns>
     private static async Task<bool> MakeTables(

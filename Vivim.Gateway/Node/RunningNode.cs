@@ -70,6 +70,7 @@ internal sealed class RunningNode(
         {
             var nodes = await Open(starting, parts, cancellation);
             var journals = WarmUpJournals(cancellation);
+            node.Tables.FetchIfLost();
             await Join(nodes, cancellation);
             node.Tables.ImportRestored();
             await starting.Run(NodeStage.Sync);

@@ -47,7 +47,7 @@ internal sealed record ContentSettings
         {
             Replicas = reader.Text("cluster.name").Length == 0 ? 1 : replicas,
             Quota = new Quota(
-                reader.Bytes("storage.quota-bytes", 0, mostBytes), reader.Number("storage.quota-pins", 0, 1_000_000)),
+                reader.Bytes("storage.quota-bytes", 0, mostBytes), reader.Number("storage.quota-pins", 0, 1_000_000_000)),
             TotalBytes = reader.Bytes("storage.total-bytes", 0, mostBytes),
             CacheBytes = reader.Bytes("storage.cache-bytes", 0, mostBytes),
             UploadExpiresAfter = reader.Duration("storage.upload-expires-after", TimeSpan.FromSeconds(1), month),

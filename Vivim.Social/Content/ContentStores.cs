@@ -47,8 +47,8 @@ internal sealed class ContentStores(
     /// <summary>What all people together may claim.</summary>
     public TotalQuota Total { get; } = new("storage.total-bytes", "files", settings.TotalBytes);
 
-    /// <summary>The bytes that content may still take. The rest of the disk belongs to the chain.</summary>
-    public long SpareBytes => Reserve.SpareBytes;
+    /// <summary>The size of the largest file that fits. The rest of the disk belongs to messages and the chain.</summary>
+    public long SpareBytes => Reserve.LargestFile;
 
     /// <summary>The room on the disk of the files.</summary>
     public required DiskReserve Reserve { get; init; }
@@ -81,7 +81,7 @@ internal sealed class ContentStores(
         Query(preferenceThreads, () => work(new PreferenceTable(claims)), cancellation);
 
     /// <exception cref="CallRefusedException">DISK_FULL.</exception>
-    public void RequireRoom(long bytes) => Reserve.RequireRoom(bytes);
+    public void RequireRoom(PartFile file, long bytes) => Reserve.RequireRoomForFile(file.Size, bytes);
 
     /// <summary>Creates a part file, or checks and syncs what an earlier process has left of it. Yields the disk after each leaf.</summary>
     public async Task Resume(string path, long size, CancellationToken cancellation)

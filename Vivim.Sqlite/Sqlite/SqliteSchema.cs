@@ -10,6 +10,12 @@ namespace Vivim.Storage.Sqlite;
 /// </summary>
 public static class SqliteSchema
 {
+    /// <summary>
+    /// Begins the names of the backup log's tables and triggers, which no schema lists. A restore removes them, and a
+    /// starting node makes its own.
+    /// </summary>
+    internal const string LogPrefix = "backup_";
+
     /// <summary>Checks the version of a file that this process has not opened, and changes nothing.</summary>
     /// <exception cref="NewerSchemaException">A newer release has migrated the file.</exception>
     public static void RequireKnown(string path, Schema schema)
@@ -72,7 +78,10 @@ public static class SqliteSchema
     internal static SortedDictionary<string, string?> Read(SqliteConnection connection)
     {
         var things = new SortedDictionary<string, string?>(StringComparer.Ordinal);
-        using var command = connection.Statement("SELECT type || ' ' || name AS thing, sql FROM sqlite_schema", 0);
+        using var command = connection.Statement(
+            $"SELECT type || ' ' || name AS thing, sql FROM sqlite_schema WHERE name NOT GLOB '{LogPrefix}*' "
+            + $"AND name NOT GLOB 'sqlite_autoindex_{LogPrefix}*'",
+            0);
         using var rows = command.ExecuteReader();
         while (rows.Read()) things[rows.GetString("thing")] = rows.IsDBNull("sql") ? null : rows.GetString("sql");
         return things;

@@ -81,6 +81,14 @@ public sealed class Sql(DbConnection connection, DbTransaction? transaction)
         }));
     }
 
+    /// <summary>Creates a command for rows that are too many to hold at once. The caller disposes of it.</summary>
+    internal DbCommand CreateCommand(string text, params object[] values)
+    {
+        var command = connection.CreateCommand();
+        Prepare(command, text, values);
+        return command;
+    }
+
     private static void Bind(DbCommand command, object[] values)
     {
         for (var i = 0; i < values.Length; i++) command.Parameters[i].Value = values[i];
@@ -110,7 +118,7 @@ public sealed class Sql(DbConnection connection, DbTransaction? transaction)
     private void Prepare(DbCommand command, string text, object[] values)
     {
         if (command.CommandText != text) command.CommandText = text;
-        command.Transaction = transaction;
+        if (transaction is not null || Compiled is not null) command.Transaction = transaction;
         while (command.Parameters.Count < values.Length)
         {
             var parameter = command.CreateParameter();

@@ -22,9 +22,11 @@ public sealed record BackupContent(BackupManifest Manifest, string Genesis, IRea
     /// <summary>The parts' tables, each with the database that holds them.</summary>
     public IReadOnlyDictionary<TableExport, SqlDatabase> Exports { get; init; } = new Dictionary<TableExport, SqlDatabase>();
 
-    /// <summary>The folder of the files that the content database lists, or null if that database is not in the backup.</summary>
-    internal ContentFolder? Files =>
-        Databases.TryGetValue(ContentFolder.DatabaseName, out var database) ? new(Path.GetDirectoryName(database.Path)!) : null;
+    /// <summary>The files that the content database lists, or null if that database is not in the backup.</summary>
+    public BackedUpContent? Files { get; init; }
+
+    /// <summary>The node's sealed keys, or null.</summary>
+    public byte[]? Keys { get; init; }
 }
 
 /// <summary>
@@ -83,6 +85,9 @@ public sealed class BackupDirectory(string directory, string chainId, string nod
         if (left < needed) throw NoSpace($"a backup needs {needed >> 20} MiB for a while, {left >> 20} MiB are left");
     }
 
+    /// <summary>The bytes that are missing for a backup of this size. Negative if there is room.</summary>
+    public long MeasureShortage(long bytes) => SpaceFor(bytes) - spaceLeft(Path);
+
     /// <summary>Writes a backup; it is whole and durable when this returns, and nothing of it is there when this throws.</summary>
     /// <exception cref="BackupException">The disk is full, or the directory cannot be written.</exception>
     public BackupFolder Write(BackupContent content, CancellationToken cancellationToken)
@@ -96,7 +101,7 @@ public sealed class BackupDirectory(string directory, string chainId, string nod
         RequireSpace(databaseBytes);
         DropUnfinished();
         // What people store must never cost the chain its backup.
-        var hasRoom = content.Files is { } files && spaceLeft(Path) >= SpaceFor(databaseBytes + BackupFiles.SizeOf(files));
+        var hasRoom = content.Files is { } files && spaceLeft(Path) >= SpaceFor(databaseBytes + BackupFiles.SizeOf(files.Folder));
         var unfinished = path + Unfinished;
         try
         {
@@ -168,15 +173,18 @@ public sealed class BackupDirectory(string directory, string chainId, string nod
 
     private static long LengthOf(string file) => new FileInfo(file) is { Exists: true } found ? found.Length : 0;
 
-    private static void WriteFiles(string folder, BackupContent content, TimeSpan timeForFiles, CancellationToken cancellationToken)
+    private void WriteFiles(string folder, BackupContent content, TimeSpan timeForFiles, CancellationToken cancellationToken)
     {
         WriteSynced(System.IO.Path.Combine(folder, BackupFolder.Genesis), RegularFile.Read(content.Genesis, GenesisFile.MaxSize));
         foreach (var (name, snapshot) in content.Databases) snapshot.CopyTo(System.IO.Path.Combine(folder, name), cancellationToken);
         // An open snapshot keeps the node's write-ahead log from being emptied, and copying the files can take long.
         foreach (var snapshot in content.Databases.Values) snapshot.Dispose();
         foreach (var (export, source) in content.Exports) export.Write(source, folder, cancellationToken);
-        var leftOut = content.Files is { } stored ? BackupFiles.Write(stored, new(folder), timeForFiles, cancellationToken) : 0;
+        var fetchedBytes = 0L;
+        var leftOut = content.Files is { } stored ? BackupFiles.Write(stored, new(folder), timeForFiles, HasRoom, cancellationToken) : 0;
+        if (content.Keys is { } keys) WriteSynced(System.IO.Path.Combine(folder, BackupFolder.Keys), keys);
         var files = content.Databases.Keys.Prepend(BackupFolder.Genesis)
+            .Concat(content.Keys is null ? [] : [BackupFolder.Keys])
             .Concat(content.Exports.Keys.Select(export => export.File.Name))
             .Select(name => Describe(folder, name)).ToList();
         var contentBytes = BackupFiles.SizeOf(new ContentFolder(folder));
@@ -185,6 +193,9 @@ public sealed class BackupDirectory(string directory, string chainId, string nod
             System.IO.Path.Combine(folder, BackupFolder.ManifestHashFile), System.Text.Encoding.UTF8.GetBytes(BackupFolder.HashLine(json)));
         // The last: without it there is no backup.
         WriteSynced(System.IO.Path.Combine(folder, BackupFolder.ManifestFile), json);
+
+        // The test of the backup restores a second copy of all that is fetched.
+        bool HasRoom(long bytes) => spaceLeft(Path) >= SpareSpace + (2 * bytes) + (fetchedBytes += bytes);
     }
 
     private static BackupFile Describe(string folder, string name)
@@ -206,7 +217,8 @@ public sealed class BackupDirectory(string directory, string chainId, string nod
         return true;
     });
 
-    private T Guarded<T>(Func<T> action)
+    /// <summary>Runs work in the directory, and explains its failure.</summary>
+    internal T Guarded<T>(Func<T> action)
     {
         try
         {

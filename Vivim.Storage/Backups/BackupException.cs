@@ -12,7 +12,7 @@ public enum BackupProblem
     /// <summary>A file is not as it was written.</summary>
     BackupDamaged,
 
-    /// <summary>It holds what no backup may hold: a signer's row, a key, a file that the manifest does not name.</summary>
+    /// <summary>It holds what no backup may hold: a signer's row, or a file that the manifest does not name.</summary>
     BackupForbidden,
 
     /// <summary>This program does not know its format.</summary>
@@ -38,6 +38,9 @@ public enum BackupProblem
 
     /// <summary>The passphrase does not open a file of exported keys.</summary>
     WrongPassphrase,
+
+    /// <summary>The text is no backup code, or the code does not open a backup's keys.</summary>
+    WrongCode,
 }
 
 /// <summary>A backup cannot be made or used. The message names the file and says what to do.</summary>

@@ -1,7 +1,10 @@
 using System.Diagnostics;
 using Vivim.Protocol;
 using Vivim.Protocol.Content;
+using Vivim.Protocol.Errors;
 using Vivim.Storage.Content;
+using Vivim.Storage.Sqlite;
+using Vivim.Storage.Tables;
 
 namespace Vivim.Storage.Backups;
 
@@ -18,26 +21,35 @@ internal static class BackupFiles
         Directory.Exists(folder.Files) ? new DirectoryInfo(folder.Files).EnumerateFiles().Sum(file => file.Length) : 0;
 
     /// <summary>
-    /// Copies the files that the backup's database lists.
+    /// Copies the files that the backup's database lists, and fetches the pinned files that only other nodes store.
     /// Removes unfinished uploads from that database, and files that are gone or damaged.
     /// One bad file must not cost the backup of everything else.
     /// </summary>
     /// <param name="time">After this time, it leaves out the remaining files that lie outside the database.</param>
+    /// <param name="hasRoom">Whether the disk can take so many bytes of a file that only other nodes store.</param>
     /// <returns>The number of files that it has left out.</returns>
-    public static int Write(ContentFolder node, ContentFolder backup, TimeSpan time, CancellationToken cancellation)
+    public static int Write(
+        BackedUpContent node, ContentFolder backup, TimeSpan time, Func<long, bool> hasRoom, CancellationToken cancellation)
     {
+        var clock = Stopwatch.StartNew();
         var leftOut = 0;
         using (var database = new ContentDatabase(backup.Database))
         {
             // One sync at the end serves all deletions. An unfinished backup never counts.
             database.Execute("PRAGMA synchronous = OFF");
             database.Execute("DELETE FROM upload; DELETE FROM claim WHERE expires_at_ms IS NOT NULL");
-            foreach (var cid in Copy(database, node, backup, time, cancellation))
+            var store = new FileStore(database, backup.Files);
+            var failed = Copy(database, node.Folder, backup, time, cancellation).ToHashSet();
+            foreach (var cid in failed) store.Delete(cid);
+            foreach (var (cid, size) in node.ReadElsewhere is null ? [] : ListClaimed(backup, "expires_at_ms IS NULL"))
             {
-                new FileStore(database, backup.Files).Delete(cid);
-                leftOut++;
+                if (store.Find(cid) is not null) continue;
+                var mayFetch = size <= FileStore.InlineBytes || (clock.Elapsed < time && hasRoom(size));
+                if (mayFetch && TryFetch(node.ReadElsewhere!(cid, cancellation), cid, size, store, backup, cancellation)) failed.Remove(cid);
+                else failed.Add(cid);
             }
 
+            leftOut = failed.Count;
             database.Execute("PRAGMA journal_mode = DELETE");
         }
 
@@ -54,6 +66,103 @@ internal static class BackupFiles
             throw backup.Damaged(Path.GetRelativePath(node.Root, Path.Combine(node.Files, $"{cid}")), "it is missing, or has other bytes");
     }
 
+    /// <summary>Deletes the entries of the files that nobody claims in a cluster's restored export.</summary>
+    public static void DropUnclaimed(ContentFolder folder)
+    {
+        var claimed = ListClaimed(folder, "TRUE").Select(file => file.Cid).ToHashSet();
+        using var database = OpenUnsynced(folder);
+        var store = new FileStore(database, folder.Files);
+        foreach (var file in ListAll(store).Where(file => !claimed.Contains(file.Cid))) store.Delete(file.Cid);
+    }
+
+    /// <summary>Makes a restored folder's files agree with its index, after the log has changed that.</summary>
+    /// <param name="findLeaf">Returns the bytes with a hash, or null.</param>
+    /// <returns>The number of files that cannot be had, and have left the index.</returns>
+    public static int Complete(ContentFolder folder, Func<Hash256, byte[]?> findLeaf, CancellationToken cancellation)
+    {
+        using var database = OpenUnsynced(folder);
+        var store = new FileStore(database, folder.Files);
+        var missing = 0;
+        var unlisted = Directory.GetFiles(folder.Files).ToHashSet(StringComparer.Ordinal);
+        foreach (var file in ListAll(store).Where(file => file.Size > FileStore.InlineBytes))
+        {
+            cancellation.ThrowIfCancellationRequested();
+            if (unlisted.Remove(store.PathOf(file.Cid)) || TryAssemble(store, file.Cid, findLeaf)) continue;
+            store.Delete(file.Cid);
+            missing++;
+        }
+
+        foreach (var path in unlisted) File.Delete(path);
+        DurableFile.SyncFolder(folder.Files);
+        return missing;
+    }
+
+    /// <summary>A restore syncs its files at the end, and must leave no deleted text in their free pages.</summary>
+    private static ContentDatabase OpenUnsynced(ContentFolder folder)
+    {
+        var database = new ContentDatabase(folder.Database);
+        database.Execute("PRAGMA synchronous = OFF; PRAGMA secure_delete = ON");
+        return database;
+    }
+
+    private static IEnumerable<ContentFile> ListAll(FileStore store)
+    {
+        for (var page = store.List(null, PageFiles); page.Count > 0; page = store.List(page[^1].Cid, PageFiles))
+        {
+            foreach (var file in page) yield return file;
+        }
+    }
+
+    /// <summary>Lists files by the claims of a cluster, which lie in an export beside the folder's database.</summary>
+    private static List<(Cid Cid, long Size)> ListClaimed(ContentFolder folder, string condition)
+    {
+        using var export = SqliteDatabase.OpenReader(Path.Combine(folder.Root, BackedUpContent.SharedExport.File.Name));
+        var claims = new Sql(export, null).Query(
+            $"SELECT name, max(size) AS size FROM claim WHERE {condition} GROUP BY name",
+            row => (Name: (string)row["name"], Size: (long)row["size"]));
+        return [.. claims.Where(claim => Cid.TryParse(claim.Name, out _)).Select(claim => (Cid.Parse(claim.Name), claim.Size))];
+    }
+
+    private static bool TryFetch(
+        IAsyncEnumerable<ReadOnlyMemory<byte>> leaves, Cid cid, long size, FileStore store, ContentFolder to, CancellationToken cancellation)
+    {
+        var path = Path.Combine(to.Copies, $"{cid}");
+        try
+        {
+            PartFile.Create(path);
+            using var parts = new PartFile(path, size);
+            var count = 0;
+            foreach (var bytes in leaves.ToBlockingEnumerable(cancellation)) parts.WriteLeaf(count++, bytes.Span);
+            if (count == 0) return true;
+            if (parts.Tree() is not { } tree || tree.Cid != cid) return false;
+            if (size > FileStore.InlineBytes) parts.Sync();
+            store.Add(tree, parts);
+            return true;
+        }
+        catch (CallRefusedException)
+        {
+            return false;
+        }
+        finally
+        {
+            PartFile.Delete(path);
+        }
+    }
+
+    private static bool TryAssemble(FileStore store, Cid cid, Func<Hash256, byte[]?> findLeaf)
+    {
+        if (store.IndexOf(cid) is not { Tree: var tree }) return false;
+        using var file = new FileStream(store.PathOf(cid), FileMode.CreateNew, FileAccess.Write);
+        foreach (var (leaf, hash) in tree.Leaves.Index())
+        {
+            if (findLeaf(hash) is not { } bytes || !tree.Matches(leaf, bytes)) return false;
+            file.Write(bytes);
+        }
+
+        file.Flush(flushToDisk: true);
+        return true;
+    }
+
     /// <returns>The files that it could not copy.</returns>
     private static IEnumerable<Cid> Copy(
         ContentDatabase database, ContentFolder from, ContentFolder to, TimeSpan time, CancellationToken cancellation)
@@ -61,14 +170,11 @@ internal static class BackupFiles
         to.Create();
         if (from.ReadPinsId() is { } id) to.Adopt(id, isForced: true);
         var (source, buffer, clock) = (new FileStore(database, from.Files), new byte[UnixFs.LeafBytes], Stopwatch.StartNew());
-        for (var page = source.List(null, PageFiles); page.Count > 0; page = source.List(page[^1].Cid, PageFiles))
+        foreach (var file in ListAll(source))
         {
-            foreach (var file in page)
-            {
-                cancellation.ThrowIfCancellationRequested();
-                var isTooLate = file.Size > FileStore.InlineBytes && clock.Elapsed >= time;
-                if (isTooLate || !TryCopy(source, file, to, buffer, cancellation)) yield return file.Cid;
-            }
+            cancellation.ThrowIfCancellationRequested();
+            var isTooLate = file.Size > FileStore.InlineBytes && clock.Elapsed >= time;
+            if (isTooLate || !TryCopy(source, file, to, buffer, cancellation)) yield return file.Cid;
         }
 
         DurableFile.SyncFolder(to.Files);

@@ -30,6 +30,9 @@ public sealed class BackupFolder
     public const string State = "state.db";
     public const string Branches = "branches.db";
 
+    /// <summary>The node's keys, sealed to its <see cref="BackupCode"/>.</summary>
+    public const string Keys = "node.keys";
+
     private const int MaxManifest = 1 << 20;
 
     /// <summary>The databases that a restore puts in place. All other tables travel in a <see cref="TableExport"/>.</summary>
@@ -44,7 +47,7 @@ public sealed class BackupFolder
     };
 
     /// <summary>Whatever a manifest says, only these files and exports are ever restored.</summary>
-    private static readonly string[] Allowed = [Genesis, .. Schemas.Keys];
+    private static readonly string[] Allowed = [Genesis, Keys, .. Schemas.Keys];
 
     private BackupFolder(string path, BackupManifest manifest, byte[] manifestJson)
     {
@@ -55,7 +58,13 @@ public sealed class BackupFolder
 
     public string Path { get; }
 
+    /// <summary>The directory that holds the backup, and the logs.</summary>
+    public string Parent => System.IO.Path.GetDirectoryName(System.IO.Path.TrimEndingDirectorySeparator(System.IO.Path.GetFullPath(Path)))!;
+
     public BackupManifest Manifest { get; }
+
+    /// <summary>Whether it holds the node's keys.</summary>
+    public bool HasKeys => Manifest.Files.Any(file => file.Name == Keys);
 
     /// <summary>The manifest as it is in its file.</summary>
     public byte[] ManifestJson { get; }
@@ -90,6 +99,25 @@ public sealed class BackupFolder
         {
             throw Damaged(path, ManifestFile, e.Message.TrimEnd('.'), e);
         }
+    }
+
+    /// <summary>Opens a backup, or the newest one in a directory of backups.</summary>
+    /// <exception cref="BackupException">There is none, or the directory has those of several nodes or chains.</exception>
+    public static BackupFolder OpenOrNewest(string path)
+    {
+        var isDirectory = Directory.Exists(path) && !File.Exists(System.IO.Path.Combine(path, ManifestFile));
+        var newest = (isDirectory ? List(path) : []).GroupBy(folder => (folder.Manifest.GenesisHash, folder.Manifest.Node))
+            .Select(backups => backups.MaxBy(folder => folder.Manifest.MadeAt)!)
+            .ToList();
+        return newest switch
+        {
+            [] => Open(path),
+            [var only] => only,
+            _ => throw new BackupException(
+                BackupProblem.BackupNotFound,
+                $"{path} has backups of several nodes or chains: name one of their newest, "
+                + string.Join(" or ", newest.Select(folder => folder.Path).Order(StringComparer.Ordinal))),
+        };
     }
 
     /// <summary>

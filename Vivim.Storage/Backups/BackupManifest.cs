@@ -11,8 +11,8 @@ public sealed record BackupFile(string Name, long Size, string Sha256);
 /// <summary>What a backup holds, in its file <c>manifest.json</c>.</summary>
 public sealed record BackupManifest
 {
-    /// <summary>The format that this program writes. Format 2 has no exports, and format 1 no page checksums either.</summary>
-    public const int CurrentFormat = 3;
+    /// <summary>The format that this program writes. Format 3 has no keys and no log, 2 no exports, and 1 no page checksums.</summary>
+    public const int CurrentFormat = 4;
 
     /// <summary>Precedes <see cref="NotIncluded"/> in the outcome of a backup's task.</summary>
     public const string NotIncludedHeading = ". Not included: ";
@@ -51,7 +51,7 @@ public sealed record BackupManifest
     /// <summary>By which its task is recognised: the same task makes one backup.</summary>
     public required string Key { get; init; }
 
-    /// <summary>The did:keys of the validators whose keys the node had. No private key is in a backup, and no signer's row.</summary>
+    /// <summary>The did:keys of the validators whose keys the node had. No signer's row is in a backup.</summary>
     public required IReadOnlyList<string> Validators { get; init; }
 
     /// <summary>The did:key of the node's operator key.</summary>
@@ -67,6 +67,9 @@ public sealed record BackupManifest
 
     /// <summary>The stored files that are not in the backup: they were gone or damaged, or room or time ran out.</summary>
     public int FilesLeftOut { get; init; }
+
+    /// <summary>The number from which the node's log segments hold what came after the backup. Null before format 4.</summary>
+    public long? LogFrom { get; init; }
 
     /// <summary>Bytes of all files.</summary>
     [JsonIgnore]

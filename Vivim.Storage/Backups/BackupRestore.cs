@@ -8,6 +8,7 @@ using Vivim.Protocol;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Keys;
+using Vivim.Storage.Backups.Log;
 using Vivim.Storage.Content;
 using Vivim.Storage.Sqlite;
 
@@ -29,7 +30,11 @@ public enum BackupCheck
 /// <param name="Executed">Blocks that were executed again.</param>
 /// <param name="Transactions">Transactions in these.</param>
 /// <param name="StateKeys">Keys in the state.</param>
-public sealed record RestoredBackup(BackupManifest Manifest, ulong Executed, long Transactions, long StateKeys);
+public sealed record RestoredBackup(BackupManifest Manifest, ulong Executed, long Transactions, long StateKeys)
+{
+    /// <summary>What the log has added. Null if none was replayed.</summary>
+    public ReplayedLog? Log { get; init; }
+}
 
 /// <summary>
 /// Restores a backup into a new folder and checks all of its content. Verifying a backup means restoring it into a temporary folder.
@@ -45,6 +50,9 @@ public sealed class BackupRestore(BackupCheck check, GenesisFile? trusted = null
 
     /// <summary>Bytes of memory for the state's tree. A larger one is paged from the folder that is being filled.</summary>
     public long TreeBudget { get; init; } = LedgerState.DefaultTreeBudget;
+
+    /// <summary>Whether to carry the backup forward by the log that lies beside it.</summary>
+    public bool ReplaysLog { get; init; } = true;
 
     /// <summary>Restores a backup and throws it away.</summary>
     /// <param name="folder">Where there is room for it for a while.</param>
@@ -94,6 +102,31 @@ public sealed class BackupRestore(BackupCheck check, GenesisFile? trusted = null
                 DurableFile.SyncFolder(isInPlace ? full : Path.GetDirectoryName(full)!);
             });
             return restored;
+        }
+        finally
+        {
+            Drop(unfinished);
+        }
+    }
+
+    /// <summary>Puts only a backup's exports into a node's data folder, for a cluster whose database is lost.</summary>
+    /// <exception cref="BackupException">They cannot be restored.</exception>
+    public ReplayedLog RestoreExports(BackupFolder backup, string data, CancellationToken cancellationToken)
+    {
+        var exports = backup.Manifest.Files.Where(file => TableExport.IsFileName(file.Name)).ToList();
+        var unfinished = Path.Combine(data, Unfinished);
+        try
+        {
+            return Explain(backup, unfinished, () =>
+            {
+                CopyFiles(Trusted(backup), exports, unfinished, cancellationToken);
+                var replay = new LogReplay(backup, unfinished, cancellationToken);
+                replay.ReplayTables();
+                foreach (var file in exports) DurableFile.Sync(Path.Combine(unfinished, file.Name));
+                foreach (var file in exports) File.Move(Path.Combine(unfinished, file.Name), Path.Combine(data, file.Name));
+                DurableFile.SyncFolder(data);
+                return replay.Finish(backup.Manifest.Height);
+            });
         }
         finally
         {
@@ -157,17 +190,41 @@ public sealed class BackupRestore(BackupCheck check, GenesisFile? trusted = null
         return source;
     }
 
-    private RestoredBackup Fill(BackupFolder source, string target, CancellationToken cancellationToken)
+    private RestoredBackup Fill(BackupFolder source, string target, CancellationToken cancellationToken) =>
+        Explain(source, target, () =>
+        {
+            CopyFiles(source, source.Manifest.Files, target, cancellationToken);
+            File.Delete(Path.Combine(target, BackupFolder.Keys));
+            if (new ContentFolder(target) is var content && File.Exists(content.Database))
+                BackupFiles.Restore(source, content, cancellationToken);
+            var genesis = GenesisFile.FromJson(RegularFile.Read(Path.Combine(target, BackupFolder.Genesis), GenesisFile.MaxSize));
+            var restored = CheckChain(genesis, source.Manifest, target, cancellationToken);
+            var hasLog = ReplaysLog && source.Manifest.LogFrom is not null && LogFolder.ListBeside(source).Count > 0;
+            return hasLog ? restored with { Log = Replay(genesis, source, target, cancellationToken) } : restored;
+        });
+
+    private ReplayedLog Replay(GenesisFile genesis, BackupFolder source, string target, CancellationToken cancellationToken)
+    {
+        var replay = new LogReplay(source, target, cancellationToken);
+        replay.ReplayTables();
+        replay.ReplayFiles();
+        using var chain = new SqliteChainStore(Path.Combine(target, BackupFolder.Chain));
+        using var values = new SqliteStateStore(Path.Combine(target, BackupFolder.State));
+        var ledger = OpenLedger(genesis, chain, values, cancellationToken);
+        replay.ReplayBlocks(ledger, report);
+        return replay.Finish(ledger.Tip.Height);
+    }
+
+    private NodeLedger OpenLedger(
+        GenesisFile genesis, SqliteChainStore chain, SqliteStateStore values, CancellationToken cancellationToken) =>
+        new(genesis, chain, values, Ed25519Scheme.Instance, historyBudget: 0, treeBudget: TreeBudget, cancellationToken: cancellationToken);
+
+    /// <summary>Runs work that fills a folder, and says what its failure means.</summary>
+    private static T Explain<T>(BackupFolder source, string target, Func<T> fill)
     {
         try
         {
-            Drop(target);
-            Directory.CreateDirectory(target);
-            CopyFiles(source, target, cancellationToken);
-            CheckDatabases(source, target, cancellationToken);
-            if (new ContentFolder(target) is var content && File.Exists(content.Database))
-                BackupFiles.Restore(source, content, cancellationToken);
-            return CheckChain(source, target, cancellationToken);
+            return fill();
         }
         // First, because a node deletes a backup that is called a mismatch.
         catch (Exception e) when (DiskFailure.Classify(e) is { } problem)
@@ -183,24 +240,29 @@ public sealed class BackupRestore(BackupCheck check, GenesisFile? trusted = null
         }
     }
 
-    private void CopyFiles(BackupFolder source, string target, CancellationToken cancellationToken)
+    /// <summary>Copies files into a new folder, and checks them.</summary>
+    private void CopyFiles(BackupFolder source, IReadOnlyList<BackupFile> files, string target, CancellationToken cancellationToken)
     {
-        var total = source.Manifest.Files.Sum(file => CountBuffers(file.Size));
+        Drop(target);
+        Directory.CreateDirectory(target);
+        var total = files.Sum(file => CountBuffers(file.Size));
         var done = 0L;
-        foreach (var file in source.Manifest.Files)
+        foreach (var file in files)
         {
             Copy(source, file, target, Report, cancellationToken);
             done += CountBuffers(file.Size);
         }
+
+        CheckDatabases(source, files, target, cancellationToken);
 
         void Report(long bytes) => report?.Invoke("MiB copied", done + CountBuffers(bytes), total);
 
         static long CountBuffers(long bytes) => (bytes + Buffer - 1) / Buffer;
     }
 
-    private void CheckDatabases(BackupFolder source, string target, CancellationToken cancellationToken)
+    private void CheckDatabases(BackupFolder source, IReadOnlyList<BackupFile> files, string target, CancellationToken cancellationToken)
     {
-        var databases = source.Manifest.Files.Where(file => file.Name.EndsWith(".db", StringComparison.Ordinal)).ToList();
+        var databases = files.Where(file => file.Name.EndsWith(".db", StringComparison.Ordinal)).ToList();
         foreach (var (index, file) in databases.Index())
         {
             report?.Invoke("databases", index, databases.Count);
@@ -235,10 +297,8 @@ public sealed class BackupRestore(BackupCheck check, GenesisFile? trusted = null
             throw source.Damaged(file.Name, "it does not have the hash that the manifest states");
     }
 
-    private RestoredBackup CheckChain(BackupFolder source, string target, CancellationToken cancellationToken)
+    private RestoredBackup CheckChain(GenesisFile genesis, BackupManifest stated, string target, CancellationToken cancellationToken)
     {
-        var stated = source.Manifest;
-        var genesis = GenesisFile.FromJson(RegularFile.Read(Path.Combine(target, BackupFolder.Genesis), GenesisFile.MaxSize));
         Require("genesis", genesis.Hash.ToString(), stated.GenesisHash);
         Require("chain", genesis.ChainId, stated.ChainId);
         using var chain = new SqliteChainStore(Path.Combine(target, BackupFolder.Chain));
@@ -262,9 +322,7 @@ public sealed class BackupRestore(BackupCheck check, GenesisFile? trusted = null
             TreeRebuild.StorePages(values, height, done => report?.Invoke("keys", done, total), cancellationToken);
         }
 
-        var ledger = new NodeLedger(
-            genesis, chain, values, Ed25519Scheme.Instance, historyBudget: 0, treeBudget: TreeBudget,
-            cancellationToken: cancellationToken);
+        var ledger = OpenLedger(genesis, chain, values, cancellationToken);
         Require("height", $"{ledger.Tip.Height}", $"{stated.Height}");
         Require("block", ledger.Tip.BlockId.ToString(), stated.BlockId);
         Require("state root", ledger.Tip.StateRoot.ToString(), stated.StateRoot);

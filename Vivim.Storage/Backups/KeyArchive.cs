@@ -8,7 +8,7 @@ using Vivim.Storage.Networks;
 namespace Vivim.Storage.Backups;
 
 /// <summary>
-/// What an operator needs beside a backup: the keys, certificates, genesis and peers of a network folder.
+/// What a node needs beside its data: the keys, certificates, genesis and peers of a network folder.
 /// It never holds signer rows.
 /// </summary>
 public sealed class KeyArchive
@@ -44,6 +44,24 @@ public sealed class KeyArchive
     /// <summary>The files' paths in their folder, with forward slashes.</summary>
     public IReadOnlyCollection<string> Names => files.Keys;
 
+    /// <summary>Reads the keys of a node, which may lie in two folders.</summary>
+    /// <param name="data">The node's data folder, or null for the shared folder alone.</param>
+    /// <param name="places">Where the node finds its secrets, or null if that is unknown.</param>
+    /// <inheritdoc cref="Collect(OperatorFolder, bool, IReadOnlyDictionary{string, string})" path="/exception"/>
+    public static KeyArchive Collect(string network, string? data, KeyPlaces? places)
+    {
+        var folder = new OperatorFolder(network);
+        var peerKeys = new Dictionary<string, string>();
+        if (data is not null && places is not null)
+        {
+            // Under the node's name it can lie in the shared folder, where no other node takes it for its own.
+            peerKeys[PeerFile.KeyName(places.Node)] = Path.Combine(new OperatorFolder(data).Keys, PeerFile.KeyName(null));
+        }
+
+        var isShared = data is null || new OperatorFolder(data).Keys != folder.Keys;
+        return Collect(folder, isShared, peerKeys);
+    }
+
     /// <summary>Reads a folder. It takes no lock, so the node may run.</summary>
     /// <param name="peerKeys">Key files from the nodes' own data folders, by the names that they get in keys/.</param>
     /// <exception cref="BackupException">The folder has no genesis or no keys.</exception>
@@ -73,6 +91,14 @@ public sealed class KeyArchive
 
         // What a restore would refuse must fail now, while the keys still exist.
         return FromBytes(archive.ToBytes());
+    }
+
+    /// <summary>Adds the files that only an earlier archive has. A dying disk may have lost them before this one was read.</summary>
+    internal KeyArchive Complete(KeyArchive earlier)
+    {
+        var all = new SortedDictionary<string, byte[]>(files, StringComparer.Ordinal);
+        foreach (var (name, content) in earlier.files) all.TryAdd(name, content);
+        return new KeyArchive(all, [.. Validators.Union(earlier.Validators)], IsShared);
     }
 
     /// <summary>Refuses a folder that belongs to another chain, or to another operator of this one.</summary>
@@ -154,7 +180,8 @@ public sealed class KeyArchive
         return new KeyArchive(contents, validators, isShared);
     }
 
-    internal byte[] ToBytes()
+    /// <summary>Encodes the archive. These bytes are the secrets themselves.</summary>
+    public byte[] ToBytes()
     {
         var writer = new CanonicalWriter().U8(IsShared ? (byte)1 : (byte)0).U32((uint)Validators.Count);
         foreach (var validator in Validators) writer.Text(validator);

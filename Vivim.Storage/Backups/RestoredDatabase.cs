@@ -1,6 +1,7 @@
 using Microsoft.Data.Sqlite;
 using SQLitePCL;
 using Vivim.Ledger.Storage;
+using Vivim.Storage.Backups.Log;
 using Vivim.Storage.Schemas;
 using Vivim.Storage.Sqlite;
 
@@ -9,7 +10,8 @@ namespace Vivim.Storage.Backups;
 /// <summary>Validates a database that was copied out of a backup.</summary>
 internal static class RestoredDatabase
 {
-    /// <summary>Upgrades the copy if the backup has format 1. Then checks its schema, its pages and its structure.</summary>
+    /// <summary>Upgrades the copy if the backup has format 1. Checks its schema, its pages and its structure.</summary>
+    /// <remarks>It also drops the triggers of the backup log, which the check of the schema cannot vouch for.</remarks>
     /// <param name="folder">Holds the copy.</param>
     /// <exception cref="BackupException">A node must not use the database.</exception>
     public static void Prepare(BackupFolder backup, string name, string folder, CancellationToken cancellation)
@@ -24,6 +26,7 @@ internal static class RestoredDatabase
             ValidateSchema(connection, schema, Path.Combine(backup.Path, name));
             PageScrub.Require(path, cancellation);
             if (CheckIntegrity(connection, cancellation) is not "ok" and var problem) throw backup.Damaged(name, $"{problem}");
+            ChangeTables.Drop(path);
         }
         catch (NewerSchemaException e)
         {

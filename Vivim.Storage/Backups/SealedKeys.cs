@@ -1,22 +1,26 @@
 using System.Security.Cryptography;
 using System.Text;
 using NSec.Cryptography;
+using Vivim.Mls;
 using Vivim.Protocol;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Input;
+using Vivim.Storage.Backups.Log;
 
 namespace Vivim.Storage.Backups;
 
 /// <summary>
-/// A <see cref="KeyArchive"/> under a passphrase (docs/reference/data-files.md). It is text, so a password manager can
-/// keep it. A checksum tells damage from a wrong passphrase.
+/// A <see cref="KeyArchive"/> under a passphrase or a <see cref="BackupCode"/> (docs/reference/data-files.md).
+/// It is text, so a password manager can keep it. A checksum tells damage from a wrong secret.
 /// </summary>
 public sealed class SealedKeys
 {
     private const string Label = "VIVIM NODE KEYS";
     private const string FirstLine = $"-----BEGIN {Label}-----";
     private const string LastLine = $"-----END {Label}-----";
-    private const byte Format = 1;
+    private const byte PassphraseFormat = 1;
+    private const byte CodeFormat = 2;
+    private const int KemBytes = 32;
     private const int SaltBytes = 16;
     private const int HeaderBytes = 1 + SaltBytes;
 
@@ -42,21 +46,50 @@ public sealed class SealedKeys
         this.body = body;
     }
 
+    private static ReadOnlySpan<byte> HpkeInfo => "vivim/backup-keys/v1"u8;
+
     /// <summary>Encrypts an archive, and returns the file's content.</summary>
     public static byte[] Seal(KeyArchive archive, string passphrase)
     {
-        byte[] header = [Format, .. RandomNumberGenerator.GetBytes(SaltBytes)];
+        byte[] header = [PassphraseFormat, .. RandomNumberGenerator.GetBytes(SaltBytes)];
         using var key = DeriveKey(passphrase, header);
-        byte[] content = [.. header, .. Cipher.Encrypt(key, Nonce, header, archive.ToBytes())];
-        return Encoding.ASCII.GetBytes(PemEncoding.WriteString(Label, [.. content, .. SHA256.HashData(content)]) + "\n");
+        return ToPem([.. header, .. Cipher.Encrypt(key, Nonce, header, archive.ToBytes())]);
+    }
+
+    /// <summary>Encrypts an archive for the holder of a backup code, and returns the file's content.</summary>
+    public static byte[] Seal(KeyArchive archive, BackupRecipient recipient)
+    {
+        var box = Hpke.Seal(recipient.PublicKey, HpkeInfo, [CodeFormat], archive.ToBytes());
+        return ToPem([CodeFormat, .. box.KemOutput, .. box.Ciphertext]);
     }
 
     /// <summary>Reads a file and checks that it is whole, which needs no passphrase.</summary>
     /// <exception cref="BackupException">It is no such file, is damaged, or is of a newer release.</exception>
     /// <exception cref="IOException">It cannot be read, or is no text.</exception>
-    public static SealedKeys Read(string path)
+    public static SealedKeys Read(string path) => Parse(RegularFile.ReadText(path, 2 * KeyArchive.MaxBytes), path);
+
+    /// <summary>Opens the newest keys that a backup or its log holds for a code.</summary>
+    /// <param name="readsLog">Whether keys that have changed since the backup count.</param>
+    /// <exception cref="BackupException">The code is another one, or the backup has no keys.</exception>
+    public static KeyArchive OpenNewest(BackupFolder backup, BackupCode code, bool readsLog, CancellationToken cancellation)
     {
-        var text = RegularFile.ReadText(path, 2 * KeyArchive.MaxBytes);
+        var logged = readsLog ? LogIndex.ReadSince(backup, cancellation, lane: LogStreams.Keys).List(LogStreams.Keys) : [];
+        var candidates = logged.Where(stored => stored.Node == backup.Manifest.Node).Reverse()
+            .Select(stored => Parse(Encoding.ASCII.GetString(stored.ReadBody()), stored.Path))
+            .Concat(backup.HasKeys ? [Read(Path.Combine(backup.Path, BackupFolder.Keys))] : [])
+            .ToList();
+        var opened = candidates.Select(keys => keys.TryOpen(code)).OfType<KeyArchive>().ToList();
+        return opened.Count > 0
+            ? opened.Aggregate((later, earlier) => later.Complete(earlier))
+            : throw new BackupException(
+                BackupProblem.WrongCode,
+                candidates.Count > 0
+                    ? $"that is not the backup code of {backup.Path}"
+                    : $"{backup.Path} holds no keys: use --keys with a file of 'vivim backup export-keys'");
+    }
+
+    private static SealedKeys Parse(string text, string path)
+    {
         if (text.Split(FirstLine) is not [_, var rest])
         {
             throw new BackupException(
@@ -76,7 +109,7 @@ public sealed class SealedKeys
         var content = bytes[..(length - SHA256.HashSizeInBytes)];
         if (!bytes.AsSpan(content.Length).StartsWith(SHA256.HashData(content))) throw Damaged(path, "its checksum is wrong");
 
-        return content[0] == Format
+        return content[0] is PassphraseFormat or CodeFormat
             ? new SealedKeys(path, content)
             : throw new BackupException(
                 BackupProblem.BackupFormatUnknown, $"{path} has the format {content[0]}: use the release that has written it");
@@ -86,10 +119,37 @@ public sealed class SealedKeys
     /// <exception cref="BackupException">The passphrase is wrong, or the content is no archive.</exception>
     public KeyArchive Open(string passphrase)
     {
+        if (body[0] == CodeFormat)
+        {
+            throw new BackupException(
+                BackupProblem.WrongPassphrase, $"{path} belongs to a backup, and has no passphrase: name that backup, with --code FILE");
+        }
+
         var header = body.AsSpan(0, HeaderBytes);
         using var key = DeriveKey(passphrase, header);
         var plain = Cipher.Decrypt(key, Nonce, header, body.AsSpan(HeaderBytes))
             ?? throw new BackupException(BackupProblem.WrongPassphrase, $"that is not the passphrase of {path}");
+        return Decode(plain);
+    }
+
+    private static byte[] ToPem(byte[] content) =>
+        Encoding.ASCII.GetBytes(PemEncoding.WriteString(Label, [.. content, .. SHA256.HashData(content)]) + "\n");
+
+    private KeyArchive? TryOpen(BackupCode code)
+    {
+        if (body is not [CodeFormat, .. { Length: > KemBytes } box]) return null;
+        try
+        {
+            return Decode(Hpke.Open(code.PrivateKey, new HpkeCiphertext(box[..KemBytes], box[KemBytes..]), HpkeInfo, [CodeFormat]));
+        }
+        catch (MlsException)
+        {
+            return null;
+        }
+    }
+
+    private KeyArchive Decode(byte[] plain)
+    {
         try
         {
             return KeyArchive.FromBytes(plain);

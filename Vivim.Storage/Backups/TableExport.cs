@@ -1,5 +1,6 @@
 using System.Data.Common;
 using Vivim.Protocol;
+using Vivim.Storage.Backups.Log;
 using Vivim.Storage.Schemas;
 using Vivim.Storage.Sqlite;
 using Vivim.Storage.Tables;
@@ -13,14 +14,23 @@ namespace Vivim.Storage.Backups;
 /// <param name="name">One word in lower case.</param>
 /// <param name="schema">The schema of the part's database.</param>
 /// <param name="tables">The tables whose rows a backup holds.</param>
-public sealed class TableExport(string name, Schema schema, IReadOnlyList<string> tables)
+public class TableExport(string name, Schema schema, IReadOnlyList<string> tables)
 {
     private const string Suffix = ".export.db";
 
     /// <summary>The exported file. The part declares it among its files.</summary>
     public DatabaseFile File { get; } = new(name + Suffix, schema) { Remedy = "copy it from the backup again" };
 
-    /// <summary>Writes the rows of one moment into a new, durable file in a folder.</summary>
+    /// <summary>The tables in the node's database.</summary>
+    private protected IReadOnlyList<string> Tables => tables;
+
+    /// <summary>Describes the tables for the backup log, in which they have a stream of the export's name.</summary>
+    public LoggedTables ToLogged(SqlDatabase reader, SqlDatabase writer) => new(name, schema, tables, reader, writer);
+
+    /// <summary>Whether a database has none of the rows.</summary>
+    public bool IsEmpty(Sql sql) => tables.All(table => sql.Query($"SELECT 1 FROM {table} LIMIT 1", _ => true).Count == 0);
+
+    /// <summary>Writes the rows of one moment into a new, durable file in a folder, with their place in the log.</summary>
     public void Write(SqlDatabase source, string folder, CancellationToken cancellation)
     {
         var path = Path.Combine(folder, File.Name);
@@ -31,7 +41,9 @@ public sealed class TableExport(string name, Schema schema, IReadOnlyList<string
             source.Use(connection =>
             {
                 using var snapshot = source.BeginSnapshot(connection);
-                foreach (var table in tables) RowCopy.CopyKnownColumns(connection, export, table, cancellation);
+                var positions = ChangeTables.ReadPositions(new Sql(connection, snapshot), source is SharedDatabase);
+                ChangeTables.WritePositions(new Sql(export, transaction), positions.Where(one => one.Stream == name));
+                CopyOut(connection, export, cancellation);
                 return true;
             });
             transaction.Commit();
@@ -52,8 +64,8 @@ public sealed class TableExport(string name, Schema schema, IReadOnlyList<string
         {
             using var transaction = connection.BeginTransaction();
             var sql = new Sql(connection, transaction);
-            if (tables.Any(table => sql.Query($"SELECT 1 FROM {table} LIMIT 1", _ => true).Count > 0)) return false;
-            foreach (var table in tables) RowCopy.Copy(export, connection, table, cancellation);
+            if (!IsEmpty(sql)) return false;
+            CopyIn(export, connection, cancellation);
             adjust?.Invoke(sql);
             transaction.Commit();
             return true;
@@ -63,4 +75,14 @@ public sealed class TableExport(string name, Schema schema, IReadOnlyList<string
     /// <summary>Whether a name from a manifest is that of an export. No such name can leave its folder.</summary>
     internal static bool IsFileName(string name) =>
         name.EndsWith(Suffix, StringComparison.Ordinal) && name[..^Suffix.Length].All(char.IsAsciiLetterLower);
+
+    private protected virtual void CopyOut(DbConnection source, DbConnection export, CancellationToken cancellation)
+    {
+        foreach (var table in tables) RowCopy.CopyKnownColumns(source, export, table, cancellation);
+    }
+
+    private protected virtual void CopyIn(DbConnection export, DbConnection target, CancellationToken cancellation)
+    {
+        foreach (var table in tables) RowCopy.Copy(export, target, table, cancellation);
+    }
 }

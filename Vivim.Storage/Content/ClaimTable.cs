@@ -36,6 +36,8 @@ public sealed class ClaimTable(SqlDatabase database, TimeProvider clock)
     private const string Totals = "SELECT CAST(coalesce(sum(size), 0) AS BIGINT) AS bytes, count(*) AS claims FROM claim";
     private const string Pins = $"SELECT owner, name, size, reason FROM claim WHERE {IsPin}";
 
+    private readonly QuotaAllowances allowances = new(clock);
+
     private long Now => clock.GetUtcNow().ToUnixTimeMilliseconds();
 
     /// <summary>A random id that the table gets at its first use. A restored copy of the table keeps it.</summary>
@@ -195,7 +197,7 @@ public sealed class ClaimTable(SqlDatabase database, TimeProvider clock)
     private void Claim(Sql sql, string owner, string name, long size, Quota quota, string? replaced, string reason, object expiresAtMs)
     {
         database.Exclude(sql, owner);
-        if (quota != Quota.Unlimited)
+        if (quota != Quota.Unlimited && !allowances.TrySpend(owner, quota, size))
         {
             var (bytes, claims) = sql.Query(
                 $"{Totals} WHERE owner = @p0 AND name NOT IN (@p1, @p2) AND ({IsPin} OR expires_at_ms > @p3)",
@@ -203,11 +205,13 @@ public sealed class ClaimTable(SqlDatabase database, TimeProvider clock)
                 owner, name, replaced ?? name, Now)[0];
             if (claims >= quota.Claims)
                 throw ErrorReason.StorageQuotaExceeded.Because(
-                    $"you have {claims} pins and sessions, the most that your quota allows", ErrorMetadata.OfLimit(quota.Claims, "pins"));
+                    $"you have {claims} pins and sessions, the most that your quota allows: delete posts or unpin files",
+                    ErrorMetadata.OfLimit(quota.Claims, "pins"));
             if (size > quota.Bytes - bytes)
                 throw ErrorReason.StorageQuotaExceeded.Because(
                     $"the file has {size} bytes, but only {Math.Max(0, quota.Bytes - bytes)} bytes of your quota are left",
                     ErrorMetadata.OfLimit(quota.Bytes, "bytes"));
+            allowances.Grant(owner, quota, new Quota(bytes + size, claims + 1));
         }
 
         sql.Execute(

@@ -110,6 +110,16 @@ public sealed class PartFile : IDisposable
         WriteEntry(leaf, entry);
     }
 
+    /// <summary>Writes and records a whole leaf.</summary>
+    public void WriteLeaf(int leaf, ReadOnlySpan<byte> bytes)
+    {
+        Stage(UnixFs.LeafOffset(leaf), bytes);
+        for (var part = leaf * Part.PerLeaf; part < Math.Min((leaf + 1) * Part.PerLeaf, Part.Count(Size)); part++)
+        {
+            Record(part, Part.Size(Size, part));
+        }
+    }
+
     /// <summary>Makes all recorded parts durable.</summary>
     public void Sync()
     {

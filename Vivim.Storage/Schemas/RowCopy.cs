@@ -53,5 +53,5 @@ internal static class RowCopy
         return insert;
     }
 
-    private static string Quote(string column) => $"\"{column.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
+    public static string Quote(string column) => $"\"{column.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
 }

@@ -10,12 +10,15 @@ public sealed class SharedDatabase : SqlDatabase
 {
     private readonly PostgresPool pool;
 
+    /// <summary>Uses tables that others create, such as the journals.</summary>
+    public SharedDatabase(PostgresPool pool) => this.pool = pool;
+
     /// <summary>Creates or migrates the tables.</summary>
     /// <param name="pool">The pool of all parts' tables. The caller disposes of it.</param>
     /// <exception cref="NpgsqlException">The database cannot be used.</exception>
     public SharedDatabase(PostgresPool pool, SharedSchema schema)
+        : this(pool)
     {
-        this.pool = pool;
         using var connection = pool.Open();
         schema.Migrate(connection);
     }

@@ -31,6 +31,15 @@ internal sealed class CliProcess(NodeFiles files)
         return await File.ReadAllTextAsync(errors);
     }
 
+    /// <summary>Makes a key, registers it and opens its mailbox. Returns the DID.</summary>
+    public async Task<string> JoinAsync(NodeProcess node, string name)
+    {
+        await RunAsync(null, $"key new {name}");
+        var registered = await RunAsync(node, $"id register --key {name}");
+        await RunAsync(node, $"messages --key {name}");
+        return $"{registered["did"]}";
+    }
+
     /// <summary>Repeats a query until its JSON has some text, and returns that JSON.</summary>
     public Task<JsonNode> AwaitAsync(NodeProcess node, string query, string expected) => Eventually.ValueAsync(
         () => RunAsync(node, query),

@@ -1,4 +1,5 @@
 using Vivim.Protocol.Genesis;
+using Vivim.Storage.Backups;
 using Vivim.Tests.Cli;
 using Vivim.Tests.Ledger;
 
@@ -36,8 +37,8 @@ public sealed class RecoverCommandTests : IAsyncLifetime
         }
 
         Directory.Delete(files.Data, recursive: true);
-        var backup = Directory.GetDirectories(files.PathOf("backups")).Single();
-        await cli.RunAsync(null, $"backup restore {backup} --to @data --keys @node.keys --passphrase-file @passphrase");
+        var backup = BackupFolder.List(files.PathOf("backups"))[0].Path;
+        await cli.RunAsync(null, $"backup restore {backup} --no-log --to @data --keys @node.keys --passphrase-file @passphrase");
 
         var warned = await RecoverAsync(files.Data);
         Assert.Equal(1, warned.Code);

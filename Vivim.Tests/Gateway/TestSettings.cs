@@ -8,7 +8,7 @@ using Vivim.Gateway.Node;
 
 namespace Vivim.Tests.Gateway;
 
-/// <summary>Settings as hocon/vivim.conf has them, but for what is given.</summary>
+/// <summary>Settings as hocon/vivim.conf has them, but without backups, and for what is given.</summary>
 internal static class TestSettings
 {
     /// <summary>
@@ -29,7 +29,11 @@ internal static class TestSettings
     public static NodeSettings Of(IReadOnlyList<INodePart> parts, IEnumerable<(string Key, string Value)> changed)
     {
         var defaults = parts.Select(part => part.Declaration.Defaults).OfType<string>();
-        return NodeSettings.From(new SettingsReader(ReferenceFile, null, NoVariables, changed.ToDictionary(), defaults), parts);
+        var given = changed.ToDictionary();
+
+        // A node in the test's process has no place beside its data folder. Nodes in processes of their own keep the default.
+        given.TryAdd("workers.backup.directory", "");
+        return NodeSettings.From(new SettingsReader(ReferenceFile, null, NoVariables, given, defaults), parts);
     }
 
     /// <summary>The actor system's configuration of a node on its own, with its journals in a folder.</summary>

@@ -2,6 +2,7 @@ using Microsoft.Data.Sqlite;
 using Vivim.Ledger.State;
 using Vivim.Storage.Backups;
 using Vivim.Storage.Sqlite;
+using Vivim.Storage.Tables;
 using Vivim.Tests.Ledger;
 
 namespace Vivim.Tests.Storage;
@@ -62,6 +63,10 @@ internal sealed class BackedUpChain : IDisposable
     /// <summary>Milliseconds that the clock moves from one backup to the next.</summary>
     public long ClockStep { get; init; } = 1;
 
+    public Dictionary<TableExport, SqlDatabase> Exports { get; } = [];
+
+    public long? LogFrom { get; set; }
+
     /// <summary>The did:keys that the manifests name.</summary>
     public List<string> Validators { get; } = [];
 
@@ -94,6 +99,7 @@ internal sealed class BackedUpChain : IDisposable
             Operator = "",
             NotIncluded = "nothing",
             Files = [],
+            LogFrom = LogFrom,
         };
         var databases = new Dictionary<string, SqliteSnapshot>
         {
@@ -101,7 +107,7 @@ internal sealed class BackedUpChain : IDisposable
             [BackupFolder.Chain] = chainSnapshot,
             [BackupFolder.State] = stateSnapshot,
         };
-        return Directory.Write(new BackupContent(manifest, PathOf("genesis"), databases), cancellation);
+        return Directory.Write(new BackupContent(manifest, PathOf("genesis"), databases) { Exports = Exports }, cancellation);
     }
 
     public RestoredBackup Verify(string backup, BackupCheck check = BackupCheck.Chain) =>

@@ -93,6 +93,7 @@ spec:
           terminationMessagePolicy: FallbackToLogsOnError
           volumeMounts:
             - { name: data, mountPath: /data }
+            - { name: backups, mountPath: /backups }
             - { name: tmp, mountPath: /tmp }
             - { name: settings, mountPath: /settings, readOnly: true }
             - { name: database, mountPath: /database, readOnly: true }
@@ -114,3 +115,9 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests: { storage: 20Gi }
+    - metadata:
+        name: backups
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources:
+          requests: { storage: 60Gi }

@@ -27,7 +27,7 @@ services:
       VIVIM_WORKERS_BACKUP_DIRECTORY: /backups
       # The node makes this key at its first start. `docker compose exec node vivim ...` uses it.
       VIVIM_OPERATOR_KEY: /data/keys/operator.key
-    volumes: [data:/data, "${BACKUPS:-backups}:/backups"]
+    volumes: [data:/data, "${BACKUPS:-backups}:/backups", code:/code]
     networks: [front]
     healthcheck:
       test: [CMD, dotnet, Vivim.Gateway.dll, healthcheck]
@@ -48,7 +48,7 @@ services:
 configs:
   front: { file: ../caddy/public.Caddyfile }
 
-volumes: { data: , backups: , certificates: }
+volumes: { data: , backups: , code: , certificates: }
 
 networks:
   # The node knows its proxy by a fixed address.

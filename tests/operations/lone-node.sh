@@ -30,7 +30,7 @@ cp -a data1 early
 start 1
 back_up
 stop 1
-backup=backups/$(ls -t backups | head -n 1)
+backup=$(printf '%s\n' backups/*Z | tail -n 1)
 says "${backup#backups/}" vivim 1 backup list backups
 vivim 1 backup verify "$backup" --genesis data1/genesis
 pass "a backup is made, listed and verified"

@@ -104,7 +104,7 @@ public sealed class UploadWriter
                 throw ErrorReason.PartConflict.Because($"the upload has other bytes in the part at {Part.Offset(part)}");
         }
 
-        stores.RequireRoom(bytes.Length);
+        stores.RequireRoom(parts, bytes.Length);
         parts.Stage(offset, bytes);
     }
 }

@@ -197,10 +197,8 @@ internal sealed class Replication(ContentStores stores, ContentSources sources) 
 
     private void Write(PartFile parts, int leaf, ReadOnlySpan<byte> bytes)
     {
-        stores.RequireRoom(bytes.Length);
-        parts.Stage(UnixFs.LeafOffset(leaf), bytes);
-        for (var part = leaf * Part.PerLeaf; part < Math.Min((leaf + 1) * Part.PerLeaf, Part.Count(parts.Size)); part++)
-            parts.Record(part, Part.Size(parts.Size, part));
+        stores.RequireRoom(parts, bytes.Length);
+        parts.WriteLeaf(leaf, bytes);
     }
 
     private void Store(FileTree tree, PartFile parts)

@@ -22,9 +22,9 @@ public sealed class DiskReserveTests
     }
 
     [Theory]
-    [InlineData(200, 30, 50)]
-    [InlineData(190, 20, 50)]
-    [InlineData(160, 0, 40)]
+    [InlineData(400, 30, 50)]
+    [InlineData(390, 20, 50)]
+    [InlineData(360, 0, 40)]
     [InlineData(10, 0, 0)]
     public async Task Caches_go_in_their_order_and_only_as_far_as_needed(long freeBytes, long first, long second)
     {
@@ -45,6 +45,21 @@ public sealed class DiskReserveTests
         var reserve = new DiskReserve("", minFreeBytes: 1_000_000, _ => freeBytes);
 
         Assert.Equal(fits, Record.Exception(() => reserve.RequireRoomForChange(bytes)) is null);
+    }
+
+    [Theory]
+    [InlineData(1537, true, true)]
+    [InlineData(1536, false, true)]
+    [InlineData(513, false, true)]
+    [InlineData(512, false, false)]
+    public void Files_are_refused_a_gibibyte_before_texts_and_messages(long freeMiB, bool takesFiles, bool takesTexts)
+    {
+        var reserve = new DiskReserve("", minFreeBytes: 512 << 20, _ => freeMiB << 20);
+
+        Assert.Equal(takesFiles, Record.Exception(() => reserve.RequireRoomForFile(size: 100_000, bytes: 1)) is null);
+        Assert.Equal(takesFiles, reserve.LargestFile >= 100_000);
+        Assert.Equal(takesTexts, Record.Exception(() => reserve.RequireRoomForFile(size: 40_000, bytes: 40_000)) is null);
+        Assert.Equal(takesTexts, Record.Exception(() => reserve.RequireRoom(40_000)) is null);
     }
 
     [Fact]

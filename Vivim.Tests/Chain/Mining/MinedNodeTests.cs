@@ -4,6 +4,7 @@ using Vivim.Client;
 using Vivim.Faults.Processes;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Proofs;
+using Vivim.Storage.Backups;
 using Vivim.Tests.Cli;
 using Vivim.Tests.Gateway;
 using V1 = Vivim.Protocol.V1;
@@ -80,18 +81,19 @@ public sealed class MinedNodeTests : IDisposable
     }
 
     [Fact]
-    public async Task A_backup_restores_to_a_node_that_mines_on()
+    public async Task A_backup_and_its_log_restore_to_a_node_that_mines_on()
     {
         Person person;
         await using (var node = await NodeProcess.StartAsync(files, $"{Quick}, workers.backup.directory = \"{files.PathOf("backups")}\""))
         {
-            person = await node.RegisterPersonAsync();
             await cli.RunAsync(node, "backup create");
+            person = await node.RegisterPersonAsync();
         }
 
-        var backup = Assert.Single(Directory.GetDirectories(files.PathOf("backups")));
+        var backup = BackupFolder.List(files.PathOf("backups"))[0].Path;
         Assert.True(File.Exists(Path.Combine(backup, "branches.db")));
-        await cli.RunAsync(null, $"backup restore {backup} --to @restored --genesis @data/genesis");
+        var shown = await cli.RunAsync(null, $"backup restore {backup} --to @restored --genesis @data/genesis");
+        Assert.True((ulong)shown["log"]!["height"]! > (ulong)shown["backup"]!["height"]!);
         await using var restored = await NodeProcess.StartAsync(new NodeStart(files) { Data = files.PathOf("restored") });
 
         var newcomer = await restored.RegisterPersonAsync();

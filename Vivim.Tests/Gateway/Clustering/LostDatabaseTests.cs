@@ -32,7 +32,7 @@ public sealed class LostDatabaseTests(PreparedNetwork prepared) : IClassFixture<
         Assert.Contains("init --recover-validator", refused.Error, StringComparison.Ordinal);
 
         var onEmpty = (await RecoverAsync(shorter, 1)).Output;
-        Assert.Contains("it has no messages", onEmpty, StringComparison.Ordinal);
+        Assert.Contains("They are empty", onEmpty, StringComparison.Ordinal);
         Assert.Contains("repeat their posts", onEmpty, StringComparison.Ordinal);
         Assert.Contains("from height 1.", onEmpty, StringComparison.Ordinal);
         Assert.Contains("signs again", (await RecoverAsync(longer, 0)).Output, StringComparison.Ordinal);

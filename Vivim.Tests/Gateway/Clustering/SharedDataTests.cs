@@ -2,6 +2,7 @@ using Npgsql;
 using Vivim.Faults.Network;
 using Vivim.Protocol.V1;
 using Vivim.Replicas.Logs;
+using Vivim.Storage.Backups;
 using Vivim.Storage.Content;
 using Vivim.Storage.Postgres;
 using Vivim.Storage.Schemas;
@@ -75,9 +76,9 @@ public sealed class SharedDataTests(PreparedNetwork prepared) : IClassFixture<Pr
 
         var calls = await QueryAsync("SELECT * FROM ai_call");
         await QueryAsync("DROP TABLE ai_key, ai_call, ai_batch, ai_job, ai_note; UPDATE preference SET name = 'cy'");
-        var exports = Directory.GetFiles(Directory.GetDirectories(backups).Max()!, "*.export.db");
+        var exports = Directory.GetFiles(BackupFolder.List(backups)[0].Path, "*.export.db");
         Assert.Equal(
-            ["agents", "ai", "chat", "messages", "moderation", "residents", "social", "sync", "webpush"],
+            ["agents", "ai", "chat", "consensus", "messages", "moderation", "pool", "residents", "social", "sync", "webpush"],
             exports.Select(export => Path.GetFileName(export).Split('.')[0]).Order());
         foreach (var export in exports) File.Copy(export, Path.Combine(files.Data, Path.GetFileName(export)));
 

@@ -41,7 +41,13 @@ public sealed class ContentBackupTests
                 [BackupFolder.State] = new(folder.PathOf("empty.db")),
                 [ContentFolder.DatabaseName] = new(cluster[1].Folder.Database),
             };
-            return directory.Write(new(ManifestAt(height), folder.PathOf("genesis"), databases) { TimeForFiles = time }, default);
+            using var database = new ContentDatabase(cluster[1].Folder.Database);
+            var content = new BackupContent(ManifestAt(height), folder.PathOf("genesis"), databases)
+            {
+                TimeForFiles = time,
+                Files = new(cluster[1].Folder, database),
+            };
+            return directory.Write(content, default);
         }
     }
 

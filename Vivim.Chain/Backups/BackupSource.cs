@@ -4,7 +4,7 @@ using Vivim.Chain.Networks;
 using Vivim.Chain.Stores;
 using Vivim.Storage.Backups;
 
-namespace Vivim.Chain.Workers;
+namespace Vivim.Chain.Backups;
 
 /// <summary>The paths of what goes into a node's backups.</summary>
 /// <param name="Journals">
@@ -27,23 +27,16 @@ internal sealed record BackupSource(
             node.Folder.PathOf(ChainFiles.State),
             journals.ToDictionary(file => file.Name, node.Folder.PathOf, StringComparer.Ordinal),
             node.Backup,
-            string.Join("; ", ListOmissions(Path.GetFullPath(network), node)));
+            string.Join("; ", ListOmissions(node)));
     }
 
-    private static IEnumerable<string> ListOmissions(string network, PartContext node)
+    private static IEnumerable<string> ListOmissions(PartContext node)
     {
-        yield return $"private keys, which are in {Path.Combine(network, "keys")} (vivim backup export-keys)";
         yield return "signers' rows, which are never restored";
-        yield return "the settings";
+        yield return "the settings, and the secrets that they name";
         yield return "the workers' tasks, which could be done twice";
         yield return "state-sync snapshots, which the node makes again";
         yield return "the history of the disk's use, which begins again";
         foreach (var omission in node.Backup.Omissions) yield return omission;
-        if (node.Database is not DatabaseSettings.PostgreSql shared) yield break;
-
-        yield return "the nodes' certificates";
-        yield return $"the journals and node names in the database {shared.Place}, which it backs up itself: "
-            + "pg_dump --clean --if-exists --exclude-table=signer --exclude-table-data='tasks_journal*' "
-            + $"-f vivim.sql {shared.Name}";
     }
 }

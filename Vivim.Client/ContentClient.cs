@@ -96,9 +96,7 @@ public sealed class ContentClient
             throw new VivimException(FileChanged, "the file has changed during its upload, so nothing is stored: upload a copy of it");
         }
 
-        var named = new V1.UploadSessionRequest { SessionId = session.SessionId };
-        var stored = await calls.CallAsync(o => content.CompleteUploadAsync(named, o), cancellationToken)
-            .ConfigureAwait(false);
+        var stored = await CompleteAsync(session.SessionId, cancellationToken).ConfigureAwait(false);
         return stored.Cid == tree.Cid.ToString()
             ? new Uploaded(new ContentFile(tree.Cid, tree.Size, MediaType.Of(start.AsSpan(0, begun))), sent)
             : throw new VivimException(
@@ -233,6 +231,25 @@ public sealed class ContentClient
         {
             // A broken connection must not look like a file that cannot be read.
             throw new RpcException(new Status(StatusCode.Unavailable, e.Message, e));
+        }
+    }
+
+    /// <summary>A cluster's second node may need longer for its copy of a large file than one call lasts.</summary>
+    private async Task<V1.ContentCid> CompleteAsync(string session, CancellationToken cancellationToken)
+    {
+        var request = new V1.UploadSessionRequest { SessionId = session };
+        var backoff = new Backoff(time);
+        while (true)
+        {
+            try
+            {
+                return await calls.CallAsync(o => content.CompleteUploadAsync(request, o), cancellationToken)
+                    .ConfigureAwait(false);
+            }
+            catch (VivimException e) when (e.Reason == ErrorReason.ContentUnavailable.Name)
+            {
+                if (!await backoff.TryWaitAsync(cancellationToken, e.RetryAfter).ConfigureAwait(false)) throw;
+            }
         }
     }
 

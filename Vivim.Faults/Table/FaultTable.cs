@@ -59,6 +59,7 @@ internal static class FaultTable
         WithPatroni("19a", "the database's primary killed, then started again", FailoverFaults.KillAsync),
         WithPatroni("19b", "the database's primary frozen, then woken as a second primary", FailoverFaults.FreezeAsync),
         WithPatroni("19c", "the primary's server crashed, then the synchronous standby frozen", FailoverFaults.CrashAsync),
+        new("20", "kill -9 of a node at a post's receipt, and its disk wiped", FaultNeeds.Nothing, WipeFault.SurviveAsync),
     ];
 
     private static Fault WithBudget(string number, string name, int busyLoopsPerCore) =>

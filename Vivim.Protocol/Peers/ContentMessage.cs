@@ -21,7 +21,10 @@ public enum ContentMessageKind : byte
     /// <summary>Tells the peer that it has sent a wrong leaf. It has no answer.</summary>
     Blame = 5,
 
-    /// <summary>Tells the peer that a file has a new pin. It has no answer.</summary>
+    /// <summary>
+    /// Tells a member that a file has a new pin. With an id, it asks for a copy from the sender, and is answered once
+    /// that is stored.
+    /// </summary>
     Wanted = 6,
 
     /// <summary>Answers the request of the same id.</summary>

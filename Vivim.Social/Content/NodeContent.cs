@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using Vivim.Protocol.Content;
 using Vivim.Social.Content.Cache;
 using Vivim.Social.Content.Outsiders;
@@ -30,14 +31,15 @@ public sealed class NodeContent : IDisposable
         var outsiders = new OutsiderClient(peers, peers.Clock);
         sources = new ContentSources(local, peers, Deleted, outsiders, new PublicFiles(stores, outsiders), stores.Takedowns);
         Replication = new Replication(stores, sources);
-        Pins = new Pins(stores, sources, Replication);
+        var secondHolder = new SecondHolder(stores, sources, peers.Loggers.CreateLogger<SecondHolder>());
+        Pins = new Pins(stores, sources, Replication, secondHolder);
         Uploads = new Uploads(stores, local, Pins);
         Downloads = new Downloads(stores, sources);
         Posts = new PostContent(stores, sources);
         Scrub = new ContentScrub(stores, local);
         Sweep = new ContentSweep(stores, sources, Uploads, Downloads, Replication);
         server = new OutsiderServer(sources, Posts, peers.Clock);
-        peers.Serve(local, Replication.Notice, sources.Outsiders, server);
+        peers.Serve(local, Replication, sources.Outsiders, server);
     }
 
     public Uploads Uploads { get; }

@@ -26,9 +26,15 @@ public sealed class Pins
     private readonly ContentStores stores;
     private readonly ContentSources sources;
     private readonly Replication replication;
+    private readonly SecondHolder secondHolder;
 
-    internal Pins(ContentStores stores, ContentSources sources, Replication replication) =>
-        (this.stores, this.sources, this.replication) = (stores, sources, replication);
+    internal Pins(ContentStores stores, ContentSources sources, Replication replication, SecondHolder secondHolder)
+    {
+        this.stores = stores;
+        this.sources = sources;
+        this.replication = replication;
+        this.secondHolder = secondHolder;
+    }
 
     /// <summary>
     /// Pins a file that some node holds, and copies it to this node if only outsiders hold it. When this returns, no gc will free the file.
@@ -101,11 +107,26 @@ public sealed class Pins
             throw ErrorReason.InvalidArgument.Because($"a reason has at most {MaxReasonBytes} bytes, and no control characters");
     }
 
+    /// <summary>As <see cref="Confirm"/>, for an upload. It first waits for a <see cref="SecondHolder"/>.</summary>
+    /// <exception cref="CallRefusedException">CONTENT_UNAVAILABLE: the copy is still under way.</exception>
+    internal async Task ConfirmUpload(ContentFile file, CancellationToken cancellation)
+    {
+        var survey = await sources.Survey([file.Cid], keep: true, CancellationToken.None);
+        try
+        {
+            await secondHolder.Await(file, survey, cancellation);
+        }
+        finally
+        {
+            sources.Peers.Announce(file.Cid);
+        }
+    }
+
     /// <summary>
     /// Follows a new pin. A gc may have read the pins just before. Either it has deleted its copy by now, or this stops it.
     /// Then the other nodes learn of the pin, so that they copy the file at once.
     /// </summary>
-    internal async Task<Survey> Confirm(Cid cid)
+    private async Task<Survey> Confirm(Cid cid)
     {
         var survey = await sources.Survey([cid], keep: true, CancellationToken.None);
         sources.Peers.Announce(cid);

@@ -23,6 +23,7 @@ public sealed class ClusterFaultTests(ITestOutputHelper output)
     [Theory]
     [InlineData("9")]
     [InlineData("10")]
+    [InlineData("20")]
     public async Task A_cluster_survives(string number)
     {
         Need.Postgres();

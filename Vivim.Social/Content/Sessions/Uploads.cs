@@ -63,21 +63,19 @@ public sealed class Uploads : IDisposable
     public Task<UploadWriter> Open(ContentCaller caller, string id, CancellationToken cancellation) =>
         Use(caller, id, (_, file) => Task.FromResult(new UploadWriter(stores, file)), cancellation);
 
-    /// <summary>Stores the file and pins it for the caller. Calling again is harmless, after success or a crash at any step.</summary>
-    /// <exception cref="CallRefusedException">SESSION_UNKNOWN, UPLOAD_INCOMPLETE, TAKEN_DOWN or FILE_TAKEN_DOWN.</exception>
+    /// <summary>
+    /// Stores the file, pins it for the caller, and in a cluster waits until a second node holds it. Calling again is
+    /// harmless, after success or a crash at any step.
+    /// </summary>
+    /// <exception cref="CallRefusedException">
+    /// SESSION_UNKNOWN, UPLOAD_INCOMPLETE, TAKEN_DOWN or FILE_TAKEN_DOWN. After CONTENT_UNAVAILABLE, call again.
+    /// </exception>
     public async Task<ContentFile> Complete(ContentCaller caller, string id, CancellationToken cancellation)
     {
         var (upload, stored) = await StoreOrAbort(caller, id, cancellation);
-        if (stored is not null)
-        {
-            await pins.Confirm(stored.Cid);
-            return stored;
-        }
-
-        var cid = upload.Cid!.Value;
-        var reason = (await stores.Claims(claims => claims.Find(caller.Owner, cid), cancellation))?.Reason ?? upload.Reason;
-        var pin = (await pins.Add(caller, cid, reason, cancellation)).Pin;
-        return await stores.Disk.Run(() => stores.Files.Find(pin.Cid), cancellation) ?? new(pin.Cid, pin.Size, MediaType.Unknown);
+        stored ??= await PinAgain(caller, upload, cancellation);
+        await pins.ConfirmUpload(stored, cancellation);
+        return stored;
     }
 
     /// <summary>Deletes a session, and frees its space and its share of the quota.</summary>
@@ -260,6 +258,15 @@ public sealed class Uploads : IDisposable
             await file.Check();
             return await work(upload, file);
         });
+    }
+
+    /// <summary>The owner may have removed the pin since the session was completed.</summary>
+    private async Task<ContentFile> PinAgain(ContentCaller caller, Upload upload, CancellationToken cancellation)
+    {
+        var cid = upload.Cid!.Value;
+        var reason = (await stores.Claims(claims => claims.Find(caller.Owner, cid), cancellation))?.Reason ?? upload.Reason;
+        var pin = (await pins.Add(caller, cid, reason, cancellation)).Pin;
+        return await stores.Disk.Run(() => stores.Files.Find(pin.Cid), cancellation) ?? new(pin.Cid, pin.Size, MediaType.Unknown);
     }
 
     /// <summary>Bytes that are taken down must not stay in a session.</summary>

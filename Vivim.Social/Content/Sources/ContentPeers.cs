@@ -2,8 +2,10 @@ using Microsoft.Extensions.Logging;
 using Vivim.Actors.Peers;
 using Vivim.Actors.Telemetry;
 using Vivim.Protocol.Content;
+using Vivim.Protocol.Errors;
 using Vivim.Protocol.Peers;
 using Vivim.Social.Content.Outsiders;
+using Vivim.Social.Content.Workers;
 
 namespace Vivim.Social.Content.Sources;
 
@@ -34,9 +36,11 @@ internal sealed class ContentPeers(
     private readonly SemaphoreSlim fetches = new(MaxFetches);
     private readonly ILogger log = loggers.CreateLogger<ContentPeers>();
     private int served;
-    private (IContentSource Local, Action<Cid> OnWanted, OutsiderClient Relay, OutsiderServer Outsiders) server;
+    private (IContentSource Local, Replication Replication, OutsiderClient Relay, OutsiderServer Outsiders) server;
 
     public TimeProvider Clock => clock;
+
+    public ILoggerFactory Loggers => loggers;
 
     public IPeerLink? Link => link();
 
@@ -45,10 +49,13 @@ internal sealed class ContentPeers(
     /// <summary>The other members that can be asked now.</summary>
     public IReadOnlyList<IContentSource> Sources => [.. members().Select(member => new PeerSource(member.Name, member.Id, this))];
 
+    /// <summary>Returns the member of a name, or null if it cannot be asked now.</summary>
+    public PeerSource? Find(string name) =>
+        members().Where(member => member.Name == name).Select(member => new PeerSource(name, member.Id, this)).FirstOrDefault();
+
     /// <summary>Says from where to answer other nodes.</summary>
-    /// <param name="onWanted">Receives the files that other nodes announce. It must not block.</param>
-    public void Serve(IContentSource local, Action<Cid> onWanted, OutsiderClient relay, OutsiderServer outsiders) =>
-        server = (local, onWanted, relay, outsiders);
+    public void Serve(IContentSource local, Replication replication, OutsiderClient relay, OutsiderServer outsiders) =>
+        server = (local, replication, relay, outsiders);
 
     /// <summary>Handles a message without blocking. Call <see cref="Serve"/> first.</summary>
     /// <returns>A task that holds an outsider's place in the lane.</returns>
@@ -60,7 +67,7 @@ internal sealed class ContentPeers(
             requests.Complete(peer, message.Id, message);
         else if (!peer.IsMember) return server.Outsiders.Answer(peer, message);
         else if (message.Kind == ContentMessageKind.Outsiders || !message.Body.IsEmpty) return server.Relay.Relay(peer, message);
-        else if (message is { Kind: ContentMessageKind.Wanted, Files: [var file] }) server.OnWanted(file);
+        else if (message is { Kind: ContentMessageKind.Wanted, Id: 0, Files: [var file] }) server.Replication.Notice(file);
         else return Answer(peer, message, server.Local);
         return Task.CompletedTask;
     }
@@ -120,6 +127,8 @@ internal sealed class ContentPeers(
             if (Interlocked.Increment(ref served) > MaxServed) Drop(peer, request, "too many requests are under way");
             else if (request is { Kind: ContentMessageKind.Blame, Files: [var file] })
                 await local.Blame(file, request.Leaf, CancellationToken.None);
+            else if (request is { Kind: ContentMessageKind.Wanted, Files: [var upload] })
+                Reply(peer, request, await TryHold(peer, upload) ? ContentMessageKind.Answer : ContentMessageKind.Nothing);
             else if (await PeerSource.Answer(request, local) is { } body) Reply(peer, request, ContentMessageKind.Answer, body);
             else Reply(peer, request, ContentMessageKind.Nothing);
         }
@@ -131,6 +140,20 @@ internal sealed class ContentPeers(
         finally
         {
             Interlocked.Decrement(ref served);
+        }
+    }
+
+    private async Task<bool> TryHold(PeerId peer, Cid file)
+    {
+        try
+        {
+            await server.Replication.Hold(file, new PeerSource($"{peer}", peer, this), CancellationToken.None);
+            return true;
+        }
+        catch (Exception e) when (e is CallRefusedException or IOException or UnauthorizedAccessException)
+        {
+            log.LogWarning("the upload {File} cannot be copied from {Peer}: {Failure}", file, peer, e.Message);
+            return false;
         }
     }
 

@@ -45,6 +45,14 @@ internal sealed class ContentSources(
     public Task<ContentReader> OpenFor(ContentCaller caller, Cid file, CancellationToken cancellation) =>
         Open(file, Reach.Strangers, caller.Owner, cancellation);
 
+    /// <summary>Opens a file at a member that is known to hold it, without a survey.</summary>
+    /// <exception cref="CallRefusedException">CONTENT_UNAVAILABLE or FILE_TAKEN_DOWN.</exception>
+    public async Task<ContentReader> OpenAt(IContentSource holder, Cid file, CancellationToken cancellation)
+    {
+        takedowns.RequireReadable(file);
+        return (await OpenAt([holder], file, cancellation)).Obey(takedowns);
+    }
+
     /// <summary>Opens a file of the cluster although it is taken down, so that a moderator can decide an appeal.</summary>
     public Task<ContentReader> OpenForReview(Cid file, CancellationToken cancellation) =>
         Locate(file, Reach.Cluster, reader: null, cancellation);
@@ -61,8 +69,14 @@ internal sealed class ContentSources(
         if (await local.IndexOf(file, holding => holding == Holding.Whole, cancellation) is { } own)
             return new ContentReader(own, local, peers.Sources);
         var survey = await Survey([file], keep: false, cancellation);
-        var (holders, refused) = (survey.Holders(file), new List<RefusedSender>());
-        if (holders.Count == 0) return await OpenForeign(file, reach, reader, survey, cancellation);
+        return survey.Holders(file) is { Count: > 0 } holders
+            ? await OpenAt(holders, file, cancellation)
+            : await OpenForeign(file, reach, reader, survey, cancellation);
+    }
+
+    private static async Task<ContentReader> OpenAt(List<IContentSource> holders, Cid file, CancellationToken cancellation)
+    {
+        var refused = new List<RefusedSender>();
         foreach (var holder in holders)
         {
             try

@@ -78,6 +78,14 @@ internal sealed class PeerSource(string name, PeerId id, ContentPeers peers) : I
         return body.Length;
     }
 
+    /// <summary>Asks the member to copy a file from this node at once.</summary>
+    /// <returns>Whether it holds the file now, or null if it is silent.</returns>
+    public async Task<bool?> Hold(Cid file, TimeSpan timeout, CancellationToken cancellation)
+    {
+        var answer = await peers.Request(id, new ContentMessage(ContentMessageKind.Wanted, 0, [file]), timeout, cancellation);
+        return answer is null ? null : answer.Kind == ContentMessageKind.Answer;
+    }
+
     public Task Blame(Cid file, int leaf, CancellationToken cancellation)
     {
         peers.Tell(id, new ContentMessage(ContentMessageKind.Blame, 0, [file], leaf));

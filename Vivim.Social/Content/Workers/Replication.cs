@@ -88,6 +88,16 @@ internal sealed class Replication(ContentStores stores, ContentSources sources) 
         if (!await IsWhole(file, cancellation)) await Copy(reader, cancellation);
     }
 
+    /// <summary>
+    /// Copies a member's new upload, whose caller waits for that. So it does not queue behind the copies of other files.
+    /// </summary>
+    /// <exception cref="CallRefusedException">CONTENT_UNAVAILABLE, FILE_TAKEN_DOWN or DISK_FULL.</exception>
+    public async Task Hold(Cid file, IContentSource holder, CancellationToken cancellation)
+    {
+        using var partFile = await partFiles.Take(PathOf(file), cancellation);
+        if (!await IsWhole(file, cancellation)) await Copy(await sources.OpenAt(holder, file, cancellation), cancellation);
+    }
+
     /// <summary>Deletes the interrupted copies of files that no longer lack a replica. Does nothing while a copy is under way.</summary>
     /// <returns>The bytes freed.</returns>
     public async Task<long> SweepCopies(CancellationToken cancellation)
@@ -166,7 +176,7 @@ internal sealed class Replication(ContentStores stores, ContentSources sources) 
         await copying.WaitAsync(cancellation);
         try
         {
-            using var partFile = partFiles.TryTake(PathOf(file)) ?? throw new IOException("the file is coming from another operator");
+            using var partFile = partFiles.TryTake(PathOf(file)) ?? throw new IOException("another copy of the file is under way");
             if (!await IsWhole(file, cancellation)) await Copy(await sources.Open(file, Reach.Cluster, cancellation), cancellation);
         }
         finally

@@ -77,6 +77,9 @@ internal sealed class ContentCluster : IDisposable
 
     internal sealed class Node : IDisposable
     {
+        /// <summary>Whether the present call sees no other member.</summary>
+        private static readonly AsyncLocal<bool> IsAlone = new();
+
         private readonly ContentDatabase database;
         private readonly ContentStores stores;
         private readonly ContentPeers peers;
@@ -92,7 +95,7 @@ internal sealed class ContentCluster : IDisposable
             };
             peers = new ContentPeers(
                 Transmit,
-                () => cluster.Nodes.Where(node => node != this).Select(node => (node.Name, node.Id)),
+                () => cluster.Nodes.Where(node => node != this && !IsAlone.Value).Select(node => (node.Name, node.Id)),
                 () => Link,
                 TestMeter.Create(),
                 cluster.Timeouts,
@@ -140,7 +143,14 @@ internal sealed class ContentCluster : IDisposable
                 writer.Put((ulong)Part.Offset(part), file.PartAt(part), Part.Checksum(file.PartAt(part).Span), default)));
         }
 
+        /// <summary>Uploads a file while the other members are away, so that only this node holds it.</summary>
         public async Task Put(SampleFile file, ContentCaller? caller = null)
+        {
+            IsAlone.Value = true;
+            await Upload(file, caller);
+        }
+
+        public async Task Upload(SampleFile file, ContentCaller? caller = null)
         {
             var id = await Begin(file, caller);
             await Send(id, file, Enumerable.Range(0, file.Parts), caller);

@@ -29,11 +29,15 @@ public sealed class FeedClient
             cancellationToken);
 
     /// <summary>Finds a post. Returns null if it is unknown, or hidden from the person.</summary>
-    public async Task<V1.FeedPost?> FindAsync(Hash256 post, CancellationToken cancellationToken = default)
+    public async Task<V1.FeedPost?> FindAsync(Hash256 post, CancellationToken cancellationToken = default) =>
+        await FindAllAsync([$"{post}"], cancellationToken).ConfigureAwait(false) is [var found, ..] ? found : null;
+
+    /// <summary>As <see cref="FindAsync"/>, for up to 50 ids.</summary>
+    internal async Task<IReadOnlyList<V1.FeedPost>> FindAllAsync(IEnumerable<string> ids, CancellationToken cancellationToken)
     {
-        var request = new V1.BatchGetPostsRequest { Ids = { $"{post}" }, MinHeight = calls.MinHeight };
+        var request = new V1.BatchGetPostsRequest { Ids = { ids }, MinHeight = calls.MinHeight };
         var found = await calls.CallAsync(o => social.BatchGetPostsAsync(request, o), cancellationToken).ConfigureAwait(false);
-        return found.Posts.FirstOrDefault();
+        return found.Posts;
     }
 
     /// <summary>Streams the posts of a feed in order, each once. If the node becomes unreachable, retries for up to 5 minutes.</summary>

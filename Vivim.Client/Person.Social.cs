@@ -194,7 +194,7 @@ public sealed partial class Person
         byte[] encoded = [];
         try
         {
-            var receipt = await ExecuteAsync(Did, UploadAsync, cancellationToken).ConfigureAwait(false);
+            var receipt = await ExecuteAsync(Did, UploadAsync, () => encoded, cancellationToken).ConfigureAwait(false);
             OnPublished?.Invoke(encoded);
             return receipt;
         }

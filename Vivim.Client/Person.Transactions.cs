@@ -1,5 +1,4 @@
 using System.Threading.Channels;
-using Vivim.Protocol;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
 using V1 = Vivim.Protocol.V1;
@@ -58,16 +57,28 @@ public sealed partial class Person
         ExecuteAsync(sender, _ => Task.FromResult(action), cancellationToken);
 
     /// <param name="actionFor">Makes the action once its nonce is known.</param>
+    private Task<V1.TransactionReceipt> ExecuteAsync(
+        Did sender, Func<ulong, Task<V1.TransactionBody>> actionFor, CancellationToken cancellationToken) =>
+        ExecuteAsync(sender, actionFor, getDocument: null, cancellationToken);
+
+    /// <param name="getDocument">Gives the document that the action names, for the journal.</param>
     private async Task<V1.TransactionReceipt> ExecuteAsync(
-        Did sender, Func<ulong, Task<V1.TransactionBody>> actionFor, CancellationToken cancellationToken)
+        Did sender, Func<ulong, Task<V1.TransactionBody>> actionFor, Func<byte[]>? getDocument, CancellationToken cancellationToken)
     {
-        var id = await SubmitAsync(sender, actionFor, cancellationToken).ConfigureAwait(false);
-        var receipt = await client.AwaitReceiptAsync(id, cancellationToken).ConfigureAwait(false);
-        return receipt.Code == Succeeded ? receipt : throw new VivimException(receipt.Code, WhyFailed(receipt));
+        var (envelope, chain) = await SubmitAsync(sender, actionFor, cancellationToken).ConfigureAwait(false);
+        var receipt = await client.AwaitReceiptAsync(envelope.IdOn(chain.ChainId), cancellationToken).ConfigureAwait(false);
+        if (receipt.Code != Succeeded) throw new VivimException(receipt.Code, WhyFailed(receipt));
+
+        if (Transaction.TryDecode(envelope, out var transaction, out _))
+        {
+            client.Keep(chain.GenesisHash, transaction, key, getDocument?.Invoke());
+        }
+
+        return receipt;
     }
 
-    /// <returns>The id of the acknowledged transaction.</returns>
-    private async Task<Hash256> SubmitAsync(
+    /// <returns>The acknowledged transaction, and the status for which it was signed.</returns>
+    private async Task<(TransactionEnvelope Envelope, V1.GetStatusResponse Chain)> SubmitAsync(
         Did sender, Func<ulong, Task<V1.TransactionBody>> actionFor, CancellationToken cancellationToken)
     {
         await nonceInUse.Writer.WriteAsync(true, cancellationToken).ConfigureAwait(false);
@@ -80,11 +91,10 @@ public sealed partial class Person
             var action = await actionFor(nonce).ConfigureAwait(false);
             if (IsRepeatable(action)) nonce = nonces.NextFreeNonce;
             var status = await client.GetStatusAsync(cancellationToken).ConfigureAwait(false);
-            var body = Complete(action, sender, nonce, status);
-            var envelope = Sign(body);
+            var envelope = Sign(Complete(action, sender, nonce, status));
             await client.SubmitAsync(envelope, cancellationToken).ConfigureAwait(false);
             afterOwn[sender] = Math.Max(own, nonce + 1);
-            return envelope.IdOn(body.ChainId);
+            return (envelope, status);
         }
         finally
         {

@@ -35,11 +35,19 @@ public sealed record ProvenIdentity(
     IReadOnlyList<Device> Devices,
     IReadOnlyList<ServiceEndpoint> Endpoints,
     ulong Height,
-    ReadOnlyMemory<byte> Proof);
+    ReadOnlyMemory<byte> Proof)
+{
+    /// <summary>The block time of the proof, in milliseconds since 1970. Unlike the height, it grows across a restore.</summary>
+    public long TimeMs { get; init; }
+}
 
 /// <summary>The proven outcome of a transaction.</summary>
 /// <param name="Proof">The proof file, which third parties can verify too.</param>
-public sealed record ProvenReceipt(Receipt Receipt, ReadOnlyMemory<byte> Proof);
+public sealed record ProvenReceipt(Receipt Receipt, ReadOnlyMemory<byte> Proof)
+{
+    /// <inheritdoc cref="ProvenIdentity.TimeMs"/>
+    public long TimeMs { get; init; }
+}
 
 // The queries that trust only a genesis. On a mined chain, a third party needs what ExportProofAsync makes of a proof.
 public sealed partial class VivimClient
@@ -123,7 +131,7 @@ public sealed partial class VivimClient
         var answer = await CallAsync(o => chain.GetTransactionAsync(request, o), Backoff.DefaultLimit, cancellationToken)
             .ConfigureAwait(false);
         var facts = await VerifyAsync(answer.Proof, genesis, minHeight: 0, cancellationToken).ConfigureAwait(false);
-        return new ProvenReceipt(facts.ReceiptOf(id), answer.Proof.Memory);
+        return new ProvenReceipt(facts.ReceiptOf(id), answer.Proof.Memory) { TimeMs = ReadTimeMs(facts) };
     }
 
     /// <summary>
@@ -186,14 +194,18 @@ public sealed partial class VivimClient
     {
         if (state.ValueOf(StateKey.Identity(did)) is not { } record)
         {
-            return new ProvenIdentity(did, null, [], [], state.Height, proof.Memory);
+            return new ProvenIdentity(did, null, [], [], state.Height, proof.Memory) { TimeMs = ReadTimeMs(state) };
         }
 
         var devices = Device.FromState(state.ValueOf(StateKey.Devices(did))?.ToArray());
         var endpoints = ServiceEndpoint.FromState(state.ValueOf(StateKey.Endpoints(did))?.ToArray());
-        return new ProvenIdentity(
-            did, IdentityRecord.FromBytes(record.Span), devices, endpoints, state.Height, proof.Memory);
+        return new ProvenIdentity(did, IdentityRecord.FromBytes(record.Span), devices, endpoints, state.Height, proof.Memory)
+        {
+            TimeMs = ReadTimeMs(state),
+        };
     }
+
+    private static long ReadTimeMs(ProvenFacts facts) => facts.Checkpoint?.TimeMs ?? facts.Header.TimeMs;
 
     private static AccountRecord Account(ProvenFacts state, Did did) =>
         state.ValueOf(StateKey.Account(did)) is { } value ? AccountRecord.FromBytes(value.Span) : AccountRecord.Empty;

@@ -106,6 +106,7 @@ public sealed partial class VivimClient
     public async Task<IReadOnlyList<V1.TransactionReceipt>> CommitAsync(
         IReadOnlyList<Transaction> transactions, CancellationToken cancellationToken = default)
     {
+        var status = Journal is null ? null : await GetStatusAsync(cancellationToken).ConfigureAwait(false);
         foreach (var transaction in transactions)
             await SubmitWhenPossibleAsync(transaction, cancellationToken).ConfigureAwait(false);
         var receipts = new List<V1.TransactionReceipt>();
@@ -113,8 +114,9 @@ public sealed partial class VivimClient
         {
             try
             {
-                receipts.Add(await AwaitReceiptAsync(transactions[receipts.Count].Id, cancellationToken)
-                    .ConfigureAwait(false));
+                var next = transactions[receipts.Count];
+                receipts.Add(await AwaitReceiptAsync(next.Id, cancellationToken).ConfigureAwait(false));
+                if (status is not null && receipts[^1].Code == Person.Succeeded) Keep(status.GenesisHash, next);
             }
             catch (VivimException e) when (!e.IsTransient && (e.RetryAfter is not null || e.Reason == ErrorReason.NonceGap.Name))
             {

@@ -59,7 +59,7 @@ public sealed partial class VivimClient : IDisposable
     /// <summary>
     /// Reads answer from this height or a later one, or else fail with NODE_BEHIND. Each receipt that this client awaits raises it.
     /// So a read shows the client's own actions, and a proof waits until they are certified.
-    /// It never falls. After a chain is reset or restored to an earlier height, connect again.
+    /// After a chain is restored to an earlier height, connect again, unless <see cref="ResendLostAsync"/> has lowered it.
     /// </summary>
     public ulong MinHeight => Interlocked.Read(ref minHeight);
 

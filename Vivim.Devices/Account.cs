@@ -12,6 +12,7 @@ public sealed class Account : IDisposable
 {
     private readonly MessageDevice device;
     private readonly SigningKey? ownedKey;
+    private readonly JournalWatch journalWatch;
 
     private Account(AccountOptions options, MessageDevice device, Person person)
     {
@@ -20,6 +21,7 @@ public sealed class Account : IDisposable
         Person = person;
         Messages = new AccountMessages(device, options);
         Circles = new AccountCircles(device, options.OnWarning);
+        journalWatch = new JournalWatch(Client, device.Options.Key);
     }
 
     /// <summary>The did:vivim to which others write.</summary>
@@ -53,11 +55,13 @@ public sealed class Account : IDisposable
     {
         AccountSetup.Validate(options);
         var client = VivimClient.Connect(options.Node);
+        client.Journal = new ActionJournal(Path.Combine(options.Folder, "journal"), options.OnWarning);
         var key = options.Key;
         MessageDevice? opened = null;
         try
         {
             key ??= await AccountSetup.OpenKeyAsync(options.Folder, cancellationToken);
+            await client.ResendLostAsync(key, cancellationToken);
             var setup = new AccountSetup(options, client, key);
             opened = await setup.OpenDeviceAsync(cancellationToken);
             await setup.OpenMailboxAsync(opened, cancellationToken);
@@ -77,6 +81,7 @@ public sealed class Account : IDisposable
     /// <summary>Closes the store and the connection. End the inbox first.</summary>
     public void Dispose()
     {
+        journalWatch.Dispose();
         device.Dispose();
         Client.Dispose();
         ownedKey?.Dispose();

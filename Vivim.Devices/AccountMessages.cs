@@ -67,8 +67,11 @@ public sealed class AccountMessages
             .Select(message => new Message(message));
 
     /// <summary>Receives what is new, and sends what waits in the outbox. A running inbox does that by itself.</summary>
-    public async Task SyncAsync(CancellationToken cancellationToken = default) =>
+    public async Task SyncAsync(CancellationToken cancellationToken = default)
+    {
+        await device.Options.Client.ResendLostAsync(device.Options.Key, cancellationToken);
         (await device.SyncAsync(MailboxClaim.IfMissing, cancellationToken)).Warnings.ForEach(options.OnWarning);
+    }
 
     /// <summary>Downloads and decrypts one of a message's attachments.</summary>
     public Task DownloadAsync(MessageAttachment attachment, Stream target, CancellationToken cancellationToken = default) =>

@@ -125,6 +125,7 @@ internal sealed class Inbox(MessageDevice device, AccountOptions options)
     private async IAsyncEnumerable<SyncReport> WatchAsync([EnumeratorCancellation] CancellationToken cancellation)
     {
         var outage = new Outage(device.Options.Clock, options.OnWarning);
+        var hasResent = false;
         while (true)
         {
             await using var reports = device.WatchAsync(cancellation).GetAsyncEnumerator(cancellation);
@@ -143,7 +144,15 @@ internal sealed class Inbox(MessageDevice device, AccountOptions options)
                 {
                     throw new VivimException("GENESIS_CHANGED", "the node now runs another chain than the account's", e);
                 }
+                catch (VivimException) when (!hasResent)
+                {
+                    // A chain that has gone back refuses the key until it has the key's operation again.
+                    hasResent = true;
+                    await device.Options.Client.ResendLostAsync(device.Options.Key, cancellation);
+                    break;
+                }
 
+                hasResent = false;
                 outage.End();
                 yield return reports.Current;
             }

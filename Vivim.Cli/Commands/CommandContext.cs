@@ -26,6 +26,7 @@ internal sealed class CommandContext : IDisposable
 
     private readonly Lazy<VivimClient> client;
     private readonly CancellationToken readerGone;
+    private bool hasResent;
 
     public CommandContext(ParseResult arguments, Terminal terminal, KeyStore keys, CancellationToken readerGone)
     {
@@ -39,6 +40,7 @@ internal sealed class CommandContext : IDisposable
         {
             var connected = VivimClient.ConnectToCluster(Nodes);
             connected.CheckpointFolder = keys.Folder;
+            connected.Journal = new ActionJournal(Path.Combine(keys.Folder, ".journal"), terminal.WarnOfEffect);
             return connected;
         });
     }
@@ -191,8 +193,20 @@ internal sealed class CommandContext : IDisposable
 
     /// <summary>Acts for the identity that a key signs for.</summary>
     /// <exception cref="CommandFailedException">Nobody registered the key.</exception>
-    public async Task<Person> PersonAsync(SigningKey key, CancellationToken cancellationToken) =>
-        await Client.AsAsync(key, await People.ResolveAsync(Did.OfKey(key.PublicKey), Client, cancellationToken), cancellationToken);
+    public async Task<Person> PersonAsync(SigningKey key, CancellationToken cancellationToken)
+    {
+        await ResendLostAsync(key, cancellationToken);
+        var person = await People.ResolveAsync(Did.OfKey(key.PublicKey), Client, cancellationToken);
+        return await Client.AsAsync(key, person, cancellationToken);
+    }
+
+    /// <summary>Sends again what the node has lost of the key's person, once in a command. Call it before the key is used.</summary>
+    public Task ResendLostAsync(SigningKey key, CancellationToken cancellationToken)
+    {
+        if (hasResent) return Task.CompletedTask;
+        hasResent = true;
+        return Client.ResendLostAsync(key, cancellationToken);
+    }
 
     /// <summary>Does what prints as it goes, for as long as somebody reads that.</summary>
     /// <exception cref="ReaderGoneException">Nobody does any more.</exception>

@@ -72,6 +72,7 @@ internal sealed class CommandRunner(KeyStore keys, Func<ParseResult, Terminal> t
 
             async Task<int> ReadAsync(SigningKey? key)
             {
+                if (key is not null) await context.ResendLostAsync(key, cancellationToken);
                 await body(key is null ? context.Client.PublicFeeds() : context.Client.Feeds(key), context, cancellationToken);
                 return ExitCodes.Success;
             }

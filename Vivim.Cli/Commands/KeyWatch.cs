@@ -26,7 +26,8 @@ internal static class KeyWatch
         {
             var changes = await ListChangesAsync(context.Client, person.Did, cancellationToken);
             var known = new KnownChanges(context.Keys, person.Did);
-            var confirmed = changes.Select(change => change.Name).Except(known.Read()).ToList();
+            var names = known.Read();
+            var confirmed = changes.Where(change => !change.IsAmong(names)).Select(change => change.Name).ToList();
             known.Add(confirmed);
             context.Terminal.Show(new { confirmed }, ("confirmed", confirmed.Count > 0 ? confirmed : "nothing is new"));
         });
@@ -61,7 +62,7 @@ internal static class KeyWatch
             var known = new KnownChanges(context.Keys, person);
             if (!known.HasBegun) known.Begin(ListEarlier(changes, key).Select(change => change.Name));
             var names = known.Read();
-            foreach (var change in changes.Where(change => !names.Contains(change.Name) && change.Name != $"{Did.OfKey(key)}"))
+            foreach (var change in changes.Where(change => !change.IsAmong(names) && change.Name != $"{Did.OfKey(key)}"))
             {
                 context.Terminal.WarnOfEffect($"{change.Warning}. If it was you: vivim id confirm");
             }
@@ -117,6 +118,7 @@ internal static class KeyWatch
         var warning = $"key operation {entry.Number} replaced {what} elsewhere, at {UtcTime.Of(entry.TimeMs)}. If not by you, {remedy}";
         return new Change(KnownChanges.NameOf(entry), warning)
         {
+            FormerName = KnownChanges.FormerNameOf(entry),
             IsSuspectFor = key => entry.IsOpen(history.TimeMs)
                 && history.PreviousOf(entry).Keys.SigningKey == key
                 && (entry.Keys.SigningKey != key || history.ReplacesRecoveryKey(entry)),
@@ -133,5 +135,9 @@ internal static class KeyWatch
     {
         /// <summary>Whether the holder of a key must hear of it, even without an earlier look.</summary>
         public Func<PublicKey, bool>? IsSuspectFor { get; init; }
+
+        public string? FormerName { get; init; }
+
+        public bool IsAmong(HashSet<string> names) => names.Contains(Name) || (FormerName is { } former && names.Contains(former));
     }
 }

@@ -19,8 +19,14 @@ internal sealed class KnownChanges(KeyStore keys, Did person)
     /// <summary>Whether <see cref="Begin"/> has run.</summary>
     public bool HasBegun => Read().Contains(FirstLook);
 
-    /// <summary>An operation's line. The height tells it from another with its number, after a restore of the chain.</summary>
-    public static string NameOf(KeyLogEntry operation) => $"operation {operation.Number} at {operation.Height}";
+    /// <summary>
+    /// An operation's line. After a restore of the chain, its keys tell it from another with its number, also if it is
+    /// sent again at another height.
+    /// </summary>
+    public static string NameOf(KeyLogEntry operation) => $"operation {operation.Number} with {operation.Keys.Hash}";
+
+    /// <summary>An operation's line in a file that 0.2.0 has written.</summary>
+    public static string FormerNameOf(KeyLogEntry operation) => $"operation {operation.Number} at {operation.Height}";
 
     public static string NameOfDeletion(ulong height) => $"deletion at {height}";
 

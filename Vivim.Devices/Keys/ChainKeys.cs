@@ -138,6 +138,7 @@ internal sealed class ChainKeys(IDeviceChain chain, DeviceStore store, TimeProvi
         }
 
         Add(person, entry.Key, former);
+        NoteRevoked(persons[person].Identity, FindKnown(person, entry.Key)!);
         store.StageRecord(person, known[person]);
         return former;
 
@@ -165,6 +166,12 @@ internal sealed class ChainKeys(IDeviceChain chain, DeviceStore store, TimeProvi
         return keys;
     }
 
+    /// <summary>A proof that lacks the whole identity is from before its registration, and revokes nothing.</summary>
+    private static void NoteRevoked(ProvenIdentity identity, KnownKey seen)
+    {
+        if (identity.Identity is not null && seen.RevokedMs == 0) seen.RevokedMs = identity.TimeMs;
+    }
+
     private async Task ReadAsync(string[] names, ulong minHeight, CancellationToken cancellation)
     {
         var batch = Array.ConvertAll(names, Did.Parse);
@@ -172,14 +179,18 @@ internal sealed class ChainKeys(IDeviceChain chain, DeviceStore store, TimeProvi
         foreach (var (i, identity) in (await chain.ProveIdentitiesAsync(batch, minHeight, cancellation)).Index())
         {
             var claimed = latest.Identities.ElementAtOrDefault(i) is { } listed ? ListClaimedKeys(listed) : [];
-            var keys = Remember(identity).Where(key => claimed.Contains(key.Key)).ToDictionary();
+            var unrevoked = await RememberAsync(identity, cancellation);
+            var keys = unrevoked.Where(key => claimed.Contains(key.Key)).ToDictionary();
             var unproven = identity.Height < latest.Height ? claimed.Except(ListProvenKeys(identity).Keys) : [];
             persons[names[i]] = new PersonKeys(identity, keys, latest.Height, unproven.ToHashSet());
         }
     }
 
-    /// <summary>Notes the proven keys, and leaves out those that a later proof has shown to be revoked.</summary>
-    private Dictionary<PublicKey, KeyStanding> Remember(ProvenIdentity identity)
+    /// <summary>
+    /// Notes the proven keys, and leaves out those that an earlier look has shown to be revoked. A chain that is restored
+    /// shows such a key again, soon also at a greater height. So only a later operation that adds it takes it back.
+    /// </summary>
+    private async Task<Dictionary<PublicKey, KeyStanding>> RememberAsync(ProvenIdentity identity, CancellationToken cancellation)
     {
         var person = identity.Did.ToString();
         var keys = ListProvenKeys(identity);
@@ -189,15 +200,32 @@ internal sealed class ChainKeys(IDeviceChain chain, DeviceStore store, TimeProvi
         foreach (var seen in record.Keys)
         {
             var key = new PublicKey(seen.Key.Span);
-            if (seen.RevokedHeight > identity.Height) keys.Remove(key);
-            else if (keys.ContainsKey(key)) seen.RevokedHeight = 0;
-            else if (seen.RevokedHeight == 0) seen.RevokedHeight = identity.Height;
+            if (!keys.ContainsKey(key))
+            {
+                NoteRevoked(identity, seen);
+            }
+            else if (await IsStillRevokedAsync(identity, seen, cancellation))
+            {
+                keys.Remove(key);
+            }
+            else
+            {
+                seen.RevokedMs = 0;
+                seen.RevokedHeight = 0;
+            }
         }
 
         // A new key cannot open the earlier requests.
         if (record.Keys.Count > before.Keys.Count) store.Stage(sql => GapTable.MakeDue(sql, person));
         if (!record.Equals(before)) store.StageRecord(person, record);
         return keys;
+    }
+
+    private async Task<bool> IsStillRevokedAsync(ProvenIdentity identity, KnownKey seen, CancellationToken cancellation)
+    {
+        if (seen.RevokedMs == 0) return seen.RevokedHeight > identity.Height;
+        return identity.TimeMs <= seen.RevokedMs
+            || !await chain.ProveAddedSinceAsync(identity.Did, new PublicKey(seen.Key.Span), seen.RevokedMs, cancellation);
     }
 
     private void Add(string person, PublicKey key, KeyStanding standing) =>

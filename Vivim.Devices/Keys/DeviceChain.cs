@@ -20,6 +20,9 @@ internal interface IDeviceChain
     /// <inheritdoc cref="FormerKeys.ProveAsync"/>
     Task<KeyStanding?> ProveFormerKeyAsync(Did person, PublicKey key, CancellationToken cancellation);
 
+    /// <inheritdoc cref="FormerKeys.ProveAddedSinceAsync"/>
+    Task<bool> ProveAddedSinceAsync(Did person, PublicKey key, long sinceMs, CancellationToken cancellation);
+
     /// <summary>Returns when a person's signing key was last replaced, or null if it never was.</summary>
     Task<long?> FindKeyChangeMsAsync(Did person, CancellationToken cancellation);
 
@@ -49,6 +52,9 @@ internal sealed class DeviceChain(VivimClient client, SigningKey ownKey, Did sel
 
     public Task<KeyStanding?> ProveFormerKeyAsync(Did person, PublicKey key, CancellationToken cancellation) =>
         FormerKeys.ProveAsync(client, genesis, person, key, cancellation);
+
+    public Task<bool> ProveAddedSinceAsync(Did person, PublicKey key, long sinceMs, CancellationToken cancellation) =>
+        FormerKeys.ProveAddedSinceAsync(client, genesis, person, key, sinceMs, cancellation);
 
     public async Task<long?> FindKeyChangeMsAsync(Did person, CancellationToken cancellation)
     {

@@ -8,9 +8,10 @@ using Vivim.Protocol.Transactions;
 
 namespace Vivim.Devices.Keys;
 
-/// <summary>Proves that a key which the state no longer has was once a person's, since logs outlive keys.</summary>
+/// <summary>Proves when a person was given a key, which the state does not tell.</summary>
 internal static class FormerKeys
 {
+    /// <summary>Proves that a key which the state no longer has was once a person's, since logs outlive keys.</summary>
     /// <returns>Null if the node shows no such proof.</returns>
     public static async Task<KeyStanding?> ProveAsync(
         VivimClient client, GenesisFile genesis, Did person, PublicKey key, CancellationToken cancellation)
@@ -21,49 +22,69 @@ internal static class FormerKeys
             return new KeyStanding(IsAgent: false, IsFormer: true);
         }
 
-        var from = default(EventCursor);
         try
         {
-            return await ProveDeviceAsync();
+            return await ProveDeviceAsync(client, genesis, person, key, new Search(), cancellation);
         }
-        catch (VivimException e) when (e.Reason == ErrorReason.CursorTooOld.Name && e.Metadata.OldestHeight is { } oldest)
+        catch (VivimException e) when (FindOldestHeight(e) is { } oldest)
         {
-            from = new EventCursor(oldest, 0);
-            return await ProveDeviceAsync() ?? await ProveByPeersAsync();
-        }
+            var standing = await ProveDeviceAsync(client, genesis, person, key, new Search(oldest), cancellation);
+            if (standing is not null) return standing;
 
-        async Task<KeyStanding?> ProveByPeersAsync()
-        {
             var device = await client.ProveDeviceAsync(person, key, genesis, cancellation);
             return device is null ? null : new KeyStanding(device.IsAgent, IsFormer: true);
         }
+    }
 
-        async Task<KeyStanding?> ProveDeviceAsync()
+    /// <summary>Whether a key operation or an <c>add_device</c> has given a person the key, at a block time or later.</summary>
+    public static async Task<bool> ProveAddedSinceAsync(
+        VivimClient client, GenesisFile genesis, Did person, PublicKey key, long sinceMs, CancellationToken cancellation)
+    {
+        var history = await client.GetKeyHistoryAsync(person, genesis, cancellation);
+        if (history?.Latest is { } latest && latest.Keys.SigningKey == key) return latest.TimeMs >= sinceMs;
+
+        try
         {
-            var events = client.EventsAsync(
-                from, types: ["DEVICE_ADDED"], subjects: [Did.OfKey(key)], cancellationToken: cancellation);
-            await foreach (var added in events)
-            {
-                var block = await client.GetBlockAsync(EventCursor.Parse(added.Cursor).Height, cancellation);
+            return await ProveDeviceAsync(client, genesis, person, key, new Search(0, sinceMs), cancellation) is not null;
+        }
+        catch (VivimException e) when (FindOldestHeight(e) is { } oldest)
+        {
+            // The addition may be in a block that the node lacks, and the device must not be shut out for ever.
+            return (await client.GetBlockAsync(oldest, cancellation)).TimeMs > sinceMs
+                || await ProveDeviceAsync(client, genesis, person, key, new Search(oldest, sinceMs), cancellation) is not null;
+        }
+    }
 
-                // A mined block may hold transactions that were skipped, and have no receipt to prove.
-                var named = Decode(Block.FromBytes(block.Block.Span))
-                    .Where(one => one.Sender == person && one.Id.ToString() == added.TransactionId);
-                foreach (var transaction in named)
+    private static ulong? FindOldestHeight(VivimException failure) =>
+        failure.Reason == ErrorReason.CursorTooOld.Name ? failure.Metadata.OldestHeight : null;
+
+    private static async Task<KeyStanding?> ProveDeviceAsync(
+        VivimClient client, GenesisFile genesis, Did person, PublicKey key, Search search, CancellationToken cancellation)
+    {
+        var events = client.EventsAsync(
+            new EventCursor(search.FromHeight, 0), types: ["DEVICE_ADDED"], subjects: [Did.OfKey(key)], cancellationToken: cancellation);
+        await foreach (var added in events)
+        {
+            var answer = await client.GetBlockAsync(EventCursor.Parse(added.Cursor).Height, cancellation);
+            if (answer.TimeMs < search.SinceMs) continue;
+
+            // A mined block may hold transactions that were skipped, and have no receipt to prove.
+            var named = Decode(Block.FromBytes(answer.Block.Span))
+                .Where(one => one.Sender == person && one.Id.ToString() == added.TransactionId);
+            foreach (var transaction in named)
+            {
+                if (DeviceProof.FindAdded(transaction, person, key) is not { } device) continue;
+
+                // The id is the hash of the body, so the proven receipt vouches for the body too.
+                var proven = await client.ProveReceiptAsync(transaction.Id, genesis, cancellation);
+                if (proven.Receipt.Code == ReceiptCode.Ok && proven.TimeMs >= search.SinceMs)
                 {
-                    if (await ProveAdditionAsync(transaction) is { } standing) return standing;
+                    return new KeyStanding(device.IsAgent, IsFormer: true);
                 }
             }
-
-            return null;
         }
 
-        // The id is the hash of the body, so the proven receipt vouches for the body too.
-        async Task<KeyStanding?> ProveAdditionAsync(Transaction transaction) =>
-            DeviceProof.FindAdded(transaction, person, key) is { } device
-            && (await client.ProveReceiptAsync(transaction.Id, genesis, cancellation)).Receipt.Code == ReceiptCode.Ok
-                ? new KeyStanding(device.IsAgent, IsFormer: true)
-                : null;
+        return null;
     }
 
     private static IEnumerable<Transaction> Decode(Block block)
@@ -73,4 +94,7 @@ internal static class FormerKeys
             if (Transaction.TryDecode(envelope, out var transaction, out _)) yield return transaction;
         }
     }
+
+    /// <summary>Where to look for an addition, and the earliest block time that counts.</summary>
+    private readonly record struct Search(ulong FromHeight = 0, long SinceMs = 0);
 }

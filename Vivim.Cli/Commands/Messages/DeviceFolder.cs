@@ -19,6 +19,7 @@ internal static class DeviceFolder
     public static async Task<MessageDevice> OpenAsync(
         CommandContext context, SigningKey key, CancellationToken cancellationToken)
     {
+        await context.ResendLostAsync(key, cancellationToken);
         var person = await context.People.ResolveAsync(Did.OfKey(key.PublicKey), context.Client, cancellationToken);
         var genesis = await context.Client.GetGenesisAsync(cancellationToken);
         var options = new DeviceOptions(context.Client, key, person, genesis);

@@ -128,13 +128,17 @@ internal sealed class HistoryChainClient(HistoryChain chain, HistoryPerson self,
         [
             .. persons.Select(did => chain[$"{did}"])
                 .Select(one => new ProvenIdentity(
-                one.Did, one.Record, [.. one.Devices], one.Endpoints, chain.Height, default)),
+                one.Did, one.Record, [.. one.Devices], one.Endpoints, chain.Height, default) { TimeMs = (long)chain.Height }),
         ]);
 
     public Task<KeyStanding?> ProveFormerKeyAsync(Did person, PublicKey key, CancellationToken cancellation) =>
         Task.FromResult<KeyStanding?>(
             chain[$"{person}"].AllKeys.Exists(one => one.PublicKey == key)
                 ? new KeyStanding(IsAgent: false, IsFormer: true) : null);
+
+    /// <summary>This chain never goes back, so only an addition makes it show a key again.</summary>
+    public Task<bool> ProveAddedSinceAsync(Did person, PublicKey key, long sinceMs, CancellationToken cancellation) =>
+        Task.FromResult(true);
 
     public Task<long?> FindKeyChangeMsAsync(Did person, CancellationToken cancellation) =>
         Task.FromResult(chain[$"{person}"].KeyChangedMs);

@@ -16,7 +16,7 @@ import { watchChain } from "./node/chain.ts";
 import { endpoint } from "./node/clients.ts";
 import { queryClient } from "./node/query-client.ts";
 import { trackOutbox } from "./outbox/pending.ts";
-import { startSender } from "./outbox/sender.ts";
+import { startResending, startSender } from "./outbox/sender.ts";
 import { recallNames } from "./people/appearance.ts";
 import { learnContacts } from "./people/contacts.ts";
 import { startSync } from "./sync/summary.ts";
@@ -54,6 +54,7 @@ async function start(): Promise<void> {
   if (device.session) startSender();
   // A signed-in person can react and delete while the node is down, and that needs the menus.
   if (getViewer()) preloadMenus();
+  if (getViewer()) startResending().catch(console.warn);
   if (getViewer()) startMessages().catch(console.warn);
   if (getViewer()) startSync().catch(console.warn);
   if (getViewer()) startWebPush().catch(console.warn);

@@ -24,6 +24,7 @@ import { parseInvitation, requireDid, requireList, requireNodeUrl, requirePostId
 import { Client, type ConnectOptions, type FeedPage, type PageQuery, requireGenesis } from "./client.ts";
 import { guard, requireArgument, VivimError } from "./errors.ts";
 import { type FileInput, normalizeText, readFileInput } from "./inputs.ts";
+import { watchJournal } from "./journal-watch.ts";
 import { Messages } from "./messages.ts";
 import { type Receipt, Sender } from "./sender.ts";
 import { createAccount, type DeviceRequest, linkAccount, recoverAccount, type Setup } from "./setup.ts";
@@ -66,6 +67,7 @@ export class Account {
   readonly #store: AccountStore;
   readonly #device: MessageDevice;
   readonly #sender: Sender;
+  readonly #resendLost: () => Promise<void>;
   readonly #closing = new AbortController();
   #record: AccountRecord;
 
@@ -93,7 +95,11 @@ export class Account {
     });
     this.#sender = new Sender(this.#device, key, storage.locks, this.#closing.signal);
     this.client = Client.ofAccount(prover, () => this.#device.issueToken());
-    this.messages = new Messages(this.#device, { changes, closed: this.#closing.signal, onWarning });
+    const closed = this.#closing.signal;
+    const { content } = this.#device;
+    const send = (_: string, action: Action) => this.#send(action);
+    this.#resendLost = watchJournal({ did, key, prover, content, storage, send, onWarning }, closed);
+    this.messages = new Messages(this.#device, { changes, closed, onWarning, resendLost: this.#resendLost });
   }
 
   /**
@@ -211,8 +217,14 @@ export class Account {
           const setup = { store, prover, genesis, record: stored };
           const record = await obtain(setup);
           const account = new Account(setup, record, await restoreKey(record.key), options);
-          if (!record.isReady) await account.#prepare(options);
-          return account;
+          try {
+            if (stored && !stored.recoveryKey) await account.#resendLost();
+            if (!record.isReady) await account.#prepare(options);
+            return account;
+          } catch (error) {
+            account.#closing.abort(error);
+            throw error;
+          }
         });
       } catch (error) {
         await storage.close();

@@ -16,6 +16,7 @@ export type ReaderOptions = {
   signals: AbortSignal[];
   joinsCircles: boolean;
   onWarning: (warning: string) => void;
+  resendLost: () => Promise<void>;
 };
 
 /** Only one reader may take messages from an inbox, also across tabs. */
@@ -74,6 +75,7 @@ function follow(device: MessageDevice, options: ReaderOptions, signal: AbortSign
   const { joinsCircles, onWarning } = options;
   const refused = new Set<string>();
   let isDown = false;
+  let hasResent = false;
 
   function onRetry(error: unknown): void {
     if (!isDown) onWarning(`The inbox waits for the node: ${causeOf(translate(error))}`);
@@ -82,13 +84,17 @@ function follow(device: MessageDevice, options: ReaderOptions, signal: AbortSign
 
   async function onSynchronized(): Promise<void> {
     isDown = false;
+    hasResent = false;
     wake();
     if (joinsCircles) await joinInvited(device, refused, onWarning);
   }
 
   async function onRefusal(error: unknown): Promise<void> {
-    if (!isPassing(error)) throw error;
-    onRetry(error);
+    if (isPassing(error)) return onRetry(error);
+    if (hasResent) throw error;
+    // A chain that has gone back refuses the key until it has the key's operation again.
+    hasResent = true;
+    await options.resendLost();
   }
 
   return followMailbox(device, { claim: "if-missing", signal, onRetry, onSynchronized, onRefusal });

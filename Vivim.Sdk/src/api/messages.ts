@@ -44,7 +44,12 @@ export type ConversationSummary = {
 };
 
 /** @internal `changes` gets the event "change" whenever the store's messages have changed. */
-export type MessagesContext = { changes: EventTarget; closed: AbortSignal; onWarning: (warning: string) => void };
+export type MessagesContext = {
+  changes: EventTarget;
+  closed: AbortSignal;
+  onWarning: (warning: string) => void;
+  resendLost: () => Promise<void>;
+};
 
 type Thread = { threadId?: string; replyTo?: string };
 
@@ -138,7 +143,10 @@ export class Messages {
 
   /** Receives what is new, and sends what waits. A running `inbox` does that by itself. */
   sync(): Promise<void> {
-    return this.#run(() => operations.sync(this.#device, "if-missing"));
+    return this.#run(async () => {
+      await this.#context.resendLost();
+      await operations.sync(this.#device, "if-missing");
+    });
   }
 
   /** Lists the conversations that the store knows, the latest first. */

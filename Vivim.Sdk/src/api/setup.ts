@@ -41,7 +41,7 @@ export async function recoverAccount({ store, prover, genesis, record }: Setup, 
   const previous = requirePrevious(await proveKeyHistory(prover, did), signer, false);
   const key = await store.generateKey(rotationSeed(secret));
   const inboxSinceMs = prover.endpoint.clock.now();
-  const destination = { prover, content: createClient(Content, prover.endpoint.anonymous) };
+  const destination = { prover, content: createClient(Content, prover.endpoint.anonymous), storage: store.storage };
   const replacement = { did, previous, signer, key: await restoreKey(key), codeKey: didKey(signer.publicKey) };
   await replaceKeys(destination, replacement, { onRetry: limitRetries() });
   return store.write({ genesis, did, key, inboxSinceMs, isReady: false });

@@ -164,10 +164,13 @@ export type Gap = {
 /** Somebody's request for an entry of the user. `key` gets the answer, and `conversation` is as this device names it. */
 export type ResendRequest = { person: string; key: string; conversation: string; sequence: bigint; receivedMs: number };
 
-/** A key that a proof has shown for a person. `revokedHeight` is a height at which a proof lacked it, or 0. */
+/** A key that a proof has shown for a person. */
 export type KnownKey = {
   isAgent: boolean;
-  revokedHeight: bigint;
+  /** The block time of the first proof that lacked it. */
+  revokedMs?: number;
+  /** As `revokedMs`, but a height, or 0. Only a store of 0.2.0 or earlier has it. */
+  revokedHeight?: bigint;
   /** It is a signing key whose arrival the conversations already show. */
   isAnnounced?: boolean;
 };

@@ -20,6 +20,12 @@ export class Heights {
     if (height > this.#sent) this.#sent = height;
   }
 
+  /** Requires no height any more, since the chain has gone back. */
+  reset(): void {
+    this.#sent = 0n;
+    this.#notified = 0n;
+  }
+
   /** Makes later reads include what somebody else has done. */
   noteNotified(height: bigint): void {
     if (height > this.#notified) this.#notified = height;

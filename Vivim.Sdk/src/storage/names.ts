@@ -9,3 +9,6 @@ export const getMessagesName = (publicKey: Uint8Array): string => `${MESSAGES_PR
 
 /** The verified checkpoints of a mined chain hold only for its genesis. */
 export const getCheckpointsName = (genesisHash: string): string => `vivim-checkpoints/${genesisHash}`;
+
+/** The journal of actions outlasts a change of key, so all keys of a storage share it. */
+export const JOURNAL_NAME = "vivim-journal";

@@ -1,4 +1,5 @@
 // Brings one action into the chain, at most once: docs/spec/api.md#sending-a-transaction.
+import { keep } from "../journal/journal.ts";
 import { ActionRefused, getReason, Refusal } from "../node/errors.ts";
 import type { Prover } from "../node/prover.ts";
 import { backOff, retry, type RetryOptions } from "../node/retry.ts";
@@ -7,11 +8,17 @@ import { cidOf } from "../protocol/cid.ts";
 import { ensure, toHex } from "../protocol/encoding.ts";
 import { stateKey } from "../protocol/records.ts";
 import type { Key } from "../protocol/signing.ts";
+import type { DeviceStorage } from "../storage/storage.ts";
 import { decodeBody, type Entry, type Signed } from "./entry.ts";
 import { proveNonce, signEntry } from "./sign.ts";
 
-/** The node to send to. `onUpload` learns how far each file is. */
-export type Destination = { prover: Prover; content: ContentClient; onUpload?: (progress: UploadProgress) => void };
+/** The node to send to, and the storage of the journal. `onUpload` learns how far each file is. */
+export type Destination = {
+  prover: Prover;
+  content: ContentClient;
+  storage: DeviceStorage;
+  onUpload?: (progress: UploadProgress) => void;
+};
 
 /** `save` stores the entry before its signature leaves the device. `signal` cancels only an unsigned entry. */
 export type DeliveryOptions = RetryOptions & { key: Key; save?: () => Promise<void>; onProgress?: OnProgress };
@@ -38,6 +45,8 @@ export async function deliver(to: Destination, entry: Entry, options: DeliveryOp
     const outcome = await retry(() => submit(to, entry, signed, onProgress), { onRetry });
     if (outcome.state === "done") {
       to.prover.endpoint.heights.noteSent(outcome.height);
+      // The action has taken effect, also if the journal cannot keep it.
+      await keep(to.storage, signed, key).catch(console.warn);
       return outcome.height;
     }
     if (outcome.state === "pending") continue;

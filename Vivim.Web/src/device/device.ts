@@ -5,7 +5,7 @@ import { equal } from "@vivim/client/internal/protocol/encoding.ts";
 import { type Genesis, parseGenesis } from "@vivim/client/internal/protocol/genesis.ts";
 import type { Checkpoint } from "@vivim/client/internal/protocol/mining.ts";
 import { newKey } from "@vivim/client/internal/protocol/signing.ts";
-import { getCheckpointsName, getMessagesName } from "@vivim/client/internal/storage/names.ts";
+import { getCheckpointsName, getMessagesName, JOURNAL_NAME } from "@vivim/client/internal/storage/names.ts";
 import { DURABLE } from "@vivim/client/internal/storage/storage.ts";
 import { repairWebCrypto } from "@vivim/client/internal/storage/webcrypto.ts";
 import type { Entry } from "@vivim/client/internal/transactions/entry.ts";
@@ -115,11 +115,12 @@ export async function eraseUncheckedCode(): Promise<void> {
   publish("deviceChanged", null);
 }
 
-/** Deletes the key, the pinned chain, the messages, the replica, the outbox and the drafts, and reloads every tab. */
+/** Deletes the key, the pinned chain, the messages, the replica, the journal, the outbox and the drafts, and reloads all tabs. */
 export async function eraseDevice(): Promise<void> {
   await endWebPush();
   // An interrupted change of key leaves the databases of two keys.
   await Promise.all((await indexedDB.databases()).map(({ name = "" }) => isOfKey(name) && deleteDB(name)));
+  await deleteDB(JOURNAL_NAME);
   if (device.genesis.work) await deleteDB(getCheckpointsName(device.genesis.hash));
   await eraseJoining();
   const database = await openDatabase();

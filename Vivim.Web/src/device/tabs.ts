@@ -11,7 +11,7 @@ export type EntryProgress = { id: number; summary: string; text: string };
 type Messages = DeviceEvents & {
   /** A tab has stored a key that the chain has yet to confirm. */
   sessionBegun: null;
-  /** The user has signed in or out. */
+  /** The user has signed in or out, or the chain has gone back. */
   deviceChanged: null;
   /** The user has answered a warning of a new key or device. */
   keyNoticeAnswered: null;

@@ -1,4 +1,5 @@
 // Empties the outbox. One tab sends for all, so no two take the same nonce.
+import { throwLoadError } from "@vivim/client/internal/node/errors.ts";
 import { backOff } from "@vivim/client/internal/node/retry.ts";
 import { deliver } from "@vivim/client/internal/transactions/delivery.ts";
 import { openDatabase } from "../device/database.ts";
@@ -25,6 +26,12 @@ export function startSender(): void {
       unsubscribe();
     }
   });
+}
+
+/** Starts to watch for what the node loses. Its code loads apart from the feed, which does not wait for it. */
+export async function startResending(): Promise<void> {
+  const { watchLosses } = await import("./resending.ts").catch(throwLoadError);
+  watchLosses();
 }
 
 async function send({ id, entry }: StoredEntry): Promise<void> {

@@ -7,7 +7,7 @@ import type { Account } from "@vivim/client/internal/index.ts";
 import { expect, test as base } from "./fixtures.ts";
 import { createCircle, findMessage, registerAtCli, say } from "./support/chat.ts";
 import { TestCluster } from "./support/cluster.ts";
-import { findFreePort, TestNode } from "./support/node.ts";
+import { BACKUPS, findFreePort, TestNode } from "./support/node.ts";
 import { Recording } from "./support/recordings.ts";
 import { type Bot, expectAnswers, Installation, receiveUntil, type Sdk } from "./support/sdk.ts";
 
@@ -361,6 +361,29 @@ test("a bot goes on at another node of its cluster, and after a restored dump @s
   await ann.messages.send(did, "three");
 
   await expectAnswers(ann, ["three"]);
+});
+
+test("an account sends again what a restore without the log has lost @soak", async ({ installation, sdk }) => {
+  await using node = new TestNode(BACKUPS);
+  await node.start();
+  const place = () => ({ node: node.url, folder: installation.nameFolder(), onWarning() {} });
+  const thief = await sdk.Account.open(place());
+  const poster = await sdk.Account.open(place());
+  const regret = await poster.post("A regret");
+  const restore = await node.backUp();
+  const home = place();
+  await (await sdk.Account.recover({ ...home, recoveryCode: thief.recoveryCode! })).close();
+  await poster.post("Lost for good");
+  await poster.deletePost(regret.id);
+
+  await restore();
+  await poster.messages.sync();
+  const owner = await sdk.Account.open(home);
+
+  expect(await poster.client.getPost(regret.id)).toMatchObject({ isDeleted: true });
+  await owner.post("It is me");
+  await expect(thief.post("Cheap watches")).rejects.toMatchObject({ reason: "NOT_A_PERSON" });
+  await Promise.all([thief.close(), poster.close(), owner.close()]);
 });
 
 test("an account joins a mined chain by invitation, and its folder refuses another chain @soak", async ({

@@ -8,7 +8,7 @@ import type { KnownKey } from "../database.ts";
 import type { MessageDevice } from "../device.ts";
 import type { Staging } from "../store.ts";
 import { makeGapsDue } from "../tables/gaps.ts";
-import { proveFormerKey } from "./former-keys.ts";
+import { proveAddedSince, proveFormerKey } from "./former-keys.ts";
 import { AGENT_MESSAGES_PURPOSE, usesMessages } from "./records.ts";
 
 /** What the chain says of a key that has signed for a person. A former key was theirs, and is no longer. */
@@ -20,6 +20,8 @@ export type PersonKeys = {
   rotationKeys: string[];
   keys: Map<string, Standing>;
   height: bigint;
+  /** The block time of the proof. Unlike the height, it grows across a restore. */
+  timeMs: number;
   latestHeight: bigint;
   /** The keys that the node shows only in blocks that are not certified yet. */
   unproven: Set<string>;
@@ -129,7 +131,7 @@ export class ChainKeys {
       this.#disproven.add(name);
       return undefined;
     }
-    known.set(key, { isAgent: former.isAgent, revokedHeight: 0n });
+    known.set(key, { isAgent: former.isAgent, revokedMs: getRevocationTime(this.get(person)) });
     this.#stage(person, known);
     return { isAgent: former.isAgent, isFormer: true };
   }
@@ -153,24 +155,35 @@ export class ChainKeys {
     this.#persons.set(person, { ...proven, keys, latestHeight, unproven: new Set(newer) });
   }
 
-  /** Notes the proven keys, and takes out those that a later proof has shown to be revoked. */
-  async #remember(person: string, { keys, height }: Proven): Promise<void> {
+  /**
+   * Notes the proven keys, and takes out those that an earlier look has shown to be revoked. A chain that is restored
+   * shows such a key again, soon also at a greater height. So only a later operation that adds it takes it back.
+   */
+  async #remember(person: string, proven: Proven): Promise<void> {
+    const { keys } = proven;
     const known = await this.#readKnown(person);
     let isChanged = false;
     for (const [key, { isAgent }] of keys) {
       if (known.has(key)) continue;
-      known.set(key, { isAgent, revokedHeight: 0n });
+      known.set(key, { isAgent });
       isChanged = true;
     }
     // A new key cannot open the earlier requests.
     if (isChanged) this.#staging.add((transaction) => makeGapsDue(transaction, person));
     for (const [key, seen] of known) {
-      const before = seen.revokedHeight;
-      if (before > height) keys.delete(key);
-      else seen.revokedHeight = keys.has(key) ? 0n : before || height;
-      isChanged ||= seen.revokedHeight !== before;
+      const before = seen.revokedMs;
+      if (!keys.has(key)) seen.revokedMs ??= getRevocationTime(proven);
+      else if (await this.#isStillRevoked(person, key, seen, proven)) keys.delete(key);
+      else seen.revokedMs = undefined;
+      isChanged ||= seen.revokedMs !== before;
     }
     if (isChanged) this.#stage(person, known);
+  }
+
+  async #isStillRevoked(person: string, key: string, seen: KnownKey, { height, timeMs }: Proven): Promise<boolean> {
+    if (seen.revokedMs === undefined) return (seen.revokedHeight ?? 0n) > height;
+    seen.revokedHeight = undefined;
+    return timeMs <= seen.revokedMs || !(await proveAddedSince(this.#device, person, key, seen.revokedMs));
   }
 
   async #readKnown(person: string): Promise<Map<string, KnownKey>> {
@@ -185,14 +198,20 @@ export class ChainKeys {
   }
 }
 
+/** A proof that lacks the whole identity is from before its registration, and revokes nothing. */
+function getRevocationTime({ signingKey, timeMs }: Proven): number | undefined {
+  return signingKey ? timeMs : undefined;
+}
+
 async function provePerson(device: MessageDevice, person: string, minHeight: bigint): Promise<Proven> {
   const read = (key: Uint8Array) =>
     minHeight > 0n ? device.prover.prove(key, minHeight) : device.prover.proveCertified(key);
   const [identity, devices] = await Promise.all([read(stateKey.identity(person)), read(stateKey.devices(person))]);
-  const height = identity.height < devices.height ? identity.height : devices.height;
+  const { height, basis } = identity.height < devices.height ? identity : devices;
   const signingKey = identity.value ? parseSigningKey(identity.value) : undefined;
   const rotationKeys = identity.value ? parseIdentity(identity.value).rotationKeys : [];
-  return { signingKey, rotationKeys, keys: listMessageKeys(signingKey, parseDevices(devices.value), height), height };
+  const keys = listMessageKeys(signingKey, parseDevices(devices.value), height);
+  return { signingKey, rotationKeys, keys, height, timeMs: Number(basis.timeMs) };
 }
 
 function listMessageKeys(signingKey: string | undefined, devices: Device[], height: bigint): Map<string, Standing> {

@@ -1,10 +1,10 @@
 import { type ChildProcess, execFile, spawn } from "node:child_process";
 import { randomInt } from "node:crypto";
 import { once } from "node:events";
-import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { promisify } from "node:util";
 import { expect } from "@playwright/test";
 
@@ -19,6 +19,11 @@ const environment = Object.fromEntries(Object.entries(process.env).filter(([name
 
 /** A cluster needs several ports before it binds any. */
 const takenPorts = new Set<number>();
+
+/** The setting that `TestNode.backUp` needs. */
+export const BACKUPS = "workers.backup.directory = backups";
+
+type Backup = { height: number };
 
 /** The assemblies of one build. */
 export type Programs = { gateway: string; cli: string };
@@ -118,6 +123,25 @@ export class TestNode {
     const closed = once(this.#process, "close");
     this.#process.kill(signal);
     await closed;
+  }
+
+  /** Makes a backup, which needs `BACKUPS` among the settings. Returns a function that goes back to it, without the log. */
+  async backUp(): Promise<() => Promise<void>> {
+    await this.cli("backup", "create", "--key", "data/keys/operator.key");
+    const { backups } = JSON.parse(await this.cli("backup", "list", "backups", "--json"));
+    const made: string = backups.toSorted((a: Backup, b: Backup) => a.height - b.height).at(-1).path;
+    const locate = (...path: string[]) => join(this.folder, ...path);
+    const copy = locate("elsewhere", basename(made));
+    cpSync(locate("backups", basename(made)), copy, { recursive: true });
+    return async () => {
+      await this.stop();
+      renameSync(locate("data"), locate("lost"));
+      rmSync(locate("backups"), { recursive: true });
+      await this.cli("backup", "restore", copy, "--to", "data");
+      renameSync(locate("lost/keys"), locate("data/keys"));
+      await this.init("--data", "data", "--recover-validator", "--accept-risk");
+      await this.start();
+    };
   }
 
   /** Runs `vivim ARGS` against this node, and returns its output. Throws if the command fails. */

@@ -63,7 +63,10 @@ public sealed partial class Person
 
     /// <param name="getDocument">Gives the document that the action names, for the journal.</param>
     private async Task<V1.TransactionReceipt> ExecuteAsync(
-        Did sender, Func<ulong, Task<V1.TransactionBody>> actionFor, Func<byte[]>? getDocument, CancellationToken cancellationToken)
+        Did sender,
+        Func<ulong, Task<V1.TransactionBody>> actionFor,
+        Func<byte[]>? getDocument,
+        CancellationToken cancellationToken)
     {
         var (envelope, chain) = await SubmitAsync(sender, actionFor, cancellationToken).ConfigureAwait(false);
         var receipt = await client.AwaitReceiptAsync(envelope.IdOn(chain.ChainId), cancellationToken).ConfigureAwait(false);

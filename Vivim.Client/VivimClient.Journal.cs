@@ -21,7 +21,7 @@ public sealed partial class VivimClient
     /// <summary>Full while <see cref="ResendLostAsync"/> runs.</summary>
     private readonly Channel<bool> resending = Channel.CreateBounded<bool>(1);
 
-    /// <summary>Keeps what <see cref="ResendLostAsync"/> needs of the actions that succeed through this client. Null keeps nothing.</summary>
+    /// <summary>Keeps what <see cref="ResendLostAsync"/> needs of this client's actions. Null keeps nothing.</summary>
     public ActionJournal? Journal { get; set; }
 
     /// <summary>
@@ -94,7 +94,10 @@ public sealed partial class VivimClient
         }
     }
 
-    /// <summary>Gets the status. If a ready node stays below <see cref="MinHeight"/>, its chain has gone back, and that falls too.</summary>
+    /// <summary>
+    /// Gets the status. If a ready node stays below <see cref="MinHeight"/>, its chain has gone back, so that is lowered.
+    /// It becomes the certified height, since the proof of an empty last block would take another block.
+    /// </summary>
     private async Task<V1.GetStatusResponse> FollowRewindAsync(CancellationToken cancellationToken)
     {
         var required = MinHeight;

@@ -3,7 +3,7 @@ using Vivim.Protocol.Keys;
 
 namespace Vivim.Devices;
 
-/// <summary>Has an open account look once a minute for what its node has lost, since an idle program makes no other call.</summary>
+/// <summary>Has an open account look once a minute for what its node has lost, since it may be idle.</summary>
 internal sealed class JournalWatch : IDisposable
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);

@@ -200,7 +200,7 @@ internal sealed class CommandContext : IDisposable
         return await Client.AsAsync(key, person, cancellationToken);
     }
 
-    /// <summary>Sends again what the node has lost of the key's person, once in a command. Call it before the key is used.</summary>
+    /// <summary>Sends again what the node has lost of the key's person, once in a command.</summary>
     public Task ResendLostAsync(SigningKey key, CancellationToken cancellationToken)
     {
         if (hasResent) return Task.CompletedTask;

@@ -138,6 +138,7 @@ internal static class KeyWatch
 
         public string? FormerName { get; init; }
 
-        public bool IsAmong(HashSet<string> names) => names.Contains(Name) || (FormerName is { } former && names.Contains(former));
+        public bool IsAmong(HashSet<string> names) =>
+            names.Contains(Name) || (FormerName is { } former && names.Contains(former));
     }
 }

@@ -49,7 +49,7 @@ internal sealed class LostActions(VivimClient client, SigningKey key, Did person
         _ => "the deletion of your account",
     };
 
-    /// <summary>The sender is a rotation key with its own nonces, so no other lost transaction leaves a gap before this one.</summary>
+    /// <summary>The sender is a rotation key with its own nonces, so lost posts leave no gap before this one.</summary>
     private async Task ResendOperationAsync(JournalEntry entry, ulong height, CancellationToken cancellationToken)
     {
         var envelope = SpareSignature.Choose(entry.Transaction, entry.Spares, height);

@@ -6,7 +6,7 @@ using Vivim.Protocol.Transactions.Actions;
 
 namespace Vivim.Client.Journal;
 
-/// <summary>Uploads the texts of a journal again that the node's feeds lack, and forgets those that are no longer needed.</summary>
+/// <summary>Uploads the texts of a journal again that the node's feeds lack, and forgets the outdated ones.</summary>
 internal sealed class LostTexts(VivimClient client, SigningKey key, Did person, JournalFolder folder)
 {
     /// <summary>So many posts fit into one call.</summary>

@@ -61,8 +61,8 @@ internal static class FormerKeys
     private static async Task<KeyStanding?> ProveDeviceAsync(
         VivimClient client, GenesisFile genesis, Did person, PublicKey key, Search search, CancellationToken cancellation)
     {
-        var events = client.EventsAsync(
-            new EventCursor(search.FromHeight, 0), types: ["DEVICE_ADDED"], subjects: [Did.OfKey(key)], cancellationToken: cancellation);
+        var from = new EventCursor(search.FromHeight, 0);
+        var events = client.EventsAsync(from, types: ["DEVICE_ADDED"], subjects: [Did.OfKey(key)], cancellationToken: cancellation);
         await foreach (var added in events)
         {
             var answer = await client.GetBlockAsync(EventCursor.Parse(added.Cursor).Height, cancellation);

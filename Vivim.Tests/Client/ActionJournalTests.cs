@@ -89,7 +89,9 @@ public sealed class ActionJournalTests : IDisposable
     }
 
     private static Transaction Decode(TransactionEnvelope envelope) =>
-        Transaction.TryDecode(envelope, out var transaction, out var refusal) ? transaction : throw new FormatException(refusal.Message);
+        Transaction.TryDecode(envelope, out var transaction, out var refusal)
+            ? transaction
+            : throw new FormatException(refusal.Message);
 
     private static Transaction Sign(V1.TransactionBody body, Did sender, SigningKey signer)
     {

@@ -31,7 +31,8 @@ public sealed class LostDataTests : IAsyncLifetime
     [SystemTest(SystemPart.Messages)]
     public async Task After_a_restore_without_the_log_what_protected_people_holds_once_their_devices_are_online()
     {
-        var dids = await Task.WhenAll(((string[])["thief", "bruno", "cleo", "owner", "leaver", "returner"]).Select(RegisterAsync));
+        string[] machines = ["thief", "bruno", "cleo", "owner", "leaver", "returner"];
+        var dids = await Task.WhenAll(machines.Select(RegisterAsync));
         var alma = dids[0];
         var bruno = dids[1];
         var cleo = dids[2];
@@ -66,7 +67,11 @@ public sealed class LostDataTests : IAsyncLifetime
 
         // Whoever has seen the revocation keeps it, also once the new branch is the longer one.
         await DoAsync("phone", "post", "the restore has taken the removal back");
-        while ((await node.Client.GetStatusAsync()).CertifiedHeight <= lostHeight) await DoAsync("thief", "post", "cheap watches");
+        while ((await node.Client.GetStatusAsync()).CertifiedHeight <= lostHeight)
+        {
+            await DoAsync("thief", "post", "cheap watches");
+        }
+
         await DoAsync("bruno", "message", alma, "the safe is behind the mirror");
         Assert.False(await SeesAsync("thief", "mirror"));
 

@@ -176,7 +176,8 @@ internal sealed class Replication(ContentStores stores, ContentSources sources) 
         await copying.WaitAsync(cancellation);
         try
         {
-            using var partFile = partFiles.TryTake(PathOf(file)) ?? throw new IOException("another copy of the file is under way");
+            using var partFile = partFiles.TryTake(PathOf(file))
+                ?? throw new IOException("another copy of the file is under way");
             if (!await IsWhole(file, cancellation)) await Copy(await sources.Open(file, Reach.Cluster, cancellation), cancellation);
         }
         finally

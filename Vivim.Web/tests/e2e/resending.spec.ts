@@ -15,6 +15,7 @@ test("an open page repeats its recovery and its deletion after a restore without
 }) => {
   const code = await createAccount(thief, "Alma");
   await publish(thief, "A regret");
+  await publish(thief, "A keeper");
   const restore = await node.backUp();
   const owner = await openBrowser();
   await recover(owner, code);
@@ -25,7 +26,8 @@ test("an open page repeats its recovery and its deletion after a restore without
 
   await restore();
 
-  await expect.poll(() => node.cli("feed", "--public"), { timeout: 60_000 }).not.toContain("A regret");
+  const listPosts = async () => (await node.cli("feed", "--public")).match(/A regret|A keeper|Lost for good/g);
+  await expect.poll(listPosts, { timeout: 60_000 }).toEqual(["A keeper"]);
   await publish(owner, "It is me");
   await thief.reload();
   await expect(thief.getByText("This browser has lost access to your account.")).toBeVisible();

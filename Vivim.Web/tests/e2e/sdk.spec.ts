@@ -382,7 +382,7 @@ test("an account sends again what a restore without the log has lost @soak", asy
 
   expect(await poster.client.getPost(regret.id)).toMatchObject({ isDeleted: true });
   await owner.post("It is me");
-  await expect(thief.post("Cheap watches")).rejects.toMatchObject({ reason: "NOT_A_PERSON" });
+  await expect(thief.post("Cheap watches")).rejects.toMatchObject({ reason: "SIGNER_NOT_AUTHORIZED" });
   await Promise.all([thief.close(), poster.close(), owner.close()]);
 });
 

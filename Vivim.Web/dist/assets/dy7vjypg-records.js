@@ -1,1 +1,0 @@
-import{Ji as e,Ri as t,Zi as n,oa as r}from"./h5cgn2zb-index.js";var i=`messages`,a=`agent-messages`;function o({purpose:e,lastHeight:t},n){return(e===`messages`||e===`agent-messages`)&&(t===0n||t>n)}function s(e){return n(r(`s`),t(e))}function c(t){if(!t)return[];let n=new e(t);return n.list(8,()=>({type:n.text(32),uri:n.text(256)}))}export{o as a,c as i,i as n,s as r,a as t};

@@ -1,1 +1,0 @@
-import{n as e}from"./c3iebi93-rolldown-runtime.js";import{gn as t}from"./cttazah4-libraries.js";import{n}from"./ljzgwhc0-moderation_pb.js";import{Mr as r}from"./h5cgn2zb-index.js";var i=e({moderation:()=>a}),a=t(n,r);export{a as n,i as t};

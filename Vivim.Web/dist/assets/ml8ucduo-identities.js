@@ -1,1 +1,0 @@
-import{gn as e}from"./cttazah4-libraries.js";import{t}from"./cu6t3doj-identity_pb.js";import{Tr as n}from"./h5cgn2zb-index.js";var r=e(t,n);export{r as identities};

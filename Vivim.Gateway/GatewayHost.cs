@@ -122,10 +122,9 @@ internal static class GatewayHost
         builder.Services.AddJsonForms();
         builder.Services.KeepKnownFieldsOnly();
         builder.Services.AddSingleton<TokenGate>().AddSingleton<CallRates>().AddSingleton<CallerGate>().AddSingleton<OriginGate>();
-        builder.Services.AddSingleton<LoggedAnswers>();
         builder.Services.AddSingleton<SourceResolver>().AddCors().AddSingleton<CrossOrigin>();
         builder.Services.AddSingleton<PublicReader>();
-        builder.Services.AddSingleton<OperatorStreams>();
+        builder.Services.AddSingleton<OperatorStreams>().AddSingleton<LoggedAnswers>();
         builder.Services.AddSingleton<StatusAnswers>();
         builder.Services.AddGrpcReflection();
         builder.Services.AddGrpcHealthChecks().AddCheck<NodeHost>("node");
@@ -196,8 +195,8 @@ internal static class GatewayHost
         // A checkout's launcher sets the variable.
         var vivim = Environment.GetEnvironmentVariable("_VIVIM_COMMAND") ?? "vivim";
         var export = settings.Grpc.Port == DefaultGrpcPort ? "" : $"\n  export VIVIM_NODE={addresses[1]}";
-        var saved = backups is null ? "" : $"\n  backups  {backups.Directory}";
-        if (backups?.UncollectedCode is { } code) saved += $"\n  code     {code}   opens the keys in the backups: move it to another machine";
+        var saved = backups is null ? "" : $"\nIts backups are in {backups.Directory}.";
+        if (backups?.UncollectedCode is { } code) saved += $"\nThe code that opens their keys is in {code}: move it to another machine.";
         NodeConsole.Write($"""
 
             VIVIM node of the chain {genesis.ChainId} with {makers} is ready.

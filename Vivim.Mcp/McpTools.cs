@@ -25,7 +25,7 @@ internal static class McpTools
 
     /// <exception cref="InputRequiredException">The client must ask its user or its model first.</exception>
     public static async Task<CallToolResult> Call(
-        RequestContext<CallToolRequestParams> request, CancellationToken cancellation)
+        RequestContext<CallToolRequestParams> request, Func<Task> awaitBackupLog, CancellationToken cancellation)
     {
         var grant = request.GetDelegate();
         var name = request.Params?.Name ?? "";
@@ -45,6 +45,7 @@ internal static class McpTools
                 return ToResult(await grant.Read(name, arguments.All, cancellation));
             default:
                 var status = await Approvals.Act(request, arguments, cancellation);
+                await awaitBackupLog();
                 return ToResult(status.ToJson(), status.HasFailed);
         }
     }

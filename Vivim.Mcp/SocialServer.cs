@@ -13,8 +13,11 @@ namespace Vivim.Mcp;
 /// <summary>VIVIM's MCP server (docs/guides/mcp.md): its tools, resources and prompts, and how they refuse.</summary>
 /// <param name="explain">Turns a failure into what the client is told, and logs it if it is the node's fault.</param>
 /// <param name="governance">Refuses with NOT_READY while the node starts.</param>
+/// <param name="awaitBackupLog">Runs before an act is answered, since the act may have removed somebody from a circle.</param>
 public sealed class SocialServer(
-    Func<Exception, CancellationToken, CallRefusedException> explain, Func<GovernanceQueries> governance)
+    Func<Exception, CancellationToken, CallRefusedException> explain,
+    Func<GovernanceQueries> governance,
+    Func<Task> awaitBackupLog)
 {
     private const int MaxMessageLength = 1_000;
 
@@ -91,7 +94,7 @@ public sealed class SocialServer(
     {
         try
         {
-            return await McpTools.Call(request, cancellation);
+            return await McpTools.Call(request, awaitBackupLog, cancellation);
         }
         catch (Exception e) when (IsFailure(e))
         {

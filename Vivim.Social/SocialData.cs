@@ -39,6 +39,7 @@ internal static class SocialData
 
         // A file that is taken down returns if its author's appeal succeeds.
         var reader = await content.Sources.OpenForReview(file, cancellation);
-        await foreach (var (_, bytes) in reader.Read(Enumerable.Range(0, reader.Tree.Leaves.Count), cancellation)) yield return bytes;
+        var leaves = Enumerable.Range(0, reader.Tree.Leaves.Count);
+        await foreach (var (_, bytes) in reader.Read(leaves, cancellation)) yield return bytes;
     }
 }

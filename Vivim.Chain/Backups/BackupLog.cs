@@ -108,7 +108,8 @@ internal sealed class BackupLog : IAsyncDisposable
         return ValueTask.CompletedTask;
     }
 
-    private LogLane CreateLane(string name, Action<LogWriter> round) => new(name, new LogWriter(place.Log, name, numbers), round, clock);
+    private LogLane CreateLane(string name, Action<LogWriter> round) =>
+        new(name, new LogWriter(place.Log, name, numbers), round, clock);
 
     private void ShipBlocks(LogWriter log)
     {

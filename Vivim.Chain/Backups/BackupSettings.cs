@@ -14,6 +14,7 @@ internal sealed record BackupSettings(
     string Directory, string CodeFile, int Keep, BackupCheck Check, TimeSpan OldAfter, WorkerConfig Config, Schedule Schedule)
 {
     private const string DataPlaceholder = "{data}";
+    private const string CodeKey = "workers.backup.code-path";
     private const int MaxKeep = 10_000;
 
     /// <summary>Null where the directory is set to nothing: then there are none.</summary>
@@ -24,7 +25,7 @@ internal sealed record BackupSettings(
         var check = reader.OneOf("workers.backup.verify", "restore", "chain") == "chain" ? BackupCheck.Chain : BackupCheck.Restore;
         var settings = new BackupSettings(
             ReadPath(reader, "workers.backup.directory"),
-            ReadPath(reader, "workers.backup.code-path"),
+            ReadPath(reader, CodeKey),
             (int)reader.Number("workers.backup.keep", 1, MaxKeep),
             check,
             reader.Duration("workers.backup.old-after", TimeSpan.FromSeconds(1), TimeSpan.FromDays(366)),
@@ -32,7 +33,7 @@ internal sealed record BackupSettings(
             section.ReadSchedule(BackupWorker.Create));
         if (settings.Directory.Length == 0) return null;
         if (settings.CodeFile.Length > 0 && !IsWithin(settings.CodeFile, settings.Directory)) return settings;
-        throw reader.Wrong("workers.backup.code-path", reader.Text("workers.backup.code-path"), "a file outside the backup directory");
+        throw reader.Wrong(CodeKey, reader.Text(CodeKey), "a file outside the backup directory");
     }
 
     private static string ReadPath(SettingsReader reader, string key)

@@ -38,17 +38,21 @@ internal sealed class BlockFeed(IChainReader chain, LogFolder folder)
     }
 
     /// <summary>Whether a log leads from a backup to a height of this chain.</summary>
-    public bool Reaches(LogIndex index, BackupManifest backup, ulong height) => height <= backup.Height
-        ? IsOnChain(backup.Height, Hash256.FromHex(backup.BlockId))
-        : index.Trace(LogStreams.Blocks, Hash256.FromHex(backup.BlockId)).ElementAtOrDefault((int)(height - backup.Height - 1)) is { } at
-            && IsOnChain(height, at.Entry.Id);
+    public bool Reaches(LogIndex index, BackupManifest backup, ulong height)
+    {
+        var start = Hash256.FromHex(backup.BlockId);
+        if (height <= backup.Height) return IsOnChain(backup.Height, start);
+        var logged = index.Trace(LogStreams.Blocks, start).ElementAtOrDefault((int)(height - backup.Height - 1));
+        return logged is not null && IsOnChain(height, logged.Entry.Id);
+    }
 
     /// <returns>Null if neither the log nor the backup ends on this chain.</returns>
     private ulong? FindResumeHeight(BackupManifest? backup)
     {
         if (backup is null) return null;
         var index = new LogIndex();
-        index.Add(folder.Node, folder.ListSegments().Where(one => one.Lane == LogStreams.Blocks).TakeLast(1), CancellationToken.None);
+        var newest = folder.ListSegments().Where(segment => segment.Lane == LogStreams.Blocks).TakeLast(1);
+        index.Add(folder.Node, newest, CancellationToken.None);
         var last = index.List(LogStreams.Blocks) is [.., var stored] ? LoggedBlock.Read(stored).Block.Header : null;
         if (last?.Height > backup.Height && IsOnChain(last.Height, last.Id)) return last.Height;
         return IsOnChain(backup.Height, Hash256.FromHex(backup.BlockId)) ? backup.Height : null;

@@ -25,7 +25,8 @@ internal sealed class LogLane(string name, LogWriter writer, Action<LogWriter> r
 
     /// <summary>Creates the loop that runs a round at intervals, and reports its failures.</summary>
     public Loop Repeat(TimeSpan interval) =>
-        Loop.Every(interval, $"backup-log-{name}", cancellation => Ship().WaitAsync(cancellation)) with { RunsWhileStopping = true };
+        Loop.Every(interval, $"backup-log-{name}", cancellation => Ship().WaitAsync(cancellation))
+            with { RunsWhileStopping = true };
 
     /// <summary>Waits for a round that begins after this call, unless the lane is failing.</summary>
     public Task AwaitRound() => problem is null ? TryRound() : Task.CompletedTask;

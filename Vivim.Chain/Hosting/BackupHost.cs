@@ -12,7 +12,8 @@ namespace Vivim.Chain.Hosting;
 internal static class BackupHost
 {
     /// <summary>The exports of a cluster's journals.</summary>
-    public static readonly IReadOnlyList<JournalExport> Journals = [.. ChainStores.Journals.Select(group => new JournalExport(group))];
+    public static readonly IReadOnlyList<JournalExport> Journals =
+        [.. ChainStores.Journals.Select(group => new JournalExport(group))];
 
     /// <summary>Creates the backups, after the stage Stores. Returns null if the node makes none.</summary>
     public static NodeBackups? Create(PartContext node, ChainSettings settings, ChainStores stores, ChainActors actors)

@@ -30,7 +30,8 @@ internal sealed class NodeRisks(
         if (made.Keys.Problem is { } unsealed) yield return $"the backups cannot hold this node's keys: {unsealed}";
         if (made.UncollectedCode is { } file)
         {
-            yield return $"nobody has collected the backup code, which alone opens the keys in a backup: move {file} to another machine";
+            yield return $"nobody has collected the backup code, which alone opens the keys in a backup: "
+                + $"move {file} to another machine";
         }
 
         if (made.Place.SharesDataDisk)

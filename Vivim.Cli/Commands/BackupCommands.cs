@@ -97,7 +97,8 @@ internal static class BackupCommands
             [var only] => only,
             [] => throw new CommandFailedException(
                 "BACKUP_OFF",
-                "no node makes backups: start one again with --backups FOLDER, or remove the empty setting vivim.workers.backup.directory"),
+                "no node makes backups: start one again with --backups FOLDER, "
+                + "or remove the empty setting vivim.workers.backup.directory"),
             _ => throw new CommandFailedException(
                 "BACKUP_WHERE", $"name the node with --on: {string.Join(", ", workers.Select(worker => worker[(Worker.Length + 1)..]))}"),
         };
@@ -291,7 +292,9 @@ internal static class BackupCommands
             executedBlocks = found.Executed,
             transactions = found.Transactions,
             stateKeys = found.StateKeys,
-            log = found.Log is { } log ? new { height = log.Height, entries = log.Entries, until = log.UntilMs, problems = log.Problems } : null,
+            log = found.Log is { } log
+                ? new { height = log.Height, entries = log.Entries, until = log.UntilMs, problems = log.Problems }
+                : null,
             seconds,
         };
         (string, object?)[] fields =
@@ -304,15 +307,15 @@ internal static class BackupCommands
         ];
         context.Terminal.Show(view, target is null ? fields : [.. fields, ("restored to", target)]);
         foreach (var problem in found.Log?.Problems ?? []) context.Terminal.Warn(problem);
-        if (target is not null && found.Log is not { Problems: [] }) WarnOfLoss(context.Terminal, found.Log?.UntilMs ?? manifest.MadeAt);
+        if (target is not null && found.Log is not { Problems: [] }) WarnOfLoss(context.Terminal);
         return ExitCodes.Success;
     }
 
     private static string Describe(ReplayedLog? log) =>
         log is null ? "none replayed" : $"{log.Entries} entries replayed, up to height {log.Height} and {Time(log.UntilMs)}";
 
-    private static void WarnOfLoss(Terminal terminal, long sinceMs) => terminal.Warn(
-        $"later changes are lost, at the latest from {Time(sinceMs)} on. Repeat your takedowns and removals of residents. "
+    private static void WarnOfLoss(Terminal terminal) => terminal.Warn(
+        "changes from after the backup are missing. Repeat your takedowns and removals of residents. "
         + "Ask people, and circles' admins first, to open their apps: until their devices have handed back what is newer, "
         + "a replaced key works and a removed member reads");
 

@@ -55,7 +55,8 @@ internal sealed class LoggedAnswers(Offers offers) : Interceptor
         TRequest request, ServerCallContext context, UnaryServerMethod<TRequest, TResponse> continuation)
     {
         var method = context.Method;
-        var isHarmless = Reads.Contains(method) || Harmless.Contains(method) || !method.StartsWith("/vivim.", StringComparison.Ordinal);
+        var isHarmless = Reads.Contains(method) || Harmless.Contains(method)
+            || !method.StartsWith("/vivim.", StringComparison.Ordinal);
         var backups = isHarmless ? null : offers.Find<IBackups>();
         return backups is null ? continuation(request, context) : AnswerWhenLogged();
 
@@ -75,6 +76,6 @@ internal sealed class LoggedAnswers(Offers offers) : Interceptor
         _ => true,
     };
 
-    private static bool ChangesCircle(SignedEntry entry) =>
-        EntryBody.Parser.ParseFrom(entry.Body).ContentCase is not (EntryBody.ContentOneofCase.Packet or EntryBody.ContentOneofCase.Notice);
+    private static bool ChangesCircle(SignedEntry entry) => EntryBody.Parser.ParseFrom(entry.Body).ContentCase
+        is not (EntryBody.ContentOneofCase.Packet or EntryBody.ContentOneofCase.Notice);
 }

@@ -4,6 +4,7 @@ using ModelContextProtocol.Server;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Residents;
 using Vivim.Agents.Grants;
+using Vivim.Chain.Queries;
 using Vivim.Gateway.Callers;
 using Vivim.Gateway.Errors;
 using Vivim.Gateway.Limits;
@@ -41,6 +42,7 @@ internal sealed class McpEndpoint : IAsyncDisposable
         Offered<GrantAuthenticator> grants,
         Offered<GovernanceQueries> governance,
         Offered<IResidents> residents,
+        Offered<IBackups> backups,
         GrantRates rates,
         IEnumerable<IConfigureOptions<McpServerOptions>> additions,
         IHostApplicationLifetime host,
@@ -50,7 +52,7 @@ internal sealed class McpEndpoint : IAsyncDisposable
         this.residents = residents;
         this.rates = rates;
         this.log = log;
-        var server = new SocialServer(Explain, () => governance.Value);
+        var server = new SocialServer(Explain, () => governance.Value, () => backups.Find()?.AwaitTables() ?? Task.CompletedTask);
         transport = new McpTransport(host, options =>
         {
             server.Configure(options);

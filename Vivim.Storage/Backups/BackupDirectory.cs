@@ -180,8 +180,11 @@ public sealed class BackupDirectory(string directory, string chainId, string nod
         // An open snapshot keeps the node's write-ahead log from being emptied, and copying the files can take long.
         foreach (var snapshot in content.Databases.Values) snapshot.Dispose();
         foreach (var (export, source) in content.Exports) export.Write(source, folder, cancellationToken);
-        var fetchedBytes = 0L;
-        var leftOut = content.Files is { } stored ? BackupFiles.Write(stored, new(folder), timeForFiles, HasRoom, cancellationToken) : 0;
+        var copiedBytes = content.Databases.Values.Sum(snapshot => LengthOf(snapshot.Path))
+            + (content.Files is { } own ? BackupFiles.SizeOf(own.Folder) : 0);
+        var leftOut = content.Files is { } stored
+            ? BackupFiles.Write(stored, new(folder), timeForFiles, HasRoom, cancellationToken)
+            : 0;
         if (content.Keys is { } keys) WriteSynced(System.IO.Path.Combine(folder, BackupFolder.Keys), keys);
         var files = content.Databases.Keys.Prepend(BackupFolder.Genesis)
             .Concat(content.Keys is null ? [] : [BackupFolder.Keys])
@@ -194,8 +197,13 @@ public sealed class BackupDirectory(string directory, string chainId, string nod
         // The last: without it there is no backup.
         WriteSynced(System.IO.Path.Combine(folder, BackupFolder.ManifestFile), json);
 
-        // The test of the backup restores a second copy of all that is fetched.
-        bool HasRoom(long bytes) => spaceLeft(Path) >= SpareSpace + (2 * bytes) + (fetchedBytes += bytes);
+        // The test of the backup restores a second copy of everything.
+        bool HasRoom(long bytes)
+        {
+            if (spaceLeft(Path) < SpareSpace + copiedBytes + (2 * bytes)) return false;
+            copiedBytes += bytes;
+            return true;
+        }
     }
 
     private static BackupFile Describe(string folder, string name)

@@ -45,7 +45,7 @@ internal static class BackupFiles
             {
                 if (store.Find(cid) is not null) continue;
                 var mayFetch = size <= FileStore.InlineBytes || (clock.Elapsed < time && hasRoom(size));
-                if (mayFetch && TryFetch(node.ReadElsewhere!(cid, cancellation), cid, size, store, backup, cancellation)) failed.Remove(cid);
+                if (mayFetch && TryFetch(node, cid, size, store, backup, cancellation)) failed.Remove(cid);
                 else failed.Add(cid);
             }
 
@@ -124,7 +124,7 @@ internal static class BackupFiles
     }
 
     private static bool TryFetch(
-        IAsyncEnumerable<ReadOnlyMemory<byte>> leaves, Cid cid, long size, FileStore store, ContentFolder to, CancellationToken cancellation)
+        BackedUpContent node, Cid cid, long size, FileStore store, ContentFolder to, CancellationToken cancellation)
     {
         var path = Path.Combine(to.Copies, $"{cid}");
         try
@@ -132,7 +132,10 @@ internal static class BackupFiles
             PartFile.Create(path);
             using var parts = new PartFile(path, size);
             var count = 0;
+            var leaves = node.ReadElsewhere!(cid, cancellation);
             foreach (var bytes in leaves.ToBlockingEnumerable(cancellation)) parts.WriteLeaf(count++, bytes.Span);
+
+            // The file is deleted, so the backup does not lack it.
             if (count == 0) return true;
             if (parts.Tree() is not { } tree || tree.Cid != cid) return false;
             if (size > FileStore.InlineBytes) parts.Sync();

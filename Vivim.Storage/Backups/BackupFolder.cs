@@ -59,7 +59,8 @@ public sealed class BackupFolder
     public string Path { get; }
 
     /// <summary>The directory that holds the backup, and the logs.</summary>
-    public string Parent => System.IO.Path.GetDirectoryName(System.IO.Path.TrimEndingDirectorySeparator(System.IO.Path.GetFullPath(Path)))!;
+    public string Parent =>
+        System.IO.Path.GetDirectoryName(System.IO.Path.TrimEndingDirectorySeparator(System.IO.Path.GetFullPath(Path)))!;
 
     public BackupManifest Manifest { get; }
 

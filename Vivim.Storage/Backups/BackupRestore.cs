@@ -217,7 +217,8 @@ public sealed class BackupRestore(BackupCheck check, GenesisFile? trusted = null
 
     private NodeLedger OpenLedger(
         GenesisFile genesis, SqliteChainStore chain, SqliteStateStore values, CancellationToken cancellationToken) =>
-        new(genesis, chain, values, Ed25519Scheme.Instance, historyBudget: 0, treeBudget: TreeBudget, cancellationToken: cancellationToken);
+        new(genesis, chain, values, Ed25519Scheme.Instance, historyBudget: 0, treeBudget: TreeBudget,
+            cancellationToken: cancellationToken);
 
     /// <summary>Runs work that fills a folder, and says what its failure means.</summary>
     private static T Explain<T>(BackupFolder source, string target, Func<T> fill)
@@ -260,7 +261,8 @@ public sealed class BackupRestore(BackupCheck check, GenesisFile? trusted = null
         static long CountBuffers(long bytes) => (bytes + Buffer - 1) / Buffer;
     }
 
-    private void CheckDatabases(BackupFolder source, IReadOnlyList<BackupFile> files, string target, CancellationToken cancellationToken)
+    private void CheckDatabases(
+        BackupFolder source, IReadOnlyList<BackupFile> files, string target, CancellationToken cancellationToken)
     {
         var databases = files.Where(file => file.Name.EndsWith(".db", StringComparison.Ordinal)).ToList();
         foreach (var (index, file) in databases.Index())
@@ -297,7 +299,8 @@ public sealed class BackupRestore(BackupCheck check, GenesisFile? trusted = null
             throw source.Damaged(file.Name, "it does not have the hash that the manifest states");
     }
 
-    private RestoredBackup CheckChain(GenesisFile genesis, BackupManifest stated, string target, CancellationToken cancellationToken)
+    private RestoredBackup CheckChain(
+        GenesisFile genesis, BackupManifest stated, string target, CancellationToken cancellationToken)
     {
         Require("genesis", genesis.Hash.ToString(), stated.GenesisHash);
         Require("chain", genesis.ChainId, stated.ChainId);

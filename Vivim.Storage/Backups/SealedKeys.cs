@@ -122,7 +122,8 @@ public sealed class SealedKeys
         if (body[0] == CodeFormat)
         {
             throw new BackupException(
-                BackupProblem.WrongPassphrase, $"{path} belongs to a backup, and has no passphrase: name that backup, with --code FILE");
+                BackupProblem.WrongPassphrase,
+                $"{path} belongs to a backup, and has no passphrase: name that backup, with --code FILE");
         }
 
         var header = body.AsSpan(0, HeaderBytes);

@@ -12,7 +12,7 @@ namespace Vivim.Storage.Backups.Log;
 public sealed record LoggedTables(
     string Stream, Schema Schema, IReadOnlyList<string> Tables, SqlDatabase Reader, SqlDatabase Writer);
 
-/// <summary>Takes the noted changes of one node and stream out of the <see cref="ChangeTables"/>. One thread at a time ships them.</summary>
+/// <summary>Takes one node's notes of a stream out of the <see cref="ChangeTables"/>. One thread ships them.</summary>
 public sealed class ChangeFeed(LoggedTables source, string node)
 {
     /// <summary>With more notes, a backup is cheaper than catching up, and a node that is gone would fill the database.</summary>
@@ -128,8 +128,12 @@ public sealed class ChangeFeed(LoggedTables source, string node)
     /// Returns the condition for the notes that exist now. In PostgreSQL they commit in no order, but a snapshot deletes
     /// only what it sees. SQLite's snapshot cannot write, but its one writer numbers them in order.
     /// </summary>
-    private string SelectSeen(Sql sql) =>
-        IsShared ? IsOwn : $"{IsOwn} AND rowid <= {sql.Number($"SELECT coalesce(max(rowid), 0) FROM backup_change WHERE {IsOwn}", node, Stream)}";
+    private string SelectSeen(Sql sql)
+    {
+        if (IsShared) return IsOwn;
+        var last = sql.Number($"SELECT coalesce(max(rowid), 0) FROM backup_change WHERE {IsOwn}", node, Stream);
+        return $"{IsOwn} AND rowid <= {last}";
+    }
 
     private IEnumerable<byte[]> ReadBodies(Sql sql)
     {
@@ -151,7 +155,13 @@ public sealed class ChangeFeed(LoggedTables source, string node)
         {
             var body = next.Current;
             hasBody = next.MoveNext();
-            var entry = new LogEntry(Stream, nowMs) { Previous = id, Id = CreateId(), SinceMs = position.AtMs, EndsBatch = !hasBody };
+            var entry = new LogEntry(Stream, nowMs)
+            {
+                Previous = id,
+                Id = CreateId(),
+                SinceMs = position.AtMs,
+                EndsBatch = !hasBody,
+            };
             log.Append(entry, body);
             id = entry.Id;
         }

@@ -105,7 +105,8 @@ internal sealed class LogReplay(BackupFolder backup, string target, Cancellation
 
     private void ReplayPool(string file)
     {
-        var later = index.List(LogStreams.Pool).Where(stored => stored.Entry.AtMs >= manifest.MadeAt || stored.Node == manifest.Node);
+        var later = index.List(LogStreams.Pool)
+            .Where(stored => stored.Entry.AtMs >= manifest.MadeAt || stored.Node == manifest.Node);
         Apply(file, [.. later.OrderBy(stored => stored.Entry.AtMs)], (sql, body) => PoolFeed.Apply(sql, body));
     }
 

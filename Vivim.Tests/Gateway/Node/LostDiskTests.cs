@@ -66,7 +66,8 @@ public sealed class LostDiskTests : IDisposable
             await sending;
             Assert.DoesNotContain(node.Output, line => line.Contains(code, StringComparison.Ordinal));
             Assert.Empty(FindCopies(Encoding.ASCII.GetBytes(code), files.Data, Backups));
-            Assert.Empty(FindCopies(Encoding.ASCII.GetBytes(File.ReadLines(Path.Combine(files.Data, "keys", "validator.key")).First()), Backups));
+            var seed = File.ReadLines(Path.Combine(files.Data, "keys", "validator.key")).First();
+            Assert.Empty(FindCopies(Encoding.ASCII.GetBytes(seed), Backups));
         }
 
         using var restoredLoad = load;

@@ -102,7 +102,7 @@ public sealed class LostDiskTests : IDisposable
             await node.KillAsync();
         }
 
-        Directory.CreateDirectory(Backups, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        Directory.CreateDirectory(Backups);
         await using (var node = await NodeProcess.StartAsync(files, Quick))
         {
             await cli.AwaitAsync(node, "status", "is gone or is another one");

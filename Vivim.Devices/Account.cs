@@ -43,14 +43,14 @@ public sealed class Account : IDisposable
     public GenesisFile Genesis => device.Genesis;
 
     /// <summary>
-    /// Opens the account in a folder. At first use it makes a key, registers it, and pins the node's genesis. It is safe to
-    /// repeat after a failure or a crash.
+    /// Opens the account in a folder. At first use it makes a key and a recovery code, registers them, and pins the node's
+    /// genesis. It is safe to repeat after a failure or a crash.
     /// </summary>
     /// <exception cref="VivimException">
     /// Such as NODE_UNREACHABLE, GENESIS_CHANGED, NOT_A_RESIDENT, REGISTRATION_UNPAID or SIGNER_NOT_AUTHORIZED.
     /// </exception>
     /// <exception cref="IOException">The folder cannot be used, or other users can read its key.</exception>
-    /// <exception cref="InvalidDataException">The key file is damaged.</exception>
+    /// <exception cref="InvalidDataException">The file of the key, or of the recovery code, is damaged.</exception>
     public static async Task<Account> OpenAsync(AccountOptions options, CancellationToken cancellationToken = default)
     {
         AccountSetup.Validate(options);

@@ -15,6 +15,8 @@ internal sealed class AccountSetup(AccountOptions options, VivimClient client, S
 
     private Did KeyDid => Did.OfKey(key.PublicKey);
 
+    private string KeyFolder => Path.Combine(options.Folder, $"{key.PublicKey}");
+
     /// <exception cref="ArgumentException">An option cannot work.</exception>
     public static void Validate(AccountOptions options)
     {
@@ -60,7 +62,7 @@ internal sealed class AccountSetup(AccountOptions options, VivimClient client, S
             throw new VivimException("GENESIS_CHANGED", $"the node has the genesis {genesis.Hash}, and not {expected}");
         }
 
-        var folder = new StoreFolder(Path.Combine(options.Folder, $"{key.PublicKey}"));
+        var folder = new StoreFolder(KeyFolder);
         var wasOpened = folder.RequirePinned(genesis);
         var person = await FindPersonAsync(cancellation);
         // A key that its person has removed must not become another person.
@@ -72,6 +74,7 @@ internal sealed class AccountSetup(AccountOptions options, VivimClient client, S
         }
 
         person ??= await RegisterAsync(cancellation);
+        await new UncollectedCode(KeyFolder).HandOverAsync(person.Value, options, cancellation);
         if (options.Invitation is { } invitation) await client.Residents(key).MoveInAsync(invitation, cancellation);
         var device = new DeviceOptions(client, key, person.Value, genesis);
         return await folder.OpenAsync(device, options.OnWarning, cancellation);
@@ -120,9 +123,10 @@ internal sealed class AccountSetup(AccountOptions options, VivimClient client, S
         // A bad link must not cost a registration. Without a link it goes on, since an operator can add a person later.
         if (options.Invitation is { } invitation) await client.Residents().CheckMoveInAsync(invitation, cancellation);
         var person = client.As(key);
+        var recoveryKey = await new UncollectedCode(KeyFolder).PrepareAsync(key.PublicKey, cancellation);
         try
         {
-            await person.RegisterAsync(recoveryKey: null, cancellation);
+            await person.RegisterAsync(recoveryKey, cancellation);
             return person.Did;
         }
         catch (VivimException e) when (e.Reason is "NONCE_CONFLICT" or "NONCE_STALE" or "IDENTITY_EXISTS" or "KEY_IN_USE")

@@ -2,6 +2,7 @@ using Vivim.Client;
 using Vivim.Devices;
 using Vivim.Faults.Network;
 using Vivim.Protocol;
+using Vivim.Protocol.Identities;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 using Vivim.Tests.Gateway;
@@ -51,6 +52,28 @@ public sealed class AccountTests(MessageNode node) : IClassFixture<MessageNode>,
     }
 
     [Fact]
+    public async Task A_new_account_hands_over_a_recovery_code_once_and_never_in_a_warning()
+    {
+        List<string> warnings = [];
+        List<string> codes = [];
+        var options = CreateOptions("bot") with { OnWarning = warnings.Add };
+        (await Account.OpenAsync(options)).Dispose();
+        var file = Assert.Single(Directory.GetFiles(options.Folder, "recovery-code", SearchOption.AllDirectories));
+        var waiting = RegularFile.ReadSecret(file).Trim();
+        Assert.Contains(file, Assert.Single(warnings), StringComparison.Ordinal);
+        Assert.DoesNotContain(waiting, warnings[0], StringComparison.Ordinal);
+
+        await Assert.ThrowsAsync<IOException>(
+            () => Account.OpenAsync(options with { OnRecoveryCode = _ => throw new IOException("the vault is full") }));
+        (await Account.OpenAsync(options with { OnRecoveryCode = codes.Add })).Dispose();
+        using var account = await Account.OpenAsync(options with { OnRecoveryCode = codes.Add });
+
+        Assert.Equal([waiting], codes);
+        Assert.False(File.Exists(file));
+        Assert.Equal(account.Did, await node.Client.FindAsync(RecoveryCode.Parse(waiting)));
+    }
+
+    [Fact]
     public async Task Two_accounts_talk_directly_and_in_a_circle()
     {
         using var key = SigningKey.Generate();
@@ -96,6 +119,7 @@ public sealed class AccountTests(MessageNode node) : IClassFixture<MessageNode>,
         using var account = await Account.OpenAsync(CreateOptions("bot") with { Key = key });
 
         Assert.Equal(Vivim.Client.Person.DidOf(key.PublicKey), account.Did);
+        Assert.Empty(Directory.GetFiles(folder.PathOf("bot"), "recovery-code", SearchOption.AllDirectories));
     }
 
     [Fact]

@@ -297,12 +297,15 @@ internal sealed class MessageDevice : IDisposable
         cancellation);
 
     /// <summary>
-    /// Copies all events from the store of a key that this one has replaced, also those that no archive holds.
+    /// Copies the archive's keys and all events from the store of a key that this one has replaced, also the events that
+    /// no archive holds.
     /// </summary>
     public async Task InheritAsync(string path, CancellationToken cancellation)
     {
         using var former = await DeviceStore.OpenAsync(path, cancellation);
         using var turn = await store.LockAsync(cancellation);
+        new DeviceSession(options, store, opening).Installation.AddArchiveKeys(Installation.ReadArchiveKeys(former));
+        store.Commit();
         var after = "";
         while (former.Read(sql => EventTable.ListAll(sql, after)) is [.., var last] rows)
         {
@@ -345,8 +348,7 @@ internal sealed class MessageDevice : IDisposable
     }
 
     /// <summary>The archive keys that this device has so far. It calls no node.</summary>
-    internal IReadOnlyList<ByteString> ReadArchiveKeys() =>
-        new DeviceSession(options, store, opening).Installation.ArchiveKeys;
+    internal IReadOnlyList<ByteString> ReadArchiveKeys() => Installation.ReadArchiveKeys(store);
 
     internal async Task AddTranslationsAsync(
         string language, IEnumerable<(SocialMessage Message, string Text)> translations, CancellationToken cancellation)

@@ -3,6 +3,7 @@ using Vivim.Cli.Commands.Messages;
 using Vivim.Cli.Keys;
 using Vivim.Cli.Output;
 using Vivim.Client;
+using Vivim.Protocol.Identities;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using V1 = Vivim.Protocol.V1;
@@ -94,9 +95,13 @@ internal static class RotationCommands
         var name = context.Arguments.GetRequiredValue(NewKey);
         var history = await HistoryAsync();
         using var existing = context.Keys.Contains(name) ? context.Keys.Open(name) : null;
-        if (existing is not null && IsResultOf(history, signer.PublicKey, existing.PublicKey)) return Show(context, history, name, null);
+        if (existing is not null && IsResultOf(history, signer.PublicKey, existing.PublicKey))
+        {
+            return await FinishAsync(existing, removedDevices: [], receipt: null);
+        }
 
         var previous = choose(history, signer.PublicKey);
+        var devices = await ListMessageDevicesAsync(context, did, cancellationToken);
         var codeFile = context.Arguments.GetValue(NewCode);
         OutputFile.RequireNew(codeFile);
         // Never an existing key, which the thief may have copied too.
@@ -115,12 +120,31 @@ internal static class RotationCommands
                 "KEYS_CHANGED", "the node does not show the new key in force; see: vivim id history --prove");
         }
 
-        var exitCode = Show(context, history, name, receipt);
-        await MailboxCommands.HandOverAsync(context, key, signer, cancellationToken);
-        return exitCode;
+        return await FinishAsync(key, devices, receipt);
+
+        async Task<int> FinishAsync(SigningKey heir, List<PublicKey> removedDevices, V1.TransactionReceipt? receipt)
+        {
+            var exitCode = Show(context, history, name, receipt);
+            await Inheritance.TryTakeAsync(context, heir, history, removedDevices, cancellationToken);
+            await MailboxCommands.HandOverAsync(context, heir, signer, cancellationToken);
+            return exitCode;
+        }
 
         async Task<KeyHistory> HistoryAsync() =>
             await context.Client.GetKeyHistoryAsync(did, genesis: null, cancellationToken) ?? throw People.NotRegistered(did);
+    }
+
+    /// <summary>Lists the keys of the devices that use messages, and are no AI's. A key operation removes them.</summary>
+    private static async Task<List<PublicKey>> ListMessageDevicesAsync(
+        CommandContext context, Did did, CancellationToken cancellationToken)
+    {
+        List<PublicKey> keys = [];
+        foreach (var device in (await context.Client.GetIdentityAsync(did, cancellationToken)).Devices)
+        {
+            if (device.Purpose == Device.MessagesPurpose && Did.TryParseKey(device.Key, out var key)) keys.Add(key);
+        }
+
+        return keys;
     }
 
     /// <summary>Whether the latest operation is by this signer, and has set this signing key.</summary>

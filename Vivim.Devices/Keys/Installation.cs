@@ -62,6 +62,10 @@ internal sealed class Installation
 
     private long NowMs => clock.GetUtcNow().ToUnixTimeMilliseconds();
 
+    /// <summary>Reads a store's archive keys, without making it an installation.</summary>
+    public static IReadOnlyList<ByteString> ReadArchiveKeys(DeviceStore store) =>
+        store.ReadRecord(RecordName, InstallationState.Parser).ArchiveKeys;
+
     public LeafIdentity CreateIdentity() =>
         new(LeafCredential.Issue(person, key, Id.Span, chainId), state.Seed.ToByteArray());
 

@@ -86,6 +86,13 @@ internal sealed class EntryTable(Sql sql)
         WritePending(key, edit);
     }
 
+    /// <summary>Takes over another store's pending edit, unless the entry has a later one here.</summary>
+    public void Inherit(PendingEdit edit)
+    {
+        var key = new EntryKey(edit.Document, edit.Change.Name, edit.Change.Item);
+        if (FindPending(key) is not { } own || own.Clock < edit.Clock) WritePending(key, edit);
+    }
+
     /// <summary>Lists the pending edits, oldest first.</summary>
     public List<PendingEdit> ListPending() => QueryPending("ORDER BY clock, rowid");
 

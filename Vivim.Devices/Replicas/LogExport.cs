@@ -51,19 +51,11 @@ internal sealed class LogExport
         }
     }
 
-    internal static byte[] Write(OperationTable table, IEnumerable<ByteString> archiveKeys, SigningKey key)
+    internal static byte[] Write(IEnumerable<SignedOperation> operations, IEnumerable<ByteString> archiveKeys, SigningKey key)
     {
         var keys = new AudienceKeys { Keys = { archiveKeys } };
-        var exported = new ExportedLogs { Keys = Aead.Encrypt(DeriveKey(key), keys.ToByteArray(), Domain) };
-        var request = new GetChangesRequest();
-        do
-        {
-            var page = table.ReadChanges(request);
-            exported.Operations.AddRange(page.Operations);
-            request.PageToken = page.NextPageToken;
-        }
-        while (request.PageToken.Length > 0);
-        return exported.ToByteArray();
+        var box = Aead.Encrypt(DeriveKey(key), keys.ToByteArray(), Domain);
+        return new ExportedLogs { Keys = box, Operations = { operations } }.ToByteArray();
     }
 
     private static List<ByteString>? OpenKeys(ByteString box, SigningKey key)

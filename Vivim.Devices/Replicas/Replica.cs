@@ -5,6 +5,7 @@ using Vivim.Devices.Store;
 using Vivim.Protocol;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Errors;
+using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 using Vivim.Sync.Compaction;
 using Vivim.Sync.Logs;
@@ -112,14 +113,39 @@ internal sealed class Replica : IDisposable
         RunAsync(device, imported: null, isForced ? CompactionMode.Forced : CompactionMode.Now, cancellation);
 
     /// <summary>Returns this device's operations as a file for <see cref="LogExport.Read"/>. It calls no node.</summary>
-    public byte[] Export(MessageDevice device) => file.Read(
-        sql => LogExport.Write(
-            new OperationTable(sql, device.Person.ToString()), device.ReadArchiveKeys(), device.Options.Key));
+    public byte[] Export(MessageDevice device) =>
+        LogExport.Write(ListOperations(device.Person.ToString()), device.ReadArchiveKeys(), device.Options.Key);
 
     /// <summary>Makes the called operator the person's own, takes the exported operations, and synchronises.</summary>
     /// <param name="device">Must have the person's signing key.</param>
     public Task<ReplicaReport> ImportAsync(MessageDevice device, LogExport logs, CancellationToken cancellation) =>
         RunAsync(device, logs, CompactionMode.WhenDue, cancellation);
+
+    /// <summary>
+    /// Copies the operations from the store of a key that this one has replaced, and takes its pending edits away from it.
+    /// It calls no node, and skips a store of another chain.
+    /// </summary>
+    /// <param name="device">This key's store of messages, which has the archive keys.</param>
+    public async Task InheritAsync(string formerPath, MessageDevice device, CancellationToken cancellation)
+    {
+        using var former = await OpenAsync(formerPath, clock, cancellation);
+        var person = device.Person.ToString();
+        var state = former.file.Read(sql => new ReplicaStore(sql).ReadState());
+        if (state.Person.Length > 0 && (state.Person != person || state.Genesis != $"{device.Genesis.Hash}")) return;
+
+        var reading = new ArchiveAccess(
+            OwnKey: ByteString.Empty, device.ReadArchiveKeys(), Writers: new HashSet<PublicKey>(), HasSigningKey: false);
+        var author = new LogAuthor(person, device.Options.Key, device.Genesis.ChainId, reading);
+        BeginSession(author, device.Genesis.Hash).StoreVerified([.. former.ListOperations(person).Select(Operation.Decode)]);
+
+        // A repeat must not bring back an edit that this key has since replaced.
+        former.file.Transact(formerSql =>
+        {
+            var edits = new EntryTable(formerSql);
+            file.Transact(sql => edits.ListPending().ForEach(new EntryTable(sql).Inherit));
+            edits.ClearPending();
+        });
+    }
 
     /// <summary>Closes the store.</summary>
     public void Dispose() => file.Dispose();
@@ -144,6 +170,21 @@ internal sealed class Replica : IDisposable
         });
         return new ReplicaSession(file, author, clock);
     }
+
+    private List<SignedOperation> ListOperations(string person) => file.Read(sql =>
+    {
+        var table = new OperationTable(sql, person);
+        List<SignedOperation> operations = [];
+        var request = new GetChangesRequest();
+        do
+        {
+            var page = table.ReadChanges(request);
+            operations.AddRange(page.Operations);
+            request.PageToken = page.NextPageToken;
+        }
+        while (request.PageToken.Length > 0);
+        return operations;
+    });
 
     private async Task<ReplicaReport> RunAsync(
         MessageDevice device, LogExport? imported, CompactionMode mode, CancellationToken cancellation)

@@ -129,6 +129,33 @@ public sealed partial class SyncNodeTests(SyncOperators net) : IClassFixture<Syn
     }
 
     [Fact]
+    public async Task A_rotation_and_a_recovery_keep_the_edits_that_were_not_synced()
+    {
+        await net.Register("rita");
+        await net.Run("draft set kept synced --key rita");
+        await net.Run("draft set dropped synced --key rita");
+        await net.Run("sync --key rita");
+        await net.Run("draft remove dropped --key rita");
+        await net.Run("draft set speech unsent --key rita");
+
+        await net.Run("id rotate rita-2 --key rita");
+        Assert.Equal(["kept", "speech"], await ListDrafts("rita-2"));
+        await net.Run("draft remove speech --key rita-2");
+        await net.Run("id rotate rita-2 --key rita");
+        await net.Run("draft set letter unsent --key rita-2");
+        await net.AddDevice("rita-2", "ritas-phone");
+        await net.Run("draft set memo unsent --key ritas-phone");
+
+        await net.Run($"id recover rita-3 --recovery {net.Folder.PathOf("rita.recovery")}");
+        Assert.True((bool)(await net.Run("sync --key rita-3"))["isEqual"]!);
+        Assert.Equal(["kept", "letter", "memo"], await ListDrafts("rita-3"));
+        Assert.Empty((await net.Run("sync conflicts --key rita-3"))["conflicts"]!.AsArray());
+
+        async Task<IEnumerable<string>> ListDrafts(string key) =>
+            (await net.Run($"draft list --key {key}"))["drafts"]!.AsArray().Select(draft => $"{draft!["name"]}").Order();
+    }
+
+    [Fact]
     public async Task An_account_moves_to_a_new_machine_and_operator_with_its_posts_and_without_a_deleted_one()
     {
         await net.Register("carol");

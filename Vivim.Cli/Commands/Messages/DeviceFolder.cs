@@ -13,7 +13,7 @@ namespace Vivim.Cli.Commands.Messages;
 internal static class DeviceFolder
 {
     /// <summary>Whether the key has used messages on this machine. It calls no node.</summary>
-    public static bool Exists(CommandContext context, SigningKey key) => Directory.Exists(PathOf(context, key));
+    public static bool Exists(CommandContext context, SigningKey key) => Directory.Exists(PathOf(context, key.PublicKey));
 
     /// <summary>Opens the key's store for the node's chain. The caller disposes it before the key.</summary>
     public static async Task<MessageDevice> OpenAsync(
@@ -24,25 +24,17 @@ internal static class DeviceFolder
         var genesis = await context.Client.GetGenesisAsync(cancellationToken);
         var options = new DeviceOptions(context.Client, key, person, genesis);
         var device = await FolderOf(context, key).OpenAsync(options, context.Terminal.Warn, cancellationToken);
-        OfflineIdentity.Save(StoreOf(context, key, genesis), person, genesis);
+        OfflineIdentity.Save(StoreOf(context, key.PublicKey, genesis), person, genesis);
         return device;
     }
 
-    /// <summary>Gives a device the messages of a former key, from this machine and from the archive.</summary>
-    public static async Task<SyncReport> RestoreAsync(
-        CommandContext context, MessageDevice device, SigningKey former, CancellationToken cancellationToken)
-    {
-        var path = StoreOf(context, former, await context.Client.GetGenesisAsync(cancellationToken));
-        // A key that the user has named by mistake may be another person's.
-        var history = await context.Client.GetKeyHistoryAsync(device.Person, genesis: null, cancellationToken);
-        if (File.Exists(path)
-            && history?.Entries.SkipLast(1).Any(entry => entry.Keys.SigningKey == former.PublicKey) == true)
-        {
-            await device.InheritAsync(path, cancellationToken);
-        }
+    /// <summary>The path of a key's store for a chain, which may not exist.</summary>
+    public static string StoreOf(CommandContext context, PublicKey key, GenesisFile genesis) =>
+        new StoreFolder(PathOf(context, key)).LocateStore(genesis.Hash);
 
-        return await device.RestoreAsync(former, cancellationToken);
-    }
+    /// <summary>The key's folder, which may not exist.</summary>
+    public static string PathOf(CommandContext context, PublicKey key) =>
+        Path.Combine(context.Keys.Folder, ".messages", $"{key}");
 
     /// <summary>Gives a command a body that runs after the device has received its new messages.</summary>
     public static Command Message(
@@ -94,7 +86,8 @@ internal static class DeviceFolder
             context.Terminal.Warn($"new messages are missing, and this is only what the device already has: {e.Message}");
             context.IsOffline = true;
             var options = new DeviceOptions(context.Client, key, known.Person, known.Genesis);
-            return device ?? await MessageDevice.OpenAsync(options, StoreOf(context, key, known.Genesis), cancellationToken);
+            var store = StoreOf(context, key.PublicKey, known.Genesis);
+            return device ?? await MessageDevice.OpenAsync(options, store, cancellationToken);
         }
         catch
         {
@@ -112,11 +105,5 @@ internal static class DeviceFolder
         return File.Exists(store) ? OfflineIdentity.Find(store, genesis) : null;
     }
 
-    private static string StoreOf(CommandContext context, SigningKey key, GenesisFile genesis) =>
-        FolderOf(context, key).LocateStore(genesis.Hash);
-
-    private static StoreFolder FolderOf(CommandContext context, SigningKey key) => new(PathOf(context, key));
-
-    private static string PathOf(CommandContext context, SigningKey key) =>
-        Path.Combine(context.Keys.Folder, ".messages", $"{key.PublicKey}");
+    private static StoreFolder FolderOf(CommandContext context, SigningKey key) => new(PathOf(context, key.PublicKey));
 }

@@ -69,7 +69,7 @@ internal static class MailboxCommands
             using var device = await DeviceFolder.OpenAsync(context, key, cancellationToken);
             var report = opener is null
                 ? await device.SyncAsync(MailboxClaim.None, cancellationToken)
-                : await DeviceFolder.RestoreAsync(context, device, opener, cancellationToken);
+                : await device.RestoreAsync(opener, cancellationToken);
             context.Terminal.ShowWarnings(report);
         }
         catch (Exception e) when (e is not OperationCanceledException)
@@ -144,7 +144,15 @@ internal static class MailboxCommands
                 : context.Keys.Open(context.Arguments.GetValue(former)!);
             using var key = context.OpenKey();
             using var device = await DeviceFolder.OpenAsync(context, key, cancellationToken);
-            var report = await DeviceFolder.RestoreAsync(context, device, opener, cancellationToken);
+            // A key that the user has named by mistake may be another person's.
+            var history = await context.Client.GetKeyHistoryAsync(device.Person, genesis: null, cancellationToken);
+            if (opener.PublicKey != key.PublicKey
+                && history?.Entries.SkipLast(1).Any(entry => entry.Keys.SigningKey == opener.PublicKey) == true)
+            {
+                await Inheritance.TakeAsync(context, device, opener.PublicKey, cancellationToken);
+            }
+
+            var report = await device.RestoreAsync(opener, cancellationToken);
             context.Terminal.ShowWarnings(report);
             var restored = report.Changed.Count(IsSent);
             if (restored == 0 && device.History.IsArchiveLocked)

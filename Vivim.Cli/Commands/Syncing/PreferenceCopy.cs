@@ -14,18 +14,19 @@ namespace Vivim.Cli.Commands.Syncing;
 /// </summary>
 internal sealed class PreferenceCopy(CommandContext context, SigningKey key)
 {
+    private const string FileName = "preferences";
     private const int MaxBytes = 4 << 20;
 
     private readonly FeedClient feeds = context.Client.Feeds(key);
-    private readonly string folder = ReplicaFolder.PathOf(context, key);
+    private readonly string folder = ReplicaFolder.PathOf(context, key.PublicKey);
 
-    private string FilePath => Path.Combine(folder, "preferences");
+    private string FilePath => Path.Combine(folder, FileName);
 
     /// <summary>Copies one preference that was just changed. The called operator need not be the person's own.</summary>
     public Task NoteAsync(V1.PreferenceKind kind, string name, CancellationToken cancellationToken) => TryAsync(async () =>
     {
         var listed = (await feeds.ListPreferenceChangesAsync(cancellationToken)).Preferences;
-        Write([.. Read().Where(one => KeyOf(one) != (kind, name)), .. listed.Where(one => KeyOf(one) == (kind, name))]);
+        Write([.. Read(FilePath).Where(one => KeyOf(one) != (kind, name)), .. listed.Where(one => KeyOf(one) == (kind, name))]);
     });
 
     /// <summary>
@@ -34,7 +35,7 @@ internal sealed class PreferenceCopy(CommandContext context, SigningKey key)
     /// </summary>
     public Task SyncAsync(CancellationToken cancellationToken) => TryAsync(async () =>
     {
-        var own = Read();
+        var own = Read(FilePath);
         var answer = await feeds.ListPreferenceChangesAsync(cancellationToken);
         var listed = answer.Preferences.ToLookup(KeyOf);
         var lost = own.FindAll(one => listed[KeyOf(one)].All(other => other.ChangedMs < one.ChangedMs));
@@ -47,6 +48,14 @@ internal sealed class PreferenceCopy(CommandContext context, SigningKey key)
 
         if (!answer.Preferences.SequenceEqual(own)) Write(answer.Preferences);
     });
+
+    /// <summary>Adds the copy of a key that this one has replaced. Of two changes, the later one stays.</summary>
+    public void Inherit(PublicKey former)
+    {
+        var inherited = Read(Path.Combine(ReplicaFolder.PathOf(context, former), FileName));
+        if (inherited.Count == 0) return;
+        Write(Read(FilePath).Concat(inherited).OrderByDescending(one => one.ChangedMs).DistinctBy(KeyOf));
+    }
 
     private static (V1.PreferenceKind, string) KeyOf(V1.Preference preference) => (preference.Kind, preference.Name);
 
@@ -75,17 +84,17 @@ internal sealed class PreferenceCopy(CommandContext context, SigningKey key)
         }
     }
 
-    private List<V1.Preference> Read()
+    private List<V1.Preference> Read(string path)
     {
-        if (!File.Exists(FilePath)) return [];
+        if (!File.Exists(path)) return [];
         try
         {
-            return [.. V1.ListPreferencesResponse.Parser.ParseFrom(RegularFile.Read(FilePath, MaxBytes)).Preferences];
+            return [.. V1.ListPreferencesResponse.Parser.ParseFrom(RegularFile.Read(path, MaxBytes)).Preferences];
         }
         catch (InvalidProtocolBufferException)
         {
-            context.Terminal.Warn($"{FilePath} is damaged, so it is copied from your operator again");
-            File.Delete(FilePath);
+            context.Terminal.Warn($"{path} is damaged, so it is copied from your operator again");
+            File.Delete(path);
             return [];
         }
     }

@@ -10,11 +10,13 @@ internal static class ReplicaFolder
 {
     /// <summary>Opens the key's replica. It calls no node.</summary>
     public static Task<Replica> OpenAsync(CommandContext context, SigningKey key, CancellationToken cancellationToken) =>
-        Replica.OpenAsync(Path.Combine(PathOf(context, key), "replica.db"), TimeProvider.System, cancellationToken);
+        Replica.OpenAsync(StoreOf(context, key.PublicKey), TimeProvider.System, cancellationToken);
 
     /// <summary>The key's folder, which may not exist yet.</summary>
-    public static string PathOf(CommandContext context, SigningKey key) =>
-        Path.Combine(context.Keys.Folder, ".sync", $"{key.PublicKey}");
+    public static string PathOf(CommandContext context, PublicKey key) => Path.Combine(context.Keys.Folder, ".sync", $"{key}");
+
+    /// <summary>The path of the key's replica, which may not exist yet.</summary>
+    public static string StoreOf(CommandContext context, PublicKey key) => Path.Combine(PathOf(context, key), "replica.db");
 
     /// <summary>Gives a command a body that works on the replica of the key that --key names.</summary>
     public static Command UseReplica(

@@ -7,6 +7,7 @@ using Vivim.Devices.Events;
 using Vivim.Devices.Keys;
 using Vivim.Devices.Notices;
 using Vivim.Devices.Store;
+using Vivim.Devices.Transfer;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Errors;
@@ -327,6 +328,29 @@ internal sealed class MessageDevice : IDisposable
         }
     }
 
+    /// <summary>Reads what an export takes along. It calls no node.</summary>
+    /// <param name="preferences">The person's, with their times.</param>
+    public Task<ExportedHistory> CollectHistoryAsync(IReadOnlyList<Preference> preferences, CancellationToken cancellation) =>
+        InspectAsync(session => Task.FromResult(HistoryCollector.Collect(session, preferences)), cancellation);
+
+    /// <inheritdoc cref="HistoryFile.SealAsync"/>
+    public Task<byte[]> SealHistoryAsync(ExportedHistory history, CancellationToken cancellation) =>
+        InspectAsync(session => HistoryFile.SealAsync(session, history, cancellation), cancellation);
+
+    /// <inheritdoc cref="HistoryFile.OpenAsync"/>
+    public Task<ExportedHistory?> OpenHistoryAsync(byte[] file, SigningKey? recoveryKey, CancellationToken cancellation) =>
+        InspectAsync(session => HistoryFile.OpenAsync(session, file, recoveryKey, cancellation), cancellation);
+
+    /// <summary>Makes the called operator the person's own, takes an exported history, and synchronises.</summary>
+    public Task<SyncReport> AdoptAsync(ExportedHistory history, CancellationToken cancellation) => RunAsync(
+        MailboxClaim.Move,
+        (session, mailbox) =>
+        {
+            new HistoryAdopter(session).Adopt(history);
+            return SyncAsync(session, mailbox, cancellation);
+        },
+        cancellation);
+
     /// <summary>Closes the store.</summary>
     public void Dispose() => store.Dispose();
 
@@ -401,6 +425,13 @@ internal sealed class MessageDevice : IDisposable
         lastChange = report.LastChange;
         store.Purge();
         return report;
+    }
+
+    /// <summary>Runs an operation that needs no mailbox, and stores nothing.</summary>
+    private async Task<T> InspectAsync<T>(Func<DeviceSession, Task<T>> operation, CancellationToken cancellation)
+    {
+        using var turn = await store.LockAsync(cancellation);
+        return await operation(new DeviceSession(options, store, opening));
     }
 
     private async Task<bool> TryWithdrawAsync(string id, CancellationToken cancellation)

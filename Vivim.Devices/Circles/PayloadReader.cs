@@ -170,7 +170,9 @@ internal sealed class PayloadReader(DeviceSession session)
         }
     }
 
-    private static void ValidateArchived(ReceivedEvent record)
+    /// <summary>Checks an event that another of the person's devices has read.</summary>
+    /// <exception cref="MalformedException">The message names the rule.</exception>
+    public static void ValidateArchived(ReceivedEvent record)
     {
         if (record.Id != Hash256.Of(record.Event.Span).ToString()) throw new MalformedException("it has another id");
         MessageRules.Validate(CircleFields.Parse(MessageEvent.Parser, record.Event.Span), isByAgent: false);

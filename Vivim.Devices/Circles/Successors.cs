@@ -146,7 +146,8 @@ internal static class Successors
         RosterFollower.PlanMerge(session, successor);
     }
 
-    private static void Link(DeviceSession session, LocalCircle former, LocalCircle successor)
+    /// <summary>Continues a circle's conversation in another circle.</summary>
+    public static void Link(DeviceSession session, LocalCircle former, LocalCircle successor)
     {
         former.State.Successor = successor.Id;
         session.Store.Stage(

@@ -14,9 +14,12 @@ internal static class Boxes
     private const string Domain = "vivim/box/v1";
 
     /// <summary>Encrypts once, and seals the key to each X25519 key. It skips keys of small order.</summary>
-    public static SealedBox Seal(string circle, string sender, ReadOnlySpan<byte> plaintext, IEnumerable<byte[]> recipients)
+    public static SealedBox Seal(string circle, string sender, ReadOnlySpan<byte> plaintext, IEnumerable<byte[]> recipients) =>
+        Seal(BuildContext(circle, sender), plaintext, recipients);
+
+    /// <summary>Seals a box that belongs to no circle. It opens only with the same context.</summary>
+    public static SealedBox Seal(byte[] context, ReadOnlySpan<byte> plaintext, IEnumerable<byte[]> recipients)
     {
-        var context = BuildContext(circle, sender);
         var key = Aead.GenerateKey();
         var box = new SealedBox { Ciphertext = Aead.Encrypt(key.Span, plaintext, context) };
         foreach (var recipient in recipients)
@@ -43,9 +46,12 @@ internal static class Boxes
     /// <returns>Null if the box is sealed to none of the keys.</returns>
     /// <exception cref="MalformedException">The box has been altered.</exception>
     /// <exception cref="MlsException">Its key has been altered.</exception>
-    public static byte[]? Open(EntryBody entry, SealedBox box, IEnumerable<OpeningKey> keys)
+    public static byte[]? Open(EntryBody entry, SealedBox box, IEnumerable<OpeningKey> keys) =>
+        Open(BuildContext(entry.Circle, entry.Sender), box, keys);
+
+    /// <inheritdoc cref="Open(EntryBody, SealedBox, IEnumerable{OpeningKey})"/>
+    public static byte[]? Open(byte[] context, SealedBox box, IEnumerable<OpeningKey> keys)
     {
-        var context = BuildContext(entry.Circle, entry.Sender);
         foreach (var key in keys)
         {
             var id = Aead.Identify(key.PublicKey);

@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using Google.Protobuf;
-using Vivim.Devices.Circles;
 using Vivim.Devices.Crypto;
 using Vivim.Devices.V1;
 using Vivim.Protocol.Circles;
@@ -12,25 +11,12 @@ using Vivim.Sync.Logs;
 
 namespace Vivim.Devices.Replicas;
 
-/// <summary>
-/// A person's operations with the keys that open them, as a file. Only the exporting key can read those keys.
-/// </summary>
-internal sealed class LogExport
+/// <summary>A person's operations as the file logs.bin. The export's history has the keys that open them.</summary>
+/// <param name="Operations">Verified.</param>
+/// <param name="HasKeyBox">Whether the file has those keys itself, as the command line wrote it up to 0.2.0.</param>
+/// <param name="Keys">The keys in that box. Null unless this device's key has made the file.</param>
+internal sealed record LogExport(IReadOnlyList<Operation> Operations, bool HasKeyBox, IReadOnlyList<ByteString>? Keys)
 {
-    private LogExport(IReadOnlyList<Operation> operations, IReadOnlyList<ByteString>? keys)
-    {
-        Operations = operations;
-        Keys = keys;
-    }
-
-    /// <summary>The verified operations.</summary>
-    public IReadOnlyList<Operation> Operations { get; }
-
-    /// <summary>False if another key has made the file. The device then needs the archive keys from elsewhere.</summary>
-    public bool HasKeys => Keys is not null;
-
-    internal IReadOnlyList<ByteString>? Keys { get; }
-
     private static ReadOnlySpan<byte> Domain => "vivim/log-export/v1"u8;
 
     /// <summary>Reads a file, and verifies all its operations.</summary>
@@ -43,7 +29,7 @@ internal sealed class LogExport
         {
             var operations = exported.Operations.Chunk(Batch.MaxCount).SelectMany(
                 batch => Batch.Verify(batch, reader.Person.ToString(), reader.Genesis.ChainId, reader.Clock.GetUtcNow()));
-            return new LogExport([.. operations], OpenKeys(exported.Keys, reader.Key));
+            return new LogExport([.. operations], !exported.Keys.IsEmpty, OpenKeys(exported.Keys, reader.Key));
         }
         catch (CallRefusedException e)
         {
@@ -51,12 +37,8 @@ internal sealed class LogExport
         }
     }
 
-    internal static byte[] Write(IEnumerable<SignedOperation> operations, IEnumerable<ByteString> archiveKeys, SigningKey key)
-    {
-        var keys = new AudienceKeys { Keys = { archiveKeys } };
-        var box = Aead.Encrypt(DeriveKey(key), keys.ToByteArray(), Domain);
-        return new ExportedLogs { Keys = box, Operations = { operations } }.ToByteArray();
-    }
+    public static byte[] Write(IEnumerable<SignedOperation> operations) =>
+        new ExportedLogs { Operations = { operations } }.ToByteArray();
 
     private static List<ByteString>? OpenKeys(ByteString box, SigningKey key)
     {

@@ -113,13 +113,18 @@ internal sealed class Replica : IDisposable
         RunAsync(device, imported: null, isForced ? CompactionMode.Forced : CompactionMode.Now, cancellation);
 
     /// <summary>Returns this device's operations as a file for <see cref="LogExport.Read"/>. It calls no node.</summary>
-    public byte[] Export(MessageDevice device) =>
-        LogExport.Write(ListOperations(device.Person.ToString()), device.ReadArchiveKeys(), device.Options.Key);
+    public byte[] Export(Did person) => LogExport.Write(ListOperations(person.ToString()));
 
     /// <summary>Makes the called operator the person's own, takes the exported operations, and synchronises.</summary>
     /// <param name="device">Must have the person's signing key.</param>
-    public Task<ReplicaReport> ImportAsync(MessageDevice device, LogExport logs, CancellationToken cancellation) =>
-        RunAsync(device, logs, CompactionMode.WhenDue, cancellation);
+    /// <param name="operations">Verified.</param>
+    /// <param name="archiveKeys">The keys that open them. The person's other devices get these too.</param>
+    public Task<ReplicaReport> ImportAsync(
+        MessageDevice device,
+        IReadOnlyList<Operation> operations,
+        IReadOnlyList<ByteString> archiveKeys,
+        CancellationToken cancellation) =>
+        RunAsync(device, new Import(operations, archiveKeys), CompactionMode.WhenDue, cancellation);
 
     /// <summary>
     /// Copies the operations from the store of a key that this one has replaced, and takes its pending edits away from it.
@@ -187,7 +192,7 @@ internal sealed class Replica : IDisposable
     });
 
     private async Task<ReplicaReport> RunAsync(
-        MessageDevice device, LogExport? imported, CompactionMode mode, CancellationToken cancellation)
+        MessageDevice device, Import? imported, CompactionMode mode, CancellationToken cancellation)
     {
         var options = device.Options;
         var claim = imported is null ? MailboxClaim.None : MailboxClaim.Move;
@@ -205,4 +210,6 @@ internal sealed class Replica : IDisposable
             throw new VivimException(e.Reason.Name, $"this device refuses the node's answer: {e.Message}", e);
         }
     }
+
+    private sealed record Import(IReadOnlyList<Operation> Operations, IReadOnlyList<ByteString> Keys);
 }

@@ -42,6 +42,14 @@ internal static class JournalTable
             entry.Message.Signature.ToByteArray(), entry.Message.Body.ToByteArray(), payload.ToByteArray(),
         ]]);
 
+    /// <summary>Adds an entry that another device has read, as missing until the log shows it.</summary>
+    public static void AddMissing(Sql sql, CircleEntry entry, LoggedEntry logged)
+    {
+        if (Contains(sql, entry.Id.ToString())) return;
+        Add(sql, entry, logged, ByteString.Empty);
+        sql.Execute("UPDATE journal SET is_missing = 1 WHERE id = @p0", entry.Id.ToString());
+    }
+
     public static bool Contains(Sql sql, string id) => sql.Number("SELECT count(*) FROM journal WHERE id = @p0", id) > 0;
 
     /// <summary>Lists the creation, the changes and the renamings, each with its first sequence.</summary>

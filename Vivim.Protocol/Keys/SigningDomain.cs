@@ -62,6 +62,9 @@ public sealed class SigningDomain
     /// <summary>For an operation of a person's private logs (docs/spec/sync.md).</summary>
     public static readonly SigningDomain SyncOperation = new("vivim/sync-operation/v1");
 
+    /// <summary>For the encrypted messages in an export of an account (docs/spec/export.md).</summary>
+    public static readonly SigningDomain HistoryExport = new("vivim/history-export/v1");
+
     private SigningDomain(string name) => Name = name;
 
     /// <summary>The text that begins every frame, e.g. <c>vivim/vote/v1</c>.</summary>

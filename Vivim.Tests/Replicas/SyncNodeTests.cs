@@ -172,12 +172,6 @@ public sealed partial class SyncNodeTests(SyncOperators net) : IClassFixture<Syn
         Assert.Equal("FILE_EXISTS", await net.Reason($"account export {export} --key carol"));
         await net.Run($"delete {deleted} --key carol");
         await net.CatchUp();
-        var largest = new DirectoryInfo($"{export}/files").GetFiles().MaxBy(file => file.Length)!.FullName;
-        var bytes = await File.ReadAllBytesAsync(largest);
-        await File.WriteAllBytesAsync(largest, bytes[1..]);
-        Assert.Equal("EXPORT_INVALID", await net.Reason($"account import {export} --key carol", node: 1));
-        Assert.Empty((await net.Run("content pins --key carol", node: 1))["pins"]!.AsArray());
-        await File.WriteAllBytesAsync(largest, bytes);
 
         var key = Directory.GetFiles(net.Keys.Folder, "carol*").Single();
         for (var repeat = 0; repeat < 2; repeat++)

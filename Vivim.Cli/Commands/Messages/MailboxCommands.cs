@@ -85,11 +85,12 @@ internal static class MailboxCommands
         var terminal = context.Terminal;
         var published = await PublishedFiles.ProveAsync(
             context, device.Genesis, device.Person, [], onlyReads: false, cancellationToken);
-        var missing = await FileCollector.CollectAsync(terminal, context.Client.Content(key), published, cancellationToken);
+        var missing = await FileCollector.CollectAsync(
+            terminal, context.Client.Content(key), published.Files, published.Copies.TryOpen, cancellationToken);
         var posts = published.Posts.Count;
         var files = published.Files.Count - missing.Count;
         terminal.ShowLine(
-            new { did = $"{device.Person}", posts, files, missing = missing.ConvertAll(cid => $"{cid}") },
+            new { did = $"{device.Person}", posts, files, missing = missing.ConvertAll(file => $"{file.Cid}") },
             $"Your mailbox is at this operator. It keeps {files} of your {published.Files.Count} published texts and files.");
         FileCollector.ShowMissing(terminal, published, missing);
         terminal.Remark($"If your old operator is gone, send again what still shows 'sent': it may never have left there.");

@@ -18,7 +18,8 @@ internal static class AccountDeletion
         "Nodes hide the account at once, and erase its texts, files, messages, threads and grants after 72 hours. "
         + "All its devices and AI clients are signed out, and its pushes stop. It still counts as a follower of those it follows. "
         + "The chain keeps its DID, keys, device names and domain, and whom it followed, answered, paid or reacted to, and when. "
-        + "Others keep the messages and files that they have. For a copy, first run: vivim account export FOLDER";
+        + "Others keep the messages and files that they have. "
+        + "For a copy that you can read, first run: vivim account export FOLDER --private";
 
     public static Command Build(CommandRunner vivim)
     {

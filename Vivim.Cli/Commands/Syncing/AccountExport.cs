@@ -1,3 +1,4 @@
+using Vivim.Cli.Commands.Copying;
 using Vivim.Cli.Commands.Messages;
 using Vivim.Cli.Commands.Moderating;
 using Vivim.Cli.Output;
@@ -6,95 +7,152 @@ using Vivim.Devices;
 using Vivim.Devices.Replicas;
 using Vivim.Protocol;
 using Vivim.Protocol.Content;
+using Vivim.Storage.Content;
 
 namespace Vivim.Cli.Commands.Syncing;
 
 /// <summary>
-/// Copies what the chain lacks of an account into a folder. It changes nothing at the operator but for a sync.
+/// Copies an account into a folder, for a person to read and for an import. It changes nothing at the operator but for a sync.
 /// </summary>
-internal static class AccountExport
+internal sealed class AccountExport(CommandContext context, AccountFolder folder, MessageDevice device, Replica replica)
 {
-    public static async Task RunAsync(CommandContext context, AccountFolder folder, CancellationToken cancellationToken)
+    private readonly ContentClient content = context.Client.Content(device.Options.Key);
+    private readonly List<ExportedFile> files = [];
+    private readonly List<MissingFile> missing = [];
+    private readonly List<string> lacks = [];
+
+    /// <param name="withPrivate">Whether to write messages and notes unencrypted too.</param>
+    public static async Task RunAsync(
+        CommandContext context, AccountFolder folder, bool withPrivate, CancellationToken cancellationToken)
     {
         using var key = context.OpenKey();
         using var device = await DeviceFolder.OpenAsync(context, key, cancellationToken);
         using var replica = await ReplicaFolder.OpenAsync(context, key, cancellationToken);
         folder.Begin();
-        await TrySyncAsync(context.Terminal, replica, device, cancellationToken);
-        var logs = replica.Export(device);
+        var moved = await new AccountExport(context, folder, device, replica).WriteAsync(withPrivate, cancellationToken);
+        moved.Show(context.Terminal);
+        context.Terminal.Remark($"To read it, open {folder.IndexPath}");
+        if (!withPrivate)
+        {
+            context.Terminal.Remark($"Its messages and drafts are encrypted. To read those too, export with --private.");
+        }
+
+        await TakedownCommands.RemarkOwnAsync(context, cancellationToken);
+    }
+
+    private async Task<MovedAccount> WriteAsync(bool withPrivate, CancellationToken cancellationToken)
+    {
+        await TrySyncAsync(cancellationToken);
+        var logs = replica.Export(device.Person);
+        var feeds = context.Client.Feeds(device.Options.Key);
+        var changes = await feeds.ListPreferenceChangesAsync(cancellationToken);
+        var history = await device.CollectHistoryAsync(changes.Preferences, cancellationToken);
+        var messages = withPrivate ? new MessageCopier(device, history) : null;
         var published = await PublishedFiles.ProveAsync(
             context, device.Genesis, device.Person, [], onlyReads: true, cancellationToken);
-        var content = context.Client.Content(key);
+        await StoreFilesAsync(published, messages?.ListFiles() ?? [], cancellationToken);
+        folder.Write(await CopyAsync(published, messages, cancellationToken));
+
+        var preferences = await feeds.PreferencesAsync(cancellationToken);
+        var manifest = new AccountManifest(
+            AccountManifest.CurrentFormat,
+            $"{device.Person}",
+            $"{device.Genesis.Hash}",
+            [.. published.Posts.Select(post => $"{post.Id}")],
+            files,
+            [.. preferences.Select(one => new ExportedPreference(one.Kind, one.Name, one.Value))],
+            $"{Hash256.Of(logs)}");
+        folder.Complete(manifest, logs, await device.SealHistoryAsync(history, cancellationToken));
+        return new MovedAccount(published, files.Count, preferences.Count, history, replica.ReadStatus(), missing, lacks);
+    }
+
+    /// <summary>An operator that no longer takes a person's changes must not keep them from leaving.</summary>
+    private async Task TrySyncAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            var report = await replica.SyncAsync(device, cancellationToken);
+            SyncCommands.Warn(context.Terminal, report, replica.ReadStatus());
+        }
+        catch (VivimException e) when (!e.IsTransient)
+        {
+            lacks.Add($"the messages and drafts that this device does not have, since the sync has failed: {e.Message}");
+        }
+
+        if (device.History.IsArchiveLocked)
+        {
+            lacks.Add("the archived messages that this device has no key for; see: vivim messages restore --help");
+        }
+    }
+
+    private async Task StoreFilesAsync(
+        PublishedFiles published, IEnumerable<string> attachments, CancellationToken cancellationToken)
+    {
         var pins = await FileCollector.ListPinsAsync(content, cancellationToken);
         var wanted = pins.ToDictionary(pin => pin.Key, pin => pin.Value.Reason);
         foreach (var (cid, reason) in published.Files) wanted.TryAdd(cid, reason);
-
-        List<ExportedFile> files = [];
-        List<Cid> missing = [];
+        foreach (var cid in attachments) wanted.TryAdd(Cid.Parse(cid), ClaimTable.ReceivedReason);
         await ProgressBars.RunAsync(context.Terminal, async report =>
         {
             foreach (var (cid, reason) in wanted)
             {
-                var isStored = await TryStoreAsync(content, published.Copies, folder, cid, cancellationToken);
-                if (isStored) files.Add(new ExportedFile($"{cid}", reason, published.Files.ContainsKey(cid)));
-                else missing.Add(cid);
+                try
+                {
+                    await StoreAsync(cid, published.Copies, cancellationToken);
+                    files.Add(new ExportedFile($"{cid}", reason, published.Files.ContainsKey(cid)));
+                }
+                catch (VivimException e) when (FileCollector.Explain(e) is { } problem)
+                {
+                    missing.Add(new MissingFile(cid, problem));
+                }
+
                 report("files", files.Count + missing.Count, wanted.Count);
             }
 
             return true;
         });
-
-        var preferences = await context.Client.Feeds(key).PreferencesAsync(cancellationToken);
-        var manifest = new AccountManifest(
-            AccountManifest.CurrentFormat,
-            $"{device.Person}",
-            $"{device.Genesis.Hash}",
-            [.. published.Posts.Select(id => $"{id}")],
-            files,
-            [.. preferences.Select(one => new ExportedPreference(one.Kind, one.Name, one.Value))],
-            $"{Hash256.Of(logs)}");
-        folder.Complete(manifest, logs);
-        new MovedAccount(published, files.Count, preferences.Count, replica.ReadStatus(), missing)
-            .Show(context.Terminal);
-        await TakedownCommands.RemarkOwnAsync(context, cancellationToken);
     }
 
-    /// <summary>An operator that no longer takes a person's changes must not keep them from leaving.</summary>
-    private static async Task TrySyncAsync(
-        Terminal terminal, Replica replica, MessageDevice device, CancellationToken cancellationToken)
+    private async Task StoreAsync(Cid cid, PublishedFolder copies, CancellationToken cancellationToken)
     {
-        try
+        var target = folder.FileOf(cid);
+        if (AccountFolder.IsIntact(target.FullName, cid)) return;
+
+        // An interrupted export may have left a part of it.
+        File.Delete(target.FullName);
+        await using var copy = copies.TryOpen(cid);
+        if (copy is not null)
         {
-            var report = await replica.SyncAsync(device, cancellationToken);
-            SyncCommands.Warn(terminal, report, replica.ReadStatus());
+            folder.Write($"{AccountFolder.Files}/{cid}", copy.CopyTo);
+            return;
         }
-        catch (VivimException e) when (!e.IsTransient)
-        {
-            terminal.Warn($"the export has only this device's copy of your logs, since the sync has failed: {e.Message}");
-        }
+
+        await OutputFile.ResumeAsync(target, "export", file => content.GetAsync(cid, file, cancellationToken: cancellationToken));
     }
 
-    /// <returns>False if neither this machine nor the operator can deliver the file.</returns>
-    private static async Task<bool> TryStoreAsync(
-        ContentClient content, PublishedFolder copies, AccountFolder folder, Cid cid, CancellationToken cancellationToken)
+    private async Task<AccountCopy> CopyAsync(
+        PublishedFiles published, MessageCopier? messages, CancellationToken cancellationToken)
     {
-        if (folder.IsIntact(cid)) return true;
-        if (copies.Find(cid) is { } copy)
+        var names = new CopyNames();
+        var people = new PersonNames(context.Client.People());
+        var copier = new FileCopier(folder, files.Select(file => Cid.Parse(file.Cid)).ToHashSet(), names, lacks);
+        var open = new PublicCopier(context.Client, device.Person, copier, people);
+        var copy = new AccountCopy(
+            AccountCopy.FormatTime(TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds()),
+            await open.CopyPeopleAsync(published, cancellationToken),
+            open.CopyPosts(published),
+            Conversations: null,
+            Notes: null,
+            Lacks: []);
+        if (messages is not null)
         {
-            File.Copy(copy, folder.FileOf(cid).FullName, overwrite: true);
-            DurableFile.Sync(folder.FileOf(cid).FullName);
-            return true;
+            var notes = new NoteCopier(context.Client, device.Options.Key, lacks);
+            var self = new CopiedPerson(copy.People.Profile.Did, copy.People.Profile.Name);
+            var conversations = await messages.CopyAsync(copier, people, names, cancellationToken);
+            conversations.AddRange(await notes.CopyThreadsAsync(self, names, cancellationToken));
+            copy = copy with { Conversations = conversations, Notes = await notes.CopyNotesAsync(replica, cancellationToken) };
         }
 
-        try
-        {
-            await OutputFile.ResumeAsync(
-                folder.FileOf(cid), "export", file => content.GetAsync(cid, file, cancellationToken: cancellationToken));
-            return true;
-        }
-        catch (VivimException e) when (FileCollector.IsLacking(e))
-        {
-            return false;
-        }
+        return copy with { Lacks = [.. lacks, .. missing.Select(file => file.Describe(published))] };
     }
 }

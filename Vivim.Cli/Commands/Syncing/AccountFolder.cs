@@ -1,70 +1,50 @@
+using System.Text;
 using System.Text.Json;
-using System.Text.Json.Serialization;
+using Vivim.Cli.Commands.Copying;
 using Vivim.Cli.Keys;
 using Vivim.Cli.Output;
 using Vivim.Protocol;
 using Vivim.Protocol.Content;
-using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands.Syncing;
 
-/// <summary>A file of an exported account.</summary>
-/// <param name="Reason">That of its pin.</param>
-/// <param name="IsPublished">Whether a post or the profile named it at the time of the export.</param>
-internal sealed record ExportedFile(string Cid, string Reason, bool IsPublished);
-
-/// <summary>A preference of an exported account.</summary>
-internal sealed record ExportedPreference(V1.PreferenceKind Kind, string Name, string Value);
-
-/// <summary>The file account.json. An export writes it last, so it marks a complete one.</summary>
-/// <param name="Genesis">The hash of the genesis.</param>
-/// <param name="Posts">The ids of the person's posts.</param>
-/// <param name="Logs">SHA-256 of logs.bin.</param>
-internal sealed record AccountManifest(
-    int Format,
-    string Person,
-    string Genesis,
-    IReadOnlyList<string> Posts,
-    IReadOnlyList<ExportedFile> Files,
-    IReadOnlyList<ExportedPreference> Preferences,
-    string Logs)
-{
-    public const int CurrentFormat = 1;
-}
-
-/// <summary>The folder of an exported account: account.json, logs.bin and files/CID.</summary>
+/// <summary>The folder into which an account is exported (docs/spec/export.md). Only its owner can read it.</summary>
 internal sealed class AccountFolder(DirectoryInfo folder)
 {
-    private const int MaxManifestBytes = 256 << 20;
-    private const int MaxLogBytes = 1_200 << 20;
+    public const string Manifest = "account.json";
+    public const string Logs = "logs.bin";
+    public const string History = "history.bin";
+    public const string Files = "files";
 
-    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
-    {
-        WriteIndented = true,
-        RespectNullableAnnotations = true,
-        RespectRequiredConstructorParameters = true,
-        Converters = { new JsonStringEnumConverter(JsonNamingPolicy.KebabCaseLower) },
-    };
+    /// <summary>An empty file that is there while an export runs. It tells a repeat that the folder's content is its own.</summary>
+    private const string Marker = "unfinished";
 
-    private string ManifestPath => Path.Combine(folder.FullName, "account.json");
+    private static readonly string[] Subfolders = ["media", "messages"];
 
-    private string LogsPath => Path.Combine(folder.FullName, "logs.bin");
+    /// <summary>What a repeat writes anew. It keeps the files, which may have taken long to fetch.</summary>
+    private static readonly string[] Derived =
+        [Manifest, Logs, History, "index.html", "posts.json", "people.json", "messages.json", "notes.json"];
 
-    private string FilesPath => Path.Combine(folder.FullName, "files");
+    /// <summary>The page to open first.</summary>
+    public string IndexPath => PathOf("index.html");
 
-    public FileInfo FileOf(Cid cid) => new(Path.Combine(FilesPath, $"{cid}"));
+    public FileInfo FileOf(Cid cid) => new(PathOf($"{Files}/{cid}"));
 
-    /// <summary>Creates the folder for its owner alone, or takes an empty one or that of an interrupted export.</summary>
+    /// <summary>Creates the folder, or takes an empty one or that of an interrupted export.</summary>
     /// <exception cref="CommandFailedException">FILE_EXISTS.</exception>
     public void Begin()
     {
-        if (folder.Exists && FolderEntries.List(folder.FullName).Any(entry => entry != FilesPath))
+        string[] own = File.Exists(PathOf(Marker)) ? [Files, Marker, .. Subfolders, .. Derived] : [Files];
+        if (folder.Exists && FolderEntries.List(folder.FullName).Except(own.Select(PathOf)).Any())
         {
             throw new CommandFailedException(
                 "FILE_EXISTS", $"{folder} is not empty, and nothing is written over: name a new folder");
         }
 
-        CreatePrivate(folder.FullName, FilesPath);
+        CreatePrivate(folder.FullName, PathOf(Files));
+        if (!File.Exists(PathOf(Marker))) DurableFile.Create(PathOf(Marker), [], KeyStore.OwnerOnly);
+        foreach (var path in Subfolders.Select(PathOf).Where(Directory.Exists)) Directory.Delete(path, recursive: true);
+        foreach (var name in Derived) File.Delete(PathOf(name));
     }
 
     /// <summary>Creates those of some folders that are missing, for their owner alone.</summary>
@@ -77,50 +57,51 @@ internal sealed class AccountFolder(DirectoryInfo folder)
         }
     }
 
-    public void Complete(AccountManifest manifest, byte[] logs)
+    /// <summary>Writes a new file, and removes it again if that fails.</summary>
+    /// <param name="name">Its path from the folder.</param>
+    public void Write(string name, Action<Stream> fill)
     {
-        DurableFile.SyncFolder(FilesPath);
-        DurableFile.Create(LogsPath, logs, KeyStore.OwnerOnly);
-        DurableFile.Create(ManifestPath, JsonSerializer.SerializeToUtf8Bytes(manifest, Json), KeyStore.OwnerOnly);
-    }
-
-    /// <exception cref="CommandFailedException">EXPORT_INVALID.</exception>
-    public AccountManifest ReadManifest()
-    {
-        if (!File.Exists(ManifestPath))
-        {
-            throw Invalid($"{folder} has no account.json: name the folder of a finished export");
-        }
-
+        var path = PathOf(name);
+        CreatePrivate(Path.GetDirectoryName(path)!);
+        var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
+        if (!OperatingSystem.IsWindows()) options.UnixCreateMode = KeyStore.OwnerOnly;
+        var file = new FileStream(path, options);
         try
         {
-            using var json = JsonDocument.Parse(RegularFile.ReadText(ManifestPath, MaxManifestBytes));
-            if (json.Deserialize<Header>(Json) is { Format: not AccountManifest.CurrentFormat } other)
+            using (file)
             {
-                throw Invalid($"{ManifestPath} has the format {other.Format}, which needs another release of vivim");
+                fill(file);
+                file.Flush(flushToDisk: true);
             }
-
-            return json.Deserialize<AccountManifest>(Json) is { } manifest && IsWellFormed(manifest)
-                ? manifest
-                : throw Invalid($"{ManifestPath} is damaged: it has an invalid id, CID or preference");
         }
-        catch (JsonException e)
+        catch
         {
-            throw Invalid($"{ManifestPath} is damaged: {e.Message}");
+            File.Delete(path);
+            throw;
         }
     }
 
-    /// <exception cref="CommandFailedException">EXPORT_INVALID.</exception>
-    public byte[] ReadLogs(AccountManifest manifest)
+    /// <summary>Writes the pages and their JSON.</summary>
+    public void Write(AccountCopy copy)
     {
-        var logs = RegularFile.Read(LogsPath, MaxLogBytes);
-        return Hash256.Of(logs).ToString() == manifest.Logs
-            ? logs
-            : throw Invalid($"{LogsPath} is damaged: its hash is not the one in account.json");
+        foreach (var (name, page) in CopyPages.Render(copy)) Write(name, file => file.Write(Encoding.UTF8.GetBytes(page)));
+        WriteJson("posts.json", copy.Posts);
+        WriteJson("people.json", copy.People);
+        if (copy.Conversations is not null) WriteJson("messages.json", copy.Conversations);
+        if (copy.Notes is not null) WriteJson("notes.json", copy.Notes);
     }
 
-    /// <summary>Whether a file is there with the bytes that its name says.</summary>
-    public bool IsIntact(Cid cid) => IsIntact(FileOf(cid).FullName, cid);
+    /// <summary>Writes what an import reads, and makes the folder durable.</summary>
+    public void Complete(AccountManifest manifest, byte[] logs, byte[] history)
+    {
+        Write(Logs, file => file.Write(logs));
+        Write(History, file => file.Write(history));
+        foreach (var path in Subfolders.Append(Files).Select(PathOf).Where(Directory.Exists)) DurableFile.SyncFolder(path);
+        WriteJson(Manifest, manifest);
+        DurableFile.SyncFolder(folder.FullName);
+        File.Delete(PathOf(Marker));
+        DurableFile.SyncFolder(folder.FullName);
+    }
 
     /// <summary>Whether a path holds the bytes of a CID.</summary>
     public static bool IsIntact(string path, Cid cid)
@@ -132,11 +113,8 @@ internal sealed class AccountFolder(DirectoryInfo folder)
 
     public static CommandFailedException Invalid(string message) => new("EXPORT_INVALID", message);
 
-    /// <summary>The serializer lets null elements of lists through.</summary>
-    private static bool IsWellFormed(AccountManifest manifest) =>
-        manifest.Posts.All(id => id is not null && IdArgument.IsId(id))
-        && manifest.Files.All(file => file is not null && Cid.TryParse(file.Cid, out _))
-        && manifest.Preferences.All(preference => preference is not null && Enum.IsDefined(preference.Kind));
+    private void WriteJson<T>(string name, T value) =>
+        Write(name, file => JsonSerializer.Serialize(file, value, AccountManifest.Json));
 
-    private sealed record Header(int Format);
+    private string PathOf(string name) => Path.GetFullPath(name, folder.FullName);
 }

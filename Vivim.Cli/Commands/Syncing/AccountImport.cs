@@ -1,132 +1,92 @@
 using Vivim.Cli.Commands.Messages;
 using Vivim.Cli.Output;
-using Vivim.Client;
 using Vivim.Devices;
-using Vivim.Devices.Replicas;
 using Vivim.Protocol;
 using Vivim.Protocol.Content;
-using Vivim.Protocol.Encoding;
-using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
+using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands.Syncing;
 
 /// <summary>
-/// Brings an exported account to the called operator. It checks the whole folder before it sends anything, and moves the
-/// mailbox only once the files are there. It can be repeated after an interruption.
+/// Brings an exported account to the called operator, and lists what it could not bring. It moves the mailbox only once
+/// the files are there. It can be repeated.
 /// </summary>
 internal static class AccountImport
 {
-    public static async Task RunAsync(CommandContext context, AccountFolder folder, CancellationToken cancellationToken)
+    /// <param name="recoveryKey">Opens an export that is older than the signing key.</param>
+    public static async Task RunAsync(
+        CommandContext context, ExportSource source, SigningKey? recoveryKey, CancellationToken cancellationToken)
     {
-        var manifest = folder.ReadManifest();
         using var key = context.OpenKey();
         using var device = await DeviceFolder.OpenAsync(context, key, cancellationToken);
-        var logs = ReadLogs(folder, manifest, device);
-        var identity = await context.Client.GetIdentityAsync(device.Person, cancellationToken);
-        if (identity.SigningKey != $"{Did.OfKey(key.PublicKey)}")
-        {
-            throw new CommandFailedException("SIGNER_NOT_AUTHORIZED", "only your signing key can move your account");
-        }
+        var export = await OpenedExport.OpenAsync(source, device, recoveryKey, cancellationToken);
+        await RequireSigningKeyAsync(context, device, cancellationToken);
 
+        var known = export.Manifest?.Posts.Select(Hash256.FromHex) ?? [];
         var published = await PublishedFiles.ProveAsync(
-            context, device.Genesis, device.Person, manifest.Posts.Select(Hash256.FromHex), onlyReads: false, cancellationToken);
-        var files = ChooseFiles(folder, manifest, published);
+            context, device.Genesis, device.Person, known, onlyReads: false, cancellationToken);
+        export.Lacks.AddRange(published.Unknown.Select(
+            id => $"the post {id}, which this node's chain does not have: repeat this if the node is catching up"));
+        var files = ChooseFiles(export.Manifest, published);
+        var missing = await FileCollector.CollectAsync(
+            context.Terminal,
+            context.Client.Content(key),
+            files,
+            cid => source.TryOpen(cid) ?? published.Copies.TryOpen(cid),
+            cancellationToken);
 
-        var content = context.Client.Content(key);
-        foreach (var refused in await UploadAsync(context, content, folder, files, cancellationToken))
-        {
-            files.Remove(refused);
-            context.Terminal.Warn($"{refused} is left out, because this operator has taken it down");
-        }
-
-        var missing = await FileCollector.CollectAsync(context.Terminal, content, published, cancellationToken);
-        var feeds = context.Client.Feeds(key);
-        foreach (var preference in manifest.Preferences)
-        {
-            await feeds.PreferAsync(preference.Kind, preference.Name, preference.Value, cancellationToken);
-        }
+        // Blocks come before the device reads, so that it confirms nothing to a blocked person.
+        var preferences = new PreferenceCopy(context, key);
+        var imported = ChoosePreferences(export);
+        await preferences.RestoreAsync(imported, cancellationToken);
+        if (export.History is { } history) context.Terminal.ShowWarnings(await device.AdoptAsync(history, cancellationToken));
 
         using var replica = await ReplicaFolder.OpenAsync(context, key, cancellationToken);
-        var report = await replica.ImportAsync(device, logs, cancellationToken);
-        await new PreferenceCopy(context, key).SyncAsync(cancellationToken);
+        var archiveKeys = export.History?.ArchiveKeys ?? export.Logs?.Keys ?? [];
+        var report = await replica.ImportAsync(device, export.Logs?.Operations ?? [], archiveKeys, cancellationToken);
+        await preferences.SyncAsync(cancellationToken);
         var status = replica.ReadStatus();
-        var stored = published.Files.Keys.Union(files.Keys).Except(missing).Count();
-        new MovedAccount(published, stored, manifest.Preferences.Count, status, missing).Show(context.Terminal);
-        if (!logs.HasKeys && status.Locked > 0)
+        if (export.Logs is { HasKeyBox: true, Keys: null } && status.Locked > 0)
         {
-            context.Terminal.Warn("another key has made this export: to open all changes, import it with that key too");
+            export.Lacks.Add("the keys of some drafts, since another key has made this export; see: vivim messages restore --help");
         }
 
+        var present = imported.Count(preference => preference.Value.Length > 0);
+        new MovedAccount(published, files.Count - missing.Count, present, export.History, status, missing, export.Lacks)
+            .Show(context.Terminal);
         SyncCommands.Warn(context.Terminal, report, status);
         context.Terminal.Remark($"Your mailbox is at this operator now. Point your other devices to it.");
     }
 
-    private static LogExport ReadLogs(AccountFolder folder, AccountManifest manifest, MessageDevice device)
+    private static async Task RequireSigningKeyAsync(
+        CommandContext context, MessageDevice device, CancellationToken cancellationToken)
     {
-        if (manifest.Genesis != $"{device.Genesis.Hash}")
+        var identity = await context.Client.GetIdentityAsync(device.Person, cancellationToken);
+        if (identity.SigningKey != $"{Did.OfKey(device.Options.Key.PublicKey)}")
         {
-            throw AccountFolder.Invalid($"the export is of the genesis {manifest.Genesis}, and this node has another");
-        }
-
-        if (manifest.Person != $"{device.Person}")
-        {
-            throw AccountFolder.Invalid($"the export is of {manifest.Person}, and this key is of {device.Person}");
-        }
-
-        try
-        {
-            return LogExport.Read(folder.ReadLogs(manifest), device);
-        }
-        catch (MalformedException e)
-        {
-            throw AccountFolder.Invalid($"logs.bin is refused: {e.Message}");
+            throw new CommandFailedException("SIGNER_NOT_AUTHORIZED", "only your signing key can move your account");
         }
     }
 
-    /// <summary>
-    /// Leaves out the files of the posts that have been deleted since the export.
-    /// </summary>
-    private static Dictionary<Cid, string> ChooseFiles(
-        AccountFolder folder, AccountManifest manifest, PublishedFiles published)
+    /// <summary>Adds the export's pins to the published files, without those of posts that have been deleted since.</summary>
+    private static Dictionary<Cid, string> ChooseFiles(AccountManifest? manifest, PublishedFiles published)
     {
-        Dictionary<Cid, string> chosen = [];
-        foreach (var file in manifest.Files)
+        Dictionary<Cid, string> chosen = new(published.Files);
+        foreach (var file in manifest?.Files ?? [])
         {
             var cid = Cid.Parse(file.Cid);
-            if (file is { IsPublished: true, Reason: PostFiles.PinReason } && !published.Files.ContainsKey(cid)) continue;
-            chosen[cid] = folder.IsIntact(cid)
-                ? file.Reason
-                : throw AccountFolder.Invalid($"{folder.FileOf(cid)} is missing or damaged, so nothing is imported");
+            if (file is not { IsPublished: true, Reason: PostFiles.PinReason }) chosen[cid] = file.Reason;
         }
 
         return chosen;
     }
 
-    /// <returns>The files that this operator has taken down.</returns>
-    private static Task<List<Cid>> UploadAsync(
-        CommandContext context,
-        ContentClient content,
-        AccountFolder folder,
-        Dictionary<Cid, string> files,
-        CancellationToken cancellationToken) =>
-        ProgressBars.RunAsync(context.Terminal, async report =>
-        {
-            List<Cid> refused = [];
-            foreach (var (number, (cid, reason)) in files.Index())
-            {
-                try
-                {
-                    await FileCollector.PinAsync(content, cid, folder.FileOf(cid).FullName, reason, cancellationToken);
-                }
-                catch (VivimException e) when (e.Reason == ErrorReason.FileTakenDown.Name)
-                {
-                    refused.Add(cid);
-                }
-
-                report("files", number + 1, files.Count);
-            }
-
-            return refused;
-        });
+    /// <summary>The history has each preference's time, so that an old export undoes no later change.</summary>
+    private static List<V1.Preference> ChoosePreferences(OpenedExport export)
+    {
+        var untimed = (export.Manifest?.Preferences ?? [])
+            .Select(one => new V1.Preference { Kind = one.Kind, Name = one.Name, Value = one.Value });
+        return [.. (export.History?.Preferences ?? []).UnionBy(untimed, PreferenceCopy.KeyOf)];
+    }
 }

@@ -41,8 +41,7 @@ internal sealed class PreferenceCopy(CommandContext context, SigningKey key)
         var lost = own.FindAll(one => listed[KeyOf(one)].All(other => other.ChangedMs < one.ChangedMs));
         if (lost.Count > 0)
         {
-            // Removals come first, since they make room.
-            foreach (var one in lost.OrderBy(one => one.Value.Length)) await RestoreAsync(one, cancellationToken);
+            await RestoreAsync(lost, cancellationToken);
             answer = await feeds.ListPreferenceChangesAsync(cancellationToken);
         }
 
@@ -57,7 +56,14 @@ internal sealed class PreferenceCopy(CommandContext context, SigningKey key)
         Write(Read(FilePath).Concat(inherited).OrderByDescending(one => one.ChangedMs).DistinctBy(KeyOf));
     }
 
-    private static (V1.PreferenceKind, string) KeyOf(V1.Preference preference) => (preference.Kind, preference.Name);
+    /// <summary>Hands changes to the operator, and warns of each that it refuses. One without a time counts as new.</summary>
+    public async Task RestoreAsync(IEnumerable<V1.Preference> changes, CancellationToken cancellationToken)
+    {
+        // Removals come first, since they make room.
+        foreach (var change in changes.OrderBy(one => one.Value.Length)) await RestoreAsync(change, cancellationToken);
+    }
+
+    public static (V1.PreferenceKind, string) KeyOf(V1.Preference preference) => (preference.Kind, preference.Name);
 
     private async Task RestoreAsync(V1.Preference change, CancellationToken cancellationToken)
     {

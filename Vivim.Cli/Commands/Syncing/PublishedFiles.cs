@@ -9,6 +9,13 @@ using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands.Syncing;
 
+/// <summary>A post as the chain proves it.</summary>
+internal sealed record ProvenPost(Hash256 Id, PostRecord Record)
+{
+    /// <summary>The revisions that edits have replaced, oldest first.</summary>
+    public List<Revision> Earlier { get; } = [];
+}
+
 /// <summary>The files that a person's posts and profile name, as the chain proves them.</summary>
 internal sealed class PublishedFiles
 {
@@ -22,7 +29,13 @@ internal sealed class PublishedFiles
     public PublishedFolder Copies { get; }
 
     /// <summary>The person's posts that are not deleted.</summary>
-    public List<Hash256> Posts { get; } = [];
+    public List<ProvenPost> Posts { get; } = [];
+
+    /// <summary>The posts that the caller knows and the chain lacks, as after a restore or on a node that is behind.</summary>
+    public List<Hash256> Unknown { get; } = [];
+
+    /// <summary>Null if the person has none.</summary>
+    public Revision? Profile { get; private set; }
 
     /// <summary>The texts and attachments of all revisions, each with the reason to pin it.</summary>
     public Dictionary<Cid, string> Files { get; } = [];
@@ -44,39 +57,45 @@ internal sealed class PublishedFiles
     {
         var client = context.Client;
         var published = new PublishedFiles(new PublishedFolder(context.Keys, person));
-        var ids = await ListAsync(client.PublicFeeds(), person, cancellationToken);
-        ids.UnionWith(known);
+        var listed = await ListAsync(client.PublicFeeds(), person, cancellationToken);
+        var expected = known.ToHashSet();
         var isCurrent = true;
         if (onlyReads) isCurrent = await ChainStall.TryAwaitCertifiedAsync(context, cancellationToken);
         else await client.AwaitCertifiedAsync(cancellationToken);
-        List<(byte[] Key, string Reason, string Use)> earlier = [];
-        foreach (var batch in ids.Union(published.Copies.ListPosts()).Chunk(KeysPerProof))
+        List<(byte[] Key, ProvenPost? Post)> revisions = [];
+        foreach (var batch in listed.Union(expected).Union(published.Copies.ListPosts()).Chunk(KeysPerProof))
         {
             var facts = await client.ProveFactsAsync(batch.Select(id => SocialKey.Post(id)), genesis, cancellationToken);
             foreach (var id in batch)
             {
-                // The copy may be of another chain, and a listed post may be in the block that proofs lack.
-                if ((!ids.Contains(id) || !isCurrent) && facts.PostOf(id) is null) continue;
-                var post = facts.PostOf(id) ?? throw new CommandFailedException(
-                    "POST_UNKNOWN", $"the chain has no post {id} at height {facts.Height}: wait until this node catches up");
+                if (facts.PostOf(id) is not { } post)
+                {
+                    // The copy may be of another chain, and a listed post may be in the block that proofs lack.
+                    if (expected.Contains(id)) published.Unknown.Add(id);
+                    if (!listed.Contains(id) || !isCurrent) continue;
+                    throw new CommandFailedException(
+                        "POST_UNKNOWN", $"the chain has no post {id} at height {facts.Height}: wait until this node catches up");
+                }
+
                 if (post.IsDeleted) published.Copies.Remove(id);
                 if (post.IsDeleted || post.Author != person) continue;
-                published.Posts.Add(id);
+                var proven = new ProvenPost(id, post);
+                published.Posts.Add(proven);
                 published.Add(post.Latest, PostFiles.PinReason, $"post {id}");
-                earlier.AddRange(Enumerable.Range(0, (int)post.Edits).Select(number =>
-                    (SocialKey.Revision(id, (uint)number), PostFiles.PinReason, $"an earlier version of post {id}")));
+                for (var number = 0u; number < post.Edits; number++) revisions.Add((SocialKey.Revision(id, number), proven));
             }
         }
 
         // The profile comes last, since its reason keeps a file when a post with the same file is deleted.
-        earlier.Add((SocialKey.Profile(person), "profile", "your profile"));
-        foreach (var batch in earlier.Chunk(KeysPerProof))
+        revisions.Add((SocialKey.Profile(person), null));
+        foreach (var batch in revisions.Chunk(KeysPerProof))
         {
             var facts = await client.ProveFactsAsync(batch.Select(one => one.Key), genesis, cancellationToken);
-            foreach (var (key, reason, use) in batch)
+            foreach (var (key, post) in batch)
             {
                 if (facts.ValueOf(key) is not { } value) continue;
-                published.Add(Revision.FromBytes(value.Span), reason, use);
+                if (post is null) published.AddProfile(Revision.FromBytes(value.Span));
+                else published.AddEarlier(post, Revision.FromBytes(value.Span));
             }
         }
 
@@ -84,7 +103,7 @@ internal sealed class PublishedFiles
     }
 
     /// <summary>Says for people what a file is, such as the text of which post.</summary>
-    public string Describe(Cid file) => uses.GetValueOrDefault(file, "a file that you have pinned");
+    public string Describe(Cid file) => uses.GetValueOrDefault(file, "a pinned file, or that of a message");
 
     private static async Task<HashSet<Hash256>> ListAsync(FeedClient feeds, Did person, CancellationToken cancellationToken)
     {
@@ -99,6 +118,18 @@ internal sealed class PublishedFiles
         }
         while (pages.HasMore);
         return ids;
+    }
+
+    private void AddProfile(Revision profile)
+    {
+        Profile = profile;
+        Add(profile, "profile", "your profile");
+    }
+
+    private void AddEarlier(ProvenPost post, Revision revision)
+    {
+        post.Earlier.Add(revision);
+        Add(revision, PostFiles.PinReason, $"an earlier version of post {post.Id}");
     }
 
     private void Add(Revision revision, string reason, string use)

@@ -39,12 +39,13 @@ internal sealed class PublishedFolder(KeyStore keys, Did person)
         if (Directory.Exists(PathOf(post))) Directory.Delete(PathOf(post), recursive: true);
     }
 
-    /// <summary>The path of an intact copy, or null. The first call lists the folder for all later ones.</summary>
-    public string? Find(Cid cid)
+    /// <summary>Opens an intact copy, or returns null. The first call lists the folder for all later ones.</summary>
+    public Stream? TryOpen(Cid cid)
     {
         if (!Directory.Exists(root)) return null;
         paths ??= Directory.EnumerateFiles(root, "*", SearchOption.AllDirectories).ToLookup(path => Path.GetFileName(path));
-        return paths[$"{cid}"].FirstOrDefault(path => AccountFolder.IsIntact(path, cid));
+        var intact = paths[$"{cid}"].FirstOrDefault(path => AccountFolder.IsIntact(path, cid));
+        return intact is null ? null : RegularFile.Open(intact);
     }
 
     private string PathOf(Hash256? post) => Path.Combine(root, post?.ToString() ?? "profile");

@@ -61,7 +61,7 @@ export function DeleteDialog({ onClose }: { onClose: () => void }): ReactNode {
       <UnsentWarning />
       <div className="flex flex-col gap-2 text-sm">
         <p>To keep a copy of your posts and messages, export them first.</p>
-        <ExportControls />
+        <ExportControls isPrivateAtFirst />
       </div>
       <form onSubmit={submit} className="grid grid-cols-1 gap-4">
         <Field label={`Type “${CONFIRMATION}” to confirm`}>

@@ -5,7 +5,7 @@ import { pluralize } from "../text/format.ts";
 import { Alert } from "../ui/alert.tsx";
 import { Progress } from "../ui/progress.tsx";
 import type { MissingFile } from "./files.ts";
-import { dismissJob, type Job, startJob, useJob } from "./jobs.ts";
+import { dismissJob, isComplete, type Job, startJob, useJob } from "./jobs.ts";
 
 const WORDS = {
   move: { running: "Moving your account", done: "Your mailbox is here now. This operator keeps" },
@@ -14,7 +14,7 @@ const WORDS = {
 
 /** The progress of a move or an export, and then what it lacks. */
 export function JobStatus({ job, className }: { job: Job; className?: string }): ReactNode {
-  const { progress, report, error, source } = useJob(job);
+  const { progress, report, error, input } = useJob(job);
   const { running, done } = WORDS[job];
   if (progress !== undefined) {
     return (
@@ -25,24 +25,29 @@ export function JobStatus({ job, className }: { job: Job; className?: string }):
     );
   }
   if (!report && !error) return null;
-  const isComplete = report?.missing.length === 0 && !report.warning;
+  const isDone = report !== undefined && isComplete(report);
   const problemVariant = report ? "warning" : "destructive";
   return (
-    <Alert variant={isComplete ? "default" : problemVariant} className={className}>
+    <Alert variant={isDone ? "default" : problemVariant} className={className}>
       {report ? (
         <>
           <p>
             {done} {pluralize(report.files, "text or file", "texts and files")} of your account, which has{" "}
-            {pluralize(report.posts, "public post")}. {report.warning}
+            {pluralize(report.posts, "public post")}.
           </p>
-          <MissingFiles files={report.missing} />
-          {report.advice && <p className="my-2">{report.advice}</p>}
+          {report.warnings.map((warning) => (
+            <p key={warning} className="my-2 wrap-anywhere">
+              {warning}
+            </p>
+          ))}
+          {isDone ? <p>No file is missing.</p> : <MissingFiles files={report.missing} />}
+          <p className="my-2">{report.advice}</p>
         </>
       ) : (
         <p>{describeError(error)}</p>
       )}
-      {!isComplete && (
-        <button type="button" className="link me-4" onClick={() => startJob(job, source)}>
+      {!isDone && (
+        <button type="button" className="link me-4" onClick={() => startJob(job, input)}>
           Try again
         </button>
       )}
@@ -54,7 +59,7 @@ export function JobStatus({ job, className }: { job: Job; className?: string }):
 }
 
 function MissingFiles({ files }: { files: MissingFile[] }): ReactNode {
-  if (files.length === 0) return <p>No file is missing.</p>;
+  if (files.length === 0) return null;
   return (
     <>
       <p className="font-semibold">{pluralize(files.length, "file is", "files are")} missing:</p>

@@ -15,7 +15,7 @@ export function MoveDialog({ source, onClose }: { source?: ExportSource; onClose
       description={`${EFFECT} ${source ? WITH_EXPORT : WITHOUT_EXPORT}`}
       confirmLabel="Move"
       confirmVariant="default"
-      onConfirm={async () => startJob("move", source)}
+      onConfirm={async () => startJob("move", { source })}
       onClose={onClose}
     />
   );

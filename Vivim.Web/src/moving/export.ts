@@ -1,9 +1,12 @@
-// Writes the folder of docs/spec/sync.md#an-account-export as a zip file.
+// Writes the folder of docs/spec/export.md as a zip file.
 import { create, toBinary } from "@bufbuild/protobuf";
 import { BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
 import { MAX_FILE_BYTES } from "@vivim/client/internal/messages/attachments.ts";
+import type { Message } from "@vivim/client/internal/messages/events/view.ts";
+import { hasLockedArchive } from "@vivim/client/internal/messages/history.ts";
 import { syncPreferences } from "@vivim/client/internal/messages/preference-copy.ts";
 import { collectHistory } from "@vivim/client/internal/messages/transfer/collect.ts";
+import type { History } from "@vivim/client/internal/messages/transfer/format.ts";
 import { sealHistory } from "@vivim/client/internal/messages/transfer/history-file.ts";
 import { FileTooLarge } from "@vivim/client/internal/node/download.ts";
 import { getReason } from "@vivim/client/internal/node/errors.ts";
@@ -14,90 +17,94 @@ import { device, requireSession } from "../device/device.ts";
 import { getMessageDevice, readChainKeys } from "../messages/device.ts";
 import { download } from "../node/files.ts";
 import { requestSync } from "../sync/background.ts";
-import { listBookmarks } from "../sync/bookmarks.ts";
-import { listValues } from "../sync/register.ts";
-import { listEntries, openReplica, readStatus } from "../sync/replica.ts";
+import { openReplica, readStatus } from "../sync/replica.ts";
 import { saveFile } from "../ui/save-file.ts";
-import { listPins, type OnProgress, type OwnFile, provePublished, type Report, takeEach } from "./files.ts";
-import { FOLDER, ZippedFolder } from "./zip.ts";
+import { CopyNames } from "./copy-names.ts";
+import { type AccountCopy, formatTime } from "./copy.ts";
+import { type Copying, FileCopier } from "./file-copier.ts";
+import {
+  listPins,
+  type MissingFile,
+  type OnProgress,
+  type OwnFile,
+  provePublished,
+  type Published,
+  type Report,
+  takeEach,
+} from "./files.ts";
+import type { JobInput } from "./jobs.ts";
+import { copyConversations, listAttachments, readMessages } from "./message-copier.ts";
+import { copyNotes, copyThreads } from "./note-copier.ts";
+import { renderPages } from "./pages.ts";
+import { PersonNames } from "./person-names.ts";
+import { copyPeople, copyPosts } from "./public-copier.ts";
+import { FOLDER, TOO_LARGE, ZippedFolder } from "./zip.ts";
 
 const FORMAT = 1;
 
-// Without ZIP64, a file ends at 65,535 entries and 4 GiB.
-const MAX_FILES = 65_000;
+/** Half of a zip file's room, since each file may have a named copy. */
 const MAX_TOTAL_BYTES = 2_000_000_000;
 
-const TOO_LARGE = "It does not fit into a browser's export. Use “vivim account export”.";
+/** The reason with which an operator keeps the file of somebody else's message. */
+const RECEIVED = "received attachment";
 
 const SIGNED_OUT =
-  "This browser has lost access to your account. The export has its messages, drafts and bookmarks up to then, and no " +
-  "files of messages. Your new operator fetches those while this one runs.";
+  "what has come since this browser lost access to your account. It also has no files of messages, which your new " +
+  "operator fetches while this one runs";
 
-const INSTRUCTIONS = `This is the export of a VIVIM account.
-Only history.bin, logs.bin and the attachments of messages are encrypted.
-Not included: signing keys, unsent and expiring messages, threads with your assistant, and grants.
-
-To bring it to another operator, sign in to its app by your recovery code.
-In Settings, choose the zip file under "Move to this operator".
-
-The command line takes all but the messages and circles. With your recovery code in the file CODE:
-  vivim id recover NAME --recovery CODE --node ADDRESS
-  vivim account import ${FOLDER} --key NAME --node ADDRESS
-The first command signs out all your devices. Skip it if the command line has your signing key.
-
-The keys of logs.bin are at your old operator. If it still runs, give the first command its address.
-Otherwise the import cannot open your drafts and bookmarks. notes.json has them as text.`;
-
-/** Saves what only the user's operator has as a download. It changes nothing there but for a sync. */
-export async function exportAccount(onProgress: OnProgress): Promise<Report> {
+/** Saves the account as a download, to read and to import. It changes nothing at the operator but for a sync. */
+export async function exportAccount(onProgress: OnProgress, { withPrivate }: JobInput): Promise<Report> {
   await requestSync();
   const pins = await unlessSignedOut(listPins());
   const hasAccess = (await unlessSignedOut(syncPreferences(getMessageDevice()))) !== undefined;
-  const warning = hasAccess ? await describeReplica() : SIGNED_OUT;
+  const lacks = hasAccess ? await listLacks() : [SIGNED_OUT];
   const published = await provePublished();
   const history = await collectHistory(getMessageDevice());
-  const preferences = history.preferences.filter(({ value }) => value);
+  const messages = withPrivate ? await readMessages(history) : undefined;
   const wanted = new Map(published.files);
+  for (const cid of hasAccess && messages ? listAttachments(history, messages) : []) {
+    if (!wanted.has(cid)) wanted.set(cid, { cid, label: "File of a message", reason: RECEIVED });
+  }
   for (const [cid, reason] of pins ?? []) wanted.set(cid, { cid, label: "Pinned file", ...wanted.get(cid), reason });
 
-  const folder = new ZippedFolder();
-  const files: { cid: string; reason: string; isPublished: boolean }[] = [];
-  let room = MAX_TOTAL_BYTES;
+  const copying: Copying = { folder: new ZippedFolder(), stored: new Map(), names: new CopyNames(), lacks };
+  const { folder, stored } = copying;
+  const missing = await storeFiles([...wanted.values()], copying, onProgress);
+  const copy = await copyAccount(published, history, messages, copying);
+  addCopy(folder, { ...copy, lacks: [...lacks, ...missing.map(describeMissing)] });
 
-  async function addFile({ cid, reason }: OwnFile): Promise<void> {
-    if (files.length >= MAX_FILES) throw new Error(TOO_LARGE);
-    // Only a real CID passes the download's check, so the node cannot choose a path.
-    const file = await download(cid, Math.min(room, MAX_FILE_BYTES)).catch((error: unknown) => {
-      throw error instanceof FileTooLarge ? new Error(TOO_LARGE) : error;
-    });
-    room -= file.size;
-    folder.add(`files/${cid}`, new Uint8Array(await file.arrayBuffer()));
-    files.push({ cid, reason, isPublished: published.files.has(cid) });
-  }
-
-  const missing = await takeEach([...wanted.values()], addFile, onProgress);
-  const report = { posts: published.posts.length, files: files.length, missing, warning };
   const logs = await encodeLogs();
   const manifest = {
     format: FORMAT,
     person: requireSession().did,
     genesis: device.genesis.hash,
-    posts: published.posts,
-    files,
-    preferences: preferences.map(({ kind, name, value }) => ({ kind: nameKind(kind), name, value })),
+    posts: published.posts.map(({ id }) => id),
+    files: [...wanted.values()]
+      .filter(({ cid }) => stored.has(cid))
+      .map(({ cid, reason }) => ({ cid, reason, isPublished: published.files.has(cid) })),
+    preferences: history.preferences
+      .filter(({ value }) => value)
+      .map(({ kind, name, value }) => ({ kind: nameKind(kind), name, value })),
     logs: toHex(sha256(logs)),
   };
-  folder.add("README.txt", utf8(writeReadme(report)));
-  folder.add("notes.json", encodeJson(await readNotes()));
   folder.add("history.bin", await sealHistory(getMessageDevice(), readChainKeys(), history));
   folder.add("logs.bin", logs);
   folder.add("account.json", encodeJson(manifest));
   saveFile(folder.finish(), `${FOLDER}.zip`);
-  return report;
+  return {
+    posts: published.posts.length,
+    files: stored.size,
+    missing,
+    warnings: lacks.map((lack) => `It lacks ${lack.replace(/\.$/, "")}.`),
+    advice: "To read it, unpack the zip file and open index.html.",
+  };
 }
 
 const nameKind = (kind: PreferenceKind) => PreferenceKind[kind].toLowerCase().replaceAll("_", "-");
 const encodeJson = (value: unknown) => utf8(JSON.stringify(value, null, 2));
+
+const describeMissing = ({ cid, label, post, problem }: MissingFile) =>
+  `${cid}, ${label.toLowerCase()}${post ? ` (${post})` : ""}: ${problem}`;
 
 /** A recovery at the new operator signs this browser out, and it may have the only copy of the history. */
 function unlessSignedOut<T>(call: Promise<T>): Promise<T | undefined> {
@@ -108,14 +115,62 @@ function unlessSignedOut<T>(call: Promise<T>): Promise<T | undefined> {
 }
 
 /** An operator that no longer takes the user's changes must not keep them from leaving. */
-async function describeReplica(): Promise<string | undefined> {
+async function listLacks(): Promise<string[]> {
   const { failure, locked } = await readStatus();
+  const lacks: string[] = [];
   if (failure)
-    return `The export has only this browser's messages, drafts and bookmarks, since the sync has failed. ${failure}`;
-  return locked > 0 ? "notes.json lacks the drafts and bookmarks that this browser has no key for." : undefined;
+    lacks.push(`the messages and drafts that this browser does not have, since the sync has failed: ${failure}`);
+  if (locked > 0) lacks.push("the keys of some drafts and bookmarks, which this browser does not have");
+  if (await hasLockedArchive(getMessageDevice())) lacks.push("the archived messages that this browser has no key for");
+  return lacks;
 }
 
-/** An ExportedLogs without `keys`. They would open only with this browser's key, so they are in the history. */
+function storeFiles(wanted: OwnFile[], { folder, stored }: Copying, onProgress: OnProgress): Promise<MissingFile[]> {
+  let room = MAX_TOTAL_BYTES;
+
+  async function store({ cid }: OwnFile): Promise<void> {
+    // Only a real CID passes the download's check, so the node cannot choose a path.
+    const file = await download(cid, Math.min(room, MAX_FILE_BYTES)).catch((error: unknown) => {
+      throw error instanceof FileTooLarge ? new Error(TOO_LARGE) : error;
+    });
+    room -= file.size;
+    await folder.addFile(`files/${cid}`, file);
+    stored.set(cid, file);
+  }
+
+  return takeEach(wanted, store, onProgress);
+}
+
+/** `messages` is undefined unless the user has asked for those and for the notes. */
+async function copyAccount(
+  published: Published,
+  history: History,
+  messages: Message[] | undefined,
+  copying: Copying,
+): Promise<Omit<AccountCopy, "lacks">> {
+  const files = new FileCopier(copying);
+  const people = new PersonNames();
+  const copy = {
+    time: formatTime(Date.now()),
+    people: await copyPeople(published, files, people),
+    posts: await copyPosts(published, files),
+  };
+  if (!messages) return { ...copy, conversations: null, notes: null };
+  const { did, name } = copy.people.profile;
+  const conversations = await copyConversations(history, messages, { files, people, names: copying.names });
+  conversations.push(...(await copyThreads({ did, name }, copying)));
+  return { ...copy, conversations, notes: await copyNotes(copying) };
+}
+
+function addCopy(folder: ZippedFolder, copy: AccountCopy): void {
+  for (const [path, page] of renderPages(copy)) folder.add(path, utf8(page));
+  folder.add("posts.json", encodeJson(copy.posts));
+  folder.add("people.json", encodeJson(copy.people));
+  if (copy.conversations) folder.add("messages.json", encodeJson(copy.conversations));
+  if (copy.notes) folder.add("notes.json", encodeJson(copy.notes));
+}
+
+/** An ExportedLogs. The history has the keys that open it. */
 async function encodeLogs(): Promise<Uint8Array> {
   const writer = new BinaryWriter();
   for (const signed of await (await openReplica()).getAll("operations")) {
@@ -124,18 +179,4 @@ async function encodeLogs(): Promise<Uint8Array> {
       .bytes(toBinary(SignedOperationSchema, create(SignedOperationSchema, signed)));
   }
   return writer.finish();
-}
-
-async function readNotes(): Promise<unknown> {
-  const drafts = [...(await listEntries("drafts"))].flatMap(([name, entry]) =>
-    listValues(entry).map((text) => ({ name, text })),
-  );
-  return { drafts, bookmarks: await listBookmarks() };
-}
-
-function writeReadme({ missing, warning }: Report): string {
-  const lines = missing.map(
-    ({ cid, label, post, problem }) => `${cid}  ${label}${post ? ` (${post})` : ""}: ${problem}`,
-  );
-  return [INSTRUCTIONS, ...(warning ? [warning] : []), "", `Missing files: ${missing.length}`, ...lines, ""].join("\n");
 }

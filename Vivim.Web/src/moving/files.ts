@@ -5,7 +5,13 @@ import { getReason, isRetryable } from "@vivim/client/internal/node/errors.ts";
 import { backOff } from "@vivim/client/internal/node/retry.ts";
 import { isPostId } from "@vivim/client/internal/posts/verification.ts";
 import { ensure } from "@vivim/client/internal/protocol/encoding.ts";
-import { parsePost, parseProfile, type Revision, stateKey } from "@vivim/client/internal/protocol/records.ts";
+import {
+  parsePost,
+  parseProfile,
+  type PostRecord,
+  type Revision,
+  stateKey,
+} from "@vivim/client/internal/protocol/records.ts";
 import { FeedKind, Social } from "@vivim/client/protos/social_pb.js";
 import { requireSession } from "../device/device.ts";
 import { anonymousTransport, content } from "../node/clients.ts";
@@ -20,7 +26,13 @@ export type OwnFile = { cid: string; reason: string; label: string; post?: strin
 export type MissingFile = OwnFile & { problem: string };
 
 /** What a move or an export has got. `advice` says what is left for the user to do. */
-export type Report = { posts: number; files: number; missing: MissingFile[]; warning?: string; advice?: string };
+export type Report = { posts: number; files: number; missing: MissingFile[]; warnings: string[]; advice: string };
+
+/** A post as the chain proves it. `earlier` has the revisions that edits have replaced, oldest first. */
+export type ProvenPost = { id: string; record: PostRecord; earlier: Revision[] };
+
+/** The posts are newest first, and the files are of all revisions. */
+export type Published = { posts: ProvenPost[]; profile: Revision | undefined; files: Map<string, OwnFile> };
 
 /** Learns how far the work is, from 0 to 1. */
 export type OnProgress = (fraction: number) => void;
@@ -35,10 +47,13 @@ const publicFeeds = createClient(Social, anonymousTransport);
 
 const isAbsence = (error: unknown) => ["CONTENT_UNKNOWN", "CONTENT_UNAVAILABLE"].includes(getReason(error) ?? "");
 
-/** Proves the posts that the node lists, since the chain has no list by author. The files are of all revisions. */
-export async function provePublished(): Promise<{ posts: string[]; files: Map<string, OwnFile> }> {
+const byNewest = ({ record: { cursor: a } }: ProvenPost, { record: { cursor: b } }: ProvenPost) =>
+  Number(b.height - a.height) || b.index - a.index;
+
+/** Proves the posts that the node lists, since the chain has no list by author. */
+export async function provePublished(): Promise<Published> {
   const { did } = requireSession();
-  const posts = new Set<string>();
+  const posts = new Map<string, ProvenPost>();
   const files = new Map<string, OwnFile>();
 
   function add({ document, attachments }: Revision, owner: string, post?: string): void {
@@ -52,14 +67,16 @@ export async function provePublished(): Promise<{ posts: string[]; files: Map<st
     ensure(isPostId(id), "a post's id is malformed");
     const { value, height } = await persist(() => prove(stateKey.post(id), parseCursor(cursor).height));
     ensure(value, "the chain lacks a listed post");
-    const { author, isDeleted, edits, revision } = parsePost(value);
-    if (isDeleted || author !== did) return;
-    for (let number = 0; number < edits; number++) {
-      const earlier = await persist(() => prove(stateKey.revision(id, number), height));
-      if (earlier.value) add(parseProfile(earlier.value), "an earlier version of a post", id);
+    const record = parsePost(value);
+    if (record.isDeleted || record.author !== did) return;
+    const earlier: Revision[] = [];
+    for (let number = 0; number < record.edits; number++) {
+      const replaced = await persist(() => prove(stateKey.revision(id, number), height));
+      if (replaced.value) earlier.push(parseProfile(replaced.value));
     }
-    add(revision, "a post", id);
-    posts.add(id);
+    for (const revision of earlier) add(revision, "an earlier version of a post", id);
+    add(record.revision, "a post", id);
+    posts.set(id, { id, record, earlier });
   }
 
   const request = { feed: FeedKind.PROFILE, subject: did, minHeight: getMinHeight() };
@@ -67,9 +84,10 @@ export async function provePublished(): Promise<{ posts: string[]; files: Map<st
     await Promise.all(page.posts.map(addPost));
   }
   // The profile comes last, since its reason keeps a file when a post with the same file is deleted.
-  const profile = await persist(() => prove(stateKey.profile(did)));
-  if (profile.value) add(parseProfile(profile.value), "your profile");
-  return { posts: [...posts], files };
+  const { value } = await persist(() => prove(stateKey.profile(did)));
+  const profile = value ? parseProfile(value) : undefined;
+  if (profile) add(profile, "your profile");
+  return { posts: [...posts.values()].sort(byNewest), profile, files };
 }
 
 /** Lists the reasons of the user's pins at this operator, by CID. */
@@ -125,7 +143,7 @@ function isReachable(): Promise<boolean> {
 }
 
 /** Outlasts a busy node, but does not wait for an operator that is gone. */
-async function persist<T>(call: () => Promise<T>): Promise<T> {
+export async function persist<T>(call: () => Promise<T>): Promise<T> {
   for (let attempt = 0; ; attempt++) {
     try {
       return await call();
@@ -136,7 +154,10 @@ async function persist<T>(call: () => Promise<T>): Promise<T> {
   }
 }
 
-async function* readPages<T extends { nextPageToken: string }>(read: (token: string) => Promise<T>): AsyncGenerator<T> {
+/** Reads a list whole, and refuses a node that never ends it. */
+export async function* readPages<T extends { nextPageToken: string }>(
+  read: (token: string) => Promise<T>,
+): AsyncGenerator<T> {
   const seen = new Set<string>();
   let token = "";
   do {

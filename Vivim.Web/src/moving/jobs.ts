@@ -8,8 +8,11 @@ import type { ExportSource } from "./import.ts";
 /** Each runs once at a time in a tab. */
 export type Job = keyof typeof LOADERS;
 
-/** It has `progress` while the job runs, and then a report or an error, with the source for another try. */
-export type JobState = { progress?: number; report?: Report; error?: unknown; source?: ExportSource };
+/** A move may have a `source`. `withPrivate` has an export write messages and notes unencrypted too. */
+export type JobInput = { source?: ExportSource; withPrivate?: boolean };
+
+/** It has `progress` while the job runs, and then a report or an error, with the input for another try. */
+export type JobState = { progress?: number; report?: Report; error?: unknown; input?: JobInput };
 
 const LOADERS = {
   move: async () => (await import("./move.ts")).moveAccount,
@@ -24,15 +27,18 @@ export function useJob(job: Job): JobState {
   return useQuery<JobState>({ queryKey: getKey(job), queryFn: skipToken, gcTime: Infinity }).data ?? {};
 }
 
+/** Whether a job has got everything. */
+export const isComplete = ({ missing, warnings }: Report): boolean => missing.length + warnings.length === 0;
+
 /** Starts a job, unless it is running. */
-export function startJob(job: Job, source?: ExportSource): void {
+export function startJob(job: Job, input: JobInput = {}): void {
   if (queryClient.getQueryData<JobState>(getKey(job))?.progress !== undefined) return;
   setState(job, { progress: 0 });
   LOADERS[job]()
-    .then((run) => run((progress) => setState(job, { progress }), source), throwLoadError)
+    .then((run) => run((progress) => setState(job, { progress }), input), throwLoadError)
     .then(
-      (report) => setState(job, { report, source: report.missing.length > 0 ? source : undefined }),
-      (error: unknown) => setState(job, { error, source }),
+      (report) => setState(job, { report, input: isComplete(report) ? undefined : input }),
+      (error: unknown) => setState(job, { error, input }),
     );
 }
 

@@ -147,6 +147,14 @@ export async function listEntries(document: string): Promise<Map<string, Entry>>
   return entries;
 }
 
+/** Reads the items of a document of lists, by the list's name. Only the command line edits those. */
+export async function listItems(document: string): Promise<Map<string, string[]>> {
+  const registers = await (await openReplica()).getAll("registers", IDBKeyRange.bound([document], [document, []]));
+  const keys = registers.filter(({ live }) => live[0]?.value !== undefined).map(({ key }) => key);
+  const lists = Map.groupBy(keys, ([, name]) => name);
+  return new Map([...lists].map(([name, items]) => [name, items.map(([, , item]) => item)]));
+}
+
 /** Stores a pending edit durably. An undefined value removes the entry, and `seen` is that of `planEdit`. */
 export async function writeEntry(
   document: string,

@@ -1,5 +1,7 @@
 // Deleting an account, and restoring it.
+import { readFileSync } from "node:fs";
 import type { Page } from "@playwright/test";
+import { unzipSync } from "fflate";
 import { createAccount, expect, readDid, test } from "./fixtures.ts";
 import {
   addDevice,
@@ -80,7 +82,12 @@ test("the question names what is lost, and another device undoes the deletion @s
   await expect(question).toContainText(/Your 12 .* will be lost for good/);
   await expect(question.getByRole("listitem")).toContainText("Rowing");
   await inspect(page, "question");
-  await Promise.all([page.waitForEvent("download"), findButton(question, "Download export").click()]);
+  const [download] = await Promise.all([
+    page.waitForEvent("download"),
+    findButton(question, "Download export").click(),
+  ]);
+  // No key will be left to open the encrypted messages.
+  expect(Object.keys(unzipSync(readFileSync(await download.path())))).toContain("vivim-account/messages.json");
   await page.setViewportSize(PHONE.viewport);
   await inspect(page, "question-phone");
   await confirmDeletion(page);

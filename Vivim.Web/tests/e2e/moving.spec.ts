@@ -1,6 +1,5 @@
-import { mkdirSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join as joinPath } from "node:path";
-import { unzipSync } from "fflate";
 import { createAccount, expect, expectAccessible, readDid, test } from "./fixtures.ts";
 import {
   choose,
@@ -60,10 +59,7 @@ test("a person exports, outlives their operator, and imports at the command line
     await chooseOption(findPost(before, "Better words"), "Bookmark");
     const zip = await downloadExport(before);
     await expect(before.getByRole("region", { name: "Export" })).toContainText("No file is missing");
-    mkdirSync(joinPath(node.folder, "vivim-account/files"), { recursive: true });
-    for (const [path, bytes] of Object.entries(unzipSync(zip))) {
-      writeFileSync(joinPath(node.folder, path), bytes);
-    }
+    writeFileSync(joinPath(node.folder, "mona.zip"), zip);
     await before.close();
   });
 
@@ -102,11 +98,13 @@ test("a person exports, outlives their operator, and imports at the command line
   await test.step("the command line takes the export", async () => {
     writeFileSync(joinPath(node.folder, "code"), code, { mode: 0o600 });
     await node.cli("id", "recover", "mona", "--recovery", "code");
-    const imported = JSON.parse(await node.cli("account", "import", "vivim-account", "--key", "mona", "--json"));
-    expect(imported).toMatchObject({ posts: 1, files: 4, preferences: 1, missing: [] });
+    const asMona = (...args: string[]) => node.cli(...args, "--key", "mona", "--json");
+    const imported = JSON.parse(await asMona("account", "import", "mona.zip", "--recovery", "code"));
+    expect(imported).toMatchObject({ posts: 1, files: 4, preferences: 1, missing: [], lacks: [] });
+    expect(await asMona("messages", "circle:Neighbours")).toContain("Hello from afar");
     // The other operations are read marks, whose number depends on timing.
     expect(imported.operations).toBeGreaterThan(0);
-    expect(JSON.parse(await node.cli("bookmark", "list", "--key", "mona", "--json")).bookmarks).toHaveLength(1);
+    expect(JSON.parse(await asMona("bookmark", "list")).bookmarks).toHaveLength(1);
   });
 });
 

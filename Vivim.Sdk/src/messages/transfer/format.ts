@@ -1,5 +1,5 @@
-// What a history takes to another browser. The schema drops every other field, so no group, key package or counter
-// can leave its store.
+// What a history takes to another device. The schema drops every other field, so no group, key package or counter
+// can leave its store. It mirrors Vivim.Devices/Transfer/ExportedHistory.cs.
 import { type DescMessage, fromBinary, type MessageShape, toBinary } from "@bufbuild/protobuf";
 import { base64Decode, base64Encode } from "@bufbuild/protobuf/wire";
 import * as z from "zod/mini";
@@ -51,7 +51,7 @@ export function encodeHistory(history: History): Uint8Array {
   return utf8(JSON.stringify(z.encode(HistorySchema, history)));
 }
 
-/** Decodes what one of the user's browsers has signed. */
+/** Decodes what one of the user's devices has signed. */
 export function decodeHistory(json: Uint8Array): History {
   const { data } = z.safeParse(HistorySchema, JSON.parse(new TextDecoder().decode(json)));
   if (!data) throw new Error("The export's messages need a newer app. Ask this operator to upgrade.");

@@ -1,4 +1,4 @@
-// A history as a file, for the same keys as the archive: docs/reference/web.md#move-and-export.
+// A history as a file, for the same keys as the archive: docs/spec/export.md.
 import { toBinary } from "@bufbuild/protobuf";
 import { SealedBoxSchema } from "../../gen/vivim/v1/circle_pb.js";
 import { didKey } from "../../protocol/did.ts";
@@ -49,7 +49,7 @@ export async function openHistory(
   );
   const standing = isSigned && (await chain.verify(device.did, didKey(signer), 0n));
   if (!standing || standing.isAgent) {
-    throw new Error("The export's messages are damaged, or none of your browsers has signed them.");
+    throw new Error("The export's messages are damaged, or none of your devices has signed them.");
   }
   const json = await open(getContext(device), parse(SealedBoxSchema, box), await listOpeners(device, recoveryCode));
   if (!json) throw new Error("The export's messages need the recovery code that you had when you made it.");

@@ -4,8 +4,9 @@ import { expect, type Page } from "@playwright/test";
 import { findButton, openView } from "./social.ts";
 
 /** Returns the zip file of an export. */
-export async function downloadExport(page: Page): Promise<Buffer> {
+export async function downloadExport(page: Page, { withPrivate = false } = {}): Promise<Buffer> {
   await openView(page, "Settings");
+  if (withPrivate) await page.getByLabel("Add my messages and notes").check();
   const [download] = await Promise.all([page.waitForEvent("download"), findButton(page, "Download export").click()]);
   return readFileSync(await download.path());
 }

@@ -1,1 +1,0 @@
-import{gn as e}from"./cttazah4-libraries.js";import{t}from"./i64phhei-identity_pb.js";import{Or as n}from"./lgsa0zhr-index.js";var r=e(t,n);export{r as identities};

@@ -1,1 +1,0 @@
-import{n as e}from"./c3iebi93-rolldown-runtime.js";import{gn as t}from"./cttazah4-libraries.js";import{n}from"./o9uicxza-moderation_pb.js";import{Fr as r}from"./lgsa0zhr-index.js";var i=e({moderation:()=>a}),a=t(n,r);export{a as n,i as t};

@@ -15,6 +15,7 @@ public sealed class NodeTables(PartContext node)
 {
     private readonly List<Action> imports = [];
     private readonly List<(TableExport Export, SqlDatabase Database)> sharedTables = [];
+    private ImportLock? importLock;
 
     /// <summary>Opens declared tables, in the stage Stores. They have their restored rows from the stage Sync on.</summary>
     /// <param name="adjustRestored">Changes restored rows before anybody can see them.</param>
@@ -65,20 +66,28 @@ public sealed class NodeTables(PartContext node)
 
     /// <summary>
     /// Fetches the exports from the node's backups if the cluster's database has no rows, and the operator has supplied
-    /// none. The host calls this before the node joins, because other nodes write as soon as it has.
+    /// none. The host calls this before the node joins.
     /// </summary>
-    public void FetchIfLost()
+    public void PrepareImport()
     {
-        var isLost = sharedTables.Count > 0 && sharedTables.TrueForAll(tables =>
-            !File.Exists(node.Folder.PathOf(tables.Export.File)) && tables.Database.Read(tables.Export.IsEmpty));
-        if (isLost) node.Backup.FetchExports?.Invoke();
+        if (node.Pools is not { } pools) return;
+        importLock = node.Own(new ImportLock(pools));
+        var isLost = sharedTables.Count > 0 && sharedTables.TrueForAll(tables => tables.Database.Read(tables.Export.IsEmpty));
+        if (isLost && !HasExports()) node.Backup.FetchExports?.Invoke();
+        if (HasExports()) importLock.Take();
+
+        bool HasExports() => sharedTables.Exists(tables => File.Exists(node.Folder.PathOf(tables.Export.File)));
     }
 
     /// <summary>
     /// Imports the exports in the data folder, and deletes them. Only a founder imports, and only into empty tables,
     /// so that restoring one node cannot turn back a cluster. The host calls this once the node has joined.
     /// </summary>
-    public void ImportRestored() => imports.ForEach(import => import());
+    public async Task ImportRestored(CancellationToken cancellation)
+    {
+        imports.ForEach(import => import());
+        if (importLock is not null) await importLock.AwaitImports(cancellation);
+    }
 
     private SharedDatabase? OpenShared(SharedSchema schema) =>
         node.Pools is { } pools ? new SharedDatabase(pools.Get(ConnectionPool.Tables), schema) : null;

@@ -102,14 +102,10 @@ internal sealed class BackupLog : IAsyncDisposable
             && (start.Id == position!.Id || index.Trace(start.Stream, start.Id).Exists(stored => stored.Entry.Id == position.Id));
     }
 
-    public ValueTask DisposeAsync()
-    {
-        foreach (var lane in lanes) lane.Dispose();
-        return ValueTask.CompletedTask;
-    }
+    public async ValueTask DisposeAsync() => await Task.WhenAll(lanes.Select(lane => lane.DisposeAsync().AsTask()));
 
     private LogLane CreateLane(string name, Action<LogWriter> round) =>
-        new(name, new LogWriter(place.Log, name, numbers), round, clock);
+        new(name, new LogWriter(place.Log, name, numbers), round, clock) { HasLongRounds = name == LogStreams.Leaves };
 
     private void ShipBlocks(LogWriter log)
     {

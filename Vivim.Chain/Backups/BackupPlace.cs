@@ -27,7 +27,7 @@ internal sealed class BackupPlace
         keep = settings.Keep;
         genesisHash = genesis.Hash.ToString();
         Directory = new BackupDirectory(
-            settings.Directory, genesis.ChainId, node.Cluster.NodeName, _ => MeasureRoom(dataDisk.MinFreeBytes));
+            settings.Directory, genesis.ChainId, node.Cluster.NodeName, _ => MeasureRoom(LogThreshold));
         Log = new LogFolder(Directory.Path, genesis.ChainId, genesisHash, node.Cluster.NodeName);
         disk = new BackupDisk(Directory, Log, node.Folder.FullPath);
     }
@@ -42,19 +42,22 @@ internal sealed class BackupPlace
     /// <summary>How often the node has begun anew in the directory. The log that it wrote before is then elsewhere.</summary>
     public int Adoptions => Volatile.Read(ref adoptions);
 
+    /// <summary>On the data's disk, backups and log stop after uploads, but well before they would stop the messages.</summary>
+    private long LogThreshold => (dataDisk.FileThreshold + dataDisk.MinFreeBytes) / 2;
+
     /// <exception cref="BackupException">The disk is gone or another one, or the directory cannot be written.</exception>
     public void RequireDisk()
     {
         if (disk.Require()) Interlocked.Increment(ref adoptions);
     }
 
-    /// <summary>Checks that the log may write rows and blocks. On the data's disk it goes on longer than messages do.</summary>
+    /// <summary>Checks that the log may write rows and blocks.</summary>
     /// <exception cref="BackupException">It may not.</exception>
-    public void RequireLogRoom() => RequireRoom(0, dataDisk.MinFreeBytes / 2);
+    public void RequireLogRoom() => RequireRoom(0, LogThreshold);
 
     /// <summary>Checks that the log may copy a large file.</summary>
     /// <exception cref="BackupException">It may not.</exception>
-    public void RequireFileRoom(long bytes) => RequireRoom(bytes, dataDisk.MinFreeBytes);
+    public void RequireFileRoom(long bytes) => RequireRoom(bytes, dataDisk.FileThreshold);
 
     /// <summary>The node's backups of this chain, newest first.</summary>
     /// <exception cref="BackupException">The directory cannot be read.</exception>
@@ -102,14 +105,13 @@ internal sealed class BackupPlace
         TrimLog();
     }
 
-    /// <summary>All but the newest, and the newest that has all files. The oldest comes first.</summary>
+    /// <summary>All but the newest, and those that are kept for their files. The oldest comes first.</summary>
     private List<BackupFolder> ListDispensable()
     {
         try
         {
             var all = List();
-            var lastWithAllFiles = all.Find(folder => folder.Manifest.FilesLeftOut == 0);
-            return [.. all.Skip(1).Where(folder => folder != lastWithAllFiles).Reverse()];
+            return [.. all.Skip(1).Except(BackupDirectory.ListKeptForFiles(all)).Reverse()];
         }
         catch (BackupException)
         {
@@ -118,11 +120,18 @@ internal sealed class BackupPlace
         }
     }
 
-    /// <summary>An old backup that stays only for its files must not hold the log for ever.</summary>
+    /// <summary>An old backup that stays only for its files holds only the files of the log, which later ones lack.</summary>
     private void TrimLog()
     {
-        var starts = List().Select(folder => folder.Manifest.LogFrom).OfType<long>().OrderDescending().Take(keep).ToList();
-        if (starts.Count > 0) Log.DeleteBelow(starts[^1]);
+        var manifests = List().ConvertAll(folder => folder.Manifest);
+        var starts = manifests.Select(manifest => manifest.LogFrom).OfType<long>().OrderDescending().Take(keep).ToList();
+        if (starts is not [.., var oldest]) return;
+
+        var leavesFrom = Math.Min(oldest, manifests.Find(manifest => manifest.FilesElsewhere == 0)?.LogFrom ?? 0);
+        foreach (var segment in Log.ListSegments())
+        {
+            if (segment.Number < (segment.Lane == LogStreams.Leaves ? leavesFrom : oldest)) File.Delete(segment.Path);
+        }
     }
 
     private void RequireRoom(long bytes, long dataReserve)

@@ -20,7 +20,8 @@ internal sealed class LeafFeed(ChangeFeed changes, FileStore files, Action<long>
     {
         changes.Consume(names =>
         {
-            foreach (var file in names.Select(name => files.Find(Cid.Parse(name))).OfType<ContentFile>())
+            // The smallest first, so that one which does not fit holds back only larger ones.
+            foreach (var file in names.Select(name => files.Find(Cid.Parse(name))).OfType<ContentFile>().OrderBy(one => one.Size))
             {
                 if (file.Size <= FileStore.InlineBytes || copied.Contains(file.Cid)) continue;
                 requireRoom(file.Size);

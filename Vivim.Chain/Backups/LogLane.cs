@@ -1,6 +1,5 @@
 using Vivim.Actors.Dispatch;
 using Vivim.Actors.Loops;
-using Vivim.Storage.Backups;
 using Vivim.Storage.Backups.Log;
 
 namespace Vivim.Chain.Backups;
@@ -10,7 +9,7 @@ namespace Vivim.Chain.Backups;
 /// It works in rounds. All callers that arrive during one round share the next. Thread-safe.
 /// </summary>
 /// <param name="round">Writes and syncs what is new.</param>
-internal sealed class LogLane(string name, LogWriter writer, Action<LogWriter> round, TimeProvider clock) : IDisposable
+internal sealed class LogLane(string name, LogWriter writer, Action<LogWriter> round, TimeProvider clock) : IAsyncDisposable
 {
     /// <summary>A disk that takes longer counts as failing, so that it delays only the first callers.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
@@ -23,10 +22,21 @@ internal sealed class LogLane(string name, LogWriter writer, Action<LogWriter> r
     /// <summary>Why the last round has failed, or null.</summary>
     public string? Problem => problem;
 
+    /// <summary>Whether a round may take longer than <see cref="Patience"/> on a good disk.</summary>
+    public bool HasLongRounds { get; init; }
+
     /// <summary>Creates the loop that runs a round at intervals, and reports its failures.</summary>
-    public Loop Repeat(TimeSpan interval) =>
-        Loop.Every(interval, $"backup-log-{name}", cancellation => Ship().WaitAsync(cancellation))
-            with { RunsWhileStopping = true };
+    public Loop Repeat(TimeSpan interval)
+    {
+        return Loop.Every(interval, $"backup-log-{name}", Step) with { RunsWhileStopping = true };
+
+        async Task Step(CancellationToken cancellation)
+        {
+            if (HasLongRounds) await Ship().WaitAsync(cancellation);
+            else await TryRound();
+            if (problem is { } cause) throw new IOException(cause);
+        }
+    }
 
     /// <summary>Waits for a round that begins after this call, unless the lane is failing.</summary>
     public Task AwaitRound() => problem is null ? TryRound() : Task.CompletedTask;
@@ -39,10 +49,12 @@ internal sealed class LogLane(string name, LogWriter writer, Action<LogWriter> r
         if (!shipped.IsCompleted) problem = $"its disk has not answered within {Patience.TotalSeconds} s";
     }
 
-    /// <summary>Runs a last round, so that an orderly stop loses nothing.</summary>
-    public void Dispose()
+    /// <summary>Runs a last round, so that an orderly stop loses nothing. A thread that hangs is left behind.</summary>
+    public async ValueTask DisposeAsync()
     {
-        _ = Ship();
+        var last = Ship();
+        await last.WaitAsync(Patience, clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!last.IsCompleted) return;
         thread.Dispose();
         writer.Dispose();
     }
@@ -65,10 +77,6 @@ internal sealed class LogLane(string name, LogWriter writer, Action<LogWriter> r
         {
             problem = e.Message;
             writer.Close();
-
-            // A loop retries after an IOException.
-            if (e is BackupException or InvalidDataException) throw new IOException(e.Message, e);
-            throw;
         }
     }
 }

@@ -130,7 +130,7 @@ internal sealed class NodeBackups(
         var folder = known ?? await Write(key, cancellation);
         try
         {
-            new BackupRestore(settings.Check, network.Genesis) { ReplaysLog = false }.Verify(folder.Path, Directory, cancellation);
+            new BackupRestore(settings.Check, network.Genesis) { IsOwnCheck = true }.Verify(folder.Path, Directory, cancellation);
         }
         catch (BackupException e) when (e.Problem is not (BackupProblem.NoSpace or BackupProblem.FolderUnusable))
         {

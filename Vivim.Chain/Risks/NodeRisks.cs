@@ -26,7 +26,10 @@ internal sealed class NodeRisks(
 
     private static IEnumerable<string> ListBackupRisks(NodeBackups made)
     {
-        if (CheckNewest(made) is { } missing) yield return missing;
+        // A disk that hangs must not be touched.
+        var behind = made.Log.Problem;
+        if (behind is not null) yield return $"the backup log is behind, so a restore would lose recent acts: {behind}";
+        else if (CheckNewest(made) is { } missing) yield return missing;
         if (made.Keys.Problem is { } unsealed) yield return $"the backups cannot hold this node's keys: {unsealed}";
         if (made.UncollectedCode is { } file)
         {
@@ -34,7 +37,7 @@ internal sealed class NodeRisks(
                 + $"move {file} to another machine";
         }
 
-        if (made.Place.SharesDataDisk)
+        if (behind is null && made.Place.SharesDataDisk)
         {
             yield return $"the backups in {made.Directory} are on the data's own disk: name another with --backups FOLDER";
         }
@@ -46,7 +49,7 @@ internal sealed class NodeRisks(
         {
             made.Place.RequireDisk();
             if (made.Newest() is not { } newest) return "this node has no backup yet: run vivim backup create";
-            if (made.Log.Problem is { } behind) return $"the backup log is behind, so a restore would lose recent acts: {behind}";
+            if (newest.FilesLeftOut > 0) return $"the newest backup lacks {newest.FilesLeftOut} stored files: see its worker's health";
             if (made.HasGap) return "the backup log has a gap, so a restore would lose recent acts until the next backup is made";
 
             var age = made.Age(newest);

@@ -295,6 +295,7 @@ internal static class BackupCommands
             log = found.Log is { } log
                 ? new { height = log.Height, entries = log.Entries, until = log.UntilMs, problems = log.Problems }
                 : null,
+            filesMissing = found.FilesMissing,
             seconds,
         };
         (string, object?)[] fields =
@@ -307,6 +308,11 @@ internal static class BackupCommands
         ];
         context.Terminal.Show(view, target is null ? fields : [.. fields, ("restored to", target)]);
         foreach (var problem in found.Log?.Problems ?? []) context.Terminal.Warn(problem);
+        if (found.FilesMissing > 0)
+        {
+            context.Terminal.Warn($"{found.FilesMissing} stored files are missing: they were damaged, or not copied yet");
+        }
+
         if (target is not null && found.Log is not { Problems: [] }) WarnOfLoss(context.Terminal);
         return ExitCodes.Success;
     }

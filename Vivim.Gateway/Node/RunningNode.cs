@@ -70,9 +70,9 @@ internal sealed class RunningNode(
         {
             var nodes = await Open(starting, parts, cancellation);
             var journals = WarmUpJournals(cancellation);
-            node.Tables.FetchIfLost();
+            node.Tables.PrepareImport();
             await Join(nodes, cancellation);
-            node.Tables.ImportRestored();
+            await node.Tables.ImportRestored(cancellation);
             await starting.Run(NodeStage.Sync);
             await journals;
             await starting.Run(NodeStage.Entities);

@@ -131,15 +131,22 @@ public sealed class BackupDirectory(string directory, string chainId, string nod
         var others = List().Where(folder => folder.Path != made.Path && folder.Manifest.GenesisHash == made.Manifest.GenesisHash);
 
         // After a recovery from an older backup, the higher ones belong to the branch that was given up.
-        others = others.OrderBy(folder => folder.Manifest.Height > made.Manifest.Height);
+        others = [.. others.OrderBy(folder => folder.Manifest.Height > made.Manifest.Height)];
 
-        // Backups that lack stored files must not push out the last one that has them all.
-        var lastWithAllFiles = others.Prepend(made).FirstOrDefault(folder => folder.Manifest.FilesLeftOut == 0)?.Path;
-        var old = others.Skip(newest - 1).Where(folder => folder.Path != lastWithAllFiles).ToList();
+        var old = others.Skip(newest - 1).Except(ListKeptForFiles([made, .. others])).ToList();
         foreach (var folder in old) Delete(folder);
         DropUnfinished();
         return old.Count;
     }
+
+    /// <summary>
+    /// Backups that lack stored files must push out neither the last one that has them all, nor the last one on which they
+    /// rely for files that they had no room for.
+    /// </summary>
+    /// <param name="backups">Newest first.</param>
+    public static IEnumerable<BackupFolder> ListKeptForFiles(List<BackupFolder> backups) =>
+        backups.Where(folder => folder.Manifest.FilesLeftOut == 0).Take(1)
+            .Concat(backups.Where(folder => folder.Manifest.FilesElsewhere == 0).Take(1));
 
     /// <summary>Deletes a backup. One that is half deleted does not look like a whole one.</summary>
     /// <exception cref="BackupException">It cannot be deleted.</exception>
@@ -182,16 +189,23 @@ public sealed class BackupDirectory(string directory, string chainId, string nod
         foreach (var (export, source) in content.Exports) export.Write(source, folder, cancellationToken);
         var copiedBytes = content.Databases.Values.Sum(snapshot => LengthOf(snapshot.Path))
             + (content.Files is { } own ? BackupFiles.SizeOf(own.Folder) : 0);
-        var leftOut = content.Files is { } stored
+        var omitted = content.Files is { } stored
             ? BackupFiles.Write(stored, new(folder), timeForFiles, HasRoom, cancellationToken)
-            : 0;
+            : default;
         if (content.Keys is { } keys) WriteSynced(System.IO.Path.Combine(folder, BackupFolder.Keys), keys);
         var files = content.Databases.Keys.Prepend(BackupFolder.Genesis)
             .Concat(content.Keys is null ? [] : [BackupFolder.Keys])
             .Concat(content.Exports.Keys.Select(export => export.File.Name))
             .Select(name => Describe(folder, name)).ToList();
         var contentBytes = BackupFiles.SizeOf(new ContentFolder(folder));
-        var json = (content.Manifest with { Files = files, ContentBytes = contentBytes, FilesLeftOut = leftOut }).ToJson();
+        var manifest = content.Manifest with
+        {
+            Files = files,
+            ContentBytes = contentBytes,
+            FilesLeftOut = omitted.Lost + omitted.Elsewhere,
+            FilesElsewhere = omitted.Elsewhere,
+        };
+        var json = manifest.ToJson();
         WriteSynced(
             System.IO.Path.Combine(folder, BackupFolder.ManifestHashFile), System.Text.Encoding.UTF8.GetBytes(BackupFolder.HashLine(json)));
         // The last: without it there is no backup.

@@ -8,6 +8,11 @@ using Vivim.Storage.Tables;
 
 namespace Vivim.Storage.Backups;
 
+/// <summary>The stored files whose bytes a backup lacks.</summary>
+/// <param name="Lost">Those that it does not even list.</param>
+/// <param name="Elsewhere">See <see cref="BackupManifest.FilesElsewhere"/>.</param>
+internal readonly record struct OmittedFiles(int Lost, int Elsewhere);
+
 /// <summary>
 /// Copies stored content into a backup and out of it. The manifest vouches for the content database, and that database lists every file's
 /// leaf hashes. So the manifest stays small, and every copy is verified.
@@ -25,21 +30,21 @@ internal static class BackupFiles
     /// Removes unfinished uploads from that database, and files that are gone or damaged.
     /// One bad file must not cost the backup of everything else.
     /// </summary>
-    /// <param name="time">After this time, it leaves out the remaining files that lie outside the database.</param>
+    /// <param name="time">After this time, it skips the bytes of the remaining files that lie outside the database.</param>
     /// <param name="hasRoom">Whether the disk can take so many bytes of a file that only other nodes store.</param>
-    /// <returns>The number of files that it has left out.</returns>
-    public static int Write(
+    public static OmittedFiles Write(
         BackedUpContent node, ContentFolder backup, TimeSpan time, Func<long, bool> hasRoom, CancellationToken cancellation)
     {
         var clock = Stopwatch.StartNew();
-        var leftOut = 0;
+        OmittedFiles omitted;
         using (var database = new ContentDatabase(backup.Database))
         {
             // One sync at the end serves all deletions. An unfinished backup never counts.
             database.Execute("PRAGMA synchronous = OFF");
             database.Execute("DELETE FROM upload; DELETE FROM claim WHERE expires_at_ms IS NOT NULL");
             var store = new FileStore(database, backup.Files);
-            var failed = Copy(database, node.Folder, backup, time, cancellation).ToHashSet();
+            var uncopied = Copy(database, node.Folder, backup, time, cancellation).ToList();
+            var failed = uncopied.Where(file => !file.IsSkipped).Select(file => file.Cid).ToHashSet();
             foreach (var cid in failed) store.Delete(cid);
             foreach (var (cid, size) in node.ReadElsewhere is null ? [] : ListClaimed(backup, "expires_at_ms IS NULL"))
             {
@@ -49,12 +54,12 @@ internal static class BackupFiles
                 else failed.Add(cid);
             }
 
-            leftOut = failed.Count;
+            omitted = new OmittedFiles(failed.Count, uncopied.Count(file => file.IsSkipped));
             database.Execute("PRAGMA journal_mode = DELETE");
         }
 
         DurableFile.Sync(backup.Database);
-        return leftOut;
+        return omitted;
     }
 
     /// <summary>Copies the files that the restored database lists.</summary>
@@ -62,8 +67,16 @@ internal static class BackupFiles
     public static void Restore(BackupFolder backup, ContentFolder node, CancellationToken cancellation)
     {
         using var database = new ContentDatabase(node.Database);
-        foreach (var cid in Copy(database, new ContentFolder(backup.Path), node, TimeSpan.MaxValue, cancellation))
-            throw backup.Damaged(Path.GetRelativePath(node.Root, Path.Combine(node.Files, $"{cid}")), "it is missing, or has other bytes");
+        var from = new ContentFolder(backup.Path);
+        var elsewhere = backup.Manifest.FilesElsewhere;
+        foreach (var (cid, _) in Copy(database, from, node, TimeSpan.MaxValue, cancellation))
+        {
+            var path = Path.Combine(from.Files, $"{cid}");
+            if (File.Exists(path) || --elsewhere < 0)
+            {
+                throw backup.Damaged(Path.GetRelativePath(from.Root, path), "it is missing, or has other bytes");
+            }
+        }
     }
 
     /// <summary>Deletes the entries of the files that nobody claims in a cluster's restored export.</summary>
@@ -75,19 +88,25 @@ internal static class BackupFiles
         foreach (var file in ListAll(store).Where(file => !claimed.Contains(file.Cid))) store.Delete(file.Cid);
     }
 
-    /// <summary>Makes a restored folder's files agree with its index, after the log has changed that.</summary>
+    /// <summary>Makes a restored folder's files agree with its index, which may list files that the backup lacks.</summary>
+    /// <param name="others">The other backups beside the restored one.</param>
     /// <param name="findLeaf">Returns the bytes with a hash, or null.</param>
     /// <returns>The number of files that cannot be had, and have left the index.</returns>
-    public static int Complete(ContentFolder folder, Func<Hash256, byte[]?> findLeaf, CancellationToken cancellation)
+    public static int Complete(
+        ContentFolder folder, List<ContentFolder> others, Func<Hash256, byte[]?> findLeaf, CancellationToken cancellation)
     {
         using var database = OpenUnsynced(folder);
         var store = new FileStore(database, folder.Files);
+        var buffer = new byte[UnixFs.LeafBytes];
         var missing = 0;
         var unlisted = Directory.GetFiles(folder.Files).ToHashSet(StringComparer.Ordinal);
         foreach (var file in ListAll(store).Where(file => file.Size > FileStore.InlineBytes))
         {
             cancellation.ThrowIfCancellationRequested();
-            if (unlisted.Remove(store.PathOf(file.Cid)) || TryAssemble(store, file.Cid, findLeaf)) continue;
+            var isWhole = unlisted.Remove(store.PathOf(file.Cid))
+                || others.Exists(other => TryCopy(new FileStore(database, other.Files), file, folder, buffer, cancellation))
+                || TryAssemble(store, file.Cid, findLeaf);
+            if (isWhole) continue;
             store.Delete(file.Cid);
             missing++;
         }
@@ -155,7 +174,7 @@ internal static class BackupFiles
     private static bool TryAssemble(FileStore store, Cid cid, Func<Hash256, byte[]?> findLeaf)
     {
         if (store.IndexOf(cid) is not { Tree: var tree }) return false;
-        using var file = new FileStream(store.PathOf(cid), FileMode.CreateNew, FileAccess.Write);
+        using var file = new FileStream(store.PathOf(cid), FileMode.Create, FileAccess.Write);
         foreach (var (leaf, hash) in tree.Leaves.Index())
         {
             if (findLeaf(hash) is not { } bytes || !tree.Matches(leaf, bytes)) return false;
@@ -166,8 +185,8 @@ internal static class BackupFiles
         return true;
     }
 
-    /// <returns>The files that it could not copy.</returns>
-    private static IEnumerable<Cid> Copy(
+    /// <returns>The files that it has skipped for lack of time, or could not copy.</returns>
+    private static IEnumerable<(Cid Cid, bool IsSkipped)> Copy(
         ContentDatabase database, ContentFolder from, ContentFolder to, TimeSpan time, CancellationToken cancellation)
     {
         to.Create();
@@ -177,7 +196,7 @@ internal static class BackupFiles
         {
             cancellation.ThrowIfCancellationRequested();
             var isTooLate = file.Size > FileStore.InlineBytes && clock.Elapsed >= time;
-            if (isTooLate || !TryCopy(source, file, to, buffer, cancellation)) yield return file.Cid;
+            if (isTooLate || !TryCopy(source, file, to, buffer, cancellation)) yield return (file.Cid, isTooLate);
         }
 
         DurableFile.SyncFolder(to.Files);
@@ -185,10 +204,12 @@ internal static class BackupFiles
 
     private static bool TryCopy(FileStore source, ContentFile file, ContentFolder to, byte[] buffer, CancellationToken cancellation)
     {
+        var isInline = file.Size <= FileStore.InlineBytes;
+        if (!isInline && !File.Exists(source.PathOf(file.Cid))) return false;
         if (source.IndexOf(file.Cid) is not { Tree: var tree }) return false;
-        using var copy = file.Size <= FileStore.InlineBytes
+        using var copy = isInline
             ? null
-            : new FileStream(Path.Combine(to.Files, $"{file.Cid}"), FileMode.CreateNew, FileAccess.Write, FileShare.None, bufferSize: 0);
+            : new FileStream(Path.Combine(to.Files, $"{file.Cid}"), FileMode.Create, FileAccess.Write, FileShare.None, bufferSize: 0);
         for (var leaf = 0; leaf < tree.Leaves.Count; leaf++)
         {
             cancellation.ThrowIfCancellationRequested();

@@ -68,6 +68,12 @@ public sealed record BackupManifest
     /// <summary>The stored files that are not in the backup: they were gone or damaged, or room or time ran out.</summary>
     public int FilesLeftOut { get; init; }
 
+    /// <summary>
+    /// Those of <see cref="FilesLeftOut"/> for which only room or time was short. The index still lists them, and a restore
+    /// takes their bytes from older backups and the log.
+    /// </summary>
+    public int FilesElsewhere { get; init; }
+
     /// <summary>The number from which the node's log segments hold what came after the backup. Null before format 4.</summary>
     public long? LogFrom { get; init; }
 

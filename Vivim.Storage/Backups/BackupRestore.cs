@@ -34,6 +34,9 @@ public sealed record RestoredBackup(BackupManifest Manifest, ulong Executed, lon
 {
     /// <summary>What the log has added. Null if none was replayed.</summary>
     public ReplayedLog? Log { get; init; }
+
+    /// <summary>The stored files that the result lacks.</summary>
+    public int FilesMissing { get; init; } = Manifest.FilesLeftOut;
 }
 
 /// <summary>
@@ -53,6 +56,9 @@ public sealed class BackupRestore(BackupCheck check, GenesisFile? trusted = null
 
     /// <summary>Whether to carry the backup forward by the log that lies beside it.</summary>
     public bool ReplaysLog { get; init; } = true;
+
+    /// <summary>Whether a node checks what it has just written. That needs neither the log nor files from elsewhere.</summary>
+    public bool IsOwnCheck { get; init; }
 
     /// <summary>Restores a backup and throws it away.</summary>
     /// <param name="folder">Where there is room for it for a while.</param>
@@ -199,15 +205,19 @@ public sealed class BackupRestore(BackupCheck check, GenesisFile? trusted = null
                 BackupFiles.Restore(source, content, cancellationToken);
             var genesis = GenesisFile.FromJson(RegularFile.Read(Path.Combine(target, BackupFolder.Genesis), GenesisFile.MaxSize));
             var restored = CheckChain(genesis, source.Manifest, target, cancellationToken);
-            var hasLog = ReplaysLog && source.Manifest.LogFrom is not null && LogFolder.ListBeside(source).Count > 0;
-            return hasLog ? restored with { Log = Replay(genesis, source, target, cancellationToken) } : restored;
+            var hasLog = ReplaysLog && !IsOwnCheck && source.Manifest.LogFrom is not null && LogFolder.ListBeside(source).Count > 0;
+            if (!hasLog && (IsOwnCheck || source.Manifest.FilesElsewhere == 0)) return restored;
+
+            var replay = new LogReplay(source, target, cancellationToken);
+            var log = hasLog ? Replay(genesis, replay, target, cancellationToken) : null;
+            var lost = source.Manifest.FilesLeftOut - source.Manifest.FilesElsewhere;
+            return restored with { Log = log, FilesMissing = lost + replay.CompleteFiles() };
         });
 
-    private ReplayedLog Replay(GenesisFile genesis, BackupFolder source, string target, CancellationToken cancellationToken)
+    private ReplayedLog Replay(GenesisFile genesis, LogReplay replay, string target, CancellationToken cancellationToken)
     {
-        var replay = new LogReplay(source, target, cancellationToken);
         replay.ReplayTables();
-        replay.ReplayFiles();
+        replay.ReplayForeignFiles();
         using var chain = new SqliteChainStore(Path.Combine(target, BackupFolder.Chain));
         using var values = new SqliteStateStore(Path.Combine(target, BackupFolder.State));
         var ledger = OpenLedger(genesis, chain, values, cancellationToken);

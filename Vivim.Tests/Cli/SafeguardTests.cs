@@ -64,15 +64,17 @@ public sealed class SafeguardTests : IAsyncLifetime
     [Fact]
     public async Task Only_the_operator_hears_of_risks_and_a_first_export_has_the_master_key()
     {
-        Assert.Contains("no backup", (await RunAsync($"status {AsOperator}")).Get("risks"), StringComparison.Ordinal);
+        Assert.Contains("backup code", (await RunAsync($"status {AsOperator}")).Get("risks"), StringComparison.Ordinal);
         Assert.Null((await RunAsync("status")).Get("risks"));
         Assert.Null((await RunAsync($"status {AsValidator}")).Get("risks"));
 
         await RunAsync($"backup create {AsOperator}");
+        File.Delete(files.PathOf("data-backup-code"));
         var risks = (await RunAsync($"status {AsOperator}")).Get("risks");
         var export = await RunAsync("backup export-keys @file --data @data", typed: "a long passphrase\na long passphrase\n");
 
-        Assert.DoesNotContain("backup", risks, StringComparison.Ordinal);
+        Assert.DoesNotMatch("no backup|backup code", risks);
+        Assert.Contains("own disk", risks, StringComparison.Ordinal);
         Assert.Contains("100% of the power", risks, StringComparison.Ordinal);
         Assert.Contains("keys/master.key", export.Get("files"), StringComparison.Ordinal);
     }

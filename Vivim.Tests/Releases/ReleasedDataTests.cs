@@ -61,7 +61,7 @@ public sealed class ReleasedDataTests(PreparedNetwork prepared) : IClassFixture<
     public async Task A_backup_restores_whole(string version)
     {
         using var fixture = new ReleaseFixture(version, "node");
-        var backup = Directory.GetDirectories(fixture.Files.PathOf("backups")).Max();
+        var backup = Directory.GetDirectories(fixture.Files.PathOf("backups"), "*Z").Max();
         var hasKeyFile = fixture.IsAtLeast("0.2.0");
         var trust = hasKeyFile ? "--keys @node.keys --passphrase-file @passphrase" : "--genesis @genesis";
         var start = new NodeStart(fixture.Files) { Environment = fixture.Clock };

@@ -1,6 +1,7 @@
 using Microsoft.Data.Sqlite;
 using Vivim.Ledger.State;
 using Vivim.Storage.Backups;
+using Vivim.Storage.Content;
 using Vivim.Storage.Sqlite;
 using Vivim.Storage.Tables;
 using Vivim.Tests.Ledger;
@@ -65,6 +66,10 @@ internal sealed class BackedUpChain : IDisposable
 
     public Dictionary<TableExport, SqlDatabase> Exports { get; } = [];
 
+    public BackedUpContent? Files { get; set; }
+
+    public TimeSpan TimeForFiles { get; set; } = TimeSpan.MaxValue;
+
     public long? LogFrom { get; set; }
 
     /// <summary>The did:keys that the manifests name.</summary>
@@ -107,7 +112,14 @@ internal sealed class BackedUpChain : IDisposable
             [BackupFolder.Chain] = chainSnapshot,
             [BackupFolder.State] = stateSnapshot,
         };
-        return Directory.Write(new BackupContent(manifest, PathOf("genesis"), databases) { Exports = Exports }, cancellation);
+        if (Files is not null) databases[ContentFolder.DatabaseName] = new SqliteSnapshot(Files.Folder.Database);
+        var content = new BackupContent(manifest, PathOf("genesis"), databases)
+        {
+            Exports = Exports,
+            Files = Files,
+            TimeForFiles = TimeForFiles,
+        };
+        return Directory.Write(content, cancellation);
     }
 
     public RestoredBackup Verify(string backup, BackupCheck check = BackupCheck.Chain) =>

@@ -97,11 +97,18 @@ public sealed class ChangeFeed(LoggedTables source, string node)
                 [node, Stream, id.ToArray(), nowMs]);
             if (!IsShared) return true;
 
+            // A disk that hangs must not keep the server from cleaning up.
+            sql.Execute("SET LOCAL idle_in_transaction_session_timeout = '1min'");
+            log.Sync();
             acknowledge(sql);
             snapshot.Commit();
             return true;
         });
-        if (!IsShared && acknowledge is not null) source.Writer.Transact(acknowledge);
+        if (IsShared || acknowledge is null) return;
+
+        // After the snapshot, which would keep the file's write-ahead log from being emptied.
+        log.Sync();
+        source.Writer.Transact(acknowledge);
     }
 
     /// <summary>
@@ -166,7 +173,6 @@ public sealed class ChangeFeed(LoggedTables source, string node)
             id = entry.Id;
         }
 
-        log.Sync();
         return id;
     }
 }

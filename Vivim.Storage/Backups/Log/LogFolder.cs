@@ -55,12 +55,6 @@ public sealed class LogFolder
     public long Measure(long from) => ListSegments().Where(segment => segment.Number >= from)
         .Sum(segment => new FileInfo(segment.Path) is { Exists: true } file ? file.Length : 0);
 
-    /// <summary>Deletes the segments below a number.</summary>
-    public void DeleteBelow(long number)
-    {
-        foreach (var segment in ListSegments().Where(segment => segment.Number < number)) File.Delete(segment.Path);
-    }
-
     internal string PathOf(long number, string lane) =>
         System.IO.Path.Combine(Path, $"{number.ToString($"D{NumberDigits}", CultureInfo.InvariantCulture)}-{lane}{Extension}");
 

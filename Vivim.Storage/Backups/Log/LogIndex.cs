@@ -41,7 +41,8 @@ public sealed class LogIndex
             var from = folder.Node == backup.Manifest.Node
                 ? backup.Manifest.LogFrom
                 : earlier.Where(other => other.Node == folder.Node).Max(other => other.LogFrom);
-            var segments = folder.ListSegments().Where(one => one.Number >= (from ?? 0) && one.Lane == (lane ?? one.Lane));
+            var segments = folder.ListSegments().Where(one => one.Lane == (lane ?? one.Lane)).Where(one =>
+                one.Number >= (from ?? 0) || (one.Lane == LogStreams.Leaves && backup.Manifest.FilesElsewhere > 0));
             index.Add(folder.Node, segments, cancellation);
         }
 

@@ -41,20 +41,26 @@ internal sealed class LogReplay(BackupFolder backup, string target, Cancellation
         }
     }
 
+    /// <summary>Adds the files that a cluster's other nodes have logged.</summary>
+    public void ReplayForeignFiles()
+    {
+        // A node that deletes its copy may only have had one too many, so the claims decide what stays.
+        var foreign = index.List(LogStreams.Files).Where(stored => stored.Node != manifest.Node).ToList();
+        if (foreign.Count == 0 || !File.Exists(PathOf(BackedUpContent.SharedExport.File.Name))) return;
+        Apply(ContentFolder.DatabaseName, foreign, (sql, body) => RowBatch.Apply(sql, body, deletes: false));
+        BackupFiles.DropUnclaimed(new ContentFolder(target));
+    }
+
     /// <summary>Gives the restored index its files, and deletes those that it no longer lists.</summary>
-    public void ReplayFiles()
+    /// <returns>The number of files that neither another backup nor the log has.</returns>
+    public int CompleteFiles()
     {
         var folder = new ContentFolder(target);
-        if (!File.Exists(folder.Database)) return;
+        if (!File.Exists(folder.Database)) return 0;
 
-        // In a cluster, each node logs the files that it gets. One that deletes its copy may only have had one too many.
-        var foreign = index.List(LogStreams.Files).Where(stored => stored.Node != manifest.Node).ToList();
-        Apply(ContentFolder.DatabaseName, foreign, (sql, body) => RowBatch.Apply(sql, body, deletes: false));
-        if (foreign.Count > 0) BackupFiles.DropUnclaimed(folder);
-
+        var others = BackupFolder.List(backup.Parent).Select(other => new ContentFolder(other.Path)).ToList();
         var leaves = index.List(LogStreams.Leaves).DistinctBy(stored => stored.Entry.Id).ToDictionary(stored => stored.Entry.Id);
-        var missing = BackupFiles.Complete(folder, hash => leaves.GetValueOrDefault(hash)?.ReadBody(), cancellation);
-        if (missing > 0) problems.Add($"{missing} large files were not in the log yet, and are left out");
+        return BackupFiles.Complete(folder, others, hash => leaves.GetValueOrDefault(hash)?.ReadBody(), cancellation);
     }
 
     /// <summary>Verifies and executes the logged blocks.</summary>

@@ -4,6 +4,7 @@ using Vivim.Client;
 using Vivim.Protocol.Decisions;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
+using Vivim.Storage.Backups;
 using Vivim.Storage.Tables;
 using Vivim.Tests.Ai.Tools;
 using Vivim.Tests.Gateway;
@@ -133,7 +134,7 @@ public sealed class LogArchiveTests : IDisposable
     {
         var former = files.PathOf("former");
         Directory.Move(files.Data, former);
-        await Run(null, "backup", "restore", Directory.GetDirectories(files.PathOf("backups")).Single(), "--to", files.Data);
+        await Run(null, "backup", "restore", BackupFolder.List(files.PathOf("backups"))[0].Path, "--to", files.Data);
         Directory.Move(Path.Combine(former, "keys"), Path.Combine(files.Data, "keys"));
     }
 

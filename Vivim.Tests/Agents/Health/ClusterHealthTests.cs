@@ -1,6 +1,7 @@
 using Vivim.Faults.Network;
 using Vivim.Faults.Processes;
 using Vivim.Protocol.Keys;
+using Vivim.Storage.Backups;
 using Vivim.Tests.Gateway;
 using Vivim.Tests.Gateway.Clustering;
 using Vivim.Tests.Transport;
@@ -58,8 +59,9 @@ public sealed class ClusterHealthTests(PreparedNetwork prepared) : IClassFixture
         Assert.Equal(2, peer.Transport.Connections.Count);
 
         OldBackups.Backdate(backups);
+        var before = BackupFolder.List(backups).Count;
         await AwaitTwoActs("make_backup");
-        Assert.Equal(4, Directory.GetDirectories(backups).Length);
+        Assert.Equal(before + 2, BackupFolder.List(backups).Count);
 
         await second.StopAsync();
         await AwaitReport("problem: node node2 is unreachable or missing");

@@ -10,7 +10,7 @@ internal static class OldBackups
     /// <summary>Dates all backups in a directory to 1970.</summary>
     public static void Backdate(string directory)
     {
-        foreach (var backup in Directory.GetDirectories(directory))
+        foreach (var backup in Directory.GetDirectories(directory, "*Z"))
         {
             var manifest = Path.Combine(backup, BackupFolder.ManifestFile);
             var fields = JsonNode.Parse(File.ReadAllText(manifest))!;

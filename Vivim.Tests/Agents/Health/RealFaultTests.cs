@@ -11,6 +11,7 @@ using Vivim.Messaging.Operators;
 using Vivim.Messaging.Queries;
 using Vivim.Messaging.Tables;
 using Vivim.Protocol.V1;
+using Vivim.Storage.Backups;
 using Vivim.Storage.Sqlite;
 
 namespace Vivim.Tests.Agents.Health;
@@ -72,6 +73,7 @@ public sealed class RealFaultTests : IDisposable
         var mode = File.GetUnixFileMode(backups);
         File.SetUnixFileMode(backups, mode | UnixFileMode.OtherWrite);
         OldBackups.Backdate(backups);
+        var before = BackupFolder.List(backups).Count;
         Assert.Matches(
             "can make no backup: others can write.*vivim backup create --on local$", await AwaitProblemAsync(node));
         Assert.Empty((await node.Agents.ListDecisionsAsync(new())).Decisions);
@@ -79,7 +81,7 @@ public sealed class RealFaultTests : IDisposable
         File.SetUnixFileMode(backups, mode);
         var made = await node.AwaitDecisionAsync("backup-overdue/local", DecisionState.Done);
         Assert.Equal(("make_backup", "verified", null), (made.Call.Tool, made.Note, made.Approval));
-        Assert.Equal(2, Directory.GetDirectories(backups).Length);
+        Assert.Equal(before + 1, BackupFolder.List(backups).Count);
     }
 
     [Fact]

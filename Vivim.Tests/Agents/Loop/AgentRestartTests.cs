@@ -121,8 +121,8 @@ public sealed class AgentRestartTests : IAsyncLifetime
     private void Restore()
     {
         Directory.Move(files.Data, files.PathOf("lost"));
-        new BackupRestore(BackupCheck.Chain).Restore(
-            BackupFolder.List(files.PathOf("backups"))[0].Path, files.Data);
+        new BackupRestore(BackupCheck.Chain) { ReplaysLog = false }
+            .Restore(BackupFolder.List(files.PathOf("backups"))[0].Path, files.Data);
         Directory.Move(files.PathOf("lost/keys"), Keys);
     }
 }

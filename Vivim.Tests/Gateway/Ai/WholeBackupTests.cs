@@ -14,7 +14,6 @@ public sealed class WholeBackupTests : IAsyncLifetime
     /// <summary>How a backup's output names the files that it does not hold. A new file needs a line, or an export.</summary>
     private static readonly Dictionary<string, string> Omissions = new()
     {
-        ["keys"] = "private keys",
         ["signer.db"] = "signers' rows",
         ["journal-tasks.db"] = "tasks",
         ["feeds.db"] = "feeds",
@@ -25,7 +24,7 @@ public sealed class WholeBackupTests : IAsyncLifetime
         ["storage-history.json"] = "disk's use",
     };
 
-    private static readonly string[] WrittenAtEachStart = ["LOCK", "address", "key-places.json"];
+    private static readonly string[] WrittenAtEachStart = ["LOCK", "address", "key-places.json", BackupDisk.NoteName];
 
     private readonly TemporaryFolder backups = new();
     private readonly AiNode node;
@@ -132,7 +131,9 @@ public sealed class WholeBackupTests : IAsyncLifetime
         var declared = new NodeData(TestSettings.Parts).Files.Select(file => file.Name);
         Assert.Empty(stored.Where(name => name.EndsWith(".db", StringComparison.Ordinal)).Except(declared));
 
-        var exported = ListNames(Backup).Select(name => name.Replace(".export", "", StringComparison.Ordinal)).Except(Omissions.Keys);
+        var exported = ListNames(Backup)
+            .Select(name => name == BackupFolder.Keys ? "keys" : name.Replace(".export", "", StringComparison.Ordinal))
+            .Except(Omissions.Keys);
         // The marks are replaced through temporary files.
         var omitted = stored.Except([.. ListNames(Backup), .. exported, .. WrittenAtEachStart])
             .Where(name => !name.Contains(".new", StringComparison.Ordinal));

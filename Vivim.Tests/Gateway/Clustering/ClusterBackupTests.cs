@@ -58,7 +58,9 @@ public sealed class ClusterBackupTests(PreparedNetwork prepared) : IClassFixture
         // A node that has kept its folder has no exports, and finds its backup by itself.
         foreach (var export in Directory.GetFiles(files[0].Data, "*.export.db")) File.Delete(export);
         Assert.Contains("signs again", (await NodeProcess.RecoverAsync(Describe(0), "--accept-risk")).Output, StringComparison.Ordinal);
+        await using var joining = NodeProcess.Launch(Describe(1));
         await using var again = await NodeProcess.StartAsync(Describe(0));
+        await joining.ReadyAsync();
 
         Assert.Contains(again.Output, line => line.Contains("its tables are restored from", StringComparison.Ordinal));
         foreach (var picture in pictures[..3]) Assert.True(await ModeratedNode.ServesAsync(again, picture.Cid));
@@ -66,7 +68,7 @@ public sealed class ClusterBackupTests(PreparedNetwork prepared) : IClassFixture
         await Eventually.Async(() => ModeratedNode.FindsAsync(again, "otter"));
         await cli.RunAsync(again, "post again --key alma");
         await cli.AwaitAsync(again, "messages requests --key bruno", "before");
-        await cli.RunAsync(again, $"message {bruno} after --key alma");
+        await cli.RunAsync(joining, $"message {bruno} after --key alma");
         await cli.AwaitAsync(again, "messages requests --key bruno", "after");
     }
 

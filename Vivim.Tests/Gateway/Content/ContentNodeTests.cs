@@ -4,6 +4,7 @@ using Vivim.Faults.Network;
 using Vivim.Faults.Processes;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Keys;
+using Vivim.Storage.Backups;
 using Vivim.Tests.Gateway.Clustering;
 using Vivim.Tests.Gateway.Health;
 
@@ -50,7 +51,7 @@ public sealed class ContentNodeTests(PreparedNetwork prepared) : IClassFixture<P
             await Vivim.DoAsync(node, "backup", "create", "--key", operatorKey);
         }
 
-        var backup = Directory.GetDirectories(files.PathOf("backups")).Single();
+        var backup = BackupFolder.List(files.PathOf("backups"))[0].Path;
         Directory.Delete(files.Data, recursive: true);
         await Vivim.DoAsync(null, "backup", "restore", backup, "--to", files.Data);
         await using var restored = await NodeProcess.StartAsync(files);

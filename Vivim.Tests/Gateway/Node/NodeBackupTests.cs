@@ -48,15 +48,15 @@ public sealed class NodeBackupTests : IDisposable
             await node.StopAsync();
         }
 
-        made = (await RunAsync(null, "backup", "list", Backups)).GetProperty("backups").EnumerateArray().Single();
+        made = (await RunAsync(null, "backup", "list", Backups)).GetProperty("backups").EnumerateArray().First();
         var path = Text(made, "path");
         MustHoldNoSecrets(path);
         Keep();
         Directory.Delete(files.Data, recursive: true);
 
-        var verified = await RunAsync(null, "backup", "verify", path, "--genesis", files.PathOf("kept/genesis"));
+        var verified = await RunAsync(null, "backup", "verify", path, "--no-log", "--genesis", files.PathOf("kept/genesis"));
         Assert.Equal(made.GetProperty("height").GetUInt64(), verified.GetProperty("executedBlocks").GetUInt64());
-        await RunAsync(null, "backup", "restore", path, "--to", files.Data);
+        await RunAsync(null, "backup", "restore", path, "--no-log", "--to", files.Data);
         Assert.Contains("TARGET_NOT_EMPTY", await FailAsync("backup", "restore", path, "--to", files.Data), StringComparison.Ordinal);
 
         // As it was restored: it has no validator's key.
@@ -151,7 +151,7 @@ public sealed class NodeBackupTests : IDisposable
     [Fact]
     public async Task Without_a_directory_there_is_no_such_worker_and_with_one_that_cannot_be_written_it_says_so()
     {
-        await using (var off = await NodeProcess.StartAsync(files))
+        await using (var off = await NodeProcess.StartAsync(files, "workers.backup.directory = \"\""))
         {
             Assert.Contains("BACKUP_OFF", await FailAsync(off, "backup", "create"), StringComparison.Ordinal);
             await off.StopAsync();

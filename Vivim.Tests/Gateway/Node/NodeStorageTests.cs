@@ -31,8 +31,8 @@ public sealed class NodeStorageTests : IDisposable
         await File.WriteAllBytesAsync(Path.Combine(cached.FullName, "0"), new byte[MiB]);
         await WriteHistory(data, contentPerDay: 20 * MiB);
         const string settings = """
-            storage.min-free-bytes = 50MiB, peers.listen = "/ip4/127.0.0.1/tcp/0", state-sync.every-heights = 2
-            genesis { block-interval = 250ms, empty-block-interval = 500ms }
+            storage.min-free-bytes = 20MiB, peers.listen = "/ip4/127.0.0.1/tcp/0", state-sync.every-heights = 2
+            genesis { block-interval = 250ms, empty-block-interval = 500ms }, workers.backup.directory = ""
             """;
         await using var node = await NodeProcess.StartAsync(new NodeStart(files) { Data = data, Settings = settings });
         var keyFile = Path.Combine(data, "keys", "operator.key");
@@ -51,15 +51,20 @@ public sealed class NodeStorageTests : IDisposable
         await Run("id", "register", "--key", "ann");
         await Run("draft", "set", "long", new string('x', 5_000), "--key", "ann");
         await Run("sync", "--key", "ann");
-        await Fill(leaving: 80 * MiB);
+        await Fill(leaving: 70 * MiB);
         await AwaitReport(report => report.State == DiskState.DropsCaches && SizeOf(report, "snapshots") == 0);
         Assert.False(Directory.Exists(cached.FullName));
         await content.PutAsync(new MemoryStream(new byte[MiB]));
 
         await Fill(leaving: 40 * MiB);
+        var tooLarge = await Assert.ThrowsAsync<VivimException>(() => content.PutAsync(new MemoryStream(new byte[100_000])));
+        Assert.Equal("DISK_FULL", tooLarge.Reason);
+        await content.PutAsync(new MemoryStream([4, 5, 6]));
+
+        await Fill(leaving: 16 * MiB);
         var refusal = await Assert.ThrowsAsync<VivimException>(() => content.PutAsync(new MemoryStream([1, 2, 3])));
         Assert.Matches("DISK_FULL: .*no room.*vivim storage", $"{refusal.Reason}: {refusal.Message}");
-        Assert.Contains("refuses uploads below 50.0 MiB free", await Show(), StringComparison.Ordinal);
+        Assert.Contains("refuses uploads below 60.0 MiB free", await Show(), StringComparison.Ordinal);
         await node.RegisterPeopleAsync(2);
         await Run("draft", "set", "long", "short now", "--key", "ann");
         await Run("sync", "compact", "--key", "ann");

@@ -31,10 +31,10 @@ public sealed class WorkersTests : IDisposable
             (Gc, "local", "running", "healthy"),
             (Text(worker, "workerId"), Text(worker, "node"), Text(worker, "state"), Text(worker, "health")));
 
-        // Each worker type has a section in the settings. Some run only with a backup folder or with peers.
+        // Each worker type has a section in the settings. Some run only with peers.
         var types = ConfigurationFactory.ParseString(await File.ReadAllTextAsync(TestSettings.ReferenceFile))
             .GetValue("vivim.workers").GetObject().Items.Keys
-            .Except(["defaults", "backup", "p2pconnect", "discovery", "relaymgr", "nattraversal"]);
+            .Except(["defaults", "p2pconnect", "discovery", "relaymgr", "nattraversal"]);
         await Eventually.Async(async () =>
         {
             var workers = (await JsonAsync(node, "list")).GetProperty("workers").EnumerateArray().ToList();

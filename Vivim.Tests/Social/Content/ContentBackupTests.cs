@@ -2,6 +2,7 @@ using Vivim.Protocol.Content;
 using Vivim.Storage.Backups;
 using Vivim.Storage.Content;
 using Vivim.Storage.Sqlite;
+using Vivim.Tests.Storage;
 
 namespace Vivim.Tests.Social.Content;
 
@@ -49,6 +50,27 @@ public sealed class ContentBackupTests
             };
             return directory.Write(content, default);
         }
+    }
+
+    [Fact]
+    public async Task A_restore_takes_skipped_files_from_an_older_backup_and_counts_those_that_are_nowhere()
+    {
+        using var cluster = new ContentCluster();
+        using var chain = new BackedUpChain(seed: 1);
+        using var database = new ContentDatabase(cluster[1].Folder.Database);
+        var older = new SampleFile(100_000);
+        chain.Files = new(cluster[1].Folder, database);
+        await cluster[1].Put(older);
+        chain.Backup();
+        await cluster[1].Put(new SampleFile(200_000));
+        chain.TimeForFiles = TimeSpan.Zero;
+        var newest = chain.Backup();
+
+        var restored = new BackupRestore(BackupCheck.Restore).Restore(newest.Path, chain.PathOf("restored"));
+
+        Assert.Equal((2, 1), (newest.Manifest.FilesElsewhere, restored.FilesMissing));
+        var file = Assert.Single(Directory.GetFiles(new ContentFolder(chain.PathOf("restored")).Files));
+        Assert.Equal(older.Bytes, await File.ReadAllBytesAsync(file));
     }
 
     private static BackupManifest ManifestAt(ulong height) => new()

@@ -27,7 +27,7 @@ test("a read-only admission opens the dashboard without restarts, until it is re
   await expect(findPanel(page, "Nodes").getByRole("row", { name: "local up" })).toBeVisible();
   await expect(findPanel(page, "Validators").getByRole("row", { name: "local proposes next" })).toBeVisible();
   await expect(findPanel(page, "Peers")).toContainText("transport is off");
-  await expect(page.getByText(/^Risk: /)).toContainText(["makes no backups", "100% of the power"]);
+  await expect(page.getByText(/^Risk: /)).toContainText(["backup code", "own disk", "100% of the power"]);
   await expect(page.getByRole("img", { name: /^Transactions in the blocks \d+ to \d+/ })).toBeVisible();
   await expectAccessible(page);
   await page.setViewportSize({ width: 390, height: 844 });

@@ -99,12 +99,13 @@ internal static class TusEndpoint
     }
 
     /// <summary>
-    /// Completes the upload if all bytes are there. HEAD does so too, because a node may die just before it completes one.
+    /// Completes the upload if all bytes are there. HEAD does so too, because a node may die just before it completes one,
+    /// and because an upload has its CID before a second node holds it.
     /// </summary>
     private static async Task Report(ContentCall call, Upload upload, long offset)
     {
         var headers = call.Http.Response.Headers;
-        var cid = upload.Cid is null && offset == upload.Size && upload.Concat != Uploads.Partial
+        var cid = offset == upload.Size && upload.Concat != Uploads.Partial
             ? (await call.Content.Uploads.Complete(call.Caller, upload.Id, call.Aborted)).Cid
             : upload.Cid;
         (headers["Upload-Offset"], headers["Upload-Length"]) = ($"{offset}", $"{upload.Size}");

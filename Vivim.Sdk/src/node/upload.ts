@@ -3,6 +3,8 @@ import type { Content } from "../gen/vivim/v1/content_pb.js";
 import type { Client } from "@connectrpc/connect";
 import crc32c from "crc-32/crc32c.js";
 import { ensure } from "../protocol/encoding.ts";
+import { getReason } from "./errors.ts";
+import { backOff } from "./retry.ts";
 
 /** The node's Content service, with the uploader's token. */
 export type ContentClient = Client<typeof Content>;
@@ -14,6 +16,7 @@ export type UploadProgress = { cid: string; fraction: number };
 export type UploadOptions = { reason: string; signal?: AbortSignal; onProgress?: (progress: UploadProgress) => void };
 
 const PART_BYTES = 256 * 1024;
+const MAX_COMPLETION_MS = 300_000;
 
 /** Sends the parts that the node lacks, and has the file pinned. The CID names the upload, so a retry resumes it. */
 export async function upload(content: ContentClient, file: Blob, cid: string, options: UploadOptions): Promise<void> {
@@ -27,6 +30,20 @@ export async function upload(content: ContentClient, file: Blob, cid: string, op
     await content.uploadChunk(part, { signal });
     onProgress?.({ cid, fraction: (offset + data.length) / file.size });
   }
-  const stored = await content.completeUpload({ sessionId });
+  const stored = await complete(content, sessionId, signal);
   ensure(stored.cid === cid, "the stored file differs from the uploaded one");
+}
+
+/** A cluster's second node may need longer for its copy of a large file than one call lasts. */
+async function complete(content: ContentClient, sessionId: string, signal?: AbortSignal): Promise<{ cid: string }> {
+  const began = performance.now();
+  for (let attempt = 0; ; attempt++) {
+    try {
+      return await content.completeUpload({ sessionId });
+    } catch (error) {
+      if (getReason(error) !== "CONTENT_UNAVAILABLE" || performance.now() - began >= MAX_COMPLETION_MS) throw error;
+      await backOff(attempt, signal);
+      signal?.throwIfAborted();
+    }
+  }
 }

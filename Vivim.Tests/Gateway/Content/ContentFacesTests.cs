@@ -193,6 +193,11 @@ public sealed class ContentFacesTests(AdministeredNode fixture) : IDisposable
         Assert.Equal(400, (await SendAsync("PATCH", upload, " whole world", ("Upload-Offset", "5"))).Status);
         var (_, last) = await SendAsync("POST", upload, " world", ("Upload-Offset", "5"), ("X-HTTP-Method-Override", "PATCH"));
         Assert.Equal([$"{Cid.Of(CidCodec.Raw, "hello world"u8)}"], last.GetValues("Vivim-Cid"));
+        // The pin's return shows that HEAD completes the upload, which in a cluster waits for the second node.
+        var cid = Cid.Of(CidCodec.Raw, "hello world"u8);
+        Assert.True(await Content.UnpinAsync(cid));
+        Assert.Equal([$"{cid}"], (await SendAsync("HEAD", upload, null)).Headers.GetValues("Vivim-Cid"));
+        Assert.True(await Content.UnpinAsync(cid));
         Assert.Equal(204, (await SendAsync("DELETE", upload, null)).Status);
         Assert.Equal(404, (await SendAsync("HEAD", upload, null)).Status);
     }

@@ -72,7 +72,7 @@ public sealed partial class VivimClient
         var nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
         if (entries.FindAll(entry => entry.Document.IsEmpty) is { Count: > 0 } actions)
         {
-            await new LostActions(this, key, person, folder, journal.Warn)
+            await new LostActions(this, key, person, status.GenesisHash, folder, journal.Warn)
                 .ResendAsync(actions, status.Height, nowMs, cancellationToken).ConfigureAwait(false);
         }
 

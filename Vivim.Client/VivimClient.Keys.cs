@@ -51,6 +51,36 @@ public sealed partial class VivimClient
         return DeviceProof.Verify(answer.Transaction, facts, person, key);
     }
 
+    /// <summary>Proves that a key operation or an <c>add_device</c> has given a person a key, at a block time or later.</summary>
+    /// <returns>False if neither the node nor the peers that answer it show such a proof.</returns>
+    /// <exception cref="ProofException">The node's proof is invalid.</exception>
+    public async Task<bool> ProveAddedSinceAsync(
+        Did person, PublicKey key, long sinceMs, GenesisFile genesis, CancellationToken cancellationToken = default)
+    {
+        var history = await GetKeyHistoryAsync(person, genesis, cancellationToken).ConfigureAwait(false);
+        if (history?.Latest is { } latest && latest.Keys.SigningKey == key) return latest.TimeMs >= sinceMs;
+
+        var request = new V1.GetDeviceProofRequest
+        {
+            Did = $"{person}",
+            Key = $"{Did.OfKey(key)}",
+            MinHeight = MinHeight,
+            SinceMs = sinceMs,
+        };
+        try
+        {
+            var answer = await CallAsync(o => identity.GetDeviceProofAsync(request, o), cancellationToken).ConfigureAwait(false);
+            if (answer.Transaction is null) return false;
+            var facts = await VerifyProofAsync(answer.Proof.Memory, genesis, cancellationToken).ConfigureAwait(false);
+            return DeviceProof.IsAddedSince(answer.Transaction, facts, person, key, sinceMs);
+        }
+        catch (VivimException e) when (e.Reason == ErrorReason.NotAnswered.Name)
+        {
+            // A silent peer must not hold up a removal, or the messages to a whole circle.
+            return false;
+        }
+    }
+
     /// <summary>Gets all key operations of a did:vivim, or null if it is not registered.</summary>
     /// <param name="genesis">
     /// Verifies every operation against this genesis, and that no later one exists in the last certified state.

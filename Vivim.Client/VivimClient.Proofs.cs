@@ -43,11 +43,7 @@ public sealed record ProvenIdentity(
 
 /// <summary>The proven outcome of a transaction.</summary>
 /// <param name="Proof">The proof file, which third parties can verify too.</param>
-public sealed record ProvenReceipt(Receipt Receipt, ReadOnlyMemory<byte> Proof)
-{
-    /// <inheritdoc cref="ProvenIdentity.TimeMs"/>
-    public long TimeMs { get; init; }
-}
+public sealed record ProvenReceipt(Receipt Receipt, ReadOnlyMemory<byte> Proof);
 
 // The queries that trust only a genesis. On a mined chain, a third party needs what ExportProofAsync makes of a proof.
 public sealed partial class VivimClient
@@ -131,7 +127,7 @@ public sealed partial class VivimClient
         var answer = await CallAsync(o => chain.GetTransactionAsync(request, o), Backoff.DefaultLimit, cancellationToken)
             .ConfigureAwait(false);
         var facts = await VerifyAsync(answer.Proof, genesis, minHeight: 0, cancellationToken).ConfigureAwait(false);
-        return new ProvenReceipt(facts.ReceiptOf(id), answer.Proof.Memory) { TimeMs = ReadTimeMs(facts) };
+        return new ProvenReceipt(facts.ReceiptOf(id), answer.Proof.Memory);
     }
 
     /// <summary>

@@ -1,4 +1,6 @@
+using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Keys;
+using Vivim.Protocol.Proofs;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions.Actions;
 using V1 = Vivim.Protocol.V1;
@@ -9,10 +11,12 @@ namespace Vivim.Client.Journal;
 /// Finds the key operations, removals and deletions of a journal that the chain lacks, and sends them again.
 /// <para>
 /// It looks for their effects in the state, because a node may have pruned their blocks. It needs no token, since the chain
-/// may not know the device's key. The node's word is enough: each action is the person's own, and harmless to repeat.
+/// may not know the device's key. The node's word can only keep it from signing.
 /// </para>
 /// </summary>
-internal sealed class LostActions(VivimClient client, SigningKey key, Did person, JournalFolder folder, Action<string> warn)
+/// <param name="genesisHash">That of the folder's chain.</param>
+internal sealed class LostActions(
+    VivimClient client, SigningKey key, Did person, string genesisHash, JournalFolder folder, Action<string> warn)
 {
     private const int MaxEntries = 1_000;
     private const int KeysPerProof = 100;
@@ -20,6 +24,8 @@ internal sealed class LostActions(VivimClient client, SigningKey key, Did person
     private static readonly TimeSpan Retention = TimeSpan.FromDays(90);
 
     private readonly string ownKey = $"{Did.OfKey(key.PublicKey)}";
+
+    private GenesisFile? offeredGenesis;
 
     /// <param name="entries">The person's entries without a document, oldest first.</param>
     /// <param name="height">The node's height.</param>
@@ -76,12 +82,21 @@ internal sealed class LostActions(VivimClient client, SigningKey key, Did person
         var identity = await client.GetIdentityAsync(person, cancellationToken).ConfigureAwait(false);
         if (identity.Deletion is not null) return [];
 
-        var undone = entries.FindAll(entry => entry.Transaction.Action is RemoveDeviceAction removal
-            && identity.Devices.Any(device => device.Key == $"{Did.OfKey(removal.Key)}"));
+        List<JournalEntry> undone = [];
+        foreach (var entry in entries)
+        {
+            if (entry.Transaction.Action is RemoveDeviceAction removal
+                && identity.Devices.Any(device => device.Key == $"{Did.OfKey(removal.Key)}")
+                && await IsRemovalLostAsync(entry, removal.Key, cancellationToken).ConfigureAwait(false))
+            {
+                undone.Add(entry);
+            }
+        }
+
         foreach (var batch in entries.Where(entry => entry.Transaction.Action is DeletePostAction).Chunk(KeysPerProof))
         {
             var posts = Array.ConvertAll(batch, entry => ((DeletePostAction)entry.Transaction.Action).Post);
-            var genesis = await client.GetGenesisAsync(cancellationToken).ConfigureAwait(false);
+            var genesis = await GetGenesisAsync(cancellationToken).ConfigureAwait(false);
             var facts = await client.ProveFactsAsync(posts.Select(post => SocialKey.Post(post)), genesis, cancellationToken)
                 .ConfigureAwait(false);
             undone.AddRange(batch.Where((_, index) => facts.PostOf(posts[index]) is { IsDeleted: false }));
@@ -93,13 +108,56 @@ internal sealed class LostActions(VivimClient client, SigningKey key, Did person
             var signer = entry.Transaction.Envelope.Signer;
             var isRestored = history.Entries.SkipLast(1).Any(made => made.Keys.SigningKey == signer)
                 || entries.Exists(later => later.Transaction.Action is KeyOperationAction && later.TimeMs > entry.TimeMs);
-            if (isRestored) folder.Remove(entry);
-            else if (signer == key.PublicKey) undone.Add(entry);
+            if (isRestored)
+            {
+                folder.Remove(entry);
+            }
+            else if (signer == key.PublicKey && await IsDeletionLostAsync(entry, cancellationToken).ConfigureAwait(false))
+            {
+                undone.Add(entry);
+            }
         }
 
         var isSigningKey = identity.SigningKey == ownKey;
         var isDevice = identity.Devices.Any(device => device.Key == ownKey);
         return undone.FindAll(entry => isSigningKey || (isDevice && entry.Transaction.Envelope.Signer == key.PublicKey));
+    }
+
+    /// <summary>Ends the entry if the person has approved the device again, perhaps on another machine.</summary>
+    private async Task<bool> IsRemovalLostAsync(JournalEntry entry, PublicKey removed, CancellationToken cancellationToken)
+    {
+        var genesis = await GetGenesisAsync(cancellationToken).ConfigureAwait(false);
+        var proven = await client.ProveIdentityAsync(person, genesis, cancellationToken).ConfigureAwait(false);
+        if (!proven.Devices.Any(device => device.Key == removed)) return false;
+
+        var isApproved = await client.ProveAddedSinceAsync(person, removed, entry.TimeMs, genesis, cancellationToken)
+            .ConfigureAwait(false);
+        if (isApproved) folder.Remove(entry);
+        return !isApproved;
+    }
+
+    /// <summary>Ends the entry if the account lives on beyond the deletion's nonce, as it does after an undo.</summary>
+    private async Task<bool> IsDeletionLostAsync(JournalEntry entry, CancellationToken cancellationToken)
+    {
+        var genesis = await GetGenesisAsync(cancellationToken).ConfigureAwait(false);
+        var facts = await client.ProveFactsAsync([StateKey.Account(person), SocialKey.Deletion(person)], genesis, cancellationToken)
+            .ConfigureAwait(false);
+        if (facts.ValueOf(SocialKey.Deletion(person)) is not null) return false;
+
+        var nonce = facts.ValueOf(StateKey.Account(person)) is { } account ? AccountRecord.FromBytes(account.Span).Nonce : 0;
+        if (nonce <= entry.Transaction.Nonce) return true;
+        warn("your account is no longer deleted. If you have not restored it, delete it again");
+        folder.Remove(entry);
+        return false;
+    }
+
+    /// <summary>With a genesis of its own, a node could prove anything.</summary>
+    private async Task<GenesisFile> GetGenesisAsync(CancellationToken cancellationToken)
+    {
+        offeredGenesis ??= await client.GetGenesisAsync(cancellationToken).ConfigureAwait(false);
+        return $"{offeredGenesis.Hash}" == genesisHash
+            ? offeredGenesis
+            : throw new ProofException("the node's genesis is not that of the journal's chain");
     }
 
     /// <summary>
@@ -117,11 +175,21 @@ internal sealed class LostActions(VivimClient client, SigningKey key, Did person
         }
 
         if (lost.Count == 0) return;
-        var more = lost.Count > 1 ? $" and {lost.Count - 1} more" : "";
-        warn($"the chain has gone back, and lost {Describe(lost[0])}{more}; it is sent again");
         var signer = await client.AsAsync(key, person, cancellationToken).ConfigureAwait(false);
         var actions = lost.Select(entry => V1.TransactionBody.Parser.ParseFrom(entry.Transaction.Envelope.Body.Span));
         var transactions = await signer.PrepareAsync(actions, cancellationToken).ConfigureAwait(false);
+
+        // An old proof looks like a loss. So an account's deletion, which comes last, leaves the device only with a nonce
+        // that is stale on any chain that has executed the first one.
+        if (lost[^1].Transaction is { Action: DeleteAccountAction } first && transactions[^1].Nonce > first.Nonce)
+        {
+            lost.RemoveAt(lost.Count - 1);
+            transactions = [.. transactions.SkipLast(1)];
+            if (lost.Count == 0) return;
+        }
+
+        var more = lost.Count > 1 ? $" and {lost.Count - 1} more" : "";
+        warn($"the chain has gone back, and lost {Describe(lost[0])}{more}; it is sent again");
 
         // The next look then finds these pending, and signs no third time.
         foreach (var (entry, transaction) in lost.Zip(transactions)) folder.Write(entry with { Transaction = transaction });

@@ -51,7 +51,7 @@ internal sealed class DeviceSession
         Self = options.Person.ToString();
         Installation = new Installation(store, options.Person, options.Key, ChainId, options.Clock);
         Node = options.Chain ?? new DeviceChain(options.Client, options.Key, options.Person, options.Genesis);
-        Chain = new ChainKeys(Node, store, options.Clock);
+        Chain = new ChainKeys(Node, store, options.Clock, isMined: options.Genesis.Work is not null);
         Directory = new KeyDirectory(options.Service, Chain, ChainId, options.Clock);
         inboxSinceMs = store.ReadRecord(InboxTable.RecordName, InboxState.Parser).SinceMs;
     }

@@ -28,7 +28,7 @@ internal sealed record PersonKeys(
 /// Says which keys speak for a person, for the length of one operation. A key counts only with a proof against the
 /// genesis. To drop one, the node's word is enough, so a removal holds before its block is certified.
 /// </summary>
-internal sealed class ChainKeys(IDeviceChain chain, DeviceStore store, TimeProvider clock)
+internal sealed class ChainKeys(IDeviceChain chain, DeviceStore store, TimeProvider clock, bool isMined)
 {
     /// <summary>The most persons in one proof.</summary>
     public const int BatchSize = 50;
@@ -166,10 +166,13 @@ internal sealed class ChainKeys(IDeviceChain chain, DeviceStore store, TimeProvi
         return keys;
     }
 
-    /// <summary>A proof that lacks the whole identity is from before its registration, and revokes nothing.</summary>
+    /// <summary>
+    /// The latest proof counts, since an earlier one may be from before the key's addition.
+    /// A proof that lacks the whole identity is from before its registration, and revokes nothing.
+    /// </summary>
     private static void NoteRevoked(ProvenIdentity identity, KnownKey seen)
     {
-        if (identity.Identity is not null && seen.RevokedMs == 0) seen.RevokedMs = identity.TimeMs;
+        if (identity.Identity is not null) seen.RevokedMs = Math.Max(seen.RevokedMs, identity.TimeMs);
     }
 
     private async Task ReadAsync(string[] names, ulong minHeight, CancellationToken cancellation)
@@ -179,7 +182,7 @@ internal sealed class ChainKeys(IDeviceChain chain, DeviceStore store, TimeProvi
         foreach (var (i, identity) in (await chain.ProveIdentitiesAsync(batch, minHeight, cancellation)).Index())
         {
             var claimed = latest.Identities.ElementAtOrDefault(i) is { } listed ? ListClaimedKeys(listed) : [];
-            var unrevoked = await RememberAsync(identity, cancellation);
+            var unrevoked = await RememberAsync(identity, claimed, cancellation);
             var keys = unrevoked.Where(key => claimed.Contains(key.Key)).ToDictionary();
             var unproven = identity.Height < latest.Height ? claimed.Except(ListProvenKeys(identity).Keys) : [];
             persons[names[i]] = new PersonKeys(identity, keys, latest.Height, unproven.ToHashSet());
@@ -190,7 +193,8 @@ internal sealed class ChainKeys(IDeviceChain chain, DeviceStore store, TimeProvi
     /// Notes the proven keys, and leaves out those that an earlier look has shown to be revoked. A chain that is restored
     /// shows such a key again, soon also at a greater height. So only a later operation that adds it takes it back.
     /// </summary>
-    private async Task<Dictionary<PublicKey, KeyStanding>> RememberAsync(ProvenIdentity identity, CancellationToken cancellation)
+    private async Task<Dictionary<PublicKey, KeyStanding>> RememberAsync(
+        ProvenIdentity identity, HashSet<PublicKey> claimed, CancellationToken cancellation)
     {
         var person = identity.Did.ToString();
         var keys = ListProvenKeys(identity);
@@ -202,7 +206,8 @@ internal sealed class ChainKeys(IDeviceChain chain, DeviceStore store, TimeProvi
             var key = new PublicKey(seen.Key.Span);
             if (!keys.ContainsKey(key))
             {
-                NoteRevoked(identity, seen);
+                // A mined proof is later than the blocks that are not final yet, and one of them may add the key again.
+                if (!isMined || seen.RevokedMs == 0 || !claimed.Contains(key)) NoteRevoked(identity, seen);
             }
             else if (await IsStillRevokedAsync(identity, seen, cancellation))
             {

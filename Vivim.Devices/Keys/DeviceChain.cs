@@ -20,7 +20,7 @@ internal interface IDeviceChain
     /// <inheritdoc cref="FormerKeys.ProveAsync"/>
     Task<KeyStanding?> ProveFormerKeyAsync(Did person, PublicKey key, CancellationToken cancellation);
 
-    /// <inheritdoc cref="FormerKeys.ProveAddedSinceAsync"/>
+    /// <inheritdoc cref="VivimClient.ProveAddedSinceAsync"/>
     Task<bool> ProveAddedSinceAsync(Did person, PublicKey key, long sinceMs, CancellationToken cancellation);
 
     /// <summary>Returns when a person's signing key was last replaced, or null if it never was.</summary>
@@ -54,7 +54,7 @@ internal sealed class DeviceChain(VivimClient client, SigningKey ownKey, Did sel
         FormerKeys.ProveAsync(client, genesis, person, key, cancellation);
 
     public Task<bool> ProveAddedSinceAsync(Did person, PublicKey key, long sinceMs, CancellationToken cancellation) =>
-        FormerKeys.ProveAddedSinceAsync(client, genesis, person, key, sinceMs, cancellation);
+        client.ProveAddedSinceAsync(person, key, sinceMs, genesis, cancellation);
 
     public async Task<long?> FindKeyChangeMsAsync(Did person, CancellationToken cancellation)
     {

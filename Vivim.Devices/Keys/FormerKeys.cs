@@ -8,7 +8,7 @@ using Vivim.Protocol.Transactions;
 
 namespace Vivim.Devices.Keys;
 
-/// <summary>Proves when a person was given a key, which the state does not tell.</summary>
+/// <summary>Proves that a person has had a key, which the state does not tell.</summary>
 internal static class FormerKeys
 {
     /// <summary>Proves that a key which the state no longer has was once a person's, since logs outlive keys.</summary>
@@ -24,11 +24,11 @@ internal static class FormerKeys
 
         try
         {
-            return await ProveDeviceAsync(client, genesis, person, key, new Search(), cancellation);
+            return await ProveDeviceAsync(client, genesis, person, key, fromHeight: 0, cancellation);
         }
         catch (VivimException e) when (FindOldestHeight(e) is { } oldest)
         {
-            var standing = await ProveDeviceAsync(client, genesis, person, key, new Search(oldest), cancellation);
+            var standing = await ProveDeviceAsync(client, genesis, person, key, oldest, cancellation);
             if (standing is not null) return standing;
 
             var device = await client.ProveDeviceAsync(person, key, genesis, cancellation);
@@ -36,38 +36,17 @@ internal static class FormerKeys
         }
     }
 
-    /// <summary>Whether a key operation or an <c>add_device</c> has given a person the key, at a block time or later.</summary>
-    public static async Task<bool> ProveAddedSinceAsync(
-        VivimClient client, GenesisFile genesis, Did person, PublicKey key, long sinceMs, CancellationToken cancellation)
-    {
-        var history = await client.GetKeyHistoryAsync(person, genesis, cancellation);
-        if (history?.Latest is { } latest && latest.Keys.SigningKey == key) return latest.TimeMs >= sinceMs;
-
-        try
-        {
-            return await ProveDeviceAsync(client, genesis, person, key, new Search(0, sinceMs), cancellation) is not null;
-        }
-        catch (VivimException e) when (FindOldestHeight(e) is { } oldest)
-        {
-            // The addition may be in a block that the node lacks, and the device must not be shut out for ever.
-            return (await client.GetBlockAsync(oldest, cancellation)).TimeMs > sinceMs
-                || await ProveDeviceAsync(client, genesis, person, key, new Search(oldest, sinceMs), cancellation) is not null;
-        }
-    }
-
     private static ulong? FindOldestHeight(VivimException failure) =>
         failure.Reason == ErrorReason.CursorTooOld.Name ? failure.Metadata.OldestHeight : null;
 
     private static async Task<KeyStanding?> ProveDeviceAsync(
-        VivimClient client, GenesisFile genesis, Did person, PublicKey key, Search search, CancellationToken cancellation)
+        VivimClient client, GenesisFile genesis, Did person, PublicKey key, ulong fromHeight, CancellationToken cancellation)
     {
-        var from = new EventCursor(search.FromHeight, 0);
+        var from = new EventCursor(fromHeight, 0);
         var events = client.EventsAsync(from, types: ["DEVICE_ADDED"], subjects: [Did.OfKey(key)], cancellationToken: cancellation);
         await foreach (var added in events)
         {
             var answer = await client.GetBlockAsync(EventCursor.Parse(added.Cursor).Height, cancellation);
-            if (answer.TimeMs < search.SinceMs) continue;
-
             // A mined block may hold transactions that were skipped, and have no receipt to prove.
             var named = Decode(Block.FromBytes(answer.Block.Span))
                 .Where(one => one.Sender == person && one.Id.ToString() == added.TransactionId);
@@ -77,10 +56,7 @@ internal static class FormerKeys
 
                 // The id is the hash of the body, so the proven receipt vouches for the body too.
                 var proven = await client.ProveReceiptAsync(transaction.Id, genesis, cancellation);
-                if (proven.Receipt.Code == ReceiptCode.Ok && proven.TimeMs >= search.SinceMs)
-                {
-                    return new KeyStanding(device.IsAgent, IsFormer: true);
-                }
+                if (proven.Receipt.Code == ReceiptCode.Ok) return new KeyStanding(device.IsAgent, IsFormer: true);
             }
         }
 
@@ -94,7 +70,4 @@ internal static class FormerKeys
             if (Transaction.TryDecode(envelope, out var transaction, out _)) yield return transaction;
         }
     }
-
-    /// <summary>Where to look for an addition, and the earliest block time that counts.</summary>
-    private readonly record struct Search(ulong FromHeight = 0, long SinceMs = 0);
 }

@@ -25,4 +25,17 @@ public static class DeviceProof
         && facts.ReceiptOf(transaction.Id).Code == ReceiptCode.Ok
             ? device
             : throw new ProofException($"the transaction has not made {Did.OfKey(key)} a device for messages of {person}");
+
+    /// <summary>Whether a transaction adds this key as the person's device, for any purpose.</summary>
+    public static bool Adds(Transaction transaction, Did person, PublicKey key) =>
+        transaction.Action is AddDeviceAction added && transaction.Sender == person && added.Device.Key == key;
+
+    /// <summary>Whether such an addition has succeeded, and its proof is of a block time or later.</summary>
+    /// <exception cref="ProofException">The facts lack the addition's receipt.</exception>
+    public static bool IsAddedSince(V1.SignedTransaction addition, ProvenFacts facts, Did person, PublicKey key, long sinceMs) =>
+        TransactionEnvelope.FromMessage(addition) is { } envelope
+        && Transaction.TryDecode(envelope, out var transaction, out _)
+        && Adds(transaction, person, key)
+        && facts.ReceiptOf(transaction.Id).Code == ReceiptCode.Ok
+        && (facts.Checkpoint?.TimeMs ?? facts.Header.TimeMs) >= sinceMs;
 }

@@ -89,7 +89,8 @@ public sealed class DeviceProofs : IDeviceProofs
             {
                 await foreach (var item in chain.Events.Read(caller, filter, from, watch: false, cancellation))
                 {
-                    if (item.Event is { } added && await Prove(caller, added, key, cancellation) is { } proof) return proof;
+                    if (item.Event is not { } added) continue;
+                    if (await Prove(caller, added, key, request.SinceMs, cancellation) is { } proof) return proof;
                 }
 
                 return from == default ? new Response() : null;
@@ -101,14 +102,15 @@ public sealed class DeviceProofs : IDeviceProofs
         }
     }
 
-    /// <returns>Null if the event has added the key for something else than messages.</returns>
-    private async Task<Response?> Prove(string caller, LedgerEvent added, PublicKey key, CancellationToken cancellation)
+    /// <returns>Null if the event is before <paramref name="sinceMs"/>, or without that, of no device for messages.</returns>
+    private async Task<Response?> Prove(
+        string caller, LedgerEvent added, PublicKey key, long sinceMs, CancellationToken cancellation)
     {
-        var record = await chain.Blocks.Scan(caller, added.Height, cancellation);
-        var envelope = Block.FromBytes(record.Block).Transactions
-            .First(one => one.IdOn(chain.Genesis.ChainId) == added.TransactionId);
-        if (!Transaction.TryDecode(envelope, out var transaction, out _)
-            || DeviceProof.FindAdded(transaction, added.Actor, key) is null
+        var block = Block.FromBytes((await chain.Blocks.Scan(caller, added.Height, cancellation)).Block);
+        var envelope = block.Transactions.First(one => one.IdOn(chain.Genesis.ChainId) == added.TransactionId);
+        if (block.Header.TimeMs < sinceMs
+            || !Transaction.TryDecode(envelope, out var transaction, out _)
+            || (sinceMs == 0 && DeviceProof.FindAdded(transaction, added.Actor, key) is null)
             || await chain.Blocks.FindReceipt(caller, transaction.Id, cancellation) is not { } receipt)
         {
             return null;
@@ -146,10 +148,16 @@ public sealed class DeviceProofs : IDeviceProofs
         try
         {
             // A new message, since the caller's may carry unknown fields of any size.
-            var question = new Request { Did = request.Did, Key = request.Key };
+            var question = new Request { Did = request.Did, Key = request.Key, SinceMs = request.SinceMs };
             var answer = await lane.Ask(peer, question, LimitOf(peer), cancellation);
             if (answer.Transaction is null) return answer;
             var facts = await PeerProofs.Verify(chain, answer.Proof.Memory, cancellation);
+            if (request.SinceMs != 0)
+            {
+                // A peer of 0.2.0 answers with the first addition, which is no fault.
+                return DeviceProof.IsAddedSince(answer.Transaction, facts, person, key, request.SinceMs) ? answer : new Response();
+            }
+
             DeviceProof.Verify(answer.Transaction, facts, person, key);
             return answer;
         }

@@ -4,10 +4,12 @@ using Vivim.Client;
 using Vivim.Devices;
 using Vivim.Faults.Network;
 using Vivim.Protocol;
+using Vivim.Protocol.Identities;
 using Vivim.Protocol.Keys;
 using Vivim.Storage.Sqlite;
 using Vivim.Tests.Gateway;
 using Vivim.Tests.Gateway.Content;
+using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Tests.Messaging;
 
@@ -157,6 +159,37 @@ public sealed class LostDataTests : IAsyncLifetime
         await DoAsync("bruno", "message", alma, "third");
 
         Assert.True(await SeesAsync("phone", "third"));
+    }
+
+    [Fact]
+    public async Task A_node_that_does_not_know_a_removal_or_a_deletion_gets_no_second_one_after_it_was_undone()
+    {
+        using var key = SigningKey.Generate();
+        using var phone = SigningKey.Generate();
+        var owner = node.Client.As(key);
+        await owner.RegisterAsync();
+        var genesis = await node.Client.GetGenesisAsync();
+        List<string> warnings = [];
+        var journal = new ActionJournal(files.PathOf("journal"), warnings.Add);
+        // These two are never sent, so the node answers as one that has pruned them.
+        var unknown = await owner.PrepareAsync(
+        [
+            new V1.TransactionBody { DeleteAccount = new() },
+            new V1.TransactionBody { RemoveDevice = new() { Key = $"{Did.OfKey(phone.PublicKey)}" } },
+        ]);
+        foreach (var transaction in unknown) journal.Keep($"{genesis.Hash}", transaction, nowMs: 1, signer: null, document: null);
+        var device = new Device(phone.PublicKey, "phone", "app", [Permission.Post], 0);
+        await owner.AddDeviceAsync(device, KeyConsent.Sign(phone, owner.Did, genesis.ChainId));
+        await node.Client.AwaitCertifiedAsync();
+
+        node.Client.Journal = journal;
+        await node.Client.ResendLostAsync(key);
+
+        var identity = await node.Client.GetIdentityAsync(owner.Did);
+        Assert.Null(identity.Deletion);
+        Assert.Single(identity.Devices);
+        Assert.Contains("no longer deleted", Assert.Single(warnings), StringComparison.Ordinal);
+        Assert.Empty(journal.Open($"{genesis.Hash}").List(owner.Did));
     }
 
     private NodeStart Describe(string backups) => new(files)

@@ -84,6 +84,9 @@ public sealed class LateAndLostOperatorTests : IAsyncLifetime
 
         var genesis = await late.GetGenesisAsync();
         Assert.Null(await late.ProveDeviceAsync(bob, tablet.PublicKey, genesis));
+        var now = await late.ProveIdentityAsync(ann, genesis);
+        Assert.True(await late.ProveAddedSinceAsync(ann, tablet.PublicKey, sinceMs: 1, genesis));
+        Assert.False(await late.ProveAddedSinceAsync(ann, tablet.PublicKey, now.TimeMs, genesis));
         var answer = await new Identity.IdentityClient(net.Nodes[1].Channel)
             .GetDeviceProofAsync(new() { Did = $"{ann}", Key = $"{Did.OfKey(tablet.PublicKey)}" });
         var facts = await late.VerifyProofAsync(answer.Proof.Memory, genesis);

@@ -1,16 +1,18 @@
 // Finds the key operations, removals and deletions of a journal that the chain lacks, and sends them again.
 // It looks for their effects in the state, because a node may have pruned their blocks. It needs no token, since the
 // chain may not know the device's key.
+import { proveAddedSince } from "../keys/additions.ts";
 import { proveDevices } from "../keys/devices.ts";
 import { proveKeyHistory } from "../keys/history.ts";
 import { getReason, isRetryable } from "../node/errors.ts";
 import { didKey } from "../protocol/did.ts";
-import { equal } from "../protocol/encoding.ts";
+import { ensure, equal } from "../protocol/encoding.ts";
 import { getLatest, hashKeys, type KeyHistory } from "../protocol/key-history.ts";
 import { parsePost, stateKey } from "../protocol/records.ts";
 import type { Key } from "../protocol/signing.ts";
-import type { Destination } from "../transactions/delivery.ts";
-import { type Action, decodeBody } from "../transactions/entry.ts";
+import { deliver, type Destination } from "../transactions/delivery.ts";
+import { type Action, createEntry, decodeBody } from "../transactions/entry.ts";
+import { proveNonce } from "../transactions/sign.ts";
 import { forget, type JournalEntry } from "./journal.ts";
 import { chooseSpare } from "./spares.ts";
 
@@ -96,7 +98,12 @@ async function listUndone(resender: Resender, entries: JournalEntry[], history: 
   const isListed = (listed: string) => devices.some((device) => device.key === listed);
   if (deletion || (getLatest(history).signingKey !== ownKey && !isListed(ownKey))) return [];
 
-  const undone = ofKind(entries, "removeDevice").filter(({ subject }) => isListed(subject));
+  const undone: JournalEntry[] = [];
+  for (const entry of ofKind(entries, "removeDevice").filter(({ subject }) => isListed(subject))) {
+    // The person may have approved the device again on another machine.
+    if (await proveAddedSince(prover, did, entry.subject, entry.timeMs)) await forget(storage, [entry]);
+    else undone.push(entry);
+  }
   const deletions = ofKind(entries, "deletePost");
   const posts = await Promise.all(deletions.map(({ subject }) => prover.prove(stateKey.post(subject))));
   const isPresent = posts.map(({ value }) => value !== null && !parsePost(value).isDeleted);
@@ -109,18 +116,41 @@ async function listUndone(resender: Resender, entries: JournalEntry[], history: 
       history.operations.slice(0, -1).some(({ signingKey }) => signingKey === signer) ||
       operations.some(({ timeMs }) => timeMs > entry.timeMs);
     if (isRestored) await forget(storage, [entry]);
-    else if (signer === ownKey) undone.push(entry);
+    else if (signer === ownKey && (await isDeletionLost(resender, entry))) undone.push(entry);
   }
   return undone;
 }
 
+/** Ends the entry if the account lives on beyond the deletion's nonce, as it does after an undo. */
+async function isDeletionLost({ prover, storage, did, onWarning }: Resender, entry: JournalEntry): Promise<boolean> {
+  const { nonce, height } = await proveNonce(prover, did);
+  if (nonce <= decodeBody(entry.transaction).nonce) return true;
+  if ((await prover.prove(stateKey.deletion(did), height)).value) return false;
+  onWarning("Your account is no longer deleted. If you have not restored it, delete it again.");
+  await forget(storage, [entry]);
+  return false;
+}
+
 /** The first bytes would not do: they share their nonces with lost posts and follows, and would wait behind a gap. */
-async function signAgain({ prover, send, onWarning }: Resender, entry: JournalEntry): Promise<void> {
+async function signAgain(resender: Resender, entry: JournalEntry): Promise<void> {
+  const { prover, did, key, send, onWarning } = resender;
   // The chain may have taken it after the state that was read, or the person has added the device again since.
   const { receipt, pending } = await prover.endpoint.chain.getTransaction({ id: entry.id });
   if (receipt?.code === "OK" || pending?.reason === "") return;
   const action = getAction(entry);
   const summary = SUMMARIES[action.case ?? ""] ?? "";
   onWarning(`The chain has gone back, and lost your action “${summary}”. It is sent again.`);
-  await send(summary, action);
+  if (action.case !== "deleteAccount") {
+    await send(summary, action);
+    return;
+  }
+
+  // An old proof looks like a loss. So the signature leaves the device only with a nonce that is stale on any chain
+  // that has executed the first deletion.
+  const again = createEntry(summary, did, action);
+  const save = async () => {
+    const isStaleAfterFirst = decodeBody(again.signed!.transaction).nonce <= decodeBody(entry.transaction).nonce;
+    ensure(isStaleAfterFirst, "the account has acted since its deletion");
+  };
+  await deliver(resender, again, { key, save });
 }

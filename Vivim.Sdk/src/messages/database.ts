@@ -167,7 +167,7 @@ export type ResendRequest = { person: string; key: string; conversation: string;
 /** A key that a proof has shown for a person. */
 export type KnownKey = {
   isAgent: boolean;
-  /** The block time of the first proof that lacked it. */
+  /** The block time of the latest proof that lacked it. */
   revokedMs?: number;
   /** As `revokedMs`, but a height, or 0. Only a store of 0.2.0 or earlier has it. */
   revokedHeight?: bigint;

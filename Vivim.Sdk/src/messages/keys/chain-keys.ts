@@ -1,5 +1,6 @@
 // Which keys speak for a person: docs/spec/messages.md#keys-on-the-chain.
 import type { GetIdentityResponse } from "../../gen/vivim/v1/identity_pb.js";
+import { proveAddedSince } from "../../keys/additions.ts";
 import { Refusal } from "../../node/errors.ts";
 import { parseIdentity } from "../../protocol/key-history.ts";
 import { type DeviceRecord, parseDevices, parseSigningKey, stateKey } from "../../protocol/records.ts";
@@ -8,7 +9,7 @@ import type { KnownKey } from "../database.ts";
 import type { MessageDevice } from "../device.ts";
 import type { Staging } from "../store.ts";
 import { makeGapsDue } from "../tables/gaps.ts";
-import { proveAddedSince, proveFormerKey } from "./former-keys.ts";
+import { proveFormerKey } from "./former-keys.ts";
 import { AGENT_MESSAGES_PURPOSE, usesMessages } from "./records.ts";
 
 /** What the chain says of a key that has signed for a person. A former key was theirs, and is no longer. */
@@ -150,7 +151,7 @@ export class ChainKeys {
     const claimed = listMessageKeys(latest?.signingKey, latest?.devices ?? [], latestHeight);
     const proven = await provePerson(this.#device, person, minHeight);
     const newer = proven.height < latestHeight ? [...claimed.keys()].filter((key) => !proven.keys.has(key)) : [];
-    await this.#remember(person, proven);
+    await this.#remember(person, proven, claimed);
     const keys = new Map([...proven.keys].filter(([key]) => claimed.has(key)));
     this.#persons.set(person, { ...proven, keys, latestHeight, unproven: new Set(newer) });
   }
@@ -159,7 +160,7 @@ export class ChainKeys {
    * Notes the proven keys, and takes out those that an earlier look has shown to be revoked. A chain that is restored
    * shows such a key again, soon also at a greater height. So only a later operation that adds it takes it back.
    */
-  async #remember(person: string, proven: Proven): Promise<void> {
+  async #remember(person: string, proven: Proven, claimed: Map<string, Standing>): Promise<void> {
     const { keys } = proven;
     const known = await this.#readKnown(person);
     let isChanged = false;
@@ -172,9 +173,15 @@ export class ChainKeys {
     if (isChanged) this.#staging.add((transaction) => makeGapsDue(transaction, person));
     for (const [key, seen] of known) {
       const before = seen.revokedMs;
-      if (!keys.has(key)) seen.revokedMs ??= getRevocationTime(proven);
-      else if (await this.#isStillRevoked(person, key, seen, proven)) keys.delete(key);
-      else seen.revokedMs = undefined;
+      if (!keys.has(key)) {
+        // A mined proof is later than the blocks that are not final yet, and one of them may add the key again.
+        const mayBeAdded = this.#device.prover.genesis.work && before !== undefined && claimed.has(key);
+        if (!mayBeAdded) seen.revokedMs = getRevocationTime(proven, before);
+      } else if (await this.#isStillRevoked(person, key, seen, proven)) {
+        keys.delete(key);
+      } else {
+        seen.revokedMs = undefined;
+      }
       isChanged ||= seen.revokedMs !== before;
     }
     if (isChanged) this.#stage(person, known);
@@ -183,7 +190,7 @@ export class ChainKeys {
   async #isStillRevoked(person: string, key: string, seen: KnownKey, { height, timeMs }: Proven): Promise<boolean> {
     if (seen.revokedMs === undefined) return (seen.revokedHeight ?? 0n) > height;
     seen.revokedHeight = undefined;
-    return timeMs <= seen.revokedMs || !(await proveAddedSince(this.#device, person, key, seen.revokedMs));
+    return timeMs <= seen.revokedMs || !(await proveAddedSince(this.#device.prover, person, key, seen.revokedMs));
   }
 
   async #readKnown(person: string): Promise<Map<string, KnownKey>> {
@@ -198,9 +205,12 @@ export class ChainKeys {
   }
 }
 
-/** A proof that lacks the whole identity is from before its registration, and revokes nothing. */
-function getRevocationTime({ signingKey, timeMs }: Proven): number | undefined {
-  return signingKey ? timeMs : undefined;
+/**
+ * The latest proof counts, since an earlier one may be from before the key's addition.
+ * A proof that lacks the whole identity is from before its registration, and revokes nothing.
+ */
+function getRevocationTime({ signingKey, timeMs }: Proven, knownMs?: number): number | undefined {
+  return signingKey ? Math.max(timeMs, knownMs ?? 0) : knownMs;
 }
 
 async function provePerson(device: MessageDevice, person: string, minHeight: bigint): Promise<Proven> {

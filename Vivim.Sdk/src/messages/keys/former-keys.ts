@@ -1,12 +1,11 @@
-// Proves when a person was given a key, which the state does not tell.
+// Proves that a person has had a key, which the state does not tell.
 import type { KeyOperationEntry } from "../../gen/vivim/v1/identity_pb.js";
 import { TransactionBodySchema } from "../../gen/vivim/v1/transaction_pb.js";
-import { proveKeyHistory } from "../../keys/history.ts";
 import { parseCursor } from "../../node/cursor.ts";
 import { getOldestCursor } from "../../node/errors.ts";
 import { findTransaction } from "../../protocol/block.ts";
 import { equal, frame, fromHex, sha256 } from "../../protocol/encoding.ts";
-import { getLatest, getOperationKey, parseOperation } from "../../protocol/key-history.ts";
+import { getOperationKey, parseOperation } from "../../protocol/key-history.ts";
 import { parse } from "../bytes.ts";
 import type { MessageDevice } from "../device.ts";
 import { AGENT_MESSAGES_PURPOSE, usesMessages } from "./records.ts";
@@ -27,26 +26,6 @@ export async function proveFormerKey(
     const oldest = getOldestCursor(error);
     if (!oldest) throw error;
     return (await proveDevice(device, person, key, oldest)) ?? proveByPeers(device, person, key);
-  }
-}
-
-/** Whether a key operation or an `add_device` has given a person the key, at a block time or later. */
-export async function proveAddedSince(
-  device: MessageDevice,
-  person: string,
-  key: string,
-  sinceMs: number,
-): Promise<boolean> {
-  const latest = getLatest(await proveKeyHistory(device.prover, person));
-  if (latest.signingKey === key) return latest.timeMs >= sinceMs;
-  try {
-    return (await proveDevice(device, person, key, "", sinceMs)) !== undefined;
-  } catch (error) {
-    const oldest = getOldestCursor(error);
-    if (!oldest) throw error;
-    // The addition may be in a block that the node lacks, and the device must not be shut out for ever.
-    const { timeMs } = await device.endpoint.chain.getBlock({ height: parseCursor(oldest).height });
-    return timeMs > sinceMs || (await proveDevice(device, person, key, oldest, sinceMs)) !== undefined;
   }
 }
 
@@ -75,7 +54,6 @@ async function proveDevice(
   person: string,
   key: string,
   from: string,
-  sinceMs = 0,
 ): Promise<{ isAgent: boolean } | undefined> {
   for await (const { item } of device.endpoint.chain.subscribeEvents({
     from,
@@ -85,13 +63,12 @@ async function proveDevice(
     if (item.case !== "event" || item.value.actor !== person) continue;
     const id = item.value.transactionId;
     const { height } = parseCursor(item.value.cursor);
-    const { block, timeMs } = await device.endpoint.chain.getBlock({ height });
-    if (timeMs < sinceMs) continue;
+    const { block } = await device.endpoint.chain.getBlock({ height });
     const standing = findAdded(findTransaction(block, device.chainId, fromHex(id)).body, person, key);
     if (!standing) continue;
     await device.prover.awaitProvable(height);
     const { proof } = await device.endpoint.chain.getTransaction({ id, wait: true, prove: true });
-    if (await provesSuccess(device, proof, fromHex(id), sinceMs)) return standing;
+    if (await provesSuccess(device, proof, fromHex(id))) return standing;
   }
   return undefined;
 }
@@ -116,7 +93,7 @@ function findAdded(body: Uint8Array, person: string, key: string): { isAgent: bo
   return { isAgent: added.purpose === AGENT_MESSAGES_PURPOSE };
 }
 
-async function provesSuccess(device: MessageDevice, proof: Uint8Array, id: Uint8Array, sinceMs = 0): Promise<boolean> {
-  const { receipts, basis } = await device.prover.verify(proof);
-  return basis.timeMs >= sinceMs && receipts.some(({ transactionId, code }) => equal(transactionId, id) && code === 0);
+async function provesSuccess(device: MessageDevice, proof: Uint8Array, id: Uint8Array): Promise<boolean> {
+  const { receipts } = await device.prover.verify(proof);
+  return receipts.some(({ transactionId, code }) => equal(transactionId, id) && code === 0);
 }

@@ -1,1 +1,0 @@
-import{gn as e}from"./cttazah4-libraries.js";import{t}from"./likauaz7-identity_pb.js";import{Or as n}from"./nz9g47ly-index.js";var r=e(t,n);export{r as identities};

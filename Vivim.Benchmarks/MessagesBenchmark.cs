@@ -32,10 +32,12 @@ internal static class MessagesBenchmark
 
     public static async Task<object> Run() => new
     {
-        stored = new[] { await Compare(writers: 1), await Compare(writers: 64) },
+        stored = await RunStored(),
         idle = await WithNode((client, author, id) => MeasureIdle(client.Messaging(author.Key), author, id)),
         receipts = await RunReceipts(),
     };
+
+    public static async Task<StoredMessagesReport[]> RunStored() => [await Compare(writers: 1), await Compare(writers: 64)];
 
     public static Task<ReceiptsReport> RunReceipts() => WithNode((client, _, _) => ReceiptsBenchmark.Run(client));
 

@@ -38,6 +38,7 @@ object? report = args switch
 {
     ["agents"] => new { idle = await IdleAgentsBenchmark.Run(), logging = await DecisionLogBenchmark.Run() },
     ["ai", var portkey] => await AiBenchmark.Run(portkey),
+    ["messages", "stored"] => await MessagesBenchmark.RunStored(),
     ["messages", "receipts"] => await MessagesBenchmark.RunReceipts(),
     ["messages"] => new { node = await MessagesBenchmark.Run(), commits = await MlsCommitBenchmark.Run() },
     ["chat"] => await ChatBenchmark.Run(part: null),

@@ -35,10 +35,10 @@ public sealed record AccountOptions
     public bool JoinsCircles { get; init; }
 
     /// <summary>
-    /// Gets a new account's recovery code, and must store it away from the folder. The code is erased there once this
-    /// returns, and comes again at the next opening if it throws. Null leaves it in a file, of which each opening warns.
+    /// Gets a new account's recovery code, and must store it away from the folder. The code is erased there once the
+    /// task ends, and comes again at the next opening if it fails. Null leaves it in a file, of which each opening warns.
     /// </summary>
-    public Action<string>? OnRecoveryCode { get; init; }
+    public Func<string, Task>? OnRecoveryCode { get; init; }
 
     /// <summary>Learns of problems that end no operation, such as an outage. The default writes to the standard error.</summary>
     public Action<string> OnWarning { get; init; } =

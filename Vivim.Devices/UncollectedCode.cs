@@ -40,7 +40,7 @@ internal sealed class UncollectedCode(string folder)
         if (!File.Exists(path)) return;
         await using var turn = await StoreFile.LockAsync(path, cancellation);
         if (!File.Exists(path)) return;
-        var code = Read();
+        if (TryRead(options) is not { } code) return;
 
         // Another program may have registered the key first. This code then recovers nobody.
         if (code.IsFor(person))
@@ -51,10 +51,24 @@ internal sealed class UncollectedCode(string folder)
                 return;
             }
 
-            options.OnRecoveryCode(code.ToText());
+            await options.OnRecoveryCode(code.ToText());
         }
 
         File.Delete(path);
+    }
+
+    /// <summary>The account's key is fine, so a code that cannot be read must not keep it from opening.</summary>
+    private RecoveryCode? TryRead(AccountOptions options)
+    {
+        try
+        {
+            return Read();
+        }
+        catch (Exception e) when (e is IOException or InvalidDataException or UnauthorizedAccessException)
+        {
+            options.OnWarning($"the recovery code cannot be read: {e.Message}");
+            return null;
+        }
     }
 
     private RecoveryCode Read()

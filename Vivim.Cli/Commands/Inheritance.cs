@@ -40,7 +40,7 @@ internal static class Inheritance
             Directory.Exists(DeviceFolder.PathOf(context, key)) || Directory.Exists(ReplicaFolder.PathOf(context, key));
     }
 
-    /// <summary>Takes over one former key's messages, replica and preferences. The key must have been the same person's.</summary>
+    /// <summary>Takes over one former key's messages, replica and preferences. It skips a key that another person uses here.</summary>
     public static async Task TakeAsync(
         CommandContext context, MessageDevice device, PublicKey former, CancellationToken cancellationToken)
     {
@@ -48,6 +48,7 @@ internal static class Inheritance
 
         // The messages come first, since their store has the keys that open the replica's changes.
         var messages = DeviceFolder.StoreOf(context, former, device.Genesis);
+        if (OfflineIdentity.Find(messages, device.Genesis.Hash) is { } owner && owner.Person != device.Person) return;
         if (File.Exists(messages)) await device.InheritAsync(messages, cancellationToken);
         if (File.Exists(ReplicaFolder.StoreOf(context, former)))
         {

@@ -21,7 +21,8 @@ public sealed class McpRestartTests : IAsyncLifetime
 
     public async ValueTask DisposeAsync()
     {
-        await node.DisposeAsync();
+        // A skipped test has started none.
+        if (node is not null) await node.DisposeAsync();
         files.Dispose();
     }
 

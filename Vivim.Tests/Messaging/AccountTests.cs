@@ -65,8 +65,8 @@ public sealed class AccountTests(MessageNode node) : IClassFixture<MessageNode>,
 
         await Assert.ThrowsAsync<IOException>(
             () => Account.OpenAsync(options with { OnRecoveryCode = _ => throw new IOException("the vault is full") }));
-        (await Account.OpenAsync(options with { OnRecoveryCode = codes.Add })).Dispose();
-        using var account = await Account.OpenAsync(options with { OnRecoveryCode = codes.Add });
+        (await Account.OpenAsync(options with { OnRecoveryCode = code => Task.Run(() => codes.Add(code)) })).Dispose();
+        using var account = await Account.OpenAsync(options with { OnRecoveryCode = code => Task.Run(() => codes.Add(code)) });
 
         Assert.Equal([waiting], codes);
         Assert.False(File.Exists(file));

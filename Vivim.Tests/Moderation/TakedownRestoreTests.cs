@@ -19,7 +19,7 @@ public sealed class TakedownRestoreTests(ModeratedNode node) : IClassFixture<Mod
         await author.Moderation.AppealTakedownAsync(new() { Target = post, Text = "it is mine" });
         await node.RunAsync("backup", "create");
 
-        await node.DisposeAsync();
+        await node.Process.DisposeAsync();
         var lost = node.Files.PathOf("lost");
         Directory.Move(node.Files.Data, lost);
         new BackupRestore(BackupCheck.Chain).Restore(BackupFolder.List(node.Files.PathOf("backups"))[0].Path, node.Files.Data);

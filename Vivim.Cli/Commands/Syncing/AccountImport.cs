@@ -85,8 +85,10 @@ internal static class AccountImport
     /// <summary>The history has each preference's time, so that an old export undoes no later change.</summary>
     private static List<V1.Preference> ChoosePreferences(OpenedExport export)
     {
+        // If the times are locked or lost, the earliest time lets a preference only fill a gap. 0 counts as now.
+        var changedMs = export is { History: null, Logs: not { HasKeyBox: true } } ? 1 : 0;
         var untimed = (export.Manifest?.Preferences ?? [])
-            .Select(one => new V1.Preference { Kind = one.Kind, Name = one.Name, Value = one.Value });
+            .Select(one => new V1.Preference { Kind = one.Kind, Name = one.Name, Value = one.Value, ChangedMs = changedMs });
         return [.. (export.History?.Preferences ?? []).UnionBy(untimed, PreferenceCopy.KeyOf)];
     }
 }

@@ -123,7 +123,17 @@ internal sealed class ExportSource : IDisposable
         if (entries is not null)
         {
             var entry = entries[root + name].FirstOrDefault() ?? throw new FileNotFoundException($"the zip file has no {name}");
-            return entry.Length <= maxBytes ? Unpack(entry) : throw TooLarge();
+            if (entry.Length > maxBytes) throw TooLarge();
+            try
+            {
+                return Unpack(entry);
+            }
+            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+            {
+                // A damaged entry is an InvalidDataException. This must not pass for one.
+                throw new CommandFailedException(
+                    "FOLDER_UNUSABLE", $"{name} cannot be unpacked: {e.Message.TrimEnd('.')}; unpack the zip file yourself, or set TMPDIR");
+            }
         }
 
         var file = RegularFile.Open(root + name);

@@ -78,7 +78,7 @@ public sealed class ContentNodeTests(PreparedNetwork prepared) : IClassFixture<P
         var data = folder.Folder("data");
         await SmallDisk.MountAsync(data, CancellationToken.None);
         await using var node =
-            await NodeProcess.StartAsync(new NodeStart(files) { Data = data, Settings = "storage.min-free-bytes = 100000000" });
+            await NodeProcess.StartAsync(new NodeStart(files) { Data = data, Settings = "storage.min-free-bytes = 33000000" });
         await using var filler = File.Create(Path.Combine(data, "filler"));
         using var key = SigningKey.ReadFrom(Path.Combine(data, "keys", "operator.key"));
         var content = node.Client.Content(key);

@@ -39,6 +39,8 @@ type Manifest = z.output<typeof ManifestSchema>;
 type Logs = { operations: Signed[]; hasKeyBox: boolean };
 
 const FORMAT = 1;
+const MAX_MANIFEST_BYTES = 256 * 2 ** 20;
+const MAX_PART_BYTES = 1_200 * 2 ** 20;
 const OPERATIONS_FIELD = 2;
 
 const ManifestSchema = z.object({
@@ -76,7 +78,7 @@ export async function openExport({ chosen, recoveryCode }: ExportSource): Promis
     history,
     operations,
     pins: manifest?.files ?? [],
-    preferences: listUntimed(manifest, history),
+    preferences: listUntimed(manifest, history, !history && !logs?.hasKeyBox),
     problems,
     async findFile(cid) {
       const file = await files(`files/${cid}`);
@@ -87,7 +89,7 @@ export async function openExport({ chosen, recoveryCode }: ExportSource): Promis
 
 /** Returns undefined if it is missing or damaged. */
 async function readManifest(files: ExportFiles): Promise<Manifest | undefined> {
-  const json = await read(files, "account.json")
+  const json = await read(files, "account.json", MAX_MANIFEST_BYTES)
     .then((bytes): unknown => JSON.parse(new TextDecoder().decode(bytes)))
     .catch(() => undefined);
   const format = z.object({ format: z.number() }).safeParse(json).data?.format ?? FORMAT;
@@ -119,10 +121,13 @@ async function readHistory(files: ExportFiles, recoveryCode: string): Promise<Hi
   return openHistory(getMessageDevice(), readChainKeys(), await read(files, "history.bin"), recoveryCode);
 }
 
-/** The history has each preference's time, so that an old export undoes no later change. The others count as new. */
-function listUntimed(manifest: Manifest | undefined, history: History | undefined): Preference[] {
+/**
+ * The history has each preference's time, so that an old export undoes no later change. The others count as new.
+ * If the times are locked or lost, the earliest time lets a preference only fill a gap.
+ */
+function listUntimed(manifest: Manifest | undefined, history: History | undefined, lacksTimes: boolean): Preference[] {
   const timed = new Set(history?.preferences.map(({ kind, name }) => `${kind} ${name}`));
-  const changedMs = BigInt(Math.floor(getNowMs()));
+  const changedMs = lacksTimes ? 1n : BigInt(Math.floor(getNowMs()));
   return (manifest?.preferences ?? []).flatMap(({ kind: kindName, name, value }) => {
     const kind = PreferenceKind[kindName.toUpperCase().replaceAll("-", "_") as keyof typeof PreferenceKind];
     return typeof kind === "number" && !timed.has(`${kind} ${name}`)
@@ -131,8 +136,8 @@ function listUntimed(manifest: Manifest | undefined, history: History | undefine
   });
 }
 
-async function read(files: ExportFiles, path: string): Promise<Uint8Array> {
+async function read(files: ExportFiles, path: string, maxBytes = MAX_PART_BYTES): Promise<Uint8Array> {
   const file = await files(path);
-  if (!file) throw new Error(`Its ${path} is missing or damaged.`);
+  if (!file || file.size > maxBytes) throw new Error(`Its ${path} is missing, damaged or too large.`);
   return new Uint8Array(await file.arrayBuffer());
 }

@@ -95,5 +95,18 @@ async function unpack(zip: Blob, entry: DataView): Promise<Blob> {
   const start = offset + LOCAL_HEADER_BYTES + header.getUint16(26, true) + header.getUint16(28, true);
   const packed = zip.slice(start, start + entry.getUint32(20, true));
   if (entry.getUint16(10, true) === STORED) return packed;
-  return new Response(packed.stream().pipeThrough(new DecompressionStream("deflate-raw"))).blob();
+  const unpacked = packed.stream().pipeThrough(new DecompressionStream("deflate-raw"));
+  return new Response(unpacked.pipeThrough(limitTo(entry.getUint32(24, true)))).blob();
+}
+
+/** A small entry can inflate to any size, whatever the directory states. */
+function limitTo(maxBytes: number): TransformStream<Uint8Array, Uint8Array> {
+  let bytes = 0;
+  return new TransformStream({
+    transform(chunk, output) {
+      bytes += chunk.length;
+      if (bytes > maxBytes) throw new Error("An entry is larger than the zip file states.");
+      output.enqueue(chunk);
+    },
+  });
 }

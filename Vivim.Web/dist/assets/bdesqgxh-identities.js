@@ -1,1 +1,0 @@
-import{gn as e}from"./cttazah4-libraries.js";import{t}from"./lsfeikmz-identity_pb.js";import{kr as n}from"./grppccrv-index.js";var r=e(t,n);export{r as identities};

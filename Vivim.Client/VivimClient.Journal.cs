@@ -1,5 +1,4 @@
 using System.Threading.Channels;
-using Vivim.Client.Journal;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;

@@ -1,6 +1,5 @@
 using Google.Protobuf;
 using Vivim.Client;
-using Vivim.Client.Journal;
 using Vivim.Protocol;
 using Vivim.Protocol.Identities;
 using Vivim.Protocol.Keys;

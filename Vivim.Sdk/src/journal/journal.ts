@@ -1,5 +1,5 @@
 // A device's copies of its key operations, removals, deletions and recent texts: docs/spec/healing.md#the-chain.
-// It mirrors Vivim.Client/Journal, and holds no key.
+// It mirrors ActionJournal.cs, and holds no key.
 import type { DBSchema, IDBPDatabase } from "idb";
 import { toHex } from "../protocol/encoding.ts";
 import type { Key } from "../protocol/signing.ts";

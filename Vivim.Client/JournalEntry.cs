@@ -3,7 +3,7 @@ using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
 using Vivim.Protocol.Transactions.Actions;
 
-namespace Vivim.Client.Journal;
+namespace Vivim.Client;
 
 /// <summary>One transaction of an <see cref="ActionJournal"/>.</summary>
 /// <param name="Name">Its subject. An entry replaces that of the same name, so a post's deletion erases its text.</param>

@@ -4,7 +4,7 @@ using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions.Actions;
 
-namespace Vivim.Client.Journal;
+namespace Vivim.Client;
 
 /// <summary>Uploads the texts of a journal again that the node's feeds lack, and forgets the outdated ones.</summary>
 internal sealed class LostTexts(VivimClient client, SigningKey key, Did person, JournalFolder folder)

@@ -3,7 +3,7 @@ using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Client.Journal;
+namespace Vivim.Client;
 
 /// <summary>
 /// The signature of a key operation with another expiry.

@@ -2,7 +2,7 @@ using Vivim.Protocol;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Keys;
 
-namespace Vivim.Client.Journal;
+namespace Vivim.Client;
 
 /// <summary>The entries of one chain, each in a file <c>PERSON/NAME</c> that only its owner can read.</summary>
 internal sealed class JournalFolder(string root, Action<string> onWarning)

@@ -1,4 +1,3 @@
-using Vivim.Client.Journal;
 using Vivim.Protocol;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;

@@ -5,7 +5,7 @@ using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions.Actions;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Client.Journal;
+namespace Vivim.Client;
 
 /// <summary>
 /// Finds the key operations, removals and deletions of a journal that the chain lacks, and sends them again.

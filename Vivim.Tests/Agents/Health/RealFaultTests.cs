@@ -89,7 +89,7 @@ public sealed class RealFaultTests : IDisposable
     {
         Need.Root();
         var data = Directory.CreateDirectory(folder.PathOf("data")).FullName;
-        await SystemProgram.RunAsync(["mount", "-t", "tmpfs", "-o", "size=1100m,mode=700", "vivim-tests", data]);
+        await SystemProgram.RunAsync(["mount", "-t", "tmpfs", "-o", "size=2124m,mode=700", "vivim-tests", data]);
         try
         {
             await using var node = await StartAsync();

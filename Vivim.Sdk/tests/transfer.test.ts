@@ -59,6 +59,6 @@ test("a damaged history is refused, and so is a stranger's or an AI's", async ()
   for (const end of [0, 50, -1])
     await rejects(openHistory(device, createChain(FORMER), file.slice(0, end), CODE), /damaged/);
   for (const standing of [undefined, { isAgent: true, isFormer: false }]) {
-    await rejects(openHistory(device, createChain(standing), file, CODE), /none of your browsers/);
+    await rejects(openHistory(device, createChain(standing), file, CODE), /none of your devices/);
   }
 });

@@ -21,7 +21,7 @@ public sealed class Account : IDisposable
         Person = person;
         Messages = new AccountMessages(device, options);
         Circles = new AccountCircles(device, options.OnWarning);
-        journalWatch = new JournalWatch(Client, device.Options.Key);
+        journalWatch = new JournalWatch(Client, device.Options.Key, options.OnWarning);
     }
 
     /// <summary>The did:vivim to which others write.</summary>

@@ -10,10 +10,10 @@ internal sealed class JournalWatch : IDisposable
 
     private readonly CancellationTokenSource stop = new();
 
-    public JournalWatch(VivimClient client, SigningKey key)
+    public JournalWatch(VivimClient client, SigningKey key, Action<string> warn)
     {
         var stopped = stop.Token;
-        _ = Task.Run(() => RunAsync(client, key, stopped), stopped);
+        _ = Task.Run(() => RunAsync(client, key, warn, stopped), stopped);
     }
 
     public void Dispose()
@@ -22,16 +22,24 @@ internal sealed class JournalWatch : IDisposable
         stop.Dispose();
     }
 
-    private static async Task RunAsync(VivimClient client, SigningKey key, CancellationToken cancellation)
+    private static async Task RunAsync(
+        VivimClient client, SigningKey key, Action<string> warn, CancellationToken cancellation)
     {
-        try
+        using var timer = new PeriodicTimer(Interval);
+        while (await timer.WaitForNextTickAsync(cancellation))
         {
-            using var timer = new PeriodicTimer(Interval);
-            while (await timer.WaitForNextTickAsync(cancellation)) await client.ResendLostAsync(key, cancellation);
-        }
-        catch (ObjectDisposedException) when (cancellation.IsCancellationRequested)
-        {
-            // The account has closed the client or the key during a look.
+            try
+            {
+                await client.ResendLostAsync(key, cancellation);
+            }
+            catch (Exception e)
+            {
+                // A closing account disposes of the client and the key, perhaps during a look.
+                if (cancellation.IsCancellationRequested) return;
+
+                // Nobody awaits this task, so a failure must neither go unseen nor end the watch.
+                warn($"the look for what the node has lost has failed, and is repeated: {e.Message}");
+            }
         }
     }
 }

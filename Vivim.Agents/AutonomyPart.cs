@@ -39,6 +39,7 @@ using Vivim.Ai.Tools;
 using Vivim.Ai.Turns;
 using Vivim.Ai.Workers;
 using Vivim.Chain.Queries;
+using Vivim.Messaging.Calls;
 using Vivim.Messaging.Delegates;
 using Vivim.Social.Content;
 using Vivim.Social.Feeds;
@@ -105,18 +106,14 @@ public sealed class AutonomyPart : INodePart
 
         yield return NodeStage.Workers;
         OfferQueries(node);
-        var socialTools = new SocialToolRegistry(
-            offers.Require<IChain>(),
-            offers.Require<ISocialReader>(),
-            offers.Require<IPostFileStore>(),
-            offers.Require<IMessenger>(),
-            store);
+        var socialTools = CreateSocialTools(offers, store);
         var runtime = offers.Add(CreateRuntime(node, store, log));
         offers.Add<IModelOversight>(new ModelOversight(runtime));
         var models = offers.Require<ModelAccess>();
         var notes = new AgentNotes(offers.Require<AiRequests>());
         var profiles = new ProfilePublisher(
-            offers.Require<IChain>(), offers.Require<IPostFileStore>(), store, runtime.Keys, node.Clock, node.Stopping);
+            offers.Require<IChain>(), offers.Require<IPostFileStore>(), offers.Require<IMessaging>(), store, runtime.Keys, node.Clock,
+            node.Stopping);
         var factory = CreateFactory(node, runtime, socialTools, profiles, notes);
         var definitions = new DefinitionWatch(runtime, settings.Definitions, factory, models.Budgets);
         await definitions.Load(cancellation);
@@ -142,6 +139,14 @@ public sealed class AutonomyPart : INodePart
         StartDuties(node, settings, runtime, anchorer, profiles);
         OfferControls(offers, settings, grants, definitions, new AgentDescriber(runtime, reasoner, profiles));
     }
+
+    private static SocialToolRegistry CreateSocialTools(Offers offers, AgentStore store) => new(
+        offers.Require<IChain>(),
+        offers.Require<ISocialReader>(),
+        offers.Require<IPostFileStore>(),
+        offers.Require<IMessenger>(),
+        offers.Require<IFriendRequests>(),
+        store);
 
     /// <summary>Offers what operators and people call, once the agents' region runs.</summary>
     private static void OfferControls(

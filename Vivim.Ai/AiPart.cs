@@ -92,7 +92,7 @@ public sealed class AiPart : INodePart
         var calls = node.Offers.Add(
             new AiCalls(context, ledger, prices, new Attempts(context, meter, log), OpenItems(node, settings, stores), log));
         var batches = node.Offers.Add(new AiBatches(calls, gate, reservations, ledger, stores));
-        node.Offers.Add(new ApiKeys(ledger, masterKeys, stores, watch, prices));
+        node.Offers.Add(new ApiKeys(ledger, masterKeys, stores, prices));
         var budgets = new DailyBudgets(ledger);
         node.Offers.Add(new ModelAccess(calls, budgets, node.Offers.Add(new Allocations(ledger, calls, budgets, log))));
         node.GcJobs.Add(new GcJob(settings.Upkeep, stopping => Upkeep(settings, stores, batches, clock.GetUtcNow(), stopping)));

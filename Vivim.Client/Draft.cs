@@ -10,9 +10,7 @@ namespace Vivim.Client;
 /// <summary>A file that is stored already, with its caption.</summary>
 public sealed record Attachment(Cid Cid, Caption Caption)
 {
-    /// <summary>
-    /// What the upload has done with the file's metadata. Warn the user of <see cref="MetadataState.MayRemain"/>.
-    /// </summary>
+    /// <summary>What the upload has done with the file's metadata.</summary>
     public MetadataState Metadata { get; init; }
 }
 
@@ -25,7 +23,7 @@ public sealed record AttachOptions
     /// <summary>A profile's file stays pinned until its owner unpins it.</summary>
     public bool IsForProfile { get; init; }
 
-    /// <summary>Whether to upload the file unchanged, with where and when it was taken.</summary>
+    /// <summary>Whether to upload the file unchanged, with where and when it was taken. Then no file is refused.</summary>
     public bool KeepMetadata { get; init; }
 }
 

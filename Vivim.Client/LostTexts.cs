@@ -72,7 +72,7 @@ internal sealed class LostTexts(VivimClient client, SigningKey key, Did person, 
         if (record is { IsDeleted: true } || latest.Files.Document != Cid.Of(CidCodec.Raw, entry.Document.Span)) return;
 
         using var bytes = new MemoryStream(entry.Document.ToArray());
-        var reason = post is null ? "profile" : PostFiles.PinReason;
+        var reason = post is null ? PostFiles.ProfilePinReason : PostFiles.PinReason;
         await client.Content(key).PutAsync(bytes, reason: reason, cancellationToken: cancellationToken).ConfigureAwait(false);
     }
 }

@@ -64,18 +64,53 @@ public sealed partial class Person
             .ConfigureAwait(false);
     }
 
-    /// <summary>As the signing key, lets a device act for the identity, and waits for the receipt.</summary>
+    /// <summary>
+    /// As the signing key, lets a device act for the identity, and waits for the receipt.
+    /// The chain gets a neutral name. The device's own is kept as a preference, if the person lives at this operator.
+    /// </summary>
     /// <param name="consent">The device makes it with <see cref="KeyConsent.Sign"/>.</param>
     /// <exception cref="VivimException">The node refused the transaction, or it failed with KEY_IN_USE or TOO_MANY_DEVICES.</exception>
-    public Task<V1.TransactionReceipt> AddDeviceAsync(Device device, Signature consent, CancellationToken cancellationToken = default) =>
-        ExecuteNextAsync(
-            Did, new() { AddDevice = new() { Device = device.ToMessage(), Consent = ByteString.CopyFrom(consent.Bytes) } },
-            cancellationToken);
+    public async Task<V1.TransactionReceipt> AddDeviceAsync(Device device, Signature consent, CancellationToken cancellationToken = default)
+    {
+        if (device.Problem is { } problem) throw new VivimException(ErrorReason.Malformed.Name, problem);
+        var addition = new V1.AddDevice
+        {
+            Device = (device with { Name = device.PublicName }).ToMessage(),
+            Consent = ByteString.CopyFrom(consent.Bytes),
+        };
+
+        // The name comes first, for the warning that the person's other devices will show.
+        await TryNameDeviceAsync(device.Key, device.Name, cancellationToken).ConfigureAwait(false);
+        return await ExecuteNextAsync(Did, new() { AddDevice = addition }, cancellationToken).ConfigureAwait(false);
+    }
 
     /// <summary>As the signing key, removes a device, and waits for the receipt.</summary>
     /// <exception cref="VivimException">The node refused the transaction, or it failed with DEVICE_UNKNOWN.</exception>
-    public Task<V1.TransactionReceipt> RemoveDeviceAsync(PublicKey device, CancellationToken cancellationToken = default) =>
-        ExecuteNextAsync(Did, new() { RemoveDevice = new() { Key = TextOf(device) } }, cancellationToken);
+    public async Task<V1.TransactionReceipt> RemoveDeviceAsync(PublicKey device, CancellationToken cancellationToken = default)
+    {
+        var receipt = await ExecuteNextAsync(Did, new() { RemoveDevice = new() { Key = TextOf(device) } }, cancellationToken)
+            .ConfigureAwait(false);
+        await TryNameDeviceAsync(device, "", cancellationToken).ConfigureAwait(false);
+        return receipt;
+    }
+
+    /// <summary>Lists the person's devices, under the names that they have given them where this key may read those.</summary>
+    public async Task<IReadOnlyList<V1.DeviceEntry>> ListDevicesAsync(CancellationToken cancellationToken = default)
+    {
+        var devices = (await client.GetIdentityAsync(Did, cancellationToken).ConfigureAwait(false)).Devices;
+        try
+        {
+            var preferences = await client.Feeds(key).PreferencesAsync(cancellationToken).ConfigureAwait(false);
+            var names = preferences.Where(one => one.Kind == V1.PreferenceKind.DeviceName).ToLookup(one => one.Name, one => one.Value);
+            foreach (var device in devices) device.Name = names[device.Key].FirstOrDefault(device.Name);
+        }
+        catch (VivimException e) when (e.Reason == ErrorReason.SignerNotAuthorized.Name || e.Reason == ErrorReason.NotAPerson.Name)
+        {
+            // The neutral names stay.
+        }
+
+        return devices;
+    }
 
     /// <summary>As the signing key, replaces all service endpoints with at most 8 others, and waits for the receipt.</summary>
     /// <exception cref="VivimException">The node refused the transaction.</exception>
@@ -91,6 +126,11 @@ public sealed partial class Person
     /// <exception cref="VivimException">The node refused the transaction.</exception>
     public Task<V1.TransactionReceipt> DeleteAccountAsync(CancellationToken cancellationToken = default) =>
         ExecuteNextAsync(Did, new() { DeleteAccount = new() }, cancellationToken);
+
+    /// <summary>A device works without its name, so an operator that refuses it prevents nothing.</summary>
+    private async Task TryNameDeviceAsync(PublicKey device, string name, CancellationToken cancellationToken) =>
+        await client.Feeds(key).PreferAsync(V1.PreferenceKind.DeviceName, TextOf(device), name, cancellationToken)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     private async Task<KeyHistory> HistoryAsync(CancellationToken cancellationToken) =>
         await client.GetKeyHistoryAsync(Did, genesis: null, cancellationToken).ConfigureAwait(false)

@@ -38,17 +38,31 @@ public sealed partial class Person
     /// The node unpins it when the last post that uses it is deleted.
     /// </summary>
     /// <param name="file">Must be seekable.</param>
+    /// <exception cref="VivimException">
+    /// METADATA_NOT_REMOVABLE, before any upload: the file is a picture, video or sound that cannot be cleaned.
+    /// </exception>
     public async Task<Attachment> AttachAsync(
         Stream file, AttachOptions options, CancellationToken cancellationToken = default)
     {
-        var reason = options.IsForProfile ? "profile" : PostFiles.PinReason;
-        var (bytes, metadata) = options.KeepMetadata
-            ? new CleanedFile(file, MetadataState.Kept)
-            : MetadataRemover.Clean(file);
+        var reason = options.IsForProfile ? PostFiles.ProfilePinReason : PostFiles.PinReason;
+        var (bytes, metadata) = options.KeepMetadata ? new CleanedFile(file, MetadataState.Kept) : Clean(file);
         var uploaded = await client.Content(key)
             .PutViewAsync(bytes, original: file, key: "", resume: false, reason, progress: null, cancellationToken)
             .ConfigureAwait(false);
         return new Attachment(uploaded.File.Cid, new Caption(uploaded.File.MediaType, options.Alt)) { Metadata = metadata };
+
+        static CleanedFile Clean(Stream file)
+        {
+            try
+            {
+                return MetadataRemover.Clean(file, (file as FileStream)?.Name);
+            }
+            catch (UncleanableFileException e)
+            {
+                var message = e.Explain("the file", "AttachOptions.KeepMetadata");
+                throw new VivimException(UncleanableFileException.Reason, message, e);
+            }
+        }
     }
 
     /// <summary>Uploads a document and publishes it. The receipt's transaction id is the post's id.</summary>
@@ -105,7 +119,7 @@ public sealed partial class Person
 
     /// <summary>
     /// Replaces all that an own post says: start from <see cref="ReadDraftAsync"/> to keep some of it.
-    /// Its earlier revisions stay provable.
+    /// Nodes no longer serve the earlier text, nor the files that it leaves out.
     /// </summary>
     /// <exception cref="MalformedException">The draft is empty, or breaks a limit of <see cref="Document"/>.</exception>
     public Task<V1.TransactionReceipt> EditAsync(Hash256 post, Draft draft, CancellationToken cancellationToken = default) =>
@@ -132,11 +146,6 @@ public sealed partial class Person
     /// <summary>Takes back the reaction to a post.</summary>
     public Task<V1.TransactionReceipt> UnreactAsync(Hash256 post, CancellationToken cancellationToken = default) =>
         ExecuteNextAsync(Did, new() { Unreact = new() { Post = BytesOf(post) } }, cancellationToken);
-
-    /// <summary>Requests, accepts, declines or ends a friendship.</summary>
-    public Task<V1.TransactionReceipt> ChangeFriendshipAsync(
-        Did person, V1.FriendshipStep step, CancellationToken cancellationToken = default) =>
-        ExecuteNextAsync(Did, new() { ChangeFriendship = new() { Person = $"{person}", Step = step } }, cancellationToken);
 
     /// <summary>
     /// Anchors a batch. The receipt's transaction id is the anchor's id. Keep the batch, because each proof needs all of it.
@@ -170,8 +179,20 @@ public sealed partial class Person
     public Task<V1.TransactionReceipt> UnlabelAsync(Hash256 target, string value, CancellationToken cancellationToken = default) =>
         ExecuteNextAsync(Did, new() { Unlabel = new() { Target = BytesOf(target), Value = value } }, cancellationToken);
 
-    /// <summary>Reports a post or a person, in public.</summary>
-    public Task<V1.TransactionReceipt> ReportAsync(Hash256 target, V1.ReportReason reason, CancellationToken cancellationToken = default) =>
+    /// <summary>Reports a post or a person to this operator's moderators alone. The receipt has no transaction id.</summary>
+    /// <param name="target">A post's id, or the identifier of a did:vivim.</param>
+    public async Task<V1.TransactionReceipt> ReportAsync(
+        Hash256 target, V1.ReportReason reason, CancellationToken cancellationToken = default)
+    {
+        var person = await client.GetIdentityAsync(new Did(DidMethod.Vivim, target), cancellationToken).ConfigureAwait(false);
+        var request = new V1.SubmitReportRequest { Target = person.Found ? person.Did : $"{target}", Reason = reason };
+        await client.Moderation(key).SubmitReportAsync(request, cancellationToken).ConfigureAwait(false);
+        return new V1.TransactionReceipt { Code = Succeeded, Height = person.Height };
+    }
+
+    /// <summary>Reports a post or a person to all labelers. Everybody can see the report and its sender, for good.</summary>
+    public Task<V1.TransactionReceipt> ReportPubliclyAsync(
+        Hash256 target, V1.ReportReason reason, CancellationToken cancellationToken = default) =>
         ExecuteNextAsync(Did, new() { Report = new() { Target = BytesOf(target), Reason = reason } }, cancellationToken);
 
     /// <summary>Appeals a label on oneself, or on an own post.</summary>

@@ -120,6 +120,13 @@ public sealed partial class VivimClient : IDisposable
     /// <summary>Finds people. With a key, a search obeys that person's mutes, and begins with those whom the person follows.</summary>
     public PeopleClient People(SigningKey? key = null) => new(new TokenCalls(this, key, time), new V1.People.PeopleClient(channel));
 
+    /// <summary>This machine's time.</summary>
+    internal DateTimeOffset Now => time.GetUtcNow();
+
+    internal Task<T> CallFriendsAsync<T>(
+        SigningKey key, Func<V1.Friends.FriendsClient, CallOptions, AsyncUnaryCall<T>> call, CancellationToken cancellationToken) =>
+        new TokenCalls(this, key, time).CallAsync(options => call(new V1.Friends.FriendsClient(channel), options), cancellationToken);
+
     /// <summary>Reaches a person's mailbox and circles, with the signing key or a device that may message.</summary>
     public IMessagingClient Messaging(SigningKey key) =>
         new MessagingClient(new TokenCalls(this, key, time), new V1.Messaging.MessagingClient(channel), time);

@@ -35,8 +35,9 @@ public sealed record AccountOptions
     public bool JoinsCircles { get; init; }
 
     /// <summary>
-    /// Gets a new account's recovery code, and must store it away from the folder. The code is erased there once the
-    /// task ends, and comes again at the next opening if it fails. Null leaves it in a file, of which each opening warns.
+    /// Gets a new account's recovery code before the registration, and must store it away from the folder, which never
+    /// holds it. If the task fails, nothing is registered, and the next opening brings another code.
+    /// Null leaves the code in a file, of which each opening warns, until a later callback takes it.
     /// </summary>
     public Func<string, Task>? OnRecoveryCode { get; init; }
 

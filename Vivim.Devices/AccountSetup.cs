@@ -123,7 +123,7 @@ internal sealed class AccountSetup(AccountOptions options, VivimClient client, S
         // A bad link must not cost a registration. Without a link it goes on, since an operator can add a person later.
         if (options.Invitation is { } invitation) await client.Residents().CheckMoveInAsync(invitation, cancellation);
         var person = client.As(key);
-        var recoveryKey = await new UncollectedCode(KeyFolder).PrepareAsync(key.PublicKey, cancellation);
+        var recoveryKey = await new UncollectedCode(KeyFolder).PrepareAsync(key.PublicKey, options, cancellation);
         try
         {
             await person.RegisterAsync(recoveryKey, cancellation);

@@ -230,6 +230,24 @@ internal sealed class MessageDevice : IDisposable
         },
         cancellation);
 
+    /// <summary>Takes erased accounts out of circles, which passes on those that they have owned.</summary>
+    /// <returns>The erased accounts that stay in a roster until its admin does this. A list of members leaves them out.</returns>
+    public async Task<IReadOnlySet<string>> DropErasedAsync(IReadOnlyList<string> circles, CancellationToken cancellation)
+    {
+        HashSet<string> staying = [];
+        await RunAsync(
+            MailboxClaim.None,
+            async (session, mailbox) =>
+            {
+                foreach (var id in circles)
+                {
+                    staying.UnionWith(await ErasedMembers.DropAsync(session, mailbox.Writer, session.GetNewest(id), cancellation));
+                }
+            },
+            cancellation);
+        return staying;
+    }
+
     /// <summary>Lists those of some persons whose operators a circle's home cannot reach now, if this operator can tell.</summary>
     public async Task<IReadOnlyCollection<string>> ListUnreachableAsync(
         string id, IReadOnlyList<string> persons, CancellationToken cancellation)

@@ -9,28 +9,39 @@ using Vivim.Protocol.Keys;
 namespace Vivim.Devices;
 
 /// <summary>
-/// A new account's recovery code, from before its registration until somebody has taken it away. It waits in a file, since
-/// a crash must not lose it, and since a program's output often ends in a log.
+/// A new account's recovery code, until somebody has taken it. A program with a callback gets it before the registration,
+/// and the folder keeps only its public key. Otherwise the code waits in a file, since a crash must not lose it, and since
+/// a program's output often ends in a log.
 /// </summary>
 /// <param name="folder">That of one key's stores.</param>
 internal sealed class UncollectedCode(string folder)
 {
     private readonly string path = Path.GetFullPath(Path.Combine(folder, "recovery-code"));
 
+    /// <summary>Has the key of a code that the program has taken, so that every attempt registers the same one.</summary>
+    private readonly string keyPath = Path.GetFullPath(Path.Combine(folder, "recovery-key"));
+
     /// <summary>Returns the rotation key to register. It makes the code, unless an earlier run has done so.</summary>
-    public async Task<PublicKey> PrepareAsync(PublicKey signingKey, CancellationToken cancellation)
+    public async Task<PublicKey> PrepareAsync(PublicKey signingKey, AccountOptions options, CancellationToken cancellation)
     {
         StoreFile.CreateFolder(path);
         await using var turn = await StoreFile.LockAsync(path, cancellation);
-        if (!File.Exists(path))
+        if (File.Exists(keyPath)) return ReadKey();
+
+        var isWaiting = File.Exists(path);
+        var code = isWaiting ? Read() : Generate(signingKey);
+        using var key = code.RotationKey();
+        if (options.OnRecoveryCode is { } handOver)
         {
-            var secret = RandomNumberGenerator.GetBytes(RecoveryCode.SecretSize);
-            var made = RecoveryCode.Of(secret, recoveryKey => Person.DidOf(signingKey, recoveryKey));
-            DurableFile.Create(
-                path, Encoding.ASCII.GetBytes($"{made.ToText()}\n"), UnixFileMode.UserRead | UnixFileMode.UserWrite);
+            await handOver(code.ToText());
+            Write(keyPath, $"{Did.OfKey(key.PublicKey)}");
+            File.Delete(path);
+        }
+        else if (!isWaiting)
+        {
+            Write(path, code.ToText());
         }
 
-        using var key = Read().RotationKey();
         return key.PublicKey;
     }
 
@@ -56,6 +67,17 @@ internal sealed class UncollectedCode(string folder)
 
         File.Delete(path);
     }
+
+    private static RecoveryCode Generate(PublicKey signingKey) => RecoveryCode.Of(
+        RandomNumberGenerator.GetBytes(RecoveryCode.SecretSize), recoveryKey => Person.DidOf(signingKey, recoveryKey));
+
+    private static void Write(string file, string line) =>
+        DurableFile.Create(file, Encoding.ASCII.GetBytes($"{line}\n"), UnixFileMode.UserRead | UnixFileMode.UserWrite);
+
+    private PublicKey ReadKey() =>
+        Did.TryParseKey(RegularFile.ReadSecret(keyPath).Trim(), out var key)
+            ? key
+            : throw new InvalidDataException($"{keyPath} is damaged: remove it, and take a new recovery code");
 
     /// <summary>The account's key is fine, so a code that cannot be read must not keep it from opening.</summary>
     private RecoveryCode? TryRead(AccountOptions options)

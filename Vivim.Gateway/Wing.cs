@@ -33,7 +33,7 @@ using Vivim.WebPush;
 namespace Vivim.Gateway;
 
 /// <summary>A part of the node, and the services that face the world for it (docs/internals/extending.md).</summary>
-/// <param name="Map">Maps the services. They are for operators, unless <see cref="Callers.PublicMethods"/> lists them.</param>
+/// <param name="Map">Maps the services. They are for operators, unless <see cref="Callers.CallRights"/> says otherwise.</param>
 /// <param name="Configure">Sets the services' options, such as their largest message.</param>
 internal sealed record Wing(INodePart Part, Action<IEndpointRouteBuilder> Map, Action<IServiceCollection>? Configure = null)
 {

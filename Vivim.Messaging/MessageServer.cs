@@ -7,6 +7,7 @@ using Vivim.Actors.Residents;
 using Vivim.Actors.Telemetry;
 using Vivim.Messaging.Calls;
 using Vivim.Messaging.Entities;
+using Vivim.Messaging.Friends;
 using Vivim.Messaging.Operators;
 using Vivim.Messaging.Queries;
 using Vivim.Messaging.Tables;
@@ -57,6 +58,7 @@ internal sealed class MessageServer
         Visits = Dialer.IsEnabled ? visits.CreateLoop(() => links.Operators.Count > 0) : null;
         var mailboxes = new MailboxReader(context.Store, host.Chain, host.Blocks, home, context.Clock)
         {
+            Keep = settings.Keep,
             KeepHeaders = settings.KeepHeaders,
         };
         Arrivals = new ArrivalReader(context, mailboxes, host.Blocks);
@@ -75,12 +77,15 @@ internal sealed class MessageServer
         };
         Deliveries = new DeliveryMonitor(context.Store, home, host.Log, context.Clock);
         DeliveryControl = new DeliveryControl(Deliveries, links, Dialer, relay);
+        Friends = new FriendRequests(host.Chain, context, routes, home, host.Residents);
+        FriendRelay = links.IsEnabled ? new FriendRequestRelay(host.Chain, context, routes, home, Dialer, host.Pushes) : null;
         var server = new PeerServer(calls, links, home, intake, mailboxes)
         {
             Stopping = host.Stopping,
             Dialer = Dialer,
             Restorer = restorer,
             Replicas = replicas,
+            Friends = Friends,
         };
         Listen(calls, server, relay, host.HasMembers);
         Relay = links.IsEnabled ? relay : null;
@@ -111,15 +116,26 @@ internal sealed class MessageServer
     /// <summary>Null if the node talks to no other operator.</summary>
     public Relay? Relay { get; }
 
+    public FriendRequests Friends { get; }
+
+    /// <inheritdoc cref="Relay"/>
+    public FriendRequestRelay? FriendRelay { get; }
+
     /// <summary>Applies the retention, and says what has gone.</summary>
     public async Task<string> Prune(CancellationToken cancellation)
     {
+        await context.Store.Write(sql => FriendRequestTable.DeleteExpired(sql, context.NowMs), cancellation);
         var oldest = CircleCore.SequenceAt(context.NowMs - (long)settings.Keep.TotalMilliseconds);
         var oldestHeader = CircleCore.SequenceAt(context.NowMs - (long)settings.KeepHeaders.TotalMilliseconds);
-        var expired = await Repeat(sql => EntryTable.DropExpired(sql, context.NowMs));
-        var old = await Repeat(sql => EntryTable.PruneBefore(sql, oldest));
-        old += await Repeat(sql => EntryTable.DeleteBefore(sql, EntryClass.Notice, oldest));
-        var headers = await Repeat(sql => EntryTable.DeleteBefore(sql, EntryClass.Header, oldestHeader));
+        var expired = await Repeat(sql => Retention.DropExpired(sql, context.NowMs));
+        var old = await Repeat(sql => Retention.PruneBefore(sql, oldest));
+        old += await Repeat(sql => Retention.DeleteBefore(sql, EntryClass.Notice, oldest));
+        var headers = await Repeat(sql => Retention.DeleteBefore(sql, EntryClass.Header, oldestHeader));
+        headers += await Repeat(sql => Retention.DeleteTracesBefore(sql, oldestHeader));
+        headers += await DeleteConfirmed(cancellation);
+
+        // SQLite's write-ahead log has copies, also of what was withdrawn since the last run.
+        await context.Store.Run(context.Store.Writer.TryPurge, cancellation);
         return $"{expired} expired messages and {old} old entries are deleted, and {headers} older headers";
 
         // Small steps let new messages through in between.
@@ -129,6 +145,22 @@ internal sealed class MessageServer
             while (await context.Store.Write(step, cancellation) is var count and > 0) total += count;
             return total;
         }
+    }
+
+    /// <summary>It reads first, since most logs have nothing to delete.</summary>
+    private async Task<int> DeleteConfirmed(CancellationToken cancellation)
+    {
+        var store = context.Store;
+        var total = 0;
+        foreach (var circle in await store.Read(Retention.ListTraced, cancellation))
+        {
+            while (await store.Read(sql => Retention.ListConfirmed(sql, circle), cancellation) is [_, ..] confirmed)
+            {
+                total += await store.Write(sql => Retention.Delete(sql, circle, confirmed), cancellation);
+            }
+        }
+
+        return total;
     }
 
     private EntryIntake CreateIntake(MessageHost host, EntityRegions entities, Routes routes) =>
@@ -147,6 +179,7 @@ internal sealed class MessageServer
     private EntryRestorer CreateRestorer(MessageHost host, EntityRegions entities, EntryIntake intake, HomeKey home) =>
         new(host.Chain, context, entities, intake, home)
         {
+            Keep = settings.Keep,
             KeepHeaders = settings.KeepHeaders,
             HandedBack = host.Meter.CreateCounter<long>(
                 "vivim.messages.lost_entries", description: "Entries that this home had lost, and that were handed back"),

@@ -18,8 +18,8 @@ namespace Vivim.Messaging;
 
 /// <summary>
 /// Circles and mailboxes, as a part of a node (docs/spec/messages.md). It offers <see cref="NodeMessaging"/>,
-/// <see cref="IOperatorFinder"/>, <see cref="IArrivals"/>, <see cref="IDeliveries"/>, and the delegates'
-/// <see cref="IMessenger"/>.
+/// <see cref="IOperatorFinder"/>, <see cref="IArrivals"/>, <see cref="IDeliveries"/>, <see cref="IFriendRequests"/>,
+/// and the delegates' <see cref="IMessenger"/>.
 /// </summary>
 public sealed class MessagingPart : INodePart
 {
@@ -82,6 +82,8 @@ public sealed class MessagingPart : INodePart
         node.StartLoop(server.Deliveries.Loop);
         if (server.Dialer.Loop is { } dialling) node.StartLoop(dialling);
         if (server.Visits is { } visits) node.StartLoop(visits);
+        if (server.FriendRelay is { } friends) node.StartLoop(friends.CreateLoop());
+        node.Offers.Add<IFriendRequests>(server.Friends);
         node.Offers.Add<IOperatorFinder>(server.Finder);
         node.Offers.Add(server.DeliveryControl);
         node.Offers.Add<IArrivals>(server.Arrivals);

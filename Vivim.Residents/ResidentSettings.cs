@@ -11,7 +11,9 @@ internal sealed record ResidentSettings(OperatorTerms Terms, long MaxPeople, Uri
     /// <exception cref="SettingsException">A value is invalid.</exception>
     public static ResidentSettings From(SettingsReader reader)
     {
-        var policy = reader.OneOf("residents.policy", "open", "invitation", "closed");
+        var policy = reader.OneOf("residents.policy", "auto", "open", "invitation", "closed");
+        var site = PublicUrl.Read(reader);
+        if (policy == "auto") policy = site is null ? "open" : "invitation";
         var terms = new OperatorTerms
         {
             Name = ReadText(reader, "operator.name", 100, isOneLine: true),
@@ -19,7 +21,7 @@ internal sealed record ResidentSettings(OperatorTerms Terms, long MaxPeople, Uri
             Contact = ReadText(reader, "operator.contact", 200, isOneLine: true),
             Policy = Enum.Parse<ResidentPolicy>(policy, ignoreCase: true),
         };
-        return new ResidentSettings(terms, reader.Number("residents.max-people", 1, 100_000_000), PublicUrl.Read(reader));
+        return new ResidentSettings(terms, reader.Number("residents.max-people", 1, 100_000_000), site);
     }
 
     private static string ReadText(SettingsReader reader, string key, int maxLength, bool isOneLine)

@@ -123,7 +123,7 @@ public sealed class SocialPart : INodePart
         var store = node.Own(new FeedStore(new FeedDatabase(
             path, chain.Genesis.Hash, clock, damage => log.LogWarning("{File} is built again: {Cause}", path, damage.Message),
             stores.Takedowns)));
-        content.Deleted.IsOfDeletedPost = store.IsOfDeletedPost;
+        content.Deleted.IsWithdrawn = store.IsWithdrawn;
         content.Deleted.AreDeleted = store.AreDeleted;
         content.Texts.Find = store.FindDocument;
         var facts = new ChainFacts(chain, "feeds");
@@ -133,7 +133,7 @@ public sealed class SocialPart : INodePart
         var texts = new TextIndex(store, content.Posts, clock) { Exchange = content.Outsiders.Exchange };
         StartSharing(node, content, store, texts);
         var queries = node.Offers.Add(new FeedQueries(store, facts, posts, notifications, settings.Patience, clock));
-        var people = node.Offers.Add(new PeopleQueries(store, queries));
+        var people = node.Offers.Add(new PeopleQueries(store, queries) { FindRequests = node.Offers.Find<IFriendRequests> });
         var cache = node.Pools is null ? null : new PreferenceCache(stores);
         if (cache is not null) node.StartLoop(cache.Loop);
         var preferences = node.Offers.Add(node.Own(new Preferences(stores, settings, labelers) { Cache = cache }));
@@ -148,6 +148,7 @@ public sealed class SocialPart : INodePart
         node.StartLoop(new AccountErasure(posts, facts, store, eraser, node.Holdings, node.Loggers.CreateLogger<AccountErasure>()).Loop);
         var releases = new FileReleases(posts, facts, store, content.Posts, clock);
         if (!node.Cluster.IsAlone) node.StartLoop(releases.ForgetLoop);
+        node.StartLoop(new ProfileHistory(chain, posts, store).Loop);
         node.AddWorkers(new WorkerType(stores.Settings.Pins, Partitions: 1, _ => new PinWorker(stores, releases.Release)));
         node.AddWorkers(new WorkerType(settings.Posts, 0, _ => new ProjectionWorker(posts)));
         node.AddWorkers(new WorkerType(settings.Notifications, 0, _ => new ProjectionWorker(notifications)));

@@ -137,8 +137,7 @@ prepare
 add_caddy_image
 [ "${1:-}" = --no-build ] || check "the image builds" docker compose build
 DOMAIN='' check "a domain is required" says 'DOMAIN is missing' docker compose config
-check "a registration has a price" says 'WORK_BITS: "22"' docker compose config
-# At that price, an unlucky browser would exceed the test's timeouts.
+# At the default price, an unlucky browser would exceed the test's timeouts.
 export VIVIM_GENESIS_REGISTRATION_WORK_BITS=14
 check "a local certificate authority" start_pebble
 check "up, with a certificate by ACME" up

@@ -5,6 +5,7 @@ using Vivim.Ledger.Execution;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
+using Vivim.Protocol.Transactions.Actions;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Agents.Accounts;
@@ -70,6 +71,10 @@ internal sealed class ChainAccount(IChain chain, SigningKey key, TimeProvider cl
     /// <summary>Signs an action. The same action and position always give the same bytes.</summary>
     /// <param name="action">A body with only its action set.</param>
     public TransactionEnvelope Sign(V1.TransactionBody action, AccountPosition position) => Sign(action, Did, position);
+
+    /// <summary>Signs a friend request.</summary>
+    public V1.FriendConsent SignFriendRequest(Did addressee, ulong height) =>
+        FriendshipConsent.Sign(key, Did, addressee, height, clock.GetUtcNow(), chain.Genesis.ChainId).ToMessage();
 
     /// <summary>Returns the first height at which a block may include a transaction that this class has signed.</summary>
     public ulong GetFirstHeight(V1.TransactionBody signed) => signed.ExpiryHeight - Lifetime + 1;

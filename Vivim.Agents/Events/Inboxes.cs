@@ -21,7 +21,10 @@ internal sealed class Inboxes(ISocialReader social, AgentStore store, TimeProvid
     public ISocialReader Social => social;
 
     public static async Task<Reader> GetReader(AgentContext agent, CancellationToken cancellation) =>
-        new(ChainAccount.DeriveDid((await agent.OpenKey(cancellation)).PublicKey), SocialToolRegistry.Origin);
+        new(ChainAccount.DeriveDid((await agent.OpenKey(cancellation)).PublicKey), SocialToolRegistry.Origin)
+        {
+            SeesFriendRequests = true,
+        };
 
     /// <summary>Lists the notifications that are not handled, oldest first, and moves the cursor up to the first.</summary>
     /// <param name="isHandled">Tells of further handled ones.</param>

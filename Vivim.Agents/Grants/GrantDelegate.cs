@@ -34,7 +34,7 @@ public sealed class GrantDelegate
     {
         this.runtime = runtime;
         this.record = record;
-        this.reader = reader;
+        this.reader = reader with { SeesFriendRequests = record.Grant.Tools.Contains(SocialToolNames.SendFriendRequest) };
     }
 
     /// <summary>The grant. Do not change it.</summary>

@@ -51,7 +51,7 @@ public sealed class GrantReview : IApprovalRequests
             && (GrantPermissions.Derive([tool]).Except(device.Permissions).Any() || (needsMessages && !device.UsesMessages)))
         {
             throw ErrorReason.SignerNotAuthorized.Because(
-                $"the device {device.Name} may not do what {tool} does, so it cannot approve it");
+                $"this device may not do what {tool} does, so it cannot approve it");
         }
 
         var approved = await runtime.Agents.Store.Write(tables =>

@@ -90,6 +90,31 @@ public sealed class GrantSignIns
             found, family, "refresh token", (signIn, next, nowMs) => SignInCore.TryRotate(signIn, used, next, nowMs));
     }
 
+    /// <summary>Ends the grant of an access token or a refresh token, at all nodes. An unknown token changes nothing.</summary>
+    /// <param name="clientId">The client that asks, or empty if it has not said.</param>
+    /// <exception cref="CallRefusedException">GRANT_INVALID: the token is another client's.</exception>
+    public async Task Revoke(string token, string clientId, CancellationToken cancellation)
+    {
+        var hash = VirtualSecret.HashOf(token);
+        var found = await FindFamily(GrantToken.ParseFamily(token), cancellation)
+            ?? await Find(token, signIn => SignInCore.Find(signIn.AccessTokens, hash)?.Hash, cancellation);
+        if (found is null) return;
+        if (clientId.Length > 0 && clientId != found.SignIn.ClientId)
+        {
+            throw ErrorReason.GrantInvalid.Because("the token was issued to another client");
+        }
+
+        if (!GrantCore.IsLive(found, runtime.NowMs)) return;
+        await runtime.Store.Write(tables =>
+        {
+            if (tables.Grants.Find(found.Grant.Id) is { } record && GrantCore.IsLive(record, tables.NowMs))
+            {
+                tables.Grants.End(record, GrantState.Revoked, by: "", "its client has revoked it");
+            }
+        });
+        await runtime.Agents.Guard.Enforce(found.Grant.Id, CancellationToken.None);
+    }
+
     private static CallRefusedException Unknown(string secret) =>
         ErrorReason.GrantInvalid.Because($"the {secret} is unknown here, or used up: sign in again");
 

@@ -89,7 +89,7 @@ internal static class SignInCore
         signIn.RefreshTokens.Add(new IssuedSecret { Hash = next.Refresh });
     }
 
-    private static IssuedSecret? Find(IEnumerable<IssuedSecret> secrets, ByteString hash) =>
+    public static IssuedSecret? Find(IEnumerable<IssuedSecret> secrets, ByteString hash) =>
         secrets.FirstOrDefault(secret => Matches(hash, secret.Hash));
 }
 

@@ -6,8 +6,11 @@ using Vivim.Agents.Persistence;
 using Vivim.Agents.Runtime;
 using Vivim.Agents.SocialTools;
 using Vivim.Chain.Queries;
+using Vivim.Messaging.Calls;
+using Vivim.Protocol.Circles;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Errors;
+using Vivim.Protocol.Identities;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
@@ -21,7 +24,8 @@ namespace Vivim.Agents.Presence;
 /// from its text and nonce, so the chain tells what is left to do. Thread-safe.
 /// </summary>
 internal sealed class ProfilePublisher(
-    IChain chain, IPostFileStore files, AgentStore store, AgentKeys keys, TimeProvider clock, CancellationToken stopping)
+    IChain chain, IPostFileStore files, IMessaging messaging, AgentStore store, AgentKeys keys, TimeProvider clock,
+    CancellationToken stopping)
 {
     private const string Caller = "agents";
 
@@ -115,6 +119,11 @@ internal sealed class ProfilePublisher(
     {
         var did = account.Did;
         await account.EnsureRegistered(stopping);
+        if (agent.WakesOn.Contains(V1.NotificationKind.FriendRequest) || agent.Tools.Contains(SocialToolNames.SendFriendRequest))
+        {
+            await NameMailbox(account);
+        }
+
         var former = await FindRevision(did, stopping);
         var current = former;
         if (current is null || !Shows(current, agent, did))
@@ -132,6 +141,16 @@ internal sealed class ProfilePublisher(
         {
             await files.Store(did, CreateDocument(agent, did, current.Nonce), stopping);
         }
+    }
+
+    /// <summary>Other operators pass a friend request on to its addressee's mailbox.</summary>
+    private async Task NameMailbox(ChainAccount account)
+    {
+        var home = await messaging.GetHome(stopping);
+        var identity = await chain.Identities.Find(Caller, account.Did, prove: false, stopping);
+        if (MailboxEndpoint.Find(identity.Value.Endpoints) == home) return;
+        var endpoint = new ServiceEndpoint(MailboxEndpoint.Type, home).ToMessage();
+        await account.Execute(new V1.TransactionBody { SetEndpoints = new() { Endpoints = { endpoint } } }, stopping);
     }
 
     private async Task<V1.TransactionBody> CreateAction(AgentDefinition agent, Did did, ulong nonce)

@@ -25,6 +25,10 @@ namespace Vivim.Agents.SocialTools;
 internal sealed partial class PostTools(IChain chain, IPostFileStore files, DurableSender sender)
 {
     private const int MaxMentions = 16;
+    private const string KeepMetadata = "keep_metadata";
+
+    private static readonly object KeepMetadataSchema =
+        new { type = "boolean", description = "Publishes the file's GPS position and author. Only if the user asks." };
 
     /// <summary>A DID within a word or an address is no mention.</summary>
     [GeneratedRegex(@"(?<![\w/=])(?<did>did:vivim:b[a-z2-7]{51}[aq])(?![a-z2-7])", RegexOptions.None, 1_000)]
@@ -52,11 +56,11 @@ internal sealed partial class PostTools(IChain chain, IPostFileStore files, Dura
         yield return new(
             SocialToolNames.CreateContent,
             "Stores a public file, given as text or base64. Returns its cid, to attach to a post.",
-            CreateSchema(new { text = Text(), base64 = Text() }),
+            CreateSchema(new { text = Text(), base64 = Text(), keep_metadata = KeepMetadataSchema }),
             CreateContent)
         {
             Effect = ToolEffect.Compensable,
-            Validate = arguments => ReadContent(arguments),
+            Validate = arguments => CleanContent(arguments),
             IsInEffect = (call, result, cancellation) =>
                 files.IsPinned(call.Reader.Person, ReadCid(new ToolArguments(result)), cancellation),
         };
@@ -123,6 +127,20 @@ internal sealed partial class PostTools(IChain chain, IPostFileStore files, Dura
             : throw Reject("base64", "padded base64, without a prefix such as data:");
     }
 
+    private static CleanedFile CleanContent(ToolArguments arguments)
+    {
+        var given = new MemoryStream(ReadContent(arguments));
+        if (arguments.GetFlag(KeepMetadata)) return new CleanedFile(given, MetadataState.Kept);
+        try
+        {
+            return MetadataRemover.Clean(given);
+        }
+        catch (UncleanableFileException e)
+        {
+            throw ErrorReason.InvalidArgument.Because(e.Explain("the file", $"{KeepMetadata}, if the user agrees"));
+        }
+    }
+
     private async Task<object> CreatePost(SocialCall call, CancellationToken cancellation)
     {
         var author = call.Reader.Person;
@@ -183,10 +201,8 @@ internal sealed partial class PostTools(IChain chain, IPostFileStore files, Dura
 
     private async Task<object> CreateContent(SocialCall call, CancellationToken cancellation)
     {
-        using var given = new MemoryStream(ReadContent(call.Arguments));
-        var cleaned = MetadataRemover.Clean(given);
+        var cleaned = CleanContent(call.Arguments);
         var bytes = new byte[cleaned.Bytes.Length];
-        cleaned.Bytes.Position = 0;
         await cleaned.Bytes.ReadExactlyAsync(bytes, cancellation);
         var cid = await files.Store(call.Reader.Person, bytes, cancellation);
         return new

@@ -131,6 +131,7 @@ internal sealed class ReadingTools(IChain chain, ISocialReader social)
         await RequireRegistered(call, person, cancellation);
         var profile = (await social.GetProfiles(call.Reader, [person], cancellation))[0];
         var account = (await chain.Identities.Account(origin, person, prove: false, cancellation)).Value.Record;
+        var counts = await social.WithoutDeleted(call.Reader, person, new(account.Followers, account.Following), cancellation);
         var edges = person == user
             ? null
             : (await chain.Graph.Edges(origin, user, [person], prove: false, cancellation)).Value;
@@ -139,8 +140,8 @@ internal sealed class ReadingTools(IChain chain, ISocialReader social)
             profile.Did,
             Name = profile.Name.OrNull(),
             About = profile.About.OrNull(),
-            account.Followers,
-            account.Following,
+            counts.Followers,
+            counts.Following,
             YouFollow = edges?.Following.Any(),
             FollowsYou = edges?.Followers.Any(),
         };
@@ -192,7 +193,9 @@ internal sealed class ReadingTools(IChain chain, ISocialReader social)
 
         var profiles = await social.GetProfiles(
             call.Reader, [.. found.Value.Neighbors.Select(one => one.Did)], cancellation);
-        return new { found.Value.Total, People = profiles.Select(SocialJson.Describe), Next = found.Value.Last?.ToString() };
+        var counts = await social.WithoutDeleted(call.Reader, person, new(found.Value.Total, found.Value.Total), cancellation);
+        var total = isOutgoing ? counts.Following : counts.Followers;
+        return new { Total = total, People = profiles.Select(SocialJson.Describe), Next = found.Value.Last?.ToString() };
     }
 
     private async Task<object> Search(SocialCall call, CancellationToken cancellation)

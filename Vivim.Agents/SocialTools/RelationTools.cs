@@ -3,9 +3,12 @@ using Vivim.Actors.Workers;
 using Vivim.Agents.Accounts;
 using Vivim.Agents.Behaviors;
 using Vivim.Chain.Queries;
+using Vivim.Protocol.Errors;
+using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
 using Vivim.Protocol.V1;
+using Vivim.Social.Feeds;
 using static Vivim.Agents.SocialTools.ToolArguments;
 
 namespace Vivim.Agents.SocialTools;
@@ -13,7 +16,7 @@ namespace Vivim.Agents.SocialTools;
 /// <summary>
 /// The tools that follow people and ask them for friendship. Neither fails if its goal is already reached.
 /// </summary>
-internal sealed class RelationTools(IChain chain, DurableSender sender)
+internal sealed class RelationTools(IChain chain, DurableSender sender, IFriendRequests friends)
 {
     private const string Person = "did";
     private const string Unfollow = "unfollow";
@@ -29,15 +32,14 @@ internal sealed class RelationTools(IChain chain, DurableSender sender)
         };
         yield return new(SharedActs.SendFriendRequest, RequestFriendship)
         {
-            IsInEffect = async (call, _, cancellation) => IsWanted(call, await FindFriendship(call, cancellation)),
+            IsInEffect = async (call, _, cancellation) => IsWanted(await FindFriendship(call, cancellation)),
         };
     }
 
     private static JsonElement ReverseFollow(ToolArguments follow) =>
         SocialJson.Serialize(new { did = follow.GetText(Person), unfollow = !follow.GetFlag(Unfollow) });
 
-    private static bool IsWanted(SocialCall call, FriendshipRecord? friendship) =>
-        friendship is not null && (friendship.IsAccepted || friendship.Requester == call.Reader.Person);
+    private static bool IsWanted(Friendship friendship) => friendship.State is FriendState.Friends or FriendState.Outgoing;
 
     private async Task<object> Follow(SocialCall call, CancellationToken cancellation)
     {
@@ -66,29 +68,53 @@ internal sealed class RelationTools(IChain chain, DurableSender sender)
 
     private async Task<object> RequestFriendship(SocialCall call, CancellationToken cancellation)
     {
-        var did = $"{call.Arguments.GetPerson(Person)}";
+        var other = call.Arguments.GetPerson(Person);
         var friendship = await FindFriendship(call, cancellation);
-        if (!IsWanted(call, friendship))
+        if (!IsWanted(friendship))
         {
-            var step = friendship is null ? FriendshipStep.Request : FriendshipStep.Accept;
-            var body = new TransactionBody { ChangeFriendship = new() { Person = did, Step = step } };
-            var sent = await sender.Send(call.Account, call.Key, new ChainAction(body), cancellation);
-            if (sent.Code == ReceiptCode.PersonUnknown)
-            {
-                throw new NothingDoneException($"no other person is registered as {did}");
-            }
-
+            var sent = await TakeNextStep(call, other, friendship, cancellation);
+            if (sent?.Code == ReceiptCode.PersonUnknown) throw new NothingDoneException($"no other person is registered as {other}");
             friendship = await FindFriendship(call, cancellation);
-            if (sent.Code != ReceiptCode.Ok && !IsWanted(call, friendship)) throw sent.ToFailure();
+            if (sent is { Code: not ReceiptCode.Ok } && !IsWanted(friendship)) throw sent.ToFailure();
         }
 
-        return new { Did = did, Friendship = friendship is { IsAccepted: true } ? "friends" : "requested" };
+        return new { Did = $"{other}", Friendship = friendship.State == FriendState.Friends ? "friends" : "requested" };
     }
 
-    private async Task<FriendshipRecord?> FindFriendship(SocialCall call, CancellationToken cancellation)
+    /// <summary>Accepts the other's request, or else asks. Returns null if that took no transaction.</summary>
+    private async Task<SentAction?> TakeNextStep(SocialCall call, Did other, Friendship present, CancellationToken cancellation)
     {
-        var key = SocialKey.Friendship(call.Reader.Person, call.Arguments.GetPerson(Person));
-        var found = await chain.State.Get(call.Reader.Origin, [key], cancellation);
-        return found.Value[0] is { } bytes ? FriendshipRecord.FromBytes(bytes) : null;
+        var isAsked = present.State == FriendState.Incoming;
+        TransactionBody body = new();
+        if (!await friends.ArePrivate(call.Reader.Origin, cancellation))
+        {
+            body.ChangeFriendship = new() { Person = $"{other}", Step = isAsked ? FriendshipStep.Accept : FriendshipStep.Request };
+        }
+        else if (isAsked)
+        {
+            body.Befriend = present.Consent is { } consent ? new() { Consent = consent } : new() { Person = $"{other}" };
+        }
+        else
+        {
+            await Ask(call, other, present.Height, cancellation);
+            return null;
+        }
+
+        return await sender.Send(call.Account, call.Key, new ChainAction(body), cancellation);
     }
+
+    private async Task Ask(SocialCall call, Did other, ulong height, CancellationToken cancellation)
+    {
+        try
+        {
+            await friends.Send(call.Reader, call.Account.SignFriendRequest(other, height), cancellation);
+        }
+        catch (CallRefusedException e) when (!e.Reason.IsTemporary)
+        {
+            throw new NothingDoneException(e.Message);
+        }
+    }
+
+    private Task<Friendship> FindFriendship(SocialCall call, CancellationToken cancellation) =>
+        friends.GetFriendship(call.Reader, call.Arguments.GetPerson(Person), cancellation);
 }

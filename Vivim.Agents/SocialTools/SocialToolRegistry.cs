@@ -18,7 +18,7 @@ internal sealed class SocialToolRegistry
     private readonly IChain chain;
 
     public SocialToolRegistry(
-        IChain chain, ISocialReader social, IPostFileStore files, IMessenger messenger, AgentStore store)
+        IChain chain, ISocialReader social, IPostFileStore files, IMessenger messenger, IFriendRequests friends, AgentStore store)
     {
         this.chain = chain;
         var sender = new DurableSender(chain, store);
@@ -26,7 +26,7 @@ internal sealed class SocialToolRegistry
         [
             .. new ReadingTools(chain, social).Create(),
             .. new PostTools(chain, files, sender).Create(),
-            .. new RelationTools(chain, sender).Create(),
+            .. new RelationTools(chain, sender, friends).Create(),
             .. new MessageTools(messenger).Create(),
         ];
     }

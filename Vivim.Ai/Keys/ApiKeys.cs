@@ -26,16 +26,17 @@ public sealed class ApiKeys
     private readonly KeyLedger ledger;
     private readonly MasterKeys masterKeys;
     private readonly AiStores stores;
-    private readonly KeyWatch watch;
 
-    internal ApiKeys(KeyLedger ledger, MasterKeys masterKeys, AiStores stores, KeyWatch watch, PriceList prices) =>
-        (this.ledger, this.masterKeys, this.stores, this.watch, Prices) = (ledger, masterKeys, stores, watch, prices.Table);
+    internal ApiKeys(KeyLedger ledger, MasterKeys masterKeys, AiStores stores, PriceList prices)
+    {
+        this.ledger = ledger;
+        this.masterKeys = masterKeys;
+        this.stores = stores;
+        Prices = prices.Table;
+    }
 
     /// <summary>This node's price table.</summary>
     public V1.PriceTable Prices { get; }
-
-    /// <summary>Today's use of all provider keys, as of a few seconds ago.</summary>
-    public AiSpend Spend => watch.Spend;
 
     /// <summary>Each reseals further secrets that are under the master key. Parts add theirs while the node starts.</summary>
     internal List<Func<Task>> ResealHooks { get; } = [];

@@ -1,3 +1,5 @@
+using System.Net;
+
 namespace Vivim.Ai.Providers;
 
 /// <summary>Lends the guard of the providers' connections to other requests whose address a stranger has chosen.</summary>
@@ -8,4 +10,7 @@ public static class PublicNetwork
     /// resolve the name again. A request for a private address fails with PROVIDER_ADDRESS_FORBIDDEN as its cause.
     /// </summary>
     public static HttpMessageHandler CreateHandler() => ProviderNetwork.CreatePublicHandler();
+
+    /// <summary>Whether an address is one of the Internet, and not of a machine's or a site's own network.</summary>
+    public static bool Contains(IPAddress address) => ProviderNetwork.IsPublic(address);
 }

@@ -118,13 +118,21 @@ internal sealed record ChainSettings
             MaxBlockBytes = reader.Text("genesis.engine") == GenesisFile.WorkEngine ? MinedBlockBytes : BlockBytes,
             QuotaWindowHeights = (uint)reader.Number("genesis.quota-window-heights", 1, uint.MaxValue),
             QuotaActions = (uint)reader.Number("genesis.quota-actions", 1, uint.MaxValue),
-            RegistrationWorkBits = (uint)reader.Number("genesis.registration-work-bits", 0, 32),
+            RegistrationWorkBits = ReadRegistrationPrice(reader),
             MaxRegistrations = (uint)reader.Number("genesis.max-registrations", 1, uint.MaxValue),
         })
         {
             Governance = ReadGovernance(reader),
         };
         return GenesisOverrides.Apply(settings, reader);
+    }
+
+    private static uint ReadRegistrationPrice(SettingsReader reader)
+    {
+        const string Key = "genesis.registration-work-bits";
+        const uint PublicBits = 22;
+        if (!reader.Text(Key).Equals("auto", StringComparison.OrdinalIgnoreCase)) return (uint)reader.Number(Key, 0, 32);
+        return PublicUrl.Read(reader) is null ? 0 : PublicBits;
     }
 
     private static GovernanceParameters? ReadGovernance(SettingsReader reader)

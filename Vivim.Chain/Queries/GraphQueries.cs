@@ -8,7 +8,7 @@ namespace Vivim.Chain.Queries;
 public readonly record struct FoundNeighbor(Did Did, EventCursor Since);
 
 /// <summary>Some followers or followees of one identity, ascending by their ids.</summary>
-/// <param name="Total">How many the identity has in all.</param>
+/// <param name="Total">How many the identity has in the state, with deleted accounts.</param>
 /// <param name="Last">The person after whom the next page begins. Null on the last page.</param>
 public sealed record NeighborPage(IReadOnlyList<FoundNeighbor> Neighbors, uint Total, Did? Last);
 
@@ -37,8 +37,11 @@ public sealed class GraphQueries(StateReads reads)
     /// <param name="after">The last follower of the page before; null for the first page.</param>
     /// <param name="size">Cut to <see cref="LargestPage"/>.</param>
     public Task<StateAnswer<NeighborPage>> Followers(
-        string caller, Did followee, Did? after, int size, bool prove, CancellationToken cancellation) =>
-        reads.Read(caller, prove, state => Followers(state, followee, after, Math.Min(size, LargestPage(prove))), cancellation);
+        string caller, Did followee, Did? after, int size, bool prove, CancellationToken cancellation) => reads.Read(
+        caller,
+        prove,
+        state => DropDeleted(state, Followers(state, followee, after, Math.Min(size, LargestPage(prove))), prove),
+        cancellation);
 
     /// <summary>
     /// A page of followees. The state orders edges by followee, so an index must supply the candidates, and the state confirms them.
@@ -48,11 +51,17 @@ public sealed class GraphQueries(StateReads reads)
         string caller, Did follower, IReadOnlyList<Did> candidates, int size, bool prove, CancellationToken cancellation) => reads.Read(
         caller,
         prove,
-        state => new NeighborPage(
-            Linked(candidates.Take(size), followee => Edge(state, follower, followee)),
-            Account(state, follower).Following,
-            candidates.Count > size ? candidates[size - 1] : null),
+        state => DropDeleted(state, Following(state, follower, candidates, size), prove),
         cancellation);
+
+    /// <summary>A proven page keeps them, since its reader checks that no follow of the state is left out.</summary>
+    private static NeighborPage DropDeleted(StateView state, NeighborPage page, bool prove) =>
+        prove ? page : page with { Neighbors = [.. page.Neighbors.Where(one => state.Get(SocialKey.Deletion(one.Did)) is null)] };
+
+    private static NeighborPage Following(StateView state, Did follower, IReadOnlyList<Did> candidates, int size) => new(
+        Linked(candidates.Take(size), followee => Edge(state, follower, followee)),
+        Account(state, follower).Following,
+        candidates.Count > size ? candidates[size - 1] : null);
 
     private static NeighborPage Followers(StateView state, Did followee, Did? after, int size)
     {

@@ -93,7 +93,8 @@ internal sealed class ChatTools
 
     private async Task<ChatToolCall> Read(ReadJob job, CancellationToken cancellation)
     {
-        var json = await social.Read(new Reader(Did.Parse(job.Owner), Origin), job.Call.Name, job.Arguments, cancellation);
+        var reader = new Reader(Did.Parse(job.Owner), Origin) { SeesFriendRequests = true };
+        var json = await social.Read(reader, job.Call.Name, job.Arguments, cancellation);
         return new ChatToolCall(job.Call) { State = ChatToolState.Done, Result = json };
     }
 

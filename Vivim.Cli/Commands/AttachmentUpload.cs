@@ -3,7 +3,6 @@ using Vivim.Cli.Commands.Syncing;
 using Vivim.Client;
 using Vivim.Protocol;
 using Vivim.Protocol.Content;
-using Vivim.Protocol.Media;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands;
@@ -13,7 +12,7 @@ internal sealed class AttachmentUpload(CommandContext context, Person person)
 {
     public static readonly Option<bool> KeepMetadata = new("--keep-metadata")
     {
-        Description = "Publish the files unchanged, with where and when they were taken",
+        Description = "Send the files unchanged, with where and when they were taken, also those that cannot be cleaned",
     };
 
     private readonly List<string> warnings = [];
@@ -24,26 +23,17 @@ internal sealed class AttachmentUpload(CommandContext context, Person person)
     public async Task<Attachment> UploadAsync(FileInfo file, AttachOptions options, CancellationToken cancellationToken)
     {
         await using var bytes = RegularFile.Open(file.FullName);
+        var sent = AttachmentCleaning.Clean(context, file, bytes).Bytes;
         options = options with { KeepMetadata = context.Arguments.GetValue(KeepMetadata) };
         var attachment = await person.AttachAsync(bytes, options, cancellationToken);
         if (bytes.Length <= PublishedFolder.MaxFileBytes)
         {
-            bytes.Position = 0;
-            var sent = options.KeepMetadata ? bytes : MetadataRemover.Clean(bytes).Bytes;
             sent.Position = 0;
             copies[attachment.Cid] = new byte[sent.Length];
             await sent.ReadExactlyAsync(copies[attachment.Cid], cancellationToken);
         }
 
-        if (attachment.Metadata == MetadataState.Removed)
-        {
-            context.Terminal.Remark($"Removed the metadata of {file}, such as when and where it was taken.");
-        }
-        else if (attachment.Metadata == MetadataState.MayRemain)
-        {
-            Warn($"{file} ({attachment.Caption.MediaType}) cannot be fully cleaned, so it may reveal a GPS position or an author");
-        }
-
+        AttachmentCleaning.Report(context, file, attachment.Metadata, Warn);
         return attachment;
     }
 

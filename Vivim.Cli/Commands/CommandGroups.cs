@@ -59,7 +59,7 @@ internal static class CommandGroups
             GraphCommands.Unfollow(runner),
             GraphCommands.Followers(runner),
             GraphCommands.Following(runner),
-            PersonCommands.Friend(runner),
+            FriendCommands.Build(runner),
             ReputationCommands.Build(runner),
         ]),
         new("Show who you are", [DomainCommands.Build(runner), LinkCommands.Build(runner)]),

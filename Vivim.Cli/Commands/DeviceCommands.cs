@@ -37,12 +37,17 @@ internal static class DeviceCommands
             var did = await context.ResolveOrSelfAsync(context.Arguments.GetValue(who), cancellationToken);
             var identity = await context.Client.GetIdentityAsync(did, cancellationToken);
             if (!identity.Found) throw People.NotRegistered(did);
-            var devices =
-                identity.Devices.Select(one => new { one.Name, one.Purpose, permissions = WordsOf(one), one.LastHeight, one.Key });
+            var entries = await context.ReadPublicAsync(async key =>
+            {
+                if (key is null || !IsKeyOf(identity, key)) return identity.Devices;
+                var person = await context.Client.AsAsync(key, did, cancellationToken);
+                return await person.ListDevicesAsync(cancellationToken);
+            });
+            var devices = entries.Select(one => new { one.Name, one.Purpose, permissions = WordsOf(one), one.LastHeight, one.Key });
             context.Terminal.Show(new { did = $"{did}", devices }, text =>
             {
-                if (identity.Devices.Count == 0) text.Line($"No devices.");
-                else text.Table(["name", "purpose", "may", "last height", "key"], identity.Devices.Select(RowOf));
+                if (entries.Count == 0) text.Line($"No devices.");
+                else text.Table(["name", "purpose", "may", "last height", "key"], entries.Select(RowOf));
             });
             return ExitCodes.Success;
         });
@@ -71,7 +76,7 @@ internal static class DeviceCommands
 
     private static Command Approve(CommandRunner vivim)
     {
-        var name = new Argument<string>("NAME") { Description = "What to call the device. Everybody can read the name" };
+        var name = new Argument<string>("NAME") { Description = "What to call the device. Only you and your operator see the name" };
         var request = new Argument<string>("REQUEST") { Description = "The line that 'device add' printed" };
         var words = Enum.GetValues<Permission>().ToDictionary(permission => KebabCase.Of($"{permission}"));
         var allowed = new Option<string[]>("--allow")
@@ -115,7 +120,7 @@ internal static class DeviceCommands
         return vivim.Act(command, async (person, context, cancellationToken) =>
         {
             var named = context.Arguments.GetRequiredValue(device);
-            var devices = (await context.Client.GetIdentityAsync(person.Did, cancellationToken)).Devices;
+            var devices = await person.ListDevicesAsync(cancellationToken);
             var key = devices.Where(one => one.Name == named || one.Key == named).ToList() switch
             {
                 [var only] => Did.Parse(only.Key).Key,
@@ -125,6 +130,9 @@ internal static class DeviceCommands
             ShowChange(context.Terminal, "removed", key, await person.RemoveDeviceAsync(key, cancellationToken));
         });
     }
+
+    private static bool IsKeyOf(V1.GetIdentityResponse identity, SigningKey key) =>
+        identity.Devices.Select(device => device.Key).Append(identity.SigningKey).Contains($"{Did.OfKey(key.PublicKey)}");
 
     private static string WithMessages(string purpose) => purpose switch
     {

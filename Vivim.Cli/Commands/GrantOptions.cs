@@ -13,7 +13,7 @@ internal sealed class GrantOptions
 
     private readonly Option<string> name = new("--name")
     {
-        Description = "What to call the client. Readers see it beside the client's posts",
+        Description = "What to call the client. Only you and your operator see it",
         HelpName = "NAME",
         Required = true,
     };

@@ -96,7 +96,7 @@ internal static class KeyWatch
             .. history.Entries.Where(entry => entry is { Number: > 0, UndoneBy: 0 }).Select(entry => Describe(entry, history)),
             .. identity.Devices.Select(device => new Change(
                 device.Key,
-                $"the device '{device.Name}' was added elsewhere. If not by you, your signing key is stolen; "
+                $"the device {device.Key} was added elsewhere (see: vivim device list). If not by you, your signing key is stolen; "
                 + "replace it, which removes all devices: vivim id recover NEW-KEY --recovery FILE")),
         ];
         if (identity.Deletion is { } deletion && history.TimeMs <= deletion.OpenUntilMs)

@@ -35,23 +35,27 @@ internal static class ModerationCommands
     {
         var reasons = Enum.GetValues<V1.ReportReason>().Skip(1).ToDictionary(reason => KebabCase.Of($"{reason}"));
         var (target, reason) = (SocialArguments.Target(), new Argument<string>("REASON").AcceptOnlyFromAmong([.. reasons.Keys]));
-        var isPrivate = new Option<bool>("--private") { Description = "Tell only your operator's moderators. TARGET may be a CID" };
+        var isPublic = new Option<bool>("--public") { Description = "Write it to the chain, where everybody sees it and your DID, for good" };
+        var isPrivate = new Option<bool>("--private") { Description = "Tell only your operator's moderators, which is the default" };
         var comment = new Option<string>("--comment") { Description = "More about a private report", HelpName = "TEXT" };
-        var command = new Command("report", "Report a post or a person. Without --private, everybody can see your report")
+        var command = new Command("report", "Report a post, a person or a file's CID to your operator's moderators")
         {
-            target, reason, isPrivate, comment,
+            target, reason, isPublic, isPrivate, comment,
         };
         command.Validators.Add(result =>
         {
-            if (result.GetResult(comment) is not null && !result.GetValue(isPrivate)) result.AddError("--comment needs --private");
+            if (result.GetValue(isPublic) && (result.GetValue(isPrivate) || result.GetResult(comment) is not null))
+            {
+                result.AddError("--public takes neither --private nor --comment");
+            }
         });
         return vivim.Act(command, async (person, context, cancellationToken) =>
         {
             var why = reasons[context.Arguments.GetRequiredValue(reason)];
-            if (!context.Arguments.GetValue(isPrivate))
+            if (context.Arguments.GetValue(isPublic))
             {
                 var id = await context.TargetAsync(target, cancellationToken);
-                context.Terminal.ShowReceipt(await person.ReportAsync(id, why, cancellationToken));
+                context.Terminal.ShowReceipt(await person.ReportPubliclyAsync(id, why, cancellationToken));
                 return;
             }
 

@@ -10,21 +10,11 @@ using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands;
 
-/// <summary><c>vivim profile</c> and <c>vivim friend</c>.</summary>
+/// <summary><c>vivim profile</c>.</summary>
 internal static class PersonCommands
 {
     public static Command Profile(CommandRunner vivim) =>
         new("profile", "A person's name, text and picture") { SetProfile(vivim), ShowProfile(vivim) };
-
-    public static Command Friend(CommandRunner vivim) => new("friend", "Friendships, which both sides agree to")
-    {
-        Step(vivim, V1.FriendshipStep.Request, "Ask somebody to be friends"),
-        Step(vivim, V1.FriendshipStep.Accept, "Accept somebody's request"),
-        Step(vivim, V1.FriendshipStep.Decline, "Decline somebody's request"),
-        Step(vivim, V1.FriendshipStep.End, "End a friendship, or withdraw your request"),
-        ShowFriendship(vivim),
-        ListFriends(vivim),
-    };
 
     private static Command SetProfile(CommandRunner vivim)
     {
@@ -95,70 +85,5 @@ internal static class PersonCommands
         if (key is not null) return (await client.Content(key).ReadDocumentAsync(revision, person, cancellationToken))?.Text;
         var profiles = await client.People().GetProfilesAsync([person], cancellationToken);
         return profiles is [{ IsMissing: false } profile] ? $"{profile.Name}\n{profile.About}".TrimEnd() : null;
-    }
-
-    private static Command Step(CommandRunner vivim, V1.FriendshipStep step, string description)
-    {
-        var who = IdentityCommands.Who();
-        return vivim.Act(new Command(KebabCase.Of($"{step}"), description) { who }, async (person, context, cancellationToken) =>
-        {
-            var other = await context.ResolveAsync(context.Arguments.GetRequiredValue(who), cancellationToken);
-            context.Terminal.ShowReceipt(await person.ChangeFriendshipAsync(other, step, cancellationToken));
-        });
-    }
-
-    private static Command ListFriends(CommandRunner vivim)
-    {
-        const int LargestPage = 50;
-        var who = IdentityCommands.WhoOrSelf();
-        var incoming = new Option<bool>("--incoming") { Description = "List who has asked, and waits for an answer" };
-        var outgoing = new Option<bool>("--outgoing") { Description = "List who was asked, and has not answered" };
-        var limit = LimitOption.Of($"People a page, 1 to {LargestPage}", usual: LargestPage, LargestPage);
-        var page = LimitOption.Page();
-        var command =
-            new Command("list", "List somebody's friends, or open requests") { who, incoming, outgoing, limit, page };
-        command.Validators.Add(result =>
-        {
-            if (result.GetValue(incoming) && result.GetValue(outgoing))
-            {
-                result.AddError("give --incoming or --outgoing, not both");
-            }
-        });
-        return vivim.Run(command, async (context, cancellationToken) =>
-        {
-            var arguments = context.Arguments;
-            var did = await context.ResolveOrSelfAsync(arguments.GetValue(who), cancellationToken);
-            var state = arguments.GetValue(incoming) ? V1.FriendState.Incoming
-                : arguments.GetValue(outgoing) ? V1.FriendState.Outgoing
-                : V1.FriendState.Friends;
-            var answer = await context.Client.People().ListFriendsAsync(
-                did, state, arguments.GetValue(page)!, (uint)arguments.GetValue(limit), cancellationToken);
-            var nextPage = answer.NextPageToken.Length > 0 ? answer.NextPageToken : null;
-            context.Terminal.Show(new { did = $"{did}", people = answer.Profiles, nextPage }, text =>
-            {
-                foreach (var friend in answer.Profiles) text.Line($"{ShortDid.Label(friend.Did, friend.Name)}");
-                if (nextPage is not null) text.Line($"more: --page {nextPage}");
-                else if (answer.Profiles.Count == 0) text.Line($"Nobody.");
-            });
-            return ExitCodes.Success;
-        });
-    }
-
-    private static Command ShowFriendship(CommandRunner vivim)
-    {
-        var who = IdentityCommands.Who();
-        return vivim.Act(new Command("show", "Show where you stand with somebody") { who }, async (person, context, cancellationToken) =>
-        {
-            var other = await context.ResolveForReadingAsync(context.Arguments.GetRequiredValue(who), cancellationToken);
-            var key = SocialKey.Friendship(person.Did, other);
-            var value = (await ProofCommands.ReadFactAsync(context, key, cancellationToken)).ValueOf(key);
-            var state = (value is { } bytes ? FriendshipRecord.FromBytes(bytes.Span) : null) switch
-            {
-                null => "not friends",
-                { IsAccepted: true } => "friends",
-                var open => open.Requester == person.Did ? "you have asked" : "they have asked",
-            };
-            context.Terminal.ShowLine(new { state }, $"{state}");
-        });
     }
 }

@@ -97,7 +97,7 @@ internal static class PostCommands
         var text = new Argument<string>("TEXT") { Description = TextDescription };
         var detach =
             new Option<bool>("--detach") { Description = "Remove the post's attachments. To keep them, repeat --attach" };
-        var command = new Command("edit", "Replace the text of your post. The earlier text stays provable")
+        var command = new Command("edit", "Replace the text of your post. Nodes no longer serve the earlier one")
         {
             post, text, Files, Alts, AttachmentUpload.KeepMetadata, Language, Warning, detach,
         };
@@ -194,6 +194,7 @@ internal static class PostCommands
             Attachments = [.. files.Select((_, i) => new Attachment(default, new Caption("", alts.ElementAtOrDefault(i) ?? "")))],
         };
         draft.ToDocument(author: default, nonce: 0).Check();
+        AttachmentCleaning.RequireCleanable(context, files);
         var attachments = new List<Attachment>();
         foreach (var (file, planned) in files.Zip(draft.Attachments))
         {

@@ -51,7 +51,7 @@ internal static class ProofCommands
     private static Command Post(CommandRunner vivim)
     {
         var post = IdArgument.Post();
-        var command = new Command("post", "Prove who wrote a post, what each revision said, and whether it is deleted") { post };
+        var command = new Command("post", "Prove who wrote a post, what it says, and whether it is deleted") { post };
         return Fetch(vivim, command, async (context, genesis, cancellationToken) =>
         {
             using var key = context.OpenKey();

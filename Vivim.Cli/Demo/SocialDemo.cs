@@ -11,6 +11,9 @@ internal sealed class SocialDemo(Uri alices, Uri bobs, OpenCommandLine open, Act
 {
     private const int MaxLooks = 4;
 
+    /// <summary>A PNG of one grey pixel.</summary>
+    private const string Picture = "iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAAAAAA6fptVAAAACklEQVR4nGNoAAAAggCBd81ytgAAAABJRU5ErkJggg==";
+
     /// <summary>The offline steps name this address, at which nothing listens.</summary>
     private static readonly Uri Nowhere = new("http://127.0.0.1:1");
 
@@ -23,7 +26,7 @@ internal sealed class SocialDemo(Uri alices, Uri bobs, OpenCommandLine open, Act
 
     public override async Task<bool> RunAsync(CancellationToken cancellationToken)
     {
-        await File.WriteAllBytesAsync(PathOf("@cat.jpg"), [0xff, 0xd8, 0xff, .. new byte[2_000]], cancellationToken);
+        await File.WriteAllBytesAsync(PathOf("@cat.png"), Convert.FromBase64String(Picture), cancellationToken);
         foreach (var step in Steps())
         {
             var words = step.Command().Split(' ').Select(PathOf).ToArray();
@@ -44,14 +47,14 @@ internal sealed class SocialDemo(Uri alices, Uri bobs, OpenCommandLine open, Act
         new("alice registers", alices, () => "id register --key alice"),
         new("bob registers", bobs, () => "id register --key bob"),
         new("bob follows alice", bobs, () => "follow alice --key bob"),
-        new("alice posts a picture", alices, () => "post hello --attach @cat.jpg --key alice",
+        new("alice posts a picture", alices, () => "post hello --attach @cat.png --key alice",
             made => post = $"{made.GetProperty("transactionId")}"),
         new("bob reads it", bobs, () => "feed --key bob", ReadPost),
-        new("bob fetches the picture", bobs, () => $"content get {picture} -o @copy.jpg --key bob"),
-        new("he verifies it offline", Nowhere, () => $"content verify {picture} @copy.jpg"),
-        new("alice edits", alices, () => $"edit {post} goodbye --attach @cat.jpg --key alice"),
-        new("bob fetches the history", bobs, () => $"proof post {post} -o @edit.proof --genesis @genesis --key bob"),
-        new("he verifies it offline", Nowhere, () => "proof verify @edit.proof --genesis @genesis", Claims("hello", "goodbye")),
+        new("bob fetches the picture", bobs, () => $"content get {picture} -o @copy.png --key bob"),
+        new("he verifies it offline", Nowhere, () => $"content verify {picture} @copy.png"),
+        new("alice edits", alices, () => $"edit {post} goodbye --attach @cat.png --key alice"),
+        new("bob fetches the edit", bobs, () => $"proof post {post} -o @edit.proof --genesis @genesis --key bob"),
+        new("he verifies it offline", Nowhere, () => "proof verify @edit.proof --genesis @genesis", Claims("goodbye")),
         new("alice deletes", alices, () => $"delete {post} --key alice"),
         new("bob's feed is empty", bobs, () => "feed --key bob",
             feed => feed.GetProperty("posts").GetArrayLength() == 0 ? "no posts" : null),
@@ -95,7 +98,7 @@ internal sealed class SocialDemo(Uri alices, Uri bobs, OpenCommandLine open, Act
     {
         var proof = ProofFile.FromBytes(RegularFile.Read(PathOf("@edit.proof"), ProofFile.MaxSize));
         var document = proof.Entries.OfType<ProofEntry.Said>().First().Document;
-        document[document.AsSpan().IndexOf("hello"u8)] ^= 2;
+        document[document.AsSpan().IndexOf("goodbye"u8)] ^= 2;
         await File.WriteAllBytesAsync(PathOf("@false.proof"), proof.ToBytes(), cancellationToken);
         var outcome =
             await CommandAsync(Nowhere, ["proof", "verify", PathOf("@false.proof"), "--genesis", PathOf("@genesis")], cancellationToken);

@@ -55,8 +55,7 @@ internal sealed class Archive(DeviceSession session, LogReader reader, AudienceW
             while (!usage.IsFull && ReadSegment(usage) is { Events.Count: > 0 } segment)
             {
                 session.Store.StageRecord(UsageRecord, usage);
-                var effects = new PendingEntry { Archived = { segment.Events.Select(record => record.Id) } };
-                await audiences.WriteAsync(circle, segment.ToByteString(), effects, expiresMs: 0, cancellation);
+                await WriteAsync(circle, segment, withdrawn: [], cancellation);
             }
         }
         catch (VivimException e) when (e.Reason == ErrorReason.MessageQuotaExceeded.Name)
@@ -64,6 +63,33 @@ internal sealed class Archive(DeviceSession session, LogReader reader, AudienceW
             usage.IsFull = true;
             session.Store.StageRecord(UsageRecord, usage);
             throw;
+        }
+    }
+
+    /// <summary>Reads once more the archives that a store of 0.2.0 has read without noting their segments' events.</summary>
+    public async Task FindCarriersAsync(CancellationToken cancellation)
+    {
+        if (session.IsAgent || !session.HasWithdrawals) return;
+        foreach (var circle in session.ListCircles().Where(one => one is { Kind: CircleKind.Archive, State.HasCarriers: false }))
+        {
+            await reader.RereadAsync(circle, cancellation);
+        }
+    }
+
+    /// <summary>
+    /// Archives anew what is left of some segments, so that they can be withdrawn. In the present archive, the same entry
+    /// withdraws them. The work depends on those segments, and not on the size of the archive.
+    /// </summary>
+    /// <param name="former">The archive that has them, which may be at a former operator.</param>
+    public async Task ReplaceAsync(LocalCircle former, IEnumerable<ulong> sequences, CancellationToken cancellation)
+    {
+        LocalCircle? present = null;
+        foreach (var (segment, replaced) in CollectRemains(former, sequences))
+        {
+            present ??= await audiences.ShareArchiveAsync(cancellation);
+            await WriteAsync(present, segment, present == former ? replaced : [], cancellation);
+            session.Store.Stage(sql => WithdrawalTable.RemoveCarriers(sql, former.Id, replaced));
+            session.Store.Commit();
         }
     }
 
@@ -96,6 +122,39 @@ internal sealed class Archive(DeviceSession session, LogReader reader, AudienceW
             self.Identity.Identity?.SigningKey == session.Options.Key.PublicKey);
     }
 
+    private Task WriteAsync(LocalCircle circle, ArchiveSegment segment, List<ulong> withdrawn, CancellationToken cancellation)
+    {
+        var effects = new PendingEntry
+        {
+            Archived = { segment.Events.Select(record => record.Id) },
+            Markers = { segment.Markers.Select(record => record.Id) },
+        };
+        var body = new EntryBody { Withdraws = { withdrawn } };
+        return audiences.WriteAsync(circle, segment.ToByteString(), effects, body, cancellation);
+    }
+
+    /// <summary>Packs what the store still has of some segments into fewer ones. Empty ones are left out.</summary>
+    private IEnumerable<Remains> CollectRemains(LocalCircle archive, IEnumerable<ulong> sequences)
+    {
+        var remains = new Remains(new ArchiveSegment(), []);
+        HashSet<string> taken = [];
+        foreach (var sequence in sequences)
+        {
+            var ids = session.Store.Read(sql => WithdrawalTable.ListCarried(sql, archive.Id, sequence)).Where(taken.Add);
+            foreach (var row in ids.Select(id => session.Store.Read(sql => EventTable.Find(sql, id))).OfType<EventRow>())
+            {
+                (row.IsErased ? remains.Segment.Markers : remains.Segment.Events).Add(row.Record);
+            }
+
+            remains.Replaced.Add(sequence);
+            if (remains.Segment.CalculateSize() < SegmentBytes) continue;
+            yield return remains;
+            remains = new Remains(new ArchiveSegment(), []);
+        }
+
+        if (remains.Segment.CalculateSize() > 0) yield return remains;
+    }
+
     private ArchiveUsage ReadUsage()
     {
         var day = session.NowMs / TimeSpan.MillisecondsPerDay;
@@ -121,4 +180,7 @@ internal sealed class Archive(DeviceSession session, LogReader reader, AudienceW
 
         return segment;
     }
+
+    /// <summary>A new segment, and the sequences of those that it replaces.</summary>
+    private sealed record Remains(ArchiveSegment Segment, List<ulong> Replaced);
 }

@@ -32,7 +32,8 @@ internal sealed class AudienceWriter(DeviceSession session, LogWriter writer)
         await GrantAsync(circle, readers, cancellation);
         var record = new ReceivedEvent(sent.Record);
         Readers.Record(record, friends);
-        await WriteAsync(circle, record.Event, new PendingEntry { Event = record }, sent.Event.ExpiresMs, cancellation);
+        var body = new EntryBody { ExpiresMs = sent.Event.ExpiresMs };
+        await WriteAsync(circle, record.Event, new PendingEntry { Event = record }, body, cancellation);
     }
 
     /// <summary>
@@ -50,12 +51,13 @@ internal sealed class AudienceWriter(DeviceSession session, LogWriter writer)
         return circle;
     }
 
+    /// <param name="body">Has what the entry says beside its packet.</param>
     public Task WriteAsync(
-        LocalCircle circle, ByteString plaintext, PendingEntry effects, long expiresMs, CancellationToken cancellation)
+        LocalCircle circle, ByteString plaintext, PendingEntry effects, EntryBody body, CancellationToken cancellation)
     {
         var payload =
             new EntryPayload { Keyed = Boxes.Lock(circle.Id, session.Self, plaintext.Span, RequireKey(circle)) };
-        var body = new EntryBody { Packet = new CirclePacket(), ExpiresMs = expiresMs };
+        body.Packet = new CirclePacket();
         return AppendAsync(circle, new EntryDraft(body, payload, effects), cancellation);
     }
 

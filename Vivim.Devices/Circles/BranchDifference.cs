@@ -65,7 +65,7 @@ internal sealed class BranchDifference
                     removed.Remove(person);
                     Forget(person);
                     break;
-                case RosterAction.Leave:
+                case RosterAction.Leave or RosterAction.Release:
                     // Anybody may inherit the circle now.
                     if (lostRole == CircleRole.Owner) demoted.Clear();
                     Forget(person);

@@ -78,6 +78,9 @@ internal sealed class DeviceSession
     /// <summary>What that operator lets its people send.</summary>
     public ChatMessageOptions? MessageOptions { get; set; }
 
+    /// <summary>Whether that operator drops what is withdrawn. One that runs 0.2.0 does not.</summary>
+    public bool HasWithdrawals { get; set; }
+
     /// <summary>The operators that have not answered in this operation.</summary>
     public HashSet<string> AwayHomes { get; } = [];
 
@@ -138,6 +141,10 @@ internal sealed class DeviceSession
         if (HasExpired(row.Event.ExpiresMs)) return;
         if (BelongsInInbox(row, hasLeaf)) Store.Stage(sql => InboxTable.AddIfUnknown(sql, record));
         Store.Stage(sql => EventTable.Add(sql, row));
+        if (row.Event.Delete is { IsOfChat: true } && row.Event.Sender == Self)
+        {
+            Store.Stage(sql => EventTable.RemoveThrough(sql, record.Conversation, record.Sequence));
+        }
     }
 
     /// <summary>Stages an event from a log or a resend, and the receipt that it is owed.</summary>

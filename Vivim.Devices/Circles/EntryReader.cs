@@ -30,6 +30,7 @@ internal sealed class EntryReader(DeviceSession session)
         var isKnown = !isFresh && circle.Journal.Contains(entry);
         if (!isFresh && !IsLate(circle, logged)) session.Refuse(circle, Replayed);
         if (await VerifyKeyAsync(circle, entry, cancellation) is not { } standing) return;
+        await ErasedMembers.RequireJustifiedAsync(session, entry, cancellation);
         var roster = isKnown && !entry.ChangesRoster ? state.Roster : FindRoster(circle, entry, logged);
         if (roster is null) return;
 
@@ -42,6 +43,8 @@ internal sealed class EntryReader(DeviceSession session)
             state.Counters[entry.Source] = entry.Body.Counter;
         }
 
+        Withdrawer.Follow(session, circle, entry);
+        PendingEntries.SkipExpired(session, state, entry.Message.Body);
         var isInEpoch = isFresh && IsInEpoch(circle, entry, logged);
         if (state.Pending?.Request.Entry.Body == entry.Message.Body)
         {
@@ -147,8 +150,8 @@ internal sealed class EntryReader(DeviceSession session)
     private bool IsOfThisInstallation(CircleEntry entry) =>
         entry.Key == session.Options.Key.PublicKey
         && entry.Body.Installation == session.Installation.Id
-        // A notice that this store has given up may still arrive.
-        && (entry.Body.Notice is null || entry.Body.Counter > session.Installation.Counter);
+        // A notice or a withdrawal that this store has given up may still arrive.
+        && (entry.Body is { Notice: null, Withdraws.Count: 0 } || entry.Body.Counter > session.Installation.Counter);
 
     /// <summary>Leaves out what was not meant for this person, and what somebody has written who should be gone.</summary>
     private void ReadPayload(LocalCircle circle, VerifiedEntry verified, LoggedEntry logged, bool isInEpoch)

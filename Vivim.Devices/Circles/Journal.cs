@@ -38,6 +38,9 @@ internal sealed class Journal(string circle, DeviceStore store)
         {
             var isErased = EventTable.Find(sql, slot) is { IsErased: true };
             JournalTable.Add(sql, entry, logged, isErased ? ByteString.Empty : entry.Message.Payload);
+
+            // A restore may have brought the payload back.
+            if (isErased && !entry.Message.Payload.IsEmpty) WithdrawalTable.Add(sql, circle, sequence, slot.Sender);
         });
     }
 

@@ -62,7 +62,7 @@ internal sealed class LogReader(DeviceSession session)
         }
     }
 
-    /// <summary>Opens an archive's earlier entries again, after this device has learned a key.</summary>
+    /// <summary>Opens an archive's earlier entries again, after this device has learned a key, or to note their events.</summary>
     public async Task RereadAsync(LocalCircle circle, CancellationToken cancellation)
     {
         circle.State.HasLockedEntries = false;
@@ -78,6 +78,7 @@ internal sealed class LogReader(DeviceSession session)
             session.Store.Commit();
         }
 
+        circle.State.HasCarriers = true;
         session.Save(circle);
     }
 
@@ -85,7 +86,7 @@ internal sealed class LogReader(DeviceSession session)
     private async Task<ReadEntriesResponse?> ReadToHeadAsync(LocalCircle circle, CancellationToken cancellation)
     {
         var state = circle.State;
-        while (await ReadPageAsync(circle, new() { After = state.Cursor }, cancellation) is { } page)
+        while (await ReadPageAsync(circle, new() { After = state.Cursor, Anchor = state.Anchor }, cancellation) is { } page)
         {
             var before = state.Cursor;
             foreach (var (logged, entry) in await DecodePageAsync(circle, page, cancellation))
@@ -93,6 +94,7 @@ internal sealed class LogReader(DeviceSession session)
                 if (logged.Sequence <= state.Cursor) session.Refuse(circle, "it is out of order");
                 else await entries.ApplyAsync(circle, entry, logged, cancellation);
                 state.Cursor = Math.Max(state.Cursor, logged.Sequence);
+                if (entry.Body.ExpiresMs == 0) state.Anchor = logged.Sequence;
             }
 
             state.Cursor = Math.Max(state.Cursor, page.Next);
@@ -150,6 +152,7 @@ internal sealed class LogReader(DeviceSession session)
     {
         request.Circle = circle.Id;
         request.WithHealing = true;
+        request.WithReleases = true;
         try
         {
             return await session.Service.ReadEntriesAsync(request, cancellation);

@@ -145,6 +145,7 @@ internal sealed class LogWriter(DeviceSession session, LogReader reader)
     private bool IsBuiltAnew(LocalCircle circle) => circle.Kind switch
     {
         CircleKind.Notices => true,
+        _ when PendingEntries.IsWithdrawal(circle.State.Pending) => true,
         CircleKind.Direct or CircleKind.Friends or CircleKind.Archive =>
             circle.State.Pending.Request is { Entry.Payload.IsEmpty: false } request && request.Home != session.Home,
         _ => false,
@@ -242,6 +243,13 @@ internal sealed class LogWriter(DeviceSession session, LogReader reader)
             if (state.Pending is null) return;
             if (isLocal || state.Cursor >= latest)
             {
+                if (PendingEntries.HasExpired(session, state.Pending) && state.Pending.NextGroup.IsEmpty)
+                {
+                    PendingEntries.Drop(state);
+                    session.Save(circle);
+                    return;
+                }
+
                 const string Problem = "the circle's operator has acknowledged an entry that its log lacks";
                 // The events of a batch are still in the outbox.
                 if (state.Pending is { Sequence: > 0, Event: { } lost })

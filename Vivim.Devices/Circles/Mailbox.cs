@@ -20,6 +20,7 @@ internal sealed class Mailbox
     private readonly DeviceSession session;
     private readonly LogReader reader;
     private readonly GroupWriter groups;
+    private readonly Withdrawer withdrawer;
     private bool lacksEndpoint;
     private long keepHeadersMs;
 
@@ -32,6 +33,7 @@ internal sealed class Mailbox
         var audiences = new AudienceWriter(session, Writer);
         Outbox = new Outbox(session, Writer, groups, audiences);
         Archive = new Archive(session, reader, audiences);
+        withdrawer = new Withdrawer(session, Writer, Archive);
     }
 
     public LogWriter Writer { get; }
@@ -55,6 +57,7 @@ internal sealed class Mailbox
 
         session.Home = mailbox.Home;
         session.MessageOptions = mailbox.Options;
+        session.HasWithdrawals = mailbox.HasWithdrawals;
         keepHeadersMs = mailbox.KeepHeadersMs;
         var key = session.Options.Key.PublicKey;
         await session.Chain.LoadSelfAsync(session.Self, key, cancellation);
@@ -94,6 +97,7 @@ internal sealed class Mailbox
         if (await MergeAllAsync(cancellation)) await ReadAllAsync(cancellation);
         foreach (var conversation in Outbox.ListConversations()) await SendWaitingAsync(conversation, cancellation);
         await GroupUpkeep.RunAsync(session, groups, cancellation);
+        await session.TryAsync("your archive cannot be read", () => Archive.FindCarriersAsync(cancellation));
         await CompleteAsync(cancellation);
     }
 
@@ -102,13 +106,14 @@ internal sealed class Mailbox
         session.TryAsync("a message still waits in the outbox", () => Outbox.RetryAsync(conversation, cancellation));
 
     /// <summary>
-    /// Shows changes of keys, and updates the archive. No failure of the node ends it, since the operation before it has
-    /// taken effect.
+    /// Shows changes of keys, updates the archive, and withdraws what is deleted. No failure of the node ends it, since
+    /// the operation before it has taken effect.
     /// </summary>
     public async Task CompleteAsync(CancellationToken cancellation)
     {
         await WarnAsync("a change of key cannot be shown", () => KeyChanges.AnnounceAsync(session, cancellation));
         await WarnAsync("your archive is not up to date", () => Archive.UpdateAsync(cancellation));
+        await WarnAsync("deleted messages are not yet withdrawn", () => withdrawer.RunAsync(cancellation));
         session.Store.Commit();
 
         async Task WarnAsync(string failure, Func<Task> step)

@@ -22,6 +22,9 @@ internal sealed class PayloadReader(DeviceSession session)
     /// <summary>A sender may need this long to notice a new installation.</summary>
     private const long NoticeMs = 5 * 60 * 1_000;
 
+    /// <summary>How far a chat's deletion may reach beyond the sequence of its segment: ten minutes.</summary>
+    private const ulong MaxDeletionLead = 10 * 60 * 1_000_000;
+
     /// <exception cref="MalformedException">The payload is refused.</exception>
     /// <exception cref="MlsException">The payload is refused.</exception>
     /// <param name="isInEpoch">False for an entry that is out of its place in the log, and must not touch the group.</param>
@@ -44,7 +47,7 @@ internal sealed class PayloadReader(DeviceSession session)
         }
         else if (circle.Kind == CircleKind.Archive)
         {
-            ReadSegment(circle, entry.Body, payload.Keyed, standing);
+            ReadSegment(circle, verified, payload.Keyed);
         }
         else if (Decrypt(circle, entry, payload, isInEpoch) is { } plaintext)
         {
@@ -145,29 +148,63 @@ internal sealed class PayloadReader(DeviceSession session)
     }
 
     /// <summary>One of the person's own devices has verified these events, unless a thief has its key.</summary>
-    private void ReadSegment(LocalCircle circle, EntryBody entry, KeyedBox? box, KeyStanding standing)
+    private void ReadSegment(LocalCircle circle, VerifiedEntry verified, KeyedBox? box)
     {
         if (box is null) return;
-        if (Boxes.Unlock(entry, box, session.Installation.ArchiveKeys) is not { } plaintext)
+        if (Boxes.Unlock(verified.Entry.Body, box, session.Installation.ArchiveKeys) is not { } plaintext)
         {
             circle.State.HasLockedEntries = true;
             return;
         }
 
-        foreach (var record in CircleFields.Parse(ArchiveSegment.Parser, plaintext).Events)
+        var segment = CircleFields.Parse(ArchiveSegment.Parser, plaintext);
+        var isWhole = true;
+        foreach (var record in segment.Events) isWhole &= TryAddArchived(record, ValidateArchived, verified);
+        foreach (var record in segment.Markers) isWhole &= TryAddArchived(record, ValidateMarker, verified);
+
+        // A device that replaced a segment without having all its events would lose those.
+        if (!isWhole) return;
+        var events = segment.Events.Select(record => record.Id).ToList();
+        var markers = segment.Markers.Select(record => record.Id).ToList();
+        session.Store.Stage(sql => WithdrawalTable.NoteCarrier(sql, circle.Id, verified.Sequence, events, markers));
+    }
+
+    private bool TryAddArchived(ReceivedEvent record, Action<ReceivedEvent> validate, VerifiedEntry segment)
+    {
+        try
         {
-            try
+            validate(record);
+            // Otherwise a thief could delete what is still to come, long after the stolen key's removal.
+            if (record.Sequence > segment.Sequence + MaxDeletionLead
+                && MessageEvent.Parser.ParseFrom(record.Event).Delete is { IsOfChat: true })
             {
-                ValidateArchived(record);
-                record.IsByFormerKey |= standing.IsFormer;
-                session.Add(record, EventStage.Archived);
+                throw new MalformedException("it deletes future messages");
             }
-            catch (MalformedException e)
-            {
-                // A newer device may have archived it, and the segment's other events are still good.
-                session.Report.Warnings.Add($"an archived event is refused: {e.Message}");
-            }
+
+            record.IsByFormerKey |= segment.Standing.IsFormer;
+            session.Add(record, EventStage.Archived);
+            return true;
         }
+        catch (MalformedException e)
+        {
+            // A newer device may have archived it, and the segment's other events are still good.
+            session.Report.Warnings.Add($"an archived event is refused: {e.Message}");
+            return false;
+        }
+    }
+
+    /// <summary>Checks an event whose id is not its hash: a marker of a deletion, or a line that a device has made.</summary>
+    /// <exception cref="MalformedException">It is something else.</exception>
+    public static void ValidateMarker(ReceivedEvent record)
+    {
+        var sent = CircleFields.Parse(MessageEvent.Parser, record.Event.Span);
+        var isValid = CircleFields.IsId(record.Id)
+            && Conversation.IsValid(record.Conversation)
+            && record.Sequence <= LogReader.MaxSequence
+            && sent.TimestampMs >= 0
+            && sent.TimestampMs <= MessageRules.MaxTimeMs
+            && sent is { ExpiresMs: 0, Message: null or { Attachments.Count: 0, Shared.Count: 0, Poll: null } };
+        if (!isValid) throw new MalformedException("it is neither a message nor a marker");
     }
 
     /// <summary>Checks an event that another of the person's devices has read.</summary>

@@ -2,6 +2,7 @@ using Google.Protobuf;
 using Vivim.Devices.Store;
 using Vivim.Devices.V1;
 using Vivim.Protocol.V1;
+using Vivim.Storage.Tables;
 
 namespace Vivim.Devices.Circles;
 
@@ -15,6 +16,23 @@ internal static class PendingEntries
     /// <summary>Whether an event may have left in a pending entry or its batch.</summary>
     public static bool Carries(PendingEntry? pending, string eventId) =>
         pending is not null && pending.Following.Prepend(pending).Any(entry => entry.Event?.Id == eventId);
+
+    /// <summary>Gives up the expired entries of a batch that come before one in the log, since the node has pruned them.</summary>
+    public static void SkipExpired(DeviceSession session, CircleState state, ByteString body)
+    {
+        if (state.Pending?.Following.Any(entry => entry.Request.Entry.Body == body) != true) return;
+        while (state.Pending!.Request.Entry.Body != body && HasExpired(session, state.Pending))
+        {
+            state.Pending = Chain(state.Pending.Following);
+        }
+    }
+
+    /// <summary>Whether an entry has expired, so that a log may rightly lack it.</summary>
+    public static bool HasExpired(DeviceSession session, PendingEntry pending) => session.HasExpired(ReadBody(pending).ExpiresMs);
+
+    /// <summary>Whether an entry does nothing but withdraw others.</summary>
+    public static bool IsWithdrawal(PendingEntry? pending) =>
+        pending is not null && ReadBody(pending) is { Withdraws.Count: > 0, PayloadHash.IsEmpty: true };
 
     /// <summary>Whether the home has answered that it has an entry, alone or in a batch.</summary>
     public static bool IsAccepted(PendingEntry? pending) => pending is { Sequence: > 0 } or { IsBatchAccepted: true };
@@ -33,8 +51,18 @@ internal static class PendingEntries
     {
         var pending = circle.State.Pending;
         pending.Sequence = sequence;
-        if (pending.Event is { } sent) session.Add(new ReceivedEvent(sent) { Sequence = sequence }, EventStage.Delivered);
-        session.Store.Stage(sql => EventTable.MarkArchived(sql, pending.Archived));
+        if (pending.Event is { } sent)
+        {
+            var record = new ReceivedEvent(sent) { Sequence = sequence };
+            session.Add(record, EventStage.Delivered);
+            session.Store.Stage(sql => WithdrawIfErased(sql, circle.Id, record));
+        }
+
+        session.Store.Stage(sql =>
+        {
+            EventTable.MarkArchived(sql, pending.Archived);
+            WithdrawalTable.NoteCarrier(sql, circle.Id, sequence, [.. pending.Archived, .. pending.Resent], pending.Markers);
+        });
     }
 
     /// <summary>The log has come to the entry, so its commit takes effect.</summary>
@@ -52,5 +80,15 @@ internal static class PendingEntries
         }
 
         state.Pending = Chain(state.Pending.Following);
+    }
+
+    private static EntryBody ReadBody(PendingEntry pending) => EntryBody.Parser.ParseFrom(pending.Request.Entry.Body);
+
+    /// <summary>An event may be deleted while its entry is under way, and its marker then lacks the sequence.</summary>
+    private static void WithdrawIfErased(Sql sql, string circle, ReceivedEvent record)
+    {
+        if (EventTable.Find(sql, record.Id) is not { IsErased: true }) return;
+        WithdrawalTable.Add(sql, circle, record.Sequence, sender: null);
+        JournalTable.DropPayload(sql, record);
     }
 }

@@ -44,6 +44,7 @@ internal static class RosterWriter
     {
         CircleFields.ValidateName(name);
         var circle = session.GetNewest(id);
+        await ErasedMembers.ReleaseOwnerAsync(session, writer, circle, cancellation);
         await writer.AppendAsync(circle, BuildAsync, cancellation);
         RequireEcho(circle);
 
@@ -113,6 +114,7 @@ internal static class RosterWriter
         var state = circle.State;
         if (change.Action == RosterAction.Invite) await session.Chain.RequireRegisteredAsync(change.Persons, cancellation);
         await writer.SettleAsync(circle, cancellation);
+        if (change.Persons.Count > 0) await ErasedMembers.ReleaseOwnerAsync(session, writer, circle, cancellation);
         if (change.Action == RosterAction.Join) state.IsLeaving = false;
         if (!state.IsShutOut && state.Roster?.RoleOf(session.Self) >= CircleRole.Invited)
         {

@@ -62,6 +62,7 @@ internal static class MessageRules
         Require(bytes.Length <= MaxEventBytes, "the message is too large");
         var sent = CircleFields.Parse(MessageEvent.Parser, bytes);
         Require(sent.Sender == sender, "the message names another sender");
+        Require(sent.Delete is not { IsOfChat: true }, "only an archive deletes a chat");
         Validate(sent, isByAgent);
         Require(
             sent.Vote is not { } cast || (cast.Vote.Key == key && Polls.Verify(cast.Target, sender, cast.Vote, chainId)),

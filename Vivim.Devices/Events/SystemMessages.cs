@@ -23,6 +23,7 @@ internal static class SystemMessages
             RosterAction.Invite => $"invited {names}",
             RosterAction.Join => "joined",
             RosterAction.Leave => "left",
+            RosterAction.Release => $"passed the circle on from the erased account {names}",
             RosterAction.Remove => $"removed {names}",
             _ => $"made {names} {KebabCase.Of($"{change.Role}")}",
         };

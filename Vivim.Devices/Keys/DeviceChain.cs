@@ -2,6 +2,7 @@ using Vivim.Client;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Identities;
 using Vivim.Protocol.Keys;
+using Vivim.Protocol.State;
 using Vivim.Protocol.V1;
 
 namespace Vivim.Devices.Keys;
@@ -22,6 +23,9 @@ internal interface IDeviceChain
 
     /// <inheritdoc cref="VivimClient.ProveAddedSinceAsync"/>
     Task<bool> ProveAddedSinceAsync(Did person, PublicKey key, long sinceMs, CancellationToken cancellation);
+
+    /// <summary>Whether a person has deleted their account, and nothing can restore it any more.</summary>
+    Task<bool> ProveErasedAsync(Did person, CancellationToken cancellation);
 
     /// <summary>Returns when a person's signing key was last replaced, or null if it never was.</summary>
     Task<long?> FindKeyChangeMsAsync(Did person, CancellationToken cancellation);
@@ -55,6 +59,13 @@ internal sealed class DeviceChain(VivimClient client, SigningKey ownKey, Did sel
 
     public Task<bool> ProveAddedSinceAsync(Did person, PublicKey key, long sinceMs, CancellationToken cancellation) =>
         client.ProveAddedSinceAsync(person, key, sinceMs, genesis, cancellation);
+
+    public async Task<bool> ProveErasedAsync(Did person, CancellationToken cancellation)
+    {
+        var key = SocialKey.Deletion(person);
+        var facts = await client.ProveFactsAsync([key], genesis, cancellation);
+        return DeletionRecord.FromState(facts.ValueOf(key)?.ToArray())?.OpenUntilMs < facts.Header.TimeMs;
+    }
 
     public async Task<long?> FindKeyChangeMsAsync(Did person, CancellationToken cancellation)
     {

@@ -19,6 +19,9 @@ internal sealed record NoticeDraft(string Person, Notice Notice)
     public ulong Replaces { get; init; }
 
     public long ExpiresMs { get; init; }
+
+    /// <summary>The ids of the events that it holds, so that their deletion withdraws it.</summary>
+    public IReadOnlyList<string> Carried { get; init; } = [];
 }
 
 /// <summary>
@@ -57,8 +60,8 @@ internal sealed class NoticeWriter(DeviceSession session, LogWriter writer)
         var box = Boxes.Seal(
             circle.Id, session.Self, draft.Notice.ToByteArray(), keys.Select(KeyDirectory.Convert).OfType<byte[]>());
         var body = new EntryBody { Notice = new NoticeHeader { Replaces = draft.Replaces }, ExpiresMs = draft.ExpiresMs };
-        return await writer.AppendAsync(
-            circle, () => Task.FromResult(new EntryDraft(body, new EntryPayload { Sealed = box })), cancellation);
+        var entry = new EntryDraft(body, new EntryPayload { Sealed = box }, new PendingEntry { Resent = { draft.Carried } });
+        return await writer.AppendAsync(circle, () => Task.FromResult(entry), cancellation);
     }
 
     private CircleTerms BuildTerms(string person) => new() { Kind = CircleKind.Notices, Home = session.Home, Peer = person };

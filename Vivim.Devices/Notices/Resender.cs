@@ -88,7 +88,7 @@ internal sealed class Resender(DeviceSession session, NoticeWriter notices)
             Entry = new EntryReference { Conversation = conversation, Sequence = request.Sequence },
             Event = isErased ? ByteString.Empty : row.Record.Event,
         };
-        return new Answer(request, resend, row.Event.ExpiresMs);
+        return new Answer(request, resend, row.Event.ExpiresMs, row.Record.Id);
     }
 
     /// <summary>A request may overtake its sender's joining, which travels in another log.</summary>
@@ -112,7 +112,12 @@ internal sealed class Resender(DeviceSession session, NoticeWriter notices)
         foreach (var batch in Batch(allowed).TakeWhile(_ => state.ResentBytes < DailyBytesPerPerson))
         {
             var notice = new Notice { Resends = { batch.Select(answer => answer.Resend) } };
-            var draft = new NoticeDraft(person, notice) { Key = key, ExpiresMs = batch[0].ExpiresMs };
+            var draft = new NoticeDraft(person, notice)
+            {
+                Key = key,
+                ExpiresMs = batch[0].ExpiresMs,
+                Carried = [.. batch.Where(answer => !answer.Resend.Event.IsEmpty).Select(answer => answer.Id)],
+            };
             await notices.SendAsync(draft, cancellation);
             state.ResentBytes += Math.Max(notice.CalculateSize(), MinChargeBytes);
             session.Store.Stage(sql => RequestTable.Remove(sql, batch.Select(answer => answer.Request)));
@@ -138,7 +143,7 @@ internal sealed class Resender(DeviceSession session, NoticeWriter notices)
             && circles.TrueForAll(id => session.GetCircle(id).State.Status <= MailboxStatus.Active);
     }
 
-    private sealed record Answer(ResendRequest Request, Resend Resend, long ExpiresMs)
+    private sealed record Answer(ResendRequest Request, Resend Resend, long ExpiresMs, string Id)
     {
         /// <summary>With its tag and length.</summary>
         public int Size { get; } = Resend.CalculateSize() + 4;

@@ -22,7 +22,8 @@ internal sealed class DeviceStore : IDisposable
         new Migration(2, TranslationTable.Schema),
         new Migration(3, GapTable.Schema + DeliveryTable.Schema + RequestTable.Schema),
         new Migration(4, JournalTable.Schema + LineageTable.Schema + AttachmentTable.Schema),
-        new Migration(5, InboxTable.Schema));
+        new Migration(5, InboxTable.Schema),
+        new Migration(6, WithdrawalTable.Schema + DeletedChatTable.Schema));
 
     private readonly List<Action<Sql>> staged = [];
     private readonly DeviceFile database;

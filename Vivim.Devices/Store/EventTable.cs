@@ -27,6 +27,9 @@ internal sealed record EventRow(ReceivedEvent Record, EventStage Stage)
     /// <summary>Whether this device has made it, so that no entry carries it.</summary>
     public bool IsSystem => Event.Message?.Type == MessageType.System;
 
+    /// <summary>Whether an entry has carried it, or will.</summary>
+    public bool IsFromLog => !IsSystem && Event.Delete is not { IsOfChat: true };
+
     /// <summary>Whether a deletion has left only a marker of it.</summary>
     public bool IsErased => !IsSystem && Hash256.Of(Record.Event.Span).ToString() != Record.Id;
 }
@@ -74,7 +77,7 @@ internal static class EventTable
     /// </summary>
     public static void Add(Sql sql, EventRow row)
     {
-        if (row is { IsSystem: false, Stage: not EventStage.Outbox }) GapTable.Close(sql, row.Slot);
+        if (row is { IsFromLog: true, Stage: not EventStage.Outbox }) GapTable.Close(sql, row.Slot);
         var known = Find(sql, row.Record.Id);
         // Only the writer of a post knows its readers, and passes them on through the archive.
         if (known is { Record.HasReaders: false } && row.Record.HasReaders && known.Slot == row.Slot)
@@ -88,6 +91,8 @@ internal static class EventTable
             return;
         }
 
+        var hasText = row.Event.ActionCase is MessageEvent.ActionOneofCase.Message or MessageEvent.ActionOneofCase.Edit;
+        if (known is null && hasText && row.Stage != EventStage.Outbox && DeletedChatTable.Covers(sql, row.Record)) return;
         if (known is { Stage: EventStage.Delivered }) row = known with { Stage = row.Stage };
         Write(sql, row);
 
@@ -117,7 +122,7 @@ internal static class EventTable
 
     /// <summary>Finds the event that an entry has carried.</summary>
     public static EventRow? Find(Sql sql, EntrySlot slot) =>
-        sql.Query($"{Select} {EntrySlot.Condition} AND stage > 0", ReadRow, slot.ToValues()).Find(row => !row.IsSystem);
+        sql.Query($"{Select} {EntrySlot.Condition} AND stage > 0", ReadRow, slot.ToValues()).Find(row => row.IsFromLog);
 
     /// <summary>Whether a conversation has an event before a sequence.</summary>
     public static bool HasEarlier(Sql sql, string conversation, ulong sequence) => sql.Query(
@@ -125,12 +130,29 @@ internal static class EventTable
 
     public static void Remove(Sql sql, string id)
     {
-        sql.Execute("DELETE FROM event WHERE id = @p0 OR target = @p0", id);
+        var removed = sql.Query("DELETE FROM event WHERE id = @p0 OR target = @p0 RETURNING id", row => row.GetString(0), id);
+        foreach (var one in removed) WithdrawalTable.AddCarriersOf(sql, one);
         TranslationTable.Remove(sql, id);
         DeliveryTable.Remove(sql, id);
         GapTable.Remove(sql, id);
         InboxTable.Remove(sql, id);
         AttachmentTable.Release(sql, id);
+    }
+
+    /// <summary>Removes a chat's messages up to a sequence, with their changes. Those that wait are still sent.</summary>
+    public static void RemoveThrough(Sql sql, string conversation, ulong through)
+    {
+        DeletedChatTable.Add(sql, conversation, through);
+        var rows = sql.Query(
+            $"{Select} {LineageTable.Matches("@p0")} AND sequence <= @p1 AND action = {Message} AND stage > 0",
+            ReadRow,
+            conversation,
+            (long)through);
+        foreach (var row in rows)
+        {
+            Remove(sql, row.Record.Id);
+            JournalTable.DropPayload(sql, row.Record);
+        }
     }
 
     public static void MarkArchived(Sql sql, IEnumerable<string> ids) =>
@@ -251,6 +273,16 @@ internal static class EventTable
 
     private static void WriteErased(Sql sql, EventRow row)
     {
+        // The record still has the bytes from before this erasure.
+        if (!row.IsErased && row.Stage != EventStage.Outbox)
+        {
+            WithdrawalTable.AddCarriersOf(sql, row.Record.Id);
+            foreach (var circle in JournalTable.ListLogsWithPayload(sql, row.Record))
+            {
+                WithdrawalTable.Add(sql, circle, row.Record.Sequence, row.Event.Sender);
+            }
+        }
+
         JournalTable.DropPayload(sql, row.Record);
         row.Event.Proof = ByteString.Empty;
         Write(sql, new EventRow(new ReceivedEvent(row.Record) { Event = row.Event.ToByteString() }, EventStage.Archived));

@@ -38,6 +38,7 @@ internal static class GapTable
     public static void Open(Sql sql, Gap gap, EventRow placeholder)
     {
         if (EventTable.Find(sql, gap.Slot) is not null || Find(sql, gap.Slot) is not null) return;
+        if (DeletedChatTable.Covers(sql, placeholder.Record)) return;
         EventTable.Add(sql, placeholder);
         sql.Execute(
             """

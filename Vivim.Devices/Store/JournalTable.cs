@@ -72,6 +72,17 @@ internal static class JournalTable
         return sql.Query($"{Select} AND {IsMissing}", ReadRow, [circle, (long)after, Math.Max(count, 1)]);
     }
 
+    /// <summary>Lists the logs that may hold an event's ciphertext: all of its conversation, if the journal cannot tell.</summary>
+    public static List<string> ListLogsWithPayload(Sql sql, ReceivedEvent record) => sql.Query(
+        """
+        WITH log AS (SELECT id FROM circle WHERE conversation = @p1),
+          seen AS (SELECT circle, payload FROM journal WHERE is_lasting = 0 AND first_sequence = @p0 AND +circle IN log)
+        SELECT circle FROM seen WHERE length(payload) > 0 UNION SELECT id FROM log WHERE NOT EXISTS (SELECT 1 FROM seen)
+        """,
+        row => row.GetString(0),
+        (long)record.Sequence,
+        record.Conversation);
+
     /// <summary>Drops the ciphertext of a deleted event, which the device's keys may still open.</summary>
     public static void DropPayload(Sql sql, ReceivedEvent erased) => sql.Execute(
         """

@@ -56,7 +56,7 @@ internal sealed class HistoryAdopter(DeviceSession session)
 
     private void Add(ReceivedEvent record)
     {
-        var sent = CircleFields.Parse(MessageEvent.Parser, record.Event.Span);
+        CircleFields.Parse(MessageEvent.Parser, record.Event.Span);
         if (new EventRow(record, EventStage.Delivered) is { IsSystem: false, IsErased: false })
         {
             PayloadReader.ValidateArchived(record);
@@ -64,14 +64,7 @@ internal sealed class HistoryAdopter(DeviceSession session)
             return;
         }
 
-        // No archive takes an event whose id is not its hash: a marker of a deletion, or a line that a device has made.
-        var isValid = CircleFields.IsId(record.Id)
-            && Conversation.IsValid(record.Conversation)
-            && record.Sequence <= LogReader.MaxSequence
-            && sent.TimestampMs >= 0
-            && sent.TimestampMs <= MessageRules.MaxTimeMs
-            && sent is { ExpiresMs: 0, Message: null or { Attachments.Count: 0, Shared.Count: 0, Poll: null } };
-        if (!isValid) throw new MalformedException("it is neither a message nor a marker");
+        PayloadReader.ValidateMarker(record);
         session.Add(record, EventStage.Archived);
     }
 

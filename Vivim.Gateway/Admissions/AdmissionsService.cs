@@ -47,7 +47,6 @@ internal sealed class AdmissionsService(Offered<AdmissionRegistry> registry, Tim
         return new V1.RevokeAdmissionResponse();
     }
 
-    [ForAnyKey]
     public override async Task<V1.GetOwnAdmissionResponse> GetOwnAdmission(
         V1.GetOwnAdmissionRequest request, ServerCallContext context)
     {
@@ -65,7 +64,7 @@ internal sealed class AdmissionsService(Offered<AdmissionRegistry> registry, Tim
             throw ErrorReason.InvalidArgument.Because($"an admission lasts from 1 s to {MaxLifetimeDays} days");
         if (request.Name.EnumerateRunes().Count() > MaxNameLength || request.Name.Any(char.IsControl))
             throw ErrorReason.InvalidArgument.Because($"an admission's name is one line of at most {MaxNameLength} characters");
-        if (request.Rights.Count == 0 || !request.Rights.All(AdmittedMethods.Rights.Values.Contains))
+        if (request.Rights.Count == 0 || !request.Rights.All(right => right != default && Enum.IsDefined(right)))
             throw ErrorReason.InvalidArgument.Because("name at least one right, and only those of OperatorRight");
     }
 

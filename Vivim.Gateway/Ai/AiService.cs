@@ -22,15 +22,12 @@ internal sealed class AiService(Offered<AiRequests> requests, Offered<AiCalls> c
     public override Task<V1.ToolRun> RunTool(V1.RunToolRequest request, ServerCallContext context) =>
         requests.Value.RunTool(request, CallerOf(context), context.CancellationToken);
 
-    [ForPersons]
     public override Task<V1.Note> Remember(V1.RememberRequest request, ServerCallContext context) =>
         requests.Value.Remember(request, CallerOf(context), context.CancellationToken);
 
-    [ForPersons]
     public override async Task<V1.RecallResponse> Recall(V1.RecallRequest request, ServerCallContext context) =>
         new() { Notes = { await requests.Value.Recall(request, CallerOf(context), context.CancellationToken) } };
 
-    [ForPersons]
     public override Task<V1.ForgetResponse> Forget(V1.ForgetRequest request, ServerCallContext context) =>
         requests.Value.Forget(request, CallerOf(context), context.CancellationToken);
 

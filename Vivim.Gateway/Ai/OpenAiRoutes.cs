@@ -22,7 +22,6 @@ internal sealed class OpenAiRoutes(
     public void Map(IEndpointRouteBuilder app)
     {
         var routes = app.MapGroup("/v1").WithMetadata(
-            new OwnTokenAttribute(),
             new OwnErrorForm(OpenAiErrors.Refuse),
             new RequestSizeLimitAttribute(OpenAiRequest.MaxDrainedBytes));
         routes.MapPost("/chat/completions", http => Call(http, Protocol.ChatCompletions));
@@ -55,7 +54,7 @@ internal sealed class OpenAiRoutes(
         catch (Exception e)
         {
             await reply.Refuse(
-                CallFailure.Explain(e, PublicMethods.NameOf(http.GetEndpoint())!, log, http.RequestAborted));
+                CallFailure.Explain(e, CallRights.NameOf(http.GetEndpoint())!, log, http.RequestAborted));
         }
     }
 
@@ -75,7 +74,7 @@ internal sealed class OpenAiRoutes(
         catch (Exception e)
         {
             await OpenAiErrors.Refuse(
-                http, CallFailure.Explain(e, PublicMethods.NameOf(http.GetEndpoint())!, log, http.RequestAborted));
+                http, CallFailure.Explain(e, CallRights.NameOf(http.GetEndpoint())!, log, http.RequestAborted));
         }
     }
 

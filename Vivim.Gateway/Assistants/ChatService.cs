@@ -27,33 +27,29 @@ internal sealed class ChatService(
     public static void Map(IEndpointRouteBuilder app) =>
         app.MapGrpcService<ChatService>().WithMetadata(new RequestSizeLimitAttribute(2 * MaxMessageBytes));
 
-    [ForPersons]
     public override Task<GetChatConfigResponse> GetChatConfig(GetChatConfigRequest request, ServerCallContext context) =>
-        chat.Value.GetConfig(Admit(context), context.CancellationToken);
+        chat.Value.GetConfig(context.Person(), context.CancellationToken);
 
-    [ForPersons]
     public override async Task<ListChatThreadsResponse> ListChatThreads(
         ListChatThreadsRequest request, ServerCallContext context)
     {
-        var person = Admit(context);
+        var person = context.Person();
         await context.TakeBytes(AnswerBytes.PageBytes);
         return await threads.Value.List(person, context.CancellationToken);
     }
 
-    [ForPersons]
     public override async Task<ReadChatThreadResponse> ReadChatThread(
         ReadChatThreadRequest request, ServerCallContext context)
     {
-        var person = Admit(context);
+        var person = context.Person();
         await context.TakeBytes(ThreadReader.PageBytes);
         return await threads.Value.Read(person, request, context.CancellationToken);
     }
 
-    [ForPersons]
     public override Task WatchChatThread(
         WatchChatThreadRequest request, IServerStreamWriter<ChatUpdate> responseStream, ServerCallContext context)
     {
-        var person = Admit(context);
+        var person = context.Person();
         return responseStream.Send(
             token => threads.Value.Watch(person, request, token),
             update => update,
@@ -61,42 +57,36 @@ internal sealed class ChatService(
             host.ApplicationStopping);
     }
 
-    [ForPersons]
     public override Task<ChatThread> SendChatMessage(SendChatMessageRequest request, ServerCallContext context) =>
-        chat.Value.Ask(Admit(context), request, context.CancellationToken);
+        chat.Value.Ask(context.Person(), request, context.CancellationToken);
 
-    [ForPersons]
     public override Task<ChatThread> StopChatAnswer(StopChatAnswerRequest request, ServerCallContext context) =>
-        chat.Value.Stop(Admit(context), request, context.CancellationToken);
+        chat.Value.Stop(context.Person(), request, context.CancellationToken);
 
-    [ForPersons]
     public override async Task<DeleteChatThreadResponse> DeleteChatThread(
         DeleteChatThreadRequest request, ServerCallContext context)
     {
-        await chat.Value.Delete(Admit(context), request, context.CancellationToken);
+        await chat.Value.Delete(context.Person(), request, context.CancellationToken);
         return new DeleteChatThreadResponse();
     }
 
-    [ForPersons]
     public override Task<ChatThread> ApproveChatTool(ApproveChatToolRequest request, ServerCallContext context)
     {
         var caller = context.Caller();
-        var reader = new Reader(Admit(context), caller.Origin);
+        var reader = new Reader(context.Person(), caller.Origin);
         return chat.Value.Approve(reader, caller.Device?.Key, request, context.CancellationToken);
     }
 
-    [ForPersons]
     public override Task<ChatThread> CloseChatTool(CloseChatToolRequest request, ServerCallContext context) =>
-        chat.Value.Close(Admit(context), request, context.CancellationToken);
+        chat.Value.Close(context.Person(), request, context.CancellationToken);
 
-    [ForPersons]
     public override async Task Consult(
         ConsultRequest request, IServerStreamWriter<ConsultUpdate> responseStream, ServerCallContext context)
     {
         using var end = CancellationTokenSource.CreateLinkedTokenSource(
             context.CancellationToken, host.ApplicationStopping);
         var result = await consultant.Value.Consult(
-            Admit(context),
+            context.Person(),
             request,
             text => responseStream.WriteAsync(new ConsultUpdate { AppendedText = text }, end.Token),
             end.Token);
@@ -108,16 +98,5 @@ internal sealed class ChatService(
         var person = RequestValues.Did(request.Person);
         if (person.Method != DidMethod.Vivim) throw ErrorReason.InvalidArgument.Because("name the person by a did:vivim");
         return chat.Value.SetBudget(person, request, context.Caller().Origin, context.CancellationToken);
-    }
-
-    /// <summary>A thread is as private as a message, and only a person may approve an act.</summary>
-    private static Did Admit(ServerCallContext context)
-    {
-        var caller = context.Caller();
-        if (caller is not { Kind: CallerKind.Person, Did: { } person }) throw ErrorReason.NotAPerson.Because();
-        return caller.Device is null or { UsesMessages: true, IsAgent: false }
-            ? person
-            : throw ErrorReason.SignerNotAuthorized.Because(
-                "this device may not chat: it needs to be a person's, approved with --allow message");
     }
 }

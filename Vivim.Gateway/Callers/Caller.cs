@@ -26,7 +26,7 @@ internal enum CallerKind
 /// <param name="Did">A person's did:vivim, or the did:key of an operator or an admitted browser; null for an anonymous caller.</param>
 internal sealed record Caller(CallerKind Kind, CallerAddress Address, Did? Did)
 {
-    /// <summary>The did:key of the token: a person's, or any in a method marked <see cref="ForAnyKeyAttribute"/>.</summary>
+    /// <summary>The did:key of the token: a person's, or any in a call for <see cref="Audience.AnyKey"/>.</summary>
     public Did? Key { get; init; }
 
     /// <summary>The device that has signed a person's token, or null for the signing key.</summary>
@@ -44,22 +44,8 @@ internal static class CallerOfCall
 {
     /// <summary>The caller that <see cref="CallerGate"/> has let in.</summary>
     public static Caller Caller(this ServerCallContext context) => context.GetHttpContext().Features.GetRequiredFeature<Caller>();
+
+    /// <summary>The person of a call whose <see cref="CallRight"/> lets in nobody else.</summary>
+    public static Did Person(this ServerCallContext context) =>
+        context.Caller().Did ?? throw new InvalidOperationException($"{context.Method} is open to visitors");
 }
-
-/// <summary>Opens a service or method to persons. Without this, what is not public is for operators alone.</summary>
-[AttributeUsage(AttributeTargets.Class | AttributeTargets.Method)]
-internal sealed class ForPersonsAttribute : Attribute;
-
-/// <summary>
-/// Makes a public method refuse a bad token. Its answer depends on the caller, who must not silently get a visitor's.
-/// </summary>
-[AttributeUsage(AttributeTargets.Class | AttributeTargets.Method)]
-internal sealed class OptionalTokenAttribute : Attribute;
-
-/// <summary>Opens a method to every valid token. Keys cost nothing, so the caller stays anonymous for the limits.</summary>
-[AttributeUsage(AttributeTargets.Method)]
-internal sealed class ForAnyKeyAttribute : Attribute;
-
-/// <summary>The route checks a bearer token of its own kind, so the gate leaves the caller anonymous.</summary>
-[AttributeUsage(AttributeTargets.Method)]
-internal sealed class OwnTokenAttribute : Attribute;

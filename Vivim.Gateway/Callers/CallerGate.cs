@@ -7,10 +7,11 @@ using Vivim.Gateway.Limits;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
+using Vivim.Residents;
 
 namespace Vivim.Gateway.Callers;
 
-/// <summary>Stands before every endpoint, of gRPC and of HTTP: finds out who calls, and lets in only who may.</summary>
+/// <summary>Stands before every endpoint, of gRPC and of HTTP: finds out who calls, and enforces <see cref="CallRights"/>.</summary>
 internal sealed class CallerGate(
     Offers offers, TokenGate tokens, CallRates rates, LimitTally tally, TimeProvider clock, ILogger<CallerGate> log)
     : ICallerLookup
@@ -25,8 +26,8 @@ internal sealed class CallerGate(
 
     public async Task<Did?> FindPerson(HttpContext http)
     {
-        if (PublicMethods.NameOf(http.GetEndpoint()) is not { } method || Has<ForAnyKeyAttribute>(http)) return null;
-        if (!Has<ForPersonsAttribute>(http) && NeedsValidToken(http, method)) return null;
+        if (CallRights.NameOf(http.GetEndpoint()) is not { } method) return null;
+        if (CallRights.Of(method).Audience is not (Audience.Anybody or Audience.Readers or Audience.Persons)) return null;
         try
         {
             var caller = await Greet(http, CreateAnonymous(http));
@@ -44,23 +45,16 @@ internal sealed class CallerGate(
     /// <summary>Serves a call, or refuses it before its request is read.</summary>
     public async Task Serve(HttpContext http, RequestDelegate next)
     {
-        if (PublicMethods.NameOf(http.GetEndpoint()) is not { } method) await next(http);
+        if (CallRights.NameOf(http.GetEndpoint()) is not { } method) await next(http);
         else if (await Admit(http, method) is { } refusal) await EarlyRefusal.Write(http, refusal);
         else if (http.Features.Get<Caller>() is { Kind: CallerKind.Admitted, Did: { } key } && CallForm.IsStream(http))
-            await ServeUntil(http, next, end => WaitUntilDenied(key, AdmittedMethods.Rights[method], end));
+            await ServeUntil(http, next, end => WaitUntilDenied(key, CallRights.Of(method).Admission!.Value, end));
         else if (http.Features.Get<Caller>() is { Kind: CallerKind.Person, Key: { } own } person && CallForm.IsStream(http))
             await ServeUntil(http, next, end => WaitUntilRevoked(person, own, end));
         else await next(http);
     }
 
     private static Caller CreateAnonymous(HttpContext http) => new(CallerKind.Anonymous, CallSource.Of(http).Address, null);
-
-    private static bool Has<TMark>(HttpContext http)
-        where TMark : Attribute => http.GetEndpoint()?.Metadata.GetMetadata<TMark>() is not null;
-
-    private static bool NeedsValidToken(HttpContext http, string method) =>
-        !PublicMethods.All.Contains(method)
-        || (Has<OptionalTokenAttribute>(http) && TokenGate.TextOf(http.Request.Headers.Authorization) is not null);
 
     /// <summary>Cancels a stream when its caller loses the right to it.</summary>
     private static async Task ServeUntil(HttpContext http, RequestDelegate next, Func<CancellationToken, Task> waitUntilDenied)
@@ -104,10 +98,17 @@ internal sealed class CallerGate(
     private async ValueTask<CallRefusedException?> Admit(HttpContext http, string method)
     {
         var caller = CreateAnonymous(http);
+        var right = CallRights.Of(method);
         CallRefusedException? refusal = null;
         try
         {
-            caller = await (NeedsValidToken(http, method) ? Require(http, method, caller) : Greet(http, caller));
+            caller = right.Audience switch
+            {
+                Audience.OwnCredential => caller,
+                Audience.Anybody => await Greet(http, caller),
+                Audience.Readers when TokenGate.TextOf(http.Request.Headers.Authorization) is null => caller,
+                _ => await Require(http, method, right, caller),
+            };
             http.Features.Set(caller);
         }
         catch (Exception e)
@@ -126,7 +127,7 @@ internal sealed class CallerGate(
     private async ValueTask<Caller> Greet(HttpContext http, Caller anonymous)
     {
         if (http.Features.Get<FoundPerson>() is { } found) return found.Caller;
-        if (Has<OwnTokenAttribute>(http) || offers.Find<NetworkIdentity>() is not { } network) return anonymous;
+        if (offers.Find<NetworkIdentity>() is not { } network) return anonymous;
         if (tokens.HolderOf(http.Request.Headers.Authorization, network) is not { } holder) return anonymous;
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted);
         limit.CancelAfter(GreetLimit);
@@ -140,26 +141,44 @@ internal sealed class CallerGate(
         }
     }
 
-    private async ValueTask<Caller> Require(HttpContext http, string method, Caller anonymous)
+    private async ValueTask<Caller> Require(HttpContext http, string method, CallRight right, Caller anonymous)
     {
         var call = new TokenCall(http.Request.Headers.Authorization, http.Connection.RemoteIpAddress ?? IPAddress.None, method);
         var network = offers.Require<NetworkIdentity>();
-        if (Has<ForAnyKeyAttribute>(http)) return anonymous with { Key = tokens.RequireHolder(call, network) };
-        if (!Has<ForPersonsAttribute>(http)) return await RequireAdministrator(call, anonymous, network, http.RequestAborted);
+        var aborted = http.RequestAborted;
+        if (right.Audience == Audience.AnyKey) return anonymous with { Key = tokens.RequireHolder(call, network) };
+        if (right.Audience == Audience.Operators) return await RequireAdministrator(call, right, anonymous, network, aborted);
+
         var caller = http.Features.Get<FoundPerson>()?.Caller
-            ?? await Recognize(anonymous, tokens.RequireHolder(call, network), network, http.RequestAborted);
-        await ResidentMethods.Require(offers, method, caller, http.RequestAborted);
-        return caller.Kind == CallerKind.Anonymous ? throw ErrorReason.NotAPerson.Because() : caller;
+            ?? await Recognize(anonymous, tokens.RequireHolder(call, network), network, aborted);
+        if (caller.Kind == CallerKind.Operator && right.AdmitsOperators) return caller;
+        if (caller is not { Kind: CallerKind.Person, Did: { } person }) throw ErrorReason.NotAPerson.Because();
+        if (caller.Device is { } device && right.FindObjection(device) is { } objection)
+        {
+            throw ErrorReason.SignerNotAuthorized.Because(objection);
+        }
+
+        await RequireResidence(person, right.Residence, aborted);
+        return caller;
+    }
+
+    private async ValueTask RequireResidence(Did person, ResidenceNeed need, CancellationToken cancellation)
+    {
+        if (need == ResidenceNeed.None) return;
+        var registry = offers.Require<ResidentRegistry>();
+        var isExcused = need == ResidenceNeed.PresentOrFormer
+            && await registry.Read(person, cancellation) is { State: ResidenceState.Removed };
+        if (!isExcused) await registry.Require(person, cancellation);
     }
 
     private async ValueTask<Caller> RequireAdministrator(
-        TokenCall call, Caller anonymous, NetworkIdentity network, CancellationToken cancellation)
+        TokenCall call, CallRight right, Caller anonymous, NetworkIdentity network, CancellationToken cancellation)
     {
         // An operator's own key never waits for the database.
-        if (AdmittedMethods.Rights.TryGetValue(call.Method, out var right)
+        if (right.Admission is { } admission
             && tokens.HolderOf(call.Authorization, network) is { } key
             && !tokens.IsOperator(key, network)
-            && await offers.Require<AdmissionRegistry>().Allows(key, right, cancellation))
+            && await offers.Require<AdmissionRegistry>().Allows(key, admission, cancellation))
         {
             return anonymous with { Kind = CallerKind.Admitted, Did = key };
         }

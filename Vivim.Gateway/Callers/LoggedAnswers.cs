@@ -68,14 +68,14 @@ internal sealed class LoggedAnswers(Offers offers) : Interceptor
         }
     }
 
-    /// <summary>An operator cannot tell a message's deletion from a message. Devices hand back such lost entries.</summary>
+    /// <summary>Messages do not wait, since devices hand back lost entries.</summary>
     private static bool MayProtect(object request) => request switch
     {
-        AppendEntryRequest append => ChangesCircle(append.Entry),
-        AppendEntriesRequest append => append.Entries.Any(ChangesCircle),
+        AppendEntryRequest append => MayTakeAway(append.Entry),
+        AppendEntriesRequest append => append.Entries.Any(MayTakeAway),
         _ => true,
     };
 
-    private static bool ChangesCircle(SignedEntry entry) => EntryBody.Parser.ParseFrom(entry.Body).ContentCase
-        is not (EntryBody.ContentOneofCase.Packet or EntryBody.ContentOneofCase.Notice);
+    private static bool MayTakeAway(SignedEntry entry) => EntryBody.Parser.ParseFrom(entry.Body)
+        is { Withdraws.Count: > 0 } or { Packet: null, Notice: null };
 }

@@ -2,7 +2,7 @@ using System.Collections.Frozen;
 
 namespace Vivim.Gateway.Callers;
 
-/// <summary>The <see cref="PublicMethods"/> that any site's page may call, because they only read public data.</summary>
+/// <summary>The public calls that any site's page may call, because they only read public data.</summary>
 internal static class PublicReads
 {
     private static readonly string[] Verbs =
@@ -10,7 +10,7 @@ internal static class PublicReads
 
     private static readonly FrozenSet<string> All =
     [
-        .. PublicMethods.All.Where(IsReadingRpc),
+        .. CallRights.All.Where(call => call.Value.IsPublic).Select(call => call.Key).Where(IsReadingRpc),
         "GET,HEAD /ipfs/{cid}",
         "GET,HEAD /v1/files/{cid}",
         "GET,HEAD /v1/media/{cid}",
@@ -18,7 +18,7 @@ internal static class PublicReads
     ];
 
     /// <summary>Whether an endpoint is a public read.</summary>
-    public static bool Includes(Endpoint? endpoint) => PublicMethods.NameOf(endpoint) is { } name && All.Contains(name);
+    public static bool Includes(Endpoint? endpoint) => CallRights.NameOf(endpoint) is { } name && All.Contains(name);
 
     /// <summary>Whether a request is a public read. With a token it is not, since the answer may be personal.</summary>
     public static bool Includes(HttpRequest request) =>

@@ -7,6 +7,7 @@ using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 using Vivim.Social.Feeds;
+using Vivim.Social.Tables;
 
 namespace Vivim.Gateway.Chain;
 
@@ -60,7 +61,7 @@ internal sealed class GraphService(Offered<IChain> chain, Offered<FeedQueries> f
         {
             Followers = { await WithTimes(page.Neighbors, context) },
             NextPageToken = $"{page.Last}",
-            Total = page.Total,
+            Total = (await Count(followee, new(page.Total, 0), request.Prove, context)).Followers,
             Height = height,
             Proof = proof.ToMessage(),
         };
@@ -77,7 +78,7 @@ internal sealed class GraphService(Offered<IChain> chain, Offered<FeedQueries> f
         {
             Following = { await WithTimes(page.Neighbors, context) },
             NextPageToken = $"{page.Last}",
-            Total = page.Total,
+            Total = (await Count(follower, new(0, page.Total), request.Prove, context)).Following,
             Height = height,
             Proof = proof.ToMessage(),
         };
@@ -94,6 +95,9 @@ internal sealed class GraphService(Offered<IChain> chain, Offered<FeedQueries> f
         await chain.Value.Reach(minHeight, prove, context);
         await context.TakeBytes(prove ? AnswerBytes.ProofBytes + (edges * AnswerBytes.ProvenKeyBytes) : edges * NeighborBytes);
     }
+
+    private async Task<FollowCounts> Count(Did person, FollowCounts inState, bool prove, ServerCallContext context) =>
+        prove ? inState : (await feeds.Value.WithoutDeleted(context.Caller().Origin, [person], [inState], context.CancellationToken))[0];
 
     private async Task<IEnumerable<Neighbor>> WithTimes(IReadOnlyList<FoundNeighbor> neighbors, ServerCallContext context)
     {

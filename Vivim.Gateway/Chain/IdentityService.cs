@@ -8,11 +8,13 @@ using Vivim.Protocol.Keys;
 using Vivim.Protocol.Proofs;
 using Vivim.Protocol.V1;
 using Vivim.Replicas.Graph;
+using Vivim.Social.Feeds;
+using Vivim.Social.Tables;
 
 namespace Vivim.Gateway.Chain;
 
 /// <summary>Implements the gRPC service vivim.v1.Identity. Vivim.Protocol/protos/vivim/v1/identity.proto documents each call.</summary>
-internal sealed class IdentityService(Offered<IChain> chain, Offered<DeviceProofs> devices)
+internal sealed class IdentityService(Offered<IChain> chain, Offered<DeviceProofs> devices, Offered<FeedQueries> feeds)
     : Protocol.V1.Identity.IdentityBase
 {
     /// <summary>An identity with all its devices and endpoints occupies at most about this much.</summary>
@@ -84,7 +86,9 @@ internal sealed class IdentityService(Offered<IChain> chain, Offered<DeviceProof
         await chain.Value.Reach(request.MinHeight, request.Prove, context);
         if (request.Prove) await context.TakeBytes(AnswerBytes.ProofBytes);
         var (account, height, proof) = await Queries.Account(context.Caller().Origin, did, request.Prove, context.CancellationToken);
-        return ToMessage(account, height, proof);
+        var response = ToMessage(account, height, proof);
+        if (!request.Prove) await DropDeletedFollows([did], [response], context);
+        return response;
     }
 
     public override async Task<BatchGetAccountsResponse> BatchGetAccounts(BatchGetAccountsRequest request, ServerCallContext context)
@@ -93,7 +97,9 @@ internal sealed class IdentityService(Offered<IChain> chain, Offered<DeviceProof
         await chain.Value.Reach(request.MinHeight, request.Prove, context);
         if (request.Prove) await context.TakeBytes(AnswerBytes.ProofBytes + (dids.Count * AnswerBytes.ProvenKeyBytes));
         var (found, height, proof) = await Queries.Accounts(context.Caller().Origin, dids, request.Prove, context.CancellationToken);
-        return new() { Accounts = { found.Select(one => ToMessage(one, height)) }, Height = height, Proof = proof.ToMessage() };
+        var accounts = found.Select(one => ToMessage(one, height)).ToList();
+        if (!request.Prove) await DropDeletedFollows(dids, accounts, context);
+        return new() { Accounts = { accounts }, Height = height, Proof = proof.ToMessage() };
     }
 
     private static GetIdentityResponse ToMessage(FoundIdentity found, ulong height, ProofFile? proof = null)
@@ -121,6 +127,19 @@ internal sealed class IdentityService(Offered<IChain> chain, Offered<DeviceProof
         Height = height,
         Proof = proof.ToMessage(),
     };
+
+    /// <summary>Nonces and quotas must be readable while the feeds are not, so the counts are then the state's.</summary>
+    private async Task DropDeletedFollows(IReadOnlyList<Did> persons, List<GetAccountResponse> accounts, ServerCallContext context)
+    {
+        if (feeds.Find() is not { Lag.Posts: not null } queries) return;
+        var inState = accounts.ConvertAll(account => new FollowCounts(account.Followers, account.Following));
+        var counts = await queries.WithoutDeleted(context.Caller().Origin, persons, inState, context.CancellationToken);
+        foreach (var (account, count) in accounts.Zip(counts))
+        {
+            account.Followers = count.Followers;
+            account.Following = count.Following;
+        }
+    }
 
     private async Task<StateAnswer<FoundIdentity>> Find(Did did, ulong minHeight, bool prove, ServerCallContext context)
     {

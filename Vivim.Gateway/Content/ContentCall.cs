@@ -64,7 +64,7 @@ internal sealed class ContentCall(HttpContext http)
             catch (Exception e)
             {
                 var log = http.RequestServices.GetRequiredService<ILogger<ContentCall>>();
-                var refusal = CallFailure.Explain(e, PublicMethods.NameOf(http.GetEndpoint())!, log, http.RequestAborted);
+                var refusal = CallFailure.Explain(e, CallRights.NameOf(http.GetEndpoint())!, log, http.RequestAborted);
                 if (http.Response.HasStarted || http.RequestAborted.IsCancellationRequested) http.Abort();
                 else
                 {
@@ -165,12 +165,15 @@ internal sealed class ContentCall(HttpContext http)
         await work(reader);
     }
 
-    /// <summary>Sets the headers of bytes that never change, and that a browser must neither guess at nor run.</summary>
+    /// <summary>
+    /// Sets the headers of bytes that a browser must neither guess at nor run. They never change, but their author may
+    /// withdraw them, so a cache asks again after an hour.
+    /// </summary>
     public void Describe(string type, string disposition, string tag)
     {
         var headers = http.Response.Headers;
         (headers.ContentType, headers.ContentDisposition, headers.ETag) = (type, disposition, $"\"{tag}\"");
-        headers.CacheControl = "public, max-age=29030400, immutable";
+        headers.CacheControl = "public, max-age=3600, must-revalidate";
         headers.XContentTypeOptions = "nosniff";
         headers.ContentSecurityPolicy = "default-src 'none'; media-src 'self'; sandbox";
     }

@@ -13,7 +13,6 @@ using Vivim.Storage.Content;
 namespace Vivim.Gateway.Content;
 
 /// <summary>Implements the gRPC service vivim.v1.Content. Vivim.Protocol/protos/vivim/v1/content.proto documents each call.</summary>
-[ForPersons]
 internal sealed class ContentService(TimeProvider clock) : Protocol.V1.Content.ContentBase
 {
     /// <summary>The parts of one stream that may wait for their sync: 64 MiB.</summary>

@@ -19,10 +19,10 @@ internal static class TusEndpoint
     public static void Map(IEndpointRouteBuilder app)
     {
         app.MapMethods(Root, [HttpMethods.Options], Describe);
-        app.MapPost(Root, Serve(Create)).WithMetadata(new ForPersonsAttribute());
+        app.MapPost(Root, Serve(Create));
         // A client that cannot send PATCH names it in X-HTTP-Method-Override. The upload's own size bounds the body.
         app.MapMethods($"{Root}/{{id}}", [HttpMethods.Patch, HttpMethods.Head, HttpMethods.Delete, HttpMethods.Post], Serve(Continue))
-            .WithMetadata(new ForPersonsAttribute(), new DisableRequestSizeLimitAttribute());
+            .WithMetadata(new DisableRequestSizeLimitAttribute());
     }
 
     private static Task Describe(HttpContext http)

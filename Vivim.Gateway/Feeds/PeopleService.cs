@@ -10,11 +10,10 @@ using Vivim.Social.Feeds;
 namespace Vivim.Gateway.Feeds;
 
 /// <summary>vivim.v1.People. Its .proto file describes each call.</summary>
-[ForPersons]
-[OptionalToken]
 [SameOrigin]
 internal sealed class PeopleService(
-    Offered<PeopleQueries> people, Offered<FeedQueries> feeds, Offered<Preferences> preferences, Offered<IChain> chain)
+    Offered<PeopleQueries> people, Offered<FeedQueries> feeds, Offered<Preferences> preferences, Offered<IChain> chain,
+    Offered<IFriendRequests> requests)
     : People.PeopleBase
 {
     private const int MaxBatchSize = 100;
@@ -50,6 +49,14 @@ internal sealed class PeopleService(
         var size = FeedRequests.SizeOf(request.PageSize);
         var at = FeedRequests.CursorOf(request.PageToken);
         var viewer = await Prepare(request.MinHeight, size, context);
+        var caller = context.Caller();
+        var seesRequests = caller.Did == person && CallRight.FriendRequests.IsHeldBy(caller);
+        if (state != FriendState.Friends && !seesRequests && await requests.Value.ArePrivate(caller.Origin, context.CancellationToken))
+        {
+            throw ErrorReason.SignerNotAuthorized.Because(
+                "friend requests are private: list your own, with your signing key or a device with the permission 'friend'");
+        }
+
         var page = await people.Value.ListFriends(viewer, person, state, at, size, context.CancellationToken);
         return new ListFriendsResponse
         {

@@ -17,7 +17,6 @@ using static Vivim.Gateway.Feeds.FeedRequests;
 namespace Vivim.Gateway.Feeds;
 
 /// <summary>Implements the gRPC service vivim.v1.Social. Vivim.Protocol/protos/vivim/v1/social.proto documents each call.</summary>
-[ForPersons]
 internal sealed class SocialService(
     Offered<FeedQueries> feeds, Offered<PeopleQueries> people, Offered<Preferences> preferences, Offered<IChain> chain,
     IHostApplicationLifetime host)
@@ -31,7 +30,6 @@ internal sealed class SocialService(
 
     private const int MaxFacts = PostRecord.MaxRevisions;
 
-    [OptionalToken]
     public override async Task<ListPostsResponse> ListPosts(ListPostsRequest request, ServerCallContext context)
     {
         var (size, at, viewer) = (SizeOf(request.PageSize), CursorOf(request.PageToken), await ViewerOf(context));
@@ -43,7 +41,6 @@ internal sealed class SocialService(
         return context.Caller().Did is null && CallForm.IsJson(http) ? await SharedJson.Answer(http, page) : page;
     }
 
-    [OptionalToken]
     [SameOrigin]
     public override async Task<BatchGetPostsResponse> BatchGetPosts(BatchGetPostsRequest request, ServerCallContext context)
     {
@@ -78,22 +75,22 @@ internal sealed class SocialService(
         var (size, at, viewer) = (SizeOf(request.PageSize), CursorOf(request.PageToken), await ViewerOf(context));
         await chain.Value.Reach(request.MinHeight, prove: false, context);
         await feeds.Value.RequireNotifications(request.MinHeight, context.CancellationToken);
-        var page = await feeds.Value.Notifications(viewer, at, size, context.CancellationToken);
-        return await people.Value.NameActors(viewer, page, context.CancellationToken);
+        var withRequests = CallRight.FriendRequests.IsHeldBy(context.Caller());
+        return await people.Value.ListNotifications(viewer, withRequests, new PageRequest(at, size), context.CancellationToken);
     }
 
     public override async Task<ListPreferencesResponse> ListPreferences(ListPreferencesRequest request, ServerCallContext context)
     {
         await context.TakeBytes(AnswerBytes.PageBytes * (request.WithChanges ? 2 : 1));
         var own = request.WithChanges
-            ? await preferences.Value.ListChanges(PersonOf(context), context.Caller().Origin, context.CancellationToken)
-            : await preferences.Value.List(PersonOf(context), context.Caller().Origin, context.CancellationToken);
+            ? await preferences.Value.ListChanges(context.Person(), context.Caller().Origin, context.CancellationToken)
+            : await preferences.Value.List(context.Person(), context.Caller().Origin, context.CancellationToken);
         return new ListPreferencesResponse { Preferences = { own }, HasChanges = request.WithChanges };
     }
 
     public override async Task<SetPreferenceResponse> SetPreference(Preference request, ServerCallContext context)
     {
-        await preferences.Value.Set(PersonOf(context), context.Caller().Origin, request, context.CancellationToken);
+        await preferences.Value.Set(context.Person(), context.Caller().Origin, request, context.CancellationToken);
         return new SetPreferenceResponse();
     }
 
@@ -108,8 +105,6 @@ internal sealed class SocialService(
             context.Caller().Origin, [.. request.Keys.Select(key => key.ToByteArray())], context.CancellationToken);
         return new ReadFactsResponse { Proof = proof.ToMessage() };
     }
-
-    private static Did PersonOf(ServerCallContext context) => context.Caller().Did ?? throw ErrorReason.NotAPerson.Because();
 
     private static Explanation NotExecuted(ulong height, ChainStatus status)
     {

@@ -9,6 +9,7 @@ internal static class SocialServices
     {
         app.MapGrpcService<SocialService>();
         app.MapGrpcService<PeopleService>();
+        app.MapGrpcService<FriendsService>();
         ContentServices.Map(app);
     }
 }

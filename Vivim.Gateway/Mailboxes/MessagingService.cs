@@ -12,7 +12,6 @@ using Vivim.Social.Feeds;
 namespace Vivim.Gateway.Mailboxes;
 
 /// <summary>Implements the gRPC service vivim.v1.Messaging. messaging.proto documents each call.</summary>
-[ForPersons]
 [SameOrigin]
 internal sealed class MessagingService(Offered<NodeMessaging> messaging, IHostApplicationLifetime host)
     : Protocol.V1.Messaging.MessagingBase
@@ -28,7 +27,7 @@ internal sealed class MessagingService(Offered<NodeMessaging> messaging, IHostAp
 
     public override async Task<GetMailboxResponse> GetMailbox(GetMailboxRequest request, ServerCallContext context)
     {
-        var reader = Admit(context);
+        var reader = ReaderOf(context);
         await context.TakeBytes(AnswerBytes.PageBytes);
         return await messaging.Value.GetMailbox(reader, request, context.CancellationToken);
     }
@@ -36,7 +35,7 @@ internal sealed class MessagingService(Offered<NodeMessaging> messaging, IHostAp
     public override Task WatchMailbox(
         WatchMailboxRequest request, IServerStreamWriter<MailboxSignal> responseStream, ServerCallContext context)
     {
-        var person = Admit(context).Person;
+        var person = context.Person();
         return responseStream.Send(
             token => messaging.Value.WatchMailbox(
                 person, token), signal => signal, context.CancellationToken, host.ApplicationStopping);
@@ -44,72 +43,58 @@ internal sealed class MessagingService(Offered<NodeMessaging> messaging, IHostAp
 
     public override async Task<AnswerContactResponse> AnswerContact(AnswerContactRequest request, ServerCallContext context)
     {
-        await messaging.Value.AnswerContact(Admit(context).Person, request, context.CancellationToken);
+        await messaging.Value.AnswerContact(context.Person(), request, context.CancellationToken);
         return new AnswerContactResponse();
     }
 
     public override async Task<PublishKeyPackageResponse> PublishKeyPackage(
         PublishKeyPackageRequest request, ServerCallContext context)
     {
-        await messaging.Value.PublishKeyPackage(Admit(context).Person, request, context.CancellationToken);
+        await messaging.Value.PublishKeyPackage(context.Person(), request, context.CancellationToken);
         return new PublishKeyPackageResponse();
     }
 
     public override async Task<ListKeyPackagesResponse> ListKeyPackages(
         ListKeyPackagesRequest request, ServerCallContext context)
     {
-        Admit(context);
         await context.TakeBytes(2 * AnswerBytes.PageBytes);
         return await messaging.Value.ListKeyPackages(request, context.CancellationToken);
     }
 
     public override Task<AppendEntryResponse> AppendEntry(AppendEntryRequest request, ServerCallContext context) =>
-        messaging.Value.AppendEntry(Admit(context), request, context.CancellationToken);
+        messaging.Value.AppendEntry(ReaderOf(context), request, context.CancellationToken);
 
     public override Task<AppendEntriesResponse> AppendEntries(AppendEntriesRequest request, ServerCallContext context) =>
-        messaging.Value.AppendEntries(Admit(context), request, context.CancellationToken);
+        messaging.Value.AppendEntries(ReaderOf(context), request, context.CancellationToken);
 
     public override async Task<RestoreEntriesResponse> RestoreEntries(
         RestoreEntriesRequest request, ServerCallContext context)
     {
-        var caller = Admit(context);
+        var caller = ReaderOf(context);
         await context.TakeBytes(NodeMessaging.PageBytes);
         return await messaging.Value.RestoreEntries(caller, request, context.CancellationToken);
     }
 
     public override async Task<ReadEntriesResponse> ReadEntries(ReadEntriesRequest request, ServerCallContext context)
     {
-        var reader = Admit(context);
+        var reader = ReaderOf(context);
         await context.TakeBytes(NodeMessaging.PageBytes);
         return await messaging.Value.ReadEntries(reader, request, context.CancellationToken);
     }
 
-    public override Task<PublicCircle> GetPublicCircle(GetPublicCircleRequest request, ServerCallContext context)
-    {
-        Admit(context);
-        return messaging.Value.GetPublicCircle(request, context.CancellationToken);
-    }
+    public override Task<PublicCircle> GetPublicCircle(GetPublicCircleRequest request, ServerCallContext context) =>
+        messaging.Value.GetPublicCircle(request, context.CancellationToken);
 
     public override async Task<ListPublicCirclesResponse> ListPublicCircles(
         ListPublicCirclesRequest request, ServerCallContext context)
     {
-        Admit(context);
         await context.TakeBytes(AnswerBytes.PageBytes);
         return await messaging.Value.ListPublicCircles(request, context.CancellationToken);
     }
 
     public override Task<GetIceServersResponse> GetIceServers(
         GetIceServersRequest request, ServerCallContext context) =>
-        Task.FromResult(messaging.Value.GetIceServers(Admit(context).Person));
+        Task.FromResult(messaging.Value.GetIceServers(context.Person()));
 
-    /// <summary>A token alone must not reveal whom a person talks to.</summary>
-    private static Reader Admit(ServerCallContext context)
-    {
-        var caller = context.Caller();
-        if (caller is not { Kind: CallerKind.Person, Did: { } person }) throw ErrorReason.NotAPerson.Because();
-        return caller.Device is null or { UsesMessages: true }
-            ? new Reader(person, caller.Origin)
-            : throw ErrorReason.SignerNotAuthorized.Because(
-                "this device may not use messages: remove it, and approve it again with --allow message");
-    }
+    private static Reader ReaderOf(ServerCallContext context) => new(context.Person(), context.Caller().Origin);
 }

@@ -14,7 +14,6 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Gateway.Mcp;
 
 /// <summary>vivim.v1.Grants. Its .proto file describes each call.</summary>
-[ForPersons]
 [SameOrigin]
 internal sealed class GrantsService(Offered<GrantControl> control, Offered<GrantReview> review, IServer server)
     : V1.Grants.GrantsBase
@@ -23,44 +22,35 @@ internal sealed class GrantsService(Offered<GrantControl> control, Offered<Grant
         V1.CreateGrantRequest request, ServerCallContext context)
     {
         var created = await control.Value.Create(
-            request, RequireOwner(context), context.Caller().Origin, context.CancellationToken);
+            request, context.Person(), context.Caller().Origin, context.CancellationToken);
         if (created.Url.Length == 0) created.Url = GuessUrl(context.GetHttpContext().Request);
         return created;
     }
 
     public override Task<V1.ListGrantsResponse> ListGrants(V1.ListGrantsRequest request, ServerCallContext context) =>
-        control.Value.List(RequireOwner(context), context.Caller().Origin, context.CancellationToken);
+        control.Value.List(context.Person(), context.Caller().Origin, context.CancellationToken);
 
     public override Task<V1.Grant> RevokeGrant(V1.RevokeGrantRequest request, ServerCallContext context) =>
-        control.Value.Revoke(request.Id, RequireOwner(context), context.Caller().Origin, context.CancellationToken);
+        control.Value.Revoke(request.Id, context.Person(), context.Caller().Origin, context.CancellationToken);
 
     public override async Task<V1.ListGrantDecisionsResponse> ListGrantDecisions(
         V1.ListGrantDecisionsRequest request, ServerCallContext context)
     {
         await context.TakeBytes(AnswerBytes.PageBytes);
-        return await review.Value.List(request, RequireOwner(context), context.CancellationToken);
+        return await review.Value.List(request, context.Person(), context.CancellationToken);
     }
 
     public override Task<V1.GrantDecision> GetGrantDecision(
         V1.GetGrantDecisionRequest request, ServerCallContext context) =>
-        review.Value.Get(request.Id, RequireOwner(context), context.CancellationToken);
+        review.Value.Get(request.Id, context.Person(), context.CancellationToken);
 
     public override Task<V1.GrantDecision> ApproveGrantDecision(
         V1.ApproveGrantDecisionRequest request, ServerCallContext context) =>
-        review.Value.Approve(request, RequireOwner(context), context.Caller().Device, context.CancellationToken);
+        review.Value.Approve(request, context.Person(), context.Caller().Device, context.CancellationToken);
 
     public override Task<V1.GrantDecision> DenyGrantDecision(
         V1.DenyGrantDecisionRequest request, ServerCallContext context) =>
-        review.Value.Deny(request.Id, RequireOwner(context));
-
-    /// <summary>
-    /// Another cluster may hold the key of an agent's device, and must not approve anything with it here.
-    /// </summary>
-    private static Did RequireOwner(ServerCallContext context) =>
-        context.Caller() is { Kind: CallerKind.Person, Device: not { IsAgent: true }, Did: { } person }
-            ? person
-            : throw ErrorReason.NotAPerson.Because(
-                "only a person manages grants, and not with an operator's key or an agent's");
+        review.Value.Deny(request.Id, context.Person());
 
     /// <summary>The host that the caller has reached, with the HTTP port, which is bound first.</summary>
     private string GuessUrl(HttpRequest request)

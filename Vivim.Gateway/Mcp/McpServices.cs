@@ -18,7 +18,6 @@ internal static class McpServices
         RequestDelegate serve = http => http.RequestServices.GetRequiredService<McpEndpoint>().Serve(http);
         app.Map(McpEndpoint.Path, serve).WithMetadata(
             new SameOriginAttribute(),
-            new OwnTokenAttribute(),
             new OwnErrorForm(McpEndpoint.Refuse),
             new RequestSizeLimitAttribute(McpEndpoint.MaxRequestBytes));
     }

@@ -1,6 +1,8 @@
 using Microsoft.AspNetCore.Http.Features;
 using OpenTelemetry.Metrics;
 using Vivim.Actors.Parts;
+using Vivim.Ai.Providers;
+using Vivim.Gateway.Callers;
 using Vivim.Gateway.Limits;
 
 namespace Vivim.Gateway.Metrics;
@@ -33,6 +35,7 @@ internal static class MetricsEndpoint
         app.MapGet("/metrics", async (HttpContext http) =>
         {
             var text = await page.Read(http.RequestAborted);
+            if (IsVisitor(http)) text = DropSpending(text.Span);
             // A slow reader keeps its text from being freed.
             using var held = await http.Features.GetRequiredFeature<CallUnderWay>().Take(text.Length, http.RequestAborted);
             if (held is null)
@@ -44,5 +47,25 @@ internal static class MetricsEndpoint
             http.Response.ContentType = "text/plain; version=0.0.4; charset=utf-8";
             await http.Response.BodyWriter.WriteAsync(text, http.RequestAborted);
         });
+    }
+
+    /// <summary>A scraper has no token, so it is known by calling from the operator's own network, and through no proxy.</summary>
+    private static bool IsVisitor(HttpContext http) =>
+        http.Features.GetRequiredFeature<Caller>().Kind != CallerKind.Operator
+        && (CallSource.Of(http).IsForwarded || http.Connection.RemoteIpAddress is not { } address || PublicNetwork.Contains(address));
+
+    /// <summary>Leaves out the lines of the metrics that tell what the operator spends on AI.</summary>
+    private static byte[] DropSpending(ReadOnlySpan<byte> text)
+    {
+        using var kept = new MemoryStream(text.Length);
+        foreach (var range in text.Split((byte)'\n'))
+        {
+            var line = text[range];
+            if (line.IsEmpty || line.IndexOf("vivim_ai_"u8) >= 0 || line.IndexOf("vivim_agents_budgets_"u8) >= 0) continue;
+            kept.Write(line);
+            kept.WriteByte((byte)'\n');
+        }
+
+        return kept.ToArray();
     }
 }

@@ -19,24 +19,17 @@ namespace Vivim.Gateway.Moderating;
 [SameOrigin]
 internal sealed class ModerationService(
     Offered<TakedownControl> takedowns, Offered<TakedownAppeals> appeals, Offered<ReportIntake> reports, Offered<QueueReview> queue,
-    Offered<ProposalReview> proposals, Offered<AdmissionRegistry> admissions, Offered<IResidents> residents)
+    Offered<ProposalReview> proposals, Offered<AdmissionRegistry> admissions)
     : Protocol.V1.Moderation.ModerationBase
 {
-    [ForPersons]
-    public override async Task<SubmitReportResponse> SubmitReport(SubmitReportRequest request, ServerCallContext context)
-    {
-        var reporter = RequirePerson(context);
-        await residents.Value.Require(reporter, context.CancellationToken);
-        return await reports.Value.Submit(request, reporter, context.CancellationToken);
-    }
+    public override Task<SubmitReportResponse> SubmitReport(SubmitReportRequest request, ServerCallContext context) =>
+        reports.Value.Submit(request, context.Person(), context.CancellationToken);
 
-    [ForPersons]
     public override Task<ListTakedownsResponse> ListOwnTakedowns(ListOwnTakedownsRequest request, ServerCallContext context) =>
         appeals.Value.ListOwn(context.Caller().Name, context.CancellationToken);
 
-    [ForPersons]
     public override Task<Takedown> AppealTakedown(AppealTakedownRequest request, ServerCallContext context) =>
-        appeals.Value.Appeal(request, $"{RequirePerson(context)}");
+        appeals.Value.Appeal(request, $"{context.Person()}");
 
     public override async Task<TakedownResult> AddTakedown(AddTakedownRequest request, ServerCallContext context) =>
         await takedowns.Value.Add(request, await NameModerator(context), context.CancellationToken);
@@ -70,9 +63,6 @@ internal sealed class ModerationService(
         await context.KeepBytes(ReportIntake.MaxPictureBytes);
         return await queue.Value.ReadEvidence(ContentCall.CidOf(request.Cid), context.CancellationToken);
     }
-
-    private static Did RequirePerson(ServerCallContext context) =>
-        context.Caller() is { Kind: CallerKind.Person, Did: { } person } ? person : throw ErrorReason.NotAPerson.Because();
 
     /// <summary>The log outlasts an admission, after which a browser's key would tell nobody anything.</summary>
     private async Task<string> NameModerator(ServerCallContext context)

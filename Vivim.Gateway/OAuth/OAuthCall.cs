@@ -21,6 +21,7 @@ internal enum OAuthStep
     Approve,
     Deny,
     Token,
+    Revoke,
 }
 
 /// <summary>

@@ -1,13 +1,18 @@
 using Vivim.Actors.Parts;
 using Vivim.Agents.Grants;
+using Vivim.Chain.Queries;
 using Vivim.Gateway.Errors;
 using Codes = OpenIddict.Abstractions.OpenIddictConstants.Errors;
 
 namespace Vivim.Gateway.OAuth;
 
-/// <summary>Serves the OAuth routes: the two that OpenIddict lacks itself, and the others through it.</summary>
+/// <summary>Serves the OAuth routes: those that OpenIddict lacks or needs its stores for itself, and the others through it.</summary>
 internal sealed class OAuthEndpoint(
-    Offered<GrantSignIns> signIns, ProtocolServer server, OAuthAnswers answers, ILogger<OAuthEndpoint> log)
+    Offered<GrantSignIns> signIns,
+    Offered<IBackups> backups,
+    ProtocolServer server,
+    OAuthAnswers answers,
+    ILogger<OAuthEndpoint> log)
 {
     private const string FormType = "application/x-www-form-urlencoded";
 
@@ -17,10 +22,17 @@ internal sealed class OAuthEndpoint(
         try
         {
             var call = new OAuthCall(http, signIns.Value);
+            if (call.Step is OAuthStep.Revoke or OAuthStep.Token && backups.Find() is { } logged)
+            {
+                // No restore may undo a revocation, which a replayed code or refresh token also causes.
+                http.Response.OnStarting(logged.AwaitTables);
+            }
+
             await (call.Step switch
             {
                 OAuthStep.ResourceMetadata => DescribeResource(call),
                 OAuthStep.Register => Register(http),
+                OAuthStep.Revoke => Revoke(call),
                 _ => ServeProtocol(call),
             });
             answers.Count(http, "ok");
@@ -79,21 +91,31 @@ internal sealed class OAuthEndpoint(
         }
     }
 
-    private async Task ServeProtocol(OAuthCall call)
+    /// <summary>RFC 7009. An unknown token is no error, since the client can do nothing about it.</summary>
+    private static async Task Revoke(OAuthCall call)
     {
-        var request = call.Http.Request;
-        if (HttpMethods.IsPost(request.Method))
-        {
-            if (request.ContentType?.StartsWith(FormType, StringComparison.OrdinalIgnoreCase) != true)
-            {
-                throw new OAuthException(Codes.InvalidRequest, $"the Content-Type must be {FormType}");
-            }
+        await ReadForm(call.Http);
+        var form = call.Http.Request.Form;
+        if (form["token"] is not [{ Length: > 0 } token]) throw new OAuthException(Codes.InvalidRequest, "name one token");
+        await call.SignIns.Revoke(token, $"{form["client_id"]}", call.Http.RequestAborted);
+        await OAuthAnswers.Write(call.Http, new { });
+    }
 
-            // A form is UTF-8, whatever charset the header names (RFC 6749 appendix B).
-            request.ContentType = FormType;
-            await AwaitBody(request.ReadFormAsync(call.Http.RequestAborted));
+    private static Task ReadForm(HttpContext http)
+    {
+        if (http.Request.ContentType?.StartsWith(FormType, StringComparison.OrdinalIgnoreCase) != true)
+        {
+            throw new OAuthException(Codes.InvalidRequest, $"the Content-Type must be {FormType}");
         }
 
+        // A form is UTF-8, whatever charset the header names (RFC 6749 appendix B).
+        http.Request.ContentType = FormType;
+        return AwaitBody(http.Request.ReadFormAsync(http.RequestAborted));
+    }
+
+    private async Task ServeProtocol(OAuthCall call)
+    {
+        if (HttpMethods.IsPost(call.Http.Request.Method)) await ReadForm(call.Http);
         await server.Serve(call);
     }
 }

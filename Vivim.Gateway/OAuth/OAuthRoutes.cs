@@ -14,6 +14,7 @@ internal static class OAuthRoutes
     public const string Register = "/oauth/register";
     public const string Authorize = "/oauth/authorize";
     public const string Token = "/oauth/token";
+    public const string Revoke = "/oauth/revoke";
 
     /// <summary>
     /// The web app's page that asks for consent. It repeats the client's request to the next three routes.
@@ -38,7 +39,6 @@ internal static class OAuthRoutes
     {
         var routes = app.MapGroup("").WithMetadata(
             new SameOriginAttribute(),
-            new OwnTokenAttribute(),
             new OwnErrorForm((http, refusal) =>
                 http.RequestServices.GetRequiredService<OAuthAnswers>().Refuse(http, refusal)),
             new RequestSizeLimitAttribute(ClientMetadata.MaxBytes));
@@ -51,6 +51,7 @@ internal static class OAuthRoutes
         Add(HttpMethods.Post, Approve, OAuthStep.Approve);
         Add(HttpMethods.Post, Deny, OAuthStep.Deny);
         Add(HttpMethods.Post, Token, OAuthStep.Token);
+        Add(HttpMethods.Post, Revoke, OAuthStep.Revoke);
 
         // The first request loads OpenIddict, so a node without such clients never pays for it.
         void Add(string method, string path, OAuthStep step) => routes

@@ -110,6 +110,9 @@ internal sealed class ProtocolServer : IAsyncDisposable
         context.TokenEndpointAuthenticationMethods.Clear();
         context.TokenEndpointAuthenticationMethods.Add(ClientAuthenticationMethods.None);
         context.Metadata["registration_endpoint"] = new Uri(call.Issuer, OAuthRoutes.Register).AbsoluteUri;
+        context.RevocationEndpoint = new Uri(call.Issuer, OAuthRoutes.Revoke);
+        context.RevocationEndpointAuthenticationMethods.Clear();
+        context.RevocationEndpointAuthenticationMethods.Add(ClientAuthenticationMethods.None);
         context.Metadata["client_id_metadata_document_supported"] = call.SignIns.ReadsClientDocuments;
         return default;
     }

@@ -32,13 +32,11 @@ internal sealed class ResidentsService(
         return new CheckMoveInResponse();
     }
 
-    [ForPersons]
     public override Task<Residence> MoveIn(MoveInRequest request, ServerCallContext context) =>
-        registry.Value.MoveIn(GetPerson(context), request.Invitation, context.CancellationToken);
+        registry.Value.MoveIn(context.Person(), request.Invitation, context.CancellationToken);
 
-    [ForPersons]
     public override Task<Residence> GetOwnResidence(GetOwnResidenceRequest request, ServerCallContext context) =>
-        registry.Value.Read(GetPerson(context), context.CancellationToken);
+        registry.Value.Read(context.Person(), context.CancellationToken);
 
     public override async Task<CreateInvitationResponse> CreateInvitation(
         CreateInvitationRequest request, ServerCallContext context)
@@ -100,9 +98,6 @@ internal sealed class ResidentsService(
             .Select(quota => new ResidentTotal { Setting = quota.Setting, Used = quota.Used, Limit = quota.Limit });
         return Task.FromResult(new ListTotalsResponse { Totals = { totals } });
     }
-
-    private static Did GetPerson(ServerCallContext context) =>
-        context.Caller() is { Kind: CallerKind.Person, Did: { } person } ? person : throw ErrorReason.NotAPerson.Because();
 
     private static Did ParsePerson(string text) =>
         RequestValues.Did(text) is { Method: DidMethod.Vivim } person

@@ -61,7 +61,7 @@ internal static class StatusEndpoint
             return Task.CompletedTask;
         });
         http.Response.Headers.CacheControl = "no-store";
-        var stream = new StatusStream(nodes, chain, offers.Find<NodeContent>(), offers.Find<FeedQueries>(), offers.Find<ApiKeys>());
+        var stream = new StatusStream(nodes, chain, offers.Find<NodeContent>(), offers.Find<FeedQueries>());
         return TypedResults.ServerSentEvents(stream.Read(end.Token));
     }
 

@@ -19,7 +19,7 @@ namespace Vivim.Gateway.StatusPage;
 /// What one open status page is sent: the node's status every second, and what fails, moves, joins or leaves as it happens, without paths,
 /// addresses and causes.
 /// </summary>
-internal sealed class StatusStream(ClusterNodes node, IChain chain, NodeContent? content, FeedQueries? feeds, ApiKeys? keys)
+internal sealed class StatusStream(ClusterNodes node, IChain chain, NodeContent? content, FeedQueries? feeds)
 {
     /// <summary>Events from before to begin with.</summary>
     private const int Past = 20;
@@ -159,7 +159,6 @@ internal sealed class StatusStream(ClusterNodes node, IChain chain, NodeContent?
             Validators = validators,
             Content = content?.Summary,
             FeedLag = feeds?.Lag,
-            Ai = keys?.Spend,
         };
     }
 

@@ -57,14 +57,6 @@ function showStatus(status) {
     validator.isJailed ? ["in jail", "bad"] : [validator.isNextProposer && isMined === false ? "proposes next" : "", "faint"])));
   if (status.content) showContent(status.content);
   if (status.feedLag) showFeeds(status.feedLag);
-  if (status.ai) showAi(status.ai);
-}
-
-function showAi({ usedMicros, budgetMicros, callsInDoubt }) {
-  const dollars = micros => (micros / 1e6).toLocaleString("en", { style: "currency", currency: "USD", maximumFractionDigits: 4 });
-  byId("ai").replaceChildren(
-    row(["Spent or reserved today"], [dollars(usedMicros) + (budgetMicros ? ` of ${dollars(budgetMicros)}` : ""), "right"]),
-    row(["Calls in doubt"], [callsInDoubt.toLocaleString("en"), callsInDoubt ? "right warn" : "right good"]));
 }
 
 function showFeeds({ posts, notifications }) {

@@ -11,7 +11,6 @@ using Vivim.Sync.Logs;
 namespace Vivim.Gateway.Syncing;
 
 /// <summary>Implements the gRPC service vivim.v1.Sync. sync.proto documents each call.</summary>
-[ForPersons]
 [SameOrigin]
 internal sealed class SyncService(Offered<OperatorReplicas> replicas) : Protocol.V1.Sync.SyncBase
 {
@@ -25,47 +24,36 @@ internal sealed class SyncService(Offered<OperatorReplicas> replicas) : Protocol
         app.MapGrpcService<SyncService>().WithMetadata(new RequestSizeLimitAttribute(2 * MaxMessageBytes));
 
     public override Task<StateExchange> ExchangeState(ExchangeStateRequest request, ServerCallContext context) =>
-        replicas.Value.ExchangeState(Admit(context), request, context.CancellationToken);
+        replicas.Value.ExchangeState(OwnerOf(context), request, context.CancellationToken);
 
     public override async Task<ChangeSet> GetChanges(GetChangesRequest request, ServerCallContext context)
     {
-        var owner = Admit(context);
+        var owner = OwnerOf(context);
         await context.TakeBytes(Batch.MaxBytes);
         return await replicas.Value.GetChanges(owner, request, context.CancellationToken);
     }
 
     public override Task<ApplyChangesResponse> ApplyChanges(ChangeSet request, ServerCallContext context) =>
-        replicas.Value.ApplyChanges(Admit(context), request, context.CancellationToken);
+        replicas.Value.ApplyChanges(OwnerOf(context), request, context.CancellationToken);
 
     public override Task<ResolveConflictsResponse> ResolveConflicts(
         ResolveConflictsRequest request, ServerCallContext context) =>
-        replicas.Value.ResolveConflicts(Admit(context), request, context.CancellationToken);
+        replicas.Value.ResolveConflicts(OwnerOf(context), request, context.CancellationToken);
 
     public override async Task<CrdtState> MergeCrdt(MergeCrdtRequest request, ServerCallContext context)
     {
-        var owner = Admit(context);
+        var owner = OwnerOf(context);
         await context.TakeBytes(Batch.MaxBytes);
         return await replicas.Value.MergeCrdt(owner, request, context.CancellationToken);
     }
 
     public override async Task<SyncPacket> Exchange(SyncPacket request, ServerCallContext context)
     {
-        var owner = Admit(context);
+        var owner = OwnerOf(context);
         if (request.Head is null && request.Object is null) await context.TakeBytes(Batch.MaxBytes);
         return await replicas.Value.Exchange(owner, request, context.CancellationToken);
     }
 
-    private static LogOwner Admit(ServerCallContext context)
-    {
-        var caller = context.Caller();
-        if (caller is not { Kind: CallerKind.Person, Did: { } person })
-        {
-            throw ErrorReason.NotAPerson.Because();
-        }
-
-        return caller.Device is null or { UsesMessages: true, IsAgent: false }
-            ? new LogOwner(person, HasSigningKey: caller.Device is null, caller.Origin)
-            : throw ErrorReason.SignerNotAuthorized.Because(
-                "this device may not sync: it needs --allow message, and must not be an AI's");
-    }
+    private static LogOwner OwnerOf(ServerCallContext context) =>
+        new(context.Person(), HasSigningKey: context.Caller().Device is null, context.Caller().Origin);
 }

@@ -8,7 +8,6 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Gateway.WebPush;
 
 /// <summary>vivim.v1.WebPush. Its .proto file describes each call.</summary>
-[ForPersons]
 [SameOrigin]
 internal sealed class WebPushService(Offered<SubscriptionRegistry> registry) : V1.WebPush.WebPushBase
 {
@@ -17,20 +16,17 @@ internal sealed class WebPushService(Offered<SubscriptionRegistry> registry) : V
 
     public override Task<V1.SetPushSubscriptionResponse> SetPushSubscription(
         V1.PushSubscription request, ServerCallContext context) =>
-        registry.Value.Set(Admit(context), request, NameSite(context), context.CancellationToken);
+        registry.Value.Set(SubscriberOf(context), request, NameSite(context), context.CancellationToken);
 
     public override async Task<V1.RemovePushSubscriptionResponse> RemovePushSubscription(
         V1.RemovePushSubscriptionRequest request, ServerCallContext context)
     {
-        await registry.Value.Remove(Admit(context), context.CancellationToken);
+        await registry.Value.Remove(SubscriberOf(context), context.CancellationToken);
         return new V1.RemovePushSubscriptionResponse();
     }
 
-    /// <summary>Another operator may hold an AI's key, and must not learn who writes to its person.</summary>
-    private static Subscriber Admit(ServerCallContext context) =>
-        context.Caller() is { Kind: CallerKind.Person, Device: not { IsAgent: true }, Did: { } person } caller
-            ? new Subscriber(person, caller.Device?.Key, caller.Origin)
-            : throw ErrorReason.NotAPerson.Because("only a person gets pushes, and not with an operator's key or an agent's");
+    private static Subscriber SubscriberOf(ServerCallContext context) =>
+        new(context.Person(), context.Caller().Device?.Key, context.Caller().Origin);
 
     /// <summary>Only a browser's host is known to be one of the node's names.</summary>
     private static string NameSite(ServerCallContext context)

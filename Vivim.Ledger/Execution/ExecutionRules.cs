@@ -24,7 +24,7 @@ public sealed class RulesVersionUnknownException(uint version, ulong height, uin
 public sealed record ExecutionRules
 {
     /// <summary>The newest version that this program has. New chains start with it.</summary>
-    public const uint Newest = 4;
+    public const uint Newest = 5;
 
     /// <summary>
     /// A copy of the newest version under the next number, for tests of an upgrade. Only a node with the setting
@@ -78,7 +78,6 @@ public sealed record ExecutionRules
         AllowsTokens = true,
     };
 
-    // Versions 1 to 4 are released, and therefore frozen. New rules go into version 5.
     private static readonly ExecutionRules Version4 = Version3 with
     {
         Version = 4,
@@ -93,8 +92,17 @@ public sealed record ExecutionRules
         BondsShareOfSupply = true,
     };
 
+    // Versions 1 to 4 are released, and therefore frozen. New rules go here.
+    private static readonly ExecutionRules Version5 = Version4 with
+    {
+        Version = 5,
+        Actions = [.. Version4.Actions, new BefriendRule()],
+        HasPrivateRequests = true,
+        HasPrivateDeviceNames = true,
+    };
+
     private static readonly ExecutionRules[] Table =
-        [Version1, Version2, Version3, Version4, Version4 with { Version = Trial }];
+        [Version1, Version2, Version3, Version4, Version5, Version5 with { Version = Trial }];
 
     private ExecutionRules()
     {
@@ -125,6 +133,12 @@ public sealed record ExecutionRules
 
     /// <summary>Whether a genesis under stake bonds more than the minimum, as far as its treasury allows.</summary>
     internal bool BondsShareOfSupply { get; private init; }
+
+    /// <summary>Whether friend requests and declines are refused, since they travel outside the chain.</summary>
+    internal bool HasPrivateRequests { get; private init; }
+
+    /// <summary>Whether a new device must have its neutral name.</summary>
+    internal bool HasPrivateDeviceNames { get; private init; }
 
     /// <summary>The sets of validators that the state keeps.</summary>
     internal int MaxValidatorSets { get; private init; }

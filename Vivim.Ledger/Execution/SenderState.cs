@@ -92,11 +92,11 @@ public sealed record SenderState(AccountRecord Account, PublicKey? SigningKey, b
         if (transaction.Action.NeededPermission is not { } permission) return "only the signing key may do this, and no device";
         if (transaction.Fee > 0) return "only the signing key may pay a fee, and no device";
         if (!device.Permissions.Contains(permission))
-            return $"the device '{device.Name}' lacks the permission '{KebabCase.Of($"{permission}")}'";
+            return $"this device lacks the permission '{KebabCase.Of($"{permission}")}'";
         // The expiry decides, so that no transaction waits in a pool beyond its device's last height.
         return device.IsValidAt(transaction.ExpiryHeight)
             ? null
-            : $"the device '{device.Name}' may act up to height {device.LastHeight}, and its transactions must expire by then";
+            : $"this device may act up to height {device.LastHeight}, and its transactions must expire by then";
     }
 }
 

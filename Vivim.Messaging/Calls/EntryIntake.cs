@@ -99,6 +99,7 @@ internal sealed class EntryIntake(
         await RequireKey(entry, origin, cancellation);
         if (body.Grant is { } grant) await RequireFriends(entry.Sender, grant, origin, cancellation);
         await RequireRecipient(body, origin, cancellation);
+        if (body.Change is { Action: RosterAction.Release } release) await RequireErased(release.Persons[0], origin, cancellation);
         var command = new CircleCommand { Circle = body.Circle, Home = home };
         if (entries.Count == 1) command.Append = entry.Message;
         else command.AppendBatch = new EntryBatch { Entries = { entries.Select(one => one.Message) } };
@@ -115,7 +116,9 @@ internal sealed class EntryIntake(
         }
 
         // An archive has a limit of its own, and grows with what others send.
-        var answer = body.Circle == CircleId.Derive(new CircleTerms { Kind = CircleKind.Archive, Home = home }, body.Sender)
+        var isOfArchive = body.Circle == CircleId.Derive(new CircleTerms { Kind = CircleKind.Archive, Home = home }, body.Sender);
+        if (isOfArchive && entries.Exists(one => one.Body.Withdraws.Count > 0)) await RefuseAgent(entry, origin, cancellation);
+        var answer = isOfArchive
             ? await entities.Send(command, cancellation)
             : await ChargeAndSend(charge, command, cancellation);
         if (answer.IsRepeat) return answer.Sequence;
@@ -266,6 +269,28 @@ internal sealed class EntryIntake(
         if (!Did.TryParse(addressed, out var recipient)) return;
         var (identities, _) = await chain.FindIdentities(origin, [recipient], cancellation);
         if (identities[0].Deletion is not null) throw ErrorReason.CircleForbidden.Because("this person has deleted their account");
+    }
+
+    /// <summary>Readers refuse what an AI's device writes to an archive, but could not undo a withdrawal.</summary>
+    private async Task RefuseAgent(CircleEntry entry, string origin, CancellationToken cancellation)
+    {
+        var (identities, _) = await chain.FindIdentities(origin, [entry.Sender], cancellation);
+        if (!identities[0].Devices.Any(device => device.Key == entry.Key && device.IsAgent)) return;
+        throw ErrorReason.CircleForbidden.Because("an AI's device may not change its person's archive");
+    }
+
+    /// <summary>An operator of 0.2.0 would take a release for a malformed entry. Under rules-version 5 there is none.</summary>
+    private async Task RequireErased(string owner, string origin, CancellationToken cancellation)
+    {
+        const uint ReleaseRules = 5;
+        var (identities, _) = await chain.FindIdentities(origin, [Did.Parse(owner)], cancellation);
+        if (!(identities[0].Deletion?.OpenUntilMs < chain.TimeMs)) throw ErrorReason.CircleForbidden.Because($"{owner} is not erased");
+        if (await chain.ReadRulesVersion(origin, cancellation) is var version and < ReleaseRules)
+        {
+            throw ErrorReason.CircleForbidden.Because(
+                $"the circle of an erased owner passes on from rules-version {ReleaseRules}; to activate the next version, "
+                + $"each validator runs: vivim validators activate-rules {version + 1} --height N");
+        }
     }
 
     /// <summary>Each person of a grant gets a lasting row.</summary>

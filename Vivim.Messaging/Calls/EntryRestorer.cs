@@ -24,6 +24,8 @@ internal sealed class EntryRestorer(
 {
     private const int MaxAttempts = 5;
 
+    public required TimeSpan Keep { get; init; }
+
     public required TimeSpan KeepHeaders { get; init; }
 
     public required Counter<long> HandedBack { get; init; }
@@ -124,8 +126,22 @@ internal sealed class EntryRestorer(
 
         return new RestoreEntriesResponse { Head = answer.Sequence, Restored = answer.Restored, Refused = refused };
 
-        List<Candidate> ListMissing(Sql sql) => stamped.FindAll(
-            one => one.Entry.Body.Create is null ? !EntryTable.HasFirst(sql, circle, one.Sequence) : head == 0);
+        List<Candidate> ListMissing(Sql sql)
+        {
+            var floor = Retention.ReadFloor(sql, circle);
+            return stamped.FindAll(one => one.Entry.Body.Create is null
+                ? !IsPruned(one, floor) && !EntryTable.HasFirst(sql, circle, one.Sequence)
+                : head == 0);
+        }
+    }
+
+    /// <summary>Whether the log lacks an entry on purpose: it has expired, or it is old and was confirmed.</summary>
+    private bool IsPruned(Candidate candidate, ulong floor)
+    {
+        var body = candidate.Entry.Body;
+        var hasExpired = body.ExpiresMs > 0 && body.ExpiresMs <= context.NowMs;
+        var isOld = candidate.Sequence < CircleCore.SequenceAt(context.NowMs - (long)Keep.TotalMilliseconds);
+        return Retention.IsDispensable(body) && (hasExpired || (isOld && candidate.Sequence <= floor));
     }
 
     /// <summary>

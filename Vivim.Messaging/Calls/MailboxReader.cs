@@ -22,6 +22,8 @@ internal sealed class MailboxReader(TableStore store, IChainState chain, IBlockL
     private const int MailboxPageSize = 500;
     private const int PublicPageSize = 50;
 
+    public required TimeSpan Keep { get; init; }
+
     public required TimeSpan KeepHeaders { get; init; }
 
     public async Task<GetMailboxResponse> ListMailbox(
@@ -81,7 +83,7 @@ internal sealed class MailboxReader(TableStore store, IChainState chain, IBlockL
             throw ErrorReason.CircleUnknown.Because($"you are in no circle {circle}");
         }
 
-        if (await store.Read(sql => HasGoneBack(sql, end, request.After), cancellation))
+        if (await store.Read(sql => HasGoneBack(sql, end, request), cancellation))
         {
             return request.WithHealing ? new ReadEntriesResponse { HasGoneBack = true } : throw RefuseWithoutHealing();
         }
@@ -95,7 +97,7 @@ internal sealed class MailboxReader(TableStore store, IChainState chain, IBlockL
             : null;
         since = Math.Min(since, lostSince ?? since);
         var page = await store.Read(sql => EntryTable.Read(sql, circle, request.After, head, since), cancellation);
-        if (!request.WithHealing && page.Rows.Exists(row => row.OriginalSequence > 0)) throw RefuseWithoutHealing();
+        RequireUnderstood(request, page.Rows);
         var hasOthers = page.Rows.Exists(row => row.Sender != person);
         var blocked = hasOthers ? await blocks.ListBlocked(reader.Person, cancellation) : new HashSet<string>();
         var nowMs = clock.GetUtcNow().ToUnixTimeMilliseconds();
@@ -115,7 +117,9 @@ internal sealed class MailboxReader(TableStore store, IChainState chain, IBlockL
             if (row.Class != EntryClass.Roster && !isInStay) continue;
             // The commit of a blocked sender still comes, or the reader would drop out of the group.
             var isWithheld = row.Sender != person && (row.IsWithheld || blocked.Contains(row.Sender));
-            var isPruned = !isWithheld && row.Entry.Payload.IsEmpty && CircleEntry.Decode(row.Entry).LacksPayload;
+            var isPruned = !isWithheld
+                && row is { IsWithdrawn: false, Entry.Payload.IsEmpty: true }
+                && CircleEntry.Decode(row.Entry).LacksPayload;
             if (isWithheld || (row.ExpiresMs > 0 && row.ExpiresMs <= nowMs)) row.Entry.Payload = ByteString.Empty;
             response.Entries.Add(new LoggedEntry(row.ToLogged()) { IsPruned = isPruned });
         }
@@ -149,13 +153,21 @@ internal sealed class MailboxReader(TableStore store, IChainState chain, IBlockL
         };
     }
 
-    /// <summary>A missing entry shows nothing if it is a notice, which replace each other, or past its retention.</summary>
-    private bool HasGoneBack(Sql sql, LogEnd end, ulong cursor) =>
-        cursor > end.Head
-        || (cursor < end.Head
-            && end.Roster.Terms.Kind != CircleKind.Notices
-            && cursor >= CircleCore.SequenceAt((clock.GetUtcNow() - KeepHeaders).ToUnixTimeMilliseconds())
-            && EntryTable.FindLast(sql, end.Roster.Circle, cursor) != cursor);
+    /// <summary>
+    /// A missing entry shows nothing if it is a notice, which replace each other, or past its retention. Below the floor,
+    /// it may have expired. The reader's anchor then decides, since nothing prunes that one before the retention ends.
+    /// </summary>
+    private bool HasGoneBack(Sql sql, LogEnd end, ReadEntriesRequest request)
+    {
+        var circle = end.Roster.Circle;
+        if (request.After >= end.Head) return request.After > end.Head;
+        if (end.Roster.Terms.Kind == CircleKind.Notices || !IsMissing(request.After, KeepHeaders)) return false;
+        return request.After > Retention.ReadFloor(sql, circle) || IsMissing(request.Anchor, Keep);
+
+        bool IsMissing(ulong sequence, TimeSpan retention) =>
+            sequence >= CircleCore.SequenceAt((clock.GetUtcNow() - retention).ToUnixTimeMilliseconds())
+            && EntryTable.FindLast(sql, circle, sequence) != sequence;
+    }
 
     /// <summary>
     /// Returns the first sequence after which restored entries are a member's, or null if the home has never lost them.
@@ -173,6 +185,19 @@ internal sealed class MailboxReader(TableStore store, IChainState chain, IBlockL
     private static CallRefusedException RefuseWithoutHealing() => ErrorReason.CircleForbidden.Because(
         "this circle's log has been restored, and this program cannot follow that: upgrade it to 0.2.0 or later, "
         + "or set with_healing");
+
+    private static void RequireUnderstood(ReadEntriesRequest request, List<EntryRow> rows)
+    {
+        if (!request.WithHealing && rows.Exists(row => row.OriginalSequence > 0)) throw RefuseWithoutHealing();
+        if (!request.WithReleases && rows.Exists(IsRelease))
+        {
+            throw ErrorReason.CircleForbidden.Because(
+                "this circle has passed on from an erased owner, and this program cannot follow that: upgrade it to 0.3.0 or later");
+        }
+    }
+
+    private static bool IsRelease(EntryRow row) =>
+        row.Class == EntryClass.Roster && CircleEntry.Decode(row.Entry).Body.Change?.Action == RosterAction.Release;
 
     private static PublicCircle Describe(Roster roster) => new()
     {

@@ -101,6 +101,7 @@ public sealed class NodeMessaging : IMessaging
         var response = await mailboxes.ListMailbox(reader, request, cancellation);
         response.HasNotices = true;
         response.HasHealing = true;
+        response.HasWithdrawals = true;
         response.KeepHeadersMs = (long)KeepHeaders.TotalMilliseconds;
         response.Home = await home.GetName(cancellation);
         response.HasPeers = operators.IsEnabled;
@@ -114,12 +115,14 @@ public sealed class NodeMessaging : IMessaging
     {
         var name = person.ToString();
         using var subscription = context.Signals.Subscribe();
+        using var friendNews = context.Signals.Subscribe();
         subscription.Add([name]);
+        friendNews.Add([ChangeSignals.OfFriendRequests(person)]);
         while (true)
         {
             subscription.Add(
                 await context.Store.Read(sql => MemberTable.ListCircles(sql, name, MaxWatchedCircles), cancellation));
-            yield return new MailboxSignal();
+            yield return new MailboxSignal { HasFriendNews = friendNews.TryTake() };
             await Task.Delay(SignalSpacing, context.Clock, cancellation);
             await subscription.Wait(KeepAlive, context.Clock, cancellation);
         }

@@ -1,3 +1,4 @@
+using Vivim.Messaging.Friends;
 using Vivim.Messaging.Operators;
 using Vivim.Messaging.V1;
 using Vivim.Protocol.Circles;
@@ -25,6 +26,8 @@ internal sealed class PeerServer(
     public required EntryRestorer Restorer { get; init; }
 
     public required ReplicaExchange Replicas { get; init; }
+
+    public required FriendRequests Friends { get; init; }
 
     /// <returns>Null to stay silent.</returns>
     /// <exception cref="MalformedException">
@@ -58,6 +61,7 @@ internal sealed class PeerServer(
                 new PeerAnswer { Slice = await Replicas.Answer(await RequireHome(from, asked.Proof), asked, Stopping) },
             { KeyPackages: { } asked } => new PeerAnswer { KeyPackages = await ListKeyPackages(asked) },
             { PublicCircle: { } asked } => new PeerAnswer { PublicCircle = await GetPublicCircle(asked.Circle) },
+            { FriendRequest: { } news } => await TakeFriendRequest(from, news),
             _ => throw ErrorReason.MethodUnknown.Because("the operator does not know this request"),
         };
     }
@@ -95,6 +99,12 @@ internal sealed class PeerServer(
 
         var sequence = await intake.Append([entry], await home.GetName(Stopping), NameOrigin(from), Stopping);
         return new PeerAnswer { Sequence = sequence, Stamp = (await home.GetStamps(Stopping)).Issue(request.Entry, sequence) };
+    }
+
+    private async Task<PeerAnswer> TakeFriendRequest(PeerId from, FriendRequestNews news)
+    {
+        await Friends.Receive(news, NameOrigin(from), Stopping);
+        return new PeerAnswer { Sequence = 0 };
     }
 
     private async Task<ListKeyPackagesResponse> ListKeyPackages(ListKeyPackagesRequest request)

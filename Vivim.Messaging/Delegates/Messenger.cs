@@ -7,6 +7,7 @@ using Vivim.Messaging.Calls;
 using Vivim.Protocol;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.Errors;
+using Vivim.Protocol.Identities;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 using Vivim.Social.Feeds;
@@ -32,14 +33,12 @@ internal sealed class Messenger(IMessaging messaging, IChain chain, TimeProvider
         var id = isCircle
             ? await FindCircle(act.Person, recipient, cancellation)
             : await OpenDirect(act, Did.Parse(recipient), cancellation);
-        var own = await chain.Identities.Find(Origin, act.Person, prove: false, cancellation);
-        var name = own.Value.Devices.FirstOrDefault(device => device.Key == act.Key.PublicKey)?.Name ?? "agent";
         var sent = new MessageEvent
         {
             Salt = Derive(act, "salt", CircleFields.SaltSize),
             Sender = act.Person.ToString(),
             TimestampMs = clock.GetUtcNow().ToUnixTimeMilliseconds(),
-            Message = new SocialMessage { Type = MessageType.AiResponse, Content = new() { Text = text, Ai = name } },
+            Message = new SocialMessage { Type = MessageType.AiResponse, Content = new() { Text = text, Ai = Device.AgentPurpose } },
         };
         sent.Proof = MessageProof.Sign(sent, act.Key, chain.Genesis.ChainId);
         await Append(act, "message", id, Seal, cancellation);

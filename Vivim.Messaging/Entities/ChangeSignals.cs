@@ -1,4 +1,5 @@
 using System.Threading.Channels;
+using Vivim.Protocol.Keys;
 
 namespace Vivim.Messaging.Entities;
 
@@ -33,6 +34,9 @@ internal sealed class ChangeSignals
         }
     }
 
+    /// <summary>The topic of a person's friend requests.</summary>
+    public static string OfFriendRequests(Did person) => $"friends {person}";
+
     public Subscription Subscribe() => new(this);
 
     /// <summary>One watcher's topics. Signals that it has not yet waited for merge into one.</summary>
@@ -59,6 +63,9 @@ internal sealed class ChangeSignals
             using var timer = clock.CreateTimer(_ => Wake(), null, timeout, Timeout.InfiniteTimeSpan);
             await pending.Reader.ReadAsync(cancellation);
         }
+
+        /// <summary>Takes a signal if one has come.</summary>
+        public bool TryTake() => pending.Reader.TryRead(out _);
 
         public void Dispose()
         {

@@ -17,7 +17,7 @@ internal sealed class CircleActor(string circle, EntityContext context)
         CircleTable.ReadPosition(sql, circle),
         CircleTable.FindRoster(sql, circle),
         CircleTable.ListSources(sql, circle, CircleCore.MaxSources),
-        context.MaxArchiveBytes);
+        context.MaxArchiveBytes + CircleTable.ReadFreedBytes(sql, circle));
 
     protected override object Handle(CircleCore core, CircleCommand command)
     {

@@ -118,8 +118,8 @@ internal sealed class CircleCore(
             throw ErrorReason.CircleConflict.Because("another commit has ended the epoch");
         }
 
-        // A full archive must still let new devices in.
-        var maxBytes = entry.Body.Grant is null ? maxArchiveBytes : 2 * maxArchiveBytes;
+        // A full archive must still let new devices in, and deleted messages out.
+        var maxBytes = entry.Body is { Grant: null, Withdraws.Count: 0 } ? maxArchiveBytes : 2 * maxArchiveBytes;
         if (next.Terms.Kind == CircleKind.Archive && position.Bytes + size > maxBytes)
         {
             throw ErrorReason.MessageQuotaExceeded.Because($"your archive is full: it has {position.Bytes} bytes");
@@ -145,6 +145,7 @@ internal sealed class CircleCore(
         if (FindBranch(roster, slice.RosterHash, command) is { } branch) SetRoster(branch, roster.Creator, slice.Through);
         var end = position with { Head = slice.Through, Epoch = slice.HasEpoch ? slice.Epoch : position.Epoch };
         if (end != position) BeginCommit();
+        if (end.Head > position.Head) BeginCommit().Floor = end.Head;
         position = end;
         return position.Head;
     }
@@ -183,7 +184,7 @@ internal sealed class CircleCore(
         var isChanged = !ReferenceEquals(next, roster);
         var kept = next.Terms.Kind switch
         {
-            CircleKind.Archive => EntryClass.Archive,
+            CircleKind.Archive when !body.PayloadHash.IsEmpty => EntryClass.Archive,
             CircleKind.Notices => EntryClass.Notice,
             _ => EntryClass.Packet,
         };
@@ -192,6 +193,8 @@ internal sealed class CircleCore(
             changes.Replaced.Add((notice.Replaces, body.Sender));
         }
 
+        changes.Withdrawn.AddRange(body.Withdraws.Where(one => one < sequence).Select(one => (one, body.Sender)));
+        if (entry.BeginsEpoch && logged.OriginalSequence == 0) changes.Committers[body.Sender] = sequence;
         changes.Entries.Add(new EntryRow(
             sequence,
             body.Sender,

@@ -1,7 +1,9 @@
 using Vivim.Chain.Queries;
 using Vivim.Ledger.Events;
 using Vivim.Ledger.Storage;
+using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Keys;
+using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
 
 namespace Vivim.Messaging.Queries;
@@ -16,6 +18,9 @@ internal interface IChainState
     string ChainId { get; }
 
     ulong Height { get; }
+
+    /// <summary>The time of the latest block, in milliseconds since 1970.</summary>
+    long TimeMs { get; }
 
     /// <summary>Waits briefly for a height.</summary>
     /// <exception cref="Protocol.Errors.CallRefusedException">NODE_BEHIND.</exception>
@@ -35,6 +40,13 @@ internal interface IChainState
     Task<MovePage?> ListMoves(string origin, EventCursor from, int limit, CancellationToken cancellation);
 }
 
+/// <summary>Reads that every <see cref="IChainState"/> has.</summary>
+internal static class ChainStateReads
+{
+    public static async Task<uint> ReadRulesVersion(this IChainState chain, string origin, CancellationToken cancellation) =>
+        await chain.Read(origin, [StateKey.RulesVersion], cancellation) is [{ } version] ? new CanonicalReader(version).U32() : 1;
+}
+
 /// <inheritdoc/>
 internal sealed class ChainState(IChain chain) : IChainState
 {
@@ -43,6 +55,8 @@ internal sealed class ChainState(IChain chain) : IChainState
     public string ChainId => chain.Genesis.ChainId;
 
     public ulong Height => chain.State.Height;
+
+    public long TimeMs => chain.Blocks.TimeOf(Height);
 
     public Task Require(ulong height, CancellationToken cancellation) => chain.Blocks.Require(height, cancellation);
 

@@ -21,17 +21,20 @@ internal enum EntryClass
     /// <summary>For ever. Every member reads it, however late they have joined.</summary>
     Roster,
 
-    /// <summary>Until the operator's retention ends. It then becomes a <see cref="Header"/>.</summary>
+    /// <summary>Until the operator's retention ends. It then becomes a <see cref="Header"/> or a <see cref="Trace"/>.</summary>
     Packet,
 
-    /// <summary>For ever.</summary>
+    /// <summary>Until its person withdraws it. It then becomes a <see cref="Packet"/> without a payload.</summary>
     Archive,
 
-    /// <summary>An old packet without its payload, or an old grant. Later entries need its commit or its key.</summary>
+    /// <summary>An old commit without its payload, or an old grant. Later entries need its commit or its key.</summary>
     Header,
 
     /// <summary>Until the operator's retention ends, or a later notice replaces it.</summary>
     Notice,
+
+    /// <summary>An old packet without a payload or a commit. It only shows a gap, so it goes once all have read it.</summary>
+    Trace,
 }
 
 /// <summary>An entry of a log.</summary>
@@ -42,6 +45,9 @@ internal sealed record EntryRow(
 {
     /// <summary>The first sequence of a restored entry, or 0.</summary>
     public ulong OriginalSequence { get; init; }
+
+    /// <summary>Whether its sender has had the payload dropped.</summary>
+    public bool IsWithdrawn { get; init; }
 
     /// <summary>Empty at the home, which derives it.</summary>
     public ByteString Stamp { get; init; } = ByteString.Empty;
@@ -95,6 +101,15 @@ internal sealed record CircleCommit(string Circle, ulong Before)
 
     /// <summary>The notices to delete, if they are of these senders.</summary>
     public List<(ulong Sequence, string Sender)> Replaced { get; } = [];
+
+    /// <summary>The first sequences of the entries whose payloads go, if they are of these senders.</summary>
+    public List<(ulong Sequence, string Sender)> Withdrawn { get; } = [];
+
+    /// <summary>The sequence of each person's last MLS commit among the entries.</summary>
+    public Dictionary<string, ulong> Committers { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>A head that a replica takes although its home has pruned that entry, or 0.</summary>
+    public ulong Floor { get; set; }
 
     public Dictionary<string, SourceRow> Sources { get; } = new(StringComparer.Ordinal);
 

@@ -22,6 +22,12 @@ internal static class CircleTable
     /// <summary>Lets a mailbox list the hashes without reading the rosters.</summary>
     internal const string HashSchema = "ALTER TABLE circle ADD COLUMN roster_hash BYTEA;";
 
+    /// <summary>The part of an archive's bytes that its person has withdrawn.</summary>
+    internal const string FreedSchema = "ALTER TABLE circle ADD COLUMN freed_bytes BIGINT NOT NULL DEFAULT 0;";
+
+    public static long ReadFreedBytes(Sql sql, string circle) =>
+        sql.Number("SELECT coalesce(max(freed_bytes), 0) FROM circle WHERE id = @p0", circle);
+
     /// <summary>Returns the default for a circle that does not exist.</summary>
     public static LogPosition ReadPosition(Sql sql, string circle) => sql.Query(
         "SELECT head, epoch, bytes FROM circle WHERE id = @p0",
@@ -83,6 +89,10 @@ internal static class CircleTable
         EntryTable.Add(sql, commit.Circle, commit.Entries);
         foreach (var (sequence, sender) in commit.Replaced) EntryTable.DeleteNotice(sql, commit.Circle, sequence, sender);
         foreach (var (effect, row) in commit.Members) MemberTable.Write(sql, commit.Circle, effect, row);
+        if (commit.Committers.Count > 0) MemberTable.NoteCommits(sql, commit.Circle, commit.Committers);
+        if (commit.Floor > 0) Retention.RaiseFloor(sql, commit.Circle, commit.Floor);
+        var freed = commit.Withdrawn.Sum(one => EntryTable.Withdraw(sql, commit.Circle, one.Sequence, one.Sender));
+        if (freed > 0) sql.Execute("UPDATE circle SET freed_bytes = freed_bytes + @p1 WHERE id = @p0", commit.Circle, freed);
         return true;
     }
 

@@ -37,11 +37,12 @@ internal static class EntryTable
         CREATE INDEX circle_entry_original ON circle_entry (circle, original_sequence) WHERE original_sequence > 0;
         """;
 
-    private const string Columns =
-        "sequence, sender, class, audience, expires_ms, is_withheld, signature, body, payload, original_sequence, stamp";
+    internal const string WithdrawalSchema = "ALTER TABLE circle_entry ADD COLUMN is_withdrawn BIGINT NOT NULL DEFAULT 0;";
+
+    private const string Columns = "sequence, sender, class, audience, expires_ms, is_withheld, signature, body, "
+        + "payload, original_sequence, stamp, is_withdrawn";
 
     private const int PageSize = CircleFields.PageEntries;
-    private const int DeletedAtOnce = 500;
 
     private const string InRange = "FROM circle_entry WHERE circle = @p0 AND sequence > @p1 AND sequence <= @p2 "
         + "AND (class = 0 OR sequence >= @p3) ORDER BY sequence";
@@ -131,24 +132,37 @@ internal static class EntryTable
         circle,
         (long)sequence).Count > 0;
 
-    /// <summary>Turns some of the packets before a sequence into headers, and returns their number.</summary>
-    public static int PruneBefore(Sql sql, ulong sequence) => sql.Execute(
-        $"""
-        UPDATE circle_entry SET class = {(int)EntryClass.Header}, payload = CASE WHEN audience = '' THEN @p1 ELSE payload END
-        WHERE (circle, sequence) IN ({SelectOld(EntryClass.Packet)})
-        """,
-        (long)sequence,
-        Array.Empty<byte>());
-
-    /// <summary>Deletes some of a class's entries before a sequence, and returns their number.</summary>
-    public static int DeleteBefore(Sql sql, EntryClass old, ulong sequence) =>
-        sql.Execute($"DELETE FROM circle_entry WHERE (circle, sequence) IN ({SelectOld(old)})", (long)sequence);
+    /// <summary>
+    /// Drops the payload of a sender's entry, in its place or restored. A grant is never withdrawn, since later entries
+    /// need its key. The header stays for the retention, so that nobody can hand the payload back meanwhile.
+    /// </summary>
+    /// <returns>The bytes that this frees of an archive.</returns>
+    public static long Withdraw(Sql sql, string circle, ulong firstSequence, string sender)
+    {
+        const string IsTarget = """
+            circle = @p0 AND sender = @p2 AND class <> 0 AND audience = '' AND sequence IN (
+              SELECT CAST(@p1 AS BIGINT) UNION ALL
+              SELECT sequence FROM circle_entry WHERE circle = @p0 AND original_sequence = @p1 AND original_sequence > 0)
+            """;
+        var isSegment = $"class = {(int)EntryClass.Archive}";
+        object[] target = [circle, (long)firstSequence, sender];
+        var freed = sql.Number(
+            $"SELECT coalesce(max(length(payload)), 0) FROM circle_entry WHERE {IsTarget} AND {isSegment}", target);
+        sql.Execute(
+            $"""
+            UPDATE circle_entry SET payload = @p3, is_withdrawn = 1,
+              class = CASE WHEN {isSegment} THEN {(int)EntryClass.Packet} ELSE class END
+            WHERE {IsTarget}
+            """,
+            [.. target, Array.Empty<byte>()]);
+        return freed;
+    }
 
     public static void DeleteNotice(Sql sql, string circle, ulong sequence, string sender) => sql.ExecuteEach(
         "DELETE FROM circle_entry WHERE circle = @p0 AND sequence = @p1 AND sender = @p2 AND class = @p3",
         [[circle, (long)sequence, sender, (long)EntryClass.Notice]]);
 
-    /// <summary>Does to a sender's entries in a log what the retention would, and deletes those of an archive.</summary>
+    /// <summary>Withdraws all of a sender's packets in a log, and deletes their notices and the segments of an archive.</summary>
     /// <returns>Their number.</returns>
     public static int EraseOfSender(Sql sql, string circle, string sender)
     {
@@ -159,24 +173,11 @@ internal static class EntryTable
             sender);
         return deleted + sql.Execute(
             $"""
-            UPDATE circle_entry SET class = {(int)EntryClass.Header}, payload = CASE WHEN audience = '' THEN @p2 ELSE payload END
-            WHERE {IsOfSender} AND class = {(int)EntryClass.Packet}
+            UPDATE circle_entry SET payload = @p2, is_withdrawn = 1
+            WHERE {IsOfSender} AND class = {(int)EntryClass.Packet} AND audience = '' AND is_withdrawn = 0
             """,
             circle, sender, Array.Empty<byte>());
     }
-
-    /// <summary>Drops some of the expired payloads, and returns their number. The commits beside them stay.</summary>
-    public static int DropExpired(Sql sql, long nowMs) => sql.Execute(
-        $"""
-        UPDATE circle_entry SET payload = @p0, expires_ms = 0 WHERE (circle, sequence) IN
-          (SELECT circle, sequence FROM circle_entry WHERE expires_ms > 0 AND expires_ms <= @p1 LIMIT {DeletedAtOnce})
-        """,
-        Array.Empty<byte>(),
-        nowMs);
-
-    /// <summary>The class is a literal, so that its partial index serves.</summary>
-    private static string SelectOld(EntryClass old) =>
-        $"SELECT circle, sequence FROM circle_entry WHERE class = {(int)old} AND sequence < @p0 LIMIT {DeletedAtOnce}";
 
     private static EntryRow ReadRow(DbDataReader row) => new(
         (ulong)row.GetInt64("sequence"),
@@ -193,6 +194,7 @@ internal static class EntryTable
         })
     {
         OriginalSequence = (ulong)row.GetInt64("original_sequence"),
+        IsWithdrawn = row.GetInt64("is_withdrawn") != 0,
         Stamp = row.IsDBNull("stamp") ? ByteString.Empty : UnsafeByteOperations.UnsafeWrap((byte[])row["stamp"]),
     };
 }

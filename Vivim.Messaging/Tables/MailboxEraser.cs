@@ -22,5 +22,6 @@ internal sealed class MailboxEraser(TableStore store)
     }
 
     private static int EraseMailbox(Sql sql, string person) =>
-        MailboxTable.Delete(sql, person) + MemberTable.Delete(sql, person) + RouteTable.Delete(sql, person);
+        MailboxTable.Delete(sql, person) + MemberTable.Delete(sql, person) + RouteTable.Delete(sql, person)
+        + sql.Execute(FriendRequestTable.Erasure, person);
 }

@@ -42,6 +42,9 @@ internal static class MemberTable
         WHERE circle.id = circle_member.circle AND since = 0 AND until = 0 AND invited = 0;
         """;
 
+    /// <summary>The sequence of the person's last MLS commit.</summary>
+    internal const string CommitSchema = "ALTER TABLE circle_member ADD COLUMN committed BIGINT NOT NULL DEFAULT 0;";
+
     private const string Insert = """
         INSERT INTO circle_member (person, circle, other, since, until, invited) VALUES (@p0, @p1, @p2, @p3, @p4, @p5)
         ON CONFLICT (person, circle)
@@ -76,6 +79,18 @@ internal static class MemberTable
             $"{Insert} DO {action}",
             [[row.Person, circle, row.Other, (long)row.Since, (long)row.Until, (long)row.Invited]]);
     }
+
+    public static void NoteCommits(Sql sql, string circle, Dictionary<string, ulong> committers) => sql.ExecuteEach(
+        "UPDATE circle_member SET committed = @p2 WHERE person = @p0 AND circle = @p1",
+        committers.Select(object[] (one) => [one.Key, circle, (long)one.Value]));
+
+    /// <summary>Returns the sequence before which each person in the roster has either committed or no claim.</summary>
+    public static long FindFirstUnconfirmed(Sql sql, string circle) => sql.Number(
+        $"""
+        SELECT coalesce(min(CASE WHEN committed > 0 THEN committed WHEN invited > 0 THEN invited ELSE since END), {long.MaxValue})
+        FROM circle_member WHERE circle = @p0 AND until = 0
+        """,
+        circle);
 
     /// <summary>Lists the latest stays of a person that have ended before the present row began.</summary>
     public static List<MemberRow> ListFormer(Sql sql, string person, string circle) => sql.Query(

@@ -21,7 +21,12 @@ internal static class MessageData
                 + RouteTable.Schema),
         new Migration(2, EntryTable.RetentionSchema + MemberTable.StaySchema),
         new Migration(3, MemberTable.BackfillInvitations),
-        new Migration(4, EntryTable.HealingSchema + CircleTable.HashSchema + HeadTable.Schema));
+        new Migration(4, EntryTable.HealingSchema + CircleTable.HashSchema + HeadTable.Schema),
+        new Migration(5, EntryTable.WithdrawalSchema + CircleTable.FreedSchema + MemberTable.CommitSchema + Retention.Schema)
+        {
+            IsAdditive = true,
+        },
+        new Migration(6, FriendRequestTable.Schema) { IsAdditive = true });
 
     /// <summary>The key comes first, so that a node which needs one waits for the import. Routes are derived.</summary>
     public static readonly PartTables Tables = new(
@@ -30,10 +35,11 @@ internal static class MessageData
         mainTable: "circle",
         [
             "home_key", "circle", "circle_roster", "circle_source", "circle_entry", "circle_member", "mailbox",
-            "mailbox_contact", "circle_stay",
+            "mailbox_contact", "circle_stay", "circle_floor", "circle_trace", "friend_request",
         ])
     {
         Bound = "messages.keep",
+        ErasesDeleted = true,
         LastResort = "go on without the circles and mailboxes",
     };
 }

@@ -89,7 +89,7 @@ public sealed class ReportIntake
     {
         foreach (var file in report.Snapshot.Attachments.Select(attachment => Cid.Parse(attachment.Cid)))
         {
-            if (await store.Read(tables => tables.Reports.HasPicture(file, mustBeOpen: true), cancellation)) continue;
+            if (await store.Read(tables => tables.Reports.IsPictureShared(file, report.Target), cancellation)) continue;
             try
             {
                 var bytes = await content.ReadFile(file, MaxPictureBytes, cancellation);

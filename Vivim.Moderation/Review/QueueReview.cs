@@ -130,7 +130,7 @@ public sealed class QueueReview
         var takenDown = FilesOf(items.SelectMany(ListContents)).Where(filter.Current.Files.Contains);
         var earlier = FilesOf(items.SelectMany(item => item.Reports).Select(report => report.Snapshot).OfType<ReviewedContent>());
         var copied = await store.Read(
-            tables => earlier.FindAll(file => tables.Reports.HasPicture(file, mustBeOpen: false)), cancellation);
+            tables => earlier.FindAll(file => tables.Reports.HasPicture(file)), cancellation);
         return [.. takenDown.Union(copied).Select(file => $"{file}")];
 
         static List<Cid> FilesOf(IEnumerable<ReviewedContent> contents) =>

@@ -25,7 +25,7 @@ internal sealed class ModerationStore(TableStore store, TimeProvider clock)
     /// <inheritdoc cref="SqlDatabase.Purge"/>
     public Task Purge(CancellationToken cancellation) => store.Run(store.Writer.Purge, cancellation);
 
-    /// <summary>Erases the reports by and about a deleted account, which quote it, and its appeals. Takedowns stay.</summary>
+    /// <summary>Erases a deleted account's reports and appeals, and the closed reports that quote it. Takedowns stay.</summary>
     public async Task<bool> Erase(string person, CancellationToken cancellation)
     {
         await Write(tables => tables.Reports.DeleteOfPerson(person) + tables.Takedowns.DeleteAppeals(person));

@@ -40,7 +40,7 @@ internal sealed class ReportTable(Sql sql)
     /// <summary>Adds a report, in place of a closed one with its id. Its pictures get rows of their own.</summary>
     public void Add(PrivateReport report)
     {
-        Delete("id = @p0", report.Id);
+        if (sql.Number("SELECT count(*) FROM report WHERE id = @p0", report.Id) > 0) Delete("id = @p0", report.Id);
         var record = report.Clone();
         foreach (var picture in record.Messages.SelectMany(message => message.Pictures))
         {
@@ -65,9 +65,15 @@ internal sealed class ReportTable(Sql sql)
         sql.Execute("UPDATE report SET size = size + @p1 WHERE id = @p0", report, bytes.Length);
     }
 
-    public bool HasPicture(Cid cid, bool mustBeOpen) => sql.Number(
-        "SELECT count(*) FROM report_picture p JOIN report ON id = p.report WHERE cid = @p0 AND closed_ms <= @p1",
-        $"{cid}", mustBeOpen ? 0 : long.MaxValue) > 0;
+    public bool HasPicture(Cid cid) => sql.Number("SELECT count(*) FROM report_picture WHERE cid = @p0", $"{cid}") > 0;
+
+    /// <summary>Whether an open report of a post has a copy, which that post's other reports would inherit.</summary>
+    public bool IsPictureShared(Cid cid, string target) => sql.Number(
+        """
+        SELECT count(*) FROM report_picture p JOIN report ON id = p.report
+        WHERE cid = @p0 AND closed_ms = 0 AND target = @p1 AND target <> author
+        """,
+        $"{cid}", target) > 0;
 
     public void DeletePictures(IEnumerable<Cid> files) =>
         sql.ExecuteEach("DELETE FROM report_picture WHERE cid = @p0", files.Select(file => new object[] { $"{file}" }));
@@ -101,9 +107,12 @@ internal sealed class ReportTable(Sql sql)
 
     public void DeleteAll(Target target) => Delete(IsAbout, target.Name);
 
-    /// <summary>Deletes the reports that a person has made, and those about the person or their posts.</summary>
+    /// <summary>
+    /// Deletes the reports that a person has made, and the closed ones about the person or their posts.
+    /// The open ones are other people's evidence, which leaving must not destroy.
+    /// </summary>
     /// <returns>Their number.</returns>
-    public int DeleteOfPerson(string person) => Delete($"({IsAbout} OR reporter = @p0)", person);
+    public int DeleteOfPerson(string person) => Delete($"(({IsAbout} AND closed_ms > 0) OR reporter = @p0)", person);
 
     /// <returns>Their number.</returns>
     public int DeleteClosedBefore(long timeMs) => Delete("closed_ms BETWEEN 1 AND @p0", timeMs);
@@ -119,6 +128,17 @@ internal sealed class ReportTable(Sql sql)
 
     private int Delete(string condition, object value)
     {
+        // Open reports of a post share one copy of its pictures, so one that stays takes them over.
+        sql.Execute(
+            $"""
+            INSERT INTO report_picture (cid, report, bytes)
+            SELECT cid, heir.id, bytes FROM report_picture
+            JOIN (SELECT id, target FROM report WHERE {condition} AND target <> author) leaving ON leaving.id = report
+            JOIN (SELECT min(id) AS id, target FROM report WHERE closed_ms = 0 AND NOT ({condition}) GROUP BY target) heir
+              ON heir.target = leaving.target
+            WHERE true ON CONFLICT DO NOTHING
+            """,
+            value);
         sql.Execute($"DELETE FROM report_picture WHERE report IN (SELECT id FROM report WHERE {condition})", value);
         return sql.Execute($"DELETE FROM report WHERE {condition}", value);
     }

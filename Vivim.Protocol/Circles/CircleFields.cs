@@ -28,6 +28,9 @@ public static class CircleFields
     /// <summary>The most circles that a successor names.</summary>
     public const int MaxPredecessors = 16;
 
+    /// <summary>The most entries that one entry withdraws.</summary>
+    public const int MaxWithdrawn = 64;
+
     /// <summary>The most entries in a page of a log.</summary>
     public const int PageEntries = 500;
 
@@ -132,6 +135,7 @@ public static class CircleFields
         Require(body.Counter is > 0 and <= long.MaxValue, "an entry's counter begins at 1");
         Require(body.PayloadHash.Length is 0 or Hash256.Size, $"a payload's hash has {Hash256.Size} bytes");
         Require(body.ExpiresMs >= 0, "an entry's expiry is negative");
+        Require(body.Withdraws.Count <= MaxWithdrawn, $"an entry withdraws at most {MaxWithdrawn} others");
         switch (body.ContentCase)
         {
             case EntryBody.ContentOneofCase.Create:
@@ -168,6 +172,10 @@ public static class CircleFields
                 break;
             case RosterAction.Invite or RosterAction.Remove:
                 ValidatePersons(change.Persons);
+                break;
+            case RosterAction.Release:
+                ValidatePersons(change.Persons);
+                Require(change.Persons.Count == 1, "a circle has one owner to release");
                 break;
             case RosterAction.SetRole:
                 ValidatePersons(change.Persons);

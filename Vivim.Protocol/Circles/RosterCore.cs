@@ -161,6 +161,12 @@ public static class RosterCore
             case RosterAction.Remove:
                 foreach (var person in change.Persons) Remove(roster, role, person);
                 break;
+            case RosterAction.Release:
+                // Whoever applies this has checked on the chain that the owner is erased.
+                Require(role >= CircleRole.Member, "only the circle's members may release its owner");
+                Require(roster.RoleOf(change.Persons[0]) == CircleRole.Owner, $"{change.Persons[0]} is not the owner");
+                Leave(roster, change.Persons[0]);
+                break;
             default:
                 SetRole(roster, sender, change.Persons[0], change.Role);
                 break;

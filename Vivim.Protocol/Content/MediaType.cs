@@ -34,8 +34,8 @@ public static class MediaType
         ("FORM…………AIFF", "audio/aiff"), ("ID3", "audio/mpeg"), ("OggS\0", "application/ogg"), ("MThd\0\0\0\u0006", "audio/midi"),
         ("RIFF…………AVI ", "video/avi"), ("RIFF…………WAVE", "audio/wave"),
         ("\u001F\u008B\b", "application/x-gzip"), ("PK\u0003\u0004", "application/zip"), ("Rar!\u001A\a\0", "application/x-rar-compressed"),
-        ("II*\0", "image/tiff"), ("MM\0*", "image/tiff"), ("fLaC\0", "audio/flac"), ("#!AMR", "audio/amr"),
-        ("\u00FF\u00F1", "audio/aac"), ("\u00FF\u00F9", "audio/aac"),
+        ("II*\0", "image/tiff"), ("MM\0*", "image/tiff"), ("fLaC\0", "audio/flac"), ("fLaC\u0080", "audio/flac"),
+        ("#!AMR", "audio/amr"), ("\u00FF\u00F1", "audio/aac"), ("\u00FF\u00F9", "audio/aac"),
     ];
 
     private static readonly SearchValues<byte> BinaryBytes =
@@ -102,7 +102,8 @@ public static class MediaType
     private static bool IsMp3(ReadOnlySpan<byte> header) =>
         Mp3FrameBytes(header) is { } size && size < header.Length && Mp3FrameBytes(header[size..]) is not null;
 
-    private static int? Mp3FrameBytes(ReadOnlySpan<byte> frame)
+    /// <summary>The length of the MP3 frame that begins with these bytes, or null if none does.</summary>
+    internal static int? Mp3FrameBytes(ReadOnlySpan<byte> frame)
     {
         if (frame is not [0xFF, var kind, var rates, _, ..] || (kind & 0xE6) != 0xE2) return null;
         var (version, bitRate, sampleRate, padding) = (kind >> 3 & 3, rates >> 4, rates >> 2 & 3, rates >> 1 & 1);

@@ -9,8 +9,14 @@ public sealed record PostFiles(Cid Document, IReadOnlyList<Cid> Attachments)
     /// <summary>The most attachments of a post.</summary>
     public const int MaxAttachments = 4;
 
-    /// <summary>The reason of a pin that a client makes for a post. The node removes such a pin when no post needs it any more.</summary>
+    /// <summary>The reason of a pin that a client makes for a post. The node removes such a pin once its owner no longer publishes the file.</summary>
     public const string PinReason = "post";
+
+    /// <summary>As <see cref="PinReason"/>, for a profile.</summary>
+    public const string ProfilePinReason = "profile";
+
+    /// <summary>Whether a pin with a reason ends once its owner no longer publishes the file.</summary>
+    public static bool IsPublishing(string? reason) => reason is PinReason or ProfilePinReason;
 
     /// <summary>Reads the CIDs of a transaction from their texts.</summary>
     /// <exception cref="MalformedException">The message breaks the limits of transaction.proto.</exception>

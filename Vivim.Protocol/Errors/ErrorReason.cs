@@ -145,6 +145,10 @@ public sealed record ErrorReason(string Name, StatusCode Code, string Remedy)
     public static readonly ErrorReason PersonNotFound = Row(
         StatusCode.NotFound, "check the DID, or search for the person by name");
     public static readonly ErrorReason PreferencesLimited = Row(StatusCode.ResourceExhausted, "remove a preference", "limit unit");
+    public static readonly ErrorReason AlreadyRequested =
+        Row(StatusCode.AlreadyExists, "you are friends, or one of you has asked already; see: vivim friend show");
+    public static readonly ErrorReason FriendRequestsLimited =
+        Row(StatusCode.ResourceExhausted, "wait until your earlier friend requests have expired", "limit unit");
 
     // Any call
     public static readonly ErrorReason RequestMalformed =

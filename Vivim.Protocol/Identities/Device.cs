@@ -43,7 +43,7 @@ public sealed record Device(PublicKey Key, string Name, string Purpose, IReadOnl
     /// <summary>The maximum length of a name or a purpose, in characters.</summary>
     public const int MaxNameLength = 32;
 
-    /// <summary>The purpose of a device that an AI uses. Readers see its name beside each post that it signs.</summary>
+    /// <summary>The purpose of a device that an AI uses. Readers see that beside each post that it signs.</summary>
     public const string AgentPurpose = "agent";
 
     /// <summary>
@@ -62,8 +62,11 @@ public sealed record Device(PublicKey Key, string Name, string Purpose, IReadOnl
     /// <summary>Whether the device takes part in private messages. No permission implies that.</summary>
     public bool UsesMessages => Purpose is MessagesPurpose or AgentMessagesPurpose;
 
+    /// <summary>The name that the chain gets. What a person calls a device may say much about them, so it is private.</summary>
+    public string PublicName => IsAgent ? AgentPurpose : "device";
+
     /// <summary>Why no identity can have this device, or null.</summary>
-    internal string? Problem =>
+    public string? Problem =>
         !ChosenName.IsValid(Name, MaxNameLength) || !ChosenName.IsValid(Purpose, MaxNameLength)
             ? $"a device's name and purpose have {ChosenName.FormOf(MaxNameLength)}"
         : Permissions.Count == 0 || !Permissions.SequenceEqual(Enum.GetValues<Permission>().Where(Permissions.Contains))

@@ -32,6 +32,9 @@ public sealed class SigningDomain
     /// <summary>For a key's consent to sign for an identity (docs/spec/keys.md).</summary>
     public static readonly SigningDomain KeyConsent = new("vivim/key-consent/v1");
 
+    /// <summary>For a friend request (docs/spec/friends.md).</summary>
+    public static readonly SigningDomain FriendConsent = new("vivim/friend-consent/v1");
+
     /// <summary>For an agent's vote on a critical decision (docs/spec/decision-log.md).</summary>
     public static readonly SigningDomain AgentVote = new("vivim/agent-vote/v1");
 

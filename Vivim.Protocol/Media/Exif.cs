@@ -6,7 +6,7 @@ namespace Vivim.Protocol.Media;
 internal static class Exif
 {
     /// <summary>Cameras put the first directory well within so many bytes.</summary>
-    public const int MaxBytesRead = 1 << 20;
+    private const int MaxBytesRead = 1 << 20;
 
     private const ushort OrientationTag = 0x0112;
     private const int EntrySize = 12;
@@ -17,6 +17,10 @@ internal static class Exif
 
     /// <summary>A big-endian header, and a directory without entries.</summary>
     public static ReadOnlySpan<byte> Empty => "MM\0*\0\0\0\u0008\0\0\0\0\0\0"u8;
+
+    /// <inheritdoc cref="KeepOrientation(ReadOnlySpan{byte})"/>
+    public static byte[]? KeepOrientation(FileEdits file, long offset, long length) =>
+        KeepOrientation(file.Read(offset, Math.Clamp(length, 0, MaxBytesRead)));
 
     /// <summary>Returns Exif data with only the orientation, or null if the picture needs no turning.</summary>
     public static byte[]? KeepOrientation(ReadOnlySpan<byte> exif)

@@ -1,6 +1,6 @@
 namespace Vivim.Protocol.Media;
 
-/// <summary>Removes the comments of a GIF file, and its application extensions except for looping and colours.</summary>
+/// <summary>Removes the extensions of a GIF file, except those for timing, looping and colours.</summary>
 internal static class GifMetadata
 {
     private const int ScreenSize = 13;
@@ -9,33 +9,31 @@ internal static class GifMetadata
     private const byte Extension = 0x21;
     private const byte Image = 0x2C;
     private const byte Trailer = 0x3B;
-    private const byte CommentLabel = 0xFE;
+    private const byte ControlLabel = 0xF9;
     private const byte ApplicationLabel = 0xFF;
 
     public static void Remove(FileEdits file)
     {
-        long at = ScreenSize + GetPaletteSize(file.Read(ScreenFlagsAt, 1)[0]);
-        while (file.Read(at, 1)[0] is var kind and not Trailer)
+        long at = ScreenSize + GetPaletteSize(file.ReadByte(ScreenFlagsAt));
+        // Some programs leave the trailer out.
+        while (at != file.Length && file.ReadByte(at) is var kind and not Trailer)
         {
+            FileEdits.RequireIntact(kind is Extension or Image);
             var start = at;
-            at = SkipSubBlocks(file, kind switch
-            {
-                Extension => at + 2,
-                // The size of the LZW codes follows the palette.
-                Image => at + DescriptorSize + GetPaletteSize(file.Read(at, DescriptorSize)[^1]) + 1,
-                _ => throw new InvalidDataException("a block is of no known kind"),
-            });
-            if (kind == Extension && IsMetadata(file.ReadAtMost(start + 1, 10))) file.Delete(start, at - start);
+            // The size of an image's LZW codes follows its palette.
+            at += kind == Extension ? 2 : DescriptorSize + GetPaletteSize(file.Read(at, DescriptorSize)[^1]) + 1;
+            at = SkipSubBlocks(file, at);
+            if (kind == Extension && !IsNeeded(file.ReadAtMost(start + 1, 10))) file.Delete(start, at);
         }
 
-        file.Delete(at + 1, file.Length - at - 1);
+        if (at < file.Length) file.Delete(at + 1, file.Length);
     }
 
-    private static bool IsMetadata(ReadOnlySpan<byte> extension) => extension switch
+    private static bool IsNeeded(ReadOnlySpan<byte> extension) => extension switch
     {
-        [CommentLabel, ..] => true,
+        [ControlLabel, ..] => true,
         [ApplicationLabel, _, .. var name] =>
-            !name.StartsWith("NETSCAPE"u8) && !name.StartsWith("ANIMEXTS"u8) && !name.StartsWith("ICCRGBG1"u8),
+            name.StartsWith("NETSCAPE"u8) || name.StartsWith("ANIMEXTS"u8) || name.StartsWith("ICCRGBG1"u8),
         _ => false,
     };
 
@@ -43,7 +41,7 @@ internal static class GifMetadata
 
     private static long SkipSubBlocks(FileEdits file, long at)
     {
-        while (file.Read(at++, 1)[0] is var size and > 0) at += size;
+        while (file.ReadByte(at++) is var size and > 0) at += size;
         return at;
     }
 }

@@ -1,113 +1,126 @@
 namespace Vivim.Protocol.Media;
 
-/// <summary>Overwrites the Exif, XMP and vendor items of a HEIC or AVIF picture (ISO/IEC 14496-12 §8.11).</summary>
+/// <summary>
+/// Keeps the pictures of a HEIC or AVIF file, with the properties that show them (ISO/IEC 23008-12). All other items are
+/// overwritten. They stay in the lists, so Exif and XMP become empty ones that their readers accept.
+/// </summary>
 internal static class HeifItems
 {
-    private const int MaxItems = 10_000;
     private const int MaxEntryBytes = 1_024;
-    private const int MaxPaddedBytes = 32 << 10;
+    private const int MaxPaddedBytes = 1 << 20;
+    private const string Xmp = "XMP";
+
+    private static readonly string[] Pictures = ["hvc1", "av01", "avc1", "grid", "iden", "iovl", "tmap"];
+
+    private static readonly string[] Properties =
+    [
+        "hvcC", "av1C", "avcC", "ispe", "pixi", "colr", "irot", "imir", "clap", "pasp", "auxC", "rloc",
+        "clli", "mdcv", "amve", "a1op", "a1lx", "lsel",
+    ];
 
     /// <summary>An Exif item begins with the offset of its TIFF header.</summary>
     private static readonly byte[] ExifStart = [0, 0, 0, (byte)Exif.Prefix.Length, .. Exif.Prefix];
 
     private static readonly byte[] EmptyXmp = [.. "<x:xmpmeta xmlns:x=\"adobe:ns:meta/\"/>"u8];
 
-    public static void Erase(FileEdits file, IsoBox meta)
+    /// <summary>A movie may have a box of the same type, with its tags.</summary>
+    public static bool IsListOfPictures(IsoBox box) =>
+        box.Type == "meta"
+        && IsoBox.TryRead(box.File, box.Body + IsoBox.VersionSize, box.End) is { Type: "hdlr" } handler
+        && MovieTracks.ReadKind(handler) == "pict";
+
+    /// <returns>The box within <paramref name="meta"/> that holds items' data, if there is one.</returns>
+    public static IsoBox? Clean(IsoBox meta, UsedBytes used)
     {
-        var boxes = meta.ListChildren(file, IsoBox.VersionSize).Take(MaxItems).ToLookup(box => box.Type);
-        if (boxes["iinf"].ToList() is not [var info] || boxes["iloc"].ToList() is not [var locations])
+        const int Skipped = IsoBox.VersionSize;
+        meta.KeepOnly(["hdlr", "dinf", "pitm", "iloc", "iinf", "iref", "iprp", "idat", "grpl"], Skipped);
+        MovieTracks.ClearName(meta.Get("hdlr", Skipped));
+        MovieTracks.CleanLocations(meta.Find("dinf", Skipped));
+        var properties = meta.Get("iprp", Skipped);
+        properties.KeepOnly(["ipco", "ipma"]);
+        properties.Get("ipco").KeepOnly(Properties);
+
+        var types = ReadTypes(meta.Get("iinf", Skipped));
+        var primary = meta.Get("pitm", Skipped);
+        var shown = types.GetValueOrDefault(primary.ReadNumber(Skipped, primary.Version == 0 ? 2 : 4));
+        if (!Pictures.Contains(shown)) throw TrackFormat.RefuseCodec();
+
+        var itemData = meta.Find("idat", Skipped);
+        foreach (var (id, start, length) in ListExtents(meta.Get("iloc", Skipped), itemData))
         {
-            throw new InvalidDataException("the picture lacks its list of items");
+            var type = types.GetValueOrDefault(id);
+            var isMetadata = !Pictures.Contains(type);
+            used.Add(start, length);
+            if (!isMetadata) continue;
+            meta.File.Overwrite(start, start + length, Reduce(type, meta.File, start, length));
+            // The item's further extents get only zeros.
+            types.Remove(id);
         }
 
-        EraseExtents(file, locations, FindMetadata(file, info), boxes["idat"].FirstOrDefault().Body);
+        return itemData;
     }
 
-    /// <returns>What to write in place of each item that is metadata, by the item's id.</returns>
-    private static Dictionary<long, byte[]> FindMetadata(FileEdits file, IsoBox info)
+    /// <summary>Returns each item's type by its id, and overwrites its name with spaces.</summary>
+    private static Dictionary<long, string> ReadTypes(IsoBox list)
     {
-        var found = new Dictionary<long, byte[]>();
-        var countSize = file.Read(info.Body, 1)[0] == 0 ? 2 : 4;
-        foreach (var entry in info.ListChildren(file, IsoBox.VersionSize + countSize))
+        var file = list.File;
+        var types = new Dictionary<long, string>();
+        foreach (var entry in list.KeepOnly(["infe"], IsoBox.VersionSize + (list.Version == 0 ? 2 : 4)))
         {
-            var fields = new Fields(file, entry);
-            if (fields.Version < 2 || found.Count == MaxItems) throw new InvalidDataException("an item has no type");
-            var id = fields.Read(fields.Version == 2 ? 2 : 4);
-            var type = file.Read(fields.Position + 2, 4);
-            if (type.SequenceEqual("Exif"u8)) found[id] = ExifStart;
-            else if (type.SequenceEqual("mime"u8) && IsXmp(file, entry)) found[id] = EmptyXmp;
-            else if (type.SequenceEqual("mime"u8)) file.IsIncomplete = true;
-            else if (type.SequenceEqual("uri "u8)) found[id] = [];
+            var idSize = entry.Version == 2 ? 2 : 4;
+            var nameAt = entry.Body + IsoBox.VersionSize + idSize + 6;
+            FileEdits.RequireIntact(entry.Version >= 2 && entry.End - nameAt is >= 0 and <= MaxEntryBytes);
+            var texts = file.ReadText(nameAt, (int)(entry.End - nameAt)).Split('\0');
+            file.Replace(nameAt, nameAt + texts[0].Length, CreateSpaces(texts[0].Length));
+
+            var type = file.ReadText(nameAt - 4, 4);
+            if (type == "jpeg") throw TrackFormat.RefuseCodec();
+            var isXmp = type == "mime" && texts is [_, "application/rdf+xml", ..];
+            types[entry.ReadNumber(IsoBox.VersionSize, idSize)] = isXmp ? Xmp : type;
         }
 
-        return found;
+        return types;
     }
 
-    /// <param name="itemData">Where the content of the box <c>idat</c> begins.</param>
-    private static void EraseExtents(FileEdits file, IsoBox locations, Dictionary<long, byte[]> metadata, long itemData)
+    /// <summary>Reads where the parts of each item lie (ISO/IEC 14496-12 §8.11.3).</summary>
+    private static IEnumerable<(long Id, long Start, long Length)> ListExtents(IsoBox locations, IsoBox? itemData)
     {
-        var fields = new Fields(file, locations);
+        var version = locations.Version;
+        var fields = new IsoFields(locations);
         var sizes = (int)fields.Read(2);
-        var offsetSize = sizes >> 12;
-        var lengthSize = sizes >> 8 & 15;
-        var baseSize = sizes >> 4 & 15;
-        var indexSize = fields.Version > 0 ? sizes & 15 : 0;
-        var idSize = fields.Version < 2 ? 2 : 4;
-        if (lengthSize == 0) throw new InvalidDataException("the items have no lengths");
-
+        var idSize = version < 2 ? 2 : 4;
         for (var items = fields.Read(idSize); items > 0; items--)
         {
-            var replacement = metadata.GetValueOrDefault(fields.Read(idSize));
-            var method = fields.Version > 0 ? fields.Read(2) & 15 : 0;
-            var isElsewhere = fields.Read(2) != 0 || method > 1 || (method == 1 && itemData == 0);
-            var origin = fields.Read(baseSize) + (method == 1 ? itemData : 0);
+            var id = fields.Read(idSize);
+            var method = version > 0 ? fields.Read(2) & 15 : 0;
+            // The data reference, all of which name this file.
+            fields.Read(2);
+            FileEdits.RequireIntact(method == 0 || (method == 1 && itemData is not null));
+            var origin = fields.Read((sizes >> 4) & 15) + (method == 0 ? 0 : itemData!.Body);
             for (var extents = fields.Read(2); extents > 0; extents--)
             {
-                fields.Read(indexSize);
-                var offset = origin + fields.Read(offsetSize);
-                var length = fields.Read(lengthSize);
-                if (replacement is null) continue;
-                if (isElsewhere || length == 0) file.IsIncomplete = true;
-                else file.Overwrite(offset, length, Fit(replacement, file, offset, length));
-                replacement = [];
+                fields.Read(version > 0 ? sizes & 15 : 0);
+                var start = origin + fields.Read(sizes >> 12);
+                var length = fields.Read((sizes >> 8) & 15);
+                FileEdits.RequireIntact(length > 0);
+                yield return (id, start, length);
             }
         }
     }
 
-    private static bool IsXmp(FileEdits file, IsoBox entry) =>
-        file.Read(entry.Body, (int)Math.Min(entry.End - entry.Body, MaxEntryBytes)).IndexOf("xml"u8) >= 0;
-
-    /// <summary>
-    /// Keeps an item valid for its readers: Exif with its orientation, and XMP with spaces up to its length.
-    /// </summary>
-    private static byte[] Fit(byte[] replacement, FileEdits file, long offset, long length)
+    /// <summary>Returns what an item of metadata is to begin with.</summary>
+    private static byte[] Reduce(string? type, FileEdits file, long start, long length)
     {
-        if (replacement == ExifStart) return ReduceExif(file, offset, length);
-        if (replacement != EmptyXmp || length < EmptyXmp.Length || length > MaxPaddedBytes) return replacement;
-        return [.. EmptyXmp, .. Enumerable.Repeat((byte)' ', (int)length - EmptyXmp.Length)];
-    }
-
-    private static byte[] ReduceExif(FileEdits file, long offset, long length)
-    {
-        var item = file.Read(offset, (int)Math.Clamp(length, 4, Exif.MaxBytesRead));
-        byte[] reduced = [.. ExifStart, .. Exif.KeepOrientation(item[4..]) ?? Exif.Empty];
-        return reduced.Length <= length ? reduced : [.. ExifStart, .. Exif.Empty];
-    }
-
-    /// <summary>Reads the big-endian numbers of a box that has a version.</summary>
-    private sealed class Fields(FileEdits file, IsoBox box)
-    {
-        public int Version { get; } = file.Read(box.Body, 1)[0];
-
-        public long Position { get; private set; } = box.Body + IsoBox.VersionSize;
-
-        public long Read(int size)
+        if (type == Xmp && length >= EmptyXmp.Length && length <= MaxPaddedBytes)
         {
-            if (size > 8 || Position + size > box.End) throw new InvalidDataException("a box is cut short");
-            var value = 0L;
-            foreach (var next in file.Read(Position, size)) value = value << 8 | next;
-            Position += size;
-            return value;
+            return [.. EmptyXmp, .. CreateSpaces((int)length - EmptyXmp.Length)];
         }
+
+        if (type != "Exif" || length < ExifStart.Length + Exif.Empty.Length) return [];
+        var kept = Exif.KeepOrientation(file, start + 4, length - 4);
+        var fits = kept is not null && ExifStart.Length + kept.Length <= length;
+        return [.. ExifStart, .. fits ? kept : Exif.Empty];
     }
+
+    private static byte[] CreateSpaces(int count) => [.. Enumerable.Repeat((byte)' ', count)];
 }

@@ -1,57 +1,63 @@
-using System.Buffers.Binary;
-
 namespace Vivim.Protocol.Media;
 
 /// <summary>
-/// Removes the comments and application segments of a JPEG file (ITU T.81, annex B), except those that decide its colours.
+/// Keeps the segments of a JPEG file that code the picture or decide its colours and orientation (ITU T.81, annex B).
 /// It also removes what follows the picture: phones append previews and videos there, each with its own position.
 /// </summary>
 internal static class JpegMetadata
 {
     private const byte MarkerStart = 0xFF;
     private const byte EndOfImage = 0xD9;
+    private const byte StartOfScan = 0xDA;
     private const byte App0 = 0xE0;
     private const byte App1 = 0xE1;
     private const byte App2 = 0xE2;
     private const byte App14 = 0xEE;
-    private const byte App15 = 0xEF;
-    private const byte Comment = 0xFE;
-    private const int SearchBytes = 256;
+
+    /// <summary>A JFIF segment goes on with the width, the height and the pixels of a thumbnail.</summary>
+    private const int JfifSize = 12;
+
+    private const int AdobeSize = 12;
+    private const int SearchBytes = 1_024;
 
     public static void Remove(FileEdits file)
     {
-        for (var at = FindMarker(file, 0); at < file.Length; at = FindMarker(file, at))
+        var hasScan = false;
+        var end = 2L;
+        var at = FindMarker(file, end);
+        while (at < file.Length && file.ReadByte(at + 1) is var marker and not EndOfImage)
         {
-            var marker = file.Read(at, 2)[1];
-            if (marker == EndOfImage)
-            {
-                file.Delete(at + 2, file.Length - at - 2);
-                return;
-            }
+            file.Delete(end, at);
+            end = at + 2 + file.ReadNumber(at + 2, 2);
+            var body = file.Read(at + 4, end - at - 4);
+            // These markers are those of frames, tables and scans.
+            if (marker is not (>= 0xC0 and <= 0xDF)) file.Replace(at, end, Reduce(marker, body));
+            at = FindMarker(file, end);
+            if (marker != StartOfScan) continue;
 
-            var length = BinaryPrimitives.ReadUInt16BigEndian(file.Read(at + 2, 2));
-            if (length < 2) throw new InvalidDataException("a segment is shorter than its header");
-            if (marker is (>= App0 and <= App15) or Comment) CleanSegment(file, at, marker, file.Read(at + 4, length - 2));
-            at += 2 + length;
+            // The coded picture follows, and is the only thing that belongs between two segments.
+            end = at;
+            hasScan = true;
         }
+
+        FileEdits.RequireIntact(hasScan);
+        file.Delete(end, at);
+        if (at < file.Length) file.Delete(at + 2, file.Length);
     }
 
-    private static void CleanSegment(FileEdits file, long at, byte marker, ReadOnlySpan<byte> body)
+    /// <summary>Returns the segment that replaces one with this body, or nothing.</summary>
+    private static byte[] Reduce(byte marker, ReadOnlySpan<byte> body)
     {
-        var isNeeded = marker switch
+        byte[] kept = marker switch
         {
-            App0 => body.StartsWith("JFIF\0"u8),
-            App2 => body.StartsWith("ICC_PROFILE\0"u8),
-            App14 => body.StartsWith("Adobe"u8),
-            _ => false,
+            App0 when body.StartsWith("JFIF\0"u8) && body.Length >= JfifSize => [.. body[..JfifSize], 0, 0],
+            App1 when body.StartsWith(Exif.Prefix) && Exif.KeepOrientation(body) is { } exif => [.. Exif.Prefix, .. exif],
+            App2 when body.StartsWith("ICC_PROFILE\0"u8) => [.. body],
+            App14 when body.StartsWith("Adobe"u8) && body.Length >= AdobeSize => [.. body[..AdobeSize]],
+            _ => [],
         };
-        if (isNeeded) return;
-
-        var kept = marker == App1 && body.StartsWith(Exif.Prefix) ? Exif.KeepOrientation(body) : null;
-        byte[] segment = kept is null
-            ? []
-            : [MarkerStart, App1, 0, (byte)(2 + Exif.Prefix.Length + kept.Length), .. Exif.Prefix, .. kept];
-        file.Replace(at, 4 + body.Length, segment);
+        var length = kept.Length + 2;
+        return kept.Length == 0 ? [] : [MarkerStart, marker, (byte)(length >> 8), (byte)length, .. kept];
     }
 
     /// <summary>

@@ -1,4 +1,4 @@
-using Vivim.Protocol.Content;
+using System.Text.RegularExpressions;
 
 namespace Vivim.Protocol.Media;
 
@@ -15,8 +15,7 @@ public enum MetadataState
     Removed,
 
     /// <summary>
-    /// The format is unknown or damaged, or has parts that cannot be cleaned.
-    /// The file may reveal a place or an author.
+    /// The file is unchanged, because it is no picture, video or sound. A document may still name its author.
     /// </summary>
     MayRemain,
 }
@@ -26,55 +25,55 @@ public enum MetadataState
 public sealed record CleanedFile(Stream Bytes, MetadataState State);
 
 /// <summary>
-/// Removes metadata from JPEG, PNG, WebP, GIF, HEIC, AVIF, MP4, MOV and M4A files (docs/spec/social.md#metadata).
-/// It never decodes a picture, so no quality is lost, and equal files stay equal.
+/// Removes the metadata of pictures, videos and sounds (docs/spec/metadata.md). It keeps only the parts that are known
+/// to be needed. It decodes nothing, so no quality is lost, and equal files stay equal.
+/// Vivim.Sdk/src/media gives the same bytes, and tests/media/vectors.json holds both to that.
 /// </summary>
-public static class MetadataRemover
+public static partial class MetadataRemover
 {
-    /// <summary>Reads a file's structure, and returns the file without its metadata.</summary>
+    /// <summary>The bytes that decide a file's format. An SVG picture may begin with a long comment.</summary>
+    private const int HeaderBytes = 64 << 10;
+
+    /// <summary>No text has these control characters.</summary>
+    [GeneratedRegex(@"[\x00-\x08\x0B\x0E-\x1A\x1C-\x1F]", RegexOptions.None, 1_000)]
+    private static partial Regex BinaryByte { get; }
+
+    /// <summary>GPX, RTF and PDF may be text, but hold more than their viewers show.</summary>
+    [GeneratedRegex(@"^[\t-\r ]*(?:<[^3 ]|\{\\|%PDF-|%!PS)", RegexOptions.None, 1_000)]
+    private static partial Regex Markup { get; }
+
+    /// <summary>Reads a file's structure, and returns the file without its metadata, at position 0.</summary>
     /// <param name="file">Must be seekable, and stay open while the result is read.</param>
-    public static CleanedFile Clean(Stream file)
+    /// <param name="name">The file's name, which counts only if the bytes are of no known format.</param>
+    /// <exception cref="UncleanableFileException">It is a picture, video or sound that cannot be cleaned.</exception>
+    public static CleanedFile Clean(Stream file, string? name = null)
     {
         var edits = new FileEdits(file);
-        try
-        {
-            if (!TryPlan(edits)) edits.IsIncomplete = true;
-        }
-        catch (InvalidDataException)
-        {
-            // What was found before the damage is still removed.
-            edits.IsIncomplete = true;
-        }
-
-        var state = edits.IsIncomplete ? MetadataState.MayRemain
-            : edits.IsEmpty ? MetadataState.None
-            : MetadataState.Removed;
-        return new CleanedFile(edits.IsEmpty ? file : edits.Apply(), state);
+        var isKnown = TryPlan(edits, name ?? "");
+        file.Position = 0;
+        if (!edits.IsEmpty) return new CleanedFile(edits.Apply(), MetadataState.Removed);
+        return new CleanedFile(file, isKnown ? MetadataState.None : MetadataState.MayRemain);
     }
 
-    private static bool TryPlan(FileEdits file)
+    /// <returns>Whether the planned changes leave no metadata.</returns>
+    private static bool TryPlan(FileEdits file, string name)
     {
-        var header = file.ReadAtMost(0, MediaType.HeaderBytes);
-        var type = MediaType.Of(header);
-        Action<FileEdits>? plan = type switch
+        var header = file.ReadText(0, HeaderBytes);
+        var isBinary = BinaryByte.IsMatch(header);
+        if (isBinary && MediaFormats.FindCleaner(file, header) is { } clean)
         {
-            "image/jpeg" => JpegMetadata.Remove,
-            "image/png" => PngMetadata.Remove,
-            "image/webp" => WebPMetadata.Remove,
-            "image/gif" => GifMetadata.Remove,
-            "image/heic" or "image/heif" or "image/avif" => IsoMetadata.Remove,
-            "video/mp4" or "video/quicktime" or "video/3gpp" or "audio/mp4" => IsoMetadata.Remove,
-            _ => null,
-        };
-        plan?.Invoke(file);
-        return plan is not null || (type == MediaType.PlainText && !IsMarkup(header));
-    }
+            clean(file);
+            return true;
+        }
 
-    /// <summary>SVG, GPX and RTF are text, but hold more than their viewers show.</summary>
-    private static bool IsMarkup(ReadOnlySpan<byte> header)
-    {
-        // Not strict, because the header may end within a character.
-        using var text = new StreamReader(new MemoryStream(header.ToArray()));
-        return text.ReadToEnd().AsSpan().TrimStart() is ['<', not ('3' or ' '), ..] or ['{', '\\', ..];
+        var text = SvgMetadata.ToAscii(header);
+        if (SvgMetadata.IsSvg(text))
+        {
+            SvgMetadata.RequireNone(file);
+            return true;
+        }
+
+        if (isBinary) MediaFormats.RefuseOtherMedia(header, name);
+        return !BinaryByte.IsMatch(text) && !Markup.IsMatch(text);
     }
 }

@@ -10,36 +10,29 @@ internal static class PngMetadata
     /// <summary>A chunk's length, type and checksum.</summary>
     private const int FrameSize = 12;
 
-    /// <summary>The ancillary chunks for colour, transparency, size and animation.</summary>
+    /// <summary>The chunks for pixels, colour, transparency, size and animation. CgBI marks Apple's variant.</summary>
     private static readonly HashSet<string> Needed =
     [
-        "tRNS", "cHRM", "gAMA", "iCCP", "sBIT", "sRGB", "cICP", "mDCV", "cLLI", "bKGD", "hIST", "sPLT", "pHYs",
-        "acTL", "fcTL", "fdAT",
+        "IHDR", "PLTE", "IDAT", "CgBI", "tRNS", "cHRM", "gAMA", "iCCP", "sBIT", "sRGB", "cICP", "mDCV", "cLLI", "bKGD",
+        "pHYs", "acTL", "fcTL", "fdAT",
     ];
 
     public static void Remove(FileEdits file)
     {
-        for (long at = SignatureSize; at < file.Length;)
+        long at = SignatureSize;
+        while (file.ReadText(at + 4, 4) is var type and not "IEND")
         {
-            var header = file.Read(at, 8);
-            long length = BinaryPrimitives.ReadUInt32BigEndian(header);
-            var type = System.Text.Encoding.Latin1.GetString(header[4..]);
-            var isCritical = char.IsAsciiLetterUpper(type[0]);
-            if (!isCritical && !Needed.Contains(type))
+            var length = file.ReadNumber(at, 4);
+            if (!Needed.Contains(type))
             {
-                var kept = type == "eXIf"
-                    ? Exif.KeepOrientation(file.Read(at + 8, (int)Math.Min(length, Exif.MaxBytesRead)))
-                    : null;
-                file.Replace(at, FrameSize + length, kept is null ? [] : CreateChunk([.. "eXIf"u8, .. kept]));
+                var kept = type == "eXIf" ? Exif.KeepOrientation(file, at + 8, length) : null;
+                file.Replace(at, at + FrameSize + length, kept is null ? [] : CreateChunk([.. "eXIf"u8, .. kept]));
             }
 
             at += FrameSize + length;
-            if (type == "IEND")
-            {
-                file.Delete(at, file.Length - at);
-                return;
-            }
         }
+
+        file.Replace(at, file.Length, CreateChunk([.. "IEND"u8]));
     }
 
     private static byte[] CreateChunk(byte[] typeAndData)

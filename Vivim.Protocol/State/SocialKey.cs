@@ -17,7 +17,7 @@ public static class SocialKey
     public const byte ProfileTag = (byte)'u', AnchorTag = (byte)'A', LabelTag = (byte)'l';
 
     /// <inheritdoc cref="PostTag"/>
-    public const byte ReplyLimitTag = (byte)'O', HiddenReplyTag = (byte)'M', DeletionTag = (byte)'Z';
+    public const byte ReplyLimitTag = (byte)'O', HiddenReplyTag = (byte)'M', DeletionTag = (byte)'Z', FriendshipEndTag = (byte)'Y';
 
     /// <summary>The prefixes of all keys that <see cref="SocialFact.Of"/> reads.</summary>
     public static IReadOnlyList<byte[]> FactPrefixes =>
@@ -40,6 +40,9 @@ public static class SocialKey
     public static byte[] Friendship(in Did one, in Did other) => one.Identifier.CompareTo(other.Identifier) <= 0
         ? [FriendshipTag, .. one.Identifier.Bytes, .. other.Identifier.Bytes]
         : Friendship(other, one);
+
+    /// <summary>The height at which a friendship of two persons last ended, as a u64. Rules-version 5 writes it.</summary>
+    public static byte[] FriendshipEnd(in Did one, in Did other) => [FriendshipEndTag, .. Friendship(one, other).AsSpan(1)];
 
     /// <summary>The <see cref="State.Revision"/> of a person's profile.</summary>
     public static byte[] Profile(in Did person) => [ProfileTag, .. person.Identifier.Bytes];
@@ -66,7 +69,7 @@ public static class SocialKey
     /// <summary>Whether a key has one of the tags of this class.</summary>
     public static bool IsSocial(ReadOnlySpan<byte> key) =>
         key is [PostTag or RevisionTag or ReactionTag or FriendshipTag or ProfileTag or AnchorTag or LabelTag, ..]
-            or [ReplyLimitTag or HiddenReplyTag or DeletionTag, ..]
+            or [ReplyLimitTag or HiddenReplyTag or DeletionTag or FriendshipEndTag, ..]
         && key.Length <= StateKey.MaxSize;
 
     /// <summary>The keys of the facts that an event has changed, except for follows.</summary>

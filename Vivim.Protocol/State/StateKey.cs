@@ -178,6 +178,9 @@ public static class StateKey
                 return $"hiding of reply {new Hash256(id)}";
             case [SocialKey.DeletionTag, .. { Length: 32 } id]:
                 return $"deletion of {new Did(DidMethod.Vivim, new Hash256(id))}";
+            case [SocialKey.FriendshipEndTag, .. { Length: 64 } pair]:
+                return $"end of the friendship of {new Did(DidMethod.Vivim, new Hash256(pair[..32]))} "
+                    + $"and {new Did(DidMethod.Vivim, new Hash256(pair[32..]))}";
             case [GovernanceKey.BalanceTag, (byte)DidMethod.Key or (byte)DidMethod.Vivim, .. { Length: 32 } id]:
                 return $"balance of {new Did((DidMethod)key[1], new Hash256(id))}";
             case [SigningKeyTag, .. { Length: 32 } id]:

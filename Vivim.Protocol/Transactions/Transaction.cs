@@ -151,6 +151,7 @@ public sealed record Transaction(
             { HideReply: { } message } => HideReplyAction.Decode(message, out action),
             { UnhideReply: { } message } => UnhideReplyAction.Decode(message, out action),
             { DeleteAccount: not null } => DeleteAccountAction.Decode(out action),
+            { Befriend: { } message } => BefriendAction.Decode(message, out action),
             _ => Refusal.Malformed("the body names no action: set one"),
         };
     }

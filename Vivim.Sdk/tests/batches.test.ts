@@ -279,7 +279,7 @@ test("a store from before batches opens with its pending entry", async () => {
   const openStorage = prepareStorage();
   const storage = await openStorage();
   const earlier = await storage.open(getMessagesName(publicKey), 4, (opened) => {
-    for (const name of STORES) if (name !== "inbox") opened.createObjectStore(name, { keyPath: "id" });
+    for (const name of STORES.slice(0, STORES.indexOf("inbox"))) opened.createObjectStore(name, { keyPath: "id" });
   });
   await earlier.put("circles", state);
   await storage.close();

@@ -35,7 +35,7 @@ internal static class ActionMutants
         Skip("deletes-any-post", "anybody deletes a post", "Actions/DeletePostRule", "post.Author != transaction.Sender"),
         Skip("reacts-twice", "a person reacts twice", "Actions/ReactRule", "block.State.Get(key) is not null"),
         Change("reaction-stays", "a reaction cannot be taken back", "Actions/UnreactRule", "block.State.Set(key, null);", ""),
-        Change("accepts-own-request", "a requester accepts", "Actions/ChangeFriendshipRule", "present.Requester == other", "true"),
+        Change("accepts-own-request", "a requester accepts", "Actions/BefriendRule", "consent.Addressee != transaction.Sender", "false"),
         Skip("labels-twice", "a label replaces itself, and its appeal", "Actions/LabelRule", "block.State.Get(key) is not null"),
         Skip("unlabels-anything", "anybody negates a label", "Actions/UnlabelRule", "block.State.Get(key) is null"),
         Change("reports-nothing", "a report needs no target", "Actions/ReportRule", "ReceiptCode.TargetUnknown", "ReceiptCode.Ok"),

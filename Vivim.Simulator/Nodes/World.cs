@@ -25,7 +25,8 @@ internal sealed class World
     /// <summary>Stories take many heights, so only every eighth seed plays one.</summary>
     private const ulong SeedsPerStory = 8;
 
-    private static readonly Lazy<Story[]> Stories = new(() => [TheftStory.Write(), .. PostStory.Write()]);
+    private static readonly Lazy<Story[]> Stories =
+        new(() => [TheftStory.Write(ExecutionRules.Newest), .. PostStory.Write(ExecutionRules.Newest)]);
 
     private readonly Authorities? authorities;
     private readonly Dictionary<PublicKey, int> numbers;

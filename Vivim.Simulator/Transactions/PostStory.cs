@@ -3,6 +3,7 @@ using Vivim.Protocol;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
+using Vivim.Protocol.Transactions.Actions;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Simulator.Transactions;
@@ -31,10 +32,10 @@ internal sealed class PostStory
         new() { Document = $"{Cid.Of(CidCodec.Raw, System.Text.Encoding.ASCII.GetBytes(text))}" };
 
     /// <summary>Signs three stories, since one would take too many heights. Each has its own persons, so they can share a chain.</summary>
-    public static IEnumerable<Story> Write() =>
+    public static IEnumerable<Story> Write(uint rulesVersion) =>
     [
         new PostStory("edits", s => s.EditAndDelete()).story,
-        new PostStory("befriends", s => s.Befriend()).story,
+        new PostStory("befriends", s => s.Befriend(rulesVersion)).story,
         new PostStory("moderates", s => s.Moderate()).story,
     ];
 
@@ -60,10 +61,16 @@ internal sealed class PostStory
         V1.TransactionBody React() => new() { React = new() { Post = post, Emoji = "+" } };
     }
 
-    private void Befriend()
+    private void Befriend(uint rulesVersion)
     {
         Add("ann sets her profile", Ok, ann, new() { SetProfile = new() { Files = Files("Ann") } });
         Add("ann anchors a batch", Ok, ann, new() { Anchor = new() { Root = Nothing, Count = 3, Kind = "files" } });
+        if (rulesVersion < FriendshipConsent.RulesVersion) AskInPublic();
+        else AskInPrivate();
+    }
+
+    private void AskInPublic()
+    {
         Step("ann asks herself", ReceiptCode.PersonUnknown, ann, ann, V1.FriendshipStep.Request);
         Step("ann asks bob", Ok, ann, bob, V1.FriendshipStep.Request);
         Step("ann accepts her own request", ReceiptCode.NoRequest, ann, bob, V1.FriendshipStep.Accept);
@@ -74,10 +81,30 @@ internal sealed class PostStory
         Step("ann accepts", Ok, ann, bob, V1.FriendshipStep.Accept);
         Step("ann declines too late", ReceiptCode.NoRequest, ann, bob, V1.FriendshipStep.Decline);
         Step("ann ends the friendship", Ok, ann, bob, V1.FriendshipStep.End);
-
-        void Step(string what, ReceiptCode code, (Did, SigningKey) by, (Did Did, SigningKey) to, V1.FriendshipStep step) =>
-            Add(what, code, by, new() { ChangeFriendship = new() { Person = $"{to.Did}", Step = step } });
     }
+
+    private void AskInPrivate()
+    {
+        Step("ann asks bob in public", null, ann, bob, V1.FriendshipStep.Request);
+        Accept("ann accepts herself", ReceiptCode.PersonUnknown, ann, Ask(ann, ann));
+        Accept("ann accepts her own request", ReceiptCode.NoRequest, ann, Ask(ann, bob));
+        Accept("bob accepts what he has signed for ann", ReceiptCode.NoRequest, bob, Ask((ann.Did, bob.Key), bob));
+        Step("bob ends what has not begun", ReceiptCode.NotFriends, bob, ann, V1.FriendshipStep.End);
+        Accept("bob accepts", Ok, bob, Ask(ann, bob));
+        Accept("bob accepts again", ReceiptCode.AlreadyRequested, bob, Ask(ann, bob));
+        Step("ann ends the friendship", Ok, ann, bob, V1.FriendshipStep.End);
+        Accept("bob uses the consent again", ReceiptCode.NoRequest, bob, Ask(ann, bob));
+
+        static V1.FriendConsent Ask((Did Did, SigningKey Key) by, (Did Did, SigningKey) to) =>
+            FriendshipConsent.Sign(by.Key, by.Did, to.Did, height: 0, DateTimeOffset.UnixEpoch.AddYears(130), Traffic.ChainId)
+                .ToMessage();
+
+        void Accept(string what, ReceiptCode code, (Did, SigningKey) by, V1.FriendConsent consent) =>
+            Add(what, code, by, new() { Befriend = new() { Consent = consent } });
+    }
+
+    private void Step(string what, ReceiptCode? code, (Did, SigningKey) by, (Did Did, SigningKey) to, V1.FriendshipStep step) =>
+        Add(what, code, by, new() { ChangeFriendship = new() { Person = $"{to.Did}", Step = step } });
 
     private void Moderate()
     {
@@ -106,6 +133,6 @@ internal sealed class PostStory
         return (story.Register(key, key), key);
     }
 
-    private ByteString Add(string what, ReceiptCode code, (Did Did, SigningKey Key) by, V1.TransactionBody body) =>
+    private ByteString Add(string what, ReceiptCode? code, (Did Did, SigningKey Key) by, V1.TransactionBody body) =>
         ByteString.CopyFrom(story.Add(what, code, by.Did, by.Key, body).Bytes);
 }

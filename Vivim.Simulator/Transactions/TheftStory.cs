@@ -18,9 +18,11 @@ internal sealed class TheftStory
     private readonly SigningKey thief = Story.KeyOf("thief"), second = Story.KeyOf("second"), other = Story.KeyOf("other");
     private readonly Did ann;
     private readonly Did bob;
+    private readonly string deviceName;
 
-    private TheftStory()
+    private TheftStory(uint rulesVersion)
     {
+        deviceName = rulesVersion < 5 ? "phone" : "device";
         ann = story.Register(first, recovery, first);
         bob = story.Register(other, other);
         UseDevice();
@@ -28,7 +30,7 @@ internal sealed class TheftStory
     }
 
     /// <summary>Signs the story.</summary>
-    public static Story Write() => new TheftStory().story;
+    public static Story Write(uint rulesVersion) => new TheftStory(rulesVersion).story;
 
     private static ByteString Consent(SigningKey key, Did identity) =>
         ByteString.CopyFrom(KeyConsent.Sign(key, identity, Traffic.ChainId).Bytes);
@@ -92,7 +94,7 @@ internal sealed class TheftStory
 
     private V1.TransactionBody AddDevice(SigningKey key)
     {
-        var device = new Device(key.PublicKey, "phone", "device", [Permission.Follow], LastHeight: Story.Expiry);
+        var device = new Device(key.PublicKey, deviceName, "device", [Permission.Follow], LastHeight: Story.Expiry);
         return new() { AddDevice = new() { Device = device.ToMessage(), Consent = Consent(key, ann) } };
     }
 }

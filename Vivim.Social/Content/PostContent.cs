@@ -21,11 +21,11 @@ internal interface IPostContent
     /// <summary>Whether <see cref="Release"/> would remove a pin.</summary>
     Task<bool> IsAnyPinned(Did author, IReadOnlyList<Cid> files, CancellationToken cancellation);
 
-    /// <summary>Removes the pins that an author has made for these files of a deleted post.</summary>
+    /// <summary>Removes the pins that an author has made to publish these files.</summary>
     Task Release(Did author, IReadOnlyList<Cid> files, CancellationToken cancellation);
 
     /// <summary>
-    /// Takes a release back. An author may upload a file for a new post just before the node releases it for a deleted one.
+    /// Takes a release back. An author may upload a file for a new post just before the node releases it for an earlier one.
     /// </summary>
     Task Keep(Did author, IReadOnlyList<Cid> files, CancellationToken cancellation);
 }
@@ -47,7 +47,7 @@ internal sealed class PostContent(ContentStores stores, ContentSources sources) 
     }
 
     public Task<bool> IsAnyPinned(Did author, IReadOnlyList<Cid> files, CancellationToken cancellation) => stores.Claims(
-        claims => files.Any(file => claims.Find($"{author}", file)?.Reason == PostFiles.PinReason), cancellation);
+        claims => files.Any(file => PostFiles.IsPublishing(claims.Find($"{author}", file)?.Reason)), cancellation);
 
     public Task Release(Did author, IReadOnlyList<Cid> files, CancellationToken cancellation) => stores.Claims(
         claims => files.ToList().ForEach(file => claims.RemoveForPost($"{author}", file, stores.Settings.Grace)), cancellation);

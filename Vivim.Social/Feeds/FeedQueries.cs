@@ -82,6 +82,18 @@ public sealed class FeedQueries
             cancellation);
     }
 
+    /// <summary>Takes the deleted accounts out of the state's counts of some persons' follows. It waits for no projection.</summary>
+    /// <param name="caller">Whose turn the read takes.</param>
+    public async Task<List<FollowCounts>> WithoutDeleted(
+        string caller, IReadOnlyList<Did> persons, IReadOnlyList<FollowCounts> counts, CancellationToken cancellation)
+    {
+        if (counts.All(count => count == default)) return [.. counts];
+        return await store.Read(caller, feeds => persons.Zip(counts, (person, count) => Correct(feeds, person, count)).ToList(), cancellation);
+
+        static FollowCounts Correct(FeedConnection feeds, Did person, FollowCounts count) =>
+            count == default ? count : count.Without(DeletionTable.CountFollows(feeds, person));
+    }
+
     /// <summary>The feed of the thread that a post belongs to.</summary>
     /// <exception cref="CallRefusedException">POST_NOT_FOUND.</exception>
     public async Task<Feed> ThreadOf(Viewer viewer, Hash256 id, CancellationToken cancellation)

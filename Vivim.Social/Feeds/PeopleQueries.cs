@@ -22,6 +22,9 @@ public sealed class PeopleQueries
         visitorPages = new VisitorPages(store);
     }
 
+    /// <summary>Finds the friend requests, whose part starts later.</summary>
+    internal Func<IFriendRequests?> FindRequests { get; init; } = () => null;
+
     /// <summary>Reads the profiles of some persons, in their order.</summary>
     public Task<List<ProfileView>> GetProfiles(Viewer viewer, IReadOnlyList<Did> persons, CancellationToken cancellation) =>
         GetProfiles(viewer.Origin, persons, cancellation);
@@ -65,10 +68,20 @@ public sealed class PeopleQueries
         return [.. page.Select(post => post.ToMessage(viewer, names[post.Record.Author]))];
     }
 
-    /// <summary>Turns notifications into messages, with the names of their actors.</summary>
-    public async Task<ListNotificationsResponse> NameActors(
-        Viewer viewer, FeedPage<NotificationView> page, CancellationToken cancellation)
+    /// <summary>Reads a page of the viewer's notifications, with the names of their actors.</summary>
+    public async Task<ListNotificationsResponse> ListNotifications(
+        Viewer viewer, bool withFriendRequests, PageRequest wanted, CancellationToken cancellation)
     {
+        var page = await posts.Notifications(viewer, wanted.At, wanted.Size, cancellation);
+        if (withFriendRequests && !viewer.Silenced.Contains(NotificationKind.FriendRequest))
+        {
+            // A read mark at a request that is ahead of the projection would skip the notifications in between.
+            var requests = await ListRequests(viewer, FriendState.Incoming, wanted with { At = page.End }, cancellation);
+            var asked = requests.Select(one =>
+                new NotificationView(one.Cursor, NotificationKind.FriendRequest, one.Other, null) { TimeMs = one.TimeMs });
+            page = Merge(page, asked, one => one.Cursor, wanted.Size);
+        }
+
         var names = await GetNames(viewer, page.Items.Select(one => one.Actor), cancellation);
         return new ListNotificationsResponse
         {
@@ -107,13 +120,19 @@ public sealed class PeopleQueries
         }
     }
 
-    /// <summary>Lists a page of a person's friends or open requests, newest first.</summary>
+    /// <summary>Lists a page of a person's friends or open requests, newest first. Only the viewer's own requests include the private ones.</summary>
     /// <param name="at">The <see cref="FeedPage{T}.Next"/> of the previous page, or null for the first page.</param>
     public async Task<FeedPage<ProfileView>> ListFriends(
         Viewer viewer, Did person, FriendState state, EventCursor? at, int size, CancellationToken cancellation)
     {
         await posts.WaitForPosts(at, cancellation);
         var page = await store.Read(viewer.Origin, List, cancellation);
+        if (state != FriendState.Friends && viewer.Filter.Reader == person)
+        {
+            var requests = await ListRequests(viewer, state, new PageRequest(at, size), cancellation);
+            page = Merge(page, requests.Select(one => new Friend(one.Other, one.Cursor)), friend => friend.Since, size);
+        }
+
         var friends = page.Items.Select(friend => friend.Person).ToList();
         var profiles = await ReadProfiles(viewer.Origin, friends, mustBeFilled: false, cancellation);
         return new FeedPage<ProfileView>(profiles, page.Next, page.End);
@@ -123,6 +142,28 @@ public sealed class PeopleQueries
             var range = FeedQueries.RangeOf(RequireFilled(feeds), at, isOldestFirst: false, size);
             return FeedQueries.PageOf(PeopleTables.ListFriends(feeds, person, state, range), friend => friend.Since, range);
         }
+    }
+
+    /// <summary>Adds items of the same range to a page, newest first. What no longer fits begins the next page.</summary>
+    private static FeedPage<T> Merge<T>(FeedPage<T> page, IEnumerable<T> more, Func<T, EventCursor> cursorOf, int size)
+    {
+        var all = page.Items.Concat(more).OrderByDescending(cursorOf).ToList();
+        return all.Count > size ? page with { Items = all[..size], Next = cursorOf(all[size - 1]) } : page with { Items = all };
+    }
+
+    /// <summary>Lists enough of the viewer's private requests for a page, and one more. Hidden persons' are left out.</summary>
+    private async Task<List<OpenRequest>> ListRequests(
+        Viewer viewer, FriendState direction, PageRequest page, CancellationToken cancellation)
+    {
+        if (FindRequests() is not { } requests) return [];
+        return await requests.ListOpen(new Reader(viewer.RequirePerson(), viewer.Origin), direction, page.At, cancellation)
+            .Where(async (request, token) => direction == FriendState.Outgoing || await Sees(request.Other, token))
+            .Take(page.Size + 1)
+            .ToListAsync(cancellation);
+
+        async Task<bool> Sees(Did person, CancellationToken token) =>
+            !viewer.Filter.Muted.Contains(person)
+            && await store.Read(viewer.Origin, feeds => new FeedReader(feeds, viewer.Filter).Sees(person), token);
     }
 
     /// <returns>The cursor before which the tables hold everything.</returns>

@@ -4,13 +4,18 @@ using Vivim.Protocol.Feeds;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
 using Vivim.Protocol.V1;
+using Vivim.Social.Tables;
 
 namespace Vivim.Social.Feeds;
 
 /// <summary>For whom another part reads.</summary>
 /// <param name="Person">Whose mutes, blocks and labels apply.</param>
 /// <param name="Origin">Whose turn the read takes: an address, or the name of a part.</param>
-public sealed record Reader(Did Person, string Origin);
+public sealed record Reader(Did Person, string Origin)
+{
+    /// <summary>Whether notifications include the person's friend requests, which are private.</summary>
+    public bool SeesFriendRequests { get; init; }
+}
 
 /// <summary>Which page of a list to read.</summary>
 /// <param name="At">The previous page's token, or null for the first page.</param>
@@ -55,6 +60,9 @@ public interface ISocialReader
     /// <summary>Lists a person's friends, newest first.</summary>
     Task<ListFriendsResponse> ListFriends(Reader reader, Did person, PageRequest page, CancellationToken cancellation);
 
+    /// <summary>Takes the deleted accounts out of the state's counts of a person's follows.</summary>
+    Task<FollowCounts> WithoutDeleted(Reader reader, Did person, FollowCounts counts, CancellationToken cancellation);
+
     /// <summary>Lists some of the persons that a person follows, ascending.</summary>
     Task<List<Did>> ListFollowees(Reader reader, Did person, Did? after, int limit, CancellationToken cancellation);
 }
@@ -95,8 +103,7 @@ internal sealed class SocialReader(FeedQueries feeds, PeopleQueries people, Pref
         Reader reader, PageRequest page, CancellationToken cancellation)
     {
         var viewer = await GetViewer(reader, cancellation);
-        var found = await feeds.Notifications(viewer, page.At, page.Size, cancellation);
-        return await people.NameActors(viewer, found, cancellation);
+        return await people.ListNotifications(viewer, reader.SeesFriendRequests, page, cancellation);
     }
 
     public Task RequireNotifications(ulong height, CancellationToken cancellation) =>
@@ -134,6 +141,9 @@ internal sealed class SocialReader(FeedQueries feeds, PeopleQueries people, Pref
     public Task<List<Did>> ListFollowees(
         Reader reader, Did person, Did? after, int limit, CancellationToken cancellation) =>
         feeds.Followees(reader.Origin, person, after, limit, cancellation);
+
+    public async Task<FollowCounts> WithoutDeleted(Reader reader, Did person, FollowCounts counts, CancellationToken cancellation) =>
+        (await feeds.WithoutDeleted(reader.Origin, [person], [counts], cancellation))[0];
 
     private Task<Viewer> GetViewer(Reader reader, CancellationToken cancellation) =>
         preferences.ViewerOf(reader.Person, reader.Origin, cancellation);

@@ -1,6 +1,7 @@
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Feeds;
+using Vivim.Protocol.Identities;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
 using Vivim.Protocol.V1;
@@ -96,6 +97,9 @@ public sealed class Viewer
             PreferenceKind.MuteWord => (
                 IsPhrase(name) && value is "" or "on",
                 $"1 to {MaxPhraseLength} characters on one line, with a letter, a digit or an emoji, and 'on'"),
+            PreferenceKind.DeviceName => (
+                Did.TryParseKey(name, out _) && (value.Length == 0 || ChosenName.IsValid(value, Device.MaxNameLength)),
+                $"a did:key, and a name of {ChosenName.FormOf(Device.MaxNameLength)}"),
             _ => (false, "a known kind"),
         };
         if (!isValid) throw ErrorReason.InvalidArgument.Because($"this preference needs {form}");

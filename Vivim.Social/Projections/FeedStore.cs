@@ -85,9 +85,9 @@ internal sealed class FeedStore(FeedDatabase database) : IDisposable
         return await searcher.Run(() => database.Read(work), cancellation);
     }
 
-    /// <summary>Whether a deleted post or account has a file. If the database cannot tell, the file counts as one.</summary>
-    public Task<bool> IsOfDeletedPost(Cid file, CancellationToken cancellation) =>
-        LookUp(feeds => PostTables.IsOfDeletedPost(feeds, file) || DeletionTable.HasFile(feeds, file), fallback: true, cancellation);
+    /// <summary>Whether something deleted or replaced has a file. If the database cannot tell, it has.</summary>
+    public Task<bool> IsWithdrawn(Cid file, CancellationToken cancellation) =>
+        LookUp(feeds => WithdrawnFiles.Contains(feeds, file) || DeletionTable.HasFile(feeds, file), fallback: true, cancellation);
 
     /// <summary>Whether all of some owners have deleted their accounts. If the database cannot tell, they have not.</summary>
     public Task<bool> AreDeleted(List<string> owners, CancellationToken cancellation) => LookUp(
@@ -101,7 +101,7 @@ internal sealed class FeedStore(FeedDatabase database) : IDisposable
 
     /// <summary>Who has published a file. Nobody, if the database cannot tell.</summary>
     public Task<FileUse> FindUse(Cid file, CancellationToken cancellation) => LookUp(
-        feeds => new FileUse(PostTables.ListAuthors(feeds, file), PostTables.IsRetracted(feeds, file)),
+        feeds => new FileUse(PostTables.ListAuthors(feeds, file), WithdrawnFiles.IsRetracted(feeds, file)),
         FileUse.None,
         cancellation);
 

@@ -6,7 +6,7 @@ using Vivim.Social.Tables;
 namespace Vivim.Social.Projections;
 
 /// <summary>
-/// Unpins the files of deleted posts, for the worker <c>pinmanager</c>. Every node's feeds list those posts, so the
+/// Unpins the <see cref="WithdrawnFiles"/>, for the worker <c>pinmanager</c>. Every node's feeds list those, so the
 /// worker can run on any.
 /// </summary>
 internal sealed class FileReleases(
@@ -48,12 +48,12 @@ internal sealed class FileReleases(
         var cancellation = step.Cancellation;
         using var hold = await posts.HoldPosition(cancellation);
         if (posts.Height != source.Height) return false;
-        var deleted = await ListDeleted(cancellation);
-        step.ReportBacklog(deleted.Count);
-        if (deleted.Count == 0) return true;
+        var due = await ListDue(cancellation);
+        step.ReportBacklog(due.Count);
+        if (due.Count == 0) return true;
         if (!await source.IsLevel(cancellation)) return false;
-        foreach (var post in deleted) await content.Release(post.Author, post.Files, cancellation);
-        await MarkReleased(deleted, cancellation);
+        foreach (var one in due) await content.Release(one.Author, one.Files, cancellation);
+        await MarkReleased(due, cancellation);
         return true;
     }
 
@@ -68,23 +68,23 @@ internal sealed class FileReleases(
     private async Task<bool> ForgetBatch(CancellationToken cancellation)
     {
         using var hold = await posts.HoldPosition(cancellation);
-        List<DeletedPost> released = [];
-        foreach (var post in await ListDeleted(cancellation))
+        List<FileRelease> released = [];
+        foreach (var one in await ListDue(cancellation))
         {
-            if (!await content.IsAnyPinned(post.Author, post.Files, cancellation)) released.Add(post);
+            if (!await content.IsAnyPinned(one.Author, one.Files, cancellation)) released.Add(one);
         }
 
         if (released.Count > 0) await MarkReleased(released, cancellation);
         return released.Count > 0;
     }
 
-    private Task<List<DeletedPost>> ListDeleted(CancellationToken cancellation) =>
-        store.ReadForWorker(feeds => IsBuilt(feeds) ? PostTables.Unreleased(feeds, BatchSize) : [], cancellation);
+    private Task<List<FileRelease>> ListDue(CancellationToken cancellation) =>
+        store.ReadForWorker(feeds => IsBuilt(feeds) ? WithdrawnFiles.ListUnreleased(feeds, BatchSize) : [], cancellation);
 
-    private Task MarkReleased(List<DeletedPost> released, CancellationToken cancellation) => store.Write(
+    private Task MarkReleased(List<FileRelease> released, CancellationToken cancellation) => store.Write(
         feeds =>
         {
-            if (IsBuilt(feeds)) released.ForEach(post => PostTables.MarkReleased(feeds, post));
+            if (IsBuilt(feeds)) released.ForEach(one => WithdrawnFiles.MarkReleased(feeds, one));
         },
         cancellation);
 }

@@ -88,5 +88,10 @@ internal sealed class PostProjection(IFactSource source, FeedStore store, IPostC
         {
             if (post is { IsDeleted: false, Latest.Files.Attachments: [_, ..] files }) await content.Keep(post.Author, files, cancellation);
         }
+
+        foreach (var (person, profile) in facts.OfType<SocialFact.Profile>().DistinctBy(fact => fact.Person))
+        {
+            if (profile.Files.Attachments is [_, ..] files) await content.Keep(person, files, cancellation);
+        }
     }
 }

@@ -1,3 +1,4 @@
+using System.Data;
 using Microsoft.Data.Sqlite;
 using Vivim.Protocol;
 using Vivim.Protocol.Content;
@@ -5,6 +6,14 @@ using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 
 namespace Vivim.Social.Tables;
+
+/// <summary>How many follow a person, and how many the person follows.</summary>
+public readonly record struct FollowCounts(uint Followers, uint Following)
+{
+    /// <summary>Takes some away. They come from a projection, which may be a block ahead of these.</summary>
+    public FollowCounts Without(FollowCounts some) =>
+        new(Followers - Math.Min(Followers, some.Followers), Following - Math.Min(Following, some.Following));
+}
 
 /// <summary>The projection of deleted accounts. Reads leave them out, and their texts stay until the undo window closes.</summary>
 internal static class DeletionTable
@@ -42,6 +51,15 @@ internal static class DeletionTable
 
     public static bool Contains(FeedConnection feeds, Did person) =>
         feeds.Query("SELECT 1 FROM deletion WHERE person = $0", _ => 1, feeds.Find(person.Identifier)).Count > 0;
+
+    /// <summary>Counts a person's follows from and of deleted accounts, which the state still counts.</summary>
+    public static FollowCounts CountFollows(FeedConnection feeds, Did person) => feeds.Query(
+        """
+        SELECT (SELECT count(*) FROM deletion CROSS JOIN follow ON follower = person AND followee = $0) AS followers,
+          (SELECT count(*) FROM follow CROSS JOIN deletion ON person = followee WHERE follower = $0) AS following
+        """,
+        row => new FollowCounts((uint)row.GetInt64("followers"), (uint)row.GetInt64("following")),
+        feeds.Find(person.Identifier))[0];
 
     /// <summary>Whether a file is a text or an attachment of a deleted account's post or profile.</summary>
     public static bool HasFile(FeedConnection feeds, Cid file) => feeds.Query(

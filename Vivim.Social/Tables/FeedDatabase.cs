@@ -33,7 +33,8 @@ internal sealed class FeedDatabase : IDisposable
         new Migration(4, TextTables.ResetIndexes),
         new Migration(5, TextTables.DigestSchema),
         new Migration(6, ProfileFileTable.Schema),
-        new Migration(7, ThreadTables.Schema + DeletionTable.Schema + PostTables.QuoterIndex));
+        new Migration(7, ThreadTables.Schema + DeletionTable.Schema + PostTables.QuoterIndex),
+        new Migration(8, WithdrawnFiles.Schema));
 
     private const int Interrupted = 9;
     private const int StepsPerCheck = 20_000;
@@ -189,6 +190,7 @@ internal sealed class FeedDatabase : IDisposable
         if (writer.Query("SELECT 1 FROM chain", static _ => true).Count > 1) throw new InvalidDataException($"{path} is another chain's");
         TextTables.FillDigests(writer);
         writer.Transact(ProfileFileTable.Backfill);
+        writer.Transact(PostTables.BackfillEdits);
     }
 
     private void Replace()

@@ -146,6 +146,11 @@ internal sealed partial class FeedReader
         feeds.Find(person.Identifier), FeedConnection.NumberOf(range.Before), range.Limit, JsonSerializer.Serialize(silenced),
         mutedPhrases);
 
+    /// <summary>Whether the reader sees a person. Mutes of one whom the tables do not know yet are the caller's to check.</summary>
+    public bool Sees(Did person) =>
+        Query($"SELECT 1 WHERE {IsSeen("$5")}", static _ => true, feeds.Find(person.Identifier)).Count > 0
+        && !feeds.Takedowns.Current.Reasons.ContainsKey(person.Identifier);
+
     /// <summary>Whether a post has a word that the reader has muted.</summary>
     public bool HasMutedWord(PostRecord post) => Query(
         $"SELECT 1 FROM post p WHERE p.cursor = $5 AND NOT {HasNoMutedWord}",

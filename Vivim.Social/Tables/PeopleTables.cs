@@ -81,6 +81,10 @@ internal static class PeopleTables
     /// <summary>Reads a profile, even if it is taken down.</summary>
     public static ProfileView ReadStoredProfile(FeedConnection feeds, Did person) => ReadStoredProfiles(feeds, [person])[0];
 
+    /// <summary>Finds the present profile of a person by their name in the tables.</summary>
+    public static Revision? FindProfile(FeedConnection feeds, long person) =>
+        feeds.Query("SELECT record FROM profile WHERE person = $0", row => Revision.FromBytes((byte[])row[0]), person).SingleOrDefault();
+
     /// <summary>Lists a person's friendships of one state, newest first.</summary>
     public static List<Friend> ListFriends(FeedConnection feeds, Did person, FriendState state, FeedRange range) =>
         feeds.Query(
@@ -139,8 +143,11 @@ internal static class PeopleTables
     {
         var person = feeds.Name(profile.Person);
         var record = profile.Record.ToBytes();
-        if (feeds.Query("SELECT 1 FROM profile WHERE person = $0 AND record = $1", _ => 1, person, record).Count > 0) return;
+        var former = FindProfile(feeds, person);
+        if (former is not null && former.ToBytes().AsSpan().SequenceEqual(record)) return;
 
+        if (former is not null) WithdrawnFiles.AddProfile(feeds, person, former.Files);
+        WithdrawnFiles.RemoveProfile(feeds, person, profile.Record.Files);
         var key = TextTables.FirstProfileKey + person;
         TextTables.Replace(feeds, key, isWanted: true);
         feeds.Takedowns.MarkChanged(profile.Person.Identifier);

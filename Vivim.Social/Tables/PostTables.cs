@@ -6,15 +6,15 @@ using Vivim.Protocol.State;
 
 namespace Vivim.Social.Tables;
 
-/// <summary>A deleted post, with the files of all its revisions that no other post of its author uses.</summary>
-internal sealed record DeletedPost(long Row, Did Author, IReadOnlyList<Cid> Files);
-
 /// <summary>
 /// The projection from which feeds are read: posts, follows, reactions and labels. Applying a fact again changes nothing.
 /// </summary>
 internal static class PostTables
 {
-    /// <summary>A post without a parent or a quote has 0 there. A file's user is the author, or 0 once the post is deleted.</summary>
+    /// <summary>
+    /// A post without a parent or a quote has 0 there. A file's user is the author, or 0 once the post is deleted or its
+    /// latest revision lacks the file.
+    /// </summary>
     internal const string Schema = """
         CREATE TABLE IF NOT EXISTS post (
           cursor INTEGER PRIMARY KEY, id INTEGER NOT NULL UNIQUE, author INTEGER NOT NULL, thread INTEGER NOT NULL, parent INTEGER NOT NULL,
@@ -48,7 +48,7 @@ internal static class PostTables
     public static void Apply(FeedConnection feeds, SocialFact fact) => _ = fact switch
     {
         SocialFact.Post post => Put(feeds, post.Id, post.Record),
-        SocialFact.OldRevision { Record.Files: var files } old => Use(feeds, old.PostId, [files.Document, .. files.Attachments]),
+        SocialFact.OldRevision old => WithdrawnFiles.AddRevision(feeds, feeds.Name(old.PostId), old.Record.Files),
         SocialFact.Edge edge => feeds.Execute(
             edge.Since is null
                 ? "DELETE FROM follow WHERE follower = $0 AND followee = $1"
@@ -71,21 +71,6 @@ internal static class PostTables
         row => new Did(DidMethod.Vivim, new Hash256((byte[])row[0])),
         feeds.Find(follower.Identifier), after?.Identifier.ToArray() ?? [], limit);
 
-    /// <summary>Whether a file is a text or an attachment of any revision of a deleted post.</summary>
-    public static bool IsOfDeletedPost(FeedConnection feeds, Cid file) =>
-        feeds.Query("SELECT 1 FROM post_file WHERE cid = $0 AND user = 0 LIMIT 1", _ => 1, file.ToBytes()).Count > 0;
-
-    /// <summary>Whether somebody has deleted a post with a file, and has it in no other post and not in their profile.</summary>
-    public static bool IsRetracted(FeedConnection feeds, Cid file) => feeds.Query(
-        """
-        SELECT 1 FROM post_file gone CROSS JOIN post ON id = gone.post WHERE gone.cid = $0 AND gone.user = 0
-          AND NOT EXISTS (SELECT 1 FROM post_file WHERE cid = $0 AND user = author)
-          AND NOT EXISTS (SELECT 1 FROM profile_file WHERE cid = $0 AND person = author)
-        LIMIT 1
-        """,
-        _ => 1,
-        file.ToBytes()).Count > 0;
-
     /// <summary>A few of the persons whose present posts or profiles have a file, the longest known first.</summary>
     public static List<Did> ListAuthors(FeedConnection feeds, Cid file) => feeds.Query(
         $"""
@@ -97,23 +82,19 @@ internal static class PostTables
         row => new Did(DidMethod.Vivim, new Hash256((byte[])row[0])),
         file.ToBytes());
 
-    /// <summary>Some deleted posts whose files are still to be unpinned.</summary>
-    public static List<DeletedPost> Unreleased(FeedConnection feeds, int limit) => feeds.Query(
-        "SELECT id, author, record FROM unreleased CROSS JOIN post ON id = unreleased.post LIMIT $0",
-        row => (Id: row.GetInt64("id"), Author: row.GetInt64("author"), Post: PostRecord.FromBytes((byte[])row["record"])),
-        limit).ConvertAll(
-            one => new DeletedPost(
-                one.Id, one.Post.Author, [.. Unused(feeds, one.Id, one.Author).Prepend(one.Post.Latest.Files.Document).Distinct()]));
+    /// <summary>Withdraws the earlier revisions' files in a database of 0.2.0, which has kept them in use.</summary>
+    /// <returns>The number of edited posts.</returns>
+    public static int BackfillEdits(FeedConnection feeds)
+    {
+        if (feeds.Execute("DELETE FROM backfill WHERE name = 'edits'") == 0) return 0;
 
-    /// <summary>Records that the files of a deleted post are unpinned.</summary>
-    public static void MarkReleased(FeedConnection feeds, DeletedPost post) =>
-        feeds.Execute("DELETE FROM unreleased WHERE post = $0", post.Row);
-
-    private static List<Cid> Unused(FeedConnection feeds, long post, long author) => feeds.Query(
-        "SELECT cid FROM post_file own WHERE post = $0 AND NOT EXISTS (SELECT 1 FROM post_file WHERE cid = own.cid AND user = $1)",
-        row => Cid.FromBytes((byte[])row[0]),
-        post,
-        author);
+        // A record ends in four bytes for the number of edits, and eight for the height of the deletion.
+        var edited = feeds.Query(
+            "SELECT id, record FROM post WHERE NOT is_deleted AND substr(record, -12, 4) <> zeroblob(4)",
+            row => (Id: row.GetInt64("id"), Record: PostRecord.FromBytes((byte[])row["record"])));
+        foreach (var (id, record) in edited) UseLatest(feeds, id, record);
+        return edited.Count;
+    }
 
     private static int Put(FeedConnection feeds, in Hash256 id, PostRecord post)
     {
@@ -132,14 +113,8 @@ internal static class PostTables
             NameOf(post.ReplyTo?.Id), NameOf(post.ReplyTo?.Author.Identifier), NameOf(post.Quote?.Id),
             NameOf(post.Quote?.Author.Identifier),
             post.IsDeleted, record);
-        if (post.IsDeleted)
-        {
-            feeds.Execute("UPDATE post_file SET user = 0 WHERE post = $0", name);
-            feeds.Execute("INSERT OR IGNORE INTO unreleased (post) VALUES ($0)", name);
-            Use(feeds, id, [post.Latest.Files.Document]);
-        }
-
-        return Use(feeds, id, post.Latest.Files.Attachments);
+        if (post.IsDeleted) WithdrawnFiles.AddRevision(feeds, name, post.Latest.Files);
+        return UseLatest(feeds, name, post);
 
         long NameOf(Hash256? hash) => hash is { } present ? feeds.Name(present) : 0;
     }
@@ -171,8 +146,16 @@ internal static class PostTables
             label.Record?.ToBytes() ?? []);
     }
 
-    private static int Use(FeedConnection feeds, Hash256 post, IEnumerable<Cid> files) => files.Sum(file => feeds.Execute(
-        "REPLACE INTO post_file (post, cid, user) SELECT id, $1, iif(is_deleted, 0, author) FROM post WHERE id = $0",
-        feeds.Name(post),
-        file.ToBytes()));
+    /// <summary>Leaves in use only the attachments of a present post's latest revision.</summary>
+    private static int UseLatest(FeedConnection feeds, long name, PostRecord post)
+    {
+        if (post.IsDeleted || post.Edits > 0)
+        {
+            feeds.Execute("UPDATE post_file SET user = 0 WHERE post = $0", name);
+            feeds.Execute("INSERT OR IGNORE INTO unreleased (post) VALUES ($0)", name);
+        }
+
+        return post.IsDeleted ? 0 : post.Latest.Files.Attachments.Sum(file => feeds.Execute(
+            "REPLACE INTO post_file (post, cid, user) VALUES ($0, $1, $2)", name, file.ToBytes(), feeds.Name(post.Author)));
+    }
 }

@@ -15,7 +15,7 @@ internal sealed record FileUser(Target Target, Did Author, bool IsText);
 /// <summary>Reads which files belong to which posts and persons, without any filter.</summary>
 internal static class TargetTables
 {
-    /// <summary>The texts and files of all revisions of a post, or of a person's posts and profile.</summary>
+    /// <summary>The texts and files of all revisions of a post, or of a person's posts and profiles.</summary>
     public static HashSet<Cid> ListFiles(FeedConnection feeds, Target target)
     {
         if (target.Kind == TargetKind.File) return [Cid.Parse(target.Name)];
@@ -24,7 +24,10 @@ internal static class TargetTables
             "SELECT record FROM post WHERE id = $0 OR author = $0", row => PostRecord.FromBytes((byte[])row[0]).Latest, name);
         var profile = feeds.Query("SELECT record FROM profile WHERE person = $0", row => Revision.FromBytes((byte[])row[0]), name);
         var earlier = feeds.Query(
-            "SELECT cid FROM post CROSS JOIN post_file ON post_file.post = id WHERE id = $0 OR author = $0",
+            """
+            SELECT cid FROM post CROSS JOIN post_file ON post_file.post = id WHERE id = $0 OR author = $0
+            UNION ALL SELECT cid FROM former_profile_file WHERE person = $0
+            """,
             row => Cid.FromBytes((byte[])row[0]),
             name);
         return [.. latest.Concat(profile).SelectMany(one => one.Files.Attachments.Prepend(one.Files.Document)), .. earlier];

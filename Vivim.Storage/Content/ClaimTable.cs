@@ -32,7 +32,9 @@ public sealed class ClaimTable(SqlDatabase database, TimeProvider clock)
         """;
 
     private const string IsPin = "expires_at_ms IS NULL";
-    private const string IsForPost = $"owner = @p0 AND name = @p1 AND reason = '{PostFiles.PinReason}'";
+    private const string IsForPost =
+        $"owner = @p0 AND name = @p1 AND reason IN ('{PostFiles.PinReason}', '{PostFiles.ProfilePinReason}')";
+
     private const string Totals = "SELECT CAST(coalesce(sum(size), 0) AS BIGINT) AS bytes, count(*) AS claims FROM claim";
     private const string Pins = $"SELECT owner, name, size, reason FROM claim WHERE {IsPin}";
 
@@ -48,18 +50,18 @@ public sealed class ClaimTable(SqlDatabase database, TimeProvider clock)
     }
 
     /// <summary>
-    /// Adds a pin or replaces its reason. <see cref="PostFiles.PinReason"/> replaces no reason, since a deletion ends such pins.
+    /// Adds a pin or replaces its reason. That of a post or a profile replaces no lasting one, since the node ends such pins.
     /// </summary>
     /// <param name="reservation">The name of a reservation that the pin replaces, or null.</param>
     /// <exception cref="CallRefusedException">STORAGE_QUOTA_EXCEEDED.</exception>
     public void Add(Pin pin, Quota quota, string? reservation = null) => database.Transact(sql =>
     {
         var name = pin.Cid.ToString();
-        var kept = pin.Reason == PostFiles.PinReason
+        var kept = PostFiles.IsPublishing(pin.Reason)
             ? sql.Query($"{Pins} AND owner = @p0 AND name = @p1", row => row.GetString("reason"), pin.Owner, name)
                 .SingleOrDefault()
             : null;
-        var reason = kept is null or ReceivedReason ? pin.Reason : kept;
+        var reason = kept is null or ReceivedReason or PostFiles.PinReason ? pin.Reason : kept;
         Claim(sql, pin.Owner, name, pin.Size, quota, reservation, reason, DBNull.Value);
         if (reservation is not null) sql.Execute("DELETE FROM claim WHERE owner = @p0 AND name = @p1", pin.Owner, reservation);
     });
@@ -97,7 +99,7 @@ public sealed class ClaimTable(SqlDatabase database, TimeProvider clock)
         cid.ToString(),
         Now + (long)grace.TotalMilliseconds) > 0;
 
-    /// <summary>Removes a pin as <see cref="Remove"/> does, but only if it was made for a post.</summary>
+    /// <summary>Removes a pin as <see cref="Remove"/> does, but only if it was made for a post or a profile.</summary>
     public void RemoveForPost(string owner, Cid cid, TimeSpan grace) => database.Execute(
         $"UPDATE claim SET expires_at_ms = @p2 WHERE {IsForPost} AND {IsPin}", owner, $"{cid}", Now + (long)grace.TotalMilliseconds);
 

@@ -116,8 +116,9 @@ public sealed partial class AccountCopyTests
         ];
         CopiedPost[] posts =
         [
-            new(text, Time, text, files, ReplyTo: text, Quote: text, [new CopiedVersion(Text: null, files[..1])]),
-            new("repost", Time, "", [], ReplyTo: null, Quote: text, []),
+            new(text, Time, text, files, ReplyTo: text, Quote: text),
+            new("lost", Time, Text: null, files[..1], ReplyTo: null, Quote: null),
+            new("repost", Time, "", [], ReplyTo: null, Quote: text),
         ];
         CopiedMessage[] messages =
         [

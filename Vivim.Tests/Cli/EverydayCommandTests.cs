@@ -97,6 +97,19 @@ public sealed class EverydayCommandTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_picture_that_cannot_be_cleaned_is_refused_unless_its_metadata_is_kept()
+    {
+        var scan = Repository.PathOf("tests", "media", "tagged.tif");
+        string[][] commands =
+            [["post", "--attach"], ["message", "bob", "--attach"], ["profile", "set", "Eve", "--picture"]];
+        foreach (var command in commands) await RefuseAsync("send it unchanged with --keep-metadata", [.. command, scan]);
+
+        var kept = await ViewAsync(await PostAsync("--attach", scan, "--keep-metadata"));
+        var cid = kept.GetProperty("attachments")[0].GetProperty("cid");
+        Assert.Equal(await File.ReadAllBytesAsync(scan), await gateway.Http.GetByteArrayAsync($"/v1/files/{cid}"));
+    }
+
+    [Fact]
     public async Task A_name_is_enough_to_read_but_signing_asks_first()
     {
         await RunAsync("profile", "set", "Gus Marrow", "--key", "bob");
@@ -117,7 +130,7 @@ public sealed class EverydayCommandTests : IAsyncLifetime
         Assert.Contains(dids["bob"], await RunAsync("following"));
 
         await RunAsync("friend", "request", "bob");
-        Assert.Contains(dids["default"], await RunAsync("friend", "list", "bob", "--incoming"));
+        Assert.Contains(dids["default"], await RunAsync("friend", "list", "--incoming", "--key", "bob"));
         await RunAsync("friend", "accept", "default", "--key", "bob");
         Assert.Contains("(Gus Marrow)", await RunAsync("friend", "list"));
 

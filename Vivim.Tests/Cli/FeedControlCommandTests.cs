@@ -62,9 +62,9 @@ public sealed class FeedControlCommandTests(SyncOperators operators) : IClassFix
         Assert.Empty(await WarningsOf("feed --key eve"));
 
         var request = (await operators.Run($"device add spy --for {did}", keys: "thief"))["request"];
-        await operators.Run($"device approve spy {request} --allow follow --key eve", keys: "thief");
-        Assert.Contains("the device 'spy' was added elsewhere", await WarningsOf("feed --key eve"), StringComparison.Ordinal);
-        Assert.Contains("'spy'", await WarningsOf("notifications --key tablet"), StringComparison.Ordinal);
+        var spy = (await operators.Run($"device approve spy {request} --allow follow --key eve", keys: "thief"))["device"];
+        Assert.Contains($"the device {spy} was added elsewhere", await WarningsOf("feed --key eve"), StringComparison.Ordinal);
+        Assert.Contains($"{spy}", await WarningsOf("notifications --key tablet"), StringComparison.Ordinal);
         await operators.Run("id confirm --key eve");
         Assert.Empty(await WarningsOf("feed --key eve"));
 
@@ -73,7 +73,6 @@ public sealed class FeedControlCommandTests(SyncOperators operators) : IClassFix
             @"replaced your recovery code .* undo it within 7[12] h \d+ min: vivim id undo", await WarningsOf("feed --key eve"));
         var (_, _, question) = await operators.Invoke("account delete --key loot", keys: "thief");
         Assert.Contains("AI clients are signed out", question, StringComparison.Ordinal);
-        Assert.Contains("does not know your circles", question, StringComparison.Ordinal);
         await operators.Run("account delete --yes --key loot", keys: "thief");
         Assert.Contains("your account was deleted", await WarningsOf("feed --key tablet"), StringComparison.Ordinal);
 

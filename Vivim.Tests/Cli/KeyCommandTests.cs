@@ -75,12 +75,12 @@ public sealed class KeyCommandTests(NodeFixture fixture) : IClassFixture<NodeFix
         Assert.Equal("SELF_FOLLOW", await fixture.ReasonOfAsync("follow cem --key phone"));
         Assert.Equal("SIGNER_NOT_AUTHORIZED", await fixture.ReasonOfAsync("follow cem --key camera"));
         Assert.Equal("SIGNER_NOT_AUTHORIZED", await fixture.ReasonOfAsync("id rotate mine --key phone"));
-        Assert.Equal("NOT_A_PERSON", await fixture.ReasonOfAsync("content pins --key phone"));
-        await fixture.DoAsync("content pins --key camera");
+        Assert.Equal("NOT_A_PERSON", await fixture.ReasonOfAsync("resident status --key phone"));
+        await fixture.DoAsync("resident status --key camera");
 
         await fixture.DoAsync("device remove camera --key cem");
 
-        Assert.Equal("NOT_A_PERSON", await fixture.ReasonOfAsync("content pins --key camera"));
+        Assert.Equal("NOT_A_PERSON", await fixture.ReasonOfAsync("resident status --key camera"));
         Assert.Equal(1, (await fixture.DoAsync("device list cem")).GetProperty("devices").GetArrayLength());
     }
 

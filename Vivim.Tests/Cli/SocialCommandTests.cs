@@ -57,7 +57,7 @@ public sealed class SocialCommandTests : IAsyncLifetime
         await RunAsync($"label {post} spam --reason dislike --key eve");
         Assert.Equal((true, "LABEL_IGNORED"), await WhyAsync(post));
 
-        await RunAsync($"report {post} spam --key bob");
+        await RunAsync($"report {post} spam --public --key bob");
         await RunAsync($"label {post} spam --reason advertising --key labeler");
         Assert.Empty(await TextsAsync("feed --public --key bob"));
         await RunAsync($"appeal {post} {labeler} spam --reason mine --key bob", "NOT_THE_AUTHOR");

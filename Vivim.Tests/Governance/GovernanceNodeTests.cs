@@ -83,7 +83,7 @@ public sealed class GovernanceNodeTests : IDisposable
         ulong height;
         await using (var upgraded = await NodeProcess.StartAsync(files, $"{Quick}, {Idle}, testing.trial-rules = true"))
         {
-            await Pass(upgraded, "upgrade 5");
+            await Pass(upgraded, "upgrade 6");
             await Eventually.Async(async () => (await upgraded.Client.GetGovernanceAsync()).Upgrade?.Signals.Count == 1);
             height = (await upgraded.Client.GetGovernanceAsync()).Upgrade.Height;
             Assert.Empty((await upgraded.Client.GetStatusAsync()).Warnings);
@@ -94,13 +94,13 @@ public sealed class GovernanceNodeTests : IDisposable
         {
             var exit = await old.ExitAsync();
             var log = string.Join('\n', old.Output) + exit.Error;
-            Assert.Contains($"proposal 1 plans rules-version 5 from height {height}", log, StringComparison.Ordinal);
-            Assert.Contains($"height {height} needs rules-version 5, this program knows 4", exit.Error, StringComparison.Ordinal);
+            Assert.Contains($"proposal 1 plans rules-version 6 from height {height}", log, StringComparison.Ordinal);
+            Assert.Contains($"height {height} needs rules-version 6, this program knows 5", exit.Error, StringComparison.Ordinal);
         }
 
         await using var node = await NodeProcess.StartAsync(files, "testing.trial-rules = true");
         await node.RegisterPersonAsync();
-        Assert.Equal(5U, (await node.Client.GetGovernanceAsync()).RulesVersion);
+        Assert.Equal(6U, (await node.Client.GetGovernanceAsync()).RulesVersion);
     }
 
     [Fact]

@@ -227,11 +227,11 @@ public sealed class BlockValidityTests
     [Fact]
     public void Rules_this_program_lacks_are_named_before_anything_is_judged()
     {
-        var refused = Assert.Throws<RulesVersionUnknownException>(() => new TestChain(rulesVersion: 5));
+        var refused = Assert.Throws<RulesVersionUnknownException>(() => new TestChain(rulesVersion: 6));
         Assert.Equal(
-            (5U, "height 1 needs rules-version 5, this program knows 4: upgrade it"), (refused.Version, refused.Message));
+            (6U, "height 1 needs rules-version 6, this program knows 5: upgrade it"), (refused.Version, refused.Message));
 
-        Assert.Throws<RulesVersionUnknownException>(() => new ChainVerifier(TestChain.GenesisWith(new(), rulesVersion: 5)));
+        Assert.Throws<RulesVersionUnknownException>(() => new ChainVerifier(TestChain.GenesisWith(new(), rulesVersion: 6)));
         Assert.Throws<RulesVersionUnknownException>(() => ExecutionRules.For(0, 1));
     }
 

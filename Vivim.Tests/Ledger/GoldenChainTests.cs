@@ -36,6 +36,7 @@ public sealed class GoldenChainTests
         ["golden-chain-4/absence"] = StakeStories.MakeAbsence,
         ["golden-chain-4/threads"] = ThreadStory.MakeThreads,
         ["golden-chain-4/deletion"] = ThreadStory.MakeDeletion,
+        ["golden-chain-5/friends"] = FriendStory.Make,
     };
 
     public static TheoryData<string> Certified => [.. Stories.Keys];

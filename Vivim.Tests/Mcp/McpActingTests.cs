@@ -29,6 +29,19 @@ public sealed class McpActingTests(McpNode node) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_picture_that_cannot_be_cleaned_is_refused_unless_its_metadata_is_kept()
+    {
+        var (alice, _) = await node.RegisterTwo();
+        var client = await alice.Grant(AutonomyLevel.Autonomous);
+        var scan = await File.ReadAllBytesAsync(Repository.PathOf("tests", "media", "tagged.tif"));
+        var base64 = Convert.ToBase64String(scan);
+
+        Assert.Contains("keep_metadata", await client.Fail("create_content", new { base64 }));
+        var kept = await client.Call("create_content", new { base64, keep_metadata = true });
+        Assert.Equal("kept", $"{kept["result"]!["metadata"]}");
+    }
+
+    [Fact]
     public async Task A_reply_with_a_file_and_a_mention_is_the_persons_through_the_device()
     {
         var (alice, bob) = await node.RegisterTwo();
@@ -42,7 +55,7 @@ public sealed class McpActingTests(McpNode node) : IAsyncLifetime
             "create_post", new { text = $"Here, @{bob.Did}\r\n🌍", reply_to = $"{question}", quote = (string?)null, attachments });
 
         var posts = await alice.ListPosts();
-        Assert.Equal(["laptop", ""], posts.Select(post => post.Through));
+        Assert.Equal(["agent", ""], posts.Select(post => post.Through));
         Assert.Equal($"{done["result"]!["post"]}", posts[0].Id);
         Assert.Equal($"Here, @{bob.Did}\n🌍", posts[0].Text);
         Assert.Equal($"{question}", posts[0].ReplyTo);

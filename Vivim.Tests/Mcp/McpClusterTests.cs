@@ -37,7 +37,7 @@ public sealed class McpClusterTests(PreparedNetwork prepared) : IClassFixture<Pr
 
         var feed = await Eventually.ValueAsync(
             () => there.Call("read_feed"), now => now["posts"]!.AsArray().Count > 0, now => $"{now}");
-        Assert.Equal("laptop", $"{Assert.Single(feed["posts"]!.AsArray())!["through"]}");
+        Assert.Equal("agent", $"{Assert.Single(feed["posts"]!.AsArray())!["through"]}");
 
         await alice.Grants.RevokeAsync(Assert.Single(await alice.Grants.ListAsync()).Id);
 

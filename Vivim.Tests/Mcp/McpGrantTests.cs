@@ -79,7 +79,7 @@ public sealed class McpGrantTests(McpNode node)
         // The next grant removes the device that is left.
         await alice.Grant();
         Assert.NotEqual(grant.Device, Assert.Single((await node.Client.GetIdentityAsync(alice.Person.Did)).Devices).Key);
-        Assert.Equal("laptop", Assert.Single(await alice.ListPosts()).Through);
+        Assert.Equal("agent", Assert.Single(await alice.ListPosts()).Through);
         await node.Agents.AssertAuditPasses();
     }
 
@@ -127,7 +127,7 @@ public sealed class McpGrantTests(McpNode node)
     public async Task Only_the_signing_key_makes_a_working_grant_and_no_device_gains_a_permission_by_one()
     {
         var alice = await node.Register();
-        var phone = await AddDevice(alice, "device");
+        var phone = await AddDevice(alice, Device.MessagesPurpose);
         var agent = await AddDevice(alice, Device.AgentPurpose);
 
         var created = await new Vivim.Protocol.V1.Grants.GrantsClient(node.Gateway.Channel)
@@ -137,7 +137,7 @@ public sealed class McpGrantTests(McpNode node)
         var waiting =
             (long)(await (await alice.Grant(AutonomyLevel.Manual)).Call("create_post", new { text = "x" }))["decision"]!;
         await (alice with { Key = phone }).Approve(waiting).AssertRefused("SIGNER_NOT_AUTHORIZED");
-        await node.Client.Grants(agent).ListAsync().AssertRefused("NOT_A_PERSON");
+        await node.Client.Grants(agent).ListAsync().AssertRefused("SIGNER_NOT_AUTHORIZED");
         await node.Client.Grants(node.Gateway.OperatorKey).ListAsync().AssertRefused("NOT_A_PERSON");
         await alice.Grant(new CreateGrantRequest { Tools = { "label_post" } }).AssertRefused("no tool 'label_post'");
     }

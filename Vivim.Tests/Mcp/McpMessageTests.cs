@@ -43,9 +43,9 @@ public sealed class McpMessageTests(McpNode node) : IDisposable
         Assert.Equal(["direct"], await bob.Read(alice));
         Assert.Equal(["by MLS", "welcome"], bob.Texts(circle));
         Assert.Equal(["by MLS", "welcome", "without Bob"], await alice.Read(circle));
-        Assert.Equal("laptop", bob.Device.History.List(new() { Conversation = $"{alice.Did}" }).Single().Content.Ai);
+        Assert.Equal("agent", bob.Device.History.List(new() { Conversation = $"{alice.Did}" }).Single().Content.Ai);
         Assert.Equal("agent", bob.Device.History.List(new() { Conversation = circle }).First().Content.Ai);
-        Assert.Equal(["laptop"], (await bob.Device.ListAgentsAsync([$"{alice.Did}"], default))[$"{alice.Did}"]);
+        Assert.Equal(["agent"], (await bob.Device.ListAgentsAsync([$"{alice.Did}"], default))[$"{alice.Did}"]);
         Assert.Contains(
             "no circle", await client.Fail("send_message", new { to = "circle:x", text = "a" }), StringComparison.Ordinal);
 

@@ -36,7 +36,7 @@ public sealed class McpPruningTests : IDisposable
         using var again = VivimClient.Connect(second.Grpc);
         await (session with { Url = new Uri(second.Http.BaseAddress!, "mcp") }).Call("create_post", new { text = "x" });
 
-        Assert.Equal("laptop", Assert.Single(await (alice with { Client = again }).ListPosts()).Through);
+        Assert.Equal("agent", Assert.Single(await (alice with { Client = again }).ListPosts()).Through);
     }
 
     [Fact]

@@ -56,7 +56,7 @@ public sealed class McpRestartTests : IAsyncLifetime
         {
             var post = Assert.Single(posts, post => post.Id == $"{seen!["posted"]!["result"]!["post"]}");
             Assert.Equal($"Grüße 🌍 from {name}", post.Text);
-            Assert.Equal(name.StartsWith("stdio", StringComparison.Ordinal) ? "desktop" : "laptop", post.Through);
+            Assert.Equal("agent", post.Through);
             Assert.EndsWith($"| {post.Text}", $"{Assert.Single(seen!["questions"]!.AsArray())}");
             Assert.Equal("Before", $"{seen["feed"]!["posts"]!.AsArray()[^1]!["text"]}");
             Assert.Equal("All is quiet.", $"{seen["summary"]!["summary"]}");
@@ -110,7 +110,7 @@ public sealed class McpRestartTests : IAsyncLifetime
         Assert.Equal(HttpStatusCode.Unauthorized, (await client.Send("tools/list")).Status);
         Assert.Equal(GrantState.Revoked, Assert.Single(await alice.Grants.ListAsync()).State);
         Assert.Single(await alice.Grants.ListDecisionsAsync(new()));
-        Assert.Equal("laptop", Assert.Single(await alice.ListPosts()).Through);
+        Assert.Equal("agent", Assert.Single(await alice.ListPosts()).Through);
     }
 
     [Fact]

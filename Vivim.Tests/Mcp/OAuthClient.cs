@@ -77,6 +77,9 @@ internal sealed record OAuthClient(Uri Node)
     public Task<OAuthAnswer> Refresh(OAuthAnswer tokens) =>
         RequestTokens(new() { ["grant_type"] = "refresh_token", ["refresh_token"] = tokens["refresh_token"] });
 
+    public Task<OAuthAnswer> Revoke(string token) => Send(
+        HttpMethod.Post, "oauth/revoke", new FormUrlEncodedContent([new("token", token), new("client_id", Id)]));
+
     public McpSession Use(OAuthAnswer tokens) => new(new Uri(Node, "mcp"), tokens["access_token"]);
 
     public async Task<OAuthAnswer> Send(HttpMethod method, string path, HttpContent? body = null, string? token = null)

@@ -73,6 +73,8 @@ public sealed class OAuthPublicUrlTests : IDisposable
         folder.PathOf("data"),
         services => services.AddSingleton(_ => new ClientDocuments(host, TimeProvider.System)),
         ("public-url", Site),
+        ("residents.policy", "open"),
+        ("genesis.registration-work-bits", "0"),
         ("mcp.client-documents", documents),
         ("genesis.block-interval", "250ms"));
 }

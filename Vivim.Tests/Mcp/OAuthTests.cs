@@ -21,6 +21,26 @@ public sealed class OAuthTests(McpNode node)
 
     private Uri Root => node.Gateway.Http.BaseAddress!;
 
+    [Theory]
+    [InlineData("access_token")]
+    [InlineData("refresh_token")]
+    public async Task A_client_ends_its_grant_with_either_token(string kind)
+    {
+        var alice = await node.Register();
+        var client = await new OAuthClient(Root).Register();
+        var other = await new OAuthClient(Root).Register("Other");
+        var tokens = await client.Redeem(await client.Consent(alice));
+
+        Assert.Equal(HttpStatusCode.OK, (await client.Revoke("vmcp_unknown")).Status);
+        Assert.Equal("invalid_grant", (await other.Revoke(tokens[kind])).Error);
+        Assert.NotNull((await client.Use(tokens).Send("tools/list")).Result);
+
+        Assert.Equal(HttpStatusCode.OK, (await client.Revoke(tokens[kind])).Status);
+        Assert.Equal(HttpStatusCode.Unauthorized, (await client.Use(tokens).Send("tools/list")).Status);
+        Assert.Equal("invalid_grant", (await client.Refresh(tokens)).Error);
+        Assert.Equal(GrantState.Revoked, Assert.Single(await alice.Grants.ListAsync()).State);
+    }
+
     [Fact]
     public async Task A_client_finds_everything_from_the_challenge()
     {
@@ -38,6 +58,8 @@ public sealed class OAuthTests(McpNode node)
               "issuer": "{{Root}}",
               "authorization_endpoint": "{{Root}}oauth/authorize",
               "token_endpoint": "{{Root}}oauth/token",
+              "revocation_endpoint": "{{Root}}oauth/revoke",
+              "revocation_endpoint_auth_methods_supported": ["none"],
               "registration_endpoint": "{{Root}}oauth/register",
               "grant_types_supported": ["authorization_code", "refresh_token"],
               "response_types_supported": ["code"],
@@ -70,7 +92,7 @@ public sealed class OAuthTests(McpNode node)
         Assert.Equal(["Bearer", "read create_post offline_access"], new[] { first["token_type"], first["scope"] });
         Assert.InRange(int.Parse(first["expires_in"], null), 3_500, 3_600);
         await client.Use(first).Call("create_post", new { text = "signed in" });
-        Assert.Equal("laptop", Assert.Single(await alice.ListPosts()).Through);
+        Assert.Equal("agent", Assert.Single(await alice.ListPosts()).Through);
         var grant = Assert.Single(await alice.Grants.ListAsync());
         Assert.Equal(
             new SignedInClient { Name = @"<b>Tidy</b>\u{202E}\u{A}!", RedirectHost = "client.example" }, grant.Client);

@@ -74,6 +74,27 @@ public sealed class AccountTests(MessageNode node) : IClassFixture<MessageNode>,
     }
 
     [Fact]
+    public async Task A_callback_gets_the_recovery_code_before_the_registration_and_the_folder_never_has_it()
+    {
+        List<string> codes = [];
+        var options = CreateOptions("bot") with { OnRecoveryCode = TakeAsync };
+        await Assert.ThrowsAsync<IOException>(() => Account.OpenAsync(options));
+        using var account = await Account.OpenAsync(options);
+
+        Assert.Equal(2, codes.Count);
+        Assert.Null(await node.Client.FindAsync(RecoveryCode.Parse(codes[0])));
+        Assert.Equal(account.Did, await node.Client.FindAsync(RecoveryCode.Parse(codes[1])));
+        Assert.Empty(Directory.GetFiles(options.Folder, "recovery-code", SearchOption.AllDirectories));
+
+        async Task TakeAsync(string code)
+        {
+            codes.Add(code);
+            Assert.Null(await node.Client.FindAsync(RecoveryCode.Parse(code)));
+            if (codes.Count == 1) throw new IOException("the vault is full");
+        }
+    }
+
+    [Fact]
     public async Task Two_accounts_talk_directly_and_in_a_circle()
     {
         using var key = SigningKey.Generate();

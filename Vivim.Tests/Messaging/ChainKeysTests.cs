@@ -69,6 +69,8 @@ public sealed class ChainKeysTests
         public Task<KeyStanding?> ProveFormerKeyAsync(Did person, PublicKey key, CancellationToken cancellation) =>
             throw new NotSupportedException();
 
+        public Task<bool> ProveErasedAsync(Did person, CancellationToken cancellation) => throw new NotSupportedException();
+
         public Task<long?> FindKeyChangeMsAsync(Did person, CancellationToken cancellation) => throw new NotSupportedException();
 
         public Task<List<string>> ProveFriendsAsync(bool waits, CancellationToken cancellation) => throw new NotSupportedException();

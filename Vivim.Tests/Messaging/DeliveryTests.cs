@@ -52,7 +52,9 @@ public sealed class DeliveryTests(MessageNode node) : IClassFixture<MessageNode>
         Assert.Equal(0, (await bob.Sync()).Unreadable);
 
         await bob.Change(circle, RosterAction.Join);
-        Assert.Equal(4, (await bob.Sync()).Unreadable);
+
+        // The slip and its edit have left the log, so only the welcome and the deletion are missed.
+        Assert.Equal(2, (await bob.Sync()).Unreadable);
         Assert.All(ListGaps(bob, circle), gap => Assert.Equal((GapState.Requested, $"{alice.Did}"), (gap.Gap, gap.Sender)));
         await alice.Sync();
         Assert.Equal(DeliveryState.Sent, StateOf(alice, welcome));

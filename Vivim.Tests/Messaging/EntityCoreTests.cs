@@ -99,12 +99,34 @@ public sealed class EntityCoreTests : IDisposable
         Write(core);
         Assert.Equal(2, ReadAll().Count);
 
-        database.Transact(sql => Assert.Equal(1, EntryTable.PruneBefore(sql, CircleCore.SequenceAt(50))));
-        database.Transact(sql => Assert.Equal(1, EntryTable.DropExpired(sql, 200)));
+        database.Transact(sql => Assert.Equal(1, Retention.PruneBefore(sql, CircleCore.SequenceAt(50))));
+        database.Transact(sql => Assert.Equal(1, Retention.DropExpired(sql, 200)));
 
-        Assert.Equal([true, true, true, false], ReadAll().Select(row => row.Entry.Payload.IsEmpty));
-        database.Transact(sql => EntryTable.DeleteBefore(sql, EntryClass.Header, CircleCore.SequenceAt(200)));
-        Assert.Equal([EntryClass.Roster, EntryClass.Packet, EntryClass.Packet], ReadAll().Select(row => row.Class));
+        Assert.Equal([true, true, false], ReadAll().Select(row => row.Entry.Payload.IsEmpty));
+        Assert.Equal(CircleCore.SequenceAt(100), database.Read(sql => Retention.ReadFloor(sql, Id)));
+        database.Transact(sql => Retention.DeleteTracesBefore(sql, CircleCore.SequenceAt(200)));
+        Assert.Equal([EntryClass.Roster, EntryClass.Packet], ReadAll().Select(row => row.Class));
+    }
+
+    [Fact]
+    public void Only_its_sender_withdraws_an_entry_and_an_expired_commit_stays()
+    {
+        var core = Load();
+        var payload = new EntryPayload { PrivateMessage = ByteString.CopyFrom(new byte[10]) };
+        Append(core, circle.Creation);
+        Append(core, circle.Change(Alice, RosterAction.Invite, Bob));
+        Append(core, circle.Change(Bob, RosterAction.Join));
+        var ofAlice = Append(core, circle.Sign(Alice, new EntryBody { Packet = new() }, payload));
+        var ofBob = Append(core, circle.Sign(Bob, new EntryBody { Packet = new() }, payload));
+        Append(core, circle.Sign(Bob, new EntryBody { Packet = new(), Withdraws = { ofAlice, ofBob, ofAlice - 1 } }));
+        var restart = Append(core, circle.Sign(Bob, new EntryBody { Packet = new() { IsRestart = true }, ExpiresMs = 1 }, payload));
+        Write(core);
+        database.Transact(sql => Retention.DropExpired(sql, nowMs: 1));
+
+        var rows = ReadAll();
+        Assert.Equal([ofAlice], rows.Where(row => !row.Entry.Payload.IsEmpty).Select(row => row.Sequence));
+        Assert.Equal([ofBob], rows.Where(row => row.IsWithdrawn).Select(row => row.Sequence));
+        Assert.Equal(restart, rows[^1].Sequence);
     }
 
     [Fact]

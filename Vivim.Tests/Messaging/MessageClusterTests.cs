@@ -2,6 +2,7 @@ using System.Text;
 using Npgsql;
 using Vivim.Chats.Tables;
 using Vivim.Client;
+using Vivim.Devices.Events;
 using Vivim.Faults.Network;
 using Vivim.Messaging.Tables;
 using Vivim.Protocol.Keys;
@@ -62,6 +63,7 @@ public sealed class MessageClusterTests(PreparedNetwork prepared) : IClassFixtur
         Assert.DoesNotContain("secret ", tables, StringComparison.Ordinal);
         Assert.DoesNotContain(Convert.ToHexStringLower("secret "u8), tables, StringComparison.Ordinal);
         await AssertRepairsAfterRetention(alice, bob, circles[0]);
+        await AssertForgets(alice, bob, circles[1]);
         using var operatorKey = SigningKey.ReadFrom(Path.Combine(prepared.Network, "keys", "operator.key"));
         AssertCountsTotals();
         await AssertSharesResidents(first.Client.Residents(operatorKey), bob);
@@ -94,13 +96,35 @@ public sealed class MessageClusterTests(PreparedNetwork prepared) : IClassFixtur
         await alice.Change(circle, RosterAction.Remove, bob);
         await alice.Change(circle, RosterAction.Invite, bob);
         using var database = prepared.OpenTables(MessageData.Tables.SharedSchema);
-        database.Transact(sql => Assert.InRange(EntryTable.PruneBefore(sql, long.MaxValue), 1, int.MaxValue));
+        database.Transact(sql => Assert.InRange(Retention.PruneBefore(sql, long.MaxValue), 1, int.MaxValue));
 
         await bob.Change(circle, RosterAction.Join);
         foreach (var device in new[] { bob, alice, bob, alice }) await device.Sync();
 
         Assert.Equal("unread", bob.Texts(circle)[^1]);
         Assert.Equal(DeliveryState.Delivered, alice.Device.History.Find(unread.Id)[0].Delivery.State);
+    }
+
+    /// <summary>Covers the statements of withdrawals, expiry and confirmed headers on PostgreSQL.</summary>
+    private async Task AssertForgets(TestDevice alice, TestDevice bob, string circle)
+    {
+        const string CountLarge = "SELECT count(*) FROM circle_entry WHERE length(payload) > 50000";
+        var id = Conversation.FindCircle(circle)!;
+        using var database = prepared.OpenTables(MessageData.Tables.SharedSchema);
+        var regretted = await alice.Send(circle, new string('x', 50_000));
+        await bob.Sync();
+        Assert.Equal(3, database.Read(sql => sql.Number(CountLarge)));
+
+        await alice.Device.DeleteAsync(regretted, default);
+        await alice.Device.SendAsync(circle, TestDevice.Text("brief"), TimeSpan.FromHours(1), default);
+        await bob.Sync();
+        Assert.Equal(0, database.Read(sql => sql.Number(CountLarge)));
+
+        database.Transact(sql => Assert.Equal(1, Retention.DropExpired(sql, long.MaxValue)));
+        foreach (var device in new[] { alice, bob }) await (await device.Open()).Send(circle, "confirms all");
+        database.Transact(sql => Retention.PruneBefore(sql, long.MaxValue));
+        Assert.Contains(id, database.Read(Retention.ListTraced));
+        Assert.NotEmpty(database.Read(sql => Retention.ListConfirmed(sql, id)));
     }
 
     /// <summary>Repeats a message only if the device has not taken it, as a user would.</summary>

@@ -272,8 +272,9 @@ public sealed class MessageCommandTests : IAsyncLifetime
 
         await gateway.DisposeAsync();
         SqliteDatabase.Delete(folder.PathOf("data/messages.db"));
-        var export = Assert.Single(
-            Directory.GetFiles(folder.PathOf("backups"), "messages.export.db", SearchOption.AllDirectories));
+
+        // The node may have made a first backup by itself.
+        var export = Directory.GetFiles(folder.PathOf("backups"), "messages.export.db", SearchOption.AllDirectories).Max()!;
         File.Copy(export, folder.PathOf("data/messages.export.db"));
         await StartAsync();
 

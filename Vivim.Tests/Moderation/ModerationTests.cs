@@ -43,7 +43,10 @@ public sealed class ModerationTests(ModeratedNode node) : IClassFixture<Moderate
 
         await node.RunAsync("takedown", "add", $"{shared.Cid}", "--reason", "notice 18");
         Assert.Contains($"{shared.Cid} still covers", await node.RunAsync("takedown", "lift", post[..12]));
-        foreach (var file in files) Assert.Equal(file != shared.Cid, await node.ServesAsync(file));
+        // The edit has withdrawn the first text. Its attachment has a lasting pin.
+        var firstText = files[3];
+        await Eventually.Async(async () => !await node.ServesAsync(firstText));
+        foreach (var file in files) Assert.Equal(file != shared.Cid && file != firstText, await node.ServesAsync(file));
         Assert.True(await node.FindsAsync("aardvark"));
         Assert.Contains("lifted by did:key:", await node.RunAsync("takedown", "list", "--all"));
 

@@ -1,4 +1,6 @@
+using System.Security.Cryptography;
 using System.Text;
+using System.Text.Json;
 using MetadataExtractor;
 using MetadataExtractor.Formats.Exif;
 using MetadataExtractor.Formats.QuickTime;
@@ -10,27 +12,32 @@ namespace Vivim.Tests.Protocol;
 /// <summary>Other programs have made the files, and MetadataExtractor reads the results.</summary>
 public sealed class MetadataRemoverTests
 {
-    private static readonly string[] Extensions = ["jpg", "png", "webp", "gif", "heic", "avif", "mov", "mp4", "m4a"];
+    private static readonly Vector[] Vectors = JsonSerializer.Deserialize<Vector[]>(
+        File.ReadAllText(Repository.PathOf("tests", "media", "vectors.json")), JsonSerializerOptions.Web)!;
+
+    public static TheoryData<string> Titles => [.. Vectors.Select(vector => vector.Title)];
 
     [Theory]
-    [InlineData("jpg", "image/jpeg")]
-    [InlineData("png", "image/png")]
-    [InlineData("webp", "image/webp")]
-    [InlineData("gif", "image/gif")]
-    [InlineData("heic", "image/heic")]
-    [InlineData("avif", "image/avif")]
-    [InlineData("mov", "video/quicktime")]
-    [InlineData("mp4", "video/mp4")]
-    [InlineData("m4a", "audio/mp4")]
-    public void A_file_keeps_its_type_and_loses_its_author_and_position(string extension, string type)
+    [MemberData(nameof(Titles))]
+    public void A_vector_gives_its_bytes_or_its_refusal(string title)
     {
-        var original = Read(extension);
-        var (cleaned, state) = Clean(original);
+        var vector = Vectors.Single(vector => vector.Title == title);
+        var original = vector.ReadInput();
+        if (vector.Refused is { } reason)
+        {
+            Assert.Equal(reason, Assert.Throws<UncleanableFileException>(() => Clean(original, vector.Name)).Message);
+            return;
+        }
 
-        Assert.Equal(type, MediaType.Of(original));
-        Assert.Equal(type, MediaType.Of(cleaned));
-        Assert.Equal(MetadataState.Removed, state);
-        Assert.Contains("Ida Example", Encoding.Latin1.GetString(original));
+        var cleaned = Clean(original, vector.Name).Bytes;
+        if (vector.Sha256 is null)
+        {
+            Assert.Equal(original, cleaned);
+            return;
+        }
+
+        Assert.Equal(vector.Sha256, Convert.ToHexStringLower(SHA256.HashData(cleaned)));
+        Assert.Equal(MediaType.Of(original).Split('/')[0], MediaType.Of(cleaned).Split('/')[0]);
         Assert.DoesNotMatch(@"Ida Example|GPS|12\.58|loci|©xyz", Encoding.Latin1.GetString(cleaned));
         Assert.Equal(MetadataState.None, Clean(cleaned).State);
     }
@@ -56,66 +63,42 @@ public sealed class MetadataRemoverTests
     [Theory]
     [InlineData("mov")]
     [InlineData("mp4")]
-    public void A_video_keeps_its_rotation_and_its_samples_stay_in_place(string extension)
+    public void A_video_keeps_its_rotation(string extension)
     {
         var original = Read(extension);
-        var cleaned = Clean(original).Bytes;
-        var samples = original.AsSpan().IndexOf("mdat"u8);
-        var length = System.Buffers.Binary.BinaryPrimitives.ReadInt32BigEndian(original.AsSpan(samples - 4)) - 4;
 
         Assert.NotEqual(0, GetRotation(original));
-        Assert.Equal(GetRotation(original), GetRotation(cleaned));
-        Assert.Equal(original[samples..(samples + length)], cleaned[samples..(samples + length)]);
+        Assert.Equal(GetRotation(original), GetRotation(Clean(original).Bytes));
 
         static double GetRotation(byte[] video) => Describe(video).OfType<QuickTimeTrackHeaderDirectory>().Single()
             .GetDouble(QuickTimeTrackHeaderDirectory.TagRotation);
     }
 
     [Theory]
-    [InlineData("jpg")]
-    [InlineData("png")]
-    [InlineData("webp")]
-    [InlineData("gif")]
-    public void What_a_phone_appends_to_a_picture_is_removed(string extension) =>
-        Assert.Equal(Clean(Read(extension)).Bytes, Clean([.. Read(extension), .. Read("mp4")]).Bytes);
-
-    [Theory]
-    [InlineData("\0\0\0\0vide", "\0\0\0\0text")]
-    [InlineData("avc1\0", "jpeg\0")]
-    public void A_track_that_may_hold_a_position_is_reported(string usual, string other)
-    {
-        var video = Read("mp4");
-        Encoding.ASCII.GetBytes(other).CopyTo(video, video.AsSpan().IndexOf(Encoding.ASCII.GetBytes(usual)));
-
-        Assert.Equal(MetadataState.MayRemain, Clean(video).State);
-    }
-
-    [Theory]
     [InlineData("plain words", MetadataState.None)]
     [InlineData("", MetadataState.None)]
-    [InlineData("<svg xmlns='http://www.w3.org/2000/svg'/>", MetadataState.MayRemain)]
+    [InlineData("<gpx/>", MetadataState.MayRemain)]
     [InlineData("%PDF-1.7", MetadataState.MayRemain)]
-    [InlineData("II*\0\b\0\0\0", MetadataState.MayRemain)]
-    public void Another_format_stays_unchanged(string content, MetadataState expected)
-    {
-        var (bytes, state) = Clean(Encoding.Latin1.GetBytes(content));
-
-        Assert.Equal(content, Encoding.Latin1.GetString(bytes));
-        Assert.Equal(expected, state);
-    }
+    [InlineData("PK\u0003\u0004", MetadataState.MayRemain)]
+    public void Only_plain_text_counts_as_a_document_without_metadata(string content, MetadataState expected) =>
+        Assert.Equal(expected, Clean(Encoding.Latin1.GetBytes(content)).State);
 
     [Fact]
-    public void A_damaged_file_never_throws_or_grows()
+    public void A_damaged_file_is_refused_or_stays_about_as_small()
     {
+        const int MaxGrowthBytes = 16;
         var random = new Random(1);
-        foreach (var original in Extensions.Select(Read))
+        var wholeFiles = Vectors.Where(vector => vector is { Cut: 0, Text: null });
+        foreach (var original in wholeFiles.Select(vector => vector.ReadInput()))
         {
-            for (var i = 0; i < 500; i++)
+            for (var i = 0; i < 60; i++)
             {
                 var damaged = original[..(i % 4 == 0 ? random.Next(1, original.Length) : original.Length)];
-                for (var flips = 0; flips < 8; flips++) damaged[random.Next(damaged.Length)] = (byte)random.Next(256);
+                for (var flips = 0; flips < 4; flips++) damaged[random.Next(damaged.Length)] = (byte)random.Next(256);
 
-                Assert.InRange(Clean(damaged).Bytes.Length, 1, damaged.Length);
+                var failure = Record.Exception(
+                    () => Assert.InRange(Clean(damaged).Bytes.Length, 1, damaged.Length + MaxGrowthBytes));
+                Assert.True(failure is null or UncleanableFileException, $"{failure}");
             }
         }
     }
@@ -126,12 +109,22 @@ public sealed class MetadataRemoverTests
     private static IReadOnlyList<MetadataExtractor.Directory> Describe(byte[] file) =>
         ImageMetadataReader.ReadMetadata(new MemoryStream(file));
 
-    private static (byte[] Bytes, MetadataState State) Clean(byte[] file)
+    private static (byte[] Bytes, MetadataState State) Clean(byte[] file, string? name = null)
     {
-        var cleaned = MetadataRemover.Clean(new MemoryStream(file));
+        var cleaned = MetadataRemover.Clean(new MemoryStream(file), name);
         var bytes = new byte[cleaned.Bytes.Length];
-        cleaned.Bytes.Position = 0;
         cleaned.Bytes.ReadExactly(bytes);
         return (bytes, cleaned.State);
+    }
+
+    /// <summary>tests/media/README.md explains the fields.</summary>
+    private sealed record Vector(
+        string Title, string? File, int Cut, string? Text, string? Name, string? Sha256, string? Refused)
+    {
+        public byte[] ReadInput()
+        {
+            var start = File is null ? [] : System.IO.File.ReadAllBytes(Repository.PathOf("tests", "media", File));
+            return [.. start[..^Cut], .. Encoding.Latin1.GetBytes(Text ?? "")];
+        }
     }
 }

@@ -75,7 +75,10 @@ public sealed class LatestReleaseTests
         var released = new CliProcess(files) { Program = ["dotnet", LatestRelease.Cli] };
         await RunAsync(released, "key new ann", "id register --key ann");
         var request = (await current.RunAsync(node, "device add phone --for ann"))["request"];
-        await RunAsync(released, $"device approve phone {request} --allow message --key ann");
+        var approval = $"device approve phone {request} --allow message --key ann";
+        // It would put the device's name on the chain.
+        Assert.Contains("upgrade this program to 0.3.0", await released.FailAsync(node, approval), StringComparison.Ordinal);
+        await RunAsync(current, approval);
         await RunAsync(current, "draft set gone text --key phone", "draft set kept text --key phone", "sync --key phone");
         await RunAsync(released, "sync --key ann", "draft remove gone --key ann");
 

@@ -78,6 +78,8 @@ public sealed partial class SyncNodeTests
         var manifest = JsonNode.Parse(await File.ReadAllTextAsync($"{export}/account.json"))!;
         var lost = $"{new SampleFile(100, seed: 1).Cid}";
         manifest["files"]!.AsArray().Add(new JsonObject { ["cid"] = lost, ["reason"] = "", ["isPublished"] = false });
+        var formerAvatar = $"{new SampleFile(100, seed: 2).Cid}";
+        manifest["files"]!.AsArray().Add(new JsonObject { ["cid"] = formerAvatar, ["reason"] = "profile", ["isPublished"] = false });
         manifest["posts"]!.AsArray().Add(new string('0', 64));
         await File.WriteAllTextAsync($"{export}/account.json", $"{manifest}");
         await File.WriteAllTextAsync($"{export}/files/{lost}", "damaged");

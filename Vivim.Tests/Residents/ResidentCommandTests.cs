@@ -84,17 +84,15 @@ public sealed class ResidentCommandTests : IAsyncLifetime
         Assert.Empty((await RunAsync("content pins --key bob"))["pins"]!.AsArray());
     }
 
-    /// <summary>A new method for persons belongs into <see cref="ResidentMethods"/>, unless it stores nothing.</summary>
-    private void AssertOnlyReadsAreOpen()
+    /// <summary>A new method for persons needs residence, unless it stores nothing.</summary>
+    private static void AssertOnlyReadsAreOpen()
     {
         const string Reads = "Get|BatchGet|List|Read|Watch|Search|Explain|Feed|Recall|Prove|Verify|(Create)?Download";
-        const string Ends = "Abort|Remove|Forget|Stop|Delete|Revoke|Deny";
+        const string Ends = "Abort|Close|Remove|Forget|Stop|Delete|Revoke|Deny";
         const string CheckedElsewhere = @"UploadChunk|tus/|RestoreEntries|vivim\.v1\.(Sync|Residents|Moderation)";
-        var forPersons = gateway.Endpoints.Where(one => one.Metadata.GetMetadata<ForPersonsAttribute>() is not null)
-            .Select(PublicMethods.NameOf).OfType<string>().ToList();
+        var open = CallRights.All.Where(call => call.Value is { Audience: Audience.Persons, Residence: ResidenceNeed.None });
 
-        Assert.Empty(ResidentMethods.All.Except(forPersons));
-        Assert.All(forPersons.Except(ResidentMethods.All), name => Assert.Matches($"/({Reads}|{Ends}|{CheckedElsewhere})", name));
+        Assert.All(open, call => Assert.Matches($"/({Reads}|{Ends}|{CheckedElsewhere})", call.Key));
     }
 
     private async Task LoseTableAsync()

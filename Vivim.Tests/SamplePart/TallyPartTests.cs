@@ -33,7 +33,7 @@ public sealed class TallyPartTests
         await Eventually.Async(async () => (await workers.ListAsync(new(), again.By(again.OperatorKey))).Workers
             .Any(worker => worker.Type == TallyPart.Name && worker.HealthMessage.StartsWith("beside height", StringComparison.Ordinal)));
 
-        async Task<long> RaiseAsync(InnerGateway at) => (await new V1.Tally.TallyClient(at.Channel).RaiseAsync(new(), at.By(key))).Total;
+        async Task<long> RaiseAsync(InnerGateway at) => (await new V1.Tally.TallyClient(at.Channel).RaiseAsync(new(), at.By(at.OperatorKey))).Total;
     }
 
     [Fact]

@@ -4,7 +4,6 @@ using Vivim.Gateway.Callers;
 
 namespace Vivim.Tests.SamplePart;
 
-[ForPersons]
 internal sealed class TallyService(Offered<ITallies> tallies) : V1.Tally.TallyBase
 {
     public override async Task<V1.RaiseResponse> Raise(V1.RaiseRequest request, ServerCallContext context) =>

@@ -1,6 +1,7 @@
 using System.Text;
 using Microsoft.Data.Sqlite;
 using Vivim.Client;
+using Vivim.Moderation.Review;
 using Vivim.Protocol;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Keys;
@@ -26,6 +27,7 @@ public sealed class AccountDeletionTests : IAsyncLifetime
     private TestDevice bob = null!;
     private TestDevice cy = null!;
     private Did ann;
+    private string band = "";
 
     public async ValueTask InitializeAsync()
     {
@@ -51,11 +53,17 @@ public sealed class AccountDeletionTests : IAsyncLifetime
         var circle = await bob.CreateCircle(CircleKind.Public);
         var post = await Live(circle);
         await Eventually.Async(() => IsShown(node: 0));
-        await operators.Clients[0].Moderation(bob.Key).SubmitReportAsync(new() { Target = post, Reason = ReportReason.Other });
+        var moderation = operators.Clients[0].Moderation(operators.Nodes[0].OperatorKey);
+        var report = await operators.Clients[0].Moderation(bob.Key).SubmitReportAsync(new() { Target = post, Reason = ReportReason.Other });
+        await moderation.DismissReportsAsync(new() { Ids = { report.Id } });
+        var threat = $"{(await operators.Run("post a-threat --key ann", Home))["transactionId"]}";
+        await operators.Clients[Home].Moderation(cy.Key).SubmitReportAsync(new() { Target = threat, Reason = ReportReason.Abuse });
+        var release = await Assert.ThrowsAsync<VivimException>(() => Change(band, RosterAction.Release, ann));
+        Assert.Contains("is not erased", release.Message, StringComparison.Ordinal);
 
         var (_, _, question) = await operators.Invoke("account delete --key ann", Home);
         Assert.Contains("The chain keeps", question, StringComparison.Ordinal);
-        Assert.Contains("your circles choir", question, StringComparison.Ordinal);
+        Assert.Contains("choir", question, StringComparison.Ordinal);
         await operators.Run("account delete --yes --key ann", Home);
         await AssertHidden();
         Assert.Equal("ACCOUNT_DELETED", await operators.Reason("post more --key ann", Home));
@@ -89,6 +97,8 @@ public sealed class AccountDeletionTests : IAsyncLifetime
         }
 
         Assert.True(await Serves(Home, shared.Cid));
+        var queue = await operators.Nodes[Home].Node.Offers.Require<QueueReview>().List(0, default);
+        Assert.Equal("a-threat", queue.Items.SelectMany(item => item.Reports).Single().Snapshot.Text);
         await AssertOthersGoOn(circle);
     }
 
@@ -113,6 +123,15 @@ public sealed class AccountDeletionTests : IAsyncLifetime
         ];
         foreach (var command in commands) await operators.Run($"{command} --key ann", Home);
         await Change(circle, RosterAction.Invite, ann, cy.Did);
+        band = $"circle:{(await operators.Run("circle create band --visibility private --key ann", Home))["id"]}";
+        await operators.Run($"circle invite {band} {bob.Did} --key ann", Home);
+        await Eventually.Async(async () =>
+        {
+            await bob.Sync();
+            return bob.Device.History.ListCircles().Any(known => known.Conversation == band);
+        });
+        await bob.Change(band, RosterAction.Join);
+        await operators.Run($"follow {bob.Did} --key ann", Home);
         await Eventually.Async(async () => (await operators.Invoke($"circle join {circle} --key ann", Home)).ExitCode == 0);
         await cy.Sync();
         await cy.Change(circle, RosterAction.Join);
@@ -131,6 +150,9 @@ public sealed class AccountDeletionTests : IAsyncLifetime
         {
             Assert.Empty((await operators.Clients[node].PublicFeeds().ListAsync(FeedKind.Public)).Posts);
             Assert.False(await Serves(node, picture.Cid));
+            var followers = await operators.Clients[node].ListFollowersAsync(bob.Did);
+            Assert.Empty(followers.Followers);
+            Assert.Equal(0U, followers.Total + (await operators.Clients[node].GetAccountAsync(bob.Did)).Followers);
         }
 
         Assert.True(await Serves(Home, shared.Cid));
@@ -147,6 +169,13 @@ public sealed class AccountDeletionTests : IAsyncLifetime
         await Change(circle, RosterAction.Remove, ann);
         await cy.Send(circle, "A pity");
         await Eventually.Async(async () => (await bob.Read(circle)).Contains("A pity"));
+
+        // Only an admin may invite to her private circle. Cy checks at the other operator that it has rightly passed on.
+        await Change(band, RosterAction.Invite, cy.Did);
+        await cy.Sync();
+        await cy.Change(band, RosterAction.Join);
+        var roster = cy.Device.History.ListCircles().Single(known => known.Conversation == band).Roster;
+        Assert.Equal([$"Owner {bob.Did}", $"Member {cy.Did}"], roster.Members.Select(one => $"{one.Role} {one.Person}"));
     }
 
     private Task Change(string circle, RosterAction action, params Did[] persons) => bob.Device.ChangeCircleAsync(
@@ -170,7 +199,8 @@ public sealed class AccountDeletionTests : IAsyncLifetime
         (string File, string Rows)[] places =
         [
             ("messages", "mailbox WHERE owner"), ("messages", "circle_member WHERE person"),
-            ("messages", "circle_entry WHERE class IN (1, 2, 4) AND sender"), ("sync", "sync_operation WHERE person"),
+            ("messages", "circle_entry WHERE class IN (1, 2, 4) AND audience = '' AND length(payload) > 0 AND sender"),
+            ("sync", "sync_operation WHERE person"),
             ("sync", "sync_checkpoint WHERE person"), ("sync", "sync_log WHERE person"),
             ("chat", "chat_thread WHERE owner"), ("agents", "agent_grant WHERE owner"), ("residents", "resident WHERE person"),
             ("content", "claim WHERE expires_at_ms IS NULL AND owner"), ("content", "preference WHERE owner"),

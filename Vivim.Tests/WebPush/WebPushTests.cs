@@ -183,7 +183,8 @@ public sealed class WebPushTests(PushNode node) : IClassFixture<PushNode>
         }
 
         var ofAgent = await Assert.ThrowsAsync<RpcException>(() => node.Subscribe(agent));
-        Assert.Contains("only a person gets pushes", ofAgent.Message, StringComparison.Ordinal);
+        Assert.Equal(StatusCode.PermissionDenied, ofAgent.StatusCode);
+        Assert.Contains("an AI's device may not do this", ofAgent.Message, StringComparison.Ordinal);
         await bob.Send(alice, "one");
         Assert.Equal($"message {bob.Did}", await browser.Next());
         await browser.Unsubscribe(node.Gateway.Grpc);

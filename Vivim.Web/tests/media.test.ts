@@ -1,92 +1,46 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { concat, Invalid, u32, u64, utf8 } from "@vivim/client/internal/protocol/encoding.ts";
-import { cleanGif } from "../src/media/gif.ts";
-import { cleanMovie } from "../src/media/movie.ts";
-import { findMovingType, toLatin1 } from "../src/media/type.ts";
-import { ANIMATED, locateTagged, SUBTITLED } from "./support/media.ts";
+import { findMovingType } from "../src/media/type.ts";
+import { checkPixels, type Fit } from "../src/pictures/measure.ts";
+import { HUGE, locateTagged } from "./support/media.ts";
 
-const readTagged = (extension: string) => new Uint8Array(readFileSync(locateTagged(extension)));
+const readTagged = (extension: string) => readFileSync(locateTagged(extension));
+const check = (bytes: Uint8Array): Promise<Fit> => checkPixels(new Blob([new Uint8Array(bytes)]));
 
-function box(type: string, ...parts: (Uint8Array | string)[]): Uint8Array<ArrayBuffer> {
-  const body = concat(...parts.map((part) => (typeof part === "string" ? utf8(part) : part)));
-  return concat(u32(8 + body.length), utf8(type), body);
-}
-
-function createMovie(handler: string, description: string): Uint8Array<ArrayBuffer> {
-  const table = box("minf", box("stbl", box("stsd", description)));
-  return box("moov", box("trak", box("mdia", box("hdlr", new Uint8Array(8), handler), table)));
-}
-
-async function clean(
-  bytes: Uint8Array<ArrayBuffer>,
-): Promise<{ bytes: Uint8Array<ArrayBuffer>; mayHaveMetadata: boolean }> {
-  const { file, mayHaveMetadata } = await cleanMovie(new Blob([bytes]));
-  return { bytes: new Uint8Array(await file.arrayBuffer()), mayHaveMetadata };
+/** Overwrites the bytes that lie at an offset from a mark. */
+function patch(bytes: Buffer, mark: string, offset: number, hex: string): Buffer {
+  bytes.write(hex, bytes.lastIndexOf(mark, undefined, "latin1") + offset, "hex");
+  return bytes;
 }
 
 test("the first bytes tell a video from a photo and from sound in the same container", () => {
-  const types = { gif: "image/gif", mp4: "video/mp4", mov: "video/quicktime" };
+  const types = { gif: "image/gif", mp4: "video/mp4", mov: "video/quicktime", webm: "video/webm" };
   for (const [extension, type] of Object.entries(types)) assert.equal(findMovingType(readTagged(extension)), type);
-  for (const extension of ["heic", "avif", "m4a", "jpg"])
+  for (const extension of ["heic", "avif", "m4a", "jpg", "mkv"])
     assert.equal(findMovingType(readTagged(extension)), undefined);
   assert.equal(findMovingType(new Uint8Array()), undefined);
 });
 
-test("a GIF loses its comment, its XMP and what follows it, and keeps looping", () => {
-  const original = readFileSync(ANIMATED);
-  const cleaned = cleanGif(concat(original, utf8("a trailer")));
-  assert.match(toLatin1(original), /Ida Example/);
-  assert.doesNotMatch(toLatin1(cleaned), /Ida Example|XMP|a trailer/);
-  assert.match(toLatin1(cleaned), /NETSCAPE/);
-  assert.deepEqual(cleanGif(cleaned), cleaned);
-});
-
-test("a video loses its author and its position, and keeps its size", async () => {
-  for (const original of ["mp4", "mov"].map(readTagged)) {
-    const cleaned = await clean(original);
-    assert.match(toLatin1(original), /Ida Example/);
-    assert.doesNotMatch(toLatin1(cleaned.bytes), /Ida Example|udta/);
-    assert.equal(cleaned.bytes.length, original.length);
-    assert.equal(cleaned.mayHaveMetadata, false);
-    assert.deepEqual(await clean(cleaned.bytes), cleaned);
+test("a picture may be decoded only if its headers state a size within the limit", async () => {
+  for (const extension of ["jpg", "png", "gif", "webp", "heic", "avif"]) {
+    assert.equal(await check(readTagged(extension)), "fits", extension);
+    assert.equal(await check(readTagged(extension).subarray(0, 18)), "unknown", extension);
   }
-});
+  assert.equal(await check(readTagged("tif")), "unknown");
+  assert.equal(await check(patch(readTagged("png"), "IHDR", 4, "0000200000002000")), "fits");
 
-test("times of both widths are erased, and boxes with a long or an open size", async () => {
-  const fill = (length: number, byte: number) => new Uint8Array(length).fill(byte);
-  const build = (byte: number, type: string) =>
-    concat(
-      box(
-        "moov",
-        box("mvhd", u32(0), fill(8, byte), "kept"),
-        box("trak", box("tkhd", u32(1 << 24), fill(16, byte), "kept")),
-      ),
-      concat(u32(1), utf8(type), u64(20n), fill(4, byte)),
-      concat(u32(0), utf8(type), fill(5, byte)),
-    );
-  assert.deepEqual((await clean(build(7, "uuid"))).bytes, build(0, "free"));
-});
-
-test("a track that may hold a route is reported", async () => {
-  assert.equal((await clean(new Uint8Array(readFileSync(SUBTITLED)))).mayHaveMetadata, true);
-  for (const [handler, description, expected] of [
-    ["vide", "avc1", false],
-    ["vide", "jpeg", true],
-    ["soun", "mp4a", false],
-    ["meta", "mebx orientation", false],
-    ["meta", "mebx location", true],
-    ["meta", "gpmd", true],
-  ] as const) {
-    assert.equal((await clean(createMovie(handler, description))).mayHaveMetadata, expected, description);
-  }
-});
-
-test("a file that is cut short is damaged", async () => {
-  const gif = readTagged("gif");
-  for (let length = 0; length < gif.length; length++) assert.throws(() => cleanGif(gif.subarray(0, length)), Invalid);
-  await assert.rejects(clean(readTagged("mp4").slice(0, -20)), Invalid);
-  await assert.rejects(clean(concat(u32(1), utf8("mdat"), u32(0))), Invalid);
-  await assert.rejects(clean(box("moov", box("mvhd", u32(0)))), Invalid);
+  const tooLarge = {
+    png: readFileSync(HUGE),
+    "png, by one row": patch(readTagged("png"), "IHDR", 4, "0000200000002001"),
+    jpeg: patch(readTagged("jpg"), "\xFF\xC0", 5, "4e204e20"),
+    "gif screen": patch(readTagged("gif"), "GIF89a", 6, "204e204e"),
+    "gif frame": patch(readTagged("gif"), ",\0\0\0\0", 5, "204e204e"),
+    webp: patch(readTagged("webp"), "VP8X", 12, "204e00204e00"),
+    "lossy webp": patch(Buffer.from("RIFF....WEBPVP8 ".padEnd(30)), "VP8 ", 14, "ff3fff3f"),
+    "lossless webp": patch(Buffer.from("RIFF....WEBPVP8L".padEnd(30)), "VP8L", 9, "ffffff0f"),
+    avif: patch(readTagged("avif"), "ispe", 8, "00004e2000004e20"),
+    "bmp, from the top": patch(Buffer.from("BM".padEnd(30)), "BM", 14, "28000000204e0000e0b1ffff"),
+  };
+  for (const [name, bytes] of Object.entries(tooLarge)) assert.equal(await check(bytes), "too-large", name);
 });

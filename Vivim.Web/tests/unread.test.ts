@@ -76,7 +76,7 @@ async function createChat() {
 
 /** Stores concurrent writes of other devices. */
 async function receiveEntry(document: string, name: string, ...values: string[]): Promise<void> {
-  const live = values.map((value) => ({ id: createId(), clock: 1n, value }));
+  const live = values.map((value) => ({ id: createId(), clock: BigInt(Date.now()) * 1_000n, value }));
   await (await openReplica()).put("registers", { key: [document, name, ""], live, replaced: new Set() });
   await applyChats();
 }
@@ -199,6 +199,13 @@ test("another device's deletion spares later messages, and a waiting one", async
   deepEqual(await chat.listTexts(), ["new", "waiting"]);
   await deleteChat(chat.id);
   deepEqual(await chat.listTexts(), ["waiting"]);
+});
+
+test("a deletion that reaches into the future has no effect", async () => {
+  const chat = await createChat();
+  await receiveEntry("reads", `deleted:${chat.id}`, `${(Date.now() + 3_600_000) * 1_000}:0`);
+  await chat.hear("new");
+  deepEqual(await chat.listTexts(), ["new"]);
 });
 
 test("a moved circle keeps its timer until its successor has one", async () => {

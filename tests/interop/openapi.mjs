@@ -33,7 +33,7 @@ function declarationAt([number, index, ...rest], proto, schema) {
 const set = compile();
 const registry = createFileRegistry(set);
 const http = registry.getExtension("google.api.http");
-const publicMethods = readFileSync(join(root, "Vivim.Gateway/Callers/PublicMethods.cs"), "utf8");
+const rights = readFileSync(join(root, "Vivim.Gateway/Callers/CallRights.cs"), "utf8");
 const comments = new Map(set.file.filter(file => file.package === "vivim.v1").flatMap(file => file.sourceCodeInfo.location
   .filter(location => location.leadingComments)
   .map(({ path, leadingComments }) => [declarationAt(path, file, FileDescriptorProtoSchema), leadingComments])));
@@ -123,12 +123,10 @@ const streamOf = schema => ({
 });
 const lastEventId = { name: "Last-Event-ID", in: "header", description: "Replaces `from` for server-sent events.", schema: string };
 
-// These public methods answer as the caller wants to see things, so a generated client must still send its token.
-const personalMethods = /\/(ListPosts|BatchGetPosts|SearchPeople)$/;
-
+// A reader's call answers as the caller wants to see things, so a generated client must still send its token.
 function securityOf(method) {
-  if (!publicMethods.includes(`"${method}"`)) return [{ token: [] }];
-  return personalMethods.test(method) ? [{ token: [] }, {}] : [];
+  if (rights.includes(`["${method}"] = Anybody`)) return [];
+  return rights.includes(`["${method}"] = Reader`) ? [{ token: [] }, {}] : [{ token: [] }];
 }
 
 // A query gives the fields of a message one by one, as in filter.key.

@@ -7,6 +7,7 @@ using Vivim.Devices.Events;
 using Vivim.Protocol;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.Content;
+using Vivim.Protocol.Media;
 using Vivim.Protocol.State;
 using V1 = Vivim.Protocol.V1;
 
@@ -55,6 +56,19 @@ internal sealed class AssistantActs(CommandContext context, Person person, Messa
     private static V1.SocialMessage CreateText(string text) =>
         new() { Type = V1.MessageType.Text, Content = new() { Text = text } };
 
+    private static Stream Clean(Stream file, string cid)
+    {
+        try
+        {
+            return MetadataRemover.Clean(file).Bytes;
+        }
+        catch (UncleanableFileException e)
+        {
+            var message = e.Explain(cid, "vivim post --keep-metadata");
+            throw new CommandFailedException(UncleanableFileException.Reason, message, e);
+        }
+    }
+
     private async Task<string> PostAsync(JsonObject arguments, CancellationToken cancellationToken)
     {
         var text = ReadText(arguments, "content");
@@ -69,7 +83,8 @@ internal sealed class AssistantActs(CommandContext context, Person person, Messa
         var message = new V1.SocialMessage(CreateText(text)) { IsPost = true };
         foreach (var cid in ReadList(arguments, "attachments"))
         {
-            await using var file = await FetchAsync(cid, cancellationToken);
+            await using var fetched = await FetchAsync(cid, cancellationToken);
+            var file = Clean(fetched, cid);
             if (conversation is null) attachments.Add(await person.AttachAsync(file, cancellationToken: cancellationToken));
             else message.Attachments.Add(await device.Attachments.UploadAsync(file, "attachment", cancellationToken));
         }
@@ -110,10 +125,7 @@ internal sealed class AssistantActs(CommandContext context, Person person, Messa
     private async Task<string> BefriendAsync(JsonObject arguments, CancellationToken cancellationToken)
     {
         var other = CircleFields.ParsePerson(ReadText(arguments, "did"));
-        var key = SocialKey.Friendship(person.Did, other);
-        var value = (await ProofCommands.LatestFactAsync(context, key, cancellationToken)).ValueOf(key);
-        var isAsked = value is { } bytes && FriendshipRecord.FromBytes(bytes.Span) is { IsAccepted: false } open
-            && open.Requester == other;
+        var isAsked = (await person.GetFriendshipAsync(other, cancellationToken)).State == V1.FriendState.Incoming;
         var step = isAsked ? V1.FriendshipStep.Accept : V1.FriendshipStep.Request;
         await person.ChangeFriendshipAsync(other, step, cancellationToken);
         var outcome = isAsked ? "The two are friends now." : "The friend request is sent.";

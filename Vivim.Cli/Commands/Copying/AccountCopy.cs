@@ -42,15 +42,8 @@ internal sealed record CopiedFile(string Cid, string MediaType, string Name, str
 /// <param name="Text">Null if the export lacks it.</param>
 internal sealed record CopiedVersion(string? Text, IReadOnlyList<CopiedFile> Files);
 
-/// <param name="EarlierVersions">Oldest first.</param>
 internal sealed record CopiedPost(
-    string Id,
-    string Time,
-    string? Text,
-    IReadOnlyList<CopiedFile> Files,
-    string? ReplyTo,
-    string? Quote,
-    IReadOnlyList<CopiedVersion> EarlierVersions);
+    string Id, string Time, string? Text, IReadOnlyList<CopiedFile> Files, string? ReplyTo, string? Quote);
 
 /// <param name="Id">That of a conversation, or <c>assistant:</c> and that of a thread.</param>
 /// <param name="Path">Of its page.</param>

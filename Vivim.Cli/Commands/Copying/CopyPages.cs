@@ -84,11 +84,10 @@ internal static partial class CopyPages
         var reply = post.ReplyTo is null ? "" : $", replies to {RenderCode(post.ReplyTo)}";
         var verb = post is { Text: "", Files: [] } ? "reposts" : "quotes";
         var quote = post.Quote is null ? "" : $", {verb} {RenderCode(post.Quote)}";
-        var earlier = post.EarlierVersions.Select(one => RenderText(one.Text) + RenderFiles(one.Files, root: ""));
         return RenderArticle(
             post.Id,
             RenderTime(post.Time) + reply + quote,
-            RenderText(post.Text) + RenderFiles(post.Files, root: "") + RenderEarlier(earlier));
+            RenderText(post.Text) + RenderFiles(post.Files, root: ""));
     }
 
     private static string RenderMessage(CopiedMessage message)

@@ -63,9 +63,8 @@ internal sealed class PublicCopier(VivimClient client, Did person, FileCopier fi
         var time = AccountCopy.FormatTime(record.TimeMs);
         var start = $"media/{time[..10]}";
         var latest = Copy(record.Latest, start);
-        var earlier = post.Earlier.ConvertAll(revision => Copy(revision, start));
         return new CopiedPost(
-            $"{post.Id}", time, latest.Text, latest.Files, record.ReplyTo?.Id.ToString(), record.Quote?.Id.ToString(), earlier);
+            $"{post.Id}", time, latest.Text, latest.Files, record.ReplyTo?.Id.ToString(), record.Quote?.Id.ToString());
     }
 
     private CopiedVersion Copy(Revision revision, string start)

@@ -18,7 +18,7 @@ internal static class CircleViews
         var command = new Command("list", "List your circles and invitations") { listed };
         return vivim.ReadMessages(command, async (device, context, cancellationToken) =>
         {
-            var rosters = device.ListCircles(V1.CircleRole.Invited).ToDictionary(roster => roster.Circle);
+            var rosters = await ListRostersAsync(context, device, wanted: null, cancellationToken);
             var found = context.Arguments.GetValue(listed)
                 ? await ListPublicAsync(context, cancellationToken)
                 : rosters.Values.Select(Summarize);
@@ -46,7 +46,8 @@ internal static class CircleViews
         var command = new Command("show", "Show a circle and its members") { circle };
         return vivim.Message(command, async (device, context, cancellationToken) =>
         {
-            var roster = device.FindCircle(context.Arguments.GetRequiredValue(circle), V1.CircleRole.Invited);
+            var id = device.FindCircle(context.Arguments.GetRequiredValue(circle), V1.CircleRole.Invited).Circle;
+            var roster = (await ListRostersAsync(context, device, id, cancellationToken))[id];
             var persons = roster.Members.Select(one => one.Person);
             var output = await MessageOutput.CreateAsync(context, device, persons, cancellationToken);
             var agents = await device.ListAgentsAsync([.. persons], cancellationToken);
@@ -94,6 +95,23 @@ internal static class CircleViews
         }
 
         return circles;
+    }
+
+    /// <summary>Lists the rosters of the person's circles, or of one, without erased accounts.</summary>
+    private static async Task<Dictionary<string, V1.Roster>> ListRostersAsync(
+        CommandContext context, MessageDevice device, string? wanted, CancellationToken cancellationToken)
+    {
+        var ids = ListWanted().Select(roster => roster.Circle).ToList();
+        var erased = context.IsOffline || ids.Count == 0 ? new HashSet<string>() : await device.DropErasedAsync(ids, cancellationToken);
+        return ListWanted().ToDictionary(roster => roster.Circle, roster =>
+        {
+            var shown = roster.Clone();
+            foreach (var member in roster.Members.Where(one => erased.Contains(one.Person))) shown.Members.Remove(member);
+            return shown;
+        });
+
+        IEnumerable<V1.Roster> ListWanted() =>
+            device.ListCircles(V1.CircleRole.Invited).Where(roster => wanted is null || roster.Circle == wanted);
     }
 
     private static void WarnOfLoss(CommandContext context, KnownCircle circle, MessageOutput output)

@@ -6,7 +6,6 @@ using Vivim.Devices.Events;
 using Vivim.Protocol;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Input;
-using Vivim.Protocol.Media;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands.Messages;
@@ -47,6 +46,7 @@ internal sealed record MessageDraft(string Text, string Language, FileInfo[] Fil
         }
 
         var message = Build();
+        AttachmentCleaning.RequireCleanable(context, Files);
         Sent sent;
         try
         {
@@ -83,17 +83,9 @@ internal sealed record MessageDraft(string Text, string Language, FileInfo[] Fil
         CommandContext context, MessageDevice device, FileInfo file, CancellationToken cancellationToken)
     {
         await using var bytes = RegularFile.Open(file.FullName);
-        var cleaned = context.Arguments.GetValue(AttachmentUpload.KeepMetadata) ? null : MetadataRemover.Clean(bytes);
-        if (cleaned?.State == MetadataState.Removed)
-        {
-            context.Terminal.Remark($"Removed the metadata of {file}, such as when and where it was taken.");
-        }
-        else if (cleaned?.State == MetadataState.MayRemain)
-        {
-            context.Terminal.Warn($"{file} cannot be fully cleaned, so it may reveal a GPS position or an author");
-        }
-
-        return await device.Attachments.UploadAsync(cleaned?.Bytes ?? bytes, file.Name, cancellationToken);
+        var cleaned = AttachmentCleaning.Clean(context, file, bytes);
+        AttachmentCleaning.Report(context, file, cleaned.State, context.Terminal.Warn);
+        return await device.Attachments.UploadAsync(cleaned.Bytes, file.Name, cancellationToken);
     }
 
     private V1.SocialMessage Build()

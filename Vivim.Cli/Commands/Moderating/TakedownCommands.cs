@@ -25,8 +25,15 @@ internal static class TakedownCommands
     {
         if (context.Terminal.IsJson) return;
         using var key = context.OpenKey();
-        var own = await context.Client.Moderation(key).ListOwnTakedownsAsync(cancellationToken);
-        if (own.Count > 0) context.Terminal.Remark($"This operator has taken something of yours down: vivim takedown mine");
+        try
+        {
+            var own = await context.Client.Moderation(key).ListOwnTakedownsAsync(cancellationToken);
+            if (own.Count > 0) context.Terminal.Remark($"This operator has taken something of yours down: vivim takedown mine");
+        }
+        catch (VivimException e) when (e.Reason == ErrorReason.SignerNotAuthorized.Name)
+        {
+            // The person hears of it on a device that may know.
+        }
     }
 
     private static Command Add(CommandRunner vivim)

@@ -16,9 +16,9 @@ internal static class AccountDeletion
 {
     private const string Consequences =
         "Nodes hide the account at once, and erase its texts, files, messages, threads and grants after 72 hours. "
-        + "All its devices and AI clients are signed out, and its pushes stop. It still counts as a follower of those it follows. "
-        + "The chain keeps its DID, keys, device names and domain, and whom it followed, answered, paid or reacted to, and when. "
-        + "Others keep the messages and files that they have. "
+        + "All its devices and AI clients are signed out, and its pushes stop. "
+        + "The chain keeps its DID, keys, devices and domain, and whom it followed, answered, paid or reacted to, and when. "
+        + "Others keep the messages and files that they have, and open reports keep their evidence. "
         + "For a copy that you can read, first run: vivim account export FOLDER --private";
 
     public static Command Build(CommandRunner vivim)
@@ -72,19 +72,16 @@ internal static class AccountDeletion
         if (await DescribeTokensAsync(context.Client, person, cancellationToken) is { } tokens) losses.Add(tokens);
         using var key = context.OpenKey();
         if (identity.Deletion is not null) return losses;
-        if (!DeviceFolder.Exists(context, key))
-        {
-            // Rosters are encrypted, so only a device that has synced knows them.
-            losses.Add("This machine does not know your circles. If you own any, nobody could take them over; hand them over first");
-            return losses;
-        }
+        if (!DeviceFolder.Exists(context, key)) return losses;
 
         using var device = await DeviceFolder.OpenAsync(context, key, cancellationToken);
         await device.SyncAsync(MailboxClaim.IfMissing, cancellationToken);
         var owned = device.ListCircles(V1.CircleRole.Owner).Select(circle => circle.ShownName()).ToList();
         if (owned.Count > 0)
         {
-            losses.Add($"Nobody could take over your circles {string.Join(", ", owned)}; hand them over first, see: vivim circle --help");
+            losses.Add(
+                $"After 72 hours, your circles {string.Join(", ", owned)} pass to their oldest admin or member; "
+                + "to choose who, see: vivim circle --help");
         }
 
         return losses;

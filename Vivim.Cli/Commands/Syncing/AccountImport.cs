@@ -69,14 +69,15 @@ internal static class AccountImport
         }
     }
 
-    /// <summary>Adds the export's pins to the published files, without those of posts that have been deleted since.</summary>
+    /// <summary>Adds the export's pins to the published files, without those that have been deleted or replaced since.</summary>
     private static Dictionary<Cid, string> ChooseFiles(AccountManifest? manifest, PublishedFiles published)
     {
         Dictionary<Cid, string> chosen = new(published.Files);
         foreach (var file in manifest?.Files ?? [])
         {
-            var cid = Cid.Parse(file.Cid);
-            if (file is not { IsPublished: true, Reason: PostFiles.PinReason }) chosen[cid] = file.Reason;
+            // An export of 0.2.0 has the former profiles too, as unpublished files.
+            var followsChain = file is { Reason: PostFiles.ProfilePinReason } or { Reason: PostFiles.PinReason, IsPublished: true };
+            if (!followsChain) chosen[Cid.Parse(file.Cid)] = file.Reason;
         }
 
         return chosen;

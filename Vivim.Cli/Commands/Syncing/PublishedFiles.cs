@@ -10,11 +10,7 @@ using V1 = Vivim.Protocol.V1;
 namespace Vivim.Cli.Commands.Syncing;
 
 /// <summary>A post as the chain proves it.</summary>
-internal sealed record ProvenPost(Hash256 Id, PostRecord Record)
-{
-    /// <summary>The revisions that edits have replaced, oldest first.</summary>
-    public List<Revision> Earlier { get; } = [];
-}
+internal sealed record ProvenPost(Hash256 Id, PostRecord Record);
 
 /// <summary>The files that a person's posts and profile name, as the chain proves them.</summary>
 internal sealed class PublishedFiles
@@ -37,7 +33,7 @@ internal sealed class PublishedFiles
     /// <summary>Null if the person has none.</summary>
     public Revision? Profile { get; private set; }
 
-    /// <summary>The texts and attachments of all revisions, each with the reason to pin it.</summary>
+    /// <summary>The texts and attachments of the latest revisions, each with the reason to pin it.</summary>
     public Dictionary<Cid, string> Files { get; } = [];
 
     /// <summary>
@@ -62,7 +58,6 @@ internal sealed class PublishedFiles
         var isCurrent = true;
         if (onlyReads) isCurrent = await ChainStall.TryAwaitCertifiedAsync(context, cancellationToken);
         else await client.AwaitCertifiedAsync(cancellationToken);
-        List<(byte[] Key, ProvenPost? Post)> revisions = [];
         foreach (var batch in listed.Union(expected).Union(published.Copies.ListPosts()).Chunk(KeysPerProof))
         {
             var facts = await client.ProveFactsAsync(batch.Select(id => SocialKey.Post(id)), genesis, cancellationToken);
@@ -79,26 +74,14 @@ internal sealed class PublishedFiles
 
                 if (post.IsDeleted) published.Copies.Remove(id);
                 if (post.IsDeleted || post.Author != person) continue;
-                var proven = new ProvenPost(id, post);
-                published.Posts.Add(proven);
+                published.Posts.Add(new ProvenPost(id, post));
                 published.Add(post.Latest, PostFiles.PinReason, $"post {id}");
-                for (var number = 0u; number < post.Edits; number++) revisions.Add((SocialKey.Revision(id, number), proven));
             }
         }
 
-        // The profile comes last, since its reason keeps a file when a post with the same file is deleted.
-        revisions.Add((SocialKey.Profile(person), null));
-        foreach (var batch in revisions.Chunk(KeysPerProof))
-        {
-            var facts = await client.ProveFactsAsync(batch.Select(one => one.Key), genesis, cancellationToken);
-            foreach (var (key, post) in batch)
-            {
-                if (facts.ValueOf(key) is not { } value) continue;
-                if (post is null) published.AddProfile(Revision.FromBytes(value.Span));
-                else published.AddEarlier(post, Revision.FromBytes(value.Span));
-            }
-        }
-
+        var key = SocialKey.Profile(person);
+        var profile = (await client.ProveFactsAsync([key], genesis, cancellationToken)).ValueOf(key);
+        if (profile is { } value) published.AddProfile(Revision.FromBytes(value.Span));
         return published;
     }
 
@@ -123,13 +106,7 @@ internal sealed class PublishedFiles
     private void AddProfile(Revision profile)
     {
         Profile = profile;
-        Add(profile, "profile", "your profile");
-    }
-
-    private void AddEarlier(ProvenPost post, Revision revision)
-    {
-        post.Earlier.Add(revision);
-        Add(revision, PostFiles.PinReason, $"an earlier version of post {post.Id}");
+        Add(profile, PostFiles.ProfilePinReason, "your profile");
     }
 
     private void Add(Revision revision, string reason, string use)

@@ -1,3 +1,4 @@
+using Vivim.Protocol.Errors;
 using Vivim.Protocol.Identities;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
@@ -9,6 +10,14 @@ namespace Vivim.Ledger.Execution.Actions;
 /// <summary>A person lets another key act for them, within limits.</summary>
 internal sealed class AddDeviceRule : ActionRule<AddDeviceAction>
 {
+    public override Refusal? Check(Transaction transaction, SenderState sender, BlockTerms terms) =>
+        terms.Rules.HasPrivateDeviceNames && transaction.Action is AddDeviceAction { Device: var device } && device.Name != device.PublicName
+            ? new Refusal(
+                RefusalReason.Malformed,
+                $"since rules-version 5, a device's own name stays off the chain, and this one must be '{device.PublicName}': "
+                + "upgrade this program to 0.3.0 or later")
+            : base.Check(transaction, sender, terms);
+
     protected override ReceiptCode Execute(AddDeviceAction action, Transaction transaction, BlockEffects block)
     {
         var (state, person, device) = (block.State, transaction.Sender, action.Device);

@@ -19,7 +19,7 @@ export type AccountRecord = {
   inboxSinceMs: number;
   /** Set until the identity is registered. */
   recoveryKey?: string;
-  /** Set until the user has said that they have a copy. */
+  /** Set only if no callback has taken it, until the user has said that they have a copy. */
   recoveryCode?: string;
   /** Whether the key is known to the chain, and can receive messages. */
   isReady: boolean;

@@ -20,14 +20,14 @@ import { fromHex, Invalid, utf8 } from "../protocol/encoding.ts";
 import type { Key } from "../protocol/signing.ts";
 import { type Action, type Content, createEntry } from "../transactions/entry.ts";
 import { type AccountRecord, AccountStore, restoreKey } from "./account-store.ts";
-import { parseInvitation, requireDid, requireList, requireNodeUrl, requirePostId } from "./arguments.ts";
+import { parseInvitation, requireDid, requireNodeUrl, requirePostId } from "./arguments.ts";
 import { Client, type ConnectOptions, type FeedPage, type PageQuery, requireGenesis } from "./client.ts";
 import { guard, requireArgument, VivimError } from "./errors.ts";
-import { type FileInput, normalizeText, readFileInput } from "./inputs.ts";
+import { type FileInput, normalizeText, readAttachments, readFileInput } from "./inputs.ts";
 import { watchJournal } from "./journal-watch.ts";
 import { Messages } from "./messages.ts";
 import { type Receipt, Sender } from "./sender.ts";
-import { createAccount, type DeviceRequest, linkAccount, recoverAccount, type Setup } from "./setup.ts";
+import { type DeviceRequest, linkAccount, openAccount, recoverAccount, type Setup } from "./setup.ts";
 
 /** Where an account lives. */
 export type AccountOptions = ConnectOptions & {
@@ -41,8 +41,17 @@ export type AccountOptions = ConnectOptions & {
   onWarning?: (warning: string) => void;
 };
 
-/** `name` is what a new account's profile says. */
-export type OpenOptions = AccountOptions & { name?: string };
+/** What a new account needs. */
+export type OpenOptions = AccountOptions & {
+  /** What its profile says. */
+  name?: string;
+  /**
+   * Gets its recovery code before the registration, and must store it away from the folder, which never holds it.
+   * If it fails, nothing is registered, and the next call brings another code.
+   * It also takes a code that the folder has kept.
+   */
+  onRecoveryCode?: (code: string) => unknown;
+};
 
 /** `recoveryCode` has 12 groups of 4 characters. */
 export type RecoverOptions = AccountOptions & { recoveryCode: string };
@@ -107,7 +116,7 @@ export class Account {
    * The first call pins the node's genesis.
    */
   static open(options: OpenOptions): Promise<Account> {
-    return Account.#start(options, async (setup) => setup.record ?? createAccount(setup));
+    return Account.#start(options, (setup) => openAccount(setup, options.onRecoveryCode));
   }
 
   /** Takes an account into an empty folder, with its archived messages. All its other devices lose their access. */
@@ -120,7 +129,7 @@ export class Account {
     return Account.#start(options, (setup) => linkAccount(setup, options.did, options.onRequest, options.signal));
   }
 
-  /** The code that recovers an account which `open` has created. Keep a copy elsewhere, and then forget it here. */
+  /** The code of an account which `open` has created without `onRecoveryCode`. Keep a copy, and then forget it here. */
   get recoveryCode(): string | undefined {
     return this.#record.recoveryCode;
   }
@@ -182,7 +191,7 @@ export class Account {
     return this.client.listFeed(FeedKind.HOME, "", page);
   }
 
-  /** Stores a file unencrypted, under the account's quota, and returns its CID. A repeated call resumes. */
+  /** Stores a file unchanged and unencrypted, under the account's quota, and returns its CID. A repeated call resumes. */
   upload(data: Blob | Uint8Array): Promise<string> {
     return this.#run(async () => {
       const { file } = readFileInput({ data });
@@ -295,7 +304,7 @@ async function checkChain({ endpoint, genesis }: Prover): Promise<void> {
 
 async function createContent(typed: string, inputs: FileInput[], language = ""): Promise<Content> {
   const text = normalizeText(typed);
-  const files = requireList(inputs, "files").map((input) => readFileInput(input));
+  const files = await readAttachments(inputs);
   requireArgument(utf8(text).length <= MAX_TEXT_BYTES, `A text has at most ${MAX_TEXT_BYTES} bytes.`);
   requireArgument(files.length <= MAX_ATTACHMENTS, `A post has at most ${MAX_ATTACHMENTS} files.`);
   requireArgument(/^[a-zA-Z0-9-]{0,35}$/.test(language), `"${language}" is not a language tag, such as pt-BR.`);

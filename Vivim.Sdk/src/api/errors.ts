@@ -14,6 +14,7 @@ export type ClientReason =
   | "ACCOUNT_EXISTS"
   | "RECOVERY_CODE_INVALID"
   | "FILE_TOO_LARGE"
+  | "METADATA_NOT_REMOVABLE"
   | "NODE_BEHIND"
   | "STORE_IN_USE"
   | "STORE_FAILED"

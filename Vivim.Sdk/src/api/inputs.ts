@@ -1,10 +1,12 @@
 // The texts and files that callers pass.
+import { removeMetadata, Uncleanable } from "../media/clean.ts";
 import type { FileDraft } from "../messages/attachments.ts";
 import { MAX_FILE_BYTES } from "../protocol/cid.ts";
 import { withoutControls } from "../protocol/document.ts";
+import { requireList } from "./arguments.ts";
 import { requireArgument, VivimError } from "./errors.ts";
 
-/** A file to attach. It is sent as it is, so remove a photo's metadata first. */
+/** A file to attach. A picture, video or sound loses its metadata, or is refused if it cannot be cleaned. */
 export type FileInput = {
   data: Blob | Uint8Array;
   /** By default the Blob's type, or else application/octet-stream. */
@@ -13,6 +15,8 @@ export type FileInput = {
   name?: string;
   /** Describes a picture to those who cannot see it. */
   alt?: string;
+  /** Sends the file unchanged, with where and when it was taken. */
+  keepMetadata?: boolean;
 };
 
 /** Fills in the defaults. */
@@ -27,6 +31,27 @@ export function readFileInput(input: FileInput, maxBytes = MAX_FILE_BYTES): File
     name: name || (file instanceof File && file.name) || "file",
     alt: normalizeText(alt),
   };
+}
+
+/** Reads the files of a post, a profile or a message, and removes their metadata. */
+export async function readAttachments(inputs: FileInput[], maxBytes?: number): Promise<FileDraft[]> {
+  const drafts: FileDraft[] = [];
+  for (const input of requireList(inputs, "files")) {
+    const draft = readFileInput(input, maxBytes);
+    drafts.push(input.keepMetadata === true ? draft : await clean(draft));
+  }
+  return drafts;
+}
+
+async function clean(draft: FileDraft): Promise<FileDraft> {
+  try {
+    return { ...draft, file: await removeMetadata(draft.file, draft) };
+  } catch (cause) {
+    if (!(cause instanceof Uncleanable)) throw cause;
+    const problem = `The metadata of "${draft.name}", such as a GPS position, cannot be removed: ${cause.message}.`;
+    const advice = "Convert it to JPEG, PNG, MP4 or MP3, or send it unchanged with keepMetadata.";
+    throw new VivimError("METADATA_NOT_REMOVABLE", `${problem} ${advice}`, { cause });
+  }
 }
 
 /** Makes line ends uniform, and removes what no post or message may hold. */

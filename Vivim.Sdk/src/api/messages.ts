@@ -17,7 +17,7 @@ import { retry } from "../node/retry.ts";
 import { requireDid, requireList, requireMessage } from "./arguments.ts";
 import { guard, type Reason, requireArgument, translate, VivimError } from "./errors.ts";
 import { readInbox } from "./inbox-reader.ts";
-import { type FileInput, normalizeText, readFileInput } from "./inputs.ts";
+import { type FileInput, normalizeText, readAttachments } from "./inputs.ts";
 
 /** After `lifetimeMs`, devices and nodes erase the message. */
 export type SendOptions = { files?: FileInput[]; lifetimeMs?: number };
@@ -210,7 +210,7 @@ export class Messages {
     for (const lock of [LOCK, ATTACHMENTS_LOCK]) await this.#device.storage.locks.run(lock, async () => undefined);
   }
 
-  #send(
+  async #send(
     conversation: string,
     text: string,
     { files = [], lifetimeMs }: SendOptions,
@@ -222,7 +222,7 @@ export class Messages {
     const isLifetime =
       lifetimeMs === undefined || (typeof lifetimeMs === "number" && clampLifetime(lifetimeMs) === lifetimeMs);
     requireArgument(isLifetime, "lifetimeMs must be a number from a second to ten years.");
-    const drafts = requireList(files, "files").map((file) => readFileInput(file, MAX_FILE_BYTES));
+    const drafts = await readAttachments(files, MAX_FILE_BYTES);
     const draft = { ...thread, content: { text: normalizeText(text) } };
     return operations.sendMessage(this.#device, to, draft, drafts, { lifetimeMs, alongside });
   }

@@ -23,11 +23,22 @@ export type Setup = { store: AccountStore; prover: Prover; genesis: string; reco
 /** Polls for an approval about once a second. */
 const POLL_ATTEMPT = 1;
 
-/** Stores the keys of a new identity, before any node hears of it. */
-export async function createAccount({ store, genesis }: Setup): Promise<AccountRecord> {
+/** Returns the stored account, or stores the keys of a new one before any node hears of it. */
+export async function openAccount(setup: Setup, onRecoveryCode?: (code: string) => unknown): Promise<AccountRecord> {
+  requireArgument(
+    onRecoveryCode === undefined || typeof onRecoveryCode === "function",
+    "onRecoveryCode is a function.",
+  );
+  const record = setup.record ?? (await generateAccount(setup));
+  if (!onRecoveryCode || !record.recoveryCode) return setup.record ?? setup.store.write(record);
+  await onRecoveryCode(record.recoveryCode);
+  return setup.store.write({ ...record, recoveryCode: undefined });
+}
+
+async function generateAccount({ store, genesis }: Setup): Promise<AccountRecord> {
   const key = await store.generateKey();
   const identity = await generateIdentity(await restoreKey(key));
-  return store.write({ ...identity, genesis, key, inboxSinceMs: 0, isReady: false });
+  return { ...identity, genesis, key, inboxSinceMs: 0, isReady: false };
 }
 
 /** Makes a new key the signing key. If that is interrupted, the key is lost, and the same code recovers again. */

@@ -1,10 +1,16 @@
 // Proves an account's devices, and whether a deletion has removed them.
 import type { Prover } from "../node/prover.ts";
-import { type Deletion, parseDeletion } from "../protocol/deletion.ts";
+import { canRestore, type Deletion, parseDeletion } from "../protocol/deletion.ts";
 import { type DeviceRecord, parseDevices, stateKey } from "../protocol/records.ts";
 
 /** The devices are those after `height`. */
 export type ProvenDevices = { devices: DeviceRecord[]; height: bigint; deletion?: Deletion };
+
+/** Whether a person has deleted their account, and nothing can restore it any more. */
+export async function proveErased(prover: Prover, did: string): Promise<boolean> {
+  const { value, basis } = await prover.prove(stateKey.deletion(did));
+  return value !== null && !canRestore(parseDeletion(value), Number(basis.timeMs));
+}
 
 /** A deletion removes all devices, so only an account without any needs its proof. */
 export async function proveDevices(prover: Prover, did: string): Promise<ProvenDevices> {

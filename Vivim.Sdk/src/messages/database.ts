@@ -39,7 +39,15 @@ export type InstallationState = {
 };
 
 /** What this device does once its entry is in the log. */
-export type Effects = { nextGroup?: Uint8Array; committer?: string; event?: ReceivedEvent; archived?: string[] };
+export type Effects = {
+  nextGroup?: Uint8Array;
+  committer?: string;
+  event?: ReceivedEvent;
+  /** The ids of the events and of the markers that it archives, and of the events that it sends again. */
+  archived?: string[];
+  markers?: string[];
+  resent?: string[];
+};
 
 /** An entry that may have left, and has not come back in the log. */
 export type PendingEntry = Effects & {
@@ -95,6 +103,8 @@ export type CircleState = {
   successor?: string;
   succession?: { created: bigint; isTrusted: boolean; vouched: string[]; isFollowed: boolean };
   isShutOut?: boolean;
+  anchor?: bigint;
+  hasCarriers?: boolean;
 };
 
 /** What the home's roster lacks of the lost branches. `maySign` says that the user is an admin in those. */
@@ -119,6 +129,12 @@ export type JournalRow = {
   age?: number;
   expiry?: number;
 };
+
+/** Names an entry by its circle and its first sequence. */
+export type EntryKey = [circle: string, order: number];
+
+/** An entry that holds what is deleted. Without `sender`, it is known to be the user's own. */
+export type Withdrawal = { circle: string; sequence: bigint; sender?: string };
 
 /** A message's file that the user's operator should keep. */
 export type AttachmentRow = {
@@ -291,6 +307,9 @@ interface Schema extends DBSchema {
   };
   /** The messages that a program has yet to handle. */
   inbox: { key: string; value: { id: string; order: number }; indexes: { order: number } };
+  withdrawals: { key: EntryKey; value: Withdrawal };
+  /** Which of the user's segments and resends hold which event. */
+  carriers: { key: [event: string, ...entry: EntryKey]; value: { entry: EntryKey }; indexes: { entry: EntryKey } };
 }
 
 /** The names of all stores. */
@@ -310,10 +329,12 @@ export const STORES = [
   "lineage",
   "attachments",
   "inbox",
+  "withdrawals",
+  "carriers",
 ] as const;
 
 /** The version of the database. Opening a later one closes it in the tabs of an earlier app. */
-export const VERSION = 6;
+export const VERSION = 7;
 
 /** A connection. */
 export type Database = IDBPDatabase<Schema>;
@@ -335,6 +356,7 @@ export function openMessages(storage: DeviceStorage, publicKey: Uint8Array): Pro
     if (oldVersion < 4) transaction.objectStore("events").createIndex("thread", "thread");
     // Version 5 changes no data. It shuts out the tabs that would take a pending batch for its first entry.
     if (oldVersion < 6) opened.createObjectStore("inbox", { keyPath: "id" }).createIndex("order", "order");
+    if (oldVersion < 7) createWithdrawalStores(opened);
     // Opening reports the failure, and the earlier version stays whole.
     migrate(transaction, oldVersion).catch(() => transaction.error ?? transaction.abort());
   });
@@ -367,6 +389,11 @@ function createHealingStores(database: Database): void {
   database.createObjectStore("lineage", { keyPath: "conversation" }).createIndex("newest", "newest");
   const attachments = database.createObjectStore("attachments", { keyPath: ["message", "cid"] });
   for (const index of ["cid", "due", "released"] as const) attachments.createIndex(index, index);
+}
+
+function createWithdrawalStores(database: Database): void {
+  database.createObjectStore("withdrawals");
+  database.createObjectStore("carriers").createIndex("entry", "entry");
 }
 
 async function migrate(transaction: Upgrade, oldVersion: number): Promise<void> {

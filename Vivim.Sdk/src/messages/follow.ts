@@ -1,4 +1,5 @@
 // Keeps a device level with its mailbox.
+import type { MailboxSignal } from "../gen/vivim/v1/messaging_pb.js";
 import { isClockSkew, isRetryable } from "../node/errors.ts";
 import { backOff } from "../node/retry.ts";
 import { readUntilIdle } from "../node/streams.ts";
@@ -11,7 +12,7 @@ import { sync } from "./operations.ts";
 export type FollowOptions = {
   claim?: Claim;
   signal?: AbortSignal;
-  onSignal?: () => void;
+  onSignal?: (signal: MailboxSignal) => void;
   onSynchronized?: () => unknown;
   onRetry?: (error: unknown) => void;
   onRefusal: (error: unknown) => Promise<unknown>;
@@ -58,10 +59,10 @@ async function followStream(
   let last: Promise<void> | undefined;
   signal?.addEventListener("abort", abort);
   try {
-    while (!(await signals.next()).done) {
+    for (let next = await signals.next(); !next.done; next = await signals.next()) {
       last = synchronize();
       last.catch(abort);
-      onSignal?.();
+      onSignal?.(next.value);
     }
   } finally {
     signal?.removeEventListener("abort", abort);

@@ -1,27 +1,34 @@
 // What a device does with private messages: docs/spec/messages.md. Operations take turns, across tabs.
-import { create, type MessageInitShape } from "@bufbuild/protobuf";
+import { create, type MessageInitShape, toBinary } from "@bufbuild/protobuf";
 import { type CircleKind, CircleTermsSchema, RosterAction, RosterChangeSchema } from "../gen/vivim/v1/circle_pb.js";
-import { MessageType, SocialMessageSchema } from "../gen/vivim/v1/message_pb.js";
+import {
+  MessageEventSchema,
+  MessageType,
+  ReceivedEventSchema,
+  SocialMessageSchema,
+} from "../gen/vivim/v1/message_pb.js";
 import { MailboxStatus } from "../gen/vivim/v1/messaging_pb.js";
 import { Refusal } from "../node/errors.ts";
 import { didKey, isDid } from "../protocol/did.ts";
-import { Invalid } from "../protocol/encoding.ts";
+import { Invalid, sha256, toHex } from "../protocol/encoding.ts";
 import { keepAttachments } from "./attachment-keeper.ts";
 import { type FileDraft, releaseFiles, uploadFile } from "./attachments.ts";
 import { randomBytes } from "./bytes.ts";
 import { shareArchive } from "./circles/audience-writer.ts";
 import { SALT_BYTES, validateTerms } from "./circles/entry.ts";
 import { openCircle } from "./circles/log-writer.ts";
-import { type Claim, connect, synchronize } from "./circles/mailbox.ts";
+import { type Claim, connect, synchronize, updateStored } from "./circles/mailbox.ts";
 import { enqueueEvent, type EventDraft, flush, tryWithdraw } from "./circles/outbox.ts";
+import { dropErased } from "./circles/erased-members.ts";
 import { changeRoster, createSuccessor, requireRegistered, writeName } from "./circles/roster-writer.ts";
 import { Session } from "./circles/session.ts";
 import { setStatus } from "./circles/statuses.ts";
 import { signVote } from "./crypto/signatures.ts";
-import { STORES } from "./database.ts";
+import { Stage, STORES } from "./database.ts";
 import type { MessageDevice } from "./device.ts";
 import { forAnswer } from "./events/conversation.ts";
 import { classify } from "./events/rules.ts";
+import { addEvent, eraseHistory } from "./events/table.ts";
 import type { Message } from "./events/view.ts";
 import { eraseExpired } from "./expiry.ts";
 import { causeOf, isOfCircle, isPassing } from "./failures.ts";
@@ -55,6 +62,9 @@ export type ArchiveAccess = {
   writers: string[];
   hasSigningKey: boolean;
 };
+
+/** A device of 0.2.0 takes the deletion of a chat for that of this message, which nobody has. */
+const NO_TARGET = "0".repeat(64);
 
 /** Receives all new messages, sends those that wait, erases expired ones, updates the archive, and exchanges notices. */
 export async function sync(device: MessageDevice, claim: Claim = "none"): Promise<void> {
@@ -155,6 +165,31 @@ export async function deleteMessage(device: MessageDevice, { id, conversation, a
   await releaseFiles(device, attachments);
 }
 
+/**
+ * Erases a chat's messages up to a sequence, for the user alone. The next synchronisation takes them out of the archive,
+ * and leaves an event there by which the user's other devices erase them too.
+ */
+export async function deleteHistory(device: MessageDevice, conversation: string, through: number): Promise<void> {
+  const sent = create(MessageEventSchema, {
+    salt: randomBytes(SALT_BYTES),
+    sender: device.did,
+    timestampMs: BigInt(Date.now()),
+    action: { case: "delete", value: { target: NO_TARGET, isOfChat: true } },
+  });
+  const event = toBinary(MessageEventSchema, sent);
+  const record = create(ReceivedEventSchema, {
+    id: toHex(sha256(event)),
+    event,
+    conversation,
+    sequence: BigInt(through),
+  });
+  await device.commit(async (transaction) => {
+    await eraseHistory(transaction, conversation, through);
+    await addEvent(device.clock, transaction, record, Stage.delivered);
+  });
+  device.host.publish("messagesChanged", null);
+}
+
 /** Creates a circle at this operator, and invites its members. `problem` says why only the first has succeeded. */
 export function createCircle(
   device: MessageDevice,
@@ -188,6 +223,11 @@ export function changeCircle(
   change: MessageInitShape<typeof RosterChangeSchema>,
 ): Promise<void> {
   return run(device, "if-missing", (session) => changeRoster(session, id, create(RosterChangeSchema, change)));
+}
+
+/** Takes erased accounts out of a circle, and passes it on if one owns it. Returns those that stay until an admin does this. */
+export function dropErasedMembers(device: MessageDevice, id: string): Promise<string[]> {
+  return run(device, "none", async (session) => dropErased(session, await session.getNewest(id)));
 }
 
 /** As an admin, changes the name that a circle shows. Its id and its members stay. */
@@ -225,6 +265,7 @@ export async function send(
   try {
     return await run(device, "if-missing", async (session) => {
       await flush(session, await session.findNewest(conversation));
+      if (draft.action?.case === "delete") await updateStored(session);
       return { id, isDelivered: true, isDelayed: session.isDelayed };
     });
   } catch (error) {

@@ -7,7 +7,7 @@ import { causeOf, reasonOf } from "./failures.ts";
 import { warnOfLoss } from "./loss-warnings.ts";
 
 const FINAL_REASONS = ["INVALID_ARGUMENT", "PREFERENCES_LIMITED"];
-const RESIDENCE_REASONS = ["NOT_A_RESIDENT", "RESIDENTS_LIMITED"];
+const STANDING_REASONS = ["NOT_A_RESIDENT", "RESIDENTS_LIMITED", "SIGNER_NOT_AUTHORIZED"];
 
 const SUBJECTS: Partial<Record<PreferenceKind, string>> = {
   [PreferenceKind.BLOCK]: "block of",
@@ -34,7 +34,8 @@ export function syncPreferences(device: MessageDevice, imported: Preference[] = 
         for (const change of lost.sort((a, b) => a.value.length - b.value.length)) await restore(device, change);
       } catch (error) {
         // The copy holds until the user lives here again, or takes it elsewhere with an export.
-        if (imported.length > 0 || !RESIDENCE_REASONS.includes(reasonOf(error) ?? "")) throw error;
+        // An AI's device may not hand it back, and waits for one of its person's.
+        if (imported.length > 0 || !STANDING_REASONS.includes(reasonOf(error) ?? "")) throw error;
         return [...new Map([...answer.preferences, ...lost].map((change) => [keyOf(change), change])).values()];
       }
       device.host.publish("preferencesChanged", null);

@@ -1,6 +1,6 @@
 // Signs transactions, tokens and consents with a WebCrypto key: docs/spec/encoding.md#signing.
 import { base64urlnopad } from "@scure/base";
-import { identifierOf } from "./did.ts";
+import { didKey, identifierOf } from "./did.ts";
 import { concat, frame, fromHex, sha256, text, toHex, u8, u64 } from "./encoding.ts";
 import { cleanCode } from "./pasted.ts";
 
@@ -9,6 +9,9 @@ export type Key = { privateKey: CryptoKey; publicKey: Uint8Array };
 
 /** A transaction's id in hexadecimal, and the fields of its SignedTransaction. */
 export type Signed = { id: string; transaction: { body: Uint8Array; signer: Uint8Array; signature: Uint8Array } };
+
+/** What a friend request says. */
+export type FriendTerms = { requester: string; addressee: string; height: bigint; expiresMs: bigint };
 
 /** What PKCS #8 puts before an Ed25519 seed: RFC 8410 §7. */
 const PKCS8_PREFIX = fromHex("302e020100300506032b657004220420");
@@ -66,6 +69,18 @@ export function encodeConsent(chainId: string, did: string): Uint8Array<ArrayBuf
 /** Signs the key's consent to act for an identity. */
 export function signConsent(key: Key, chainId: string, did: string): Promise<Uint8Array> {
   return sign(key, encodeConsent(chainId, did));
+}
+
+/** Signs a friend request, and returns the fields of its FriendConsent: docs/spec/friends.md#the-consent. */
+export async function signFriendConsent(
+  key: Key,
+  chainId: string,
+  terms: FriendTerms,
+): Promise<FriendTerms & { key: string; signature: Uint8Array }> {
+  const { requester, addressee, height, expiresMs } = terms;
+  const body = concat(identifierOf(requester), identifierOf(addressee), u64(height), u64(expiresMs));
+  const signature = await sign(key, frame("vivim/friend-consent/v1", chainId, body));
+  return { ...terms, key: didKey(key.publicKey), signature };
 }
 
 /** Makes the line that `vivim device add` prints, and that `vivim device approve` takes. */

@@ -13,7 +13,7 @@ namespace Vivim.Social.Content.Cache;
 
 /// <summary>What the chain says of a file.</summary>
 /// <param name="Authors">Some of those whose present posts or profiles have it.</param>
-/// <param name="IsRetracted">Whether somebody has deleted a post that had it, and has not published it again.</param>
+/// <param name="IsRetracted">Whether somebody has deleted or replaced what had it, and has not published it again.</param>
 internal sealed record FileUse(IReadOnlyList<Did> Authors, bool IsRetracted)
 {
     public static readonly FileUse None = new([], IsRetracted: false);

@@ -116,7 +116,7 @@ internal sealed class ContentSources(
         }
         catch (CallRefusedException e) when (e.Reason == ErrorReason.ContentUnknown)
         {
-            throw ErrorReason.ContentUnknown.Because($"{file} belongs to a deleted post or account");
+            throw ErrorReason.ContentUnknown.Because($"{file} belongs to a deleted post or account, or to a replaced version");
         }
     }
 

@@ -70,6 +70,20 @@ public sealed class ExchangeTests(OwnAgentNode node) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task An_agent_wakes_on_a_friend_request_and_can_accept_it()
+    {
+        node.World.Model = request => request.Results.Count > 0
+            ? null
+            : ModelRequest.Propose("send_friend_request", new { did = $"{request.Event["actor"]}" });
+        var did = await node.Start("greeter", "wakes-on=friend-request", "tools=send_friend_request", "level=autonomous");
+        var ada = await node.Community.RegisterAsync();
+
+        await ada.ChangeFriendshipAsync(did, FriendshipStep.Request);
+
+        await Eventually.Async(async () => (await ada.GetFriendshipAsync(did)).State == FriendState.Friends);
+    }
+
+    [Fact]
     public async Task Many_answers_at_once_are_one_turn_and_rules_cannot_reply_twice()
     {
         await node.Start("clerk", "model=rules", "on-demand=true", "max-turns=1");

@@ -128,7 +128,7 @@ public sealed class RealFaultTests : IDisposable
             INSERT INTO circle (id, home, kind, head, epoch, bytes) VALUES ('c', @p0, 1, @p1, 0, 0);
             INSERT INTO circle_member (person, circle, other, since, until) VALUES ('bob', 'c', '', 0, 0);
             INSERT INTO circle_route VALUES ('bob', 'far');
-            INSERT INTO circle_entry VALUES ('c', @p1, '', @p2, 0, 0, '', @p3, @p3, @p3, 0, NULL)
+            INSERT INTO circle_entry VALUES ('c', @p1, '', @p2, 0, 0, '', @p3, @p3, @p3, 0, NULL, 0)
             """,
             [home, (long)sequence, (long)EntryClass.Packet, new byte[1]]);
         var deliveries = node.Gateway.Node.Offers.Require<IDeliveries>();

@@ -49,11 +49,11 @@ public sealed class ModerationAgentTests : IDisposable
         await using var node = await StartAsync();
         var people = await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => node.RegisterAsync()));
         var post = await CommunityNode.PostAsync(people[0], "an unpopular opinion");
-        for (var i = 0; i < 3; i++) await people[1].ReportAsync(post, ReportReason.Abuse);
+        for (var i = 0; i < 3; i++) await people[1].ReportPubliclyAsync(post, ReportReason.Abuse);
         var agent = await node.StartAgentAsync("moderation");
         await node.AwaitDecisionAsync($"review_report/{post}/0/first", DecisionState.NoAction);
 
-        await Task.WhenAll(people[2..].Select(person => person.ReportAsync(post, ReportReason.Abuse)));
+        await Task.WhenAll(people[2..].Select(person => person.ReportPubliclyAsync(post, ReportReason.Abuse)));
         var proposal = await node.AwaitDecisionAsync("review_report", DecisionState.AwaitingApproval);
         Assert.Equal(AutonomyLevel.Advisory, proposal.Level);
         Assert.True(await node.IsShownAsync(post));

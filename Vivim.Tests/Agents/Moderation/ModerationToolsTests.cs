@@ -38,7 +38,7 @@ public sealed class ModerationToolsTests
         await agent.RunTwiceAsync(await agent.AwaitCallAsync("lift_outdated_label"));
         Assert.True(await node.IsShownAsync(post));
 
-        await author.ReportAsync(post, ReportReason.Abuse);
+        await author.ReportPubliclyAsync(post, ReportReason.Abuse);
         var undo = await agent.RunTwiceAsync(await agent.AwaitCallAsync("review_report"));
         Assert.False(await node.IsShownAsync(post));
         await author.AppealAsync(post, agent.Did, "abuse", "no rule backs it");

@@ -65,7 +65,7 @@ public sealed class SuspicionTests : IDisposable
         await node.Agents.RateDecisionAsync(new() { Id = missed.Id, Good = false, Note = "spam" });
         Assert.Matches($"resembles the spam of decision {missed.Id};", (await ReviewAsync("The mill has garden gnomes in stock")).Reason);
 
-        await people[1].ReportAsync(people[0].Did.Identifier, ReportReason.Abuse);
+        await people[1].ReportPubliclyAsync(people[0].Did.Identifier, ReportReason.Abuse);
         var reported = await node.AwaitDecisionAsync("review_person/", DecisionState.AwaitingApproval);
         Assert.Contains(reported.Texts, text => text.Text.Contains("worthless", StringComparison.Ordinal));
         await node.ApproveAsync(reported);

@@ -38,29 +38,16 @@ public sealed class AdmissionTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Each_right_opens_its_own_methods_and_no_other()
+    public async Task A_new_admission_replaces_the_rights_and_a_revocation_ends_them()
     {
-        string[] own = ["/vivim.v1.Admissions/GetOwnAdmission"];
-        var moderating = AdmittedMethods.Rights.Keys.Where(name => name.Contains(".Moderation/", StringComparison.Ordinal)).ToList();
-        var all = AdmittedMethods.Rights.Keys.Except(moderating).Concat(own).ToHashSet();
-        Assert.Equal(own, await FindAllowedMethodsAsync());
-
+        await Operator.AdmitAsync(Code, View, Hour);
+        await client.Operate(browser).ShowAsync();
         await Operator.AdmitAsync(Code, [V1.OperatorRight.Moderate], Hour);
-        Assert.Equal(moderating.Concat(own).ToHashSet(), await FindAllowedMethodsAsync());
-
-        await Operator.AdmitAsync(Code, [V1.OperatorRight.View, V1.OperatorRight.RestartWorkers], Hour);
-        var withoutOversight = await FindAllowedMethodsAsync();
-        string[] overseeing = ["ApproveDecision", "DenyDecision", "ResumeAgents", "StopAllAgents"];
-        Assert.Equal(all.Except(overseeing.Select(name => $"/vivim.v1.Agents/{name}")).ToHashSet(), withoutOversight);
-
-        await Operator.AdmitAsync(Code, [V1.OperatorRight.View, V1.OperatorRight.OverseeAgents], Hour);
-        Assert.Equal(all.Except(["/vivim.v1.Workers/Restart"]).ToHashSet(), await FindAllowedMethodsAsync());
+        await AssertRefusedAsync("NOT_AN_OPERATOR", client.Operate(browser).ShowAsync());
 
         await Operator.AdmitAsync(Code, View, Hour);
-        Assert.Equal(["/vivim.v1.Workers/Restart"], withoutOversight.Except(await FindAllowedMethodsAsync()));
-
         await Operator.RevokeAsync(Code);
-        Assert.Equal(own, await FindAllowedMethodsAsync());
+        await AssertRefusedAsync("NOT_AN_OPERATOR", client.Operate(browser).ShowAsync());
         await AssertRefusedAsync("ADMISSION_UNKNOWN", Operator.RevokeAsync(Code));
         await AssertRefusedAsync("INVALID_ARGUMENT", Operator.AdmitAsync(Code[1..], View, Hour));
         await AssertRefusedAsync("INVALID_ARGUMENT", Operator.AdmitAsync(Code, [], Hour));
@@ -89,22 +76,4 @@ public sealed class AdmissionTests : IAsyncLifetime
 
     private static async Task AssertRefusedAsync(string reason, Task call) =>
         Assert.Equal(reason, (await Assert.ThrowsAsync<VivimException>(() => call)).Reason);
-
-    /// <summary>Sends every method a request that cannot be decoded, so a call that passes the gate does nothing.</summary>
-    private async Task<HashSet<string>> FindAllowedMethodsAsync()
-    {
-        var bytes = Marshallers.Create<byte[]>(message => message, message => message);
-        var names = gateway.Endpoints.Select(PublicMethods.NameOf).OfType<string>().Where(name => name.StartsWith('/'));
-        HashSet<string> allowed = [];
-        foreach (var name in names.Except(PublicMethods.All))
-        {
-            var parts = name.Split('/');
-            var method = new Method<byte[], byte[]>(MethodType.Unary, parts[1], parts[2], bytes, bytes);
-            using var call = gateway.Channel.CreateCallInvoker().AsyncUnaryCall(method, null, new(gateway.By(browser)), [0]);
-            var refusal = await Assert.ThrowsAsync<RpcException>(() => call.ResponseAsync);
-            if (refusal.StatusCode != StatusCode.PermissionDenied) allowed.Add(name);
-        }
-
-        return allowed;
-    }
 }

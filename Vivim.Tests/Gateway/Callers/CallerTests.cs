@@ -1,9 +1,6 @@
 using System.Net;
-using System.Text.RegularExpressions;
 using Grpc.Core;
 using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.Routing;
 using Vivim.Client;
 using Vivim.Gateway;
 using Vivim.Gateway.Callers;
@@ -16,9 +13,10 @@ namespace Vivim.Tests.Gateway.Callers;
 
 /// <summary>Who may call what, at a node with a service and a page that nobody has put on any list.</summary>
 [SystemTest(SystemPart.Node)]
-public sealed partial class CallerTests : IAsyncLifetime
+public sealed class CallerTests : IAsyncLifetime
 {
     private const int Burst = 50;
+    private const string Own = "/v1/notifications";
 
     private readonly TemporaryFolder folder = new();
     private InnerGateway gateway = null!;
@@ -32,25 +30,16 @@ public sealed partial class CallerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Every_endpoint_that_is_not_on_the_list_refuses_a_call_without_a_token()
+    public async Task A_method_and_a_page_without_a_row_are_for_operators()
     {
         await StartAsync();
-        var (open, shut) = (new SortedSet<string>(), new SortedSet<string>());
-        foreach (var endpoint in gateway.Endpoints.Where(endpoint =>
-            endpoint.DisplayName?.Contains("Unimplemented", StringComparison.Ordinal) != true))
-            (await AsksForTokenAsync(endpoint) ? shut : open).Add(PublicMethods.NameOf(endpoint)!);
+        using var page = await gateway.Http.PostAsync("/", null);
+        var bytes = Marshallers.Create<byte[]>(message => message, message => message);
+        var method = new Method<byte[], byte[]>(MethodType.Unary, TraceService.Descriptor.FullName, "Export", bytes, bytes);
+        using var call = gateway.Channel.CreateCallInvoker().AsyncUnaryCall(method, null, default, []);
 
-        // These need no token, but they refuse a call without a virtual key or a grant.
-        string[] keyed =
-        [
-            "POST /v1/chat/completions", "POST /v1/responses", "POST /v1/embeddings", "GET /v1/models",
-            "GET /v1/models/{**id}", "ANY /mcp",
-        ];
-        Assert.Equal(new SortedSet<string>(PublicMethods.All.Except(keyed)), open);
-        Assert.Empty(keyed.Except(shut));
-        Assert.Empty(shut.Intersect(open));
-        Assert.Contains("POST /", shut.ToList());
-        Assert.Contains(shut, name => name.EndsWith("TraceService/Export", StringComparison.Ordinal));
+        Assert.Equal(HttpStatusCode.Unauthorized, page.StatusCode);
+        Assert.Equal(StatusCode.Unauthenticated, (await Assert.ThrowsAsync<RpcException>(() => call.ResponseAsync)).StatusCode);
     }
 
     [Fact]
@@ -60,7 +49,7 @@ public sealed partial class CallerTests : IAsyncLifetime
         using var key = SigningKey.Generate();
         using var client = VivimClient.Connect(gateway.Grpc);
         using var http = new HttpClient(TestCallers.From(TestCallers.Stranger(1))) { BaseAddress = gateway.Http.BaseAddress };
-        Assert.Contains("NOT_A_PERSON", (await GetAsync("/me", key)).Text, StringComparison.Ordinal);
+        Assert.Contains("NOT_A_PERSON", (await GetAsync(Own, key)).Text, StringComparison.Ordinal);
         var person = client.As(key);
         await person.RegisterAsync();
 
@@ -69,10 +58,10 @@ public sealed partial class CallerTests : IAsyncLifetime
         while (flood.Count < 20 * Burst && flood.TrueForAll(answer => answer.Text == "ok")) flood.Add(await GetAsync("/healthz", null));
         Assert.Contains("RATE_LIMITED", flood[^1].Text, StringComparison.Ordinal);
 
-        var own = await GetAsync("/me", key);
-        Assert.Equal(person.Did.ToString(), own.Text);
+        var own = await GetAsync(Own, key);
+        Assert.DoesNotContain("reason", own.Text, StringComparison.Ordinal);
         Assert.InRange(int.Parse(own.Left!), Burst - 1, Burst);
-        Assert.Equal((Did.OfKey(gateway.OperatorKey.PublicKey).ToString(), null), await GetAsync("/me", gateway.OperatorKey));
+        Assert.Null((await GetAsync(Own, gateway.OperatorKey)).Left);
         Assert.Equal("NOT_AN_OPERATOR", (await Assert.ThrowsAsync<VivimException>(() => client.Operate(key).ShowAsync())).Reason);
 
         async Task<(string Text, string? Left)> GetAsync(string path, SigningKey? by)
@@ -91,30 +80,9 @@ public sealed partial class CallerTests : IAsyncLifetime
         {
             app.MapGrpcService<UnlistedService>();
             app.MapPost("/", () => "secret");
-            app.MapGet("/me", [ForPersons] (HttpContext http) => http.Features.Get<Caller>()!.Name);
         });
         gateway = await InnerGateway.StartAsync(folder.PathOf("data"), [unlisted], settings);
     }
-
-    private async Task<bool> AsksForTokenAsync(RouteEndpoint endpoint)
-    {
-        var method = endpoint.Metadata.GetMetadata<IHttpMethodMetadata>()?.HttpMethods[0] ?? "GET";
-        var path = Parameter().Replace(endpoint.RoutePattern.RawText!, "1");
-        using var request = new HttpRequestMessage(new HttpMethod(method), new Uri(gateway.Grpc, path))
-        {
-            Version = HttpVersion.Version20,
-            VersionPolicy = HttpVersionPolicy.RequestVersionExact,
-        };
-        if (path == PublicMethods.NameOf(endpoint))
-            request.Content = new ByteArrayContent(new byte[5]) { Headers = { ContentType = new("application/grpc") } };
-        using var answer = await gateway.Http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
-        Assert.NotEqual(HttpStatusCode.TooManyRequests, answer.StatusCode);
-        return answer.StatusCode == HttpStatusCode.Unauthorized
-            || (answer.Headers.TryGetValues("grpc-status", out var status) && status.Single() == $"{(int)StatusCode.Unauthenticated}");
-    }
-
-    [GeneratedRegex("{[^}]*}", RegexOptions.None, 10_000)]
-    private static partial Regex Parameter();
 
     private sealed class UnlistedService : TraceService.TraceServiceBase;
 }

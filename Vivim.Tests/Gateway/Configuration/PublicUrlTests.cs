@@ -1,5 +1,8 @@
 using Vivim.Actors.Settings;
 using Vivim.Agents.Grants;
+using Vivim.Chain.Hosting;
+using Vivim.Protocol.V1;
+using Vivim.Residents;
 
 namespace Vivim.Tests.Gateway.Configuration;
 
@@ -16,6 +19,17 @@ public sealed class PublicUrlTests
 
         Assert.Equal(["other.example", name], settings.Names);
         Assert.Equal(mcp, GrantSettings.From(settings.Reader).Url);
+    }
+
+    [Theory]
+    [InlineData("", ResidentPolicy.Open, 0)]
+    [InlineData("https://vivim.example", ResidentPolicy.Invitation, 22)]
+    public void A_public_node_starts_by_invitation_and_its_new_chain_has_a_price(string url, ResidentPolicy policy, uint bits)
+    {
+        var reader = TestSettings.Of(("public-url", url)).Reader;
+
+        Assert.Equal(policy, ResidentSettings.From(reader).Terms.Policy);
+        Assert.Equal(bits, ChainSettings.From(reader).Genesis.Parameters.RegistrationWorkBits);
     }
 
     [Theory]

@@ -99,6 +99,7 @@ public sealed class SettingsTests : IDisposable
         ["messages.total-bytes"] = "1GiB",
         ["chat.total-bytes"] = "1GiB",
         ["residents.policy"] = "closed",
+        ["genesis.registration-work-bits"] = "8",
         ["web-push.services"] = "push.example",
         ["log-level"] = "DEBUG",
         ["http.host"] = "127.0.0.2",

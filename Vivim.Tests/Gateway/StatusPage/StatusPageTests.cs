@@ -49,8 +49,7 @@ public sealed partial class StatusPageTests(AdministeredNode fixture) : IClassFi
             var value = JsonDocument.Parse(item.Data).RootElement;
             if (item.EventType == "status")
             {
-                Assert.Equal(["ai", "chainId", "content", "feedLag", "height", "nodes", "validators", "version"], Names(value));
-                Assert.Equal(["budgetMicros", "callsInDoubt", "usedMicros"], Names(value.GetProperty("ai")));
+                Assert.Equal(["chainId", "content", "feedLag", "height", "nodes", "validators", "version"], Names(value));
                 Assert.Equal(["isSelf", "name", "status", "unreachable"], Names(value.GetProperty("nodes")[0]));
                 Assert.All(value.GetProperty("validators").EnumerateArray(), validator =>
                     Assert.Equal(["did", "isJailed", "isNextProposer", "power"], Names(validator)));

@@ -29,6 +29,8 @@ public sealed class PublicNode : ICollectionFixture<PublicNode>, IAsyncLifetime
             folder.PathOf("data"),
             [],
             ("public-url", Url),
+            ("residents.policy", "open"),
+            ("genesis.registration-work-bits", "0"),
             ("http.allowed-origins", $"{AllowedOrigin}:443/"),
             ("limits.trusted-proxies", $"{Proxy}"),
             ("limits.max-connections", $"{MaxCalls}"),

@@ -19,7 +19,7 @@ internal static class SocialStories
     public static TestChain MakePosts(uint rulesVersion)
     {
         var chain = new TestChain(rulesVersion: rulesVersion, chainId: Traffic.ChainId);
-        var steps = PostStory.Write().Prepend(TheftStory.Write())
+        var steps = PostStory.Write(rulesVersion).Prepend(TheftStory.Write(rulesVersion))
             .SelectMany(story => story.Steps.Where(step => step.Code is not null).Index());
         foreach (var block in steps.GroupBy(step => step.Index, step => step.Item))
         {

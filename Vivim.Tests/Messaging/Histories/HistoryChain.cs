@@ -59,6 +59,8 @@ internal sealed class HistoryChain : IChainState, IBlockList, IResidents
 
     public ulong Height { get; set; } = 1;
 
+    public long TimeMs => 0;
+
     public HistoryPerson this[string did] => Persons.Single(person => person.Id == did);
 
     public void SetEndpoints(HistoryPerson person, IReadOnlyList<ServiceEndpoint> endpoints)
@@ -111,6 +113,8 @@ internal sealed class HistoryChain : IChainState, IBlockList, IResidents
 /// <param name="settle">Lets the operators act on a change.</param>
 internal sealed class HistoryChainClient(HistoryChain chain, HistoryPerson self, Func<Task> settle) : IDeviceChain
 {
+    public Task<bool> ProveErasedAsync(Did person, CancellationToken cancellation) => Task.FromResult(false);
+
     public Task<V1.BatchGetIdentitiesResponse> GetIdentitiesAsync(IReadOnlyList<Did> persons, CancellationToken cancellation)
     {
         var identities = persons.Select(did => chain[$"{did}"]).Select(person => new V1.GetIdentityResponse

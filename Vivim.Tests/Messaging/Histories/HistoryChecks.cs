@@ -157,7 +157,7 @@ internal sealed class HistoryChecks(
         // An entry that was lost with its answer is appended again, under another sequence.
         if (!model.Entries.Exists(one => one.Id == written.Id && HasGap(one, device, shown[device])))
         {
-            return $"{device} has neither {written} nor a gap";
+            return model.IsConfirmed(written, device.Person) ? null : $"{device} has neither {written} nor a gap";
         }
 
         return isRepaired && devices.Find(holder => CanSupply(holder, written, device.Person, shown[holder])) is { } supplier

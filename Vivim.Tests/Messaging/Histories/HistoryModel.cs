@@ -60,6 +60,7 @@ internal sealed class HistoryModel(HistoryChain chain, TimeProvider clock)
     private readonly Dictionary<ByteString, HashSet<HistoryPerson>> friendsAtSubmission = [];
     private readonly Dictionary<ByteString, List<HistoryPerson>> goneAtSubmission = [];
     private readonly Dictionary<string, CircleKind> kinds = [];
+    private readonly Dictionary<(string Log, HistoryPerson Person), ulong> lastCommits = [];
 
     public List<ModelCircle> Circles { get; } = [];
 
@@ -106,6 +107,16 @@ internal sealed class HistoryModel(HistoryChain chain, TimeProvider clock)
     public bool IsForgotten(Written written) =>
         clock.GetUtcNow().AddDays(-90).ToUnixTimeMilliseconds() > (long)(written.Sequence / 1_000);
 
+    /// <summary>
+    /// Whether an operator need no longer show a person that an entry has existed: its payload is too old, and they have
+    /// left, or a device of theirs has read past it and committed.
+    /// </summary>
+    public bool IsConfirmed(Written written, HistoryPerson person) =>
+        IsForgotten(written)
+        && (lastCommits.GetValueOrDefault((written.Log, person)) > written.Sequence
+            || written.Circle?.Changes.Exists(change => change.Person == person && change.Sequence > written.Sequence
+                && change.Action is RosterAction.Leave or RosterAction.Remove) == true);
+
     public bool IsExpired(Written written) =>
         written.Event.ExpiresMs > 0 && written.Event.ExpiresMs <= clock.GetUtcNow().ToUnixTimeMilliseconds();
 
@@ -134,6 +145,7 @@ internal sealed class HistoryModel(HistoryChain chain, TimeProvider clock)
         if (!seen.Add((body.Circle, sequence))) return;
         if (body.Create is not null) kinds[body.Circle] = body.Create.Kind;
         Appended.Add($"{writer}: {kinds[body.Circle]} {body.ContentCase}{(body.Packet?.IsRestart == true ? ", a restart" : "")}");
+        if (body.Packet is { IsRestart: true } or { Commit.IsEmpty: false }) lastCommits[(body.Circle, writer.Person)] = sequence;
         var circle = Circles.Find(one => one.Id == body.Circle);
         if (body.Create is { Peer.Length: > 0 } pair)
         {
@@ -150,7 +162,7 @@ internal sealed class HistoryModel(HistoryChain chain, TimeProvider clock)
             var changes = persons.Select(person => new ModelChange(writer, change.Action, person, sequence));
             circle!.Change(body.RosterHash, ByteString.CopyFrom(Hash256.Of(entry.Body.Span).Bytes), changes);
         }
-        else if (body.Notice is not null)
+        else if (body is { Notice: not null, PayloadHash.IsEmpty: false })
         {
             CheckNotice(writer.Person, body, EntryPayload.Parser.ParseFrom(entry.Payload).Sealed, isCurrent);
         }

@@ -31,7 +31,7 @@ public sealed class DeliveryMonitorTests
         foreach (var (minute, kind) in new[] { (10, EntryClass.Header), (20, EntryClass.Packet), (30, EntryClass.Packet) })
         {
             store.Writer.Execute(
-                "INSERT INTO circle_entry VALUES ('c', @p0, '', @p1, 0, 0, '', @p2, @p2, @p2, 0, NULL)",
+                "INSERT INTO circle_entry VALUES ('c', @p0, '', @p1, 0, 0, '', @p2, @p2, @p2, 0, NULL, 0)",
                 [At(minute), (long)kind, new byte[1]]);
         }
 

@@ -34,4 +34,26 @@ public sealed class ReportTableTests
             Assert.Null(table.FindPicture(cid));
         });
     }
+
+    [Fact]
+    public void Reports_share_a_picture_only_where_one_inherits_it_from_the_other()
+    {
+        using var folder = new TemporaryFolder();
+        using var database = ModerationData.Tables.OpenFile(folder.PathOf("moderation.db"));
+        var cid = Cid.Of(CidCodec.Raw, "picture"u8);
+        database.Transact(sql =>
+        {
+            var table = new ReportTable(sql);
+            foreach (var target in (string[])["post", "author"])
+            {
+                table.Add(new() { Id = target, Target = target, Reporter = "first", Snapshot = new() { Author = "author" } });
+                table.AddPicture(target, cid, [1]);
+            }
+
+            Assert.Equal(["post"], ((string[])["post", "another post", "author"]).Where(target => table.IsPictureShared(cid, target)));
+            table.Add(new() { Id = "heir", Target = "post", Reporter = "second", Snapshot = new() { Author = "author" } });
+            Assert.Equal(2, table.DeleteOfPerson("first"));
+            Assert.NotNull(table.FindPicture(cid));
+        });
+    }
 }

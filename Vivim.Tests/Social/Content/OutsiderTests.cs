@@ -51,7 +51,7 @@ public sealed class OutsiderTests : IDisposable
         await there[2].Put(Text);
         foreach (var node in here.Nodes.Concat(there.Nodes))
         {
-            node.Content.Deleted.IsOfDeletedPost = (_, _) => Task.FromResult(true);
+            node.Content.Deleted.IsWithdrawn = (_, _) => Task.FromResult(true);
         }
 
         Assert.Empty(await here[1].Get(Text));

@@ -152,6 +152,51 @@ public sealed class ProjectionTests : IDisposable
     }
 
     [Fact]
+    public async Task An_edit_and_a_new_profile_release_what_their_author_publishes_nowhere_else()
+    {
+        var kept = Cid.Of(CidCodec.Raw, "kept"u8);
+        var detached = Cid.Of(CidCodec.Raw, "detached"u8);
+        var portrait = Cid.Of(CidCodec.Raw, "portrait"u8);
+        var both = Cid.Of(CidCodec.Raw, "both"u8);
+        var post = FeedChain.BytesOf(chain.Post(Ann, "first", kept, detached, both));
+        chain.Send(Ann, new() { SetProfile = new() { Files = chain.Files(Ann, "Ann Lee", portrait) } });
+        HashSet<Cid> withdrawn = [.. chain.Documents.Keys, detached, portrait];
+        await node.CatchUp();
+
+        chain.Send(Ann, new() { SetProfile = new() { Files = chain.Files(Ann, "A.", both) } });
+        chain.Send(Ann, new() { EditPost = new() { Post = post, Files = chain.Files(Ann, "second", kept) } });
+        await node.CatchUp();
+        Assert.Equal(withdrawn, chain.Released);
+
+        await node.Posts.Discard(default);
+        await node.CatchUp();
+        Assert.Equal(withdrawn, chain.Released);
+        foreach (var file in withdrawn) Assert.True(await node.Store.IsWithdrawn(file, default));
+        Assert.True((await node.Store.FindUse(kept, default)).IsCacheable);
+        Assert.True((await node.Store.FindUse(both, default)).IsCacheable);
+    }
+
+    [Fact]
+    public async Task Feeds_of_an_earlier_release_let_go_of_the_revisions_that_they_have_kept()
+    {
+        var detached = Cid.Of(CidCodec.Raw, "detached"u8);
+        var post = FeedChain.BytesOf(chain.Post(Ann, "first", detached));
+        HashSet<Cid> withdrawn = [.. chain.Documents.Keys, detached];
+        chain.Send(Ann, new() { EditPost = new() { Post = post, Files = chain.Files(Ann, "second") } });
+        await node.CatchUp();
+        await node.Store.Write(
+            feeds => feeds.Connection.Execute("UPDATE post_file SET user = (SELECT author FROM post); PRAGMA user_version = 7;"),
+            default);
+        chain.Released.Clear();
+
+        node.Dispose();
+        node = new FeedNode(FeedsFile, chain);
+        await node.CatchUp();
+
+        Assert.Equal(withdrawn, chain.Released);
+    }
+
+    [Fact]
     public async Task A_pin_manager_that_has_moved_releases_only_what_is_still_due()
     {
         using var next = new FeedNode(folder.PathOf("next.db"), chain);

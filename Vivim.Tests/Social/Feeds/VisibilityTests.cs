@@ -171,7 +171,7 @@ public sealed class VisibilityTests : IDisposable
         Assert.Empty(await people.Search(FeedNode.ViewerOf(Cy), "bob", 10, default));
         Assert.Equal("ACCOUNT_DELETED", (await Explain(FeedNode.ViewerOf(Cy), reply)).Findings.Single().Reason);
         Assert.Null(await node.Store.FindDocument(Cid.Parse(files.Document), default));
-        Assert.True(await node.Store.IsOfDeletedPost(Cid.Parse(files.Document), default));
+        Assert.True(await node.Store.IsWithdrawn(Cid.Parse(files.Document), default));
         Assert.False((await node.Store.FindUse(picture, default)).IsCacheable);
 
         var endMs = chain.TimeOf(chain.Height) + (72 * 3_600_000L);

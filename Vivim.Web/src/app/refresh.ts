@@ -4,6 +4,7 @@ import { toHex } from "@vivim/client/internal/protocol/encoding.ts";
 import { FeedKind, type FeedPost } from "@vivim/client/protos/social_pb.js";
 import { device, getViewer } from "../device/device.ts";
 import { subscribe } from "../device/tabs.ts";
+import { nameDevice } from "../identity/device-names.ts";
 import { queryClient } from "../node/query-client.ts";
 import type { PendingEntry } from "../outbox/pending.ts";
 
@@ -33,7 +34,10 @@ export function refreshAfter(action: PendingEntry["action"]): Promise<unknown> {
     case "unfollow":
       return invalidate(["graph"], ["feed", FeedKind.HOME], ["feed-head"]);
     case "changeFriendship":
-      return invalidate(["graph"], ["notifications", "unread"]);
+    case "befriend":
+      return refreshFriendships();
+    case "removeDevice":
+      return nameDevice(action.value.key, "").then(() => queryClient.invalidateQueries());
     case "setProfile":
       return invalidate(["profile", getViewer()]);
     case "report":
@@ -41,6 +45,11 @@ export function refreshAfter(action: PendingEntry["action"]): Promise<unknown> {
     default:
       return queryClient.invalidateQueries();
   }
+}
+
+/** Fetches the effects of a step in a friendship. */
+export function refreshFriendships(): Promise<unknown> {
+  return invalidate(["graph"], ["notifications", "unread"]);
 }
 
 /** Keeps this tab's views current with the stream, and with what other tabs do. */

@@ -74,8 +74,7 @@ function DraftDialog({ target, onClose }: Props): ReactNode {
   const hasInput = draft.text !== "" || draft.pictures.length > 0;
   const showsWarning = isWarningOpen || draft.warning !== "";
   const warningAction = showsWarning ? "Remove the content warning" : "Add a content warning";
-  const added = draft.pictures.filter(({ storageKey }) => storageKey);
-  const isCleaned = added.length > 0 && !added.some(({ mayHaveMetadata }) => mayHaveMetadata);
+  const isCleaned = draft.pictures.some(({ storageKey }) => storageKey);
   const hasAudience = draft.audience !== NO_AUDIENCE;
   const beginsPublicThread = (target.kind === "new" || target.kind === "quote") && draft.audience === "public";
   const isLimited = beginsPublicThread && Boolean(draft.replyLimit);
@@ -159,7 +158,9 @@ function DraftDialog({ target, onClose }: Props): ReactNode {
         {isLimited && <p>Everybody can read this post, and see who may reply.</p>}
         {attach.isPending && <p>Preparing files…</p>}
         {isCleaned && <p>Location and camera data have been removed.</p>}
-        {target.kind === "edit" && <p>Earlier versions stay public. New mentions notify nobody.</p>}
+        {target.kind === "edit" && (
+          <p>The earlier version is withdrawn, but readers may have copies. New mentions notify nobody.</p>
+        )}
       </div>
       {target.kind === "quote" && <ReferencedPost id={target.post.id} />}
       <ErrorAlert error={problem ?? submit.error ?? attach.error} />
@@ -170,7 +171,7 @@ function DraftDialog({ target, onClose }: Props): ReactNode {
             variant="ghost"
             size="icon"
             className="text-primary"
-            accept="image/*,video/mp4,video/quicktime"
+            accept="image/*,video/mp4,video/quicktime,video/webm"
             aria-label="Add pictures"
             title="Add pictures or videos"
             onPick={attach.mutate}

@@ -4,7 +4,6 @@ import { type ReactNode, useState } from "react";
 import { useBlobSource } from "../pictures/blob-source.ts";
 import { getPlayer, isPicture, nameFile } from "../pictures/formats.ts";
 import { Picture } from "../pictures/Picture.tsx";
-import { Alert } from "../ui/alert.tsx";
 import { Button } from "../ui/button.tsx";
 import { Textarea } from "../ui/textarea.tsx";
 import { deletePicture, type DraftPicture, loadPicture } from "./drafts.ts";
@@ -38,12 +37,6 @@ export function DraftPictures({ pictures, onChange }: Props): ReactNode {
       >
         <X />
       </Button>
-      {picture.mayHaveMetadata && (
-        <Alert variant="warning" role="alert" className="w-full">
-          This video has a track that the app cannot clean, such as subtitles or a camera’s data. It may reveal where
-          you were.
-        </Alert>
-      )}
     </div>
   ));
 }

@@ -1,13 +1,17 @@
 // Unsent forms. Texts lie in localStorage, whose writes are synchronous and so survive a reload right after a
 // keystroke. Pictures are too large for it, and lie in IndexedDB.
+import { throwLoadError } from "@vivim/client/internal/node/errors.ts";
+import { cidOf } from "@vivim/client/internal/protocol/cid.ts";
 import type { Attachment } from "@vivim/client/internal/transactions/entry.ts";
 import { useRef, useState } from "react";
 import { openDatabase } from "../device/database.ts";
-import type { PreparedFile } from "../media/prepare.ts";
 import { toast } from "../ui/toast.tsx";
 
-/** A picture or a video. One without `storageKey` is already on the node. */
-export type DraftPicture = Omit<PreparedFile, "file"> & { storageKey?: string };
+/**
+ * A picture or a video. One without `storageKey` is already on the node. `mayHaveMetadata` is present, as true or false,
+ * if 0.2.0 has cleaned the file, which left more in it.
+ */
+export type DraftPicture = Omit<Attachment, "file"> & { storageKey?: string; mayHaveMetadata?: boolean };
 
 type Change<T> = Partial<T> | ((current: T) => Partial<T>);
 
@@ -42,7 +46,10 @@ export function useDraft<T extends object>(key: string, createInitial: () => T):
 }
 
 /** Keeps a picture until its draft is discarded. */
-export async function storePicture(draftKey: string, { file, ...picture }: PreparedFile): Promise<DraftPicture> {
+export async function storePicture(
+  draftKey: string,
+  { file, ...picture }: Required<Attachment>,
+): Promise<DraftPicture> {
   const storageKey = `${draftKey}/${picture.cid}`;
   const database = await openDatabase();
   await database.put("pictures", file, storageKey).catch((cause: unknown) => {
@@ -52,12 +59,15 @@ export async function storePicture(draftKey: string, { file, ...picture }: Prepa
 }
 
 /** Joins a draft's picture with its bytes. */
-export async function loadPicture({ storageKey, ...picture }: DraftPicture): Promise<Attachment> {
+export async function loadPicture({ storageKey, mayHaveMetadata, ...picture }: DraftPicture): Promise<Attachment> {
   if (!storageKey) return picture;
   const database = await openDatabase();
   const file = await database.get("pictures", storageKey);
   if (!file) throw new Error("A file is no longer stored in this browser. Remove it, and add it again.");
-  return { ...picture, file };
+  if (mayHaveMetadata === undefined) return { ...picture, file };
+  const { cleanOrRefuse } = await import("../media/prepare.ts").catch(throwLoadError);
+  const cleaned = await cleanOrRefuse(file, "this draft's file");
+  return { ...picture, file: cleaned, cid: await cidOf(cleaned) };
 }
 
 /** Frees the room of a file that has left its draft. */

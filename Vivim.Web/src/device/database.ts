@@ -13,7 +13,7 @@ export type Session = {
   key: Key;
   /** It turns true once a proof has shown that the key signs for the DID. */
   isConfirmed: boolean;
-  /** The recovery code of a new account, until the user has shown that they have a copy. */
+  /** A recovery code that 0.2.0 has kept, until the user has shown that they have a copy. */
   uncheckedCode?: string;
 };
 

@@ -1,7 +1,6 @@
 // This browser as a device: the genesis that it has pinned, and the key that it holds.
 import type { Endpoint } from "@vivim/client/internal/node/endpoint.ts";
 import { Prover } from "@vivim/client/internal/node/prover.ts";
-import { equal } from "@vivim/client/internal/protocol/encoding.ts";
 import { type Genesis, parseGenesis } from "@vivim/client/internal/protocol/genesis.ts";
 import type { Checkpoint } from "@vivim/client/internal/protocol/mining.ts";
 import { newKey } from "@vivim/client/internal/protocol/signing.ts";
@@ -78,18 +77,20 @@ export function eraseLeftovers(): void {
   for (const item of Object.keys(localStorage)) if (item.startsWith("draft")) localStorage.removeItem(item);
 }
 
-/** Stores a new key together with the entries that it is to send. Fails if another tab has begun a session. */
-export async function beginSession(session: Session, entries: Entry[] = []): Promise<void> {
-  const database = await openDatabase();
-  const joining = await readJoining();
-  const isRegistering = joining && equal(joining.key.publicKey, session.key.publicKey);
-  const transaction = database.transaction(["session", "outbox"], "readwrite", DURABLE);
-  await Promise.all([
-    isRegistering && transaction.objectStore("session").delete("joining"),
+/**
+ * Stores a new key. With the entries of its registration, it also deletes the account that was being joined, and so its
+ * recovery code. Fails if another tab has begun a session.
+ */
+export async function beginSession(session: Session, registration: Entry[] = []): Promise<void> {
+  const transaction = (await openDatabase()).transaction(["session", "outbox"], "readwrite", DURABLE);
+  const writes = [
+    registration.length > 0 && transaction.objectStore("session").delete("joining"),
     transaction.objectStore("session").add(session, "current"),
-    ...entries.map((entry) => transaction.objectStore("outbox").add(entry)),
-    transaction.done,
-  ]);
+    ...registration.map((entry) => transaction.objectStore("outbox").add(entry)),
+  ];
+  // Otherwise the commit waits for the writes' answers, and a tab that closes before them leaves the code behind.
+  transaction.commit();
+  await Promise.all([...writes, transaction.done]);
   device.session = session;
   publish("sessionBegun", null);
   publish("outboxChanged", null);

@@ -42,7 +42,7 @@ export function TermsForm({ initialName = "", isPending, progress, error, onSubm
   return (
     <form onSubmit={submit} className="grid grid-cols-1 gap-4">
       <fieldset disabled={isPending} className="grid min-w-0 grid-cols-1 gap-4">
-        <Field label="Name" hint="The name is public: readers see it beside the client's posts.">
+        <Field label="Name" hint="Only you and your operator see it. Readers see that an AI has made a post.">
           <Input
             required
             pattern="[\w.\-]{1,32}"

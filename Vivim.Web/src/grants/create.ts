@@ -8,6 +8,7 @@ import { decodeBody } from "@vivim/client/internal/transactions/entry.ts";
 import { type Grant, GrantState } from "@vivim/client/protos/grants_pb.js";
 import type { DevicePermission } from "@vivim/client/protos/transaction_pb.js";
 import { device, requireSession } from "../device/device.ts";
+import { nameDevice } from "../identity/device-names.ts";
 import { expectDevice } from "../keys/watch.ts";
 import { proveKeys } from "../node/facts.ts";
 import { enqueue, enqueueAndWait, listEntries } from "../outbox/outbox.ts";
@@ -63,9 +64,10 @@ export async function makeGrant<T>(
 /** Adds a grant's device with the signing key, and waits until the chain has it. */
 export async function addDevice({ entry, consent }: NewGrant, signal: AbortSignal): Promise<void> {
   await removeEndedDevices(signal);
+  await nameDevice(entry.key, entry.name);
   await enqueueAndWait(
     `Add the device ${entry.name}`,
-    { case: "addDevice", value: { device: entry, consent } },
+    { case: "addDevice", value: { device: { ...entry, name: AGENT_PURPOSE }, consent } },
     signal,
   );
 }

@@ -13,7 +13,7 @@ import { SignOutButton } from "./SignOutButton.tsx";
 import { APP_PERMISSIONS, formatPermission } from "./access.ts";
 import { getRequestPath } from "./links.ts";
 
-const ALLOW_OPTIONS = APP_PERMISSIONS.map((permission) => `--allow ${formatPermission(permission)}`).join(" ");
+const ALLOW_OPTIONS = [...APP_PERMISSIONS.map(formatPermission), "message"].map((word) => `--allow ${word}`).join(" ");
 
 /** Shows the request that the holder of the signing key has to approve. */
 export function ApprovalRequest({ error }: { error: unknown }): ReactNode {

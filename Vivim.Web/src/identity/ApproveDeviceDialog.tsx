@@ -64,7 +64,7 @@ export function ApproveDeviceDialog({ devices, linked, onClose }: Props): ReactN
             />
           </Field>
         )}
-        <Field label="Device name" hint="Such as “phone”. The name is public.">
+        <Field label="Device name" hint="Such as “phone”. Only you and your operator see it.">
           <Input required value={name} onChange={(event) => setName(event.target.value)} />
         </Field>
         {isFit && (

@@ -6,7 +6,7 @@ import { Button } from "../ui/button.tsx";
 import { Dialog } from "../ui/dialog.tsx";
 import { SaveCodeForm } from "./SaveCodeForm.tsx";
 
-/** Makes up for the check of the recovery code that the user has put off when joining. */
+/** Shows a recovery code that the browser has kept, and erases it once the user has a copy. */
 export default function CheckCodeDialog({ code, onClose }: { code: string; onClose: () => void }): ReactNode {
   const erase = useMutation({ mutationFn: eraseUncheckedCode });
   return (

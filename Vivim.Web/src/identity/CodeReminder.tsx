@@ -5,7 +5,7 @@ import { Alert } from "../ui/alert.tsx";
 
 const CheckCodeDialog = lazy(() => import("./CheckCodeDialog.tsx").catch(throwLoadError));
 
-/** Stays until somebody who has only ticked off their recovery code has checked their copy. */
+/** Offers a recovery code that 0.2.0 has kept, until the user has saved it. */
 export function CodeReminder(): ReactNode {
   const [isChecking, setChecking] = useState(false);
   const code = requireSession().uncheckedCode;

@@ -15,11 +15,11 @@ export function Recover(): ReactNode {
   const { send: recover, status } = useSending((listeners) => recoverAccount(code, listeners));
   const preview = useMutation({
     mutationFn: () => previewRecovery(code),
-    onSuccess({ removed, isUndo, isRestore }) {
-      if (removed.length === 0 && !isUndo && !isRestore) recover.mutate();
+    onSuccess({ deviceCount, isUndo, isRestore }) {
+      if (deviceCount === 0 && !isUndo && !isRestore) recover.mutate();
     },
   });
-  const { removed = [], isUndo = false, isRestore = false } = preview.data ?? {};
+  const { deviceCount = 0, isUndo = false, isRestore = false } = preview.data ?? {};
 
   function submit(event: SubmitEvent): void {
     event.preventDefault();
@@ -63,7 +63,7 @@ export function Recover(): ReactNode {
           {isUndo && <UndoWarning />}
         </ConfirmDialog>
       )}
-      {!isRestore && (removed.length > 0 || isUndo) && (
+      {!isRestore && (deviceCount > 0 || isUndo) && (
         <ConfirmDialog
           title="Sign out your other devices?"
           description="The device with your signing key loses access, and so do all approved devices and AI clients. You have to approve each of them again."
@@ -72,11 +72,7 @@ export function Recover(): ReactNode {
           onClose={preview.reset}
         >
           {isUndo && <UndoWarning />}
-          <ul className="list-inside list-disc font-semibold empty:hidden">
-            {removed.map((name, index) => (
-              <li key={index}>{name}</li>
-            ))}
-          </ul>
+          {deviceCount > 0 && <p className="font-semibold">Approved devices and AI clients: {deviceCount}</p>}
         </ConfirmDialog>
       )}
       {recover.isPending && <Waiting>Replacing your key. Keep this page open.</Waiting>}

@@ -13,7 +13,7 @@ type Props = { account: Joining; isResumed: boolean; onBack: () => void };
 
 /** Shows the recovery code, and registers the account once the user has saved it. */
 export function RecoveryCodeStep({ account, isResumed, onBack }: Props): ReactNode {
-  const register = useMutation({ mutationFn: (isChecked: boolean) => registerAccount(account, isChecked) });
+  const register = useMutation({ mutationFn: () => registerAccount(account) });
   return (
     <Screen
       step="Step 2 of 2"
@@ -21,7 +21,7 @@ export function RecoveryCodeStep({ account, isResumed, onBack }: Props): ReactNo
       description="If you lose this browser or clear its data, only this code gets your account back."
     >
       {isResumed && <Resumed name={account.name} />}
-      <SaveCodeForm code={account.recoveryCode} canPostpone onSubmit={register.mutate}>
+      <SaveCodeForm code={account.recoveryCode} onSubmit={() => register.mutate()}>
         <ErrorAlert error={register.error} />
         <div className="flex gap-3">
           <Button variant="secondary" size="lg" onClick={onBack}>

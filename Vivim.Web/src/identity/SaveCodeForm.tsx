@@ -11,9 +11,7 @@ import { saveFile } from "../ui/save-file.ts";
 type Props = {
   code: string;
   fileName?: string;
-  /** Whether the user may go on without a download and without typing the code's end. */
-  canPostpone?: boolean;
-  onSubmit: (isChecked: boolean) => void;
+  onSubmit: () => void;
   /** The form's buttons. */
   children: ReactNode;
 };
@@ -23,13 +21,7 @@ const HINT = "Type its last 8 characters, or paste all of it.";
 const MISMATCH = "This is not how your code ends. Untick the box to see the code again.";
 
 /** Shows a recovery code, and checks that the user has a copy: a download, or its end typed back. */
-export function SaveCodeForm({
-  code,
-  fileName = FILE_NAME,
-  canPostpone = false,
-  onSubmit,
-  children,
-}: Props): ReactNode {
+export function SaveCodeForm({ code, fileName = FILE_NAME, onSubmit, children }: Props): ReactNode {
   const [isDownloaded, setDownloaded] = useState(false);
   const [isTicked, setTicked] = useState(false);
   const [typed, setTyped] = useState("");
@@ -44,8 +36,7 @@ export function SaveCodeForm({
 
   function submit(event: SubmitEvent): void {
     event.preventDefault();
-    const isChecked = isDownloaded || isEndOfCode(typed, code);
-    if (isChecked || (canPostpone && !typed.trim())) onSubmit(isChecked);
+    if (isDownloaded || isEndOfCode(typed, code)) onSubmit();
     else setWrong(true);
   }
 
@@ -87,11 +78,7 @@ export function SaveCodeForm({
           I have saved my recovery code
         </label>
         {isChecking && (
-          <Field
-            label="End of your saved code"
-            hint={canPostpone ? `${HINT} Or leave this empty, and check later.` : HINT}
-            error={isWrong ? MISMATCH : undefined}
-          >
+          <Field label="End of your saved code" hint={HINT} error={isWrong ? MISMATCH : undefined}>
             <Input
               autoFocus
               autoCorrect="off"

@@ -5,6 +5,7 @@ import { type DeviceRecord, parseDevices, parseSigningKey, stateKey } from "@viv
 import { DevicePermission } from "@vivim/client/protos/transaction_pb.js";
 import { requireSession } from "../device/device.ts";
 import { prove } from "../node/facts.ts";
+import { withNames } from "./device-names.ts";
 
 /** `unregistered` means that the account is not on the chain. `none` means that it is, but without this key. */
 export type Role = "signing-key" | "device" | "none" | "unregistered";
@@ -41,7 +42,7 @@ async function proveAccess(): Promise<Access> {
   const { did, key } = requireSession();
   const ownKey = didKey(key.publicKey);
   const [identity, listed] = await Promise.all([prove(stateKey.identity(did)), prove(stateKey.devices(did))]);
-  const devices = parseDevices(listed.value).map((record) => ({
+  const devices = (await withNames(parseDevices(listed.value))).map((record) => ({
     ...record,
     isOwn: record.key === ownKey,
     isExpired: record.lastHeight > 0n && record.lastHeight <= listed.basis.height,

@@ -15,8 +15,8 @@ import { proveKeys } from "../node/facts.ts";
 import { getDestination } from "../outbox/destination.ts";
 import { formatDateTime } from "../text/format.ts";
 
-/** What a recovery would do: whom it removes, and whether it undoes a change of keys or a deletion. */
-export type RecoveryPreview = { removed: string[]; isUndo: boolean; isRestore: boolean };
+/** What a recovery would do: how many devices it removes, and whether it undoes a change of keys or a deletion. */
+export type RecoveryPreview = { deviceCount: number; isUndo: boolean; isRestore: boolean };
 
 /** A seed is never stored: only the non-extractable keys that come from it. */
 const generateSeed = () => crypto.getRandomValues(new Uint8Array(32));
@@ -49,7 +49,7 @@ export async function previewRecovery(typedCode: string): Promise<RecoveryPrevie
   }
   const previous = requirePrevious(history, await rotationKey(code.secret), false);
   return {
-    removed: devices.map(({ name }) => name),
+    deviceCount: devices.length,
     isUndo: previous !== getLatest(history),
     isRestore: deletion !== undefined,
   };

@@ -9,6 +9,7 @@ import { createStore } from "../device/store.ts";
 import { expectDevice } from "../keys/watch.ts";
 import { enqueue } from "../outbox/outbox.ts";
 import { APP_PERMISSIONS } from "./access.ts";
+import { nameDevice } from "./device-names.ts";
 import { readFragment } from "./links.ts";
 
 const MAX_DEVICES = 16;
@@ -37,7 +38,7 @@ export async function approveDevice({ publicKey, consent }: DeviceRequest, typed
   if (!/^[\w.-]{1,32}$/.test(name)) {
     throw new Error("A device name has 1 to 32 characters: A to Z, digits, hyphens, dots or underscores.");
   }
-  const entry = { key: didKey(publicKey), name, purpose: MESSAGES_PURPOSE, permissions: APP_PERMISSIONS };
-  await expectDevice(entry.key);
+  const entry = { key: didKey(publicKey), name: "device", purpose: MESSAGES_PURPOSE, permissions: APP_PERMISSIONS };
+  await Promise.all([expectDevice(entry.key), nameDevice(entry.key, name)]);
   await enqueue(`Approve the device ${name}`, { case: "addDevice", value: { device: entry, consent } });
 }

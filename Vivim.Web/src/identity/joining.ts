@@ -17,11 +17,11 @@ export function prepareAccount(name: string): Promise<Joining> {
   });
 }
 
-/** Begins the session, and puts the registration and the profile into the outbox. A checked code is deleted. */
-export async function registerAccount(account: Joining, isCodeChecked: boolean): Promise<void> {
-  const { did, key, recoveryKey, recoveryCode, name } = account;
+/** Begins the session, and puts the registration and the profile into the outbox. That deletes the code. */
+export async function registerAccount(account: Joining): Promise<void> {
+  const { did, key, recoveryKey, name } = account;
   const registration = createRegistration(key, recoveryKey);
-  await beginSession({ did, key, isConfirmed: false, uncheckedCode: isCodeChecked ? undefined : recoveryCode }, [
+  await beginSession({ did, key, isConfirmed: false }, [
     createEntry("Create your account", registration.signingKey, { case: "registerIdentity", value: registration }),
     createEntry("Set your name", did, { case: "setProfile", value: {} }, { text: name, attachments: [] }),
   ]);

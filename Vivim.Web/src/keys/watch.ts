@@ -8,6 +8,7 @@ import { decodeBody } from "@vivim/client/internal/transactions/entry.ts";
 import { openDatabase } from "../device/database.ts";
 import { device, requireSession } from "../device/device.ts";
 import { publish } from "../device/tabs.ts";
+import { withNames } from "../identity/device-names.ts";
 import { listHistory } from "../node/history.ts";
 import { listEntries } from "../outbox/outbox.ts";
 import { advanceWatch, beginLateWatch, beginWatch, type Snapshot, type Watch } from "./alarms.ts";
@@ -21,7 +22,7 @@ const getOwnKey = () => didKey(requireSession().key.publicKey);
 export async function proveSnapshot(): Promise<Snapshot> {
   const { did } = requireSession();
   const [history, devices] = await Promise.all([proveKeyHistory(device.prover, did), proveDevices(device.prover, did)]);
-  return { history, ...devices };
+  return { history, ...devices, devices: await withNames(devices.devices) };
 }
 
 /** Notes what exists when a browser signs in. */

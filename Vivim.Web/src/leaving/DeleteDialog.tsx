@@ -50,12 +50,12 @@ export function DeleteDialog({ onClose }: { onClose: () => void }): ReactNode {
         settings and threads with your assistant.
       </Section>
       <Section title="Public on the chain for ever">
-        Your DID, keys, balance, domain and the names of your devices. When you posted, whom you followed, befriended,
-        answered or paid, your reactions, and the words of your labels, public appeals and proposals. You still count as
-        a follower of those you follow.
+        Your DID, keys, balance, domain and devices. When you posted, whom you followed, befriended, answered or paid,
+        your reactions, and the words of your labels, public appeals and proposals.
       </Section>
       <Section title="Kept by others">
-        The messages that people have received, what anybody has copied, and operators’ backups until they delete them.
+        The messages that people have received, what anybody has copied, open reports about you, and operators’ backups
+        until they delete them.
       </Section>
       <LossWarning losses={losses} />
       <UnsentWarning />

@@ -1,4 +1,4 @@
-// What nobody can use again once the account is gone: its tokens, its stake and its circles.
+// What the user loses with the account: its tokens, its stake and its circles.
 import { findCircle } from "@vivim/client/internal/messages/events/conversation.ts";
 import type { ReactNode } from "react";
 import { formatCircle } from "../chat/ChatIdentity.tsx";
@@ -40,7 +40,8 @@ export function LossWarning({ losses: { tokens, circles, isIncomplete } }: { los
       )}
       {circles.length > 0 && (
         <Alert variant="warning">
-          <strong>Nobody can take over the circles that you own.</strong> First make another member the owner of:
+          <strong>Your circles pass to their oldest admin or member.</strong> To choose who, first make somebody the
+          owner of:
           <ul className="list-inside list-disc wrap-anywhere">
             {circles.map((circle) => (
               <li key={circle}>{circle}</li>
@@ -50,8 +51,7 @@ export function LossWarning({ losses: { tokens, circles, isIncomplete } }: { los
       )}
       {isIncomplete && (
         <Alert variant="warning">
-          The app could not check all your tokens, stake and circles. Any tokens and stake will be lost, and nobody can
-          take over a circle that you own.
+          The app could not check all your tokens, stake and circles. Any tokens and stake will be lost.
         </Alert>
       )}
     </>

@@ -1,8 +1,11 @@
 // Tells a GIF or a video by its first bytes, as Vivim.Protocol/Content/MediaType.cs does. Names and types are often wrong.
+import { toLatin1 } from "@vivim/client/internal/media/edits.ts";
 
 /** The bytes that decide. */
 export const HEADER_BYTES = 1_445;
 
+const EBML_START = "\x1A\x45\xDF\xA3";
+const EBML_HEADER_BYTES = 48;
 const MAJOR_BRAND_AT = 8;
 const MINOR_VERSION_AT = 12;
 const BRAND_SIZE = 4;
@@ -19,15 +22,11 @@ const BRANDS: [start: RegExp, type: string | undefined][] = [
   [/^(iso|avc1)/, "video/mp4"],
 ];
 
-/** One character for each byte. */
-export function toLatin1(bytes: Uint8Array): string {
-  return Array.from(bytes, (byte) => String.fromCharCode(byte)).join("");
-}
-
-/** Returns the type of a GIF, MP4, MOV or 3GP file, and undefined for any other. */
+/** Returns the type of a GIF, MP4, MOV, 3GP or WebM file, and undefined for any other. */
 export function findMovingType(header: Uint8Array): string | undefined {
   const text = toLatin1(header);
   if (/^GIF8[79]a/.test(text)) return "image/gif";
+  if (text.startsWith(EBML_START) && text.slice(0, EBML_HEADER_BYTES).includes("webm")) return "video/webm";
   if (header.length < MINOR_VERSION_AT) return undefined;
   const firstBox = text.slice(4, 8);
   // Older QuickTime files have no brands. A size below 16 MiB tells their first box from a text.

@@ -16,8 +16,9 @@ import { throwLoadError } from "@vivim/client/internal/node/errors.ts";
 import { retry } from "@vivim/client/internal/node/retry.ts";
 import { loadChat } from "../app/chat-view.ts";
 import { RING_MS } from "../calls/ringing.ts";
-import { runAsLeader, subscribe } from "../device/tabs.ts";
+import { publish, runAsLeader, subscribe } from "../device/tabs.ts";
 import { clock } from "../node/clock.ts";
+import { getMinHeight } from "../node/height.ts";
 import { queryClient } from "../node/query-client.ts";
 import { getMessageDevice } from "./device.ts";
 import { claimFirstMailbox } from "./first-claim.ts";
@@ -42,8 +43,11 @@ export function watchMailbox(): void {
   runAsLeader(`mailbox/${VERSION}`, async () => {
     retry(claimFirstMailbox).catch(console.warn);
     await followMailbox(getMessageDevice(), {
-      onSignal: () => mailboxSignals.set(mailboxSignals.get() + 1),
-      // A browser without messages can block people too.
+      onSignal({ hasFriendNews }) {
+        mailboxSignals.set(mailboxSignals.get() + 1);
+        if (hasFriendNews) publish("notified", getMinHeight());
+      },
+      // A browser whose mailbox is elsewhere can block people too.
       onRefusal: () => Promise.all([syncPreferences(getMessageDevice()).catch(console.warn), pauseAfterRefusal()]),
     });
   });

@@ -32,7 +32,6 @@ export type CopiedPost = CopiedVersion & {
   time: string;
   replyTo: string | null;
   quote: string | null;
-  earlierVersions: CopiedVersion[];
 };
 
 export type CopiedConversation = { id: string; name: string; path: string; messages: CopiedMessage[] };

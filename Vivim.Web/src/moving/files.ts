@@ -28,10 +28,10 @@ export type MissingFile = OwnFile & { problem: string };
 /** What a move or an export has got. `advice` says what is left for the user to do. */
 export type Report = { posts: number; files: number; missing: MissingFile[]; warnings: string[]; advice: string };
 
-/** A post as the chain proves it. `earlier` has the revisions that edits have replaced, oldest first. */
-export type ProvenPost = { id: string; record: PostRecord; earlier: Revision[] };
+/** A post as the chain proves it. */
+export type ProvenPost = { id: string; record: PostRecord };
 
-/** The posts are newest first, and the files are of all revisions. */
+/** The posts are newest first, and the files are of the latest revisions. */
 export type Published = { posts: ProvenPost[]; profile: Revision | undefined; files: Map<string, OwnFile> };
 
 /** Learns how far the work is, from 0 to 1. */
@@ -65,25 +65,18 @@ export async function provePublished(): Promise<Published> {
 
   async function addPost({ id, cursor }: { id: string; cursor: string }): Promise<void> {
     ensure(isPostId(id), "a post's id is malformed");
-    const { value, height } = await persist(() => prove(stateKey.post(id), parseCursor(cursor).height));
+    const { value } = await persist(() => prove(stateKey.post(id), parseCursor(cursor).height));
     ensure(value, "the chain lacks a listed post");
     const record = parsePost(value);
     if (record.isDeleted || record.author !== did) return;
-    const earlier: Revision[] = [];
-    for (let number = 0; number < record.edits; number++) {
-      const replaced = await persist(() => prove(stateKey.revision(id, number), height));
-      if (replaced.value) earlier.push(parseProfile(replaced.value));
-    }
-    for (const revision of earlier) add(revision, "an earlier version of a post", id);
     add(record.revision, "a post", id);
-    posts.set(id, { id, record, earlier });
+    posts.set(id, { id, record });
   }
 
   const request = { feed: FeedKind.PROFILE, subject: did, minHeight: getMinHeight() };
   for await (const page of readPages((pageToken) => publicFeeds.listPosts({ ...request, pageToken }))) {
     await Promise.all(page.posts.map(addPost));
   }
-  // The profile comes last, since its reason keeps a file when a post with the same file is deleted.
   const { value } = await persist(() => prove(stateKey.profile(did)));
   const profile = value ? parseProfile(value) : undefined;
   if (profile) add(profile, "your profile");

@@ -39,8 +39,9 @@ export async function moveAccount(onProgress: OnProgress, { source }: JobInput):
   const warnings = imported ? [...imported.problems, ...(await storeLogs(imported))] : [];
   const { posts, files } = await provePublished();
   for (const { cid, reason, isPublished } of imported?.pins ?? []) {
-    // A published file that the chain no longer names has been deleted since the export.
-    if (!files.has(cid) && !(isPublished && reason === "post")) files.set(cid, { cid, reason, label: "Pinned file" });
+    // Such a file has been deleted or replaced, unless the chain names it. An export of 0.2.0 has former profiles too.
+    const followsChain = reason === "profile" || (reason === "post" && isPublished);
+    if (!files.has(cid) && !followsChain) files.set(cid, { cid, reason, label: "Pinned file" });
   }
   const pins = await listPins();
 

@@ -87,11 +87,10 @@ function renderPost(post: CopiedPost): string {
   const reply = post.replyTo === null ? "" : `, replies to ${renderCode(post.replyTo)}`;
   const verb = post.text === "" && post.files.length === 0 ? "reposts" : "quotes";
   const quote = post.quote === null ? "" : `, ${verb} ${renderCode(post.quote)}`;
-  const earlier = post.earlierVersions.map(({ text, files }) => renderText(text) + renderFiles(files, ""));
   return renderArticle(
     post.id,
     renderTime(post.time) + reply + quote,
-    renderText(post.text) + renderFiles(post.files, "") + renderEarlier(earlier),
+    renderText(post.text) + renderFiles(post.files, ""),
   );
 }
 

@@ -15,14 +15,12 @@ const FOLLOWS_PER_PAGE = 1_000;
 /** Copies the posts, newest first. */
 export async function copyPosts({ posts }: Published, files: FileCopier): Promise<CopiedPost[]> {
   const copies: CopiedPost[] = [];
-  for (const { id, record, earlier } of posts) {
+  for (const { id, record } of posts) {
     const time = formatTime(record.timeMs);
     const start = `media/${time.slice(0, 10)}`;
     const latest = await copyRevision(record.revision, start, files);
-    const earlierVersions: CopiedVersion[] = [];
-    for (const revision of earlier) earlierVersions.push(await copyRevision(revision, start, files));
     const links = { replyTo: record.parent?.id ?? null, quote: record.quote?.id ?? null };
-    copies.push({ id, time, ...latest, ...links, earlierVersions });
+    copies.push({ id, time, ...latest, ...links });
   }
   return copies;
 }

@@ -5,7 +5,7 @@ import { Invalid } from "@vivim/client/internal/protocol/encoding.ts";
 
 const EXPLANATIONS: Record<string, string> = {
   NOT_A_PERSON: "This browser's key no longer belongs to your account. Sign out in Settings, then sign in again.",
-  SIGNER_NOT_AUTHORIZED: "This browser's key may not do that for your account. See your devices in Settings.",
+  SIGNER_NOT_AUTHORIZED: "This browser's key may not do that for your account. Sign out, and have it approved again.",
   TOKEN_EXPIRED: "This device's clock is behind the node's. Set the clock.",
   TOKEN_NOT_YET_VALID: "This device's clock is ahead of the node's. Set the clock.",
   POST_DELETED: "The post that this refers to has been deleted.",
@@ -18,7 +18,7 @@ const EXPLANATIONS: Record<string, string> = {
   TOO_MANY_EDITS: "A post can be edited at most 99 times.",
   TOO_MANY_DEVICES: "An account has at most 16 devices, and each grant takes one. Revoke one first.",
   ALREADY_REQUESTED: "There is already a friendship or a friend request between you.",
-  NO_REQUEST: "The friend request has been withdrawn.",
+  NO_REQUEST: "The friend request has been withdrawn, or has expired.",
   VOTING_OVER: "The voting has ended.",
   NOT_AN_ELECTOR: "This validator no longer lets you vote for it.",
   BALANCE_TOO_LOW: "Your balance does not cover this.",

@@ -1,5 +1,6 @@
 import { type InfiniteData, useInfiniteQuery, type UseInfiniteQueryResult, useQuery } from "@tanstack/react-query";
 import type { PrivateNotification } from "@vivim/client/internal/messages/notifications.ts";
+import { getReason } from "@vivim/client/internal/node/errors.ts";
 import { type ListNotificationsResponse, NotificationKind, PreferenceKind } from "@vivim/client/protos/social_pb.js";
 import { getViewer } from "../device/device.ts";
 import { useStore } from "../device/store.ts";
@@ -52,6 +53,12 @@ export function useUnreadCount(): string {
 
 /** Marks everything up to a cursor as read, on all of the user's devices. */
 export async function markRead(cursor: string): Promise<void> {
-  await social.setPreference({ kind: PreferenceKind.READ, name: "notifications", value: cursor });
+  try {
+    await social.setPreference({ kind: PreferenceKind.READ, name: "notifications", value: cursor });
+  } catch (error) {
+    // A browser without messages changes no preference. The user has not asked for this one, so it fails quietly.
+    if (getReason(error) === "SIGNER_NOT_AUTHORIZED") return;
+    throw error;
+  }
   publish("notificationsRead", null);
 }

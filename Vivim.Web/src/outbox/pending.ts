@@ -21,9 +21,11 @@ export async function trackOutbox(refresh: (action: PendingEntry["action"]) => P
 
   async function reload(): Promise<void> {
     const stored = (await listEntries()).filter(({ id }) => !refreshing.has(id));
+    // Each read makes new blobs of the same files, which would restart a video that plays.
+    const contents = new Map(pending.get().map(({ id, entry }) => [id, entry.content]));
     const entries = [...refreshing.values(), ...stored].map(({ id, entry }) => ({
       id,
-      entry,
+      entry: { ...entry, content: contents.get(id) ?? entry.content },
       action: decodeBody(entry).action,
       delay: delayed?.id === id ? delayed.reason : undefined,
     }));

@@ -1,8 +1,10 @@
 import { UserRound } from "lucide-react";
 import { type ReactNode, useState } from "react";
 import { Link } from "wouter";
-import { getFileUrl } from "../node/files.ts";
+import { BlobImage } from "../pictures/BlobImage.tsx";
+import { usePublicPicture } from "../pictures/public-picture.ts";
 import { cn } from "../ui/cn.ts";
+import { useNearViewport } from "../ui/hooks.ts";
 import { useAppearance } from "./appearance.ts";
 import { DELETED_NAME } from "./namesakes.ts";
 
@@ -17,19 +19,13 @@ export function getHue(did: string): number {
 export function Avatar({ did, className }: Props): ReactNode {
   const profile = useAppearance(did);
   const [brokenCid, setBrokenCid] = useState<string>();
+  const cid = profile?.picture ?? "";
+  const [ref, isNear] = useNearViewport();
+  const { data, error } = usePublicPicture({ cid }, isNear && cid !== "");
   const classes = cn("size-11 shrink-0 rounded-full bg-muted object-cover", className);
-  if (!profile) return <span className={cn(classes, "block")} />;
-  if (profile.picture && profile.picture !== brokenCid) {
-    return (
-      <img
-        src={getFileUrl(profile.picture)}
-        alt=""
-        loading="lazy"
-        className={classes}
-        onError={() => setBrokenCid(profile.picture)}
-      />
-    );
-  }
+  const hasPicture = cid !== "" && cid !== brokenCid && !error;
+  if (hasPicture && data) return <BlobImage blob={data} alt="" className={classes} onError={() => setBrokenCid(cid)} />;
+  if (hasPicture || !profile) return <span ref={ref} className={cn(classes, "block")} />;
   const initials =
     profile.name !== DELETED_NAME &&
     profile.name

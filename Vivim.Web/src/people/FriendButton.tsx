@@ -1,4 +1,4 @@
-import type { Action } from "@vivim/client/internal/transactions/entry.ts";
+import { useMutation } from "@tanstack/react-query";
 import { FriendshipStep } from "@vivim/client/protos/transaction_pb.js";
 import { UserRoundCheck } from "lucide-react";
 import { type ReactNode, useState } from "react";
@@ -8,26 +8,28 @@ import { Button } from "../ui/button.tsx";
 import { ignoreRepeatClicks } from "../ui/clicks.ts";
 import { ConfirmDialog } from "../ui/confirm-dialog.tsx";
 import { toastError } from "../ui/toast.tsx";
+import { changeFriendship, useFriendship } from "./friendships.ts";
 import { formatPerson } from "./known-names.ts";
 import type { Person } from "./queries.ts";
-import { useFriendStatus } from "./relations.ts";
 
 /** The next step of a friendship: ask, withdraw, answer or end. */
 export function FriendButton({ person }: { person: Person }): ReactNode {
-  const status = useFriendStatus(person.did);
+  const friendship = useFriendship(person.did);
+  const status = friendship?.status;
   const [isEnding, setEnding] = useState(false);
-  const send = (summary: string, action: Action) => void enqueue(summary, action).catch(toastError);
   const name = formatPerson(person);
-  const toAction = (step: FriendshipStep): Action => ({
-    case: "changeFriendship",
-    value: { person: person.did, step },
-  });
 
-  const request = () => send(`Send a friend request to ${name}`, toAction(FriendshipStep.REQUEST));
-  const withdraw = () => send(`Cancel the friend request to ${name}`, toAction(FriendshipStep.END));
-  const accept = () => send(`Accept the friend request of ${name}`, toAction(FriendshipStep.ACCEPT));
-  const decline = () => send(`Decline the friend request of ${name}`, toAction(FriendshipStep.DECLINE));
-  const end = () => enqueue(`Unfriend ${name}`, toAction(FriendshipStep.END));
+  async function take([summary, step]: [string, FriendshipStep]): Promise<void> {
+    if (friendship) await changeFriendship(friendship, step, (action) => enqueue(summary, action));
+  }
+
+  const { mutate, isPending } = useMutation({ mutationFn: take, onError: toastError });
+  const send = (summary: string, step: FriendshipStep) => void (isPending || mutate([summary, step]));
+  const request = () => send(`Send a friend request to ${name}`, FriendshipStep.REQUEST);
+  const withdraw = () => send(`Cancel the friend request to ${name}`, FriendshipStep.END);
+  const accept = () => send(`Accept the friend request of ${name}`, FriendshipStep.ACCEPT);
+  const decline = () => send(`Decline the friend request of ${name}`, FriendshipStep.DECLINE);
+  const end = () => take([`Unfriend ${name}`, FriendshipStep.END]);
 
   // One button serves all states, so that it keeps the focus.
   const { label, onClick } = {

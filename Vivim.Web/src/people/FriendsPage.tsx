@@ -3,15 +3,18 @@ import { FriendState } from "@vivim/client/protos/people_pb.js";
 import { UsersRound } from "lucide-react";
 import type { ReactNode } from "react";
 import { Page } from "../app/Page.tsx";
+import { RulesActivation, useRules } from "../app/RulesNotice.tsx";
 import { requireSession } from "../device/device.ts";
 import { useHiddenPeople } from "../moderation/preferences.ts";
 import { people } from "../node/clients.ts";
 import { getMinHeight } from "../node/height.ts";
 import { PAGING } from "../node/paging.ts";
+import { Alert } from "../ui/alert.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { EmptyState, LoadMore, QueryFallback } from "../ui/list.tsx";
 import { Tabs } from "../ui/tabs.tsx";
 import { FriendButton } from "./FriendButton.tsx";
+import { FRIENDS_RULES_VERSION } from "./friendships.ts";
 import { PersonList } from "./PersonList.tsx";
 import { cacheProfiles } from "./queries.ts";
 
@@ -33,6 +36,7 @@ export function FriendsPage({ tab = "" }: { tab?: string }): ReactNode {
   return (
     <Page title="Friends">
       <Tabs label="Friends" tabs={tabs} />
+      <PublicRequestsNotice />
       {profiles ? (
         <PersonList
           people={profiles}
@@ -44,11 +48,21 @@ export function FriendsPage({ tab = "" }: { tab?: string }): ReactNode {
       )}
       {profiles?.length === 0 && (
         <EmptyState icon={UsersRound} title={state === FriendState.FRIENDS ? "No friends yet" : "No open requests"}>
-          Choose “Add friend” on a profile. Friendships and requests are public.
+          Choose “Add friend” on a profile. A friendship is public once it is accepted.
         </EmptyState>
       )}
       <LoadMore query={query} />
     </Page>
+  );
+}
+
+function PublicRequestsNotice(): ReactNode {
+  const { data: status } = useRules(FRIENDS_RULES_VERSION);
+  if (!status || status.rulesVersion >= FRIENDS_RULES_VERSION) return null;
+  return (
+    <Alert variant="warning" className="m-3">
+      Requests and declines are public until rules-version {FRIENDS_RULES_VERSION}. <RulesActivation status={status} />
+    </Alert>
   );
 }
 

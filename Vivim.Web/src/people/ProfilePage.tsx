@@ -1,6 +1,6 @@
 import { useQuery } from "@tanstack/react-query";
 import { throwLoadError } from "@vivim/client/internal/node/errors.ts";
-import { parseAccount, stateKey } from "@vivim/client/internal/protocol/records.ts";
+import { stateKey } from "@vivim/client/internal/protocol/records.ts";
 import type { PersonProfile } from "@vivim/client/protos/people_pb.js";
 import { FeedKind } from "@vivim/client/protos/social_pb.js";
 import { Coins, Copy, Ellipsis, EyeOff, Feather, UserRoundX } from "lucide-react";
@@ -15,6 +15,8 @@ import { ReportDialog } from "../moderation/ReportDialog.tsx";
 import { useHiddenPeople } from "../moderation/preferences.ts";
 import { chain } from "../node/clients.ts";
 import { prove } from "../node/facts.ts";
+import { getMinHeight } from "../node/height.ts";
+import { identities } from "../node/identities.ts";
 import { usePendingEntries } from "../outbox/pending.ts";
 import { Feed } from "../posts/Feed.tsx";
 import { RichText } from "../text/RichText.tsx";
@@ -78,12 +80,12 @@ export function ProfilePage({ did }: { did: string }): ReactNode {
 }
 
 async function proveAccount(did: string): Promise<AccountFacts> {
-  const [identity, account, followsViewer] = await Promise.all([
+  const [identity, { followers, following }, followsViewer] = await Promise.all([
     prove(stateKey.identity(did)),
-    prove(stateKey.account(did)),
+    // The state's own counts include deleted accounts.
+    identities.getAccount({ did, minHeight: getMinHeight() }),
     proveFollow(did, getViewer()),
   ]);
-  const { followers, following } = parseAccount(account.value);
   return { isRegistered: identity.value !== null || (await isNewcomer(did)), followers, following, followsViewer };
 }
 

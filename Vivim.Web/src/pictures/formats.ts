@@ -1,6 +1,6 @@
 // What the app does with each type of file.
 
-/** SVG is missing, because it can hold scripts. Only some browsers decode HEIC and TIFF. */
+/** SVG is missing, because it can hold scripts. Only some browsers decode HEIC, and TIFF is always a download. */
 const PICTURES = new Map([
   ["image/avif", ".avif"],
   ["image/gif", ".gif"],

@@ -3,6 +3,7 @@ import { cidOf } from "@vivim/client/internal/protocol/cid.ts";
 import type { Attachment } from "@vivim/client/internal/transactions/entry.ts";
 import { excerpt, isolate } from "../text/plain.ts";
 import { isHeic } from "./formats.ts";
+import { checkPixels, TOO_MANY_PIXELS } from "./measure.ts";
 import { scaleDown } from "./size.ts";
 
 /** The longest side of an ordinary picture in a post or a message, in pixels. */
@@ -30,14 +31,19 @@ export async function preparePicture(source: File, maxSide: number): Promise<Req
 async function decode(source: File): Promise<ImageBitmap> {
   const name = isolate(excerpt(source.name));
   if (source.size > MAX_SOURCE_MB * 1_000_000) throw new Error(`${name} is larger than ${MAX_SOURCE_MB} MB.`);
-  try {
-    return await createImageBitmap(source, { imageOrientation: "from-image" });
-  } catch (cause) {
-    const problem = (await isHeic(source))
-      ? "is a HEIC photo, which this browser cannot read. Export it as JPEG, or add it in Safari."
-      : "is damaged, or not a picture that this browser can read. Use JPEG, PNG or WebP.";
-    throw new Error(`${name} ${problem}`, { cause });
-  }
+  const fit = await checkPixels(source);
+  if (fit === "too-large") throw new Error(`${name} ${TOO_MANY_PIXELS}. Scale it down.`);
+  if (fit === "unknown") throw await explainFailure(source, name);
+  return createImageBitmap(source, { imageOrientation: "from-image" }).catch(async (cause: unknown) => {
+    throw await explainFailure(source, name, cause);
+  });
+}
+
+async function explainFailure(source: File, name: string, cause?: unknown): Promise<Error> {
+  const problem = (await isHeic(source))
+    ? "is a HEIC photo, which this browser cannot read. Export it as JPEG, or add it in Safari."
+    : "is damaged, or not a picture that this browser can read. Use JPEG, PNG or WebP.";
+  return new Error(`${name} ${problem}`, { cause });
 }
 
 /** PNG keeps transparency and the sharp edges of a screenshot. Everything else is much smaller as JPEG. */

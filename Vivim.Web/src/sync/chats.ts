@@ -1,8 +1,10 @@
 // Joins the state of the chats to the documents "reads" and "chats": docs/spec/sync.md#chats.
+import { MAX_DELETION_LEAD } from "@vivim/client/internal/messages/circles/payload-reader.ts";
 import { type ConversationState, STORES } from "@vivim/client/internal/messages/database.ts";
 import { isConversation } from "@vivim/client/internal/messages/events/conversation.ts";
 import { eraseHistory } from "@vivim/client/internal/messages/events/table.ts";
 import { listConversations, listMessages } from "@vivim/client/internal/messages/history.ts";
+import { deleteHistory } from "@vivim/client/internal/messages/operations.ts";
 import { findNewest } from "@vivim/client/internal/messages/tables/lineage.ts";
 import { changeState, readState } from "@vivim/client/internal/messages/tables/marks.ts";
 import { publish } from "../device/tabs.ts";
@@ -39,7 +41,7 @@ export async function setTimer(conversation: string, timerS: number): Promise<vo
   await applyChats();
 }
 
-/** Erases a chat's messages so far in all of the user's browsers. Those that wait are still sent. */
+/** Erases a chat's messages so far on all of the user's devices, and in their archive. Those that wait are still sent. */
 export async function deleteChat(conversation: string): Promise<void> {
   const messages = await listMessages(getMessageDevice(), conversation, MAX_WAITING);
   const { deletedOrder = 1 } = await readState(
@@ -51,8 +53,7 @@ export async function deleteChat(conversation: string): Promise<void> {
   const last = messages.findLast(({ isPending, sequence }) => !isPending && sequence <= latest);
   const through = Math.max(deletedOrder, Number(last?.sequence ?? 0n));
   await write(conversation, "deletedOrder", through);
-  await getMessageDevice().commit((transaction) => eraseHistory(transaction, conversation, through));
-  publish("messagesChanged", null);
+  await deleteHistory(getMessageDevice(), conversation, through);
 }
 
 /** Makes pending edits of the read marks that the other devices need. Returns whether there were any. */
@@ -125,7 +126,8 @@ async function readShared(): Promise<Map<string, Shared>> {
     const { document, prefix } = FIELDS[field];
     for (const [name, entry] of document === "reads" ? reads : chats) {
       const named = name.slice(prefix.length);
-      const value = name.startsWith(prefix) && isConversation(named) ? parse(document, entry) : undefined;
+      if (!name.startsWith(prefix) || !isConversation(named)) continue;
+      const value = parse(document, field === "deletedOrder" ? withoutFutureMarks(entry) : entry);
       if (value === undefined) continue;
       const id = await findNewest(reading, named);
       const known = shared.get(id)?.[field];
@@ -136,9 +138,20 @@ async function readShared(): Promise<Map<string, Shared>> {
   return shared;
 }
 
+/** Otherwise a thief could delete what is still to come, long after the stolen key's removal. */
+function withoutFutureMarks({ register, edit }: Entry): Entry {
+  const live = register.live.filter((write) => (toNumber(write.value ?? "") ?? 0) <= write.clock + MAX_DELETION_LEAD);
+  return { register: { ...register, live }, edit };
+}
+
 /** Of concurrent marks the highest holds. What is no number has no effect. */
 function parse(document: string, entry: Entry): number | undefined {
   const values = document === "reads" ? listValues(entry) : [getValue(entry) ?? ""];
-  const numbers = values.flatMap((value) => /^\d{1,18}(?=$|:)/.exec(value)?.[0] ?? []).map(Number);
+  const numbers = values.flatMap((value) => toNumber(value) ?? []);
   return numbers.length > 0 ? Math.max(...numbers) : undefined;
+}
+
+function toNumber(value: string): number | undefined {
+  const digits = /^\d{1,18}(?=$|:)/.exec(value)?.[0];
+  return digits === undefined ? undefined : Number(digits);
 }

@@ -68,6 +68,8 @@ test("the recovery code outlasts a closed tab, is checked, and is then stored no
 
   await page.getByLabel("I have saved my recovery code").check();
   await expect(page.getByText(code)).toBeHidden();
+  await findButton(page, "Create account").click();
+  await expect(page.getByRole("alert")).toContainText("not how your code ends");
   await page.getByLabel("End of your saved code").fill(code.slice(0, 9));
   await findButton(page, "Create account").click();
   await expect(page.getByRole("alert")).toContainText("not how your code ends");
@@ -79,14 +81,17 @@ test("the recovery code outlasts a closed tab, is checked, and is then stored no
   expect(await dumpStorage(page)).not.toContain(code);
 });
 
-test("a recovery code that was only ticked off stays until its copy is checked @soak", async ({ openBrowser }) => {
+test("a recovery code that 0.2.0 has kept stays until its copy is checked @soak", async ({ openBrowser }) => {
   const page = await openBrowser(PHONE);
-  await page.goto("/join");
-  await page.getByLabel("Your name").fill("Odile Marchand");
-  await findButton(page, "Continue").click();
-  const code = await readCopyable(page, "Recovery code");
-  await page.getByLabel("I have saved my recovery code").check();
-  await findButton(page, "Create account").click();
+  const code = await createAccount(page, "Odile Marchand");
+  await page.evaluate(async (uncheckedCode) => {
+    const settle = <R>(request: IDBRequest<R>) =>
+      new Promise<R>((resolve) => (request.onsuccess = () => resolve(request.result)));
+    const store = (await settle(indexedDB.open("vivim"))).transaction("session", "readwrite").objectStore("session");
+    await settle(store.put({ ...(await settle(store.get("current"))), uncheckedCode }, "current"));
+    await new Promise((resolve) => (store.transaction.oncomplete = resolve));
+  }, code);
+  await page.reload();
   const reminder = page.getByRole("note", { name: "Unchecked code" });
   await expect(reminder).toBeVisible();
 

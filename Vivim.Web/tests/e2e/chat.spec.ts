@@ -351,7 +351,7 @@ test("a conversation goes to a circle after consent, and files arrive whole @soa
   expect(Buffer.concat(await (await (await download).createReadStream()).toArray())).toEqual(bytes);
 
   await writeFile(joinPath(node.folder, "tone.wav"), Buffer.from("RIFF\x24\0\0\0WAVEfmt ", "latin1"));
-  await cli("message", "circle:readers", "--attach", "tone.wav");
+  await cli("message", "circle:readers", "--attach", "tone.wav", "--keep-metadata");
   await expect(findButton(ann, "Load tone.wav")).toBeVisible();
 
   await ben.goto(`/chat/${await readDid(ann)}`);

@@ -1,14 +1,16 @@
 // What people paste, and the files that their phones make.
+import { readFileSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import type { Page } from "@playwright/test";
+import { locateTagged } from "../support/media.ts";
 import { expect, expectAccessible, readCopyable, readDid, test } from "./fixtures.ts";
 import type { TestNode } from "./support/node.ts";
 import { chooseOption, expectVerified, findButton, findPost, findRow, openView, submitText } from "./support/social.ts";
 
 type StoredPost = { id: string; text: string; language: string; attachments: { mediaType: string; alt: string }[] };
 
-/** Only the start of a HEIC file. Chromium cannot decode a whole one either. */
-const HEIC = Buffer.from("\0\0\0\x18ftypheic\0\0\0\0mif1heic", "latin1");
+/** Chromium cannot decode it. */
+const HEIC = readFileSync(locateTagged("heic"));
 
 /** A second of silence, as 8-bit mono at 8 kHz. */
 const WAVE = Buffer.concat([

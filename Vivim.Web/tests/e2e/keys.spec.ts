@@ -263,10 +263,10 @@ test("signing in by a displaced code undoes the thief's operation @soak", async 
 });
 
 test("a browser whose key still signs warns of a displaced code, and of a device @soak", async ({ page }) => {
-  const code = await createAccount(page, "Quinn Adler");
+  const code = await createAccount(page, "Thora Adler");
   const thief = await copyKey(page);
-  await thief.addDevice("intruder");
-  await expectNotice(findDeviceNotice(page), "intruder");
+  await thief.addDevice();
+  await expectNotice(findDeviceNotice(page), "device");
   await findButton(page, "Only revoke it").click();
   await expect(findDeviceNotice(page)).toBeHidden();
 

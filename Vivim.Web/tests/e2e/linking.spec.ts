@@ -100,7 +100,7 @@ test("a camera app's link opens the question only where the signing key is, and 
   await found.goto("/sign-in/recovery");
   await found.getByLabel("Recovery code").fill(code);
   await findButton(found, "Recover account").click();
-  await expect(found.getByRole("alertdialog").getByRole("listitem")).toHaveText(["phone"]);
+  await expect(found.getByRole("alertdialog")).toContainText("Approved devices and AI clients: 1");
   await findButton(found, "Sign them out").click();
   await expect(found).toHaveURL("/");
 });

@@ -95,7 +95,7 @@ test("a person approves one post of an AI client, denies another, and revokes it
   await expect(findItems(page, "Recent requests")).toContainText(["denied", "done"]);
 
   await page.goto(`/profile/${did}`);
-  await expect(findPost(page, MARKUP)).toContainText(/Alice.*, through laptop/);
+  await expect(findPost(page, MARKUP)).toContainText(/Alice.*, through agent/);
   await expectVerified(findPost(page, MARKUP));
   await expect(page.getByRole("article")).toHaveCount(1);
 
@@ -122,7 +122,7 @@ test("a host of MCP Apps shows a thread and a profile, and their HTML stays text
   await thread.show(await client.callTool("read_thread", { post: id }));
   const post = thread.frame.getByRole("article");
   await expect(post).toContainText(MARKUP);
-  await expect(post).toContainText(/<i>Bruno<\/i>\w+,\s*through desk/);
+  await expect(post).toContainText(/<i>Bruno<\/i>\w+,\s*through agent/);
   await expect(post.getByTitle(did)).toBeVisible();
   await expect(post.locator("img, b, i")).toHaveCount(0);
   await expect(post).toBeInViewport({ ratio: 1 });

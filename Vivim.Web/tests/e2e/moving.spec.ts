@@ -88,7 +88,7 @@ test("a person exports, outlives their operator, and imports at the command line
     await openView(page, "Settings");
     await expect(async () => {
       await moveHere(page);
-      await expect(page.getByText("This operator keeps 4 texts and files")).toBeVisible({ timeout: 10_000 });
+      await expect(page.getByText("This operator keeps 3 texts and files")).toBeVisible({ timeout: 10_000 });
     }).toPass({ timeout: 40_000 });
     // The home learns of the leaving at a later synchronisation.
     await expect(friend.getByText("You are not in this circle.")).toBeVisible({ timeout: 90_000 });
@@ -100,7 +100,7 @@ test("a person exports, outlives their operator, and imports at the command line
     await node.cli("id", "recover", "mona", "--recovery", "code");
     const asMona = (...args: string[]) => node.cli(...args, "--key", "mona", "--json");
     const imported = JSON.parse(await asMona("account", "import", "mona.zip", "--recovery", "code"));
-    expect(imported).toMatchObject({ posts: 1, files: 4, preferences: 1, missing: [], lacks: [] });
+    expect(imported).toMatchObject({ posts: 1, files: 3, preferences: 1, missing: [], lacks: [] });
     expect(await asMona("messages", "circle:Neighbours")).toContain("Hello from afar");
     // The other operations are read marks, whose number depends on timing.
     expect(imported.operations).toBeGreaterThan(0);

@@ -69,7 +69,7 @@ test("the official client signs a newcomer in and posts, until its grant is revo
   });
 
   await page.goto("/");
-  await expect(findPost(page, "Hello by OAuth")).toContainText("through tidy");
+  await expect(findPost(page, "Hello by OAuth")).toContainText("through agent");
   await openView(page, "Settings");
   const grants = page.getByRole("list", { name: "Grants" });
   await expect(grants).toContainText(`Tidy ${MARKUP}, signed in at 127.0.0.1`);

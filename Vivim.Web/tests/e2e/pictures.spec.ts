@@ -1,6 +1,8 @@
 import { readFileSync } from "node:fs";
 import type { Locator, Page } from "@playwright/test";
+import { HUGE } from "../support/media.ts";
 import { expect, readDid, test } from "./fixtures.ts";
+import { registerAtCli } from "./support/chat.ts";
 import { chooseOption, expectVerified, findButton, findPost, openView, submitText } from "./support/social.ts";
 
 /** 120 × 80 pixels, red on the left. Its EXIF has a camera, a GPS position and a quarter turn clockwise. */
@@ -49,7 +51,7 @@ async function transferPictures(
   );
 }
 
-test("photos are stored upright and without their GPS position", async ({ join }) => {
+test("photos are stored upright and without their GPS position", async ({ join, node }) => {
   const page = await join("Pilar");
   const picker = page.locator("input[type=file]");
   await findButton(page, "New post").click();
@@ -92,8 +94,31 @@ test("photos are stored upright and without their GPS position", async ({ join }
     await expect(page.getByAltText("Preview")).toBeVisible();
     await findButton(page, "Save").click();
     const avatar = page.getByRole("region", { name: "About" }).locator("img");
-    await expectStrippedAndUpright(page, await avatar.evaluate((image: HTMLImageElement) => image.src));
+    await expect(avatar).toHaveJSProperty("naturalHeight", 120);
+    const shown = JSON.parse(await node.cli("profile", "show", await readDid(page), "--json")) as { picture: string };
+    await expectStrippedAndUpright(page, `/v1/files/${shown.picture}`);
   });
+});
+
+test("a picture of too many pixels is never decoded: in a post, as an avatar, or in the composer", async ({
+  join,
+  node,
+}) => {
+  async function postAtCli(): Promise<void> {
+    await registerAtCli(node, "painter");
+    await node.cli("profile", "set", "Big Painter", "--picture", HUGE, "--key", "painter");
+    await node.cli("post", "A very large canvas", "--attach", HUGE, "--key", "painter");
+  }
+  const [page] = await Promise.all([join("Petra Small"), postAtCli()]);
+  await page.goto("/public");
+  const post = findPost(page, "A very large canvas");
+  await expect(post).toContainText("This picture cannot be shown here.");
+  await expect(post.getByText("BP", { exact: true })).toBeVisible();
+  await expect(post.locator("img")).toHaveCount(0);
+
+  await findButton(page, "New post").click();
+  await page.locator("input[type=file]").setInputFiles(HUGE);
+  await expect(page.getByRole("alert")).toContainText("has more than 67 million pixels");
 });
 
 test("a portrait picture shows whole, and a long screenshot stays legible @soak", async ({ join }) => {

@@ -24,7 +24,7 @@ test("a moderator takes a reported post down, and grants its author's appeal @so
   await expect(item).toContainText(/Ragnar.*Rosalind.*One is <i>mine<\/i>/);
   const picture = item.getByAltText("Attached picture");
   await expect(picture).toHaveJSProperty("naturalWidth", 80);
-  const pictureUrl = (await picture.getAttribute("src"))!;
+  const pictureUrl = (await item.getByRole("link", { name: "Attached picture" }).getAttribute("href"))!;
   await expectAccessible(page);
   await expectNoOverflow(page);
   await findButton(item, "Take down").click();

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { createAccount, expect, test } from "./fixtures.ts";
 import { recover } from "./support/chat.ts";
 import { BACKUPS } from "./support/node.ts";
-import { chooseOption, findButton, findPost, publish } from "./support/social.ts";
+import { chooseOption, findButton, findPost, openView, publish } from "./support/social.ts";
 
 test.use({ nodeSettings: BACKUPS });
 
@@ -23,6 +23,10 @@ test("an open page repeats its recovery and its deletion after a restore without
   await chooseOption(findPost(owner, "A regret"), "Delete post");
   await findButton(owner, "Delete").click();
   await expect.poll(() => node.cli("feed", "--public")).not.toContain("A regret");
+  // The journal has the deletion only once the page has seen its proof.
+  await owner.goto("/outbox");
+  await expect(owner.getByText("Everything is sent")).toBeVisible();
+  await openView(owner, "Home");
 
   await restore();
 

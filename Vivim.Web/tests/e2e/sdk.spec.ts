@@ -4,6 +4,7 @@ import { join as joinPath } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { brotliCompressSync } from "node:zlib";
 import type { Account } from "@vivim/client/internal/index.ts";
+import { locateTagged } from "../support/media.ts";
 import { expect, test as base } from "./fixtures.ts";
 import { createCircle, findMessage, registerAtCli, say } from "./support/chat.ts";
 import { TestCluster } from "./support/cluster.ts";
@@ -141,6 +142,41 @@ test("a page at another origin verifies a feed, and notices a forged post", asyn
 
   await page.goto(address + "0".repeat(64));
   await expect(page.getByRole("status")).toContainText(`has the genesis ${author.client.genesisHash}, and not 000`);
+});
+
+test("a callback takes the recovery code, and files leave without their metadata", async ({
+  node,
+  sdk,
+  installation,
+}) => {
+  await node.start();
+  const codes: string[] = [];
+  const options = { node: node.url, folder: installation.nameFolder() };
+  const refuse = () => Promise.reject(new Error("The vault is full."));
+  await expect(sdk.Account.open({ ...options, onRecoveryCode: refuse })).rejects.toThrow("The vault is full.");
+  const ann = await sdk.Account.open({ ...options, onRecoveryCode: (code) => codes.push(code) });
+  expect(codes).toHaveLength(1);
+  expect(ann.recoveryCode).toBeUndefined();
+
+  const [photo, scan] = ["jpg", "tif"].map((extension) => ({ data: readFileSync(locateTagged(extension)) }));
+  const refusal = { reason: "METADATA_NOT_REMOVABLE", message: expect.stringContaining("keepMetadata") };
+  await expect(ann.post("A scan", { files: [scan!] })).rejects.toMatchObject(refusal);
+  await expect(ann.setProfile("Ann", scan)).rejects.toMatchObject(refusal);
+  await expect(ann.messages.send(`circle:${"0".repeat(64)}`, "", { files: [scan!] })).rejects.toMatchObject(refusal);
+  const { id } = await ann.post("Both", { files: [photo!, { ...scan!, keepMetadata: true }] });
+  const { attachments } = (await ann.client.getPost(id))!;
+  const sent = await Promise.all(attachments.map(async ({ cid }) => (await ann.client.download(cid)).text()));
+  expect(sent.map((text) => text.includes("Ida Example"))).toEqual([false, true]);
+
+  await ann.close();
+  expect(readFileSync(joinPath(options.folder, "vivim-account.db")).includes(codes[0]!)).toBe(false);
+  const recovered = await sdk.Account.recover({
+    ...options,
+    folder: installation.nameFolder(),
+    recoveryCode: codes[0]!,
+  });
+  expect(recovered.did).toBe(ann.did);
+  await recovered.close();
 });
 
 test("an account posts, proves, sends files, and gets errors by their reason", async ({ node, open }) => {

@@ -2,7 +2,7 @@
 import { expect, readDid, test } from "./fixtures.ts";
 import { addDevice, inspect, PHONE, registerAtCli } from "./support/chat.ts";
 import { findFigure, VALIDATOR_KEY } from "./support/govern.ts";
-import { findButton, findRow, openView, publish } from "./support/social.ts";
+import { findButton, findRow, openView, publish, submitText } from "./support/social.ts";
 
 test("a person sees their labels, appeals one, and chooses what is listed @soak", async ({ join, node }) => {
   const [page] = await Promise.all([join("Lena Marsh", PHONE), registerAtCli(node, "labeler")]);
@@ -42,8 +42,7 @@ test("the author reads a post that a label hides @soak", async ({ join, node }) 
   const page = await join("Milo Grant");
   await node.cli("agents", "start", "moderation", "--key", "data/keys/operator.key");
   await findButton(page, "New post").click();
-  await page.getByLabel("Post text").fill(`buy now buy now ${"https://shop.example ".repeat(9)}`);
-  await findButton(page, "Post").click();
+  await submitText(page, `buy now buy now ${"https://shop.example ".repeat(9)}`);
   await expect(async () => {
     await page.goto("/notifications/labels");
     await expect(findRow(page, "labeled spam")).toContainText("buy now buy now", { timeout: 3_000 });

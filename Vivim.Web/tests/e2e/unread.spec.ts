@@ -186,7 +186,7 @@ test("archive, timer and deletion follow to other devices, and a new message rev
     await openChat(laptop, "An old secret");
     await expect.poll(() => hasArchivedAll(laptop)).toBe(true);
     await choose(laptop, MENU, "Delete chat");
-    await confirm(laptop, "Delete", "erased in all your browsers");
+    await confirm(laptop, "Delete", "erased on all your devices");
     for (const page of [laptop, phone]) await expect(findChat(page, "Olaf Tidy")).toBeHidden();
     await say(olaf, "A new start");
     await expect(findUnread(laptop, "A new start")).toBeVisible();

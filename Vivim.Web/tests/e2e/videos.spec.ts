@@ -24,7 +24,7 @@ test("videos and a GIF get the command line's bytes, and a video loads only when
   join,
   node,
 }) => {
-  const files = [ANIMATED, ...["mp4", "mov"].map(locateTagged), SUBTITLED];
+  const files = [ANIMATED, ...["webm", "mov"].map(locateTagged), SUBTITLED];
   async function postAtCli(): Promise<string> {
     const did = await registerAtCli(node, "filmer");
     await node.cli("post", "Filmed at the prompt", ...files.flatMap((file) => ["--attach", file]), "--key", "filmer");
@@ -36,8 +36,8 @@ test("videos and a GIF get the command line's bytes, and a video loads only when
 
   await findButton(page, "New post").click();
   await page.locator("input[type=file]").setInputFiles(files);
-  await expect(page.getByRole("alert")).toContainText("It may reveal where you were.");
-  await expect(page.getByText("have been removed")).toBeHidden();
+  await expect(page.getByLabel("Alt text")).toHaveCount(4);
+  await expect(page.getByText("have been removed")).toBeVisible();
   await inspect(page, "composer");
   await submitText(page, "Filmed in the browser");
   const post = findPost(page, "Filmed in the browser");
@@ -72,7 +72,7 @@ test("an unfit video is refused with its reason, and the draft stays @soak", asy
   await picker.setInputFiles(locateTagged("mov"));
   for (const [file, problem] of [
     [huge, "is larger than 200 MB"],
-    [{ name: "cut.mp4", mimeType: "video/mp4", buffer: mp4.subarray(0, -20) }, /cut\.mp4.* is damaged/],
+    [{ name: "cut.mp4", mimeType: "video/mp4", buffer: mp4.subarray(0, -20) }, /cut\.mp4.* it is damaged/],
     [{ name: "cut.gif", mimeType: "image/gif", buffer: gif.subarray(0, -20) }, /cut\.gif.* is damaged/],
     [{ name: "clip.webm", mimeType: "video/webm", buffer: Buffer.from("1a45dfa3", "hex") }, "Convert it to MP4."],
     [UNPLAYABLE, "does not play in this browser"],
@@ -94,7 +94,7 @@ test("an unfit video is refused with its reason, and the draft stays @soak", asy
   await inspect(page, "post");
 });
 
-test("the chat removes the metadata of GIFs and videos, and still sends a damaged one @soak", async ({
+test("the chat removes the metadata of GIFs and videos, and asks before it sends a damaged one @soak", async ({
   join,
   node,
 }) => {
@@ -109,6 +109,12 @@ test("the chat removes the metadata of GIFs and videos, and still sends a damage
   await page.goto(`/chat/${viewer}`);
   await page.getByRole("main").locator("input[type=file]").setInputFiles(files);
   await say(page, "Three files");
+  const question = page.getByRole("alertdialog", { name: "Send it with its metadata?" });
+  await expect(question).toContainText(/cut\.mp4.* it is damaged/);
+  await findButton(question, "Cancel").click();
+  await expect(page.getByRole("button", { name: /^Remove / })).toHaveCount(3);
+  await say(page, "Three files");
+  await findButton(question, "Send unchanged").click();
   await expectState(page, "Three files", "Sent");
   for (const { name, buffer } of files) {
     const save = page.getByRole("button", { name: new RegExp(`^Save .?${name}`) });

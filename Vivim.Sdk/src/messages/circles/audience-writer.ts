@@ -16,10 +16,13 @@ import type { LocalCircle } from "./local-circle.ts";
 import { append, type Draft, openCircle } from "./log-writer.ts";
 import type { Session } from "./session.ts";
 
+/** What an entry says beside its packet. */
+type Header = { expiresMs?: bigint; withdraws?: bigint[] };
+
 /** The audience's present key, and a function that appends bytes under it. */
 export type AudienceWriter = {
   key: Uint8Array;
-  write: (plaintext: Uint8Array, effects: Effects, expiresMs?: bigint) => Promise<void>;
+  write: (plaintext: Uint8Array, effects: Effects, header: Header) => Promise<void>;
 };
 
 /** An installation, or a key of the chain, that may hold the key. */
@@ -36,7 +39,8 @@ export async function postToFriends(session: Session, circle: LocalCircle, recor
   const readers = await loadAddressees(session.device, session.chain, [session.self, ...friends]);
   session.reportUnreachable(readers);
   const { write } = await grant(session, circle, readers);
-  await write(record.event, { event: { ...record, readers: encodeReaders(friends) } }, decodeEvent(record).expiresMs);
+  const { expiresMs } = decodeEvent(record);
+  await write(record.event, { event: { ...record, readers: encodeReaders(friends) } }, { expiresMs });
 }
 
 /** Gives the archive's keys to the person's rotation keys, and to all devices but an AI's. */
@@ -82,10 +86,10 @@ async function grant(session: Session, circle: LocalCircle, readers: Addressee[]
     await session.save(circle);
   }
 
-  const write: AudienceWriter["write"] = async (bytes, effects, expiresMs) => {
+  const write: AudienceWriter["write"] = async (bytes, effects, header) => {
     const payload = { keyed: await lock(context, bytes, audience.key) };
     await appendUnder(session, circle, audience, {
-      body: { content: { case: "packet", value: {} }, expiresMs, audienceKeyId },
+      body: { content: { case: "packet", value: {} }, ...header, audienceKeyId },
       payload,
       effects,
     });

@@ -1,5 +1,6 @@
 // Checks one entry of a log, and applies it once, however often a log that has gone back shows it.
-import { CircleKind, CircleRole, type Roster } from "../../gen/vivim/v1/circle_pb.js";
+import { CircleKind, CircleRole, type Roster, RosterAction } from "../../gen/vivim/v1/circle_pb.js";
+import { proveErased } from "../../keys/devices.ts";
 import type { NodeClock } from "../../node/clock.ts";
 import { Refusal } from "../../node/errors.ts";
 import { ensure, equal } from "../../protocol/encoding.ts";
@@ -10,10 +11,11 @@ import { followGrants } from "./granted-keys.ts";
 import { followPacket } from "./group-follower.ts";
 import type { LocalCircle } from "./local-circle.ts";
 import { noteHolders, readPayload, type Verified } from "./payload-reader.ts";
-import { complete } from "./pending-entries.ts";
+import { complete, skipExpired } from "./pending-entries.ts";
 import { followRoster } from "./roster-follower.ts";
 import { applyEntry, isInRoster, roleOf } from "./roster.ts";
 import type { Session } from "./session.ts";
+import { followWithdrawals } from "./withdrawer.ts";
 
 /** The reason when the key that has changed a roster cannot be proven. */
 export const ROSTER_UNPROVEN = "ROSTER_UNPROVEN";
@@ -31,6 +33,7 @@ export async function readEntry(session: Session, circle: LocalCircle, logged: L
   if (!isFresh && !isLate(circle, logged)) session.refuse("it is replayed, or out of order");
   const standing = await verifyKey(session, logged);
   if (!standing) return;
+  await requireJustified(session, logged);
   const roster =
     isKnown && !changesRoster(body) ? state.roster : await session.check(() => findRoster(session, circle, logged));
   if (!roster) return;
@@ -44,6 +47,8 @@ export async function readEntry(session: Session, circle: LocalCircle, logged: L
     state.counters.set(source, body.counter);
   }
 
+  followWithdrawals(session, circle, body);
+  skipExpired(session, circle, entry.signed.body);
   const packet = body.content.case === "packet" ? body.content.value : undefined;
   const isInEpoch = isFresh && fitsEpoch(circle, logged);
   if (state.pending?.request.entry && equal(state.pending.request.entry.body, entry.signed.body)) {
@@ -65,6 +70,7 @@ export async function readBacklogEntry(session: Session, circle: LocalCircle, lo
   if (content.case !== "packet" || (await circle.journal.contains(logged))) return;
   const standing = await session.chain.verify(sender, key, height);
   if (!standing) return;
+  await requireJustified(session, logged);
   const roster = (await circle.journal.findRoster(logged)) ?? circle.roster;
   if (isInRoster(roster, session.self)) await openPayload(session, circle, { ...logged, standing, roster }, false);
 }
@@ -107,6 +113,16 @@ async function verifyKey(session: Session, { body }: Entry): Promise<Standing | 
   return undefined;
 }
 
+/** Checks an entry that releases an owner. Nothing after it can be checked until the node has the proof. */
+async function requireJustified({ device }: Session, { body: { content } }: Entry): Promise<void> {
+  if (content.case !== "change" || content.value.action !== RosterAction.RELEASE) return;
+  const [owner = ""] = content.value.persons;
+  if (await proveErased(device.prover, owner)) return;
+  const { deletion } = await device.identities.getIdentity({ did: owner });
+  if (deletion) throw new Refusal("NOT_YET_CERTIFIED", `The erasure of ${owner} has no proof yet.`);
+  throw new Refusal(ROSTER_UNPROVEN, `Its members cannot be verified: the chain does not show ${owner} as erased.`);
+}
+
 /**
  * Checks an entry against the roster that it names, which after a restore need not be the newest. Returns the roster
  * after it, or throws Invalid.
@@ -124,8 +140,9 @@ async function findRoster({ self }: Session, { state, journal }: LocalCircle, lo
 
 /** If this store has not written such an entry, it is a copy, or was restored from a backup. */
 function isOfThisInstallation({ key, installation }: Session, { body }: Entry): boolean {
-  // A notice that this store has given up may still arrive.
-  if (body.content.case === "notice" && body.counter <= installation.state.counter) return false;
+  // A notice or a withdrawal that this store has given up may still arrive.
+  if ((body.content.case === "notice" || body.withdraws.length > 0) && body.counter <= installation.state.counter)
+    return false;
   return body.key === key && equal(body.installation, installation.id);
 }
 

@@ -51,6 +51,9 @@ export const SALT_BYTES = 16;
 /** The largest payload of a notice, in bytes. It holds the largest event. */
 export const MAX_NOTICE_BYTES = 256 * 1024;
 
+/** The most entries that one entry withdraws. */
+export const MAX_WITHDRAWN = 64;
+
 const DOMAIN = "vivim/circle-entry/v1";
 const MAX_ROSTER_ENTRY_BYTES = 32 * 1024;
 const MAX_NOTICE_BODY_BYTES = 1024;
@@ -177,6 +180,7 @@ function validateBody(body: EntryBody): void {
   ensure(body.counter > 0n && body.counter <= MAX_COUNTER, "an entry's counter begins at 1");
   ensure(payloadHash.length === 0 || payloadHash.length === 32, "a payload's hash has 32 bytes");
   ensure(body.expiresMs >= 0n, "an entry's expiry is negative");
+  ensure(body.withdraws.length <= MAX_WITHDRAWN, `an entry withdraws at most ${MAX_WITHDRAWN} others`);
   ensure(!changesRoster(body) || payloadHash.length === 0, "a change of the roster has no payload");
   ensure(content.case, "the entry has no content that this version knows");
   switch (content.case) {
@@ -201,6 +205,7 @@ function validateChange({ action, persons, role }: RosterChange): void {
   }
   validatePersons(persons);
   if (action === RosterAction.INVITE || action === RosterAction.REMOVE) return;
+  if (action === RosterAction.RELEASE) return ensure(persons.length === 1, "a circle has one owner to release");
   ensure(action === RosterAction.SET_ROLE, "the change of the roster is unknown");
   ensure(persons.length === 1, "a role is given to one person");
   ensure(role >= CircleRole.MEMBER && role <= CircleRole.OWNER, "a role is member, admin or owner");

@@ -47,7 +47,7 @@ export async function readBacklog(session: Session, circle: LocalCircle): Promis
   }
 }
 
-/** Opens an archive's earlier entries again, after this device has learned a key. */
+/** Opens an archive's earlier entries again, after this device has learned a key, or to note their events. */
 export async function rereadArchive(session: Session, circle: LocalCircle): Promise<void> {
   circle.state.hasLockedEntries = false;
   for (let after = 0n; ;) {
@@ -57,6 +57,7 @@ export async function rereadArchive(session: Session, circle: LocalCircle): Prom
     for (const entry of await verifyEntries(session, circle, page.entries)) await rereadEntry(session, circle, entry);
     await session.staging.commit();
   }
+  circle.state.hasCarriers = true;
   await session.save(circle);
 }
 
@@ -70,6 +71,7 @@ export async function applyEntries(session: Session, circle: LocalCircle, entrie
     }
     await readEntry(session, circle, entry);
     state.cursor = entry.position;
+    if (entry.body.expiresMs === 0n) state.anchor = entry.position;
   }
 }
 

@@ -17,7 +17,7 @@ import { markFailed } from "../tables/delivery.ts";
 import { deriveCircleId, isAudience, signEntry } from "./entry.ts";
 import type { LocalCircle } from "./local-circle.ts";
 import { readLog } from "./log-reader.ts";
-import { abandon, acknowledge, chainEntries, listEntries } from "./pending-entries.ts";
+import { abandon, acknowledge, chainEntries, hasExpired, isWithdrawal, listEntries } from "./pending-entries.ts";
 import type { Session } from "./session.ts";
 
 /** An entry before it is signed. */
@@ -120,8 +120,9 @@ export async function settle(session: Session, circle: LocalCircle): Promise<boo
  * A message in a notice may have been deleted meanwhile. What waits for the user's former operator now leaves through a
  * circle at the new one.
  */
-function isBuiltAnew({ home }: Session, { kind }: LocalCircle, { request }: PendingEntry): boolean {
-  if (kind === CircleKind.NOTICES) return true;
+function isBuiltAnew({ home }: Session, { kind }: LocalCircle, pending: PendingEntry): boolean {
+  if (kind === CircleKind.NOTICES || isWithdrawal(pending)) return true;
+  const { request } = pending;
   return (kind === CircleKind.DIRECT || isAudience(kind)) && !!request.entry?.payload.length && request.home !== home;
 }
 
@@ -172,6 +173,10 @@ async function awaitEcho(session: Session, circle: LocalCircle, latest: bigint):
     const { pending } = state;
     if (!pending) break;
     if (pending.request.home === session.home || state.cursor >= latest) {
+      if (hasExpired(session, pending) && !pending.nextGroup) {
+        abandon(circle);
+        return session.save(circle);
+      }
       const problem = "The circle's operator has acknowledged an entry that its log lacks.";
       // The events of a batch are still in the outbox.
       const lost = pending.sequence === undefined ? undefined : pending.event;
@@ -215,7 +220,7 @@ async function send(session: Session, circle: LocalCircle, pending: PendingEntry
   if (pending.following) {
     for (const entry of listEntries(pending)) entry.isBatchAccepted = true;
   } else {
-    acknowledge(session, pending, sequence);
+    acknowledge(session, circle, pending, sequence);
   }
   await session.save(circle);
   return sequence;

@@ -30,6 +30,7 @@ import { tryMerge } from "./roster-writer.ts";
 import { isInRoster, roleOf } from "./roster.ts";
 import type { Session } from "./session.ts";
 import { confirmListed, followStatus } from "./statuses.ts";
+import { withdrawDeleted } from "./withdrawer.ts";
 
 /**
  * What a device may do so that other operators find its person's mailbox here: nothing, name this operator on the
@@ -50,7 +51,7 @@ const MAX_PAGES = 200;
 
 /** Checks this device's key, and makes it reachable. */
 export async function connect(session: Session, claim: Claim): Promise<void> {
-  const [{ home, hasPeers, options, hasHealing, keepHeadersMs }, certified] = await Promise.all([
+  const [{ home, hasPeers, options, hasHealing, hasWithdrawals, keepHeadersMs }, certified] = await Promise.all([
     session.device.messaging.getMailbox(WHOLE_MAILBOX),
     session.device.prover.proveCertified(getEndpointsKey(session.self)),
     session.chain.loadSelf(session.self, session.key),
@@ -59,6 +60,7 @@ export async function connect(session: Session, claim: Claim): Promise<void> {
     throw new Refusal("METHOD_UNKNOWN", "This node runs VIVIM 0.1. Its operator must upgrade it to 0.2.0 or later.");
   }
   session.home = home;
+  session.hasWithdrawals = hasWithdrawals;
   session.keepHeadersMs = Number(keepHeadersMs);
   const { keys, signingKey } = session.chain.get(session.self);
   if (!keys.has(session.key)) throw new Refusal("SIGNER_NOT_AUTHORIZED", "This device's key may not use messages.");
@@ -105,12 +107,18 @@ export async function synchronize(session: Session): Promise<void> {
   }
   await keepGroupsUp(session);
   // A receipt follows the archive, so that the loss of this device rarely undoes it.
-  await session.tolerate("Your archive is not up to date", () => updateArchive(session));
+  await updateStored(session);
   if (session.isAgent) return;
   await session.staging.commit();
   await sendReceipts(session);
   await sendRequests(session);
   await answerRequests(session, incomplete);
+}
+
+/** Updates the archive, and withdraws what is deleted. */
+export async function updateStored(session: Session): Promise<void> {
+  await session.tolerate("Your archive is not up to date", () => updateArchive(session));
+  await withdrawDeleted(session);
 }
 
 /** Follows the circles that have moved, and signs what their rosters lack. Returns whether a roster has changed. */

@@ -50,8 +50,16 @@ export async function readPage(
 ): Promise<Page> {
   const kept = sinceInvitation ? undefined : session.pages.take(circle, after);
   if (kept) return kept;
+  const anchor = after === circle.state.cursor ? circle.state.anchor : 0n;
   try {
-    return await session.device.messaging.readEntries({ circle: circle.id, after, sinceInvitation, withHealing: true });
+    return await session.device.messaging.readEntries({
+      circle: circle.id,
+      after,
+      anchor,
+      sinceInvitation,
+      withHealing: true,
+      withReleases: true,
+    });
   } catch (error) {
     if (reasonOf(error) === "CIRCLE_UNKNOWN") return undefined;
     throw error;

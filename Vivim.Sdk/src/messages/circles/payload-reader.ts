@@ -22,9 +22,10 @@ import { KEY_BYTES, open, unlock } from "../crypto/boxes.ts";
 import { decrypt, getOwnLeaf } from "../crypto/mls.ts";
 import { Stage } from "../database.ts";
 import { checkEvent } from "../events/check.ts";
-import { isConversation } from "../events/conversation.ts";
+import { isConversation, isId } from "../events/conversation.ts";
 import { nameReaders } from "../events/readers.ts";
-import { MAX_SEQUENCE, validateEvent } from "../events/rules.ts";
+import { isChatDeletion, MAX_SEQUENCE, validateEvent } from "../events/rules.ts";
+import { noteCarrier } from "../events/table.ts";
 import type { Standing } from "../keys/chain-keys.ts";
 import { oweReceipt } from "../notices/receipts.ts";
 import { noteHistory } from "../tables/marks.ts";
@@ -45,6 +46,9 @@ const NOTICE_MS = 5 * 60_000;
 
 /** The estimate of the node's time lags by up to this. */
 const CLOCK_SLACK_MS = 2_000;
+
+/** How far a chat's deletion may reach beyond the time at which it was stored: ten minutes, as a sequence. */
+export const MAX_DELETION_LEAD = 10n * 60n * 1_000_000n;
 
 /** Reads an entry's payload. One that is not in its epoch is out of its place, and must not touch the group. */
 export async function readPayload(
@@ -159,15 +163,20 @@ async function readSegment(
   }
   const createdMs = session.device.clock.toNodeTime(session.installation.state.createdMs);
   const history: ReceivedEvent[] = [];
-  for (const record of parse(ArchiveSegmentSchema, plaintext).events) {
+  const { events, markers } = parse(ArchiveSegmentSchema, plaintext);
+  let isWhole = true;
+  for (const [i, record] of [...events, ...markers].entries()) {
     try {
-      ensure(record.id === toHex(sha256(record.event)), "it has another id");
       ensure(isConversation(record.conversation) && record.sequence <= MAX_SEQUENCE, "it has no valid place");
-      validateEvent(parse(MessageEventSchema, record.event), false);
+      (i < events.length ? validateArchived : validateMarker)(record);
+      // Otherwise a thief could delete what is still to come, long after the stolen key's removal.
+      const isAhead = record.sequence > entry.sequence + MAX_DELETION_LEAD;
+      ensure(!isAhead || !isChatDeletion(parse(MessageEventSchema, record.event)), "it deletes future messages");
     } catch (error) {
       if (!(error instanceof Invalid)) throw error;
       // A newer device may have archived it, and the segment's other events are still good.
       session.warnings.push(`An archived message is refused: ${error.message}.`);
+      isWhole = false;
       continue;
     }
     const isByFormerKey = record.isByFormerKey || entry.standing.isFormer;
@@ -178,4 +187,28 @@ async function readSegment(
     if (record.sequence / 1_000n < createdMs + CLOCK_SLACK_MS) history.push(record);
   }
   if (history.length > 0) session.staging.add((transaction) => noteHistory(transaction, history));
+  // A device that replaced a segment without having all its events would lose those.
+  if (!isWhole) return;
+  const carrier = { circle: circle.id, sequence: entry.sequence };
+  const eventIds = events.map(({ id }) => id);
+  const markerIds = markers.map(({ id }) => id);
+  session.staging.add(
+    (transaction) => noteCarrier(transaction, carrier, eventIds, markerIds),
+    ...eventIds,
+    ...markerIds,
+  );
+}
+
+function validateArchived({ id, event }: ReceivedEvent): void {
+  ensure(id === toHex(sha256(event)), "it has another id");
+  validateEvent(parse(MessageEventSchema, event), false);
+}
+
+/** A marker's id is not its hash, so it must hold nothing that could pass for the message. */
+function validateMarker({ id, event }: ReceivedEvent): void {
+  const { action, timestampMs, expiresMs } = parse(MessageEventSchema, event);
+  const isEmptyMessage = action.case === "message" && action.value.isDeleted && action.value.attachments.length === 0;
+  const isEmptyEdit = action.case === "edit" && action.value.text === "";
+  const isDated = timestampMs >= 0n && timestampMs <= MAX_SEQUENCE / 1_000n && expiresMs === 0n;
+  ensure(isId(id) && isDated && (isEmptyMessage || isEmptyEdit), "it is no marker");
 }

@@ -10,6 +10,7 @@ import { findNextChange } from "../healing/roster-merge.ts";
 import { draftSuccessor, linkAll, listVerified } from "../healing/successors.ts";
 import { loadAddressees } from "../keys/directory.ts";
 import { deriveCircleId, isName, isNamed, MAX_NAME_LENGTH, MAX_PERSONS } from "./entry.ts";
+import { releaseOwner } from "./erased-members.ts";
 import type { LocalCircle } from "./local-circle.ts";
 import { append, type Draft, openCircle, settle } from "./log-writer.ts";
 import { abandon, isAccepted } from "./pending-entries.ts";
@@ -58,6 +59,7 @@ export async function writeName(session: Session, id: string, name: string): Pro
   if (!isName(name))
     throw new Refusal("MALFORMED", `A circle's name is one line of 1 to ${MAX_NAME_LENGTH} characters.`);
   const circle = await session.getNewest(id);
+  await releaseOwner(session, circle);
   await append(session, circle, () => {
     if (!isNamed(circle.kind) || roleOf(circle.readers, session.self) < CircleRole.ADMIN) {
       throw new Refusal("CIRCLE_FORBIDDEN", "Only admins may rename a circle.");
@@ -124,6 +126,7 @@ async function appendChange(session: Session, circle: LocalCircle, change: Roste
     }
   }
   await settle(session, circle);
+  if (change.persons.length > 0) await releaseOwner(session, circle);
   if (change.action === RosterAction.JOIN) state.isLeaving = false;
   if (!state.isShutOut && isInRoster(state.roster, session.self)) {
     await append(session, circle, () => draftChange(session, circle, change));

@@ -135,6 +135,7 @@ function applyChange(roster: Roster, sender: string, { action, persons, role }: 
   for (const person of persons) {
     if (action === RosterAction.INVITE) invite(roster, own, person);
     else if (action === RosterAction.REMOVE) remove(roster, own, person);
+    else if (action === RosterAction.RELEASE) release(roster, own, person);
     else setRole(roster, sender, person, role);
   }
 }
@@ -163,6 +164,15 @@ function leave(roster: Roster, sender: string): void {
   const hasRole = (wanted: CircleRole) => (member: CircleMember) => member.role === wanted;
   const heir = roster.members.find(hasRole(CircleRole.ADMIN)) ?? roster.members.find(hasRole(CircleRole.MEMBER));
   if (heir) heir.role = CircleRole.OWNER;
+}
+
+/** Whoever applies this has checked on the chain that the owner is erased. */
+function release(roster: Roster, own: CircleRole, owner: string): void {
+  ensure(
+    own >= CircleRole.MEMBER && roleOf(roster, owner) === CircleRole.OWNER,
+    "its sender may not release this person",
+  );
+  leave(roster, owner);
 }
 
 function remove(roster: Roster, own: CircleRole, person: string): void {

@@ -7,8 +7,9 @@ import { Invalid } from "../../protocol/encoding.ts";
 import { type Database, type Gap, readRecord, Stage } from "../database.ts";
 import type { MessageDevice } from "../device.ts";
 import { findCircle, ofCircle } from "../events/conversation.ts";
+import { isChatDeletion } from "../events/rules.ts";
 import { describeGap } from "../events/system-messages.ts";
-import { addEvent, decodeEvent, openGap } from "../events/table.ts";
+import { addEvent, decodeEvent, eraseHistory, isInDeletedHistory, openGap } from "../events/table.ts";
 import { causeOf, isTolerable } from "../failures.ts";
 import { addToInbox, belongsInInbox } from "../inbox.ts";
 import { ChainKeys } from "../keys/chain-keys.ts";
@@ -45,6 +46,8 @@ export class Session {
   home = "";
   /** For how long it can show that a message has existed. */
   keepHeadersMs = 0;
+  /** Whether it drops what is withdrawn. One that runs 0.2.0 does not. */
+  hasWithdrawals = false;
   /** The operators that have not answered in this operation. */
   readonly awayHomes = new Set<string>();
   /** The gaps that a resend has closed, which the store may not show yet. */
@@ -143,6 +146,12 @@ export class Session {
     // An edit or a deletion also touches its target, and that one's other changes.
     const subjects = action.case === "message" ? [record.id, record.sequence] : [];
     this.staging.add((transaction) => addEvent(this.device.clock, transaction, record, stage), ...subjects);
+    if (isChatDeletion(event) && event.sender === this.self) {
+      this.staging.add(async (transaction) => {
+        if (await isInDeletedHistory(transaction, record)) return;
+        await eraseHistory(transaction, record.conversation, Number(record.sequence));
+      });
+    }
     const isOfCall = action.case === "signal" || (action.case === "message" && action.value.call !== undefined);
     if (isOfCall && stage === Stage.delivered) {
       this.staging.add((transaction) => transaction.objectStore("records").put(Date.now(), "callSeenMs"));

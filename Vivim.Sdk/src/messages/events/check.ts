@@ -2,7 +2,7 @@ import { type MessageEvent, MessageEventSchema } from "../../gen/vivim/v1/messag
 import { ensure } from "../../protocol/encoding.ts";
 import { parse } from "../bytes.ts";
 import { verifyVote } from "../crypto/signatures.ts";
-import { MAX_EVENT_BYTES, validateEvent } from "./rules.ts";
+import { isChatDeletion, MAX_EVENT_BYTES, validateEvent } from "./rules.ts";
 
 /** Decodes and checks the event of an entry, which `key` has signed for `sender`. Throws Invalid. */
 export function checkEvent(
@@ -15,6 +15,7 @@ export function checkEvent(
   ensure(bytes.length <= MAX_EVENT_BYTES, "the message is too large");
   const event = parse(MessageEventSchema, bytes);
   ensure(event.sender === sender, "the message names another sender");
+  ensure(!isChatDeletion(event), "only an archive deletes a chat");
   validateEvent(event, isByAgent);
   if (event.action.case === "vote") {
     const { target, vote } = event.action.value;

@@ -58,6 +58,11 @@ export function classify(mediaType: string): MessageType {
   return kind === "audio" ? MessageType.AUDIO : MessageType.FILE;
 }
 
+/** Whether an event deletes its conversation so far, for its sender's own devices. */
+export function isChatDeletion({ action }: MessageEvent): boolean {
+  return action.case === "delete" && action.value.isOfChat;
+}
+
 /** Throws Invalid with the rule that an event breaks. `isByAgent` says that an AI's device has signed it. */
 export function validateEvent({ action, timestampMs, expiresMs }: MessageEvent, isByAgent: boolean): void {
   ensureTime(timestampMs, "the timestamp");

@@ -19,13 +19,16 @@ import {
   type Slot,
   Stage,
   type Transaction,
+  type Withdrawal,
 } from "../database.ts";
 import { addAttachments, releaseAttachments } from "../tables/attachments.ts";
 import { removeDelivery } from "../tables/delivery.ts";
 import { findGap } from "../tables/gaps.ts";
-import { dropPayload } from "../tables/journal.ts";
+import { dropPayload, listLogsWithPayload } from "../tables/journal.ts";
 import { linkLineage, listLineage } from "../tables/lineage.ts";
 import { changeState, joinStates, readState } from "../tables/marks.ts";
+import { addCarrier, addWithdrawal, withdrawCarriers } from "../tables/withdrawals.ts";
+import { isChatDeletion } from "./rules.ts";
 
 /** A call's signal is erased after this time, whatever its sender's clock or this device's says. */
 const KEEP_SIGNAL_MS = 90_000;
@@ -81,6 +84,24 @@ export function isErased({ id, event }: ReceivedEvent): boolean {
   return toHex(sha256(event)) !== id;
 }
 
+/** Notes what one of the user's entries holds. If one of the events is deleted by now, the entry must go. */
+export async function noteCarrier(
+  transaction: Transaction,
+  { circle, sequence }: Withdrawal,
+  events: string[],
+  markers: string[],
+): Promise<void> {
+  async function note(id: string, isMarker: boolean): Promise<void> {
+    const [row] = await Promise.all([
+      transaction.objectStore("events").get(id),
+      addCarrier(transaction, id, circle, sequence),
+    ]);
+    if (!row || (!isMarker && isErased(row.record))) await addWithdrawal(transaction, { circle, sequence });
+  }
+
+  await Promise.all([...events.map((id) => note(id, false)), ...markers.map((id) => note(id, true))]);
+}
+
 /** Continues a conversation in another. What waits is sent there, deletions count in both, and the read mark follows. */
 export async function continueConversation(
   clock: NodeClock,
@@ -128,9 +149,8 @@ export async function findCarried(transaction: Reading, slot: Slot): Promise<Rec
   const rows = await Promise.all([events.index("message").getAll(key), events.index("change").getAll(key)]);
   return rows.flat().find(({ record, stage }) => {
     const event = decodeEvent(record);
-    return (
-      stage !== Stage.outbox && record.sequence === slot.sequence && event.sender === slot.sender && !isSystem(event)
-    );
+    const isFromLog = !isSystem(event) && !isChatDeletion(event);
+    return stage !== Stage.outbox && record.sequence === slot.sequence && event.sender === slot.sender && isFromLog;
   })?.record;
 }
 
@@ -146,7 +166,9 @@ export async function hasEarlier(transaction: Reading, conversation: string, seq
 /** Removes an event, with its changes and all that is noted of it. */
 export async function removeEvent(transaction: Transaction, id: string): Promise<void> {
   const events = transaction.objectStore("events");
-  for (const key of [id, ...(await events.index("target").getAllKeys(id))]) await events.delete(key);
+  for (const key of [id, ...(await events.index("target").getAllKeys(id))]) {
+    await Promise.all([events.delete(key), withdrawCarriers(transaction, key)]);
+  }
   await transaction.objectStore("translations").delete(id);
   await transaction.objectStore("gaps").delete(id);
   await removeDelivery(transaction, id);
@@ -205,7 +227,11 @@ export async function listOutbox(database: Database): Promise<ReceivedEvent[]> {
   return rows.map(({ record }) => record).filter(({ id }) => !failed.has(id));
 }
 
-async function isInDeletedHistory(transaction: Reading, { conversation, sequence }: ReceivedEvent): Promise<boolean> {
+/** Whether an event lies in the deleted part of its chat. */
+export async function isInDeletedHistory(
+  transaction: Reading,
+  { conversation, sequence }: ReceivedEvent,
+): Promise<boolean> {
   const { deletedOrder } = await readState(transaction, conversation);
   return deletedOrder !== undefined && Number(sequence) <= deletedOrder;
 }
@@ -264,13 +290,13 @@ async function eraseIfDeleted(
 ): Promise<void> {
   const changes = await listChangesBy(transaction, target, author);
   if (!changes.some(({ record }) => decodeEvent(record).action.case === "delete")) return;
-  for (const { record } of changes) await erase(clock, transaction, record);
+  for (const row of changes) await erase(clock, transaction, row);
   const message = await transaction.objectStore("events").get(target);
-  if (message && isBy(message, author)) await erase(clock, transaction, message.record);
+  if (message && isBy(message, author)) await erase(clock, transaction, message);
 }
 
 /** Leaves a marker in the place of a message or an edit, so that its entry counts as no gap. */
-async function erase(clock: NodeClock, transaction: Transaction, record: ReceivedEvent): Promise<void> {
+async function erase(clock: NodeClock, transaction: Transaction, { record, stage }: EventRow): Promise<void> {
   const event = decodeEvent(record);
   if (event.action.case === "edit") {
     event.action.value.text = "";
@@ -282,6 +308,12 @@ async function erase(clock: NodeClock, transaction: Transaction, record: Receive
     return;
   }
   event.proof = EMPTY;
+  if (!isErased(record) && stage !== Stage.outbox) {
+    await withdrawCarriers(transaction, record.id);
+    for (const circle of await listLogsWithPayload(transaction, record)) {
+      await addWithdrawal(transaction, { circle, sequence: record.sequence, sender: event.sender });
+    }
+  }
   const marker = { ...record, event: toBinary(MessageEventSchema, event) };
   await transaction.objectStore("events").put(createRow(clock, marker, Stage.archived));
   await transaction.objectStore("translations").delete(record.id);

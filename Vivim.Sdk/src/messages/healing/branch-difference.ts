@@ -52,10 +52,11 @@ export class BranchDifference {
     const lost = this.#lost;
     const limit = this.#findRoleLimit(sender);
     const isAdmin = limit >= CircleRole.ADMIN && (isAdminIn(lost, sender) || isAdminIn(current, sender));
-    if (action === RosterAction.LEAVE) {
+    if (action === RosterAction.LEAVE || action === RosterAction.RELEASE) {
+      const [leaving = sender] = persons;
       // Anybody may inherit the circle now.
-      if (roleOf(lost, sender) === CircleRole.OWNER) this.#demoted.clear();
-      this.#forget(sender);
+      if (roleOf(lost, leaving) === CircleRole.OWNER) this.#demoted.clear();
+      return this.#forget(leaving);
     }
     for (const person of persons) {
       const needsAdmin = current.terms?.kind === CircleKind.PRIVATE || lost.banned.includes(person);

@@ -11,6 +11,7 @@ import type { Database } from "../database.ts";
 import { findCarried, isErased } from "../events/table.ts";
 import type { Change } from "../store.ts";
 import { addToJournal, listLasting } from "../tables/journal.ts";
+import { addWithdrawal } from "../tables/withdrawals.ts";
 
 /** As long as a node keeps a message by default. */
 const KEEP_MS = 90 * 86_400_000;
@@ -53,7 +54,12 @@ export class Journal {
     const conversation = getConversation(roster, self);
     const change: Change = async (transaction) => {
       const carried = await findCarried(transaction, { conversation, sender: body.sender, sequence });
-      await addToJournal(transaction, logged, conversation, carried && isErased(carried) ? EMPTY : signed.payload);
+      const isDeleted = carried !== undefined && isErased(carried);
+      await addToJournal(transaction, logged, conversation, isDeleted ? EMPTY : signed.payload);
+      // A restore may have brought the payload back.
+      if (isDeleted && signed.payload.length > 0) {
+        await addWithdrawal(transaction, { circle: body.circle, sequence, sender: body.sender });
+      }
     };
     staging.add(change, toHex(id), sequence);
   }

@@ -14,8 +14,8 @@ import { mayHideDeletion } from "../tables/gaps.ts";
 import { findNewest } from "../tables/lineage.ts";
 import { MAX_ENTRIES } from "./limits.ts";
 
-/** `bytes` is the room that the resend takes in a notice. */
-export type Answer = { request: ResendRequest; resend: Resend; expiresMs: bigint; bytes: number };
+/** `id` is the event's, and `bytes` is the room that the resend takes in a notice. */
+export type Answer = { request: ResendRequest; id: string; resend: Resend; expiresMs: bigint; bytes: number };
 
 /** Leaves room for the box around them. */
 const MAX_BATCH_BYTES = MAX_NOTICE_BYTES - 4 * 1024;
@@ -43,7 +43,7 @@ export async function prepareAnswer(
   const entry = { conversation: conversation === person ? self : conversation, sequence };
   const resend = create(ResendSchema, { entry, event: isDeleted ? EMPTY : record.event });
   const bytes = toBinary(ResendSchema, resend).length + FRAME_BYTES;
-  return { request, resend, expiresMs, bytes };
+  return { request, id: record.id, resend, expiresMs, bytes };
 }
 
 /** A request may overtake its sender's joining, which travels in another log. */

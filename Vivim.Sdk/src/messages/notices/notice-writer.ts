@@ -20,6 +20,8 @@ export type NoticeDraft = {
   /** The sequence of the notice that it replaces. */
   replaces?: bigint;
   expiresMs?: bigint;
+  /** The ids of the events that it holds, so that their deletion withdraws it. */
+  resent?: string[];
 };
 
 const DAY_MS = 86_400_000;
@@ -47,7 +49,7 @@ export async function listNoticeKeys({ chain }: Session, person: string): Promis
 
 /** Returns the notice's sequence. */
 export async function sendNotice(session: Session, person: string, draft: NoticeDraft): Promise<bigint> {
-  const { key, replaces, expiresMs } = draft;
+  const { key, replaces, expiresMs, resent } = draft;
   const keys = key ? [key] : await listNoticeKeys(session, person);
   const circle = await openCircle(session, buildTerms(session, person));
   const sealed = await seal(
@@ -58,6 +60,7 @@ export async function sendNotice(session: Session, person: string, draft: Notice
   return append(session, circle, () => ({
     body: { content: { case: "notice", value: { replaces } }, expiresMs },
     payload: { sealed },
+    effects: { resent },
   }));
 }
 

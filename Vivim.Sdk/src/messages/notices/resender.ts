@@ -72,7 +72,8 @@ async function resend(session: Session, person: string, key: string, answers: An
   for (const batch of batchAnswers(allowed)) {
     if (state.resentBytes >= DAILY_BYTES_PER_PERSON) return;
     const resends = batch.map((answer) => answer.resend);
-    await sendNotice(session, person, { notice: { resends }, key, expiresMs: batch[0]?.expiresMs });
+    const resent = batch.filter((answer) => answer.resend.event.length > 0).map(({ id }) => id);
+    await sendNotice(session, person, { notice: { resends }, key, expiresMs: batch[0]?.expiresMs, resent });
     const sentBytes = batch.reduce((sum, { bytes }) => sum + bytes, 0);
     state.resentBytes += Math.max(sentBytes, MIN_CHARGE_BYTES);
     settle(batch);

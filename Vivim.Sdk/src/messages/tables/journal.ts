@@ -67,6 +67,18 @@ export async function listMissing(database: Database, circle: string, after: big
   return page;
 }
 
+/** Lists the logs that may hold an event's ciphertext: all of its conversation, if the journal cannot tell. */
+export async function listLogsWithPayload(
+  transaction: Transaction,
+  { conversation, sequence }: ReceivedEvent,
+): Promise<string[]> {
+  const rows = await transaction.objectStore("journal").index("age").getAll(Number(sequence));
+  const seen = rows.filter((row) => row.conversation === conversation);
+  if (seen.length > 0) return seen.filter(({ entry }) => entry.payload.length > 0).map(({ circle }) => circle);
+  const circles = await transaction.objectStore("circles").getAll();
+  return circles.filter((circle) => circle.conversation === conversation).map(({ id }) => id);
+}
+
 /** Drops the ciphertext of a deleted event, which the device's keys may still open. */
 export async function dropPayload(transaction: Transaction, { conversation, sequence }: ReceivedEvent): Promise<void> {
   const journal = transaction.objectStore("journal");

@@ -10,8 +10,8 @@ import { getMessageDevice } from "../../messages/device.ts";
 import { describeError } from "../../node/errors.ts";
 import { download } from "../../node/files.ts";
 import { enqueueAndWait } from "../../outbox/outbox.ts";
-import { proveFriendStatus } from "../../people/relations.ts";
-import { MAX_PICTURE_BYTES } from "../../pictures/Picture.tsx";
+import { changeFriendship, readFriendship } from "../../people/friendships.ts";
+import { MAX_PICTURE_BYTES } from "../../pictures/public-picture.ts";
 import { PICTURE_SIDE, preparePicture } from "../../pictures/prepare.ts";
 import { toCircleDraft } from "../CircleFields.tsx";
 import type { circleSchema, followSchema, friendRequestSchema, postSchema, replySchema } from "./schemas.ts";
@@ -61,13 +61,14 @@ export async function follow({ did, unfollow }: z.infer<typeof followSchema>): P
   return unfollow ? "The person is no longer followed." : "The person is followed now.";
 }
 
-/** Asks for a friendship on the chain. The text goes as an encrypted message, which a stranger sees as a request. */
+/** Asks for a friendship. The text goes as an encrypted message, which a stranger sees as a request. */
 export async function sendFriendRequest({ did, message = "" }: z.infer<typeof friendRequestSchema>): Promise<string> {
-  const status = await proveFriendStatus(did);
+  const friendship = await readFriendship(did);
+  const { status } = friendship;
   if (status === "friends") throw new Error("You are friends already.");
   if (status === "outgoing") throw new Error("You have asked this person already.");
   const step = status === "incoming" ? FriendshipStep.ACCEPT : FriendshipStep.REQUEST;
-  await enqueueAndWait("Send a friend request", { case: "changeFriendship", value: { person: did, step } }, NEVER);
+  await changeFriendship(friendship, step, (action) => enqueueAndWait("Send a friend request", action, NEVER));
   const outcome = status === "incoming" ? "The two are friends now." : "The friend request is sent.";
   if (!message.trim()) return outcome;
   try {

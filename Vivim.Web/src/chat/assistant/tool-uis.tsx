@@ -163,7 +163,7 @@ export function FriendRequestToolUI({ artifact }: ToolCallMessagePartProps): Rea
       {values && (
         <>
           <Addressee did={values.did} />
-          <Field label="Your message" hint="The request is public. This text is encrypted.">
+          <Field label="Your message" hint="This text is encrypted.">
             <Textarea
               className="min-h-11"
               value={values.message ?? ""}

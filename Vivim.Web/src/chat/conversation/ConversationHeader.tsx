@@ -1,10 +1,13 @@
+import { useQuery } from "@tanstack/react-query";
 import { findCircle } from "@vivim/client/internal/messages/events/conversation.ts";
+import { dropErasedMembers } from "@vivim/client/internal/messages/operations.ts";
 import { CircleRole } from "@vivim/client/protos/circle_pb.js";
 import { BellOff, Lock, Timer } from "lucide-react";
 import { type ReactNode, useState } from "react";
 import { Link } from "wouter";
 import { requireSession } from "../../device/device.ts";
 import { useStore } from "../../device/store.ts";
+import { getMessageDevice } from "../../messages/device.ts";
 import { connection } from "../../node/chain.ts";
 import { formatDuration, pluralize } from "../../text/format.ts";
 import { AiBadge, ConversationIcon, ConversationId, ConversationName } from "../ChatIdentity.tsx";
@@ -13,6 +16,8 @@ import { CallButtons } from "./CallButtons.tsx";
 import { type Chat, ConversationMenu } from "./ConversationMenu.tsx";
 import { MembersDialog } from "./MembersDialog.tsx";
 
+const ERASURE_CHECK_MS = 3_600_000;
+
 /** The name of a conversation, the AIs in it, and what the user can do with it. */
 export function ConversationHeader({ chat }: { chat: Chat }): ReactNode {
   const { id, conversation, settings, canWrite } = chat;
@@ -20,8 +25,14 @@ export function ConversationHeader({ chat }: { chat: Chat }): ReactNode {
   const [showsMembers, setShowsMembers] = useState(false);
   const isDown = useStore(connection) === "down";
   const circle = findCircle(id);
+  const { data: erased = [] } = useQuery({
+    queryKey: ["erased-members", circle],
+    queryFn: () => dropErasedMembers(getMessageDevice(), roster?.circle ?? ""),
+    enabled: !!circle && roster !== undefined,
+    staleTime: ERASURE_CHECK_MS,
+  });
   const members = circle
-    ? (roster?.members ?? [])
+    ? (roster?.members ?? []).filter(({ person }) => !erased.includes(person))
     : [requireSession().did, id].map((person) => ({ person, role: CircleRole.MEMBER }));
   const joined = members.filter(({ role }) => role >= CircleRole.MEMBER).map(({ person }) => person);
   const agents = useAgents(joined).data ?? [];

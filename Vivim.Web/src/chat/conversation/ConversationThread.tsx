@@ -27,7 +27,8 @@ import { MessageLog } from "./MessageLog.tsx";
 import { MessageRow } from "./MessageRow.tsx";
 import { stopTranslating, useTranslations } from "./assistance.ts";
 import { describeMessage } from "./describe.ts";
-import { attachmentAdapter, prepareFile } from "./files.ts";
+import { attachmentAdapter, prepareFiles } from "./files.ts";
+import { useKeepMetadataDialog } from "./KeepMetadataDialog.tsx";
 import { isBubble, type Row } from "./layout.ts";
 import {
   BlockedNote,
@@ -53,6 +54,7 @@ export function ConversationThread({ id }: { id: string }): ReactNode {
   const { conversation, settings, canWrite } = chat;
   const [parent, setParent] = useState<Message>();
   const [uploads, setUploads] = useState(0);
+  const [askToKeep, keepDialog] = useKeepMetadataDialog();
   const input = useRef<HTMLTextAreaElement>(null);
   const options = useMessageOptions();
   const isCatchingUp = useIsCatchingUp();
@@ -72,12 +74,7 @@ export function ConversationThread({ id }: { id: string }): ReactNode {
     const warn = (event: Event) => files.length > 0 && event.preventDefault();
     addEventListener("beforeunload", warn);
     try {
-      await sendMessage(
-        getMessageDevice(),
-        id,
-        { content: { text }, ...reply },
-        await Promise.all(files.map(prepareFile)),
-      );
+      await sendMessage(getMessageDevice(), id, { content: { text }, ...reply }, await prepareFiles(files, askToKeep));
     } catch (failure) {
       toastError(failure);
       // The other person may have deleted their account since the chat was opened.
@@ -142,6 +139,7 @@ export function ConversationThread({ id }: { id: string }): ReactNode {
     <>
       {conversation && <AiNotices conversation={conversation} translating={translating} />}
       <ErrorAlert error={translating.error} />
+      {keepDialog}
       {uploads > 0 && (
         <p role="status" className="px-1 text-sm text-muted-foreground">
           Sending {pluralize(uploads, "file")}…

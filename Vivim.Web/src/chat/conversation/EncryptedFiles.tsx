@@ -4,7 +4,7 @@ import { type ReactNode, useState } from "react";
 import { describeError } from "../../node/errors.ts";
 import { BlobImage } from "../../pictures/BlobImage.tsx";
 import { Lightbox } from "../../pictures/Lightbox.tsx";
-import { MAX_PICTURE_BYTES } from "../../pictures/Picture.tsx";
+import { MAX_PICTURE_BYTES } from "../../pictures/public-picture.ts";
 import { isPicture } from "../../pictures/formats.ts";
 import { neutralizeBidi } from "../../text/plain.ts";
 import { Button } from "../../ui/button.tsx";

@@ -16,6 +16,7 @@ const VERBS: Record<string, string> = {
   join: "joined",
   leave: "left",
   remove: "removed",
+  release: "passed the circle on from",
   rename: "renamed the circle to",
   move: "moved the circle",
   "lose-membership": "must be invited again, since the circle's operator has lost data",

@@ -99,7 +99,7 @@ export function DeleteDialog({ id, isMember, onClose }: Closing & { id: string; 
   return (
     <ConfirmDialog
       title="Delete this chat?"
-      description={`Its ${lost} are erased in all your browsers, and you cannot get them back. The others keep theirs. ${next} starts the chat again.`}
+      description={`Its ${lost} are erased on all your devices and in your archive, and you cannot get them back. The others keep theirs. ${next} starts the chat again.`}
       confirmLabel="Delete"
       onConfirm={remove}
       onClose={onClose}

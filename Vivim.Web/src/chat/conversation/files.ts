@@ -1,10 +1,12 @@
 // The files of the composer, from the user's choice to their upload.
 import type { AttachmentAdapter } from "@assistant-ui/react";
+import { removeMetadata, Uncleanable } from "@vivim/client/internal/media/clean.ts";
 import { type FileDraft, MAX_FILE_BYTES } from "@vivim/client/internal/messages/attachments.ts";
-import { tryCleanMoving } from "../../media/prepare.ts";
+import { describeUncleanable } from "../../media/prepare.ts";
 import { getExtension } from "../../pictures/formats.ts";
 import { PICTURE_SIDE, preparePicture } from "../../pictures/prepare.ts";
 import { excerpt, isolate } from "../../text/plain.ts";
+import type { AskToKeep } from "./KeepMetadataDialog.tsx";
 
 /** The formats of cameras. A GIF would lose its animation. */
 const PHOTOS = ["image/jpeg", "image/png", "image/webp", "image/avif", "image/heic", "image/heif"];
@@ -25,8 +27,18 @@ export const attachmentAdapter: AttachmentAdapter = {
   send: async (attachment) => ({ ...attachment, status: { type: "complete" }, content: [] }),
 };
 
-/** Removes the location and camera data of a photo, and of a GIF or a video if it can. Any other file stays as it is. */
-export async function prepareFile(source: File): Promise<FileDraft> {
+/**
+ * Removes the metadata of pictures, videos and sounds, and leaves other files as they are. One that cannot be cleaned
+ * goes only if the user agrees. Otherwise this throws.
+ */
+export async function prepareFiles(sources: File[], askToKeep: AskToKeep): Promise<FileDraft[]> {
+  const drafts: FileDraft[] = [];
+  // One at a time, since each is held in memory.
+  for (const source of sources) drafts.push(await prepareFile(source, askToKeep));
+  return drafts;
+}
+
+async function prepareFile(source: File, askToKeep: AskToKeep): Promise<FileDraft> {
   const name = [...source.name].slice(-MAX_NAME_LENGTH).join("");
   if (PHOTOS.includes(source.type)) {
     const { file, mediaType } = await preparePicture(source, PICTURE_SIDE);
@@ -36,5 +48,10 @@ export async function prepareFile(source: File): Promise<FileDraft> {
     throw new Error(`${isolate(excerpt(name))} is larger than ${MAX_FILE_BYTES / 1e6} MB.`);
   // Browsers call a WAV file otherwise than the node does.
   const mediaType = source.type.replace(/^audio\/(x-)?wav$/, "audio/wave") || "application/octet-stream";
-  return { file: (await tryCleanMoving(source)) ?? source, mediaType, name, alt: "" };
+  const file = await removeMetadata(source, { name, mediaType }).catch(async (cause: unknown) => {
+    if (!(cause instanceof Uncleanable)) throw cause;
+    if (await askToKeep(describeUncleanable(isolate(excerpt(name)), cause))) return source;
+    throw new Error("The message is not sent.", { cause });
+  });
+  return { file, mediaType, name, alt: "" };
 }

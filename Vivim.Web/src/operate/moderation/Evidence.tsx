@@ -6,6 +6,7 @@ import { Statement } from "../../moderation/Statement.tsx";
 import { describeError } from "../../node/errors.ts";
 import { getFileUrl } from "../../node/files.ts";
 import { BlobImage } from "../../pictures/BlobImage.tsx";
+import { usePublicPicture } from "../../pictures/public-picture.ts";
 import { formatDateTime } from "../../text/format.ts";
 import { formatName, neutralizeBidi, shortDid } from "../../text/plain.ts";
 import { Badge } from "../../ui/badge.tsx";
@@ -93,17 +94,12 @@ export function ReportView({ report }: { report: PrivateReport }): ReactNode {
 /** Tries every file as a picture, because the author may have lied about its type. */
 function PublicFile({ cid }: { cid: string }): ReactNode {
   const [isPicture, setPicture] = useState(true);
-  const url = getFileUrl(cid);
+  const [ref, isNear] = useNearViewport();
+  const { data } = usePublicPicture({ cid }, isNear);
   return (
-    <a href={url} target="_blank" className="link inline-block">
-      {isPicture ? (
-        <img
-          src={url}
-          alt="Attached picture"
-          loading="lazy"
-          className={PICTURE_CLASSES}
-          onError={() => setPicture(false)}
-        />
+    <a ref={ref} href={getFileUrl(cid)} target="_blank" className="link inline-block">
+      {isPicture && data ? (
+        <BlobImage blob={data} alt="Attached picture" className={PICTURE_CLASSES} onError={() => setPicture(false)} />
       ) : (
         "Open the attached file"
       )}

@@ -15,7 +15,7 @@ import {
 } from "@vivim/client/protos/transaction_pb.js";
 import { readDid, readStored } from "../fixtures.ts";
 
-type Thief = { addDevice: (name: string) => Promise<void>; displaceCode: () => Promise<void> };
+type Thief = { addDevice: () => Promise<void>; displaceCode: () => Promise<void> };
 
 /** Signs with the page's stored key, past the app. The account must have had no key operation. */
 export async function copyKey(page: Page): Promise<Thief> {
@@ -52,9 +52,14 @@ export async function copyKey(page: Page): Promise<Thief> {
   }
 
   return {
-    async addDevice(name) {
+    async addDevice() {
       const key = await newKey();
-      const device = { key: didKey(key.publicKey), name, purpose: "app", permissions: [DevicePermission.POST] };
+      const device = {
+        key: didKey(key.publicKey),
+        name: "device",
+        purpose: "app",
+        permissions: [DevicePermission.POST],
+      };
       await send(did, { case: "addDevice", value: { device, consent: await signConsent(key, chainId, did) } });
     },
     async displaceCode() {

@@ -1,1 +1,0 @@
-import{Hi as e,Qi as t,ta as n,ua as r}from"./lwc6fm26-index.js";var i=`messages`,a=`agent-messages`;function o({purpose:e,lastHeight:t},n){return(e===`messages`||e===`agent-messages`)&&(t===0n||t>n)}function s(t){return n(r(`s`),e(t))}function c(e){if(!e)return[];let n=new t(e);return n.list(8,()=>({type:n.text(32),uri:n.text(256)}))}export{o as a,c as i,i as n,s as r,a as t};

@@ -1,1 +1,0 @@
-import{gn as e}from"./cttazah4-libraries.js";import{t}from"./mk0cm5jl-identity_pb.js";import{kr as n}from"./lwc6fm26-index.js";var r=e(t,n);export{r as identities};

@@ -77,8 +77,8 @@ internal sealed class MessageServer
         };
         Deliveries = new DeliveryMonitor(context.Store, home, host.Log, context.Clock);
         DeliveryControl = new DeliveryControl(Deliveries, links, Dialer, relay);
-        Friends = new FriendRequests(host.Chain, context, routes, home, host.Residents);
         FriendRelay = links.IsEnabled ? new FriendRequestRelay(host.Chain, context, routes, home, Dialer, host.Pushes) : null;
+        Friends = new FriendRequests(host.Chain, context, routes, home, host.Residents) { Relay = FriendRelay };
         var server = new PeerServer(calls, links, home, intake, mailboxes)
         {
             Stopping = host.Stopping,

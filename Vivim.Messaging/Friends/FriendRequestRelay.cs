@@ -6,6 +6,7 @@ using Vivim.Messaging.Queries;
 using Vivim.Messaging.Tables;
 using Vivim.Messaging.V1;
 using Vivim.Protocol.Errors;
+using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
 
 namespace Vivim.Messaging.Friends;
@@ -29,19 +30,23 @@ internal sealed class FriendRequestRelay(
     /// <summary>The first event that has not been searched for moved mailboxes.</summary>
     private EventCursor? next;
 
-    public Loop CreateLoop()
+    public Loop CreateLoop() => new("friend-request-relay", async step =>
     {
-        var work = context.Signals.Subscribe();
-        work.Add([FriendRequests.DueTopic]);
-        return new Loop("friend-request-relay", async step =>
-        {
-            await FollowMoves(step.Cancellation);
-            var due = await context.Store.Read(sql => FriendRequestTable.ListDue(sql, context.NowMs, PageSize), step.Cancellation);
-            step.ReportBacklog(due.Count);
-            var options = new ParallelOptions { MaxDegreeOfParallelism = Concurrency, CancellationToken = step.Cancellation };
-            if (due.Count > 0) await step.Idle(Parallel.ForEachAsync(due, options, Deliver));
-            if (due.Count < PageSize) await step.Idle(work.Wait(Interval, context.Clock, step.Cancellation));
-        });
+        await FollowMoves(step.Cancellation);
+        var due = await context.Store.Read(sql => FriendRequestTable.ListDue(sql, context.NowMs, PageSize), step.Cancellation);
+        step.ReportBacklog(due.Count);
+        if (due.Count > 0) await step.Idle(DeliverAll(due, step.Cancellation));
+        if (due.Count < PageSize) await step.Idle(Task.Delay(Interval, context.Clock, step.Cancellation));
+    });
+
+    /// <summary>
+    /// Tries once to deliver what has changed between two persons, and leaves the rest to the loop. A call waits for this,
+    /// since a script that asks at one operator may accept at the other as soon as the call returns.
+    /// </summary>
+    public async Task DeliverNow(Did one, Did other, CancellationToken cancellation)
+    {
+        var due = await context.Store.Read(sql => FriendRequestTable.ListDueBetween(sql, one, other), cancellation);
+        await DeliverAll(due, cancellation);
     }
 
     /// <summary>A person who names a mailbox, or moves it, gets their requests there.</summary>
@@ -57,6 +62,9 @@ internal sealed class FriendRequestRelay(
 
         next = moves?.Next;
     }
+
+    private Task DeliverAll(List<FriendRequestRow> rows, CancellationToken cancellation) => Parallel.ForEachAsync(
+        rows, new ParallelOptions { MaxDegreeOfParallelism = Concurrency, CancellationToken = cancellation }, Deliver);
 
     private async ValueTask Deliver(FriendRequestRow row, CancellationToken cancellation)
     {

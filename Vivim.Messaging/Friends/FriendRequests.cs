@@ -25,12 +25,12 @@ namespace Vivim.Messaging.Friends;
 internal sealed class FriendRequests(IChainState chain, EntityContext context, Routes routes, HomeKey home, IResidents residents)
     : IFriendRequests
 {
-    /// <summary>The signal that a request is to be passed on.</summary>
-    public const string DueTopic = "friend-requests";
-
     private const int PageSize = 64;
 
     private static readonly TimeSpan MaxLifetime = TimeSpan.FromDays(90);
+
+    /// <summary>Null if this cluster talks to no other operator.</summary>
+    public required FriendRequestRelay? Relay { get; init; }
 
     public async Task<bool> ArePrivate(string origin, CancellationToken cancellation) =>
         await chain.ReadRulesVersion(origin, cancellation) >= FriendshipConsent.RulesVersion;
@@ -80,13 +80,13 @@ internal sealed class FriendRequests(IChainState chain, EntityContext context, R
         if ((await Judge(reader.Origin, [consent], cancellation))[0] is var code and not ReceiptCode.Ok) throw Explain(code);
 
         await Store(sql => FriendRequestTable.Put(sql, new(consent, IsClosed: false, context.NowMs), chain.Height, isDue: true));
-        Signal(consent.Requester, consent.Addressee);
+        await Announce(consent.Requester, consent.Addressee, cancellation);
     }
 
     public async Task Close(Reader reader, Did other, CancellationToken cancellation)
     {
         await Store(sql => FriendRequestTable.Close(sql, reader.Person, other, context.NowMs));
-        Signal(reader.Person, other);
+        await Announce(reader.Person, other, cancellation);
     }
 
     public async IAsyncEnumerable<OpenRequest> ListOpen(
@@ -191,7 +191,14 @@ internal sealed class FriendRequests(IChainState chain, EntityContext context, R
 
     private Task<int> Store(Func<Sql, int> write) => context.Store.Commit(write, FriendRequestTable.LockName);
 
+    /// <summary>Tells the devices here, and the other operator, of a change that one of the two has made here.</summary>
+    private async Task Announce(Did one, Did other, CancellationToken cancellation)
+    {
+        Signal(one, other);
+        if (Relay is not null) await Relay.DeliverNow(one, other, cancellation);
+    }
+
     /// <summary>Both persons' devices hear of it as of any change of their mailboxes.</summary>
     private void Signal(Did one, Did other) => context.Signals.Publish(
-        [ChangeSignals.OfFriendRequests(one), ChangeSignals.OfFriendRequests(other), $"{one}", $"{other}", DueTopic]);
+        [ChangeSignals.OfFriendRequests(one), ChangeSignals.OfFriendRequests(other), $"{one}", $"{other}"]);
 }

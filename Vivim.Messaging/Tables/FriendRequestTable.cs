@@ -45,6 +45,8 @@ internal static class FriendRequestTable
     /// <summary>A place is a cursor in one number. No block has so many events that they reach the upper half of an index.</summary>
     private const int IndexBits = 24;
 
+    private const string IsBetween = "((requester = @p0 AND addressee = @p1) OR (requester = @p1 AND addressee = @p0))";
+
     private const string Select = "SELECT consent, is_closed, place, changed_ms FROM friend_request";
 
     public static FriendRequestRow? Find(Sql sql, Did requester, Did addressee) =>
@@ -99,14 +101,15 @@ internal static class FriendRequestTable
 
     /// <summary>Closes the requests between two persons, for this operator to pass on.</summary>
     public static int Close(Sql sql, Did one, Did other, long nowMs) => sql.Execute(
-        """
-        UPDATE friend_request SET is_closed = 1, changed_ms = @p2, due_ms = @p2
-        WHERE is_closed = 0 AND ((requester = @p0 AND addressee = @p1) OR (requester = @p1 AND addressee = @p0))
-        """,
+        $"UPDATE friend_request SET is_closed = 1, changed_ms = @p2, due_ms = @p2 WHERE is_closed = 0 AND {IsBetween}",
         $"{one}", $"{other}", nowMs);
 
     public static List<FriendRequestRow> ListDue(Sql sql, long nowMs, int limit) =>
         sql.Query($"{Select} WHERE due_ms > 0 AND due_ms <= @p0 ORDER BY due_ms LIMIT @p1", Read, nowMs, limit);
+
+    /// <summary>Lists the rows of two persons that another operator may still lack.</summary>
+    public static List<FriendRequestRow> ListDueBetween(Sql sql, Did one, Did other) =>
+        sql.Query($"{Select} WHERE due_ms > 0 AND {IsBetween}", Read, $"{one}", $"{other}");
 
     /// <summary>Sets when to pass a row on, unless it has changed since it was read.</summary>
     public static int Schedule(Sql sql, FriendRequestRow row, long dueMs) => sql.Execute(

@@ -24,19 +24,19 @@ public sealed class FriendRequestTests(SyncOperators net) : IClassFixture<SyncOp
         Assert.Contains($"{ann}", $"{await net.Run("notifications --key bob", node: 1)}");
         Assert.Equal("ALREADY_REQUESTED", await net.Reason("friend request bob --key ann"));
         Assert.Equal("SIGNER_NOT_AUTHORIZED", await net.Reason("friend list bob --incoming --key ann", node: 1));
+
+        // From here on, the other operator has each step by the time its command returns.
         await net.Run("friend decline ann --key bob", node: 1);
-        await AwaitState("ann", "bob", node: 0, "not friends");
+        Assert.Equal("not friends", await ReadState("ann", "bob", node: 0));
 
         await net.Run("friend request bob --key ann");
-        await AwaitState("bob", "ann", node: 1, "they have asked");
+        Assert.Equal("they have asked", await ReadState("bob", "ann", node: 1));
         await net.Run("friend end bob --key ann");
-        await AwaitState("bob", "ann", node: 1, "not friends");
         Assert.Equal("NO_REQUEST", await net.Reason("friend accept ann --key bob", node: 1));
         Assert.DoesNotContain($"{bob}", await ReadHistory(ann));
         Assert.DoesNotContain($"{ann}", await ReadHistory(bob));
 
         await net.Run("friend request bob --key ann");
-        await AwaitState("bob", "ann", node: 1, "they have asked");
         await net.Run("friend accept ann --key bob", node: 1);
         await AwaitState("ann", "bob", node: 0, "friends");
         Assert.Empty((await net.Run("friend list --outgoing --key ann"))["people"]!.AsArray());
@@ -103,7 +103,10 @@ public sealed class FriendRequestTests(SyncOperators net) : IClassFixture<SyncOp
     }
 
     private Task AwaitState(string person, string other, int node, string state) =>
-        Eventually.Async(async () => $"{(await net.Run($"friend show {other} --key {person}", node))["state"]}" == state);
+        Eventually.Async(async () => await ReadState(person, other, node) == state);
+
+    private async Task<string> ReadState(string person, string other, int node) =>
+        $"{(await net.Run($"friend show {other} --key {person}", node))["state"]}";
 
     private Task<string> ReadHistory(Did person) => net.Nodes[0].Http.GetStringAsync($"v1/accounts/{person}/history");
 

@@ -1,5 +1,5 @@
 # The node and the command line. Build from the checkout: docker build -t vivim .
-FROM mcr.microsoft.com/dotnet/sdk:10.0 AS build
+FROM mcr.microsoft.com/dotnet/sdk:11.0 AS build
 WORKDIR /src
 # The compiler runs once here: to optimize it for later runs would only take time.
 ENV DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=3e8 DOTNET_gcServer=0 DOTNET_gcConcurrent=0 DOTNET_EnableWriteXorExecute=0
@@ -48,7 +48,7 @@ RUN mkdir /data /network /backups /code \
       'exec dotnet /app/cli/vivim.dll "$@"' > /vivim \
  && chmod 755 /vivim
 
-FROM mcr.microsoft.com/dotnet/aspnet:10.0
+FROM mcr.microsoft.com/dotnet/aspnet:11.0
 COPY --from=build /vivim /usr/local/bin/vivim
 # A named volume mounted here takes over this owner, so that the node may write to it.
 COPY --from=build --chown=app:app /data /data

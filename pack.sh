@@ -31,8 +31,8 @@ pack_libraries() {
 }
 
 pack_npm_library() {
-  if ! node -e 'process.exit(process.features.typescript ? 0 : 1)' 2> /dev/null; then
-    echo "pack.sh: @vivim/client is left out, because it needs Node.js 22.18 or later" >&2
+  if ! node -e 'process.exit(parseInt(process.versions.node) >= 26 ? 0 : 1)' 2> /dev/null; then
+    echo "pack.sh: @vivim/client is left out, because it needs Node.js 26 or later" >&2
     return
   fi
   echo "packing @vivim/client" >&2
@@ -69,7 +69,7 @@ if [[ $# -gt 2 || ${1:--} == -* || ! ${2:-} =~ ^(--no-build|--libraries|[a-z][a-
   exit 2
 fi
 if ! command -v dotnet > /dev/null; then
-  echo "pack.sh: the .NET 10 SDK is missing: see https://dotnet.microsoft.com/download" >&2
+  echo "pack.sh: the .NET 11 SDK is missing: see https://dotnet.microsoft.com/download" >&2
   exit 1
 fi
 mkdir -p "$1"

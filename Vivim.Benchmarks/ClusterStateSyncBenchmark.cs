@@ -89,7 +89,7 @@ internal sealed partial class ClusterStateSyncBenchmark : IAsyncDisposable
         if (verify.ExitCode == 0 || whole.ExitCode != 0) throw new InvalidOperationException($"chain verify: {verify.Text}; {whole.Text}");
 
         var status = await Node.Client.GetStatusAsync(cancellation);
-        var verified = System.Text.Json.JsonDocument.Parse(whole.Text).RootElement;
+        var verified = System.Text.Json.JsonElement.Parse(whole.Text);
         if (verified.GetProperty("stateRoot").GetString() != status.StateRoot)
             throw new InvalidOperationException($"all blocks give {whole.Text}, the fresh node has {status.StateRoot}");
         return new ClusterStateSyncReport(

@@ -82,7 +82,7 @@ public sealed class VivimCommand
             if (parsed.Action != version.Action) return await parsed.InvokeAsync(configuration, cancellationToken);
 
             // The parser's own answer would lack the commit.
-            await configuration.Output.WriteLineAsync(ProgramVersion.Full);
+            await configuration.Output.WriteLineAsync(ProgramVersion.Full, cancellationToken);
             return ExitCodes.Success;
         }
         catch (IOException e)

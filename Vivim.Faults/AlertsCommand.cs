@@ -22,13 +22,14 @@ internal static class AlertsCommand
             if (parsed.GetValue(list))
             {
                 foreach (var fault in OutageTable.All.Select(outage => outage.Fault))
-                    await output.WriteLineAsync($"{fault.Number,-12} {fault.Name}");
+                    await output.WriteLineAsync($"{fault.Number,-12} {fault.Name}", cancellation);
                 return 0;
             }
 
             var (wanted, failures) = (parsed.GetValue(names) ?? [], 0);
-            await output.WriteLineAsync("| outage | lasted | alert | fired after | resolved after the repair | also fired |");
-            await output.WriteLineAsync("|---|---|---|---|---|---|");
+            await output.WriteLineAsync(
+                "| outage | lasted | alert | fired after | resolved after the repair | also fired |", cancellation);
+            await output.WriteLineAsync("|---|---|---|---|---|---|", cancellation);
             foreach (var outage in OutageTable.All.Where(outage => wanted.Length == 0 || wanted.Contains(outage.Fault.Number)))
             {
                 if (!await ShowAsync(outage, parsed.GetValue(keep), output, error, cancellation)) failures++;
@@ -46,7 +47,7 @@ internal static class AlertsCommand
         var (number, title) = (outage.Fault.Number, $"`{outage.Fault.Number}`: {outage.Fault.Name}");
         if (outage.Missing is { } missing)
         {
-            await output.WriteLineAsync($"| {title} | SKIPPED: {missing} |");
+            await output.WriteLineAsync($"| {title} | SKIPPED: {missing} |", cancellation);
             return true;
         }
 
@@ -61,14 +62,15 @@ internal static class AlertsCommand
             foreach (var (index, span) in report.Alerts.Index())
             {
                 var (head, others) = index == 0 ? ($"{title} | {Seconds(report.Lasted)}", string.Join(", ", report.Others)) : ("|", "");
-                await output.WriteLineAsync($"| {head} | {span.Alert} | {Seconds(span.Fired)} | {Seconds(span.Resolved)} | {others} |");
+                await output.WriteLineAsync(
+                    $"| {head} | {span.Alert} | {Seconds(span.Fired)} | {Seconds(span.Resolved)} | {others} |", cancellation);
             }
 
             return true;
         }
         catch (FaultsException e)
         {
-            await output.WriteLineAsync($"| {title} | FAILED: {e.Message.Replace('|', '/')} |");
+            await output.WriteLineAsync($"| {title} | FAILED: {e.Message.Replace('|', '/')} |", CancellationToken.None);
             return false;
         }
     }

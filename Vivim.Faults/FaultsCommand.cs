@@ -69,7 +69,7 @@ internal sealed class FaultsCommand
         var wanted = parsed.GetValue(numbers) ?? [];
         if (wanted.FirstOrDefault(number => !FaultTable.All.Any(fault => fault.IsChosenBy(number))) is { } unknown)
         {
-            await error.WriteLineAsync($"there is no fault {unknown}; see --list");
+            await error.WriteLineAsync($"there is no fault {unknown}; see --list", cancellation);
             return Usage;
         }
 
@@ -82,7 +82,7 @@ internal sealed class FaultsCommand
         {
             var report = await runner.RunAsync(fault, cancellation);
             reports.Add(report);
-            await error.WriteLineAsync(Row(report));
+            await error.WriteLineAsync(Row(report), cancellation);
         }
 
         await ShowAsync(reports, parsed.GetValue(json));

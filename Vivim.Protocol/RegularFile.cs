@@ -125,7 +125,7 @@ public static partial class RegularFile
         const int readOnly = 0, noTerminal = 0x100, nonBlocking = 0x800, closeOnExec = 0x80000;
         const int notFound = 2, notPermitted = 1, noAccess = 13, notDirectory = 20;
         var descriptor = Open(path, readOnly | noTerminal | nonBlocking | closeOnExec);
-        if (descriptor >= 0) return new SafeFileHandle(descriptor, ownsHandle: true);
+        if (descriptor >= 0) return WrapBlocking(descriptor, path);
         var error = Marshal.GetLastPInvokeError();
         throw error switch
         {
@@ -135,6 +135,17 @@ public static partial class RegularFile
         };
     }
 
+    /// <summary>.NET reads a non-blocking descriptor like a pipe, and ignores each read's offset.</summary>
+    private static SafeFileHandle WrapBlocking(int descriptor, string path)
+    {
+        const int setStatusFlags = 4;
+        var handle = new SafeFileHandle(descriptor, ownsHandle: true);
+        if (Control(descriptor, setStatusFlags, 0) == 0) return handle;
+        var cause = Marshal.GetLastPInvokeErrorMessage();
+        handle.Dispose();
+        throw new IOException($"{path} cannot be opened: {cause}");
+    }
+
     private static FileStatus StatusOf(SafeFileHandle handle, string path) =>
         FileStatus.Of(handle)
             ?? throw new IOException($"{path} cannot be looked at: {new Win32Exception(Marshal.GetLastPInvokeError()).Message}");
@@ -142,6 +153,10 @@ public static partial class RegularFile
     [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static partial int Open(string path, int flags);
+
+    [LibraryImport("libc", EntryPoint = "fcntl", SetLastError = true)]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static partial int Control(int descriptor, int command, int argument);
 
     [LibraryImport("libc", EntryPoint = "getuid")]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]

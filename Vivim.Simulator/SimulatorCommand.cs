@@ -107,7 +107,7 @@ internal sealed class SimulatorCommand
         }
         catch (Exception e) when (e is FormatException or InvalidDataException)
         {
-            await error.WriteLineAsync(e.Message);
+            await error.WriteLineAsync(e.Message, CancellationToken.None);
             return Usage;
         }
     }
@@ -119,7 +119,7 @@ internal sealed class SimulatorCommand
         var isJson = parsed.GetValue(json);
         var report = await ProgressBar.RunAsync(
             "seeds", settings.Seeds, isJson, error, progress => Task.Run(() => runner.Run(progress, cancellation), cancellation));
-        if (isJson) await output.WriteLineAsync(JsonSerializer.Serialize(report, JsonForm));
+        if (isJson) await output.WriteLineAsync(JsonSerializer.Serialize(report, JsonForm), cancellation);
         else await ShowAsync(report);
         return report.Violations == 0 ? Success : Failure;
     }
@@ -200,7 +200,8 @@ internal sealed class SimulatorCommand
             cancellation));
         if (isJson)
             await output.WriteLineAsync(
-                JsonSerializer.Serialize(new { mutants = reports.Count, caught = reports.Count(r => r.Caught), reports }, JsonForm));
+                JsonSerializer.Serialize(new { mutants = reports.Count, caught = reports.Count(r => r.Caught), reports }, JsonForm),
+                cancellation);
         return reports.All(report => report.Caught) ? Success : Failure;
     }
 }

@@ -9,5 +9,5 @@ internal static class Interop
     public static string Node { get; } = Repository.PathOf("tests", "interop", "node_modules", ".bin", "node");
 
     public static async Task<JsonElement> RunAsync(string script, params IEnumerable<string> arguments) =>
-        JsonDocument.Parse(await SystemProgram.RunAsync([Node, Repository.PathOf("tests", "interop", script), .. arguments])).RootElement;
+        JsonElement.Parse(await SystemProgram.RunAsync([Node, Repository.PathOf("tests", "interop", script), .. arguments]));
 }

@@ -30,9 +30,11 @@ compile() {
     exit 77
   fi
   git archive "$commit" | tar -x -C "$work"
+  # A release may name an older .NET. This checkout's SDK builds it, with its own runtime beside it.
+  cp global.json "$work"
   for project in Vivim.Gateway Vivim.Cli; do
     # An advisory or a warning that is newer than the release must not fail its build.
-    dotnet build "$work/$project" -c Release -v minimal -nodeReuse:false \
+    dotnet build "$work/$project" -c Release -v minimal -nodeReuse:false --use-current-runtime --self-contained \
       -p:RunAnalyzers=false -p:ReadyToRun=false -p:TreatWarningsAsErrors=false
   done
 }
@@ -41,14 +43,14 @@ compile() {
 if [ ! -d "$release" ]; then
   compile
   mkdir "$work/built"
-  for project in Vivim.Gateway Vivim.Cli; do cp -R "$work/artifacts/bin/$project/release" "$work/built/$project"; done
+  for project in Vivim.Gateway Vivim.Cli; do cp -R "$work/artifacts/bin/$project"/release_* "$work/built/$project"; done
   [ ! -f "$work/Vivim.Sdk/client.api.md" ] || cp "$work/Vivim.Sdk/client.api.md" "$work/built"
   mv "$work/built" "$release"
 fi
 if [ "$1" = packages ] && [ ! -d "$release/packages" ]; then
   compile
   "$work/pack.sh" "$work/packages" --libraries
-  compgen -G "$work/packages/*.tgz" > /dev/null || fail "the TypeScript library needs Node.js 22.18 or later"
+  compgen -G "$work/packages/*.tgz" > /dev/null || fail "the TypeScript library needs Node.js 26 or later"
   cp -R "$work/samples" "$release"
   mv "$work/packages" "$release"
 fi

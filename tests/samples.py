@@ -62,9 +62,8 @@ def python_sample():
 def typescript_sample():
     folder = ROOT / "samples/typescript"
     node = shutil.which(ROOT / "tests/interop/node_modules/.bin/node") or shutil.which("node")
-    runs_typescript = node and subprocess.run([node, "-e", "process.exit(process.features.typescript ? 0 : 1)"]).returncode == 0
-    if not runs_typescript or not (folder / "node_modules").exists():
-        print("SKIPPED typescript: it needs Node.js 22.18 or later, and samples/typescript/node_modules")
+    if not node or not (folder / "node_modules").exists():
+        print("SKIPPED typescript: it needs Node.js 26 or later, and samples/typescript/node_modules")
         return None
     return Sample("typescript", (node, folder / "main.ts"), "http")
 

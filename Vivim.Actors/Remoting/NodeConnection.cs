@@ -79,7 +79,7 @@ internal sealed class NodeConnection : AssociationHandle
             await Task.WhenAny(Send(), reading);
             // When one direction stops, the other stops too. Closing a socket while data is arriving would discard the last bytes sent.
             if (!reading.IsCompleted) socket.Shutdown(SocketShutdown.Send);
-            await Task.WhenAny(reading, Task.Delay(FlushLimit));
+            await reading.WaitAsync(FlushLimit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
         catch (Exception e) when (IsEnd(e))
         {

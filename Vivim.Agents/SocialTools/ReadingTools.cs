@@ -142,8 +142,8 @@ internal sealed class ReadingTools(IChain chain, ISocialReader social)
             About = profile.About.OrNull(),
             counts.Followers,
             counts.Following,
-            YouFollow = edges?.Following.Any(),
-            FollowsYou = edges?.Followers.Any(),
+            YouFollow = edges is null ? (bool?)null : edges.Following.Count > 0,
+            FollowsYou = edges is null ? (bool?)null : edges.Followers.Count > 0,
         };
     }
 

@@ -17,10 +17,10 @@ internal abstract class DemoScript(OpenCommandLine open, Action<DemoStep> show) 
 
     protected sealed record Outcome(int ExitCode, string Output, string Error)
     {
-        public JsonElement Json => JsonDocument.Parse(Output).RootElement;
+        public JsonElement Json => JsonElement.Parse(Output);
 
         /// <summary>The sentence of a failure.</summary>
-        public string Message => JsonDocument.Parse(Error).RootElement.GetProperty("error").GetProperty("message").GetString()!;
+        public string Message => JsonElement.Parse(Error).GetProperty("error").GetProperty("message").GetString()!;
     }
 
     /// <summary>Runs the steps in order, up to the first that fails.</summary>

@@ -32,6 +32,18 @@ internal sealed class BoundedReader : TextReader
     /// <summary>The line on which the next record begins, for messages.</summary>
     public int Line { get; private set; } = 1;
 
+    /// <summary>A character that is read as a comma, while each comma is read as it.</summary>
+    public char? SwappedWithComma { get; set; }
+
+    /// <summary>Undoes the swap in a text that has been read.</summary>
+    public string Restore(string read) => SwappedWithComma is null
+        ? read
+        : string.Create(read.Length, read, (copy, source) =>
+        {
+            source.CopyTo(copy);
+            Swap(copy);
+        });
+
     /// <summary>Gives the next record the whole limit.</summary>
     /// <exception cref="InvalidDataException">There are too many records.</exception>
     public void BeginRecord(int line)
@@ -54,8 +66,19 @@ internal sealed class BoundedReader : TextReader
         unread.Span[..read].CopyTo(buffer.AsSpan(index));
         unread = unread[read..];
         if (read == 0) read = Watch(() => inner.Read(buffer, index, count));
+        Swap(buffer.AsSpan(index, read));
         recordLength += read;
         return read;
+    }
+
+    private void Swap(Span<char> text)
+    {
+        if (SwappedWithComma is not { } other) return;
+        for (var i = 0; i < text.Length; i++)
+        {
+            if (text[i] == other) text[i] = ',';
+            else if (text[i] == ',') text[i] = other;
+        }
     }
 
     private static int Watch(Func<int> read)

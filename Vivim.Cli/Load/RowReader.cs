@@ -1,7 +1,6 @@
-using System.Globalization;
+using System.Text;
 using System.Text.RegularExpressions;
 using CsvHelper;
-using CsvHelper.Configuration;
 using Vivim.Protocol.Input;
 
 namespace Vivim.Cli.Load;
@@ -25,33 +24,44 @@ internal static partial class RowReader
     [GeneratedRegex("""(?:"(?<field>[^"]*)"(?!\S)|(?<field>\S+))""", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1_000)]
     private static partial Regex BlankSeparatedField { get; }
 
+    [GeneratedRegex("""^(?:"[^"]*")+$""", RegexOptions.None, matchTimeoutMilliseconds: 1_000)]
+    private static partial Regex QuotedField { get; }
+
     /// <exception cref="InvalidDataException">A row's quotes do not match, or the text exceeds a limit.</exception>
     public static IEnumerable<Row> Read(BoundedReader text, char separator)
     {
-        var configuration = new CsvConfiguration(CultureInfo.InvariantCulture)
+        // The parser splits only at a tab or printable ASCII, so a comma stands in for any other separator.
+        var isPrintable = separator is '\t' or (>= ' ' and <= '~');
+        if (!isPrintable) text.SwappedWithComma = separator;
+        var options = new CsvReaderOptions
         {
-            // CSV knows no runs of blanks, so then the parser only finds the lines. No decoded text has a NUL.
-            Delimiter = separator == Blank ? "\0" : separator.ToString(),
-            Mode = separator == Blank ? CsvMode.NoEscape : CsvMode.RFC4180,
-            IgnoreBlankLines = false,
-            TrimOptions = separator == Blank ? TrimOptions.None : TrimOptions.Trim,
-            BadDataFound = bad => RequireBalancedQuotes(bad.Field, text.Line),
+            // CSV knows no runs of blanks, so then the parser only finds the lines.
+            Separator = isPrintable ? separator : ',',
+            Mode = separator == Blank ? CsvMode.NoEscape : CsvMode.Rfc4180,
+            HasHeader = false,
+            SkipEmptyLines = false,
+            TrimWhitespace = separator != Blank,
+            TrackLineNumbers = true,
         };
-        using var parser = new CsvParser(text, configuration, leaveOpen: true);
+        using var parser = CsvReader.Create(text, options, leaveOpen: true);
         var isInTable = false;
-        for (; parser.Read(); text.BeginRecord(parser.RawRow + 1))
+        while (parser.Read())
         {
-            var record = parser.RawRecord;
-            var isSeparatorLine = text.Line == 1 && record.StartsWith(SeparatorLine, StringComparison.Ordinal);
-            if (isInTable && separator is not (Blank or '\t')) RequireClearComment(record, separator, text.Line);
+            var line = (int)parser.LineNumber;
+            var record = text.Restore(parser.Current.ToString());
+            text.BeginRecord(line + record.Count('\n') + 1);
+            var isSeparatorLine = line == 1 && record.StartsWith(SeparatorLine, StringComparison.Ordinal);
+            if (isInTable && separator is not (Blank or '\t')) RequireClearComment(record, separator, line);
             // KONECT's comments stand above the edges.
             var isKonectComment = !isInTable && record.StartsWith('%');
             if (isSeparatorLine || isKonectComment || record.AsSpan().TrimStart() is [] or ['#', ..]) continue;
 
-            var fields = Array.ConvertAll(separator == Blank ? SplitAtBlanks(record) : parser.Record!, PastedText.Trim);
+            var fields = Array.ConvertAll(
+                separator == Blank ? SplitAtBlanks(record) : ReadFields(parser),
+                field => PastedText.Trim(text.Restore(field)));
             if (Array.TrueForAll(fields, field => field.Length == 0)) continue;
             isInTable = true;
-            yield return new Row(text.Line, fields);
+            yield return new Row(line, fields);
         }
     }
 
@@ -72,11 +82,18 @@ internal static partial class RowReader
     /// <summary>
     /// A quote within a field is harmless. One that opens a field and does not end it swallows the rows after it.
     /// </summary>
-    private static void RequireBalancedQuotes(string field, int line)
+    private static string[] ReadFields(CsvReader parser)
     {
-        if (field.AsSpan().TrimStart() is ['"', ..])
+        for (var index = 0; index < parser.FieldCount; index++)
         {
-            throw new InvalidDataException($"line {line} has a quote that does not end its field: close it, or double it");
+            var raw = parser.GetRawSpan(index).Trim(" \t"u8);
+            if (raw.StartsWith((byte)'"') && !QuotedField.IsMatch(Encoding.UTF8.GetString(raw)))
+            {
+                throw new InvalidDataException(
+                    $"line {parser.LineNumber} has a quote that does not end its field: close it, or double it");
+            }
         }
+
+        return parser.Current.ToArray();
     }
 }

@@ -121,7 +121,7 @@ public sealed class Terminal
     /// <summary>Asks on standard error, even with <c>--json</c>. Only a yes is true.</summary>
     public async Task<bool> ConfirmAsync(PrintableLine question, CancellationToken cancellationToken)
     {
-        await error.WriteAsync($"{question} [y/N] ");
+        await error.WriteAsync($"{question} [y/N] ", cancellationToken);
         await error.FlushAsync(cancellationToken);
         return (await Input.ReadLineAsync(cancellationToken)).ToLowerInvariant() is "y" or "yes";
     }
@@ -144,10 +144,10 @@ public sealed class Terminal
     /// <summary>Asks for a secret on standard error, and does not show the answer.</summary>
     public async Task<string> AskSecretAsync(PrintableLine question, CancellationToken cancellationToken)
     {
-        await error.WriteAsync($"{question}: ");
+        await error.WriteAsync($"{question}: ", cancellationToken);
         await error.FlushAsync(cancellationToken);
         var answer = await Input.ReadHiddenLineAsync(cancellationToken);
-        await error.WriteLineAsync();
+        await error.WriteLineAsync(cancellationToken);
         return answer;
     }
 

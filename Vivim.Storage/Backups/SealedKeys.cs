@@ -6,6 +6,7 @@ using Vivim.Protocol;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Input;
 using Vivim.Storage.Backups.Log;
+using Hpke = Vivim.Mls.Hpke;
 
 namespace Vivim.Storage.Backups;
 

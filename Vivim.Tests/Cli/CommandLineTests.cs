@@ -84,7 +84,7 @@ public sealed class CommandLineTests : IDisposable
         var (exitCode, output, error) = await RunAsync("events", "--json", "--node", Nowhere);
 
         Assert.Equal((1, ""), (exitCode, output));
-        Assert.Equal("NODE_UNREACHABLE", JsonDocument.Parse(error).RootElement.GetProperty("error").GetProperty("reason").GetString());
+        Assert.Equal("NODE_UNREACHABLE", JsonElement.Parse(error).GetProperty("error").GetProperty("reason").GetString());
     }
 
     [Fact]
@@ -97,8 +97,8 @@ public sealed class CommandLineTests : IDisposable
         Assert.Equal(0, made.ExitCode);
         Assert.Equal(made, shown);
         Assert.Equal(
-            JsonDocument.Parse(made.Output).RootElement.GetProperty("keyDid").GetString(),
-            JsonDocument.Parse(listed.Output).RootElement.GetProperty("keys")[0].GetProperty("keyDid").GetString());
+            JsonElement.Parse(made.Output).GetProperty("keyDid").GetString(),
+            JsonElement.Parse(listed.Output).GetProperty("keys")[0].GetProperty("keyDid").GetString());
     }
 
     [Fact]
@@ -106,15 +106,15 @@ public sealed class CommandLineTests : IDisposable
     {
         var missing = await RunAsync("cluster", "show", "--node", Nowhere, "--json");
         Assert.Equal(
-            "OPERATOR_KEY_NOT_FOUND", JsonDocument.Parse(missing.Error).RootElement.GetProperty("error").GetProperty("reason").GetString());
+            "OPERATOR_KEY_NOT_FOUND", JsonElement.Parse(missing.Error).GetProperty("error").GetProperty("reason").GetString());
 
         await RunAsync("key", "new", "operator");
         var found = await RunAsync("cluster", "show", "--node", Nowhere, "--json");
         Assert.Equal(
-            "NODE_UNREACHABLE", JsonDocument.Parse(found.Error).RootElement.GetProperty("error").GetProperty("reason").GetString());
+            "NODE_UNREACHABLE", JsonElement.Parse(found.Error).GetProperty("error").GetProperty("reason").GetString());
 
         var other = await RunAsync("cluster", "show", "--key", "absent", "--node", Nowhere, "--json");
-        Assert.Equal("KEY_NOT_FOUND", JsonDocument.Parse(other.Error).RootElement.GetProperty("error").GetProperty("reason").GetString());
+        Assert.Equal("KEY_NOT_FOUND", JsonElement.Parse(other.Error).GetProperty("error").GetProperty("reason").GetString());
     }
 
     [Fact]

@@ -196,7 +196,7 @@ public sealed class EndToEndTests(NodeFixture fixture) : IClassFixture<NodeFixtu
         Assert.Equal(before, after);
         var cursors = before.TrimEnd('\n').Split('\n')
             .Select(line =>
-                Vivim.Protocol.Transactions.EventCursor.Parse(JsonDocument.Parse(line).RootElement.GetProperty("cursor").GetString()!))
+                Vivim.Protocol.Transactions.EventCursor.Parse(JsonElement.Parse(line).GetProperty("cursor").GetString()!))
             .ToList();
         Assert.Equal(cursors.Distinct().Order(), cursors);
     }

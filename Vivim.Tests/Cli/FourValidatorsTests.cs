@@ -83,7 +83,7 @@ public sealed class FourValidatorsTests : IDisposable
     {
         var (exitCode, output, error) = await RunAsync(node, command, CancellationToken.None);
         Assert.True(exitCode == ExitCodes.Success, $"{command}: exit code {exitCode}, {error}");
-        return JsonDocument.Parse(output).RootElement;
+        return JsonElement.Parse(output);
     }
 
     private async Task<(int ExitCode, string Output, string Error)> RunAsync(

@@ -67,6 +67,7 @@ public sealed class GraphFormatTests
     [InlineData("Wer;Wem\na;b\nb;c\nc;a\n", "line 1 may be a header")]
     [InlineData("a,b\nSource,Target\nb,a\n", "line 2 looks like a header")]
     [InlineData("a,b\n\"c,d\ne,f\n", "line 2 has a quote")]
+    [InlineData("a,b\ne\"e,\"f\ng,h\n", "line 2 has a quote")]
     [InlineData("a,b\n#N/A,b\n", "line 2 begins with '#'")]
     [InlineData("a,1.23457E+17\n", "line 1 has '1.23457E+17'")]
     [InlineData("(0, 0) (1, 0) {}\n(0, 1) (1, 1) {}\n", "line 1 has commas within brackets")]
@@ -81,6 +82,7 @@ public sealed class GraphFormatTests
     public void Options_settle_what_a_file_leaves_open()
     {
         Assert.Equal("Smith,J>Doe,K", ListEdges(Read("Smith,J Doe,K\n", new() { Separator = ' ' })));
+        Assert.Equal("Lee；Ann>Doe,K", ListEdges(Read("\"Lee；Ann\"；Doe,K\n", new() { Separator = '；' })));
         Assert.Equal(Triangle, ListEdges(Read("Wer;Wem\na;b\nb;c\nc;a\n", new() { HasHeader = true })));
         Assert.Equal("From>To", ListEdges(Read("From,To\n", new() { HasHeader = false })));
         Assert.Equal("a>b", ListEdges(Read("likes,b,a\n", new() { Columns = ("3", "2") })));

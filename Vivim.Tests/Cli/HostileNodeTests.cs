@@ -383,7 +383,7 @@ public sealed class HostileNodeTests : IDisposable
             await RunAsync(keys, [.. command.Split(' '), "--key", "me", "--node", node.Address, "--json"], Patience);
 
         Assert.True(exitCode == ExitCodes.Success, error);
-        Assert.InRange(JsonDocument.Parse(output).RootElement.GetProperty(list).GetArrayLength(), most, most + 1);
+        Assert.InRange(JsonElement.Parse(output).GetProperty(list).GetArrayLength(), most, most + 1);
     }
 
     /// <summary>

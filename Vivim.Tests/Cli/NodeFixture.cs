@@ -34,7 +34,7 @@ public sealed class NodeFixture : IAsyncLifetime
     {
         var (exitCode, output, error) = await RunAsync(command);
         Assert.True(exitCode == ExitCodes.Success, $"{command}: exit code {exitCode}, {error}");
-        return JsonDocument.Parse(output).RootElement;
+        return JsonElement.Parse(output);
     }
 
     /// <summary>Runs a command line that is to fail, and reads its reason.</summary>
@@ -42,7 +42,7 @@ public sealed class NodeFixture : IAsyncLifetime
     {
         var (exitCode, output, error) = await RunAsync(command);
         Assert.Equal((ExitCodes.Failure, ""), (exitCode, output));
-        return JsonDocument.Parse(error).RootElement.GetProperty("error").GetProperty("reason").GetString();
+        return JsonElement.Parse(error).GetProperty("error").GetProperty("reason").GetString();
     }
 
     public ValueTask DisposeAsync()

@@ -142,7 +142,7 @@ public sealed class SocialCommandTests : IAsyncLifetime
         var token = (await JsonAsync("token --key bob")).GetProperty("token").GetString();
         gateway.Http.DefaultRequestHeaders.Authorization = new("Bearer", token);
         var home = await gateway.Http.GetStringAsync(new Uri("/v1/posts?feed=FEED_KIND_HOME", UriKind.Relative));
-        Assert.Equal([mara], Each(JsonDocument.Parse(home).RootElement, "posts", "author"));
+        Assert.Equal([mara], Each(JsonElement.Parse(home), "posts", "author"));
     }
 
     [Fact]
@@ -178,7 +178,7 @@ public sealed class SocialCommandTests : IAsyncLifetime
 
     private async Task<string> IdAsync(string command) => $"{(await JsonAsync(command)).GetProperty("transactionId")}";
 
-    private async Task<JsonElement> JsonAsync(string command) => JsonDocument.Parse(await RunAsync(command)).RootElement;
+    private async Task<JsonElement> JsonAsync(string command) => JsonElement.Parse(await RunAsync(command));
 
     /// <param name="reason">Why the command must fail, or null if it must succeed.</param>
     private async Task<string> RunAsync(string command, string? reason = null)

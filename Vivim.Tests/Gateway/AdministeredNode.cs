@@ -67,5 +67,5 @@ public sealed class AdministeredNode : IAsyncLifetime
     }
 
     internal async Task<JsonElement> DoJsonAsync(params string[] command) =>
-        JsonDocument.Parse(await DoAsync([.. command, "--json"])).RootElement;
+        JsonElement.Parse(await DoAsync([.. command, "--json"]));
 }

@@ -41,7 +41,7 @@ public sealed class PlcLogTests
 
     private static (List<PlcOperation> Log, Identity Identity, List<string> Outcomes) Replay(string file)
     {
-        var log = JsonDocument.Parse(File.ReadAllText(file)).RootElement.EnumerateArray().Select(e => new PlcOperation(e)).ToList();
+        var log = JsonElement.Parse(File.ReadAllText(file)).EnumerateArray().Select(e => new PlcOperation(e)).ToList();
         var chain = new TestChain(rulesVersion: 2);
         var identity = new Identity(chain, "signing 0", KeysOf(log[0]));
         var start = chain.NextTimeMs - log[0].TimeMs;

@@ -3,6 +3,7 @@ using System.Text.Json;
 using NSec.Cryptography;
 using SimpleBase;
 using Vivim.Mls;
+using Hpke = Vivim.Mls.Hpke;
 
 namespace Vivim.Tests.Mls;
 

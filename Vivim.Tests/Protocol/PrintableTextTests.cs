@@ -87,7 +87,7 @@ public sealed class PrintableTextTests
         var json = JsonSerializer.Serialize(new { text }, Relaxed);
         var printable = PrintableText.OfJson(json);
         foreach (var line in printable.Split('\n')) AssertPrintable(line);
-        Assert.True(JsonElement.DeepEquals(JsonDocument.Parse(json).RootElement, JsonDocument.Parse(printable).RootElement));
+        Assert.True(JsonElement.DeepEquals(JsonElement.Parse(json), JsonElement.Parse(printable)));
     }
 
     private static readonly JsonSerializerOptions Relaxed = new()

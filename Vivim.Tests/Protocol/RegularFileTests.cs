@@ -42,6 +42,17 @@ public sealed class RegularFileTests : IDisposable
     }
 
     [Fact]
+    public void An_open_file_is_read_at_any_offset()
+    {
+        File.WriteAllText(folder.PathOf("file"), "0123456789");
+        using var file = RegularFile.Open(folder.PathOf("file"));
+
+        file.Position = 7;
+
+        Assert.Equal('7', file.ReadByte());
+    }
+
+    [Fact]
     public void What_is_not_there_is_not_found()
     {
         Assert.Throws<FileNotFoundException>(() => RegularFile.Read(folder.PathOf("absent"), 1));

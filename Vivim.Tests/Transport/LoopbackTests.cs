@@ -27,7 +27,7 @@ public abstract class LoopbackTests : IAsyncLifetime
         owned.ForEach(one => one.Dispose());
         var stopped = Task.WhenAll(peers.Select(peer => peer.DisposeAsync().AsTask()));
         // A goodbye that nobody answers ends only by its timeout.
-        while (await Task.WhenAny(stopped, Task.Delay(50)) != stopped) Time.Advance(TimeSpan.FromSeconds(1));
+        while (!await stopped.EndsWithin(50)) Time.Advance(TimeSpan.FromSeconds(1));
         await stopped;
         GC.SuppressFinalize(this);
     }

@@ -92,7 +92,7 @@ internal sealed class OverlayLab(TimeProvider clock) : IAsyncDisposable
         peers.Remove(peer);
         var stopped = peer.Peer.DisposeAsync().AsTask();
         // A goodbye that nobody answers ends only by its timeout.
-        while (await Task.WhenAny(stopped, Task.Delay(200)) != stopped)
+        while (!await stopped.EndsWithin(200))
         {
             (clock as FakeTimeProvider)?.Advance(TimeSpan.FromSeconds(1));
         }

@@ -109,7 +109,7 @@ internal class TransportLab : IAsyncDisposable
     {
         var stopped = peer.DisposeAsync().AsTask();
         // A goodbye that nobody answers ends only by its timeout.
-        while (await Task.WhenAny(stopped, Task.Delay(50)) != stopped) clocks[peer].Advance(TimeSpan.FromSeconds(1));
+        while (!await stopped.EndsWithin(50)) clocks[peer].Advance(TimeSpan.FromSeconds(1));
         await stopped;
     }
 }

@@ -74,7 +74,8 @@ internal sealed class OutboundLane(IConnection connection, string channel, Bridg
         while (await queue.Reader.WaitToReadAsync())
         {
             await SendOnNewStream();
-            await Task.WhenAny(connection.Closed, Task.Delay(ReopenPause, context.Clock));
+            Task pause = connection.Closed.WaitAsync(ReopenPause, context.Clock);
+            await pause.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             // These have waited for a lane that the peer refuses or has broken.
             for (; queue.Reader.TryRead(out var item); Count(item, -1)) context.Router.Drop(item.Envelope, "lane-broken");
         }

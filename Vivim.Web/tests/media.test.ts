@@ -10,7 +10,7 @@ const check = (bytes: Uint8Array): Promise<Fit> => checkPixels(new Blob([new Uin
 
 /** Overwrites the bytes that lie at an offset from a mark. */
 function patch(bytes: Buffer, mark: string, offset: number, hex: string): Buffer {
-  bytes.write(hex, bytes.lastIndexOf(mark, undefined, "latin1") + offset, "hex");
+  bytes.write(hex, bytes.lastIndexOf(mark, "latin1") + offset, "hex");
   return bytes;
 }
 

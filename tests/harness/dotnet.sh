@@ -16,7 +16,7 @@ export ReadyToRunCache=${XDG_CACHE_HOME:-$HOME/.cache}/vivim-tests/ready-to-run
 
 require_sdk() {
   dotnet --version > /dev/null 2>&1 && return
-  echo "The .NET 10 SDK is missing: see https://dotnet.microsoft.com/download"
+  echo "The .NET 11 SDK is missing: see https://dotnet.microsoft.com/download"
   failed=$((failed + 1))
   finish
 }

@@ -25,7 +25,7 @@ install_for() {
       ;;
     mcp)
       install_web
-      prepare "install MCP's clients, Inspector and conformance runner" 10 install_mcp_tools
+      prepare "install MCP's clients, Inspector and conformance runner" 10 run_web_tool tests/tools/npm-install.sh tests/interop/mcp
       ;;
     chat | sdk) install_web ;;
     web)
@@ -126,15 +126,6 @@ install_docker() {
   if [ -d ../shared/tools/docker ] && ! timeout 30 docker info > /dev/null 2>&1; then
     install_debian docker.io mmdebstrap iptables iproute2
   fi
-}
-
-install_mcp_tools() {
-  require tests/interop/node_modules/.bin/node
-  if ! node -e 'process.exit(parseInt(process.versions.node) >= 22 ? 0 : 1)'; then
-    echo "SKIPPED: MCP's tools need Node.js 22"
-    exit "$SKIPPED"
-  fi
-  tests/tools/npm-install.sh tests/interop/mcp --ignore-scripts
 }
 
 install_web() {

@@ -88,10 +88,6 @@ run_sdk_npm() { run_web_tool npm --prefix Vivim.Sdk "$@"; }
 # run_web_tool COMMAND...
 run_web_tool() {
   require tests/interop/node_modules/.bin/node
-  if ! node -e 'process.exit(process.features.typescript ? 0 : 1)'; then
-    echo "SKIPPED: the web app needs Node.js 22.18 or later"
-    exit "$SKIPPED"
-  fi
   "$@"
 }
 

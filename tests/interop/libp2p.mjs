@@ -15,13 +15,6 @@ import { yamux } from "@libp2p/yamux";
 import { multiaddr } from "@multiformats/multiaddr";
 import { createLibp2p } from "libp2p";
 
-// Node.js 20 lacks it.
-Promise.withResolvers ??= () => {
-  const parts = {};
-  parts.promise = new Promise((resolve, reject) => Object.assign(parts, { resolve, reject }));
-  return parts;
-};
-
 const [echoId, perfId, pingId, heldId] = ["/echo/1.0.0", "/perf/1.0.0", "/ipfs/ping/1.0.0", "/held/1.0.0"];
 const chunkBytes = 64 << 10;
 const manyStreams = { maxInboundStreams: 2048, maxOutboundStreams: 2048 };

@@ -54,7 +54,7 @@ within() {
   done
 }
 
-has_images() { docker image inspect postgres:17 prom/prometheus:v2.53.0 mcr.microsoft.com/dotnet/{aspnet,sdk}:10.0 > /dev/null 2>&1; }
+has_images() { docker image inspect postgres:17 prom/prometheus:v2.53.0 mcr.microsoft.com/dotnet/{aspnet,sdk}:11.0 > /dev/null 2>&1; }
 
 # An engine that answers but can get no images is of no use.
 engine_answers() {
@@ -73,6 +73,8 @@ find_engine() {
   "$tools/compose-v2.sh" "$cache/docker-config" >> "$work/variables"
   . "$work/variables"
   check "base images" "$tools/base-images.sh" "$cache/images"
+  # These two stand-ins hold the machine's own .NET, whichever version their tag names.
+  for image in mcr.microsoft.com/dotnet/{aspnet,sdk}; do docker tag "$image:10.0" "$image:11.0"; done
 }
 
 # The tests' own engine has no registry.

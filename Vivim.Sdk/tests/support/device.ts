@@ -9,7 +9,6 @@ import type { Genesis } from "../../src/protocol/genesis.ts";
 import { type Key, newKey } from "../../src/protocol/signing.ts";
 import { BrowserStorage } from "../../src/storage/browser.ts";
 import { openStorage } from "../../src/storage/sqlite/folder.ts";
-import { ProcessLocks } from "../../src/storage/sqlite/locks.ts";
 import type { DeviceStorage } from "../../src/storage/storage.ts";
 import { createPerson } from "./messages.ts";
 
@@ -25,10 +24,10 @@ export function createFolder(): string {
 
 const folder = process.env.VIVIM_TEST_STORAGE === "sqlite" ? createFolder() : undefined;
 
-/** Opens a storage on fake-indexeddb. Node.js 22 has no Web Locks, and a test is the only tab. */
+/** Opens a storage on fake-indexeddb. */
 export async function openBrowserStorage(): Promise<DeviceStorage> {
   await import("fake-indexeddb/auto" as string);
-  return Object.assign(new BrowserStorage(), { locks: new ProcessLocks() });
+  return new BrowserStorage();
 }
 
 /** Returns a function that opens one new storage again and again, as each start of a program does. */

@@ -62,7 +62,7 @@ public sealed class BacklogTests
         var busy = WaitAs(people[0]);
         Assert.True(WaitAs(people[1]).IsCompletedSuccessfully);
         heights.Advance(1);
-        Assert.NotSame(busy, await Task.WhenAny(busy, Task.Delay(100)));
+        Assert.False(await busy.EndsWithin(100));
         heights.Advance(2);
         await busy.WaitAsync(TimeSpan.FromSeconds(20));
 

@@ -127,7 +127,7 @@ public sealed class ClusterTests(AdministeredNode fixture) : IClassFixture<Admin
         var (exitCode, output, error) = await fixture.RunAsync("cluster", "show", "--key", "somebody", "--json");
         Assert.Equal(
             (1, "", "NOT_AN_OPERATOR"),
-            (exitCode, output, JsonDocument.Parse(error).RootElement.GetProperty("error").GetProperty("reason").GetString()));
+            (exitCode, output, JsonElement.Parse(error).GetProperty("error").GetProperty("reason").GetString()));
 
         (exitCode, _, error) = await fixture.RunAsync("nodes", "list");
         Assert.Equal(1, exitCode);

@@ -21,7 +21,7 @@ internal sealed class CommandLine(string keys)
     {
         var (exitCode, output, error) = await RunAsync(node, [.. command, "--json"]);
         Assert.True(exitCode == 0, $"{string.Join(' ', command)}: {error}");
-        return JsonDocument.Parse(output).RootElement;
+        return JsonElement.Parse(output);
     }
 
     /// <summary>Creates the default key, and registers it.</summary>

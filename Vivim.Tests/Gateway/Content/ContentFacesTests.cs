@@ -212,7 +212,7 @@ public sealed class ContentFacesTests(AdministeredNode fixture) : IDisposable
     {
         using var answer = await http.PostAsJsonAsync(path, body);
         Assert.True(answer.IsSuccessStatusCode, await answer.Content.ReadAsStringAsync());
-        return JsonDocument.Parse(await answer.Content.ReadAsStringAsync()).RootElement;
+        return JsonElement.Parse(await answer.Content.ReadAsStringAsync());
     }
 
     private async Task<(int Status, HttpResponseHeaders Headers)> SendAsync(

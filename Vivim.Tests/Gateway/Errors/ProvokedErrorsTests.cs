@@ -207,7 +207,7 @@ public sealed class ProvokedErrorsTests(AdministeredNode fixture) : IClassFixtur
         using var request = new HttpRequestMessage(new HttpMethod(method), path);
         if (body.Length > 0) request.Content = new StringContent(body, Encoding.UTF8, "application/json");
         using var answer = await http.SendAsync(request);
-        return ((int)answer.StatusCode, JsonDocument.Parse(await answer.Content.ReadAsStringAsync()).RootElement);
+        return ((int)answer.StatusCode, JsonElement.Parse(await answer.Content.ReadAsStringAsync()));
     }
 
     private static SeenRefusal Seen((int Status, JsonElement Error) answer) => SeenRefusal.OfJson(answer.Error.GetRawText());

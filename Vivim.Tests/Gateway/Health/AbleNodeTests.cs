@@ -77,7 +77,7 @@ public sealed class AbleNodeTests : IAsyncLifetime
             await leaves.CancelAsync();
             // A call that gave its turn back would end now. A call that keeps its turn ends only with the ledger's answer.
             // Cancellation in this process takes a few ms, so 200 ms tell the two apart.
-            await Task.WhenAny(calls[^1], Task.Delay(200));
+            await calls[^1].EndsWithin(200);
         }
 
         hangs.Set();

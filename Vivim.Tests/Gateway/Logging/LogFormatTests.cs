@@ -30,7 +30,7 @@ public sealed class LogFormatTests
     {
         var line = Format(new JsonLineFormatter(TestSettings.Of(), clock));
         AssertOneHarmlessLine(line);
-        var error = JsonDocument.Parse(line).RootElement.GetProperty("error");
+        var error = JsonElement.Parse(line).GetProperty("error");
         Assert.Contains(HostileNode.Text, error.GetProperty("stack").GetString(), StringComparison.Ordinal);
     }
 

@@ -144,7 +144,7 @@ public sealed class LogTests : IAsyncLifetime
     private static string Text(JsonElement of, string property) => of.GetProperty(property).GetString()!;
 
     /// <summary>The lines of standard output; fails on one that is not JSON.</summary>
-    private List<JsonElement> Records() => [.. node.Output.Select(line => JsonDocument.Parse(line).RootElement)];
+    private List<JsonElement> Records() => [.. node.Output.Select(line => JsonElement.Parse(line))];
 
     private async Task<IReadOnlyList<JsonElement>> TailAsync(params string[] options)
     {
@@ -155,7 +155,7 @@ public sealed class LogTests : IAsyncLifetime
         Assert.True(code == ExitCodes.Success, error.ToString());
         return
         [
-            .. output.ToString().Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => JsonDocument.Parse(line).RootElement),
+            .. output.ToString().Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => JsonElement.Parse(line)),
         ];
     }
 }

@@ -37,6 +37,6 @@ public sealed class ClocksTests
         using var output = new StringWriter();
         Assert.Equal(ExitCodes.Success, await new VivimCommand(new KeyStore("no-keys"), output, TextWriter.Null)
             .RunAsync(["status", "--json", "--node", right.Grpc.OriginalString]));
-        Assert.InRange(JsonDocument.Parse(output.ToString()).RootElement.GetProperty("timeAheadMs").GetInt64(), 3_000_000, 3_600_500);
+        Assert.InRange(JsonElement.Parse(output.ToString()).GetProperty("timeAheadMs").GetInt64(), 3_000_000, 3_600_500);
     }
 }

@@ -219,7 +219,7 @@ public sealed class NodeBackupTests : IDisposable
     {
         var (exitCode, output, error) = await CommandAsync(node, command);
         Assert.True(exitCode == ExitCodes.Success, $"{string.Join(' ', command)}: {error}");
-        return JsonDocument.Parse(output).RootElement;
+        return JsonElement.Parse(output);
     }
 
     private Task<string> FailAsync(params string[] command) => FailAsync(null, command);

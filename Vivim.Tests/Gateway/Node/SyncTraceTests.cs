@@ -51,6 +51,6 @@ public sealed class SyncTraceTests
             "--expect",
             $"{all.Count}");
 
-        Assert.Equal(all.Count, JsonDocument.Parse(summary).RootElement.GetProperty("keys").GetInt32());
+        Assert.Equal(all.Count, JsonElement.Parse(summary).GetProperty("keys").GetInt32());
     }
 }

@@ -54,7 +54,7 @@ public sealed partial class BadInputTests
         using var error = new StringWriter();
         var exitCode = await new VivimCommand(new KeyStore("no-keys"), TextWriter.Null, error).RunAsync(
             ["chain", "verify", "--json", "--node", nodes.Fast.Grpc.OriginalString]);
-        var told = JsonDocument.Parse(error.ToString()).RootElement.GetProperty("error");
+        var told = JsonElement.Parse(error.ToString()).GetProperty("error");
         Assert.Equal((ExitCodes.Failure, "BLOCK_PRUNED"), (exitCode, told.GetProperty("reason").GetString()));
         Assert.Contains("name a node that has them with --node", told.GetProperty("message").GetString(), StringComparison.Ordinal);
     }

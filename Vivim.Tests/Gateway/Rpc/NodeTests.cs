@@ -157,7 +157,7 @@ public sealed class NodeTests(NodeWithGraph world) : IClassFixture<NodeWithGraph
         Assert.Equal("ok", await http.GetStringAsync(new Uri("healthz", UriKind.Relative)));
 
         async Task<JsonElement> Get(string path) =>
-            JsonDocument.Parse(await http.GetStringAsync(new Uri(path, UriKind.Relative))).RootElement;
+            JsonElement.Parse(await http.GetStringAsync(new Uri(path, UriKind.Relative)));
     }
 
     [Fact]

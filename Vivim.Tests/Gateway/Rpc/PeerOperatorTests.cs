@@ -209,13 +209,13 @@ public sealed class PeerOperatorTests : IAsyncLifetime
         return output;
     }
 
-    private async Task<JsonElement> Json(params string[] command) => JsonDocument.Parse(await Text([.. command, "--json"])).RootElement;
+    private async Task<JsonElement> Json(params string[] command) => JsonElement.Parse(await Text([.. command, "--json"]));
 
     private async Task<string> Refusal(string reason, params string[] command)
     {
         var (exitCode, output, error) = await Run([.. command, "--json"]);
         Assert.True(exitCode == ExitCodes.Failure, output);
-        var refusal = JsonDocument.Parse(error).RootElement.GetProperty("error");
+        var refusal = JsonElement.Parse(error).GetProperty("error");
         Assert.Equal(reason, refusal.GetProperty("reason").GetString());
         return refusal.GetProperty("message").GetString()!;
     }

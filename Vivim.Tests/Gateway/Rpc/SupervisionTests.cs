@@ -163,7 +163,7 @@ public sealed class SupervisionTests(AdministeredNode fixture) : IClassFixture<A
         Assert.Equal(ExitCodes.Success, await watching);
         return
         [
-            .. output.ToString().Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => JsonDocument.Parse(line).RootElement),
+            .. output.ToString().Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => JsonElement.Parse(line)),
         ];
     }
 

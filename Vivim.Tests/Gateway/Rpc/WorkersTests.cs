@@ -234,11 +234,11 @@ public sealed class WorkersTests : IDisposable
         var (exitCode, output, error) = await CommandAsync(node, "show", Gc, "--json");
         if (error.Contains("WORKER_AWAY", StringComparison.Ordinal)) return [];
         Assert.True(exitCode == ExitCodes.Success, error);
-        return [.. JsonDocument.Parse(output).RootElement.GetProperty("changes").EnumerateArray().Select(change => Text(change, "to"))];
+        return [.. JsonElement.Parse(output).GetProperty("changes").EnumerateArray().Select(change => Text(change, "to"))];
     }
 
     private async Task<JsonElement> JsonAsync(NodeProcess node, params string[] command) =>
-        JsonDocument.Parse(await RunAsync(node, [.. command, "--json"])).RootElement;
+        JsonElement.Parse(await RunAsync(node, [.. command, "--json"]));
 
     private async Task<string> RunAsync(NodeProcess node, params string[] command)
     {

@@ -46,7 +46,7 @@ public sealed partial class StatusPageTests(AdministeredNode fixture) : IClassFi
         await foreach (var item in Read(stop.Token))
         {
             text += item.Data;
-            var value = JsonDocument.Parse(item.Data).RootElement;
+            var value = JsonElement.Parse(item.Data);
             if (item.EventType == "status")
             {
                 Assert.Equal(["chainId", "content", "feedLag", "height", "nodes", "validators", "version"], Names(value));

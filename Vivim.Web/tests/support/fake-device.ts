@@ -17,9 +17,6 @@ Object.assign(globalThis, {
   },
 });
 
-// Node.js 22 has no Web Locks, and a test is the only tab.
-Object.defineProperty(navigator, "locks", { value: { request: (_: string, work: () => unknown) => work() } });
-
 export { device };
 export const requireSession = () => device;
 export const getMessageDevice = () => device;

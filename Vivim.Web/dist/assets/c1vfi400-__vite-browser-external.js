@@ -1,0 +1,1 @@
+import{t}from"./n6fyqm8a-rolldown-runtime.js";var e=t(((t,e)=>{e.exports={}}));export default e();

@@ -1,1 +1,0 @@
-import{Qa as e,Zr as t}from"./iyt9onen-index.js";async function*n(n,r,i,a){let o=e=>t.listHistory({did:n,types:[r],from:e},{signal:a}),s=await o(i).catch(t=>{let n=e(t);if(!n)throw t;return o(n)});for(yield s;s.hasMore;)s=await o(s.nextCursor),yield s}export{n as t};

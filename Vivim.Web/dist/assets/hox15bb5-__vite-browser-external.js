@@ -1,1 +1,0 @@
-import{t as e}from"./c3iebi93-rolldown-runtime.js";var t=e(((e,t)=>{t.exports={}}));export default t();

@@ -1,1 +1,0 @@
-import{n as e}from"./c3iebi93-rolldown-runtime.js";import{gn as t}from"./cttazah4-libraries.js";import{t as n}from"./paa8t3gn-identity_pb.js";import{Xr as r}from"./iyt9onen-index.js";var i=e({identities:()=>a}),a=t(n,r);export{i as n,a as t};

@@ -72,6 +72,8 @@ find_engine() {
   "$tools/dockerd-start.sh" "$cache/engine" > "$work/variables"
   "$tools/compose-v2.sh" "$cache/docker-config" >> "$work/variables"
   . "$work/variables"
+  # The stand-in for the SDK copies this folder, which a new SDK lacks.
+  mkdir -p /usr/share/dotnet/metadata
   check "base images" "$tools/base-images.sh" "$cache/images"
   # These two stand-ins hold the machine's own .NET, whichever version their tag names.
   for image in mcr.microsoft.com/dotnet/{aspnet,sdk}; do docker tag "$image:10.0" "$image:11.0"; done

@@ -43,7 +43,7 @@ compile() {
 if [ ! -d "$release" ]; then
   compile
   mkdir "$work/built"
-  for project in Vivim.Gateway Vivim.Cli; do cp -R "$work/artifacts/bin/$project"/release_* "$work/built/$project"; done
+  for project in Vivim.Gateway Vivim.Cli; do cp -R "$work/artifacts/bin/$project/release" "$work/built/$project"; done
   [ ! -f "$work/Vivim.Sdk/client.api.md" ] || cp "$work/Vivim.Sdk/client.api.md" "$work/built"
   mv "$work/built" "$release"
 fi

@@ -23,7 +23,7 @@ export function BlobImage({ blob, alt, onError, ...props }: Props): ReactNode {
   const problem = `This picture ${fit === "too-large" ? TOO_MANY_PIXELS : "cannot be shown"}.`;
   return (
     <span className={cn("grid place-items-center", props.className)}>
-      {isRefused && <ImageOff role="img" aria-label={problem} />}
+      {isRefused ? <ImageOff role="img" aria-label={problem} /> : <span className="sr-only">{alt}</span>}
     </span>
   );
 }

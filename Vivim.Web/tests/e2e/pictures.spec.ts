@@ -98,6 +98,21 @@ test("photos are stored upright and without their GPS position", async ({ join, 
     const shown = JSON.parse(await node.cli("profile", "show", await readDid(page), "--json")) as { picture: string };
     await expectStrippedAndUpright(page, `/v1/files/${shown.picture}`);
   });
+
+  await test.step("a picture has its description while its size is checked", async () => {
+    await page.addInitScript(() => {
+      const read = Blob.prototype.arrayBuffer;
+      Blob.prototype.arrayBuffer = function () {
+        if (this.type !== "image/jpeg") return read.call(this);
+        document.body.dataset.checking = "yes";
+        return new Promise(() => {});
+      };
+    });
+    await page.goto("/");
+    await expect(page.locator("body")).toHaveAttribute("data-checking");
+    await expect(findButton(post, "Red above blue")).toBeVisible();
+    await expect(post.getByAltText("Red above blue")).toHaveCount(0);
+  });
 });
 
 test("a picture of too many pixels is never decoded: in a post, as an avatar, or in the composer", async ({

@@ -1,1 +1,0 @@
-import{n}from"./n6fyqm8a-rolldown-runtime.js";import{Cn as e}from"./dafqsn8v-libraries.js";import{t}from"./mrgqxzz7-identity_pb.js";import{Xr as r}from"./f5eco7la-index.js";var i=n({identities:()=>a}),a=e(t,r);export{i as n,a as t};

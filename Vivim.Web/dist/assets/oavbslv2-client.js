@@ -1,1 +1,0 @@
-import{n}from"./n6fyqm8a-rolldown-runtime.js";import{Cn as t}from"./dafqsn8v-libraries.js";import{n as e}from"./gl1v9rxd-moderation_pb.js";import{ri as r}from"./f5eco7la-index.js";var i=n({moderation:()=>a}),a=t(e,r);export{a as n,i as t};

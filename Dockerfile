@@ -4,42 +4,32 @@ WORKDIR /src
 # The compiler runs once here: to optimize it for later runs would only take time.
 ENV DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=3e8 DOTNET_gcServer=0 DOTNET_gcConcurrent=0 DOTNET_EnableWriteXorExecute=0
 # Packages change seldom: restored from the project files alone, they stay a layer of their own.
-COPY global.json Directory.Build.props Directory.Packages.props Package.props ReadyToRun.targets .editorconfig ./
+COPY global.json Directory.Build.props Directory.Packages.props .editorconfig ./
+COPY tools/build tools/build
 COPY Vivim.Protocol/Vivim.Protocol.csproj Vivim.Protocol/
-COPY Vivim.Ledger/Vivim.Ledger.csproj Vivim.Ledger/
-COPY Vivim.Client/Vivim.Client.csproj Vivim.Client/
-COPY Vivim.Sqlite/Vivim.Sqlite.csproj Vivim.Sqlite/
-COPY Vivim.Storage/Vivim.Storage.csproj Vivim.Storage/
-COPY Vivim.Mls/Vivim.Mls.csproj Vivim.Mls/
-COPY Vivim.Devices/Vivim.Devices.csproj Vivim.Devices/
+COPY libraries/Vivim.Client/Vivim.Client.csproj libraries/Vivim.Client/
+COPY libraries/Vivim.Sqlite/Vivim.Sqlite.csproj libraries/Vivim.Sqlite/
+COPY libraries/Vivim.Mls/Vivim.Mls.csproj libraries/Vivim.Mls/
+COPY libraries/Vivim.Sync/Vivim.Sync.csproj libraries/Vivim.Sync/
+COPY libraries/Vivim.Devices/Vivim.Devices.csproj libraries/Vivim.Devices/
+COPY libraries/Vivim.Ledger/Vivim.Ledger.csproj libraries/Vivim.Ledger/
+COPY libraries/Vivim.Storage/Vivim.Storage.csproj libraries/Vivim.Storage/
 COPY Vivim.Actors/Vivim.Actors.csproj Vivim.Actors/
-COPY Vivim.WebPush/Vivim.WebPush.csproj Vivim.WebPush/
-COPY Vivim.WebRtc/Vivim.WebRtc.csproj Vivim.WebRtc/
 COPY Vivim.Transport/Vivim.Transport.csproj Vivim.Transport/
 COPY Vivim.Chain/Vivim.Chain.csproj Vivim.Chain/
-COPY Vivim.Governance/Vivim.Governance.csproj Vivim.Governance/
-COPY Vivim.Trust/Vivim.Trust.csproj Vivim.Trust/
 COPY Vivim.Social/Vivim.Social.csproj Vivim.Social/
-COPY Vivim.Chats/Vivim.Chats.csproj Vivim.Chats/
-COPY Vivim.Moderation/Vivim.Moderation.csproj Vivim.Moderation/
-COPY Vivim.Messaging/Vivim.Messaging.csproj Vivim.Messaging/
-COPY Vivim.Sync/Vivim.Sync.csproj Vivim.Sync/
-COPY Vivim.Replicas/Vivim.Replicas.csproj Vivim.Replicas/
-COPY Vivim.Residents/Vivim.Residents.csproj Vivim.Residents/
-COPY Vivim.Ai/Vivim.Ai.csproj Vivim.Ai/
-COPY Vivim.Ai/EmbeddingModel.targets Vivim.Ai/
 COPY Vivim.Agents/Vivim.Agents.csproj Vivim.Agents/
-COPY Vivim.Mcp/Vivim.Mcp.csproj Vivim.Mcp/
 COPY Vivim.Gateway/Vivim.Gateway.csproj Vivim.Gateway/
-COPY Vivim.Cli/Vivim.Cli.csproj Vivim.Cli/
+COPY apps/Vivim.Cli/Vivim.Cli.csproj apps/Vivim.Cli/
+COPY Vivim.Agents/Ai/EmbeddingModel.targets Vivim.Agents/Ai/
 # true adds the host for pbm, which has no authentication. See docker-compose.pbm.yml.
 ARG PETABRIDGE_CMD=false
-RUN dotnet restore Vivim.Gateway -p:VivimPetabridgeCmd=$PETABRIDGE_CMD && dotnet restore Vivim.Cli
+RUN dotnet restore Vivim.Gateway -p:VivimPetabridgeCmd=$PETABRIDGE_CMD && dotnet restore apps/Vivim.Cli
 COPY . .
 # Analyzers judge the source where it is written and tested; here they would only take time.
 RUN dotnet publish Vivim.Gateway --no-restore -o /app -p:UseAppHost=false -p:RunAnalyzers=false \
     -p:VivimPetabridgeCmd=$PETABRIDGE_CMD \
- && dotnet publish Vivim.Cli --no-restore -o /app/cli -p:UseAppHost=false -p:RunAnalyzers=false
+ && dotnet publish apps/Vivim.Cli --no-restore -o /app/cli -p:UseAppHost=false -p:RunAnalyzers=false
 # `vivim node` and `vivim config` go straight to the node's own program.
 RUN mkdir /data /network /backups /code \
  && printf '%s\n' '#!/bin/sh' \

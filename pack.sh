@@ -11,7 +11,7 @@ usage: ./pack.sh FOLDER              the .NET tool, the libraries, and an archiv
 END
 }
 
-read_property() { dotnet msbuild Vivim.Cli "-getProperty:$1"; }
+read_property() { dotnet msbuild apps/Vivim.Cli "-getProperty:$1"; }
 
 # A tool runs on any machine, so it is not precompiled.
 pack_tool() {
@@ -19,13 +19,13 @@ pack_tool() {
   echo "packing the tool" >&2
   # The package takes everything in its PublishDir.
   dotnet publish Vivim.Gateway "${portable[@]}" -o "$work/tool/node"
-  dotnet pack Vivim.Cli "${portable[@]}" -p:VivimTool=true -p:PublishDir="$work/tool/" -o "$work/packages"
+  dotnet pack apps/Vivim.Cli "${portable[@]}" -p:VivimTool=true -p:PublishDir="$work/tool/" -o "$work/packages"
 }
 
 # The tool's build has compiled them.
 pack_libraries() {
   local project
-  for project in Vivim.{Protocol,Client,Sqlite,Mls,Sync,Devices}; do
+  for project in Vivim.Protocol libraries/Vivim.{Client,Sqlite,Mls,Sync,Devices}; do
     dotnet pack "$project" "${options[@]}" -p:NoBuild=true --no-restore -o "$work/packages"
   done
 }
@@ -36,9 +36,9 @@ pack_npm_library() {
     return
   fi
   echo "packing @vivim/client" >&2
-  tests/tools/npm-install.sh Vivim.Sdk >&2
-  npm run --prefix Vivim.Sdk --silent build >&2
-  npm pack ./Vivim.Sdk/build/package --pack-destination "$work/packages" --silent > /dev/null
+  tools/build/npm-install.sh libraries/typescript >&2
+  npm run --prefix libraries/typescript --silent build >&2
+  npm pack ./libraries/typescript/build/package --pack-destination "$work/packages" --silent > /dev/null
 }
 
 # pack_archive [RUNTIME]
@@ -52,7 +52,7 @@ pack_archive() {
   echo "packing the archive for $runtime" >&2
   mkdir "$work/$name"
   # The programs share one runtime. The gateway comes last: ASP.NET Core has newer versions of some of the CLI's libraries.
-  for project in Vivim.Cli Vivim.Gateway; do
+  for project in apps/Vivim.Cli Vivim.Gateway; do
     # Unlike an option, a variable lets ReadyToRun.targets decline.
     ReadyToRun=$precompile dotnet publish $project "${options[@]}" -r "$runtime" --self-contained -o "$work/$project"
     cp -R "$work/$project/." "$work/$name"

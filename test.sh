@@ -2,11 +2,11 @@
 # Runs the tests. docs/internals/testing.md describes the tiers and their parts.
 set -u
 cd "$(dirname "$0")" || exit
-. tests/harness/steps.sh
-. tests/harness/dotnet.sh
-. tests/harness/install.sh
-. tests/harness/system.sh
-. tests/harness/soak.sh
+. Vivim.Tests/scripts/harness/steps.sh
+. Vivim.Tests/scripts/harness/dotnet.sh
+. Vivim.Tests/scripts/harness/install.sh
+. Vivim.Tests/scripts/harness/system.sh
+. Vivim.Tests/scripts/harness/soak.sh
 
 print_usage() {
   cat << END

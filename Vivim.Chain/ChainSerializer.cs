@@ -13,6 +13,7 @@ using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Peers;
 using Vivim.Protocol.Transactions;
+using V1 = Vivim.Chain.Forms.V1;
 
 namespace Vivim.Chain;
 

@@ -5,6 +5,7 @@ using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
+using V1 = Vivim.Chain.Forms.V1;
 
 namespace Vivim.Chain;
 

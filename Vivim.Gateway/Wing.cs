@@ -1,9 +1,11 @@
 using Vivim.Actors.Admissions;
 using Vivim.Actors.Parts;
 using Vivim.Agents;
-using Vivim.Ai;
+using Vivim.Agents.Ai;
+using Vivim.Agents.Assistants;
 using Vivim.Chain;
-using Vivim.Chats;
+using Vivim.Chain.Governance;
+using Vivim.Chain.Trust;
 using Vivim.Gateway.Admissions;
 using Vivim.Gateway.Ai;
 using Vivim.Gateway.Assistants;
@@ -20,15 +22,13 @@ using Vivim.Gateway.Residents;
 using Vivim.Gateway.Syncing;
 using Vivim.Gateway.Telemetry;
 using Vivim.Gateway.WebPush;
-using Vivim.Governance;
-using Vivim.Messaging;
-using Vivim.Moderation;
-using Vivim.Replicas;
-using Vivim.Residents;
 using Vivim.Social;
+using Vivim.Social.Messaging;
+using Vivim.Social.Moderation;
+using Vivim.Social.Replicas;
+using Vivim.Social.Residents;
+using Vivim.Social.WebPush;
 using Vivim.Transport;
-using Vivim.Trust;
-using Vivim.WebPush;
 
 namespace Vivim.Gateway;
 

@@ -3,7 +3,7 @@ using System.Diagnostics;
 namespace Vivim.Tests;
 
 /// <summary>
-/// Replays the corpus in tests/corpus. With FUZZ_SECONDS set, it also mutates the corpus for that long on a thread per decoder.
+/// Replays the corpus in Vivim.Tests/fixtures/corpus. With FUZZ_SECONDS set, it also mutates the corpus for that long on a thread per decoder.
 /// It then adds each input that ends in a new way.
 /// </summary>
 /// <param name="refusalOf">Names a documented refusal, without its variable parts. Returns null for any other exception.</param>
@@ -28,7 +28,7 @@ internal sealed class Fuzzer(ITestOutputHelper output, Func<Exception, string?> 
 
     private void Fuzz(string name, byte[][] valid, Func<byte[], string> decode, TimeSpan time)
     {
-        var path = Repository.PathOf("tests", "corpus", $"{name}.txt");
+        var path = Repository.PathOfFixture("corpus", $"{name}.txt");
         List<byte[]> corpus = [.. valid, .. File.ReadLines(path).Select(Convert.FromBase64String)];
         var (outcomes, seeded) = (corpus.Select(input => Outcome(name, decode, input)).ToHashSet(), new Random(1));
         for (var i = 0; i < FixedMutations; i++) Outcome(name, decode, Mutation.Of(corpus[seeded.Next(corpus.Count)], seeded));

@@ -35,12 +35,12 @@ internal static class Need
         Assert.SkipUnless(Directory.Exists($"/usr/lib/python3/dist-packages/{name}"), $"it needs Debian's python3-{name}");
 
     /// <summary>For the scripts of <see cref="Interop"/>.</summary>
-    public static void NodeJs() => Assert.SkipUnless(File.Exists(Interop.Node), "it needs Node.js: run tests/interop/install.sh");
+    public static void NodeJs() => Assert.SkipUnless(File.Exists(Interop.Node), "it needs Node.js: run Vivim.Tests/scripts/interop/install.sh");
 
     /// <summary>For scripts that also run code of the TypeScript library.</summary>
     public static void ClientLibrary() => Assert.SkipUnless(
-        Directory.Exists(Repository.PathOf("Vivim.Sdk", "node_modules", "ts-mls")),
-        "it needs the client library's packages: run npm ci in Vivim.Sdk");
+        Directory.Exists(Repository.PathOf("libraries/typescript", "node_modules", "ts-mls")),
+        "it needs the client library's packages: run npm ci in libraries/typescript");
 
     /// <summary>For <see cref="SharedMaterial"/>.</summary>
     public static void SharedFolder() => Assert.SkipWhen(

@@ -5,7 +5,19 @@ internal static class Repository
 {
     public static string Root { get; } = Find();
 
+    /// <summary>The folder of each C# project, from the root, by the project's name.</summary>
+    public static IReadOnlyDictionary<string, string> ProjectFolders { get; } = Directory
+        .GetFiles(Root, "Vivim.*.csproj", new EnumerationOptions { RecurseSubdirectories = true, MaxRecursionDepth = 2 })
+        .Select(file => Path.GetRelativePath(Root, Path.GetDirectoryName(file)!))
+        .ToDictionary(folder => Path.GetFileName(folder));
+
     public static string PathOf(params string[] parts) => Path.Combine([Root, .. parts]);
+
+    public static string PathOfProject(string name) => PathOf(ProjectFolders[name], $"{name}.csproj");
+
+    public static string PathOfFixture(params string[] parts) => PathOf(["Vivim.Tests", "fixtures", .. parts]);
+
+    public static string PathOfScript(params string[] parts) => PathOf(["Vivim.Tests", "scripts", .. parts]);
 
     private static string Find()
     {

@@ -1,4 +1,4 @@
-# Cases for `promtool test rules`. They cover silent nodes, and the alerts for which `tests/faults.sh alerts` has no real outage.
+# Cases for `promtool test rules`. They cover silent nodes, and the alerts for which `Vivim.Tests/scripts/faults.sh alerts` has no real outage.
 rule_files: [alerts.yml]
 evaluation_interval: 1m
 

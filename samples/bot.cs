@@ -1,4 +1,4 @@
-#:project ../Vivim.Devices
+#:project ../libraries/Vivim.Devices
 // Answers every encrypted message once, also over kill -9. Needs a node: ./vivim node
 using Vivim.Devices;
 using Vivim.Protocol;

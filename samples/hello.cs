@@ -1,4 +1,4 @@
-#:project ../Vivim.Client
+#:project ../libraries/Vivim.Client
 // Two people meet: sign, submit, await the event, verify its proof. Needs a node: ./vivim node
 using Vivim.Client;
 using Vivim.Protocol.Keys;

@@ -8,27 +8,27 @@ using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
 using Vivim.Actors.Sharding;
 using Vivim.Actors.Workers;
+using Vivim.Agents.Ai.Budgets;
+using Vivim.Agents.Ai.Calls;
+using Vivim.Agents.Ai.Context;
+using Vivim.Agents.Ai.Embeddings;
+using Vivim.Agents.Ai.Items;
+using Vivim.Agents.Ai.Keys;
+using Vivim.Agents.Ai.Prices;
+using Vivim.Agents.Ai.Providers;
+using Vivim.Agents.Ai.Secrets;
+using Vivim.Agents.Ai.Settings;
+using Vivim.Agents.Ai.Stores;
+using Vivim.Agents.Ai.Tables;
+using Vivim.Agents.Ai.Tools;
+using Vivim.Agents.Ai.Turns;
+using Vivim.Agents.Ai.Workers;
 using Vivim.Agents.Forms.V1;
-using Vivim.Ai.Budgets;
-using Vivim.Ai.Calls;
-using Vivim.Ai.Context;
-using Vivim.Ai.Embeddings;
-using Vivim.Ai.Items;
-using Vivim.Ai.Keys;
-using Vivim.Ai.Prices;
-using Vivim.Ai.Providers;
-using Vivim.Ai.Secrets;
-using Vivim.Ai.Settings;
-using Vivim.Ai.Stores;
-using Vivim.Ai.Tables;
-using Vivim.Ai.Tools;
-using Vivim.Ai.Turns;
-using Vivim.Ai.Workers;
 using Vivim.Chain.Queries;
 using Vivim.Protocol.Errors;
 using Vivim.Storage.Backups;
 
-namespace Vivim.Ai;
+namespace Vivim.Agents.Ai;
 
 /// <summary>
 /// API keys, providers and the AI workers, as a part of a node (docs/guides/ai.md).

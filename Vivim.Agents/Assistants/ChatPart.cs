@@ -4,17 +4,17 @@ using Vivim.Actors.Parts;
 using Vivim.Actors.Residents;
 using Vivim.Actors.Settings;
 using Vivim.Actors.Stores;
-using Vivim.Agents.Assistants;
-using Vivim.Ai.Workers;
+using Vivim.Agents.Ai.Workers;
+using Vivim.Agents.Assistants.Answers;
+using Vivim.Agents.Assistants.Calls;
+using Vivim.Agents.Assistants.Entities;
+using Vivim.Agents.Assistants.Settings;
+using Vivim.Agents.Assistants.Tables;
+using Vivim.Agents.SocialTools;
 using Vivim.Chain.Queries;
-using Vivim.Chats.Answers;
-using Vivim.Chats.Calls;
-using Vivim.Chats.Entities;
-using Vivim.Chats.Settings;
-using Vivim.Chats.Tables;
-using Vivim.Messaging.Calls;
+using Vivim.Social.Messaging.Calls;
 
-namespace Vivim.Chats;
+namespace Vivim.Agents.Assistants;
 
 /// <summary>
 /// People's assistants, as a part of a node (docs/spec/chat.md). It offers <see cref="NodeChat"/>,

@@ -1,9 +1,9 @@
 using System.Globalization;
 using System.Runtime.CompilerServices;
+using Vivim.Agents.Ai.Keys;
 using Vivim.Agents.Forms.V1;
 using Vivim.Agents.Persistence;
 using Vivim.Agents.Runtime;
-using Vivim.Ai.Keys;
 using Vivim.Chain.Queries;
 using Vivim.Protocol;
 using Vivim.Protocol.Keys;

@@ -1,6 +1,6 @@
+using Vivim.Agents.Ai.Keys;
+using Vivim.Agents.Ai.Settings;
 using Vivim.Agents.Runtime;
-using Vivim.Ai.Keys;
-using Vivim.Ai.Settings;
 using Vivim.Protocol.V1;
 
 namespace Vivim.Agents.Auditing;

@@ -1,5 +1,5 @@
 using Microsoft.Extensions.AI;
-using Vivim.Ai.Tools;
+using Vivim.Agents.Ai.Tools;
 using Vivim.Protocol.V1;
 
 namespace Vivim.Agents.Behaviors;

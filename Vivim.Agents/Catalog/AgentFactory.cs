@@ -1,12 +1,12 @@
 using Microsoft.Extensions.Logging;
 using Vivim.Actors.Settings;
+using Vivim.Agents.Ai.Tools;
 using Vivim.Agents.Behaviors;
 using Vivim.Agents.Definitions;
 using Vivim.Agents.Events;
 using Vivim.Agents.Memory;
 using Vivim.Agents.Presence;
 using Vivim.Agents.Runtime;
-using Vivim.Ai.Tools;
 
 namespace Vivim.Agents.Catalog;
 

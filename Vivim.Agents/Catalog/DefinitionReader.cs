@@ -1,4 +1,6 @@
 using Vivim.Actors.Settings;
+using Vivim.Agents.Ai.Settings;
+using Vivim.Agents.Ai.Tools;
 using Vivim.Agents.Behaviors;
 using Vivim.Agents.Decisions;
 using Vivim.Agents.Definitions;
@@ -8,8 +10,6 @@ using Vivim.Agents.Memory;
 using Vivim.Agents.Moderation;
 using Vivim.Agents.Reputation;
 using Vivim.Agents.SocialTools;
-using Vivim.Ai.Settings;
-using Vivim.Ai.Tools;
 
 namespace Vivim.Agents.Catalog;
 

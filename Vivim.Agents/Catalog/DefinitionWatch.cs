@@ -1,10 +1,10 @@
 using Microsoft.Extensions.Logging;
 using Vivim.Actors.Settings;
+using Vivim.Agents.Ai.Keys;
 using Vivim.Agents.Definitions;
 using Vivim.Agents.Forms.V1;
 using Vivim.Agents.Reasoning;
 using Vivim.Agents.Runtime;
-using Vivim.Ai.Keys;
 
 namespace Vivim.Agents.Catalog;
 

@@ -1,5 +1,5 @@
 using Vivim.Actors.Settings;
-using Vivim.Ai.Calls;
+using Vivim.Agents.Ai.Calls;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;

@@ -1,9 +1,9 @@
+using Vivim.Agents.Ai.Tools;
+using Vivim.Agents.Ai.Wire;
 using Vivim.Agents.Behaviors;
 using Vivim.Agents.Definitions;
 using Vivim.Agents.Persistence;
 using Vivim.Agents.SocialTools;
-using Vivim.Ai.Tools;
-using Vivim.Ai.Wire;
 using Vivim.Protocol;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;

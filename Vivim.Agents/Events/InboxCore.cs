@@ -1,9 +1,9 @@
 using System.Text.Json;
+using Vivim.Agents.Ai.Tools;
+using Vivim.Agents.Ai.Wire;
 using Vivim.Agents.Forms.V1;
 using Vivim.Agents.Reasoning;
 using Vivim.Agents.SocialTools;
-using Vivim.Ai.Tools;
-using Vivim.Ai.Wire;
 using Vivim.Protocol.Transactions;
 
 namespace Vivim.Agents.Events;

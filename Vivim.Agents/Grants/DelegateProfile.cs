@@ -1,13 +1,13 @@
 using System.Text.Json;
 using Vivim.Actors.Workers;
 using Vivim.Agents.Accounts;
+using Vivim.Agents.Ai.Tools;
 using Vivim.Agents.Behaviors;
 using Vivim.Agents.Definitions;
 using Vivim.Agents.Forms.V1;
 using Vivim.Agents.Persistence;
 using Vivim.Agents.Runtime;
 using Vivim.Agents.SocialTools;
-using Vivim.Ai.Tools;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Google.Protobuf;
+using Vivim.Agents.Ai.Secrets;
 using Vivim.Agents.Forms.V1;
-using Vivim.Ai.Secrets;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 

@@ -1,8 +1,8 @@
 using System.Security.Cryptography;
 using Google.Protobuf;
+using Vivim.Agents.Ai.Secrets;
 using Vivim.Agents.Forms.V1;
 using Vivim.Agents.Persistence;
-using Vivim.Ai.Secrets;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Identities;

@@ -13,10 +13,6 @@ using Arguments = System.Collections.Generic.IEnumerable<
 
 namespace Vivim.Agents.Grants;
 
-/// <summary>A tool as a client is told of it.</summary>
-/// <param name="Arguments">A JSON Schema 2020-12.</param>
-public sealed record ToolDeclaration(string Name, string Description, JsonElement Arguments, ToolEffect Effect);
-
 /// <summary>
 /// Everything that a client can do for a person, within one grant and for one request.
 /// Each method refuses by throwing <see cref="CallRefusedException"/>.

@@ -5,6 +5,7 @@ using Vivim.Protocol.Errors;
 using Vivim.Protocol.Identities;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
+using Vivim.Social.WebPush.Sources;
 
 namespace Vivim.Agents.Grants;
 

@@ -1,8 +1,8 @@
+using Vivim.Agents.Ai.Workers;
 using Vivim.Agents.Forms.V1;
 using Vivim.Agents.Persistence;
 using Vivim.Agents.Runtime;
 using Vivim.Agents.SocialTools;
-using Vivim.Ai.Workers;
 using Vivim.Chain.Queries;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;

@@ -1,11 +1,11 @@
 using Microsoft.Extensions.AI;
+using Vivim.Agents.Ai.Calls;
+using Vivim.Agents.Ai.Turns;
 using Vivim.Agents.Coordination;
 using Vivim.Agents.Definitions;
 using Vivim.Agents.Persistence;
 using Vivim.Agents.Reasoning;
 using Vivim.Agents.Runtime;
-using Vivim.Ai.Calls;
-using Vivim.Ai.Turns;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;

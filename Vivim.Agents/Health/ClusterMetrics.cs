@@ -1,6 +1,6 @@
 using Vivim.Actors.Workers;
 using Vivim.Chain.Queries;
-using Vivim.Messaging.Queries;
+using Vivim.Social.Messaging.Queries;
 
 namespace Vivim.Agents.Health;
 

@@ -5,12 +5,12 @@ using Vivim.Actors.Messaging;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
 using Vivim.Actors.Workers;
+using Vivim.Agents.Ai.Tools;
 using Vivim.Agents.Behaviors;
-using Vivim.Ai.Tools;
 using Vivim.Chain.Queries;
-using Vivim.Messaging.Queries;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
+using Vivim.Social.Messaging.Queries;
 using Vivim.Transport.Queries;
 using V1 = Vivim.Protocol.V1;
 

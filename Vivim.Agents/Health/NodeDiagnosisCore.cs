@@ -1,7 +1,7 @@
 using System.Numerics;
 using Vivim.Actors.Workers;
 using Vivim.Chain.Queries;
-using Vivim.Messaging.Queries;
+using Vivim.Social.Messaging.Queries;
 
 namespace Vivim.Agents.Health;
 

@@ -2,9 +2,9 @@ using System.Text.Json;
 using Vivim.Actors.Health;
 using Vivim.Actors.Messaging;
 using Vivim.Chain.Queries;
-using Vivim.Messaging.Queries;
 using Vivim.Protocol;
 using Vivim.Protocol.Peers;
+using Vivim.Social.Messaging.Queries;
 using Vivim.Transport.Queries;
 
 namespace Vivim.Agents.Health;

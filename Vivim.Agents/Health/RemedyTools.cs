@@ -1,8 +1,8 @@
 using System.Text.Json;
 using Vivim.Actors.Messaging;
 using Vivim.Actors.Workers;
+using Vivim.Agents.Ai.Tools;
 using Vivim.Agents.Behaviors;
-using Vivim.Ai.Tools;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Agents.Health;

@@ -1,10 +1,10 @@
 using System.Text;
 using System.Text.Json;
+using Vivim.Agents.Ai.Tools;
 using Vivim.Agents.Decisions;
 using Vivim.Agents.Forms.V1;
 using Vivim.Agents.Persistence;
 using Vivim.Agents.SocialTools;
-using Vivim.Ai.Tools;
 using Vivim.Protocol;
 using Vivim.Protocol.V1;
 

@@ -1,8 +1,8 @@
 using System.Text.Json;
 using Vivim.Actors.Settings;
+using Vivim.Agents.Ai.Settings;
 using Vivim.Agents.Moderation.Classifiers;
 using Vivim.Agents.Moderation.Waves;
-using Vivim.Ai.Settings;
 using Vivim.Protocol;
 
 namespace Vivim.Agents.Moderation;

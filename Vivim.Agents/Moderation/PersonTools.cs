@@ -1,8 +1,8 @@
 using System.Text.Json;
 using Vivim.Agents.Accounts;
+using Vivim.Agents.Ai.Tools;
 using Vivim.Agents.Behaviors;
 using Vivim.Agents.SocialTools;
-using Vivim.Ai.Tools;
 using Vivim.Protocol;
 using Vivim.Protocol.V1;
 

@@ -6,6 +6,7 @@ using Vivim.Agents.Runtime;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
+using Vivim.Social.Moderation.Review;
 
 namespace Vivim.Agents.Oversight;
 

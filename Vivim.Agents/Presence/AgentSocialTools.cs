@@ -1,12 +1,12 @@
 using System.Text.Json;
 using Vivim.Actors.Workers;
 using Vivim.Agents.Accounts;
+using Vivim.Agents.Ai.Tools;
 using Vivim.Agents.Behaviors;
 using Vivim.Agents.Definitions;
 using Vivim.Agents.Events;
 using Vivim.Agents.Exchanges;
 using Vivim.Agents.SocialTools;
-using Vivim.Ai.Tools;
 using Vivim.Chain.Queries;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;

@@ -6,7 +6,6 @@ using Vivim.Agents.Persistence;
 using Vivim.Agents.Runtime;
 using Vivim.Agents.SocialTools;
 using Vivim.Chain.Queries;
-using Vivim.Messaging.Calls;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Errors;
@@ -15,6 +14,7 @@ using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
 using Vivim.Social.Content;
+using Vivim.Social.Messaging.Calls;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Agents.Presence;

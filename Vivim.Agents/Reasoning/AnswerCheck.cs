@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using Vivim.Ai.Turns;
+using Vivim.Agents.Ai.Turns;
 
 namespace Vivim.Agents.Reasoning;
 

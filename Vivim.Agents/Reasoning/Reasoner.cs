@@ -1,12 +1,12 @@
 using System.Data.Common;
+using Vivim.Agents.Ai.Calls;
+using Vivim.Agents.Ai.Keys;
+using Vivim.Agents.Ai.Turns;
 using Vivim.Agents.Behaviors;
 using Vivim.Agents.Decisions;
 using Vivim.Agents.Definitions;
 using Vivim.Agents.Forms.V1;
 using Vivim.Agents.Runtime;
-using Vivim.Ai.Calls;
-using Vivim.Ai.Keys;
-using Vivim.Ai.Turns;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;

@@ -1,5 +1,5 @@
+using Vivim.Agents.Ai.Turns;
 using Vivim.Agents.Forms.V1;
-using Vivim.Ai.Turns;
 using Vivim.Protocol;
 using Vivim.Protocol.V1;
 

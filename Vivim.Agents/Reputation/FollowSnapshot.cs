@@ -1,4 +1,5 @@
 using Vivim.Chain.Queries;
+using Vivim.Chain.Trust.Scores;
 using Vivim.Ledger.Events;
 using Vivim.Ledger.Graphs;
 using Vivim.Ledger.Storage;
@@ -6,7 +7,6 @@ using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
-using Vivim.Trust.Scores;
 
 namespace Vivim.Agents.Reputation;
 

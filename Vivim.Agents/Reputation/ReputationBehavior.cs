@@ -1,7 +1,7 @@
 using System.Text;
 using Vivim.Agents.Accounts;
+using Vivim.Agents.Ai.Tools;
 using Vivim.Agents.Behaviors;
-using Vivim.Ai.Tools;
 using Vivim.Chain.Queries;
 using Vivim.Ledger.Events;
 using Vivim.Ledger.Storage;

@@ -4,10 +4,10 @@ using Vivim.Actors.Residents;
 using Vivim.Agents.Accounts;
 using Vivim.Agents.Runtime;
 using Vivim.Chain.Queries;
+using Vivim.Chain.Trust.Queries;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Social.Feeds;
-using Vivim.Trust.Queries;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Agents.Reputation;

@@ -1,6 +1,6 @@
 using Vivim.Actors.Settings;
+using Vivim.Chain.Trust.Scores;
 using Vivim.Protocol.Keys;
-using Vivim.Trust.Scores;
 
 namespace Vivim.Agents.Reputation;
 

@@ -1,8 +1,8 @@
 using System.Text.Json;
 using Vivim.Actors.Workers;
 using Vivim.Agents.Accounts;
+using Vivim.Agents.Ai.Tools;
 using Vivim.Agents.Behaviors;
-using Vivim.Ai.Tools;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 

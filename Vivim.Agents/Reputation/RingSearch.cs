@@ -1,9 +1,9 @@
 using Microsoft.Extensions.Logging;
 using Vivim.Chain.Queries;
+using Vivim.Chain.Trust.Scores;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
-using Vivim.Trust.Scores;
 
 namespace Vivim.Agents.Reputation;
 

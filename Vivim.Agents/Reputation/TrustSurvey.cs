@@ -1,7 +1,7 @@
 using Vivim.Actors.Residents;
+using Vivim.Chain.Trust.Queries;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
-using Vivim.Trust.Queries;
 
 namespace Vivim.Agents.Reputation;
 

@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using Vivim.Agents.Accounts;
+using Vivim.Agents.Ai.Budgets;
+using Vivim.Agents.Ai.Secrets;
 using Vivim.Agents.Persistence;
-using Vivim.Ai.Budgets;
-using Vivim.Ai.Secrets;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using V1 = Vivim.Protocol.V1;

@@ -1,12 +1,12 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Vivim.Agents.Ai.Tools;
 using Vivim.Agents.Behaviors;
 using Vivim.Agents.Decisions;
 using Vivim.Agents.Definitions;
 using Vivim.Agents.Forms.V1;
 using Vivim.Agents.Persistence;
-using Vivim.Ai.Tools;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;

@@ -1,5 +1,5 @@
+using Vivim.Agents.Ai.Calls;
 using Vivim.Agents.Decisions;
-using Vivim.Ai.Calls;
 using Vivim.Protocol;
 using Vivim.Protocol.V1;
 

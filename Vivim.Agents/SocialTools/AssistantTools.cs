@@ -1,13 +1,12 @@
 using System.Runtime.CompilerServices;
 using Json.Schema;
+using Vivim.Agents.Ai.Tools;
 using Vivim.Agents.Grants;
-using Vivim.Agents.SocialTools;
-using Vivim.Ai.Tools;
 using Vivim.Chain.Queries;
 using Vivim.Protocol.Errors;
 using Vivim.Social.Feeds;
 
-namespace Vivim.Agents.Assistants;
+namespace Vivim.Agents.SocialTools;
 
 /// <inheritdoc/>
 internal sealed class AssistantTools : IAssistantTools

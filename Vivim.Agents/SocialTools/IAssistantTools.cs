@@ -1,7 +1,7 @@
 using Vivim.Agents.Grants;
 using Vivim.Social.Feeds;
 
-namespace Vivim.Agents.Assistants;
+namespace Vivim.Agents.SocialTools;
 
 /// <summary>The social tools of a person's assistant. Each method refuses by throwing. Thread-safe.</summary>
 public interface IAssistantTools

@@ -1,6 +1,6 @@
 using System.Text;
-using Vivim.Messaging.Delegates;
 using Vivim.Protocol.V1;
+using Vivim.Social.Messaging.Delegates;
 using static Vivim.Agents.SocialTools.ToolArguments;
 
 namespace Vivim.Agents.SocialTools;

@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 using Json.Schema;
 using Vivim.Actors.Workers;
 using Vivim.Agents.Accounts;
-using Vivim.Ai.Tools;
+using Vivim.Agents.Ai.Tools;
 using Vivim.Chain.Queries;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;

@@ -1,11 +1,11 @@
 using System.Text.Json;
 using Vivim.Agents.Accounts;
+using Vivim.Agents.Ai.Tools;
 using Vivim.Agents.Persistence;
-using Vivim.Ai.Tools;
 using Vivim.Chain.Queries;
-using Vivim.Messaging.Delegates;
 using Vivim.Social.Content;
 using Vivim.Social.Feeds;
+using Vivim.Social.Messaging.Delegates;
 
 namespace Vivim.Agents.SocialTools;
 

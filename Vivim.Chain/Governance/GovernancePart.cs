@@ -5,11 +5,11 @@ using Vivim.Actors.Messaging;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
 using Vivim.Actors.Workers;
+using Vivim.Chain.Governance.Queries;
+using Vivim.Chain.Governance.Workers;
 using Vivim.Chain.Queries;
-using Vivim.Governance.Queries;
-using Vivim.Governance.Workers;
 
-namespace Vivim.Governance;
+namespace Vivim.Chain.Governance;
 
 /// <summary>
 /// Tokens, stake and proposals, as a part of a node (docs/guides/governance.md). Their rules and their data are the ledger's.

@@ -10,6 +10,6 @@ internal sealed class OfferedValidatorKeys(IReadOnlyList<SigningKey> keys) : IVa
 {
     public IReadOnlyList<PublicKey> All { get; } = [.. keys.Select(key => key.PublicKey)];
 
-    public TransactionEnvelope Sign(PublicKey validator, Protocol.V1.TransactionBody body) =>
+    public TransactionEnvelope Sign(PublicKey validator, V1.TransactionBody body) =>
         TransactionEnvelope.Sign(body, keys.Single(key => key.PublicKey == validator));
 }

@@ -11,5 +11,5 @@ public interface IValidatorKeys
     IReadOnlyList<PublicKey> All { get; }
 
     /// <summary>Signs a complete body with one of <see cref="All"/>.</summary>
-    TransactionEnvelope Sign(PublicKey validator, Protocol.V1.TransactionBody body);
+    TransactionEnvelope Sign(PublicKey validator, V1.TransactionBody body);
 }

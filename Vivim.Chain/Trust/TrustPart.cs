@@ -5,12 +5,12 @@ using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
 using Vivim.Actors.Workers;
 using Vivim.Chain.Queries;
-using Vivim.Trust.Domains;
-using Vivim.Trust.Queries;
-using Vivim.Trust.Scores;
-using Vivim.Trust.Slashing;
+using Vivim.Chain.Trust.Domains;
+using Vivim.Chain.Trust.Queries;
+using Vivim.Chain.Trust.Scores;
+using Vivim.Chain.Trust.Slashing;
 
-namespace Vivim.Trust;
+namespace Vivim.Chain.Trust;
 
 /// <summary>
 /// The workers IdentityVer, RepuCalc and Slashing, as a part of a node (docs/spec/trust.md). It has no tables: what lasts

@@ -1,10 +1,10 @@
 using Vivim.Actors.Settings;
 using Vivim.Actors.Workers;
-using Vivim.Trust.Domains;
-using Vivim.Trust.Scores;
-using Vivim.Trust.Slashing;
+using Vivim.Chain.Trust.Domains;
+using Vivim.Chain.Trust.Scores;
+using Vivim.Chain.Trust.Slashing;
 
-namespace Vivim.Trust;
+namespace Vivim.Chain.Trust;
 
 /// <summary>The settings of the three workers. hocon/vivim.conf documents each.</summary>
 /// <param name="ScoreInterval">How often the scores are computed while nobody asks for them.</param>

@@ -1,7 +1,7 @@
 using Grpc.Core;
 using Vivim.Actors.Parts;
-using Vivim.Ai.Calls;
-using Vivim.Ai.Workers;
+using Vivim.Agents.Ai.Calls;
+using Vivim.Agents.Ai.Workers;
 using Vivim.Gateway.Callers;
 using V1 = Vivim.Protocol.V1;
 

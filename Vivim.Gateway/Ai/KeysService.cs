@@ -1,6 +1,6 @@
 using Grpc.Core;
 using Vivim.Actors.Parts;
-using Vivim.Ai.Keys;
+using Vivim.Agents.Ai.Keys;
 using Vivim.Gateway.Callers;
 using V1 = Vivim.Protocol.V1;
 

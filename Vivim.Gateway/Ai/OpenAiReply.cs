@@ -1,8 +1,8 @@
 using System.Text;
 using System.Text.Json;
-using Vivim.Ai.Answers;
-using Vivim.Ai.Budgets;
-using Vivim.Ai.Calls;
+using Vivim.Agents.Ai.Answers;
+using Vivim.Agents.Ai.Budgets;
+using Vivim.Agents.Ai.Calls;
 using Vivim.Gateway.Limits;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;

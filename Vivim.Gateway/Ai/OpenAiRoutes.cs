@@ -1,7 +1,7 @@
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Mvc;
 using Vivim.Actors.Parts;
-using Vivim.Ai.Calls;
+using Vivim.Agents.Ai.Calls;
 using Vivim.Gateway.Callers;
 using Vivim.Gateway.Errors;
 using Vivim.Gateway.Limits;

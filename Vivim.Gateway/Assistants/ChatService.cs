@@ -1,7 +1,7 @@
 using Grpc.Core;
 using Microsoft.AspNetCore.Mvc;
 using Vivim.Actors.Parts;
-using Vivim.Chats.Calls;
+using Vivim.Agents.Assistants.Calls;
 using Vivim.Gateway.Callers;
 using Vivim.Gateway.Rpc;
 using Vivim.Protocol.Errors;

@@ -7,7 +7,7 @@ using Vivim.Gateway.Limits;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
-using Vivim.Residents;
+using Vivim.Social.Residents;
 
 namespace Vivim.Gateway.Callers;
 

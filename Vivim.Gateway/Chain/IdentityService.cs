@@ -7,8 +7,8 @@ using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Proofs;
 using Vivim.Protocol.V1;
-using Vivim.Replicas.Graph;
 using Vivim.Social.Feeds;
+using Vivim.Social.Replicas.Graph;
 using Vivim.Social.Tables;
 
 namespace Vivim.Gateway.Chain;

@@ -1,9 +1,9 @@
 using Grpc.Core;
 using Vivim.Actors.Parts;
+using Vivim.Chain.Governance.Queries;
 using Vivim.Chain.Queries;
 using Vivim.Gateway.Callers;
 using Vivim.Gateway.Rpc;
-using Vivim.Governance.Queries;
 using Vivim.Protocol.Errors;
 using V1 = Vivim.Protocol.V1;
 

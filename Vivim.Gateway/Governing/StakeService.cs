@@ -1,10 +1,10 @@
 using Grpc.Core;
 using Vivim.Actors.Parts;
+using Vivim.Chain.Governance.Queries;
 using Vivim.Chain.Queries;
+using Vivim.Chain.Trust.Queries;
 using Vivim.Gateway.Callers;
 using Vivim.Gateway.Rpc;
-using Vivim.Governance.Queries;
-using Vivim.Trust.Queries;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Gateway.Governing;

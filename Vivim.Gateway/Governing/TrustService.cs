@@ -1,9 +1,9 @@
 using Grpc.Core;
 using Vivim.Actors.Parts;
 using Vivim.Chain.Queries;
+using Vivim.Chain.Trust.Queries;
 using Vivim.Gateway.Callers;
 using Vivim.Gateway.Rpc;
-using Vivim.Trust.Queries;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Gateway.Governing;

@@ -2,7 +2,7 @@ using Npgsql;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
 using Vivim.Actors.Stores;
-using Vivim.Ai.Secrets;
+using Vivim.Agents.Ai.Secrets;
 using Vivim.Chain.Hosting;
 using Vivim.Chain.Stores;
 using Vivim.Gateway.Clustering;

@@ -3,11 +3,11 @@ using Microsoft.AspNetCore.Mvc;
 using Vivim.Actors.Parts;
 using Vivim.Gateway.Callers;
 using Vivim.Gateway.Rpc;
-using Vivim.Messaging.Calls;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
 using Vivim.Social.Feeds;
+using Vivim.Social.Messaging.Calls;
 
 namespace Vivim.Gateway.Mailboxes;
 

@@ -5,7 +5,7 @@ using ModelContextProtocol.Server;
 using Vivim.Agents.Grants;
 using Vivim.Protocol;
 
-namespace Vivim.Mcp;
+namespace Vivim.Gateway.Mcp;
 
 /// <summary>
 /// Asks the user for an approval in the client, where the client can show a form. The question's state is only the

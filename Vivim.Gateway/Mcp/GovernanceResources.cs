@@ -1,10 +1,10 @@
 using System.Globalization;
 using Google.Protobuf;
 using ModelContextProtocol.Protocol;
-using Vivim.Governance.Queries;
+using Vivim.Chain.Governance.Queries;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Mcp;
+namespace Vivim.Gateway.Mcp;
 
 /// <summary>The chain's parameters and proposals as resources. They are public, and the same for every grant.</summary>
 internal static class GovernanceResources

@@ -2,7 +2,7 @@ using System.Text;
 using System.Text.Json;
 using Vivim.Protocol.Errors;
 
-namespace Vivim.Mcp;
+namespace Vivim.Gateway.Mcp;
 
 /// <summary>Refuses the JSON that the SDK would accept, and then fail on without naming a cause.</summary>
 internal static class JsonBody

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using Vivim.Protocol.Errors;
 
-namespace Vivim.Mcp;
+namespace Vivim.Gateway.Mcp;
 
 /// <summary>
 /// The arguments of a tool or a prompt, as the client has sent them. Each method throws INVALID_ARGUMENT.

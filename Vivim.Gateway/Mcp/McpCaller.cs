@@ -4,7 +4,7 @@ using ModelContextProtocol.Server;
 using Vivim.Agents.Grants;
 using Vivim.Protocol;
 
-namespace Vivim.Mcp;
+namespace Vivim.Gateway.Mcp;
 
 /// <summary>Carries a request's delegate through the SDK, which binds a session to this principal's subject.</summary>
 internal sealed class McpCaller(GrantDelegate grant, CancellationToken aborted)

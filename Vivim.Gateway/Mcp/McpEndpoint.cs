@@ -4,13 +4,12 @@ using ModelContextProtocol.Server;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Residents;
 using Vivim.Agents.Grants;
+using Vivim.Chain.Governance.Queries;
 using Vivim.Chain.Queries;
 using Vivim.Gateway.Callers;
 using Vivim.Gateway.Errors;
 using Vivim.Gateway.Limits;
 using Vivim.Gateway.OAuth;
-using Vivim.Governance.Queries;
-using Vivim.Mcp;
 using Vivim.Protocol.Errors;
 
 namespace Vivim.Gateway.Mcp;

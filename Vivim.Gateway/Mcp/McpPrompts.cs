@@ -3,7 +3,7 @@ using Vivim.Agents.Grants;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 
-namespace Vivim.Mcp;
+namespace Vivim.Gateway.Mcp;
 
 /// <summary>
 /// The prompts. Each is a fixed instruction followed by resources, so other people's text never becomes part of one.

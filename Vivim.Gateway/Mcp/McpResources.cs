@@ -3,9 +3,9 @@ using System.Text.Json.Nodes;
 using ModelContextProtocol.Protocol;
 using Vivim.Agents.Grants;
 using Vivim.Agents.SocialTools;
-using Vivim.Mcp.Apps;
+using Vivim.Gateway.Mcp.Apps;
 
-namespace Vivim.Mcp;
+namespace Vivim.Gateway.Mcp;
 
 /// <summary>
 /// Lists and reads resources. What is private has no DID in its address, and is always the grant's owner's.

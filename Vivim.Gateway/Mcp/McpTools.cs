@@ -3,11 +3,11 @@ using ModelContextProtocol;
 using ModelContextProtocol.Protocol;
 using ModelContextProtocol.Server;
 using Vivim.Agents.Grants;
-using Vivim.Mcp.Apps;
+using Vivim.Gateway.Mcp.Apps;
 using Vivim.Protocol;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Mcp;
+namespace Vivim.Gateway.Mcp;
 
 /// <summary>Offers a grant's tools over MCP, with the two that only MCP needs.</summary>
 internal static class McpTools

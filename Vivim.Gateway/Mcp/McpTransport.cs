@@ -9,7 +9,7 @@ using ModelContextProtocol.Server;
 using Vivim.Agents.Grants;
 using Vivim.Protocol.Errors;
 
-namespace Vivim.Mcp;
+namespace Vivim.Gateway.Mcp;
 
 /// <summary>
 /// Serves all revisions of MCP's Streamable HTTP at one URL (ADR 36). A request is served without state, unless its

@@ -5,7 +5,7 @@ using Vivim.Agents.SocialTools;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 
-namespace Vivim.Mcp;
+namespace Vivim.Gateway.Mcp;
 
 /// <summary>How a resource is read: by a tool, or for a decision by its id.</summary>
 /// <param name="Address">The resource's URI without its query.</param>

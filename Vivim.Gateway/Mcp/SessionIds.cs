@@ -6,7 +6,7 @@ using ModelContextProtocol.AspNetCore;
 using ModelContextProtocol.Protocol;
 using Vivim.Protocol.Errors;
 
-namespace Vivim.Mcp;
+namespace Vivim.Gateway.Mcp;
 
 /// <summary>
 /// Gives sessions to the clients that need one: those that the server may ask something, under a revision with a

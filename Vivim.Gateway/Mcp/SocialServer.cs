@@ -3,12 +3,12 @@ using System.Text.Json.Nodes;
 using ModelContextProtocol;
 using ModelContextProtocol.Protocol;
 using ModelContextProtocol.Server;
-using Vivim.Governance.Queries;
-using Vivim.Mcp.Apps;
+using Vivim.Chain.Governance.Queries;
+using Vivim.Gateway.Mcp.Apps;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 
-namespace Vivim.Mcp;
+namespace Vivim.Gateway.Mcp;
 
 /// <summary>VIVIM's MCP server (docs/guides/mcp.md): its tools, resources and prompts, and how they refuse.</summary>
 /// <param name="explain">Turns a failure into what the client is told, and logs it if it is the node's fault.</param>

@@ -7,7 +7,7 @@ using Vivim.Agents.SocialTools;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Mcp;
+namespace Vivim.Gateway.Mcp;
 
 /// <summary>The tool <c>summarize</c>. It samples the client's model if it offers one, and otherwise an agent's.</summary>
 internal static class Summaries

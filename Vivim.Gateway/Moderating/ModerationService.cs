@@ -6,12 +6,12 @@ using Vivim.Actors.Residents;
 using Vivim.Gateway.Callers;
 using Vivim.Gateway.Content;
 using Vivim.Gateway.Rpc;
-using Vivim.Moderation.Reports;
-using Vivim.Moderation.Review;
-using Vivim.Moderation.Takedowns;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
+using Vivim.Social.Moderation.Reports;
+using Vivim.Social.Moderation.Review;
+using Vivim.Social.Moderation.Takedowns;
 
 namespace Vivim.Gateway.Moderating;
 

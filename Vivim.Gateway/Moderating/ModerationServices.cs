@@ -1,7 +1,7 @@
 using Grpc.AspNetCore.Server;
 using Microsoft.AspNetCore.Mvc;
 using Vivim.Gateway.Content;
-using Vivim.Moderation.Reports;
+using Vivim.Social.Moderation.Reports;
 
 namespace Vivim.Gateway.Moderating;
 

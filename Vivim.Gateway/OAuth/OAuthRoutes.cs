@@ -1,5 +1,5 @@
 using Microsoft.AspNetCore.Mvc;
-using Vivim.Ai.Providers;
+using Vivim.Agents.Ai.Providers;
 using Vivim.Gateway.Callers;
 using Vivim.Gateway.Errors;
 using Vivim.Gateway.Web;

@@ -6,8 +6,8 @@ using Vivim.Gateway.Rpc;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
-using Vivim.Residents;
 using Vivim.Social.Content;
+using Vivim.Social.Residents;
 
 namespace Vivim.Gateway.Residents;
 

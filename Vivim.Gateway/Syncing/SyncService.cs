@@ -5,7 +5,7 @@ using Vivim.Gateway.Callers;
 using Vivim.Gateway.Rpc;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
-using Vivim.Replicas.Logs;
+using Vivim.Social.Replicas.Logs;
 using Vivim.Sync.Logs;
 
 namespace Vivim.Gateway.Syncing;

@@ -3,7 +3,7 @@ using Vivim.Gateway.StatusPage;
 
 namespace Vivim.Gateway.Web;
 
-/// <summary>Serves the built files of Vivim.Web, from the folder <c>web</c> beside the program.</summary>
+/// <summary>Serves the built files of apps/Vivim.Web, from the folder <c>web</c> beside the program.</summary>
 internal static class WebApp
 {
     private const string Index = "/index.html";

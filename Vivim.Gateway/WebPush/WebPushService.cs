@@ -2,7 +2,7 @@ using Grpc.Core;
 using Vivim.Actors.Parts;
 using Vivim.Gateway.Callers;
 using Vivim.Protocol.Errors;
-using Vivim.WebPush.Subscriptions;
+using Vivim.Social.WebPush.Subscriptions;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Gateway.WebPush;

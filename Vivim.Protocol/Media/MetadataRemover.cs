@@ -27,7 +27,7 @@ public sealed record CleanedFile(Stream Bytes, MetadataState State);
 /// <summary>
 /// Removes the metadata of pictures, videos and sounds (docs/spec/metadata.md). It keeps only the parts that are known
 /// to be needed. It decodes nothing, so no quality is lost, and equal files stay equal.
-/// Vivim.Sdk/src/media gives the same bytes, and tests/media/vectors.json holds both to that.
+/// libraries/typescript/src/media gives the same bytes, and Vivim.Tests/fixtures/media/vectors.json holds both to that.
 /// </summary>
 public static partial class MetadataRemover
 {

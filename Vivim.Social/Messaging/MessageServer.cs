@@ -5,16 +5,16 @@ using Vivim.Actors.Loops;
 using Vivim.Actors.Peers;
 using Vivim.Actors.Residents;
 using Vivim.Actors.Telemetry;
-using Vivim.Messaging.Calls;
-using Vivim.Messaging.Entities;
-using Vivim.Messaging.Friends;
-using Vivim.Messaging.Operators;
-using Vivim.Messaging.Queries;
-using Vivim.Messaging.Tables;
 using Vivim.Social.Feeds;
+using Vivim.Social.Messaging.Calls;
+using Vivim.Social.Messaging.Entities;
+using Vivim.Social.Messaging.Friends;
+using Vivim.Social.Messaging.Operators;
+using Vivim.Social.Messaging.Queries;
+using Vivim.Social.Messaging.Tables;
 using Vivim.Storage.Tables;
 
-namespace Vivim.Messaging;
+namespace Vivim.Social.Messaging;
 
 /// <summary>What messaging needs of the rest of its node.</summary>
 /// <param name="HasMembers">Whether the cluster has other nodes.</param>

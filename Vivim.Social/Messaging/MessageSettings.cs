@@ -1,11 +1,11 @@
 using Vivim.Actors.Peers;
 using Vivim.Actors.Settings;
 using Vivim.Actors.Tasks;
-using Vivim.Messaging.Calls;
-using Vivim.Messaging.V1;
 using Vivim.Protocol.V1;
+using Vivim.Social.Messaging.Calls;
+using Vivim.Social.Messaging.V1;
 
-namespace Vivim.Messaging;
+namespace Vivim.Social.Messaging;
 
 /// <summary>The section <c>messages</c> of hocon/vivim.conf.</summary>
 /// <param name="Keep">How long a node keeps a message for devices that are away.</param>

@@ -5,16 +5,16 @@ using Vivim.Actors.Parts;
 using Vivim.Actors.Residents;
 using Vivim.Actors.Settings;
 using Vivim.Chain.Queries;
-using Vivim.Messaging.Calls;
-using Vivim.Messaging.Delegates;
-using Vivim.Messaging.Entities;
-using Vivim.Messaging.Operators;
-using Vivim.Messaging.Queries;
-using Vivim.Messaging.Tables;
 using Vivim.Social.Content.Outsiders;
 using Vivim.Social.Feeds;
+using Vivim.Social.Messaging.Calls;
+using Vivim.Social.Messaging.Delegates;
+using Vivim.Social.Messaging.Entities;
+using Vivim.Social.Messaging.Operators;
+using Vivim.Social.Messaging.Queries;
+using Vivim.Social.Messaging.Tables;
 
-namespace Vivim.Messaging;
+namespace Vivim.Social.Messaging;
 
 /// <summary>
 /// Circles and mailboxes, as a part of a node (docs/spec/messages.md). It offers <see cref="NodeMessaging"/>,

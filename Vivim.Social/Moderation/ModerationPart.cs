@@ -7,16 +7,16 @@ using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
 using Vivim.Agents.Oversight;
 using Vivim.Chain.Queries;
-using Vivim.Moderation.Reports;
-using Vivim.Moderation.Requests;
-using Vivim.Moderation.Review;
-using Vivim.Moderation.Tables;
-using Vivim.Moderation.Takedowns;
-using Vivim.Replicas.Graph;
+using Vivim.Social.Moderation.Reports;
+using Vivim.Social.Moderation.Requests;
+using Vivim.Social.Moderation.Review;
+using Vivim.Social.Moderation.Tables;
+using Vivim.Social.Moderation.Takedowns;
+using Vivim.Social.Replicas.Graph;
 using Vivim.Social.Review;
 using Vivim.Social.Takedowns;
 
-namespace Vivim.Moderation;
+namespace Vivim.Social.Moderation;
 
 /// <summary>
 /// Takedowns, private reports and their queue, as a part of a node (docs/guides/moderation.md). It offers

@@ -2,10 +2,10 @@ using Vivim.Actors.Residents;
 using Vivim.Actors.Settings;
 using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
-using Vivim.Replicas.Graph;
-using Vivim.Replicas.Logs;
+using Vivim.Social.Replicas.Graph;
+using Vivim.Social.Replicas.Logs;
 
-namespace Vivim.Replicas;
+namespace Vivim.Social.Replicas;
 
 /// <summary>The sections <c>sync</c> and <c>workers.graphsync</c> of hocon/vivim.conf.</summary>
 internal sealed record ReplicaSettings(

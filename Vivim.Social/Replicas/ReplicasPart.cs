@@ -5,12 +5,12 @@ using Vivim.Actors.Residents;
 using Vivim.Actors.Settings;
 using Vivim.Actors.Workers;
 using Vivim.Chain.Queries;
-using Vivim.Messaging.Calls;
-using Vivim.Replicas.Graph;
-using Vivim.Replicas.Logs;
+using Vivim.Social.Messaging.Calls;
 using Vivim.Social.Projections;
+using Vivim.Social.Replicas.Graph;
+using Vivim.Social.Replicas.Logs;
 
-namespace Vivim.Replicas;
+namespace Vivim.Social.Replicas;
 
 /// <summary>
 /// The operator's replicas of people's logs, and the worker GraphSync, as a part of a node (docs/spec/sync.md).

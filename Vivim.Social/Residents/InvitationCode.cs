@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Input;
 
-namespace Vivim.Residents;
+namespace Vivim.Social.Residents;
 
 /// <summary>The secret of an invitation link. The tables hold only its hash.</summary>
 internal static class InvitationCode

@@ -2,7 +2,7 @@ using Vivim.Actors.Stores;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Residents;
+namespace Vivim.Social.Residents;
 
 /// <summary>Makes, lists and revokes the operator's invitations. Thread-safe.</summary>
 /// <param name="site">Where the links lead, or null.</param>

@@ -2,7 +2,7 @@ using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
 using Vivim.Storage.Tables;
 
-namespace Vivim.Residents;
+namespace Vivim.Social.Residents;
 
 /// <summary>The invitation links, each by the hash of its code.</summary>
 internal static class InvitationTable

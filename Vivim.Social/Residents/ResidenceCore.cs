@@ -1,7 +1,7 @@
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Residents;
+namespace Vivim.Social.Residents;
 
 /// <summary>Decides who may move in, and words the refusals.</summary>
 internal sealed class ResidenceCore(OperatorTerms terms, long maxPeople)

@@ -1,7 +1,7 @@
 using Vivim.Actors.Stores;
 using Vivim.Storage.Schemas;
 
-namespace Vivim.Residents;
+namespace Vivim.Social.Residents;
 
 /// <summary>Where residents and invitations lie on a lone node, in a cluster and in a backup.</summary>
 internal static class ResidentData

@@ -6,7 +6,7 @@ using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 using Vivim.Storage.Tables;
 
-namespace Vivim.Residents;
+namespace Vivim.Social.Residents;
 
 /// <summary>The people who live at this operator. Thread-safe.</summary>
 /// <remarks>A newcomer counts at once at every node. A removal counts at once here, and within a second elsewhere.</remarks>

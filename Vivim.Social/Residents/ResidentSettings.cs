@@ -2,7 +2,7 @@ using Vivim.Actors.Settings;
 using Vivim.Protocol.Input;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Residents;
+namespace Vivim.Social.Residents;
 
 /// <summary>The sections <c>residents</c> and <c>operator</c> of hocon/vivim.conf.</summary>
 /// <param name="Site">Where invitation links lead, or null.</param>

@@ -1,7 +1,7 @@
 using Vivim.Protocol.V1;
 using Vivim.Storage.Tables;
 
-namespace Vivim.Residents;
+namespace Vivim.Social.Residents;
 
 /// <summary>Present and removed residents, by DID. So a new key or device changes nothing here.</summary>
 internal static class ResidentTable

@@ -6,7 +6,7 @@ using Vivim.Actors.Parts;
 using Vivim.Actors.Residents;
 using Vivim.Actors.Settings;
 
-namespace Vivim.Residents;
+namespace Vivim.Social.Residents;
 
 /// <summary>
 /// Who may live at this operator, and what all of them store, as a part of a node (docs/operations/residents.md).

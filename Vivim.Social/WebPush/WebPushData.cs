@@ -1,9 +1,9 @@
 using Vivim.Actors.Stores;
+using Vivim.Social.WebPush.Sources;
+using Vivim.Social.WebPush.Subscriptions;
 using Vivim.Storage.Schemas;
-using Vivim.WebPush.Sources;
-using Vivim.WebPush.Subscriptions;
 
-namespace Vivim.WebPush;
+namespace Vivim.Social.WebPush;
 
 /// <summary>Where the subscriptions and their key lie on a lone node, in a cluster and in a backup.</summary>
 internal static class WebPushData

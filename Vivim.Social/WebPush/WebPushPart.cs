@@ -8,14 +8,14 @@ using Vivim.Actors.Residents;
 using Vivim.Actors.Settings;
 using Vivim.Agents.Grants;
 using Vivim.Chain.Queries;
-using Vivim.Messaging.Calls;
 using Vivim.Social.Feeds;
-using Vivim.WebPush.Alerts;
-using Vivim.WebPush.Delivery;
-using Vivim.WebPush.Sources;
-using Vivim.WebPush.Subscriptions;
+using Vivim.Social.Messaging.Calls;
+using Vivim.Social.WebPush.Alerts;
+using Vivim.Social.WebPush.Delivery;
+using Vivim.Social.WebPush.Sources;
+using Vivim.Social.WebPush.Subscriptions;
 
-namespace Vivim.WebPush;
+namespace Vivim.Social.WebPush;
 
 /// <summary>
 /// Notifications for closed browsers, as a part of a node (docs/spec/web-push.md). It offers

@@ -1,6 +1,6 @@
+using Vivim.Agents.Ai.Embeddings;
 using Vivim.Agents.Moderation;
 using Vivim.Agents.Runtime;
-using Vivim.Ai.Embeddings;
 using Vivim.Chain.Queries;
 using Vivim.Client;
 using Vivim.Protocol;

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Vivim.Agents.Accounts;
+using Vivim.Agents.Ai.Tools;
 using Vivim.Agents.Behaviors;
-using Vivim.Ai.Tools;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 

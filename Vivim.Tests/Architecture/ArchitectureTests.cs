@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using System.Xml.Linq;
 using Mono.Cecil;
 using Vivim.Actors.Parts;
 using Vivim.Gateway;
@@ -8,7 +7,7 @@ using static Vivim.Tests.Architecture.CompiledCode;
 
 namespace Vivim.Tests.Architecture;
 
-/// <summary>Checks the layers and the purity of the deterministic cores, from project files and compiled code.</summary>
+/// <summary>Checks what parts, services and deterministic cores may use, from the compiled code.</summary>
 public sealed class ArchitectureTests
 {
     private static readonly string[] Clocks =
@@ -25,37 +24,6 @@ public sealed class ArchitectureTests
     ];
     private static readonly string[] Chances = ["System.Random", "System.Security.Cryptography.RandomNumberGenerator", "System.Guid"];
     private static readonly string[] Floats = ["System.Single", "System.Double", "System.Decimal", "System.Half"];
-
-    public static TheoryData<string> Projects => [.. Layers];
-
-    [Theory]
-    [MemberData(nameof(Projects))]
-    public void A_project_references_only_those_above_it(string project)
-    {
-        var above = project switch
-        {
-            "Vivim.Cli" => Layers.TakeWhile(name => name != "Vivim.WebRtc"),
-            "Vivim.Ledger" or "Vivim.Sqlite" => ["Vivim.Protocol"],
-            "Vivim.Mls" => [],
-            "Vivim.Ai" => ["Vivim.Protocol", "Vivim.Ledger", "Vivim.Sqlite", "Vivim.Storage", "Vivim.Actors", "Vivim.Chain"],
-            "Vivim.WebRtc" => ["Vivim.Protocol"],
-            "Vivim.Faults" => ["Vivim.Protocol", "Vivim.Ledger", "Vivim.Client", "Vivim.Devices"],
-            "Vivim.Simulator" => ["Vivim.Protocol", "Vivim.Ledger", "Vivim.Chain"],
-            _ => Layers.TakeWhile(name => name != project),
-        };
-        var file = XDocument.Load(Path.Combine(Repository.Root, project, project + ".csproj"));
-        var references = file.Descendants("ProjectReference")
-            .Select(r => Path.GetFileNameWithoutExtension(r.Attribute("Include")!.Value.Replace('\\', '/')));
-        Assert.Empty(references.Except(above));
-        Assert.Empty(Load(project).MainModule.AssemblyReferences.Select(r => r.Name)
-            .Where(name => name.StartsWith("Vivim", StringComparison.Ordinal)).Except(above));
-    }
-
-    [Fact]
-    public void Every_project_has_its_layer() =>
-        Assert.Empty(Directory.GetFiles(
-            Repository.Root, "Vivim.*.csproj", new EnumerationOptions { RecurseSubdirectories = true, MaxRecursionDepth = 1 })
-            .Select(file => Path.GetFileNameWithoutExtension(file)).Except(Layers).Except(["Vivim.Tests", "Vivim.Benchmarks"]));
 
     [Theory]
     [InlineData("Vivim.Protocol")]
@@ -85,22 +53,6 @@ public sealed class ArchitectureTests
         Assert.All(resolved, name => Assert.DoesNotMatch(@"(?i)npgsql|akka|Vivim\.(Ledger|Storage)", name));
     }
 
-    /// <summary>A folder's subfolders belong to it, and the files at a project's top count as one more folder.</summary>
-    [Theory]
-    [MemberData(nameof(Projects))]
-    public void No_folders_of_a_project_import_each_other(string project)
-    {
-        var types = Written(project);
-        var imports = types.Values.SelectMany(type => Used(type, types), (type, used) => (From: FolderOf(type), To: FolderOf(used)))
-            .Where(import => import.From != import.To).Distinct().ToLookup(import => import.From, import => import.To);
-        var reach = imports.ToDictionary(folder => folder.Key, folder => Reach(folder.Key, from => imports[from]));
-        var cycles = reach.Select(folder => folder.Value.Where(other => reach.GetValueOrDefault(other)?.Contains(folder.Key) == true))
-            .Select(cycle => string.Join(", ", cycle.Order())).Where(cycle => cycle.Length > 0).Distinct().ToList();
-        Assert.True(cycles.Count == 0, $"{cycles.Count} cycles: {string.Join("; ", cycles)}");
-
-        static string FolderOf(TypeDefinition type) => type.Namespace.Split('.').ElementAtOrDefault(2) ?? "(top)";
-    }
-
     /// <summary>
     /// Protocol and ledger are cores as a whole. Elsewhere a core says so by its name or an attribute, and all that it uses counts.
     /// </summary>
@@ -110,7 +62,7 @@ public sealed class ArchitectureTests
         string[] ofFiles = [.. new[] { "DurableFile", "FileStatus", "FolderEntries", "HeldFile", "RegularFile" }
             .Select(name => $"Vivim.Protocol.{name}")];
         var whole = Written("Vivim.Protocol", "Vivim.Ledger").Values.Where(t => !ofFiles.Contains(t.FullName) && t.Name != "SigningKey");
-        var above = Written(Layers.Except(["Vivim.Protocol", "Vivim.Ledger"]));
+        var above = Written(Projects.Except(["Vivim.Protocol", "Vivim.Ledger"]));
         var cores = above.Values.Where(IsCore).SelectMany(core => Reach(core, type => Used(type, above)).Append(core)).Union(whole)
             .ToList();
         Assert.Empty(((string[])["ValidatorCore", "SyncCore", "EvidencePool", "FrameScanner"]).Except(cores.Select(type => type.Name)));
@@ -139,14 +91,16 @@ public sealed class ArchitectureTests
         Assert.Empty(faces.SelectMany(t => UsesOf(t, insides)));
 
         var chain = Written("Vivim.Chain");
-        Assert.DoesNotContain(faces.SelectMany(t => Used(t, chain)), t => t.Namespace != "Vivim.Chain.Queries" && !IsValue(t));
+        Assert.DoesNotContain(faces.SelectMany(t => Used(t, chain)), t => t.Namespace != $"{GetLayer(t)}.Queries" && !IsValue(t));
     }
 
-    /// <summary>A part is all code under the namespace of an <see cref="INodePart"/>. The sample part counts too.</summary>
+    /// <summary>
+    /// A part is all code under the namespace of an <see cref="INodePart"/>, less the parts within. The sample part counts too.
+    /// </summary>
     [Fact]
     public void A_part_uses_only_the_interfaces_queries_and_values_of_another()
     {
-        var types = Written([.. Layers, "Vivim.Tests"]);
+        var types = Written([.. Projects, "Vivim.Tests"]);
         var parts = types.Values.Where(t => t.IsPublic || t.Name == "TallyPart")
             .Where(t => t.Interfaces.Any(i => i.InterfaceType.Name == nameof(INodePart))).Select(t => t.Namespace).ToList();
         var crossings = types.Values.Where(t => PartOf(t) is not null && !t.Name.EndsWith("Tests", StringComparison.Ordinal))
@@ -155,28 +109,30 @@ public sealed class ArchitectureTests
         Assert.DoesNotContain(crossings, t => !t.IsInterface && t.Namespace != $"{PartOf(t)}.Queries" && !IsValue(t));
 
         // The agents are built from the AI part's tools, calls and ledgers, as from a library.
-        static bool IsForeign(string? user, string part) => user != part && (user, part) is not ("Vivim.Agents", "Vivim.Ai");
+        static bool IsForeign(string? user, string part) => user != part && (user, part) is not ("Vivim.Agents", "Vivim.Agents.Ai");
 
-        string? PartOf(TypeDefinition type) => parts.Find(part => type.FullName.StartsWith($"{part}.", StringComparison.Ordinal));
+        string? PartOf(TypeDefinition type) =>
+            parts.Where(part => type.FullName.StartsWith($"{part}.", StringComparison.Ordinal)).MaxBy(part => part.Length);
     }
 
     /// <summary>A call that took another way would escape the emergency stop and the audit.</summary>
     [Theory]
-    [InlineData("Vivim.Ai.Providers.ProviderClient..ctor", "ModelGate")]
-    [InlineData("Vivim.Ai.Providers.ProviderNetwork.To", "ModelGate")]
-    [InlineData("Vivim.Ai.Calls.ModelGate.Admit", "AiBatches Attempt")]
-    [InlineData("Vivim.Ai.Calls.ModelGate.AdmitPoll", "AiBatches")]
-    [InlineData("Vivim.Ai.Calls.AiCalls.Run", "BudgetedChatClient OpenAiRoutes")]
-    [InlineData("Vivim.Ai.Calls.AiCalls.Authenticate", "OpenAiRoutes")]
+    [InlineData("Vivim.Agents.Ai.Providers.ProviderClient..ctor", "ModelGate")]
+    [InlineData("Vivim.Agents.Ai.Providers.ProviderNetwork.To", "ModelGate")]
+    [InlineData("Vivim.Agents.Ai.Calls.ModelGate.Admit", "AiBatches Attempt")]
+    [InlineData("Vivim.Agents.Ai.Calls.ModelGate.AdmitPoll", "AiBatches")]
+    [InlineData("Vivim.Agents.Ai.Calls.AiCalls.Run", "BudgetedChatClient OpenAiRoutes")]
+    [InlineData("Vivim.Agents.Ai.Calls.AiCalls.Authenticate", "OpenAiRoutes")]
     public void Only_the_gate_leads_to_a_provider(string member, string users) => Assert.Equal(
         users.Split(' '),
-        Written(Layers).Values.Where(type => Named(type).Contains(member)).Select(type => type.Name).Order());
+        Written(Projects).Values.Where(type => Named(type).Contains(member)).Select(type => type.Name).Order());
 
     [Fact]
     public void No_code_that_prompts_a_model_has_a_connection_of_its_own()
     {
         string[] connections = ["System.Net.Http.HttpClient", "System.Net.Http.HttpMessageInvoker", "System.Net.Sockets.Socket"];
-        var users = Written("Vivim.Ai", "Vivim.Agents", "Vivim.Chats", "Vivim.Mcp").Values.Where(t => UsesOf(t, connections).Any());
+        var mcp = Written("Vivim.Gateway").Values.Where(t => t.FullName.StartsWith("Vivim.Gateway.Mcp.", StringComparison.Ordinal));
+        var users = Written("Vivim.Agents").Values.Concat(mcp).Where(t => UsesOf(t, connections).Any());
 
         Assert.Equal(["ModelGate", "ProviderClient", "ProviderNetwork"], users.Select(type => type.Name).Order());
     }
@@ -238,7 +194,7 @@ public sealed class ArchitectureTests
             "GroupedHelp", "UserInput",
         ];
         var commands = Types("Vivim.Cli").Where(t => !places.Contains(t.Name)).ToList();
-        Assert.Contains(commands, t => t.FullName == "Vivim.Cli.Commands.EventsCommand");
+        Assert.Contains(commands, t => t.FullName == "Vivim.Cli.Commands.Inspecting.EventsCommand");
         Assert.Empty(commands.SelectMany(t => UsesOf(t, outputs)));
 
         var node = Types("Vivim.Gateway").Where(t => t.Name != "NodeConsole").ToList();
@@ -262,7 +218,7 @@ public sealed class ArchitectureTests
             "System.Security.Cryptography.X509Certificates.X509CertificateLoader.LoadPkcs12FromFile",
             "System.Security.Cryptography.X509Certificates.X509Certificate2.CreateFromPemFile",
         ];
-        var projects = Layers.Except(["Vivim.Simulator", "Vivim.Faults"]);
+        var projects = Projects.Except(["Vivim.Simulator", "Vivim.Faults"]);
         Assert.NotEmpty(UsesOf(Types("Vivim.Protocol").Single(t => t.FullName == "Vivim.Protocol.RegularFile"), readers));
         Assert.Empty(projects.SelectMany(Types).Where(t => t.FullName != "Vivim.Protocol.RegularFile").SelectMany(t => UsesOf(t, readers)));
     }
@@ -291,7 +247,7 @@ public sealed class ArchitectureTests
 
     [Fact]
     public void Messages_are_sealed() =>
-        Assert.DoesNotContain(Reflected("Vivim.Actors", "Vivim.Chain", "Vivim.Social", "Vivim.Ai", "Vivim.Agents"), t =>
+        Assert.DoesNotContain(Reflected("Vivim.Actors", "Vivim.Chain", "Vivim.Social", "Vivim.Agents"), t =>
             t is { IsClass: true, IsAbstract: false, IsSealed: false } && t.GetMethod("<Clone>$") is not null);
 
     /// <summary>Lists all packages and projects that a project brings, as <c>NAME/VERSION</c>.</summary>

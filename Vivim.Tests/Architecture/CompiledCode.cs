@@ -8,18 +8,25 @@ namespace Vivim.Tests.Architecture;
 /// <summary>Reads which types the compiled projects have, and what each of them uses.</summary>
 internal static class CompiledCode
 {
-    /// <summary>From the top: a project may reference only those above it.</summary>
+    /// <summary>
+    /// From the top: a layer may use only those above it. A layer is a project, or a folder of one that stands by itself.
+    /// </summary>
     public static readonly string[] Layers =
     [
         "Vivim.Protocol", "Vivim.Client", "Vivim.Sqlite", "Vivim.Mls", "Vivim.Sync", "Vivim.Devices",
         "Vivim.Ledger", "Vivim.Storage",
-        "Vivim.WebRtc", "Vivim.Actors", "Vivim.Transport", "Vivim.Chain", "Vivim.Governance", "Vivim.Trust",
-        "Vivim.Residents",
-        "Vivim.Social", "Vivim.Messaging", "Vivim.Replicas", "Vivim.Ai", "Vivim.Agents", "Vivim.Chats", "Vivim.Mcp",
-        "Vivim.Moderation", "Vivim.WebPush", "Vivim.Gateway", "Vivim.Cli", "Vivim.Simulator", "Vivim.Faults",
+        "Vivim.Actors",
+        "Vivim.Transport.WebRtc", "Vivim.Transport",
+        "Vivim.Chain", "Vivim.Chain.Governance", "Vivim.Chain.Trust",
+        "Vivim.Social.Residents", "Vivim.Social", "Vivim.Social.Messaging", "Vivim.Social.Replicas",
+        "Vivim.Social.Moderation", "Vivim.Social.WebPush",
+        "Vivim.Agents.Ai", "Vivim.Agents", "Vivim.Agents.Assistants",
+        "Vivim.Gateway", "Vivim.Cli", "Vivim.Simulator", "Vivim.Faults",
     ];
 
-    private static readonly Dictionary<string, string> Assemblies = Layers.Append("Vivim.Tests")
+    public static readonly string[] Projects = [.. Layers.Where(layer => layer.Count('.') == 1)];
+
+    private static readonly Dictionary<string, string> Assemblies = Projects.Append("Vivim.Tests")
         .ToDictionary(name => name, name => Path.Combine(AppContext.BaseDirectory, (name == "Vivim.Cli" ? "vivim" : name) + ".dll"));
 
     /// <summary>What each type names. Most tests ask for every type, and reading all method bodies takes seconds.</summary>
@@ -29,8 +36,12 @@ internal static class CompiledCode
 
     public static IEnumerable<TypeDefinition> Types(string project) => Load(project).MainModule.Types;
 
+    public static string GetLayer(TypeDefinition type) =>
+        Layers.Except(Projects).FirstOrDefault(folder => type.FullName.StartsWith($"{folder}.", StringComparison.Ordinal))
+        ?? Assemblies.Single(project => project.Value == type.Module.FileName).Key;
+
     public static IEnumerable<Type> Reflected(params string[] projects) =>
-        (projects.Length == 0 ? Layers : projects).SelectMany(project => Assembly.LoadFrom(Assemblies[project]).GetTypes());
+        (projects.Length == 0 ? Projects : projects).SelectMany(project => Assembly.LoadFrom(Assemblies[project]).GetTypes());
 
     public static IEnumerable<string> Named(TypeDefinition type) =>
         NamesByType.GetOrAdd($"{type.Module.Name} {type.FullName}", static (_, one) => [.. ReadNames(one).Distinct()], type);

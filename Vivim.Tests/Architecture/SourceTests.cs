@@ -8,8 +8,8 @@ public sealed partial class SourceTests
     [Fact]
     public void Imports_are_sorted_with_those_of_System_first()
     {
-        var files = Directory.GetDirectories(Repository.Root, "Vivim.*")
-            .SelectMany(project => Directory.GetFiles(project, "*.cs", SearchOption.AllDirectories)).ToList();
+        var files = Repository.ProjectFolders.Values
+            .SelectMany(folder => Directory.GetFiles(Repository.PathOf(folder), "*.cs", SearchOption.AllDirectories)).ToList();
         Assert.Contains(files, file => file.EndsWith("SourceTests.cs", StringComparison.Ordinal));
         Assert.All(files, file =>
         {

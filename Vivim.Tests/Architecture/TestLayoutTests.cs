@@ -34,7 +34,7 @@ public sealed class TestLayoutTests
     [InlineData("soak", typeof(SoakPart), "run_soak_tests ")]
     public void A_tier_runs_each_of_its_parts(string tier, Type parts, string prefix)
     {
-        var script = File.ReadAllText(Repository.PathOf("tests", "harness", $"{tier}.sh"));
+        var script = File.ReadAllText(Repository.PathOfScript("harness", $"{tier}.sh"));
 
         Assert.All(Enum.GetNames(parts), part => Assert.Matches($@"{prefix}{part}\b", script));
     }
@@ -42,7 +42,7 @@ public sealed class TestLayoutTests
     [Fact]
     public void The_folders_of_the_tests_mirror_the_projects()
     {
-        string[] folders = [.. CompiledCode.Written(CompiledCode.Layers).Values.Select(type => type.Namespace).Distinct(),
+        string[] folders = [.. CompiledCode.Written(CompiledCode.Projects).Values.Select(type => type.Namespace).Distinct(),
             .. CompiledCode.Layers, "Vivim.Architecture", "Vivim.Releases", "Vivim.SamplePart"];
         Assert.All(TestClasses, test => Assert.Contains(test.Namespace.Replace(".Tests", "", StringComparison.Ordinal), folders));
     }

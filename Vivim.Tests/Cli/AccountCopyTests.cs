@@ -3,8 +3,8 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Google.Protobuf;
-using Vivim.Cli.Commands.Copying;
 using Vivim.Cli.Commands.Syncing;
+using Vivim.Cli.Commands.Syncing.Copying;
 using Vivim.Devices.Transfer;
 using V1 = Vivim.Protocol.V1;
 

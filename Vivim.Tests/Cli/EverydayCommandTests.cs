@@ -17,7 +17,7 @@ namespace Vivim.Tests.Cli;
 [SystemTest(SystemPart.Node)]
 public sealed class EverydayCommandTests : IAsyncLifetime
 {
-    private static readonly string Photo = Repository.PathOf("tests", "media", "tagged.jpg");
+    private static readonly string Photo = Repository.PathOfFixture("media", "tagged.jpg");
 
     private readonly TemporaryFolder folder = new();
     private readonly Dictionary<string, string> dids = [];
@@ -99,7 +99,7 @@ public sealed class EverydayCommandTests : IAsyncLifetime
     [Fact]
     public async Task A_picture_that_cannot_be_cleaned_is_refused_unless_its_metadata_is_kept()
     {
-        var scan = Repository.PathOf("tests", "media", "tagged.tif");
+        var scan = Repository.PathOfFixture("media", "tagged.tif");
         string[][] commands =
             [["post", "--attach"], ["message", "bob", "--attach"], ["profile", "set", "Eve", "--picture"]];
         foreach (var command in commands) await RefuseAsync("send it unchanged with --keep-metadata", [.. command, scan]);
@@ -150,7 +150,7 @@ public sealed class EverydayCommandTests : IAsyncLifetime
                 "Proven", await RunAsync("proof", "follow", "bob", "eve", "--genesis", folder.PathOf("genesis")));
         }
 
-        var video = Repository.PathOf("tests", "media", "tagged.mov");
+        var video = Repository.PathOfFixture("media", "tagged.mov");
         var cid = (await JsonAsync("content", "put", video)).GetProperty("cid");
         using var request = new HttpRequestMessage(HttpMethod.Get, $"/v1/files/{cid}");
         request.Headers.Range = new(0, null);

@@ -1,4 +1,4 @@
-using Vivim.Tests.Replicas;
+using Vivim.Tests.Social.Replicas;
 
 namespace Vivim.Tests.Cli;
 

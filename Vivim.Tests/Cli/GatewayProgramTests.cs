@@ -3,7 +3,7 @@ using Vivim.Cli.Output;
 
 namespace Vivim.Tests.Cli;
 
-/// <summary>Where the command line finds the gateway. tests/package.sh runs the real packages.</summary>
+/// <summary>Where the command line finds the gateway. Vivim.Tests/scripts/package.sh runs the real packages.</summary>
 public sealed class GatewayProgramTests : IDisposable
 {
     private readonly TemporaryFolder folder = new();

@@ -1,4 +1,5 @@
 using Vivim.Cli.Commands;
+using Vivim.Cli.Commands.Overseeing;
 using Vivim.Cli.Output;
 
 namespace Vivim.Tests.Cli;

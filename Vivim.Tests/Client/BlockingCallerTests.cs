@@ -33,7 +33,7 @@ public sealed class BlockingCallerTests
     [Fact]
     public void Every_await_of_the_library_is_configured()
     {
-        var statements = Directory.EnumerateFiles(Repository.PathOf("Vivim.Client"), "*.cs", SearchOption.AllDirectories)
+        var statements = Directory.EnumerateFiles(Repository.PathOf("libraries", "Vivim.Client"), "*.cs", SearchOption.AllDirectories)
             .Select(file => File.ReadLines(file).Where(line => !line.TrimStart().StartsWith("//", StringComparison.Ordinal)))
             .SelectMany(lines => string.Concat(lines).Split(';'));
 

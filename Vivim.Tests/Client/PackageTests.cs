@@ -17,7 +17,7 @@ public sealed class PackageTests
         string[] ignored = [typeof(System.Runtime.CompilerServices.AsyncIteratorStateMachineAttribute).FullName!];
         var api = type.Assembly.GeneratePublicApi(new() { IncludeAssemblyAttributes = false, ExcludeAttributes = ignored });
 
-        GeneratedFile.AssertCurrent(Repository.PathOf(type.Namespace!, "PublicApi.txt"), $"{api.TrimEnd()}\n");
+        GeneratedFile.AssertCurrent(Repository.PathOf("libraries", type.Namespace!, "PublicApi.txt"), $"{api.TrimEnd()}\n");
     }
 
     [Fact]

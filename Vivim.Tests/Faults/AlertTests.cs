@@ -8,7 +8,7 @@ using Vivim.Tests.Gateway;
 
 namespace Vivim.Tests.Faults;
 
-/// <summary>The alerts as a real Prometheus evaluates them. <c>tests/faults.sh alerts</c> makes the longer outages.</summary>
+/// <summary>The alerts as a real Prometheus evaluates them. <c>Vivim.Tests/scripts/faults.sh alerts</c> makes the longer outages.</summary>
 [Collection(ClusterCollection.Name)]
 [SoakTest(SoakPart.Clusters)]
 public sealed class AlertTests(ITestOutputHelper output)

@@ -6,7 +6,7 @@ using Vivim.Faults.Postgres;
 using Vivim.Faults.Processes;
 using Vivim.Gateway.Init;
 using Vivim.Protocol.V1;
-using Vivim.Tests.Messaging;
+using Vivim.Tests.Social.Messaging;
 
 namespace Vivim.Tests.Gateway;
 

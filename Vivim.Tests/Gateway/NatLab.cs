@@ -24,11 +24,11 @@ internal sealed record NatNode(string Host, PeerId Id, string Folder)
 }
 
 /// <summary>
-/// Node processes in the namespaces of tests/nat.sh, which a test sees only through the command line.
+/// Node processes in the namespaces of Vivim.Tests/scripts/nat.sh, which a test sees only through the command line.
 /// </summary>
 internal sealed class NatLab : IAsyncDisposable
 {
-    private static readonly string Script = Repository.PathOf("tests", "nat.sh");
+    private static readonly string Script = Repository.PathOfScript("nat.sh");
 
     private readonly string network = $"vivimnat{Guid.NewGuid():N}"[..16];
     private readonly DirectoryInfo folder = Directory.CreateTempSubdirectory("vivim-nat-");

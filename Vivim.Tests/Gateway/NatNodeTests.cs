@@ -101,7 +101,7 @@ public sealed class NatNodeTests : IAsyncLifetime
     }
 
     private PeerProcess StartJs(string host) =>
-        new("ip", lab.At(host, [Interop.Node, Repository.PathOf("tests", "interop", "discovery.mjs")]).Skip(1));
+        new("ip", lab.At(host, [Interop.Node, Repository.PathOfScript("interop", "discovery.mjs")]).Skip(1));
 
     private async Task<JsonElement> AwaitRelayedPeer(NatNode node, string state, string detail = "")
     {

@@ -6,7 +6,7 @@ using Vivim.Protocol;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
-using Vivim.Tests.Messaging;
+using Vivim.Tests.Social.Messaging;
 
 namespace Vivim.Tests.Gateway;
 

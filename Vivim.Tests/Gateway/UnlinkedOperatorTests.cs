@@ -3,7 +3,7 @@ using Vivim.Client;
 using Vivim.Faults.Cluster;
 using Vivim.Faults.Network;
 using Vivim.Protocol.Content;
-using Vivim.Tests.Messaging;
+using Vivim.Tests.Social.Messaging;
 using Vivim.Transport.Overlays;
 using Vivim.Transport.Queries;
 

@@ -1,6 +1,6 @@
 using Vivim.Client;
 using Vivim.Faults.Processes;
-using Vivim.Tests.Messaging;
+using Vivim.Tests.Social.Messaging;
 using Vivim.Transport.Queries;
 
 namespace Vivim.Tests.Gateway;

@@ -4,7 +4,7 @@ using System.Text.Json;
 using Vivim.Faults.Peers;
 using Vivim.Faults.Processes;
 using Vivim.Protocol.Keys;
-using Vivim.Tests.WebRtc;
+using Vivim.Tests.Transport.WebRtc;
 
 namespace Vivim.Tests.Gateway;
 
@@ -163,8 +163,8 @@ public sealed class WebRtcNodeTests(ITestOutputHelper output) : IAsyncLifetime
     private PeerProcess Start(Stack stack)
     {
         var command = stack == Stack.Chromium
-            ? lab.At("public2", Interop.Node, Repository.PathOf("tests", "interop", "webrtc-chromium.mjs"))
-            : lab.At("public2", "/usr/bin/python3", Repository.PathOf("tests", "interop", "webrtc_aiortc.py"));
+            ? lab.At("public2", Interop.Node, Repository.PathOfScript("interop", "webrtc-chromium.mjs"))
+            : lab.At("public2", "/usr/bin/python3", Repository.PathOfScript("interop", "webrtc_aiortc.py"));
         return new PeerProcess(command[0], command.Skip(1));
     }
 

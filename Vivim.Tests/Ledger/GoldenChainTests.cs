@@ -11,7 +11,7 @@ namespace Vivim.Tests.Ledger;
 
 /// <summary>
 /// Each rules-version has chains that are kept as files. A change of what they replay to changes the rules of every
-/// chain there is. tests/golden-chain/README.md says when one may be written anew.
+/// chain there is. Vivim.Tests/fixtures/golden-chain/README.md says when one may be written anew.
 /// </summary>
 public sealed class GoldenChainTests
 {

@@ -143,7 +143,7 @@ public sealed class ReleasedRulesTests
     [InlineData("golden-chain-4", "46ccb0674c0a1f9db611c44eacc4f6e4")]
     public void A_released_golden_chain_is_not_rewritten(string folder, string hash)
     {
-        var files = Directory.GetFiles(Repository.PathOf("tests", folder), "roots.json", SearchOption.AllDirectories);
+        var files = Directory.GetFiles(Repository.PathOfFixture(folder), "roots.json", SearchOption.AllDirectories);
 
         Assert.Equal(hash, Hash(files.Order(StringComparer.Ordinal).SelectMany(File.ReadLines)));
     }

@@ -22,7 +22,7 @@ public sealed class MlsInteropTests : IDisposable
     public MlsInteropTests()
     {
         Need.NodeJs();
-        tsMls = new PeerProcess(Interop.Node, Repository.PathOf("tests", "interop", "mls.mjs"));
+        tsMls = new PeerProcess(Interop.Node, Repository.PathOfScript("interop", "mls.mjs"));
     }
 
     public void Dispose() => tsMls.Dispose();

@@ -13,7 +13,7 @@ namespace Vivim.Tests.Protocol;
 public sealed class MetadataRemoverTests
 {
     private static readonly Vector[] Vectors = JsonSerializer.Deserialize<Vector[]>(
-        File.ReadAllText(Repository.PathOf("tests", "media", "vectors.json")), JsonSerializerOptions.Web)!;
+        File.ReadAllText(Repository.PathOfFixture("media", "vectors.json")), JsonSerializerOptions.Web)!;
 
     public static TheoryData<string> Titles => [.. Vectors.Select(vector => vector.Title)];
 
@@ -104,7 +104,7 @@ public sealed class MetadataRemoverTests
     }
 
     private static byte[] Read(string extension) =>
-        File.ReadAllBytes(Repository.PathOf("tests", "media", $"tagged.{extension}"));
+        File.ReadAllBytes(Repository.PathOfFixture("media", $"tagged.{extension}"));
 
     private static IReadOnlyList<MetadataExtractor.Directory> Describe(byte[] file) =>
         ImageMetadataReader.ReadMetadata(new MemoryStream(file));
@@ -117,13 +117,13 @@ public sealed class MetadataRemoverTests
         return (bytes, cleaned.State);
     }
 
-    /// <summary>tests/media/README.md explains the fields.</summary>
+    /// <summary>Vivim.Tests/fixtures/media/README.md explains the fields.</summary>
     private sealed record Vector(
         string Title, string? File, int Cut, string? Text, string? Name, string? Sha256, string? Refused)
     {
         public byte[] ReadInput()
         {
-            var start = File is null ? [] : System.IO.File.ReadAllBytes(Repository.PathOf("tests", "media", File));
+            var start = File is null ? [] : System.IO.File.ReadAllBytes(Repository.PathOfFixture("media", File));
             return [.. start[..^Cut], .. Encoding.Latin1.GetBytes(Text ?? "")];
         }
     }

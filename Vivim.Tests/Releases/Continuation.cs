@@ -6,12 +6,12 @@ using Vivim.Devices;
 using Vivim.Faults.Providers;
 using Vivim.Tests.Cli;
 using Vivim.Tests.Gateway;
-using Vivim.Tests.Mcp;
+using Vivim.Tests.Gateway.Mcp;
 
 namespace Vivim.Tests.Releases;
 
 /// <summary>
-/// Goes on with the story of tests/releases/story.py. Reading shows that the rows are there. Only writing shows that
+/// Goes on with the story of Vivim.Tests/scripts/releases/story.py. Reading shows that the rows are there. Only writing shows that
 /// the old keys, secrets and tokens still work.
 /// </summary>
 internal sealed class Continuation(ReleaseFixture fixture, NodeProcess node)

@@ -1,6 +1,6 @@
 namespace Vivim.Tests.Releases;
 
-/// <summary>The programs of the latest release, as tests/release.sh has built them. Only soak tests run them.</summary>
+/// <summary>The programs of the latest release, as Vivim.Tests/scripts/release.sh has built them. Only soak tests run them.</summary>
 internal static class LatestRelease
 {
     public static string Version => Changelog.Current.LatestRelease;
@@ -13,7 +13,7 @@ internal static class LatestRelease
 
     /// <summary>Skips the running test if they are not built.</summary>
     public static void Require() =>
-        Assert.SkipUnless(File.Exists(Gateway), $"it needs the release: run tests/release.sh build {Version}");
+        Assert.SkipUnless(File.Exists(Gateway), $"it needs the release: run Vivim.Tests/scripts/release.sh build {Version}");
 
     private static string PathOf(params string[] names) => Repository.PathOf(["artifacts", "releases", Version, .. names]);
 }

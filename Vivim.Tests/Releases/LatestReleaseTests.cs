@@ -5,7 +5,7 @@ using Vivim.Protocol.V1;
 using Vivim.Storage.Sqlite;
 using Vivim.Tests.Cli;
 using Vivim.Tests.Gateway;
-using Vivim.Tests.Messaging;
+using Vivim.Tests.Social.Messaging;
 
 namespace Vivim.Tests.Releases;
 

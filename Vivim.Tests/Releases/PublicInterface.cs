@@ -30,7 +30,7 @@ internal sealed class PublicInterface(string gateway, AssemblyLoadContext assemb
 
     /// <summary>It uses this process's assemblies. A second copy of precompiled ones would break other tests' calls.</summary>
     public static PublicInterface Current =>
-        new(NodeProcess.Assembly, AssemblyLoadContext.Default, Repository.PathOf("Vivim.Sdk", "client.api.md"));
+        new(NodeProcess.Assembly, AssemblyLoadContext.Default, Repository.PathOf("libraries/typescript", "client.api.md"));
 
     public static PublicInterface Released =>
         new(LatestRelease.Gateway, new BuildContext(Path.GetDirectoryName(LatestRelease.Cli)!), LatestRelease.TypeScriptApi);

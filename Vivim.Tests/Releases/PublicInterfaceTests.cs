@@ -8,7 +8,7 @@ public sealed class PublicInterfaceTests
     public async Task Every_break_is_named_in_the_changelog()
     {
         var release = LatestRelease.Version;
-        var baseline = Repository.PathOf("tests", "releases", release, "interface.tsv");
+        var baseline = Repository.PathOfFixture("releases", release, "interface.tsv");
         if (Environment.GetEnvironmentVariable("RECORD_INTERFACE") == "1")
         {
             var released = await PublicInterface.Released.ListAsync();
@@ -40,7 +40,7 @@ public sealed class PublicInterfaceTests
     [InlineData("Did.Parse")]
     [InlineData("Account.open")]
     public void The_baseline_has_each_kind_of_promise(string name) => Assert.Contains(
-        File.ReadLines(Repository.PathOf("tests", "releases", LatestRelease.Version, "interface.tsv")),
+        File.ReadLines(Repository.PathOfFixture("releases", LatestRelease.Version, "interface.tsv")),
         line => Promise.Parse(line).Name == name);
 
     [Fact]

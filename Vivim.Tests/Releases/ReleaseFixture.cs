@@ -7,7 +7,7 @@ using Vivim.Tests.Gateway;
 
 namespace Vivim.Tests.Releases;
 
-/// <summary>What tests/releases/record.py has noted beside a fixture's files.</summary>
+/// <summary>What Vivim.Tests/scripts/releases/record.py has noted beside a fixture's files.</summary>
 /// <param name="RecordedAt">When the story ended, in seconds since 1970.</param>
 /// <param name="Facts">What a test needs in order to go on, such as tokens.</param>
 /// <param name="LostByRestore">The queries whose answers a restore changes on purpose.</param>
@@ -36,7 +36,7 @@ internal sealed class ReleaseFixture : IDisposable
         Assert.SkipUnless(hasClock, "it needs Debian's package libfaketime");
         Files = new NodeFiles();
         Version = version;
-        var path = Repository.PathOf("tests", "releases", version, kind);
+        var path = Repository.PathOfFixture("releases", version, kind);
         using var archive = new GZipStream(File.OpenRead($"{path}.tar.gz"), CompressionMode.Decompress);
         TarFile.ExtractToDirectory(archive, Files.PathOf(""), overwriteFiles: false);
         // CHANGELOG.md lists these two among the fields that 0.1.0b has renamed.

@@ -12,7 +12,7 @@ namespace Vivim.Tests.Releases;
 public sealed class ReleasedDataTests(PreparedNetwork prepared) : IClassFixture<PreparedNetwork>
 {
     public static TheoryData<string> Versions { get; } =
-        [.. Directory.GetDirectories(Repository.PathOf("tests", "releases"), "?.*").Select(path => Path.GetFileName(path))];
+        [.. Directory.GetDirectories(Repository.PathOfFixture("releases"), "?.*").Select(path => Path.GetFileName(path))];
 
     [Theory]
     [MemberData(nameof(Versions))]

@@ -5,8 +5,8 @@ using Vivim.Gateway.Configuration;
 using Vivim.Protocol.V1;
 using Vivim.Tests.Gateway;
 using Vivim.Tests.Gateway.Clustering;
-using Vivim.Tests.Messaging;
-using Vivim.Tests.Moderation;
+using Vivim.Tests.Social.Messaging;
+using Vivim.Tests.Social.Moderation;
 
 namespace Vivim.Tests.Social;
 

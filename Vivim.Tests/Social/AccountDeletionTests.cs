@@ -1,14 +1,14 @@
 using System.Text;
 using Microsoft.Data.Sqlite;
 using Vivim.Client;
-using Vivim.Moderation.Review;
 using Vivim.Protocol;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
-using Vivim.Tests.Messaging;
-using Vivim.Tests.Moderation;
-using Vivim.Tests.Replicas;
+using Vivim.Social.Moderation.Review;
+using Vivim.Tests.Social.Messaging;
+using Vivim.Tests.Social.Moderation;
+using Vivim.Tests.Social.Replicas;
 
 namespace Vivim.Tests.Social;
 

@@ -5,7 +5,7 @@ using Vivim.Protocol.Keys;
 using Vivim.Social.Tables;
 using Vivim.Storage.Sqlite;
 using Vivim.Tests.Gateway;
-using Vivim.Tests.Messaging;
+using Vivim.Tests.Social.Messaging;
 
 namespace Vivim.Tests.Social;
 

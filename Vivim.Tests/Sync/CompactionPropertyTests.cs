@@ -1,6 +1,6 @@
 using Vivim.Client;
 using Vivim.Devices.Replicas;
-using Vivim.Replicas.Logs;
+using Vivim.Social.Replicas.Logs;
 using Vivim.Sync.Compaction;
 
 namespace Vivim.Tests.Sync;

@@ -5,7 +5,7 @@ using Vivim.Devices.Crypto;
 using Vivim.Devices.Replicas;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
-using Vivim.Replicas.Logs;
+using Vivim.Social.Replicas.Logs;
 using Vivim.Sync.Compaction;
 using Vivim.Sync.Logs;
 using Vivim.Sync.Sessions;

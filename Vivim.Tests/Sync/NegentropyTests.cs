@@ -7,7 +7,7 @@ namespace Vivim.Tests.Sync;
 
 public sealed class NegentropyTests
 {
-    /// <summary>An item of tests/interop/negentropy.mjs.</summary>
+    /// <summary>An item of Vivim.Tests/scripts/interop/negentropy.mjs.</summary>
     internal static RangeItem Item(int number) =>
         new(1_700_000_000 + ((ulong)number / 3), Hash256.Of(Encoding.ASCII.GetBytes($"{number}")));
 

@@ -20,7 +20,7 @@ public sealed class NostrToolsTests
         var theyLack = Enumerable.Range(0, count).Where(n => n % theyLackEvery == 0).ToList();
         var weLack = Enumerable.Range(0, count).Where(n => n % weLackEvery == 1).ToList();
         var ours = RangeSet.Of(Enumerable.Range(0, count).Except(weLack).Select(NegentropyTests.Item));
-        using var nostr = new PeerProcess(Interop.Node, Repository.PathOf("tests", "interop", "negentropy.mjs"));
+        using var nostr = new PeerProcess(Interop.Node, Repository.PathOfScript("interop", "negentropy.mjs"));
         await nostr.Ask("load", new { count, without = theyLack });
 
         HashSet<string> have = [];

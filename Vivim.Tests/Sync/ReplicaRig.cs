@@ -5,7 +5,7 @@ using Vivim.Devices.Replicas;
 using Vivim.Protocol;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
-using Vivim.Replicas.Logs;
+using Vivim.Social.Replicas.Logs;
 using Vivim.Storage.Tables;
 using Vivim.Sync.Compaction;
 using Vivim.Sync.Logs;

@@ -2,7 +2,7 @@ using Vivim.Client;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
-using Vivim.Replicas.Logs;
+using Vivim.Social.Replicas.Logs;
 using Vivim.Storage.Tables;
 using Vivim.Sync.Logs;
 using Vivim.Sync.Sessions;

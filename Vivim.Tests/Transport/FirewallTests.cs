@@ -5,7 +5,7 @@ using Vivim.Faults.Network;
 using Vivim.Faults.Processes;
 using Vivim.Protocol.Peers;
 using Vivim.Tests.Gateway;
-using Vivim.Tests.Messaging;
+using Vivim.Tests.Social.Messaging;
 using Vivim.Transport.Addressing;
 using Vivim.Transport.Connections;
 using Vivim.Transport.Libp2p;

@@ -3,7 +3,7 @@
 #   build-bot.sh PACKAGES FOLDER [SAMPLE]
 # FOLDER must be empty or missing, and outside the checkout. SAMPLE is samples/bot.cs by default.
 set -euo pipefail
-root=$(readlink -f "$(dirname "$0")/..")
+root=$(readlink -f "$(dirname "$0")/../..")
 
 fail() {
   echo "build-bot.sh: $1" >&2

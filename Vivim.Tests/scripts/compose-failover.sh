@@ -1,15 +1,15 @@
 #!/usr/bin/env bash
 # docs/operations/failover.md in a real Docker engine. `./test.sh soak failover` runs it.
 #
-#   tests/compose-failover.sh [--no-build] [move|fail]
+#   Vivim.Tests/scripts/compose-failover.sh [--no-build] [move|fail]
 #
 # move: adds the override to a running cluster. fail: starts with it, kills the primary, switches over, and replaces
 # the nodes one at a time. Both by default.
 # The image gets the programs that this checkout has built. --no-build uses the images that the engine has.
 # tools/engine.sh finds or starts the engine, and says what the output and the exit code mean.
 set -euo pipefail
-cd "$(dirname "$0")/.."
-. tests/tools/engine.sh
+cd "$(dirname "$0")/../.."
+. Vivim.Tests/scripts/tools/engine.sh
 
 builds=yes
 if [ "${1:-}" = --no-build ]; then builds=; shift; fi

@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
 # The overrides for HTTP/3, TURN and Tor, together in a real Docker engine. `./test.sh soak overrides` runs it.
 #
-#   tests/compose-overrides.sh [--no-build]      --no-build: uses the images that the engine has
+#   Vivim.Tests/scripts/compose-overrides.sh [--no-build]      --no-build: uses the images that the engine has
 #
 # All servers are local: Tor joins a private network on its container's loopback, and has no route out.
 # tools/engine.sh finds or starts the engine, and says what the output and the exit code mean.
 set -euo pipefail
-cd "$(dirname "$0")/.."
-. tests/tools/engine.sh
+cd "$(dirname "$0")/../.."
+. Vivim.Tests/scripts/tools/engine.sh
 
 tor_network=$tools/../net/tor-testnet.sh
 # The ends of a veth pair play this machine and another on the Internet, since coturn relays to no private address.

@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
 # deploy/public in a real Docker engine: first the lone node, then the cluster. `./test.sh soak public` runs it.
 #
-#   tests/compose-public.sh [--no-build]      --no-build: uses the image that the engine has
+#   Vivim.Tests/scripts/compose-public.sh [--no-build]      --no-build: uses the image that the engine has
 #
 # Certificates come from a pebble in a container, and ports are published on loopback only.
 # tools/engine.sh finds or starts the engine, and says what the output and the exit code mean.
 set -euo pipefail
-cd "$(dirname "$0")/.."
-. tests/tools/engine.sh
+cd "$(dirname "$0")/../.."
+. Vivim.Tests/scripts/tools/engine.sh
 
 export COMPOSE_FILE=deploy/public/compose.yml:$work/local.yml:$work/lone.yml
 export DOMAIN=vivim.test BIND=127.0.0.1 CADDY_OPTIONS='acme_ca https://pebble:14000/dir' FRONT_NET=10.213.45
@@ -95,7 +95,7 @@ serves_grpc() {
 serves_peers() { within 120 says '^websocket +works' at "$1" net doctor; }
 
 serves_browsers() {
-  PUBLIC_CONTAINER=$(docker compose ps --quiet node) npm --prefix Vivim.Web run e2e -- public.spec
+  PUBLIC_CONTAINER=$(docker compose ps --quiet node) npm --prefix apps/Vivim.Web run e2e -- public.spec
 }
 
 survives_recreation() {

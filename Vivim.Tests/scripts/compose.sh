@@ -1,17 +1,17 @@
 #!/usr/bin/env bash
 # docker-compose.yml as users run it, in a real Docker engine: up, load, verify, lose a node, stop, start, down.
 #
-#   tests/compose.sh [--faults] [GRAPH]      GRAPH: a file to load, such as ../shared/data/ego-facebook.txt; otherwise a small generated graph
-#   tests/compose.sh --short                 only up, load, verify, confinement, the README's commands, and down;
+#   Vivim.Tests/scripts/compose.sh [--faults] [GRAPH]      GRAPH: a file to load, such as ../shared/data/ego-facebook.txt; otherwise a small generated graph
+#   Vivim.Tests/scripts/compose.sh --short                 only up, load, verify, confinement, the README's commands, and down;
 #                                            the image gets the programs that this checkout has built
-#   tests/compose.sh --build-only            builds the image, so that a later run finds it in the cache
+#   Vivim.Tests/scripts/compose.sh --build-only            builds the image, so that a later run finds it in the cache
 #
 # --faults: also kills a node, splits the nodes two and two, and takes PostgreSQL away, each while a graph is loaded.
 # Then it has a node leave.
 # tools/engine.sh finds or starts the engine, and says what the output and the exit code mean.
 set -euo pipefail
-cd "$(dirname "$0")/.."
-. tests/tools/engine.sh
+cd "$(dirname "$0")/../.."
+. Vivim.Tests/scripts/tools/engine.sh
 
 with_faults=
 if [ "${1:-}" = --faults ]; then with_faults=yes; shift; fi
@@ -156,7 +156,7 @@ restarts_of() { docker inspect --format '{{.RestartCount}}' "$(docker compose ps
 node_comes_back() {
   local before
   before=$(restarts_of node3)
-  tests/tools/container-fault.sh cut "$(docker compose ps -q node3)"
+  Vivim.Tests/scripts/tools/container-fault.sh cut "$(docker compose ps -q node3)"
   for _ in $(seq 90); do [ "$(restarts_of node3)" -eq "$before" ] || break; sleep 1; done
   [ "$(restarts_of node3)" -gt "$before" ]
   up
@@ -185,12 +185,12 @@ split_in_two() {
   local one other
   for one in 1 2; do
     for other in 3 4; do
-      tests/tools/container-fault.sh drop "$(docker compose ps -q node$one)" "$(docker compose ps -q node$other)"
-      tests/tools/container-fault.sh drop "$(docker compose ps -q node$other)" "$(docker compose ps -q node$one)"
+      Vivim.Tests/scripts/tools/container-fault.sh drop "$(docker compose ps -q node$one)" "$(docker compose ps -q node$other)"
+      Vivim.Tests/scripts/tools/container-fault.sh drop "$(docker compose ps -q node$other)" "$(docker compose ps -q node$one)"
     done
   done
   sleep 25
-  for one in 1 2 3 4; do tests/tools/container-fault.sh clear "$(docker compose ps -q node$one)"; done
+  for one in 1 2 3 4; do Vivim.Tests/scripts/tools/container-fault.sh clear "$(docker compose ps -q node$one)"; done
   up
 }
 
@@ -237,7 +237,7 @@ nothing_left() {
 }
 
 finish() {
-  check "README.md's commands for a cluster" tests/newcomer.py docker
+  check "README.md's commands for a cluster" Vivim.Tests/scripts/newcomer.py docker
   check "down leaves nothing" nothing_left
   exit
 }

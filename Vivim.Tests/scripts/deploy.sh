@@ -3,7 +3,7 @@
 # Checks the files in deploy/: systemd reads the unit, and the command line and curl use a real node through nginx over TLS.
 # Compose also renders the overrides for Petabridge.Cmd, Tor, coturn and Patroni.
 set -Eeuo pipefail
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/../.."
 gateway=$1 cli=$2
 PATH=$PATH:/usr/sbin
 for program in systemd-analyze nginx openssl curl python3; do
@@ -22,18 +22,18 @@ echo "PASS  systemd accepts the unit"
 compose=(docker compose)
 "${compose[@]}" version > /dev/null 2>&1 || compose=(docker-compose)
 if "${compose[@]}" version --short 2> /dev/null | grep -qv '^1\.'; then
-  "${compose[@]}" -f docker-compose.yml -f docker-compose.pbm.yml config --format json | python3 tests/pbm_override.py
+  "${compose[@]}" -f docker-compose.yml -f docker-compose.pbm.yml config --format json | python3 Vivim.Tests/scripts/pbm_override.py
   echo "PASS  the pbm override builds the host, and publishes it only on 127.0.0.1"
   render_tor() { "${compose[@]}" -f docker-compose.yml -f docker-compose.tor.yml config --format json; }
-  VIVIM_PEERS_PRIVACY='' render_tor | python3 tests/tor_override.py prefer-tor
-  VIVIM_PEERS_PRIVACY=tor-only render_tor | python3 tests/tor_override.py tor-only
+  VIVIM_PEERS_PRIVACY='' render_tor | python3 Vivim.Tests/scripts/tor_override.py prefer-tor
+  VIVIM_PEERS_PRIVACY=tor-only render_tor | python3 Vivim.Tests/scripts/tor_override.py tor-only
   echo "PASS  the Tor override confines Tor, and gives each node its sockets"
   # render_turn HOST SECRET
   render_turn() {
     VIVIM_TURN_HOST=$1 VIVIM_ICE_SECRET=$2 \
       "${compose[@]}" -f docker-compose.yml -f docker-compose.turn.yml config --format json
   }
-  render_turn turn.example.org c0ffee | python3 tests/turn_override.py turn.example.org c0ffee
+  render_turn turn.example.org c0ffee | python3 Vivim.Tests/scripts/turn_override.py turn.example.org c0ffee
   [[ $(render_turn '' c0ffee 2>&1 || true) == *'VIVIM_TURN_HOST is missing'* ]]
   [[ $(render_turn turn.example.org '' 2>&1 || true) == *'VIVIM_ICE_SECRET is missing'* ]]
   echo "PASS  the TURN override confines coturn, publishes its ports, and needs a host and a secret"
@@ -44,7 +44,7 @@ if "${compose[@]}" version --short 2> /dev/null | grep -qv '^1\.'; then
   }
   patroni=deploy/patroni/compose.yml
   for files in $patroni $patroni:deploy/public/cluster.yml deploy/public/cluster.yml:$patroni; do
-    render_patroni c0ffee "$files" | python3 tests/patroni_override.py c0ffee
+    render_patroni c0ffee "$files" | python3 Vivim.Tests/scripts/patroni_override.py c0ffee
   done
   [[ $(render_patroni '' $patroni 2>&1 || true) == *'DATABASE_ADMIN_PASSWORD is missing'* ]]
   echo "PASS  the Patroni override keeps etcd and its own password from the nodes, also behind the public front"

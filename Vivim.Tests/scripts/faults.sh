@@ -5,7 +5,7 @@
 # nothing acknowledged was lost, doubled or contradicted. As root on Debian it installs what is missing; elsewhere it says so, and
 # faults that need what is not there are skipped. Exits 1 if a promise was broken.
 set -eu
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/../.."
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 
 missing=()
@@ -25,5 +25,5 @@ if [ ${#missing[@]} -gt 0 ]; then
   fi
 fi
 
-for project in Vivim.Gateway Vivim.Cli Vivim.Faults; do dotnet build "$project" -c Release --nologo -v quiet >&2; done
+for project in Vivim.Gateway apps/Vivim.Cli tools/Vivim.Faults; do dotnet build "$project" -c Release --nologo -v quiet >&2; done
 exec dotnet artifacts/bin/Vivim.Faults/release/Vivim.Faults.dll "$@"

@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
 """Does what a newcomer does: runs every command of README.md and the tutorial in a fresh copy of this checkout, with an empty home.
 
-    tests/newcomer.py                 all but the blocks that use docker, then the launcher `./vivim` from elsewhere
-    tests/newcomer.py --reuse-build   the same, with the programs that this checkout has built
-    tests/newcomer.py docker          the blocks that use docker, here, with the engine of the environment
-    tests/newcomer.py guides          the guides for messages, sync and governance, each on a new node; also takes --reuse-build
+    Vivim.Tests/scripts/newcomer.py                 all but the blocks that use docker, then the launcher `./vivim` from elsewhere
+    Vivim.Tests/scripts/newcomer.py --reuse-build   the same, with the programs that this checkout has built
+    Vivim.Tests/scripts/newcomer.py docker          the blocks that use docker, here, with the engine of the environment
+    Vivim.Tests/scripts/newcomer.py guides          the guides for messages, sync and governance, each on a new node; also takes --reuse-build
 
 A command is a line that begins with "$ ". What follows it is its output, and must have the same words in the same layout. These may differ:
 numbers other than 0, times, identities, keys, hashes, the chain's name, the width of columns. "…" stands for anything: within a line for a
@@ -25,7 +25,7 @@ import tempfile
 import threading
 import time
 
-ROOT = pathlib.Path(__file__).resolve().parent.parent
+ROOT = pathlib.Path(__file__).resolve().parents[2]
 PAGES = ("README.md", "docs/tutorial.md")
 GUIDES = ("docs/guides/messages.md", "docs/guides/sync.md", "docs/guides/governance.md")
 PORTS = (8080, 8081)

@@ -4,7 +4,7 @@
 #   package.sh packages   everything that ./pack.sh builds, and `vivim demo` of the tool and the archive
 #   package.sh clone      the launcher in a clone of the last commit
 set -Eeuo pipefail
-root=$(readlink -f "$(dirname "$0")/..")
+root=$(readlink -f "$(dirname "$0")/../..")
 for program in curl git; do
   command -v $program > /dev/null || { echo "SKIPPED: $program is not installed"; exit 77; }
 done
@@ -67,7 +67,7 @@ check_program() {
   "$vivim" id register --key alice > command.log 2>&1
   expect 0 height "$vivim" post "Hello from the $name" --key alice
   script=$(curl -fsS "$http/" | grep -o -m 1 '/assets/[^"]*\.js')
-  curl -fsS --compressed "$http$script" | cmp - "$root/Vivim.Web/dist$script"
+  curl -fsS --compressed "$http$script" | cmp - "$root/apps/Vivim.Web/dist$script"
   echo "PASS  the $name starts a node, posts and serves the web app"
 
   stop_node TERM "$node"
@@ -137,7 +137,7 @@ await_bot() {
 # check_bot VIVIM
 check_bot() {
   local vivim=$1 program did text pause deadline
-  program=$("$root/tests/build-bot.sh" "$work/packages" "$work/the bot")
+  program=$("$root/Vivim.Tests/scripts/build-bot.sh" "$work/packages" "$work/the bot")
   grep -q '"Vivim.Devices/' "$program.deps.json"
   expect 1 0 grep -ciE 'npgsql|akka|Vivim\.(Ledger|Storage)' "$program.deps.json"
   echo "PASS  the bot builds on the package, without Npgsql or the ledger"

@@ -4,7 +4,7 @@
 #   release.sh build VERSION      its node and command line
 #   release.sh packages VERSION   those, and its packed libraries and its samples
 set -euo pipefail
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/../.."
 
 fail() {
   echo "release.sh: $1" >&2
@@ -21,6 +21,9 @@ mkdir -p "$(dirname "$release")"
 work=$(mktemp -d "$release.XXXXXX")
 trap 'rm -rf "$work"' EXIT
 
+# find_source NAME: prints the path of that file in the release's checkout, whose layout may differ from this one.
+find_source() { find "$work" -maxdepth 3 -name "$1" -not -path "$work/artifacts/*" -print -quit; }
+
 # Builds the node and the command line in $work, once.
 compile() {
   local project
@@ -34,8 +37,8 @@ compile() {
   cp global.json "$work"
   for project in Vivim.Gateway Vivim.Cli; do
     # An advisory or a warning that is newer than the release must not fail its build.
-    dotnet build "$work/$project" -c Release -v minimal -nodeReuse:false --use-current-runtime --self-contained \
-      -p:RunAnalyzers=false -p:ReadyToRun=false -p:TreatWarningsAsErrors=false
+    dotnet build "$(find_source "$project.csproj")" -c Release -v minimal -nodeReuse:false --use-current-runtime \
+      --self-contained -p:RunAnalyzers=false -p:ReadyToRun=false -p:TreatWarningsAsErrors=false
   done
 }
 
@@ -44,7 +47,8 @@ if [ ! -d "$release" ]; then
   compile
   mkdir "$work/built"
   for project in Vivim.Gateway Vivim.Cli; do cp -R "$work/artifacts/bin/$project/release" "$work/built/$project"; done
-  [ ! -f "$work/Vivim.Sdk/client.api.md" ] || cp "$work/Vivim.Sdk/client.api.md" "$work/built"
+  api_report=$(find_source client.api.md)
+  [ -z "$api_report" ] || cp "$api_report" "$work/built"
   mv "$work/built" "$release"
 fi
 if [ "$1" = packages ] && [ ! -d "$release/packages" ]; then

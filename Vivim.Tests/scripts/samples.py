@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Runs the Python and the TypeScript sample against one node, and kills the node and the watchers while they work.
 
-    tests/samples.py GATEWAY_DLL
+    Vivim.Tests/scripts/samples.py GATEWAY_DLL
 
 Prints PASS, FAIL and SKIPPED lines. Exits with 77 if neither sample has its tools.
 """
@@ -20,7 +20,7 @@ import sys
 import tempfile
 import time
 
-ROOT = pathlib.Path(__file__).resolve().parent.parent
+ROOT = pathlib.Path(__file__).resolve().parents[2]
 SKIPPED = 77
 FOLLOWS = 30
 
@@ -61,7 +61,7 @@ def python_sample():
 
 def typescript_sample():
     folder = ROOT / "samples/typescript"
-    node = shutil.which(ROOT / "tests/interop/node_modules/.bin/node") or shutil.which("node")
+    node = shutil.which(ROOT / "Vivim.Tests/scripts/interop/node_modules/.bin/node") or shutil.which("node")
     if not node or not (folder / "node_modules").exists():
         print("SKIPPED typescript: it needs Node.js 26 or later, and samples/typescript/node_modules")
         return None

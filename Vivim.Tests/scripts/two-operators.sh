@@ -3,8 +3,8 @@
 # `./test.sh soak operators` runs it.
 # tools/engine.sh finds or starts the engine, and says what the output and the exit code mean.
 set -euo pipefail
-cd "$(dirname "$0")/.."
-. tests/tools/engine.sh
+cd "$(dirname "$0")/../.."
+. Vivim.Tests/scripts/tools/engine.sh
 
 # For `vivim`, Ann's nodes are 1 and 2, and Bob's are 3 and 4.
 ann() { ./two-operators.sh ann "$@"; }

@@ -2,8 +2,8 @@ using Vivim.Protocol.Peers;
 using Vivim.Transport.Connections;
 using Vivim.Transport.Libp2p;
 using Vivim.Transport.Streams;
-using Vivim.WebRtc;
-using Vivim.WebRtc.Channels;
+using Vivim.Transport.WebRtc;
+using Vivim.Transport.WebRtc.Channels;
 
 namespace Vivim.Transport.DataChannels;
 

@@ -7,7 +7,7 @@ using Vivim.Protocol.Encoding;
 using Vivim.Transport.Connections;
 using Vivim.Transport.Http;
 using Vivim.Transport.Libp2p;
-using Vivim.WebRtc;
+using Vivim.Transport.WebRtc;
 
 namespace Vivim.Transport.DataChannels;
 

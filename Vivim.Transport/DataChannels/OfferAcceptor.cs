@@ -3,7 +3,7 @@ using Vivim.Protocol.Encoding;
 using Vivim.Transport.Addressing;
 using Vivim.Transport.Connections;
 using Vivim.Transport.Libp2p;
-using Vivim.WebRtc;
+using Vivim.Transport.WebRtc;
 
 namespace Vivim.Transport.DataChannels;
 

@@ -2,7 +2,7 @@ using System.Net;
 using Vivim.Protocol.Peers;
 using Vivim.Transport.Addressing;
 using Vivim.Transport.Connections;
-using Vivim.WebRtc.Ice;
+using Vivim.Transport.WebRtc.Ice;
 
 namespace Vivim.Transport.DataChannels;
 

@@ -4,7 +4,7 @@ using Vivim.Protocol.Encoding;
 using Vivim.Transport.Connections;
 using Vivim.Transport.Libp2p;
 using Vivim.Transport.Streams;
-using Vivim.WebRtc;
+using Vivim.Transport.WebRtc;
 
 namespace Vivim.Transport.DataChannels;
 

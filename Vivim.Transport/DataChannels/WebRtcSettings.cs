@@ -1,8 +1,8 @@
 using System.Globalization;
 using Vivim.Actors.Peers;
 using Vivim.Actors.Settings;
-using Vivim.WebRtc;
-using Vivim.WebRtc.Ice;
+using Vivim.Transport.WebRtc;
+using Vivim.Transport.WebRtc.Ice;
 
 namespace Vivim.Transport.DataChannels;
 

@@ -9,8 +9,8 @@ using Vivim.Transport.Connections;
 using Vivim.Transport.Http;
 using Vivim.Transport.Libp2p;
 using Vivim.Transport.Tor;
-using Vivim.WebRtc;
-using Vivim.WebRtc.Ice;
+using Vivim.Transport.WebRtc;
+using Vivim.Transport.WebRtc.Ice;
 
 namespace Vivim.Transport.DataChannels;
 

@@ -2,12 +2,12 @@ using System.Net;
 using System.Security.Cryptography;
 using Vivim.Protocol;
 using Vivim.Protocol.Encoding;
-using Vivim.WebRtc.Channels;
-using Vivim.WebRtc.Dtls;
-using Vivim.WebRtc.Ice;
-using Vivim.WebRtc.Sdp;
+using Vivim.Transport.WebRtc.Channels;
+using Vivim.Transport.WebRtc.Dtls;
+using Vivim.Transport.WebRtc.Ice;
+using Vivim.Transport.WebRtc.Sdp;
 
-namespace Vivim.WebRtc;
+namespace Vivim.Transport.WebRtc;
 
 /// <summary>An open channel, and the path that it has opened on.</summary>
 /// <param name="Remote">The other end's address, or that of its TURN server.</param>

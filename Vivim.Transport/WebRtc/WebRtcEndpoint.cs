@@ -1,10 +1,10 @@
 using System.Net;
 using System.Net.Sockets;
 using Vivim.Protocol.Encoding;
-using Vivim.WebRtc.Ice;
-using Vivim.WebRtc.Sdp;
+using Vivim.Transport.WebRtc.Ice;
+using Vivim.Transport.WebRtc.Sdp;
 
-namespace Vivim.WebRtc;
+namespace Vivim.Transport.WebRtc;
 
 /// <summary>What all associations of an endpoint share.</summary>
 public sealed record WebRtcOptions

@@ -2,6 +2,8 @@ using System.CommandLine;
 using System.CommandLine.Help;
 using System.CommandLine.Parsing;
 using Vivim.Cli.Commands;
+using Vivim.Cli.Commands.Operating;
+using Vivim.Cli.Commands.Starting;
 using Vivim.Cli.Demo;
 using Vivim.Cli.Keys;
 using Vivim.Cli.Output;

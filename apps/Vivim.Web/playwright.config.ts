@@ -6,7 +6,7 @@ const HEADLESS_SHELL = "/usr/bin/chromium-headless-shell";
 
 export default defineConfig({
   testDir: "tests/e2e",
-  outputDir: "../artifacts/tests/web",
+  outputDir: "../../artifacts/tests/web",
   reporter: [["list"], ["./tests/support/e2e-reporter.ts"]],
   workers: 1,
   forbidOnly: Boolean(process.env.CI),

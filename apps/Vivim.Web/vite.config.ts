@@ -2,7 +2,7 @@ import tailwindcss from "@tailwindcss/vite";
 import react from "@vitejs/plugin-react";
 import { defineConfig } from "vite";
 import { VitePWA } from "vite-plugin-pwa";
-import { patchTsMls } from "../Vivim.Sdk/patch-ts-mls.ts";
+import { patchTsMls } from "../../libraries/typescript/patch-ts-mls.ts";
 import manifest from "./package.json" with { type: "json" };
 
 // Git looks for a file's earlier version by the end of its path, so the hash comes first.
@@ -42,7 +42,7 @@ export default defineConfig({
   worker: { format: "es" },
   server: {
     host: "127.0.0.1",
-    fs: { allow: [".", "../Vivim.Sdk"] },
+    fs: { allow: [".", "../../libraries/typescript"] },
     proxy: {
       "^/(vivim\\.v1\\.|v1/|events/|status)": {
         target: process.env.VIVIM_NODE_URL ?? "http://127.0.0.1:8080",

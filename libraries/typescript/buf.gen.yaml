@@ -1,6 +1,6 @@
 version: v2
 inputs:
-  - directory: ../Vivim.Protocol/protos
+  - directory: ../../Vivim.Protocol/protos
 plugins:
   - local: protoc-gen-es
     out: src/gen

@@ -82,12 +82,12 @@ function buildTypes(): void {
 /** The package has the version of the node, and no way into its internals. */
 function writeManifest(): void {
   const { name, description, license, type, sideEffects, engines, dependencies } = manifest;
-  const version = /<Version>(.+)<\/Version>/.exec(readFileSync("../Directory.Build.props", "utf8"))?.[1];
+  const version = /<Version>(.+)<\/Version>/.exec(readFileSync("../../Directory.Build.props", "utf8"))?.[1];
   const storage = Object.entries(manifest.imports["#storage"]).map(([platform, path]) => [platform, toBuilt(path)]);
   const exports = { ".": "./index.js", "./protos/*": toBuilt(manifest.exports["./protos/*"]) };
   const imports = { "#storage": Object.fromEntries(storage) };
   const built = { name, version, description, license, type, sideEffects, engines, exports, imports, dependencies };
   writeFileSync(`${PACKAGE}/package.json`, `${JSON.stringify(built, undefined, 2)}\n`);
   cpSync("README.md", `${PACKAGE}/README.md`);
-  cpSync("../LICENSE", `${PACKAGE}/LICENSE`);
+  cpSync("../../LICENSE", `${PACKAGE}/LICENSE`);
 }

@@ -3,11 +3,11 @@ import { execFileSync } from "node:child_process";
 import { hash } from "node:crypto";
 import { existsSync, globSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 
-const ERRORS = "../docs/spec/errors.md";
+const ERRORS = "../../docs/spec/errors.md";
 const STAMP = "src/gen/inputs.sha256";
 
 // npm's hidden lock file lists what is installed, which may lag behind package-lock.json.
-const protos = globSync("../Vivim.Protocol/protos/**/*.proto");
+const protos = globSync("../../Vivim.Protocol/protos/**/*.proto");
 const inputs = ["generate.ts", "buf.gen.yaml", "node_modules/.package-lock.json", ERRORS, ...protos];
 const digests = inputs
   .sort()

@@ -78,7 +78,7 @@ internal sealed class ChatBenchmark(WorkFolder folder, Uri http, Uri grpc, Vivim
     }
 
     private static PeerProcess StartBrowser() =>
-        new("tests/interop/node_modules/.bin/node", "Vivim.Web/tests/benchmarks/chat.ts");
+        new("Vivim.Tests/scripts/interop/node_modules/.bin/node", "apps/Vivim.Web/tests/benchmarks/chat.ts");
 
     private static async Task<long> ReadResidentMb(int processId)
     {

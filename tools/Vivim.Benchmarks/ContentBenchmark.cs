@@ -17,7 +17,7 @@ namespace Vivim.Benchmarks;
 /// What `-- content` prints. Rates and ratios are medians of the rounds, each of which measures the node and the bare server.
 /// </summary>
 /// <param name="BareCpuSecondsPerGibIn">What receiving, writing and syncing alone cost. The bare server hashes nothing.</param>
-/// <param name="ImporterCpuSecondsPerGib">Null if tests/interop is not installed. The CIDs of node and importer are compared.</param>
+/// <param name="ImporterCpuSecondsPerGib">Null if Vivim.Tests/scripts/interop is not installed. The CIDs of node and importer are compared.</param>
 /// <param name="RssAfterWarmUpMb">After 64 MiB in each direction.</param>
 internal sealed record ContentReport(
     double InMibPerSecond,
@@ -38,7 +38,7 @@ internal sealed record ContentReport(
 internal static class ContentBenchmark
 {
     private const int Mib = 1_024, WarmUpMib = 64, Rounds = 3;
-    private const string Interop = "tests/interop";
+    private const string Interop = "Vivim.Tests/scripts/interop";
 
     public static async Task<ContentReport> Run(CancellationToken cancellation)
     {

@@ -3,11 +3,11 @@ using Akka.Actor;
 using Google.Protobuf;
 using Vivim.Client;
 using Vivim.Faults.Processes;
-using Vivim.Messaging.Entities;
-using Vivim.Messaging.Tables;
-using Vivim.Messaging.V1;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
+using Vivim.Social.Messaging.Entities;
+using Vivim.Social.Messaging.Tables;
+using Vivim.Social.Messaging.V1;
 
 namespace Vivim.Benchmarks;
 

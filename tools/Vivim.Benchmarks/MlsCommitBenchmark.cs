@@ -12,7 +12,7 @@ namespace Vivim.Benchmarks;
 /// </summary>
 internal static class MlsCommitBenchmark
 {
-    private const string Node = "tests/interop/node_modules/.bin/node";
+    private const string Node = "Vivim.Tests/scripts/interop/node_modules/.bin/node";
     private const int Members = 200;
     private const int Trials = 21;
 
@@ -28,10 +28,10 @@ internal static class MlsCommitBenchmark
     {
         if (!File.Exists(Node))
         {
-            throw new FileNotFoundException("run tests/interop/install.sh, and start in the repository's root", Node);
+            throw new FileNotFoundException("run Vivim.Tests/scripts/interop/install.sh, and start in the repository's root", Node);
         }
 
-        using var tsMls = new PeerProcess(Node, "tests/interop/mls.mjs");
+        using var tsMls = new PeerProcess(Node, "Vivim.Tests/scripts/interop/mls.mjs");
         var ours = await CreateGroup(tsMls);
         var sparse = await Compare("sparse: one commit has added everyone", ours, tsMls);
         await FillTree(ours, tsMls);

@@ -1,7 +1,7 @@
 using System.Diagnostics;
+using Vivim.Chain.Trust.Scores;
 using Vivim.Cli.Load;
 using Vivim.Protocol;
-using Vivim.Trust.Scores;
 using FollowGraph = Vivim.Ledger.Graphs.FollowGraph;
 
 namespace Vivim.Benchmarks;

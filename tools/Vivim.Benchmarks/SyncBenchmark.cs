@@ -13,7 +13,7 @@ namespace Vivim.Benchmarks;
 /// </summary>
 internal static class SyncBenchmark
 {
-    private const string Node = "tests/interop/node_modules/.bin/node";
+    private const string Node = "Vivim.Tests/scripts/interop/node_modules/.bin/node";
     private const int Count = 1_000_000;
     private const int Trials = 5;
 
@@ -21,10 +21,10 @@ internal static class SyncBenchmark
     {
         if (!File.Exists(Node))
         {
-            throw new FileNotFoundException("run tests/interop/install.sh, and start in the repository's root", Node);
+            throw new FileNotFoundException("run Vivim.Tests/scripts/interop/install.sh, and start in the repository's root", Node);
         }
 
-        using var nostr = new PeerProcess(Node, "tests/interop/negentropy.mjs");
+        using var nostr = new PeerProcess(Node, "Vivim.Tests/scripts/interop/negentropy.mjs");
         var responder = new RangeSet(CreateItems([]));
         object[] cases =
         [
@@ -54,7 +54,7 @@ internal static class SyncBenchmark
         return new { name, ours = ours[Trials / 2], nostrTools = theirs.OrderBy(run => run.CpuMs).ElementAt(Trials / 2) };
     }
 
-    /// <summary>The items of tests/interop/negentropy.mjs, sorted.</summary>
+    /// <summary>The items of Vivim.Tests/scripts/interop/negentropy.mjs, sorted.</summary>
     private static RangeItem[] CreateItems(HashSet<int> missing)
     {
         var items = new RangeItem[Count - missing.Count];

@@ -59,7 +59,7 @@ internal static class TransportBenchmark
 {
     private const int Mb = 1_000_000, RoundMb = 200, FarMb = 50, Rounds = 5;
     private const int Pings = 1_000, Dials = 15, IdleConnections = 2_000, Waves = 2;
-    private const string Node = "tests/interop/node_modules/.bin/node";
+    private const string Node = "Vivim.Tests/scripts/interop/node_modules/.bin/node";
     private const string Tcp = "/ip4/127.0.0.1/tcp/0", WebSocket = "/ip4/127.0.0.1/tcp/0/ws";
 
     /// <summary>So long that the work of both sides adds less than one round trip.</summary>
@@ -93,7 +93,7 @@ internal static class TransportBenchmark
 
     public static async Task<WebSocketReport> RunWebSocket()
     {
-        if (!File.Exists(Node)) throw new FileNotFoundException("run tests/interop/install.sh, and start in the repository's root", Node);
+        if (!File.Exists(Node)) throw new FileNotFoundException("run Vivim.Tests/scripts/interop/install.sh, and start in the repository's root", Node);
         var memory = await MeasureMemory(WebSocket);
         using var rivals = await Rivals.Start(WebSocket);
         var rounds = await rivals.MeasureRounds();
@@ -115,7 +115,7 @@ internal static class TransportBenchmark
         typeof(TransportPeer).Assembly.Location,
         "transport-peer");
 
-    private static PeerProcess StartJs() => new(Node, "tests/interop/libp2p.mjs");
+    private static PeerProcess StartJs() => new(Node, "Vivim.Tests/scripts/interop/libp2p.mjs");
 
     private static async Task<Multiaddr> Listen(PeerProcess peer, string listen) =>
         Multiaddr.Parse($"{await peer.Ask("start", new { listen })}");

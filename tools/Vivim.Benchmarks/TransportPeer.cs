@@ -12,7 +12,7 @@ using Vivim.Transport.Scores;
 
 namespace Vivim.Benchmarks;
 
-/// <summary>Our transport behind the commands that the benchmark also gives to tests/interop/libp2p.mjs.</summary>
+/// <summary>Our transport behind the commands that the benchmark also gives to Vivim.Tests/scripts/interop/libp2p.mjs.</summary>
 internal sealed class TransportPeer : IAsyncDisposable
 {
     private const string Echo = "/echo/1.0.0";

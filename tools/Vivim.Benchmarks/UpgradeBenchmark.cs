@@ -18,7 +18,7 @@ internal sealed class UpgradeBenchmark(WorkFolder work, CancellationToken cancel
 
     private sealed record Start(double SecondsUntilReady, long PeakMegabytes);
 
-    /// <param name="release">The folder that tests/release.sh has built.</param>
+    /// <param name="release">The folder that Vivim.Tests/scripts/release.sh has built.</param>
     public static async Task<object> Run(string release, string graph, CancellationToken cancellation)
     {
         await using var work = await WorkFolder.CreateAsync();

@@ -53,7 +53,7 @@ internal static class WebRtcBenchmark
         double Median(Func<Round, double> figure) => Math.Round(rounds.Select(figure).Order().ElementAt(Rounds / 2), 1);
     }
 
-    private static PeerProcess StartAiortc() => new("/usr/bin/python3", "tests/interop/webrtc_aiortc.py");
+    private static PeerProcess StartAiortc() => new("/usr/bin/python3", "Vivim.Tests/scripts/interop/webrtc_aiortc.py");
 
     private static async Task<List<Round>> MeasureRounds()
     {

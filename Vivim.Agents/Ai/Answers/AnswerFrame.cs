@@ -1,4 +1,4 @@
-namespace Vivim.Ai.Answers;
+namespace Vivim.Agents.Ai.Answers;
 
 /// <summary>A whole answer in the caller's protocol, or one event of a stream.</summary>
 /// <param name="Name">The name of a server-sent event, or null.</param>

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 
-namespace Vivim.Ai.Answers;
+namespace Vivim.Agents.Ai.Answers;
 
 /// <summary>A piece of a model's answer, in no provider's format.</summary>
 internal abstract record AnswerPart;

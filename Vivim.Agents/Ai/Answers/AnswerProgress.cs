@@ -1,6 +1,6 @@
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Ai.Answers;
+namespace Vivim.Agents.Ai.Answers;
 
 /// <summary>What the ledger must know of an answer that is being read.</summary>
 internal sealed class AnswerProgress

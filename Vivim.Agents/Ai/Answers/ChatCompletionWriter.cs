@@ -1,9 +1,9 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using Vivim.Ai.Wire;
+using Vivim.Agents.Ai.Wire;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Ai.Answers;
+namespace Vivim.Agents.Ai.Answers;
 
 /// <summary>Writes a chat completion. Reasoning goes into the fields that other gateways and Google use for it.</summary>
 /// <param name="wantsUsage">Whether a stream ends with a chunk for the usage.</param>

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Ai.Answers;
+namespace Vivim.Agents.Ai.Answers;
 
 /// <summary>
 /// Puts one answer into the caller's protocol. Unless the caller streams, the only frame comes at the end.

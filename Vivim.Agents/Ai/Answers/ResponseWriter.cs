@@ -1,10 +1,10 @@
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
-using Vivim.Ai.Wire;
+using Vivim.Agents.Ai.Wire;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Ai.Answers;
+namespace Vivim.Agents.Ai.Answers;
 
 /// <summary>Writes a response: a list of items, and for a stream the events that build it.</summary>
 internal sealed class ResponseWriter(bool isStream) : IAnswerWriter

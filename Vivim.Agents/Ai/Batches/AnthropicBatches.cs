@@ -1,10 +1,10 @@
 using System.Net.Http.Json;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Vivim.Ai.Providers;
-using Vivim.Ai.Wire;
+using Vivim.Agents.Ai.Providers;
+using Vivim.Agents.Ai.Wire;
 
-namespace Vivim.Ai.Batches;
+namespace Vivim.Agents.Ai.Batches;
 
 /// <summary>The Message Batches API of Anthropic.</summary>
 internal sealed class AnthropicBatches : IBatchEndpoint

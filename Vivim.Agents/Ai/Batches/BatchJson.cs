@@ -1,10 +1,10 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Vivim.Ai.Providers;
-using Vivim.Ai.Wire;
+using Vivim.Agents.Ai.Providers;
+using Vivim.Agents.Ai.Wire;
 
-namespace Vivim.Ai.Batches;
+namespace Vivim.Agents.Ai.Batches;
 
 /// <summary>The JSON that both endpoints share.</summary>
 internal static class BatchJson

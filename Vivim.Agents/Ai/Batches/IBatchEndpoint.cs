@@ -1,7 +1,7 @@
-using Vivim.Ai.Providers;
+using Vivim.Agents.Ai.Providers;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Ai.Batches;
+namespace Vivim.Agents.Ai.Batches;
 
 internal sealed record BatchPrompt(string Id, string Text);
 

@@ -1,11 +1,11 @@
 using System.Net.Http.Json;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Vivim.Ai.Providers;
-using Vivim.Ai.Wire;
+using Vivim.Agents.Ai.Providers;
+using Vivim.Agents.Ai.Wire;
 using Vivim.Protocol.Errors;
 
-namespace Vivim.Ai.Batches;
+namespace Vivim.Agents.Ai.Batches;
 
 /// <summary>The Batch API of OpenAI: a file of requests goes in, and files of answers and of errors come out.</summary>
 internal sealed class OpenAiBatches : IBatchEndpoint

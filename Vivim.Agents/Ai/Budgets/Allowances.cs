@@ -2,7 +2,7 @@ using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Ai.Budgets;
+namespace Vivim.Agents.Ai.Budgets;
 
 /// <summary>
 /// The five meters of a key. Each counts within a period of the calendar in UTC, and a call belongs to the period of its start.

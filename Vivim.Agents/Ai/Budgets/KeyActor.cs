@@ -1,11 +1,11 @@
 using Akka.Actor;
 using Google.Protobuf;
 using Vivim.Actors.Serialization;
+using Vivim.Agents.Ai.Stores;
 using Vivim.Agents.Forms.V1;
-using Vivim.Ai.Stores;
 using Vivim.Protocol.Errors;
 
-namespace Vivim.Ai.Budgets;
+namespace Vivim.Agents.Ai.Budgets;
 
 /// <summary>
 /// The entity of one API key. It handles commands at once, and answers after their commit. Commands that arrive during a commit share

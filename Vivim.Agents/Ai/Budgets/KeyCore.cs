@@ -1,11 +1,11 @@
 using Google.Protobuf;
+using Vivim.Agents.Ai.Stores;
+using Vivim.Agents.Ai.Tables;
 using Vivim.Agents.Forms.V1;
-using Vivim.Ai.Stores;
-using Vivim.Ai.Tables;
 using Vivim.Protocol.Errors;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Ai.Budgets;
+namespace Vivim.Agents.Ai.Budgets;
 
 /// <summary>
 /// The ledger of one API key. It reserves a call's worst case before the call begins, so no call exceeds a limit.

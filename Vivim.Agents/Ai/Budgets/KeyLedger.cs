@@ -1,11 +1,11 @@
 using Akka.Actor;
 using Microsoft.Extensions.Logging;
+using Vivim.Agents.Ai.Stores;
 using Vivim.Agents.Forms.V1;
-using Vivim.Ai.Stores;
 using Vivim.Protocol.Errors;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Ai.Budgets;
+namespace Vivim.Agents.Ai.Budgets;
 
 /// <summary>A node's way to the keys: commands go to their entities, and reads come from a recent copy of the table. Thread-safe.</summary>
 /// <param name="region">Returns the shard region of the keys.</param>

@@ -5,7 +5,7 @@ using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Ai.Budgets;
+namespace Vivim.Agents.Ai.Budgets;
 
 /// <summary>What a key permits. A node applies these rules to choose a key, and the key's entity applies them again to decide.</summary>
 [Deterministic]

@@ -1,10 +1,10 @@
 using Microsoft.Extensions.Logging;
 using Vivim.Actors.Loops;
+using Vivim.Agents.Ai.Stores;
 using Vivim.Agents.Forms.V1;
-using Vivim.Ai.Stores;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Ai.Budgets;
+namespace Vivim.Agents.Ai.Budgets;
 
 /// <summary>What all provider keys together have used today, including reservations.</summary>
 /// <param name="BudgetMicros">The sum of the daily budgets of the keys that have one.</param>

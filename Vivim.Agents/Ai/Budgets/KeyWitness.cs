@@ -3,7 +3,7 @@ using Vivim.Actors.Parts;
 using Vivim.Agents.Forms.V1;
 using Vivim.Protocol;
 
-namespace Vivim.Ai.Budgets;
+namespace Vivim.Agents.Ai.Budgets;
 
 /// <summary>
 /// The furthest state of each key that this node has seen, kept in a file of its own.

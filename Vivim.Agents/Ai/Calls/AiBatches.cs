@@ -1,14 +1,14 @@
 using Google.Protobuf;
+using Vivim.Agents.Ai.Batches;
+using Vivim.Agents.Ai.Budgets;
+using Vivim.Agents.Ai.Prices;
+using Vivim.Agents.Ai.Providers;
+using Vivim.Agents.Ai.Stores;
 using Vivim.Agents.Forms.V1;
-using Vivim.Ai.Batches;
-using Vivim.Ai.Budgets;
-using Vivim.Ai.Prices;
-using Vivim.Ai.Providers;
-using Vivim.Ai.Stores;
 using Vivim.Protocol.Errors;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Ai.Calls;
+namespace Vivim.Agents.Ai.Calls;
 
 /// <summary>Sends prompts to a provider's batch endpoint. Each prompt is a call of its own in the ledger, at the batch's price.</summary>
 public sealed class AiBatches

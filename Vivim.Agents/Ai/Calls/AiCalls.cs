@@ -1,17 +1,17 @@
 using System.Data.Common;
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
+using Vivim.Agents.Ai.Budgets;
+using Vivim.Agents.Ai.Items;
+using Vivim.Agents.Ai.Prices;
+using Vivim.Agents.Ai.Providers;
+using Vivim.Agents.Ai.Secrets;
+using Vivim.Agents.Ai.Settings;
 using Vivim.Agents.Forms.V1;
-using Vivim.Ai.Budgets;
-using Vivim.Ai.Items;
-using Vivim.Ai.Prices;
-using Vivim.Ai.Providers;
-using Vivim.Ai.Secrets;
-using Vivim.Ai.Settings;
 using Vivim.Protocol.Errors;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Ai.Calls;
+namespace Vivim.Agents.Ai.Calls;
 
 /// <summary>
 /// Calls models within the budgets of the keys (docs/guides/ai.md). Every call is logged before it begins.

@@ -3,7 +3,7 @@ using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Ai.Calls;
+namespace Vivim.Agents.Ai.Calls;
 
 /// <summary>Counts this node's attempts at providers. The metrics are public, so no label names a key or a caller.</summary>
 internal sealed class AiMeter

@@ -1,14 +1,14 @@
+using Vivim.Agents.Ai.Answers;
+using Vivim.Agents.Ai.Budgets;
+using Vivim.Agents.Ai.Embeddings;
+using Vivim.Agents.Ai.Exchanges;
+using Vivim.Agents.Ai.Providers;
+using Vivim.Agents.Ai.Settings;
 using Vivim.Agents.Forms.V1;
-using Vivim.Ai.Answers;
-using Vivim.Ai.Budgets;
-using Vivim.Ai.Embeddings;
-using Vivim.Ai.Exchanges;
-using Vivim.Ai.Providers;
-using Vivim.Ai.Settings;
 using Vivim.Protocol.Errors;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Ai.Calls;
+namespace Vivim.Agents.Ai.Calls;
 
 /// <summary>What every attempt needs of its node.</summary>
 internal sealed record AttemptContext(

@@ -1,11 +1,11 @@
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
-using Vivim.Ai.Answers;
-using Vivim.Ai.Providers;
+using Vivim.Agents.Ai.Answers;
+using Vivim.Agents.Ai.Providers;
 using Vivim.Protocol.Errors;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Ai.Calls;
+namespace Vivim.Agents.Ai.Calls;
 
 /// <summary>
 /// Takes a call through its routes until one answers: reserve, call, settle.

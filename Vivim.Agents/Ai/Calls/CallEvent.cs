@@ -1,8 +1,8 @@
 using System.Text.Json;
-using Vivim.Ai.Answers;
+using Vivim.Agents.Ai.Answers;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Ai.Calls;
+namespace Vivim.Agents.Ai.Calls;
 
 /// <summary>A step of a call. Attempts start until one answers. The last frame comes after the settlement.</summary>
 public abstract record CallEvent;

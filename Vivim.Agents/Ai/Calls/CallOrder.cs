@@ -2,7 +2,7 @@ using Google.Protobuf;
 using Vivim.Protocol.Errors;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Ai.Calls;
+namespace Vivim.Agents.Ai.Calls;
 
 /// <summary>Who wants a call, and at which models.</summary>
 /// <param name="Model">

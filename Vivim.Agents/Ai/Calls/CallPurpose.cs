@@ -1,4 +1,4 @@
-namespace Vivim.Ai.Calls;
+namespace Vivim.Agents.Ai.Calls;
 
 /// <summary>What the node calls a model for. The names are stored in lower case.</summary>
 public enum CallPurpose

@@ -1,10 +1,10 @@
 using System.Text.Json.Nodes;
-using Vivim.Ai.Budgets;
-using Vivim.Ai.Wire;
+using Vivim.Agents.Ai.Budgets;
+using Vivim.Agents.Ai.Wire;
 using Vivim.Protocol;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Ai.Calls;
+namespace Vivim.Agents.Ai.Calls;
 
 /// <summary>What an attempt has cost, and what is left afterwards.</summary>
 /// <param name="Key">The virtual key if there is one, or else the provider key.</param>

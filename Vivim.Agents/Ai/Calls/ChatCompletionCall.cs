@@ -1,9 +1,9 @@
-using Vivim.Ai.Answers;
-using Vivim.Ai.Exchanges;
-using Vivim.Ai.Prompts;
-using Vivim.Ai.Providers;
+using Vivim.Agents.Ai.Answers;
+using Vivim.Agents.Ai.Exchanges;
+using Vivim.Agents.Ai.Prompts;
+using Vivim.Agents.Ai.Providers;
 
-namespace Vivim.Ai.Calls;
+namespace Vivim.Agents.Ai.Calls;
 
 /// <summary>A request of <c>/v1/chat/completions</c>.</summary>
 public sealed class ChatCompletionCall : GenerationCall

@@ -1,13 +1,13 @@
 using System.Text.Json;
-using Vivim.Ai.Embeddings;
-using Vivim.Ai.Exchanges;
-using Vivim.Ai.Prices;
-using Vivim.Ai.Providers;
-using Vivim.Ai.Settings;
-using Vivim.Ai.Wire;
+using Vivim.Agents.Ai.Embeddings;
+using Vivim.Agents.Ai.Exchanges;
+using Vivim.Agents.Ai.Prices;
+using Vivim.Agents.Ai.Providers;
+using Vivim.Agents.Ai.Settings;
+using Vivim.Agents.Ai.Wire;
 using Vivim.Protocol;
 
-namespace Vivim.Ai.Calls;
+namespace Vivim.Agents.Ai.Calls;
 
 /// <summary>A request of <c>/v1/embeddings</c>.</summary>
 public sealed class EmbeddingCall : ModelCall

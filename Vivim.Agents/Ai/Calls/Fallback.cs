@@ -1,8 +1,8 @@
 using Microsoft.Extensions.Logging;
-using Vivim.Ai.Settings;
+using Vivim.Agents.Ai.Settings;
 using Vivim.Protocol.Errors;
 
-namespace Vivim.Ai.Calls;
+namespace Vivim.Agents.Ai.Calls;
 
 /// <summary>Chooses one call's next route: each in turn, and then again those whose failure may pass.</summary>
 internal sealed class Fallback(IReadOnlyList<Route> routes, AiSettings settings, AiMeter meter, ILogger log)

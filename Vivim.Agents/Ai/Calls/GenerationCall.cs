@@ -1,9 +1,9 @@
 using System.Text.Json;
-using Vivim.Ai.Exchanges;
-using Vivim.Ai.Settings;
-using Vivim.Ai.Wire;
+using Vivim.Agents.Ai.Exchanges;
+using Vivim.Agents.Ai.Settings;
+using Vivim.Agents.Ai.Wire;
 
-namespace Vivim.Ai.Calls;
+namespace Vivim.Agents.Ai.Calls;
 
 /// <summary>A request that makes a model write: a chat completion or a response.</summary>
 public abstract class GenerationCall : ModelCall

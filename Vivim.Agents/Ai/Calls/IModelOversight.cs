@@ -1,6 +1,6 @@
 using Vivim.Protocol.V1;
 
-namespace Vivim.Ai.Calls;
+namespace Vivim.Agents.Ai.Calls;
 
 /// <summary>The emergency stop and the decision log, as <see cref="ModelGate"/> needs them. Thread-safe.</summary>
 internal interface IModelOversight

@@ -1,8 +1,8 @@
-using Vivim.Ai.Exchanges;
-using Vivim.Ai.Settings;
-using Vivim.Ai.Wire;
+using Vivim.Agents.Ai.Exchanges;
+using Vivim.Agents.Ai.Settings;
+using Vivim.Agents.Ai.Wire;
 
-namespace Vivim.Ai.Calls;
+namespace Vivim.Agents.Ai.Calls;
 
 /// <summary>One attempt's exchange, and the most that it can cost.</summary>
 internal sealed record PreparedAttempt(Exchange Exchange, CallSize Size, long MaxAnswerBytes);

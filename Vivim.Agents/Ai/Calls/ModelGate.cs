@@ -1,14 +1,14 @@
 using System.Data.Common;
 using Microsoft.Extensions.Logging;
+using Vivim.Agents.Ai.Dialects;
+using Vivim.Agents.Ai.Providers;
+using Vivim.Agents.Ai.Secrets;
+using Vivim.Agents.Ai.Settings;
 using Vivim.Agents.Forms.V1;
-using Vivim.Ai.Dialects;
-using Vivim.Ai.Providers;
-using Vivim.Ai.Secrets;
-using Vivim.Ai.Settings;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Ai.Calls;
+namespace Vivim.Agents.Ai.Calls;
 
 /// <summary>
 /// The only way to a provider. It hands out a client once the stop is ruled out, and the node's own call is in the

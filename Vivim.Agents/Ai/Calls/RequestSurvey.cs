@@ -1,11 +1,11 @@
 using System.Text.Json;
-using Vivim.Ai.Prices;
-using Vivim.Ai.Prompts;
-using Vivim.Ai.Wire;
+using Vivim.Agents.Ai.Prices;
+using Vivim.Agents.Ai.Prompts;
+using Vivim.Agents.Ai.Wire;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 
-namespace Vivim.Ai.Calls;
+namespace Vivim.Agents.Ai.Calls;
 
 /// <summary>How much of a named item a request brings along.</summary>
 internal enum ItemContent

@@ -1,11 +1,11 @@
+using Vivim.Agents.Ai.Budgets;
+using Vivim.Agents.Ai.Dialects;
+using Vivim.Agents.Ai.Prices;
 using Vivim.Agents.Forms.V1;
-using Vivim.Ai.Budgets;
-using Vivim.Ai.Dialects;
-using Vivim.Ai.Prices;
 using Vivim.Protocol.Errors;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Ai.Calls;
+namespace Vivim.Agents.Ai.Calls;
 
 /// <summary>The most tokens that a call can count for.</summary>
 internal readonly record struct CallSize(long InputTokens, long OutputTokens);

@@ -1,16 +1,16 @@
 using System.Runtime.InteropServices;
 using System.Text.Json;
-using Vivim.Ai.Answers;
-using Vivim.Ai.Exchanges;
-using Vivim.Ai.Items;
-using Vivim.Ai.Prices;
-using Vivim.Ai.Prompts;
-using Vivim.Ai.Providers;
-using Vivim.Ai.Wire;
+using Vivim.Agents.Ai.Answers;
+using Vivim.Agents.Ai.Exchanges;
+using Vivim.Agents.Ai.Items;
+using Vivim.Agents.Ai.Prices;
+using Vivim.Agents.Ai.Prompts;
+using Vivim.Agents.Ai.Providers;
+using Vivim.Agents.Ai.Wire;
 using Vivim.Protocol.Errors;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Ai.Calls;
+namespace Vivim.Agents.Ai.Calls;
 
 /// <summary>
 /// A request of <c>/v1/responses</c>. It may refer to what earlier responses of the same key have stored.

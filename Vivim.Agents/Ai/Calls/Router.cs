@@ -1,11 +1,11 @@
-using Vivim.Ai.Budgets;
-using Vivim.Ai.Dialects;
-using Vivim.Ai.Prices;
-using Vivim.Ai.Providers;
+using Vivim.Agents.Ai.Budgets;
+using Vivim.Agents.Ai.Dialects;
+using Vivim.Agents.Ai.Prices;
+using Vivim.Agents.Ai.Providers;
 using Vivim.Protocol.Errors;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Ai.Calls;
+namespace Vivim.Agents.Ai.Calls;
 
 /// <summary>A provider key and a model that could serve a call.</summary>
 internal sealed record Route(V1.ApiKey Key, string Model, V1.ModelPrice Price)

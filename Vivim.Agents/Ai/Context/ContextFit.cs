@@ -2,7 +2,7 @@ using Vivim.Agents.Forms.V1;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Ai.Context;
+namespace Vivim.Agents.Ai.Context;
 
 /// <summary>
 /// Fits a prompt into a budget of tokens, by dropping whole items: the notes beyond their share, the earlier exchanges,

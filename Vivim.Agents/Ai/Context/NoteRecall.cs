@@ -1,13 +1,13 @@
 using System.Numerics.Tensors;
 using System.Text;
 using Microsoft.Extensions.Caching.Memory;
-using Vivim.Ai.Embeddings;
-using Vivim.Ai.Stores;
+using Vivim.Agents.Ai.Embeddings;
+using Vivim.Agents.Ai.Stores;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Ai.Context;
+namespace Vivim.Agents.Ai.Context;
 
 /// <summary>
 /// Finds notes by their meaning and their words. Vectors are only cached, so a change of the model needs no migration.

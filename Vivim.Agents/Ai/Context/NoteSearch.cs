@@ -1,7 +1,7 @@
 using System.Text;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Ai.Context;
+namespace Vivim.Agents.Ai.Context;
 
 /// <summary>Ranks an owner's few notes by their meaning, and by the words that they share with a query.</summary>
 internal static class NoteSearch

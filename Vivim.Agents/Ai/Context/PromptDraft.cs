@@ -2,7 +2,7 @@ using Microsoft.Extensions.AI;
 using Vivim.Agents.Forms.V1;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Ai.Context;
+namespace Vivim.Agents.Ai.Context;
 
 /// <summary>All that a model could be told, split into the items that <see cref="ContextFit"/> may drop.</summary>
 internal sealed class PromptDraft

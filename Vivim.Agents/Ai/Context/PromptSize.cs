@@ -1,10 +1,10 @@
 using System.Text;
 using Microsoft.Extensions.AI;
-using Vivim.Ai.Calls;
-using Vivim.Ai.Prices;
-using Vivim.Ai.Turns;
+using Vivim.Agents.Ai.Calls;
+using Vivim.Agents.Ai.Prices;
+using Vivim.Agents.Ai.Turns;
 
-namespace Vivim.Ai.Context;
+namespace Vivim.Agents.Ai.Context;
 
 /// <summary>Measures a prompt by the text that the model reads, and not by the JSON that carries it.</summary>
 internal static class PromptSize

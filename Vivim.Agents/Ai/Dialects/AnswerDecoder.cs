@@ -1,8 +1,8 @@
 using System.Security.Cryptography;
 using System.Text.Json;
-using Vivim.Ai.Answers;
+using Vivim.Agents.Ai.Answers;
 
-namespace Vivim.Ai.Dialects;
+namespace Vivim.Agents.Ai.Dialects;
 
 /// <summary>Reads one answer in a provider's protocol, whole or streamed.</summary>
 internal abstract class AnswerDecoder

@@ -1,10 +1,10 @@
 using System.Text;
 using System.Text.Json;
-using Vivim.Ai.Answers;
-using Vivim.Ai.Providers;
-using Vivim.Ai.Wire;
+using Vivim.Agents.Ai.Answers;
+using Vivim.Agents.Ai.Providers;
+using Vivim.Agents.Ai.Wire;
 
-namespace Vivim.Ai.Dialects;
+namespace Vivim.Agents.Ai.Dialects;
 
 /// <summary>Reads a chat completion, also in Mistral's form, whose content may be a list of chunks.</summary>
 internal sealed class ChatDecoder : AnswerDecoder

@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
-using Vivim.Ai.Prompts;
-using Vivim.Ai.Wire;
+using Vivim.Agents.Ai.Prompts;
+using Vivim.Agents.Ai.Wire;
 
-namespace Vivim.Ai.Dialects;
+namespace Vivim.Agents.Ai.Dialects;
 
 /// <summary>Writes a request for a chat completion, for a server that may not know responses.</summary>
 internal class ChatEncoder(Prompt prompt) : RequestEncoder(prompt)

@@ -1,12 +1,12 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Vivim.Ai.Answers;
-using Vivim.Ai.Providers;
-using Vivim.Ai.Wire;
+using Vivim.Agents.Ai.Answers;
+using Vivim.Agents.Ai.Providers;
+using Vivim.Agents.Ai.Wire;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Ai.Dialects;
+namespace Vivim.Agents.Ai.Dialects;
 
 /// <summary>Reads an answer of Anthropic's Messages API.</summary>
 internal sealed class ClaudeDecoder : AnswerDecoder

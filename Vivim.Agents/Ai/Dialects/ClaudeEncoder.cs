@@ -1,10 +1,10 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Vivim.Ai.Prompts;
-using Vivim.Ai.Wire;
+using Vivim.Agents.Ai.Prompts;
+using Vivim.Agents.Ai.Wire;
 
-namespace Vivim.Ai.Dialects;
+namespace Vivim.Agents.Ai.Dialects;
 
 /// <summary>Writes a request for Anthropic's Messages API.</summary>
 internal sealed partial class ClaudeEncoder(Prompt prompt) : RequestEncoder(prompt)

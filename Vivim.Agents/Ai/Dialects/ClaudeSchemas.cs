@@ -1,8 +1,8 @@
 using System.Text.Json;
-using Vivim.Ai.Prompts;
-using Vivim.Ai.Wire;
+using Vivim.Agents.Ai.Prompts;
+using Vivim.Agents.Ai.Wire;
 
-namespace Vivim.Ai.Dialects;
+namespace Vivim.Agents.Ai.Dialects;
 
 /// <summary>
 /// Claude enforces only a subset of JSON Schema, and refuses a strict tool beyond it.

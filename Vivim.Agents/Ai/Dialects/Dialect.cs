@@ -1,7 +1,7 @@
-using Vivim.Ai.Prompts;
-using Vivim.Ai.Providers;
+using Vivim.Agents.Ai.Prompts;
+using Vivim.Agents.Ai.Providers;
 
-namespace Vivim.Ai.Dialects;
+namespace Vivim.Agents.Ai.Dialects;
 
 /// <summary>Chooses the translation for a provider.</summary>
 internal static class Dialect

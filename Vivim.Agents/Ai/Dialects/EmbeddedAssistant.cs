@@ -1,12 +1,12 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Vivim.Ai.Prompts;
-using Vivim.Ai.Tools;
-using Vivim.Ai.Wire;
+using Vivim.Agents.Ai.Prompts;
+using Vivim.Agents.Ai.Tools;
+using Vivim.Agents.Ai.Wire;
 using Vivim.Protocol.Keys;
 
-namespace Vivim.Ai.Dialects;
+namespace Vivim.Agents.Ai.Dialects;
 
 /// <summary>The embedded model's next move: a text, the call of a tool, or both.</summary>
 internal sealed record EmbeddedStep(string Text, string? Tool = null, string Arguments = "{}");

@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Vivim.Ai.Wire;
+using Vivim.Agents.Ai.Wire;
 
-namespace Vivim.Ai.Dialects;
+namespace Vivim.Agents.Ai.Dialects;
 
 /// <summary>A tool that a phrase asks for.</summary>
 internal sealed record PhraseCall(string Tool, JsonObject Arguments)

@@ -1,8 +1,8 @@
 using System.Text.Json;
-using Vivim.Ai.Tools;
-using Vivim.Ai.Wire;
+using Vivim.Agents.Ai.Tools;
+using Vivim.Agents.Ai.Wire;
 
-namespace Vivim.Ai.Dialects;
+namespace Vivim.Agents.Ai.Dialects;
 
 /// <summary>Puts a tool's result into words for the embedded model, which shows no JSON and no schema error.</summary>
 internal static class EmbeddedProse

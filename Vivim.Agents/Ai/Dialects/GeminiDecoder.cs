@@ -1,9 +1,9 @@
 using System.Text.Json;
-using Vivim.Ai.Answers;
-using Vivim.Ai.Providers;
-using Vivim.Ai.Wire;
+using Vivim.Agents.Ai.Answers;
+using Vivim.Agents.Ai.Providers;
+using Vivim.Agents.Ai.Wire;
 
-namespace Vivim.Ai.Dialects;
+namespace Vivim.Agents.Ai.Dialects;
 
 /// <summary>Reads an answer of Google's generateContent. A stream's messages have the form of a whole answer.</summary>
 internal sealed class GeminiDecoder : AnswerDecoder

@@ -1,9 +1,9 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using Vivim.Ai.Prompts;
-using Vivim.Ai.Wire;
+using Vivim.Agents.Ai.Prompts;
+using Vivim.Agents.Ai.Wire;
 
-namespace Vivim.Ai.Dialects;
+namespace Vivim.Agents.Ai.Dialects;
 
 /// <summary>Writes a request for Google's generateContent. Its default service tier is the standard one.</summary>
 internal sealed class GeminiEncoder(Prompt prompt) : RequestEncoder(prompt)

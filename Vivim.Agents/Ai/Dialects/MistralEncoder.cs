@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
-using Vivim.Ai.Prompts;
+using Vivim.Agents.Ai.Prompts;
 
-namespace Vivim.Ai.Dialects;
+namespace Vivim.Agents.Ai.Dialects;
 
 /// <summary>Writes Mistral's form of a chat completion. Mistral refuses every field that it does not know.</summary>
 internal sealed class MistralEncoder(Prompt prompt) : ChatEncoder(prompt)

@@ -1,9 +1,9 @@
 using System.Text.Json.Nodes;
-using Vivim.Ai.Prompts;
-using Vivim.Ai.Providers;
-using Vivim.Ai.Wire;
+using Vivim.Agents.Ai.Prompts;
+using Vivim.Agents.Ai.Providers;
+using Vivim.Agents.Ai.Wire;
 
-namespace Vivim.Ai.Dialects;
+namespace Vivim.Agents.Ai.Dialects;
 
 /// <summary>
 /// Writes a request for Ollama's own chat route. Its OpenAI route has no way to set the context's size.

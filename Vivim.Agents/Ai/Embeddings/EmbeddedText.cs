@@ -1,6 +1,6 @@
 using System.Numerics.Tensors;
 
-namespace Vivim.Ai.Embeddings;
+namespace Vivim.Agents.Ai.Embeddings;
 
 /// <summary>As much of a text as the model reads at once, with its unit vector.</summary>
 internal sealed record Passage(int[] Tokens, float[] Vector);

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 using Vivim.Actors.Dispatch;
 using Vivim.Protocol.Errors;
 
-namespace Vivim.Ai.Embeddings;
+namespace Vivim.Agents.Ai.Embeddings;
 
 /// <summary>
 /// Embeds texts on a thread of its own, so that it takes at most one core and none of the chain's threads.

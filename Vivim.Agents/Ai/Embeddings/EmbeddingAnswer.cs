@@ -1,11 +1,11 @@
 using System.Buffers;
 using System.Runtime.InteropServices;
 using System.Text.Json;
-using Vivim.Ai.Dialects;
-using Vivim.Ai.Prices;
-using Vivim.Ai.Wire;
+using Vivim.Agents.Ai.Dialects;
+using Vivim.Agents.Ai.Prices;
+using Vivim.Agents.Ai.Wire;
 
-namespace Vivim.Ai.Embeddings;
+namespace Vivim.Agents.Ai.Embeddings;
 
 /// <summary>The embedded model's answer to a request of <c>/v1/embeddings</c>.</summary>
 internal sealed class EmbeddingAnswer

@@ -1,9 +1,9 @@
 using System.Security.Cryptography;
 using System.Text.Json;
-using Vivim.Ai.Wire;
+using Vivim.Agents.Ai.Wire;
 using Vivim.Protocol;
 
-namespace Vivim.Ai.Embeddings;
+namespace Vivim.Agents.Ai.Embeddings;
 
 /// <summary>The files of a sentence model, laid out as in a repository of Sentence Transformers.</summary>
 internal sealed record EmbeddingModelFiles(string Folder)

@@ -1,7 +1,7 @@
 using System.Numerics.Tensors;
 using Microsoft.ML.OnnxRuntime;
 
-namespace Vivim.Ai.Embeddings;
+namespace Vivim.Agents.Ai.Embeddings;
 
 /// <summary>A sentence model on ONNX Runtime. It computes on the calling thread alone.</summary>
 internal sealed class SentenceModel : IDisposable

@@ -3,7 +3,7 @@ using ICU4N.Text;
 using Microsoft.ML.Tokenizers;
 using Vivim.Protocol;
 
-namespace Vivim.Ai.Embeddings;
+namespace Vivim.Agents.Ai.Embeddings;
 
 /// <summary>Turns texts into the token ids of a sentence model.</summary>
 internal abstract partial class TextTokenizer

@@ -1,11 +1,11 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Vivim.Ai.Answers;
-using Vivim.Ai.Providers;
-using Vivim.Ai.Wire;
+using Vivim.Agents.Ai.Answers;
+using Vivim.Agents.Ai.Providers;
+using Vivim.Agents.Ai.Wire;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Ai.Exchanges;
+namespace Vivim.Agents.Ai.Exchanges;
 
 /// <summary>Passes a chat completion between a caller and a provider that both speak that protocol.</summary>
 /// <param name="wantsUsage">Whether the caller has asked for a stream's usage. The node always does.</param>

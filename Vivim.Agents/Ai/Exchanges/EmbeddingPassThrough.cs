@@ -1,11 +1,11 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Vivim.Ai.Answers;
-using Vivim.Ai.Providers;
-using Vivim.Ai.Wire;
+using Vivim.Agents.Ai.Answers;
+using Vivim.Agents.Ai.Providers;
+using Vivim.Agents.Ai.Wire;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Ai.Exchanges;
+namespace Vivim.Agents.Ai.Exchanges;
 
 /// <summary>Passes embeddings between a caller and a provider.</summary>
 internal sealed class EmbeddingPassThrough(ProviderRequest request) : Exchange(request, new())

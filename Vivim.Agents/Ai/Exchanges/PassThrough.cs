@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
-using Vivim.Ai.Wire;
+using Vivim.Agents.Ai.Wire;
 
-namespace Vivim.Ai.Exchanges;
+namespace Vivim.Agents.Ai.Exchanges;
 
 /// <summary>Changes single fields of JSON that otherwise passes the node as it is.</summary>
 internal static class PassThrough

@@ -1,13 +1,13 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Vivim.Ai.Answers;
-using Vivim.Ai.Dialects;
-using Vivim.Ai.Prompts;
-using Vivim.Ai.Providers;
-using Vivim.Ai.Wire;
+using Vivim.Agents.Ai.Answers;
+using Vivim.Agents.Ai.Dialects;
+using Vivim.Agents.Ai.Prompts;
+using Vivim.Agents.Ai.Providers;
+using Vivim.Agents.Ai.Wire;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Ai.Exchanges;
+namespace Vivim.Agents.Ai.Exchanges;
 
 /// <summary>An exchange with a provider that speaks another protocol than the caller.</summary>
 internal sealed class TranslatedExchange(

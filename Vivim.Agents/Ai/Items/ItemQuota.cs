@@ -2,11 +2,11 @@ using System.Collections.Concurrent;
 using Vivim.Actors.Disks;
 using Vivim.Actors.Loops;
 using Vivim.Actors.Residents;
-using Vivim.Ai.Stores;
-using Vivim.Ai.Tables;
+using Vivim.Agents.Ai.Stores;
+using Vivim.Agents.Ai.Tables;
 using Vivim.Protocol.Errors;
 
-namespace Vivim.Ai.Items;
+namespace Vivim.Agents.Ai.Items;
 
 /// <summary>
 /// Bounds the stored items of each virtual key, and of all. It refuses a request before it is paid for, and deletes

@@ -1,10 +1,10 @@
 using System.Security.Cryptography;
 using System.Text;
-using Vivim.Ai.Stores;
-using Vivim.Ai.Tables;
+using Vivim.Agents.Ai.Stores;
+using Vivim.Agents.Ai.Tables;
 using Vivim.Protocol.Errors;
 
-namespace Vivim.Ai.Items;
+namespace Vivim.Agents.Ai.Items;
 
 /// <summary>A response, or an item of its output, that a later request may name.</summary>
 /// <param name="Owner">The virtual key that has paid for it.</param>

@@ -1,11 +1,11 @@
 using Microsoft.Extensions.Logging;
+using Vivim.Agents.Ai.Budgets;
+using Vivim.Agents.Ai.Calls;
 using Vivim.Agents.Forms.V1;
-using Vivim.Ai.Budgets;
-using Vivim.Ai.Calls;
 using Vivim.Protocol.Errors;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Ai.Keys;
+namespace Vivim.Agents.Ai.Keys;
 
 /// <summary>
 /// Gives each worker type the least key that does its job: a virtual key without a secret, for one worker type and one model.

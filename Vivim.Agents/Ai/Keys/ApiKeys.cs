@@ -1,14 +1,14 @@
+using Vivim.Agents.Ai.Budgets;
+using Vivim.Agents.Ai.Dialects;
+using Vivim.Agents.Ai.Prices;
+using Vivim.Agents.Ai.Secrets;
+using Vivim.Agents.Ai.Stores;
+using Vivim.Agents.Ai.Tables;
 using Vivim.Agents.Forms.V1;
-using Vivim.Ai.Budgets;
-using Vivim.Ai.Dialects;
-using Vivim.Ai.Prices;
-using Vivim.Ai.Secrets;
-using Vivim.Ai.Stores;
-using Vivim.Ai.Tables;
 using Vivim.Protocol.Errors;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Ai.Keys;
+namespace Vivim.Agents.Ai.Keys;
 
 /// <summary>
 /// Administers the cluster's API keys. keys.proto describes each operation.

@@ -1,11 +1,11 @@
 using System.Collections.Concurrent;
+using Vivim.Agents.Ai.Budgets;
+using Vivim.Agents.Ai.Calls;
 using Vivim.Agents.Forms.V1;
-using Vivim.Ai.Budgets;
-using Vivim.Ai.Calls;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Ai.Keys;
+namespace Vivim.Agents.Ai.Keys;
 
 /// <summary>What the chat or an agent may spend in a day.</summary>
 /// <param name="Holder">For the operator's eyes.</param>

@@ -1,12 +1,12 @@
-using Vivim.Ai.Budgets;
-using Vivim.Ai.Calls;
-using Vivim.Ai.Providers;
+using Vivim.Agents.Ai.Budgets;
+using Vivim.Agents.Ai.Calls;
+using Vivim.Agents.Ai.Providers;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Input;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Ai.Keys;
+namespace Vivim.Agents.Ai.Keys;
 
 /// <summary>
 /// Checks what an operator says of a key. Every method throws <see cref="CallRefusedException"/>, mostly INVALID_ARGUMENT.

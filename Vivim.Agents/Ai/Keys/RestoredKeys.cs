@@ -1,12 +1,12 @@
 using Google.Protobuf;
 using Microsoft.Extensions.Logging;
 using Vivim.Actors.Parts;
+using Vivim.Agents.Ai.Dialects;
+using Vivim.Agents.Ai.Tables;
 using Vivim.Agents.Forms.V1;
-using Vivim.Ai.Dialects;
-using Vivim.Ai.Tables;
 using Vivim.Storage.Tables;
 
-namespace Vivim.Ai.Keys;
+namespace Vivim.Agents.Ai.Keys;
 
 /// <summary>Locks the keys that a restore brings back: they may have been revoked, rotated or spent since.</summary>
 internal static class RestoredKeys

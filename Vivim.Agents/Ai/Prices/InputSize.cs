@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Text.Json;
 
-namespace Vivim.Ai.Prices;
+namespace Vivim.Agents.Ai.Prices;
 
 /// <summary>Collects what a request's input counts for, before the model and its tokenizer are known.</summary>
 internal sealed class InputSize

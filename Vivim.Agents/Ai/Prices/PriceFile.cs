@@ -1,12 +1,12 @@
 using System.Text.Json;
 using Google.Protobuf;
 using Vivim.Actors.Settings;
-using Vivim.Ai.Providers;
-using Vivim.Ai.Wire;
+using Vivim.Agents.Ai.Providers;
+using Vivim.Agents.Ai.Wire;
 using Vivim.Protocol;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Ai.Prices;
+namespace Vivim.Agents.Ai.Prices;
 
 /// <summary>Reads a price table. A slip in it would make calls free or cheap, so nothing is guessed.</summary>
 internal static class PriceFile

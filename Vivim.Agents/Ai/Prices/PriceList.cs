@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Ai.Prices;
+namespace Vivim.Agents.Ai.Prices;
 
 /// <summary>The price table, and what a call costs by it.</summary>
 internal sealed partial class PriceList(V1.PriceTable table)

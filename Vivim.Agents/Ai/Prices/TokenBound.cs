@@ -1,7 +1,7 @@
 using System.Text;
 using Microsoft.ML.Tokenizers;
 
-namespace Vivim.Ai.Prices;
+namespace Vivim.Agents.Ai.Prices;
 
 /// <summary>
 /// Counts input tokens so that the count is never too low. It uses a model's tokenizer if that is public.

@@ -1,6 +1,6 @@
-using Vivim.Ai.Wire;
+using Vivim.Agents.Ai.Wire;
 
-namespace Vivim.Ai.Prompts;
+namespace Vivim.Agents.Ai.Prompts;
 
 /// <summary>Reads a request for a chat completion.</summary>
 internal sealed class ChatPromptReader(RequestJson request, string provider) : PromptReader(request, provider)

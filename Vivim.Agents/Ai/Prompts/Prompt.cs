@@ -1,9 +1,9 @@
 using System.Text.Json;
-using Vivim.Ai.Wire;
+using Vivim.Agents.Ai.Wire;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 
-namespace Vivim.Ai.Prompts;
+namespace Vivim.Agents.Ai.Prompts;
 
 /// <summary>A request on its way into another protocol. One prompt serves one attempt.</summary>
 /// <param name="provider">The target's name, for refusals.</param>

@@ -1,7 +1,7 @@
 using System.Text.Json;
-using Vivim.Ai.Wire;
+using Vivim.Agents.Ai.Wire;
 
-namespace Vivim.Ai.Prompts;
+namespace Vivim.Agents.Ai.Prompts;
 
 /// <summary>
 /// Reads what chat completions and responses have in common. It refuses each field that it cannot keep.

@@ -1,7 +1,7 @@
 using System.Text.Json;
-using Vivim.Ai.Wire;
+using Vivim.Agents.Ai.Wire;
 
-namespace Vivim.Ai.Prompts;
+namespace Vivim.Agents.Ai.Prompts;
 
 /// <summary>Reads a request for a response.</summary>
 /// <param name="stored">The items that the request refers to, by id.</param>

@@ -1,9 +1,9 @@
 using System.Security.Cryptography;
 using System.Text;
-using Vivim.Ai.Answers;
-using Vivim.Ai.Wire;
+using Vivim.Agents.Ai.Answers;
+using Vivim.Agents.Ai.Wire;
 
-namespace Vivim.Ai.Prompts;
+namespace Vivim.Agents.Ai.Prompts;
 
 /// <summary>
 /// Gives each tool in a namespace a plain name for the provider, and finds the tool again when the model calls it.

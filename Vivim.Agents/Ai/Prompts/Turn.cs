@@ -1,9 +1,9 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Vivim.Ai.Wire;
+using Vivim.Agents.Ai.Wire;
 
-namespace Vivim.Ai.Prompts;
+namespace Vivim.Agents.Ai.Prompts;
 
 internal enum Role
 {

@@ -1,4 +1,4 @@
-namespace Vivim.Ai.Providers;
+namespace Vivim.Agents.Ai.Providers;
 
 /// <summary>The body of a provider's answer. A read fails if the body grows too long, or if it stays silent.</summary>
 internal sealed class BoundedAnswer(Stream body, long maxBytes, TimeSpan stalledAfter) : Stream

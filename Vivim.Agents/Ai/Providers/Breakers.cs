@@ -1,7 +1,7 @@
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 
-namespace Vivim.Ai.Providers;
+namespace Vivim.Agents.Ai.Providers;
 
 /// <summary>
 /// A node's circuit breakers, by name. A breaker opens after five failures in a row, or for as long as a provider asks by Retry-After.

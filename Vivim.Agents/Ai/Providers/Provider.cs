@@ -1,4 +1,4 @@
-namespace Vivim.Ai.Providers;
+namespace Vivim.Agents.Ai.Providers;
 
 /// <summary>One of the six providers.</summary>
 /// <param name="Address">The usual base address. Empty if there is none.</param>

@@ -1,10 +1,10 @@
 using System.Net.ServerSentEvents;
 using System.Runtime.CompilerServices;
 using System.Text;
-using Vivim.Ai.Wire;
+using Vivim.Agents.Ai.Wire;
 using Vivim.Protocol.Errors;
 
-namespace Vivim.Ai.Providers;
+namespace Vivim.Agents.Ai.Providers;
 
 /// <summary>
 /// The HTTP of one attempt. It bounds the answer in bytes and in silence, and explains every failure.

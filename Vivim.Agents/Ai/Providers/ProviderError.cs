@@ -2,11 +2,11 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using Vivim.Ai.Wire;
+using Vivim.Agents.Ai.Wire;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 
-namespace Vivim.Ai.Providers;
+namespace Vivim.Agents.Ai.Providers;
 
 /// <summary>
 /// An error of any provider. Statuses alone mislead: no credit is a 429 at OpenAI, and a 400 at Anthropic.

@@ -1,6 +1,6 @@
 using Vivim.Protocol.Errors;
 
-namespace Vivim.Ai.Providers;
+namespace Vivim.Agents.Ai.Providers;
 
 /// <summary>Whose calls a failure says something about. Whatever a prompt could provoke stays with its caller.</summary>
 internal enum FailureScope

@@ -3,7 +3,7 @@ using System.Net.Sockets;
 using Vivim.Actors.Peers;
 using Vivim.Protocol.Errors;
 
-namespace Vivim.Ai.Providers;
+namespace Vivim.Agents.Ai.Providers;
 
 /// <summary>
 /// The connections to providers. An address is checked when it is dialled, so a name cannot resolve to a private address later.

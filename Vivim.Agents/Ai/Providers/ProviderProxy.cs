@@ -1,6 +1,6 @@
 using System.Net;
 
-namespace Vivim.Ai.Providers;
+namespace Vivim.Agents.Ai.Providers;
 
 /// <summary>The operator's outbound proxy.</summary>
 /// <param name="Bypassed">Hosts that the node dials itself. One that begins with a dot covers its subdomains.</param>

@@ -1,6 +1,6 @@
-using Vivim.Ai.Wire;
+using Vivim.Agents.Ai.Wire;
 
-namespace Vivim.Ai.Providers;
+namespace Vivim.Agents.Ai.Providers;
 
 /// <summary>How an answer is divided into messages.</summary>
 internal enum Framing

@@ -1,6 +1,6 @@
 using System.Net;
 
-namespace Vivim.Ai.Providers;
+namespace Vivim.Agents.Ai.Providers;
 
 /// <summary>Lends the guard of the providers' connections to other requests whose address a stranger has chosen.</summary>
 public static class PublicNetwork

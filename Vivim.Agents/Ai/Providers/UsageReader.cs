@@ -1,8 +1,8 @@
 using System.Text.Json;
-using Vivim.Ai.Wire;
+using Vivim.Agents.Ai.Wire;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Ai.Providers;
+namespace Vivim.Agents.Ai.Providers;
 
 /// <summary>
 /// Reads each provider's count of tokens. Providers leave out a count of 0. Null means no count at all.

@@ -7,7 +7,7 @@ using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Ai.Secrets;
+namespace Vivim.Agents.Ai.Secrets;
 
 /// <summary>
 /// Envelope encryption of provider keys with AES-256-GCM. Each secret has a data key of its own, which a master key seals.

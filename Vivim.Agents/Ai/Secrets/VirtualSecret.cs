@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Google.Protobuf;
 
-namespace Vivim.Ai.Secrets;
+namespace Vivim.Agents.Ai.Secrets;
 
 /// <summary>The secret of a virtual key: <c>vk-NAME-</c> and 192 random bits. So many bits need no slow hash.</summary>
 internal static class VirtualSecret

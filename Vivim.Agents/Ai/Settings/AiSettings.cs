@@ -3,12 +3,12 @@ using Vivim.Actors.Residents;
 using Vivim.Actors.Settings;
 using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
-using Vivim.Ai.Embeddings;
-using Vivim.Ai.Items;
-using Vivim.Ai.Providers;
+using Vivim.Agents.Ai.Embeddings;
+using Vivim.Agents.Ai.Items;
+using Vivim.Agents.Ai.Providers;
 using Vivim.Protocol.Input;
 
-namespace Vivim.Ai.Settings;
+namespace Vivim.Agents.Ai.Settings;
 
 /// <summary>The section <c>ai</c> of hocon/vivim.conf, which explains each value, and the AI workers' settings.</summary>
 internal sealed record AiSettings

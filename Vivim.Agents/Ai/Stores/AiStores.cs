@@ -1,7 +1,7 @@
 using Vivim.Actors.Stores;
-using Vivim.Ai.Tables;
+using Vivim.Agents.Ai.Tables;
 
-namespace Vivim.Ai.Stores;
+namespace Vivim.Agents.Ai.Stores;
 
 /// <summary>The AI tables, and the threads that may block on them. Thread-safe.</summary>
 internal sealed class AiStores(TableStore store)

@@ -1,7 +1,7 @@
 using Vivim.Agents.Forms.V1;
 using Vivim.Protocol.Errors;
 
-namespace Vivim.Ai.Stores;
+namespace Vivim.Agents.Ai.Stores;
 
 /// <summary>Carries a refusal to another node, or through a table.</summary>
 internal static class Refusals

@@ -1,7 +1,7 @@
 using Vivim.Actors.Stores;
 using Vivim.Storage.Schemas;
 
-namespace Vivim.Ai.Tables;
+namespace Vivim.Agents.Ai.Tables;
 
 /// <summary>The AI tables, and where they lie on a lone node, in a cluster and in a backup.</summary>
 internal static class AiData

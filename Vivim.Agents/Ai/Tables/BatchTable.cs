@@ -1,6 +1,6 @@
 using Vivim.Storage.Tables;
 
-namespace Vivim.Ai.Tables;
+namespace Vivim.Agents.Ai.Tables;
 
 /// <summary>The batches that providers have accepted. The providers keep the prompts and the answers.</summary>
 internal sealed class BatchTable(SqlDatabase database)

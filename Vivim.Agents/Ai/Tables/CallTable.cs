@@ -4,7 +4,7 @@ using Google.Protobuf;
 using Vivim.Storage.Tables;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Ai.Tables;
+namespace Vivim.Agents.Ai.Tables;
 
 /// <summary>The log of AI calls. A row holds the whole entry, and beside it the values that queries select and sum.</summary>
 internal sealed class CallTable(SqlDatabase database)

@@ -1,7 +1,7 @@
 using System.Data;
 using Vivim.Storage.Tables;
 
-namespace Vivim.Ai.Tables;
+namespace Vivim.Agents.Ai.Tables;
 
 /// <summary>A stored item as the table has it.</summary>
 internal sealed record ItemRow(string IdHash, string Owner, string HeldBy, long Tokens, long Images, byte[] Content);

@@ -1,6 +1,6 @@
 using Vivim.Storage.Tables;
 
-namespace Vivim.Ai.Tables;
+namespace Vivim.Agents.Ai.Tables;
 
 /// <summary>
 /// The requests and outcomes of the AI workers' tasks. A task's journal has only the id: it is too small for a prompt, and cannot forget.

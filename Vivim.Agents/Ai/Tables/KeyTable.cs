@@ -2,7 +2,7 @@ using System.Data;
 using Vivim.Storage.Tables;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Ai.Tables;
+namespace Vivim.Agents.Ai.Tables;
 
 /// <summary>A key's new record, and the calls that have changed with it.</summary>
 /// <param name="FormerVersion">The version that the writer has loaded or written last. 0 for a new key.</param>

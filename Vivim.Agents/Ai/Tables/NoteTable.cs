@@ -2,7 +2,7 @@ using Vivim.Protocol.Errors;
 using Vivim.Storage.Tables;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Ai.Tables;
+namespace Vivim.Agents.Ai.Tables;
 
 /// <summary>What the assistant remembers for each person or agent.</summary>
 internal sealed class NoteTable(SqlDatabase database)

@@ -1,6 +1,6 @@
 using Vivim.Storage.Tables;
 
-namespace Vivim.Ai.Tables;
+namespace Vivim.Agents.Ai.Tables;
 
 /// <summary>The restored data folders that have used this database. No backup holds these rows.</summary>
 internal static class RestoreTable

@@ -1,8 +1,8 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Vivim.Ai.Wire;
+using Vivim.Agents.Ai.Wire;
 
-namespace Vivim.Ai.Tools;
+namespace Vivim.Agents.Ai.Tools;
 
 /// <summary>
 /// Corrects the slips of hosts and models whose meaning is clear (docs/reference/mcp.md#arguments). Any other unknown

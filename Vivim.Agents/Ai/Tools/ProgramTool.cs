@@ -10,7 +10,7 @@ using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Ai.Tools;
+namespace Vivim.Agents.Ai.Tools;
 
 /// <summary>
 /// A tool that is a program, as its file NAME.json describes it (docs/guides/ai.md#tools). It runs in a bubblewrap sandbox.

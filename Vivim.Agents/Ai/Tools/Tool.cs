@@ -4,7 +4,7 @@ using Json.Schema;
 using Vivim.Chain.Queries;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Ai.Tools;
+namespace Vivim.Agents.Ai.Tools;
 
 /// <summary>Something that a model may have the node do.</summary>
 /// <param name="Arguments">A JSON Schema 2020-12 for the arguments.</param>

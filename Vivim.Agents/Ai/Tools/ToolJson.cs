@@ -2,11 +2,11 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Json.Schema;
-using Vivim.Ai.Wire;
+using Vivim.Agents.Ai.Wire;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 
-namespace Vivim.Ai.Tools;
+namespace Vivim.Agents.Ai.Tools;
 
 /// <summary>Validates the arguments and results of tools.</summary>
 internal static class ToolJson

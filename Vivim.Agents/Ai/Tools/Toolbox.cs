@@ -6,7 +6,7 @@ using Vivim.Agents.Forms.V1;
 using Vivim.Protocol.Errors;
 using FunctionInvocationContext = Microsoft.SemanticKernel.FunctionInvocationContext;
 
-namespace Vivim.Ai.Tools;
+namespace Vivim.Agents.Ai.Tools;
 
 /// <summary>
 /// The node's tools, as a Semantic Kernel plugin. Every run passes three function filters: the grant, the schemas and the timeout.

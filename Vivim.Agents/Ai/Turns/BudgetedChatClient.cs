@@ -1,9 +1,9 @@
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.AI;
-using Vivim.Ai.Calls;
-using Vivim.Ai.Keys;
+using Vivim.Agents.Ai.Calls;
+using Vivim.Agents.Ai.Keys;
 
-namespace Vivim.Ai.Turns;
+namespace Vivim.Agents.Ai.Turns;
 
 /// <summary>What a <see cref="BudgetedChatClient"/> needs of its node.</summary>
 internal sealed record ModelAccess(AiCalls Calls, DailyBudgets Budgets, Allocations Allocations);

@@ -2,10 +2,10 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.AI;
-using Vivim.Ai.Dialects;
-using Vivim.Ai.Wire;
+using Vivim.Agents.Ai.Dialects;
+using Vivim.Agents.Ai.Wire;
 
-namespace Vivim.Ai.Turns;
+namespace Vivim.Agents.Ai.Turns;
 
 /// <summary>
 /// Turns the node's own conversations into chat completions, so that they take the same path as a program's.

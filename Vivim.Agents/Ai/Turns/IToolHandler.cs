@@ -1,4 +1,4 @@
-namespace Vivim.Ai.Turns;
+namespace Vivim.Agents.Ai.Turns;
 
 /// <summary>What becomes of a model's tool calls in one turn. Calls come one by one, and an exception ends the turn.</summary>
 public interface IToolHandler

@@ -1,8 +1,8 @@
 using System.Text.Json;
 using Microsoft.Extensions.AI;
-using Vivim.Ai.Wire;
+using Vivim.Agents.Ai.Wire;
 
-namespace Vivim.Ai.Turns;
+namespace Vivim.Agents.Ai.Turns;
 
 /// <summary>A tool that a model wants to run.</summary>
 /// <param name="Arguments">What the model has written, which need not be JSON.</param>

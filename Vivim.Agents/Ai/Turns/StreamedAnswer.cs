@@ -1,11 +1,11 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Vivim.Ai.Answers;
-using Vivim.Ai.Dialects;
-using Vivim.Ai.Wire;
+using Vivim.Agents.Ai.Answers;
+using Vivim.Agents.Ai.Dialects;
+using Vivim.Agents.Ai.Wire;
 
-namespace Vivim.Ai.Turns;
+namespace Vivim.Agents.Ai.Turns;
 
 /// <summary>Joins the chunks of a streamed chat completion, up to a size that fits a message.</summary>
 internal sealed class StreamedAnswer

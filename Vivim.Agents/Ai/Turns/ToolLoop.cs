@@ -3,7 +3,7 @@ using Microsoft.Extensions.AI;
 using Microsoft.SemanticKernel;
 using FunctionCallContent = Microsoft.Extensions.AI.FunctionCallContent;
 
-namespace Vivim.Ai.Turns;
+namespace Vivim.Agents.Ai.Turns;
 
 /// <summary>Runs one turn of an assistant or an agent on Semantic Kernel's automatic function invocation.</summary>
 internal static class ToolLoop

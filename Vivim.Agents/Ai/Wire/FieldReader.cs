@@ -2,7 +2,7 @@ using System.Text.Json;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 
-namespace Vivim.Ai.Wire;
+namespace Vivim.Agents.Ai.Wire;
 
 /// <summary>
 /// Reads an object of a request, and remembers which fields were read, so that no other is dropped unnoticed.

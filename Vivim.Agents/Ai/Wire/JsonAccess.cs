@@ -5,7 +5,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 
-namespace Vivim.Ai.Wire;
+namespace Vivim.Agents.Ai.Wire;
 
 /// <summary>Reads and writes providers' JSON. A field that is absent, null or of another kind reads as null.</summary>
 internal static partial class JsonAccess

@@ -4,7 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 
-namespace Vivim.Ai.Wire;
+namespace Vivim.Agents.Ai.Wire;
 
 /// <summary>The JSON for a provider. Its large values stay in the caller's buffer, and are sent from there.</summary>
 internal sealed class RequestBody

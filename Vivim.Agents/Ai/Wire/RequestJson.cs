@@ -3,7 +3,7 @@ using System.Text.Json;
 using System.Text.Unicode;
 using Vivim.Protocol.Errors;
 
-namespace Vivim.Ai.Wire;
+namespace Vivim.Agents.Ai.Wire;
 
 /// <summary>A caller's validated JSON. It keeps the caller's bytes, so that an image is never copied.</summary>
 internal sealed class RequestJson : IDisposable

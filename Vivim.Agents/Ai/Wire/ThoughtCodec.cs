@@ -2,7 +2,7 @@ using System.Buffers.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 
-namespace Vivim.Ai.Wire;
+namespace Vivim.Agents.Ai.Wire;
 
 /// <summary>
 /// Carries a provider's signed reasoning through a response's <c>encrypted_content</c>, which clients return unread.

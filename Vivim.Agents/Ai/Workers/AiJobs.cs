@@ -2,11 +2,11 @@ using Akka.Actor;
 using Google.Protobuf;
 using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
+using Vivim.Agents.Ai.Stores;
 using Vivim.Agents.Forms.V1;
-using Vivim.Ai.Stores;
 using Vivim.Protocol.Errors;
 
-namespace Vivim.Ai.Workers;
+namespace Vivim.Agents.Ai.Workers;
 
 /// <summary>A job for a worker of a type.</summary>
 internal sealed record AiJob(string WorkerType, string Name, IMessage Request)

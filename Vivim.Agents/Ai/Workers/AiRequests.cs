@@ -1,13 +1,13 @@
+using Vivim.Agents.Ai.Context;
+using Vivim.Agents.Ai.Keys;
+using Vivim.Agents.Ai.Settings;
+using Vivim.Agents.Ai.Tools;
 using Vivim.Agents.Forms.V1;
-using Vivim.Ai.Context;
-using Vivim.Ai.Keys;
-using Vivim.Ai.Settings;
-using Vivim.Ai.Tools;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Ai.Workers;
+namespace Vivim.Agents.Ai.Workers;
 
 /// <summary>Who asks the AI workers.</summary>
 /// <param name="Name">A DID.</param>

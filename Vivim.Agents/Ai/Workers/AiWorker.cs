@@ -1,13 +1,13 @@
 using Google.Protobuf;
 using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
+using Vivim.Agents.Ai.Stores;
+using Vivim.Agents.Ai.Tools;
 using Vivim.Agents.Forms.V1;
-using Vivim.Ai.Stores;
-using Vivim.Ai.Tools;
 using Vivim.Protocol.Errors;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Ai.Workers;
+namespace Vivim.Agents.Ai.Workers;
 
 /// <summary>What the AI workers need of their node.</summary>
 internal sealed record AiWorkerContext(AiStores Stores, JobSignals Signals, LiveJobs LiveJobs);

@@ -1,13 +1,13 @@
 using Microsoft.Extensions.AI;
+using Vivim.Agents.Ai.Calls;
+using Vivim.Agents.Ai.Context;
+using Vivim.Agents.Ai.Keys;
+using Vivim.Agents.Ai.Turns;
 using Vivim.Agents.Forms.V1;
-using Vivim.Ai.Calls;
-using Vivim.Ai.Context;
-using Vivim.Ai.Keys;
-using Vivim.Ai.Turns;
 using Vivim.Protocol;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Ai.Workers;
+namespace Vivim.Agents.Ai.Workers;
 
 /// <summary>
 /// The assistant of the chat and of <c>ai ask</c>. A memory worker finds the notes, a context worker fits each prompt,

@@ -1,16 +1,16 @@
 using Google.Protobuf;
 using Microsoft.Extensions.AI;
 using Vivim.Actors.Tasks;
+using Vivim.Agents.Ai.Keys;
+using Vivim.Agents.Ai.Settings;
+using Vivim.Agents.Ai.Tools;
+using Vivim.Agents.Ai.Turns;
 using Vivim.Agents.Forms.V1;
-using Vivim.Ai.Keys;
-using Vivim.Ai.Settings;
-using Vivim.Ai.Tools;
-using Vivim.Ai.Turns;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Ai.Workers;
+namespace Vivim.Agents.Ai.Workers;
 
 /// <summary>
 /// Runs the assistant. An operator's question is a durable task: its answer costs money and its tools may act, so after

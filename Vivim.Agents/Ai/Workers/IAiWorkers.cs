@@ -1,6 +1,6 @@
 using Google.Protobuf;
 
-namespace Vivim.Ai.Workers;
+namespace Vivim.Agents.Ai.Workers;
 
 /// <summary>The four types of AI workers.</summary>
 public enum AiWorkerType

@@ -1,10 +1,10 @@
 using Microsoft.Extensions.AI;
-using Vivim.Ai.Calls;
-using Vivim.Ai.Dialects;
-using Vivim.Ai.Turns;
+using Vivim.Agents.Ai.Calls;
+using Vivim.Agents.Ai.Dialects;
+using Vivim.Agents.Ai.Turns;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Ai.Workers;
+namespace Vivim.Agents.Ai.Workers;
 
 /// <summary>What the assistant is to answer.</summary>
 /// <param name="Messages">Oldest first. The user's last message is the question, which rounds of its answer may follow.</param>

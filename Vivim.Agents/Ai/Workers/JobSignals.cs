@@ -1,7 +1,7 @@
 using System.Text;
 using Vivim.Actors.Messaging;
 
-namespace Vivim.Ai.Workers;
+namespace Vivim.Agents.Ai.Workers;
 
 /// <summary>
 /// Tells the callers on all nodes that a job has finished, over one bus subscription per node.

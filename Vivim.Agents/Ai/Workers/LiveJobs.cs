@@ -4,12 +4,12 @@ using System.Text;
 using Google.Protobuf;
 using Vivim.Actors.Messaging;
 using Vivim.Actors.Workers;
+using Vivim.Agents.Ai.Stores;
 using Vivim.Agents.Forms.V1;
-using Vivim.Ai.Stores;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 
-namespace Vivim.Ai.Workers;
+namespace Vivim.Agents.Ai.Workers;
 
 /// <summary>The registry of live jobs, and their codec on both ends of a worker's call. Thread-safe.</summary>
 /// <param name="workers">They start after this object is created.</param>

@@ -1,6 +1,6 @@
-using Vivim.Chats.V1;
+using Vivim.Agents.Assistants.V1;
 
-namespace Vivim.Chats.Answers;
+namespace Vivim.Agents.Assistants.Answers;
 
 /// <summary>A turn that is under way. The person's entity steers it, and its runner reads it. Thread-safe.</summary>
 internal sealed class AnswerRun(AnswerId first, CancellationTokenSource timeout, CancellationTokenSource stop)

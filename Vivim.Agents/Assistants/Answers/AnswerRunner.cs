@@ -1,10 +1,10 @@
 using Microsoft.Extensions.Logging;
-using Vivim.Ai.Workers;
-using Vivim.Chats.V1;
+using Vivim.Agents.Ai.Workers;
+using Vivim.Agents.Assistants.V1;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Chats.Answers;
+namespace Vivim.Agents.Assistants.Answers;
 
 /// <summary>
 /// Gives a turn to an assistant's worker, and closes its last answer however that worker ends. It runs beside the

@@ -1,14 +1,14 @@
 using Vivim.Actors.Stores;
-using Vivim.Ai.Calls;
-using Vivim.Ai.Turns;
-using Vivim.Ai.Workers;
-using Vivim.Chats.Settings;
-using Vivim.Chats.Tables;
-using Vivim.Chats.V1;
+using Vivim.Agents.Ai.Calls;
+using Vivim.Agents.Ai.Turns;
+using Vivim.Agents.Ai.Workers;
+using Vivim.Agents.Assistants.Settings;
+using Vivim.Agents.Assistants.Tables;
+using Vivim.Agents.Assistants.V1;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Chats.Answers;
+namespace Vivim.Agents.Assistants.Answers;
 
 /// <summary>
 /// One turn in a thread, on an assistant's worker. Its text and each round with tools go straight to the person's entity,

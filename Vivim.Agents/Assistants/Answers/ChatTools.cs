@@ -1,17 +1,17 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.AI;
-using Vivim.Agents.Assistants;
+using Vivim.Agents.Ai.Turns;
+using Vivim.Agents.Ai.Workers;
+using Vivim.Agents.Assistants.V1;
 using Vivim.Agents.Grants;
-using Vivim.Ai.Turns;
-using Vivim.Ai.Workers;
-using Vivim.Chats.V1;
+using Vivim.Agents.SocialTools;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 using Vivim.Social.Feeds;
 
-namespace Vivim.Chats.Answers;
+namespace Vivim.Agents.Assistants.Answers;
 
 /// <summary>The tools of an assistant: reads, acts and components. The node runs only the reads. Thread-safe.</summary>
 internal sealed class ChatTools

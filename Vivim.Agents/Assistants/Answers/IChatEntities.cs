@@ -1,6 +1,6 @@
-using Vivim.Chats.V1;
+using Vivim.Agents.Assistants.V1;
 
-namespace Vivim.Chats.Answers;
+namespace Vivim.Agents.Assistants.Answers;
 
 /// <summary>Reaches a person's entity, on whichever node it lives.</summary>
 internal interface IChatEntities

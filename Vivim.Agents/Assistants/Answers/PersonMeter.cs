@@ -1,10 +1,10 @@
-using Vivim.Ai.Calls;
-using Vivim.Ai.Workers;
-using Vivim.Chats.V1;
+using Vivim.Agents.Ai.Calls;
+using Vivim.Agents.Ai.Workers;
+using Vivim.Agents.Assistants.V1;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Chats.Answers;
+namespace Vivim.Agents.Assistants.Answers;
 
 /// <summary>
 /// Charges one turn to a person's budget: reserve, call, refund. A crash keeps the reservation, so nobody exceeds a

@@ -1,11 +1,11 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.AI;
-using Vivim.Ai.Turns;
-using Vivim.Chats.V1;
+using Vivim.Agents.Ai.Turns;
+using Vivim.Agents.Assistants.V1;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Chats.Answers;
+namespace Vivim.Agents.Assistants.Answers;
 
 /// <summary>The end of a thread, as a model's messages. The assistant fits them into its budget of tokens.</summary>
 /// <param name="Unread">How many messages come before them.</param>

@@ -1,17 +1,17 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using Microsoft.Extensions.AI;
-using Vivim.Ai.Calls;
-using Vivim.Ai.Turns;
-using Vivim.Ai.Workers;
-using Vivim.Chats.Answers;
-using Vivim.Chats.Settings;
-using Vivim.Chats.V1;
+using Vivim.Agents.Ai.Calls;
+using Vivim.Agents.Ai.Turns;
+using Vivim.Agents.Ai.Workers;
+using Vivim.Agents.Assistants.Answers;
+using Vivim.Agents.Assistants.Settings;
+using Vivim.Agents.Assistants.V1;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Chats.Calls;
+namespace Vivim.Agents.Assistants.Calls;
 
 /// <summary>Summarizes, answers or translates text that a person hands over, and stores none of it. Thread-safe.</summary>
 public sealed class Consultant

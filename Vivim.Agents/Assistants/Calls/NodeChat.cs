@@ -1,19 +1,19 @@
 using System.Text;
 using Vivim.Actors.Disks;
 using Vivim.Actors.Residents;
-using Vivim.Ai.Calls;
-using Vivim.Ai.Workers;
+using Vivim.Agents.Ai.Calls;
+using Vivim.Agents.Ai.Workers;
+using Vivim.Agents.Assistants.Answers;
+using Vivim.Agents.Assistants.Settings;
+using Vivim.Agents.Assistants.V1;
 using Vivim.Chain.Queries;
-using Vivim.Chats.Answers;
-using Vivim.Chats.Settings;
-using Vivim.Chats.V1;
 using Vivim.Protocol.Chats;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 using Vivim.Social.Feeds;
 
-namespace Vivim.Chats.Calls;
+namespace Vivim.Agents.Assistants.Calls;
 
 /// <summary>
 /// The calls of chat.proto that change a thread or a budget, for the gateway. Each refuses by throwing

@@ -1,6 +1,6 @@
 using Vivim.Protocol.Errors;
 
-namespace Vivim.Chats.Calls;
+namespace Vivim.Agents.Assistants.Calls;
 
 /// <summary>The ids that clients choose for their threads.</summary>
 internal static class ThreadIds

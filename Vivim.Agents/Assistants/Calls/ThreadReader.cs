@@ -1,12 +1,12 @@
 using System.Runtime.CompilerServices;
 using Vivim.Actors.Stores;
-using Vivim.Chats.Answers;
-using Vivim.Chats.Tables;
-using Vivim.Chats.V1;
+using Vivim.Agents.Assistants.Answers;
+using Vivim.Agents.Assistants.Tables;
+using Vivim.Agents.Assistants.V1;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Chats.Calls;
+namespace Vivim.Agents.Assistants.Calls;
 
 /// <summary>
 /// Reads a person's threads. The open message comes from the entity, which alone knows whether it is still running.

@@ -1,10 +1,10 @@
 using System.Globalization;
-using Vivim.Chats.Settings;
-using Vivim.Chats.V1;
+using Vivim.Agents.Assistants.Settings;
+using Vivim.Agents.Assistants.V1;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Chats.Entities;
+namespace Vivim.Agents.Assistants.Entities;
 
 /// <summary>One person's daily budget and calls. Each method that refuses leaves them unchanged.</summary>
 internal sealed class AccountCore(AccountRecord record, ChatLimits limits)

@@ -1,14 +1,14 @@
 using Akka.Actor;
 using Akka.Event;
 using Vivim.Actors.Stores;
-using Vivim.Chats.Answers;
-using Vivim.Chats.Settings;
-using Vivim.Chats.Tables;
-using Vivim.Chats.V1;
+using Vivim.Agents.Assistants.Answers;
+using Vivim.Agents.Assistants.Settings;
+using Vivim.Agents.Assistants.Tables;
+using Vivim.Agents.Assistants.V1;
 using Vivim.Protocol.Errors;
 using Vivim.Storage.Tables;
 
-namespace Vivim.Chats.Entities;
+namespace Vivim.Agents.Assistants.Entities;
 
 /// <summary>
 /// The single writer of one person's threads and budget. Each running answer has a runner, which lives and dies with

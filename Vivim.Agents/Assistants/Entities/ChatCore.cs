@@ -1,11 +1,11 @@
-using Vivim.Chats.Settings;
-using Vivim.Chats.Tables;
-using Vivim.Chats.V1;
+using Vivim.Agents.Assistants.Settings;
+using Vivim.Agents.Assistants.Tables;
+using Vivim.Agents.Assistants.V1;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
-using Command = Vivim.Chats.V1.ChatCommand.CommandOneofCase;
+using Command = Vivim.Agents.Assistants.V1.ChatCommand.CommandOneofCase;
 
-namespace Vivim.Chats.Entities;
+namespace Vivim.Agents.Assistants.Entities;
 
 /// <summary>One person's threads and budget. It enforces the operator's options (docs/spec/chat.md).</summary>
 internal sealed class ChatCore

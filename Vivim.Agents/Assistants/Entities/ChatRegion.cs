@@ -4,11 +4,11 @@ using Google.Protobuf;
 using Vivim.Actors.Serialization;
 using Vivim.Actors.Sharding;
 using Vivim.Actors.Stores;
-using Vivim.Chats.Answers;
-using Vivim.Chats.V1;
+using Vivim.Agents.Assistants.Answers;
+using Vivim.Agents.Assistants.V1;
 using Vivim.Protocol.Errors;
 
-namespace Vivim.Chats.Entities;
+namespace Vivim.Agents.Assistants.Entities;
 
 /// <summary>The shard region of people's chats. Thread-safe.</summary>
 internal sealed class ChatRegion(ActorSystem system) : IChatEntities

@@ -1,9 +1,9 @@
 using System.Globalization;
-using Vivim.Chats.V1;
+using Vivim.Agents.Assistants.V1;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Chats.Entities;
+namespace Vivim.Agents.Assistants.Entities;
 
 /// <summary>The course of one thread: questions, answers, and the tool calls between the rounds of an answer.</summary>
 /// <param name="toolTimeoutMs">How long a call waits for its approval, and then for its result.</param>

@@ -1,6 +1,6 @@
 using Vivim.Protocol.V1;
 
-namespace Vivim.Chats.Settings;
+namespace Vivim.Agents.Assistants.Settings;
 
 /// <summary>What the operator allows each person.</summary>
 /// <param name="DailyMicros">The budget of a person who has none of their own.</param>

@@ -4,7 +4,7 @@ using Vivim.Actors.Settings;
 using Vivim.Protocol;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Chats.Settings;
+namespace Vivim.Agents.Assistants.Settings;
 
 /// <summary>Reads the section <c>chat</c> of hocon/vivim.conf. The part for messages reads <c>chat.messages</c>.</summary>
 internal static class ChatSettings

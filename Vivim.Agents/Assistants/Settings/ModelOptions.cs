@@ -1,6 +1,6 @@
 using Microsoft.Extensions.AI;
 
-namespace Vivim.Chats.Settings;
+namespace Vivim.Agents.Assistants.Settings;
 
 /// <summary>Turns the operator's options into those of one call.</summary>
 internal static class ModelOptions

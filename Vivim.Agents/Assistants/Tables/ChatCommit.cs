@@ -1,6 +1,6 @@
-using Vivim.Chats.V1;
+using Vivim.Agents.Assistants.V1;
 
-namespace Vivim.Chats.Tables;
+namespace Vivim.Agents.Assistants.Tables;
 
 /// <summary>A person's budget and its use.</summary>
 /// <param name="Version">Grows with each write of any of the person's rows. It is 0 before the first.</param>

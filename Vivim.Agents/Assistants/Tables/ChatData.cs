@@ -1,7 +1,7 @@
 using Vivim.Actors.Stores;
 using Vivim.Storage.Schemas;
 
-namespace Vivim.Chats.Tables;
+namespace Vivim.Agents.Assistants.Tables;
 
 /// <summary>The tables of people's assistants, and where they lie on a lone node, in a cluster and in a backup.</summary>
 internal static class ChatData

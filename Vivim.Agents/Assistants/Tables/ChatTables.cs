@@ -1,10 +1,10 @@
 using System.Data;
 using System.Data.Common;
 using Google.Protobuf;
-using Vivim.Chats.V1;
+using Vivim.Agents.Assistants.V1;
 using Vivim.Storage.Tables;
 
-namespace Vivim.Chats.Tables;
+namespace Vivim.Agents.Assistants.Tables;
 
 /// <summary>Each person's budget, threads and messages.</summary>
 internal static class ChatTables

@@ -1,5 +1,5 @@
 using System.Numerics.Tensors;
-using Vivim.Ai.Embeddings;
+using Vivim.Agents.Ai.Embeddings;
 
 namespace Vivim.Agents.Moderation.Classifiers;
 

@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
+using Vivim.Agents.Ai.Embeddings;
 using Vivim.Agents.Decisions;
 using Vivim.Agents.Moderation.Waves;
 using Vivim.Agents.Persistence;
-using Vivim.Ai.Embeddings;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;

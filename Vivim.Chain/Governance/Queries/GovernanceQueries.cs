@@ -8,7 +8,7 @@ using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Governance.Queries;
+namespace Vivim.Chain.Governance.Queries;
 
 /// <summary>
 /// Reads tokens and proposals, as governance.proto describes. Each answer is of one height. <c>caller</c> names whose

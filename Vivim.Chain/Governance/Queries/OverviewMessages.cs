@@ -7,7 +7,7 @@ using Vivim.Protocol.Governance;
 using Vivim.Protocol.Keys;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Governance.Queries;
+namespace Vivim.Chain.Governance.Queries;
 
 /// <summary>The parameters, the supply and what is scheduled, as the API shows them.</summary>
 internal static class OverviewMessages

@@ -7,7 +7,7 @@ using Vivim.Protocol.Transactions;
 using Vivim.Protocol.Transactions.Actions;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Governance.Queries;
+namespace Vivim.Chain.Governance.Queries;
 
 /// <summary>Proposals and their electors, as the API shows them.</summary>
 internal static class ProposalMessages

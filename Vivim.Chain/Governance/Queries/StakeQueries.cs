@@ -8,7 +8,7 @@ using Vivim.Protocol.Governance;
 using Vivim.Protocol.Keys;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Governance.Queries;
+namespace Vivim.Chain.Governance.Queries;
 
 /// <summary>
 /// Reads candidates and delegations, as stake.proto describes. Each answer is of one height. <c>caller</c> names whose

@@ -3,7 +3,7 @@ using Vivim.Ledger.Execution.Governance;
 using Vivim.Ledger.State;
 using Vivim.Protocol.Keys;
 
-namespace Vivim.Governance.Workers;
+namespace Vivim.Chain.Governance.Workers;
 
 /// <summary>The next step of an open proposal, and when this cluster sends it.</summary>
 internal sealed record ProposalStep(ulong ProposalId, long SendAtMs);

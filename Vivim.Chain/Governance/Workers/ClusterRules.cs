@@ -3,7 +3,7 @@ using Vivim.Actors.Messaging;
 using Vivim.Chain.Queries;
 using Vivim.Protocol.Encoding;
 
-namespace Vivim.Governance.Workers;
+namespace Vivim.Chain.Governance.Workers;
 
 /// <summary>
 /// Finds out which rules the nodes of this cluster have. Any of them may run a validator, so during a rolling upgrade

@@ -1,7 +1,7 @@
 using Vivim.Actors.Settings;
 using Vivim.Actors.Workers;
 
-namespace Vivim.Governance.Workers;
+namespace Vivim.Chain.Governance.Workers;
 
 /// <summary>What an operator lets proposals do to the cluster. hocon/vivim.conf documents each setting.</summary>
 /// <param name="AcceptedWorkers">The types of workers that proposals may add and remove.</param>

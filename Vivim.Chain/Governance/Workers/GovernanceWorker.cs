@@ -4,7 +4,7 @@ using Vivim.Actors.Workers;
 using Vivim.Chain.Queries;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Governance.Workers;
+namespace Vivim.Chain.Governance.Workers;
 
 /// <summary>
 /// Closes and executes proposals when they are due, signals upgrades, and obeys orders. A cluster has one. The chain

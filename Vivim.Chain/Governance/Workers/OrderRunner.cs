@@ -11,7 +11,7 @@ using Vivim.Protocol.Governance;
 using Vivim.Protocol.Keys;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Governance.Workers;
+namespace Vivim.Chain.Governance.Workers;
 
 /// <summary>
 /// Carries out the proposals that address operators, as far as this operator has opted in. Each is a durable task,

@@ -1,6 +1,6 @@
 using Vivim.Protocol;
 
-namespace Vivim.Trust.Domains;
+namespace Vivim.Chain.Trust.Domains;
 
 /// <summary>When each person's claim is checked next. Used by one thread at a time.</summary>
 internal sealed class CheckSchedule

@@ -2,7 +2,7 @@ using Vivim.Ledger.Execution.Claims;
 using Vivim.Protocol.Identities;
 using Vivim.Protocol.Keys;
 
-namespace Vivim.Trust.Domains;
+namespace Vivim.Chain.Trust.Domains;
 
 /// <summary>The result of checking a claim.</summary>
 /// <param name="IsSeen">

@@ -1,6 +1,6 @@
 using Vivim.Protocol.Identities;
 
-namespace Vivim.Trust.Domains;
+namespace Vivim.Chain.Trust.Domains;
 
 /// <summary>
 /// Asks all resolvers about domains. It remembers recent answers, so that many claims to one domain cannot make the

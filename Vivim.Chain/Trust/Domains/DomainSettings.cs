@@ -1,7 +1,7 @@
 using System.Net;
 using Vivim.Actors.Settings;
 
-namespace Vivim.Trust.Domains;
+namespace Vivim.Chain.Trust.Domains;
 
 /// <summary>The section <c>domains</c> of hocon/vivim.conf.</summary>
 /// <param name="Resolvers">Empty for those of the operating system.</param>

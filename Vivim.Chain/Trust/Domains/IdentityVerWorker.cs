@@ -4,6 +4,7 @@ using Vivim.Actors.Loops;
 using Vivim.Actors.Messaging;
 using Vivim.Actors.Workers;
 using Vivim.Chain.Queries;
+using Vivim.Chain.Trust.Loops;
 using Vivim.Ledger.Execution;
 using Vivim.Ledger.Execution.Claims;
 using Vivim.Protocol;
@@ -12,10 +13,9 @@ using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
 using Vivim.Protocol.Transactions.Actions;
-using Vivim.Trust.Loops;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Trust.Domains;
+namespace Vivim.Chain.Trust.Domains;
 
 /// <summary>
 /// Checks people's domains in the DNS, and attests them in the name of this cluster's validators. A cluster has one.

@@ -3,7 +3,7 @@ using System.Net.Sockets;
 using DnsClient;
 using DnsResponseCode = DnsClient.DnsResponseCode;
 
-namespace Vivim.Trust.Domains;
+namespace Vivim.Chain.Trust.Domains;
 
 /// <summary>What one resolver says about a name.</summary>
 /// <param name="Texts">Its TXT records. A name that does not exist has none.</param>

@@ -4,7 +4,7 @@ using Vivim.Ledger.Events;
 using Vivim.Ledger.Storage;
 using Vivim.Protocol.Transactions;
 
-namespace Vivim.Trust.Loops;
+namespace Vivim.Chain.Trust.Loops;
 
 /// <summary>Feeds a mirror: first with rows of the state, and then with the events since that copy began.</summary>
 /// <param name="caller">Whose turns its reads take.</param>

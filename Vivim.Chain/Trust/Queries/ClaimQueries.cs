@@ -1,6 +1,7 @@
 using Vivim.Actors.Messaging;
 using Vivim.Actors.Workers;
 using Vivim.Chain.Queries;
+using Vivim.Chain.Trust.Domains;
 using Vivim.Ledger.Execution;
 using Vivim.Ledger.Execution.Claims;
 using Vivim.Ledger.State;
@@ -8,10 +9,9 @@ using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Identities;
 using Vivim.Protocol.Keys;
-using Vivim.Trust.Domains;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Trust.Queries;
+namespace Vivim.Chain.Trust.Queries;
 
 /// <summary>Reads people's domains and linked keys, as trust.proto describes. Thread-safe.</summary>
 public sealed class ClaimQueries(IChain chain, WorkerBus bus, TimeProvider clock)

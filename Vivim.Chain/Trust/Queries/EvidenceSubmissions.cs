@@ -1,13 +1,13 @@
 using Vivim.Chain.Queries;
+using Vivim.Chain.Trust.Slashing;
 using Vivim.Ledger.Execution;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
-using Vivim.Trust.Slashing;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Trust.Queries;
+namespace Vivim.Chain.Trust.Queries;
 
 /// <summary>Takes evidence of a double signature from anybody. Thread-safe.</summary>
 public sealed class EvidenceSubmissions

@@ -1,12 +1,12 @@
 using Vivim.Chain.Queries;
+using Vivim.Chain.Trust.Scores;
 using Vivim.Ledger.State;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
-using Vivim.Trust.Scores;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Trust.Queries;
+namespace Vivim.Chain.Trust.Queries;
 
 /// <summary>Reads the scores that this node's RepuCalc worker computes. Thread-safe.</summary>
 public sealed class ScoreQueries

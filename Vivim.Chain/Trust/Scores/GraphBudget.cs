@@ -1,7 +1,7 @@
 using Vivim.Actors.Settings;
 using Vivim.Protocol.Errors;
 
-namespace Vivim.Trust.Scores;
+namespace Vivim.Chain.Trust.Scores;
 
 /// <summary>
 /// The memory that one computation on all follows may take. Anybody can add follows, so a node refuses a larger graph.

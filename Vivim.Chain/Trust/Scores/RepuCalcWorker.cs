@@ -2,12 +2,12 @@ using Microsoft.Extensions.Logging;
 using Vivim.Actors.Loops;
 using Vivim.Actors.Workers;
 using Vivim.Chain.Queries;
+using Vivim.Chain.Trust.Loops;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Transactions;
-using Vivim.Trust.Loops;
 
-namespace Vivim.Trust.Scores;
+namespace Vivim.Chain.Trust.Scores;
 
 /// <summary>
 /// Computes its node's scores: when a reader asks for newer ones, and otherwise at an interval. They depend only on the

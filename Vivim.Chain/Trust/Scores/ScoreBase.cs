@@ -1,4 +1,4 @@
-namespace Vivim.Trust.Scores;
+namespace Vivim.Chain.Trust.Scores;
 
 /// <summary>
 /// What a person gains in each step without any follower. Each part is something that fakes cannot multiply.

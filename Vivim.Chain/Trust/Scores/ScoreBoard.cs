@@ -1,7 +1,7 @@
 using Vivim.Actors.Loops;
 using Vivim.Protocol.Errors;
 
-namespace Vivim.Trust.Scores;
+namespace Vivim.Chain.Trust.Scores;
 
 /// <summary>The scores that the state of a height gives.</summary>
 internal sealed record ScoreRound(ulong Height, ScoreTable Table);

@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using Vivim.Ledger.Graphs;
 
-namespace Vivim.Trust.Scores;
+namespace Vivim.Chain.Trust.Scores;
 
 /// <summary>
 /// The reputation of people, in integers, so that every node gets the same scores (docs/spec/trust.md).

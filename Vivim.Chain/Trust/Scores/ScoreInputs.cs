@@ -8,7 +8,7 @@ using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
 
-namespace Vivim.Trust.Scores;
+namespace Vivim.Chain.Trust.Scores;
 
 /// <summary>
 /// Mirrors the follows, delegations and domains. Rows and events both state absolute values, so a copy of a moving

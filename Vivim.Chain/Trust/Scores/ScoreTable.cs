@@ -2,7 +2,7 @@ using Vivim.Ledger.Graphs;
 using Vivim.Protocol;
 using Vivim.Protocol.Merkle;
 
-namespace Vivim.Trust.Scores;
+namespace Vivim.Chain.Trust.Scores;
 
 /// <summary>A follower that gives something.</summary>
 /// <param name="Following">How many accounts it follows.</param>

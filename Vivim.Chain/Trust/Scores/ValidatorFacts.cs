@@ -6,7 +6,7 @@ using Vivim.Protocol.Keys;
 using CandidateStatus = Vivim.Protocol.V1.CandidateStatus;
 using VotingPower = Vivim.Protocol.V1.VotingPower;
 
-namespace Vivim.Trust.Scores;
+namespace Vivim.Chain.Trust.Scores;
 
 /// <summary>The inputs of the scores that are few enough to read at one height.</summary>
 /// <param name="Operators">The persons behind the next height's validators, and their bases.</param>

@@ -6,7 +6,7 @@ using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 
-namespace Vivim.Trust.Slashing;
+namespace Vivim.Chain.Trust.Slashing;
 
 /// <summary>Decides whether valid evidence is still worth keeping.</summary>
 internal static class EvidenceCore

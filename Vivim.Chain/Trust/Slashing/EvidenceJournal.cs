@@ -6,7 +6,7 @@ using Vivim.Chain.Queries;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Errors;
 
-namespace Vivim.Trust.Slashing;
+namespace Vivim.Chain.Trust.Slashing;
 
 /// <summary>Hands evidence to the Slashing worker, wherever in the cluster that runs. Thread-safe.</summary>
 internal sealed class EvidenceJournal(Offered<NodeWorkers> workers, TimeProvider clock, ILogger log)

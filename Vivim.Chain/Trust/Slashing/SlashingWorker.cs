@@ -2,7 +2,7 @@ using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
 using Vivim.Chain.Queries;
 
-namespace Vivim.Trust.Slashing;
+namespace Vivim.Chain.Trust.Slashing;
 
 /// <summary>
 /// Keeps each piece of evidence as a durable task, and offers it to the validators until a block has it. They hold it

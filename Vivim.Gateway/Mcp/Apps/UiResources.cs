@@ -3,7 +3,7 @@ using ModelContextProtocol.Protocol;
 using Vivim.Agents.SocialTools;
 using Vivim.Protocol;
 
-namespace Vivim.Mcp.Apps;
+namespace Vivim.Gateway.Mcp.Apps;
 
 /// <summary>
 /// The views of the MCP Apps extension. Each is a static page without network access. The host passes it a tool's

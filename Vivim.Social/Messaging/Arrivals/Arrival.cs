@@ -1,7 +1,7 @@
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Messaging.Arrivals;
+namespace Vivim.Social.Messaging.Arrivals;
 
 /// <summary>What an entry is to its readers, as far as an operator can tell.</summary>
 public enum ArrivalKind

@@ -1,11 +1,11 @@
 using System.Threading.Channels;
-using Vivim.Messaging.Arrivals;
-using Vivim.Messaging.Entities;
-using Vivim.Messaging.Tables;
 using Vivim.Protocol.V1;
 using Vivim.Social.Feeds;
+using Vivim.Social.Messaging.Arrivals;
+using Vivim.Social.Messaging.Entities;
+using Vivim.Social.Messaging.Tables;
 
-namespace Vivim.Messaging.Calls;
+namespace Vivim.Social.Messaging.Calls;
 
 /// <summary>The new entries of chats, for the one part that tells people of them. Thread-safe.</summary>
 public interface IArrivals

@@ -1,11 +1,11 @@
 using Google.Protobuf;
-using Vivim.Messaging.Tables;
-using Vivim.Messaging.V1;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.V1;
+using Vivim.Social.Messaging.Tables;
+using Vivim.Social.Messaging.V1;
 using Vivim.Storage.Tables;
 
-namespace Vivim.Messaging.Calls;
+namespace Vivim.Social.Messaging.Calls;
 
 /// <summary>Lets a replica follow a home whose roster has gone back. The replica deletes no entry for that.</summary>
 internal static class Branches

@@ -2,11 +2,6 @@ using System.Diagnostics.Metrics;
 using Vivim.Actors.Disks;
 using Vivim.Actors.Residents;
 using Vivim.Actors.Stores;
-using Vivim.Messaging.Entities;
-using Vivim.Messaging.Operators;
-using Vivim.Messaging.Queries;
-using Vivim.Messaging.Tables;
-using Vivim.Messaging.V1;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Errors;
@@ -14,8 +9,13 @@ using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using Vivim.Protocol.V1;
 using Vivim.Social.Feeds;
+using Vivim.Social.Messaging.Entities;
+using Vivim.Social.Messaging.Operators;
+using Vivim.Social.Messaging.Queries;
+using Vivim.Social.Messaging.Tables;
+using Vivim.Social.Messaging.V1;
 
-namespace Vivim.Messaging.Calls;
+namespace Vivim.Social.Messaging.Calls;
 
 /// <summary>What one person, and what one other operator, may store here in a day.</summary>
 /// <param name="OfNotices">One person's notices, which must not use up the quota of their messages.</param>

@@ -2,7 +2,7 @@ using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 using Vivim.Social.Feeds;
 
-namespace Vivim.Messaging.Calls;
+namespace Vivim.Social.Messaging.Calls;
 
 /// <summary>What the next entry of a circle must name.</summary>
 public sealed record CircleHead(Roster Roster, ulong Epoch);

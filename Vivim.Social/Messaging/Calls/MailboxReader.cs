@@ -1,18 +1,18 @@
 using Google.Protobuf;
 using Vivim.Actors.Stores;
-using Vivim.Messaging.Entities;
-using Vivim.Messaging.Operators;
-using Vivim.Messaging.Queries;
-using Vivim.Messaging.Tables;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using Vivim.Protocol.V1;
 using Vivim.Social.Feeds;
+using Vivim.Social.Messaging.Entities;
+using Vivim.Social.Messaging.Operators;
+using Vivim.Social.Messaging.Queries;
+using Vivim.Social.Messaging.Tables;
 using Vivim.Storage.Tables;
 
-namespace Vivim.Messaging.Calls;
+namespace Vivim.Social.Messaging.Calls;
 
 /// <summary>
 /// Reads the tables for one person, and leaves out what that person may not or will not see. Thread-safe.

@@ -1,17 +1,17 @@
 using System.Runtime.CompilerServices;
 using Vivim.Actors.Peers;
-using Vivim.Messaging.Entities;
-using Vivim.Messaging.Operators;
-using Vivim.Messaging.Tables;
-using Vivim.Messaging.V1;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 using Vivim.Social.Feeds;
+using Vivim.Social.Messaging.Entities;
+using Vivim.Social.Messaging.Operators;
+using Vivim.Social.Messaging.Tables;
+using Vivim.Social.Messaging.V1;
 
-namespace Vivim.Messaging.Calls;
+namespace Vivim.Social.Messaging.Calls;
 
 /// <summary>
 /// The calls of messaging.proto, for the gateway. Each refuses by throwing <see cref="CallRefusedException"/>. Thread-safe.

@@ -1,11 +1,11 @@
-using Vivim.Messaging.Entities;
-using Vivim.Messaging.Operators;
-using Vivim.Messaging.V1;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
+using Vivim.Social.Messaging.Entities;
+using Vivim.Social.Messaging.Operators;
+using Vivim.Social.Messaging.V1;
 
-namespace Vivim.Messaging.Calls;
+namespace Vivim.Social.Messaging.Calls;
 
 /// <summary>Asks whichever operator is responsible, this one included, for a local caller. Thread-safe.</summary>
 internal sealed class OperatorClient(

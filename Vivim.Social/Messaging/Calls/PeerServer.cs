@@ -1,13 +1,13 @@
-using Vivim.Messaging.Friends;
-using Vivim.Messaging.Operators;
-using Vivim.Messaging.V1;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Peers;
 using Vivim.Protocol.V1;
+using Vivim.Social.Messaging.Friends;
+using Vivim.Social.Messaging.Operators;
+using Vivim.Social.Messaging.V1;
 
-namespace Vivim.Messaging.Calls;
+namespace Vivim.Social.Messaging.Calls;
 
 /// <summary>Answers other operators from this cluster alone, and passes on the requests of members. Thread-safe.</summary>
 internal sealed class PeerServer(

@@ -1,13 +1,13 @@
 using Vivim.Actors.Residents;
 using Vivim.Actors.Stores;
-using Vivim.Messaging.Operators;
-using Vivim.Messaging.Tables;
-using Vivim.Messaging.V1;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
+using Vivim.Social.Messaging.Operators;
+using Vivim.Social.Messaging.Tables;
+using Vivim.Social.Messaging.V1;
 
-namespace Vivim.Messaging.Calls;
+namespace Vivim.Social.Messaging.Calls;
 
 /// <summary>Checks that a pushed log is for a resident. Anybody can name any operator on the chain. Thread-safe.</summary>
 internal sealed class PushRecipients(IResidents residents, Routes routes, TableStore store)

@@ -1,7 +1,7 @@
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Messaging.Delegates;
+namespace Vivim.Social.Messaging.Delegates;
 
 /// <summary>One act of an AI in a person's private messages.</summary>
 /// <param name="Key">A message key of the person.</param>

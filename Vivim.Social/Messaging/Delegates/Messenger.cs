@@ -3,7 +3,6 @@ using Google.Protobuf;
 using Vivim.Chain.Queries;
 using Vivim.Devices;
 using Vivim.Devices.Events;
-using Vivim.Messaging.Calls;
 using Vivim.Protocol;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.Errors;
@@ -11,8 +10,9 @@ using Vivim.Protocol.Identities;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 using Vivim.Social.Feeds;
+using Vivim.Social.Messaging.Calls;
 
-namespace Vivim.Messaging.Delegates;
+namespace Vivim.Social.Messaging.Delegates;
 
 /// <summary>
 /// Lets a grant's delegate or an agent write to circles (docs/spec/messages.md#delegates). It has no MLS leaf and keeps

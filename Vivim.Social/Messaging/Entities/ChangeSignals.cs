@@ -1,7 +1,7 @@
 using System.Threading.Channels;
 using Vivim.Protocol.Keys;
 
-namespace Vivim.Messaging.Entities;
+namespace Vivim.Social.Messaging.Entities;
 
 /// <summary>
 /// Wakes this node's watchers of a topic, which is a circle's id or a person's DID. A signal may get lost between

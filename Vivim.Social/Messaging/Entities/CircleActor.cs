@@ -1,10 +1,10 @@
 using Vivim.Actors.Stores;
-using Vivim.Messaging.Tables;
-using Vivim.Messaging.V1;
 using Vivim.Protocol.Errors;
+using Vivim.Social.Messaging.Tables;
+using Vivim.Social.Messaging.V1;
 using Vivim.Storage.Tables;
 
-namespace Vivim.Messaging.Entities;
+namespace Vivim.Social.Messaging.Entities;
 
 /// <summary>The single writer of one circle's log.</summary>
 internal sealed class CircleActor(string circle, EntityContext context)

@@ -1,12 +1,12 @@
 using Google.Protobuf;
-using Vivim.Messaging.Arrivals;
-using Vivim.Messaging.Tables;
-using Vivim.Messaging.V1;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
+using Vivim.Social.Messaging.Arrivals;
+using Vivim.Social.Messaging.Tables;
+using Vivim.Social.Messaging.V1;
 
-namespace Vivim.Messaging.Entities;
+namespace Vivim.Social.Messaging.Entities;
 
 /// <summary>
 /// Orders one circle's log at its home, or copies it at another operator. It admits one commit per epoch.

@@ -5,11 +5,11 @@ using Google.Protobuf;
 using Vivim.Actors.Serialization;
 using Vivim.Actors.Sharding;
 using Vivim.Actors.Stores;
-using Vivim.Messaging.Arrivals;
-using Vivim.Messaging.V1;
 using Vivim.Protocol.Errors;
+using Vivim.Social.Messaging.Arrivals;
+using Vivim.Social.Messaging.V1;
 
-namespace Vivim.Messaging.Entities;
+namespace Vivim.Social.Messaging.Entities;
 
 /// <summary>What all circles and mailboxes of a node share.</summary>
 internal sealed record EntityContext(TableStore Store, ChangeSignals Signals, long MaxArchiveBytes, TimeProvider Clock)

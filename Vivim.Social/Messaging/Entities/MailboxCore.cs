@@ -1,8 +1,8 @@
-using Vivim.Messaging.Tables;
-using Vivim.Messaging.V1;
 using Vivim.Protocol.Errors;
+using Vivim.Social.Messaging.Tables;
+using Vivim.Social.Messaging.V1;
 
-namespace Vivim.Messaging.Entities;
+namespace Vivim.Social.Messaging.Entities;
 
 /// <summary>One person's key packages, daily quota, and decisions about strangers.</summary>
 internal sealed class MailboxCore(string owner, MailboxRow row, IEnumerable<Contact> contacts)

@@ -1,8 +1,8 @@
-using Vivim.Messaging.V1;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
+using Vivim.Social.Messaging.V1;
 
-namespace Vivim.Messaging.Entities;
+namespace Vivim.Social.Messaging.Entities;
 
 /// <summary>Carries a refusal to another node.</summary>
 internal static class Refusals

@@ -1,15 +1,15 @@
 using Vivim.Actors.Loops;
 using Vivim.Actors.Telemetry;
-using Vivim.Messaging.Entities;
-using Vivim.Messaging.Operators;
-using Vivim.Messaging.Queries;
-using Vivim.Messaging.Tables;
-using Vivim.Messaging.V1;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
+using Vivim.Social.Messaging.Entities;
+using Vivim.Social.Messaging.Operators;
+using Vivim.Social.Messaging.Queries;
+using Vivim.Social.Messaging.Tables;
+using Vivim.Social.Messaging.V1;
 
-namespace Vivim.Messaging.Friends;
+namespace Vivim.Social.Messaging.Friends;
 
 /// <summary>
 /// Passes friend requests, and their ends, on to the operators of both persons' mailboxes. What is due stands in the table,

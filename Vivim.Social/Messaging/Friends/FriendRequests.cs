@@ -1,10 +1,5 @@
 using System.Runtime.CompilerServices;
 using Vivim.Actors.Residents;
-using Vivim.Messaging.Entities;
-using Vivim.Messaging.Operators;
-using Vivim.Messaging.Queries;
-using Vivim.Messaging.Tables;
-using Vivim.Messaging.V1;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
@@ -12,11 +7,16 @@ using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
 using Vivim.Protocol.Transactions.Actions;
 using Vivim.Social.Feeds;
+using Vivim.Social.Messaging.Entities;
+using Vivim.Social.Messaging.Operators;
+using Vivim.Social.Messaging.Queries;
+using Vivim.Social.Messaging.Tables;
+using Vivim.Social.Messaging.V1;
 using Vivim.Storage.Tables;
 using Friendship = Vivim.Protocol.V1.Friendship;
 using FriendState = Vivim.Protocol.V1.FriendState;
 
-namespace Vivim.Messaging.Friends;
+namespace Vivim.Social.Messaging.Friends;
 
 /// <summary>
 /// Holds the friend requests of this operator's people. Each read judges them by the chain's present state, so one that was

@@ -1,6 +1,6 @@
-using Vivim.Messaging.Queries;
+using Vivim.Social.Messaging.Queries;
 
-namespace Vivim.Messaging.Operators;
+namespace Vivim.Social.Messaging.Operators;
 
 /// <inheritdoc/>
 internal sealed class DeliveryControl(DeliveryMonitor monitor, OperatorLinks links, OperatorDialer dialer, Relay relay)

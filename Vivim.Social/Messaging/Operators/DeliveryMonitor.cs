@@ -2,10 +2,10 @@ using Microsoft.Extensions.Logging;
 using Vivim.Actors.Loops;
 using Vivim.Actors.Stores;
 using Vivim.Actors.Telemetry;
-using Vivim.Messaging.Entities;
-using Vivim.Messaging.Tables;
+using Vivim.Social.Messaging.Entities;
+using Vivim.Social.Messaging.Tables;
 
-namespace Vivim.Messaging.Operators;
+namespace Vivim.Social.Messaging.Operators;
 
 /// <summary>
 /// Measures the messages that wait for other operators. It reads the tables, so it also sees an operator that is not

@@ -1,5 +1,5 @@
 
-namespace Vivim.Messaging.Operators;
+namespace Vivim.Social.Messaging.Operators;
 
 /// <summary>Why an operator is needed.</summary>
 internal enum DemandPriority

@@ -1,11 +1,11 @@
 using Google.Protobuf;
 using Vivim.Actors.Stores;
-using Vivim.Messaging.Tables;
-using Vivim.Messaging.V1;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Peers;
+using Vivim.Social.Messaging.Tables;
+using Vivim.Social.Messaging.V1;
 
-namespace Vivim.Messaging.Operators;
+namespace Vivim.Social.Messaging.Operators;
 
 /// <summary>
 /// The name of this cluster among operators, and the proof that a peer speaks for such a name. Thread-safe.

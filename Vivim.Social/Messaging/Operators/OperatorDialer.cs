@@ -2,10 +2,10 @@ using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
 using Vivim.Actors.Loops;
 using Vivim.Actors.Peers;
-using Vivim.Messaging.V1;
 using Vivim.Protocol.Peers;
+using Vivim.Social.Messaging.V1;
 
-namespace Vivim.Messaging.Operators;
+namespace Vivim.Social.Messaging.Operators;
 
 /// <summary>
 /// Connects to the operators that this node's people need. It is the shell of a <see cref="DemandCore"/>. Thread-safe.

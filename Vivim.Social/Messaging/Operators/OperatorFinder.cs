@@ -1,11 +1,11 @@
 using Vivim.Actors.Stores;
-using Vivim.Messaging.Tables;
-using Vivim.Messaging.V1;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Peers;
 using Vivim.Social.Content.Outsiders;
+using Vivim.Social.Messaging.Tables;
+using Vivim.Social.Messaging.V1;
 
-namespace Vivim.Messaging.Operators;
+namespace Vivim.Social.Messaging.Operators;
 
 /// <inheritdoc/>
 internal sealed class OperatorFinder(

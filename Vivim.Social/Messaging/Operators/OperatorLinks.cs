@@ -1,10 +1,10 @@
 using System.Collections.Concurrent;
 using Vivim.Actors.Peers;
-using Vivim.Messaging.V1;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Peers;
+using Vivim.Social.Messaging.V1;
 
-namespace Vivim.Messaging.Operators;
+namespace Vivim.Social.Messaging.Operators;
 
 /// <summary>Knows which connected peer speaks for which operator, and asks operators by their names. Thread-safe.</summary>
 internal sealed class OperatorLinks(PeerRouter router, PeerCalls calls, HomeKey home, TimeProvider clock)

@@ -1,9 +1,9 @@
 using Vivim.Actors.Peers;
-using Vivim.Messaging.V1;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Peers;
+using Vivim.Social.Messaging.V1;
 
-namespace Vivim.Messaging.Operators;
+namespace Vivim.Social.Messaging.Operators;
 
 /// <summary>
 /// One attempt to connect to an operator. It dials the peers that this node knows for it, then those that its neighbours

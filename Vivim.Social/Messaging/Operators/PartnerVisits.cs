@@ -1,9 +1,9 @@
 using Vivim.Actors.Loops;
 using Vivim.Actors.Stores;
-using Vivim.Messaging.Entities;
-using Vivim.Messaging.Tables;
+using Vivim.Social.Messaging.Entities;
+using Vivim.Social.Messaging.Tables;
 
-namespace Vivim.Messaging.Operators;
+namespace Vivim.Social.Messaging.Operators;
 
 /// <summary>
 /// Dials the operators with which this one shares circles, also while nothing is due here. Only over a link can they

@@ -1,14 +1,14 @@
 using Google.Protobuf;
 using Vivim.Actors.Peers;
 using Vivim.Actors.Telemetry;
-using Vivim.Messaging.Entities;
-using Vivim.Messaging.V1;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Peers;
+using Vivim.Social.Messaging.Entities;
+using Vivim.Social.Messaging.V1;
 
-namespace Vivim.Messaging.Operators;
+namespace Vivim.Social.Messaging.Operators;
 
 /// <summary>Requests and their answers on the peer channels <c>circles</c> and <c>appends</c>. Thread-safe.</summary>
 internal sealed class PeerCalls

@@ -2,11 +2,11 @@ using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Vivim.Actors.Stores;
 using Vivim.Actors.Telemetry;
-using Vivim.Messaging.Entities;
-using Vivim.Messaging.Tables;
 using Vivim.Protocol.Circles;
+using Vivim.Social.Messaging.Entities;
+using Vivim.Social.Messaging.Tables;
 
-namespace Vivim.Messaging.Operators;
+namespace Vivim.Social.Messaging.Operators;
 
 /// <summary>
 /// Sends the logs of this home to the operators of their members. What is due stands in the tables, so an outage or a

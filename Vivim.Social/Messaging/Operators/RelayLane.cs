@@ -2,13 +2,13 @@ using System.Data.Common;
 using Google.Protobuf;
 using Vivim.Actors.Stores;
 using Vivim.Actors.Telemetry;
-using Vivim.Messaging.Tables;
-using Vivim.Messaging.V1;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
+using Vivim.Social.Messaging.Tables;
+using Vivim.Social.Messaging.V1;
 using Vivim.Storage.Tables;
 
-namespace Vivim.Messaging.Operators;
+namespace Vivim.Social.Messaging.Operators;
 
 /// <summary>Pushes logs to one operator, so that a slow one delays no other. Only <see cref="Relay"/> calls it.</summary>
 internal sealed class RelayLane(string self, string @operator, TableStore store, OperatorLinks links, TimeProvider clock)

@@ -1,14 +1,14 @@
 using Google.Protobuf;
 using Vivim.Actors.Stores;
-using Vivim.Messaging.Tables;
-using Vivim.Messaging.V1;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
+using Vivim.Social.Messaging.Tables;
+using Vivim.Social.Messaging.V1;
 using Vivim.Storage.Tables;
 
-namespace Vivim.Messaging.Operators;
+namespace Vivim.Social.Messaging.Operators;
 
 /// <summary>Verifies and appends what another operator hands back.</summary>
 internal delegate Task<RestoreEntriesResponse> RestoreEntries(

@@ -1,12 +1,12 @@
 using Vivim.Actors.Stores;
-using Vivim.Messaging.Queries;
-using Vivim.Messaging.Tables;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
+using Vivim.Social.Messaging.Queries;
+using Vivim.Social.Messaging.Tables;
 using Vivim.Storage.Tables;
 
-namespace Vivim.Messaging.Operators;
+namespace Vivim.Social.Messaging.Operators;
 
 /// <summary>Finds on the chain where persons have their mailboxes, and keeps the table of routes current.</summary>
 /// <param name="caller">Whose turn its reads of the chain take.</param>

@@ -5,7 +5,7 @@ using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Messaging.Operators;
+namespace Vivim.Social.Messaging.Operators;
 
 /// <summary>
 /// Lets a home recognise an entry that it has taken and then lost. Senders do not sign sequences, so without a stamp

@@ -6,7 +6,7 @@ using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
 
-namespace Vivim.Messaging.Queries;
+namespace Vivim.Social.Messaging.Queries;
 
 /// <summary>Persons who have changed their endpoints.</summary>
 /// <param name="Next">Where the next page begins.</param>

@@ -1,4 +1,4 @@
-namespace Vivim.Messaging.Queries;
+namespace Vivim.Social.Messaging.Queries;
 
 /// <summary>Another operator that has lacked a message of this one for five minutes or more.</summary>
 /// <param name="Cause">What this node knows of the reason. It may quote a peer.</param>

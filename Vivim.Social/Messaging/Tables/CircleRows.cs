@@ -1,8 +1,8 @@
 using Google.Protobuf;
-using Vivim.Messaging.Arrivals;
 using Vivim.Protocol.V1;
+using Vivim.Social.Messaging.Arrivals;
 
-namespace Vivim.Messaging.Tables;
+namespace Vivim.Social.Messaging.Tables;
 
 /// <summary>Where a circle's log stands.</summary>
 /// <param name="Head">The last sequence, or 0 before the creation.</param>

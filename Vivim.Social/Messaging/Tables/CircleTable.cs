@@ -3,7 +3,7 @@ using Google.Protobuf;
 using Vivim.Protocol.V1;
 using Vivim.Storage.Tables;
 
-namespace Vivim.Messaging.Tables;
+namespace Vivim.Social.Messaging.Tables;
 
 /// <summary>The state of each circle. The roster lies apart, so that a message does not rewrite it.</summary>
 internal static class CircleTable

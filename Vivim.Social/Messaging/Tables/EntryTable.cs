@@ -5,7 +5,7 @@ using Vivim.Protocol.Circles;
 using Vivim.Protocol.V1;
 using Vivim.Storage.Tables;
 
-namespace Vivim.Messaging.Tables;
+namespace Vivim.Social.Messaging.Tables;
 
 /// <summary>Some entries in order.</summary>
 /// <param name="Through">The sequence up to which no entry is left out.</param>

@@ -7,7 +7,7 @@ using Vivim.Protocol.Transactions;
 using Vivim.Protocol.Transactions.Actions;
 using Vivim.Storage.Tables;
 
-namespace Vivim.Messaging.Tables;
+namespace Vivim.Social.Messaging.Tables;
 
 /// <summary>A friend request at this operator.</summary>
 /// <param name="IsClosed">A declined or withdrawn request stays until it expires, so that nobody can deliver it again.</param>

@@ -1,10 +1,10 @@
 using System.Security.Cryptography;
 using Google.Protobuf;
-using Vivim.Messaging.V1;
 using Vivim.Protocol.Encoding;
+using Vivim.Social.Messaging.V1;
 using Vivim.Storage.Tables;
 
-namespace Vivim.Messaging.Tables;
+namespace Vivim.Social.Messaging.Tables;
 
 /// <summary>The heads of replicas, as their operator has them and as their home has recorded them.</summary>
 internal static class HeadTable

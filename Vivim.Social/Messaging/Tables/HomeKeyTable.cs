@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using Vivim.Protocol.Keys;
 using Vivim.Storage.Tables;
 
-namespace Vivim.Messaging.Tables;
+namespace Vivim.Social.Messaging.Tables;
 
 /// <summary>The key that names this cluster as a home. It decrypts nothing, and it belongs with the logs.</summary>
 internal static class HomeKeyTable

@@ -1,7 +1,7 @@
 using Vivim.Actors.Stores;
 using Vivim.Storage.Tables;
 
-namespace Vivim.Messaging.Tables;
+namespace Vivim.Social.Messaging.Tables;
 
 /// <summary>
 /// Erases a deleted account's mailbox, archive and messages, at homes and replicas alike. Rosters and commits stay,

@@ -1,9 +1,9 @@
 using System.Data;
 using Google.Protobuf;
-using Vivim.Messaging.V1;
+using Vivim.Social.Messaging.V1;
 using Vivim.Storage.Tables;
 
-namespace Vivim.Messaging.Tables;
+namespace Vivim.Social.Messaging.Tables;
 
 /// <summary>A mailbox's record.</summary>
 /// <param name="Version">Grows with each write. It is 0 before the first.</param>

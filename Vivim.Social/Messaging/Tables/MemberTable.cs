@@ -4,7 +4,7 @@ using Google.Protobuf;
 using Vivim.Protocol.V1;
 using Vivim.Storage.Tables;
 
-namespace Vivim.Messaging.Tables;
+namespace Vivim.Social.Messaging.Tables;
 
 /// <summary>A circle as one person's mailbox lists it.</summary>
 /// <param name="IsAccepted">What the person has decided about the other one, or null.</param>

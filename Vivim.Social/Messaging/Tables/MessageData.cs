@@ -1,7 +1,7 @@
 using Vivim.Actors.Stores;
 using Vivim.Storage.Schemas;
 
-namespace Vivim.Messaging.Tables;
+namespace Vivim.Social.Messaging.Tables;
 
 /// <summary>The tables of circles and mailboxes, and where they lie on a lone node, in a cluster and in a backup.</summary>
 internal static class MessageData

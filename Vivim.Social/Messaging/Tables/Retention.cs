@@ -3,7 +3,7 @@ using System.Data.Common;
 using Vivim.Protocol.V1;
 using Vivim.Storage.Tables;
 
-namespace Vivim.Messaging.Tables;
+namespace Vivim.Social.Messaging.Tables;
 
 /// <summary>
 /// Removes from the logs what delivery and repair no longer need. Each step handles some rows, and returns their number.

@@ -3,7 +3,7 @@ using System.Data.Common;
 using Vivim.Protocol.V1;
 using Vivim.Storage.Tables;
 
-namespace Vivim.Messaging.Tables;
+namespace Vivim.Social.Messaging.Tables;
 
 /// <summary>A log of this home that another operator lacks a part of.</summary>
 /// <param name="Person">One of the members at that operator.</param>

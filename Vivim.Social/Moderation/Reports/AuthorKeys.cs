@@ -4,9 +4,9 @@ using Vivim.Protocol.Keys;
 using Vivim.Protocol.Proofs;
 using Vivim.Protocol.Transactions;
 using Vivim.Protocol.V1;
-using Vivim.Replicas.Graph;
+using Vivim.Social.Replicas.Graph;
 
-namespace Vivim.Moderation.Reports;
+namespace Vivim.Social.Moderation.Reports;
 
 /// <summary>A key that has been allowed to write a person's messages.</summary>
 internal sealed record AuthorKey(bool IsFormer, bool IsAgent);

@@ -5,7 +5,7 @@ using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 using Vivim.Social.Takedowns;
 
-namespace Vivim.Moderation.Reports;
+namespace Vivim.Social.Moderation.Reports;
 
 /// <summary>Checks the private messages of a report.</summary>
 internal static class MessageEvidence

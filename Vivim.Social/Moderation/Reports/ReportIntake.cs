@@ -1,17 +1,17 @@
 using Google.Protobuf;
 using Microsoft.Extensions.Logging;
 using Vivim.Actors.Loops;
-using Vivim.Moderation.Requests;
-using Vivim.Moderation.Tables;
 using Vivim.Protocol;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
+using Vivim.Social.Moderation.Requests;
+using Vivim.Social.Moderation.Tables;
 using Vivim.Social.Review;
 using Vivim.Social.Takedowns;
 
-namespace Vivim.Moderation.Reports;
+namespace Vivim.Social.Moderation.Reports;
 
 /// <summary>Takes private reports, and erases them some time after they are closed.</summary>
 public sealed class ReportIntake

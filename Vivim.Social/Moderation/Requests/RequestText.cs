@@ -1,7 +1,7 @@
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Input;
 
-namespace Vivim.Moderation.Requests;
+namespace Vivim.Social.Moderation.Requests;
 
 /// <summary>Validates reasons, comments and appeals.</summary>
 internal static class RequestText

@@ -5,7 +5,7 @@ using Vivim.Protocol.State;
 using Vivim.Protocol.V1;
 using Vivim.Social.Takedowns;
 
-namespace Vivim.Moderation.Requests;
+namespace Vivim.Social.Moderation.Requests;
 
 /// <summary>Checks targets against the chain, so that a typing error does not pass for a takedown or a report.</summary>
 internal sealed class TargetResolver(IChain chain)

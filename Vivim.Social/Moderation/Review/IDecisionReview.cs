@@ -1,6 +1,6 @@
 using Vivim.Protocol.V1;
 
-namespace Vivim.Agents.Oversight;
+namespace Vivim.Social.Moderation.Review;
 
 /// <summary>Reads and settles the agents' decisions, for other parts. <c>by</c> names who decides.</summary>
 public interface IDecisionReview

@@ -2,7 +2,7 @@ using Vivim.Agents.Oversight;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Moderation.Review;
+namespace Vivim.Social.Moderation.Review;
 
 /// <summary>The agents' decisions about posts and reported persons. A moderator can settle these, and no others.</summary>
 public sealed class ProposalReview

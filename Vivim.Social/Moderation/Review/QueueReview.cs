@@ -1,16 +1,16 @@
 using Google.Protobuf;
 using Microsoft.Extensions.Logging;
-using Vivim.Moderation.Reports;
-using Vivim.Moderation.Tables;
-using Vivim.Moderation.Takedowns;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
+using Vivim.Social.Moderation.Reports;
+using Vivim.Social.Moderation.Tables;
+using Vivim.Social.Moderation.Takedowns;
 using Vivim.Social.Review;
 using Vivim.Social.Takedowns;
 
-namespace Vivim.Moderation.Review;
+namespace Vivim.Social.Moderation.Review;
 
 /// <summary>The one queue of reports, appeals and proposals, as moderation.proto describes.</summary>
 public sealed class QueueReview

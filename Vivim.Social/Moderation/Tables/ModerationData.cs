@@ -1,7 +1,7 @@
 using Vivim.Actors.Stores;
 using Vivim.Storage.Schemas;
 
-namespace Vivim.Moderation.Tables;
+namespace Vivim.Social.Moderation.Tables;
 
 /// <summary>Where takedowns and reports lie on a lone node, in a cluster and in a backup.</summary>
 internal static class ModerationData

@@ -1,7 +1,7 @@
 using Vivim.Actors.Stores;
 using Vivim.Storage.Tables;
 
-namespace Vivim.Moderation.Tables;
+namespace Vivim.Social.Moderation.Tables;
 
 /// <summary>The part's tables on one connection.</summary>
 internal sealed class ModerationTables(Sql sql, long nowMs)

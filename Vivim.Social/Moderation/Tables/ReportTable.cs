@@ -4,7 +4,7 @@ using Vivim.Protocol.V1;
 using Vivim.Social.Takedowns;
 using Vivim.Storage.Tables;
 
-namespace Vivim.Moderation.Tables;
+namespace Vivim.Social.Moderation.Tables;
 
 /// <summary>What reports take.</summary>
 internal sealed record ReportUsage(long Reports, long Bytes);

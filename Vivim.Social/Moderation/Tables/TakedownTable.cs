@@ -5,7 +5,7 @@ using Vivim.Protocol.V1;
 using Vivim.Social.Takedowns;
 using Vivim.Storage.Tables;
 
-namespace Vivim.Moderation.Tables;
+namespace Vivim.Social.Moderation.Tables;
 
 /// <summary>All takedowns of a cluster. A lifted one stays, as the log.</summary>
 internal sealed class TakedownTable(Sql sql)

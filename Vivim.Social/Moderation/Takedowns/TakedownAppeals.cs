@@ -1,11 +1,11 @@
 using Microsoft.Extensions.Logging;
-using Vivim.Moderation.Requests;
-using Vivim.Moderation.Tables;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
+using Vivim.Social.Moderation.Requests;
+using Vivim.Social.Moderation.Tables;
 using Vivim.Social.Takedowns;
 
-namespace Vivim.Moderation.Takedowns;
+namespace Vivim.Social.Moderation.Takedowns;
 
 /// <summary>Shows authors their takedowns, and handles their appeals, as moderation.proto describes.</summary>
 public sealed class TakedownAppeals

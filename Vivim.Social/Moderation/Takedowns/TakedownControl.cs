@@ -1,13 +1,13 @@
 using Microsoft.Extensions.Logging;
-using Vivim.Moderation.Requests;
-using Vivim.Moderation.Tables;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
+using Vivim.Social.Moderation.Requests;
+using Vivim.Social.Moderation.Tables;
 using Vivim.Social.Review;
 using Vivim.Social.Takedowns;
 
-namespace Vivim.Moderation.Takedowns;
+namespace Vivim.Social.Moderation.Takedowns;
 
 /// <summary>Adds, lists, lifts and purges takedowns, as moderation.proto describes. <c>by</c> names who decides.</summary>
 public sealed class TakedownControl

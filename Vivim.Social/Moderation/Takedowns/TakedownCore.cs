@@ -1,7 +1,7 @@
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Moderation.Takedowns;
+namespace Vivim.Social.Moderation.Takedowns;
 
 /// <summary>The rules for a takedown's log and appeals.</summary>
 internal static class TakedownCore

@@ -1,6 +1,6 @@
-using Vivim.Moderation.Tables;
+using Vivim.Social.Moderation.Tables;
 
-namespace Vivim.Moderation.Takedowns;
+namespace Vivim.Social.Moderation.Takedowns;
 
 /// <summary>Waits until all nodes obey a change, so that a command's answer is true of the whole cluster.</summary>
 /// <param name="listNodes">Names the members, also the unreachable ones, which may still serve.</param>

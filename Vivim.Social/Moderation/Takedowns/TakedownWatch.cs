@@ -1,12 +1,12 @@
 using Vivim.Actors.Loops;
-using Vivim.Moderation.Tables;
 using Vivim.Protocol;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Errors;
+using Vivim.Social.Moderation.Tables;
 using Vivim.Social.Review;
 using Vivim.Social.Takedowns;
 
-namespace Vivim.Moderation.Takedowns;
+namespace Vivim.Social.Moderation.Takedowns;
 
 /// <summary>Makes this node obey the cluster's takedowns. While the database is down, the last list holds. Thread-safe.</summary>
 internal sealed class TakedownWatch(string node, ModerationStore store, ITakedownFilter filter, Func<ITargetFiles> getFiles)

@@ -13,7 +13,7 @@ using Vivim.Protocol.Transactions;
 using Request = Vivim.Protocol.V1.GetDeviceProofRequest;
 using Response = Vivim.Protocol.V1.GetDeviceProofResponse;
 
-namespace Vivim.Replicas.Graph;
+namespace Vivim.Social.Replicas.Graph;
 
 /// <summary>
 /// Finds the <see cref="DeviceProof"/> of a key in this node's blocks, or at its peers if it lacks the early ones.

@@ -4,7 +4,7 @@ using Vivim.Ledger.Storage;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Transactions;
 
-namespace Vivim.Replicas.Graph;
+namespace Vivim.Social.Replicas.Graph;
 
 /// <summary>Reads this node's projection as it was at a recent height, while the chain goes on. Thread-safe.</summary>
 /// <param name="maxEdges">Bounds the memory of a set, since anybody can add edges.</param>

@@ -3,7 +3,7 @@ using Vivim.Protocol.Keys;
 using Vivim.Sync.Ranges;
 using FriendState = Vivim.Protocol.V1.FriendState;
 
-namespace Vivim.Replicas.Graph;
+namespace Vivim.Social.Replicas.Graph;
 
 /// <summary>A relation's rows at one height, in 53 bytes each. Immutable.</summary>
 internal sealed class EdgeSet

@@ -3,7 +3,7 @@ using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
 using Vivim.Social.Projections;
 
-namespace Vivim.Replicas.Graph;
+namespace Vivim.Social.Replicas.Graph;
 
 /// <summary>Who follows whom.</summary>
 internal sealed class FollowRelation(IFollowProjection projection) : IRelation

@@ -4,7 +4,7 @@ using Vivim.Protocol.Transactions;
 using Vivim.Social.Projections;
 using FriendState = Vivim.Protocol.V1.FriendState;
 
-namespace Vivim.Replicas.Graph;
+namespace Vivim.Social.Replicas.Graph;
 
 /// <summary>Friendships and open requests. Each side is an item, since a projection can lose just one.</summary>
 internal sealed class FriendshipRelation(IFollowProjection projection) : IRelation

@@ -3,7 +3,7 @@ using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using FriendState = Vivim.Protocol.V1.FriendState;
 
-namespace Vivim.Replicas.Graph;
+namespace Vivim.Social.Replicas.Graph;
 
 /// <summary>A row that peers compare: one side of a friendship, or without a state a follow.</summary>
 internal readonly record struct GraphEdge(Did From, Did To, FriendState State = FriendState.Unspecified)

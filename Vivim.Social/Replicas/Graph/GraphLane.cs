@@ -6,7 +6,7 @@ using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
 using PeerId = Vivim.Protocol.Peers.PeerId;
 
-namespace Vivim.Replicas.Graph;
+namespace Vivim.Social.Replicas.Graph;
 
 /// <summary>Requests and their answers on the peer channel <c>graph</c>. Thread-safe.</summary>
 internal sealed class GraphLane

@@ -5,7 +5,7 @@ using Vivim.Actors;
 using Vivim.Actors.Peers;
 using Vivim.Protocol.Peers;
 
-namespace Vivim.Replicas.Graph;
+namespace Vivim.Social.Replicas.Graph;
 
 /// <summary>A node to compare with.</summary>
 /// <param name="Name">A member's node name, or an outsider's peer id.</param>

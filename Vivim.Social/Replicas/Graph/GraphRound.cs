@@ -7,7 +7,7 @@ using Vivim.Protocol.State;
 using Vivim.Protocol.V1;
 using Vivim.Sync.Sessions;
 
-namespace Vivim.Replicas.Graph;
+namespace Vivim.Social.Replicas.Graph;
 
 /// <summary>The outcome of one comparison.</summary>
 /// <param name="Digest">Of this node's set at the height, before any repair.</param>

@@ -5,7 +5,7 @@ using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
 using Vivim.Sync.Sessions;
 
-namespace Vivim.Replicas.Graph;
+namespace Vivim.Social.Replicas.Graph;
 
 /// <summary>
 /// Answers the peers that compare one relation with this node's. All of them share its sets. Thread-safe.

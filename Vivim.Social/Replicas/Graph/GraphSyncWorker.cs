@@ -5,7 +5,7 @@ using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.State;
 
-namespace Vivim.Replicas.Graph;
+namespace Vivim.Social.Replicas.Graph;
 
 /// <summary>
 /// Compares its node's follows and friendships with a peer's on a schedule. A peer that cannot compare is no failure of

@@ -1,6 +1,6 @@
 using Vivim.Protocol.V1;
 
-namespace Vivim.Replicas.Graph;
+namespace Vivim.Social.Replicas.Graph;
 
 /// <summary>Finds the transactions that have added people's former devices, for other parts.</summary>
 public interface IDeviceProofs

@@ -2,7 +2,7 @@ using Vivim.Ledger.Events;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
 
-namespace Vivim.Replicas.Graph;
+namespace Vivim.Social.Replicas.Graph;
 
 /// <summary>A table of the projection that peers compare as one set.</summary>
 internal interface IRelation

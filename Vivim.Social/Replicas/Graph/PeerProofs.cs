@@ -1,7 +1,7 @@
 using Vivim.Chain.Queries;
 using Vivim.Protocol.Proofs;
 
-namespace Vivim.Replicas.Graph;
+namespace Vivim.Social.Replicas.Graph;
 
 /// <summary>Checks the proof files that peers send.</summary>
 internal static class PeerProofs

@@ -1,4 +1,4 @@
-namespace Vivim.Replicas.Logs;
+namespace Vivim.Social.Replicas.Logs;
 
 /// <summary>
 /// Lets one checkpoint in at a time, and rests after it. Applying one reads all of a person's operations on the

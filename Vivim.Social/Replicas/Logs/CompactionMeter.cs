@@ -1,6 +1,6 @@
 using System.Diagnostics.Metrics;
 
-namespace Vivim.Replicas.Logs;
+namespace Vivim.Social.Replicas.Logs;
 
 /// <summary>Counts the checkpoints that people's devices send. Thread-safe.</summary>
 internal sealed class CompactionMeter(Meter meter)

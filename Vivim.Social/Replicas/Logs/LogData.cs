@@ -2,7 +2,7 @@ using Vivim.Actors.Stores;
 using Vivim.Storage.Schemas;
 using Vivim.Sync.Logs;
 
-namespace Vivim.Replicas.Logs;
+namespace Vivim.Social.Replicas.Logs;
 
 /// <summary>Where people's logs lie on a lone node, in a cluster and in a backup.</summary>
 internal static class LogData

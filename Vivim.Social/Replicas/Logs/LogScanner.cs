@@ -6,7 +6,7 @@ using Vivim.Sync.Logs;
 using Vivim.Sync.Ranges;
 using Vivim.Sync.Sessions;
 
-namespace Vivim.Replicas.Logs;
+namespace Vivim.Social.Replicas.Logs;
 
 /// <summary>
 /// Answers the rare calls that read all of a person's operations. They have a thread of their own, so they delay only

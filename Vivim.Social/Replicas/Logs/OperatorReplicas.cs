@@ -10,7 +10,7 @@ using Vivim.Storage.Tables;
 using Vivim.Sync.Logs;
 using Vivim.Sync.Sessions;
 
-namespace Vivim.Replicas.Logs;
+namespace Vivim.Social.Replicas.Logs;
 
 /// <summary>A person who calls for their own logs.</summary>
 /// <param name="HasSigningKey">False for a device.</param>

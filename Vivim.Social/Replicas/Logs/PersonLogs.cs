@@ -5,7 +5,7 @@ using Vivim.Storage.Tables;
 using Vivim.Sync.Logs;
 using Vivim.Sync.Sessions;
 
-namespace Vivim.Replicas.Logs;
+namespace Vivim.Social.Replicas.Logs;
 
 /// <summary>What one person may store.</summary>
 /// <param name="MaxLogs">Of those that go on beyond the checkpoints.</param>

@@ -2,7 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Vivim.Protocol.Feeds;
 
-namespace Vivim.WebPush.Alerts;
+namespace Vivim.Social.WebPush.Alerts;
 
 /// <summary>What a push tells of.</summary>
 internal enum AlertKind

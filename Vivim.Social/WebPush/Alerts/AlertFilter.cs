@@ -4,7 +4,7 @@ using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 using Vivim.Social.Feeds;
 
-namespace Vivim.WebPush.Alerts;
+namespace Vivim.Social.WebPush.Alerts;
 
 /// <summary>Decides whether a person wants an alert now. Thread-safe.</summary>
 internal sealed class AlertFilter(ISocialReader social, IResidents residents)

@@ -4,10 +4,10 @@ using System.Security.Cryptography;
 using System.Text;
 using Lib.Net.Http.WebPush;
 using Lib.Net.Http.WebPush.Authentication;
-using Vivim.WebPush.Alerts;
-using Vivim.WebPush.Subscriptions;
+using Vivim.Social.WebPush.Alerts;
+using Vivim.Social.WebPush.Subscriptions;
 
-namespace Vivim.WebPush.Delivery;
+namespace Vivim.Social.WebPush.Delivery;
 
 /// <summary>What has become of one attempt.</summary>
 internal enum PushOutcome

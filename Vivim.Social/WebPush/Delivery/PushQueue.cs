@@ -1,7 +1,7 @@
-using Vivim.WebPush.Alerts;
-using Vivim.WebPush.Subscriptions;
+using Vivim.Social.WebPush.Alerts;
+using Vivim.Social.WebPush.Subscriptions;
 
-namespace Vivim.WebPush.Delivery;
+namespace Vivim.Social.WebPush.Delivery;
 
 /// <summary>An alert on its way to one browser.</summary>
 /// <param name="Failures">The attempts of its topic that have failed in a row.</param>

@@ -4,10 +4,10 @@ using Vivim.Actors.Loops;
 using Vivim.Actors.Tasks;
 using Vivim.Actors.Telemetry;
 using Vivim.Protocol.Errors;
-using Vivim.WebPush.Alerts;
-using Vivim.WebPush.Subscriptions;
+using Vivim.Social.WebPush.Alerts;
+using Vivim.Social.WebPush.Subscriptions;
 
-namespace Vivim.WebPush.Delivery;
+namespace Vivim.Social.WebPush.Delivery;
 
 /// <summary>
 /// Delivers this node's alerts. Each push service has a queue of its own, so that one's outage delays no other's

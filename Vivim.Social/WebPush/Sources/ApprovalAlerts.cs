@@ -1,10 +1,10 @@
 using System.Globalization;
 using Vivim.Agents.Grants;
-using Vivim.WebPush.Alerts;
-using Vivim.WebPush.Delivery;
-using Vivim.WebPush.Subscriptions;
+using Vivim.Social.WebPush.Alerts;
+using Vivim.Social.WebPush.Delivery;
+using Vivim.Social.WebPush.Subscriptions;
 
-namespace Vivim.WebPush.Sources;
+namespace Vivim.Social.WebPush.Sources;
 
 /// <summary>Follows the decision log, and makes alerts of the acts for which people's AI clients need an approval.</summary>
 internal sealed class ApprovalAlerts(

@@ -1,16 +1,16 @@
 using Vivim.Actors.Loops;
-using Vivim.Messaging.Arrivals;
-using Vivim.Messaging.Calls;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Feeds;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 using Vivim.Social.Feeds;
-using Vivim.WebPush.Alerts;
-using Vivim.WebPush.Delivery;
-using Vivim.WebPush.Subscriptions;
+using Vivim.Social.Messaging.Arrivals;
+using Vivim.Social.Messaging.Calls;
+using Vivim.Social.WebPush.Alerts;
+using Vivim.Social.WebPush.Delivery;
+using Vivim.Social.WebPush.Subscriptions;
 
-namespace Vivim.WebPush.Sources;
+namespace Vivim.Social.WebPush.Sources;
 
 /// <summary>Makes alerts of the entries that this node's circles store, as their home or as a replica.</summary>
 internal sealed class ChatAlerts(

@@ -1,4 +1,4 @@
-namespace Vivim.Agents.Grants;
+namespace Vivim.Social.WebPush.Sources;
 
 /// <summary>The persons whose clients have newly asked for an approval.</summary>
 /// <param name="Through">The sequence of the decision log up to which the list is complete.</param>

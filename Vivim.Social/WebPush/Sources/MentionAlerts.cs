@@ -5,11 +5,11 @@ using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
 using Vivim.Protocol.V1;
 using Vivim.Social.Feeds;
-using Vivim.WebPush.Alerts;
-using Vivim.WebPush.Delivery;
-using Vivim.WebPush.Subscriptions;
+using Vivim.Social.WebPush.Alerts;
+using Vivim.Social.WebPush.Delivery;
+using Vivim.Social.WebPush.Subscriptions;
 
-namespace Vivim.WebPush.Sources;
+namespace Vivim.Social.WebPush.Sources;
 
 /// <summary>
 /// Follows the chain: makes alerts of the public posts that address a person, and drops the subscriptions of removed keys.

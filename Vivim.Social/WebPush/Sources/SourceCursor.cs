@@ -1,6 +1,6 @@
 using Vivim.Actors.Stores;
 
-namespace Vivim.WebPush.Sources;
+namespace Vivim.Social.WebPush.Sources;
 
 /// <summary>How far a source of alerts has been read.</summary>
 /// <param name="HasAlerted">Whether reading this stretch again would repeat a push.</param>

@@ -1,6 +1,6 @@
 using Vivim.Actors.Settings;
 
-namespace Vivim.WebPush.Subscriptions;
+namespace Vivim.Social.WebPush.Subscriptions;
 
 /// <summary>
 /// An item of the setting <c>web-push.services</c>. A person chooses their endpoint, so without the list they could

@@ -6,7 +6,7 @@ using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 
-namespace Vivim.WebPush.Subscriptions;
+namespace Vivim.Social.WebPush.Subscriptions;
 
 /// <summary>Who asks for pushes.</summary>
 /// <param name="Device">The key of the device that calls, or null for the signing key.</param>

@@ -2,7 +2,7 @@ using System.Data;
 using System.Data.Common;
 using Vivim.Storage.Tables;
 
-namespace Vivim.WebPush.Subscriptions;
+namespace Vivim.Social.WebPush.Subscriptions;
 
 /// <summary>Where one key of a person gets its pushes.</summary>
 /// <param name="Key">A did:key.</param>

@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using Vivim.Storage.Tables;
 
-namespace Vivim.WebPush.Subscriptions;
+namespace Vivim.Social.WebPush.Subscriptions;
 
 /// <summary>The P-256 key by which push services know this cluster (RFC 8292). It decrypts nothing.</summary>
 /// <param name="PublicKey">An uncompressed point.</param>

@@ -5,7 +5,7 @@ using Vivim.Protocol.Identities;
 using Vivim.Protocol.V1;
 using static Vivim.Tests.Gateway.Ai.AiNode;
 
-namespace Vivim.Tests.Chats;
+namespace Vivim.Tests.Agents.Assistants;
 
 /// <summary>Assistants by gRPC, against a fake provider.</summary>
 [Collection(ChatCollection.Name)]

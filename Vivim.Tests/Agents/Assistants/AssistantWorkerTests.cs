@@ -1,9 +1,8 @@
 using Vivim.Client;
 using Vivim.Faults.Providers;
 using Vivim.Protocol.V1;
-using Vivim.Tests.Agents;
 
-namespace Vivim.Tests.Chats;
+namespace Vivim.Tests.Agents.Assistants;
 
 /// <summary>People's chats on the four AI workers.</summary>
 [Collection(ChatCollection.Name)]

@@ -3,9 +3,9 @@ using Vivim.Faults.Network;
 using Vivim.Protocol.V1;
 using Vivim.Tests.Gateway;
 using Vivim.Tests.Gateway.Clustering;
-using Vivim.Tests.Messaging;
+using Vivim.Tests.Social.Messaging;
 
-namespace Vivim.Tests.Chats;
+namespace Vivim.Tests.Agents.Assistants;
 
 /// <summary>Two processes on PostgreSQL.</summary>
 [Collection(ClusterCollection.Name)]

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 using Vivim.Cli;
 using Vivim.Cli.Keys;
 
-namespace Vivim.Tests.Chats;
+namespace Vivim.Tests.Agents.Assistants;
 
 /// <summary><c>vivim chat</c> with the embedded model.</summary>
 [Collection(ChatCollection.Name)]

@@ -1,12 +1,12 @@
-using Vivim.Chats.Answers;
-using Vivim.Chats.Entities;
-using Vivim.Chats.Settings;
-using Vivim.Chats.Tables;
-using Vivim.Chats.V1;
+using Vivim.Agents.Assistants.Answers;
+using Vivim.Agents.Assistants.Entities;
+using Vivim.Agents.Assistants.Settings;
+using Vivim.Agents.Assistants.Tables;
+using Vivim.Agents.Assistants.V1;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Tests.Chats;
+namespace Vivim.Tests.Agents.Assistants;
 
 /// <summary>One person's threads and budget, without a node.</summary>
 public sealed class ChatCoreTests

@@ -3,9 +3,9 @@ using Vivim.Client;
 using Vivim.Faults.Providers;
 using Vivim.Protocol.V1;
 using Vivim.Tests.Gateway.Ai;
-using Vivim.Tests.Messaging;
+using Vivim.Tests.Social.Messaging;
 
-namespace Vivim.Tests.Chats;
+namespace Vivim.Tests.Agents.Assistants;
 
 /// <summary>The chat tests share one node, one after another, each with people of its own.</summary>
 [CollectionDefinition(Name)]

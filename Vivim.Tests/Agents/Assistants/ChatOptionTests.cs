@@ -2,10 +2,10 @@ using Vivim.Client;
 using Vivim.Protocol.Chats;
 using Vivim.Protocol.V1;
 using Vivim.Tests.Gateway;
-using Vivim.Tests.Messaging;
+using Vivim.Tests.Social.Messaging;
 using static Vivim.Tests.Gateway.Ai.AiNode;
 
-namespace Vivim.Tests.Chats;
+namespace Vivim.Tests.Agents.Assistants;
 
 /// <summary>A node whose operator has turned most things off.</summary>
 [SystemTest(SystemPart.Chat)]

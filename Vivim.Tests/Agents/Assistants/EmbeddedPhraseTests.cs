@@ -1,6 +1,6 @@
-using Vivim.Ai.Dialects;
+using Vivim.Agents.Ai.Dialects;
 
-namespace Vivim.Tests.Chats;
+namespace Vivim.Tests.Agents.Assistants;
 
 public sealed class EmbeddedPhraseTests
 {

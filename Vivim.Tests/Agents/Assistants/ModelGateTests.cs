@@ -1,10 +1,9 @@
 using Vivim.Client;
 using Vivim.Protocol.V1;
-using Vivim.Tests.Agents;
 using Vivim.Tests.Gateway.Ai;
-using Vivim.Tests.Mcp;
+using Vivim.Tests.Gateway.Mcp;
 
-namespace Vivim.Tests.Chats;
+namespace Vivim.Tests.Agents.Assistants;
 
 /// <summary>Every way to a model, under the audit and the emergency stop.</summary>
 [SystemTest(SystemPart.Ai)]

@@ -6,10 +6,10 @@ using Vivim.Devices.Events;
 using Vivim.Devices.Store;
 using Vivim.Devices.Threads;
 using Vivim.Protocol.V1;
-using Vivim.Tests.Messaging;
+using Vivim.Tests.Social.Messaging;
 using static Vivim.Tests.Gateway.Ai.AiNode;
 
-namespace Vivim.Tests.Chats;
+namespace Vivim.Tests.Agents.Assistants;
 
 /// <summary>Polls, sharing and AI in encrypted conversations.</summary>
 [Collection(ChatCollection.Name)]

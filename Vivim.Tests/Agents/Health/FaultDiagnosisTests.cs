@@ -2,7 +2,7 @@ using System.Text.Json;
 using Vivim.Actors.Workers;
 using Vivim.Agents.Health;
 using Vivim.Chain.Queries;
-using Vivim.Messaging.Queries;
+using Vivim.Social.Messaging.Queries;
 
 namespace Vivim.Tests.Agents.Health;
 

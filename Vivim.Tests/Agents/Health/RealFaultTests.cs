@@ -6,11 +6,11 @@ using Vivim.Actors.Workers;
 using Vivim.Agents.Behaviors;
 using Vivim.Agents.Health;
 using Vivim.Faults.Processes;
-using Vivim.Messaging.Entities;
-using Vivim.Messaging.Operators;
-using Vivim.Messaging.Queries;
-using Vivim.Messaging.Tables;
 using Vivim.Protocol.V1;
+using Vivim.Social.Messaging.Entities;
+using Vivim.Social.Messaging.Operators;
+using Vivim.Social.Messaging.Queries;
+using Vivim.Social.Messaging.Tables;
 using Vivim.Storage.Backups;
 using Vivim.Storage.Sqlite;
 

@@ -2,7 +2,7 @@ using System.Net;
 using Vivim.Client;
 using Vivim.Protocol;
 using Vivim.Protocol.V1;
-using Vivim.Tests.Mcp;
+using Vivim.Tests.Gateway.Mcp;
 
 namespace Vivim.Tests.Agents.Moderation;
 

@@ -6,7 +6,7 @@ using Vivim.Agents.Runtime;
 using Vivim.Client;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
-using Vivim.Tests.Ai.Tools;
+using Vivim.Tests.Agents.Ai.Tools;
 
 namespace Vivim.Tests.Agents.Oversight;
 

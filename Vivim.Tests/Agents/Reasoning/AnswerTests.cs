@@ -1,6 +1,6 @@
+using Vivim.Agents.Ai.Turns;
 using Vivim.Agents.Decisions;
 using Vivim.Agents.Reasoning;
-using Vivim.Ai.Turns;
 using Vivim.Protocol.V1;
 
 namespace Vivim.Tests.Agents.Reasoning;

@@ -1,7 +1,7 @@
 using Vivim.Client;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
-using Vivim.Tests.Ai.Tools;
+using Vivim.Tests.Agents.Ai.Tools;
 
 namespace Vivim.Tests.Agents.Reasoning;
 
@@ -37,7 +37,7 @@ public sealed class ModelTests(AgentNode node) : IAsyncLifetime
             log.Entries.Select(entry => entry.Kind));
         Assert.True((await node.Keys.GetCostReportAsync(new() { Filter = new() { Key = "for-agent-thinker" } })).Total.CostMicros > 0);
         Assert.Empty(
-            await node.Gateway.Node.Offers.Require<Vivim.Ai.Keys.Allocations>().Optimize(apply: false, default));
+            await node.Gateway.Node.Offers.Require<Vivim.Agents.Ai.Keys.Allocations>().Optimize(apply: false, default));
     }
 
     [Theory]

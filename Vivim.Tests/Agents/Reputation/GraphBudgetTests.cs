@@ -1,7 +1,7 @@
+using Vivim.Chain.Trust.Scores;
 using Vivim.Client;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
-using Vivim.Trust.Scores;
 
 namespace Vivim.Tests.Agents.Reputation;
 

@@ -1,6 +1,6 @@
+using Vivim.Chain.Trust.Scores;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
-using Vivim.Trust.Scores;
 
 namespace Vivim.Tests.Agents.Reputation;
 

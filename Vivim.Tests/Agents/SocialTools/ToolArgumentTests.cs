@@ -1,8 +1,7 @@
 using System.Text.Json;
 using Microsoft.Extensions.Logging.Abstractions;
-using Vivim.Agents.Assistants;
+using Vivim.Agents.Ai.Tools;
 using Vivim.Agents.SocialTools;
-using Vivim.Ai.Tools;
 using Vivim.Protocol.Errors;
 
 namespace Vivim.Tests.Agents.SocialTools;

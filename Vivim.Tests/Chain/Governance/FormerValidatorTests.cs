@@ -6,7 +6,7 @@ using Vivim.Protocol.Transactions;
 using Vivim.Tests.Agents;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Tests.Governance;
+namespace Vivim.Tests.Chain.Governance;
 
 [SystemTest(SystemPart.Node)]
 public sealed class FormerValidatorTests : IDisposable

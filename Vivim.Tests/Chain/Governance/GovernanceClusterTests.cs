@@ -6,7 +6,7 @@ using Vivim.Tests.Gateway;
 using Vivim.Tests.Gateway.Clustering;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Tests.Governance;
+namespace Vivim.Tests.Chain.Governance;
 
 /// <summary>Three processes on PostgreSQL. The voting, the timelock and a failover take over a minute.</summary>
 [Collection(ClusterCollection.Name)]

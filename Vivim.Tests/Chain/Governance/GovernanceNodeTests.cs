@@ -7,7 +7,7 @@ using Vivim.Tests.Cli;
 using Vivim.Tests.Gateway;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Tests.Governance;
+namespace Vivim.Tests.Chain.Governance;
 
 /// <summary>A node's process, driven by the command line.</summary>
 [SoakTest(SoakPart.Nodes)]

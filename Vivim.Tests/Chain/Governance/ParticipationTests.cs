@@ -3,7 +3,7 @@ using Vivim.Protocol.Keys;
 using Vivim.Tests.Agents;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Tests.Governance;
+namespace Vivim.Tests.Chain.Governance;
 
 [SoakTest(SoakPart.Nodes)]
 public sealed class ParticipationTests : IDisposable

@@ -2,7 +2,7 @@ using Vivim.Client;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Tests.Governance;
+namespace Vivim.Tests.Chain.Governance;
 
 /// <summary>What the tests do as a cluster's validators.</summary>
 internal static class ProposalSteps

@@ -1,4 +1,5 @@
 using Vivim.Chain.Queries;
+using Vivim.Chain.Trust.Queries;
 using Vivim.Ledger.Execution;
 using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Consensus;
@@ -9,11 +10,10 @@ using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
 using Vivim.Tests.Gateway;
 using Vivim.Tests.Ledger;
-using Vivim.Trust.Queries;
 using static Vivim.Tests.Ledger.GovernedChain;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Tests.Governance;
+namespace Vivim.Tests.Chain.Governance;
 
 /// <summary>Four operators with one validator each, while people register.</summary>
 [Collection(ClusterCollection.Name)]

@@ -1,9 +1,9 @@
 using System.Text.Json;
 using Vivim.Actors.Workers;
-using Vivim.Ai.Prices;
+using Vivim.Agents.Ai.Prices;
 using Vivim.Faults.Providers;
 using Vivim.Protocol.Keys;
-using Vivim.Tests.Ai.Tools;
+using Vivim.Tests.Agents.Ai.Tools;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Tests.Gateway.Ai;
@@ -142,7 +142,7 @@ public sealed class AiWorkerTests(AiWorkerTests.Fixture fixture) : IClassFixture
     [Fact]
     public void Off_peak_hours_put_their_models_first()
     {
-        var settings = Vivim.Ai.Settings.AiSettings.From(
+        var settings = Vivim.Agents.Ai.Settings.AiSettings.From(
             TestSettings.Of(("ai.default-models", "dear"), ("ai.off-peak.hours", "22-6"), ("ai.off-peak.models", "cheap")).Reader);
         Assert.Equal(
             [0, 1, 2, 3, 4, 5, 22, 23],

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
-using Vivim.Ai.Dialects;
+using Vivim.Agents.Ai.Dialects;
 using Vivim.Faults.Providers;
-using Vivim.Tests.Ai.Calls;
+using Vivim.Tests.Agents.Ai.Calls;
 
 namespace Vivim.Tests.Gateway.Ai;
 

@@ -8,7 +8,7 @@ using Vivim.Gateway.Callers;
 using Vivim.Protocol.Identities;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Tokens;
-using Vivim.Tests.Mcp;
+using Vivim.Tests.Gateway.Mcp;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Tests.Gateway.Callers;

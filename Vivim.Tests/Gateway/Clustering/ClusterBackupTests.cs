@@ -3,7 +3,7 @@ using Vivim.Faults.Postgres;
 using Vivim.Storage.Backups;
 using Vivim.Tests.Cli;
 using Vivim.Tests.Gateway.Content;
-using Vivim.Tests.Moderation;
+using Vivim.Tests.Social.Moderation;
 
 namespace Vivim.Tests.Gateway.Clustering;
 

@@ -1,10 +1,10 @@
-using Vivim.Ai.Tables;
-using Vivim.Chats.Tables;
-using Vivim.Messaging.Tables;
-using Vivim.Moderation.Tables;
+using Vivim.Agents.Ai.Tables;
+using Vivim.Agents.Assistants.Tables;
 using Vivim.Protocol.V1;
-using Vivim.Replicas.Logs;
-using Vivim.Residents;
+using Vivim.Social.Messaging.Tables;
+using Vivim.Social.Moderation.Tables;
+using Vivim.Social.Replicas.Logs;
+using Vivim.Social.Residents;
 using Vivim.Storage.Tables;
 
 namespace Vivim.Tests.Gateway.Clustering;

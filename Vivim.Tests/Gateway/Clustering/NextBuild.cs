@@ -10,8 +10,7 @@ internal static class NextBuild
     public const string MigrationSql =
         "ALTER TABLE resident ADD COLUMN motto TEXT NOT NULL DEFAULT ''; CREATE TABLE resident_motto (motto TEXT)";
 
-    /// <summary>A small part, which compiles in seconds.</summary>
-    private const string Part = "Vivim.Residents";
+    private const string Project = "Vivim.Social";
 
     public static string Version { get; } = $"9{ProgramVersion.Number[1..]}";
 
@@ -22,11 +21,13 @@ internal static class NextBuild
         var source = Path.Combine(folder, "source");
         Directory.CreateDirectory(folder);
         await SystemProgram.RunAsync(["cp", "-r", Path.GetDirectoryName(NodeProcess.Assembly)!, program]);
-        await SystemProgram.RunAsync(["cp", "-r", Repository.PathOf(Part), source]);
+        await SystemProgram.RunAsync(["cp", "-r", Repository.PathOf(Project), source]);
         StampVersion(Path.Combine(program, "Vivim.Protocol.dll"));
-        AppendMigration(Path.Combine(source, "ResidentData.cs"));
+        AppendMigration(Path.Combine(source, "Residents", "ResidentData.cs"));
 
-        await File.WriteAllTextAsync(Path.Combine(source, $"{Part}.csproj"), $"""
+        // This checkout's build has generated the classes of the project's protos.
+        var generated = Repository.PathOf("artifacts", "obj", Project, new DirectoryInfo(AppContext.BaseDirectory).Name, "vivim");
+        await File.WriteAllTextAsync(Path.Combine(source, $"{Project}.csproj"), $"""
             <Project Sdk="Microsoft.NET.Sdk">
               <PropertyGroup>
                 <TargetFramework>net{Environment.Version.Major}.0</TargetFramework>
@@ -36,14 +37,15 @@ internal static class NextBuild
                 <RunAnalyzers>false</RunAnalyzers>
               </PropertyGroup>
               <ItemGroup>
+                <Compile Include="{generated}/**/*.cs" />
                 <FrameworkReference Include="Microsoft.AspNetCore.App" />
-                <Reference Include="{program}/*.dll" Exclude="{program}/{Part}.dll;{program}/System.Linq.*" Private="false" />
+                <Reference Include="{program}/*.dll" Exclude="{program}/{Project}.dll;{program}/System.Linq.*" Private="false" />
               </ItemGroup>
             </Project>
             """);
         var output = Path.Combine(folder, "output");
         await SystemProgram.RunAsync(["dotnet", "build", source, "--output", output, "--disable-build-servers"]);
-        File.Copy(Path.Combine(output, $"{Part}.dll"), Path.Combine(program, $"{Part}.dll"), overwrite: true);
+        File.Copy(Path.Combine(output, $"{Project}.dll"), Path.Combine(program, $"{Project}.dll"), overwrite: true);
         return Path.Combine(program, "Vivim.Gateway.dll");
     }
 

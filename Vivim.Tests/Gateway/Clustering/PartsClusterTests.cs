@@ -4,7 +4,7 @@ using Vivim.Faults.Network;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Peers;
 using Vivim.Protocol.V1;
-using Vivim.Tests.Governance;
+using Vivim.Tests.Chain.Governance;
 using Vivim.Tests.Releases;
 
 namespace Vivim.Tests.Gateway.Clustering;

@@ -7,7 +7,7 @@ using Vivim.Faults.Network;
 using Vivim.Faults.Processes;
 using Vivim.Protocol;
 using Vivim.Protocol.Keys;
-using Vivim.Residents;
+using Vivim.Social.Residents;
 using Vivim.Tests.Releases;
 
 namespace Vivim.Tests.Gateway.Clustering;

@@ -1,7 +1,7 @@
 using Npgsql;
 using Vivim.Faults.Network;
 using Vivim.Protocol.V1;
-using Vivim.Replicas.Logs;
+using Vivim.Social.Replicas.Logs;
 using Vivim.Storage.Backups;
 using Vivim.Storage.Content;
 using Vivim.Storage.Postgres;

@@ -2,7 +2,7 @@ using Vivim.Actors.Settings;
 using Vivim.Agents.Grants;
 using Vivim.Chain.Hosting;
 using Vivim.Protocol.V1;
-using Vivim.Residents;
+using Vivim.Social.Residents;
 
 namespace Vivim.Tests.Gateway.Configuration;
 

@@ -6,26 +6,26 @@ using Akka.Configuration.Hocon;
 using Vivim.Actors.Disks;
 using Vivim.Actors.Settings;
 using Vivim.Agents;
+using Vivim.Agents.Ai.Settings;
+using Vivim.Agents.Assistants.Settings;
 using Vivim.Agents.Grants;
 using Vivim.Agents.Health;
 using Vivim.Agents.Moderation;
 using Vivim.Agents.Reputation;
-using Vivim.Ai.Settings;
+using Vivim.Chain.Governance.Workers;
 using Vivim.Chain.Hosting;
-using Vivim.Chats.Settings;
+using Vivim.Chain.Trust;
 using Vivim.Gateway.Configuration;
 using Vivim.Gateway.Node;
-using Vivim.Governance.Workers;
-using Vivim.Messaging;
 using Vivim.Protocol.Keys;
-using Vivim.Replicas;
-using Vivim.Residents;
 using Vivim.Social.Content;
 using Vivim.Social.Feeds;
+using Vivim.Social.Messaging;
+using Vivim.Social.Replicas;
+using Vivim.Social.Residents;
+using Vivim.Social.WebPush.Subscriptions;
 using Vivim.Tests.Protocol;
 using Vivim.Transport;
-using Vivim.Trust;
-using Vivim.WebPush.Subscriptions;
 
 namespace Vivim.Tests.Gateway.Configuration;
 
@@ -77,7 +77,7 @@ public sealed class SettingsTests : IDisposable
         ["ai.off-peak.hours"] = "22-6",
         ["moderation.suspected"] = "off",
         ["moderation.classifiers"] = Repository.PathOf("Vivim.Agents", "Moderation", "Classifiers", "classifiers.json"),
-        ["ai.embedding-model"] = Path.Combine(Vivim.Ai.Embeddings.EmbeddingModelFiles.BuiltIn.Folder, "."),
+        ["ai.embedding-model"] = Path.Combine(Vivim.Agents.Ai.Embeddings.EmbeddingModelFiles.BuiltIn.Folder, "."),
         ["ai.prices"] = Repository.PathOf("hocon", "prices.json"),
         ["ai.proxy.address"] = "socks5://proxy:1080",
         ["ai.proxy.password-file"] = Secret,

@@ -1,6 +1,6 @@
 using ModelContextProtocol.Protocol;
 
-namespace Vivim.Tests.Mcp;
+namespace Vivim.Tests.Gateway.Mcp;
 
 /// <summary>The content that the conformance tools, prompts and resources share.</summary>
 internal static class ConformanceContent

@@ -2,7 +2,7 @@ using System.Reflection;
 using ModelContextProtocol.Protocol;
 using ModelContextProtocol.Server;
 
-namespace Vivim.Tests.Mcp;
+namespace Vivim.Tests.Gateway.Mcp;
 
 /// <summary>
 /// What the scored scenarios of the MCP conformance runner ask for by name, in revisions 2025-11-25 and 2026-07-28.

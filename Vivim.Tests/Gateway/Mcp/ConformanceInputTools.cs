@@ -2,10 +2,10 @@ using System.ComponentModel;
 using ModelContextProtocol;
 using ModelContextProtocol.Protocol;
 using ModelContextProtocol.Server;
-using static Vivim.Tests.Mcp.ConformanceInputs;
+using static Vivim.Tests.Gateway.Mcp.ConformanceInputs;
 using ToolCall = ModelContextProtocol.Server.RequestContext<ModelContextProtocol.Protocol.CallToolRequestParams>;
 
-namespace Vivim.Tests.Mcp;
+namespace Vivim.Tests.Gateway.Mcp;
 
 /// <summary>Conformance tools that answer "input required" and are called again with the input (2026-07-28).</summary>
 internal static class ConformanceInputTools

@@ -1,9 +1,9 @@
 using System.ComponentModel;
 using ModelContextProtocol.Protocol;
 using ModelContextProtocol.Server;
-using static Vivim.Tests.Mcp.ConformanceContent;
+using static Vivim.Tests.Gateway.Mcp.ConformanceContent;
 
-namespace Vivim.Tests.Mcp;
+namespace Vivim.Tests.Gateway.Mcp;
 
 /// <summary>The prompts that the conformance runner gets.</summary>
 internal static class ConformancePrompts

@@ -4,7 +4,7 @@ using ModelContextProtocol;
 using ModelContextProtocol.Server;
 using static ModelContextProtocol.Protocol.ElicitRequestParams;
 
-namespace Vivim.Tests.Mcp;
+namespace Vivim.Tests.Gateway.Mcp;
 
 /// <summary>Conformance tools that send the client a request in mid-call. They need a session (2025-11-25).</summary>
 internal static class ConformanceSessionTools

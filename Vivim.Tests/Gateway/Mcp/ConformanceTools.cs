@@ -3,9 +3,9 @@ using Microsoft.Extensions.Logging;
 using ModelContextProtocol;
 using ModelContextProtocol.Protocol;
 using ModelContextProtocol.Server;
-using static Vivim.Tests.Mcp.ConformanceContent;
+using static Vivim.Tests.Gateway.Mcp.ConformanceContent;
 
-namespace Vivim.Tests.Mcp;
+namespace Vivim.Tests.Gateway.Mcp;
 
 /// <summary>Conformance tools that ask the client nothing: content, errors and notifications.</summary>
 internal static class ConformanceTools

@@ -5,7 +5,7 @@ using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Tests.Mcp;
+namespace Vivim.Tests.Gateway.Mcp;
 
 [Collection(McpCollection.Name)]
 [SystemTest(SystemPart.Mcp)]

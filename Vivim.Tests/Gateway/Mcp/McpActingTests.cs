@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 using Vivim.Protocol.V1;
 using Vivim.Tests.Agents;
 
-namespace Vivim.Tests.Mcp;
+namespace Vivim.Tests.Gateway.Mcp;
 
 [Collection(McpCollection.Name)]
 [SystemTest(SystemPart.Mcp)]
@@ -20,7 +20,7 @@ public sealed class McpActingTests(McpNode node) : IAsyncLifetime
     {
         var (alice, _) = await node.RegisterTwo();
         var client = await alice.Grant(AutonomyLevel.Autonomous);
-        var photo = await File.ReadAllBytesAsync(Repository.PathOf("tests", "media", "tagged.jpg"));
+        var photo = await File.ReadAllBytesAsync(Repository.PathOfFixture("media", "tagged.jpg"));
 
         var result = (await client.Call("create_content", new { base64 = Convert.ToBase64String(photo) }))["result"]!;
 
@@ -33,7 +33,7 @@ public sealed class McpActingTests(McpNode node) : IAsyncLifetime
     {
         var (alice, _) = await node.RegisterTwo();
         var client = await alice.Grant(AutonomyLevel.Autonomous);
-        var scan = await File.ReadAllBytesAsync(Repository.PathOf("tests", "media", "tagged.tif"));
+        var scan = await File.ReadAllBytesAsync(Repository.PathOfFixture("media", "tagged.tif"));
         var base64 = Convert.ToBase64String(scan);
 
         Assert.Contains("keep_metadata", await client.Fail("create_content", new { base64 }));

@@ -3,10 +3,9 @@ using Vivim.Faults.Network;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 using Vivim.Tests.Agents;
-using Vivim.Tests.Gateway;
 using Vivim.Tests.Gateway.Clustering;
 
-namespace Vivim.Tests.Mcp;
+namespace Vivim.Tests.Gateway.Mcp;
 
 /// <summary>Two processes on PostgreSQL.</summary>
 [Collection(ClusterCollection.Name)]

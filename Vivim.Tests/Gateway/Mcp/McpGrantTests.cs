@@ -4,7 +4,7 @@ using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 using Vivim.Tests.Agents;
 
-namespace Vivim.Tests.Mcp;
+namespace Vivim.Tests.Gateway.Mcp;
 
 [Collection(McpCollection.Name)]
 [SystemTest(SystemPart.Mcp)]

@@ -6,9 +6,8 @@ using Microsoft.Extensions.DependencyInjection;
 using ModelContextProtocol.Server;
 using Vivim.Client;
 using Vivim.Protocol.V1;
-using Vivim.Tests.Gateway;
 
-namespace Vivim.Tests.Mcp;
+namespace Vivim.Tests.Gateway.Mcp;
 
 /// <summary>MCP's own Inspector and conformance runner against a node's endpoint.</summary>
 [Collection(McpCollection.Name)]

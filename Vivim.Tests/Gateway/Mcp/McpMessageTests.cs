@@ -1,10 +1,10 @@
 using Vivim.Devices.Events;
-using Vivim.Messaging.Delegates;
 using Vivim.Protocol.Identities;
 using Vivim.Protocol.V1;
-using Vivim.Tests.Messaging;
+using Vivim.Social.Messaging.Delegates;
+using Vivim.Tests.Social.Messaging;
 
-namespace Vivim.Tests.Mcp;
+namespace Vivim.Tests.Gateway.Mcp;
 
 /// <summary>A grant's delegate writes to people and circles, and reads nothing.</summary>
 [Collection(McpCollection.Name)]

@@ -1,9 +1,8 @@
 using Vivim.Agents.Runtime;
 using Vivim.Client;
 using Vivim.Tests.Agents;
-using Vivim.Tests.Gateway;
 
-namespace Vivim.Tests.Mcp;
+namespace Vivim.Tests.Gateway.Mcp;
 
 /// <summary>The MCP tests share one node, each with people of its own.</summary>
 [CollectionDefinition(Name)]

@@ -4,10 +4,9 @@ using Vivim.Chain.Queries;
 using Vivim.Client;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
-using Vivim.Tests.Gateway;
 using ReceiptCode = Vivim.Protocol.Transactions.ReceiptCode;
 
-namespace Vivim.Tests.Mcp;
+namespace Vivim.Tests.Gateway.Mcp;
 
 /// <summary>A node that keeps only its newest blocks.</summary>
 [Collection(McpCollection.Name)]

@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 using Vivim.Client;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Tests.Mcp;
+namespace Vivim.Tests.Gateway.Mcp;
 
 [Collection(McpCollection.Name)]
 [SystemTest(SystemPart.Mcp)]

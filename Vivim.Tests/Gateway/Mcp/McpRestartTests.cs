@@ -4,9 +4,8 @@ using Vivim.Faults.Network;
 using Vivim.Protocol.V1;
 using Vivim.Storage.Backups;
 using Vivim.Tests.Cli;
-using Vivim.Tests.Gateway;
 
-namespace Vivim.Tests.Mcp;
+namespace Vivim.Tests.Gateway.Mcp;
 
 /// <summary>A node in its own process, which is killed while clients use it.</summary>
 [Collection(McpCollection.Name)]

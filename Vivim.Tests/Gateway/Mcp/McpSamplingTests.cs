@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 using Vivim.Protocol.V1;
 using Vivim.Tests.Agents;
 
-namespace Vivim.Tests.Mcp;
+namespace Vivim.Tests.Gateway.Mcp;
 
 [Collection(McpCollection.Name)]
 [SystemTest(SystemPart.Mcp)]

@@ -3,7 +3,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 
-namespace Vivim.Tests.Mcp;
+namespace Vivim.Tests.Gateway.Mcp;
 
 /// <summary>The HTTP status of an answer, and its JSON-RPC message.</summary>
 internal sealed record McpAnswer(HttpStatusCode Status, JsonNode Message)

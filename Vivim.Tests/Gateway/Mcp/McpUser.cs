@@ -4,7 +4,7 @@ using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 using Member = Vivim.Client.Person;
 
-namespace Vivim.Tests.Mcp;
+namespace Vivim.Tests.Gateway.Mcp;
 
 /// <summary>A registered person who makes grants.</summary>
 internal sealed record McpUser(VivimClient Client, SigningKey Key, Member Person)

@@ -7,7 +7,7 @@ using System.Text.Json.Nodes;
 using System.Web;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Tests.Mcp;
+namespace Vivim.Tests.Gateway.Mcp;
 
 /// <summary>The answer of an OAuth route.</summary>
 internal sealed record OAuthAnswer(HttpStatusCode Status, string Text, Uri? Location)

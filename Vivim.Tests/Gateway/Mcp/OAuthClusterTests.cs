@@ -1,10 +1,9 @@
 using System.Net;
 using Vivim.Faults.Network;
 using Vivim.Protocol.V1;
-using Vivim.Tests.Gateway;
 using Vivim.Tests.Gateway.Clustering;
 
-namespace Vivim.Tests.Mcp;
+namespace Vivim.Tests.Gateway.Mcp;
 
 /// <summary>Three processes on PostgreSQL.</summary>
 [Collection(ClusterCollection.Name)]

@@ -4,10 +4,9 @@ using Microsoft.Extensions.DependencyInjection;
 using Vivim.Client;
 using Vivim.Gateway.OAuth;
 using Vivim.Protocol.V1;
-using Vivim.Tests.Gateway;
 using Vivim.Tests.Gateway.OAuth;
 
-namespace Vivim.Tests.Mcp;
+namespace Vivim.Tests.Gateway.Mcp;
 
 /// <summary>A node with a public URL, and a client that has a metadata document.</summary>
 [SystemTest(SystemPart.Mcp)]

@@ -8,7 +8,7 @@ using Vivim.Agents.Grants;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Tests.Mcp;
+namespace Vivim.Tests.Gateway.Mcp;
 
 /// <summary>Signing in at one node.</summary>
 [Collection(McpCollection.Name)]

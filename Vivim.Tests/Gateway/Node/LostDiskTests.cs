@@ -4,7 +4,7 @@ using Vivim.Protocol.Genesis;
 using Vivim.Storage.Backups;
 using Vivim.Tests.Cli;
 using Vivim.Tests.Gateway.Content;
-using Vivim.Tests.Moderation;
+using Vivim.Tests.Social.Moderation;
 
 namespace Vivim.Tests.Gateway.Node;
 

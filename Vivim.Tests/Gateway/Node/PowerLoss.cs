@@ -2,11 +2,11 @@ using System.Diagnostics;
 
 namespace Vivim.Tests.Gateway.Node;
 
-/// <summary>The project's own tools for tests, in <c>tests/tools/</c>.</summary>
+/// <summary>The project's own tools for tests, in <c>Vivim.Tests/scripts/tools/</c>.</summary>
 internal static class TestTools
 {
     /// <summary>The path of a tool.</summary>
-    public static string PathOf(string name) => Path.Combine(Checkout(), "tests", "tools", name);
+    public static string PathOf(string name) => Repository.PathOfScript("tools", name);
 
     /// <summary>Whether a program is in the PATH.</summary>
     public static bool Has(string program) =>
@@ -29,19 +29,9 @@ internal static class TestTools
         Assert.True(process.ExitCode == 0, $"{program} {string.Join(' ', arguments)}: {process.ExitCode}\n{output}{await error}");
         return output;
     }
-
-    private static string Checkout()
-    {
-        for (var folder = new DirectoryInfo(AppContext.BaseDirectory); folder is not null; folder = folder.Parent)
-        {
-            if (File.Exists(Path.Combine(folder.FullName, "Vivim.sln"))) return folder.FullName;
-        }
-
-        throw new DirectoryNotFoundException("the tests do not run inside a checkout");
-    }
 }
 
-/// <summary>A disk under a node's data folder that holds only what was synced (tests/tools/README.md).</summary>
+/// <summary>A disk under a node's data folder that holds only what was synced (Vivim.Tests/scripts/tools/README.md).</summary>
 internal sealed class PowerLoss
 {
     private readonly NodeFiles files;
@@ -58,7 +48,7 @@ internal sealed class PowerLoss
     /// <summary>Why a test with it cannot run here; null when it can.</summary>
     public static string? Missing { get; } = OperatingSystem.IsLinux() && TestTools.Has("gcc")
         ? null
-        : "needs Linux and gcc, to build tests/tools/unsynced.c";
+        : "needs Linux and gcc, to build Vivim.Tests/scripts/tools/unsynced.c";
 
     public static async Task<PowerLoss> PrepareAsync(NodeFiles files)
     {

@@ -6,8 +6,8 @@ using Grpc.Net.Client;
 using Microsoft.Extensions.DependencyInjection;
 using Vivim.Gateway.Limits;
 using Vivim.Protocol.Keys;
-using Vivim.Residents;
-using Vivim.Tests.Mcp;
+using Vivim.Social.Residents;
+using Vivim.Tests.Gateway.Mcp;
 
 namespace Vivim.Tests.Gateway.Web;
 

@@ -14,12 +14,12 @@ internal sealed record GoldenRoots(
 /// <summary>A recorded block, as today's program executes it.</summary>
 internal sealed record ReplayedBlock(Block Block, ExecutionResult Result, GoldenRoots Roots);
 
-/// <summary>A chain's files in a folder of tests/.</summary>
+/// <summary>A chain's files in a folder of Vivim.Tests/fixtures.</summary>
 internal sealed class GoldenChain(string name)
 {
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web) { WriteIndented = true };
 
-    private readonly string folder = Repository.PathOf("tests", name);
+    private readonly string folder = Repository.PathOfFixture(name);
 
     private string GenesisPath => Path.Combine(folder, "genesis.json");
 

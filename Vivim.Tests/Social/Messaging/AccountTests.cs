@@ -7,7 +7,7 @@ using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 using Vivim.Tests.Gateway;
 
-namespace Vivim.Tests.Messaging;
+namespace Vivim.Tests.Social.Messaging;
 
 /// <summary>The public surface of Vivim.Devices, on a whole node.</summary>
 [SystemTest(SystemPart.Messages)]

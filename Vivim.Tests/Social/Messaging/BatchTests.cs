@@ -4,7 +4,7 @@ using Vivim.Protocol.Circles;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Tests.Messaging;
+namespace Vivim.Tests.Social.Messaging;
 
 /// <summary>A device that was offline sends its outbox to a whole node.</summary>
 [SystemTest(SystemPart.Messages)]

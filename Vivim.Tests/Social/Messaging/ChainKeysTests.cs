@@ -6,7 +6,7 @@ using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Tests.Messaging;
+namespace Vivim.Tests.Social.Messaging;
 
 public sealed class ChainKeysTests
 {

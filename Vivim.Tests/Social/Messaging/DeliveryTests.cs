@@ -6,7 +6,7 @@ using Vivim.Protocol.Circles;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Tests.Messaging;
+namespace Vivim.Tests.Social.Messaging;
 
 /// <summary>States, receipts and repair on a whole node, with its chain and its proofs.</summary>
 [SystemTest(SystemPart.Messages)]

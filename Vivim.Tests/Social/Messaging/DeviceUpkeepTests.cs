@@ -5,7 +5,7 @@ using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Tests.Messaging;
+namespace Vivim.Tests.Social.Messaging;
 
 /// <summary>What a device does as days pass. Only the devices' clocks move.</summary>
 [SystemTest(SystemPart.Messages)]

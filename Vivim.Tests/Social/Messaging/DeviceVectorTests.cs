@@ -6,10 +6,10 @@ using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
-using Vivim.Tests.Messaging.Vectors;
+using Vivim.Tests.Social.Messaging.Vectors;
 using ByteString = Google.Protobuf.ByteString;
 
-namespace Vivim.Tests.Messaging;
+namespace Vivim.Tests.Social.Messaging;
 
 /// <summary>The web app runs docs/spec/vectors/messages.json too, so both kinds of device refuse the same.</summary>
 public sealed class DeviceVectorTests

@@ -7,7 +7,7 @@ using Vivim.Protocol.Circles;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Tests.Messaging;
+namespace Vivim.Tests.Social.Messaging;
 
 /// <summary>Devices against a node that meddles, members that cheat, crashes and restored backups.</summary>
 [SystemTest(SystemPart.Messages)]

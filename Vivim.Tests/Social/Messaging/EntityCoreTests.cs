@@ -1,15 +1,15 @@
 using Google.Protobuf;
-using Vivim.Messaging.Entities;
-using Vivim.Messaging.Tables;
-using Vivim.Messaging.V1;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
+using Vivim.Social.Messaging.Entities;
+using Vivim.Social.Messaging.Tables;
+using Vivim.Social.Messaging.V1;
 using Vivim.Storage.Tables;
-using static Vivim.Tests.Messaging.RosterCoreTests;
-using static Vivim.Tests.Messaging.SampleCircle;
+using static Vivim.Tests.Social.Messaging.RosterCoreTests;
+using static Vivim.Tests.Social.Messaging.SampleCircle;
 
-namespace Vivim.Tests.Messaging;
+namespace Vivim.Tests.Social.Messaging;
 
 /// <summary>The cores of circles and mailboxes, with their tables in SQLite.</summary>
 public sealed class EntityCoreTests : IDisposable

@@ -1,7 +1,7 @@
 using Vivim.Protocol.V1;
-using Vivim.Tests.Messaging.Histories;
+using Vivim.Tests.Social.Messaging.Histories;
 
-namespace Vivim.Tests.Messaging;
+namespace Vivim.Tests.Social.Messaging;
 
 /// <summary>Which changes count when the branches of a roster contradict each other (docs/spec/healing.md#forks).</summary>
 public sealed class ForkTests(HistoryStage stage) : IClassFixture<HistoryStage>

@@ -1,10 +1,10 @@
 using Vivim.Protocol.Keys;
 using Vivim.Social.Feeds;
 using Vivim.Tests.Agents;
-using Vivim.Tests.Replicas;
+using Vivim.Tests.Social.Replicas;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Tests.Messaging;
+namespace Vivim.Tests.Social.Messaging;
 
 /// <summary>Friend requests and the names of devices, by the command line at two operators.</summary>
 [SystemTest(SystemPart.Messages)]

@@ -2,7 +2,7 @@ using Vivim.Client;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Tests.Messaging;
+namespace Vivim.Tests.Social.Messaging;
 
 [SoakTest(SoakPart.Nodes)]
 public sealed class FullCircleTests(MessageNode node) : IClassFixture<MessageNode>

@@ -1,9 +1,9 @@
 using Vivim.Client;
 using Vivim.Protocol.Identities;
 using Vivim.Protocol.V1;
-using Vivim.Tests.Messaging.Histories;
+using Vivim.Tests.Social.Messaging.Histories;
 
-namespace Vivim.Tests.Messaging;
+namespace Vivim.Tests.Social.Messaging;
 
 /// <summary>What devices and operators do after a home has gone back (docs/spec/healing.md).</summary>
 public sealed class HealingTests(HistoryStage stage) : IClassFixture<HistoryStage>

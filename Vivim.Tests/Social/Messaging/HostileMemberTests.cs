@@ -3,7 +3,7 @@ using Vivim.Mls;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Tests.Messaging;
+namespace Vivim.Tests.Social.Messaging;
 
 /// <summary>A member who hands out valid but useless MLS objects cannot silence a circle.</summary>
 [SystemTest(SystemPart.Messages)]

@@ -4,7 +4,7 @@ using Vivim.Client;
 using Vivim.Protocol.Keys;
 using Vivim.Tests.Gateway;
 
-namespace Vivim.Tests.Messaging;
+namespace Vivim.Tests.Social.Messaging;
 
 [SystemTest(SystemPart.WebRtc)]
 public sealed class IceServerTests

@@ -3,9 +3,9 @@ using Vivim.Devices;
 using Vivim.Devices.Circles;
 using Vivim.Devices.Events;
 using Vivim.Protocol.V1;
-using Vivim.Tests.Messaging.Histories;
+using Vivim.Tests.Social.Messaging.Histories;
 
-namespace Vivim.Tests.Messaging;
+namespace Vivim.Tests.Social.Messaging;
 
 /// <summary>A bot with a real store, at an operator without a chain. Alma and Cleo write to it from the other operator.</summary>
 public sealed class InboxTests(HistoryStage stage) : IClassFixture<HistoryStage>, IAsyncLifetime

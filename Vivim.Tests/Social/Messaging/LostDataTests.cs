@@ -11,7 +11,7 @@ using Vivim.Tests.Gateway;
 using Vivim.Tests.Gateway.Content;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Tests.Messaging;
+namespace Vivim.Tests.Social.Messaging;
 
 /// <summary>A lone node loses data for good, and only the devices know more. Each has its own machine.</summary>
 [SoakTest(SoakPart.Nodes)]

@@ -1,7 +1,7 @@
 using Vivim.Client;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Tests.Messaging;
+namespace Vivim.Tests.Social.Messaging;
 
 /// <summary>Passes a device's calls to a real node, and lets a test change the answers as an operator could.</summary>
 internal sealed class MeddlingNode(IMessagingClient node) : IMessagingClient

@@ -1,17 +1,17 @@
 using System.Text;
 using Npgsql;
-using Vivim.Chats.Tables;
+using Vivim.Agents.Assistants.Tables;
 using Vivim.Client;
 using Vivim.Devices.Events;
 using Vivim.Faults.Network;
-using Vivim.Messaging.Tables;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
+using Vivim.Social.Messaging.Tables;
 using Vivim.Storage.Content;
 using Vivim.Tests.Gateway;
 using Vivim.Tests.Gateway.Clustering;
 
-namespace Vivim.Tests.Messaging;
+namespace Vivim.Tests.Social.Messaging;
 
 /// <summary>Three processes on PostgreSQL.</summary>
 [Collection(ClusterCollection.Name)]

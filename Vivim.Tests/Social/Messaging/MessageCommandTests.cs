@@ -7,7 +7,7 @@ using Vivim.Protocol.V1;
 using Vivim.Storage.Sqlite;
 using Vivim.Tests.Gateway;
 
-namespace Vivim.Tests.Messaging;
+namespace Vivim.Tests.Social.Messaging;
 
 /// <summary>Messages, circles and private posts by the command line, against a whole node.</summary>
 [SystemTest(SystemPart.Messages)]
@@ -42,7 +42,7 @@ public sealed class MessageCommandTests : IAsyncLifetime
         Assert.Contains("Requests: 1", shown, StringComparison.Ordinal);
         Assert.Contains("| hi", shown, StringComparison.Ordinal);
 
-        var photo = Repository.PathOf("tests/media/tagged.jpg");
+        var photo = Repository.PathOfFixture("media/tagged.jpg");
         var reply = await IdAsync($"message alice look --reply-to {first[..8]} --attach {photo} --alt view --key bob");
         await RunAsync("message alice unrelated --ai model --key bob");
         await RunAsync($"messages edit {reply} looked --key bob");

@@ -10,7 +10,7 @@ using Vivim.Protocol.Identities;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Tests.Messaging;
+namespace Vivim.Tests.Social.Messaging;
 
 /// <summary>Devices that talk through an honest node.</summary>
 [SystemTest(SystemPart.Messages)]

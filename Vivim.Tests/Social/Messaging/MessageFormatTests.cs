@@ -1,6 +1,6 @@
 using Google.Protobuf;
 using Google.Protobuf.WellKnownTypes;
-using Vivim.Cli.Commands.Messages;
+using Vivim.Cli.Commands.Talking;
 using Vivim.Devices.Crypto;
 using Vivim.Devices.Events;
 using Vivim.Devices.Store;
@@ -11,9 +11,9 @@ using Vivim.Protocol.Content;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
-using static Vivim.Tests.Messaging.SampleCircle;
+using static Vivim.Tests.Social.Messaging.SampleCircle;
 
-namespace Vivim.Tests.Messaging;
+namespace Vivim.Tests.Social.Messaging;
 
 /// <summary>What devices decode, validate and decrypt.</summary>
 public sealed class MessageFormatTests

@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using Vivim.Protocol.V1;
-using Vivim.Tests.Messaging.Histories;
+using Vivim.Tests.Social.Messaging.Histories;
 
-namespace Vivim.Tests.Messaging;
+namespace Vivim.Tests.Social.Messaging;
 
 /// <summary>
 /// Seeded histories of sends, changes of circles and devices, and faults (docs/internals/testing.md#message-histories).

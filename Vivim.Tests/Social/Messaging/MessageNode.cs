@@ -9,7 +9,7 @@ using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 using Vivim.Tests.Gateway;
 
-namespace Vivim.Tests.Messaging;
+namespace Vivim.Tests.Social.Messaging;
 
 /// <summary>One node that the tests of a class share, each with people of its own.</summary>
 public sealed class MessageNode : IAsyncLifetime

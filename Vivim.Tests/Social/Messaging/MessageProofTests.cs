@@ -1,9 +1,9 @@
 using Google.Protobuf;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.V1;
-using Vivim.Tests.Messaging.Vectors;
+using Vivim.Tests.Social.Messaging.Vectors;
 
-namespace Vivim.Tests.Messaging;
+namespace Vivim.Tests.Social.Messaging;
 
 /// <summary>What a reporter can change, and what a moderator can learn.</summary>
 public sealed class MessageProofTests

@@ -3,9 +3,9 @@ using Vivim.Protocol.Circles;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
-using static Vivim.Tests.Messaging.SampleCircle;
+using static Vivim.Tests.Social.Messaging.SampleCircle;
 
-namespace Vivim.Tests.Messaging;
+namespace Vivim.Tests.Social.Messaging;
 
 public sealed class RosterCoreTests
 {

@@ -2,7 +2,7 @@ using Google.Protobuf;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Tests.Messaging;
+namespace Vivim.Tests.Social.Messaging;
 
 /// <summary>Signs the entries of one circle, and follows its roster.</summary>
 internal sealed class SampleCircle

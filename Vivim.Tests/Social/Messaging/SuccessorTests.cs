@@ -2,9 +2,9 @@ using Google.Protobuf;
 using Vivim.Client;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.V1;
-using Vivim.Tests.Messaging.Histories;
+using Vivim.Tests.Social.Messaging.Histories;
 
-namespace Vivim.Tests.Messaging;
+namespace Vivim.Tests.Social.Messaging;
 
 /// <summary>Circles that move, change their name, or are left without their home (docs/spec/healing.md).</summary>
 public sealed class SuccessorTests(HistoryStage stage) : IClassFixture<HistoryStage>

@@ -6,7 +6,7 @@ using Vivim.Protocol.Identities;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Tests.Messaging;
+namespace Vivim.Tests.Social.Messaging;
 
 /// <summary>A key with its store, and a node in between that a test can make dishonest.</summary>
 internal sealed class TestDevice(VivimClient client, SigningKey key, Did did, string path) : IDisposable

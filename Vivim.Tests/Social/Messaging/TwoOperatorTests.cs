@@ -6,7 +6,7 @@ using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 using Vivim.Tests.Gateway;
 
-namespace Vivim.Tests.Messaging;
+namespace Vivim.Tests.Social.Messaging;
 
 /// <summary>Alice and Bob at two operators, whose nodes are connected by libp2p. Alice's has the validator.</summary>
 [SystemTest(SystemPart.Messages)]

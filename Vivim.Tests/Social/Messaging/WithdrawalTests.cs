@@ -6,9 +6,9 @@ using Vivim.Protocol;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.Identities;
 using Vivim.Protocol.V1;
-using Vivim.Tests.Messaging.Histories;
+using Vivim.Tests.Social.Messaging.Histories;
 
-namespace Vivim.Tests.Messaging;
+namespace Vivim.Tests.Social.Messaging;
 
 /// <summary>What is deleted or has expired leaves the operators (docs/spec/messages.md#withdrawing).</summary>
 public sealed class WithdrawalTests(HistoryStage stage) : IClassFixture<HistoryStage>

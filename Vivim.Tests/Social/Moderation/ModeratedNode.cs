@@ -6,7 +6,7 @@ using Vivim.Protocol.V1;
 using Vivim.Tests.Gateway;
 using Vivim.Tests.Gateway.Content;
 
-namespace Vivim.Tests.Moderation;
+namespace Vivim.Tests.Social.Moderation;
 
 /// <summary>A node in its own process, whose tests each bring their own people and files.</summary>
 public sealed class ModeratedNode : IAsyncLifetime

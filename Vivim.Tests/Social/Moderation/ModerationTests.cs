@@ -8,7 +8,7 @@ using Vivim.Protocol.V1;
 using Vivim.Tests.Gateway.Ai;
 using Vivim.Tests.Gateway.Content;
 
-namespace Vivim.Tests.Moderation;
+namespace Vivim.Tests.Social.Moderation;
 
 [SystemTest(SystemPart.Node)]
 public sealed class ModerationTests(ModeratedNode node) : IClassFixture<ModeratedNode>

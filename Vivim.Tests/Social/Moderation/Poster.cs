@@ -2,7 +2,7 @@ using Vivim.Client;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Keys;
 
-namespace Vivim.Tests.Moderation;
+namespace Vivim.Tests.Social.Moderation;
 
 /// <summary>A registered person who posts files, reports and appeals.</summary>
 internal sealed class Poster(VivimClient client) : IDisposable

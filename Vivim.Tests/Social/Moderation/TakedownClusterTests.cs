@@ -7,7 +7,7 @@ using Vivim.Protocol.V1;
 using Vivim.Tests.Gateway;
 using Vivim.Tests.Gateway.Clustering;
 
-namespace Vivim.Tests.Moderation;
+namespace Vivim.Tests.Social.Moderation;
 
 [Collection(ClusterCollection.Name)]
 [SoakTest(SoakPart.Clusters)]

@@ -4,7 +4,7 @@ using Vivim.Protocol.Content;
 using Vivim.Protocol.V1;
 using Vivim.Storage.Backups;
 
-namespace Vivim.Tests.Moderation;
+namespace Vivim.Tests.Social.Moderation;
 
 [SoakTest(SoakPart.Clusters)]
 public sealed class TakedownRestoreTests(ModeratedNode node) : IClassFixture<ModeratedNode>

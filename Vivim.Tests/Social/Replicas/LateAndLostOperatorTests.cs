@@ -5,7 +5,7 @@ using Vivim.Protocol.Proofs;
 using Vivim.Protocol.V1;
 using Vivim.Storage.Sqlite;
 
-namespace Vivim.Tests.Replicas;
+namespace Vivim.Tests.Social.Replicas;
 
 /// <summary>Operators that join a chain late, or leave it for good.</summary>
 [SystemTest(SystemPart.Messages)]
@@ -24,7 +24,7 @@ public sealed class LateAndLostOperatorTests : IAsyncLifetime
         await net.Register("ann");
         var pest = new Did(DidMethod.Vivim, Hash256.Of("pest"u8));
         await net.CatchUp();
-        var photo = Repository.PathOf("tests/media/tagged.jpg");
+        var photo = Repository.PathOfFixture("media/tagged.jpg");
         var deleted = (await net.Run("post regretted --key ann", node: 1))["transactionId"];
         var kept = (await net.Run($"post boat --attach {photo} --key ann", node: 1))["transactionId"];
         await Eventually.Async(async () => (await net.Invoke("feed ann --key ann")).Output.Contains("boat"));

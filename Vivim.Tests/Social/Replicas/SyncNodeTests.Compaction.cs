@@ -1,9 +1,9 @@
 using Vivim.Client;
 using Vivim.Protocol.Keys;
 using Vivim.Sync.Logs;
-using Vivim.Tests.Moderation;
+using Vivim.Tests.Social.Moderation;
 
-namespace Vivim.Tests.Replicas;
+namespace Vivim.Tests.Social.Replicas;
 
 public sealed partial class SyncNodeTests
 {

@@ -1,14 +1,14 @@
 using System.IO.Compression;
 using System.Text.Json.Nodes;
 
-namespace Vivim.Tests.Replicas;
+namespace Vivim.Tests.Social.Replicas;
 
 public sealed partial class SyncNodeTests
 {
     [Fact]
     public async Task An_export_can_be_read_and_takes_messages_and_circles_to_a_recovered_key_at_another_operator()
     {
-        var photo = Repository.PathOf("tests/media/tagged.jpg");
+        var photo = Repository.PathOfFixture("media/tagged.jpg");
         await net.Register("olga");
         var paul = await net.Register("paul");
         await net.Run("follow paul --key olga");
@@ -69,7 +69,7 @@ public sealed partial class SyncNodeTests
     {
         await net.Register("ilse");
         await net.Register("ivan");
-        await net.Run($"post harbour --attach {Repository.PathOf("tests/media/tagged.jpg")} --key ilse");
+        await net.Run($"post harbour --attach {Repository.PathOfFixture("media/tagged.jpg")} --key ilse");
         await net.Run("draft set plan moving --key ilse");
         var export = net.Folder.PathOf("ilse");
         await net.Run($"account export {export} --key ilse");

@@ -9,12 +9,12 @@ using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
 using Vivim.Protocol.V1;
-using Vivim.Replicas.Graph;
 using Vivim.Social.Projections;
+using Vivim.Social.Replicas.Graph;
 using Vivim.Sync.Logs;
 using Vivim.Sync.Sessions;
 
-namespace Vivim.Tests.Replicas;
+namespace Vivim.Tests.Social.Replicas;
 
 /// <summary>Devices, accounts and projections at two real operators.</summary>
 [SystemTest(SystemPart.Messages)]
@@ -160,7 +160,7 @@ public sealed partial class SyncNodeTests(SyncOperators net) : IClassFixture<Syn
     {
         await net.Register("carol");
         var export = net.Folder.PathOf("export");
-        var photo = Repository.PathOf("tests/media/tagged.jpg");
+        var photo = Repository.PathOfFixture("media/tagged.jpg");
         var kept = (await net.Run("post first --key carol"))["transactionId"];
         await net.Run($"edit {kept} second --attach {photo} --key carol");
         var deleted = (await net.Run("post regretted --key carol"))["transactionId"];

@@ -5,9 +5,9 @@ using Vivim.Client;
 using Vivim.Gateway.Configuration;
 using Vivim.Protocol.Keys;
 using Vivim.Tests.Gateway;
-using Vivim.Tests.Messaging;
+using Vivim.Tests.Social.Messaging;
 
-namespace Vivim.Tests.Replicas;
+namespace Vivim.Tests.Social.Replicas;
 
 /// <summary>Two operators' nodes, connected by libp2p, and a command line for both. The first has the validator.</summary>
 public sealed class SyncOperators : IAsyncLifetime

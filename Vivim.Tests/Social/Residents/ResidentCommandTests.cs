@@ -4,9 +4,9 @@ using Vivim.Cli.Keys;
 using Vivim.Gateway.Callers;
 using Vivim.Storage.Sqlite;
 using Vivim.Tests.Gateway;
-using Vivim.Tests.Messaging;
+using Vivim.Tests.Social.Messaging;
 
-namespace Vivim.Tests.Residents;
+namespace Vivim.Tests.Social.Residents;
 
 /// <summary>Residents by the command line, against a whole node.</summary>
 [SoakTest(SoakPart.Clusters)]

@@ -3,9 +3,9 @@ using Vivim.Actors.Stores;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
-using Vivim.Residents;
+using Vivim.Social.Residents;
 
-namespace Vivim.Tests.Residents;
+namespace Vivim.Tests.Social.Residents;
 
 /// <summary>The policies, invitations and totals, on a real table. Each registry stands for a node or a restart.</summary>
 public sealed class ResidentRegistryTests : IDisposable

@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 
-namespace Vivim.Tests.WebPush;
+namespace Vivim.Tests.Social.WebPush;
 
 /// <summary>A push service on loopback. The browser tests have one that also checks VAPID, and decrypts with http_ece.</summary>
 internal sealed class FakePushService : IAsyncDisposable

@@ -1,9 +1,9 @@
 using Vivim.Client;
 using Vivim.Protocol.V1;
 using Vivim.Tests.Gateway;
-using Vivim.Tests.Messaging;
+using Vivim.Tests.Social.Messaging;
 
-namespace Vivim.Tests.WebPush;
+namespace Vivim.Tests.Social.WebPush;
 
 /// <summary>A node that lists one push service, and that the tests of a class share.</summary>
 public sealed class PushNode : IAsyncLifetime

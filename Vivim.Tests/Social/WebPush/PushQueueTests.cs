@@ -1,8 +1,8 @@
-using Vivim.WebPush.Alerts;
-using Vivim.WebPush.Delivery;
-using Vivim.WebPush.Subscriptions;
+using Vivim.Social.WebPush.Alerts;
+using Vivim.Social.WebPush.Delivery;
+using Vivim.Social.WebPush.Subscriptions;
 
-namespace Vivim.Tests.WebPush;
+namespace Vivim.Tests.Social.WebPush;
 
 public sealed class PushQueueTests
 {

@@ -1,12 +1,12 @@
 using Google.Protobuf;
-using Vivim.Messaging.Arrivals;
 using Vivim.Protocol.V1;
+using Vivim.Social.Messaging.Arrivals;
+using Vivim.Social.WebPush.Alerts;
+using Vivim.Social.WebPush.Subscriptions;
 using Vivim.Tests.Gateway;
-using Vivim.Tests.Messaging;
-using Vivim.WebPush.Alerts;
-using Vivim.WebPush.Subscriptions;
+using Vivim.Tests.Social.Messaging;
 
-namespace Vivim.Tests.WebPush;
+namespace Vivim.Tests.Social.WebPush;
 
 public sealed class PushRuleTests
 {

@@ -9,7 +9,7 @@ using Vivim.Protocol.Tokens;
 using Vivim.Protocol.V1;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Tests.WebPush;
+namespace Vivim.Tests.Social.WebPush;
 
 /// <summary>One key's subscription, and the pushes that have come for it.</summary>
 internal sealed class TestBrowser

@@ -6,9 +6,9 @@ using Vivim.Protocol.Identities;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 using Vivim.Tests.Gateway;
-using Vivim.Tests.Messaging;
+using Vivim.Tests.Social.Messaging;
 
-namespace Vivim.Tests.WebPush;
+namespace Vivim.Tests.Social.WebPush;
 
 /// <summary>To show that something is not pushed, a test causes a later push, and finds that to be the first.</summary>
 [SoakTest(SoakPart.Nodes)]

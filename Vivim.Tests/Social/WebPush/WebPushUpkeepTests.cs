@@ -5,9 +5,9 @@ using Vivim.Storage.Backups;
 using Vivim.Tests.Gateway;
 using Vivim.Tests.Gateway.Clustering;
 using Vivim.Tests.Gateway.Content;
-using Vivim.Tests.Messaging;
+using Vivim.Tests.Social.Messaging;
 
-namespace Vivim.Tests.WebPush;
+namespace Vivim.Tests.Social.WebPush;
 
 /// <summary>Pushes across what happens to an operator: the loss of a node, and a restore.</summary>
 [Collection(ClusterCollection.Name)]

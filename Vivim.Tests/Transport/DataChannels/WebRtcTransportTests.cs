@@ -1,13 +1,13 @@
 using System.Net;
 using System.Net.Sockets;
 using Vivim.Protocol.Peers;
-using Vivim.Tests.WebRtc;
+using Vivim.Tests.Transport.WebRtc;
 using Vivim.Transport;
 using Vivim.Transport.Addressing;
 using Vivim.Transport.Connections;
 using Vivim.Transport.DataChannels;
-using Vivim.WebRtc.Sdp;
-using Vivim.WebRtc.Stun;
+using Vivim.Transport.WebRtc.Sdp;
+using Vivim.Transport.WebRtc.Stun;
 
 namespace Vivim.Tests.Transport.DataChannels;
 

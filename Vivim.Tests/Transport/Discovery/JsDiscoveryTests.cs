@@ -20,7 +20,7 @@ public sealed class JsDiscoveryTests : IAsyncDisposable
     public JsDiscoveryTests()
     {
         Need.NodeJs();
-        js = new PeerProcess(Interop.Node, Repository.PathOf("tests", "interop", "discovery.mjs"));
+        js = new PeerProcess(Interop.Node, Repository.PathOfScript("interop", "discovery.mjs"));
     }
 
     public async ValueTask DisposeAsync()

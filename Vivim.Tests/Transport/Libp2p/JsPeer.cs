@@ -9,7 +9,7 @@ public sealed class JsPeer : IDisposable
 
     internal PeerProcess Shared => shared.Value;
 
-    internal static PeerProcess Start() => new(Interop.Node, Repository.PathOf("tests", "interop", "libp2p.mjs"));
+    internal static PeerProcess Start() => new(Interop.Node, Repository.PathOfScript("interop", "libp2p.mjs"));
 
     public void Dispose()
     {

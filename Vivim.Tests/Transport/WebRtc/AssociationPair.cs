@@ -1,10 +1,10 @@
 using System.Net;
 using System.Security.Cryptography;
-using Vivim.WebRtc;
-using Vivim.WebRtc.Channels;
-using Vivim.WebRtc.Ice;
+using Vivim.Transport.WebRtc;
+using Vivim.Transport.WebRtc.Channels;
+using Vivim.Transport.WebRtc.Ice;
 
-namespace Vivim.Tests.WebRtc;
+namespace Vivim.Tests.Transport.WebRtc;
 
 /// <summary>An offer and its answer, whose ends use only loopback.</summary>
 internal sealed record AssociationPair(Association Offerer, Association Answerer)

@@ -1,10 +1,10 @@
 using System.Diagnostics;
 using System.Security.Cryptography;
 using Vivim.Protocol.Encoding;
-using Vivim.WebRtc;
-using Vivim.WebRtc.Sdp;
+using Vivim.Transport.WebRtc;
+using Vivim.Transport.WebRtc.Sdp;
 
-namespace Vivim.Tests.WebRtc;
+namespace Vivim.Tests.Transport.WebRtc;
 
 /// <summary>Whole associations over real sockets.</summary>
 public sealed class AssociationTests : IAsyncLifetime

@@ -1,7 +1,7 @@
 using Vivim.Actors.Peers;
 using Vivim.Faults.Processes;
 
-namespace Vivim.Tests.WebRtc;
+namespace Vivim.Tests.Transport.WebRtc;
 
 /// <summary>A process of Debian's coturn.</summary>
 internal sealed class Coturn : IAsyncDisposable

@@ -1,8 +1,8 @@
 using System.Net;
-using Vivim.WebRtc.Ice;
-using Vivim.WebRtc.Stun;
+using Vivim.Transport.WebRtc.Ice;
+using Vivim.Transport.WebRtc.Stun;
 
-namespace Vivim.Tests.WebRtc;
+namespace Vivim.Tests.Transport.WebRtc;
 
 /// <summary>Two agents in virtual time. For brevity, both know a path by the same address.</summary>
 public sealed class IceCoreTests

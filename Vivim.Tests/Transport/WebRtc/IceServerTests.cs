@@ -1,8 +1,8 @@
 using System.Net;
-using Vivim.WebRtc.Ice;
-using Vivim.WebRtc.Stun;
+using Vivim.Transport.WebRtc.Ice;
+using Vivim.Transport.WebRtc.Stun;
 
-namespace Vivim.Tests.WebRtc;
+namespace Vivim.Tests.Transport.WebRtc;
 
 /// <summary>The clients of a dual-stack TURN server, without sockets.</summary>
 public sealed class IceServerTests

@@ -1,6 +1,6 @@
-using Vivim.WebRtc.Sctp;
+using Vivim.Transport.WebRtc.Sctp;
 
-namespace Vivim.Tests.WebRtc;
+namespace Vivim.Tests.Transport.WebRtc;
 
 public sealed class SctpSimulationTests
 {

@@ -1,9 +1,9 @@
 using System.Net;
 using Vivim.Protocol.Encoding;
-using Vivim.WebRtc.Ice;
-using Vivim.WebRtc.Sdp;
+using Vivim.Transport.WebRtc.Ice;
+using Vivim.Transport.WebRtc.Sdp;
 
-namespace Vivim.Tests.WebRtc;
+namespace Vivim.Tests.Transport.WebRtc;
 
 public sealed class SdpCodecTests
 {

@@ -1,7 +1,7 @@
-using Vivim.WebRtc.Channels;
-using Vivim.WebRtc.Sctp;
+using Vivim.Transport.WebRtc.Channels;
+using Vivim.Transport.WebRtc.Sctp;
 
-namespace Vivim.Tests.WebRtc;
+namespace Vivim.Tests.Transport.WebRtc;
 
 /// <summary>One end of a <see cref="SimulatedLink"/>.</summary>
 internal sealed record SimulatedEnd(SctpCore Sctp, ChannelCore Channel);

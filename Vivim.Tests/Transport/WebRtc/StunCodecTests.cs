@@ -1,8 +1,8 @@
 using System.Net;
 using Vivim.Protocol.Encoding;
-using Vivim.WebRtc.Stun;
+using Vivim.Transport.WebRtc.Stun;
 
-namespace Vivim.Tests.WebRtc;
+namespace Vivim.Tests.Transport.WebRtc;
 
 /// <summary>The vectors are those of RFC 5769, sections 2.1 to 2.3.</summary>
 public sealed class StunCodecTests

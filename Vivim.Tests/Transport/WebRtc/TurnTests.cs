@@ -1,10 +1,10 @@
 using Vivim.Actors.Peers;
 using Vivim.Faults.Network;
-using Vivim.WebRtc;
-using Vivim.WebRtc.Ice;
-using Vivim.WebRtc.Sdp;
+using Vivim.Transport.WebRtc;
+using Vivim.Transport.WebRtc.Ice;
+using Vivim.Transport.WebRtc.Sdp;
 
-namespace Vivim.Tests.WebRtc;
+namespace Vivim.Tests.Transport.WebRtc;
 
 /// <summary>
 /// The TURN client and the node's credentials, against a coturn on loopback whose nonces expire quickly.

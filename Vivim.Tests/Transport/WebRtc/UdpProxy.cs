@@ -1,8 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
-using Vivim.WebRtc.Sdp;
+using Vivim.Transport.WebRtc.Sdp;
 
-namespace Vivim.Tests.WebRtc;
+namespace Vivim.Tests.Transport.WebRtc;
 
 /// <summary>The only path between two associations on loopback. A test can cut it, or send in an end's name.</summary>
 internal sealed class UdpProxy : IDisposable

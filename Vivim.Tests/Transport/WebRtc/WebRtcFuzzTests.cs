@@ -3,13 +3,13 @@ using System.Net;
 using System.Text;
 using System.Text.RegularExpressions;
 using Vivim.Protocol.Encoding;
-using Vivim.WebRtc.Channels;
-using Vivim.WebRtc.Ice;
-using Vivim.WebRtc.Sctp;
-using Vivim.WebRtc.Sdp;
-using Vivim.WebRtc.Stun;
+using Vivim.Transport.WebRtc.Channels;
+using Vivim.Transport.WebRtc.Ice;
+using Vivim.Transport.WebRtc.Sctp;
+using Vivim.Transport.WebRtc.Sdp;
+using Vivim.Transport.WebRtc.Stun;
 
-namespace Vivim.Tests.WebRtc;
+namespace Vivim.Tests.Transport.WebRtc;
 
 /// <summary>Runs the <see cref="Fuzzer"/> on each decoder, and gives what it accepts to the core behind it.</summary>
 public sealed partial class WebRtcFuzzTests(ITestOutputHelper output)

@@ -20,7 +20,7 @@ public sealed class JsWebSocketTests
         await using var lab = new TransportLab();
         var ours = await lab.Start(link);
         var (certificate, key) = lab.Pki.Issue("js", TimeSpan.FromDays(1));
-        var script = Repository.PathOf("tests", "interop", "libp2p.mjs");
+        var script = Repository.PathOfScript("interop", "libp2p.mjs");
         using var js = new PeerProcess("env", $"NODE_EXTRA_CA_CERTS={lab.Pki.Authority}", Interop.Node, script);
         var listen = link == Link.Ws ? "/ip4/127.0.0.1/tcp/0/ws" : "/ip4/127.0.0.1/tcp/0/wss";
         var address = Multiaddr.Parse($"{await js.Ask("start", new { listen, certificate, certificateKey = key })}");

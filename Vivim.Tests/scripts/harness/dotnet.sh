@@ -59,6 +59,6 @@ run_vstest() {
     --results-directory "$log_folder" --blame-hang-timeout "$hang_timeout" --blame-hang-dump-type none \
     -- RunConfiguration.TreatNoTestsAsError=true RunConfiguration.ForwardStandardOutput=false "${@:3}"
   status=$?
-  awk -f tests/harness/xunit-summary.awk "$log_folder/$1"
+  awk -f Vivim.Tests/scripts/harness/xunit-summary.awk "$log_folder/$1"
   return $status
 }

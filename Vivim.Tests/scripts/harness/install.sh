@@ -25,7 +25,7 @@ install_for() {
       ;;
     mcp)
       install_web
-      prepare "install MCP's clients, Inspector and conformance runner" 10 run_web_tool tests/tools/npm-install.sh tests/interop/mcp
+      prepare "install MCP's clients, Inspector and conformance runner" 10 run_web_tool tools/build/npm-install.sh Vivim.Tests/scripts/interop/mcp
       ;;
     chat | sdk) install_web ;;
     web)
@@ -116,8 +116,8 @@ install_conda() {
 install_node() {
   [ -z "$has_node" ] || return 0
   has_node=yes
-  prepare "install the npm packages" 10 tests/interop/install.sh
-  PATH=$PWD/tests/interop/node_modules/.bin:$PATH
+  prepare "install the npm packages" 10 Vivim.Tests/scripts/interop/install.sh
+  PATH=$PWD/Vivim.Tests/scripts/interop/node_modules/.bin:$PATH
 }
 
 # The tests start an engine of their own where none answers, if there is the material to make one.
@@ -139,6 +139,6 @@ install_web_packages() {
   [ -z "$has_web_packages" ] || return 0
   has_web_packages=yes
   install_node
-  prepare "install the client library's packages" 10 run_web_tool tests/tools/npm-install.sh Vivim.Sdk
-  prepare "install the web app's packages" 10 run_web_tool tests/tools/npm-install.sh Vivim.Web
+  prepare "install the client library's packages" 10 run_web_tool tools/build/npm-install.sh libraries/typescript
+  prepare "install the web app's packages" 10 run_web_tool tools/build/npm-install.sh apps/Vivim.Web
 }

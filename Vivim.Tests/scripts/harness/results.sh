@@ -5,7 +5,7 @@
 
 readonly SKIPPED=77
 # With CI=true, a skip fails unless a line of this file is part of it.
-allowed_skips=tests/harness/allowed-skips.txt
+allowed_skips=Vivim.Tests/scripts/harness/allowed-skips.txt
 
 reset_results() {
   passed=0

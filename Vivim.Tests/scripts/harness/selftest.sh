@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Tests steps.sh and results.sh. A runner that lost a failure or left a node running would spoil every other result.
 set -u
-cd "$(dirname "$0")/../.." || exit
-. tests/harness/steps.sh
+cd "$(dirname "$0")/../../.." || exit
+. Vivim.Tests/scripts/harness/steps.sh
 require setsid flock
 log_folder=artifacts/tests/selftest
 seconds_per_minute=1

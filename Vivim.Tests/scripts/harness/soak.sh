@@ -130,44 +130,44 @@ soak_operations() {
 
 soak_readme() {
   install_for readme
-  step "the commands of the README and the tutorial" 20 tests/newcomer.py
+  step "the commands of the README and the tutorial" 20 Vivim.Tests/scripts/newcomer.py
 }
 
 soak_guides() {
   install_debian python3
-  step "the commands of the guides" 15 tests/newcomer.py guides --reuse-build
+  step "the commands of the guides" 15 Vivim.Tests/scripts/newcomer.py guides --reuse-build
 }
 
 soak_hosts() {
   install_debian iproute2
   install_node
-  step "Codex and Gemini CLI" 15 tests/interop/hosts/run.sh "$(built Vivim.Gateway)" "$(built Vivim.Cli vivim)"
+  step "Codex and Gemini CLI" 15 Vivim.Tests/scripts/interop/hosts/run.sh "$(built Vivim.Gateway)" "$(built Vivim.Cli vivim)"
 }
 
 soak_releases() {
   install_debian postgresql
   install_web || return
-  prepare "build and pack $latest_release" 20 tests/release.sh packages "$latest_release" || return
+  prepare "build and pack $latest_release" 20 Vivim.Tests/scripts/release.sh packages "$latest_release" || return
   run_soak_tests Releases
   suite "the samples of $latest_release on its libraries" 15 run_playwright release.spec --grep @soak
 }
 
 soak_compose() {
   install_docker
-  step "docker compose with faults" 29 tests/compose.sh --faults
+  step "docker compose with faults" 29 Vivim.Tests/scripts/compose.sh --faults
 }
 
 soak_overrides() {
   install_docker
   install_debian tor ngtcp2-client iproute2 openssl bc
   install_conda caddy=2.11.2
-  step "HTTP/3, TURN and Tor under compose" 29 tests/compose-overrides.sh
+  step "HTTP/3, TURN and Tor under compose" 29 Vivim.Tests/scripts/compose-overrides.sh
 }
 
 soak_failover() {
   install_docker
   install_debian openssl
-  step "Patroni under compose" 29 tests/compose-failover.sh
+  step "Patroni under compose" 29 Vivim.Tests/scripts/compose-failover.sh
 }
 
 soak_public() {
@@ -175,24 +175,24 @@ soak_public() {
   install_debian pebble openssl
   install_conda caddy=2.11.2
   install_web || return
-  step "the public front under compose" 29 run_web_tool tests/compose-public.sh
+  step "the public front under compose" 29 run_web_tool Vivim.Tests/scripts/compose-public.sh
 }
 
 soak_operators() {
   install_docker
-  step "two operators under compose" 29 tests/two-operators.sh
+  step "two operators under compose" 29 Vivim.Tests/scripts/two-operators.sh
 }
 
 soak_packages() {
   install_debian curl git
-  step "the tool and the archive" 15 tests/package.sh packages
-  step "a fresh clone" 14 tests/package.sh clone
+  step "the tool and the archive" 15 Vivim.Tests/scripts/package.sh packages
+  step "a fresh clone" 14 Vivim.Tests/scripts/package.sh clone
 }
 
 soak_kubernetes() {
   install_debian postgresql iproute2 bubblewrap openssl python3
   install_conda etcd=3.4.16 kubernetes-client=1.34.3:kubectl kubernetes-server=1.34.3:kube-{apiserver,controller-manager}
-  step "the Kubernetes manifests" 25 tests/kubernetes/run.sh artifacts/bin/Vivim.{Gateway,Cli}/"$TEST_CONFIGURATION"
+  step "the Kubernetes manifests" 25 Vivim.Tests/scripts/kubernetes/run.sh artifacts/bin/Vivim.{Gateway,Cli}/"$TEST_CONFIGURATION"
 }
 
 soak_faults() {
@@ -221,10 +221,10 @@ run_table_part() {
 run_operations() {
   PATH=$PATH$(printf ':%s' /usr/lib/postgresql/*/bin)
   require initdb openssl curl jq
-  tests/operations.sh
+  Vivim.Tests/scripts/operations.sh
 }
 
 check_durability_tools() {
   require gcc strace python3
-  tests/tools/selftest.sh
+  Vivim.Tests/scripts/tools/selftest.sh
 }

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Runs steps under a time limit, in one lane or two, and ends the processes that they leave behind.
-. tests/harness/results.sh
+. Vivim.Tests/scripts/harness/results.sh
 
 readonly TIMED_OUT=124
 log_folder=artifacts/tests

@@ -34,8 +34,8 @@ run_each() {
 
 system_lint() {
   local check
-  for check in shellcheck ruff mypy eslint tsc; do step "$check" 10 tests/lint/run.sh $check; done
-  step "the step runner" 2 tests/harness/selftest.sh
+  for check in shellcheck ruff mypy eslint tsc; do step "$check" 10 Vivim.Tests/scripts/lint/run.sh $check; done
+  step "the step runner" 2 Vivim.Tests/scripts/harness/selftest.sh
 }
 
 system_mcp() { suite "the official MCP clients sign in through Chromium" 20 run_playwright oauth.spec --grep-invert @soak; }
@@ -48,7 +48,7 @@ system_clients() {
   step "the OpenAPI file is current" 3 check_openapi_file
   step "the JSON examples" 10 check_json_examples
   step "the TypeScript sample compiles" 5 compile_typescript_sample
-  step "the Python and TypeScript samples over kill -9" 10 tests/samples.py "$(built Vivim.Gateway)"
+  step "the Python and TypeScript samples over kill -9" 10 Vivim.Tests/scripts/samples.py "$(built Vivim.Gateway)"
 }
 
 system_sdk() {
@@ -65,50 +65,50 @@ system_web() {
 }
 
 system_deploy() {
-  step "the packages, the installed tool and the C# bot" 25 tests/package.sh tool
-  step "systemd unit and TLS proxy" 5 tests/deploy.sh "$(built Vivim.Gateway)" "$(built Vivim.Cli vivim)"
+  step "the packages, the installed tool and the C# bot" 25 Vivim.Tests/scripts/package.sh tool
+  step "systemd unit and TLS proxy" 5 Vivim.Tests/scripts/deploy.sh "$(built Vivim.Gateway)" "$(built Vivim.Cli vivim)"
 }
 
-system_readme() { step "the commands of the README and the tutorial" 15 tests/newcomer.py --reuse-build; }
+system_readme() { step "the commands of the README and the tutorial" 15 Vivim.Tests/scripts/newcomer.py --reuse-build; }
 
 system_release() {
-  step "the protos read the bytes of $latest_release" 2 tests/releases/protos.sh check "$latest_release"
+  step "the protos read the bytes of $latest_release" 2 Vivim.Tests/scripts/releases/protos.sh check "$latest_release"
   # These take minutes, and the scripts would otherwise end long before the other xunit tests.
   run_xunit "release tests" 20 System=Release
 }
 
-system_compose() { step "docker compose" 25 tests/compose.sh --short; }
+system_compose() { step "docker compose" 25 Vivim.Tests/scripts/compose.sh --short; }
 
 # run_web_npm ARGUMENT...
-run_web_npm() { run_web_tool npm --prefix Vivim.Web "$@"; }
+run_web_npm() { run_web_tool npm --prefix apps/Vivim.Web "$@"; }
 
 # run_sdk_npm ARGUMENT...
-run_sdk_npm() { run_web_tool npm --prefix Vivim.Sdk "$@"; }
+run_sdk_npm() { run_web_tool npm --prefix libraries/typescript "$@"; }
 
 # run_web_tool COMMAND...
 run_web_tool() {
-  require tests/interop/node_modules/.bin/node
+  require Vivim.Tests/scripts/interop/node_modules/.bin/node
   "$@"
 }
 
 # run_playwright OPTION...
 run_playwright() {
   require chromium
-  run_web_npm run e2e -- --output "../${step_log%.log}" "$@"
+  run_web_npm run e2e -- --output "$PWD/${step_log%.log}" "$@"
 }
 
 check_openapi_file() {
-  require tests/interop/node_modules/.bin/node protoc
-  node tests/interop/openapi.mjs
+  require Vivim.Tests/scripts/interop/node_modules/.bin/node protoc
+  node Vivim.Tests/scripts/interop/openapi.mjs
 }
 
 check_json_examples() {
-  require tests/interop/node_modules/.bin/node protoc curl jq openssl xxd
-  node tests/interop/json.mjs "$(built Vivim.Gateway)" "$(built Vivim.Cli vivim)"
+  require Vivim.Tests/scripts/interop/node_modules/.bin/node protoc curl jq openssl xxd
+  node Vivim.Tests/scripts/interop/json.mjs "$(built Vivim.Gateway)" "$(built Vivim.Cli vivim)"
 }
 
 compile_typescript_sample() {
-  require tests/interop/node_modules/.bin/node protoc
-  tests/tools/npm-install.sh samples/typescript && cd samples/typescript || return
+  require Vivim.Tests/scripts/interop/node_modules/.bin/node protoc
+  tools/build/npm-install.sh samples/typescript && cd samples/typescript || return
   npm run --silent generate && npm run --silent check
 }

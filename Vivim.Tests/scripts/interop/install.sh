@@ -21,7 +21,7 @@ fi
 # The PATH may lead to the links below, which `npm ci` deletes.
 node=$(node -p process.execPath)
 npm=$(readlink -f "$(command -v npm)")
-../tools/npm-install.sh .
+../../../tools/build/npm-install.sh .
 mkdir -p node_modules/.bin
 ln -sf "$node" node_modules/.bin/node
 ln -sf "$npm" node_modules/.bin/npm

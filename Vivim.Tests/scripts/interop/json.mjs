@@ -13,7 +13,7 @@ import Ajv from "ajv/dist/2020.js";
 
 assert(process.argv.length === 4, "usage: json.mjs GATEWAY_DLL CLI_DLL");
 const [gateway, cli] = process.argv.slice(2).map(path => resolve(path));
-const root = join(import.meta.dirname, "../..");
+const root = join(import.meta.dirname, "../../..");
 const page = readFileSync(join(root, "docs/reference/json.md"), "utf8");
 // The published schemas allow new fields in answers. This test allows none.
 const closed = (_, value) => value?.properties ? { ...value, additionalProperties: false } : value;

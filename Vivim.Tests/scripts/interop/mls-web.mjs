@@ -1,10 +1,10 @@
 // The commands of mls.mjs for clients that run the web app's own MLS, on its packages and with its patches.
 import { randomBytes } from "node:crypto";
-import "../../Vivim.Sdk/tests/support/patch-mls.ts";
+import "../../../libraries/typescript/tests/support/patch-mls.ts";
 
 // The patches hold only for what is imported after them.
-const mls = await import("../../Vivim.Sdk/src/messages/crypto/mls.ts");
-const tsMls = await import("../../Vivim.Sdk/node_modules/ts-mls/dist/src/index.js");
+const mls = await import("../../../libraries/typescript/src/messages/crypto/mls.ts");
+const tsMls = await import("../../../libraries/typescript/node_modules/ts-mls/dist/src/index.js");
 
 /** The clients by name. As in a browser, a group is kept only in its stored form. */
 const clients = new Map();

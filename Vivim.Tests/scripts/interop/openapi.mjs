@@ -8,7 +8,7 @@ import { createFileRegistry, fromBinary, getOption, hasOption, ScalarType } from
 import { FileDescriptorProtoSchema, FileDescriptorSetSchema } from "@bufbuild/protobuf/wkt";
 import { Validator } from "@seriousme/openapi-schema-validator";
 
-const root = join(import.meta.dirname, "../..");
+const root = join(import.meta.dirname, "../../..");
 const mapBy = (items, entry) => Object.fromEntries(items.map(entry));
 
 function compile() {
@@ -171,7 +171,7 @@ for (const method of services.flatMap(service => service.methods).filter(method 
 const retryAfter = { description: "The seconds to wait before sending the request again, if that can help.", schema: { type: "integer" } };
 const text = JSON.stringify({
   openapi: "3.1.0",
-  info: { title: "VIVIM", version: "v1", description: "Made from the .proto files by tests/interop/openapi.mjs. See docs/reference/json.md." },
+  info: { title: "VIVIM", version: "v1", description: "Made from the .proto files by Vivim.Tests/scripts/interop/openapi.mjs. See docs/reference/json.md." },
   servers: [{ url: "http://127.0.0.1:8080" }],
   tags: services.map(service => ({ name: service.name, description: [service.file, service].map(commentOf).join("\n").trim() })),
   paths,
@@ -192,4 +192,4 @@ const { valid, errors } = await new Validator().validate(JSON.parse(text));
 assert(valid, JSON.stringify(errors, null, 2));
 const file = join(root, "docs/openapi.json");
 if (process.argv.includes("--write")) writeFileSync(file, text);
-assert(readFileSync(file, "utf8") === text, "docs/openapi.json is stale: run tests/interop/openapi.mjs --write");
+assert(readFileSync(file, "utf8") === text, "docs/openapi.json is stale: run Vivim.Tests/scripts/interop/openapi.mjs --write");

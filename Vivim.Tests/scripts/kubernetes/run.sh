@@ -24,7 +24,7 @@ fi
 
 gateway=$2
 cli=$3
-checkout=$(realpath "$(dirname "$0")/../..")
+checkout=$(realpath "$(dirname "$0")/../../..")
 cd "$HOME"
 umask 022
 chmod 755 .
@@ -77,7 +77,7 @@ start_control_plane() {
   eventually kubectl get --raw /readyz
   kube-controller-manager --kubeconfig kubeconfig --secure-port 0 --leader-elect=false \
     --controllers statefulset,disruption,endpointslice,serviceaccount > controllers.log 2>&1 &
-  python3 "$checkout/tests/kubernetes/kubelet.py" "$gateway" > kubelet.log 2>&1 &
+  python3 "$checkout/Vivim.Tests/scripts/kubernetes/kubelet.py" "$gateway" > kubelet.log 2>&1 &
 }
 
 as_postgres() { setpriv --reuid postgres --regid postgres --init-groups "$@"; }

@@ -3,12 +3,14 @@
 # Runs a linter on all scripts, or a type checker on those that are no tests. Exits with 77 if the tool is missing.
 # It leaves out the files in exempt.txt, and those that .gitattributes marks as linguist-generated.
 set -euo pipefail
-cd "$(dirname "$0")/../.."
-test_files='(^|/)tests?/|\.(test|spec)\.'
+cd "$(dirname "$0")/../../.."
+lint=Vivim.Tests/scripts/lint
+test_files='^Vivim\.Tests/|(^|/)tests?/|\.(test|spec)\.'
 
 list_files() {
   git -c core.quotePath=false ls-files --cached --others --exclude-standard -- \
-    ':(exclude,attr:linguist-generated)' ':(exclude,attr:linguist-generated=true)' | grep -vxFf tests/lint/exempt.txt
+    ':(exclude,attr:linguist-generated)' ':(exclude,attr:linguist-generated=true)' |
+    grep -vxFf $lint/exempt.txt
 }
 
 # select_files EXTENSIONS INTERPRETERS [EXCLUDED]: sets `files` by these regular expressions. Exits if there are none.
@@ -36,7 +38,7 @@ run() {
 
 install_packages() {
   run npm --version
-  tests/tools/npm-install.sh "$1"
+  tools/build/npm-install.sh "$1"
 }
 
 # find_project FILE: prints the nearest folder above the file that has a tsconfig.json.
@@ -80,8 +82,8 @@ case ${1:-} in
     ;;
   eslint)
     select_files '[cm]?[jt]sx?' node
-    install_packages tests/lint
-    tests/lint/node_modules/.bin/eslint --config tests/lint/eslint.config.mjs --max-warnings 0 "${files[@]}"
+    install_packages $lint
+    $lint/node_modules/.bin/eslint --config $lint/eslint.config.mjs --max-warnings 0 "${files[@]}"
     ;;
   tsc)
     select_files '[cm]?tsx?' tsx "$test_files"

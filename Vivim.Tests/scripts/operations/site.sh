@@ -1,7 +1,7 @@
 # The operator's site that each script of this folder sources: a temporary folder with PostgreSQL and nodes in it.
 # A script prints one PASS line for each sequence. At the first failure it prints the end of each log, and exits.
 set -Eeuo pipefail
-built=$(realpath "$(dirname "$0")/../../artifacts/bin")
+built=$(realpath "$(dirname "$0")/../../../artifacts/bin")
 gateway=$built/Vivim.Gateway/${TEST_CONFIGURATION:-release}/Vivim.Gateway.dll cli=$built/Vivim.Cli/${TEST_CONFIGURATION:-release}/vivim.dll
 PATH=$PATH:$(printf '%s:' /usr/lib/postgresql/*/bin)
 work=$(mktemp -d)

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Records what a release's own programs store, as fixtures in tests/releases/VERSION. README.md there describes them.
+"""Records what a release's own programs store, as fixtures in Vivim.Tests/fixtures/releases/VERSION. README.md there describes them.
 
 usage: record.py VERSION [node|cluster]
 It needs Debian's packages libfaketime and postgresql.
@@ -136,7 +136,7 @@ def record(version: str, kind: str, bot: str | None) -> None:
                     """, "network/keys")
                 programs.write_secret("password", PASSWORD)
                 recorded = tell_story(programs, bot, is_cluster=True)
-        target = Path(__file__).parent / version
+        target = ROOT / "Vivim.Tests/fixtures/releases" / version
         target.mkdir(exist_ok=True)
         with tarfile.open(target / f"{kind}.tar.gz", "w:gz") as archive:
             for kept in KEPT:
@@ -151,10 +151,10 @@ def main() -> None:
         sys.exit(__doc__)
     version = sys.argv[1]
     has_libraries = version >= "0.2.0"
-    run(ROOT / "tests/release.sh", "packages" if has_libraries else "build", version)
+    run(ROOT / "Vivim.Tests/scripts/release.sh", "packages" if has_libraries else "build", version)
     with tempfile.TemporaryDirectory() as folder:
         built = ROOT / "artifacts/releases" / version
-        build_bot = [ROOT / "tests/build-bot.sh", built / "packages", folder, built / "samples/bot.cs"]
+        build_bot = [ROOT / "Vivim.Tests/scripts/build-bot.sh", built / "packages", folder, built / "samples/bot.cs"]
         bot = run(*build_bot).strip() if has_libraries else None
         for kind in sys.argv[2:] or ["node", "cluster"]:
             record(version, kind, bot)

@@ -114,8 +114,8 @@ reuse_build() {
   local configuration=${TEST_CONFIGURATION:-release}
   local options=(--no-build -c "${configuration^}" -p:UseAppHost=false -nodeReuse:false)
   dotnet publish Vivim.Gateway "${options[@]}" -o "$work/image/app"
-  dotnet publish Vivim.Cli "${options[@]}" -o "$work/image/app/cli"
-  sed '/^COPY global.json /,/dotnet publish Vivim.Cli /c COPY app /app' Dockerfile > "$work/image/Dockerfile"
+  dotnet publish apps/Vivim.Cli "${options[@]}" -o "$work/image/app/cli"
+  sed '/^COPY global.json /,/dotnet publish apps\/Vivim.Cli /c COPY app /app' Dockerfile > "$work/image/Dockerfile"
   echo "services: { init: { build: '$work/image' } }" > "$work/built.yml"
 }
 
@@ -126,6 +126,6 @@ prepare() {
   trap clean_up EXIT
   mkdir -p "$cache"
   find_engine
-  [ -e "$cli" ] || check "the command line builds" dotnet build Vivim.Cli -c Release --nologo -v quiet
+  [ -e "$cli" ] || check "the command line builds" dotnet build apps/Vivim.Cli -c Release --nologo -v quiet
   down > /dev/null 2>&1
 }

@@ -1,6 +1,6 @@
-using Vivim.WebRtc.Sctp;
+using Vivim.Transport.WebRtc.Sctp;
 
-namespace Vivim.WebRtc.Channels;
+namespace Vivim.Transport.WebRtc.Channels;
 
 /// <summary>
 /// An association's one data channel, as a stream of bytes (RFC 8831 and 8832). It refuses a second channel, and one

@@ -2,10 +2,10 @@ using System.Diagnostics;
 using System.Security.Cryptography;
 using Org.BouncyCastle.Tls;
 using Vivim.Protocol.Encoding;
-using Vivim.WebRtc.Ice;
-using Vivim.WebRtc.Sctp;
+using Vivim.Transport.WebRtc.Ice;
+using Vivim.Transport.WebRtc.Sctp;
 
-namespace Vivim.WebRtc.Channels;
+namespace Vivim.Transport.WebRtc.Channels;
 
 /// <summary>What the two SDPs have settled for the channel.</summary>
 /// <param name="OwnStream">The stream on which this end opens the channel, or null if the other end does.</param>

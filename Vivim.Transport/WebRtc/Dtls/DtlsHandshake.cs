@@ -1,9 +1,9 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using Org.BouncyCastle.Tls;
-using Vivim.WebRtc.Ice;
+using Vivim.Transport.WebRtc.Ice;
 
-namespace Vivim.WebRtc.Dtls;
+namespace Vivim.Transport.WebRtc.Dtls;
 
 /// <summary>DTLS 1.2 as WebRTC uses it (RFC 8827): each end shows the certificate that its SDP has named.</summary>
 internal static class DtlsHandshake

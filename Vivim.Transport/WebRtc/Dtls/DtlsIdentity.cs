@@ -6,7 +6,7 @@ using Org.BouncyCastle.Tls.Crypto;
 using Org.BouncyCastle.Tls.Crypto.Impl.BC;
 using CertificateRequest = System.Security.Cryptography.X509Certificates.CertificateRequest;
 
-namespace Vivim.WebRtc.Dtls;
+namespace Vivim.Transport.WebRtc.Dtls;
 
 /// <summary>
 /// A key and a self-signed certificate for one association. The other end trusts only its fingerprint.

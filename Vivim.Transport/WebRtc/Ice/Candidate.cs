@@ -1,6 +1,6 @@
 using System.Net;
 
-namespace Vivim.WebRtc.Ice;
+namespace Vivim.Transport.WebRtc.Ice;
 
 /// <summary>
 /// How an end has come by an address. The values are the type preferences of RFC 8445, section 5.1.2.2.

@@ -1,6 +1,6 @@
 using System.Net;
 
-namespace Vivim.WebRtc.Ice;
+namespace Vivim.Transport.WebRtc.Ice;
 
 /// <summary>Decides which addresses one association may use. The other end may be a stranger.</summary>
 public interface ICandidateFilter

@@ -3,9 +3,9 @@ using System.Diagnostics;
 using System.Net;
 using System.Security.Cryptography;
 using Vivim.Protocol.Encoding;
-using Vivim.WebRtc.Stun;
+using Vivim.Transport.WebRtc.Stun;
 
-namespace Vivim.WebRtc.Ice;
+namespace Vivim.Transport.WebRtc.Ice;
 
 /// <summary>What an agent may use.</summary>
 /// <param name="Servers">By their resolved addresses.</param>

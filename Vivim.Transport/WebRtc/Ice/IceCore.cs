@@ -1,8 +1,8 @@
 using System.Buffers.Binary;
 using System.Text;
-using Vivim.WebRtc.Stun;
+using Vivim.Transport.WebRtc.Stun;
 
-namespace Vivim.WebRtc.Ice;
+namespace Vivim.Transport.WebRtc.Ice;
 
 /// <summary>
 /// Finds a path by connectivity checks (RFC 8445), and keeps asking for consent to use it (RFC 7675).

@@ -1,9 +1,9 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Text;
-using Vivim.WebRtc.Stun;
+using Vivim.Transport.WebRtc.Stun;
 
-namespace Vivim.WebRtc.Ice;
+namespace Vivim.Transport.WebRtc.Ice;
 
 /// <summary>A STUN or TURN server that is reached over UDP.</summary>
 /// <param name="Host">A name or an IP address.</param>

@@ -1,6 +1,6 @@
 using System.Net;
 
-namespace Vivim.WebRtc.Ice;
+namespace Vivim.Transport.WebRtc.Ice;
 
 /// <summary>
 /// The clients of all addresses of one server. Each learns a public address. Only the first to get an answer

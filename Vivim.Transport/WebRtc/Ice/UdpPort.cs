@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
 
-namespace Vivim.WebRtc.Ice;
+namespace Vivim.Transport.WebRtc.Ice;
 
 /// <summary>The UDP ports that associations may bind, one each.</summary>
 public sealed record PortRange(int First, int Last)

@@ -1,4 +1,4 @@
-namespace Vivim.WebRtc.Sctp;
+namespace Vivim.Transport.WebRtc.Sctp;
 
 /// <summary>The chunk types of RFC 9260, and that of stream resets (RFC 6525).</summary>
 internal enum ChunkType : byte

@@ -1,4 +1,4 @@
-namespace Vivim.WebRtc.Sctp;
+namespace Vivim.Transport.WebRtc.Sctp;
 
 /// <summary>The congestion window and the retransmission timeout (RFC 9260, sections 7.2 and 6.3).</summary>
 internal sealed class CongestionCore

@@ -1,6 +1,6 @@
 using static System.Buffers.Binary.BinaryPrimitives;
 
-namespace Vivim.WebRtc.Sctp;
+namespace Vivim.Transport.WebRtc.Sctp;
 
 /// <summary>
 /// SCTP's four-way handshake, which both ends may begin at once (RFC 9260, sections 5.1 and 5.2.1).

@@ -1,7 +1,7 @@
 using static System.Buffers.Binary.BinaryPrimitives;
-using static Vivim.WebRtc.Sctp.SctpCodec;
+using static Vivim.Transport.WebRtc.Sctp.SctpCodec;
 
-namespace Vivim.WebRtc.Sctp;
+namespace Vivim.Transport.WebRtc.Sctp;
 
 /// <summary>Bundles chunks into packets.</summary>
 /// <param name="send">Takes each packet. The bytes are valid only during the call.</param>

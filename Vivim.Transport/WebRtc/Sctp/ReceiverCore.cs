@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 
-namespace Vivim.WebRtc.Sctp;
+namespace Vivim.Transport.WebRtc.Sctp;
 
 /// <summary>
 /// The receiving half of an association (RFC 9260, section 6.2). It hands chunks on in the order of their TSNs, which

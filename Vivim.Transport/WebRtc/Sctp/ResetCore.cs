@@ -1,4 +1,4 @@
-namespace Vivim.WebRtc.Sctp;
+namespace Vivim.Transport.WebRtc.Sctp;
 
 /// <summary>Resets streams in both directions (RFC 6525), which is how a data channel closes.</summary>
 /// <param name="firstNumber">This end's first TSN, where its requests begin to count.</param>

@@ -2,7 +2,7 @@ using System.Numerics;
 using Vivim.Protocol.Encoding;
 using static System.Buffers.Binary.BinaryPrimitives;
 
-namespace Vivim.WebRtc.Sctp;
+namespace Vivim.Transport.WebRtc.Sctp;
 
 /// <summary>Reads SCTP packets (RFC 9260, section 3). <see cref="PacketWriter"/> writes them.</summary>
 internal static class SctpCodec

@@ -1,7 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Vivim.Protocol;
 
-namespace Vivim.WebRtc.Sctp;
+namespace Vivim.Transport.WebRtc.Sctp;
 
 /// <summary>
 /// One SCTP association over DTLS, with reliable and ordered delivery. It writes answers as packets come in, and the

@@ -1,4 +1,4 @@
-namespace Vivim.WebRtc.Sctp;
+namespace Vivim.Transport.WebRtc.Sctp;
 
 /// <summary>
 /// The sending half of an association (RFC 9260, section 6). Instead of counting SACKs that miss a chunk, it takes the

@@ -3,9 +3,9 @@ using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using Vivim.Protocol.Encoding;
-using Vivim.WebRtc.Ice;
+using Vivim.Transport.WebRtc.Ice;
 
-namespace Vivim.WebRtc.Sdp;
+namespace Vivim.Transport.WebRtc.Sdp;
 
 /// <summary>The part of SDP that describes data channels (RFC 8839, 8841 and 8842).</summary>
 internal static class SdpCodec

@@ -1,6 +1,6 @@
-using Vivim.WebRtc.Ice;
+using Vivim.Transport.WebRtc.Ice;
 
-namespace Vivim.WebRtc.Sdp;
+namespace Vivim.Transport.WebRtc.Sdp;
 
 /// <summary>Who begins the DTLS handshake (RFC 8842). The names are those of SDP's <c>a=setup</c>.</summary>
 internal enum DtlsSetup

@@ -3,7 +3,7 @@ using System.IO.Hashing;
 using System.Security.Cryptography;
 using Vivim.Protocol.Encoding;
 
-namespace Vivim.WebRtc.Stun;
+namespace Vivim.Transport.WebRtc.Stun;
 
 /// <summary>The wire format of STUN (RFC 8489, sections 5 and 14).</summary>
 internal static class StunCodec

@@ -3,7 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 
-namespace Vivim.WebRtc.Stun;
+namespace Vivim.Transport.WebRtc.Stun;
 
 /// <summary>The methods of STUN (RFC 8489) and TURN (RFC 8656) that ICE needs.</summary>
 internal enum StunMethod

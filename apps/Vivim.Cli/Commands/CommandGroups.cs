@@ -1,8 +1,19 @@
-using Vivim.Cli.Commands.Chats;
+using Vivim.Cli.Commands.Claiming;
+using Vivim.Cli.Commands.Delegating;
+using Vivim.Cli.Commands.Filtering;
+using Vivim.Cli.Commands.Following;
 using Vivim.Cli.Commands.Governing;
-using Vivim.Cli.Commands.Messages;
+using Vivim.Cli.Commands.Inspecting;
 using Vivim.Cli.Commands.Moderating;
+using Vivim.Cli.Commands.Operating;
+using Vivim.Cli.Commands.Overseeing;
+using Vivim.Cli.Commands.Publishing;
+using Vivim.Cli.Commands.Reading;
+using Vivim.Cli.Commands.Starting;
 using Vivim.Cli.Commands.Syncing;
+using Vivim.Cli.Commands.Talking;
+using Vivim.Cli.Commands.Talking.Assistants;
+using Vivim.Cli.Commands.Tools;
 using Vivim.Cli.Demo;
 using Vivim.Cli.Usage;
 

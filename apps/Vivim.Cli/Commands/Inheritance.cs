@@ -1,5 +1,5 @@
-using Vivim.Cli.Commands.Messages;
 using Vivim.Cli.Commands.Syncing;
+using Vivim.Cli.Commands.Talking;
 using Vivim.Client;
 using Vivim.Devices;
 using Vivim.Protocol.Keys;

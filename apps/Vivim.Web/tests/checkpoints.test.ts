@@ -20,7 +20,7 @@ type Round = { added: Added[]; refused: string[]; kept: string[]; digest: string
 const vectors: {
   cases: { name: string; idleLogs: number; rounds: Round[] }[];
   invalidAtClock100: { error: string; checkpoint: JsonValue }[];
-} = JSON.parse(readFileSync(new URL("../../docs/spec/vectors/sync.json", import.meta.url), "utf8"));
+} = JSON.parse(readFileSync(new URL("../../../docs/spec/vectors/sync.json", import.meta.url), "utf8"));
 
 const DAY_MS = 86_400_000;
 const NONE = new CheckpointSet([]);

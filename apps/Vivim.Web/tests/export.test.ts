@@ -14,7 +14,7 @@ const vectors: {
   names: { name: string; alt: string; mediaType: string; path: string }[];
   copies: { copy: AccountCopy; pages: Record<string, string> }[];
   history: unknown;
-} = JSON.parse(readFileSync(new URL("../../docs/spec/vectors/export.json", import.meta.url), "utf8"));
+} = JSON.parse(readFileSync(new URL("../../../docs/spec/vectors/export.json", import.meta.url), "utf8"));
 
 const TEXT = strToU8("some words ".repeat(20));
 

@@ -8,7 +8,7 @@ namespace Vivim.Devices.Transfer;
 
 /// <summary>
 /// A device's messages, with what another one needs to go on with them. It has no group, key package or counter, since
-/// those must never leave their store. It mirrors Vivim.Sdk/src/messages/transfer/format.ts.
+/// those must never leave their store. It mirrors libraries/typescript/src/messages/transfer/format.ts.
 /// </summary>
 /// <param name="Preferences">With their times, and with removals.</param>
 internal sealed record ExportedHistory(

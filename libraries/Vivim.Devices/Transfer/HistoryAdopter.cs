@@ -11,7 +11,7 @@ namespace Vivim.Devices.Transfer;
 
 /// <summary>
 /// Adds another device's history to this one's. This stays a device of its own, which reads each log from the start.
-/// It mirrors Vivim.Sdk/src/messages/transfer/adopt.ts.
+/// It mirrors libraries/typescript/src/messages/transfer/adopt.ts.
 /// </summary>
 internal sealed class HistoryAdopter(DeviceSession session)
 {

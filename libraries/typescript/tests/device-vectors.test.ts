@@ -42,7 +42,7 @@ const vectors: {
   votes: Cases<{ poll: string; person: string; vote: string; isValid?: boolean }>;
   disclosures: Cases<{ event: string; withText?: boolean; picture?: string; reported: string; isProven?: boolean }>;
   events: Cases<{ event: string; isByAgent?: boolean; error?: string }>;
-} = JSON.parse(readFileSync(new URL("../../docs/spec/vectors/messages.json", import.meta.url), "utf8"));
+} = JSON.parse(readFileSync(new URL("../../../docs/spec/vectors/messages.json", import.meta.url), "utf8"));
 
 Object.assign(device, { chainId: vectors.chainId });
 

@@ -6,7 +6,7 @@ import { removeMetadata, Uncleanable } from "../src/media/clean.ts";
 import { fromLatin1 } from "../src/media/edits.ts";
 import { concat, sha256, toHex } from "../src/protocol/encoding.ts";
 
-/** tests/media/README.md explains the fields. */
+/** Vivim.Tests/fixtures/media/README.md explains the fields. */
 type Vector = {
   title: string;
   file?: string;
@@ -17,7 +17,7 @@ type Vector = {
   refused?: string;
 };
 
-const FOLDER = join(import.meta.dirname, "../../tests/media");
+const FOLDER = join(import.meta.dirname, "../../../Vivim.Tests/fixtures/media");
 const VECTORS = JSON.parse(readFileSync(join(FOLDER, "vectors.json"), "utf8")) as Vector[];
 
 function readInput({ file, cut = 0, text = "" }: Vector): Uint8Array<ArrayBuffer> {

@@ -27,7 +27,7 @@ import { NEEDS_VECTORS, VECTORS } from "./support/shared.ts";
 
 const CHAIN = "vivim-test";
 
-const spec = (name: string) => readFileSync(new URL(`../../docs/spec/${name}`, import.meta.url), "utf8");
+const spec = (name: string) => readFileSync(new URL(`../../../docs/spec/${name}`, import.meta.url), "utf8");
 const golden = (name: string) => new RegExp(`^${name}\\n([0-9a-f]+)$`, "m").exec(spec("examples.md"))![1]!;
 const hashOf = (name: string) => sha256(utf8(name));
 

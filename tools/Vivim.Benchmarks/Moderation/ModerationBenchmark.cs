@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Logging.Abstractions;
+using Vivim.Agents.Ai.Embeddings;
 using Vivim.Agents.Moderation.Classifiers;
-using Vivim.Ai.Embeddings;
 
 namespace Vivim.Benchmarks.Moderation;
 

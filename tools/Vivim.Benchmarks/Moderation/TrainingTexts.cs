@@ -1,6 +1,6 @@
 using System.Text.Json;
+using Vivim.Agents.Ai.Embeddings;
 using Vivim.Agents.Moderation;
-using Vivim.Ai.Embeddings;
 
 namespace Vivim.Benchmarks.Moderation;
 

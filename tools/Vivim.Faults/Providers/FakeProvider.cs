@@ -33,7 +33,7 @@ internal enum ProviderFault
 
 /// <summary>
 /// All six AI providers behind one port, each under its name, with a bill for each secret.
-/// tests/interop/ai.mjs shows that the providers' own clients accept it.
+/// Vivim.Tests/scripts/interop/ai.mjs shows that the providers' own clients accept it.
 /// </summary>
 internal sealed class FakeProvider : IAsyncDisposable
 {

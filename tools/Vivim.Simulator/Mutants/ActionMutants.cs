@@ -45,5 +45,5 @@ internal static class ActionMutants
     private static Mutant Skip(string name, string breaks, string file, string check) => Change(name, breaks, file, check, "false");
 
     private static Mutant Change(string name, string breaks, string file, string original, string replacement) =>
-        new(name, breaks, new Edit($"Vivim.Ledger/Execution/{file}.cs", original, replacement));
+        new(name, breaks, new Edit($"libraries/Vivim.Ledger/Execution/{file}.cs", original, replacement));
 }

@@ -11,11 +11,15 @@ internal sealed class MutantRunner : IDisposable
 {
     private const int MaxSeeds = 5_000;
     private const ulong Heights = 20;
+    private const string Project = "tools/Vivim.Simulator";
 
-    private static readonly string[] Projects =
-        ["Vivim.Protocol", "Vivim.Ledger", "Vivim.Storage", "Vivim.Actors", "Vivim.Chain", "Vivim.Simulator"];
+    private static readonly string[] Folders =
+    [
+        "Vivim.Protocol", "libraries/Vivim.Ledger", "libraries/Vivim.Mls", "libraries/Vivim.Sqlite", "libraries/Vivim.Storage",
+        "Vivim.Actors", "Vivim.Chain", Project, "tools/build",
+    ];
     private static readonly string[] BuildFiles =
-        ["Directory.Build.props", "Directory.Packages.props", "Package.props", "global.json", ".editorconfig"];
+        ["Directory.Build.props", "Directory.Packages.props", "global.json", ".editorconfig"];
     private static readonly JsonSerializerOptions JsonForm = new(JsonSerializerDefaults.Web);
 
     private readonly string root = FindRoot();
@@ -39,7 +43,7 @@ internal sealed class MutantRunner : IDisposable
         IReadOnlyList<Mutant> mutants, Action<MutantReport> progress, CancellationToken cancellation)
     {
         CopySources();
-        await Dotnet(["restore", "Vivim.Simulator", "--verbosity", "quiet"], cancellation);
+        await Dotnet(["restore", Project, "--verbosity", "quiet"], cancellation);
         var reports = new List<MutantReport>();
         foreach (var mutant in mutants)
         {
@@ -55,8 +59,8 @@ internal sealed class MutantRunner : IDisposable
     private void CopySources()
     {
         foreach (var file in BuildFiles) File.Copy(Path.Combine(root, file), Path.Combine(copy, file));
-        foreach (var file in Projects.SelectMany(project =>
-            Directory.EnumerateFiles(Path.Combine(root, project), "*", SearchOption.AllDirectories)))
+        foreach (var file in Folders.SelectMany(folder =>
+            Directory.EnumerateFiles(Path.Combine(root, folder), "*", SearchOption.AllDirectories)))
         {
             var target = Path.Combine(copy, Path.GetRelativePath(root, file));
             Directory.CreateDirectory(Path.GetDirectoryName(target)!);
@@ -72,7 +76,7 @@ internal sealed class MutantRunner : IDisposable
         {
             var (built, log) = await TryDotnet(
                 [
-                    "build", "Vivim.Simulator", "-c", "Release", "--no-restore", "--verbosity", "quiet", "-p:RunAnalyzers=false",
+                    "build", Project, "-c", "Release", "--no-restore", "--verbosity", "quiet", "-p:RunAnalyzers=false",
                     "-p:TreatWarningsAsErrors=false",
                 ],
                 cancellation);

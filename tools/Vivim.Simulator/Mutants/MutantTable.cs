@@ -11,13 +11,13 @@ internal static class MutantTable
     private const string Sync = "Vivim.Chain/Sync/SyncCore.cs";
     private const string Recovery = "Vivim.Chain/Recovery/OpenHeight.cs";
     private const string Pool = "Vivim.Chain/Pool/PoolCore.cs";
-    private const string Evidence = "Vivim.Ledger/Execution/EvidenceRules.cs";
-    private const string Inclusion = "Vivim.Ledger/Execution/InclusionRules.cs";
-    private const string Validity = "Vivim.Ledger/Execution/BlockValidity.cs";
-    private const string Seating = "Vivim.Ledger/Execution/Elections/Seating.cs";
+    private const string Evidence = "libraries/Vivim.Ledger/Execution/EvidenceRules.cs";
+    private const string Inclusion = "libraries/Vivim.Ledger/Execution/InclusionRules.cs";
+    private const string Validity = "libraries/Vivim.Ledger/Execution/BlockValidity.cs";
+    private const string Seating = "libraries/Vivim.Ledger/Execution/Elections/Seating.cs";
     private const string Sets = "Vivim.Protocol/Consensus/ValidatorSet.cs";
     private const string Rotation = "Vivim.Protocol/Consensus/ProposerRotation.cs";
-    private const string SignerStore = "Vivim.Simulator/Storage/SignerFile.cs";
+    private const string SignerStore = "tools/Vivim.Simulator/Storage/SignerFile.cs";
 
     private const string Timely = "return header.Round == item.Proposal.Round && (isNear || isEarliest);";
     private const string Earliest = "item.ReceivedAtMs <= Tip.TimeMs && header.TimeMs == Tip.TimeMs + 1";

@@ -109,7 +109,7 @@ internal sealed class SeedRunner(RunSettings settings)
         var run = Simulate(seed, keepsText: true);
         var options = $"--work --validators {settings.Validators} --heights {settings.Heights}"
             + (settings.Byzantine ? " --byzantine" : "");
-        var replay = $"dotnet run -c Release --project Vivim.Simulator -- --seed {seed} {options}";
+        var replay = $"dotnet run -c Release --project tools/Vivim.Simulator -- --seed {seed} {options}";
         return new ViolationReport(
             seed, run.Violation!.Check, run.Violation.Message, run.Faults, run.Faults, run.TraceLength, run.TraceLength, replay,
             [.. run.Trace.TakeLast(TraceShown)]);
@@ -123,7 +123,7 @@ internal sealed class SeedRunner(RunSettings settings)
         var shrunk = new Shrinker(seed, settings.RealSignatures, settings.ShrinkTime).Shrink(plan, before.Violation!);
         var after = new Simulation(seed, shrunk, settings.RealSignatures, keepsText: true).Run();
         var signatures = settings.RealSignatures ? " --real-signatures" : "";
-        var replay = $"dotnet run -c Release --project Vivim.Simulator -- --seed {seed}{signatures} --plan {shrunk}";
+        var replay = $"dotnet run -c Release --project tools/Vivim.Simulator -- --seed {seed}{signatures} --plan {shrunk}";
         return new ViolationReport(
             seed, after.Violation!.Check, after.Violation.Message, plan.Faults.Count, shrunk.Faults.Count, before.TraceLength,
             after.TraceLength, replay, [.. after.Trace.TakeLast(TraceShown)]);

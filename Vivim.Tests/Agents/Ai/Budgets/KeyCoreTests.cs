@@ -1,8 +1,8 @@
+using Vivim.Agents.Ai.Budgets;
 using Vivim.Agents.Forms.V1;
-using Vivim.Ai.Budgets;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Tests.Ai.Budgets;
+namespace Vivim.Tests.Agents.Ai.Budgets;
 
 public sealed class KeyCoreTests
 {

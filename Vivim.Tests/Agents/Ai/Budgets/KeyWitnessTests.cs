@@ -1,7 +1,7 @@
+using Vivim.Agents.Ai.Budgets;
 using Vivim.Agents.Forms.V1;
-using Vivim.Ai.Budgets;
 
-namespace Vivim.Tests.Ai.Budgets;
+namespace Vivim.Tests.Agents.Ai.Budgets;
 
 public sealed class KeyWitnessTests
 {

@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
-using Vivim.Ai.Providers;
-using static Vivim.Tests.Ai.Calls.TestExchange;
+using Vivim.Agents.Ai.Providers;
+using static Vivim.Tests.Agents.Ai.Calls.TestExchange;
 
-namespace Vivim.Tests.Ai.Calls;
+namespace Vivim.Tests.Agents.Ai.Calls;
 
 public sealed class PassThroughTests
 {

@@ -1,15 +1,15 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using Vivim.Ai.Answers;
-using Vivim.Ai.Calls;
-using Vivim.Ai.Prices;
-using Vivim.Ai.Providers;
-using Vivim.Ai.Settings;
+using Vivim.Agents.Ai.Answers;
+using Vivim.Agents.Ai.Calls;
+using Vivim.Agents.Ai.Prices;
+using Vivim.Agents.Ai.Providers;
+using Vivim.Agents.Ai.Settings;
 using Vivim.Protocol.Errors;
 using Vivim.Tests.Gateway;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Tests.Ai.Calls;
+namespace Vivim.Tests.Agents.Ai.Calls;
 
 /// <summary>
 /// One attempt without a node: what the provider would get, and what the caller would get of an answer.

@@ -1,9 +1,9 @@
 using Microsoft.Extensions.AI;
-using Vivim.Ai.Context;
-using Vivim.Ai.Turns;
+using Vivim.Agents.Ai.Context;
+using Vivim.Agents.Ai.Turns;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Tests.Ai.Context;
+namespace Vivim.Tests.Agents.Ai.Context;
 
 public sealed class ContextFitTests
 {

@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
-using Vivim.Tests.Ai.Calls;
-using static Vivim.Tests.Ai.Calls.TestExchange;
+using Vivim.Tests.Agents.Ai.Calls;
+using static Vivim.Tests.Agents.Ai.Calls.TestExchange;
 
-namespace Vivim.Tests.Ai.Dialects;
+namespace Vivim.Tests.Agents.Ai.Dialects;
 
 public sealed class ClaudeTests
 {

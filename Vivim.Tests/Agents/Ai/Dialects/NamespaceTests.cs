@@ -1,6 +1,6 @@
-using static Vivim.Tests.Ai.Calls.TestExchange;
+using static Vivim.Tests.Agents.Ai.Calls.TestExchange;
 
-namespace Vivim.Tests.Ai.Dialects;
+namespace Vivim.Tests.Agents.Ai.Dialects;
 
 /// <summary>Tools in namespaces, as Codex sends them, for providers that have none.</summary>
 public sealed class NamespaceTests

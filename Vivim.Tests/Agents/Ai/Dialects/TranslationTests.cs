@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
-using static Vivim.Tests.Ai.Calls.TestExchange;
+using static Vivim.Tests.Agents.Ai.Calls.TestExchange;
 
-namespace Vivim.Tests.Ai.Dialects;
+namespace Vivim.Tests.Agents.Ai.Dialects;
 
 /// <summary>What holds for every provider that needs a translation.</summary>
 public sealed class TranslationTests

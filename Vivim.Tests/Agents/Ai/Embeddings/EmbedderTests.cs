@@ -1,11 +1,11 @@
 using System.Diagnostics.Metrics;
 using System.Numerics.Tensors;
 using Microsoft.Extensions.Logging.Abstractions;
+using Vivim.Agents.Ai.Embeddings;
 using Vivim.Agents.Moderation.Classifiers;
-using Vivim.Ai.Embeddings;
 using Vivim.Protocol.Errors;
 
-namespace Vivim.Tests.Ai.Embeddings;
+namespace Vivim.Tests.Agents.Ai.Embeddings;
 
 /// <summary>
 /// The expected ids and numbers are those of Hugging Face's tokenizers, SentencePiece and ONNX Runtime for Python.
@@ -31,7 +31,7 @@ public sealed class EmbedderTests : IDisposable
     [Fact]
     public void Sentence_pieces_get_the_ids_of_XLM_RoBERTa()
     {
-        var tokenizer = TextTokenizer.Load(new(Repository.PathOf("tests", "corpus", "tiny-roberta")));
+        var tokenizer = TextTokenizer.Load(new(Repository.PathOfFixture("corpus", "tiny-roberta")));
 
         Assert.Equal([16, 4, 14, 10, 15, 15, 55, 4, 3, 4, 21, 50, 6, 38], tokenizer.Encode("the ladder é is here"));
     }

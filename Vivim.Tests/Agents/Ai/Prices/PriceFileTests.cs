@@ -1,10 +1,10 @@
 using Vivim.Actors.Settings;
-using Vivim.Ai.Calls;
-using Vivim.Ai.Prices;
+using Vivim.Agents.Ai.Calls;
+using Vivim.Agents.Ai.Prices;
 using Vivim.Tests.Gateway;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Tests.Ai.Prices;
+namespace Vivim.Tests.Agents.Ai.Prices;
 
 public sealed class PriceFileTests : IDisposable
 {

@@ -1,7 +1,7 @@
 using System.Text.Json;
-using Vivim.Ai.Prices;
+using Vivim.Agents.Ai.Prices;
 
-namespace Vivim.Tests.Ai.Prices;
+namespace Vivim.Tests.Agents.Ai.Prices;
 
 [SystemTest(SystemPart.Ai)]
 public sealed class TokenBoundTests

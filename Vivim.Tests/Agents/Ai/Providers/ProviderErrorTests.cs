@@ -1,9 +1,9 @@
 using System.Net;
 using System.Text;
 using System.Text.Json;
-using Vivim.Ai.Providers;
+using Vivim.Agents.Ai.Providers;
 
-namespace Vivim.Tests.Ai.Providers;
+namespace Vivim.Tests.Agents.Ai.Providers;
 
 public sealed class ProviderErrorTests
 {

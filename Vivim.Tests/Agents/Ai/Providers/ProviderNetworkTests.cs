@@ -2,12 +2,12 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using Vivim.Actors.Settings;
-using Vivim.Ai.Providers;
-using Vivim.Ai.Settings;
+using Vivim.Agents.Ai.Providers;
+using Vivim.Agents.Ai.Settings;
 using Vivim.Protocol.Errors;
 using Vivim.Tests.Gateway;
 
-namespace Vivim.Tests.Ai.Providers;
+namespace Vivim.Tests.Agents.Ai.Providers;
 
 public sealed class ProviderNetworkTests : IDisposable
 {

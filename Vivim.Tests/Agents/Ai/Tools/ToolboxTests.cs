@@ -2,12 +2,12 @@ using System.Text.Json;
 using Microsoft.Extensions.Logging.Abstractions;
 using Vivim.Actors.Dispatch;
 using Vivim.Actors.Settings;
+using Vivim.Agents.Ai.Tools;
 using Vivim.Agents.Forms.V1;
-using Vivim.Ai.Tools;
 using Vivim.Faults.Processes;
 using Vivim.Protocol.Errors;
 
-namespace Vivim.Tests.Ai.Tools;
+namespace Vivim.Tests.Agents.Ai.Tools;
 
 [SystemTest(SystemPart.Ai)]
 public sealed class ToolboxTests : IDisposable

@@ -4,16 +4,16 @@ using Google.Protobuf;
 using Vivim.Actors.Stores;
 using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
+using Vivim.Agents.Ai.Stores;
+using Vivim.Agents.Ai.Tables;
+using Vivim.Agents.Ai.Workers;
 using Vivim.Agents.Forms.V1;
-using Vivim.Ai.Stores;
-using Vivim.Ai.Tables;
-using Vivim.Ai.Workers;
 using Vivim.Protocol.Errors;
 using Vivim.Tests.Actors;
 using Vivim.Tests.Actors.Messaging;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Tests.Ai.Workers;
+namespace Vivim.Tests.Agents.Ai.Workers;
 
 /// <summary>
 /// The caller's clock stands still unless a test moves it, so until then only a signal can wake the caller.

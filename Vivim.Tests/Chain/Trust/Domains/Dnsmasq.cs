@@ -1,10 +1,10 @@
 using System.Diagnostics;
 using System.Net;
+using Vivim.Chain.Trust.Domains;
 using Vivim.Faults.Network;
 using Vivim.Faults.Processes;
-using Vivim.Trust.Domains;
 
-namespace Vivim.Tests.Trust.Domains;
+namespace Vivim.Tests.Chain.Trust.Domains;
 
 /// <summary>A real name server on loopback. It answers for .example from its own records, and asks nobody.</summary>
 internal sealed class Dnsmasq : IDisposable

@@ -1,7 +1,7 @@
+using Vivim.Chain.Trust.Domains;
 using Vivim.Ledger.Execution.Claims;
-using Vivim.Trust.Domains;
 
-namespace Vivim.Tests.Trust.Domains;
+namespace Vivim.Tests.Chain.Trust.Domains;
 
 public sealed class DomainCoreTests
 {

@@ -1,10 +1,10 @@
+using Vivim.Chain.Trust.Domains;
 using Vivim.Cli.Keys;
 using Vivim.Client;
 using Vivim.Tests.Agents;
-using Vivim.Trust.Domains;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Tests.Trust.Domains;
+namespace Vivim.Tests.Chain.Trust.Domains;
 
 [SystemTest(SystemPart.Node)]
 public sealed class IdentityVerTests : IDisposable

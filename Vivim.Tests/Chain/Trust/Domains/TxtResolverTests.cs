@@ -1,9 +1,9 @@
 using System.Net;
 using System.Net.Sockets;
 using DnsClient;
-using Vivim.Trust.Domains;
+using Vivim.Chain.Trust.Domains;
 
-namespace Vivim.Tests.Trust.Domains;
+namespace Vivim.Tests.Chain.Trust.Domains;
 
 public sealed class TxtResolverTests
 {

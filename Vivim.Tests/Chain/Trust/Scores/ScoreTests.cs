@@ -1,12 +1,12 @@
+using Vivim.Chain.Trust.Scores;
 using Vivim.Cli.Load;
 using Vivim.Ledger.Events;
 using Vivim.Protocol;
 using Vivim.Tests.Ledger;
-using Vivim.Trust.Scores;
 using static Vivim.Tests.Ledger.GovernedChain;
 using FollowGraph = Vivim.Ledger.Graphs.FollowGraph;
 
-namespace Vivim.Tests.Trust.Scores;
+namespace Vivim.Tests.Chain.Trust.Scores;
 
 public sealed class ScoreTests
 {

@@ -8,7 +8,7 @@ using Vivim.Protocol.Keys;
 using Vivim.Tests.Agents;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Tests.Trust.Slashing;
+namespace Vivim.Tests.Chain.Trust.Slashing;
 
 [SystemTest(SystemPart.Node)]
 public sealed class SlashingWorkerTests : IDisposable

@@ -1,7 +1,7 @@
 using Vivim.Devices.Circles;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Tests.Messaging.Histories;
+namespace Vivim.Tests.Social.Messaging.Histories;
 
 /// <summary>
 /// A scripted history. Alma owns a circle at the first operator, with Cleo from there and Bruno from the second.

@@ -2,15 +2,15 @@ using Vivim.Actors.Residents;
 using Vivim.Chain.Queries;
 using Vivim.Client;
 using Vivim.Devices.Keys;
-using Vivim.Messaging.Queries;
 using Vivim.Protocol.Identities;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
 using Vivim.Social.Feeds;
+using Vivim.Social.Messaging.Queries;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Tests.Messaging.Histories;
+namespace Vivim.Tests.Social.Messaging.Histories;
 
 /// <summary>A person of a history, with what the chain and their operator know of them.</summary>
 internal sealed class HistoryPerson(string name, SigningKey signingKey, SigningKey recoveryKey, HistoryOperator home)

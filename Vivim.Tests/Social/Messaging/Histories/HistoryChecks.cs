@@ -1,6 +1,6 @@
 using Vivim.Protocol.V1;
 
-namespace Vivim.Tests.Messaging.Histories;
+namespace Vivim.Tests.Social.Messaging.Histories;
 
 /// <summary>Compares what the devices show with the model. Each method yields the violations.</summary>
 internal sealed class HistoryChecks(

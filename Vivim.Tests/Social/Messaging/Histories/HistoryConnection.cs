@@ -1,12 +1,12 @@
 using System.Runtime.CompilerServices;
 using Grpc.Core;
 using Vivim.Client;
-using Vivim.Messaging.Calls;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
 using Vivim.Social.Feeds;
+using Vivim.Social.Messaging.Calls;
 
-namespace Vivim.Tests.Messaging.Histories;
+namespace Vivim.Tests.Social.Messaging.Histories;
 
 /// <summary>A device's calls to its operator, which can lose a request or an answer.</summary>
 /// <param name="stored">Learns of each entry that a home has acknowledged.</param>

@@ -4,7 +4,7 @@ using Vivim.Devices.Store;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Tests.Messaging.Histories;
+namespace Vivim.Tests.Social.Messaging.Histories;
 
 /// <summary>A real device with its store, which can be reopened, copied and rolled back.</summary>
 internal sealed class HistoryDevice(string name, HistoryPerson person, string path) : IDisposable

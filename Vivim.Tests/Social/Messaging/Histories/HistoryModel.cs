@@ -4,7 +4,7 @@ using Vivim.Mls;
 using Vivim.Protocol;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Tests.Messaging.Histories;
+namespace Vivim.Tests.Social.Messaging.Histories;
 
 /// <summary>An entry with a message or a deletion. It has a circle, or a peer, or is a post to friends.</summary>
 internal sealed record Written(string Id, MessageEvent Event, HistoryDevice Writer, ulong Sequence)

@@ -4,16 +4,16 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Vivim.Actors.Peers;
 using Vivim.Actors.Residents;
 using Vivim.Actors.Stores;
-using Vivim.Messaging;
-using Vivim.Messaging.Entities;
-using Vivim.Messaging.Operators;
-using Vivim.Messaging.Tables;
-using Vivim.Messaging.V1;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Peers;
 using Vivim.Protocol.V1;
+using Vivim.Social.Messaging;
+using Vivim.Social.Messaging.Entities;
+using Vivim.Social.Messaging.Operators;
+using Vivim.Social.Messaging.Tables;
+using Vivim.Social.Messaging.V1;
 
-namespace Vivim.Tests.Messaging.Histories;
+namespace Vivim.Tests.Social.Messaging.Histories;
 
 /// <summary>
 /// One operator's real messaging code and tables. Plain actors stand in for sharding, and memory for libp2p.

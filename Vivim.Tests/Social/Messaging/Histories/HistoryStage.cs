@@ -1,9 +1,9 @@
 using Akka.Actor;
 using Vivim.Client;
-using Vivim.Messaging;
+using Vivim.Social.Messaging;
 using Vivim.Tests.Gateway;
 
-namespace Vivim.Tests.Messaging.Histories;
+namespace Vivim.Tests.Social.Messaging.Histories;
 
 /// <summary>What all histories of a test class share.</summary>
 public sealed class HistoryStage : IDisposable

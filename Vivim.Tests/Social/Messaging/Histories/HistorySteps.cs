@@ -6,7 +6,7 @@ using Vivim.Protocol.Circles;
 using Vivim.Protocol.Identities;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Tests.Messaging.Histories;
+namespace Vivim.Tests.Social.Messaging.Histories;
 
 /// <summary>What can happen in a history. A step that does not fit the moment does nothing.</summary>
 internal sealed class HistorySteps(HistoryWorld world, Random random)

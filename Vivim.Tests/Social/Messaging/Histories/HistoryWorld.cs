@@ -6,7 +6,7 @@ using Vivim.Protocol.Identities;
 using Vivim.Protocol.Keys;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Tests.Messaging.Histories;
+namespace Vivim.Tests.Social.Messaging.Histories;
 
 /// <summary>Two operators, four people and their devices, on one clock.</summary>
 internal sealed class HistoryWorld : IAsyncDisposable

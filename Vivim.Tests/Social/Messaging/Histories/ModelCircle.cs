@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using Google.Protobuf;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Tests.Messaging.Histories;
+namespace Vivim.Tests.Social.Messaging.Histories;
 
 /// <summary>What is written during an invitation is meant for its person, once they have accepted it on any branch.</summary>
 internal sealed class ModelInvitation(HistoryPerson person)

@@ -1,9 +1,9 @@
 using Vivim.Actors.Stores;
-using Vivim.Messaging.Entities;
-using Vivim.Messaging.Operators;
-using Vivim.Messaging.Tables;
+using Vivim.Social.Messaging.Entities;
+using Vivim.Social.Messaging.Operators;
+using Vivim.Social.Messaging.Tables;
 
-namespace Vivim.Tests.Messaging.Operators;
+namespace Vivim.Tests.Social.Messaging.Operators;
 
 public sealed class DeliveryMonitorTests
 {

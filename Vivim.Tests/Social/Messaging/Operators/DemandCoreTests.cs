@@ -1,6 +1,6 @@
-using Vivim.Messaging.Operators;
+using Vivim.Social.Messaging.Operators;
 
-namespace Vivim.Tests.Messaging.Operators;
+namespace Vivim.Tests.Social.Messaging.Operators;
 
 public sealed class DemandCoreTests
 {

@@ -1,12 +1,12 @@
 using System.Collections.Concurrent;
 using Vivim.Actors.Peers;
 using Vivim.Actors.Stores;
-using Vivim.Messaging.Operators;
-using Vivim.Messaging.Tables;
-using Vivim.Messaging.V1;
 using Vivim.Protocol.Peers;
+using Vivim.Social.Messaging.Operators;
+using Vivim.Social.Messaging.Tables;
+using Vivim.Social.Messaging.V1;
 
-namespace Vivim.Tests.Messaging.Operators;
+namespace Vivim.Tests.Social.Messaging.Operators;
 
 /// <summary>A seeker whose only neighbour is a liar, and a witness that has once met the sought operator.</summary>
 public sealed class OperatorSearchTests : IDisposable

@@ -3,9 +3,9 @@ using Google.Protobuf;
 using Vivim.Mls;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.V1;
-using static Vivim.Tests.Messaging.Vectors.Cast;
+using static Vivim.Tests.Social.Messaging.Vectors.Cast;
 
-namespace Vivim.Tests.Messaging.Vectors;
+namespace Vivim.Tests.Social.Messaging.Vectors;
 
 /// <summary>Boxes of Alice. They are built here from the specification, since a device's own are random.</summary>
 internal static class BoxVectors

@@ -6,7 +6,7 @@ using Vivim.Protocol.Circles;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Tests.Messaging.Vectors;
+namespace Vivim.Tests.Social.Messaging.Vectors;
 
 /// <summary>A person of the vectors. All their keys derive from the name, so every run makes the same bytes.</summary>
 internal sealed record Actor(string Name)

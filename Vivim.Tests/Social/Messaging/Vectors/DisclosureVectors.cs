@@ -2,7 +2,7 @@ using Google.Protobuf;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Tests.Messaging.Vectors;
+namespace Vivim.Tests.Social.Messaging.Vectors;
 
 /// <summary>Proofs of authorship, and what a report carries of them.</summary>
 internal static class DisclosureVectors

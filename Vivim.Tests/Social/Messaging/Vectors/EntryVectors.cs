@@ -2,10 +2,10 @@ using Google.Protobuf;
 using Vivim.Protocol;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.V1;
-using static Vivim.Tests.Messaging.Vectors.Bodies;
-using static Vivim.Tests.Messaging.Vectors.Cast;
+using static Vivim.Tests.Social.Messaging.Vectors.Bodies;
+using static Vivim.Tests.Social.Messaging.Vectors.Cast;
 
-namespace Vivim.Tests.Messaging.Vectors;
+namespace Vivim.Tests.Social.Messaging.Vectors;
 
 /// <summary>The ids of circles, and the entries that a reader accepts or refuses without a roster.</summary>
 internal static class EntryVectors

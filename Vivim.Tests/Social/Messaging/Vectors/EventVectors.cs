@@ -2,9 +2,9 @@ using Google.Protobuf;
 using Google.Protobuf.WellKnownTypes;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.V1;
-using static Vivim.Tests.Messaging.Vectors.Cast;
+using static Vivim.Tests.Social.Messaging.Vectors.Cast;
 
-namespace Vivim.Tests.Messaging.Vectors;
+namespace Vivim.Tests.Social.Messaging.Vectors;
 
 /// <summary>Events on both sides of each rule.</summary>
 internal static class EventVectors

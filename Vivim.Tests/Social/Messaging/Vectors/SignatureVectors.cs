@@ -2,9 +2,9 @@ using Google.Protobuf;
 using Vivim.Devices.Events;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
-using static Vivim.Tests.Messaging.Vectors.Cast;
+using static Vivim.Tests.Social.Messaging.Vectors.Cast;
 
-namespace Vivim.Tests.Messaging.Vectors;
+namespace Vivim.Tests.Social.Messaging.Vectors;
 
 /// <summary>What a message key signs beside entries.</summary>
 internal static class SignatureVectors

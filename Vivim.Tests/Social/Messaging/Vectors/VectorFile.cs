@@ -4,7 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.RegularExpressions;
 
-namespace Vivim.Tests.Messaging.Vectors;
+namespace Vivim.Tests.Social.Messaging.Vectors;
 
 /// <summary>The content of docs/spec/vectors/messages.json. A case without an error or a refusal is valid.</summary>
 internal sealed partial record VectorFile(

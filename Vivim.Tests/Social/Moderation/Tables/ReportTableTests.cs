@@ -1,11 +1,11 @@
 using Google.Protobuf;
-using Vivim.Moderation.Tables;
 using Vivim.Protocol;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.V1;
+using Vivim.Social.Moderation.Tables;
 using Vivim.Social.Takedowns;
 
-namespace Vivim.Tests.Moderation.Tables;
+namespace Vivim.Tests.Social.Moderation.Tables;
 
 public sealed class ReportTableTests
 {

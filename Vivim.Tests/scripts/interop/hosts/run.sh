@@ -9,7 +9,7 @@ if ! command -v node > /dev/null || ! "${isolate[@]}" ip link set lo up; then
   echo "SKIPPED: it needs Node.js, iproute2 and network namespaces"
   exit 77
 fi
-"$here/../../tools/npm-install.sh" "$here" --ignore-scripts
+"$here/../../../../tools/build/npm-install.sh" "$here" --ignore-scripts
 
 test=("$(node -p process.execPath)" "$here/hosts.mjs" "$(command -v dotnet)" "$(realpath "$1")" "$(realpath "$2")")
 home=$(mktemp -d)

@@ -1,11 +1,13 @@
 using System.CommandLine;
+using Vivim.Cli.Commands.Inspecting;
+using Vivim.Cli.Commands.Starting;
 using Vivim.Cli.Output;
 using Vivim.Protocol;
 using Vivim.Protocol.Identities;
 using Vivim.Protocol.Keys;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Claiming;
 
 /// <summary><c>vivim domain claim|show|remove</c> (docs/guides/domains.md).</summary>
 internal static class DomainCommands

@@ -1,7 +1,8 @@
 using System.CommandLine;
+using Vivim.Cli.Commands.Starting;
 using Vivim.Cli.Output;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Claiming;
 
 /// <summary><c>vivim link add|list|remove</c> (docs/guides/domains.md).</summary>
 internal static class LinkCommands

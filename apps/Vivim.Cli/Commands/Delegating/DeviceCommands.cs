@@ -1,6 +1,7 @@
 using System.Buffers.Text;
 using System.CommandLine;
-using Vivim.Cli.Commands.Messages;
+using Vivim.Cli.Commands.Starting;
+using Vivim.Cli.Commands.Talking;
 using Vivim.Cli.Keys;
 using Vivim.Cli.Output;
 using Vivim.Protocol;
@@ -9,7 +10,7 @@ using Vivim.Protocol.Input;
 using Vivim.Protocol.Keys;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Delegating;
 
 /// <summary><c>vivim device add|approve|list|remove</c>: keys that act for a person within limits (docs/spec/keys.md).</summary>
 internal static class DeviceCommands

@@ -2,7 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Delegating;
 
 /// <summary>The terms of <c>vivim mcp grant</c>. The node supplies the defaults.</summary>
 internal sealed class GrantOptions

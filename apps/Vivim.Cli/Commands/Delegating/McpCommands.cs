@@ -10,7 +10,7 @@ using Vivim.Protocol.Identities;
 using Vivim.Protocol.Input;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Delegating;
 
 /// <summary><c>vivim mcp grant|list|revoke|stdio</c>: lets an AI client work for a person (docs/guides/mcp.md).</summary>
 internal static class McpCommands

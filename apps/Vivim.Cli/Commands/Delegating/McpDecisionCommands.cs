@@ -1,10 +1,11 @@
 using System.CommandLine;
 using System.Text.Json;
+using Vivim.Cli.Commands.Overseeing;
 using Vivim.Cli.Output;
 using Vivim.Protocol.Identities;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Delegating;
 
 /// <summary><c>vivim mcp log|approve|deny</c>: a person's say in what their AI clients do.</summary>
 internal static class McpDecisionCommands

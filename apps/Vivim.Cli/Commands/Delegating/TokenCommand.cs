@@ -2,7 +2,7 @@ using System.CommandLine;
 using Vivim.Cli.Output;
 using Vivim.Protocol.Tokens;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Delegating;
 
 /// <summary><c>vivim token</c>: a caller token for other programs.</summary>
 internal static class TokenCommand

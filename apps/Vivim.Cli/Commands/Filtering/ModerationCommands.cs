@@ -1,11 +1,12 @@
 using System.CommandLine;
 using Vivim.Cli.Commands.Moderating;
+using Vivim.Cli.Commands.Starting;
 using Vivim.Protocol;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Input;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Filtering;
 
 /// <summary><c>vivim label|report|appeal</c> (docs/spec/social.md).</summary>
 internal static class ModerationCommands

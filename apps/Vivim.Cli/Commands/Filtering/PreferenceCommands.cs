@@ -1,10 +1,11 @@
 using System.CommandLine;
+using Vivim.Cli.Commands.Starting;
 using Vivim.Cli.Commands.Syncing;
 using Vivim.Cli.Output;
 using Vivim.Protocol;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Filtering;
 
 /// <summary><c>vivim mute|mute-word|block|preferences</c>. Only the called operator and the person's own learn of these.</summary>
 internal static class PreferenceCommands

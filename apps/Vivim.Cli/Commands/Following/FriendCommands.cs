@@ -1,5 +1,6 @@
 using System.CommandLine;
-using Vivim.Cli.Commands.Messages;
+using Vivim.Cli.Commands.Starting;
+using Vivim.Cli.Commands.Talking;
 using Vivim.Cli.Keys;
 using Vivim.Cli.Output;
 using Vivim.Client;
@@ -9,7 +10,7 @@ using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions.Actions;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Following;
 
 /// <summary><c>vivim friend</c> (docs/spec/friends.md).</summary>
 internal static class FriendCommands

@@ -1,10 +1,11 @@
 using System.CommandLine;
 using Google.Protobuf.Collections;
+using Vivim.Cli.Commands.Starting;
 using Vivim.Cli.Output;
 using Vivim.Protocol.Keys;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Following;
 
 /// <summary><c>vivim follow|unfollow|followers|following</c>.</summary>
 internal static class GraphCommands

@@ -5,7 +5,7 @@ using Vivim.Client;
 using Vivim.Protocol.Errors;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Following;
 
 /// <summary><c>vivim people</c>, and the people at the top of <c>vivim search</c>.</summary>
 internal static class PeopleCommand

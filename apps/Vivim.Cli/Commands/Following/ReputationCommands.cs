@@ -1,10 +1,11 @@
 using System.CommandLine;
+using Vivim.Cli.Commands.Starting;
 using Vivim.Cli.Output;
 using Vivim.Client;
 using Vivim.Protocol.Errors;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Following;
 
 /// <summary><c>vivim reputation show|explain|rings</c> (docs/guides/reputation.md).</summary>
 internal static class ReputationCommands

@@ -1,7 +1,7 @@
 using Vivim.Cli.Output;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Following;
 
 /// <summary>Prints a person's standing (docs/guides/reputation.md).</summary>
 internal static class StandingOutput

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Globalization;
+using Vivim.Cli.Commands.Inspecting;
 using Vivim.Cli.Output;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Governance;

@@ -1,4 +1,6 @@
 using System.CommandLine;
+using Vivim.Cli.Commands.Inspecting;
+using Vivim.Cli.Commands.Starting;
 using Vivim.Cli.Output;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Governance;

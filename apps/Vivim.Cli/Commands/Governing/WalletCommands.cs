@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Vivim.Cli.Commands.Starting;
 using Vivim.Cli.Output;
 using Vivim.Cli.Usage;
 using Vivim.Protocol.Governance;

@@ -9,7 +9,7 @@ using Vivim.Protocol;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Governance;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Inspecting;
 
 /// <summary><c>vivim genesis init|add-validator|build|sign|check</c>: several operators found a network, offline.</summary>
 internal static class CeremonyCommands

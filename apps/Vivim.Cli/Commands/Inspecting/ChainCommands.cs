@@ -7,7 +7,7 @@ using Vivim.Protocol.Keys;
 using Vivim.Protocol.Mining;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Inspecting;
 
 /// <summary><c>vivim status</c>, <c>tx show</c> and <c>block show</c>: what the node says of the chain.</summary>
 internal static class ChainCommands

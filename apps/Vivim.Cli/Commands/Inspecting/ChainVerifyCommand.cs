@@ -11,7 +11,7 @@ using Vivim.Storage.Backups;
 using Vivim.Storage.Sqlite;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Inspecting;
 
 /// <summary>
 /// <c>vivim chain verify</c>: downloads every block, checks every signature and rule, and recomputes receipts, events and state.

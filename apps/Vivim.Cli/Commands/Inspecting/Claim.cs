@@ -4,7 +4,7 @@ using Vivim.Protocol.Governance;
 using Vivim.Protocol.Proofs;
 using Vivim.Protocol.State;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Inspecting;
 
 /// <summary>One thing that a proof shows, in words.</summary>
 internal sealed record Claim(string Kind, bool Exists, string Text, string? Follower = null, string? Followee = null, string? Since = null)

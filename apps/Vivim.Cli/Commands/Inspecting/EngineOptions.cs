@@ -4,7 +4,7 @@ using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Mining;
 using Vivim.Storage.Networks;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Inspecting;
 
 /// <summary>The options of <c>vivim genesis init</c> that make a chain a mined one.</summary>
 internal sealed class EngineOptions

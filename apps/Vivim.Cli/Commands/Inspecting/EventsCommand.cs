@@ -5,7 +5,7 @@ using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Inspecting;
 
 /// <summary><c>vivim events</c>: the chain's events from a cursor, each once and in order.</summary>
 internal static class EventsCommand

@@ -6,7 +6,7 @@ using Vivim.Protocol;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Input;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Inspecting;
 
 /// <summary><c>vivim genesis show</c>: the file that everything else is verified against.</summary>
 internal static class GenesisCommand

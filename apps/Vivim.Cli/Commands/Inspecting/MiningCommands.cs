@@ -2,7 +2,7 @@ using System.CommandLine;
 using Vivim.Cli.Output;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Inspecting;
 
 /// <summary><c>vivim chain watch|checkpoint|adopt|keep</c>: what only a mined chain has.</summary>
 internal static class MiningCommands

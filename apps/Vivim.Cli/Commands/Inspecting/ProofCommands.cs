@@ -1,5 +1,7 @@
 using System.CommandLine;
 using Vivim.Cli.Commands.Governing;
+using Vivim.Cli.Commands.Publishing;
+using Vivim.Cli.Commands.Starting;
 using Vivim.Cli.Output;
 using Vivim.Client;
 using Vivim.Protocol;
@@ -8,7 +10,7 @@ using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Proofs;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Inspecting;
 
 /// <summary><c>vivim proof</c>: fetch the proof of a follow, a post, an anchored file or a balance, and check one offline.</summary>
 internal static class ProofCommands

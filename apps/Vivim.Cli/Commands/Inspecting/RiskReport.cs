@@ -2,7 +2,7 @@ using Vivim.Cli.Output;
 using Vivim.Client;
 using Vivim.Protocol.Errors;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Inspecting;
 
 /// <summary>The part of <c>vivim status</c> that a node tells only its operator.</summary>
 /// <param name="Risks">Null if they are unknown.</param>

@@ -5,7 +5,7 @@ using Vivim.Ledger.Execution;
 using Vivim.Protocol.Keys;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Inspecting;
 
 /// <summary><c>vivim validators list|propose|approve|activate-rules</c>: who decides blocks, and how the authorities change that.</summary>
 internal static class ValidatorCommands

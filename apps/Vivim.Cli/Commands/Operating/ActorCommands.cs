@@ -2,7 +2,7 @@ using System.CommandLine;
 using Vivim.Cli.Output;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Operating;
 
 /// <summary><c>vivim actor hierarchy</c> and <c>vivim cluster-sharding region-stats</c>, in the words of Petabridge.Cmd.</summary>
 internal static class ActorCommands

@@ -1,12 +1,13 @@
 using System.CommandLine;
 using System.Globalization;
+using Vivim.Cli.Commands.Inspecting;
 using Vivim.Cli.Output;
 using Vivim.Client;
 using Vivim.Protocol.Genesis;
 using Vivim.Storage.Backups;
 using Vivim.Storage.Backups.Log;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Operating;
 
 /// <summary><c>vivim backup create|list|verify|restore</c>: the first asks a running node, the others need none.</summary>
 internal static class BackupCommands

@@ -3,7 +3,7 @@ using Vivim.Cli.Output;
 using Vivim.Client;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Operating;
 
 /// <summary>
 /// <c>vivim cluster show|status|leader|leave|down|down-unreachable</c>: the members of an operator's cluster, in the words and the form of

@@ -2,7 +2,7 @@ using System.CommandLine;
 using Vivim.Protocol;
 using Vivim.Storage.Backups;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Operating;
 
 /// <summary>Reads a backup code from a file or a terminal. No option takes it, since others can read a command line.</summary>
 internal static class CodeFile

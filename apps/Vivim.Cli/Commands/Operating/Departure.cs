@@ -2,7 +2,7 @@ using Vivim.Cli.Output;
 using Vivim.Client;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Operating;
 
 /// <summary>Waits until a member that was told to leave is gone, reporting each step of it.</summary>
 internal sealed class Departure(ClusterOperator operation, Terminal terminal)

@@ -6,7 +6,7 @@ using Vivim.Protocol.Input;
 using Vivim.Storage.Backups;
 using Vivim.Storage.Networks;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Operating;
 
 /// <summary><c>vivim backup export-keys|restore-keys</c>: a node's secrets in one file, under a passphrase.</summary>
 internal static class KeyExportCommands

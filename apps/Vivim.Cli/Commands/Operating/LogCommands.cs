@@ -6,7 +6,7 @@ using Vivim.Cli.Output;
 using Vivim.Protocol.Input;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Operating;
 
 /// <summary><c>vivim log tail</c>: what the nodes of a cluster log.</summary>
 internal static class LogCommands

@@ -2,7 +2,7 @@ using System.CommandLine;
 using Vivim.Cli.Output;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Operating;
 
 /// <summary><c>vivim net doctor</c>: tests one node's transports.</summary>
 internal static class NetCommands

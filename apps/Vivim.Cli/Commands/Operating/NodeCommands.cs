@@ -2,7 +2,7 @@ using System.CommandLine;
 using Vivim.Cli.Output;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Operating;
 
 /// <summary><c>vivim nodes list|forget</c>: the nodes of a cluster and what runs on them.</summary>
 internal static class NodeCommands

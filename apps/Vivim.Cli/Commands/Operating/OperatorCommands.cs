@@ -4,7 +4,7 @@ using Vivim.Client;
 using Vivim.Protocol;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Operating;
 
 /// <summary><c>vivim operator admit|list|revoke</c>.</summary>
 internal static class OperatorCommands

@@ -3,7 +3,7 @@ using Vivim.Cli.Output;
 using Vivim.Protocol;
 using Vivim.Protocol.Input;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Operating;
 
 /// <summary>Reads a passphrase from a file or a terminal. No option takes it, since others can read a command line.</summary>
 internal static class Passphrase

@@ -5,7 +5,7 @@ using Vivim.Protocol.Input;
 using Vivim.Protocol.Peers;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Operating;
 
 /// <summary><c>vivim peers list|show|why|connect|disconnect|ban|unban</c>: one node's connections to other operators.</summary>
 internal static class PeerCommands

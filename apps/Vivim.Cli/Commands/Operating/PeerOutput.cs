@@ -2,7 +2,7 @@ using Vivim.Cli.Output;
 using Vivim.Protocol;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Operating;
 
 /// <summary>How <c>vivim peers</c> shows peers, as tables and as JSON.</summary>
 internal static class PeerOutput

@@ -5,7 +5,7 @@ using Vivim.Client;
 using Vivim.Protocol.Keys;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Operating;
 
 /// <summary><c>vivim pool senders|drop</c>: who holds the places of the pool, for operators.</summary>
 internal static class PoolCommands

@@ -1,9 +1,10 @@
 using System.CommandLine;
+using Vivim.Cli.Commands.Starting;
 using Vivim.Cli.Output;
 using Vivim.Client;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Operating;
 
 /// <summary><c>vivim resident</c>, with the operator's commands.</summary>
 internal static class ResidentCommands

@@ -2,7 +2,7 @@ using System.CommandLine;
 using Vivim.Cli.Output;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Operating;
 
 /// <summary><c>vivim storage</c>: what uses each node's disk, what bounds it, and when it will be full.</summary>
 internal static class StorageCommand

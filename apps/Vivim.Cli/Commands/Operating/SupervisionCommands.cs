@@ -4,7 +4,7 @@ using Vivim.Cli.Output;
 using Vivim.Protocol;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Operating;
 
 /// <summary><c>vivim supervision watch</c>: what happens to the actors, shards and members of the cluster, as it happens.</summary>
 internal static class SupervisionCommands

@@ -2,7 +2,7 @@ using Vivim.Cli.Output;
 using Vivim.Protocol;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Operating;
 
 /// <summary>How <c>vivim peers why</c> and <c>vivim net doctor</c> show their answers, as text and as JSON.</summary>
 internal static class TransportOutput

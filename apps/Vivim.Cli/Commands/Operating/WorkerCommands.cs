@@ -4,7 +4,7 @@ using Vivim.Cli.Output;
 using Vivim.Client;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Operating;
 
 /// <summary>
 /// <c>vivim workers list|show|restart|crash|scale|ping|run|tasks|resolve</c>: operator commands for a cluster's service workers and their

@@ -3,7 +3,7 @@ using Vivim.Cli.Output;
 using Vivim.Client;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Operating;
 
 /// <summary>Has a worker run one job now, and waits for the outcome.</summary>
 internal static class WorkerTask

@@ -2,7 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Globalization;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Overseeing;
 
 /// <summary>Either an agent or a decision. The other is null or 0.</summary>
 internal readonly record struct AgentOrDecision(string? Agent, long Decision);

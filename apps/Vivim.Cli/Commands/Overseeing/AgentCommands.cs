@@ -2,7 +2,7 @@ using System.CommandLine;
 using Vivim.Cli.Output;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Overseeing;
 
 /// <summary><c>vivim agents</c>: shows, starts and stops agents, and gives them tasks.</summary>
 internal static class AgentCommands

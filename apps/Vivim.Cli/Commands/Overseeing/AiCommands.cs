@@ -5,7 +5,7 @@ using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Overseeing;
 
 /// <summary><c>vivim ai</c>: the assistant, tools, notes and batches. A person uses the notes by giving --key.</summary>
 internal static class AiCommands

@@ -4,7 +4,7 @@ using Vivim.Cli.Output;
 using Vivim.Protocol;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Overseeing;
 
 /// <summary>How the AI commands show keys and calls. With --json they print the node's answer in protobuf's JSON form.</summary>
 internal static class AiOutput

@@ -5,7 +5,7 @@ using Vivim.Protocol;
 using Vivim.Protocol.Input;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Overseeing;
 
 /// <summary><c>vivim keys</c>: the API keys for AI providers, for operators. <c>vivim key</c> is for a user's own signing keys.</summary>
 internal static class ApiKeyCommands

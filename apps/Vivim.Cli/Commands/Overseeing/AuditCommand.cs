@@ -1,11 +1,11 @@
 using System.CommandLine;
 using Spectre.Console;
-using Vivim.Cli.Commands.Auditing;
+using Vivim.Cli.Commands.Overseeing.Auditing;
 using Vivim.Cli.Output;
 using Vivim.Cli.Usage;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Overseeing;
 
 /// <summary><c>vivim audit</c>: has the node check the agents' decision log.</summary>
 internal static class AuditCommand

@@ -2,7 +2,7 @@ using System.CommandLine;
 using Vivim.Protocol;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Overseeing;
 
 /// <summary><c>vivim keys report|settle|prices|optimize</c>: what AI calls cost.</summary>
 internal static class CostCommands

@@ -3,7 +3,7 @@ using Vivim.Cli.Output;
 using Vivim.Client;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Overseeing;
 
 /// <summary><c>vivim agents approve|deny|override|log|feedback</c>: a person's say in the agents' decisions.</summary>
 internal static class DecisionCommands

@@ -2,7 +2,7 @@ using Vivim.Cli.Output;
 using Vivim.Protocol;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Overseeing;
 
 /// <summary>How commands show the agents' decisions to people.</summary>
 internal static class DecisionOutput

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Overseeing;
 
 /// <summary><c>vivim agents define</c> and <c>remove</c>. The node validates the values, as it does its settings.</summary>
 internal static class DefinitionCommands

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.Diagnostics;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Overseeing;
 
 /// <summary>Waits a bounded time for what an agent does after the node has answered.</summary>
 internal static class OutcomeWait

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 using Vivim.Cli.Output;
 using Vivim.Protocol;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Overseeing;
 
 /// <summary>The file of <c>vivim ai batch submit</c>: plain text, with one prompt on each line.</summary>
 internal static partial class PromptFile

@@ -2,7 +2,7 @@ using System.CommandLine;
 using System.Security.Cryptography;
 using Vivim.Protocol;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Publishing;
 
 /// <summary><c>vivim anchor</c>: commits to files without publishing them.</summary>
 internal static class AnchorCommand

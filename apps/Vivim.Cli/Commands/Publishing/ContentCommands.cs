@@ -8,7 +8,7 @@ using Vivim.Protocol.Input;
 using Vivim.Protocol.Keys;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Publishing;
 
 /// <summary><c>vivim content</c>: files, named by their CIDs.</summary>
 internal static class ContentCommands

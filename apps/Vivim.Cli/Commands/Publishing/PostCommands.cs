@@ -1,6 +1,7 @@
 using System.CommandLine;
-using Vivim.Cli.Commands.Messages;
+using Vivim.Cli.Commands.Inspecting;
 using Vivim.Cli.Commands.Syncing;
+using Vivim.Cli.Commands.Talking;
 using Vivim.Cli.Output;
 using Vivim.Client;
 using Vivim.Devices;
@@ -11,7 +12,7 @@ using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions.Actions;
 using SocialMessage = Vivim.Protocol.V1.SocialMessage;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Publishing;
 
 /// <summary><c>vivim post|edit|delete|react</c>.</summary>
 internal static class PostCommands

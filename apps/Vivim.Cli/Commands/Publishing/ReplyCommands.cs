@@ -1,10 +1,10 @@
 using System.CommandLine;
-using Vivim.Cli.Commands.Messages;
+using Vivim.Cli.Commands.Talking;
 using Vivim.Client;
 using Vivim.Protocol;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Publishing;
 
 /// <summary><c>vivim replies limit|hide|unhide</c>: an author's control of a thread, at every operator.</summary>
 internal static class ReplyCommands

@@ -1,13 +1,14 @@
 using System.CommandLine;
-using Vivim.Cli.Commands.Messages;
+using Vivim.Cli.Commands.Inspecting;
 using Vivim.Cli.Commands.Syncing;
+using Vivim.Cli.Commands.Talking;
 using Vivim.Cli.Output;
 using Vivim.Client;
 using Vivim.Protocol;
 using Vivim.Protocol.State;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Publishing;
 
 /// <summary><c>vivim repost</c>.</summary>
 internal static class RepostCommand

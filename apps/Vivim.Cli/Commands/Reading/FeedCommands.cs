@@ -1,12 +1,13 @@
 using System.CommandLine;
-using Vivim.Cli.Commands.Messages;
+using Vivim.Cli.Commands.Following;
+using Vivim.Cli.Commands.Talking;
 using Vivim.Cli.Keys;
 using Vivim.Cli.Output;
 using Vivim.Client;
 using Vivim.Protocol;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Reading;
 
 /// <summary><c>vivim feed|thread|search|why</c>.</summary>
 internal static class FeedCommands

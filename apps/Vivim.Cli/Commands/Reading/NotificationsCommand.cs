@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.Text.Json.Serialization;
-using Vivim.Cli.Commands.Messages;
 using Vivim.Cli.Commands.Moderating;
+using Vivim.Cli.Commands.Talking;
 using Vivim.Cli.Keys;
 using Vivim.Cli.Output;
 using Vivim.Client;
@@ -10,7 +10,7 @@ using Vivim.Protocol;
 using static Vivim.Cli.Commands.FeedCommands;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Reading;
 
 /// <summary><c>vivim notifications</c>: the node's list, and on its first page what only this device knows.</summary>
 internal static class NotificationsCommand

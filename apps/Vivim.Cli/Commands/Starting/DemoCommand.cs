@@ -3,7 +3,7 @@ using Spectre.Console;
 using Vivim.Cli.Demo;
 using Vivim.Cli.Output;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Starting;
 
 /// <summary><c>vivim demo</c>: runs a <see cref="DemoScript"/>, or the <see cref="DemoSeeder"/>.</summary>
 internal static class DemoCommand

@@ -2,7 +2,7 @@ using System.CommandLine;
 using Vivim.Cli.Gateway;
 using Vivim.Cli.Output;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Starting;
 
 /// <summary><c>vivim node</c> and <c>vivim config</c>. The gateway parses their arguments, even <c>--help</c>.</summary>
 internal static class GatewayCommands

@@ -1,11 +1,13 @@
 using System.CommandLine;
+using Vivim.Cli.Commands.Delegating;
+using Vivim.Cli.Commands.Inspecting;
 using Vivim.Cli.Keys;
 using Vivim.Cli.Output;
 using Vivim.Client;
 using Vivim.Protocol.Identities;
 using Vivim.Protocol.Keys;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Starting;
 
 /// <summary><c>vivim id</c>: identities on the chain.</summary>
 internal static class IdentityCommands

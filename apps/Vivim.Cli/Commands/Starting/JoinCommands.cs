@@ -5,7 +5,7 @@ using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Starting;
 
 /// <summary><c>vivim resident terms|join|status</c>, and what <c>id register</c> tells a newcomer.</summary>
 internal static class JoinCommands

@@ -3,7 +3,7 @@ using Vivim.Cli.Keys;
 using Vivim.Cli.Output;
 using Vivim.Protocol.Keys;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Starting;
 
 /// <summary><c>vivim key new|show|list</c>: the keys on this machine. Needs no node.</summary>
 internal static class KeyCommands

@@ -1,11 +1,12 @@
 using System.CommandLine;
+using Vivim.Cli.Commands.Inspecting;
 using Vivim.Cli.Keys;
 using Vivim.Cli.Output;
 using Vivim.Client;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Starting;
 
 /// <summary><c>vivim id history</c>: every key that an identity has had, and which changes can still be undone.</summary>
 internal static class KeyHistoryCommand

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Vivim.Cli.Commands.Inspecting;
 using Vivim.Cli.Keys;
 using Vivim.Cli.Output;
 using Vivim.Client;
@@ -8,7 +9,7 @@ using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Starting;
 
 /// <summary><c>vivim profile</c>.</summary>
 internal static class PersonCommands

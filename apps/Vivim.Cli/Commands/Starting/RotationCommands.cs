@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Vivim.Cli.Commands.Messages;
+using Vivim.Cli.Commands.Talking;
 using Vivim.Cli.Keys;
 using Vivim.Cli.Output;
 using Vivim.Client;
@@ -8,7 +8,7 @@ using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Starting;
 
 /// <summary>
 /// <c>vivim id rotate|undo|recover</c>: each gives an identity a new signing key (docs/spec/keys.md).

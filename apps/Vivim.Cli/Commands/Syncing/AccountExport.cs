@@ -1,6 +1,6 @@
-using Vivim.Cli.Commands.Copying;
-using Vivim.Cli.Commands.Messages;
 using Vivim.Cli.Commands.Moderating;
+using Vivim.Cli.Commands.Syncing.Copying;
+using Vivim.Cli.Commands.Talking;
 using Vivim.Cli.Output;
 using Vivim.Client;
 using Vivim.Devices;

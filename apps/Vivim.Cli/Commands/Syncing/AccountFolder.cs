@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.Json;
-using Vivim.Cli.Commands.Copying;
+using Vivim.Cli.Commands.Syncing.Copying;
 using Vivim.Cli.Keys;
 using Vivim.Cli.Output;
 using Vivim.Protocol;

@@ -1,4 +1,4 @@
-using Vivim.Cli.Commands.Messages;
+using Vivim.Cli.Commands.Talking;
 using Vivim.Cli.Output;
 using Vivim.Devices;
 using Vivim.Protocol;

@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Vivim.Cli.Commands.Messages;
+using Vivim.Cli.Commands.Talking;
 using Vivim.Cli.Output;
 using Vivim.Protocol.Keys;
 using Vivim.Sync.Compaction;

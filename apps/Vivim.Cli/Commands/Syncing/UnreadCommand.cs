@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Vivim.Cli.Commands.Reading;
 using Vivim.Client;
 using Vivim.Devices.Replicas;
 using Vivim.Protocol;

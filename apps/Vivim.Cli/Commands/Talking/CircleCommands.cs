@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Vivim.Cli.Commands.Starting;
 using Vivim.Cli.Output;
 using Vivim.Client;
 using Vivim.Devices;
@@ -8,7 +9,7 @@ using Vivim.Protocol.Circles;
 using Vivim.Protocol.Input;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands.Messages;
+namespace Vivim.Cli.Commands.Talking;
 
 /// <summary><c>vivim circle</c>: groups whose messages and posts only their members can read.</summary>
 internal static class CircleCommands

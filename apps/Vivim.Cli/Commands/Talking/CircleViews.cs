@@ -1,10 +1,10 @@
 using System.CommandLine;
 using Vivim.Devices;
 using Vivim.Protocol.Circles;
-using static Vivim.Cli.Commands.Messages.CircleCommands;
+using static Vivim.Cli.Commands.Talking.CircleCommands;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands.Messages;
+namespace Vivim.Cli.Commands.Talking;
 
 /// <summary><c>vivim circle list|show</c>.</summary>
 internal static class CircleViews

@@ -7,7 +7,7 @@ using Vivim.Devices.Circles;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Keys;
 
-namespace Vivim.Cli.Commands.Messages;
+namespace Vivim.Cli.Commands.Talking;
 
 /// <summary>Keeps the messages of each key beside the keys: <c>.messages/KEY/GENESIS.db</c>.</summary>
 internal static class DeviceFolder

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Vivim.Cli.Commands.Starting;
 using Vivim.Cli.Commands.Syncing;
 using Vivim.Cli.Keys;
 using Vivim.Cli.Output;
@@ -7,7 +8,7 @@ using Vivim.Devices.Circles;
 using Vivim.Protocol.Keys;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands.Messages;
+namespace Vivim.Cli.Commands.Talking;
 
 /// <summary><c>vivim messages requests|accept|decline|restore|move</c>.</summary>
 internal static class MailboxCommands

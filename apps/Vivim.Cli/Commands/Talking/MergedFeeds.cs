@@ -6,7 +6,7 @@ using Vivim.Protocol.Transactions;
 using static Vivim.Cli.Commands.FeedCommands;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands.Messages;
+namespace Vivim.Cli.Commands.Talking;
 
 /// <summary>The parts of <c>vivim feed|thread|search</c> that include private posts.</summary>
 internal static class MergedFeeds

@@ -6,7 +6,7 @@ using Vivim.Devices;
 using Vivim.Protocol.Transactions;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands.Messages;
+namespace Vivim.Cli.Commands.Talking;
 
 /// <summary>Where a merged list goes on. Without private posts left, its token is the node's own.</summary>
 /// <param name="Public">The node's token, or null at the end of its list.</param>

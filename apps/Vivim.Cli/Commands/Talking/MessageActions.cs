@@ -1,7 +1,8 @@
 using System.CommandLine;
+using Vivim.Cli.Commands.Publishing;
 using Vivim.Cli.Output;
 
-namespace Vivim.Cli.Commands.Messages;
+namespace Vivim.Cli.Commands.Talking;
 
 /// <summary><c>vivim messages edit|delete|react|save</c>.</summary>
 internal static class MessageActions

@@ -1,12 +1,13 @@
 using System.CommandLine;
 using System.Globalization;
+using Vivim.Cli.Commands.Publishing;
 using Vivim.Cli.Output;
 using Vivim.Cli.Usage;
 using Vivim.Devices;
 using Vivim.Devices.Events;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands.Messages;
+namespace Vivim.Cli.Commands.Talking;
 
 /// <summary><c>vivim message</c> sends, and <c>vivim messages</c> lists (docs/guides/messages.md).</summary>
 internal static class MessageCommands

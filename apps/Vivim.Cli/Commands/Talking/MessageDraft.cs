@@ -8,7 +8,7 @@ using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Input;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands.Messages;
+namespace Vivim.Cli.Commands.Talking;
 
 /// <summary>What the user has given for a message or a private post.</summary>
 internal sealed record MessageDraft(string Text, string Language, FileInfo[] Files, string[] Alts)

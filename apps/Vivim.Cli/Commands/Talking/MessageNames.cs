@@ -7,7 +7,7 @@ using Vivim.Protocol.Circles;
 using Vivim.Protocol.Input;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands.Messages;
+namespace Vivim.Cli.Commands.Talking;
 
 /// <summary>Finds the circle, the conversation or the message that the user means.</summary>
 internal static class MessageNames

@@ -10,7 +10,7 @@ using Vivim.Protocol.Circles;
 using Vivim.Protocol.Keys;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands.Messages;
+namespace Vivim.Cli.Commands.Talking;
 
 /// <summary>Shows messages, with the names of their senders and circles.</summary>
 internal sealed class MessageOutput

@@ -2,7 +2,7 @@ using System.CommandLine;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using Google.Protobuf;
-using Vivim.Cli.Commands.Chats;
+using Vivim.Cli.Commands.Talking.Assistants;
 using Vivim.Cli.Output;
 using Vivim.Devices;
 using Vivim.Devices.Events;
@@ -10,7 +10,7 @@ using Vivim.Protocol;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands.Messages;
+namespace Vivim.Cli.Commands.Talking;
 
 /// <summary><c>vivim messages report</c>: shows chosen messages to the moderators of the user's operator.</summary>
 internal static class MessageReport

@@ -4,7 +4,7 @@ using Vivim.Cli.Output;
 using Vivim.Devices;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands.Messages;
+namespace Vivim.Cli.Commands.Talking;
 
 /// <summary>A message that has arrived or changed while the user watches.</summary>
 internal sealed record WatchedMessage(V1.SocialMessage Message, MessageOutput Output)

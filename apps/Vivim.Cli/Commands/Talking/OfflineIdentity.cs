@@ -4,7 +4,7 @@ using Vivim.Protocol;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Keys;
 
-namespace Vivim.Cli.Commands.Messages;
+namespace Vivim.Cli.Commands.Talking;
 
 /// <summary>
 /// What opens a store of messages when no node answers. It lies beside the store: one line with the person, then the genesis.

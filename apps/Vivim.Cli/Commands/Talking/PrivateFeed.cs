@@ -8,7 +8,7 @@ using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands.Messages;
+namespace Vivim.Cli.Commands.Talking;
 
 /// <summary>The posts for friends and circles, which only this device can read and merge into a feed or a search.</summary>
 internal sealed class PrivateFeed : IDisposable

@@ -9,7 +9,7 @@ using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands.Messages;
+namespace Vivim.Cli.Commands.Talking;
 
 /// <summary>Lets <c>vivim post|edit|delete|react</c> act on posts for friends and circles.</summary>
 internal static class PrivatePosts

@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Talking;
 
 /// <summary>Lets one reader follow several endless streams.</summary>
 internal static class StreamMerger

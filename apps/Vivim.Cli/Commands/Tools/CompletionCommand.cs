@@ -1,7 +1,7 @@
 using System.CommandLine;
 using Vivim.Cli.Output;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Tools;
 
 /// <summary><c>vivim completion</c>: the script by which a shell completes command lines of vivim.</summary>
 internal static class CompletionCommand

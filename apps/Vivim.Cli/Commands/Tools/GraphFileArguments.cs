@@ -4,7 +4,7 @@ using System.Globalization;
 using System.Text;
 using Vivim.Cli.Load;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Tools;
 
 /// <summary>The options of <c>vivim load graph</c> that settle what a file leaves open.</summary>
 internal static class GraphFileArguments

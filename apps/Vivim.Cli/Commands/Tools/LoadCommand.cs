@@ -4,7 +4,7 @@ using Vivim.Cli.Output;
 using Vivim.Client;
 using Vivim.Protocol;
 
-namespace Vivim.Cli.Commands;
+namespace Vivim.Cli.Commands.Tools;
 
 /// <summary><c>vivim load graph</c>: puts a social graph on the chain.</summary>
 internal static class LoadCommand

@@ -1,5 +1,5 @@
 // What a person can read of an export without VIVIM: docs/spec/export.md. No import reads it.
-// It mirrors Vivim.Cli/Commands/Copying/AccountCopy.cs, which explains the fields.
+// It mirrors apps/Vivim.Cli/Commands/Syncing/Copying/AccountCopy.cs, which explains the fields.
 
 /** The conversations and the notes are null unless the user has asked for them. */
 export type AccountCopy = {

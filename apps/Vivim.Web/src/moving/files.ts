@@ -1,4 +1,4 @@
-// The files that the user takes along. It mirrors Vivim.Cli/Commands/Syncing/PublishedFiles.cs, so change both.
+// The files that the user takes along. It mirrors apps/Vivim.Cli/Commands/Syncing/PublishedFiles.cs, so change both.
 import { ConnectError, createClient } from "@connectrpc/connect";
 import { parseCursor } from "@vivim/client/internal/node/cursor.ts";
 import { getReason, isRetryable } from "@vivim/client/internal/node/errors.ts";

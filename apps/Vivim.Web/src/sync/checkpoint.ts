@@ -1,4 +1,4 @@
-// Which operations can have no effect any more: docs/spec/sync.md#checkpoints. It mirrors Vivim.Sync/Logs.
+// Which operations can have no effect any more: docs/spec/sync.md#checkpoints. It mirrors libraries/Vivim.Sync/Logs.
 import { ensure, toHex } from "@vivim/client/internal/protocol/encoding.ts";
 import type { SyncCheckpoint } from "@vivim/client/protos/sync_pb.js";
 

@@ -1,4 +1,4 @@
-// Signs a checkpoint, or says why not. It mirrors Vivim.Devices/Replicas/Compactor.cs.
+// Signs a checkpoint, or says why not. It mirrors libraries/Vivim.Devices/Replicas/Compactor.cs.
 import { chunk } from "@vivim/client/internal/messages/bytes.ts";
 import type { CompactionTerms } from "@vivim/client/protos/sync_pb.js";
 import { requireSession } from "../device/device.ts";

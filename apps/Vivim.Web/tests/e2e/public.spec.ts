@@ -1,4 +1,4 @@
-// The public compose file, over HTTPS. tests/compose-public.sh starts it, and then runs this.
+// The public compose file, over HTTPS. Vivim.Tests/scripts/compose-public.sh starts it, and then runs this.
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { expect, type Page, test } from "@playwright/test";
@@ -11,7 +11,7 @@ const CONTAINER = process.env.PUBLIC_CONTAINER ?? "";
 const SITE = "https://vivim.test";
 const TEXT = "Cheap watches for everybody";
 
-test.skip(!CONTAINER, "it needs tests/compose-public.sh");
+test.skip(!CONTAINER, "it needs Vivim.Tests/scripts/compose-public.sh");
 
 test.use({
   baseURL: SITE,

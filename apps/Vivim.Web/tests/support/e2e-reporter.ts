@@ -1,6 +1,6 @@
 import { basename } from "node:path";
 import type { FullConfig, Reporter, Suite, TestCase, TestError } from "@playwright/test/reporter";
-import { Tally } from "../../../Vivim.Sdk/tests/support/tally.ts";
+import { Tally } from "../../../../libraries/typescript/tests/support/tally.ts";
 
 /** Ends Playwright's output with the tally. */
 export default class TallyReporter implements Reporter {

@@ -1,6 +1,6 @@
 // Stands in for both device.ts, which need a page. That holds only for what is imported dynamically after this module.
 import { registerHooks } from "node:module";
-import { device } from "../../../Vivim.Sdk/tests/support/device.ts";
+import { device } from "../../../../libraries/typescript/tests/support/device.ts";
 
 registerHooks({
   resolve(specifier, context, nextResolve) {

@@ -1,7 +1,7 @@
-// Small real files. The tests of both libraries share most of them: tests/media/README.md.
+// Small real files. The tests of both libraries share most of them: Vivim.Tests/fixtures/media/README.md.
 import { join } from "node:path";
 
-const SHARED = join(import.meta.dirname, "../../../tests/media");
+const SHARED = join(import.meta.dirname, "../../../../Vivim.Tests/fixtures/media");
 const OWN = join(import.meta.dirname, "../fixtures");
 
 /** The path of a file with the author "Ida Example" and a position. */

@@ -1,6 +1,6 @@
 // Removes the metadata of pictures, videos and sounds: docs/spec/metadata.md. It keeps only the parts that are known to
 // be needed, and decodes nothing.
-// Vivim.Protocol/Media gives the same bytes, and tests/media/vectors.json holds both to that.
+// Vivim.Protocol/Media gives the same bytes, and Vivim.Tests/fixtures/media/vectors.json holds both to that.
 import { FileEdits, toLatin1 } from "./edits.ts";
 import { findCleaner, refuseOtherMedia } from "./formats.ts";
 import { isSvg, requireBareSvg, toAscii } from "./svg.ts";

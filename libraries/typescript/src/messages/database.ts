@@ -69,7 +69,7 @@ export type Audience = {
   holders: Map<string, { person: string; chainKey: string; isConfirmed: boolean }>;
 };
 
-/** A circle as this device knows it. Vivim.Devices/protos explains the same fields. */
+/** A circle as this device knows it. libraries/Vivim.Devices/protos explains the same fields. */
 export type CircleState = {
   id: string;
   conversation: string;

@@ -1,5 +1,5 @@
 // Keeps a copy of the user's blocks and other preferences, for an operator that has lost them. It mirrors
-// Vivim.Cli/Commands/Syncing/PreferenceCopy.cs, but a browser's store serves one operator, so it tells no other.
+// apps/Vivim.Cli/Commands/Syncing/PreferenceCopy.cs, but a browser's store serves one operator, so it tells no other.
 import { type Preference, PreferenceKind } from "../gen/vivim/v1/social_pb.js";
 import { readRecord } from "./database.ts";
 import type { MessageDevice } from "./device.ts";

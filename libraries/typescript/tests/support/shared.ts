@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 
 /** The public vectors, which lie beside the repository. */
-export const VECTORS = join(import.meta.dirname, "../../../../shared/vectors");
+export const VECTORS = join(import.meta.dirname, "../../../../../shared/vectors");
 
 /** The options of a test that reads them. */
 export const NEEDS_VECTORS = {

@@ -1,5 +1,7 @@
 using System.CommandLine;
 using Google.Protobuf;
+using Vivim.Cli.Commands.Inspecting;
+using Vivim.Cli.Commands.Publishing;
 using Vivim.Cli.Output;
 using Vivim.Client;
 using Vivim.Protocol;
@@ -7,7 +9,7 @@ using Vivim.Protocol.Decisions;
 using Vivim.Protocol.Keys;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands.Auditing;
+namespace Vivim.Cli.Commands.Overseeing.Auditing;
 
 /// <summary><c>vivim audit export|verify|show</c>: the archive of the agents' log, as files.</summary>
 internal static class SegmentCommands

@@ -3,7 +3,7 @@ using Vivim.Protocol;
 using Vivim.Protocol.Decisions;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands.Auditing;
+namespace Vivim.Cli.Commands.Overseeing.Auditing;
 
 /// <summary>The files that <c>vivim audit export</c> writes.</summary>
 internal static class SegmentFile

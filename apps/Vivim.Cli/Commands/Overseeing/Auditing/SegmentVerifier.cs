@@ -8,7 +8,7 @@ using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands.Auditing;
+namespace Vivim.Cli.Commands.Overseeing.Auditing;
 
 /// <summary>Consecutive entries whose anchors are proven.</summary>
 internal sealed record EntryRange(long First, long Last);

@@ -1,8 +1,8 @@
-namespace Vivim.Cli.Commands.Copying;
+namespace Vivim.Cli.Commands.Syncing.Copying;
 
 /// <summary>
 /// What a person can read of an export without VIVIM (docs/spec/export.md). No import reads it. The web app writes the
-/// same from Vivim.Web/src/moving/copy.ts. Each time is in UTC, as in <c>2027-01-05T13:40:00Z</c>.
+/// same from apps/Vivim.Web/src/moving/copy.ts. Each time is in UTC, as in <c>2027-01-05T13:40:00Z</c>.
 /// </summary>
 /// <param name="Posts">Newest first.</param>
 /// <param name="Conversations">Null unless the person has asked for them, as are the notes.</param>

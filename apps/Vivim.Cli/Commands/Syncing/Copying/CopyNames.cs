@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using ICU4N.Text;
 
-namespace Vivim.Cli.Commands.Copying;
+namespace Vivim.Cli.Commands.Syncing.Copying;
 
 /// <summary>
 /// Names the files of a copy after what strangers may have written. A name has only lower-case ASCII letters, digits,

@@ -1,11 +1,11 @@
 using System.Security;
 using System.Text.RegularExpressions;
 
-namespace Vivim.Cli.Commands.Copying;
+namespace Vivim.Cli.Commands.Syncing.Copying;
 
 /// <summary>
 /// Renders a copy as pages that need no script and no network. Whatever a person or a node has written goes through
-/// <see cref="Escape"/>. Vivim.Web/src/moving/pages.ts renders the same bytes, which docs/spec/vectors/export.json checks.
+/// <see cref="Escape"/>. apps/Vivim.Web/src/moving/pages.ts renders the same bytes, which docs/spec/vectors/export.json checks.
 /// </summary>
 internal static partial class CopyPages
 {

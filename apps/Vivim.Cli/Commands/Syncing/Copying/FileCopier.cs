@@ -1,11 +1,10 @@
 using Google.Protobuf;
-using Vivim.Cli.Commands.Syncing;
 using Vivim.Devices.Crypto;
 using Vivim.Protocol;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Encoding;
 
-namespace Vivim.Cli.Commands.Copying;
+namespace Vivim.Cli.Commands.Syncing.Copying;
 
 /// <summary>Makes named copies of the files that an export has under their CIDs.</summary>
 /// <param name="stored">Those files. Each is checked.</param>

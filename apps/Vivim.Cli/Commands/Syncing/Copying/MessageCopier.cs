@@ -4,7 +4,7 @@ using Vivim.Devices.Transfer;
 using Vivim.Protocol.Circles;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands.Copying;
+namespace Vivim.Cli.Commands.Syncing.Copying;
 
 /// <summary>Copies the messages of an exported history, as the device shows them after all edits and deletions.</summary>
 internal sealed class MessageCopier

@@ -3,7 +3,7 @@ using Vivim.Devices.Replicas;
 using Vivim.Protocol.Keys;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands.Copying;
+namespace Vivim.Cli.Commands.Syncing.Copying;
 
 /// <summary>
 /// Copies a person's drafts, lists and bookmarks, and what their assistant keeps. An operator that refuses the latter does

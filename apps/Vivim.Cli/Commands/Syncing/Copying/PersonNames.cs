@@ -1,7 +1,7 @@
 using Vivim.Client;
 using Vivim.Protocol.Keys;
 
-namespace Vivim.Cli.Commands.Copying;
+namespace Vivim.Cli.Commands.Syncing.Copying;
 
 /// <summary>The present names of the people in a copy.</summary>
 internal sealed class PersonNames(PeopleClient people)

@@ -1,11 +1,10 @@
-using Vivim.Cli.Commands.Syncing;
 using Vivim.Client;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 
-namespace Vivim.Cli.Commands.Copying;
+namespace Vivim.Cli.Commands.Syncing.Copying;
 
 /// <summary>Copies a person's posts, profile and follows. The texts come from the files that the chain proves.</summary>
 internal sealed class PublicCopier(VivimClient client, Did person, FileCopier files, PersonNames names)

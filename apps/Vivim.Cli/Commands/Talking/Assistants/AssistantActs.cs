@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Vivim.Cli.Commands.Messages;
 using Vivim.Cli.Output;
 using Vivim.Client;
 using Vivim.Devices;
@@ -11,7 +10,7 @@ using Vivim.Protocol.Media;
 using Vivim.Protocol.State;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands.Chats;
+namespace Vivim.Cli.Commands.Talking.Assistants;
 
 /// <summary>Runs an assistant's approved acts with the person's own key (docs/spec/chat.md#tools).</summary>
 internal sealed class AssistantActs(CommandContext context, Person person, MessageDevice device)

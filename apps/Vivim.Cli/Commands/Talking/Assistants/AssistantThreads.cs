@@ -4,7 +4,7 @@ using Vivim.Client;
 using Vivim.Protocol.Input;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands.Chats;
+namespace Vivim.Cli.Commands.Talking.Assistants;
 
 /// <summary>Finds the thread that the user means, and follows its answers.</summary>
 internal static class AssistantThreads

@@ -1,10 +1,11 @@
 using System.CommandLine;
+using Vivim.Cli.Commands.Starting;
 using Vivim.Cli.Output;
 using Vivim.Cli.Usage;
 using Vivim.Client;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands.Chats;
+namespace Vivim.Cli.Commands.Talking.Assistants;
 
 /// <summary><c>vivim chat</c>, and its commands for the threads with an assistant (docs/guides/chat.md).</summary>
 internal static class ChatCommands

@@ -3,7 +3,7 @@ using Vivim.Cli.Output;
 using Vivim.Protocol;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands.Chats;
+namespace Vivim.Cli.Commands.Talking.Assistants;
 
 /// <summary>Shows an assistant's messages, costs and options.</summary>
 internal static class ChatOutput

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using Vivim.Cli.Output;
 
-namespace Vivim.Cli.Commands.Chats;
+namespace Vivim.Cli.Commands.Talking.Assistants;
 
 /// <summary>Asks before an assistant acts, or gets private text.</summary>
 internal static class Consent

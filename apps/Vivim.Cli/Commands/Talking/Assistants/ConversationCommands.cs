@@ -1,12 +1,11 @@
 using System.CommandLine;
-using Vivim.Cli.Commands.Messages;
 using Vivim.Cli.Output;
 using Vivim.Cli.Usage;
 using Vivim.Devices;
 using Vivim.Devices.Threads;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands.Chats;
+namespace Vivim.Cli.Commands.Talking.Assistants;
 
 /// <summary><c>vivim chat poll|vote|share|summarize|answer|translate</c>, for encrypted conversations.</summary>
 internal static class ConversationCommands

@@ -2,7 +2,6 @@ using System.CommandLine;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Vivim.Cli.Commands.Messages;
 using Vivim.Cli.Output;
 using Vivim.Client;
 using Vivim.Devices.Circles;
@@ -11,7 +10,7 @@ using Vivim.Protocol.Chats;
 using Vivim.Protocol.Encoding;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Cli.Commands.Chats;
+namespace Vivim.Cli.Commands.Talking.Assistants;
 
 /// <summary><c>vivim chat approve|decline|share-call</c>, for the tool calls of an assistant's thread.</summary>
 internal static class ToolCommands

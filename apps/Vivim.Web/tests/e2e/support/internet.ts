@@ -1,4 +1,4 @@
-// The namespaces of tests/nat.sh, with one or two nodes, coturn, and a Chromium in each of the two homes.
+// The namespaces of Vivim.Tests/scripts/nat.sh, with one or two nodes, coturn, and a Chromium in each of the two homes.
 import { execFile, spawn, spawnSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
@@ -26,7 +26,7 @@ export type Home = 1 | 2;
 /** What the microphones of a home hear, in Hz. Neither is a harmonic of the other. */
 export const TONES: Record<Home, number> = { 1: 440, 2: 1_050 };
 
-const NAT_SCRIPT = join(import.meta.dirname, "../../../../tests/nat.sh");
+const NAT_SCRIPT = join(import.meta.dirname, "../../../../../Vivim.Tests/scripts/nat.sh");
 const CHROMIUM = process.env.VIVIM_CHROMIUM ?? "/usr/bin/chromium";
 const NODE_HOST = "11.0.0.1";
 const TURN_HOST = "11.0.0.2";

@@ -1,4 +1,4 @@
-// Runs in the browser: a js-libp2p peer. libp2p.ts bundles it with the packages of tests/interop.
+// Runs in the browser: a js-libp2p peer. libp2p.ts bundles it with the packages of Vivim.Tests/scripts/interop.
 // It is JavaScript, so that the app's type check does not need those packages.
 import { noise } from "@libp2p/noise";
 import { ping } from "@libp2p/ping";

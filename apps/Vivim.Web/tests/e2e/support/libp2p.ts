@@ -15,7 +15,7 @@ type OpenBrowser = (options: BrowserContextOptions) => Promise<Page>;
 declare const libp2pPeer: { dialAndPing: (address: string) => Promise<Link> };
 
 const ENTRY = join(import.meta.dirname, "libp2p-peer.mjs");
-const INTEROP = join(import.meta.dirname, "../../../../tests/interop");
+const INTEROP = join(import.meta.dirname, "../../../../../Vivim.Tests/scripts/interop");
 
 const resolveFromInterop: Plugin = {
   name: "resolve-from-interop",
@@ -42,7 +42,7 @@ export async function dialAndPing(openBrowser: OpenBrowser, address: string): Pr
 
 async function bundlePeer(): Promise<string> {
   if (!existsSync(join(INTEROP, "node_modules/@libp2p/websockets"))) {
-    throw new Error("js-libp2p is missing. Run tests/interop/install.sh.");
+    throw new Error("js-libp2p is missing. Run Vivim.Tests/scripts/interop/install.sh.");
   }
   const [{ output }] = (await build({
     configFile: false,

@@ -8,7 +8,7 @@ import { basename, join } from "node:path";
 import { promisify } from "node:util";
 import { expect } from "@playwright/test";
 
-const ROOT = join(import.meta.dirname, "../../../..");
+const ROOT = join(import.meta.dirname, "../../../../..");
 const CONFIGURATION = process.env.TEST_CONFIGURATION || "release";
 const TIMEOUT_MS = 90_000;
 
@@ -34,10 +34,10 @@ export const CURRENT: Programs = {
   cli: join(ROOT, "artifacts/bin/Vivim.Cli", CONFIGURATION, "vivim.dll"),
 };
 
-/** The folder in which tests/release.sh puts each release, under its version. */
+/** The folder in which Vivim.Tests/scripts/release.sh puts each release, under its version. */
 export const BUILT_RELEASES = join(ROOT, "artifacts/releases");
 
-/** Where `tests/release.sh build` puts a release's programs. */
+/** Where `Vivim.Tests/scripts/release.sh build` puts a release's programs. */
 export function locateRelease(version: string): Programs {
   const folder = join(BUILT_RELEASES, version);
   return { gateway: join(folder, "Vivim.Gateway/Vivim.Gateway.dll"), cli: join(folder, "Vivim.Cli/vivim.dll") };

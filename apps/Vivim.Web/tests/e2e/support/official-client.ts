@@ -1,11 +1,11 @@
-// MCP's official JavaScript client in a process of its own: tests/interop/mcp/sign-in.mjs.
+// MCP's official JavaScript client in a process of its own: Vivim.Tests/scripts/interop/mcp/sign-in.mjs.
 import { type ChildProcessByStdio, spawn } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import type { Readable, Writable } from "node:stream";
 
-const FOLDER = join(import.meta.dirname, "../../../../tests/interop/mcp");
+const FOLDER = join(import.meta.dirname, "../../../../../Vivim.Tests/scripts/interop/mcp");
 
 /** Whether `./test.sh system mcp` has installed the client. */
 export const isClientInstalled = existsSync(join(FOLDER, "node_modules"));

@@ -1,10 +1,10 @@
-// What the programs of a release have stored, in tests/releases/VERSION. tests/record writes it.
+// What the programs of a release have stored, in Vivim.Tests/fixtures/releases/VERSION. tests/record writes it.
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { TestNode } from "./node.ts";
 
-const RELEASES = join(import.meta.dirname, "../../../../tests/releases");
+const RELEASES = join(import.meta.dirname, "../../../../../Vivim.Tests/fixtures/releases");
 
 /** A node must keep the messages that wait in it, however old the recording is. */
 const LASTING = "messages { keep = 3650d, keep-headers = 3650d }";

@@ -12,7 +12,7 @@ import type * as Library from "@vivim/client/internal/index.ts";
 import { build, preview } from "vite";
 import { BUILT_RELEASES, type TestNode } from "./node.ts";
 
-const ROOT = join(import.meta.dirname, "../../../..");
+const ROOT = join(import.meta.dirname, "../../../../..");
 
 /** The exports of @vivim/client. */
 export type Sdk = typeof Library;
@@ -32,7 +32,7 @@ export class Installation {
   readonly #project = join(this.#folder, "my project");
   #csharpBot: Promise<string> | undefined;
 
-  /** A release needs `tests/release.sh packages VERSION`. */
+  /** A release needs `Vivim.Tests/scripts/release.sh packages VERSION`. */
   constructor(version?: string) {
     this.#release = version && join(BUILT_RELEASES, version);
     this.#packages = join(this.#release ?? this.#folder, "packages");
@@ -58,7 +58,7 @@ export class Installation {
 
   /** Checks the samples, and all that they import, against the package's own types. */
   async checkTypes(): Promise<void> {
-    const modules = join(ROOT, "Vivim.Web/node_modules");
+    const modules = join(ROOT, "apps/Vivim.Web/node_modules");
     await run(this.#project, join(modules, ".bin/tsc"), "--typeRoots", join(modules, "@types"));
   }
 
@@ -104,7 +104,7 @@ export class Installation {
 
   async #buildCSharp(sample: string): Promise<string> {
     const args = [this.#packages, this.nameFolder(), join(this.#samples, sample)];
-    return (await run(ROOT, "tests/build-bot.sh", ...args)).stdout.trim();
+    return (await run(ROOT, "Vivim.Tests/scripts/build-bot.sh", ...args)).stdout.trim();
   }
 }
 

@@ -1,5 +1,5 @@
 // What a history takes to another device. The schema drops every other field, so no group, key package or counter
-// can leave its store. It mirrors Vivim.Devices/Transfer/ExportedHistory.cs.
+// can leave its store. It mirrors libraries/Vivim.Devices/Transfer/ExportedHistory.cs.
 import { type DescMessage, fromBinary, type MessageShape, toBinary } from "@bufbuild/protobuf";
 import { base64Decode, base64Encode } from "@bufbuild/protobuf/wire";
 import * as z from "zod/mini";

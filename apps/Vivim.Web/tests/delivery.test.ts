@@ -28,7 +28,13 @@ import {
   SignedEntrySchema,
 } from "@vivim/client/protos/circle_pb.js";
 import { GapState, MessageEventSchema, MessageType, NoticeSchema } from "@vivim/client/protos/message_pb.js";
-import { createId, createPerson, createRecord, createRoster, say } from "../../../libraries/typescript/tests/support/messages.ts";
+import {
+  createId,
+  createPerson,
+  createRecord,
+  createRoster,
+  say,
+} from "../../../libraries/typescript/tests/support/messages.ts";
 import { describeDelivery, describeGap } from "../src/chat/conversation/describe.ts";
 
 const [ANN, BEN, CLEO, EVE] = [createPerson(), createPerson(), createPerson(), createPerson()];

@@ -23,7 +23,13 @@ import {
 } from "@vivim/client/protos/message_pb.js";
 import { MailboxStatus } from "@vivim/client/protos/messaging_pb.js";
 import { actAs } from "../../../libraries/typescript/tests/support/device.ts";
-import { createId, createPerson, createRecord, createRoster, say } from "../../../libraries/typescript/tests/support/messages.ts";
+import {
+  createId,
+  createPerson,
+  createRecord,
+  createRoster,
+  say,
+} from "../../../libraries/typescript/tests/support/messages.ts";
 import { createMatcher } from "../src/text/matcher.ts";
 import { device } from "./support/fake-device.ts";
 

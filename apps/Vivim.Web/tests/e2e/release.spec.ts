@@ -172,7 +172,10 @@ test("on a chain of 0.1 the app says which rules threads and deletion need, and 
 });
 
 test(`the samples of ${BASELINE} run on its libraries at this node @soak`, async ({ browser }) => {
-  test.skip(!existsSync(join(BUILT_RELEASES, BASELINE, "packages")), `run: Vivim.Tests/scripts/release.sh packages ${BASELINE}`);
+  test.skip(
+    !existsSync(join(BUILT_RELEASES, BASELINE, "packages")),
+    `run: Vivim.Tests/scripts/release.sh packages ${BASELINE}`,
+  );
   using installation = new Installation(BASELINE);
   await installation.create();
   await using node = new TestNode();

@@ -1,4 +1,5 @@
-// `npm run record -- VERSION` runs a release's own programs, and replaces its recordings in Vivim.Tests/fixtures/releases/VERSION.
+// `npm run record -- VERSION` runs a release's own programs, and replaces its recordings in
+// Vivim.Tests/fixtures/releases/VERSION.
 import { readdirSync } from "node:fs";
 import { defineConfig } from "@playwright/test";
 import config from "../../playwright.config.ts";

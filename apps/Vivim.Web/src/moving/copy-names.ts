@@ -1,4 +1,5 @@
-// Names the files of a copy after what strangers may have written. It mirrors apps/Vivim.Cli/Commands/Syncing/Copying/CopyNames.cs.
+// Names the files of a copy after what strangers may have written. It mirrors
+// apps/Vivim.Cli/Commands/Syncing/Copying/CopyNames.cs.
 import { getExtension } from "../pictures/formats.ts";
 import type { CopiedFile } from "./copy.ts";
 

@@ -1,5 +1,6 @@
 // Renders a copy as pages that need no script and no network. Whatever a person or a node has written goes through
-// `escape`. apps/Vivim.Cli/Commands/Syncing/Copying/CopyPages.cs renders the same bytes, which docs/spec/vectors/export.json checks.
+// `escape`. apps/Vivim.Cli/Commands/Syncing/Copying/CopyPages.cs renders the same bytes, which
+// docs/spec/vectors/export.json checks.
 import {
   type AccountCopy,
   type CopiedChoice,

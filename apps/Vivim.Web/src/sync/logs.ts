@@ -1,4 +1,5 @@
-// Writes this browser's logs, and keeps its documents in step. It mirrors libraries/Vivim.Devices/Replicas/DeviceLogs.cs.
+// Writes this browser's logs, and keeps its documents in step. It mirrors
+// libraries/Vivim.Devices/Replicas/DeviceLogs.cs.
 import { chunk, randomBytes } from "@vivim/client/internal/messages/bytes.ts";
 import { identify } from "@vivim/client/internal/messages/crypto/boxes.ts";
 import { readRecord } from "@vivim/client/internal/messages/database.ts";

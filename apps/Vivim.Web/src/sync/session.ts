@@ -1,4 +1,5 @@
-// One synchronisation of the replica: docs/spec/sync.md#a-device. It mirrors libraries/Vivim.Devices/Replicas, so change both.
+// One synchronisation of the replica: docs/spec/sync.md#a-device. It mirrors libraries/Vivim.Devices/Replicas, so
+// change both.
 import { createClient } from "@connectrpc/connect";
 import { accessArchive } from "@vivim/client/internal/messages/operations.ts";
 import { getReason } from "@vivim/client/internal/node/errors.ts";

@@ -1,4 +1,5 @@
-// Derives notifications from what this device has decrypted. It mirrors libraries/Vivim.Devices/PrivateNotifications.cs.
+// Derives notifications from what this device has decrypted. It mirrors
+// libraries/Vivim.Devices/PrivateNotifications.cs.
 import { CircleRole } from "../gen/vivim/v1/circle_pb.js";
 import { NotificationKind } from "../gen/vivim/v1/social_pb.js";
 import { readRecord } from "./database.ts";

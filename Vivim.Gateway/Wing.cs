@@ -51,7 +51,7 @@ internal sealed record Wing(INodePart Part, Action<IEndpointRouteBuilder> Map, A
         new(new MessagingPart(), MessagingService.Map, MessagingService.Configure),
         new(new ReplicasPart(), SyncService.Map, SyncService.Configure),
         new(new AiPart(), AiServices.Map, AiServices.Configure),
-        new(new AutonomyPart(), MapAutonomy, ConfigureAutonomy),
+        new(new AgentsPart(), MapAgents, ConfigureAgents),
         new(new ChatPart(), ChatService.Map, ChatService.Configure),
         new(new AdmissionsPart(), app => app.MapGrpcService<AdmissionsService>()),
         new(new ModerationPart(), ModerationServices.Map, ModerationServices.Configure),
@@ -64,14 +64,14 @@ internal sealed record Wing(INodePart Part, Action<IEndpointRouteBuilder> Map, A
         app.MapGrpcService<TrustService>();
     }
 
-    private static void MapAutonomy(IEndpointRouteBuilder app)
+    private static void MapAgents(IEndpointRouteBuilder app)
     {
         app.MapGrpcService<AgentsService>();
-        McpServices.Map(app.CountAs("autonomy", "mcp"));
-        OAuthRoutes.Map(app.CountAs("autonomy", "oauth"));
+        McpServices.Map(app.CountAs("agents", "mcp"));
+        OAuthRoutes.Map(app.CountAs("agents", "oauth"));
     }
 
-    private static void ConfigureAutonomy(IServiceCollection services)
+    private static void ConfigureAgents(IServiceCollection services)
     {
         AgentsService.Configure(services);
         McpServices.Configure(services);

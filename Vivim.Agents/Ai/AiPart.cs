@@ -40,7 +40,7 @@ public sealed class AiPart : INodePart
     private const int Shards = 16;
 
     /// <inheritdoc/>
-    public PartDeclaration Declaration { get; } = new("agents")
+    public PartDeclaration Declaration { get; } = new("ai")
     {
         Serializer = (typeof(KeySerializer), KeySerializer.All),
         Regions = [KeyActor.Region],

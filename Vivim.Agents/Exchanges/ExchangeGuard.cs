@@ -44,10 +44,10 @@ internal sealed class ExchangeGuard(IChain chain, ISocialReader social, IPostInd
     /// <summary>Takes back the count of a call that has published nothing.</summary>
     public Task Revoke(SocialCall call) => store.Write(tables => tables.Turns.Delete(call.Key));
 
-    private Turn CreateTurn(AgentTables tables, AgentDefinition agent, Addressee addressee)
+    private AgentTurn CreateTurn(AgentTables tables, AgentDefinition agent, Addressee addressee)
     {
         var (person, prompt) = addressee;
-        var turn = new Turn(agent.Name, person)
+        var turn = new AgentTurn(agent.Name, person)
         {
             Parent = addressee.Parent,
             Thread = addressee.Parent is null ? null : prompt?.Thread ?? addressee.Parent,
@@ -59,7 +59,7 @@ internal sealed class ExchangeGuard(IChain chain, ISocialReader social, IPostInd
         }
 
         var quietMs = TurnCore.GetQuietMs(agent);
-        var exchange = new Exchange(
+        var exchange = new EarlierTurns(
             Previous: prompt is null ? 0 : tables.Turns.FindHighest(turn, prompt.Created.Height, prompt.TimeMs - quietMs),
             InThread: tables.Turns.CountInThread(turn),
             IsUnprompted: addressee.IsOnlyMentioned && tables.NowMs - prompt?.TimeMs > quietMs);

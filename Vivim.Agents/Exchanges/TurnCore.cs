@@ -6,7 +6,7 @@ namespace Vivim.Agents.Exchanges;
 /// <param name="Previous">The highest turn of its posts to that account shortly before the prompt, or 0.</param>
 /// <param name="InThread">Its replies to that account in the same thread, however old.</param>
 /// <param name="IsUnprompted">Whether the post only mentions the account, which has been quiet of late.</param>
-internal readonly record struct Exchange(int Previous, int InThread, bool IsUnprompted);
+internal readonly record struct EarlierTurns(int Previous, int InThread, bool IsUnprompted);
 
 /// <summary>
 /// Counts the turns of an exchange, so that two agents cannot answer each other for ever
@@ -29,7 +29,7 @@ internal static class TurnCore
         isWithAi ? Math.Min(agent.MaxTurns, MaxTurnsWithAi) : agent.MaxTurns;
 
     /// <summary>Returns the number of the new post's turn, or null if the exchange has reached its limit.</summary>
-    public static int? FindNextTurn(Exchange exchange, int limit, int threadLimit)
+    public static int? FindNextTurn(EarlierTurns exchange, int limit, int threadLimit)
     {
         // Waiting does not reopen an exchange that was cut off: only a late post of the other side does.
         if (exchange.Previous >= limit || exchange.InThread >= threadLimit) return null;

@@ -57,23 +57,6 @@ internal sealed class NetworkHealthBehavior(ClusterAccess cluster, HealthCore co
     public static TimeSpan ReadGracePeriod(SettingsReader settings) =>
         settings.Duration("network-health.grace-period", TimeSpan.FromMilliseconds(100), TimeSpan.FromHours(1));
 
-    /// <summary>Creates the behavior, and opens this node's endpoint. Every node calls this after the stage Sync.</summary>
-    public static NetworkHealthBehavior Start(PartContext node)
-    {
-        var offers = node.Offers;
-        var chain = offers.Require<IChain>();
-        var storage = new StorageWatch(offers.Require<INodeStorage>(), node.Clock);
-        var endpoint = new NodeEndpoint(
-            chain, node.Health, storage, offers.Require<IDeliveries>(), offers.Find<NodePeers>(), node.Clock);
-        var address = NodeEndpoint.GetAddress(node.Cluster.NodeName);
-        node.Own(new WorkerBus(node.System, node.Clock).Respond(address, NodeEndpoint.TypeName, endpoint.Answer));
-
-        var cluster = new ClusterAccess(offers.Require<IExpectedNodes>(), new Offered<NodeWorkers>(offers), node.Clock);
-        var emptyBlockInterval = TimeSpan.FromMilliseconds(chain.Genesis.Parameters.EmptyBlockIntervalMs);
-        var core = new HealthCore(ReadGracePeriod(node.Settings), emptyBlockInterval);
-        return new NetworkHealthBehavior(cluster, core, node.Loggers.CreateLogger<NetworkHealthBehavior>(), node.Clock);
-    }
-
     public override IEnumerable<Tool> CreateTools(AgentContext agent) =>
     [
         new Tool(

@@ -86,38 +86,27 @@ internal sealed class ModerationBehavior(
         },
     ];
 
-    /// <summary>Creates the behavior of a node.</summary>
-    public static ModerationBehavior Start(PartContext node, AgentStore store)
-    {
-        var settings = ModerationSettings.From(node.Settings);
-
-        // The built-in classifiers keep their own model, whichever serves the node's embeddings.
-        var embedder = node.Offers.Require<Embedder>();
-        if (settings.Classifiers is null && embedder.Files != EmbeddingModelFiles.BuiltIn)
-        {
-            embedder =
-                node.Own(new Embedder(EmbeddingModelFiles.BuiltIn, node.Meter, node.Loggers.CreateLogger<Embedder>()));
-        }
-
-        return Create(node.Offers, store, settings, embedder, node.Clock);
-    }
-
     public static ModerationBehavior Create(
-        Offers offers, AgentStore store, ModerationSettings settings, Embedder embedder, TimeProvider clock)
+        IChain chain,
+        IPostIndex posts,
+        IContentReview review,
+        ReputationQueries reputation,
+        AgentStore store,
+        ModerationSettings settings,
+        Embedder embedder,
+        TimeProvider clock)
     {
-        var posts = offers.Require<IPostIndex>();
-        var reputation = offers.Require<ReputationQueries>();
         var screen = settings.Suspected == SuspicionPolicy.Off
             ? null
             : new TextScreen(embedder, settings.Classifiers, store, posts);
         return new ModerationBehavior(
-            offers.Require<IChain>(),
+            chain,
             posts,
             reputation,
             store,
             settings,
             new SuspicionReview(store, posts, reputation, screen, settings),
-            new ReviewMaterial(posts, offers.Require<IContentReview>(), store, clock),
+            new ReviewMaterial(posts, review, store, clock),
             clock);
     }
 

@@ -1,4 +1,3 @@
-using Vivim.Actors.Parts;
 using Vivim.Agents.Decisions;
 using Vivim.Protocol.V1;
 using Vivim.Storage.Tables;
@@ -12,16 +11,14 @@ internal static class RestoredAgents
         + "repeat your later stops, definitions and feedback";
 
     /// <summary>Stops the agents once in a restored folder. Call it before the agents' region starts.</summary>
-    public static void StopIfRestored(PartContext node, SqlDatabase database)
+    public static void StopOnce(SqlDatabase database, string restoreId, bool isFounder, TimeProvider clock)
     {
-        if (node.Folder.ReadRestoreId() is not { } restore) return;
-
         // A copied file or a dump may be stale too. The database of a running cluster is not.
         database.Transact(sql =>
         {
             database.Exclude(sql, AgentStore.LockName);
-            var tables = new AgentTables(sql, node.Clock);
-            if (tables.Restores.TryAdd(restore) && node.IsFounder) Stop(tables);
+            var tables = new AgentTables(sql, clock);
+            if (tables.Restores.TryAdd(restoreId) && isFounder) Stop(tables);
         });
     }
 

@@ -5,7 +5,7 @@ using Vivim.Storage.Tables;
 namespace Vivim.Agents.Persistence;
 
 /// <summary>An agent's post, as far as it addresses one person.</summary>
-internal sealed record Turn(string Agent, Did Person)
+internal sealed record AgentTurn(string Agent, Did Person)
 {
     /// <summary>The person's post that it replies to, if any.</summary>
     public Hash256? Parent { get; init; }
@@ -34,7 +34,7 @@ internal sealed class TurnTable(Sql sql, long nowMs)
     private const string OfPair = "FROM agent_turn WHERE agent = @p0 AND person = @p1";
 
     /// <param name="act">The call's idempotency key.</param>
-    public void Add(string act, Turn turn) => sql.Execute(
+    public void Add(string act, AgentTurn turn) => sql.Execute(
         """
         INSERT INTO agent_turn (act, person, agent, parent, thread, height, at_ms, number)
         VALUES (@p0, @p1, @p2, @p3, @p4, @p5, @p6, @p7)
@@ -48,17 +48,17 @@ internal sealed class TurnTable(Sql sql, long nowMs)
     public void DeleteBefore(long oldestMs) => sql.Execute("DELETE FROM agent_turn WHERE at_ms < @p0", oldestMs);
 
     /// <summary>Whether an earlier turn has the same parent.</summary>
-    public bool HasReplied(Turn turn) => turn.Parent is not null && sql.Number(
+    public bool HasReplied(AgentTurn turn) => turn.Parent is not null && sql.Number(
         $"SELECT count(*) {OfPair} AND thread = @p2 AND parent = @p3",
         turn.Agent, $"{turn.Person}", $"{turn.Thread}", $"{turn.Parent}") > 0;
 
     /// <summary>Counts the earlier replies to the same person in the same thread.</summary>
-    public int CountInThread(Turn turn) => turn.Thread is null
+    public int CountInThread(AgentTurn turn) => turn.Thread is null
         ? 0
         : (int)sql.Number($"SELECT count(*) {OfPair} AND thread = @p2", turn.Agent, $"{turn.Person}", $"{turn.Thread}");
 
     /// <summary>Finds the highest number among the turns with the same person from a time on, and below a height.</summary>
-    public int FindHighest(Turn turn, ulong belowHeight, long fromMs) => (int)sql.Number(
+    public int FindHighest(AgentTurn turn, ulong belowHeight, long fromMs) => (int)sql.Number(
         $"SELECT coalesce(max(number), 0) {OfPair} AND at_ms >= @p2 AND height < @p3",
         turn.Agent, $"{turn.Person}", fromMs, (long)belowHeight);
 }

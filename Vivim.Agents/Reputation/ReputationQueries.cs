@@ -28,24 +28,16 @@ public sealed class ReputationQueries
     private readonly RingSearch rings;
     private readonly TimeProvider clock;
 
-    private ReputationQueries(PartContext node)
+    internal ReputationQueries(
+        IChain chain, ScoreQueries scores, AccountReader accounts, TrustSurvey trust, RingSearch rings, TimeProvider clock)
     {
-        var offers = node.Offers;
-        chain = offers.Require<IChain>();
-        scores = offers.Require<ScoreQueries>();
-        clock = node.Clock;
-        accounts = new AccountReader(chain, offers.Require<IConductIndex>());
-        var settings = ReputationSettings.From(node.Settings);
-        trust = new TrustSurvey(settings, accounts, scores, offers.Require<IResidents>(), ListAgents, clock, node.Stopping);
-        rings = new RingSearch(chain, settings.Budget, clock, node.Loggers.CreateLogger<RingSearch>(), node.Stopping);
-
-        // The agents' runtime is offered after these queries, because its behaviors use them.
-        Task<HashSet<Did>> ListAgents(CancellationToken cancellation) => offers.Require<AgentRuntime>().Store.Read(
-            tables => tables.Keys.List().Select(key => ChainAccount.DeriveDid(key.PublicKey)).ToHashSet(), cancellation);
+        this.chain = chain;
+        this.scores = scores;
+        this.accounts = accounts;
+        this.trust = trust;
+        this.rings = rings;
+        this.clock = clock;
     }
-
-    /// <summary>Creates the queries of a node.</summary>
-    internal static ReputationQueries Start(PartContext node) => new(node);
 
     /// <summary>Explains the score and the standing of a did:vivim, or of the identity that a did:key signs for.</summary>
     /// <exception cref="CallRefusedException">As for <see cref="ScoreQueries.Explain"/>, or FEED_BEHIND.</exception>

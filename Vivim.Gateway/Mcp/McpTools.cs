@@ -3,6 +3,7 @@ using ModelContextProtocol;
 using ModelContextProtocol.Protocol;
 using ModelContextProtocol.Server;
 using Vivim.Agents.Grants;
+using Vivim.Agents.SocialTools;
 using Vivim.Gateway.Mcp.Apps;
 using Vivim.Protocol;
 using Vivim.Protocol.V1;

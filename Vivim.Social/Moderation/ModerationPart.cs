@@ -5,7 +5,6 @@ using Vivim.Actors;
 using Vivim.Actors.Loops;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
-using Vivim.Agents.Oversight;
 using Vivim.Chain.Queries;
 using Vivim.Social.Moderation.Reports;
 using Vivim.Social.Moderation.Requests;

@@ -6,7 +6,6 @@ using Vivim.Actors.Loops;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Residents;
 using Vivim.Actors.Settings;
-using Vivim.Agents.Grants;
 using Vivim.Chain.Queries;
 using Vivim.Social.Feeds;
 using Vivim.Social.Messaging.Calls;

@@ -18,7 +18,7 @@ public sealed class AgentSettingsTests : IDisposable
         var reader = Read(
             "agents.night-watch { tools = [lift_ban, \"list_rings\"], critical-tools = [], budget = 0.25, interval = 1.5h }", "assisted");
 
-        var agent = AutonomySettings.From(reader).Agents[2];
+        var agent = AgentsSettings.From(reader).Agents[2];
 
         Assert.Equal(["lift_ban", "list_rings"], agent.Tools);
         Assert.Empty(agent.CriticalTools);
@@ -42,7 +42,7 @@ public sealed class AgentSettingsTests : IDisposable
     [InlineData("agents.x.display-name = \"a\\nb\"", "one line of at most 59")]
     public void A_wrong_definition_names_its_fault(string settings, string fault) =>
         Assert.Matches(
-            fault, Assert.Throws<SettingsException>(() => new AutonomyPart().CheckSettings(Read(settings))).Message);
+            fault, Assert.Throws<SettingsException>(() => new AgentsPart().CheckSettings(Read(settings))).Message);
 
     [Fact]
     public void A_stored_setting_goes_before_the_file_and_the_variables_and_leaves_the_rest()

@@ -1,11 +1,14 @@
 using Vivim.Agents.Ai.Embeddings;
 using Vivim.Agents.Moderation;
+using Vivim.Agents.Reputation;
 using Vivim.Agents.Runtime;
 using Vivim.Chain.Queries;
 using Vivim.Client;
 using Vivim.Protocol;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
+using Vivim.Social.Feeds;
+using Vivim.Social.Review;
 using Vivim.Tests.Gateway;
 using Member = Vivim.Client.Person;
 
@@ -55,7 +58,14 @@ internal sealed class CommunityNode : IAsyncDisposable
     {
         var offers = Gateway.Node.Offers;
         return ModerationBehavior.Create(
-            offers, offers.Require<AgentRuntime>().Store, settings, offers.Require<Embedder>(), TimeProvider.System);
+            offers.Require<IChain>(),
+            offers.Require<IPostIndex>(),
+            offers.Require<IContentReview>(),
+            offers.Require<ReputationQueries>(),
+            offers.Require<AgentRuntime>().Store,
+            settings,
+            offers.Require<Embedder>(),
+            TimeProvider.System);
     }
 
     public async Task<Did> StartAgentAsync(string name) =>

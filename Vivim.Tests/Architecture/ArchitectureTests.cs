@@ -115,6 +115,14 @@ public sealed class ArchitectureTests
             parts.Where(part => type.FullName.StartsWith($"{part}.", StringComparison.Ordinal)).MaxBy(part => part.Length);
     }
 
+    /// <summary>Code that looked up its own dependencies would hide them.</summary>
+    [Fact]
+    public void Of_the_agents_code_only_the_parts_look_up_offers() => Assert.Equal(
+        ["AgentsPart", "AiPart", "ChatPart"],
+        Written("Vivim.Agents").Values
+            .Where(type => UsesOf(type, ["Vivim.Actors.Parts.Offers.Require", "Vivim.Actors.Parts.Offers.Find"]).Any())
+            .Select(type => type.Name).Order());
+
     /// <summary>A call that took another way would escape the emergency stop and the audit.</summary>
     [Theory]
     [InlineData("Vivim.Agents.Ai.Providers.ProviderClient..ctor", "ModelGate")]

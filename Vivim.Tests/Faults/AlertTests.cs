@@ -36,7 +36,7 @@ public sealed class AlertTests(ITestOutputHelper output)
         return SystemProgram.RunAsync(["promtool", "test", "rules", Repository.PathOf("monitoring", "alerts.test.yml")]);
     }
 
-    private static async Task ForgetAsync(FaultRun run, Outage dead)
+    private static async Task ForgetAsync(FaultRun run, StagedOutage dead)
     {
         using var key = run.Cluster.OperatorKey();
         var cluster = run.Cluster[1].Client.Operate(key);

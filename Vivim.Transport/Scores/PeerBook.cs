@@ -3,11 +3,11 @@ using Vivim.Protocol.Peers;
 
 namespace Vivim.Transport.Scores;
 
-/// <summary>The shell of a <see cref="ScoreCore"/>, which all transports of a node share. Thread-safe.</summary>
+/// <summary>The shell of a <see cref="PeerScoreCore"/>, which all transports of a node share. Thread-safe.</summary>
 public sealed class PeerBook(TimeProvider clock)
 {
     private readonly Lock gate = new();
-    private readonly ScoreCore core = new();
+    private readonly PeerScoreCore core = new();
     private readonly (DateTimeOffset Time, long Timestamp) begun = (clock.GetUtcNow(), clock.GetTimestamp());
     private readonly List<Action<PeerId, Ban>> banHandlers = [];
 
@@ -30,7 +30,7 @@ public sealed class PeerBook(TimeProvider clock)
     /// <param name="times">How often the peer did it.</param>
     public void Penalize(PeerId peer, Penalty penalty, string reason, long times = 1)
     {
-        var points = (int)Math.Min(times * (int)penalty, -ScoreCore.BanScore);
+        var points = (int)Math.Min(times * (int)penalty, -PeerScoreCore.BanScore);
         if (With(now => core.Penalize(peer, points, reason, now)) is { } ban) Tell(peer, ban);
     }
 
@@ -48,7 +48,7 @@ public sealed class PeerBook(TimeProvider clock)
     /// <inheritdoc cref="IPeerLink.Protect"/>
     public void Protect(PeerId peer) => Change(now => core.Protect(peer, now));
 
-    /// <inheritdoc cref="ScoreCore.SetWanted"/>
+    /// <inheritdoc cref="PeerScoreCore.SetWanted"/>
     public void SetWanted(PeerId peer, bool isWanted) => Change(now => core.SetWanted(peer, isWanted, now));
 
     /// <summary>Keeps the reason why a dial failed or a connection ended.</summary>

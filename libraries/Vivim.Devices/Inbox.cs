@@ -54,7 +54,7 @@ internal sealed class Inbox(MessageDevice device, AccountOptions options)
     /// <inheritdoc cref="AccountMessages.ReplyAsync"/>
     public async Task<SendResult> ReplyAsync(SocialMessage message, SocialMessage draft, CancellationToken cancellation)
     {
-        var outage = new Outage(device.Options.Clock, options.OnWarning);
+        var outage = new OutagePacer(device.Options.Clock, options.OnWarning);
         SendResult? result = null;
         while (result is null)
         {
@@ -67,7 +67,7 @@ internal sealed class Inbox(MessageDevice device, AccountOptions options)
             {
                 options.OnWarning($"a reply waits in the outbox: {e.Message}");
             }
-            catch (VivimException e) when (Outage.IsPassing(e))
+            catch (VivimException e) when (OutagePacer.IsPassing(e))
             {
                 await outage.WaitAsync(e, cancellation);
             }
@@ -95,7 +95,7 @@ internal sealed class Inbox(MessageDevice device, AccountOptions options)
             var record = await mailbox.Outbox.StageAsync(conversation, CreateReply(session, message, draft), cancellation);
             return (new SendResult(record.Id, DeliveryState.Waiting), record.Conversation);
         }
-        catch (Exception e) when (e is MalformedException || (e is VivimException refused && !Outage.IsPassing(refused)))
+        catch (Exception e) when (e is MalformedException || (e is VivimException refused && !OutagePacer.IsPassing(refused)))
         {
             session.Report.Warnings.Add($"the reply to {message.Id} is refused: {e.Message}");
             return (new SendResult(id: null, DeliveryState.Failed, e.Message), null);
@@ -124,7 +124,7 @@ internal sealed class Inbox(MessageDevice device, AccountOptions options)
     /// <summary>As the device's watch, which gives up after some minutes without a node.</summary>
     private async IAsyncEnumerable<SyncReport> WatchAsync([EnumeratorCancellation] CancellationToken cancellation)
     {
-        var outage = new Outage(device.Options.Clock, options.OnWarning);
+        var outage = new OutagePacer(device.Options.Clock, options.OnWarning);
         var hasResent = false;
         while (true)
         {
@@ -135,7 +135,7 @@ internal sealed class Inbox(MessageDevice device, AccountOptions options)
                 {
                     if (!await reports.MoveNextAsync()) yield break;
                 }
-                catch (VivimException e) when (Outage.IsPassing(e))
+                catch (VivimException e) when (OutagePacer.IsPassing(e))
                 {
                     await outage.WaitAsync(e, cancellation);
                     break;

@@ -42,7 +42,7 @@ internal static class AlertsCommand
 
     /// <returns>False if the outage was made and an alert failed.</returns>
     private static async Task<bool> ShowAsync(
-        Outage outage, string? keep, TextWriter output, TextWriter error, CancellationToken cancellation)
+        StagedOutage outage, string? keep, TextWriter output, TextWriter error, CancellationToken cancellation)
     {
         var (number, title) = (outage.Fault.Number, $"`{outage.Fault.Number}`: {outage.Fault.Name}");
         if (outage.Missing is { } missing)

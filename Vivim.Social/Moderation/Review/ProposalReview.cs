@@ -1,4 +1,3 @@
-using Vivim.Agents.Oversight;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
 

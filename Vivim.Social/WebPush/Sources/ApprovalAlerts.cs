@@ -1,5 +1,4 @@
 using System.Globalization;
-using Vivim.Agents.Grants;
 using Vivim.Social.WebPush.Alerts;
 using Vivim.Social.WebPush.Delivery;
 using Vivim.Social.WebPush.Subscriptions;

@@ -13,5 +13,5 @@ public sealed class TurnCoreTests
     [InlineData(4, 0, true, null)]
     public void An_exchange_ends_at_its_limit_and_waiting_does_not_reopen_it(
         int previous, int inThread, bool isUnprompted, int? next) =>
-        Assert.Equal(next, TurnCore.FindNextTurn(new Exchange(previous, inThread, isUnprompted), limit: 4, threadLimit: 16));
+        Assert.Equal(next, TurnCore.FindNextTurn(new EarlierTurns(previous, inThread, isUnprompted), limit: 4, threadLimit: 16));
 }

@@ -10,7 +10,7 @@ internal static class LoneOutages
     private const string Clock = "testing.clock-offset";
     private const int RoomyMegabytes = 4_096;
 
-    public static IReadOnlyList<Outage> All { get; } =
+    public static IReadOnlyList<StagedOutage> All { get; } =
     [
         new(
             Lone("clock", "the clock is set back an hour", run => RestartAsync(run, (Clock, "0s"))),

@@ -6,7 +6,7 @@ using Vivim.Faults.Table;
 namespace Vivim.Faults.Alerts;
 
 /// <summary>Makes one outage among fresh nodes under a light load, and asks a real Prometheus what it reports.</summary>
-internal sealed class OutageRun(Outage outage, FaultRun run, Prometheus prometheus)
+internal sealed class OutageRun(StagedOutage outage, FaultRun run, Prometheus prometheus)
 {
     /// <summary>Generous: the slowest alerts need five minutes to fire, or to resolve.</summary>
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(10);
@@ -23,7 +23,7 @@ internal sealed class OutageRun(Outage outage, FaultRun run, Prometheus promethe
     /// <param name="keep">Where to leave the nodes' settings, databases and logs; null deletes them.</param>
     /// <exception cref="FaultsException">An alert fired without cause, stayed silent, resolved too early, or never resolved.</exception>
     public static async Task<OutageReport> RunAsync(
-        Outage outage, string rules, Action<string> say, string? keep, CancellationToken cancellation)
+        StagedOutage outage, string rules, Action<string> say, string? keep, CancellationToken cancellation)
     {
         await WorkFolder.RemoveStaleAsync();
         await NamespaceNetwork.RemoveStaleAsync();

@@ -12,7 +12,7 @@ internal static class OutageTable
 
     private static readonly ClusterShape Three = new(Nodes: 3);
 
-    public static IReadOnlyList<Outage> All { get; } =
+    public static IReadOnlyList<StagedOutage> All { get; } =
     [
         new(
             new("dead", "kill -9 of one node of three", FaultNeeds.Nothing, run => run.Cluster[3].KillForGoodAsync()) { Shape = Three },

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
 using Google.Protobuf;
+using Vivim.Cli.Commands.Overseeing;
 using Vivim.Cli.Output;
 using Vivim.Protocol;
 using Vivim.Protocol.Input;

@@ -37,9 +37,9 @@ internal static class AgentCommands
             var stop = all.Stop ?? new();
             var json = new
             {
-                agents = all.Agents.Select(AiOutput.JsonOf),
-                stop = AiOutput.JsonOf(stop),
-                decisions = open.Decisions.Select(AiOutput.JsonOf),
+                agents = all.Agents.Select(AnswerOutput.JsonOf),
+                stop = AnswerOutput.JsonOf(stop),
+                decisions = open.Decisions.Select(AnswerOutput.JsonOf),
             };
             context.Terminal.Show(json, page =>
             {

@@ -7,9 +7,6 @@ namespace Vivim.Cli.Commands.Overseeing;
 /// <summary>How commands show agents to people.</summary>
 internal static class AgentOutput
 {
-    /// <summary>Spells a level or a state as the settings and the docs do.</summary>
-    public static string ToWord(this Enum value) => KebabCase.Of($"{value}");
-
     /// <summary>A page omits a field whose value is null.</summary>
     public static string? NullIfEmpty(this string text) => text.Length > 0 ? text : null;
 

@@ -1,21 +1,12 @@
-using System.Text.Json;
-using Google.Protobuf;
 using Vivim.Cli.Output;
 using Vivim.Protocol;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands.Overseeing;
 
-/// <summary>How the AI commands show keys and calls. With --json they print the node's answer in protobuf's JSON form.</summary>
+/// <summary>How the AI commands show keys and calls.</summary>
 internal static class AiOutput
 {
-    private static readonly JsonFormatter Json = new(JsonFormatter.Settings.Default.WithFormatDefaultValues(true));
-
-    public static JsonElement JsonOf(IMessage message) => JsonElement.Parse(Json.Format(message));
-
-    public static void ShowAnswer(this CommandContext context, IMessage answer, Action<Page> text) =>
-        context.Terminal.Show(JsonOf(answer), text);
-
     public static void ShowKey(this CommandContext context, V1.ApiKeyResponse answer) => context.ShowAnswer(answer, page =>
     {
         var (key, permitted) = (answer.Key ?? new(), answer.Key?.Permissions ?? new());

@@ -31,7 +31,7 @@ internal static class CostCommands
             var report = await keys.GetCostReportAsync(new() { Filter = filter, Group = Groups[given.GetRequiredValue(by)] }, token);
             var listed = await keys.ListAiCallsAsync(
                 new() { Filter = filter, OnlyInDoubt = given.GetValue(inDoubt), PageSize = (uint)given.GetValue(limit) }, token);
-            context.Terminal.Show(new { report = AiOutput.JsonOf(report), calls = listed.Calls.Select(AiOutput.JsonOf) }, page =>
+            context.Terminal.Show(new { report = AnswerOutput.JsonOf(report), calls = listed.Calls.Select(AnswerOutput.JsonOf) }, page =>
             {
                 page.Table(
                     [given.GetRequiredValue(by), "calls", "in doubt", "input tokens", "cached", "output tokens", "cost", "reserved"],

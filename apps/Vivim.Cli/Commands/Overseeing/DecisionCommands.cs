@@ -77,13 +77,13 @@ internal static class DecisionCommands
             var decision = await agents.OverrideDecisionAsync(request, cancellationToken);
             if (decision.UndoneBy == 0)
             {
-                context.Terminal.Show(new { decision = AiOutput.JsonOf(decision) }, page => page.WriteSummary(decision));
+                context.Terminal.Show(new { decision = AnswerOutput.JsonOf(decision) }, page => page.WriteSummary(decision));
                 return;
             }
 
             var undo = await agents.GetDecisionAsync(new() { Id = decision.UndoneBy }, cancellationToken);
             undo = await AwaitOutcomeAsync(agents, context, undo, cancellationToken);
-            context.Terminal.Show(new { decision = AiOutput.JsonOf(decision), undo = AiOutput.JsonOf(undo) }, page =>
+            context.Terminal.Show(new { decision = AnswerOutput.JsonOf(decision), undo = AnswerOutput.JsonOf(undo) }, page =>
             {
                 page.WriteSummary(decision);
                 page.WriteSummary(undo);

@@ -7,7 +7,7 @@ using Vivim.Cli.Output;
 using Vivim.Client;
 using Vivim.Devices;
 using Vivim.Protocol;
-using static Vivim.Cli.Commands.FeedCommands;
+using static Vivim.Cli.Commands.Reading.FeedCommands;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands.Reading;

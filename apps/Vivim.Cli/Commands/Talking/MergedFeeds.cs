@@ -3,7 +3,7 @@ using Vivim.Client;
 using Vivim.Devices;
 using Vivim.Devices.Events;
 using Vivim.Protocol.Transactions;
-using static Vivim.Cli.Commands.FeedCommands;
+using static Vivim.Cli.Commands.Reading.FeedCommands;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands.Talking;

@@ -3,12 +3,12 @@ using Vivim.Transport.Scores;
 
 namespace Vivim.Tests.Transport.Scores;
 
-public sealed class ScoreCoreTests
+public sealed class PeerScoreCoreTests
 {
     private static readonly PeerId Peer = new("peer");
     private static readonly DateTimeOffset Start = DateTimeOffset.UnixEpoch;
 
-    private readonly ScoreCore core = new();
+    private readonly PeerScoreCore core = new();
 
     [Fact]
     public void Faults_add_up_to_a_ban_that_names_the_last_and_ends_by_itself()
@@ -46,9 +46,9 @@ public sealed class ScoreCoreTests
         core.Protect(Peer, Start);
         core.SetWanted(wanted, true, Start);
         core.SetBan(banned, new Ban("unwelcome", Until: null), Start);
-        for (var i = 0; i < 3 * ScoreCore.MaxPeers; i++) core.Penalize(new PeerId($"{i}"), 100, "lied", Start.AddMilliseconds(i));
+        for (var i = 0; i < 3 * PeerScoreCore.MaxPeers; i++) core.Penalize(new PeerId($"{i}"), 100, "lied", Start.AddMilliseconds(i));
 
-        Assert.InRange(core.Peers.Count(), 1, ScoreCore.MaxPeers);
+        Assert.InRange(core.Peers.Count(), 1, PeerScoreCore.MaxPeers);
         Assert.True(core.IsProtected(Peer, Start.AddSeconds(59)));
         Assert.False(core.IsProtected(Peer, Start.AddSeconds(60)));
         Assert.True(core.IsProtected(wanted, Start.AddYears(1)));

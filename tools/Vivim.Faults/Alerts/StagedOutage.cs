@@ -6,7 +6,7 @@ namespace Vivim.Faults.Alerts;
 /// <param name="Fault">Causes the trouble, and leaves it in place.</param>
 /// <param name="Alerts">The alerts that must fire.</param>
 /// <param name="Mend">Ends the trouble.</param>
-internal sealed record Outage(Fault Fault, IReadOnlyList<string> Alerts, Func<FaultRun, Task> Mend)
+internal sealed record StagedOutage(Fault Fault, IReadOnlyList<string> Alerts, Func<FaultRun, Task> Mend)
 {
     /// <summary>Runs before Prometheus starts.</summary>
     public Func<FaultRun, Task> Prepare { get; init; } = _ => Task.CompletedTask;

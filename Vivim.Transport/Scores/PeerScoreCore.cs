@@ -18,7 +18,7 @@ public sealed record Ban(string Reason, DateTimeOffset? Until);
 public sealed record PeerStanding(int Score, IReadOnlyList<Offence> Offences, Ban? Ban, bool IsProtected, string? LastError);
 
 /// <summary>The scores, bans and protections of the peers that a node has dealt with most recently. A deterministic core.</summary>
-internal sealed class ScoreCore
+internal sealed class PeerScoreCore
 {
     public const int BanScore = -100;
 

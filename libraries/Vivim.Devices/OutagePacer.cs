@@ -4,7 +4,7 @@ using Vivim.Devices.Circles;
 namespace Vivim.Devices;
 
 /// <summary>Paces the attempts while a node cannot serve, without a limit, and warns once of each outage.</summary>
-internal sealed class Outage(TimeProvider clock, Action<string> warn)
+internal sealed class OutagePacer(TimeProvider clock, Action<string> warn)
 {
     private Backoff? backoff;
 

@@ -18,7 +18,7 @@ namespace Vivim.Social.Messaging.Delegates;
 /// Lets a grant's delegate or an agent write to circles (docs/spec/messages.md#delegates). It has no MLS leaf and keeps
 /// no state: each entry has an installation of its own, derived from its act, so the home refuses a repetition.
 /// </summary>
-internal sealed class Messenger(IMessaging messaging, IChain chain, TimeProvider clock) : IMessenger
+internal sealed class DelegateMessenger(IMessaging messaging, IChain chain, TimeProvider clock) : IMessenger
 {
     private const string Origin = "agents";
     private const string CirclePrefix = "circle:";

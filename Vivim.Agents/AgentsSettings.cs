@@ -6,14 +6,14 @@ using Vivim.Agents.Definitions;
 namespace Vivim.Agents;
 
 /// <summary>The sections <c>agents</c> and <c>decision-log</c> of a node's settings.</summary>
-internal sealed record AutonomySettings(
+internal sealed record AgentsSettings(
     List<AgentDefinition> Agents, DefinitionReader Definitions, TimeSpan AnchorInterval, ArchiveSettings Archive)
 {
     /// <exception cref="SettingsException">A setting is invalid.</exception>
-    public static AutonomySettings From(SettingsReader settings)
+    public static AgentsSettings From(SettingsReader settings)
     {
         var reader = new DefinitionReader(settings);
-        return new AutonomySettings(
+        return new AgentsSettings(
             [.. reader.Configured.Select(name => reader.Read(reader.Open(name, stored: [])))],
             reader,
             settings.Duration("decision-log.anchor-interval", TimeSpan.FromMilliseconds(100), TimeSpan.FromHours(1)),

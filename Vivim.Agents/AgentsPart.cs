@@ -1,0 +1,139 @@
+using System.Runtime.CompilerServices;
+using Vivim.Actors.Health;
+using Vivim.Actors.Parts;
+using Vivim.Actors.Residents;
+using Vivim.Actors.Settings;
+using Vivim.Actors.Workers;
+using Vivim.Agents.Ai;
+using Vivim.Agents.Ai.Budgets;
+using Vivim.Agents.Ai.Calls;
+using Vivim.Agents.Ai.Embeddings;
+using Vivim.Agents.Ai.Keys;
+using Vivim.Agents.Ai.Tools;
+using Vivim.Agents.Ai.Turns;
+using Vivim.Agents.Ai.Workers;
+using Vivim.Agents.Behaviors;
+using Vivim.Agents.Catalog;
+using Vivim.Agents.Exchanges;
+using Vivim.Agents.Grants;
+using Vivim.Agents.Health;
+using Vivim.Agents.Memory;
+using Vivim.Agents.Moderation;
+using Vivim.Agents.Oversight;
+using Vivim.Agents.Persistence;
+using Vivim.Agents.Presence;
+using Vivim.Agents.Reputation;
+using Vivim.Agents.Runtime;
+using Vivim.Agents.SocialTools;
+using Vivim.Agents.Wiring;
+using Vivim.Chain.Queries;
+using Vivim.Chain.Trust.Queries;
+using Vivim.Social.Content;
+using Vivim.Social.Feeds;
+using Vivim.Social.Messaging.Calls;
+using Vivim.Social.Messaging.Delegates;
+using Vivim.Social.Messaging.Queries;
+using Vivim.Social.Review;
+using Vivim.Transport.Queries;
+
+namespace Vivim.Agents;
+
+/// <summary>
+/// The autonomous agents, and the delegates of people's grants, as a part of a node (docs/guides/agents.md). It follows
+/// <see cref="AiPart"/>. This class orders the stages, and hands the offers of other parts to the pieces in Wiring.
+/// </summary>
+public sealed class AgentsPart : INodePart
+{
+    /// <inheritdoc/>
+    public PartDeclaration Declaration { get; } = new("agents")
+    {
+        Serializer = (typeof(AgentSerializer), AgentSerializer.All),
+        Regions = [AgentRegion.Name],
+        Tables = AgentData.Tables,
+    };
+
+    /// <inheritdoc/>
+    public void CheckSettings(SettingsReader settings)
+    {
+        AgentsSettings.From(settings);
+        GrantSettings.From(settings);
+        ModerationSettings.From(settings);
+        ReputationSettings.From(settings);
+        NetworkHealthBehavior.ReadGracePeriod(settings);
+    }
+
+    /// <inheritdoc/>
+    public async IAsyncEnumerable<NodeStage> Start(
+        PartContext node, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        var settings = AgentsSettings.From(node.Settings);
+        var offers = node.Offers;
+
+        yield return NodeStage.Stores;
+        var tables = node.Tables.Open(
+            AgentData.Tables,
+            sql => RestoredAgents.Stop(new AgentTables(sql, node.Clock)),
+            settings.Archive.Keep is null ? "nothing: decision-log.keep is not set" : null);
+        node.Holdings.AddOwners(tables, GrantTable.Owners);
+        var store = new AgentStore(tables, node.Clock);
+        node.Holdings.Erasers.Add(store.Erase);
+
+        yield return NodeStage.Sync;
+        if (node.Folder.ReadRestoreId() is { } restore)
+        {
+            RestoredAgents.StopOnce(tables.Writer, restore, node.IsFounder, node.Clock);
+        }
+
+        yield return NodeStage.Entities;
+        var labelers = new LabelerRoster(store, offers.Require<IFollowedLabelers>());
+        var stored = settings.Definitions.ReadStored(await store.Read(all => all.Agents.List(), cancellation));
+        await labelers.Follow(stored.UnionBy(settings.Agents, agent => agent.Name), cancellation);
+
+        yield return NodeStage.Workers;
+        var chain = offers.Require<IChain>();
+        var social = GetSocialAccess(offers);
+        var ai = GetAiAccess(offers);
+        var behaviors = StartBehaviors(node, store, chain, social.Posts);
+        var agents = new AgentWiring(node, settings, store, chain, offers.Require<ScoreQueries>(), social, ai, behaviors);
+        await agents.Load(labelers, cancellation);
+        var grants = new GrantWiring(node, agents, chain, ai.Models);
+        offers.Add(agents.Runtime);
+        offers.Add<IModelOversight>(new ModelOversight(agents.Runtime));
+        offers.Add<IAssistantTools>(new AssistantTools(chain, social.Reader));
+
+        // Agents look after the workers, so this node hosts none before those run.
+        yield return NodeStage.Serve;
+        await agents.Start(grants.CreateDelegate, cancellation);
+        grants.Start();
+    }
+
+    private static SocialAccess GetSocialAccess(Offers offers) => new(
+        offers.Require<ISocialReader>(),
+        offers.Require<IPostIndex>(),
+        offers.Require<IPostFileStore>(),
+        offers.Require<IMessaging>(),
+        offers.Require<IMessenger>(),
+        offers.Require<IFriendRequests>());
+
+    private static AiAccess GetAiAccess(Offers offers) => new(
+        offers.Require<ModelAccess>(),
+        offers.Require<AiRequests>(),
+        offers.Require<Toolbox>(),
+        offers.Require<ApiKeys>(),
+        offers.Require<KeyLedger>());
+
+    private static AgentBehavior[] StartBehaviors(PartContext node, AgentStore store, IChain chain, IPostIndex posts)
+    {
+        var offers = node.Offers;
+        var builtIn = new BuiltInAgents(node, store, chain);
+        var reputation = offers.Add(builtIn.CreateReputationQueries(
+            offers.Require<ScoreQueries>(), offers.Require<IConductIndex>(), offers.Require<IResidents>()));
+        builtIn.ServeHealth(offers.Require<INodeStorage>(), offers.Require<IDeliveries>(), offers.Find<NodePeers>());
+        return
+        [
+            builtIn.CreateNetworkHealth(offers.Require<IExpectedNodes>(), new Offered<NodeWorkers>(offers)),
+            builtIn.CreateModeration(posts, offers.Require<IContentReview>(), reputation, offers.Require<Embedder>()),
+            new ReputationBehavior(chain, reputation, node.Clock),
+        ];
+    }
+}

@@ -1,4 +1,5 @@
 // The rules of docs/spec/delivery.md that need no store.
+import { extendReceipts } from "@vivim/client/internal/messages/notices/receipt-writer.ts";
 import { deepEqual, doesNotThrow, equal, ok, throws } from "node:assert/strict";
 import { test } from "node:test";
 import { create, type MessageInitShape, toBinary } from "@bufbuild/protobuf";
@@ -18,7 +19,7 @@ import { MAX_SEQUENCE, validateEvent } from "@vivim/client/internal/messages/eve
 import { viewDelivery, viewMessage } from "@vivim/client/internal/messages/events/view.ts";
 import { type Answer, batchAnswers } from "@vivim/client/internal/messages/notices/answers.ts";
 import { validateNotice } from "@vivim/client/internal/messages/notices/limits.ts";
-import { extendReceipts, hasReceipts } from "@vivim/client/internal/messages/notices/receipts.ts";
+import { hasReceipts } from "@vivim/client/internal/messages/notices/receipts.ts";
 import { Invalid, toHex } from "@vivim/client/internal/protocol/encoding.ts";
 import {
   CircleKind,

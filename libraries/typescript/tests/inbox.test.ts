@@ -6,10 +6,9 @@ import { type MessageEventSchema, MessageType } from "../src/gen/vivim/v1/messag
 import { PreferenceKind } from "../src/gen/vivim/v1/social_pb.js";
 import { enqueueEvent } from "../src/messages/circles/outbox.ts";
 import { Session } from "../src/messages/circles/session.ts";
-import { Stage } from "../src/messages/database.ts";
+import { type Change, Stage } from "../src/messages/database.ts";
 import { listOutbox } from "../src/messages/events/table.ts";
 import { peekInbox, removeFromInbox } from "../src/messages/inbox.ts";
-import type { Change } from "../src/messages/store.ts";
 import { device } from "./support/device.ts";
 import { createPerson, createRecord, say } from "./support/messages.ts";
 

@@ -12,8 +12,8 @@ import {
 import { GapState, NoticeSchema, type ReceivedEvent } from "../src/gen/vivim/v1/message_pb.js";
 import { MailboxStatus } from "../src/gen/vivim/v1/messaging_pb.js";
 import { EMPTY, randomBytes } from "../src/messages/bytes.ts";
+import type { Verified } from "../src/messages/circles/entry.ts";
 import { readNotice } from "../src/messages/circles/notice-reader.ts";
-import type { Verified } from "../src/messages/circles/payload-reader.ts";
 import { type Session as DeviceSession, Session } from "../src/messages/circles/session.ts";
 import { seal } from "../src/messages/crypto/boxes.ts";
 import * as mls from "../src/messages/crypto/mls.ts";

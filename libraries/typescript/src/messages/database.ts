@@ -342,6 +342,9 @@ export type Database = IDBPDatabase<Schema>;
 /** A transaction that may write to every store. */
 export type Transaction = IDBPTransaction<Schema, typeof STORES, "readwrite">;
 
+/** A change may await only its transaction, which would otherwise end early. */
+export type Change = (transaction: Transaction) => Promise<unknown>;
+
 /** A transaction that may read every store. */
 export type Reading = IDBPTransaction<Schema, typeof STORES> | Transaction;
 

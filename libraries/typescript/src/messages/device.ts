@@ -12,8 +12,7 @@ import type { ContentClient, UploadProgress } from "../node/upload.ts";
 import type { Key } from "../protocol/signing.ts";
 import { type DeviceStorage, DURABLE } from "../storage/storage.ts";
 import type { Action } from "../transactions/entry.ts";
-import { type Database, openMessages, STORES } from "./database.ts";
-import type { Change } from "./store.ts";
+import { type Change, type Database, openMessages, STORES } from "./database.ts";
 
 /** What a device tells the program that runs it. */
 export type DeviceEvents = {

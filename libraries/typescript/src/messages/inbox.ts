@@ -1,10 +1,10 @@
 // The messages that a program has yet to handle. It mirrors the inbox of Vivim.Devices, so change both.
 import { type MessageEvent, MessageType, type ReceivedEvent } from "../gen/vivim/v1/message_pb.js";
 import { MailboxStatus } from "../gen/vivim/v1/messaging_pb.js";
+import type { Change } from "./database.ts";
 import type { MessageDevice } from "./device.ts";
 import type { Message } from "./events/view.ts";
 import { findMessage, listCircles, readSettings } from "./history.ts";
-import type { Change } from "./store.ts";
 
 /** Whether an event is another person's message from after the inbox began. A post or a call is none. */
 export function belongsInInbox(

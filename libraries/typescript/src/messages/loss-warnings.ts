@@ -1,6 +1,7 @@
 // Warnings that the user must not miss. They are stored, since nobody may be looking when a loss is noticed.
+import type { Change } from "./database.ts";
 import type { MessageDevice } from "./device.ts";
-import { type Change, changeSet } from "./store.ts";
+import { changeSet } from "./store.ts";
 
 /** Adds a warning, unless it already shows. */
 export function warnOfLoss(warning: string): Change {

@@ -24,7 +24,7 @@ import { changeRoster, createSuccessor, requireRegistered, writeName } from "./c
 import { Session } from "./circles/session.ts";
 import { setStatus } from "./circles/statuses.ts";
 import { signVote } from "./crypto/signatures.ts";
-import { Stage, STORES } from "./database.ts";
+import { type Change, Stage, STORES } from "./database.ts";
 import type { MessageDevice } from "./device.ts";
 import { forAnswer } from "./events/conversation.ts";
 import { classify } from "./events/rules.ts";
@@ -33,7 +33,7 @@ import type { Message } from "./events/view.ts";
 import { eraseExpired } from "./expiry.ts";
 import { causeOf, isOfCircle, isPassing } from "./failures.ts";
 import { syncPreferences } from "./preference-copy.ts";
-import { type Change, LOCK } from "./store.ts";
+import { LOCK } from "./store.ts";
 import { readState } from "./tables/marks.ts";
 import { adoptHistory } from "./transfer/adopt.ts";
 import type { History } from "./transfer/format.ts";

@@ -1,9 +1,6 @@
 // Changes to the database are staged, and become durable together.
-import type { Transaction } from "./database.ts";
+import type { Change, Transaction } from "./database.ts";
 import type { MessageDevice } from "./device.ts";
-
-/** A change may await only its transaction, which would otherwise end early. */
-export type Change = (transaction: Transaction) => Promise<unknown>;
 
 type Subject = string | bigint;
 type Subjected = { change: Change; subjects: Subject[] };

@@ -1,21 +1,30 @@
 // Checks one entry of a log, and applies it once, however often a log that has gone back shows it.
-import { CircleKind, CircleRole, type Roster, RosterAction } from "../../gen/vivim/v1/circle_pb.js";
+import { CircleKind, CircleRole, type EntryBody, type Roster, RosterAction } from "../../gen/vivim/v1/circle_pb.js";
 import { proveErased } from "../../keys/devices.ts";
 import type { NodeClock } from "../../node/clock.ts";
 import { Refusal } from "../../node/errors.ts";
 import { ensure, equal } from "../../protocol/encoding.ts";
 import { findOldest } from "../healing/journal.ts";
 import type { Standing } from "../keys/chain-keys.ts";
-import { beginsEpoch, changesRoster, type Entry, getSource, isNamed, lacksPayload, type Logged } from "./entry.ts";
+import { removeWithdrawals } from "../tables/withdrawals.ts";
+import {
+  beginsEpoch,
+  changesRoster,
+  type Entry,
+  getSource,
+  isNamed,
+  lacksPayload,
+  type Logged,
+  type Verified,
+} from "./entry.ts";
 import { followGrants } from "./granted-keys.ts";
 import { followPacket } from "./group-follower.ts";
 import type { LocalCircle } from "./local-circle.ts";
-import { noteHolders, readPayload, type Verified } from "./payload-reader.ts";
+import { noteHolders, readPayload } from "./payload-reader.ts";
 import { complete, skipExpired } from "./pending-entries.ts";
 import { followRoster } from "./roster-follower.ts";
 import { applyEntry, isInRoster, roleOf } from "./roster.ts";
 import type { Session } from "./session.ts";
-import { followWithdrawals } from "./withdrawer.ts";
 
 /** The reason when the key that has changed a roster cannot be proven. */
 export const ROSTER_UNPROVEN = "ROSTER_UNPROVEN";
@@ -136,6 +145,15 @@ async function findRoster({ self }: Session, { state, journal }: LocalCircle, lo
   const next = applyEntry(earlier ?? state.roster, logged);
   ensure(next.terms?.kind !== CircleKind.ARCHIVE || next.creator === self, "it is another person's archive");
   return next;
+}
+
+/** Notes what an entry of a log says of the user's withdrawals. */
+function followWithdrawals(session: Session, circle: LocalCircle, body: EntryBody): void {
+  const { content, sender, withdraws } = body;
+  // A device that reads an archive from its creation meets all segments.
+  if (content.case === "create" && content.value.kind === CircleKind.ARCHIVE) circle.state.hasCarriers = true;
+  if (sender !== session.self || withdraws.length === 0) return;
+  session.staging.add((transaction) => removeWithdrawals(transaction, circle.id, withdraws));
 }
 
 /** If this store has not written such an entry, it is a copy, or was restored from a backup. */

@@ -8,6 +8,8 @@ import {
   EntryBodySchema,
   type EntryPayload,
   EntryPayloadSchema,
+  type LoggedEntry,
+  type Roster,
   RosterAction,
   type RosterChange,
   type SignedEntry,
@@ -20,6 +22,7 @@ import { EMPTY, parse } from "../bytes.ts";
 import { signAsDevice, verifySignatureAsync } from "../crypto/signatures.ts";
 import type { MessageDevice } from "../device.ts";
 import { isId } from "../events/conversation.ts";
+import type { Standing } from "../keys/chain-keys.ts";
 
 /** A well-formed entry whose signature verifies. The chain has yet to say that its key is the sender's. */
 export type Entry = { id: Uint8Array; body: EntryBody; signed: SignedEntry };
@@ -32,6 +35,9 @@ export type Logged = Entry & {
   isPruned: boolean;
   stamp: Uint8Array;
 };
+
+/** An entry with its first sequence, what the chain says of its key, and the roster that it is for or has led to. */
+export type Verified = Entry & { sequence: bigint; isRestored?: boolean; standing: Standing; roster: Roster };
 
 /** The most circles that a successor names. */
 export const MAX_PREDECESSORS = 16;
@@ -97,6 +103,11 @@ export function getSource({ key, installation }: EntryBody): string {
 /** Whether an entry comes without the payload that it has had. */
 export function lacksPayload({ body, signed }: Entry): boolean {
   return signed.payload.length === 0 && body.payloadHash.length > 0;
+}
+
+/** The bytes of an entry's body and payload. */
+export function sizeOf({ entry }: LoggedEntry): number {
+  return entry ? entry.body.length + entry.payload.length : 0;
 }
 
 /** Derives a circle's id, so that nobody can pass off other terms under it. */

@@ -8,10 +8,10 @@ import { Installation } from "../keys/installation.ts";
 import { Staging } from "../store.ts";
 import { addToPreview } from "../tables/preview.ts";
 import { rereadEntry } from "./entry-reader.ts";
-import { beginsEpoch, changesRoster, isChat } from "./entry.ts";
+import { beginsEpoch, changesRoster, isChat, sizeOf } from "./entry.ts";
 import type { LocalCircle } from "./local-circle.ts";
 import { applyEntries } from "./log-reader.ts";
-import { type Page, readPage, sizeOf, verifyEntries } from "./pages.ts";
+import { type Page, readPage, verifyEntries } from "./pages.ts";
 import { Session } from "./session.ts";
 
 /** A log's last entries, and the earlier ones that they depend on. `isWhole` is false if it lacks some of those. */

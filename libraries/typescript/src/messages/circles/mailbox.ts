@@ -12,7 +12,7 @@ import { isHomeDue } from "../healing/absent-homes.ts";
 import { findOldest } from "../healing/journal.ts";
 import { linkAll } from "../healing/successors.ts";
 import { getEndpointsKey, parseEndpoints } from "../keys/records.ts";
-import { sendReceipts } from "../notices/receipts.ts";
+import { sendReceipts } from "../notices/receipt-writer.ts";
 import { sendRequests } from "../notices/repair-requests.ts";
 import { answerRequests } from "../notices/resender.ts";
 import { pruneJournal } from "../tables/journal.ts";

@@ -14,7 +14,7 @@ import { oweReceipt } from "../notices/receipts.ts";
 import { addReceipt, PREFIX_BYTES } from "../tables/delivery.ts";
 import { findGap } from "../tables/gaps.ts";
 import { addRequests } from "../tables/requests.ts";
-import type { Verified } from "./payload-reader.ts";
+import type { Verified } from "./entry.ts";
 import type { Session } from "./session.ts";
 
 /** Throws Invalid if the notice is refused. */

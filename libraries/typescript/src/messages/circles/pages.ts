@@ -11,36 +11,6 @@ import type { Session } from "./session.ts";
 /** Undefined if the node has no such circle for this person. */
 export type Page = ReadEntriesResponse | undefined;
 
-const MAX_KEPT_BYTES = 32 * 1024 * 1024;
-
-/** The pages that an operation has fetched ahead of its cursors. Each serves once. */
-export class PageCache {
-  readonly #pages = new Map<string, ReadEntriesResponse>();
-  #bytes = 0;
-
-  /** Keeps a page if there is room. */
-  keep({ id }: LocalCircle, after: bigint, page: ReadEntriesResponse): void {
-    this.#bytes += page.entries.reduce((sum, entry) => sum + sizeOf(entry), 0);
-    if (this.#bytes <= MAX_KEPT_BYTES) this.#pages.set(`${id} ${after}`, page);
-  }
-
-  take({ id }: LocalCircle, after: bigint): Page {
-    const page = this.#pages.get(`${id} ${after}`);
-    this.#pages.delete(`${id} ${after}`);
-    return page;
-  }
-
-  clear(): void {
-    this.#pages.clear();
-    this.#bytes = 0;
-  }
-}
-
-/** The bytes of an entry's body and payload. */
-export function sizeOf({ entry }: LoggedEntry): number {
-  return entry ? entry.body.length + entry.payload.length : 0;
-}
-
 /** Returns the entries after a sequence. */
 export async function readPage(
   session: Session,

@@ -6,7 +6,6 @@ import {
   type EntryPayload,
   EntryPayloadSchema,
   type KeyGrant,
-  type Roster,
 } from "../../gen/vivim/v1/circle_pb.js";
 import {
   ArchiveSegmentSchema,
@@ -26,18 +25,14 @@ import { isConversation, isId } from "../events/conversation.ts";
 import { nameReaders } from "../events/readers.ts";
 import { isChatDeletion, MAX_SEQUENCE, validateEvent } from "../events/rules.ts";
 import { noteCarrier } from "../events/table.ts";
-import type { Standing } from "../keys/chain-keys.ts";
 import { oweReceipt } from "../notices/receipts.ts";
 import { noteHistory } from "../tables/marks.ts";
-import { type Entry, isAudience } from "./entry.ts";
+import { isAudience, type Verified } from "./entry.ts";
 import { isSigner } from "./group-follower.ts";
 import type { LocalCircle } from "./local-circle.ts";
 import { readNotice } from "./notice-reader.ts";
 import { getConversation } from "./roster.ts";
 import type { Session } from "./session.ts";
-
-/** An entry with its first sequence, what the chain says of its key, and the roster that it is for or has led to. */
-export type Verified = Entry & { sequence: bigint; isRestored?: boolean; standing: Standing; roster: Roster };
 
 const MAX_FRIEND_KEYS = 64;
 

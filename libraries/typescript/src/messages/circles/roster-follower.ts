@@ -5,9 +5,8 @@ import { Stage } from "../database.ts";
 import { describeChange, describeLostMembership } from "../events/system-messages.ts";
 import { completeMerge, planMerge } from "../healing/roster-merge.ts";
 import { observeSuccession } from "../healing/successors.ts";
-import { changesRoster, isNamed, type Logged } from "./entry.ts";
+import { changesRoster, isNamed, type Logged, type Verified } from "./entry.ts";
 import type { LocalCircle } from "./local-circle.ts";
-import type { Verified } from "./payload-reader.ts";
 import { isInRoster, rename, roleOf } from "./roster.ts";
 import type { Session } from "./session.ts";
 

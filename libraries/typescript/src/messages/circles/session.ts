@@ -18,10 +18,10 @@ import { listBlocked } from "../preference-copy.ts";
 import { LOCK, Staging } from "../store.ts";
 import { toSlotKey } from "../tables/gaps.ts";
 import { noteIfLate } from "../tables/marks.ts";
+import type { Verified } from "./entry.ts";
 import { hasGrantedKey } from "./granted-keys.ts";
 import { LocalCircle } from "./local-circle.ts";
-import { PageCache } from "./pages.ts";
-import type { Verified } from "./payload-reader.ts";
+import { PageCache } from "./page-cache.ts";
 import { getConversation } from "./roster.ts";
 
 /** While a call is being set up, each signal is answered within this time. */

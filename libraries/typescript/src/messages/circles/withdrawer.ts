@@ -1,6 +1,6 @@
 // Has the nodes drop the user's entries that hold what is deleted: docs/spec/messages.md#withdrawing. Any of the user's
 // devices does so when it finds such an entry, so that a crash or a restore only delays it.
-import { CircleKind, CircleRole, type EntryBody } from "../../gen/vivim/v1/circle_pb.js";
+import { CircleKind, CircleRole } from "../../gen/vivim/v1/circle_pb.js";
 import { chunk } from "../bytes.ts";
 import { reasonOf } from "../failures.ts";
 import { isHomeDue, tryAtHome } from "../healing/absent-homes.ts";
@@ -15,15 +15,6 @@ import type { Session } from "./session.ts";
 
 /** A home that has been away for so long is not asked again. */
 const MAX_ABSENCE_MS = 90 * 86_400_000;
-
-/** Notes what an entry of a log says of the user's withdrawals. */
-export function followWithdrawals(session: Session, circle: LocalCircle, body: EntryBody): void {
-  const { content, sender, withdraws } = body;
-  // A device that reads an archive from its creation meets all segments.
-  if (content.case === "create" && content.value.kind === CircleKind.ARCHIVE) circle.state.hasCarriers = true;
-  if (sender !== session.self || withdraws.length === 0) return;
-  session.staging.add((transaction) => removeWithdrawals(transaction, circle.id, withdraws));
-}
 
 /** Withdraws all that is due. Only a failure of the called node is thrown. */
 export async function withdrawDeleted(session: Session): Promise<void> {

@@ -10,7 +10,7 @@ import {
   type SocialMessage,
 } from "../../gen/vivim/v1/message_pb.js";
 import { concat, sha256, toHex, u8, utf8 } from "../../protocol/encoding.ts";
-import type { Verified } from "../circles/payload-reader.ts";
+import type { Verified } from "../circles/entry.ts";
 import { getConversation } from "../circles/roster.ts";
 import { ofCircle } from "./conversation.ts";
 import { nameReaders } from "./readers.ts";

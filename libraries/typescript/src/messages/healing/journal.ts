@@ -6,10 +6,9 @@ import { EMPTY, parse } from "../bytes.ts";
 import { changesRoster, type Entry, isNamed, type Logged } from "../circles/entry.ts";
 import { hashAfter, RosterTree } from "../circles/roster-tree.ts";
 import { getConversation } from "../circles/roster.ts";
-import type { Session } from "../circles/session.ts";
-import type { Database } from "../database.ts";
+import type { Change, Database } from "../database.ts";
 import { findCarried, isErased } from "../events/table.ts";
-import type { Change } from "../store.ts";
+import type { Staging } from "../store.ts";
 import { addToJournal, listLasting } from "../tables/journal.ts";
 import { addWithdrawal } from "../tables/withdrawals.ts";
 
@@ -46,7 +45,7 @@ export class Journal {
   }
 
   /** Stages an entry. An archive is filled again from the events, and a notice is built anew. */
-  async add({ self, staging }: Session, logged: Logged, roster: Roster): Promise<void> {
+  async add({ self, staging }: { self: string; staging: Staging }, logged: Logged, roster: Roster): Promise<void> {
     const { id, body, signed, sequence } = logged;
     if (roster.terms?.kind === CircleKind.ARCHIVE || roster.terms?.kind === CircleKind.NOTICES) return;
     this.#staged.add(toHex(id));

@@ -11,9 +11,8 @@ import {
 } from "../../gen/vivim/v1/circle_pb.js";
 import { Refusal } from "../../node/errors.ts";
 import { randomBytes } from "../bytes.ts";
-import { changesRoster, isNamed, MAX_PREDECESSORS, SALT_BYTES } from "../circles/entry.ts";
+import { changesRoster, isNamed, MAX_PREDECESSORS, SALT_BYTES, type Verified } from "../circles/entry.ts";
 import type { LocalCircle } from "../circles/local-circle.ts";
-import type { Verified } from "../circles/payload-reader.ts";
 import { getShownName, roleOf } from "../circles/roster.ts";
 import type { Session } from "../circles/session.ts";
 import { STORES } from "../database.ts";

@@ -1,8 +1,7 @@
 // The part of idb's stores, indexes and cursors that a device uses.
 import type { Bounds } from "../ranges.ts";
 import { decodeKey, encodeKey, isKey, type KeyPath, readPath, type StoreKey } from "./keys.ts";
-import { decodeValue, encodeValue, type Row, type Selection, type Source } from "./tables.ts";
-import type { Transaction } from "./transaction.ts";
+import { decodeValue, encodeValue, type Layout, type Row, type Selection, type Source, type Tables } from "./tables.ts";
 
 /** One key, a range, or everything. */
 export type Query = StoreKey | Bounds | null | undefined;
@@ -11,16 +10,24 @@ type Direction = "next" | "prev";
 
 type Cursor = { key: StoreKey; primaryKey: StoreKey; value: unknown; update(value: unknown): Promise<StoreKey> };
 
+/** What a store needs of its transaction. */
+type StoreTransaction = {
+  readonly layout: Layout;
+  objectStore(name: string): ObjectStore;
+  read<T>(work: (tables: Tables) => T): Promise<T>;
+  write<T>(work: (tables: Tables) => T): Promise<T>;
+};
+
 function toRange(query: Query): Bounds | undefined {
   return isKey(query) ? { lower: query, upper: query, lowerOpen: false, upperOpen: false } : (query ?? undefined);
 }
 
 /** The reads that stores and indexes share. */
 export class Listing {
-  protected readonly transaction: Transaction;
+  protected readonly transaction: StoreTransaction;
   protected readonly source: Source;
 
-  constructor(transaction: Transaction, source: Source) {
+  constructor(transaction: StoreTransaction, source: Source) {
     this.transaction = transaction;
     this.source = source;
   }
@@ -84,7 +91,7 @@ export class ObjectStore extends Listing {
   readonly keyPath: KeyPath | null;
   readonly #indexes: Record<string, KeyPath>;
 
-  constructor(transaction: Transaction, name: string) {
+  constructor(transaction: StoreTransaction, name: string) {
     super(transaction, { store: name });
     const { keyPath, indexes } = transaction.layout[name]!;
     this.keyPath = keyPath;

@@ -1,4 +1,5 @@
 import { QueryClientProvider } from "@tanstack/react-query";
+import { throwLoadError } from "@vivim/client/internal/node/errors.ts";
 import { retry } from "@vivim/client/internal/node/retry.ts";
 import { createRoot } from "react-dom/client";
 import { App, preloadOnInput } from "./app/App.tsx";
@@ -11,7 +12,6 @@ import { subscribe } from "./device/tabs.ts";
 import { resumeLastChat } from "./install/launch.ts";
 import { watchInstallOffer } from "./install/offer.ts";
 import { keepAppCached } from "./install/updates.ts";
-import { startMessages } from "./messages/summary.ts";
 import { watchChain } from "./node/chain.ts";
 import { endpoint } from "./node/clients.ts";
 import { queryClient } from "./node/query-client.ts";
@@ -19,12 +19,10 @@ import { trackOutbox } from "./outbox/pending.ts";
 import { startResending, startSender } from "./outbox/sender.ts";
 import { recallNames } from "./people/appearance.ts";
 import { learnContacts } from "./people/contacts.ts";
-import { startSync } from "./sync/summary.ts";
 import { ErrorAlert } from "./ui/alert.tsx";
 import { preloadMenus } from "./ui/dropdown-menu.tsx";
 import { Screen } from "./ui/screen.tsx";
 import { Toaster } from "./ui/toast.tsx";
-import { startWebPush } from "./web-push/summary.ts";
 
 const root = createRoot(document.getElementById("root")!);
 
@@ -34,6 +32,13 @@ function showError(title: string, description: string, error: unknown): void {
       <ErrorAlert error={error} />
     </Screen>,
   );
+}
+
+/** Starts the messages, the replica and the pushes. Their code loads apart from the feed, which does not wait. */
+function startBackground(): void {
+  import("./messages/background.ts").then(({ watchMailbox }) => watchMailbox(), throwLoadError).catch(console.warn);
+  import("./sync/background.ts").then(({ watchReplica }) => watchReplica(), throwLoadError).catch(console.warn);
+  import("./web-push/background.ts").then(({ watchPushes }) => watchPushes(), throwLoadError).catch(console.warn);
 }
 
 async function start(): Promise<void> {
@@ -55,9 +60,7 @@ async function start(): Promise<void> {
   // A signed-in person can react and delete while the node is down, and that needs the menus.
   if (getViewer()) preloadMenus();
   if (getViewer()) startResending().catch(console.warn);
-  if (getViewer()) startMessages().catch(console.warn);
-  if (getViewer()) startSync().catch(console.warn);
-  if (getViewer()) startWebPush().catch(console.warn);
+  if (getViewer()) startBackground();
   recallNames();
   if (getViewer()) retry(() => learnContacts(requireSession().did)).catch(console.warn);
   keepAppCached().catch(console.warn);

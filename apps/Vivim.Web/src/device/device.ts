@@ -4,14 +4,13 @@ import { Prover } from "@vivim/client/internal/node/prover.ts";
 import { type Genesis, parseGenesis } from "@vivim/client/internal/protocol/genesis.ts";
 import type { Checkpoint } from "@vivim/client/internal/protocol/mining.ts";
 import { newKey } from "@vivim/client/internal/protocol/signing.ts";
-import { getCheckpointsName, getMessagesName, JOURNAL_NAME } from "@vivim/client/internal/storage/names.ts";
+import { getMessagesName } from "@vivim/client/internal/storage/names.ts";
 import { DURABLE } from "@vivim/client/internal/storage/storage.ts";
 import { repairWebCrypto } from "@vivim/client/internal/storage/webcrypto.ts";
 import type { Entry } from "@vivim/client/internal/transactions/entry.ts";
 import { deleteDB } from "idb";
-import { endWebPush } from "../web-push/summary.ts";
-import { isOfKey, type Joining, openDatabase, type Session, storage } from "./database.ts";
-import { eraseTrace, findTrace, leaveTrace } from "./eviction.ts";
+import { type Joining, openDatabase, type Session, storage } from "./database.ts";
+import { findTrace, leaveTrace } from "./eviction.ts";
 import { guardPageCache } from "./page-cache.ts";
 import { watchPersistence } from "./persistence.ts";
 import { createStore } from "./store.ts";
@@ -113,25 +112,5 @@ export async function eraseUncheckedCode(): Promise<void> {
   // Another tab may just have replaced the key.
   const session = (await store.get("current")) as Session | undefined;
   await Promise.all([session && store.put({ ...session, uncheckedCode: undefined }, "current"), done]);
-  publish("deviceChanged", null);
-}
-
-/** Deletes the key, the pinned chain, the messages, the replica, the journal, the outbox and the drafts, and reloads all tabs. */
-export async function eraseDevice(): Promise<void> {
-  await endWebPush();
-  // An interrupted change of key leaves the databases of two keys.
-  await Promise.all((await indexedDB.databases()).map(({ name = "" }) => isOfKey(name) && deleteDB(name)));
-  await deleteDB(JOURNAL_NAME);
-  if (device.genesis.work) await deleteDB(getCheckpointsName(device.genesis.hash));
-  await eraseJoining();
-  const database = await openDatabase();
-  const names = [...database.objectStoreNames];
-  const transaction = database.transaction(names, "readwrite", DURABLE);
-  await Promise.all([...names.map((name) => transaction.objectStore(name).clear()), transaction.done]);
-  // Giving up an attempt to sign in again does not undo an eviction.
-  if (device.session?.isConfirmed !== false || !findTrace()) {
-    localStorage.clear();
-    eraseTrace();
-  }
   publish("deviceChanged", null);
 }

@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
-import { eraseDevice } from "../device/device.ts";
 import { ConfirmDialog } from "../ui/confirm-dialog.tsx";
+import { eraseDevice } from "./erase.ts";
 import { UnsentWarning } from "./UnsentWarning.tsx";
 
 type Props = { title: string; description: string; confirmLabel: string; onClose: () => void };

@@ -1,7 +1,7 @@
 import { useMutation, useQuery } from "@tanstack/react-query";
 import { type ReactNode, useEffect, useState } from "react";
 import { readJoining } from "../device/device.ts";
-import { captureInvitation } from "../node/residents.ts";
+import { captureInvitation } from "../node/invitation.ts";
 import { prepareAccount } from "./joining.ts";
 import { NameStep } from "./NameStep.tsx";
 import { PendingSession } from "./PendingSession.tsx";

@@ -4,7 +4,9 @@ import { getReason } from "@vivim/client/internal/node/errors.ts";
 import { ResidenceState } from "@vivim/client/protos/residents_pb.js";
 import { type ReactNode, useEffect } from "react";
 import { Link } from "wouter";
-import { forgetInvitation, moveIn, operator, residents } from "../node/residents.ts";
+import { sessionTransport } from "../node/clients.ts";
+import { forgetInvitation, moveIn } from "../node/invitation.ts";
+import { operator, residents } from "../node/residents.ts";
 import { Alert, ErrorAlert } from "../ui/alert.tsx";
 import { Button } from "../ui/button.tsx";
 import { Screen, Waiting } from "../ui/screen.tsx";
@@ -62,7 +64,7 @@ export function RequireWelcome({ invitation, children }: { invitation: string; c
 /** Offers an invitation to somebody who is signed in. */
 export function AcceptInvitation(): ReactNode {
   const residence = useResidence();
-  const accept = useMutation({ mutationFn: moveIn });
+  const accept = useMutation({ mutationFn: () => moveIn(sessionTransport) });
   const isResident = accept.isSuccess || residence.data?.state === ResidenceState.RESIDENT;
   useEffect(() => {
     if (isResident) forgetInvitation();

@@ -1,6 +1,7 @@
 import { proveDevices } from "@vivim/client/internal/keys/devices.ts";
 import { retry } from "@vivim/client/internal/node/retry.ts";
-import { device, eraseDevice, requireSession } from "../device/device.ts";
+import { device, requireSession } from "../device/device.ts";
+import { eraseDevice } from "../identity/erase.ts";
 import { enqueueAndWait } from "../outbox/outbox.ts";
 import { leaveFarewell } from "./farewell.ts";
 

@@ -27,9 +27,3 @@ export async function loadMessageDevice(): Promise<MessageDevice> {
   const { getMessageDevice } = await import("./device.ts").catch(throwLoadError);
   return getMessageDevice();
 }
-
-/** Starts the device. Its code loads apart from the feed, which does not wait for it. */
-export async function startMessages(): Promise<void> {
-  const { watchMailbox } = await import("./background.ts").catch(throwLoadError);
-  watchMailbox();
-}

@@ -32,13 +32,15 @@ import {
   type Report,
   takeEach,
 } from "./files.ts";
-import type { JobInput } from "./jobs.ts";
 import { copyConversations, listAttachments, readMessages } from "./message-copier.ts";
 import { copyNotes, copyThreads } from "./note-copier.ts";
 import { renderPages } from "./pages.ts";
 import { PersonNames } from "./person-names.ts";
 import { copyPeople, copyPosts } from "./public-copier.ts";
 import { FOLDER, TOO_LARGE, ZippedFolder } from "./zip.ts";
+
+/** `withPrivate` has an export write messages and notes unencrypted too. */
+export type ExportInput = { withPrivate?: boolean };
 
 const FORMAT = 1;
 
@@ -53,7 +55,7 @@ const SIGNED_OUT =
   "operator fetches while this one runs";
 
 /** Saves the account as a download, to read and to import. It changes nothing at the operator but for a sync. */
-export async function exportAccount(onProgress: OnProgress, { withPrivate }: JobInput): Promise<Report> {
+export async function exportAccount(onProgress: OnProgress, { withPrivate }: ExportInput): Promise<Report> {
   await requestSync();
   const pins = await unlessSignedOut(listPins());
   const hasAccess = (await unlessSignedOut(syncPreferences(getMessageDevice()))) !== undefined;

@@ -2,14 +2,15 @@
 import { skipToken, useQuery } from "@tanstack/react-query";
 import { throwLoadError } from "@vivim/client/internal/node/errors.ts";
 import { queryClient } from "../node/query-client.ts";
+import type { ExportInput } from "./export.ts";
 import type { Report } from "./files.ts";
-import type { ExportSource } from "./import.ts";
+import type { MoveInput } from "./move.ts";
 
 /** Each runs once at a time in a tab. */
 export type Job = keyof typeof LOADERS;
 
-/** A move may have a `source`. `withPrivate` has an export write messages and notes unencrypted too. */
-export type JobInput = { source?: ExportSource; withPrivate?: boolean };
+/** Each job reads its own part. */
+export type JobInput = MoveInput & ExportInput;
 
 /** It has `progress` while the job runs, and then a report or an error, with the input for another try. */
 export type JobState = { progress?: number; report?: Report; error?: unknown; input?: JobInput };

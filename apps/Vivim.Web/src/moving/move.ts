@@ -14,9 +14,11 @@ import { listEntries } from "../outbox/outbox.ts";
 import { requestSync } from "../sync/background.ts";
 import { storeOperations } from "../sync/logs.ts";
 import { listPins, type OnProgress, type OwnFile, provePublished, type Report, takeEach } from "./files.ts";
-import { type Imported, openExport } from "./import.ts";
-import type { JobInput } from "./jobs.ts";
+import { type ExportSource, type Imported, openExport } from "./import.ts";
 import { closeOffer } from "./offer.ts";
+
+/** `source` is the export that a move brings along. */
+export type MoveInput = { source?: ExportSource };
 
 const WITH_EXPORT =
   "Your messages, blocks, drafts and bookmarks are here as of the export. If you own a circle whose operator is gone, " +
@@ -32,7 +34,7 @@ const WITHOUT_EXPORT =
   "gone and you have none, block people again, and create your missing circles anew.";
 
 /** Moves the mailbox, and has the user's posts and files kept here. Repeating it collects what was missing. */
-export async function moveAccount(onProgress: OnProgress, { source }: JobInput): Promise<Report> {
+export async function moveAccount(onProgress: OnProgress, { source }: MoveInput): Promise<Report> {
   const imported = source && (await openExport(source));
   if (imported?.preferences.length) await syncPreferences(getMessageDevice(), imported.preferences);
   await moveMailbox(getMessageDevice(), imported?.history);

@@ -16,8 +16,8 @@ const retryAsResident: Interceptor = (next) => async (request) => {
     return await next(request);
   } catch (error) {
     if (getReason(error) !== "NOT_A_RESIDENT" || request.stream || request.service.name === "Residents") throw error;
-    const { moveIn } = await import("./residents.ts").catch(throwLoadError);
-    await moveIn();
+    const { moveIn } = await import("./invitation.ts").catch(throwLoadError);
+    await moveIn(sessionTransport);
     return next(request);
   }
 };

@@ -2,7 +2,8 @@ import { Bookmark, BookmarkX } from "lucide-react";
 import type { ReactNode } from "react";
 import { useStore } from "../device/store.ts";
 import { DropdownMenuItem } from "../ui/dropdown-menu.tsx";
-import { bookmarkedPosts, changeBookmark } from "./summary.ts";
+import { changeBookmark } from "./change-bookmark.ts";
+import { bookmarkedPosts } from "./summary.ts";
 
 /** The menu item that adds or removes a post's bookmark. */
 export function BookmarkItem({ post }: { post: string }): ReactNode {

@@ -9,7 +9,7 @@ import { Button } from "../ui/button.tsx";
 import { EmptyState, QueryFallback } from "../ui/list.tsx";
 import { requestSync } from "./background.ts";
 import { type Bookmark, listBookmarks } from "./bookmarks.ts";
-import { changeBookmark } from "./summary.ts";
+import { changeBookmark } from "./change-bookmark.ts";
 
 const PAGE_SIZE = 20;
 

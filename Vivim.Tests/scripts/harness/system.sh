@@ -34,7 +34,7 @@ run_each() {
 
 system_lint() {
   local check
-  for check in shellcheck ruff mypy eslint tsc; do step "$check" 10 Vivim.Tests/scripts/lint/run.sh $check; done
+  for check in shellcheck ruff mypy eslint cycles tsc; do step "$check" 10 Vivim.Tests/scripts/lint/run.sh $check; done
   step "the step runner" 2 Vivim.Tests/scripts/harness/selftest.sh
 }
 

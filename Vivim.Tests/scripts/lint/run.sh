@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# usage: run.sh shellcheck|ruff|mypy|eslint|tsc
+# usage: run.sh shellcheck|ruff|mypy|eslint|cycles|tsc
 # Runs a linter on all scripts, or a type checker on those that are no tests. Exits with 77 if the tool is missing.
 # It leaves out the files in exempt.txt, and those that .gitattributes marks as linguist-generated.
 set -euo pipefail
@@ -85,12 +85,17 @@ case ${1:-} in
     install_packages $lint
     $lint/node_modules/.bin/eslint --config $lint/eslint.config.mjs --max-warnings 0 "${files[@]}"
     ;;
+  cycles)
+    select_files '[cm]?[jt]sx?' node
+    install_packages $lint
+    $lint/node_modules/.bin/depcruise --config $lint/dependency-cruiser.config.mjs "${files[@]}"
+    ;;
   tsc)
     select_files '[cm]?tsx?' tsx "$test_files"
     check_typescript
     ;;
   *)
-    echo "usage: run.sh shellcheck|ruff|mypy|eslint|tsc" >&2
+    echo "usage: run.sh shellcheck|ruff|mypy|eslint|cycles|tsc" >&2
     exit 2
     ;;
 esac

@@ -1,1 +1,0 @@
-import{n}from"./n6fyqm8a-rolldown-runtime.js";import{Cn as e}from"./dafqsn8v-libraries.js";import{t}from"./lwu3fmmd-identity_pb.js";import{Xr as r}from"./e3zair9w-index.js";var i=n({identities:()=>a}),a=e(t,r);export{i as n,a as t};

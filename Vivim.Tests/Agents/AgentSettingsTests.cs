@@ -1,6 +1,7 @@
 using Vivim.Actors.Settings;
 using Vivim.Agents;
 using Vivim.Agents.Catalog;
+using Vivim.Agents.Wiring;
 using Vivim.Protocol.V1;
 using Vivim.Tests.Gateway;
 

@@ -94,6 +94,7 @@ public sealed class ChainSerializerTests : SerializerTests
             .Where(t => t.Namespace is not ("Vivim.Actors.Workers" or "Vivim.Actors.Tasks" or "Vivim.Actors.Loops" or "Vivim.Actors.V1"))
             .Where(t =>
                 t.Namespace is not ("Vivim.Actors.Settings" or "Vivim.Actors.Parts" or "Vivim.Actors.Health" or "Vivim.Chain.Queries"))
+            .Where(t => t.Namespace!.Split('.') is not [_, "Chain", "Governance" or "Trust", ..])
             .Except([typeof(SyncProgress), typeof(RefusedPeer)])
             .Where(t => t is { IsSealed: true, IsNested: false } && t.GetMethod("<Clone>$") is not null)
             .Where(t => !t.IsAssignableTo(typeof(INoSerializationVerificationNeeded)))

@@ -3,7 +3,7 @@ using Vivim.Cli.Keys;
 using Vivim.Tests.Gateway;
 using Vivim.Tests.Gateway.Content;
 
-namespace Vivim.Tests.Cli;
+namespace Vivim.Tests.Cli.Commands;
 
 [SoakTest(SoakPart.Crashes)]
 public sealed class ChainStallTests

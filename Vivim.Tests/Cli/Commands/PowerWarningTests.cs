@@ -6,7 +6,7 @@ using Vivim.Protocol.Keys;
 using Vivim.Tests.Gateway;
 using Vivim.Tests.Ledger;
 
-namespace Vivim.Tests.Cli;
+namespace Vivim.Tests.Cli.Commands;
 
 [SystemTest(SystemPart.Node)]
 public sealed class PowerWarningTests : IDisposable

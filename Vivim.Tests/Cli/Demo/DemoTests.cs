@@ -2,7 +2,7 @@ using Vivim.Cli;
 using Vivim.Cli.Demo;
 using Vivim.Tests.Gateway;
 
-namespace Vivim.Tests.Cli;
+namespace Vivim.Tests.Cli.Demo;
 
 /// <summary>The demonstration, with its own node.</summary>
 [SoakTest(SoakPart.Nodes)]

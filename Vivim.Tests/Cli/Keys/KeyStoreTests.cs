@@ -2,7 +2,7 @@ using Vivim.Cli.Keys;
 using Vivim.Cli.Output;
 using Vivim.Protocol.Keys;
 
-namespace Vivim.Tests.Cli;
+namespace Vivim.Tests.Cli.Keys;
 
 public sealed class KeyStoreTests : IDisposable
 {

@@ -1,6 +1,6 @@
 using Vivim.Cli.Load;
 
-namespace Vivim.Tests.Cli;
+namespace Vivim.Tests.Cli.Load;
 
 public sealed class GraphFileTests
 {

@@ -2,7 +2,7 @@ using System.IO.Compression;
 using System.Text;
 using Vivim.Cli.Load;
 
-namespace Vivim.Tests.Cli;
+namespace Vivim.Tests.Cli.Load;
 
 /// <summary>Edge lists in the layouts that other programs export.</summary>
 public sealed class GraphFormatTests

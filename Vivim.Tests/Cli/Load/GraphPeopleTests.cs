@@ -3,7 +3,7 @@ using System.Text;
 using Vivim.Cli.Load;
 using Vivim.Protocol.Keys;
 
-namespace Vivim.Tests.Cli;
+namespace Vivim.Tests.Cli.Load;
 
 public sealed class GraphPeopleTests
 {

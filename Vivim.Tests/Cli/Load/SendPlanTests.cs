@@ -3,7 +3,7 @@ using FsCheck.Fluent;
 using Vivim.Cli.Load;
 using Vivim.Protocol;
 
-namespace Vivim.Tests.Cli;
+namespace Vivim.Tests.Cli.Load;
 
 public sealed class SendPlanTests
 {

@@ -2,7 +2,7 @@ using FsCheck;
 using FsCheck.Fluent;
 using Vivim.Cli.Load;
 
-namespace Vivim.Tests.Cli;
+namespace Vivim.Tests.Cli.Load;
 
 public sealed class SmallWorldGraphTests
 {

@@ -3,7 +3,7 @@ using Vivim.Cli;
 using Vivim.Cli.Keys;
 using Vivim.Cli.Output;
 
-namespace Vivim.Tests.Cli;
+namespace Vivim.Tests.Cli.Usage;
 
 /// <summary>Slips on the command line, and what people read in the terminal. Nothing here needs a node.</summary>
 public sealed class UsageTests : IDisposable

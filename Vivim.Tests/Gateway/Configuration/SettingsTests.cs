@@ -12,6 +12,7 @@ using Vivim.Agents.Grants;
 using Vivim.Agents.Health;
 using Vivim.Agents.Moderation;
 using Vivim.Agents.Reputation;
+using Vivim.Agents.Wiring;
 using Vivim.Chain.Governance.Workers;
 using Vivim.Chain.Hosting;
 using Vivim.Chain.Trust;

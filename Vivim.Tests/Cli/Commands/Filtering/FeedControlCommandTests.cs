@@ -1,6 +1,6 @@
 using Vivim.Tests.Social.Replicas;
 
-namespace Vivim.Tests.Cli;
+namespace Vivim.Tests.Cli.Commands.Filtering;
 
 /// <summary>Reposts, warnings, muted words, the control of threads and stolen keys, by the command line at two operators.</summary>
 [SystemTest(SystemPart.Node)]

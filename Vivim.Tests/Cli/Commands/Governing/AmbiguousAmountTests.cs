@@ -2,7 +2,7 @@ using Vivim.Cli;
 using Vivim.Cli.Commands.Governing;
 using Vivim.Cli.Keys;
 
-namespace Vivim.Tests.Cli;
+namespace Vivim.Tests.Cli.Commands.Governing;
 
 /// <summary>Which amounts of a command line are questioned.</summary>
 public sealed class AmbiguousAmountTests

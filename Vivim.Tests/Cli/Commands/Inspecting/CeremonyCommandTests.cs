@@ -8,7 +8,7 @@ using Vivim.Protocol.Peers;
 using Vivim.Tests.Gateway;
 using Vivim.Tests.Gateway.Content;
 
-namespace Vivim.Tests.Cli;
+namespace Vivim.Tests.Cli.Commands.Inspecting;
 
 /// <summary>Operators found a network with the command line, and their nodes start on the result.</summary>
 [Collection(ClusterCollection.Name)]

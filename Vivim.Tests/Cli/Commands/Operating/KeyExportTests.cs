@@ -8,7 +8,7 @@ using Vivim.Storage.Backups;
 using Vivim.Storage.Networks;
 using Vivim.Tests.Storage;
 
-namespace Vivim.Tests.Cli;
+namespace Vivim.Tests.Cli.Commands.Operating;
 
 /// <summary>Exports and restores of a node's keys, on real files.</summary>
 [UnsupportedOSPlatform("windows")]

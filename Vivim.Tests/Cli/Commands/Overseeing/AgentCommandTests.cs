@@ -6,7 +6,7 @@ using Vivim.Tests.Gateway;
 using Vivim.Tests.Gateway.Content;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Tests.Cli;
+namespace Vivim.Tests.Cli.Commands.Overseeing;
 
 [SoakTest(SoakPart.Nodes)]
 public sealed class AgentCommandTests : IDisposable

@@ -2,7 +2,7 @@ using Vivim.Cli.Commands;
 using Vivim.Cli.Commands.Overseeing;
 using Vivim.Cli.Output;
 
-namespace Vivim.Tests.Cli;
+namespace Vivim.Tests.Cli.Commands.Overseeing;
 
 public sealed class PromptFileTests : IDisposable
 {

@@ -5,7 +5,7 @@ using Vivim.Protocol.Transactions;
 using Vivim.Tests.Gateway;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Tests.Cli;
+namespace Vivim.Tests.Cli.Commands.Starting;
 
 /// <summary>Rotation, recovery and devices, by the command line against a real node.</summary>
 [SystemTest(SystemPart.Node)]

@@ -3,7 +3,7 @@ using Vivim.Cli.Commands.Syncing;
 using Vivim.Cli.Output;
 using Vivim.Protocol.Content;
 
-namespace Vivim.Tests.Cli;
+namespace Vivim.Tests.Cli.Commands.Syncing;
 
 /// <summary>Where an export is written, and where an import finds it.</summary>
 public sealed class ExportFolderTests : IDisposable

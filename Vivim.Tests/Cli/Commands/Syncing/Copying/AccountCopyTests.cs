@@ -8,7 +8,7 @@ using Vivim.Cli.Commands.Syncing.Copying;
 using Vivim.Devices.Transfer;
 using V1 = Vivim.Protocol.V1;
 
-namespace Vivim.Tests.Cli;
+namespace Vivim.Tests.Cli.Commands.Syncing.Copying;
 
 /// <summary>The pages and the file names of an export. The web app's export.test.ts checks its own against the vectors.</summary>
 public sealed partial class AccountCopyTests

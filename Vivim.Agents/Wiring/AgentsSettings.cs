@@ -3,7 +3,7 @@ using Vivim.Agents.Archive;
 using Vivim.Agents.Catalog;
 using Vivim.Agents.Definitions;
 
-namespace Vivim.Agents;
+namespace Vivim.Agents.Wiring;
 
 /// <summary>The sections <c>agents</c> and <c>decision-log</c> of a node's settings.</summary>
 internal sealed record AgentsSettings(

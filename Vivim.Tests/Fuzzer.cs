@@ -3,7 +3,8 @@ using System.Diagnostics;
 namespace Vivim.Tests;
 
 /// <summary>
-/// Replays the corpus in Vivim.Tests/fixtures/corpus. With FUZZ_SECONDS set, it also mutates the corpus for that long on a thread per decoder.
+/// Replays the corpus in Vivim.Tests/fixtures/corpus.
+/// With FUZZ_SECONDS set, it also mutates the corpus for that long on a thread per decoder.
 /// It then adds each input that ends in a new way.
 /// </summary>
 /// <param name="refusalOf">Names a documented refusal, without its variable parts. Returns null for any other exception.</param>

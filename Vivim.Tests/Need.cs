@@ -35,7 +35,8 @@ internal static class Need
         Assert.SkipUnless(Directory.Exists($"/usr/lib/python3/dist-packages/{name}"), $"it needs Debian's python3-{name}");
 
     /// <summary>For the scripts of <see cref="Interop"/>.</summary>
-    public static void NodeJs() => Assert.SkipUnless(File.Exists(Interop.Node), "it needs Node.js: run Vivim.Tests/scripts/interop/install.sh");
+    public static void NodeJs() =>
+        Assert.SkipUnless(File.Exists(Interop.Node), "it needs Node.js: run Vivim.Tests/scripts/interop/install.sh");
 
     /// <summary>For scripts that also run code of the TypeScript library.</summary>
     public static void ClientLibrary() => Assert.SkipUnless(

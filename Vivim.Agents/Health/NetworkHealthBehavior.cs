@@ -1,17 +1,10 @@
 using System.Text.Json;
 using Microsoft.Extensions.Logging;
-using Vivim.Actors.Health;
-using Vivim.Actors.Messaging;
-using Vivim.Actors.Parts;
 using Vivim.Actors.Settings;
-using Vivim.Actors.Workers;
 using Vivim.Agents.Ai.Tools;
 using Vivim.Agents.Behaviors;
-using Vivim.Chain.Queries;
 using Vivim.Protocol;
 using Vivim.Protocol.Errors;
-using Vivim.Social.Messaging.Queries;
-using Vivim.Transport.Queries;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Agents.Health;

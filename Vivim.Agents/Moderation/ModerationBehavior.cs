@@ -1,6 +1,4 @@
 using Microsoft.Extensions.AI;
-using Microsoft.Extensions.Logging;
-using Vivim.Actors.Parts;
 using Vivim.Agents.Accounts;
 using Vivim.Agents.Ai.Embeddings;
 using Vivim.Agents.Ai.Tools;

@@ -1,13 +1,7 @@
-using Microsoft.Extensions.Logging;
-using Vivim.Actors.Parts;
-using Vivim.Actors.Residents;
-using Vivim.Agents.Accounts;
-using Vivim.Agents.Runtime;
 using Vivim.Chain.Queries;
 using Vivim.Chain.Trust.Queries;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
-using Vivim.Social.Feeds;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Agents.Reputation;

@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
 using Json.Schema;
 using Vivim.Agents.Ai.Tools;
-using Vivim.Agents.Grants;
 using Vivim.Chain.Queries;
 using Vivim.Protocol.Errors;
 using Vivim.Social.Feeds;

@@ -1,4 +1,3 @@
-using Vivim.Agents.Grants;
 using Vivim.Social.Feeds;
 
 namespace Vivim.Agents.SocialTools;

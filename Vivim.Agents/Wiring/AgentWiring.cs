@@ -4,7 +4,6 @@ using Microsoft.Extensions.Logging;
 using Vivim.Actors.Messaging;
 using Vivim.Actors.Parts;
 using Vivim.Actors.Sharding;
-using Vivim.Agents.Ai.Calls;
 using Vivim.Agents.Ai.Secrets;
 using Vivim.Agents.Archive;
 using Vivim.Agents.Auditing;

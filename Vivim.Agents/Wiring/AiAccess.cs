@@ -1,5 +1,4 @@
 using Vivim.Agents.Ai.Budgets;
-using Vivim.Agents.Ai.Calls;
 using Vivim.Agents.Ai.Keys;
 using Vivim.Agents.Ai.Tools;
 using Vivim.Agents.Ai.Turns;

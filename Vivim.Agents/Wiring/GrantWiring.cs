@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Vivim.Actors.Messaging;
 using Vivim.Actors.Parts;
-using Vivim.Agents.Ai.Calls;
 using Vivim.Agents.Ai.Turns;
 using Vivim.Agents.Ai.Workers;
 using Vivim.Agents.Grants;

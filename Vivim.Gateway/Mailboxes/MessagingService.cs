@@ -4,7 +4,6 @@ using Vivim.Actors.Parts;
 using Vivim.Gateway.Callers;
 using Vivim.Gateway.Rpc;
 using Vivim.Protocol.Circles;
-using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
 using Vivim.Social.Feeds;
 using Vivim.Social.Messaging.Calls;

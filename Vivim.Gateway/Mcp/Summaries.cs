@@ -2,7 +2,6 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using ModelContextProtocol.Protocol;
 using ModelContextProtocol.Server;
-using Vivim.Agents.Grants;
 using Vivim.Agents.SocialTools;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;

@@ -1,13 +1,9 @@
 using Grpc.Core;
-using Microsoft.AspNetCore.Mvc;
 using Vivim.Actors.Admissions;
 using Vivim.Actors.Parts;
-using Vivim.Actors.Residents;
 using Vivim.Gateway.Callers;
 using Vivim.Gateway.Content;
 using Vivim.Gateway.Rpc;
-using Vivim.Protocol.Errors;
-using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 using Vivim.Social.Moderation.Reports;
 using Vivim.Social.Moderation.Review;

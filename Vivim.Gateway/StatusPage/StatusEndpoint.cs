@@ -1,6 +1,5 @@
 using Microsoft.AspNetCore.Http.HttpResults;
 using Vivim.Actors.Parts;
-using Vivim.Agents.Ai.Keys;
 using Vivim.Chain.Queries;
 using Vivim.Gateway.Callers;
 using Vivim.Gateway.Clustering;

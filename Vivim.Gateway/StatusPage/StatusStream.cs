@@ -5,7 +5,6 @@ using System.Text.Json;
 using System.Threading.Channels;
 using Akka.Actor;
 using Vivim.Actors.Supervision;
-using Vivim.Agents.Ai.Keys;
 using Vivim.Chain.Queries;
 using Vivim.Gateway.Clustering;
 using Vivim.Protocol;

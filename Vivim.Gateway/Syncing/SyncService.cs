@@ -3,7 +3,6 @@ using Microsoft.AspNetCore.Mvc;
 using Vivim.Actors.Parts;
 using Vivim.Gateway.Callers;
 using Vivim.Gateway.Rpc;
-using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
 using Vivim.Social.Replicas.Logs;
 using Vivim.Sync.Logs;

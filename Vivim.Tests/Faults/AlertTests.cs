@@ -1,14 +1,16 @@
 using System.Text.RegularExpressions;
 using Vivim.Client;
 using Vivim.Faults.Alerts;
-using Vivim.Faults.Postgres;
 using Vivim.Faults.Processes;
 using Vivim.Faults.Table;
 using Vivim.Tests.Gateway;
 
 namespace Vivim.Tests.Faults;
 
-/// <summary>The alerts as a real Prometheus evaluates them. <c>Vivim.Tests/scripts/faults.sh alerts</c> makes the longer outages.</summary>
+/// <summary>
+/// The alerts as a real Prometheus evaluates them.
+/// <c>Vivim.Tests/scripts/faults.sh alerts</c> makes the longer outages.
+/// </summary>
 [Collection(ClusterCollection.Name)]
 [SoakTest(SoakPart.Clusters)]
 public sealed class AlertTests(ITestOutputHelper output)

@@ -4,7 +4,8 @@ using Vivim.Tests.Gateway;
 namespace Vivim.Tests.Faults;
 
 /// <summary>
-/// Runs some faults of Vivim.Tests/scripts/faults.sh on four real nodes. No acknowledged transaction may be lost, doubled or contradicted.
+/// Runs some faults of Vivim.Tests/scripts/faults.sh on four real nodes.
+/// No acknowledged transaction may be lost, doubled or contradicted.
 /// </summary>
 [Collection(ClusterCollection.Name)]
 [SoakTest(SoakPart.Clusters)]

@@ -1,6 +1,4 @@
 using System.Net;
-using Vivim.Client;
-using Vivim.Devices;
 using Vivim.Faults.Network;
 using Vivim.Faults.Postgres;
 using Vivim.Faults.Processes;

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Vivim.Faults.Cluster;
-using Vivim.Faults.Network;
 using Vivim.Faults.Processes;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Keys;

@@ -3,7 +3,6 @@ using Vivim.Client;
 using Vivim.Devices;
 using Vivim.Devices.Events;
 using Vivim.Protocol;
-using Vivim.Protocol.Content;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 using Vivim.Tests.Social.Messaging;

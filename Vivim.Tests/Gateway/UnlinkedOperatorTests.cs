@@ -1,8 +1,5 @@
 using System.Net;
-using Vivim.Client;
-using Vivim.Faults.Cluster;
 using Vivim.Faults.Network;
-using Vivim.Protocol.Content;
 using Vivim.Tests.Social.Messaging;
 using Vivim.Transport.Overlays;
 using Vivim.Transport.Queries;

@@ -1,6 +1,5 @@
 using Vivim.Client;
 using Vivim.Protocol.Errors;
-using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 using Vivim.Social.Replicas.Logs;
 using Vivim.Storage.Tables;

@@ -8,7 +8,6 @@ using Vivim.Tests.Gateway;
 using Vivim.Tests.Social.Messaging;
 using Vivim.Transport.Addressing;
 using Vivim.Transport.Connections;
-using Vivim.Transport.Libp2p;
 using Vivim.Transport.Queries;
 using Vivim.Transport.Workers;
 using V1 = Vivim.Protocol.V1;

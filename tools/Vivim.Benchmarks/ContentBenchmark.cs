@@ -17,7 +17,10 @@ namespace Vivim.Benchmarks;
 /// What `-- content` prints. Rates and ratios are medians of the rounds, each of which measures the node and the bare server.
 /// </summary>
 /// <param name="BareCpuSecondsPerGibIn">What receiving, writing and syncing alone cost. The bare server hashes nothing.</param>
-/// <param name="ImporterCpuSecondsPerGib">Null if Vivim.Tests/scripts/interop is not installed. The CIDs of node and importer are compared.</param>
+/// <param name="ImporterCpuSecondsPerGib">
+/// Null if Vivim.Tests/scripts/interop is not installed.
+/// The CIDs of node and importer are compared.
+/// </param>
 /// <param name="RssAfterWarmUpMb">After 64 MiB in each direction.</param>
 internal sealed record ContentReport(
     double InMibPerSecond,

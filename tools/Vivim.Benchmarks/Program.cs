@@ -94,7 +94,8 @@ object? report = args switch
 if (report is null)
 {
     await Console.Error.WriteLineAsync(
-        "usage: dotnet run -c Release --project tools/Vivim.Benchmarks -- chain [PER-SECOND]|consensus|cluster [PER-SECOND]|operators|web-streams|"
+        "usage: dotnet run -c Release --project tools/Vivim.Benchmarks -- "
+        + "chain [PER-SECOND]|consensus|cluster [PER-SECOND]|operators|web-streams|"
         + "agents|chat [first-token|offline]|community GRAPH-FILE [FOLDER-TO-KEEP [PEOPLE]]|load [cluster]|pages|"
         + "checksums|gossip|mcp|messages [stored|receipts]|reach|sync|work|state [KEYS]|upgrade RELEASE-FOLDER GRAPH-FILE|"
         + "moderation TEXTS-FOLDER [HARMLESS-FILE...]|train TEXTS-FOLDER OUTPUT-FILE [MODEL-FOLDER]|"

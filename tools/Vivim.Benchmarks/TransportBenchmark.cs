@@ -93,7 +93,11 @@ internal static class TransportBenchmark
 
     public static async Task<WebSocketReport> RunWebSocket()
     {
-        if (!File.Exists(Node)) throw new FileNotFoundException("run Vivim.Tests/scripts/interop/install.sh, and start in the repository's root", Node);
+        if (!File.Exists(Node))
+        {
+            throw new FileNotFoundException("run Vivim.Tests/scripts/interop/install.sh, and start in the repository's root", Node);
+        }
+
         var memory = await MeasureMemory(WebSocket);
         using var rivals = await Rivals.Start(WebSocket);
         var rounds = await rivals.MeasureRounds();

@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Logging;
-using Vivim.Actors.Loops;
 using Vivim.Agents.Ai.Stores;
 using Vivim.Agents.Forms.V1;
 using V1 = Vivim.Protocol.V1;

@@ -1,4 +1,3 @@
-using System.Text;
 using Microsoft.Extensions.AI;
 using Vivim.Agents.Ai.Calls;
 using Vivim.Agents.Ai.Prices;

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Google.Protobuf;
 using Vivim.Actors.Settings;
 using Vivim.Agents.Ai.Providers;
 using Vivim.Agents.Ai.Wire;

@@ -1,7 +1,6 @@
 using Google.Protobuf;
 using Microsoft.Extensions.AI;
 using Vivim.Actors.Tasks;
-using Vivim.Agents.Ai.Keys;
 using Vivim.Agents.Ai.Settings;
 using Vivim.Agents.Ai.Tools;
 using Vivim.Agents.Ai.Turns;

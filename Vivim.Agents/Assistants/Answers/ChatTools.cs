@@ -4,7 +4,6 @@ using Microsoft.Extensions.AI;
 using Vivim.Agents.Ai.Turns;
 using Vivim.Agents.Ai.Workers;
 using Vivim.Agents.Assistants.V1;
-using Vivim.Agents.Grants;
 using Vivim.Agents.SocialTools;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;

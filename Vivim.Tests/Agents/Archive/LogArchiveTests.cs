@@ -6,7 +6,6 @@ using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 using Vivim.Storage.Backups;
 using Vivim.Storage.Tables;
-using Vivim.Tests.Agents.Ai.Tools;
 using Vivim.Tests.Gateway;
 using Vivim.Tests.Gateway.Content;
 

@@ -1,4 +1,3 @@
-using Vivim.Client;
 using Vivim.Faults.Providers;
 using Vivim.Protocol.V1;
 

@@ -10,7 +10,6 @@ using Vivim.Agents.Runtime;
 using Vivim.Client;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
-using Vivim.Tests.Agents.Ai.Tools;
 
 namespace Vivim.Tests.Agents.Coordination;
 

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Vivim.Actors.Workers;
 using Vivim.Agents.Health;
 using Vivim.Chain.Queries;

@@ -4,7 +4,6 @@ using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 using Vivim.Storage.Backups;
 using Vivim.Storage.Sqlite;
-using Vivim.Tests.Agents.Ai.Tools;
 using Vivim.Tests.Cli;
 using Vivim.Tests.Gateway;
 

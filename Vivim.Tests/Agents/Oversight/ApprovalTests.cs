@@ -2,7 +2,6 @@ using Vivim.Agents.Decisions;
 using Vivim.Agents.Runtime;
 using Vivim.Client;
 using Vivim.Protocol.V1;
-using Vivim.Tests.Agents.Ai.Tools;
 
 namespace Vivim.Tests.Agents.Oversight;
 

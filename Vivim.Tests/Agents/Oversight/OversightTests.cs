@@ -6,7 +6,6 @@ using Vivim.Agents.Runtime;
 using Vivim.Client;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.V1;
-using Vivim.Tests.Agents.Ai.Tools;
 
 namespace Vivim.Tests.Agents.Oversight;
 

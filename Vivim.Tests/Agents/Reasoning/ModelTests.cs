@@ -1,7 +1,6 @@
 using Vivim.Client;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
-using Vivim.Tests.Agents.Ai.Tools;
 
 namespace Vivim.Tests.Agents.Reasoning;
 

@@ -1,6 +1,5 @@
 using Vivim.Cli;
 using Vivim.Cli.Demo;
-using Vivim.Tests.Gateway;
 
 namespace Vivim.Tests.Cli.Demo;
 

@@ -3,7 +3,6 @@ using Vivim.Actors.Workers;
 using Vivim.Agents.Ai.Prices;
 using Vivim.Faults.Providers;
 using Vivim.Protocol.Keys;
-using Vivim.Tests.Agents.Ai.Tools;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Tests.Gateway.Ai;

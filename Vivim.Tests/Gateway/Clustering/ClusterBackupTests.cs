@@ -2,7 +2,6 @@ using Vivim.Faults.Network;
 using Vivim.Faults.Postgres;
 using Vivim.Storage.Backups;
 using Vivim.Tests.Cli;
-using Vivim.Tests.Gateway.Content;
 using Vivim.Tests.Social.Moderation;
 
 namespace Vivim.Tests.Gateway.Clustering;

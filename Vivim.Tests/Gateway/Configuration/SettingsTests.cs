@@ -5,7 +5,6 @@ using Akka.Configuration;
 using Akka.Configuration.Hocon;
 using Vivim.Actors.Disks;
 using Vivim.Actors.Settings;
-using Vivim.Agents;
 using Vivim.Agents.Ai.Settings;
 using Vivim.Agents.Assistants.Settings;
 using Vivim.Agents.Grants;

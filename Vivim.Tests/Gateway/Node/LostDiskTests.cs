@@ -3,7 +3,6 @@ using Vivim.Protocol;
 using Vivim.Protocol.Genesis;
 using Vivim.Storage.Backups;
 using Vivim.Tests.Cli;
-using Vivim.Tests.Gateway.Content;
 using Vivim.Tests.Social.Moderation;
 
 namespace Vivim.Tests.Gateway.Node;

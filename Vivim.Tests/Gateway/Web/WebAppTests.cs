@@ -9,7 +9,10 @@ using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Tests.Gateway.Web;
 
-/// <summary>What the HTTP port does for browsers, and against the pages of other sites. apps/Vivim.Web/tests has the real browsers.</summary>
+/// <summary>
+/// What the HTTP port does for browsers, and against the pages of other sites.
+/// apps/Vivim.Web/tests has the real browsers.
+/// </summary>
 [SystemTest(SystemPart.Web)]
 public sealed class WebAppTests(WebAppTests.Node node) : IClassFixture<WebAppTests.Node>
 {

@@ -2,7 +2,6 @@ using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Vivim.Actors.Workers;
 using Vivim.Chain.StateSync;
-using Vivim.Client;
 using Vivim.Faults.Network;
 using Vivim.Protocol.Keys;
 using Vivim.Social.Content;

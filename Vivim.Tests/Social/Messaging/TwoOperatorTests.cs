@@ -2,7 +2,6 @@ using Vivim.Client;
 using Vivim.Devices.Circles;
 using Vivim.Devices.Events;
 using Vivim.Faults.Network;
-using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 using Vivim.Tests.Gateway;
 

@@ -1,7 +1,4 @@
-using Google.Protobuf;
-using Vivim.Client;
 using Vivim.Faults.Network;
-using Vivim.Protocol.Content;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.V1;
 using Vivim.Tests.Gateway;

@@ -1,7 +1,3 @@
-using Google.Protobuf;
-using Vivim.Client;
-using Vivim.Protocol.Content;
-using Vivim.Protocol.V1;
 using Vivim.Storage.Backups;
 
 namespace Vivim.Tests.Social.Moderation;

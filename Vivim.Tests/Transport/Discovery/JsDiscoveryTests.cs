@@ -2,7 +2,6 @@ using Vivim.Faults.Peers;
 using Vivim.Faults.Processes;
 using Vivim.Protocol.Peers;
 using Vivim.Tests.Transport.Gossip;
-using Vivim.Transport;
 using Vivim.Transport.Connections;
 using Vivim.Transport.Nat;
 using Vivim.Transport.Overlays;

@@ -25,7 +25,8 @@ install_for() {
       ;;
     mcp)
       install_web
-      prepare "install MCP's clients, Inspector and conformance runner" 10 run_web_tool tools/build/npm-install.sh Vivim.Tests/scripts/interop/mcp
+      prepare "install MCP's clients, Inspector and conformance runner" 10 \
+        run_web_tool tools/build/npm-install.sh Vivim.Tests/scripts/interop/mcp
       ;;
     chat | sdk) install_web ;;
     web)

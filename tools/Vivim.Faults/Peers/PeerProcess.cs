@@ -5,7 +5,10 @@ using Vivim.Faults.Processes;
 
 namespace Vivim.Faults.Peers;
 
-/// <summary>A libp2p peer in its own process, which takes commands as lines of JSON. Vivim.Tests/scripts/interop/libp2p.mjs defines them.</summary>
+/// <summary>
+/// A libp2p peer in its own process, which takes commands as lines of JSON.
+/// Vivim.Tests/scripts/interop/libp2p.mjs defines them.
+/// </summary>
 internal sealed class PeerProcess : IDisposable
 {
     /// <summary>Generous: it only bounds a failure.</summary>

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Vivim.Cli.Commands;
 using Vivim.Cli.Commands.Overseeing;
 using Vivim.Cli.Output;
 using Vivim.Tests.Gateway;

@@ -1,4 +1,3 @@
-using Vivim.Cli.Commands;
 using Vivim.Cli.Commands.Overseeing;
 using Vivim.Cli.Output;
 

@@ -2,7 +2,6 @@ using System.Text.Json;
 using Vivim.Cli.Keys;
 using Vivim.Client;
 using Vivim.Protocol.Transactions;
-using Vivim.Tests.Gateway;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Tests.Cli.Commands.Starting;

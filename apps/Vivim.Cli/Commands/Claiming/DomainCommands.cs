@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Vivim.Cli.Commands.Inspecting;
 using Vivim.Cli.Commands.Starting;
 using Vivim.Cli.Output;
 using Vivim.Protocol;

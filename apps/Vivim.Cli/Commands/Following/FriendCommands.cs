@@ -3,7 +3,6 @@ using Vivim.Cli.Commands.Starting;
 using Vivim.Cli.Commands.Talking;
 using Vivim.Cli.Keys;
 using Vivim.Cli.Output;
-using Vivim.Client;
 using Vivim.Protocol;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.Keys;

@@ -1,8 +1,6 @@
 using System.CommandLine;
 using Vivim.Cli.Keys;
 using Vivim.Cli.Output;
-using Vivim.Client;
-using Vivim.Protocol.Errors;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands.Following;

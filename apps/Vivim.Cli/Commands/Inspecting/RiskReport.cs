@@ -1,6 +1,5 @@
 using Vivim.Cli.Output;
 using Vivim.Client;
-using Vivim.Protocol.Errors;
 
 namespace Vivim.Cli.Commands.Inspecting;
 

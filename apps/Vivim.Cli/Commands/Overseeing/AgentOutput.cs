@@ -1,5 +1,4 @@
 using Vivim.Cli.Output;
-using Vivim.Protocol;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands.Overseeing;

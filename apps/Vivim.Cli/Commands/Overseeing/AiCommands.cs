@@ -1,7 +1,6 @@
 using System.CommandLine;
 using Vivim.Cli.Output;
 using Vivim.Client;
-using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 using V1 = Vivim.Protocol.V1;
 

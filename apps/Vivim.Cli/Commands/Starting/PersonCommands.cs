@@ -1,9 +1,7 @@
 using System.CommandLine;
 using Vivim.Cli.Commands.Inspecting;
-using Vivim.Cli.Keys;
 using Vivim.Cli.Output;
 using Vivim.Client;
-using Vivim.Protocol;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using Vivim.Cli.Commands.Talking;
 using Vivim.Cli.Output;
-using Vivim.Protocol.Keys;
 using Vivim.Sync.Compaction;
 
 namespace Vivim.Cli.Commands.Syncing;

@@ -1,4 +1,3 @@
-using Vivim.Cli.Output;
 using Vivim.Client;
 using Vivim.Devices;
 using Vivim.Devices.Circles;

@@ -1,11 +1,9 @@
 using System.CommandLine;
 using Vivim.Cli.Output;
-using Vivim.Client;
 using Vivim.Devices;
 using Vivim.Devices.Circles;
 using Vivim.Devices.Events;
 using Vivim.Protocol;
-using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using V1 = Vivim.Protocol.V1;
 

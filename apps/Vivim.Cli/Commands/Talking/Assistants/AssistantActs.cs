@@ -7,7 +7,6 @@ using Vivim.Protocol;
 using Vivim.Protocol.Circles;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Media;
-using Vivim.Protocol.State;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Cli.Commands.Talking.Assistants;

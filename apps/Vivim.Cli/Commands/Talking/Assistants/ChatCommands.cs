@@ -1,7 +1,6 @@
 using System.CommandLine;
 using Vivim.Cli.Commands.Starting;
 using Vivim.Cli.Output;
-using Vivim.Cli.Usage;
 using Vivim.Client;
 using V1 = Vivim.Protocol.V1;
 

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Vivim.Cli.Output;
-using Vivim.Cli.Usage;
 using Vivim.Devices;
 using Vivim.Devices.Threads;
 using V1 = Vivim.Protocol.V1;

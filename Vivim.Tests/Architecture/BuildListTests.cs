@@ -8,6 +8,9 @@ public sealed class BuildListTests
 {
     private static readonly string[] ImageProjects = [.. ListProjects("Vivim.Gateway").Union(ListProjects("Vivim.Cli"))];
 
+    private static readonly string[] RootBuildFiles =
+        [.. Directory.GetFiles(Repository.Root, "*.props").Select(file => Path.GetFileName(file))];
+
     [Fact]
     public void The_image_restores_every_project_of_its_programs()
     {
@@ -20,19 +23,25 @@ public sealed class BuildListTests
     }
 
     [Fact]
+    public void The_image_has_every_imported_build_file_when_it_restores()
+    {
+        var copied = File.ReadLines(Repository.PathOf("Dockerfile"))
+            .TakeWhile(line => !line.StartsWith("RUN dotnet restore", StringComparison.Ordinal))
+            .Where(line => line.StartsWith("COPY ", StringComparison.Ordinal))
+            .SelectMany(line => line.Split(' ')[1..^1])
+            .ToList();
+        var imported = ListOutsideFiles("Project").Concat(RootBuildFiles);
+
+        Assert.All(imported, path => Assert.Contains(copied, source => path.StartsWith(source, StringComparison.Ordinal)));
+    }
+
+    [Fact]
     public void The_image_gets_every_build_file_and_every_file_that_a_project_takes_from_outside()
     {
-        var buildFiles = Directory.GetFiles(Repository.Root, "*.props").Select(file => Path.GetFileName(file)).ToList();
-        var included =
-            from project in ImageProjects
-            from path in XDocument.Load(Repository.PathOfProject(project)).Descendants().Attributes()
-            where path.Name.LocalName is "Include" or "Project" && path.Value.StartsWith("../", StringComparison.Ordinal)
-            select Path.GetRelativePath(Repository.Root, Repository.PathOf(Repository.ProjectFolders[project], path.Value));
         var sent = File.ReadLines(Repository.PathOf(".dockerignore")).Where(line => line.StartsWith('!')).ToList();
 
-        Assert.Empty(buildFiles.Except(File.ReadAllText(Repository.PathOf("Dockerfile")).Split(' ')));
         Assert.All(
-            buildFiles.Concat(included),
+            RootBuildFiles.Concat(ListOutsideFiles("Project")).Concat(ListOutsideFiles("Include")),
             path => Assert.Contains(sent, line => path.StartsWith(line[1..].TrimEnd('*'), StringComparison.Ordinal)));
     }
 
@@ -50,6 +59,13 @@ public sealed class BuildListTests
 
         string ReadList(string name) => launcher.Split($"\n{name}=(")[1].Split(')')[0];
     }
+
+    /// <summary>Lists the paths outside their own folders that the image's projects name in this attribute, from the root.</summary>
+    private static IEnumerable<string> ListOutsideFiles(string attribute) =>
+        from project in ImageProjects
+        from path in XDocument.Load(Repository.PathOfProject(project)).Descendants().Attributes(attribute)
+        where path.Value.StartsWith("../", StringComparison.Ordinal)
+        select Path.GetRelativePath(Repository.Root, Repository.PathOf(Repository.ProjectFolders[project], path.Value));
 
     private static IEnumerable<string> ListProjects(string project) =>
         XDocument.Load(Repository.PathOfProject(project)).Descendants("ProjectReference")

@@ -7,9 +7,13 @@ namespace Vivim.Tests.Architecture;
 /// <summary>Checks the order of dependencies between projects, and between the folders of each.</summary>
 public sealed class LayerTests
 {
-    private static readonly Dictionary<string, TypeDefinition> Known = Written(Projects);
+    private static readonly Dictionary<string, TypeDefinition> Known = Projects.SelectMany(Types)
+        .Where(type => type.Namespace.StartsWith("Vivim.", StringComparison.Ordinal))
+        // The parts ai and agents both generate their messages into this namespace.
+        .Where(type => type.Namespace != "Vivim.Agents.Forms.V1")
+        .ToDictionary(type => type.FullName);
 
-    private static readonly ILookup<string, TypeDefinition> TypesByLayer = Known.Values.ToLookup(GetLayer);
+    private static readonly ILookup<string, TypeDefinition> TypesByLayer = Written(Projects).Values.ToLookup(GetLayer);
 
     public static TheoryData<string> AllProjects => [.. Projects];
 
@@ -46,6 +50,10 @@ public sealed class LayerTests
         Assert.NotEmpty(TypesByLayer[layer]);
         Assert.Empty(uses);
     }
+
+    [Fact]
+    public void WebRtc_knows_no_actors() =>
+        Assert.Empty(TypesByLayer["Vivim.Transport.WebRtc"].SelectMany(type => UsesOf(type, ["Akka"])));
 
     /// <summary>A folder's subfolders belong to it, and the files at a layer's top count as one more folder.</summary>
     [Theory]

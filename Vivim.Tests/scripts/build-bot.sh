@@ -12,7 +12,7 @@ fail() {
 
 [[ $# -eq 2 || $# -eq 3 ]] || fail "usage: build-bot.sh PACKAGES FOLDER [SAMPLE]"
 sample=$(readlink -f "${3:-$root/samples/bot.cs}")
-library=$(sed -n 's|^#:project \.\./||p' "$sample")
+library=$(sed -n 's|^#:project .*/||p' "$sample")
 name=$(basename "$sample" .cs)
 packages=$(readlink -f "$1")
 found=("$packages/$library".*.nupkg)

@@ -132,7 +132,7 @@ public sealed class SocialPart : INodePart
         var posts = node.Own(
             new PostProjection(facts, store, content.Posts, clock) { Attributions = new AttributionIndex(chain, store) });
         var notifications = new NotificationProjection(facts, store, clock);
-        var texts = new TextIndex(store, content.Posts, clock) { Exchange = content.Outsiders.Exchange };
+        var texts = new TextIndex(store, content.Posts, clock) { Exchange = content.Outsiders.Exchange, Arrived = content.Arrived };
         StartSharing(node, content, store, texts);
         var queries = node.Offers.Add(new FeedQueries(store, facts, posts, notifications, settings.Patience, clock));
         var people = node.Offers.Add(new PeopleQueries(store, queries) { FindRequests = node.Offers.Find<IFriendRequests> });
@@ -150,6 +150,7 @@ public sealed class SocialPart : INodePart
         node.StartLoop(new AccountErasure(posts, facts, store, eraser, node.Holdings, node.Loggers.CreateLogger<AccountErasure>()).Loop);
         var releases = new FileReleases(posts, facts, store, content.Posts, clock);
         if (!node.Cluster.IsAlone) node.StartLoop(releases.ForgetLoop);
+        node.StartLoop(new DocumentSettlement(chain, posts, store, stores, content.Arrived).Loop);
         node.StartLoop(new ProfileHistory(chain, posts, store).Loop);
         node.AddWorkers(new WorkerType(stores.Settings.Pins, Partitions: 1, _ => new PinWorker(stores, releases.Release)));
         node.AddWorkers(new WorkerType(settings.Posts, 0, _ => new ProjectionWorker(posts)));

@@ -5,7 +5,7 @@ using Vivim.Storage.Tables;
 namespace Vivim.Actors.Stores;
 
 /// <summary>Lets writes share a transaction. Each has a savepoint, so one that throws fails alone.</summary>
-internal sealed class GroupCommit(SqlDatabase database)
+public sealed class GroupCommit(SqlDatabase database)
 {
     /// <summary>PostgreSQL slows down for all its users when a transaction has more than 64 subtransactions.</summary>
     private readonly int maxGroupSize = database is SharedDatabase ? 64 : 1_024;

@@ -91,6 +91,7 @@ internal static class CallRights
         ["/vivim.v1.Cluster/ShowStorage"] = Admitted(OperatorRight.View),
         ["/vivim.v1.Cluster/ForgetNode"] = Operator,
 
+        ["/vivim.v1.Content/Publish"] = Person.OrOperator().AsResident(),
         ["/vivim.v1.Content/CreateUploadSession"] = Person.OrOperator().AsResident(),
         ["/vivim.v1.Content/GetUploadSession"] = Person.OrOperator(),
         ["/vivim.v1.Content/ListUploadSessions"] = Private.OrOperator(),

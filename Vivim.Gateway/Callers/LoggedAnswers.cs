@@ -29,6 +29,7 @@ internal sealed class LoggedAnswers(Offers offers) : Interceptor
         "/vivim.v1.Content/CompleteUpload",
         "/vivim.v1.Content/CreateDownloadSession",
         "/vivim.v1.Content/CreateUploadSession",
+        "/vivim.v1.Content/Publish",
         "/vivim.v1.Content/UploadChunk",
         "/vivim.v1.Content/VerifyDownload",
         "/vivim.v1.Sync/ApplyChanges",

@@ -45,7 +45,7 @@ internal sealed class ChainService(
         Task.FromResult(status.Genesis);
 
     public override Task<SubmitResponse> Submit(SubmitRequest request, ServerCallContext context) =>
-        CreateSubmission(context).Submit(request.Transaction, context.CancellationToken);
+        CreateSubmission(context).Submit(SubmittedMessage.Of(request.Transaction), context.CancellationToken);
 
     public override Task SubmitMany(
         IAsyncStreamReader<SubmitRequest> requestStream,

@@ -38,9 +38,9 @@ internal sealed class Submission(IChain chain, string origin, DatabasePools? dat
 
     /// <summary>Submits one.</summary>
     /// <exception cref="CallRefusedException">It is refused, or its outcome is unknown.</exception>
-    public async Task<SubmitResponse> Submit(SignedTransaction? message, CancellationToken cancellation)
+    public async Task<SubmitResponse> Submit(SubmittedMessage message, CancellationToken cancellation)
     {
-        var response = (await SubmitBatch([SubmittedMessage.Of(message)], MaxCallDelay, cancellation))[0];
+        var response = (await SubmitBatch([message], MaxCallDelay, cancellation))[0];
         if (response.ResultCase == SubmitManyResponse.ResultOneofCase.Accepted) return response.Accepted;
         var refused = response.Refused;
         throw ErrorReason.All[refused.Reason].Because(

@@ -1,10 +1,15 @@
 using System.Threading.Channels;
 using Google.Protobuf;
 using Grpc.Core;
+using Vivim.Actors.Parts;
+using Vivim.Actors.Stores;
+using Vivim.Chain.Queries;
 using Vivim.Gateway.Callers;
+using Vivim.Gateway.Chain;
 using Vivim.Gateway.Rpc;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Errors;
+using Vivim.Protocol.Transactions;
 using Vivim.Protocol.V1;
 using Vivim.Social.Content;
 using Vivim.Social.Content.Sessions;
@@ -13,7 +18,9 @@ using Vivim.Storage.Content;
 namespace Vivim.Gateway.Content;
 
 /// <summary>Implements the gRPC service vivim.v1.Content. Vivim.Protocol/protos/vivim/v1/content.proto documents each call.</summary>
-internal sealed class ContentService(TimeProvider clock) : Protocol.V1.Content.ContentBase
+internal sealed class ContentService(
+    TimeProvider clock, Offered<IChain> chain, Offered<DatabasePools> database, Offered<IBackups> backups)
+    : Protocol.V1.Content.ContentBase
 {
     /// <summary>The parts of one stream that may wait for their sync: 64 MiB.</summary>
     private const int MaxUnsynced = 256;
@@ -26,6 +33,25 @@ internal sealed class ContentService(TimeProvider clock) : Protocol.V1.Content.C
 
     /// <summary>How long a written part waits for others to share its sync. Syncing without a pause costs much processor time.</summary>
     private static readonly TimeSpan SyncPause = TimeSpan.FromMilliseconds(50);
+
+    public override Task<SubmitResponse> Publish(PublishRequest request, ServerCallContext context)
+    {
+        var message = SubmittedMessage.Of(request.Transaction);
+        var (envelope, refusal, _) = message;
+        if (envelope is null || !Transaction.TryDecode(envelope, out var transaction, out refusal))
+        {
+            throw chain.Value.Submissions.Explain(refusal!);
+        }
+
+        var call = new ContentCall(context.GetHttpContext());
+        var submission = new Submission(chain.Value, context.Caller().Origin, database.Find(), backups.Find());
+        return call.Content.Publisher.Publish(
+            call.Caller,
+            transaction,
+            request.Document.ToByteArray(),
+            chain.Value.State.Height,
+            () => submission.Submit(message, context.CancellationToken));
+    }
 
     public override async Task<UploadSession> CreateUploadSession(CreateUploadSessionRequest request, ServerCallContext context)
     {

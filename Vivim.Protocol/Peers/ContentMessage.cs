@@ -44,6 +44,9 @@ public enum ContentMessageKind : byte
 
     /// <summary>Asks a member which outsiders it is connected to.</summary>
     Outsiders = 12,
+
+    /// <summary>Brings a member a new document, and is answered once that is stored.</summary>
+    Hold = 13,
 }
 
 /// <summary>A message between nodes about content.</summary>
@@ -66,6 +69,9 @@ public sealed record ContentMessage(
     /// As that of a <see cref="ContentMessageKind.Find"/> request: fetch the file if you lack it.
     /// </summary>
     public const int IfMissing = 1;
+
+    /// <summary>As the leaf of an <see cref="ContentMessageKind.Answer"/>: the document of a transaction that is on its way.</summary>
+    public const int Ahead = 2;
 
     /// <summary>Reads what <see cref="ToBytes"/> wrote.</summary>
     /// <exception cref="MalformedException">The bytes are no such message.</exception>

@@ -1,6 +1,7 @@
 using Vivim.Actors.Disks;
 using Vivim.Actors.Dispatch;
 using Vivim.Actors.Residents;
+using Vivim.Actors.Stores;
 using Vivim.Actors.Telemetry;
 using Vivim.Protocol.Errors;
 using Vivim.Social.Takedowns;
@@ -22,6 +23,18 @@ internal sealed class ContentStores(
 
     /// <summary>Every read of a feed waits for these, so they must not queue behind a pass over all pins.</summary>
     private readonly BlockingThreads preferenceThreads = new("preferences", 2);
+
+    private readonly GroupCommit claimCommits = new(claims);
+    private readonly GroupCommit fileCommits = new(database);
+
+    /// <summary>Each runs one group commit at a time, so that the writes which arrive meanwhile share the next.</summary>
+    private readonly BlockingThreads claimWriter = new("content claim writes", 1), fileWriter = new("content writes", 1);
+
+    /// <summary>Whether one transaction can hold a file and its pin, as on a node without a cluster.</summary>
+    public bool HasOwnClaims => claims == database;
+
+    /// <summary>Held to add, keep or delete a file, and for each commit of <see cref="CommitFiles"/>.</summary>
+    public Lock FileGate { get; } = new();
 
     /// <summary>Measures the uses of claims and preferences, or is null.</summary>
     public ActivityMeter? Queries { get; init; }
@@ -76,6 +89,33 @@ internal sealed class ContentStores(
         },
         cancellation);
 
+    /// <summary>Writes to the claims, in a commit that other callers share.</summary>
+    /// <param name="owner">Whose claims it changes.</param>
+    public Task CommitClaims(string owner, Action<Sql, ClaimTable> write)
+    {
+        var committed = claimCommits.Add(sql => write(sql, claimTable), owner);
+        _ = claimWriter.Run(claimCommits.CommitWaiting, CancellationToken.None);
+        return committed;
+    }
+
+    /// <summary>Writes to content.db, in a commit that other callers share.</summary>
+    /// <param name="write">It may use the claims only if <see cref="HasOwnClaims"/>.</param>
+    public Task CommitFiles(Action<Sql, ClaimTable> write)
+    {
+        var committed = fileCommits.Add(sql => write(sql, claimTable), lockName: null);
+        _ = fileWriter.Run(
+            () =>
+            {
+                lock (FileGate) fileCommits.CommitWaiting();
+            },
+            CancellationToken.None);
+        return committed;
+    }
+
+    /// <summary>Reads content.db.</summary>
+    public Task<T> ReadFiles<T>(Func<Sql, T> read, CancellationToken cancellation) =>
+        Disk.Run(() => database.Read(read), cancellation);
+
     /// <summary>Uses the preferences, which lie beside the claims.</summary>
     public Task<T> Preferences<T>(Func<PreferenceTable, T> work, CancellationToken cancellation) =>
         Query(preferenceThreads, () => work(new PreferenceTable(claims)), cancellation);
@@ -107,6 +147,8 @@ internal sealed class ContentStores(
     public void Dispose()
     {
         Disk.Dispose();
+        fileWriter.Dispose();
+        claimWriter.Dispose();
         claimThreads.Dispose();
         preferenceThreads.Dispose();
     }

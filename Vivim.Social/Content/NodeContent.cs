@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Vivim.Protocol.Content;
 using Vivim.Social.Content.Cache;
+using Vivim.Social.Content.Documents;
 using Vivim.Social.Content.Outsiders;
 using Vivim.Social.Content.Sessions;
 using Vivim.Social.Content.Sources;
@@ -34,15 +35,20 @@ public sealed class NodeContent : IDisposable
         var secondHolder = new SecondHolder(stores, sources, peers.Loggers.CreateLogger<SecondHolder>());
         Pins = new Pins(stores, sources, Replication, secondHolder);
         Uploads = new Uploads(stores, local, Pins);
+        var spread = new DocumentSpread(stores, local, peers);
+        Arrived = spread.Arrived;
+        Publisher = new Publisher(stores, local, Pins, spread);
         Downloads = new Downloads(stores, sources);
         Posts = new PostContent(stores, sources);
         Scrub = new ContentScrub(stores, local);
         Sweep = new ContentSweep(stores, sources, Uploads, Downloads, Replication);
         server = new OutsiderServer(sources, Posts, peers.Clock);
-        peers.Serve(local, Replication, sources.Outsiders, server);
+        peers.Serve(local, Replication, sources.Outsiders, server, spread);
     }
 
     public Uploads Uploads { get; }
+
+    public Publisher Publisher { get; }
 
     public Downloads Downloads { get; }
 
@@ -51,6 +57,8 @@ public sealed class NodeContent : IDisposable
     public ContentSummary Summary => new(local.Total.Files, local.Total.Bytes, Replication.Missing.Count);
 
     internal IPostContent Posts { get; }
+
+    internal ArrivedDocuments Arrived { get; }
 
     internal DeletedFiles Deleted { get; }
 

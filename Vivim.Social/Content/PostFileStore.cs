@@ -1,6 +1,7 @@
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
+using Vivim.Storage.Content;
 
 namespace Vivim.Social.Content;
 
@@ -28,6 +29,13 @@ internal sealed class PostFileStore(NodeContent content, ContentStores stores) :
     public async Task<Cid> Store(Did owner, ReadOnlyMemory<byte> bytes, CancellationToken cancellation)
     {
         var caller = new ContentCaller($"{owner}", Origin: "agents");
+        if (bytes.Length <= FileStore.InlineBytes)
+        {
+            var pin = new Pin(caller.Owner, Cid.Of(CidCodec.Raw, bytes.Span), bytes.Length, PostFiles.PinReason);
+            await content.Publisher.Store(caller, pin, bytes.ToArray(), pending: null);
+            return pin.Cid;
+        }
+
         var upload = await content.Uploads.Create(
             caller, new((ulong)bytes.Length, Reason: PostFiles.PinReason), cancellation);
         try

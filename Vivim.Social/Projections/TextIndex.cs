@@ -6,6 +6,7 @@ using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Feeds;
 using Vivim.Social.Content;
+using Vivim.Social.Content.Documents;
 using Vivim.Social.Content.Outsiders;
 using Vivim.Social.Content.Sources;
 using Vivim.Social.Tables;
@@ -62,6 +63,9 @@ internal sealed class TextIndex(FeedStore store, IPostContent content, TimeProvi
 
     /// <summary>Null if no neighbour waits for texts, or sends any late.</summary>
     public TextExchange? Exchange { get; init; }
+
+    /// <summary>Null if no document comes ahead of its block.</summary>
+    public ArrivedDocuments? Arrived { get; init; }
 
     private long NowMs => clock.GetUtcNow().ToUnixTimeMilliseconds();
 
@@ -186,7 +190,7 @@ internal sealed class TextIndex(FeedStore store, IPostContent content, TimeProvi
     {
         // FTS5 writes a segment whenever a row comes out of order.
         Array.Sort(batch, static (one, other) => one.Key.CompareTo(other.Key));
-        var own = await content.ReadOwn([.. batch.Select(missing => missing.Revision.Files.Document)], cancellation);
+        var own = await ReadAtHand(batch, cancellation);
         var outcomes = new Action<FeedConnection>[batch.Length];
         var options = new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = cancellation };
         await Parallel.ForAsync(0, batch.Length, options, async (i, token) => outcomes[i] = await Fetch(batch[i], own[i], token));
@@ -194,7 +198,18 @@ internal sealed class TextIndex(FeedStore store, IPostContent content, TimeProvi
     }
 
     private async Task<Action<FeedConnection>> FetchAgain(MissingText missing, CancellationToken cancellation) =>
-        await Fetch(missing, (await content.ReadOwn([missing.Revision.Files.Document], cancellation))[0], cancellation);
+        await Fetch(missing, (await ReadAtHand([missing], cancellation))[0], cancellation);
+
+    /// <summary>Reads the documents that need no other node, in order. The others have null.</summary>
+    private async Task<byte[]?[]> ReadAtHand(MissingText[] batch, CancellationToken cancellation)
+    {
+        var found = Array.ConvertAll(batch, missing => Arrived?.Take(missing.Revision.Files.Document));
+        var lacking = Enumerable.Range(0, batch.Length).Where(i => found[i] is null).ToList();
+        if (lacking.Count == 0) return found;
+        var own = await content.ReadOwn(lacking.ConvertAll(i => batch[i].Revision.Files.Document), cancellation);
+        foreach (var (index, bytes) in lacking.Zip(own)) found[index] = bytes;
+        return found;
+    }
 
     /// <param name="own">The document, if this node has it.</param>
     /// <returns>What to write about the document.</returns>

@@ -116,6 +116,20 @@ internal static class TextTables
         row => (byte[])row[0],
         digest.ToArray()).SingleOrDefault();
 
+    /// <summary>Whether a document with this SHA-256 is stored.</summary>
+    public static bool Contains(FeedConnection feeds, Hash256 digest) =>
+        feeds.Query("SELECT 1 FROM document_digest WHERE digest = $0 LIMIT 1", _ => 1, digest.ToArray()).Count > 0;
+
+    /// <summary>The documents of a person's present posts and profile that are not stored, also the withheld ones.</summary>
+    public static List<MissingText> ListMissingOf(FeedConnection feeds, Did person) => feeds.Query(
+        $"""
+        {Missing} WHERE missing.cursor IN (
+          SELECT cursor FROM post WHERE author = (SELECT id FROM name WHERE hash = $0)
+          UNION ALL SELECT cursor FROM profile WHERE person = (SELECT id FROM name WHERE hash = $0))
+        """,
+        Read,
+        person.Identifier.ToArray());
+
     /// <summary>Hashes the documents that were written by 0.1, which a migration's SQL cannot do.</summary>
     public static void FillDigests(FeedConnection feeds)
     {

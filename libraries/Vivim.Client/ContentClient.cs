@@ -6,6 +6,7 @@ using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
+using Vivim.Protocol.Transactions;
 using V1 = Vivim.Protocol.V1;
 
 namespace Vivim.Client;
@@ -42,6 +43,22 @@ public sealed class ContentClient
 
     internal ContentClient(TokenCalls calls, V1.Content.ContentClient content, TimeProvider time) =>
         (this.calls, this.content, this.time) = (calls, content, time);
+
+    /// <summary>
+    /// Submits a post, an edit or a profile together with its document, and returns once both are durable.
+    /// Without an answer the outcome is unknown, so the client resends the same bytes for up to 5 minutes.
+    /// </summary>
+    /// <exception cref="VivimException">The node has refused the transaction or the document, and keeps neither.</exception>
+    public Task<V1.SubmitResponse> PublishAsync(
+        Transaction transaction, ReadOnlyMemory<byte> document, CancellationToken cancellationToken = default)
+    {
+        var request = new V1.PublishRequest
+        {
+            Transaction = transaction.Envelope.ToMessage(),
+            Document = ByteString.CopyFrom(document.Span),
+        };
+        return calls.SubmitAsync(transaction.ChainId, options => content.PublishAsync(request, options), cancellationToken);
+    }
 
     /// <summary>Uploads a file and pins it.</summary>
     /// <param name="file">Must be seekable. If its length or its time of last write changes, the call fails with FILE_CHANGED.</param>

@@ -16,10 +16,6 @@ namespace Vivim.Client;
 // Each throws VivimException if the node refuses the transaction, or if the receipt has another code than OK.
 public sealed partial class Person
 {
-    /// <summary>The reasons after which no block can publish a transaction. After any other failure, some pool may still hold it.</summary>
-    private static readonly HashSet<string> NeverPublished =
-        ["MALFORMED", "EXPIRED", "SIGNER_NOT_AUTHORIZED", .. Enum.GetNames<ReceiptCode>().Select(UpperSnakeCase.Of)];
-
     /// <summary>
     /// Receives the document of each post, edit and profile that has succeeded. Its salt is random, so only these bytes
     /// can bring the text back if the operator loses it.
@@ -46,7 +42,7 @@ public sealed partial class Person
     {
         var reason = options.IsForProfile ? PostFiles.ProfilePinReason : PostFiles.PinReason;
         var (bytes, metadata) = options.KeepMetadata ? new CleanedFile(file, MetadataState.Kept) : Clean(file);
-        var uploaded = await client.Content(key)
+        var uploaded = await content
             .PutViewAsync(bytes, original: file, key: "", resume: false, reason, progress: null, cancellationToken)
             .ConfigureAwait(false);
         return new Attachment(uploaded.File.Cid, new Caption(uploaded.File.MediaType, options.Alt)) { Metadata = metadata };
@@ -65,7 +61,7 @@ public sealed partial class Person
         }
     }
 
-    /// <summary>Uploads a document and publishes it. The receipt's transaction id is the post's id.</summary>
+    /// <summary>Publishes a post. The receipt's transaction id is the post's id.</summary>
     /// <exception cref="MalformedException">
     /// The draft breaks a limit of <see cref="Document"/>, or is empty and quotes nothing.
     /// </exception>
@@ -112,7 +108,7 @@ public sealed partial class Person
         await client.AwaitCertifiedAsync(cancellationToken).ConfigureAwait(false);
         var facts = await client.ProveFactsAsync([SocialKey.Post(post)], genesis, cancellationToken).ConfigureAwait(false);
         if (facts.PostOf(post) is not { IsDeleted: false } record) return null;
-        var document = await client.Content(key).ReadDocumentAsync(record.Latest, record.Author, cancellationToken)
+        var document = await content.ReadDocumentAsync(record.Latest, record.Author, cancellationToken)
             .ConfigureAwait(false);
         return document is null ? null : Draft.Of(document, record.Latest.Files);
     }
@@ -211,30 +207,16 @@ public sealed partial class Person
     private async Task<V1.TransactionReceipt> PublishAsync(
         Draft draft, Func<V1.PostCids, V1.TransactionBody> bodyOf, CancellationToken cancellationToken)
     {
-        Cid? document = null;
-        byte[] encoded = [];
-        try
-        {
-            var receipt = await ExecuteAsync(Did, UploadAsync, () => encoded, cancellationToken).ConfigureAwait(false);
-            OnPublished?.Invoke(encoded);
-            return receipt;
-        }
-        catch (VivimException e) when (document is { } unused && NeverPublished.Contains(e.Reason))
-        {
-            // No post can name this document any more. Other posts may use the attachments, so those stay.
-            Task unpinning = client.Content(key).UnpinAsync(unused, cancellationToken: cancellationToken);
-            await unpinning.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            throw;
-        }
+        byte[] document = [];
+        var receipt = await ExecuteAsync(Did, CreateAction, () => document, cancellationToken).ConfigureAwait(false);
+        OnPublished?.Invoke(document);
+        return receipt;
 
-        async Task<V1.TransactionBody> UploadAsync(ulong nonce)
+        Task<V1.TransactionBody> CreateAction(ulong nonce)
         {
-            encoded = draft.ToDocument(Did, nonce).ToBytes();
-            using var bytes = new MemoryStream(encoded);
-            var unchanged = new AttachOptions { KeepMetadata = true };
-            var cid = (await AttachAsync(bytes, unchanged, cancellationToken).ConfigureAwait(false)).Cid;
-            document = cid;
-            return bodyOf(new PostFiles(cid, [.. draft.Attachments.Select(attachment => attachment.Cid)]).ToMessage());
+            document = draft.ToDocument(Did, nonce).ToBytes();
+            var files = new PostFiles(Cid.Of(CidCodec.Raw, document), [.. draft.Attachments.Select(one => one.Cid)]);
+            return Task.FromResult(bodyOf(files.ToMessage()));
         }
     }
 }

@@ -1,4 +1,5 @@
 using System.Threading.Channels;
+using Vivim.Protocol.Errors;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
 using V1 = Vivim.Protocol.V1;
@@ -13,6 +14,9 @@ public sealed partial class Person
 
     /// <summary>For each sender, the nonce after the last transaction that this object has had acknowledged.</summary>
     private readonly Dictionary<Did, ulong> afterOwn = [];
+
+    /// <summary>Null before the first action, and after a failure.</summary>
+    private volatile Burst? burst;
 
     /// <summary>Sends any action of the identity, and waits for the receipt.</summary>
     /// <param name="action">A body with only its action set.</param>
@@ -44,10 +48,6 @@ public sealed partial class Person
         var status = await client.GetStatusAsync(cancellationToken).ConfigureAwait(false);
         var first = (await client.GetNonceAsync(Did, cancellationToken).ConfigureAwait(false)).NextFreeNonce;
         return [.. actions.Select((action, index) => Decode(Sign(Complete(action, Did, first + (ulong)index, status))))];
-
-        static Transaction Decode(TransactionEnvelope envelope) => Transaction.TryDecode(envelope, out var transaction, out var refusal)
-            ? transaction
-            : throw new VivimException(refusal.Code, refusal.Message);
     }
 
     /// <summary>Signs a body unchanged. The caller must set the chain id, sender, nonce and expiry.</summary>
@@ -61,49 +61,81 @@ public sealed partial class Person
         Did sender, Func<ulong, Task<V1.TransactionBody>> actionFor, CancellationToken cancellationToken) =>
         ExecuteAsync(sender, actionFor, getDocument: null, cancellationToken);
 
-    /// <param name="getDocument">Gives the document that the action names, for the journal.</param>
+    /// <param name="getDocument">Gives the document that the action names, which is sent with it.</param>
     private async Task<V1.TransactionReceipt> ExecuteAsync(
         Did sender,
         Func<ulong, Task<V1.TransactionBody>> actionFor,
         Func<byte[]>? getDocument,
         CancellationToken cancellationToken)
     {
-        var (envelope, chain) = await SubmitAsync(sender, actionFor, cancellationToken).ConfigureAwait(false);
-        var receipt = await client.AwaitReceiptAsync(envelope.IdOn(chain.ChainId), cancellationToken).ConfigureAwait(false);
-        if (receipt.Code != Succeeded) throw new VivimException(receipt.Code, WhyFailed(receipt));
-
-        if (Transaction.TryDecode(envelope, out var transaction, out _))
+        try
         {
-            client.Keep(chain.GenesisHash, transaction, key, getDocument?.Invoke());
-        }
+            var (transaction, chain) = await SubmitAsync(sender, actionFor, getDocument, cancellationToken).ConfigureAwait(false);
+            var receipt = await client.AwaitReceiptAsync(transaction.Id, cancellationToken).ConfigureAwait(false);
+            burst?.Continue(client.Now);
+            if (receipt.Code != Succeeded) throw new VivimException(receipt.Code, WhyFailed(receipt));
 
-        return receipt;
+            client.Keep(chain.GenesisHash, transaction, key, getDocument?.Invoke());
+            return receipt;
+        }
+        catch
+        {
+            burst = null;
+            throw;
+        }
     }
 
     /// <returns>The acknowledged transaction, and the status for which it was signed.</returns>
-    private async Task<(TransactionEnvelope Envelope, V1.GetStatusResponse Chain)> SubmitAsync(
-        Did sender, Func<ulong, Task<V1.TransactionBody>> actionFor, CancellationToken cancellationToken)
+    private async Task<(Transaction Transaction, V1.GetStatusResponse Chain)> SubmitAsync(
+        Did sender, Func<ulong, Task<V1.TransactionBody>> actionFor, Func<byte[]>? getDocument, CancellationToken cancellationToken)
     {
         await nonceInUse.Writer.WriteAsync(true, cancellationToken).ConfigureAwait(false);
         try
         {
+            var own = afterOwn.GetValueOrDefault(sender);
+            if (burst is { } running && sender.Method == DidMethod.Vivim && running.Includes(sender, client.Now))
+            {
+                try
+                {
+                    return await SendAsync(await actionFor(own).ConfigureAwait(false), own, running).ConfigureAwait(false);
+                }
+                catch (VivimException e) when (e.Metadata.NextNonce is not null || e.Reason == ErrorReason.Expired.Name)
+                {
+                    // Another device has acted meanwhile, or the chain is further than expected. No pool has these bytes.
+                }
+            }
+
             // A pending transaction from elsewhere may be this very action, from a run that lost its answer. The node then refuses.
             var nonces = await client.AwaitNoncesAsync(sender, cancellationToken).ConfigureAwait(false);
-            var own = afterOwn.GetValueOrDefault(sender);
             var nonce = Math.Max(nonces.NextNonce, Math.Min(nonces.NextFreeNonce, own));
             var action = await actionFor(nonce).ConfigureAwait(false);
             if (IsRepeatable(action)) nonce = nonces.NextFreeNonce;
             var status = await client.GetStatusAsync(cancellationToken).ConfigureAwait(false);
-            var envelope = Sign(Complete(action, sender, nonce, status));
-            await client.SubmitAsync(envelope, cancellationToken).ConfigureAwait(false);
-            afterOwn[sender] = Math.Max(own, nonce + 1);
-            return (envelope, status);
+            return await SendAsync(action, nonce, new Burst(sender, status, client.Now)).ConfigureAwait(false);
         }
         finally
         {
             nonceInUse.Reader.TryRead(out _);
         }
+
+        async Task<(Transaction, V1.GetStatusResponse)> SendAsync(V1.TransactionBody action, ulong nonce, Burst within)
+        {
+            var transaction = Decode(Sign(Complete(action, sender, nonce, within.Status)));
+            var sending = getDocument is null
+                ? client.SubmitAsync(transaction.Envelope, cancellationToken)
+                : content.PublishAsync(transaction, getDocument(), cancellationToken);
+            await sending.ConfigureAwait(false);
+            afterOwn[sender] = nonce + 1;
+            within.Continue(client.Now);
+            burst = within;
+            return (transaction, within.Status);
+        }
     }
+
+    private static Transaction Decode(TransactionEnvelope envelope) =>
+        Transaction.TryDecode(envelope, out var transaction, out var refusal)
+            ? transaction
+            : throw new VivimException(refusal.Code, refusal.Message);
 
     /// <summary>
     /// Whether an action may queue behind any pending transaction, because repeating it does no harm. A busy device must

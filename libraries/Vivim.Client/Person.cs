@@ -34,6 +34,7 @@ public sealed partial class Person
 
     private readonly VivimClient client;
     private readonly SigningKey key;
+    private readonly ContentClient content;
 
     /// <summary>The last height at which the key may act, if it is a device with such a limit; else 0.</summary>
     private readonly ulong lastHeight;
@@ -42,6 +43,7 @@ public sealed partial class Person
     {
         this.client = client;
         this.key = key;
+        content = client.Content(key);
         KeyDid = Did.OfKey(key.PublicKey);
         Did = did;
         this.lastHeight = lastHeight;

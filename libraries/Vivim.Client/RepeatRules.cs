@@ -16,7 +16,7 @@ internal static class RepeatRules
 
         "AddPin", "AddResident", "AddTakedown", "Admit", "AnswerContact", "AppendEntries", "AppendEntry", "ApplyChanges",
         "CompleteUpload", "DefineAgent",
-        "Exchange", "MergeCrdt", "MoveIn", "PublishKeyPackage", "RestoreEntries", "RevokeGrant", "SetChatBudget",
+        "Exchange", "MergeCrdt", "MoveIn", "Publish", "PublishKeyPackage", "RestoreEntries", "RevokeGrant", "SetChatBudget",
         "SetLimits", "SetPreference", "StopAgent", "StopAllAgents", "StopChatAnswer", "Submit", "SubmitReport",
         "SubmitTask",
 

@@ -34,6 +34,10 @@ internal sealed class TokenCalls(VivimClient client, SigningKey? key, TimeProvid
             .ConfigureAwait(false);
     }
 
+    /// <summary>Makes a call for a known chain, and repeats it as long as a submission.</summary>
+    public Task<T> SubmitAsync<T>(string chainId, Func<CallOptions, AsyncUnaryCall<T>> call, CancellationToken cancellationToken) =>
+        client.CallAsync(call, Backoff.DefaultLimit, attempt => Authorize(attempt, key!, chainId), cancellationToken);
+
     /// <inheritdoc cref="VivimClient.RunSessionAsync"/>
     public Task<T> RunSessionAsync<T>(Func<Task<T>> run, CancellationToken cancellationToken) =>
         client.RunSessionAsync(run, cancellationToken);
@@ -53,7 +57,8 @@ internal sealed class TokenCalls(VivimClient client, SigningKey? key, TimeProvid
         var now = time.GetUtcNow().ToUnixTimeMilliseconds();
         var host = CallerToken.NodeOf(attempt.Node.Address);
         var current = token;
-        if (current?.Node != host || now < current.IssuedAtMs || current.ExpiresAtMs - now < Reserve.TotalMilliseconds)
+        if (current?.Node != host || current.ChainId != chainId
+            || now < current.IssuedAtMs || current.ExpiresAtMs - now < Reserve.TotalMilliseconds)
         {
             current = CallerToken.Sign(chainId, host, signer, now, Lifetime);
             token = current;

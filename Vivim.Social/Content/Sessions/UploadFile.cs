@@ -7,10 +7,11 @@ namespace Vivim.Social.Content.Sessions;
 /// The part file of one upload. Calls take turns with it, and a waiting call holds no thread.
 /// Nobody keeps the file open: an idle stream would keep the space of a deleted file, outside every quota.
 /// </summary>
-internal sealed class UploadFile(ContentStores stores, string path, long size)
+/// <param name="isNew">Whether this process has just created the file, which then needs no check.</param>
+internal sealed class UploadFile(ContentStores stores, string path, long size, bool isNew = false)
 {
     private Task last = Task.CompletedTask;
-    private bool isChecked;
+    private bool isChecked = isNew;
 
     /// <summary>The bytes of the whole file.</summary>
     public long Size => size;

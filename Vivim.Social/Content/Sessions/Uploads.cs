@@ -34,8 +34,11 @@ public sealed class Uploads : IDisposable
     private readonly Pins pins;
     private readonly ConcurrentDictionary<string, UploadFile> files = new(StringComparer.Ordinal);
 
-    /// <summary>Held while a session has files but no row, and from counting sessions until the new one counts.</summary>
-    private readonly SemaphoreSlim creating = new(1);
+    /// <summary>An owner creates one session at a time. An id is held while its session has files but no row.</summary>
+    private readonly KeyedLimiter owners = KeyedLimiter.CreateOnePerKey(), sessions = KeyedLimiter.CreateOnePerKey();
+
+    /// <summary>The sessions that are being created, by their ids. They count against the limits before they have rows.</summary>
+    private readonly ConcurrentDictionary<string, Upload> creating = new(StringComparer.Ordinal);
 
     internal Uploads(ContentStores stores, LocalSource local, Pins pins) => (this.stores, this.local, this.pins) = (stores, local, pins);
 
@@ -129,7 +132,11 @@ public sealed class Uploads : IDisposable
         }
     }
 
-    public void Dispose() => creating.Dispose();
+    public void Dispose()
+    {
+        owners.Dispose();
+        sessions.Dispose();
+    }
 
     /// <summary>
     /// Deletes the joins that an earlier process has left unfinished. Their owners never learned their ids, so nobody can resume them.
@@ -147,15 +154,7 @@ public sealed class Uploads : IDisposable
         var freed = 0L;
         foreach (var upload in await stores.Disk.Run(() => stores.Uploads.ExpiredAt(stores.NowMs), cancellation))
             freed += await DeleteIfThere(upload);
-        await creating.WaitAsync(cancellation);
-        try
-        {
-            return freed + await stores.Disk.Run(SweepOrphans, cancellation);
-        }
-        finally
-        {
-            creating.Release();
-        }
+        return freed + await stores.Disk.Run(SweepOrphans, cancellation);
     }
 
     /// <summary>Deletes all sessions of a deleted account. A completed one still has its file's name and reason.</summary>
@@ -188,23 +187,40 @@ public sealed class Uploads : IDisposable
             Concat = wanted.Concat,
         };
         if (await stores.Disk.Run(() => FindDead(upload.Id), cancellation) is { } dead) await Delete(dead);
-        await creating.WaitAsync(cancellation);
+        using var ownerTurn = await owners.Take(upload.Owner, cancellation);
+        using var sessionTurn = await sessions.Take(upload.Id, cancellation);
+        if (await stores.Disk.Run(() => stores.Uploads.Find(upload.Id), cancellation) is { } known) return known;
         try
         {
-            return await stores.Disk.Run(() => stores.Uploads.Find(upload.Id), cancellation) ?? await Add(upload, quota, cancellation);
+            await RequirePlace(upload, cancellation);
+            return await Add(upload, quota, cancellation);
         }
         finally
         {
-            creating.Release();
+            creating.TryRemove(upload.Id, out _);
+        }
+    }
+
+    /// <summary>Takes a place among the open sessions. One that gets its row meanwhile counts twice, and none is missed.</summary>
+    private async Task RequirePlace(Upload upload, CancellationToken cancellation)
+    {
+        List<Upload> earlier;
+        lock (creating)
+        {
+            earlier = [.. creating.Values];
+            creating[upload.Id] = upload;
+        }
+
+        var open = await stores.Disk.Run(() => stores.Uploads.CountOpen(upload.Owner, upload.Origin, stores.NowMs), cancellation);
+        var ofOrigin = open.OfOrigin + earlier.Count(other => other.Origin == upload.Origin);
+        if (open.OfOwner >= MaxOfOwner || ofOrigin >= MaxOfOrigin || open.InAll + earlier.Count >= MaxInAll)
+        {
+            throw ErrorReason.UploadsLimited.Because();
         }
     }
 
     private async Task<Upload> Add(Upload upload, Quota quota, CancellationToken cancellation)
     {
-        var open = await stores.Disk.Run(() => stores.Uploads.CountOpen(upload.Owner, upload.Origin, stores.NowMs), cancellation);
-        if (open is { OfOwner: >= MaxOfOwner } or { OfOrigin: >= MaxOfOrigin } or { InAll: >= MaxInAll })
-            throw ErrorReason.UploadsLimited.Because();
-
         if (quota != Quota.Unlimited && upload.Size <= quota.Bytes) stores.Total.RequireRoom(upload.Size);
         await stores.Claims(
             claims => claims.Reserve(upload.Owner, Reservation(upload.Id), upload.Size, upload.ExpiresAtMs, quota), cancellation);
@@ -225,6 +241,7 @@ public sealed class Uploads : IDisposable
             {
                 PartFile.Delete(PathOf(upload.Id));
                 PartFile.Create(PathOf(upload.Id));
+                files.TryAdd(upload.Id, new UploadFile(stores, PathOf(upload.Id), upload.Size, isNew: true));
                 stores.Uploads.Add(upload);
             },
             CancellationToken.None);
@@ -294,8 +311,8 @@ public sealed class Uploads : IDisposable
         stores.Takedowns.RequireStorable(upload.Owner, tree.Cid);
         var pin = new Pin(upload.Owner, tree.Cid, tree.Size, upload.Reason);
         await stores.Claims(claims => claims.Add(pin, Quota.Unlimited, Reservation(upload.Id)), cancellation);
-        await stores.Disk.Run(() => stores.Uploads.Complete(upload, tree.Cid), CancellationToken.None);
-        return await file.Use(parts => local.Add(tree, parts), CancellationToken.None);
+        return await file.Use(
+            parts => local.Add(tree, parts, sql => UploadTable.Complete(sql, upload, tree.Cid)), CancellationToken.None);
     }
 
     /// <returns>The bytes freed.</returns>
@@ -330,8 +347,14 @@ public sealed class Uploads : IDisposable
             CancellationToken.None);
     });
 
-    private long SweepOrphans() => PartFile.In(stores.Folder.Uploads).Select(path => Path.GetFileName(path)).Union(files.Keys)
-        .Where(id => stores.Uploads.Find(id) is null).Sum(Forget);
+    private long SweepOrphans() =>
+        PartFile.In(stores.Folder.Uploads).Select(path => Path.GetFileName(path)).Union(files.Keys).Sum(ForgetIfOrphan);
+
+    private long ForgetIfOrphan(string id)
+    {
+        using var turn = sessions.TryTake(id);
+        return turn is not null && stores.Uploads.Find(id) is null ? Forget(id) : 0;
+    }
 
     /// <returns>The bytes freed.</returns>
     private long Forget(string id)

@@ -4,6 +4,7 @@ using Vivim.Actors.Telemetry;
 using Vivim.Protocol.Content;
 using Vivim.Protocol.Errors;
 using Vivim.Protocol.Peers;
+using Vivim.Social.Content.Documents;
 using Vivim.Social.Content.Outsiders;
 using Vivim.Social.Content.Workers;
 
@@ -37,6 +38,7 @@ internal sealed class ContentPeers(
     private readonly ILogger log = loggers.CreateLogger<ContentPeers>();
     private int served;
     private (IContentSource Local, Replication Replication, OutsiderClient Relay, OutsiderServer Outsiders) server;
+    private DocumentSpread documents = null!;
 
     public TimeProvider Clock => clock;
 
@@ -46,6 +48,9 @@ internal sealed class ContentPeers(
 
     public IEnumerable<PeerId> Members => members().Select(member => member.Id).Distinct();
 
+    /// <summary>The other members that can be reached now, each name once.</summary>
+    public IEnumerable<(string Name, PeerId Id)> NamedMembers => members().DistinctBy(member => member.Name);
+
     /// <summary>The other members that can be asked now.</summary>
     public IReadOnlyList<IContentSource> Sources => [.. members().Select(member => new PeerSource(member.Name, member.Id, this))];
 
@@ -54,18 +59,25 @@ internal sealed class ContentPeers(
         members().Where(member => member.Name == name).Select(member => new PeerSource(name, member.Id, this)).FirstOrDefault();
 
     /// <summary>Says from where to answer other nodes.</summary>
-    public void Serve(IContentSource local, Replication replication, OutsiderClient relay, OutsiderServer outsiders) =>
+    public void Serve(
+        IContentSource local, Replication replication, OutsiderClient relay, OutsiderServer outsiders, DocumentSpread spread)
+    {
         server = (local, replication, relay, outsiders);
+        documents = spread;
+    }
 
     /// <summary>Handles a message without blocking. Call <see cref="Serve"/> first.</summary>
     /// <returns>A task that holds an outsider's place in the lane.</returns>
     public Task Receive(PeerId peer, ContentMessage message)
     {
-        if (message is { Kind: ContentMessageKind.Answer, Files: [var document] })
+        if (message is { Kind: ContentMessageKind.Answer, Leaf: ContentMessage.Ahead, Files: [var early] })
+            documents.Receive(peer, early, message.Body.Span);
+        else if (message is { Kind: ContentMessageKind.Answer, Files: [var document] })
             server.Relay.Exchange.Receive(peer, document, message.Body.Span);
         else if (message.Kind is ContentMessageKind.Answer or ContentMessageKind.Nothing or ContentMessageKind.Unavailable)
             requests.Complete(peer, message.Id, message);
         else if (!peer.IsMember) return server.Outsiders.Answer(peer, message);
+        else if (message is { Kind: ContentMessageKind.Hold, Files: [var held] }) _ = HoldDocument(peer, message, held);
         else if (message.Kind == ContentMessageKind.Outsiders || !message.Body.IsEmpty) return server.Relay.Relay(peer, message);
         else if (message is { Kind: ContentMessageKind.Wanted, Id: 0, Files: [var file] }) server.Replication.Notice(file);
         else return Answer(peer, message, server.Local);
@@ -140,6 +152,20 @@ internal sealed class ContentPeers(
         finally
         {
             Interlocked.Decrement(ref served);
+        }
+    }
+
+    private async Task HoldDocument(PeerId peer, ContentMessage request, Cid cid)
+    {
+        try
+        {
+            await documents.Hold(cid, request.Body.Span);
+            Reply(peer, request, ContentMessageKind.Answer);
+        }
+        catch (Exception e)
+        {
+            log.LogWarning("the document {File} of {Peer} cannot be stored: {Failure}", cid, peer, e.Message);
+            Reply(peer, request, ContentMessageKind.Nothing);
         }
     }
 

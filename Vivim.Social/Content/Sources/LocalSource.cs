@@ -1,13 +1,14 @@
 using System.Runtime.CompilerServices;
 using Vivim.Protocol.Content;
 using Vivim.Storage.Content;
+using Vivim.Storage.Tables;
 
 namespace Vivim.Social.Content.Sources;
 
 /// <summary>This node's own files. Adding, keeping and deleting a file exclude each other, which makes the gc safe beside them.</summary>
 internal sealed class LocalSource(string name, ContentStores stores) : IContentSource
 {
-    private readonly Lock gate = new();
+    private readonly Lock gate = stores.FileGate;
     private readonly FileStore store = stores.Files;
 
     /// <summary>Monotonic timestamps. A restart forgets them, which only makes the grace period longer.</summary>
@@ -58,19 +59,27 @@ internal sealed class LocalSource(string name, ContentStores stores) : IContentS
     }
 
     /// <summary>Stores a file that has arrived whole, and deletes its part file. Blocks the thread.</summary>
-    public ContentFile Add(FileTree tree, PartFile parts)
+    /// <param name="alongside">A write that shares the commit of the file's entry, or null.</param>
+    public ContentFile Add(FileTree tree, PartFile parts, Action<Sql>? alongside = null)
     {
-        // Outside the lock, because syncing a large file takes seconds.
-        parts.Sync();
+        // Outside the lock, because syncing a large file takes seconds. A small one goes into the database.
+        if (tree.Size > FileStore.InlineBytes) parts.Sync();
         lock (gate)
         {
             var isNew = store.Find(tree.Cid) is null;
-            var file = store.Add(tree, parts);
+            var file = store.Add(tree, parts, alongside);
             if (isNew) Total = (Total.Files + 1, Total.Bytes + file.Size);
             unwantedSince.Remove(tree.Cid);
             PartFile.Delete(parts.Path);
             return file;
         }
+    }
+
+    /// <summary>Stores a small file within <see cref="ContentStores.CommitFiles"/>, as its last statement.</summary>
+    public void AddInline(Sql sql, Cid cid, byte[] bytes)
+    {
+        if (FileStore.AddInline(sql, cid, bytes)) Total = (Total.Files + 1, Total.Bytes + bytes.Length);
+        unwantedSince.Remove(cid);
     }
 
     /// <summary>Ends the grace period of files that somebody wants. Blocks the thread.</summary>

@@ -81,7 +81,7 @@ internal sealed class ExpectedRights
             Social: ExplainPost ListPreferences
             """);
         Allow([.. Person, Operator], """
-            Content: CreateUploadSession GetUploadSession UploadChunk UploadChunks CompleteUpload AbortUpload
+            Content: Publish CreateUploadSession GetUploadSession UploadChunk UploadChunks CompleteUpload AbortUpload
             Content: CreateDownloadSession DownloadChunk DownloadChunks ProveLeaf VerifyDownload AddPin
             Social: FeedEvents ListNotifications
             WebPush: GetPushKey

@@ -54,17 +54,21 @@ public sealed class ClaimTable(SqlDatabase database, TimeProvider clock)
     /// </summary>
     /// <param name="reservation">The name of a reservation that the pin replaces, or null.</param>
     /// <exception cref="CallRefusedException">STORAGE_QUOTA_EXCEEDED.</exception>
-    public void Add(Pin pin, Quota quota, string? reservation = null) => database.Transact(sql =>
+    public void Add(Pin pin, Quota quota, string? reservation = null) =>
+        database.Transact(sql => Add(sql, pin, quota, reservation));
+
+    /// <summary>As <see cref="Add(Pin, Quota, string?)"/>, within a transaction of the claims' database.</summary>
+    /// <returns>False if the owner had a pin of the file already.</returns>
+    public bool Add(Sql sql, Pin pin, Quota quota, string? reservation = null)
     {
         var name = pin.Cid.ToString();
-        var kept = PostFiles.IsPublishing(pin.Reason)
-            ? sql.Query($"{Pins} AND owner = @p0 AND name = @p1", row => row.GetString("reason"), pin.Owner, name)
-                .SingleOrDefault()
-            : null;
-        var reason = kept is null or ReceivedReason or PostFiles.PinReason ? pin.Reason : kept;
-        Claim(sql, pin.Owner, name, pin.Size, quota, reservation, reason, DBNull.Value);
+        var earlier = sql.Query($"{Pins} AND owner = @p0 AND name = @p1", row => row.GetString("reason"), pin.Owner, name)
+            .SingleOrDefault();
+        var isKept = PostFiles.IsPublishing(pin.Reason) && earlier is not (null or ReceivedReason or PostFiles.PinReason);
+        Claim(sql, pin.Owner, name, pin.Size, quota, reservation, isKept ? earlier! : pin.Reason, DBNull.Value);
         if (reservation is not null) sql.Execute("DELETE FROM claim WHERE owner = @p0 AND name = @p1", pin.Owner, reservation);
-    });
+        return earlier is null;
+    }
 
     /// <summary>
     /// Pins a file that others have sent, unless the owner has a pin of it. They must not use up the owner's quota.

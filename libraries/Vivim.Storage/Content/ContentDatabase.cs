@@ -31,5 +31,10 @@ public sealed class ContentDatabase(string path) : FileDatabase(path, Schema)
         {ClaimTable.Schema}
         {PreferenceTable.Schema}
         """),
-        new Migration(2, PreferenceTable.ChangeSchema));
+        new Migration(2, PreferenceTable.ChangeSchema),
+        new Migration(3, $"""
+        DROP INDEX IF EXISTS upload_by_origin;
+        CREATE INDEX IF NOT EXISTS open_upload ON upload (expires_at_ms) WHERE cid = '';
+        {PendingDocumentTable.Schema}
+        """));
 }

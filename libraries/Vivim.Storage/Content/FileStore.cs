@@ -2,6 +2,7 @@ using System.Data;
 using System.Runtime.InteropServices;
 using Vivim.Protocol;
 using Vivim.Protocol.Content;
+using Vivim.Storage.Tables;
 
 namespace Vivim.Storage.Content;
 
@@ -97,25 +98,21 @@ public sealed class FileStore(ContentDatabase database, string folder)
     }
 
     /// <summary>
-    /// Durably stores a whole and synced part file, in place of any earlier copy. The rename follows the entry.
+    /// Durably stores a whole part file, which must be synced unless it is small, in place of any earlier copy.
+    /// The rename follows the entry.
     /// So after a crash, either the stored file or the part file has the bytes. The caller deletes what remains of the part file.
     /// </summary>
-    public ContentFile Add(FileTree tree, PartFile parts)
+    /// <param name="alongside">A write that shares the entry's commit, or null.</param>
+    public ContentFile Add(FileTree tree, PartFile parts, Action<Sql>? alongside = null)
     {
-        var (cid, isInline) = (tree.Cid.ToString(), tree.Size <= InlineBytes);
+        var isInline = tree.Size <= InlineBytes;
         var start = parts.Read(0, (int)Math.Min(tree.Size, InlineBytes));
         var file = new ContentFile(tree.Cid, tree.Size, MediaType.Of(start));
-        byte[] leaves = [.. MemoryMarshal.AsBytes<Hash256>([.. tree.Leaves])];
-        byte[] checksums = [.. MemoryMarshal.AsBytes<uint>(parts.Checksums())];
+        var checksums = parts.Checksums();
         database.Transact(sql =>
         {
-            sql.Execute(
-                "INSERT INTO file (cid, size, media_type, is_damaged, is_inline, leaves, checksums, bytes) "
-                + "VALUES (@p0, @p1, @p2, 0, @p3, @p4, @p5, @p6) "
-                + "ON CONFLICT DO UPDATE SET size = @p1, leaves = @p4, checksums = @p5, bytes = @p6",
-                cid, file.Size, file.MediaType, isInline, leaves, checksums, isInline ? start : []);
-            foreach (var block in tree.Blocks)
-                sql.Execute("INSERT OR IGNORE INTO block (cid, file) VALUES (@p0, @p1)", block.Cid.ToString(), cid);
+            WriteEntry(sql, file, new FileIndex(tree, checksums), isInline ? start : []);
+            alongside?.Invoke(sql);
         });
         if (!isInline)
         {
@@ -126,6 +123,17 @@ public sealed class FileStore(ContentDatabase database, string folder)
         // Only now, or a crash would leave an earlier, damaged copy counted as whole.
         Mark(tree.Cid, isDamaged: false);
         return file;
+    }
+
+    /// <summary>Stores a file of at most <see cref="InlineBytes"/> that is not empty, within a transaction of the database.</summary>
+    /// <param name="cid">The CID of the bytes.</param>
+    /// <returns>False if it has replaced an earlier copy.</returns>
+    public static bool AddInline(Sql sql, Cid cid, byte[] bytes)
+    {
+        var isNew = sql.Execute("UPDATE file SET is_damaged = 0 WHERE cid = @p0", $"{cid}") == 0;
+        var index = new FileIndex(new FileTree(bytes.Length, [cid.Digest]), [Part.Checksum(bytes)]);
+        WriteEntry(sql, new ContentFile(cid, bytes.Length, MediaType.Of(bytes)), index, bytes);
+        return isNew;
     }
 
     /// <summary>Records whether a copy is damaged.</summary>
@@ -144,6 +152,22 @@ public sealed class FileStore(ContentDatabase database, string folder)
 
     /// <inheritdoc cref="Tables.SqlDatabase.TryPurge"/>
     public bool TryPurge() => database.TryPurge();
+
+    private static void WriteEntry(Sql sql, ContentFile file, FileIndex index, byte[] inline)
+    {
+        var cid = file.Cid.ToString();
+        byte[] leaves = [.. MemoryMarshal.AsBytes<Hash256>([.. index.Tree.Leaves])];
+        byte[] checksums = [.. MemoryMarshal.AsBytes<uint>([.. index.Checksums])];
+        sql.Execute(
+            "INSERT INTO file (cid, size, media_type, is_damaged, is_inline, leaves, checksums, bytes) "
+            + "VALUES (@p0, @p1, @p2, 0, @p3, @p4, @p5, @p6) "
+            + "ON CONFLICT DO UPDATE SET size = @p1, leaves = @p4, checksums = @p5, bytes = @p6",
+            cid, file.Size, file.MediaType, file.Size <= InlineBytes, leaves, checksums, inline);
+        foreach (var block in index.Tree.Blocks)
+        {
+            sql.Execute("INSERT OR IGNORE INTO block (cid, file) VALUES (@p0, @p1)", block.Cid.ToString(), cid);
+        }
+    }
 
     private List<ContentFile> Read(string clause, params object[] values) => database.Query(
         $"SELECT cid, size, media_type FROM file {clause}",

@@ -9,14 +9,15 @@ namespace Vivim.Storage.Content;
 /// </summary>
 internal sealed class QuotaAllowances(TimeProvider clock)
 {
-    /// <summary>Fewer claims are summed in less than a millisecond.</summary>
-    private const int MinClaims = 2_000;
+    /// <summary>Fewer claims are summed in less time than one is written.</summary>
+    private const int MinClaims = 32;
 
     private const int Shares = 64;
 
     private static readonly TimeSpan Lifetime = TimeSpan.FromMinutes(1);
 
     private readonly Dictionary<(string Owner, Quota Quota), Allowance> allowances = [];
+    private long sweptAt = clock.GetTimestamp();
 
     /// <summary>Records what a sum has found.</summary>
     public void Grant(string owner, Quota quota, Quota used)
@@ -24,7 +25,7 @@ internal sealed class QuotaAllowances(TimeProvider clock)
         if (used.Claims < MinClaims) return;
         lock (allowances)
         {
-            foreach (var (key, _) in allowances.Where(one => IsOver(one.Value)).ToList()) allowances.Remove(key);
+            if (clock.GetElapsedTime(sweptAt) > Lifetime) Sweep();
             allowances[(owner, quota)] = new Allowance(
                 (quota.Bytes - used.Bytes) / Shares, (quota.Claims - used.Claims) / Shares, clock.GetTimestamp());
         }
@@ -40,6 +41,12 @@ internal sealed class QuotaAllowances(TimeProvider clock)
             allowances[(owner, quota)] = left with { Bytes = left.Bytes - bytes, Claims = left.Claims - 1 };
             return true;
         }
+    }
+
+    private void Sweep()
+    {
+        sweptAt = clock.GetTimestamp();
+        foreach (var (key, _) in allowances.Where(one => IsOver(one.Value)).ToList()) allowances.Remove(key);
     }
 
     private bool IsOver(Allowance allowance) => clock.GetElapsedTime(allowance.GrantedAt) > Lifetime;

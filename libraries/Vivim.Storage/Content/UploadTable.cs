@@ -1,5 +1,6 @@
 using System.Data;
 using Vivim.Protocol.Content;
+using Vivim.Storage.Tables;
 
 namespace Vivim.Storage.Content;
 
@@ -42,7 +43,7 @@ public sealed class UploadTable(ContentDatabase database)
         upload.Id, upload.Owner, upload.Size, upload.ExpiresAtMs, upload.Origin, upload.Reason, upload.Metadata, upload.Concat);
 
     /// <summary>Records a session's CID, and forgets the owner's oldest completed sessions.</summary>
-    public void Complete(Upload upload, Cid cid) => database.Transact(sql =>
+    public static void Complete(Sql sql, Upload upload, Cid cid)
     {
         sql.Execute(
             "DELETE FROM upload WHERE id IN "
@@ -50,7 +51,7 @@ public sealed class UploadTable(ContentDatabase database)
             upload.Owner,
             KeptCompleted - 1);
         sql.Execute("UPDATE upload SET cid = @p1 WHERE id = @p0", upload.Id, cid.ToString());
-    });
+    }
 
     /// <summary>Deletes a session, if it exists.</summary>
     public void Delete(string id) => database.Execute("DELETE FROM upload WHERE id = @p0", id);

@@ -207,7 +207,7 @@ test("signing out counts what is unsent, and is no eviction @soak", async ({ pag
   const friend = await readDid(await join("Zoe Marin"));
   await createAccount(page, "Arne Falk");
   await page.goto(`/chat/${friend}`);
-  await page.route(/\/vivim\.v1\.(Messaging\/AppendEntr|Chain\/Submit)/, (route) => route.abort());
+  await page.route(/\/vivim\.v1\.(Messaging\/AppendEntr|Chain\/Submit|Content\/Publish)/, (route) => route.abort());
   for (const text of ["One", "Two"]) await say(page, text);
   await expect(page.getByRole("log")).toContainText("Two");
   await page.getByRole("textbox", { name: "Message", exact: true }).fill("Half a thought");

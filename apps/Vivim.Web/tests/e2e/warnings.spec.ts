@@ -21,7 +21,7 @@ test("a warning folds a post, survives a reload and an edit, and passes to a rep
   await inspect(page, "composer");
 
   const release = Promise.withResolvers<void>();
-  await page.route("**/vivim.v1.Chain/Submit", (route) => release.promise.then(() => route.continue()));
+  await page.route("**/vivim.v1.Content/Publish", (route) => release.promise.then(() => route.continue()));
   await submitText(page, "Eight legs in the bath");
   const post = findPost(page, "Spiders");
   await expect(post).toContainText("Sending");

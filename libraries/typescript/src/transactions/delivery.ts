@@ -4,7 +4,6 @@ import { ActionRefused, getReason, Refusal } from "../node/errors.ts";
 import type { Prover } from "../node/prover.ts";
 import { backOff, retry, type RetryOptions } from "../node/retry.ts";
 import { type ContentClient, upload, type UploadProgress } from "../node/upload.ts";
-import { cidOf } from "../protocol/cid.ts";
 import { ensure, toHex } from "../protocol/encoding.ts";
 import { stateKey } from "../protocol/records.ts";
 import type { Key } from "../protocol/signing.ts";
@@ -51,7 +50,6 @@ export async function deliver(to: Destination, entry: Entry, options: DeliveryOp
     }
     if (outcome.state === "pending") continue;
     entry.signed = undefined;
-    if (signed.document) await unpin(to.content, new Blob([signed.document]));
     if (outcome.state === "failed") throw new ActionRefused(outcome.code);
   }
 }
@@ -60,12 +58,9 @@ export async function deliver(to: Destination, entry: Entry, options: DeliveryOp
 async function submit(to: Destination, entry: Entry, signed: Signed, onProgress?: OnProgress): Promise<Outcome> {
   const { prover, content } = to;
   await uploadAttachments(to, entry);
-  if (signed.document) {
-    const file = new Blob([signed.document]);
-    await upload(content, file, await cidOf(file), { reason: getPinReason(entry) });
-  }
+  const { transaction, document } = signed;
   try {
-    await prover.endpoint.chain.submit({ transaction: signed.transaction });
+    await (document ? content.publish({ transaction, document }) : prover.endpoint.chain.submit({ transaction }));
   } catch (error) {
     const reason = getReason(error);
     if (reason === "NONCE_STALE" || reason === "EXPIRED") return proveExpired(prover, signed);
@@ -122,9 +117,4 @@ async function uploadAttachments(
   for (const { file, cid } of entry.content?.attachments ?? []) {
     if (file) await upload(content, file, cid, { reason: getPinReason(entry), signal, onProgress: onUpload });
   }
-}
-
-/** If this fails, a small file stays pinned, which is no reason to fail the action. */
-async function unpin(content: ContentClient, document: Blob): Promise<void> {
-  await content.removePin({ cid: await cidOf(document) }).catch(console.warn);
 }

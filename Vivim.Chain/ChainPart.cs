@@ -75,8 +75,9 @@ public sealed class ChainPart : INodePart
             actors.Foreign, actors.Gossip, () => actors.IdleGrowth, actors.Mining?.Heads)
         {
             Capacity = actors.Capacity,
+            Shared = stores.Ledger.Shared,
         });
-        node.StartWorkerEarly(settings.StateSync.Config, () => new StateSyncWorker(actors.StateSync));
+        node.StartWorkerEarly(settings.StateSync.Config, () => new StateSyncWorker(actors.StateSync, () => actors.Tip));
         await entities.ReachPool();
         var chain = node.Offers.Add<IChain>(new OfferedChain(node, stores, actors));
         var keys = node.Offers.Add<IValidatorKeys>(new OfferedValidatorKeys([.. stores.Network.Validators.Values]));

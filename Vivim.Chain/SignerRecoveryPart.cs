@@ -37,7 +37,7 @@ public sealed class SignerRecoveryPart(RecoveryOptions options, Action<string> t
         var actors = new ChainActors(node, settings, follower);
 
         yield return NodeStage.Sync;
-        node.StartWorkerEarly(settings.StateSync.Config, () => new StateSyncWorker(actors.StateSync));
+        node.StartWorkerEarly(settings.StateSync.Config, () => new StateSyncWorker(actors.StateSync, () => actors.Tip));
         await new SignerRecovery(node, settings, stores, actors, tell).Run(options, cancellation);
     }
 }

@@ -45,8 +45,8 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has {{ $value | humanize1024 }}B left on the disk of its data folder"
       - alert: NodeBehind
-        expr: scalar(max(vivim_network_height)) - last_over_time(vivim_committed_height[5m]) > 10
-        for: 1m
+        expr: scalar(max(vivim_network_height offset 30s)) - last_over_time(vivim_committed_height[5m]) > 10
+        for: 30s
         annotations:
           summary: "{{ $labels.instance }} is {{ $value }} heights behind"
       - alert: ClockBehind

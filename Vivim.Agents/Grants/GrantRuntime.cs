@@ -69,7 +69,7 @@ internal sealed record GrantRuntime(
         Did owner, string origin, CancellationToken cancellation)
     {
         var identity = await Chain.Identities.Find(origin, owner, prove: false, cancellation);
-        var devices = identity.Value.Devices.Where(device => device.IsValidAt(identity.Height + 1));
+        var devices = identity.Value.Devices.Where(device => device.IsValidAt(identity.Height + 1, NowMs));
         return ([.. devices.Select(device => $"{Did.OfKey(device.Key)}")], identity.Height);
     }
 }

@@ -23,6 +23,9 @@ internal sealed record NodeMetrics
     /// <summary>The age of the node's newest block.</summary>
     public TimeSpan BlockAge { get; init; }
 
+    /// <summary>How many blocks the node may be behind. On a busy chain, those of about ten seconds.</summary>
+    public ulong ToleratedLag { get; init; } = HealthCore.MaxSlotsBehind;
+
     /// <summary>The current parameter, which proposals can change. Null while the node has no ledger.</summary>
     public TimeSpan? EmptyBlockInterval { get; init; }
 

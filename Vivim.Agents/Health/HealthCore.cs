@@ -11,7 +11,7 @@ namespace Vivim.Agents.Health;
 internal sealed class HealthCore(TimeSpan gracePeriod, TimeSpan emptyBlockInterval)
 {
     /// <summary>As in the alert NodeBehind.</summary>
-    private const ulong MaxBlocksBehind = 10;
+    internal const ulong MaxSlotsBehind = 10;
 
     private Dictionary<string, TimeSpan> firstSeen = [];
 
@@ -121,7 +121,7 @@ internal sealed class HealthCore(TimeSpan gracePeriod, TimeSpan emptyBlockInterv
     private NetworkIssue? DiagnoseChain(string node, NodeMetrics metrics, ClusterMetrics cluster)
     {
         var highest = Math.Max(metrics.NetworkHeight, cluster.Nodes.Max(other => other.Metrics?.Height) ?? 0);
-        if (highest > metrics.Height + MaxBlocksBehind)
+        if (highest > metrics.Height + metrics.ToleratedLag)
         {
             var (cause, advice) = metrics switch
             {
@@ -133,7 +133,7 @@ internal sealed class HealthCore(TimeSpan gracePeriod, TimeSpan emptyBlockInterv
                 { IsStanding: true } => (", and commits no block", SeeLog(node)),
                 _ => (", and is catching up", "if that lasts, it is too slow. For the time that is left: vivim status"),
             };
-            return Create(node, IssueKind.NodeBehind, $"is more than {MaxBlocksBehind} blocks behind{cause}", advice);
+            return Create(node, IssueKind.NodeBehind, $"is more than {MaxSlotsBehind} blocks behind{cause}", advice);
         }
 
         if (metrics.BlockAge <= 2 * (metrics.EmptyBlockInterval ?? emptyBlockInterval)) return null;

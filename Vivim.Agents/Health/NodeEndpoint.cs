@@ -69,6 +69,7 @@ internal sealed class NodeEndpoint(
             Height = status.Newest,
             NetworkHeight = status.Sync?.NetworkHeight ?? status.Newest,
             BlockAge = TimeSpan.FromMilliseconds(nowMs - newestMs),
+            ToleratedLag = chain.State.CountHeights(HealthCore.MaxSlotsBehind),
             EmptyBlockInterval = status.Ledger is { } ledger
                 ? TimeSpan.FromMilliseconds(Math.Max(minIntervalMs, ledger.Tip.System.Parameters.EmptyBlockIntervalMs))
                 : null,

@@ -27,7 +27,7 @@ internal sealed class ModerationScan(
     private const int PageSize = 100;
 
     /// <summary>How far the count of a post's reporters looks back.</summary>
-    private const ulong ReportWindowHeights = 10_000;
+    private const ulong ReportWindowSlots = 10_000;
 
     private static readonly EventFilter Wanted = new(
         [], [LedgerEventType.Posted, LedgerEventType.PostEdited, LedgerEventType.Reported, LedgerEventType.Appealed]);
@@ -162,7 +162,10 @@ internal sealed class ModerationScan(
             .ToDictionary(target => target, _ => new Dictionary<Did, string>());
         var filter =
             new EventFilter([], [LedgerEventType.Reported], reported.Select(post => post.Record.Author).Concat(persons));
-        var windowStart = Math.Max(cursor.NextEvent.Height, ReportWindowHeights) - ReportWindowHeights;
+        var tip = (await chain.State.Read(Caller, (_, at) => at, cancellation)).Value;
+        var windowStart = Math.Min(
+            Math.Max(cursor.NextEvent.Height, ReportWindowSlots) - ReportWindowSlots,
+            tip.System.Marks.GetFirstHeight(Math.Max(tip.NextSlot - Math.Min(tip.NextSlot, ReportWindowSlots), tip.System.Marks.OldestSlot)));
         var start = new EventCursor(Math.Max(windowStart, (await chain.Status.Read(cancellation)).Oldest), 0);
         await foreach (var item in chain.Events.Read(Caller, filter, start, watch: false, cancellation))
         {

@@ -255,6 +255,11 @@ public sealed class ValidatorActor : JournaledActor, IWithTimers
             case ValidatorOutput.Send { To: var to, Message: var message }:
                 settings.Delivery.Tell(new AddressedMessage(key.PublicKey, [to], message));
                 break;
+            // A timer would wait for the scheduler's next tick.
+            case ValidatorOutput.Schedule { Timer: var timer, After.Ticks: 0 }:
+                Timers.Cancel(timer);
+                Self.Tell(new ValidatorInput.Elapsed(timer));
+                break;
             case ValidatorOutput.Schedule { Timer: var timer, After: var after }:
                 Timers.StartSingleTimer(timer, new ValidatorInput.Elapsed(timer), after);
                 break;

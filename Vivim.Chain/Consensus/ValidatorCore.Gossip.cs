@@ -59,6 +59,7 @@ public sealed partial class ValidatorCore
     {
         if (Check(vote, before.Validators, before.Votes) is { } reason) return reason;
         if (before.Votes.Add(vote, before.Round) is { } found) Accuse(found);
+        if (vote.Type == VoteType.Precommit) OnLatePrecommit();
         return before.Votes.Has(vote) ? null : DropReason.NoRoom;
     }
 

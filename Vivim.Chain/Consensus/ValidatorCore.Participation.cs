@@ -10,6 +10,9 @@ namespace Vivim.Chain.Consensus;
 // two thirds, so without these additions a correct validator that is slower or further away would count as absent.
 public sealed partial class ValidatorCore
 {
+    /// <summary>A running validator speaks at every tick.</summary>
+    private const int LiveTicks = 3;
+
     private static bool CountsParticipation(ChainTip tip) =>
         tip.System.Policy.Current != VotingPower.Authority || tip.System.Policy.Next is not null;
 
@@ -34,6 +37,23 @@ public sealed partial class ValidatorCore
         var vote = signer.SignVote(VoteType.Precommit, reached.Height, Round, reached.BlockId, standing);
         Engine.Votes.Add(vote, Round);
         Say(new ConsensusMessage.Voted(vote));
+    }
+
+    /// <summary>
+    /// Whether a running validator's precommit for the tip is still to come. A block on demand waits for it, as long as
+    /// any other block would. Otherwise the fastest two thirds would take all rewards.
+    /// </summary>
+    private bool LacksLivePrecommit()
+    {
+        if (Tip.Certificate is not { } stored || past is null || !CountsParticipation(Tip)) return false;
+        var signed = (FindFullerCertificate() ?? stored).Signatures.Select(one => past.Validators[one.ValidatorIndex].Key);
+        return past.Validators.Keys.Except(signed).Any(key =>
+            key != signer.PublicKey && heardAtTick.TryGetValue(key, out var heard) && ticks - heard <= LiveTicks);
+    }
+
+    private void OnLatePrecommit()
+    {
+        if (TakesPart && !Engine.HasStarted && IsPrompt && CountsParticipation(Tip) && !LacksLivePrecommit()) ScheduleBlock();
     }
 
     /// <summary>Returns the tip's certificate with the precommits that came late, or null if there were none.</summary>

@@ -81,6 +81,7 @@ public sealed partial class ValidatorCore
 
     private TimeSpan GetTimeout(Step step, uint round)
     {
+        if (IsPointless(step, round)) return TimeSpan.Zero;
         var isExtended = step == Step.Propose && Height <= extendedUntilHeight;
         return timeouts.Of(step, round) + (isExtended ? timeouts.Propose : TimeSpan.Zero);
     }
@@ -141,7 +142,7 @@ public sealed partial class ValidatorCore
         var delay = MessageDelayMs + MessageDelayPerRoundMs * header.Round;
         var isNear = item.ReceivedAtMs >= header.TimeMs - PrecisionMs && item.ReceivedAtMs <= header.TimeMs + delay + PrecisionMs;
         // If the chain's time is ahead of this clock, only the earliest valid block time lets the clocks catch up (docs/decisions/chain.md).
-        var isEarliest = item.ReceivedAtMs <= Tip.TimeMs && header.TimeMs == Tip.TimeMs + 1;
+        var isEarliest = item.ReceivedAtMs <= Tip.TimeMs && header.TimeMs == Tip.EarliestTimeMs;
         return header.Round == item.Proposal.Round && (isNear || isEarliest);
     }
 

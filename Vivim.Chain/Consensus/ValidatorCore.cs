@@ -34,10 +34,6 @@ public sealed partial class ValidatorCore
     private TendermintCore? engine;
     private PastVotes? past;
     private bool isRecovering;
-    private bool hasWork;
-
-    /// <summary>Another validator claims work. This one does not repeat the claim as its own.</summary>
-    private bool isWoken;
 
     /// <param name="row">The signer's row as stored.</param>
     public ValidatorCore(string chainId, IConsensusKey key, SignerRow row, ISignatureScheme scheme, ConsensusTimeouts timeouts)
@@ -139,6 +135,7 @@ public sealed partial class ValidatorCore
         past = engine is not null && Engine.Height == reached.Tip.Height
             ? new PastVotes(Engine.Height, Engine.Round, Tip.Validators, Engine.Votes)
             : null;
+        CountEmptyBlocks(reached.Tip);
         tip = reached.Tip;
         evidence.OnTip(tip, reached.Evidence);
         BeginHeight(reached.HasUncertifiedState);
@@ -165,7 +162,7 @@ public sealed partial class ValidatorCore
         }
 
         engine = new TendermintCore(Height, Tip.Validators, signer.PublicKey, Tip.Proposers.Proposer);
-        (hasWork, isWoken) = (hasUncertifiedState, false);
+        ResetWork(hasUncertifiedState);
         if (hasUncertifiedState) idleWakes.Clear();
         if (signer.Row.Height == Height)
         {
@@ -200,25 +197,6 @@ public sealed partial class ValidatorCore
         foreach (var proposal in row.Proposals) Await(proposal);
         foreach (var vote in row.Standing.Grounds.Concat(row.Votes)) inputs.Enqueue(new ConsensusInput.VoteReceived(vote));
         Drain();
-    }
-
-    /// <summary>
-    /// Schedules the next block at the block interval if there is work or a state to certify. Otherwise the empty-block interval applies.
-    /// </summary>
-    private void ScheduleBlock()
-    {
-        var parameters = Tip.System.Parameters;
-        long interval = hasWork || isWoken ? parameters.BlockIntervalMs : parameters.EmptyBlockIntervalMs;
-        // Never longer than the interval: the chain's time may be ahead of this clock, by any amount.
-        var wait = Tip.Height == 0 ? 0 : Math.Clamp(Tip.TimeMs + interval - now, 0, interval);
-        outputs.Add(new ValidatorOutput.Schedule(new ConsensusTimer.BlockDue(Height), TimeSpan.FromMilliseconds(wait)));
-    }
-
-    private void OnWork()
-    {
-        if (hasWork || engine is null) return;
-        hasWork = true;
-        if (!Engine.HasStarted && !isRecovering) ScheduleBlock();
     }
 
     private void OnElapsed(ConsensusTimer timer)

@@ -42,7 +42,7 @@ internal sealed class ChainActors
         firstIdleMs = genesis.Parameters.EmptyBlockIntervalMs;
         upgrades = new UpgradeWatch(node.Health, clock, node.Loggers.CreateLogger<UpgradeWatch>());
         upgrades.Update(tip);
-        Heights.Advance(stores.Ledger.Tip.Height);
+        Heights.Advance(stores.Ledger.Tip.Height, stores.Ledger.Tip.NextSlot);
         Known = new KnownHeights(Heights, clock);
         Accepted = new AcceptedTransactions(clock);
         var recent = new RecentEnvelopes(clock);
@@ -165,7 +165,7 @@ internal sealed class ChainActors
             told.upgrades.Update(committed.Tip);
             // The receipts first: a caller that the height wakes finds them told.
             told.Waits.OnCommitted(committed.Receipts);
-            told.Heights.Advance(committed.Tip.Height);
+            told.Heights.Advance(committed.Tip.Height, committed.Tip.NextSlot);
             told.Recent?.Remove(committed.Receipts);
         });
 

@@ -14,6 +14,7 @@ using Vivim.Chain.Ledger;
 using Vivim.Chain.Pool;
 using Vivim.Chain.Sync;
 using Vivim.Chain.Workers;
+using Vivim.Ledger.State;
 using Vivim.Ledger.Storage;
 using Vivim.Protocol;
 using Vivim.Protocol.Keys;
@@ -39,6 +40,9 @@ internal sealed record EntityNeeds(
 {
     /// <summary>What the node's ledger commits within an interval.</summary>
     public BlockCapacity Capacity { get; init; } = new();
+
+    /// <inheritdoc cref="PoolSettings.Shared"/>
+    public SharedValues Shared { get; init; } = new();
 }
 
 /// <summary>The sharded entities of the chain, of which each node of a cluster hosts its part, and their keepers.</summary>
@@ -82,6 +86,7 @@ internal sealed class ChainEntities(PartContext node, ChainSettings settings, En
         {
             Announce = needs.Gossip is { } gossip ? gossip.Announce : null,
             Heads = needs.Heads,
+            Shared = needs.Shared,
         };
         var evenly = ShardAllocationStrategy.LeastShardAllocationStrategy(absoluteLimit: 2, relativeLimit: 0.5);
         var region = await Sharding.StartAsync(

@@ -23,8 +23,8 @@ public sealed class LedgerActor : ReceiveActor
     /// <summary>The dispatcher that gives the ledger its own thread.</summary>
     public const string Dispatcher = "vivim-dispatchers.ledger";
 
-    /// <summary>How often old blocks are dropped, in heights, where the node does not keep all.</summary>
-    private const ulong RetentionIntervalHeights = 100;
+    /// <summary>How often old blocks are dropped, in slots, where the node does not keep all.</summary>
+    private const ulong RetentionIntervalSlots = 100;
 
     /// <summary>Fewer signatures are not worth another thread.</summary>
     private const int MinPreverified = 32;
@@ -42,9 +42,15 @@ public sealed class LedgerActor : ReceiveActor
 
     private Task<LedgerState.Flush>? flushing;
 
-    /// <param name="keepBlocks">Heights to keep; 0 keeps all.</param>
+    /// <summary>The slot that the tip has closed, or null. And the same for the flush under way.</summary>
+    private ulong? closedSlot, flushingSlot;
+
+    /// <summary>The transactions since the last line in the log.</summary>
+    private long unloggedTransactions;
+
+    /// <param name="keepBlocks">Slots to keep; 0 keeps all.</param>
     /// <param name="snapshotEvery">
-    /// The state is also flushed at every multiple of this height, so that a snapshot can be taken there. 0 disables these flushes.
+    /// The state is also flushed at the end of every multiple of this slot, so that a snapshot can be taken there. 0 disables these flushes.
     /// </param>
     /// <param name="capacity">Is told how long each block took.</param>
     public LedgerActor(
@@ -117,6 +123,7 @@ public sealed class LedgerActor : ReceiveActor
         IReadOnlyList<Receipt> receipts;
         IReadOnlyList<LedgerEvent> events;
         var begun = Stopwatch.GetTimestamp();
+        var slot = ledger.Tip.NextSlot;
         try
         {
             (_, receipts, events) = ledger.Commit(message.Block, message.Finality, IsSigned);
@@ -139,19 +146,25 @@ public sealed class LedgerActor : ReceiveActor
         };
         Sender.Tell(committed);
         Context.System.EventStream.Publish(committed);
+        closedSlot = ledger.Tip.NextSlot > slot ? slot : null;
         LogCommit(receipts.Count);
-        if (keepBlocks > 0 && ledger.Tip.Height % RetentionIntervalHeights == 0 && ledger.Tip.Height > keepBlocks)
-            ledger.DropBlocksBelow(ledger.Tip.Height - keepBlocks + 1);
-        if (ledger.FlushIsDue || (snapshotEvery > 0 && ledger.Tip.Height % snapshotEvery == 0)) StartFlush();
+        if (keepBlocks > 0 && closedSlot % RetentionIntervalSlots == 0) ledger.KeepSlots(keepBlocks);
+        if (ledger.FlushIsDue || (snapshotEvery > 0 && closedSlot % snapshotEvery == 0)) StartFlush();
     }
 
-    /// <summary>An idle mined chain makes a block every second, which is no news.</summary>
+    /// <summary>Logs one line for each slot, with all its transactions. An idle mined chain makes a block every second, which is no news.</summary>
     private void LogCommit(int transactions)
     {
         const string text = "committed height {Height}: {Transactions} transactions, state root {StateRoot}";
-        var isRoutine = ledger.Tip.Mined is not null && transactions == 0;
-        if (isRoutine) log.Debug(text, ledger.Tip.Height, transactions, ledger.Tip.StateRoot);
-        else log.Info(text, ledger.Tip.Height, transactions, ledger.Tip.StateRoot);
+        unloggedTransactions += transactions;
+        if (closedSlot is null || (ledger.Tip.Mined is not null && transactions == 0))
+        {
+            log.Debug(text, ledger.Tip.Height, transactions, ledger.Tip.StateRoot);
+            return;
+        }
+
+        log.Info(text, ledger.Tip.Height, unloggedTransactions, ledger.Tip.StateRoot);
+        unloggedTransactions = 0;
     }
 
     /// <summary>Remembers the signature too: after a failed round, the next proposal brings the same transactions.</summary>
@@ -180,6 +193,7 @@ public sealed class LedgerActor : ReceiveActor
         }
 
         if (!HasNextRules()) return;
+        closedSlot = null;
         var block = Block.FromBytes(message.Manifest.Base.Block);
         var receipts = StoredReceipts.Decode(message.Manifest.Base.Receipts);
         Context.System.EventStream.Publish(new BlockCommitted(
@@ -226,7 +240,7 @@ public sealed class LedgerActor : ReceiveActor
 
         flushing = null;
         ledger.CompleteFlush(flush);
-        Context.System.EventStream.Publish(new StateFlushed(flush.Height));
+        Context.System.EventStream.Publish(new StateFlushed(flush.Height) { ClosedSlot = flushingSlot });
     }
 
     /// <summary>Waits for the previous flush, so that a slow disk holds up the blocks instead of filling the memory.</summary>
@@ -234,6 +248,7 @@ public sealed class LedgerActor : ReceiveActor
     {
         FinishFlush();
         if (ledger.BeginFlush() is not { } flush) return;
+        flushingSlot = closedSlot;
         flushing = Task.Factory.StartNew(
             () =>
             {

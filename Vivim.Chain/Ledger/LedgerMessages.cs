@@ -74,7 +74,11 @@ public sealed record SnapshotInstalled(string? Problem) : INoSerializationVerifi
 public sealed record FlushState : INoSerializationVerificationNeeded;
 
 /// <summary>The state database holds the state after a height. Published on the node's event stream.</summary>
-public sealed record StateFlushed(ulong Height) : INoSerializationVerificationNeeded;
+public sealed record StateFlushed(ulong Height) : INoSerializationVerificationNeeded
+{
+    /// <summary>The slot of which the height is the last, or null.</summary>
+    public ulong? ClosedSlot { get; init; }
+}
 
 /// <summary>Published for each verified chunk of a snapshot, and periodically while the ledger installs it.</summary>
 public sealed record SnapshotProgress : INoSerializationVerificationNeeded;

@@ -19,7 +19,7 @@ public sealed partial class PoolCore
         {
             RefusalReason.NonceGap => new PendingState(tip.NextHeight, RefusalReason.NonceGap, waiting.Queue.FreeNonce(0)),
             (RefusalReason.QuotaExceeded or RefusalReason.RegistrationsExceeded) and var reason =>
-                new PendingState(InclusionRules.NextWindow(tip.NextHeight, Parameters), reason),
+                new PendingState(tip.Terms.NextWindowHeight, reason),
             var reason => new PendingState(tip.NextHeight, reason),
         };
     }
@@ -60,10 +60,10 @@ public sealed partial class PoolCore
         if (CheckNonce(nonce, account, queue) is { } refusal) return refusal;
         if (leaving.ContainsKey(transaction.Id))
             return new Refusal(RefusalReason.PoolFull, "the pool is dropping this transaction to make room: send it again shortly");
-        var quota = account.QuotaLeft(tip.NextHeight, Parameters.QuotaWindowHeights, Parameters.QuotaActions);
+        var quota = account.QuotaLeft(tip.NextSlot, Parameters.QuotaWindowHeights, Parameters.QuotaActions);
         // The transactions behind a gap must not use up the quota of the nonce that they wait for.
         var counted = queue is null ? 0 : queue.HasGapBefore(nonce) ? queue.Count : queue.Run;
-        if (quota <= (uint)counted) return InclusionRules.QuotaExceeded(tip.NextHeight, Parameters);
+        if (quota <= (uint)counted) return InclusionRules.QuotaExceeded(tip.Terms);
         var behind = queue?.RegistrationsBehind(nonce) ?? [];
         // Waiting work may be outbid yet, and must not keep an invited key out. Invitations are scarce by themselves.
         if (transaction.Action is PaidRegistrationAction { Work: null } && behind.Count == 0 && tip.RegistrationsLeft > 0) return null;
@@ -78,14 +78,10 @@ public sealed partial class PoolCore
     {
         // A partition gives out its part of what the chain has left.
         var free = ((tip.RegistrationsLeft + PoolPartitions.Count - 1L) / PoolPartitions.Count) - space.Registrations - behind.Count;
-        if (free <= 0) return InclusionRules.RegistrationsExceeded(tip.NextHeight, Parameters);
+        if (free <= 0) return InclusionRules.RegistrationsExceeded(tip.Terms);
         if (origin.Length == 0 || !shares.HasHadItsShare(origin, free, behind.Count(waiting => waiting.Origin != origin))) return null;
-        var height = InclusionRules.NextWindow(tip.NextHeight, Parameters);
-        var share = $"this address has had its share of the registrations that the chain takes per {Parameters.QuotaWindowHeights} heights";
-        return new Refusal(RefusalReason.RegistrationsLimited, $"{share}: send again from height {height}")
-        {
-            Metadata = new() { RetryHeight = height },
-        };
+        var share = $"this address has had its share of the registrations that the chain takes per {tip.Terms.WindowLength}";
+        return tip.Terms.Postpone(RefusalReason.RegistrationsLimited, share, ErrorMetadata.None);
     }
 
     private Refusal? CheckNonce(ulong nonce, AccountRecord account, SenderQueue? queue)

@@ -40,7 +40,7 @@ public sealed partial class PoolCore
         foreach (var transaction in ListCandidates(working, paying, turnLength))
         {
             var isRegistration = transaction.Action is RegisterIdentityAction;
-            if ((isRegistration && registrationsLeft <= 0) || transaction.ExpiryHeight < height)
+            if ((isRegistration && registrationsLeft <= 0) || tip.Terms.GetLastHeight(transaction) < height)
             {
                 blocked.Add(transaction.Sender);
             }

@@ -34,7 +34,7 @@ public sealed partial class PoolCore
         }
 
         if (transaction.Nonce < account.Nonce) return;
-        if (transaction.ExpiryHeight <= Height)
+        if (tip.Terms.GetLastHeight(transaction) <= Height)
         {
             RememberExpired(transaction.Id);
             return;
@@ -188,7 +188,7 @@ public sealed partial class PoolCore
     /// <summary>A proposal can begin or end the price, and each kind of chain takes only its own kind of registration.</summary>
     private RefusalReason? CheckPrice(Transaction registration) =>
         (registration.Action is PaidRegistrationAction) == (Parameters.RegistrationWorkBits > 0)
-            ? tip.Terms.Work.Check(registration, tip.NextHeight, Parameters)?.Reason
+            ? tip.Terms.Work.Check(registration, tip.Terms)?.Reason
             : RefusalReason.RegistrationUnpaid;
 
     private static PoolSender View(SenderQueue queue) =>
@@ -248,6 +248,6 @@ public sealed partial class PoolCore
     {
         TakeOut(waiting);
         leaving[waiting.Transaction.Id] = waiting;
-        return new DroppedTransaction(waiting.Transaction.Id, waiting.Transaction.ExpiryHeight, reason);
+        return new DroppedTransaction(waiting.Transaction.Id, waiting.LastHeight, reason);
     }
 }

@@ -146,14 +146,17 @@ public sealed partial class PoolCore(string chainId, PoolLimits limits, PoolTip 
         if (committed.Height < Height) return;
         var before = tip;
         tip = committed;
+
+        // After skipped heights this is only about right, but the accounts are then read again.
+        var slot = committed.Height == before.NextHeight ? before.NextSlot : committed.NextSlot - 1;
         foreach (var (sender, nonce) in nextNonces)
         {
             if (!senders.TryGetValue(sender, out var queue)) continue;
             EndTurn(queue);
-            Advance(queue, queue.AccountAfter(committed.Height, nonce, before.Terms.Parameters));
+            Advance(queue, queue.AccountAfter(slot, nonce, before.Terms.Parameters));
         }
 
-        foreach (var waiting in expiries.UpTo(Height))
+        foreach (var waiting in expiries.ListExpired(tip.Terms))
         {
             TakeOut(waiting);
             Settle(waiting);
@@ -161,7 +164,7 @@ public sealed partial class PoolCore(string chainId, PoolLimits limits, PoolTip 
         }
 
         EndDeferrals();
-        var isNewWindow = WindowOf(before) != WindowOf(tip);
+        var isNewWindow = before.Terms.Window != tip.Terms.Window;
         if (isNewWindow) ShareAgain();
         var opensOrCloses = (before.RegistrationsLeft == 0) != (tip.RegistrationsLeft == 0);
         var hasOtherTerms = before.Authorities.Hash != tip.Authorities.Hash || before.Terms.Parameters != Parameters;
@@ -209,7 +212,7 @@ public sealed partial class PoolCore(string chainId, PoolLimits limits, PoolTip 
         var waiting = new WaitingTransaction(transaction, queue, limits.PlacesOf(transaction));
         Change(queue, () => queue.Add(waiting));
         byId[transaction.Id] = waiting;
-        expiries.Add(waiting);
+        expiries.Add(waiting, tip.Terms.GetLastHeight(transaction));
         waiting.DropSequenceNr = dropped.Remove(transaction.Id);
         Need(waiting.DropSequenceNr);
         if (waiting.IsRegistration && !queue.HasGapBefore(transaction.Nonce)) Charge(waiting, origin);
@@ -301,8 +304,6 @@ public sealed partial class PoolCore(string chainId, PoolLimits limits, PoolTip 
             else shares.Add(waiting.Origin);
         }
     }
-
-    private ulong WindowOf(PoolTip at) => at.NextHeight / Parameters.QuotaWindowHeights;
 
     private void RememberExpired(in Hash256 id)
     {

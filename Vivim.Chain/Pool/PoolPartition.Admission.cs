@@ -6,7 +6,9 @@ using Vivim.Actors.Telemetry;
 using Vivim.Chain.Ledger;
 using Vivim.Ledger;
 using Vivim.Ledger.Execution;
+using Vivim.Ledger.State;
 using Vivim.Protocol;
+using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
 
 namespace Vivim.Chain.Pool;
@@ -29,8 +31,6 @@ public sealed partial class PoolPartition
 
     private static readonly TimeSpan VerifyLimit = TimeSpan.FromSeconds(20);
 
-    private static readonly TimeSpan LoneBatchDelay = TimeSpan.FromMilliseconds(5);
-
     /// <summary>What clients have submitted since the last journal write.</summary>
     private readonly List<Transaction> batch = [];
 
@@ -42,7 +42,10 @@ public sealed partial class PoolPartition
     private readonly CallerTurns verifying = new(MaxVerifying);
     private readonly HashSet<Guid> unanswered = [];
     private int checking;
-    private bool wasBatchShared;
+    private bool isFlushScheduled;
+
+    /// <summary>When the next journal write may begin, by the scheduler's monotonic clock.</summary>
+    private TimeSpan nextWriteAt;
 
     /// <summary>The highest height whose state has admitted anything. The partition may not have heard of it yet.</summary>
     private ulong viewHeight;
@@ -141,7 +144,7 @@ public sealed partial class PoolPartition
     private async Task<Checked> Read(Checked check)
     {
         var transactions = check.Transactions.Select(t => t.Transaction).OfType<Transaction>().ToList();
-        var view = await settings.Ledger.Read(ledger => View(ledger, transactions));
+        var view = await ReadSenders(transactions);
         // Anyone can resend committed transactions, so addresses take turns at the lookup, and the partition stays free.
         var resent = transactions.FindAll(t => t.Nonce < view.Senders[t.Id].Account.Nonce && !check.Receipts.ContainsKey(t.Id));
         if (resent.Count == 0) return check with { View = view };
@@ -150,8 +153,30 @@ public sealed partial class PoolPartition
         return check with { View = view, Receipts = check.Receipts.SetItems(found) };
     }
 
-    private static SenderView View(NodeLedger ledger, IEnumerable<Transaction> transactions) =>
-        new(ledger.Tip.Height, transactions.DistinctBy(t => t.Id).ToDictionary(t => t.Id, new SenderStates(ledger.State, ledger.Tip).Of));
+    /// <summary>
+    /// Reads persons who have sent before from the shared copies. A did:key is read at the ledger, since its rights depend
+    /// on a tip that must be of the same height as the state.
+    /// </summary>
+    private Task<SenderView> ReadSenders(List<Transaction> transactions)
+    {
+        if (transactions.Exists(transaction => transaction.Sender.Method == DidMethod.Key))
+        {
+            return settings.Ledger.Read(ledger => new SenderView(ledger.Tip.Height, Describe(transactions, ledger.State, ledger.Tip)));
+        }
+
+        var known = chainTip;
+        if (settings.Shared.TryRead(state => Describe(transactions, state, known), out var senders, out var height)
+            && height >= known.Height)
+        {
+            return Task.FromResult(new SenderView(height, senders));
+        }
+
+        return settings.Ledger.Read(ledger =>
+            new SenderView(ledger.Tip.Height, ledger.ReadAndShare(state => Describe(transactions, state, ledger.Tip))));
+    }
+
+    private static Dictionary<Hash256, SenderState> Describe(List<Transaction> transactions, IStateReader state, ChainTip tip) =>
+        transactions.DistinctBy(t => t.Id).ToDictionary(t => t.Id, new SenderStates(state, tip).Of);
 
     private void OnChecked(Checked message)
     {
@@ -225,16 +250,20 @@ public sealed partial class PoolPartition
 
         answers.Add(answer);
         if (batch.Count >= MaxBatch) Flush();
-        else if (!Timers.IsTimerActive(nameof(FlushBatch)))
-            Timers.StartSingleTimer(nameof(FlushBatch), new FlushBatch(), GetBatchDelay());
+        else if (!isFlushScheduled) ScheduleFlush();
     }
 
     /// <summary>
-    /// A journal write costs far more than an admission, so concurrent requests wait for each other.
-    /// A caller that sends one request at a time would wait for nobody.
+    /// A journal write costs far more than an admission, so a busy partition spaces its writes, and requests share them.
+    /// After a write that served one request, the next waits only for those that are in the mailbox already.
     /// </summary>
-    private TimeSpan GetBatchDelay() =>
-        wasBatchShared || settings.BatchDelay < LoneBatchDelay ? settings.BatchDelay : LoneBatchDelay;
+    private void ScheduleFlush()
+    {
+        isFlushScheduled = true;
+        var delay = nextWriteAt - Context.System.Scheduler.MonotonicClock;
+        if (delay > TimeSpan.Zero) Timers.StartSingleTimer(nameof(FlushBatch), new FlushBatch(), delay);
+        else Self.Tell(new FlushBatch());
+    }
 
     private SubmitOutcome Admit(Checked message, int index)
     {
@@ -246,6 +275,7 @@ public sealed partial class PoolPartition
         var admission = core.Admit(transaction, sender, request.Calls.Count > 0 ? request.Calls[index].Origin : request.Origin);
         dropped.AddRange(admission.Dropped);
         if (admission.Refusal is not null) return new SubmitOutcome(transaction.Id, null, admission.Refusal);
+        if (sender.Devices.Any(device => device.EndMs > 0)) ending.Add(transaction.Sender);
         if (request.IsFromPeer)
         {
             if (admission.Admit) core.MarkPulled(transaction.Id);
@@ -283,12 +313,14 @@ public sealed partial class PoolPartition
         Timers.Cancel(nameof(FlushBatch));
         var waiting = answers.ToList();
         answers.Clear();
-        wasBatchShared = waiting.Count > 1 || waiting.Exists(answer => answer.Request.Calls.Count > 1);
+        isFlushScheduled = false;
         if (batch.Count > 0)
         {
             var ids = batch.ConvertAll(transaction => transaction.Id);
             var admitted = new TransactionsAdmitted([.. batch.Select(t => t.Envelope)], viewHeight + 1);
             batch.Clear();
+            var isShared = waiting.Count > 1 || waiting.Exists(answer => answer.Request.Calls.Count > 1);
+            nextWriteAt = Context.System.Scheduler.MonotonicClock + (isShared ? settings.BatchDelay : TimeSpan.Zero);
             PersistAsync(admitted, _ => OnAdmitted(ids));
         }
 

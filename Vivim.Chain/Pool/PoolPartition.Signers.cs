@@ -12,12 +12,16 @@ namespace Vivim.Chain.Pool;
 // A key can be revoked, or its tokens spent, while transactions wait. No block can include them then, so they are dropped.
 public sealed partial class PoolPartition
 {
+    /// <summary>The waiting senders who have a device that ends at a time. No event tells of that end.</summary>
+    private readonly HashSet<Did> ending = [];
+
     private sealed record SignersReviewed(IReadOnlyList<(Hash256 Id, RefusalReason Reason)> Refused) : INoSerializationVerificationNeeded;
 
     /// <param name="block">The block after the last one that the partition heard of, or null if it has missed some.</param>
     private void ReviewSenders(BlockCommitted? block)
     {
-        var signed = core.SignersInDoubt(block?.Revokers);
+        ending.RemoveWhere(sender => core.FindNonce(sender).Pending == 0);
+        var signed = core.SignersInDoubt(ending.Count == 0 ? block?.Revokers : block?.Revokers?.Union(ending).ToHashSet());
         var funded = core.FundsInDoubt(block?.NextNonces.Keys);
         if (signed.Count + funded.Count == 0) return;
         settings.Ledger

@@ -8,6 +8,7 @@ using Vivim.Chain.Branches;
 using Vivim.Chain.Ledger;
 using Vivim.Ledger;
 using Vivim.Ledger.Execution;
+using Vivim.Ledger.State;
 using Vivim.Ledger.Storage;
 using Vivim.Protocol;
 using Vivim.Protocol.Keys;
@@ -18,7 +19,7 @@ namespace Vivim.Chain.Pool;
 
 /// <summary>What a partition needs of its node.</summary>
 /// <param name="Verifiers">Router of <see cref="SignatureVerifier"/>.</param>
-/// <param name="BatchDelay">An admission waits at most this long for others to share its journal write.</param>
+/// <param name="BatchDelay">The least time from a shared journal write to the next, unless a batch is full.</param>
 public sealed record PoolSettings(IActorRef Ledger, IActorRef Verifiers, IChainReader Chain, PoolLimits Limits, TimeSpan BatchDelay)
 {
     /// <summary>The node's partitions look up receipts one request at a time. The chain's reader would block all other threads.</summary>
@@ -26,6 +27,9 @@ public sealed record PoolSettings(IActorRef Ledger, IActorRef Verifiers, IChainR
 
     /// <summary>Tells other operators of a partition's durable transactions, without blocking. Null without peers.</summary>
     public Action<int, IEnumerable<Hash256>>? Announce { get; init; }
+
+    /// <summary>The senders that the ledger has read before. With them, an admission does not wait for a commit.</summary>
+    public SharedValues Shared { get; init; } = new();
 
     /// <summary>The branch of the partition's node. Null unless the chain is mined.</summary>
     public HeadSignal? Heads { get; init; }
@@ -66,6 +70,7 @@ public sealed partial class PoolPartition : JournaledActor, IWithTimers
     private readonly TracedTransactions traced = new();
     private List<Hash256> nextBefore = [];
     private PoolCore core = null!;
+    private volatile ChainTip chainTip = null!;
     private string chainId = "";
     private bool isLeaving;
     private long trimmedTo;
@@ -93,7 +98,7 @@ public sealed partial class PoolPartition : JournaledActor, IWithTimers
     /// <summary>What the journal holds, in order, and what the chain says of the senders.</summary>
     /// <param name="Entries">Admitted transactions one by one, dropped ones by events.</param>
     private sealed record Recovered(
-        string ChainId,
+        ChainTip Chain,
         PoolTip Tip,
         IReadOnlyDictionary<Did, AccountRecord> Accounts,
         IReadOnlyList<(object Entry, long SequenceNr)> Entries) : INoSerializationVerificationNeeded;
@@ -145,7 +150,7 @@ public sealed partial class PoolPartition : JournaledActor, IWithTimers
         recovered.TrimExcess();
         var senders = entries.Select(e => e.Entry).OfType<Admitted>().Select(one => one.Transaction.Sender).Distinct().ToList();
         settings.Ledger
-            .Read(ledger => new Recovered(ledger.Tip.ChainId, PoolTip.Of(ledger), Accounts(ledger, senders), entries))
+            .Read(ledger => new Recovered(ledger.Tip, PoolTip.Of(ledger), Accounts(ledger, senders), entries))
             .PipeTo(Self, failure: e => new ReadFailed(e));
     }
 
@@ -155,7 +160,8 @@ public sealed partial class PoolPartition : JournaledActor, IWithTimers
     /// <summary>Serves when the journal has what is too much, and that this incarnation has begun.</summary>
     private void Start(Recovered state)
     {
-        chainId = state.ChainId;
+        chainTip = state.Chain;
+        chainId = chainTip.ChainId;
         core = new PoolCore(chainId, settings.Limits, state.Tip);
         foreach (var (entry, sequenceNr) in state.Entries)
         {
@@ -264,6 +270,7 @@ public sealed partial class PoolPartition : JournaledActor, IWithTimers
     private void OnCommitted(BlockCommitted block)
     {
         var isNext = block.Tip.Height <= core.Height + 1;
+        if (block.Tip.Height > chainTip.Height) chainTip = block.Tip;
         core.OnCommitted(new PoolTip(BlockTerms.After(block.Tip), block.RegistrationsLeft, block.Tip.Validators), block.NextNonces);
         core.OnSkipped(block.Skipped);
         dropped.AddRange(core.DropRuledOut());

@@ -16,6 +16,9 @@ public sealed record PoolTip(BlockTerms Terms, uint RegistrationsLeft, Validator
     /// <summary>The height of the next block.</summary>
     public ulong NextHeight => Terms.Height;
 
+    /// <summary>The slot of the next block.</summary>
+    public ulong NextSlot => Terms.Slot;
+
     /// <summary>Reads it from a ledger.</summary>
     public static PoolTip Of(NodeLedger ledger) => new(BlockTerms.After(ledger.Tip), ledger.RegistrationsLeft, ledger.Tip.Validators);
 }

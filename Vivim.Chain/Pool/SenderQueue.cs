@@ -155,10 +155,10 @@ internal sealed class SenderQueue
     }
 
     /// <summary>The account after a block in which the sender's next nonce has become another.</summary>
-    public AccountRecord AccountAfter(ulong height, ulong nextNonce, ChainParameters parameters)
+    public AccountRecord AccountAfter(ulong slot, ulong nextNonce, ChainParameters parameters)
     {
         if (nextNonce <= Account.Nonce) return Account;
-        var window = height / parameters.QuotaWindowHeights;
+        var window = slot / parameters.QuotaWindowHeights;
         var used = Account.QuotaWindow == window ? Account.QuotaUsed : 0;
         return Account with { Nonce = nextNonce, QuotaWindow = window, QuotaUsed = used + (uint)(nextNonce - Account.Nonce) };
     }
@@ -193,7 +193,7 @@ internal sealed class SenderQueue
     };
 
     private uint QuotaLeft(PoolTip tip, ChainParameters parameters) =>
-        Account.QuotaLeft(tip.NextHeight, parameters.QuotaWindowHeights, parameters.QuotaActions);
+        Account.QuotaLeft(tip.NextSlot, parameters.QuotaWindowHeights, parameters.QuotaActions);
 
     private void ExtendRun()
     {

@@ -19,6 +19,9 @@ internal sealed class WaitingTransaction(Transaction transaction, SenderQueue qu
     /// </summary>
     public string Origin { get; set; } = "";
 
+    /// <summary>The height up to which it surely lasts. The pool looks again then.</summary>
+    public ulong LastHeight { get; set; }
+
     public bool IsRegistration => Transaction.Action is RegisterIdentityAction;
 
     /// <summary>The journal's sequence number; 0 while the write is under way, or if there is none.</summary>

@@ -20,9 +20,10 @@ public sealed record FoundIdentity(Did? Did, IdentityRecord? Record)
     public DeletionRecord? Deletion { get; init; }
 
     /// <summary>Whether a token by this key counts as the identity's token at a height.</summary>
-    public bool AcceptsTokenOf(PublicKey key, ulong height) =>
+    public bool AcceptsTokenOf(PublicKey key, ulong height, long timeMs) =>
         (Record?.SigningKey == key && Deletion is null)
-        || Devices.Any(device => device.Key == key && device.Permissions.Contains(Permission.Token) && device.IsValidAt(height));
+        || Devices.Any(device =>
+            device.Key == key && device.Permissions.Contains(Permission.Token) && device.IsValidAt(height, timeMs));
 }
 
 /// <summary>Consecutive key operations of an identity.</summary>
@@ -99,9 +100,9 @@ public sealed class IdentityQueries(StateReads reads)
     private static FoundAccount Account(StateView state, Did did)
     {
         var account = AccountRecord.FromState(state.Get(StateKey.Account(did)));
-        var (next, parameters) = (state.Tip.Height + 1, state.Tip.System.Parameters);
-        var left = account.QuotaLeft(next, parameters.QuotaWindowHeights, parameters.QuotaActions);
+        var terms = BlockTerms.After(state.Tip);
+        var left = account.QuotaLeft(terms.Slot, terms.Parameters.QuotaWindowHeights, terms.Parameters.QuotaActions);
         var inviter = did.Method == DidMethod.Key ? SenderState.InviterOf(state.Unproven, did.Key) : null;
-        return new FoundAccount(account, left, InclusionRules.NextWindow(next, parameters), inviter);
+        return new FoundAccount(account, left, terms.NextWindowHeight, inviter);
     }
 }

@@ -11,6 +11,12 @@ public sealed class StateQuery(StateReads reads, HeightSignal heights, TimeProvi
     /// <summary>The last height that this node has committed.</summary>
     public ulong Height => heights.Current;
 
+    /// <inheritdoc cref="HeightSignal.NextSlot"/>
+    public ulong NextSlot => heights.NextSlot;
+
+    /// <inheritdoc cref="HeightSignal.CountHeights"/>
+    public ulong CountHeights(ulong slots) => heights.CountHeights(slots);
+
     /// <summary>Completes when this node has committed a later height.</summary>
     /// <exception cref="Protocol.Errors.CallRefusedException">NOT_READY: the node stops.</exception>
     public Task WaitAbove(ulong height, CancellationToken cancellation) => heights.WaitAbove(height, cancellation);

@@ -4,6 +4,7 @@ using Vivim.Chain.Consensus;
 using Vivim.Chain.Ledger;
 using Vivim.Ledger;
 using Vivim.Ledger.Execution.Elections;
+using Vivim.Ledger.Execution.Slots;
 using Vivim.Ledger.Storage;
 using Vivim.Protocol.Consensus;
 using Vivim.Protocol.Encoding;
@@ -21,7 +22,9 @@ public sealed record ListedValidator(PublicKey Key, ulong Power, ulong NextPower
 }
 
 /// <summary>An open proposal to change the validators, and the voting power that agrees to it.</summary>
-public sealed record ListedProposal(PublicKey Proposer, ValidatorProposal Proposal, ulong ApprovedPower, ulong NeededPower);
+/// <param name="ExpiryHeight">The height up to which it surely lasts.</param>
+public sealed record ListedProposal(
+    PublicKey Proposer, ValidatorProposal Proposal, ulong ApprovedPower, ulong NeededPower, ulong ExpiryHeight);
 
 /// <summary>The validators and open proposals of one height.</summary>
 public sealed record ValidatorList(ulong Height, IReadOnlyList<ListedValidator> Validators, IReadOnlyList<ListedProposal> Proposals);
@@ -65,9 +68,10 @@ public sealed class ValidatorQueries(ActorSystem system, IActorRef ledger, IChai
         var proposals =
             from row in All(StateKey.ProposalsPrefix)
             let proposal = ValidatorProposal.FromBytes(row.Value)
-            where !proposal.IsExpired(height)
+            let lastSlot = Pace.RecallSlot(ledger.State, proposal.ProposalHeight) + ValidatorProposal.LifetimeSlots
+            where ledger.Tip.NextSlot <= lastSlot
             let approved = proposal.Approvals.Aggregate(0UL, (sum, key) => sum + PowerOf(now, key))
-            select new ListedProposal(row.Key, proposal, approved, now.QuorumPower);
+            select new ListedProposal(row.Key, proposal, approved, now.QuorumPower, ledger.Tip.GetEarliestHeight(lastSlot));
         return new ValidatorList(height, [.. validators], [.. proposals]);
 
         IEnumerable<(PublicKey Key, byte[] Value)> All(byte[] prefix) =>

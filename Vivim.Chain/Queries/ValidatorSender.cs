@@ -9,7 +9,7 @@ namespace Vivim.Chain.Queries;
 /// <param name="caller">Whose turns its calls take.</param>
 public sealed class ValidatorSender(string caller, IChain chain, IValidatorKeys keys)
 {
-    private const uint ExpiryHeights = 100;
+    private const uint ExpirySlots = 100;
 
     /// <summary>
     /// Others may use the validator's key too, and the chain may move on while a transaction travels.
@@ -41,13 +41,14 @@ public sealed class ValidatorSender(string caller, IChain chain, IValidatorKeys 
         var nonces = await chain.Sending.Nonces(caller, sender, cancellation);
         if (nonces.Height != tip.Height || nonces.NextFreeNonce != nonces.NextNonce) return false;
 
-        var lifetime = ExpiryHeights + (chain.Genesis.Work?.FinalityDepth ?? 0);
+        var lifetime = Math.Min(ExpirySlots + (chain.Genesis.Work?.FinalityDepth ?? 0), tip.System.Parameters.MaxExpiryAhead);
         var body = new Protocol.V1.TransactionBody(action)
         {
             ChainId = tip.ChainId,
             Sender = sender.ToString(),
             Nonce = nonces.NextNonce,
-            ExpiryHeight = tip.Height + Math.Min(lifetime, tip.System.Parameters.MaxExpiryAhead),
+            ExpiryHeight = tip.Height + lifetime,
+            ExpirySlot = tip.HasBlocksOnDemand ? tip.NextSlot + lifetime : 0,
         };
         var outcomes = await chain.Submissions.Submit(
             caller, [keys.Sign(validator, body)], trace: "", cancellation);

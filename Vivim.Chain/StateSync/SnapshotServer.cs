@@ -62,7 +62,7 @@ internal sealed class SnapshotServer : ReceiveActor, IWithTimers
         this.peers = peers;
         this.worker = worker;
         folder = new SnapshotFolder(settings.SnapshotFolder, settings.Keep);
-        Receive<StateFlushed>(flushed => (isWanted || flushed.Height % settings.EveryHeights == 0) && !isMaking, Cut);
+        Receive<StateFlushed>(flushed => (isWanted || flushed.ClosedSlot % settings.EveryHeights == 0) && !isMaking, Cut);
         Receive<BlockCommitted>(_ => Complete());
         Receive<Made>(OnMade);
         Receive<SyncReceived>(Serve);

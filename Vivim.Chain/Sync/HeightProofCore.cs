@@ -23,6 +23,9 @@ public sealed class HeightProofCore(ISignatureScheme scheme)
     /// <summary>A late answer to an earlier question may prove this much less than the claim.</summary>
     private const ulong LagHeights = 100;
 
+    /// <summary>The same where blocks come on demand: 100 s at their fastest.</summary>
+    private const ulong OnDemandLagHeights = 100_000 / ChainTip.BlockFloorMs;
+
     /// <summary>Bounds the signatures that one answer can make this node verify.</summary>
     private const int MaxPathSteps = 64;
 
@@ -60,7 +63,8 @@ public sealed class HeightProofCore(ISignatureScheme scheme)
         if (asked.GetValueOrDefault(peer) is not { Claim: { } claim } question) return null;
         var height = proof.Certificate.Height;
         asked[peer] = question with { Claim = null };
-        if (height < claim && claim - height > LagHeights) return $"claimed the height {claim}, and proved only {height}";
+        var maxLag = tip.HasBlocksOnDemand ? OnDemandLagHeights : LagHeights;
+        if (height < claim && claim - height > maxLag) return $"claimed the height {claim}, and proved only {height}";
         if (height <= Proven) return null;
         if (DecodePath(proof.Path.Span) is not { } path) return "sent a malformed path of set changes";
         var known = Follow(path, tip);

@@ -9,10 +9,10 @@ namespace Vivim.Chain.Sync;
 /// </summary>
 public sealed class KnownHeights(HeightSignal own, TimeProvider clock)
 {
-    /// <summary>Whoever is more heights than this behind the highest keeps up no more.</summary>
+    /// <summary>Whoever is more slots than this behind the highest keeps up no more.</summary>
     public const ulong FarBehind = 30;
 
-    /// <summary>Whoever has come back to within so many heights of the highest keeps up again.</summary>
+    /// <summary>Whoever has come back to within so many slots of the highest keeps up again.</summary>
     public const ulong Near = 2;
 
     /// <summary>After this long, whatever another node has it has told.</summary>
@@ -76,8 +76,8 @@ public sealed class KnownHeights(HeightSignal own, TimeProvider clock)
         return true;
     }
 
-    private static bool IsLaggard(bool before, ulong height, ulong highest) =>
-        highest - Math.Min(height, highest) > (before ? Near : FarBehind);
+    private bool IsLaggard(bool before, ulong height, ulong highest) =>
+        highest - Math.Min(height, highest) > own.CountHeights(before ? Near : FarBehind);
 
     private ulong Highest => others.Values.Append(own.Current).Max();
 

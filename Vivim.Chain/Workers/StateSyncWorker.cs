@@ -4,6 +4,7 @@ using Vivim.Actors.Loops;
 using Vivim.Actors.Tasks;
 using Vivim.Actors.Workers;
 using Vivim.Chain.StateSync;
+using Vivim.Ledger.Execution;
 
 namespace Vivim.Chain.Workers;
 
@@ -11,7 +12,7 @@ namespace Vivim.Chain.Workers;
 /// Fetches, makes and serves its node's snapshots. <see cref="StateSyncActor"/> speaks the protocol while this worker's
 /// loop runs, and the loop cuts the snapshots.
 /// </summary>
-public sealed class StateSyncWorker(IActorRef stateSync) : ServiceWorker
+public sealed class StateSyncWorker(IActorRef stateSync, Func<ChainTip> getTip) : ServiceWorker
 {
     /// <summary>The name of its type.</summary>
     public const string TypeName = "state-sync";
@@ -44,8 +45,10 @@ public sealed class StateSyncWorker(IActorRef stateSync) : ServiceWorker
         // The node had no chance to make a snapshot of the heights that it skipped.
         var since = Math.Max(status.Newest?.Height ?? 0, status.Result?.Height ?? 0);
         // One interval passes until the next, the other is for making it.
-        if (status.EveryHeights > 0 && status.Height > since + (2 * status.EveryHeights))
-            return new WorkerHealth(HealthStatus.Degraded, $"{Offers(status)}, though one is due every {status.EveryHeights}");
+        var tip = getTip();
+        var overdueSlot = tip.NextSlot - Math.Min(tip.NextSlot, (2 * status.EveryHeights) + 1);
+        if (status.EveryHeights > 0 && since < tip.System.Marks.GetFirstHeight(overdueSlot))
+            return new WorkerHealth(HealthStatus.Degraded, $"{Offers(status)}, though one is due every {status.EveryHeights} slots");
         return new WorkerHealth(HealthStatus.Healthy, $"{Offers(status)}; {Got(status)}");
     }
 

@@ -19,6 +19,8 @@ internal sealed class CallerGate(
     private static readonly TimeSpan GreetLimit = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan RecheckInterval = TimeSpan.FromSeconds(30);
 
+    private long NowMs => clock.GetUtcNow().ToUnixTimeMilliseconds();
+
     public bool IsOperators(HttpContext http) =>
         offers.Find<NetworkIdentity>() is { } network
         && tokens.HolderOf(http.Request.Headers.Authorization, network) is { } holder
@@ -90,7 +92,7 @@ internal sealed class CallerGate(
             await ((Task)lookup).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (!lookup.IsCompletedSuccessfully) continue;
             var (found, height, _) = await lookup;
-            if (found.Did != person.Did || !found.AcceptsTokenOf(key.Key, height + 1)) return;
+            if (found.Did != person.Did || !found.AcceptsTokenOf(key.Key, height + 1, NowMs)) return;
         }
     }
 
@@ -196,7 +198,7 @@ internal sealed class CallerGate(
             throw ErrorReason.AccountDeleted.Because(deletion.Describe(deleted));
         }
 
-        var isPerson = found.Value.AcceptsTokenOf(key.Key, found.Height + 1);
+        var isPerson = found.Value.AcceptsTokenOf(key.Key, found.Height + 1, NowMs);
         var device = found.Value.Devices.FirstOrDefault(one => one.Key == key.Key);
         if (!isPerson || found.Value.Did is not { } person) return anonymous;
         return new Caller(CallerKind.Person, anonymous.Address.For(person), person) { Key = key, Device = device };

@@ -9,17 +9,17 @@ namespace Vivim.Gateway.Chain;
 internal static class DidDocuments
 {
     /// <summary>The document after a height. Null if the identity is not registered.</summary>
-    public static DidDocument? Of(FoundIdentity identity, ulong height)
+    public static DidDocument? Of(FoundIdentity identity, ulong height, long nowMs)
     {
         if (identity is not { Did: { } did, Record: { } record }) return null;
-        var devices = identity.Devices.Where(device => device.IsValidAt(height + 1)).Select(device => device.Key);
+        var devices = identity.Devices.Where(device => device.IsValidAt(height + 1, nowMs)).Select(device => device.Key);
         List<PublicKey> keys = [.. record.RotationKeys.Prepend(record.SigningKey).Union(devices)];
         return new DidDocument
         {
             Context = { "https://www.w3.org/ns/did/v1", "https://w3id.org/security/multikey/v1" },
             Id = $"{did}",
             VerificationMethod = { keys.Select(MethodOf) },
-            Authentication = { keys.Where(key => identity.AcceptsTokenOf(key, height + 1)).Select(IdOf) },
+            Authentication = { keys.Where(key => identity.AcceptsTokenOf(key, height + 1, nowMs)).Select(IdOf) },
             AssertionMethod = { IdOf(record.SigningKey) },
             CapabilityInvocation = { record.RotationKeys.Select(IdOf) },
             Service =

@@ -14,7 +14,8 @@ using Vivim.Social.Tables;
 namespace Vivim.Gateway.Chain;
 
 /// <summary>Implements the gRPC service vivim.v1.Identity. Vivim.Protocol/protos/vivim/v1/identity.proto documents each call.</summary>
-internal sealed class IdentityService(Offered<IChain> chain, Offered<DeviceProofs> devices, Offered<FeedQueries> feeds)
+internal sealed class IdentityService(
+    Offered<IChain> chain, Offered<DeviceProofs> devices, Offered<FeedQueries> feeds, TimeProvider clock)
     : Protocol.V1.Identity.IdentityBase
 {
     /// <summary>An identity with all its devices and endpoints occupies at most about this much.</summary>
@@ -41,7 +42,8 @@ internal sealed class IdentityService(Offered<IChain> chain, Offered<DeviceProof
     {
         var did = RequestValues.RegisteredDid(request.Did);
         var (found, height, proof) = await Find(did, request.MinHeight, request.Prove, context);
-        var document = DidDocuments.Of(found, height) ?? throw ErrorReason.DidUnknown.Because($"{did} is not registered");
+        var document = DidDocuments.Of(found, height, clock.GetUtcNow().ToUnixTimeMilliseconds())
+            ?? throw ErrorReason.DidUnknown.Because($"{did} is not registered");
         return new() { DidDocument = document, Height = height, Proof = proof.ToMessage() };
     }
 

@@ -61,6 +61,7 @@ internal sealed class StatusAnswers(
     private GetStatusResponse Describe(LedgerStatus ledger) => new()
     {
         Height = ledger.Tip.Height,
+        Slot = ledger.Tip.HasBlocksOnDemand ? ledger.Tip.NextSlot : 0,
         BlockId = ledger.Tip.BlockId.ToString(),
         BlockTimeMs = ledger.Tip.TimeMs,
         StateRoot = ledger.Tip.StateRoot.ToString(),
@@ -91,7 +92,7 @@ internal sealed class StatusAnswers(
         ProposalId = listed.Proposal.Id.ToString(),
         Validator = Messages.DidOf(listed.Proposal.Validator),
         Power = listed.Proposal.Power,
-        ExpiryHeight = listed.Proposal.ProposalHeight + Protocol.State.ValidatorProposal.LifetimeHeights,
+        ExpiryHeight = listed.ExpiryHeight,
         Approvals = { listed.Proposal.Approvals.Select(Messages.DidOf) },
         ApprovedPower = listed.ApprovedPower,
         NeededPower = listed.NeededPower,

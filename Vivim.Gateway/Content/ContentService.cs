@@ -49,7 +49,7 @@ internal sealed class ContentService(
             call.Caller,
             transaction,
             request.Document.ToByteArray(),
-            chain.Value.State.Height,
+            chain.Value.State.NextSlot,
             () => submission.Submit(message, context.CancellationToken));
     }
 

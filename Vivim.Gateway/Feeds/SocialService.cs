@@ -97,7 +97,7 @@ internal sealed class SocialService(
     public override async Task<ReadFactsResponse> ReadFacts(ReadFactsRequest request, ServerCallContext context)
     {
         if (request.Keys.Count is 0 or > MaxFacts
-            || !request.Keys.All(key => SocialKey.IsSocial(key.Span) || StateKey.IsOfPerson(key.Span)))
+            || !request.Keys.All(key => SocialKey.IsSocial(key.Span) || StateKey.IsOfPerson(key.Span) || key.Span.SequenceEqual(StateKey.Pace)))
             throw ErrorReason.InvalidArgument.Because($"name 1 to {MaxFacts} state keys of docs/spec/social.md, or of persons");
         await chain.Value.Reach(request.MinHeight, prove: true, context);
         await context.TakeBytes(AnswerBytes.ProofBytes + AnswerBytes.PageBytes);

@@ -6,7 +6,7 @@ namespace Vivim.Protocol.Genesis;
 /// <summary>The limits every validator must agree on; part of the genesis and of the state.</summary>
 public sealed record ChainParameters
 {
-    /// <summary>Milliseconds from one block to the next while there is work; at least 250.</summary>
+    /// <summary>The milliseconds of a slot; at least 250. Unless blocks come on demand, also their interval while there is work.</summary>
     public uint BlockIntervalMs { get; init; } = 1_000;
 
     /// <summary>Milliseconds from one block to the next while there is no work.</summary>
@@ -26,7 +26,7 @@ public sealed record ChainParameters
     /// <summary>The maximum number of included actions per sender and quota window. Failed actions count too.</summary>
     public uint QuotaActions { get; init; } = 2_000;
 
-    /// <summary>The length of a quota window in heights. Windows start at multiples of this length.</summary>
+    /// <summary>The length of a quota window in slots. Windows start at multiples of this length.</summary>
     public uint QuotaWindowHeights { get; init; } = 100;
 
     /// <summary>The maximum number of registrations per quota window on the whole chain.</summary>
@@ -35,10 +35,10 @@ public sealed record ChainParameters
     /// <summary>How far beyond the committed nonce a pool accepts transactions.</summary>
     public uint MaxNonceAhead { get; init; } = 1_024;
 
-    /// <summary>How many heights ahead a transaction may expire.</summary>
+    /// <summary>How many heights, and how many slots, ahead a transaction may expire.</summary>
     public uint MaxExpiryAhead { get; init; } = 10_000;
 
-    /// <summary>How many heights after a vote its validator can still be punished for it. Evidence expires by heights alone.</summary>
+    /// <summary>How many slots after a vote its validator can still be punished for it.</summary>
     public uint MaxEvidenceAge { get; init; } = 100_000;
 
     /// <summary>

@@ -54,7 +54,7 @@ public static class ParameterRegistry
 
     private static Parameter[] ListChainParameters() =>
     [
-        OfChain("blockIntervalMs", Unit.Milliseconds, 250, 60_000, "The time between blocks while there is work",
+        OfChain("blockIntervalMs", Unit.Milliseconds, 250, 60_000, "The length of a slot on a busy chain",
             p => p.BlockIntervalMs, (p, value) => p with { BlockIntervalMs = value }),
         OfChain("emptyBlockIntervalMs", Unit.Milliseconds, 250, 120_000, "The time between blocks without work",
             p => p.EmptyBlockIntervalMs, (p, value) => p with { EmptyBlockIntervalMs = value }),
@@ -66,15 +66,15 @@ public static class ParameterRegistry
             p => p.MaxTransactionBytes, (p, value) => p with { MaxTransactionBytes = value }) with { IsFixed = true },
         OfChain("quotaActions", Unit.Count, 100, 1_000_000, "A sender's transactions in a window",
             p => p.QuotaActions, (p, value) => p with { QuotaActions = value }),
-        OfChain("quotaWindowHeights", Unit.Count, 1, uint.MaxValue, "The heights of a window",
+        OfChain("quotaWindowHeights", Unit.Count, 1, uint.MaxValue, "The slots of a window",
             p => p.QuotaWindowHeights, (p, value) => p with { QuotaWindowHeights = value }) with { IsFixed = true },
         OfChain("maxRegistrations", Unit.Count, 10, 1_000_000, "The chain's registrations in a window",
             p => p.MaxRegistrations, (p, value) => p with { MaxRegistrations = value }),
         OfChain("maxNonceAhead", Unit.Count, 256, 65_536, "How far ahead a pool accepts a nonce",
             p => p.MaxNonceAhead, (p, value) => p with { MaxNonceAhead = value }),
-        OfChain("maxExpiryAhead", Unit.Count, 5_000, 1_000_000, "How many heights ahead a transaction may expire",
+        OfChain("maxExpiryAhead", Unit.Count, 5_000, 1_000_000, "How many slots ahead a transaction may expire",
             p => p.MaxExpiryAhead, (p, value) => p with { MaxExpiryAhead = value }),
-        OfChain("maxEvidenceAge", Unit.Count, 1_000, 1_000_000, "For how many heights a vote can be punished",
+        OfChain("maxEvidenceAge", Unit.Count, 1_000, 1_000_000, "For how many slots a vote can be punished",
             p => p.MaxEvidenceAge, (p, value) => p with { MaxEvidenceAge = value }),
         OfChain("registrationWorkBits", Unit.Count, 0, 26, "The work for a registration; 0 makes it free",
             p => p.RegistrationWorkBits, (p, value) => p with { RegistrationWorkBits = value }),
@@ -82,7 +82,7 @@ public static class ParameterRegistry
 
     private static Parameter[] ListGovernanceParameters() =>
     [
-        OfGovernance("epochHeights", Unit.Count, 2, 1_000_000, "The heights of an epoch",
+        OfGovernance("epochHeights", Unit.Count, 2, 1_000_000, "The slots of an epoch",
             p => p.EpochHeights, (p, value) => p with { EpochHeights = value }) with { IsFixed = true },
         OfGovernance("minVotingMs", Unit.Milliseconds, 100, 30 * DayMs, "The floor of both voting times",
             p => p.MinVotingMs, (p, value) => p with { MinVotingMs = value }) with { IsFixed = true },

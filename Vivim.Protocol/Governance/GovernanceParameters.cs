@@ -26,7 +26,7 @@ public sealed record GovernanceParameters
         UnbondingMs = 60 * SecondMs,
     };
 
-    /// <summary>The length of an epoch. No proposal can change it.</summary>
+    /// <summary>The length of an epoch, in slots. No proposal can change it.</summary>
     public ulong EpochHeights { get; init; } = 600;
 
     /// <summary>The floor of both voting times. No proposal can change it.</summary>
@@ -120,14 +120,14 @@ public sealed record GovernanceParameters
         AttestationMs = reader.U64(),
     };
 
-    /// <summary>Returns the epoch of a height. Height 1 begins epoch 0.</summary>
-    public ulong GetEpoch(ulong height) => (height - 1) / EpochHeights;
+    /// <summary>Returns the epoch of a slot. Slot 1 begins epoch 0.</summary>
+    public ulong GetEpoch(ulong slot) => (slot - 1) / EpochHeights;
 
-    /// <summary>Returns the first height of an epoch.</summary>
-    public ulong GetFirstHeight(ulong epoch) => (epoch * EpochHeights) + 1;
+    /// <summary>Returns the first slot of an epoch.</summary>
+    public ulong GetFirstSlot(ulong epoch) => (epoch * EpochHeights) + 1;
 
-    /// <summary>Returns the last height of an epoch, which holds its election.</summary>
-    public ulong GetLastHeight(ulong epoch) => (epoch + 1) * EpochHeights;
+    /// <summary>Returns the last slot of an epoch, whose last block holds the election.</summary>
+    public ulong GetLastSlot(ulong epoch) => (epoch + 1) * EpochHeights;
 
     /// <summary>Writes the form that the state holds, and that the genesis hash covers.</summary>
     public void Encode(CanonicalWriter writer) => writer

@@ -37,7 +37,7 @@ public enum Permission
 /// <param name="LastHeight">The last height at which the device may act, or 0 for no limit.</param>
 public sealed record Device(PublicKey Key, string Name, string Purpose, IReadOnlyList<Permission> Permissions, ulong LastHeight)
 {
-    /// <summary>The most devices of one identity. A device past its last height counts until it is removed.</summary>
+    /// <summary>The most devices of one identity. A device that has ended counts until it is removed.</summary>
     public const int MaxCount = 16;
 
     /// <summary>The maximum length of a name or a purpose, in characters.</summary>
@@ -54,7 +54,19 @@ public sealed record Device(PublicKey Key, string Name, string Purpose, IReadOnl
     /// <summary>Both <see cref="AgentPurpose"/> and <see cref="MessagesPurpose"/>.</summary>
     public const string AgentMessagesPurpose = "agent-messages";
 
+    /// <summary>The latest <see cref="EndMs"/>, in the year 9999.</summary>
+    public const long MaxEndMs = 253_402_300_799_999;
+
+    /// <summary>The state has one number for both kinds of end, so that clients of 0.2.0 can read it. A time lies above this.</summary>
+    private const ulong TimeBase = 1UL << 63;
+
     private const int MinSize = PublicKey.Size + 3 + 3 + 2 + 8;
+
+    /// <summary>When its rights end, in milliseconds since 1970 (UTC), or 0. A device has this or a last height.</summary>
+    public long EndMs { get; init; }
+
+    /// <summary>Whether its last height is so large that the state would hold it as a time.</summary>
+    public bool HasTimeAsHeight => IsTime(LastHeight);
 
     /// <summary>Whether an AI uses the device.</summary>
     public bool IsAgent => Purpose is AgentPurpose or AgentMessagesPurpose;
@@ -71,10 +83,12 @@ public sealed record Device(PublicKey Key, string Name, string Purpose, IReadOnl
             ? $"a device's name and purpose have {ChosenName.FormOf(MaxNameLength)}"
         : Permissions.Count == 0 || !Permissions.SequenceEqual(Enum.GetValues<Permission>().Where(Permissions.Contains))
             ? "a device has at least one known permission, in ascending order and none twice"
+        : EndMs is < 0 or > MaxEndMs ? "a device's end is a time from 1970 to 9999, in milliseconds"
+        : EndMs > 0 && LastHeight > 0 ? "a device has an end or a last height, and not both"
         : null;
 
-    /// <summary>Whether the device may still act at a height.</summary>
-    public bool IsValidAt(ulong height) => LastHeight == 0 || height <= LastHeight;
+    /// <summary>Whether the device may still act at a height and a time.</summary>
+    public bool IsValidAt(ulong height, long timeMs) => (LastHeight == 0 || height <= LastHeight) && (EndMs == 0 || timeMs < EndMs);
 
     /// <summary>The protobuf form, with the key as a did:key.</summary>
     public V1.DeviceEntry ToMessage() => new()
@@ -84,6 +98,7 @@ public sealed record Device(PublicKey Key, string Name, string Purpose, IReadOnl
         Purpose = Purpose,
         Permissions = { Permissions.Select(permission => (V1.DevicePermission)permission) },
         LastHeight = LastHeight,
+        EndMs = EndMs,
     };
 
     /// <summary>The state value of an identity's devices. Null if there is none.</summary>
@@ -95,7 +110,7 @@ public sealed record Device(PublicKey Key, string Name, string Purpose, IReadOnl
         {
             writer.Raw(device.Key.Bytes).Text(device.Name).Text(device.Purpose).U8((byte)device.Permissions.Count);
             foreach (var permission in device.Permissions) writer.U8((byte)permission);
-            writer.U64(device.LastHeight);
+            writer.U64(device.EndMs > 0 ? TimeBase + (ulong)device.EndMs : device.LastHeight);
         }
 
         return writer.ToArray();
@@ -112,11 +127,16 @@ public sealed record Device(PublicKey Key, string Name, string Purpose, IReadOnl
         {
             var (key, name, purpose) = (new PublicKey(reader.Raw(PublicKey.Size)), reader.Text(MaxNameLength), reader.Text(MaxNameLength));
             var permissions = Array.ConvertAll(reader.Raw(reader.U8()).ToArray(), number => (Permission)number);
-            devices[i] = new Device(key, name, purpose, permissions, reader.U64());
+            var end = reader.U64();
+            devices[i] = IsTime(end)
+                ? new Device(key, name, purpose, permissions, LastHeight: 0) { EndMs = (long)(end - TimeBase) }
+                : new Device(key, name, purpose, permissions, end);
             if (devices[i].Problem is { } problem) throw new MalformedException(problem);
         }
 
         reader.End();
         return devices.Length > 0 ? devices : throw new MalformedException("an empty list of devices");
     }
+
+    private static bool IsTime(ulong end) => end is > TimeBase and <= TimeBase + MaxEndMs;
 }

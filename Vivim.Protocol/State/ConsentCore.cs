@@ -42,7 +42,7 @@ public static class ConsentCore
         var isCurrent = consent.Height >= endHeight && consent.Height < height && timeMs <= consent.ExpiresMs;
         var maySign = IdentityRecord.FromBytes(requester).SigningKey == consent.Key
             || Device.FromState(devices).Any(device =>
-                device.Key == consent.Key && device.Permissions.Contains(Permission.Friend) && device.IsValidAt(height));
+                device.Key == consent.Key && device.Permissions.Contains(Permission.Friend) && device.IsValidAt(height, timeMs));
         return isCurrent && maySign ? ReceiptCode.Ok : ReceiptCode.NoRequest;
     }
 }

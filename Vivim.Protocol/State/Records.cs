@@ -19,9 +19,9 @@ public sealed record AccountRecord(ulong Nonce, ulong QuotaWindow, uint QuotaUse
     /// <summary>The account of a DID that has no value in the state.</summary>
     public static readonly AccountRecord Empty = new(0, 0, 0, 0, 0);
 
-    /// <summary>Actions left to the sender at a height.</summary>
-    public uint QuotaLeft(ulong height, uint windowHeights, uint quota) =>
-        QuotaWindow == height / windowHeights ? quota - Math.Min(quota, QuotaUsed) : quota;
+    /// <summary>Actions left to the sender in a slot.</summary>
+    public uint QuotaLeft(ulong slot, uint windowSlots, uint quota) =>
+        QuotaWindow == slot / windowSlots ? quota - Math.Min(quota, QuotaUsed) : quota;
 
     /// <summary>The state value under <see cref="StateKey.Account"/>, 28 bytes.</summary>
     public byte[] ToBytes() => new CanonicalWriter(28).U64(Nonce).U64(QuotaWindow).U32(QuotaUsed).U32(Followers).U32(Following).ToArray();
@@ -93,11 +93,8 @@ public sealed record EdgeRecord(EventCursor Since)
 public sealed record ValidatorProposal(
     Hash256 Id, PublicKey Validator, ulong Power, ulong ProposalHeight, IReadOnlyList<PublicKey> Approvals)
 {
-    /// <summary>A proposal can be approved for this many heights.</summary>
-    public const ulong LifetimeHeights = 10_000;
-
-    /// <summary>Whether the proposal is too old to be approved at a height.</summary>
-    public bool IsExpired(ulong height) => height - ProposalHeight > LifetimeHeights;
+    /// <summary>A proposal can be approved for this many slots.</summary>
+    public const ulong LifetimeSlots = 10_000;
 
     /// <summary>The state value under <see cref="StateKey.Proposal"/>.</summary>
     public byte[] ToBytes()

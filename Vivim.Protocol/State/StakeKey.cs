@@ -35,7 +35,7 @@ public static class StakeKey
     /// <summary>How many blocks each validator has signed, and its conduct.</summary>
     public static readonly byte[] Participation = [SingletonTag, 4];
 
-    /// <summary>The height below which no vote can be punished, whatever maxEvidenceAge is now: u64.</summary>
+    /// <summary>The slot below which no vote can be punished, whatever maxEvidenceAge is now: u64.</summary>
     public static readonly byte[] EvidenceFloor = [SingletonTag, 5];
 
     /// <summary>The keys of the validators that have signed lately. From rules-version 4 on.</summary>
@@ -43,6 +43,9 @@ public static class StakeKey
 
     /// <summary>The keys of the validators whose power is capped, because they had not signed.</summary>
     public static readonly byte[] Capped = [SingletonTag, 7];
+
+    /// <summary>The last slot that participation has counted, and the validators that it has credited for it.</summary>
+    public static readonly byte[] SlotSigners = [SingletonTag, 8];
 
     /// <summary>A candidate and its pool. Absent once the pool has no shares.</summary>
     public static byte[] Candidate(in PublicKey validator) => [CandidateTag, .. validator.Bytes];

@@ -25,6 +25,7 @@ public static class StateKey
     private const byte KeyLogTag = (byte)'K';
     private const byte DevicesTag = (byte)'d';
     private const byte EndpointsTag = (byte)'s';
+    private const byte SlotsTag = (byte)'F';
 
     /// <summary>The maximum size of a key, in bytes.</summary>
     public const int MaxSize = 256;
@@ -55,6 +56,18 @@ public static class StateKey
 
     /// <summary>The data used to check a registration's proof of work. Absent if registrations are free.</summary>
     public static readonly byte[] Work = [WorkTag];
+
+    /// <summary>What the slots of the next heights follow from: u64 height, u64 slot, i64 time. Absent while each height is a slot.</summary>
+    public static readonly byte[] Pace = [SlotsTag, 1];
+
+    /// <summary>The first heights of some recent slots: a list of u64 slot and u64 height, ascending.</summary>
+    public static readonly byte[] SlotMarks = [SlotsTag, 2];
+
+    /// <summary>The proposers' priorities at the last of the <see cref="SlotMarks"/>.</summary>
+    public static readonly byte[] MarkedProposers = [SlotsTag, 3];
+
+    /// <summary>The slot of a height from which a rule measures: u64. Absent if it equals the height.</summary>
+    public static byte[] SlotOf(ulong height) => [SlotsTag, 4, .. new CanonicalWriter(8).U64(height).Written];
 
     /// <summary>The activation that an authority has last agreed to: u32 version, u64 height.</summary>
     public static byte[] ActivationBy(in PublicKey authority) => [ActivationTag, .. authority.Bytes];

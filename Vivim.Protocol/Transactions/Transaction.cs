@@ -25,6 +25,9 @@ public sealed record Transaction(
 
     private static readonly MessageParser<V1.TransactionBody> Parser = V1.TransactionBody.Parser.WithDiscardUnknownFields(true);
 
+    /// <summary>The last slot that may include the transaction also beyond its expiry height, or 0.</summary>
+    public ulong ExpirySlot { get; init; }
+
     /// <summary>The most units that the transaction takes from its sender: the fee, and an amount or a deposit.</summary>
     public UInt128 Cost => (UInt128)Fee + Action.Outlay;
 
@@ -66,7 +69,10 @@ public sealed record Transaction(
         refusal = Check(body, out var sender, out var action);
         if (refusal is not null) return false;
         transaction = new Transaction(
-            envelope, envelope.IdOn(body.ChainId), body.ChainId, sender, body.Nonce, body.ExpiryHeight, body.Fee, action!);
+            envelope, envelope.IdOn(body.ChainId), body.ChainId, sender, body.Nonce, body.ExpiryHeight, body.Fee, action!)
+        {
+            ExpirySlot = body.ExpirySlot,
+        };
         envelope.Decoded = transaction;
         return true;
     }

@@ -26,12 +26,12 @@ public sealed class FeedQueries
     /// <summary>The most items of a page.</summary>
     public const int MaxPageSize = 50;
 
-    private const ulong CrossingHeights = 5;
+    private const ulong CrossingSlots = 5;
 
     /// <summary>How long a stream waits for a text. A stream sends each post only once, so its reader cannot simply look again.</summary>
     private static readonly TimeSpan StreamPatience = TimeSpan.FromMinutes(1);
 
-    /// <summary>How long a stream waits for strangers to send the texts of the last <see cref="CrossingHeights"/>.</summary>
+    /// <summary>How long a stream waits for strangers to send the texts of the last <see cref="CrossingSlots"/>.</summary>
     private static readonly TimeSpan CrossingTimeout = TimeSpan.FromSeconds(3);
 
     /// <summary>How long a read waits for profiles. It is short, because a page is of use without a name.</summary>
@@ -141,7 +141,7 @@ public sealed class FeedQueries
         var crossing = page.Items
             .Where(post => post is { Document: null, Record.IsDeleted: false })
             .Select(post => post.Record.Created)
-            .Where(created => created.Height + CrossingHeights >= posts.Height)
+            .Where(created => created.Height + chain.CountHeights(CrossingSlots) >= posts.Height)
             .ToList();
         if (crossing.Count == 0) return page;
         var moment = new Deadline(clock, patience < CrossingTimeout ? patience : CrossingTimeout);

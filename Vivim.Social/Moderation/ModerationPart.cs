@@ -59,7 +59,7 @@ public sealed class ModerationPart : INodePart
         var spread = new TakedownSpread(store, watch, () => ListNodes(node), node.Clock);
         offers.Add(new TakedownControl(store, targets, offers.Require<ITargetFiles>(), spread, log));
         offers.Add(new TakedownAppeals(store, log));
-        var authors = new AuthorKeys(offers.Require<IChain>(), offers.Require<IDeviceProofs>());
+        var authors = new AuthorKeys(offers.Require<IChain>(), offers.Require<IDeviceProofs>(), node.Clock);
         var intake = offers.Add(new ReportIntake(store, targets, content, authors, log));
         var proposals = offers.Add(new ProposalReview(offers.Require<IDecisionReview>()));
         var queue = offers.Add(new QueueReview(store, content, filter, proposals, log));

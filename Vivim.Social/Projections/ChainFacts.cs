@@ -25,6 +25,8 @@ internal sealed class ChainFacts(IChain chain, string caller) : IFactSource
 
     public ulong StoredHeight => chain.Blocks.Newest;
 
+    public ulong CountHeights(ulong slots) => chain.State.CountHeights(slots);
+
     public Task WaitAbove(ulong height, CancellationToken cancellation) => chain.State.WaitAbove(height, cancellation);
 
     public Task<Dictionary<ulong, long>> ReadTimes(string origin, IEnumerable<ulong> heights, CancellationToken cancellation) =>

@@ -31,7 +31,7 @@ internal sealed class DocumentSettlement(
     /// <summary>Whether no block after a tip can include a transaction that came with a document.</summary>
     private static bool IsDecided(PendingDocument document, IStateReader state, ChainTip tip) =>
         AccountRecord.FromState(state.Get(StateKey.Account(document.Author))).Nonce > document.Nonce
-        || tip.Height > document.Slot + (2UL * tip.System.Parameters.MaxExpiryAhead);
+        || tip.NextSlot > document.Slot + (2UL * tip.System.Parameters.MaxExpiryAhead);
 
     private static List<PendingDocument> ListUnstored(FeedConnection feeds, List<PendingDocument> documents) =>
         documents.FindAll(document => !TextTables.Contains(feeds, document.Cid.Digest));

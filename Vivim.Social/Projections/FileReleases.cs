@@ -47,7 +47,9 @@ internal sealed class FileReleases(
     {
         var cancellation = step.Cancellation;
         using var hold = await posts.HoldPosition(cancellation);
-        if (posts.Height != source.Height) return false;
+        // On a busy chain the feeds are never quite level. They take a release back if a post of that moment needs the file.
+        var sharedSlot = source.CountHeights(1) - 1;
+        if (posts.Height is not { } height || height > source.Height || height + sharedSlot < source.Height) return false;
         var due = await ListDue(cancellation);
         step.ReportBacklog(due.Count);
         if (due.Count == 0) return true;

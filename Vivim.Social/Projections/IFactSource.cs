@@ -16,6 +16,9 @@ internal interface IFactSource
     /// <summary>The last height of which a caller may have a receipt. It is ahead of <see cref="Height"/> for a moment.</summary>
     ulong StoredHeight { get; }
 
+    /// <summary>Returns the heights that the last so many slots have had.</summary>
+    ulong CountHeights(ulong slots) => slots;
+
     Task WaitAbove(ulong height, CancellationToken cancellation);
 
     /// <summary>Reads the times of blocks, in milliseconds since 1970. A block that the node lacks has 0.</summary>

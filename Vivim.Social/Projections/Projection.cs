@@ -12,7 +12,7 @@ namespace Vivim.Social.Projections;
 /// </summary>
 internal abstract class Projection(string name, IFactSource source, FeedStore store, TimeProvider clock) : IProjection
 {
-    /// <summary>A projection that is further behind the chain counts as degraded.</summary>
+    /// <summary>A projection that is more slots behind the chain counts as degraded.</summary>
     private const ulong TolerableLag = 30;
 
     private static readonly TimeSpan ReportPatience = TimeSpan.FromSeconds(1), ReportPoll = TimeSpan.FromMilliseconds(20);
@@ -80,7 +80,8 @@ internal abstract class Projection(string name, IFactSource source, FeedStore st
         for (var waited = TimeSpan.Zero; Lag is null && waited < ReportPatience; waited += ReportPoll)
             await Task.Delay(ReportPoll, clock, cancellation);
         return Lag is { } lag
-            ? new WorkerHealth(lag > TolerableLag ? HealthStatus.Degraded : HealthStatus.Healthy, $"{lag} heights behind the chain")
+            ? new WorkerHealth(
+                lag > source.CountHeights(TolerableLag) ? HealthStatus.Degraded : HealthStatus.Healthy, $"{lag} heights behind the chain")
             : new WorkerHealth(HealthStatus.Degraded, "is being built from the state");
     }
 

@@ -48,7 +48,7 @@ public sealed class WebPushPart : INodePart
 
         yield return NodeStage.Serve;
         var chain = offers.Require<IChain>();
-        var registry = offers.Add(new SubscriptionRegistry(store, chain, services));
+        var registry = offers.Add(new SubscriptionRegistry(store, chain, services, node.Clock));
 
         // After the restore of a backup without the key, every browser would have to subscribe again.
         if (node.IsFounder) await registry.GetKey(cancellation);

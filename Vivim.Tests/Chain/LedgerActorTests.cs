@@ -45,7 +45,7 @@ public sealed class LedgerActorTests : ActorTests
         writes.Release();
         Assert.Equal(3UL, (await ExpectMsgAsync<BlockCommitted>(Patience)).Tip.Height);
         writes.Release(2);
-        for (var height = 1UL; height <= 3; height++) await flushes.ExpectMsgAsync(new StateFlushed(height), Patience);
+        for (var height = 1UL; height <= 3; height++) await flushes.ExpectMsgAsync(new StateFlushed(height) { ClosedSlot = height }, Patience);
     }
 
     private async Task<string?> Judge(List<TransactionEnvelope> envelopes)

@@ -43,10 +43,10 @@ public sealed class ActionJournalTests : IDisposable
 
         Assert.Equal(person, journal.Open(Genesis).FindPerson(key.PublicKey));
         var kept = Assert.Single(journal.Open(Genesis).List(person));
-        Assert.Equal(operation.Envelope, SpareSignature.Choose(kept.Transaction, kept.Spares, Height - 10));
+        Assert.Equal(operation.Envelope, SpareSignature.Choose(kept.Transaction, kept.Spares, new() { Height = Height - 10 }));
         for (var height = Height - 864_000; height < Height + 2_592_000; height += 34_567)
         {
-            var envelope = SpareSignature.Choose(kept.Transaction, kept.Spares, height);
+            var envelope = SpareSignature.Choose(kept.Transaction, kept.Spares, new() { Height = height });
             Assert.True(envelope.SignatureVerifies(ChainId));
             var spare = Decode(envelope);
             Assert.InRange(spare.ExpiryHeight, height + 1, height + 10_001);

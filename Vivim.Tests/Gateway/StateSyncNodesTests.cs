@@ -93,7 +93,11 @@ public sealed class StateSyncNodesTests : IAsyncLifetime
 
         // On a busy machine, a snapshot can take longer than the ten quick heights that the worker allows.
         var health = await Eventually.ValueAsync(
-            () => new StateSyncWorker(nodes[3].Node.Actor("state-sync")).CheckHealth(CancellationToken.None),
+            async () =>
+            {
+                var tip = await nodes[3].Node.Actor("ledger").Read(ledger => ledger.Tip);
+                return await new StateSyncWorker(nodes[3].Node.Actor("state-sync"), () => tip).CheckHealth(CancellationToken.None);
+            },
             found => found.Status == HealthStatus.Healthy,
             found => found.Message);
         Assert.Contains($"came up from height {status.Result.Height}", health.Message, StringComparison.Ordinal);

@@ -37,6 +37,7 @@ public sealed class GoldenChainTests
         ["golden-chain-4/threads"] = ThreadStory.MakeThreads,
         ["golden-chain-4/deletion"] = ThreadStory.MakeDeletion,
         ["golden-chain-5/friends"] = FriendStory.Make,
+        ["golden-chain-5/slots"] = SlotStory.Make,
     };
 
     public static TheoryData<string> Certified => [.. Stories.Keys];

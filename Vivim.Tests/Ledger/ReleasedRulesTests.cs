@@ -31,6 +31,9 @@ public sealed class ReleasedRulesTests
         + "ExecuteProposal SignalUpgrade RegisterCandidate SetCommission Delegate Undelegate Withdraw Unjail "
         + "ClaimDomain AttestDomains LinkKey UnlinkKey";
 
+    /// <summary>Fields of version 5 in released messages. A released node cannot decode them, so its rules must refuse them.</summary>
+    private static readonly string[] LaterFields = ["vivim.v1.TransactionBody.expiry_slot", "vivim.v1.DeviceEntry.end_ms"];
+
     [Fact]
     public void Version_1_is_as_released() => Assert.Equal(
         [
@@ -135,6 +138,22 @@ public sealed class ReleasedRulesTests
         Assert.Equal("b7c911bf25a4c2e969d490103f4b8c78", Hash(released.SelectMany(DescribeField)));
     }
 
+    [Theory]
+    [InlineData(2)]
+    [InlineData(3)]
+    [InlineData(4)]
+    public void A_released_version_refuses_each_later_field(uint version)
+    {
+        var ann = new Identity(new TestChain(rulesVersion: version), "ann", "ann");
+        V1.TransactionBody[] bodies = [ann.Adding("phone"), ann.Adding("phone")];
+        bodies[0].ExpirySlot = 1;
+        bodies[1].AddDevice.Device.EndMs = 1;
+
+        Assert.Equal(LaterFields.Length, bodies.Length);
+        Assert.All(bodies, body => Assert.Equal("MALFORMED", ann.Send("ann", body)));
+        Assert.Equal("OK", ann.Send("ann", ann.Adding("phone")));
+    }
+
     /// <summary><see cref="GoldenChainTests"/> replays these files, so they pin what the actions do.</summary>
     [Theory]
     [InlineData("golden-chain", "b4d7669bc5c672584019266b41af7b28")]
@@ -166,6 +185,7 @@ public sealed class ReleasedRulesTests
 
     private static IEnumerable<string> DescribeField(FieldDescriptor field)
     {
+        if (LaterFields.Contains(field.FullName)) return [];
         var members = field.FieldType switch
         {
             FieldType.Message => field.MessageType.Fields.InFieldNumberOrder().SelectMany(DescribeField),

@@ -9,7 +9,7 @@ public sealed class SharedValuesTests
     private readonly Person bob = new("bob");
 
     [Fact]
-    public void A_copy_lasts_until_a_block_changes_its_value_even_if_that_was_absent()
+    public void A_copy_follows_the_blocks_that_change_its_value_even_if_that_was_absent()
     {
         chain.Commit(ann.Register());
         byte[][] keys = [StateKey.Identity(ann.Did), StateKey.Identity(bob.Did)];
@@ -22,6 +22,7 @@ public sealed class SharedValuesTests
         Assert.True(chain.Ledger.Shared.TryRead(state => state.Get(keys[0]), out var kept, out var height));
         Assert.Equal(values[0], kept);
         Assert.Equal(2UL, height);
-        Assert.False(chain.Ledger.Shared.TryRead(state => Array.ConvertAll(keys, state.Get), out _, out _));
+        Assert.True(chain.Ledger.Shared.TryRead(state => state.Get(keys[1]), out var changed, out _));
+        Assert.Equal(chain.Ledger.State.Get(keys[1]), Assert.IsType<byte[]>(changed));
     }
 }

@@ -98,7 +98,7 @@ internal sealed class StakedChain(
     public IReadOnlyList<LedgerEvent> EndEpoch()
     {
         var parameters = System.Governance!;
-        CommitUpTo(parameters.GetLastHeight(parameters.GetEpoch(Chain.NextHeight)) - 1);
+        CommitUpTo(parameters.GetLastSlot(parameters.GetEpoch(Chain.NextHeight)) - 1);
         return Chain.Commit().Events;
     }
 

@@ -70,6 +70,20 @@ internal sealed class TestChain
         set => field += value - NextTimeMs;
     }
 
+    /// <summary>Commits a block some milliseconds after the last.</summary>
+    public ExecutionResult CommitAfter(long ms, params IReadOnlyList<TransactionEnvelope> transactions)
+    {
+        NextTimeMs = Ledger.Tip.TimeMs + ms;
+        return Commit(transactions);
+    }
+
+    /// <summary>Commits empty blocks as fast as the rules allow, until the next one is in a slot.</summary>
+    public void HurryTo(ulong slot)
+    {
+        while (Ledger.Tip.NextSlot < slot) CommitAfter(ChainTip.BlockFloorMs);
+        NextTimeMs = Ledger.Tip.EarliestTimeMs;
+    }
+
     /// <summary>As in the encodings that are written down: new networks' defaults may change, these bytes may not.</summary>
     public static readonly ChainParameters Parameters = new() { MaxBlockBytes = 8 << 20 };
 

@@ -14,15 +14,17 @@ public sealed class UpgradeProposalTests
     {
         var chain = new GovernedChain(rulesVersion: ExecutionRules.Newest);
         var height = chain.Enact(Upgrade).EffectiveHeight;
-        Assert.Equal(1UL, height % GovernedChain.Terms.EpochHeights);
+        var slot = chain.System.Upgrade!.Slot;
+        Assert.Equal(1UL, slot % GovernedChain.Terms.EpochHeights);
         Assert.InRange(height - chain.Chain.NextHeight, 8UL, 11UL);
 
         Signal(chain, 0, 1);
-        chain.CommitUpTo(height);
-        Assert.Equal(new UpgradePlan(1, ExecutionRules.Trial, height + 4, Postponements: 1), chain.System.Upgrade);
+        chain.Chain.HurryTo(slot);
+        Assert.Equal(new UpgradePlan(1, ExecutionRules.Trial, slot + 4, Postponements: 1), chain.System.Upgrade);
 
         Signal(chain, 2);
-        chain.CommitUpTo(height + 4);
+        chain.Chain.HurryTo(slot + 4);
+        chain.Chain.Commit();
         var versions = chain.Chain.Stored().TakeLast(2).Select(stored => stored.Block.Header.RulesVersion);
         Assert.Equal([ExecutionRules.Newest, ExecutionRules.Trial], versions);
         Assert.Null(chain.System.Coming);
@@ -32,11 +34,12 @@ public sealed class UpgradeProposalTests
     public void An_upgrade_without_signals_is_dropped_after_eight_more_epochs()
     {
         var chain = new GovernedChain(rulesVersion: ExecutionRules.Newest);
-        var height = chain.Enact(Upgrade).EffectiveHeight;
+        chain.Enact(Upgrade);
+        var slot = chain.System.Upgrade!.Slot;
 
-        chain.CommitUpTo(height + 30);
+        chain.Chain.HurryTo(slot + 31);
         Assert.NotNull(chain.System.Upgrade);
-        chain.CommitUpTo(height + 31);
+        chain.Chain.HurryTo(slot + 32);
 
         Assert.Null(chain.System.Upgrade);
         Assert.Equal(ExecutionRules.Newest, chain.System.RulesVersion);
@@ -58,7 +61,7 @@ public sealed class UpgradeProposalTests
         Assert.Equal(new ComingRules(id, height), chain.System.Coming);
 
         Signal(chain, 0, 1, 2);
-        chain.CommitUpTo(height - 1);
+        chain.Chain.HurryTo(chain.System.Upgrade!.Slot);
         Assert.Throws<RulesVersionUnknownException>(() => chain.Chain.Assemble([]));
     }
 

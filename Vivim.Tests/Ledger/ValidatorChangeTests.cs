@@ -92,8 +92,6 @@ public sealed class ValidatorChangeTests
         Assert.Equal([ReceiptCode.Ok, ReceiptCode.Ok, ReceiptCode.Ok, ReceiptCode.ProposalUnknown, ReceiptCode.AlreadyApproved],
             Codes(chain.Commit(first, V[1].Approve(V[0], first, 0), second, V[2].Approve(V[0], first, 0), V[0].Approve(V[0], second, 2))));
         Assert.Single(ValidatorProposal.FromBytes(chain.Ledger.State.Get(StateKey.Proposal(V[0].Key.PublicKey))!).Approvals);
-        Assert.False(new ValidatorProposal(Hash256.Zero, default, 0, 5, []).IsExpired(10_005));
-        Assert.True(new ValidatorProposal(Hash256.Zero, default, 0, 5, []).IsExpired(10_006));
         while (chain.NextHeight < 10_001) chain.Commit();
         Assert.Equal([ReceiptCode.Ok], Codes(chain.Commit(V[1].Approve(V[0], second, 1, expiry: 12_000))));
         Assert.Equal([ReceiptCode.ProposalUnknown], Codes(chain.Commit(V[2].Approve(V[0], second, 1, expiry: 12_000))));

@@ -63,7 +63,7 @@ internal sealed record JournalEntry(string Name, long TimeMs, Transaction Transa
     public byte[] ToBytes()
     {
         var writer = new CanonicalWriter().I64(TimeMs).Bytes(Transaction.ToBytes()).Bytes(Document.Span);
-        foreach (var spare in Spares) writer.U64(spare.ExpiryHeight).Raw(spare.Signature.Bytes);
+        foreach (var spare in Spares) writer.U64(spare.Expiry).Raw(spare.Signature.Bytes);
         return writer.ToArray();
     }
 }

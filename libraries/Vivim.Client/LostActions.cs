@@ -28,15 +28,15 @@ internal sealed class LostActions(
     private GenesisFile? offeredGenesis;
 
     /// <param name="entries">The person's entries without a document, oldest first.</param>
-    /// <param name="height">The node's height.</param>
-    public async Task ResendAsync(List<JournalEntry> entries, ulong height, long nowMs, CancellationToken cancellationToken)
+    public async Task ResendAsync(
+        List<JournalEntry> entries, Protocol.V1.GetStatusResponse chain, long nowMs, CancellationToken cancellationToken)
     {
         var history = await client.GetKeyHistoryAsync(person, genesis: null, cancellationToken).ConfigureAwait(false);
         if (history is null) return;
 
         var operations = entries.FindAll(entry => entry.Transaction.Action is KeyOperationAction operation
             && !history.Entries.Skip(1).Any(made => made.Keys.Hash == operation.Keys.Hash));
-        foreach (var entry in operations) await ResendOperationAsync(entry, height, cancellationToken).ConfigureAwait(false);
+        foreach (var entry in operations) await ResendOperationAsync(entry, chain, cancellationToken).ConfigureAwait(false);
 
         var undone = await ListUndoneAsync(entries, history, cancellationToken).ConfigureAwait(false);
         await SignAgainAsync(undone, cancellationToken).ConfigureAwait(false);
@@ -56,9 +56,9 @@ internal sealed class LostActions(
     };
 
     /// <summary>The sender is a rotation key with its own nonces, so lost posts leave no gap before this one.</summary>
-    private async Task ResendOperationAsync(JournalEntry entry, ulong height, CancellationToken cancellationToken)
+    private async Task ResendOperationAsync(JournalEntry entry, Protocol.V1.GetStatusResponse chain, CancellationToken cancellationToken)
     {
-        var envelope = SpareSignature.Choose(entry.Transaction, entry.Spares, height);
+        var envelope = SpareSignature.Choose(entry.Transaction, entry.Spares, chain);
         try
         {
             await client.SubmitAsync(envelope, TimeSpan.Zero, cancellationToken).ConfigureAwait(false);

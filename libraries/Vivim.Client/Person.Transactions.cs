@@ -38,7 +38,7 @@ public sealed partial class Person
     /// Signs actions of the identity with its next free nonces, and sends nothing. Their ids are known from here on.
     /// Save them if they must survive a crash, and pass them to <see cref="VivimClient.CommitAsync"/>.
     /// The nonces are not reserved: send these transactions before you prepare or execute others.
-    /// They expire after <see cref="DefaultExpiry"/> heights, which is 17 minutes or more on a chain with default parameters.
+    /// They expire after <see cref="DefaultExpiry"/> slots, which is 17 minutes or more on a chain with default parameters.
     /// </summary>
     /// <param name="actions">Bodies with only their action set.</param>
     /// <exception cref="VivimException">MALFORMED or TOO_LARGE: no node would take one of the actions.</exception>
@@ -151,5 +151,6 @@ public sealed partial class Person
         Sender = sender.ToString(),
         Nonce = nonce,
         ExpiryHeight = Math.Min(status.Height + DefaultExpiry, lastHeight > status.Height ? lastHeight : ulong.MaxValue),
+        ExpirySlot = status.Slot == 0 || lastHeight > 0 ? 0 : status.Slot + DefaultExpiry,
     };
 }

@@ -16,7 +16,7 @@ namespace Vivim.Client;
 /// </summary>
 public sealed partial class Person
 {
-    /// <summary>The default number of heights until a transaction expires.</summary>
+    /// <summary>The default number of heights, and of slots, until a transaction expires.</summary>
     public const ulong DefaultExpiry = 1_000;
 
     /// <summary>The code of a receipt whose action was carried out.</summary>
@@ -28,7 +28,7 @@ public sealed partial class Person
     private const int MaxPayments = 3;
 
     /// <summary>
-    /// How long to search with one anchor, which stays valid for at least 50 blocks. The search is memoryless, so restarting loses nothing.
+    /// How long to search with one anchor, which stays valid for at least 50 slots. The search is memoryless, so restarting loses nothing.
     /// </summary>
     private static readonly TimeSpan WorkSlice = TimeSpan.FromSeconds(10);
 
@@ -208,7 +208,7 @@ public sealed partial class Person
         "PROPOSAL_UNKNOWN" => "there is no such proposal, or it is no longer open; see: vivim validators list, or vivim gov list",
         "ALREADY_APPROVED" => "you have approved this proposal already; there is nothing left to do",
         "ACTIVATION_IMPOSSIBLE" => "only the next rules-version can be activated, at least 2 heights after this vote; see: vivim status",
-        "NO_INVITATION_LEFT" => "you have no invitation left: a person earns one in 100,000 heights, a validator 100 in each window",
+        "NO_INVITATION_LEFT" => "you have no invitation left: a person earns one in 100,000 slots, a validator 100 in each window",
         "KEY_NOT_NEW" => "that key is invited already, or has been used; it needs no invitation",
         "KEYS_CHANGED" => "the identity's keys changed earlier in the same block; see: vivim id history",
         "UNDO_TOO_LATE" => "the undo window closed just before this block",

@@ -13,12 +13,13 @@ namespace Vivim.Client;
 /// it signs at once for all heights that may come. All spares have the operation's nonce, so a chain takes only one.
 /// </para>
 /// </summary>
-internal readonly record struct SpareSignature(ulong ExpiryHeight, Signature Signature)
+/// <param name="Expiry">A slot if the operation has an expiry slot, and otherwise a height.</param>
+internal readonly record struct SpareSignature(ulong Expiry, Signature Signature)
 {
     /// <summary>The heights from one expiry to the next: less than the default of <c>maxExpiryAhead</c>.</summary>
     private const ulong Spacing = 9_000;
 
-    /// <summary>At a block a second, these reach ten days back and a month ahead.</summary>
+    /// <summary>At a slot a second, these reach ten days back and a month ahead.</summary>
     private const ulong StepsBack = 100, StepsAhead = 300;
 
     /// <summary>The heights that a transaction gets for reaching a block.</summary>
@@ -26,7 +27,7 @@ internal readonly record struct SpareSignature(ulong ExpiryHeight, Signature Sig
 
     public static List<SpareSignature> SignAll(Transaction operation, SigningKey signer)
     {
-        var step = operation.ExpiryHeight / Spacing;
+        var step = GetExpiry(operation) / Spacing;
         List<SpareSignature> spares = [];
         for (var next = step > StepsBack ? step - StepsBack : 1; next <= step + StepsAhead; next++)
         {
@@ -37,23 +38,27 @@ internal readonly record struct SpareSignature(ulong ExpiryHeight, Signature Sig
         return spares;
     }
 
-    /// <summary>Returns the form of an operation that expires next after a height, or the original if all have expired.</summary>
-    public static TransactionEnvelope Choose(Transaction operation, IEnumerable<SpareSignature> spares, ulong height)
+    /// <summary>Returns the form of an operation that expires next on a chain, or the original if all have expired.</summary>
+    public static TransactionEnvelope Choose(Transaction operation, IEnumerable<SpareSignature> spares, V1.GetStatusResponse chain)
     {
-        var chosen = spares.Append(new SpareSignature(operation.ExpiryHeight, operation.Envelope.Signature))
-            .Where(spare => spare.ExpiryHeight >= height + MinHeightsLeft)
-            .OrderBy(spare => spare.ExpiryHeight)
+        var present = operation.ExpirySlot > 0 ? chain.Slot : chain.Height;
+        var chosen = spares.Append(new SpareSignature(GetExpiry(operation), operation.Envelope.Signature))
+            .Where(spare => spare.Expiry >= present + MinHeightsLeft)
+            .OrderBy(spare => spare.Expiry)
             .FirstOrDefault();
-        if (chosen.ExpiryHeight == 0) return operation.Envelope;
+        if (chosen.Expiry == 0 || chosen.Signature == operation.Envelope.Signature) return operation.Envelope;
 
-        var body = ChangeExpiry(operation, chosen.ExpiryHeight);
+        var body = ChangeExpiry(operation, chosen.Expiry);
         return new TransactionEnvelope(body.ToByteArray(), operation.Envelope.Signer, chosen.Signature);
     }
 
-    private static V1.TransactionBody ChangeExpiry(Transaction operation, ulong expiryHeight)
+    private static ulong GetExpiry(Transaction operation) => operation.ExpirySlot > 0 ? operation.ExpirySlot : operation.ExpiryHeight;
+
+    private static V1.TransactionBody ChangeExpiry(Transaction operation, ulong expiry)
     {
         var body = V1.TransactionBody.Parser.ParseFrom(operation.Envelope.Body.Span);
-        body.ExpiryHeight = expiryHeight;
+        body.ExpiryHeight = operation.ExpirySlot > 0 ? 0 : expiry;
+        body.ExpirySlot = operation.ExpirySlot > 0 ? expiry : 0;
         return body;
     }
 }

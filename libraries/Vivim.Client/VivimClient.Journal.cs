@@ -72,7 +72,7 @@ public sealed partial class VivimClient
         if (entries.FindAll(entry => entry.Document.IsEmpty) is { Count: > 0 } actions)
         {
             await new LostActions(this, key, person, status.GenesisHash, folder, journal.Warn)
-                .ResendAsync(actions, status.Height, nowMs, cancellationToken).ConfigureAwait(false);
+                .ResendAsync(actions, status, nowMs, cancellationToken).ConfigureAwait(false);
         }
 
         try

@@ -203,7 +203,7 @@ internal sealed class MessageDevice : IDisposable
 
         return identities.SelectMany(
                 identity => identity.Devices.Where(
-                    one => one is { UsesMessages: true, IsAgent: true } && one.IsValidAt(identity.Height + 1)),
+                    one => one is { UsesMessages: true, IsAgent: true } && one.IsValidAt(identity.Height + 1, identity.TimeMs)),
                 (identity, device) => (Person: identity.Did.ToString(), device.Name))
             .ToLookup(agent => agent.Person, agent => agent.Name);
     }

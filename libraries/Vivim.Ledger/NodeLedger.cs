@@ -115,7 +115,7 @@ public sealed class NodeLedger
     public long KeyCount => state.KeyCount;
 
     /// <summary>How many registrations the next block may include.</summary>
-    public uint RegistrationsLeft => RegistrationCount.Read(state).LeftAt(Tip.Height + 1, Tip.System.Parameters);
+    public uint RegistrationsLeft => RegistrationCount.Read(state).LeftAt(Tip.NextSlot, Tip.System.Parameters);
 
     /// <summary>The height whose state the last header certifies, so that it can be proven; null before the first block.</summary>
     public ulong? CertifiedHeight => head is null ? null : LastCertified;
@@ -238,7 +238,7 @@ public sealed class NodeLedger
         var setChange = finality is Finality.Certified { Certificate: var certificate }
             ? FindSetChange(block.Header, certificate)
             : null;
-        Shared.Advance(block.Header.Height, result.Changes.Keys);
+        var outdated = Shared.Advance(block.Header.Height, result.Changes.Keys);
         chain.Append(record, [.. transactions.Select(t => t.Id)], WriteSet.Encode(result.Changes), setChange);
         headPath = nextPath;
         if (setChange is not null) nextPath = SetChangePath.Extend(nextPath, setChange);
@@ -246,6 +246,7 @@ public sealed class NodeLedger
         Tip = Engine.Advance(Tip.After(block, certificate: null, result, root, state), Tip, block.Header, finality);
         head = block.Header;
         judged.Clear();
+        Shared.Renew(outdated, result.Changes);
         return result;
     }
 
@@ -318,8 +319,34 @@ public sealed class NodeLedger
         Tip = RestoreTip(manifest.Base);
     }
 
+    /// <summary>Forgets blocks that are older than so many slots.</summary>
+    public void KeepSlots(ulong slots)
+    {
+        if (Tip.NextSlot <= slots) return;
+        var marks = Tip.System.Marks;
+        var slot = Tip.NextSlot - slots;
+        DropBlocksBelow(slot >= marks.OldestSlot
+            ? marks.GetFirstHeight(slot)
+            : FindFirstWithin(slots, below: Math.Min(marks.GetFirstHeight(marks.OldestSlot), Tip.Height + 1 - slots)));
+    }
+
     /// <summary>Forgets blocks below a height; the last is always kept.</summary>
     public void DropBlocksBelow(ulong height) => chain.DropBlocksBelow(Math.Min(height, Tip.Height));
+
+    /// <summary>Beyond the marks, goes by block time: the first height that is less than so many intervals old.</summary>
+    private ulong FindFirstWithin(ulong intervals, ulong below)
+    {
+        var sinceMs = Tip.TimeMs - ((long)intervals * Tip.System.Parameters.BlockIntervalMs);
+        var low = chain.Heights().Oldest;
+        while (low < below)
+        {
+            var middle = low + ((below - low) / 2);
+            if (chain.TimeOf(middle) < sinceMs) low = middle + 1;
+            else below = middle;
+        }
+
+        return low;
+    }
 
     private IReadOnlyList<Transaction> RequireValid(Block block, Func<TransactionEnvelope, bool> isKnownValid)
     {

@@ -31,7 +31,7 @@ internal static class OverviewMessages
         }
 
         answer.HasTokens = true;
-        answer.Epoch = governance.GetEpoch(tip.Height + 1);
+        answer.Epoch = governance.GetEpoch(tip.NextSlot);
         answer.Supply = treasury.Supply;
         answer.Treasury = treasury.Balance;
         answer.Spendable = treasury.GetSpendable(tip.TimeMs, governance);
@@ -65,7 +65,7 @@ internal static class OverviewMessages
         {
             ProposalId = plan.ProposalId,
             Version = plan.Version,
-            Height = plan.Height,
+            Height = tip.GetEarliestHeight(plan.Slot),
             Postponements = plan.Postponements,
             Signals = { signalled.Select(validator => Did.OfKey(validator.Key).ToString()) },
             SignalledPower = signalled.Aggregate(0UL, (sum, validator) => sum + validator.Power),

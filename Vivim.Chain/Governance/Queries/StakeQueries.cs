@@ -53,7 +53,7 @@ public sealed class StakeQueries(IChain chain)
             Policy = policy.Current,
             SinceHeight = policy.SinceHeight,
             NextPolicy = policy.Next is { } next ? new() { Policy = next.Policy, Height = next.Height } : null,
-            ElectionHeight = parameters.GetLastHeight(parameters.GetEpoch(tip.Height + 1)),
+            ElectionHeight = tip.GetEarliestHeight(parameters.GetLastSlot(parameters.GetEpoch(tip.NextSlot))),
             MinSelfStake = parameters.MinSelfStake,
             Bonded = listed.Values.Aggregate(0UL, (sum, candidate) => sum + candidate.Pool.Tokens),
             Candidates = { entries.OrderByDescending(entry => entry.Stake).ThenByDescending(entry => entry.Power) },
@@ -99,10 +99,10 @@ public sealed class StakeQueries(IChain chain)
         {
             Validator = $"{Did.OfKey(claim.Validator)}",
             Amount = Unbonding.Read(state, claim.Validator, claim.Epoch).GetValue(claim.Shares),
-            ReleaseHeight = Unbonding.GetLastBackedHeight(claim.Epoch, parameters) + tip.System.EvidenceAge + 1,
+            ReleaseHeight = tip.GetEarliestHeight(Unbonding.GetLastBackedSlot(claim.Epoch, parameters) + tip.System.EvidenceAge + 1),
             ReleaseMs = claim.ReleaseMs,
             IsReleased = Unbonding.IsReleased(
-                claim, tip.System.GetOldestEvidence(tip.Height + 1), tip.TimeMs, parameters),
+                claim, tip.System.GetOldestEvidenceSlot(tip.Height + 1), tip.TimeMs, parameters),
         };
 
     private async Task<T> Read<T>(

@@ -18,7 +18,7 @@ internal sealed class SlashingWorker(IChain chain, IEvidenceRelay relay) : Servi
     /// <summary>
     /// An attempt then lets other evidence have its turn. A chain that stands still uses up no attempts.
     /// </summary>
-    private const ulong HeightsPerAttempt = 20;
+    private const ulong SlotsPerAttempt = 20;
 
     private static readonly TimeSpan OfferInterval = TimeSpan.FromSeconds(2);
 
@@ -27,13 +27,13 @@ internal sealed class SlashingWorker(IChain chain, IEvidenceRelay relay) : Servi
     public override async Task<string> Execute(TaskAttempt attempt, CancellationToken cancellationToken)
     {
         var evidence = EvidenceCore.Decode(Convert.FromHexString(attempt.Argument));
-        var lastHeight = chain.State.Height + HeightsPerAttempt;
+        var endSlot = chain.State.NextSlot + SlotsPerAttempt;
         while (true)
         {
             var end = await chain.State.Read(
                 TypeName, (state, tip) => EvidenceCore.FindEnd(evidence, state, tip), cancellationToken);
             if (end.Value is { } outcome) return outcome;
-            if (end.Height >= lastHeight) throw new NothingDoneException($"no block up to {end.Height} has the evidence");
+            if (chain.State.NextSlot >= endSlot) throw new NothingDoneException($"no block up to {end.Height} has the evidence");
             relay.Offer(evidence);
             await chain.State.WaitAbove(end.Height, OfferInterval, cancellationToken);
         }

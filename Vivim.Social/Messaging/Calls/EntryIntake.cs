@@ -183,8 +183,9 @@ internal sealed class EntryIntake(
     {
         var (identities, height) = await chain.FindIdentities(origin, [entry.Sender], cancellation);
         var identity = identities[0];
+        var nowMs = clock.GetUtcNow().ToUnixTimeMilliseconds();
         return (identity.Record?.SigningKey == entry.Key && identity.Deletion is null)
-            || identity.Devices.Any(device => device.Key == entry.Key && device.UsesMessages && device.IsValidAt(height + 1));
+            || identity.Devices.Any(device => device.Key == entry.Key && device.UsesMessages && device.IsValidAt(height + 1, nowMs));
     }
 
     private static bool IsOfNotices(CircleEntry entry) =>

@@ -191,9 +191,10 @@ internal sealed class DelegateMessenger(IMessaging messaging, IChain chain, Time
             {
                 var found = await chain.Identities.Find(Origin, Did.Parse(member.Person), prove: false, cancellation);
                 if (found.Value.Record is not { } record) continue;
+                var nowMs = clock.GetUtcNow().ToUnixTimeMilliseconds();
                 var devices = found.Value.Devices
                     .Where(
-                        device => device is { UsesMessages: true, IsAgent: false } && device.IsValidAt(found.Height + 1));
+                        device => device is { UsesMessages: true, IsAgent: false } && device.IsValidAt(found.Height + 1, nowMs));
                 readers.Add(new LeaflessReader(
                     member.Person, [record.SigningKey, .. devices.Select(device => device.Key)], member.KeyPackages));
             }

@@ -12,7 +12,7 @@ namespace Vivim.Social.Moderation.Reports;
 internal sealed record AuthorKey(bool IsFormer, bool IsAgent);
 
 /// <summary>Finds authors' keys on the chain. Former ones count, or removing a device would undo its messages.</summary>
-internal sealed class AuthorKeys(IChain chain, IDeviceProofs devices)
+internal sealed class AuthorKeys(IChain chain, IDeviceProofs devices, TimeProvider clock)
 {
     private const string Origin = "reports";
 
@@ -26,7 +26,8 @@ internal sealed class AuthorKeys(IChain chain, IDeviceProofs devices)
         if (record.SigningKey == key) return new AuthorKey(IsFormer: false, IsAgent: false);
         if (identity.Devices.FirstOrDefault(one => one.Key == key && one.UsesMessages) is { } device)
         {
-            return new AuthorKey(IsFormer: !device.IsValidAt(height + 1), device.IsAgent);
+            var nowMs = clock.GetUtcNow().ToUnixTimeMilliseconds();
+            return new AuthorKey(IsFormer: !device.IsValidAt(height + 1, nowMs), device.IsAgent);
         }
 
         return await WasSigningKey(person, key, cancellation)

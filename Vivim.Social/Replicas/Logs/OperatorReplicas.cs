@@ -210,8 +210,9 @@ public sealed class OperatorReplicas
     private async Task<HashSet<PublicKey>> ListPresentKeys(LogOwner owner, CancellationToken cancellation)
     {
         var (identity, height, _) = await chain.Identities.Find(owner.Origin, owner.Person, prove: false, cancellation);
+        var nowMs = clock.GetUtcNow().ToUnixTimeMilliseconds();
         var keys = identity.Devices
-            .Where(device => device is { UsesMessages: true, IsAgent: false } && device.IsValidAt(height + 1))
+            .Where(device => device is { UsesMessages: true, IsAgent: false } && device.IsValidAt(height + 1, nowMs))
             .Select(device => device.Key)
             .ToHashSet();
         if (identity.Record is { } record) keys.Add(record.SigningKey);

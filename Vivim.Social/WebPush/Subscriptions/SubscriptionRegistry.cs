@@ -30,11 +30,13 @@ public sealed class SubscriptionRegistry
 
     private readonly TableStore store;
     private readonly IChain chain;
+    private readonly TimeProvider clock;
 
-    internal SubscriptionRegistry(TableStore store, IChain chain, IReadOnlyList<PushService> services)
+    internal SubscriptionRegistry(TableStore store, IChain chain, IReadOnlyList<PushService> services, TimeProvider clock)
     {
         this.store = store;
         this.chain = chain;
+        this.clock = clock;
         Services = services;
     }
 
@@ -128,7 +130,8 @@ public sealed class SubscriptionRegistry
             return KeyStanding.WithMessages;
         }
 
-        if (found[0].Devices.FirstOrDefault(one => Name(one.Key) == subscription.Key && one.IsValidAt(height + 1)) is { } device)
+        var nowMs = clock.GetUtcNow().ToUnixTimeMilliseconds();
+        if (found[0].Devices.FirstOrDefault(one => Name(one.Key) == subscription.Key && one.IsValidAt(height + 1, nowMs)) is { } device)
         {
             return device.UsesMessages ? KeyStanding.WithMessages : KeyStanding.WithoutMessages;
         }

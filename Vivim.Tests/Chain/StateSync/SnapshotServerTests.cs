@@ -18,9 +18,9 @@ public sealed class SnapshotServerTests : ActorTests
         using var folder = new TemporaryFolder();
         var server = Start(source, folder);
 
-        server.Tell(new StateFlushed(5));
+        server.Tell(new StateFlushed(5) { ClosedSlot = 5 });
         await ExpectMsgAsync<FlushState>(Patience);
-        server.Tell(new StateFlushed(6));
+        server.Tell(new StateFlushed(6) { ClosedSlot = 6 });
 
         await AwaitSnapshot(server, height: 6);
     }
@@ -32,13 +32,13 @@ public sealed class SnapshotServerTests : ActorTests
         using var source = new SnapshotSource(seed: 1, height: 10);
         using var folder = new TemporaryFolder();
         var first = Start(old, folder);
-        first.Tell(new StateFlushed(5));
+        first.Tell(new StateFlushed(5) { ClosedSlot = 5 });
         await AwaitSnapshot(first, height: 5);
         var capacity = new FileInfo(source.StateDatabase).Length / 2;
         var disk = new DiskReserve(folder.PathOf("snapshots"), minFreeBytes: 0, path => capacity - FolderSize.Measure(path));
 
         var server = Start(source, folder, disk);
-        server.Tell(new StateFlushed(10));
+        server.Tell(new StateFlushed(10) { ClosedSlot = 10 });
 
         await AwaitSnapshot(server, height: 10);
     }

@@ -145,10 +145,12 @@ internal sealed class ChainKeys(IDeviceChain chain, DeviceStore store, TimeProvi
         bool IsTooOld(PersonKeys keys) => keys.LatestHeight < entry.Body.Height && !keys.Keys.ContainsKey(entry.Key);
     }
 
-    private static HashSet<PublicKey> ListClaimedKeys(GetIdentityResponse identity)
+    private HashSet<PublicKey> ListClaimedKeys(GetIdentityResponse identity)
     {
+        var nowMs = clock.GetUtcNow().ToUnixTimeMilliseconds();
         var devices = identity.Devices.Where(device => device.Purpose is Device.MessagesPurpose or Device.AgentMessagesPurpose
-            && (device.LastHeight == 0 || device.LastHeight > identity.Height));
+            && (device.LastHeight == 0 || device.LastHeight > identity.Height)
+            && (device.EndMs == 0 || device.EndMs > nowMs));
         HashSet<PublicKey> keys = [];
         foreach (var text in devices.Select(device => device.Key).Append(identity.SigningKey))
         {
@@ -160,7 +162,7 @@ internal sealed class ChainKeys(IDeviceChain chain, DeviceStore store, TimeProvi
 
     private static Dictionary<PublicKey, KeyStanding> ListProvenKeys(ProvenIdentity identity)
     {
-        var keys = identity.Devices.Where(device => device.UsesMessages && device.IsValidAt(identity.Height + 1))
+        var keys = identity.Devices.Where(device => device.UsesMessages && device.IsValidAt(identity.Height + 1, identity.TimeMs))
             .ToDictionary(device => device.Key, device => new KeyStanding(device.IsAgent, IsFormer: false));
         if (identity.Identity is { } record) keys[record.SigningKey] = default;
         return keys;

@@ -1,11 +1,13 @@
 using Vivim.Ledger.Execution.Actions;
 using Vivim.Ledger.Execution.Elections;
 using Vivim.Ledger.Execution.Governance;
+using Vivim.Ledger.Execution.Slots;
 using Vivim.Ledger.Execution.Tokens;
 using Vivim.Ledger.State;
 using Vivim.Protocol;
 using Vivim.Protocol.Blocks;
 using Vivim.Protocol.Consensus;
+using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Genesis;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
@@ -32,9 +34,23 @@ public sealed class BlockEffects
         Rules = tip.Rules();
         State = new WriteSet(parent);
         Scheduled = tip.NextValidators;
+        ClosesSlot = Pace.IsClosing(tip, TimeMs, HasTransactions);
     }
 
     public ulong Height => tip.Height + 1;
+
+    public ulong Slot => tip.NextSlot;
+
+    /// <summary>Whether this block is the last of its slot. What is due in a slot happens then.</summary>
+    public bool ClosesSlot { get; }
+
+    /// <summary>The slot of the next height.</summary>
+    internal ulong NextSlot => ClosesSlot ? Slot + 1 : Slot;
+
+    /// <summary>The quota window of this height.</summary>
+    internal ulong Window => Slot / Parameters.QuotaWindowHeights;
+
+    internal bool IsOnDemand => tip.HasBlocksOnDemand;
 
     /// <summary>The rules of this height.</summary>
     public ExecutionRules Rules { get; }
@@ -55,8 +71,11 @@ public sealed class BlockEffects
     /// <summary>The lowest height whose votes this block can punish.</summary>
     internal ulong OldestEvidence => tip.System.GetOldestEvidence(Height);
 
+    /// <summary>The slot from which stake must still answer for its votes.</summary>
+    internal ulong OldestEvidenceSlot => tip.System.GetOldestEvidenceSlot(Height);
+
     /// <summary>The epoch of this height, on a chain with tokens.</summary>
-    internal ulong Epoch => AllParameters.Governance.GetEpoch(Height);
+    internal ulong Epoch => AllParameters.Governance.GetEpoch(Slot);
 
     /// <summary>The source of the voting power when this block began.</summary>
     internal VotingPower Policy => tip.System.Policy.Current;
@@ -111,6 +130,15 @@ public sealed class BlockEffects
         State.Set(key, change(AccountRecord.FromState(State.Get(key))).ToBytes());
     }
 
+    /// <summary>Keeps this block's slot in the state, for a rule that stores its height and will measure from it.</summary>
+    internal void RememberSlot()
+    {
+        if (Slot != Height) State.Set(StateKey.SlotOf(Height), new CanonicalWriter(8).U64(Slot).ToArray());
+    }
+
+    /// <summary>Returns the earliest height at which a slot can begin, if it is still to come.</summary>
+    internal ulong GetEarliestHeight(ulong slot) => tip.GetEarliestHeight(slot);
+
     /// <summary>Adds an event, numbered on. It has its detail where the rules have details.</summary>
     public LedgerEvent Emit(LedgerEventType type, in Did actor, in Did subject, in Hash256 id, in EventDetail detail = default)
     {
@@ -157,6 +185,8 @@ public sealed class BlockEffects
             UpgradePlan.Finish(this);
         }
 
+        Pace.Finish(this, tip);
+        SlotMarks.Finish(this, tip);
         if (Rules.AllowsTokens) SupplyAudit.CheckChanges(parent, State.Changes, Height);
         if (Scheduled.Hash == tip.NextValidators.Hash) return;
         var schedule = tip.System.Schedule;

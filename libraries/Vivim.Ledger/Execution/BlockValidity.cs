@@ -48,6 +48,8 @@ public static class BlockValidity
                 $"it has {BlockSize(block)} bytes of transactions, at most {parameters.MaxBlockBytes} are allowed");
         if (header.TimeMs <= tip.TimeMs)
             throw new InvalidBlockException($"its time {header.TimeMs} is not later than its parent's {tip.TimeMs}");
+        if (header.TimeMs < tip.EarliestTimeMs)
+            throw new InvalidBlockException($"its time {header.TimeMs} is less than {ChainTip.BlockFloorMs} ms after its parent's");
         if (header.Round > ProposerRotation.MaxRound)
             throw new InvalidBlockException($"its round {header.Round} is above {ProposerRotation.MaxRound}");
         if (header.Proposer != tip.Proposers.Proposer(header.Round))

@@ -30,6 +30,21 @@ public sealed record ChainTip(
     SystemState System,
     ProposerRotation Proposers)
 {
+    /// <summary>The least time from one block on demand to the next. docs/decisions/chain.md says why it is this long.</summary>
+    public const long BlockFloorMs = 20;
+
+    /// <summary>The slot of the next height.</summary>
+    public ulong NextSlot => System.Pace.GetSlot(Height + 1);
+
+    /// <summary>Whether the next block may come as soon as a transaction waits.</summary>
+    public bool HasBlocksOnDemand => Mined is null && System.RulesVersion >= ExecutionRules.OnDemand;
+
+    /// <summary>The lowest valid time of the next block.</summary>
+    public long EarliestTimeMs => TimeMs + (HasBlocksOnDemand ? BlockFloorMs : 1);
+
+    /// <summary>Whether the last block has executed any transaction.</summary>
+    public bool HasReceipts => ReceiptRoot != MerkleTree.EmptyRoot;
+
     /// <summary>The validators of the next height, <see cref="Height"/> + 1.</summary>
     public ValidatorSet Validators => Proposers.Validators;
 
@@ -75,21 +90,25 @@ public sealed record ChainTip(
 
     /// <summary>
     /// Rebuilds the tip of a stored chain that ends with <paramref name="block"/>. This costs one proposer election for every height since
-    /// the validators last changed.
+    /// the last mark, or the last change of the validators.
     /// </summary>
     public static ChainTip Ending(
         Block block, CommitCertificate? certificate, ExecutionResult result, Hash256 stateRoot, IStateReader state)
     {
         var system = SystemState.Read(state);
-        return With(block, certificate, result, stateRoot, system, system.Schedule.Proposers(block.Header.Height + 1));
+        var proposers = system.Marks.RestoreProposers(state, system.Schedule, block.Header.Height + 1);
+        return With(block, certificate, result, stateRoot, system, proposers);
     }
+
+    /// <summary>Returns the earliest height at which a slot can begin, if it is still to come.</summary>
+    public ulong GetEarliestHeight(ulong slot) => slot + (Height + 1 - NextSlot);
 
     /// <summary>How far the chain's time, that of its last block, is ahead of a clock; zero where it is not.</summary>
     /// <param name="clock">Milliseconds since 1970 (UTC).</param>
     public TimeSpan AheadOf(long clock) => TimeSpan.FromMilliseconds(Math.Max(0, TimeMs - clock));
 
     /// <summary>The header of a block on this tip.</summary>
-    /// <param name="time">Raised to one millisecond after the parent where it is not later.</param>
+    /// <param name="time">Raised to <see cref="EarliestTimeMs"/> where it is earlier.</param>
     public BlockHeader NextHeader(
         uint round,
         long time,
@@ -103,7 +122,7 @@ public sealed record ChainTip(
             ChainId = ChainId,
             Height = Height + 1,
             Round = round,
-            TimeMs = Math.Max(time, TimeMs + 1),
+            TimeMs = Math.Max(time, EarliestTimeMs),
             Parent = BlockId,
             TransactionRoot = Block.TransactionRootOf(transactions),
             ValidatorSetHash = Validators.Hash,

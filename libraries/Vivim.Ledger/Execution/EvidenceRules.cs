@@ -7,7 +7,7 @@ using Vivim.Protocol.State;
 namespace Vivim.Ledger.Execution;
 
 /// <summary>
-/// Decides which evidence the next block may carry, using only the parent's state. Evidence expires by height, so that all nodes reach the
+/// Decides which evidence the next block may carry, using only the parent's state. Evidence expires by slots, so that all nodes reach the
 /// same result.
 /// </summary>
 public static class EvidenceRules

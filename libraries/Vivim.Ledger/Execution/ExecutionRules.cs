@@ -32,6 +32,9 @@ public sealed record ExecutionRules
     /// </summary>
     public const uint Trial = Newest + 1;
 
+    /// <summary>From this version on, a chain that is not mined makes its blocks as transactions come.</summary>
+    internal const uint OnDemand = 5;
+
     private static readonly ExecutionRules Version1 = new()
     {
         Version = 1,
@@ -99,6 +102,7 @@ public sealed record ExecutionRules
         Actions = [.. Version4.Actions, new BefriendRule()],
         HasPrivateRequests = true,
         HasPrivateDeviceNames = true,
+        HasDeviceEnds = true,
     };
 
     private static readonly ExecutionRules[] Table =
@@ -140,6 +144,9 @@ public sealed record ExecutionRules
     /// <summary>Whether a new device must have its neutral name.</summary>
     internal bool HasPrivateDeviceNames { get; private init; }
 
+    /// <summary>Whether a device may end at a time.</summary>
+    internal bool HasDeviceEnds { get; private init; }
+
     /// <summary>The sets of validators that the state keeps.</summary>
     internal int MaxValidatorSets { get; private init; }
 
@@ -170,7 +177,7 @@ public sealed record ExecutionRules
     public ReceiptCode Execute(Transaction transaction, BlockEffects block)
     {
         var rule = Invariant.Present(RuleOf(transaction.Action), "a block includes only the actions of its rules");
-        var window = block.Height / block.Parameters.QuotaWindowHeights;
+        var window = block.Window;
         block.ChangeAccount(transaction.Sender, account => account with
         {
             Nonce = account.Nonce + 1,

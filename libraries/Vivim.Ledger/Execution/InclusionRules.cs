@@ -8,18 +8,6 @@ using Vivim.Protocol.Transactions.Actions;
 
 namespace Vivim.Ledger.Execution;
 
-/// <summary>What a block at a height asks of each transaction.</summary>
-public sealed record BlockTerms(ulong Height, ExecutionRules Rules, ChainParameters Parameters, WorkBook Work)
-{
-    /// <summary>Null on a chain without tokens.</summary>
-    public GovernanceParameters? Governance { get; init; }
-
-    /// <summary>The terms of the block after a tip.</summary>
-    /// <exception cref="RulesVersionUnknownException">This program lacks its rules.</exception>
-    public static BlockTerms After(ChainTip tip) =>
-        new(tip.Height + 1, tip.Rules(), tip.System.Parameters, tip.System.Work) { Governance = tip.System.Governance };
-}
-
 /// <summary>
 /// Decides which transactions a block at a given height may include. It uses only the parent's state and the block's earlier transactions,
 /// and executes nothing. The block maker selects by these rules and every validator checks by them, so they cannot disagree. Signatures are
@@ -31,7 +19,7 @@ public sealed class InclusionRules(IStateReader parent, ChainTip tip)
     private readonly SenderStates states = new(parent, tip);
     private readonly Dictionary<Did, Sender> senders = [];
     private BlockTerms terms = BlockTerms.After(tip);
-    private uint registrationsLeft = RegistrationCount.Read(parent).LeftAt(tip.Height + 1, tip.System.Parameters);
+    private uint registrationsLeft = RegistrationCount.Read(parent).LeftAt(tip.NextSlot, tip.System.Parameters);
 
     /// <param name="Reserved">The units that the sender's transactions in this block may take.</param>
     private sealed record Sender(ulong NextNonce, uint QuotaLeft, UInt128 Reserved = default);
@@ -47,9 +35,12 @@ public sealed class InclusionRules(IStateReader parent, ChainTip tip)
         if (CheckLimits(transaction, terms) is { } excess) return excess;
         if (transaction.Fee != 0 && terms.Governance is null)
             return new Refusal(RefusalReason.FeeNotZero, "a chain without tokens takes no fee: set it to 0");
-        if (transaction.ExpiryHeight < nextHeight)
+        if (terms.GetLastHeight(transaction) < nextHeight)
         {
-            var late = $"it expired at height {transaction.ExpiryHeight}, the next block is {nextHeight}: sign again with a later expiry";
+            var end = transaction.ExpirySlot == 0
+                ? $"at height {transaction.ExpiryHeight}, the next block is {nextHeight}"
+                : $"with slot {transaction.ExpirySlot}, the next block is in slot {terms.Slot}";
+            var late = $"it expired {end}: sign again with a later expiry";
             return new Refusal(RefusalReason.Expired, late) { Metadata = new() { Height = nextHeight - 1 } };
         }
 
@@ -67,8 +58,14 @@ public sealed class InclusionRules(IStateReader parent, ChainTip tip)
         var (bytes, latest) = (transaction.Envelope.Body.Length, nextHeight + parameters.MaxExpiryAhead);
         if (bytes > parameters.MaxTransactionBytes) return Refusal.TooLarge(bytes, parameters.MaxTransactionBytes);
         if (CheckFee(transaction, terms) is { } tooLow) return tooLow;
-        if (transaction.ExpiryHeight <= latest) return null;
-        return new Refusal(RefusalReason.ExpiryTooFar, $"it expires at height {transaction.ExpiryHeight}, at most {latest} is allowed")
+        if (transaction.ExpirySlot > 0 && !terms.IsOnDemand)
+            return new Refusal(RefusalReason.Malformed, "expiry_slot needs a chain with blocks on demand: set it to 0");
+        var latestSlot = terms.Slot + parameters.MaxExpiryAhead;
+        if (transaction.ExpiryHeight <= latest && transaction.ExpirySlot <= latestSlot) return null;
+        var end = transaction.ExpiryHeight > latest
+            ? $"at height {transaction.ExpiryHeight}, at most {latest}"
+            : $"with slot {transaction.ExpirySlot}, at most {latestSlot}";
+        return new Refusal(RefusalReason.ExpiryTooFar, $"it expires {end} is allowed")
         {
             Metadata = ErrorMetadata.OfLimit(parameters.MaxExpiryAhead, "heights") with { Height = nextHeight - 1 },
         };
@@ -77,21 +74,21 @@ public sealed class InclusionRules(IStateReader parent, ChainTip tip)
     /// <summary>Takes the next transaction of the block, or says why it cannot be there; then nothing has changed.</summary>
     public Refusal? TryInclude(Transaction transaction)
     {
-        var (height, _, parameters, work) = terms;
+        var (_, _, parameters, work) = terms;
         var state = states.Of(transaction);
         var sender = senders.GetValueOrDefault(transaction.Sender)
-            ?? new Sender(state.Account.Nonce, state.Account.QuotaLeft(height, parameters.QuotaWindowHeights, parameters.QuotaActions));
+            ?? new Sender(state.Account.Nonce, state.Account.QuotaLeft(terms.Slot, parameters.QuotaWindowHeights, parameters.QuotaActions));
         if (CheckAlone(transaction, state, tip.ChainId, terms) is { } refusal) return refusal;
         if (transaction.Nonce < sender.NextNonce)
             return new Refusal(RefusalReason.NonceStale, $"nonce {transaction.Nonce} is used, the next is {sender.NextNonce}");
         if (transaction.Nonce > sender.NextNonce)
             return new Refusal(RefusalReason.NonceGap, $"nonce {transaction.Nonce} does not follow: the next is {sender.NextNonce}");
-        if (sender.QuotaLeft == 0) return QuotaExceeded(height, parameters);
+        if (sender.QuotaLeft == 0) return QuotaExceeded(terms);
         if (state.CheckBalance(transaction, sender.Reserved) is { } unpaid) return unpaid;
         var reserved = sender.Reserved + transaction.Cost;
         if (transaction.Action is RegisterIdentityAction)
         {
-            if (registrationsLeft == 0) return RegistrationsExceeded(height, parameters);
+            if (registrationsLeft == 0) return RegistrationsExceeded(terms);
             registrationsLeft--;
             terms = terms with { Work = work.After(transaction) };
             // A registration moves the key's whole balance.
@@ -102,30 +99,17 @@ public sealed class InclusionRules(IStateReader parent, ChainTip tip)
         return null;
     }
 
-    /// <summary>The refusal of a sender without quota, naming the height at which there is some again.</summary>
-    public static Refusal QuotaExceeded(ulong height, ChainParameters parameters) =>
-        new(
-            RefusalReason.QuotaExceeded,
-            $"{parameters.QuotaActions} actions per {parameters.QuotaWindowHeights} heights are used up: "
-            + $"send again from height {NextWindow(height, parameters)}")
-        {
-            Metadata = ErrorMetadata.OfLimit(parameters.QuotaActions, "actions") with { RetryHeight = NextWindow(height, parameters) },
-        };
+    /// <summary>The refusal of a sender without quota.</summary>
+    public static Refusal QuotaExceeded(BlockTerms terms) => terms.Postpone(
+        RefusalReason.QuotaExceeded,
+        $"{terms.Parameters.QuotaActions} actions per {terms.WindowLength} are used up",
+        ErrorMetadata.OfLimit(terms.Parameters.QuotaActions, "actions"));
 
-    /// <summary>The refusal of a registration too many, naming the height at which there are some again.</summary>
-    public static Refusal RegistrationsExceeded(ulong height, ChainParameters parameters) =>
-        new(
-            RefusalReason.RegistrationsExceeded,
-            $"the chain takes {parameters.MaxRegistrations} registrations per {parameters.QuotaWindowHeights} heights: "
-            + $"send again from height {NextWindow(height, parameters)}")
-        {
-            Metadata =
-                ErrorMetadata.OfLimit(parameters.MaxRegistrations, "registrations") with { RetryHeight = NextWindow(height, parameters) },
-        };
-
-    /// <summary>The first height of the next quota window.</summary>
-    public static ulong NextWindow(ulong height, ChainParameters parameters) =>
-        (height / parameters.QuotaWindowHeights + 1) * parameters.QuotaWindowHeights;
+    /// <summary>The refusal of a registration too many.</summary>
+    public static Refusal RegistrationsExceeded(BlockTerms terms) => terms.Postpone(
+        RefusalReason.RegistrationsExceeded,
+        $"the chain takes {terms.Parameters.MaxRegistrations} registrations per {terms.WindowLength}",
+        ErrorMetadata.OfLimit(terms.Parameters.MaxRegistrations, "registrations"));
 
     /// <summary>Only what moves tokens has a minimum, so that people without tokens can post, and validators can vote.</summary>
     private static Refusal? CheckFee(Transaction transaction, BlockTerms terms)

@@ -17,9 +17,9 @@ public readonly record struct RegistrationCount(ulong Window, uint Count)
         return count;
     }
 
-    /// <summary>How many more a block at a height may include.</summary>
-    public uint LeftAt(ulong height, ChainParameters parameters) =>
-        Window == height / parameters.QuotaWindowHeights
+    /// <summary>How many more a block in a slot may include.</summary>
+    public uint LeftAt(ulong slot, ChainParameters parameters) =>
+        Window == slot / parameters.QuotaWindowHeights
             ? parameters.MaxRegistrations - Math.Min(parameters.MaxRegistrations, Count)
             : parameters.MaxRegistrations;
 

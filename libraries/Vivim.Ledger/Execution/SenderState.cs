@@ -26,6 +26,9 @@ public sealed record SenderState(AccountRecord Account, PublicKey? SigningKey, b
     /// <summary>The other keys that may sign for this did:vivim.</summary>
     public IReadOnlyList<Device> Devices { get; init; } = [];
 
+    /// <summary>The time by which the devices' ends are judged: that of the last block. 0 under rules that have no ends.</summary>
+    public long TimeMs { get; init; }
+
     /// <summary>Null unless this did:vivim has deleted its account.</summary>
     public DeletionRecord? Deletion { get; init; }
 
@@ -93,10 +96,12 @@ public sealed record SenderState(AccountRecord Account, PublicKey? SigningKey, b
         if (transaction.Fee > 0) return "only the signing key may pay a fee, and no device";
         if (!device.Permissions.Contains(permission))
             return $"this device lacks the permission '{KebabCase.Of($"{permission}")}'";
+        if (!device.IsValidAt(height: 0, TimeMs))
+            return $"this device's rights ended at {DateTimeOffset.FromUnixTimeMilliseconds(device.EndMs):u}";
         // The expiry decides, so that no transaction waits in a pool beyond its device's last height.
-        return device.IsValidAt(transaction.ExpiryHeight)
+        return device.IsValidAt(transaction.ExpiryHeight, TimeMs) && (device.LastHeight == 0 || transaction.ExpirySlot == 0)
             ? null
-            : $"this device may act up to height {device.LastHeight}, and its transactions must expire by then";
+            : $"this device may act up to height {device.LastHeight}, and its transactions must expire by then, without a slot";
     }
 }
 
@@ -111,12 +116,15 @@ public sealed class SenderStates(IStateReader state, ChainTip tip)
     {
         var did = transaction.Sender;
         if (!known.TryGetValue(did, out var sender))
-            known[did] = sender = did.Method == DidMethod.Key ? OfKey(did) : SenderState.OfPerson(state, did);
+            known[did] = sender = did.Method == DidMethod.Key ? OfKey(did) : OfPerson(did);
         if (transaction.Cost > 0) sender = sender with { Balance = state.GetBalance(did) };
         return transaction.Action is KeyOperationAction operation
             ? sender with { KeyLogRefusal = KeyOperationRule.Check(operation, did.Key, state, tip.TimeMs) }
             : sender;
     }
+
+    private SenderState OfPerson(in Did did) =>
+        SenderState.OfPerson(state, did) with { TimeMs = tip.Rules().HasDeviceEnds ? tip.TimeMs : 0 };
 
     private SenderState OfKey(in Did did) =>
         new(AccountRecord.FromState(state.Get(StateKey.Account(did))), did.Key, tip.Validators.IndexOf(did.Key) >= 0)

@@ -1,5 +1,6 @@
 using Vivim.Ledger.Execution.Elections;
 using Vivim.Ledger.Execution.Governance;
+using Vivim.Ledger.Execution.Slots;
 using Vivim.Ledger.State;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Genesis;
@@ -13,16 +14,22 @@ namespace Vivim.Ledger.Execution;
 public sealed record SystemState(uint RulesVersion, ChainParameters Parameters, ValidatorSchedule Schedule)
 {
     /// <summary>With an election in each epoch, the schedule and a slash then have a bound.</summary>
-    private const ulong MaxEvidenceEpochs = 256;
+    internal const ulong MaxEvidenceEpochs = 256;
 
     private static readonly byte[][] Keys =
     [
         StateKey.RulesVersion, StateKey.Parameters, StateKey.Validators, StateKey.Activation,
-        GovernanceKey.Parameters, GovernanceKey.Upgrade, StakeKey.Policy, StakeKey.EvidenceFloor,
+        GovernanceKey.Parameters, GovernanceKey.Upgrade, StakeKey.Policy, StakeKey.EvidenceFloor, StateKey.SlotMarks,
     ];
 
     /// <summary>What the work of the next registrations is judged by.</summary>
     public WorkBook Work { get; init; }
+
+    /// <summary>What the slots of the next heights follow from.</summary>
+    public Pace Pace { get; init; }
+
+    /// <summary>The heights of recent slots.</summary>
+    public SlotMarks Marks { get; init; } = SlotMarks.None;
 
     /// <summary>The parameters of tokens and proposals. Null on a chain without tokens.</summary>
     public GovernanceParameters? Governance { get; init; }
@@ -36,7 +43,7 @@ public sealed record SystemState(uint RulesVersion, ChainParameters Parameters, 
     /// <summary>Where the voting power comes from.</summary>
     public PolicyRecord Policy { get; init; } = PolicyRecord.Authority;
 
-    /// <summary>For how many heights a vote can be punished.</summary>
+    /// <summary>For how many slots a vote can be punished.</summary>
     public ulong EvidenceAge => Governance is { } governance
         ? Math.Min(Parameters.MaxEvidenceAge, MaxEvidenceEpochs * governance.EpochHeights)
         : Parameters.MaxEvidenceAge;
@@ -54,6 +61,8 @@ public sealed record SystemState(uint RulesVersion, ChainParameters Parameters, 
         return new SystemState(version, ChainParameters.Decode(ref parameters), ValidatorSchedule.Read(state))
         {
             Work = WorkBook.Read(state),
+            Pace = Pace.Read(state),
+            Marks = SlotMarks.Read(state),
             Governance = governance.Remaining == 0 ? null : GovernanceParameters.Decode(ref governance),
             Upgrade = UpgradePlan.Read(state),
             Coming = ComingRules.Read(state, version + 1),
@@ -62,15 +71,24 @@ public sealed record SystemState(uint RulesVersion, ChainParameters Parameters, 
         };
     }
 
-    /// <summary>Returns the lowest height whose votes a block can punish.</summary>
-    public ulong GetOldestEvidence(ulong height) => Math.Max(EvidenceFloor, height - Math.Min(height, EvidenceAge));
+    /// <summary>Returns the lowest height whose votes the next block can punish.</summary>
+    public ulong GetOldestEvidence(ulong height) => Marks.GetFirstHeight(GetOldestEvidenceSlot(height));
+
+    /// <summary>Returns the lowest slot whose votes the next block must be able to punish.</summary>
+    public ulong GetOldestEvidenceSlot(ulong height)
+    {
+        var slot = Pace.GetSlot(height);
+        return Math.Max(EvidenceFloor, slot - Math.Min(slot, EvidenceAge));
+    }
 
     /// <summary>Returns the system state after a block's changes. It rereads the state only if the changes affect it.</summary>
     public SystemState After(IReadOnlyDictionary<byte[], byte[]?> changes, IStateReader state)
     {
         if (Keys.Any(changes.ContainsKey)) return Read(state);
         var next = changes.ContainsKey(StateKey.Work) ? this with { Work = WorkBook.Read(state) } : this;
-        var affectsProposals = Governance is not null && changes.Keys.Any(key => key[0] == GovernanceKey.ProposalTag);
+        if (changes.ContainsKey(StateKey.Pace)) next = next with { Pace = Pace.Read(state) };
+        var affectsProposals = (Upgrade is not null && next.Pace != Pace)
+            || (Governance is not null && changes.Keys.Any(key => key[0] == GovernanceKey.ProposalTag));
         return affectsProposals ? next with { Coming = ComingRules.Read(state, RulesVersion + 1) } : next;
     }
 

@@ -16,9 +16,9 @@ namespace Vivim.Ledger.Execution;
 public readonly record struct WorkBook(Hash256 Anchor, Hash256 FormerAnchor, uint Count)
 {
     /// <summary>
-    /// Heights from one anchor to the next. An anchor in every block would change the state, and keep an idle chain busy.
+    /// Slots from one anchor to the next. An anchor in every block would change the state, and keep an idle chain busy.
     /// </summary>
-    public const ulong AnchorHeights = 50;
+    public const ulong AnchorSlots = 50;
 
     private const ulong Steps = 16;
 
@@ -38,16 +38,14 @@ public readonly record struct WorkBook(Hash256 Anchor, Hash256 FormerAnchor, uin
         parameters.RegistrationWorkBits == 0 ? 0 : parameters.RegistrationWorkBits + (uint)(Count * Steps / OpenHalf(parameters));
 
     /// <summary>Why a transaction's work does not pay now; null where it does, and where the transaction has no work.</summary>
-    public Refusal? Check(Transaction transaction, ulong height, ChainParameters parameters)
+    public Refusal? Check(Transaction transaction, BlockTerms terms)
     {
+        var parameters = terms.Parameters;
         if (transaction.Action is not PaidRegistrationAction { Work: { } work } paid) return null;
         if (Count >= OpenHalf(parameters))
         {
-            var next = InclusionRules.NextWindow(height, parameters);
-            return new(RefusalReason.RegistrationsExceeded, $"the rest of this window is for invited keys: send again from height {next}")
-            {
-                Metadata = ErrorMetadata.OfLimit(OpenHalf(parameters), "registrations") with { RetryHeight = next },
-            };
+            var limit = ErrorMetadata.OfLimit(OpenHalf(parameters), "registrations");
+            return terms.Postpone(RefusalReason.RegistrationsExceeded, "the rest of this window is for invited keys", limit);
         }
 
         var pays = (work.Anchor == Anchor || work.Anchor == FormerAnchor)
@@ -65,9 +63,9 @@ public readonly record struct WorkBook(Hash256 Anchor, Hash256 FormerAnchor, uin
     /// <param name="finalityDepth">On a mined chain, work is so many heights older when it is executed.</param>
     internal static void Finish(BlockEffects block, in Hash256 parentId, ulong finalityDepth)
     {
-        if (block.Parameters.RegistrationWorkBits == 0) return;
-        var (before, next) = (Read(block.State), block.Height + 1);
-        var isDue = next % (AnchorHeights + finalityDepth) == 0;
+        if (block.Parameters.RegistrationWorkBits == 0 || !block.ClosesSlot) return;
+        var (before, next) = (Read(block.State), block.NextSlot);
+        var isDue = next % (AnchorSlots + finalityDepth) == 0;
         var book = isDue ? before with { Anchor = parentId, FormerAnchor = before.Anchor } : before;
         if (next % block.Parameters.QuotaWindowHeights == 0) book = book with { Count = 0 };
         if (book != before) block.State.Set(StateKey.Work, book.ToBytes());

@@ -6,11 +6,12 @@ namespace Vivim.Ledger.State;
 /// <summary>
 /// Copies of state values that any thread may read, so that a call need not wait for the ledger to finish a block.
 /// The ledger's thread adds them, and removes each before a block that changes it can be seen anywhere.
+/// Once that block is stored, they return with their new values.
 /// </summary>
 public sealed class SharedValues
 {
-    /// <summary>A person takes four keys.</summary>
-    private const int Capacity = 80_000;
+    /// <summary>A person takes five keys.</summary>
+    private const int Capacity = 100_000;
 
     private readonly Lock gate = new();
     private readonly BoundedCache<byte[], byte[]?> values = new(Capacity, KeyComparer.Instance);
@@ -46,12 +47,24 @@ public sealed class SharedValues
     }
 
     /// <summary>Removes the values that a final block changes. The others then hold at its height too.</summary>
-    internal void Advance(ulong height, IEnumerable<byte[]> changed)
+    /// <returns>The keys that had a copy.</returns>
+    internal List<byte[]> Advance(ulong height, IEnumerable<byte[]> changed)
     {
         lock (gate)
         {
-            foreach (var key in changed) values.Remove(key);
+            var outdated = changed.Where(key => values.TryGet(key, out _)).ToList();
+            foreach (var key in outdated) values.Remove(key);
             latest = height;
+            return outdated;
+        }
+    }
+
+    /// <summary>Copies the new values of the keys that <see cref="Advance"/> has removed.</summary>
+    internal void Renew(List<byte[]> keys, IReadOnlyDictionary<byte[], byte[]?> changes)
+    {
+        lock (gate)
+        {
+            foreach (var key in keys) values.Add(key, changes[key]);
         }
     }
 

@@ -37,14 +37,31 @@ test("a key operation can be sent from ten days back to a month ahead without it
   const original = await succeed(didKey(key.publicKey), { case: "keyOperation", value: { identity } });
   const { transaction, spares } = (await listJournal(storage, identity))[0]!;
 
-  deepEqual(chooseSpare(transaction, spares, HEIGHT - 10n), original.transaction);
+  deepEqual(chooseSpare(transaction, spares, { height: HEIGHT - 10n, slot: 0n }), original.transaction);
   for (let height = HEIGHT - 864_000n; height < HEIGHT + 2_592_000n; height += 345_678n) {
-    const spare = chooseSpare(transaction, spares, height);
+    const spare = chooseSpare(transaction, spares, { height, slot: 0n });
     const { expiryHeight, nonce } = decodeBody(spare);
     ok(expiryHeight > height && expiryHeight <= height + 10_001n);
     equal(nonce, 3n);
     ok(ed25519.verify(spare.signature, frame("vivim/transaction/v1", chainId, spare.body), key.publicKey));
   }
+});
+
+test("with blocks on demand, the spares go by slots", async () => {
+  const identity = createPerson();
+  const action = { case: "keyOperation", value: { identity } } as const;
+  const expiry = { expiryHeight: 50n * HEIGHT, expirySlot: HEIGHT + 1_000n };
+  const body = create(TransactionBodySchema, { chainId, sender: didKey(key.publicKey), action, ...expiry });
+  const original = await signTransaction(key, chainId, toBinary(TransactionBodySchema, body));
+  await keep(storage, original, key);
+  const { transaction, spares } = (await listJournal(storage, identity))[0]!;
+
+  deepEqual(chooseSpare(transaction, spares, { height: 60n * HEIGHT, slot: HEIGHT + 900n }), original.transaction);
+  const slot = HEIGHT - 500_000n;
+  const spare = chooseSpare(transaction, spares, { height: HEIGHT, slot });
+  const { expiryHeight, expirySlot } = decodeBody(spare);
+  ok(expiryHeight === 0n && expirySlot > slot && expirySlot <= slot + 10_000n);
+  ok(ed25519.verify(spare.signature, frame("vivim/transaction/v1", chainId, spare.body), key.publicKey));
 });
 
 test("a deletion erases the text, and an approval ends a removal", async () => {

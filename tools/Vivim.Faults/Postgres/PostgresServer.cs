@@ -34,6 +34,8 @@ internal sealed class PostgresServer : IClusterDatabase
 
     public IReadOnlyList<int> Ports => [Port];
 
+    public int ProcessId => Running.Id;
+
     /// <summary>Readable by its owner alone.</summary>
     public string PasswordFile => Path.Combine(folder, "password");
 

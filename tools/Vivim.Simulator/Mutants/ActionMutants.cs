@@ -9,7 +9,7 @@ internal static class ActionMutants
     public static readonly IReadOnlyList<Mutant> All =
     [
         Skip("device-does-anything", "a device needs no permission", Signers, "!device.Permissions.Contains(permission)"),
-        Change("device-never-ends", "a device has no last height", Signers, "device.IsValidAt(transaction.ExpiryHeight)", "true"),
+        Change("device-never-ends", "a device has no last height", Signers, "device.IsValidAt(transaction.ExpiryHeight, TimeMs)", "true"),
         Change(
             "device-as-signing-key", "a device may send what only the signing key may", Signers,
             "return \"only the signing key may do this, and no device\";", "return null;"),

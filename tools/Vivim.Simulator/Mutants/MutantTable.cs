@@ -20,7 +20,7 @@ internal static class MutantTable
     private const string SignerStore = "tools/Vivim.Simulator/Storage/SignerFile.cs";
 
     private const string Timely = "return header.Round == item.Proposal.Round && (isNear || isEarliest);";
-    private const string Earliest = "item.ReceivedAtMs <= Tip.TimeMs && header.TimeMs == Tip.TimeMs + 1";
+    private const string Earliest = "item.ReceivedAtMs <= Tip.TimeMs && header.TimeMs == Tip.EarliestTimeMs";
     private const string OldIsTimely = "if (item.Proposal.ValidRound >= 0 || block is null ||";
     private const string AnyIsTimely = "if (block is null ||";
 
@@ -127,7 +127,7 @@ internal static class MutantTable
             new Edit(Rotation, "after[winner] -= Validators.TotalPower;", "")),
         new("pool-forgets", "the pool drops transactions before they expire", new Edit(
             Pool,
-            "expiries.UpTo(Height)",
+            "expiries.ListExpired(tip.Terms)",
             "byId.Values.Where(waiting => waiting.Transaction.ExpiryHeight <= Height + 8 || waiting.Transaction.Nonce % 5 == 4).ToList()")),
         new(
             "memory-unbounded",

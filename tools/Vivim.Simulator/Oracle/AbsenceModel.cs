@@ -20,7 +20,7 @@ internal sealed class AbsenceModel(IReadOnlySet<PublicKey> hosted, List<string> 
     public void Record(IEnumerable<PublicKey> certified, IReadOnlyList<Member> scheduled, ModelBlock block)
     {
         var window = Math.Min(10, block.EpochHeights);
-        if ((((block.Epoch + 1) * block.EpochHeights) - block.Height) % window == window - 1) signers.Clear();
+        if (block.ClosesSlot && (((block.Epoch + 1) * block.EpochHeights) - block.Slot) % window == window - 1) signers.Clear();
         signers.UnionWith(certified);
         signers.RemoveWhere(key => scheduled.All(member => member.Key != key));
     }

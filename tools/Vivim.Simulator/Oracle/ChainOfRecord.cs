@@ -80,7 +80,7 @@ internal sealed class ChainOfRecord(GenesisFacts genesis, ISignatureScheme schem
         var parent = entries.Count == 0 ? null : entries[^1];
         Require(header.ChainId == genesis.ChainId && header.Height == Height + 1, "height or chain");
         Require(header.Parent == (parent?.Decision.BlockId ?? genesis.Hash), "parent");
-        Require(parent is null || header.TimeMs > parent.Block.Header.TimeMs, "time");
+        Require(parent is null || header.TimeMs >= parent.Block.Header.TimeMs + (header.RulesVersion >= 5 ? 20 : 1), "time");
         Require(header.Proposer == proposers.Of(header.Round), $"proposer {header.Proposer} of round {header.Round}");
         Require(header.ValidatorSetHash == MemberSchedule.Hash(schedule.At(header.Height)), "validator set");
         Require(header.NextValidatorSetHash == MemberSchedule.Hash(schedule.At(header.Height + 1)), "next validator set");

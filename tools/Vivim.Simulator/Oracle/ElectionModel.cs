@@ -19,11 +19,13 @@ internal sealed class ElectionModel
     private readonly TokenAccounts accounts;
     private readonly List<string> outcomes;
     private readonly AbsenceModel absence;
+    private readonly HashSet<PublicKey> credited = [];
     private readonly Dictionary<PublicKey, List<bool>> samples = [];
     private readonly Dictionary<PublicKey, ulong> conducts = [];
     private List<Member> scheduled;
     private VotingPower policy;
     private bool hasEjected;
+    private ulong countedSlot;
     private bool hasHadElections;
     private List<PublicKey> certified = [];
     private GovernanceAction.SwitchVotingPower? pending;
@@ -77,7 +79,7 @@ internal sealed class ElectionModel
     {
         GovernanceAction.AppealSlash appeal =>
             block.TimeMs < FindEscrow(appeal)?.EndMs ? ReceiptCode.Ok : ReceiptCode.SlashUnknown,
-        GovernanceAction.Slash slash => Validate(slash, block.Height, block),
+        GovernanceAction.Slash slash => Validate(slash, block.Slot, block),
         GovernanceAction.SwitchVotingPower change => Validate(change, block),
         _ => null,
     };
@@ -88,11 +90,13 @@ internal sealed class ElectionModel
         switch (proposal.Content.Action)
         {
             case GovernanceAction.SwitchVotingPower change when Validate(change, block) == ReceiptCode.Ok:
-                var earliest = policy == VotingPower.Authority ? block.Height + 4 : 0;
+                var isTooSoon = policy == VotingPower.Authority && block.Slot + 2 > (block.Epoch + 1) * block.EpochHeights;
+                var earliest = isTooSoon ? block.Height + 4 : 0;
                 pending = change.Policy == policy ? null : change with { Height = Math.Max(change.Height, earliest) };
                 return true;
-            case GovernanceAction.Slash(var key, var ppm) slash when Validate(slash, proposal.Height, block) == ReceiptCode.Ok:
-                var losses = Stake.ListLosses(key, ppm, proposal.Height, block);
+            case GovernanceAction.Slash(var key, var ppm) slash
+                when Validate(slash, block.Slots.GetSlot(proposal.Height), block) == ReceiptCode.Ok:
+                var losses = Stake.ListLosses(key, ppm, block.Slots.GetSlot(proposal.Height), block);
                 Stake.Hold(new ModelEscrow(key, proposal.Id, block.TimeMs + proposal.GraceMs, losses));
                 Stake.Jail(key, block);
                 TryEject(key);
@@ -114,12 +118,12 @@ internal sealed class ElectionModel
         if (policy != VotingPower.Authority && source is { Transactions.Count: > 0, ParentCertificate: { } certificate })
         {
             var signers = certificate.Signatures.Select(signature => (int)signature.ValidatorIndex);
-            Count([.. signers], membersAt(block.Height - 1));
+            Count([.. signers], membersAt(block.Height - 1), block.Slot);
         }
 
         if (policy == VotingPower.Authority && pending is null) absence.Forget();
         else absence.Record(certified, scheduled, block);
-        if (block.Height % block.EpochHeights == 0)
+        if (block.ClosesSlot && block.Slot % block.EpochHeights == 0)
         {
             EndEpoch(block, membersAt(block.Height), appealed);
         }
@@ -177,12 +181,12 @@ internal sealed class ElectionModel
     private ModelEscrow? FindEscrow(GovernanceAction.AppealSlash appeal) =>
         Stake.Escrows.FirstOrDefault(escrow => escrow.ProposalId == appeal.ProposalId);
 
-    private ReceiptCode Validate(GovernanceAction.Slash slash, ulong sinceHeight, ModelBlock block)
+    private ReceiptCode Validate(GovernanceAction.Slash slash, ulong sinceSlot, ModelBlock block)
     {
         var key = slash.Validator;
         if (Stake.FindEscrow(key) is { Parts.Count: > 0 }) return ReceiptCode.SlashPending;
         var isKnown = IsMember(key) || Stake.FindPool(key) is not null
-            || Stake.ListLosses(key, slash.Ppm, sinceHeight, block).Count > 0;
+            || Stake.ListLosses(key, slash.Ppm, sinceSlot, block).Count > 0;
         return isKnown ? ReceiptCode.Ok : ReceiptCode.CandidateUnknown;
     }
 
@@ -195,18 +199,27 @@ internal sealed class ElectionModel
     private bool HasEnough(VotingPower kind, ModelBlock block) =>
         Elect(kind, block).Count >= Math.Min(MinMembers, scheduled.Count);
 
-    private void Count(HashSet<int> signers, IReadOnlyList<Member> members)
+    private void Count(HashSet<int> signers, IReadOnlyList<Member> members, ulong slot)
     {
+        var isNewSlot = slot != countedSlot;
+        if (isNewSlot) credited.Clear();
+        countedSlot = slot;
+        var keys = members.Select(member => member.Key).Order().ToList();
+        var newSigners = signers.Select(index => keys[index]).Where(credited.Add).ToHashSet();
+        if (!isNewSlot && newSigners.Count == 0) return;
+
         foreach (var gone in samples.Keys.Union(conducts.Keys).Where(key => !IsMember(key)).ToList())
         {
             samples.Remove(gone);
             conducts.Remove(gone);
         }
 
-        foreach (var (index, key) in members.Select(member => member.Key).Order().Index().Where(one => IsMember(one.Item)))
+        foreach (var key in keys.Where(IsMember))
         {
             samples.TryAdd(key, []);
-            samples[key].Add(signers.Contains(index));
+            var sample = samples[key];
+            if (isNewSlot) sample.Add(false);
+            if (newSigners.Contains(key) && sample.LastIndexOf(false) is >= 0 and var missed) sample[missed] = true;
         }
     }
 

@@ -18,6 +18,7 @@ namespace Vivim.Simulator.Oracle;
 /// </summary>
 internal sealed class GovernanceModel
 {
+    private readonly SlotModel slots = new();
     private readonly List<ModelProposal> proposals = [];
     private readonly List<string> outcomes = [];
     private readonly Dictionary<PublicKey, uint> signals = [];
@@ -37,7 +38,7 @@ internal sealed class GovernanceModel
 
     private sealed record Change(string Name, ulong Value, ulong Height);
 
-    private sealed record Plan(uint Version, ulong Height, int Moves);
+    private sealed record Plan(uint Version, ulong Slot, int Moves);
 
     /// <summary>The names of the parameters of governance itself.</summary>
     public static IReadOnlyCollection<string> OwnParameters { get; } = ListValues(new GovernanceParameters()).Keys;
@@ -58,7 +59,7 @@ internal sealed class GovernanceModel
 
     public ulong NextDeposit => parameters["minDeposit"] << (proposals.Count(proposal => proposal.IsOpen) / 8);
 
-    private ModelBlock Current => new(Height, nowMs, parameters);
+    private ModelBlock Current => new(Height, nowMs, parameters, slots);
 
     /// <summary>Executes the next block, and compares the results with a node's.</summary>
     /// <param name="read">Reads the node's state after the block.</param>
@@ -70,6 +71,7 @@ internal sealed class GovernanceModel
     {
         Height = block.Header.Height;
         nowMs = block.Header.TimeMs;
+        slots.Add(block, parameters["blockIntervalMs"]);
         Require(block.Header.RulesVersion == RulesVersion, $"has rules-version {block.Header.RulesVersion}");
         Elections.Begin(block, membersAt(Height - 1));
         Elections.Punish(block, Current);
@@ -91,7 +93,7 @@ internal sealed class GovernanceModel
         }
 
         scheduled.RemoveAll(change => change.Height == Height + 1);
-        if (plan is { } due && due.Height == Height + 1) Decide(due, membersAt(Height + 1));
+        if (plan is { } due && slots.HasClosed && due.Slot == Current.Slot + 1) Decide(due, membersAt(Height + 1));
         Elections.Stake.Compare(read, Height);
         Accounts.Compare(read, Height);
         CompareParameters(read);
@@ -199,8 +201,8 @@ internal sealed class GovernanceModel
             case GovernanceAction.Upgrade upgrade:
                 if (upgrade.Version != RulesVersion + 1) return false;
                 var epoch = parameters["epochHeights"];
-                plan = new Plan(
-                    upgrade.Version, Math.Max(upgrade.Height, ((((Height - 1) / epoch) + 3) * epoch) + 1), Moves: 0);
+                var asked = Current.Slot + Math.Max(upgrade.Height, Height) - Height;
+                plan = new Plan(upgrade.Version, Math.Max(asked, ((Current.Epoch + 3) * epoch) + 1), Moves: 0);
                 return true;
             case GovernanceAction.Pay pay:
                 if (!Accounts.TryReserve(Payment.Sum(pay.Payments), parameters["treasurySpendPpm"], nowMs)) return false;
@@ -246,7 +248,7 @@ internal sealed class GovernanceModel
         if (isReady) RulesVersion = due.Version;
         plan = isReady || due.Moves == 8
             ? null
-            : new Plan(due.Version, due.Height + parameters["epochHeights"], due.Moves + 1);
+            : new Plan(due.Version, due.Slot + parameters["epochHeights"], due.Moves + 1);
         outcomes.Add(isReady ? "upgraded" : plan is null ? "upgrade-dropped" : "upgrade-postponed");
     }
 

@@ -7,11 +7,15 @@ using Vivim.Protocol.Transactions.Actions;
 namespace Vivim.Simulator.Oracle;
 
 /// <summary>The block that a model executes, and the parameters of its height.</summary>
-internal sealed record ModelBlock(ulong Height, long TimeMs, IReadOnlyDictionary<string, ulong> Parameters)
+internal sealed record ModelBlock(ulong Height, long TimeMs, IReadOnlyDictionary<string, ulong> Parameters, SlotModel Slots)
 {
+    public ulong Slot => Slots.GetSlot(Height);
+
+    public bool ClosesSlot => Slots.GetSlot(Height + 1) > Slot;
+
     public ulong EpochHeights => Parameters["epochHeights"];
 
-    public ulong Epoch => (Height - 1) / EpochHeights;
+    public ulong Epoch => (Slot - 1) / EpochHeights;
 }
 
 /// <summary>What a proposal has slashed, by the pool that it came from.</summary>
@@ -57,7 +61,7 @@ internal sealed class StakeModel(TokenAccounts accounts, List<string> outcomes)
         commissions[key] = commissionPpm;
     }
 
-    public void Jail(PublicKey key, ModelBlock block) => jailed[key] = block.Height;
+    public void Jail(PublicKey key, ModelBlock block) => jailed[key] = block.Slot;
 
     /// <summary>Pays a validator's reward out of the treasury.</summary>
     public void Reward(PublicKey key, ulong amount)
@@ -92,7 +96,7 @@ internal sealed class StakeModel(TokenAccounts accounts, List<string> outcomes)
     {
         if (!tombstoned.Add(key)) return;
         if (FindEscrow(key) is { } escrow) Settle(escrow, isRefunded: false);
-        var oldestVote = block.Height - Math.Min(block.Height, block.Parameters["maxEvidenceAge"]);
+        var oldestVote = block.Slot - Math.Min(block.Slot, block.Parameters["maxEvidenceAge"]);
         foreach (var (pool, amount) in ListLosses(key, block.Parameters["equivocationSlashPpm"], oldestVote, block))
         {
             accounts.Move(pool.Account, TokenAccounts.Treasury, amount);
@@ -102,9 +106,9 @@ internal sealed class StakeModel(TokenAccounts accounts, List<string> outcomes)
 
     /// <summary>Returns what each pool that has backed a height would lose.</summary>
     public List<(ModelPool Pool, ulong Amount)> ListLosses(
-        PublicKey key, ulong ppm, ulong sinceHeight, ModelBlock block) =>
+        PublicKey key, ulong ppm, ulong sinceSlot, ModelBlock block) =>
     [
-        .. unbonding.Where(entry => entry.Key.Validator == key && GetLastBacked(entry.Key.Epoch, block) >= sinceHeight)
+        .. unbonding.Where(entry => entry.Key.Validator == key && GetLastBacked(entry.Key.Epoch, block) >= sinceSlot)
             .Select(entry => entry.Value)
             .Append(FindPool(key))
             .OfType<ModelPool>()
@@ -204,7 +208,7 @@ internal sealed class StakeModel(TokenAccounts accounts, List<string> outcomes)
         var own = claims.Where(claim => claim.Key.Holder == holder).ToList();
         if (own.Count == 0) return ReceiptCode.NothingToWithdraw;
         own.RemoveAll(claim => block.TimeMs < claim.Value
-            || block.Height <= GetLastBacked(claim.Key.Epoch, block) + block.Parameters["maxEvidenceAge"]);
+            || block.Slot <= GetLastBacked(claim.Key.Epoch, block) + block.Parameters["maxEvidenceAge"]);
         foreach (var (claim, _) in own)
         {
             var pool = unbonding[(claim.Validator, claim.Epoch)];
@@ -219,9 +223,9 @@ internal sealed class StakeModel(TokenAccounts accounts, List<string> outcomes)
     {
         if (sender != key) return ReceiptCode.NotTheOperator;
         if (IsTombstoned(key)) return ReceiptCode.Tombstoned;
-        if (!jailed.TryGetValue(key, out var height)) return ReceiptCode.NotJailed;
+        if (!jailed.TryGetValue(key, out var slot)) return ReceiptCode.NotJailed;
         if (FindEscrow(key) is not null) return ReceiptCode.SlashPending;
-        if ((height - 1) / block.EpochHeights == block.Epoch) return ReceiptCode.StillJailed;
+        if ((slot - 1) / block.EpochHeights == block.Epoch) return ReceiptCode.StillJailed;
         jailed.Remove(key);
         return ReceiptCode.Ok;
     }

@@ -44,11 +44,12 @@ internal static class DeviceCommands
                 var person = await context.Client.AsAsync(key, did, cancellationToken);
                 return await person.ListDevicesAsync(cancellationToken);
             });
-            var devices = entries.Select(one => new { one.Name, one.Purpose, permissions = WordsOf(one), one.LastHeight, one.Key });
+            var devices = entries.Select(one =>
+                new { one.Name, one.Purpose, permissions = WordsOf(one), one.LastHeight, one.EndMs, one.Key });
             context.Terminal.Show(new { did = $"{did}", devices }, text =>
             {
                 if (entries.Count == 0) text.Line($"No devices.");
-                else text.Table(["name", "purpose", "may", "last height", "key"], entries.Select(RowOf));
+                else text.Table(["name", "purpose", "may", "until", "key"], entries.Select(RowOf));
             });
             return ExitCodes.Success;
         });
@@ -91,8 +92,16 @@ internal static class DeviceCommands
             Description = "What holds the key. With --allow message, it can only be device or agent",
             DefaultValueFactory = static _ => DefaultPurpose,
         };
-        var last = new Option<ulong>("--last-height") { Description = "The last height at which the device may act", HelpName = "N" };
-        var command = new Command("approve", "With your signing key: let a device act for you") { name, request, allowed, purpose, last };
+        var lifetime = AiAmounts.Duration("--for", "How long the device may act, such as 30d (default: until you remove it)");
+        var last = new Option<ulong>("--last-height")
+        {
+            Description = "The last height at which the device may act. A busy chain makes up to 50 heights a second",
+            HelpName = "N",
+        };
+        var command = new Command("approve", "With your signing key: let a device act for you")
+        {
+            name, request, allowed, purpose, lifetime, last,
+        };
         return vivim.Act(command, async (person, context, cancellationToken) =>
         {
             var arguments = context.Arguments;
@@ -104,7 +113,10 @@ internal static class DeviceCommands
                 ? WithMessages(arguments.GetValue(purpose)!)
                 : arguments.GetValue(purpose)!;
             var device = new Device(
-                key, arguments.GetRequiredValue(name), recorded, [.. permissions], arguments.GetValue(last));
+                key, arguments.GetRequiredValue(name), recorded, [.. permissions], arguments.GetValue(last))
+            {
+                EndMs = arguments.GetValue(lifetime) is { } duration ? (DateTimeOffset.UtcNow + duration).ToUnixTimeMilliseconds() : 0,
+            };
             new KnownChanges(context.Keys, person.Did).Add($"{Did.OfKey(key)}");
             ShowChange(context.Terminal, "added", key, await person.AddDeviceAsync(device, consent, cancellationToken));
             context.Terminal.Remark($"Unless the device has shown the check {DeviceCheck.Derive(person.Did, key)}, remove it now.");
@@ -161,7 +173,12 @@ internal static class DeviceCommands
         device.Permissions.Select(permission => KebabCase.Of($"{permission}"));
 
     private static object[] RowOf(V1.DeviceEntry device) =>
-        [device.Name, device.Purpose, string.Join(", ", WordsOf(device)), device.LastHeight > 0 ? device.LastHeight : "none", device.Key];
+        [device.Name, device.Purpose, string.Join(", ", WordsOf(device)), DescribeEnd(device), device.Key];
+
+    private static string DescribeEnd(V1.DeviceEntry device) =>
+        device.EndMs > 0 ? $"{UtcTime.Of(device.EndMs)}"
+        : device.LastHeight > 0 ? $"height {device.LastHeight}"
+        : "no end";
 
     private static void ShowChange(Terminal terminal, string change, PublicKey key, V1.TransactionReceipt receipt) => terminal.Show(
         new { device = $"{Did.OfKey(key)}", receipt.Height, receipt.TransactionId },

@@ -10,8 +10,8 @@ import {
   listReplies,
   readSettings,
 } from "@vivim/client/internal/messages/history.ts";
-import { AGENT_MESSAGES_PURPOSE, usesMessages } from "@vivim/client/internal/messages/keys/records.ts";
-import { parseDevices, stateKey } from "@vivim/client/internal/protocol/records.ts";
+import { AGENT_MESSAGES_PURPOSE } from "@vivim/client/internal/messages/keys/records.ts";
+import { hasEnded, parseDevices, stateKey } from "@vivim/client/internal/protocol/records.ts";
 import { CircleRole } from "@vivim/client/protos/circle_pb.js";
 import type { ChatMessageOptions } from "@vivim/client/protos/messaging_pb.js";
 import { useState } from "react";
@@ -97,6 +97,6 @@ export function useAgents(persons: string[]): UseQueryResult<Agent[]> {
 async function proveAgents(person: string): Promise<Agent[]> {
   const { value, height } = await prove(stateKey.devices(person));
   return parseDevices(value)
-    .filter((one) => one.purpose === AGENT_MESSAGES_PURPOSE && usesMessages(one, height))
+    .filter((one) => one.purpose === AGENT_MESSAGES_PURPOSE && !hasEnded(one, height, Date.now()))
     .map(({ name }) => ({ person, name }));
 }

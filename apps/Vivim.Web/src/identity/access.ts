@@ -1,7 +1,7 @@
 // What this browser's key may do for its account, according to proofs.
 import { useQuery, type UseQueryResult } from "@tanstack/react-query";
 import { didKey } from "@vivim/client/internal/protocol/did.ts";
-import { type DeviceRecord, parseDevices, parseSigningKey, stateKey } from "@vivim/client/internal/protocol/records.ts";
+import { type DeviceRecord, hasEnded, parseDevices, parseSigningKey, stateKey } from "@vivim/client/internal/protocol/records.ts";
 import { DevicePermission } from "@vivim/client/protos/transaction_pb.js";
 import { requireSession } from "../device/device.ts";
 import { prove } from "../node/facts.ts";
@@ -45,7 +45,7 @@ async function proveAccess(): Promise<Access> {
   const devices = (await withNames(parseDevices(listed.value))).map((record) => ({
     ...record,
     isOwn: record.key === ownKey,
-    isExpired: record.lastHeight > 0n && record.lastHeight <= listed.basis.height,
+    isExpired: hasEnded(record, listed.basis.height, Date.now()),
   }));
   if (!identity.value) return { role: "unregistered", devices };
   if (parseSigningKey(identity.value) === ownKey) return { role: "signing-key", devices };

@@ -11,11 +11,8 @@ namespace Vivim.Ledger.Execution.Actions;
 internal sealed class AddDeviceRule : ActionRule<AddDeviceAction>
 {
     public override Refusal? Check(Transaction transaction, SenderState sender, BlockTerms terms) =>
-        terms.Rules.HasPrivateDeviceNames && transaction.Action is AddDeviceAction { Device: var device } && device.Name != device.PublicName
-            ? new Refusal(
-                RefusalReason.Malformed,
-                $"since rules-version 5, a device's own name stays off the chain, and this one must be '{device.PublicName}': "
-                + "upgrade this program to 0.3.0 or later")
+        FindProblem(((AddDeviceAction)transaction.Action).Device, terms.Rules) is { } problem
+            ? new Refusal(RefusalReason.Malformed, problem)
             : base.Check(transaction, sender, terms);
 
     protected override ReceiptCode Execute(AddDeviceAction action, Transaction transaction, BlockEffects block)
@@ -28,7 +25,23 @@ internal sealed class AddDeviceRule : ActionRule<AddDeviceAction>
         state.Set(StateKey.Devices(person), Device.ToState([.. devices, device]));
         state.Set(StateKey.SigningKey(device.Key), person.Identifier.ToArray());
         block.Emit(
-            LedgerEventType.DeviceAdded, person, Did.OfKey(device.Key), transaction.Id, new EventDetail(default, device.LastHeight, 0));
+            LedgerEventType.DeviceAdded,
+            person,
+            Did.OfKey(device.Key),
+            transaction.Id,
+            new EventDetail(default, device.LastHeight, (ulong)device.EndMs));
         return ReceiptCode.Ok;
+    }
+
+    private static string? FindProblem(Device device, ExecutionRules rules)
+    {
+        if (rules.HasPrivateDeviceNames && device.Name != device.PublicName)
+        {
+            return $"since rules-version 5, a device's own name stays off the chain, and this one must be '{device.PublicName}': "
+                + "upgrade this program to 0.3.0 or later";
+        }
+
+        if (rules.HasDeviceEnds) return device.HasTimeAsHeight ? "no chain reaches that last height: leave it 0" : null;
+        return device.EndMs > 0 ? $"a device that ends at a time needs rules-version 5; {rules.ActivationHint}" : null;
     }
 }

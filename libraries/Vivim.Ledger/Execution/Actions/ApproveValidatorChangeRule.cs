@@ -1,3 +1,4 @@
+using Vivim.Ledger.Execution.Slots;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.State;
 using Vivim.Protocol.Transactions;
@@ -13,7 +14,8 @@ internal sealed class ApproveValidatorChangeRule : ActionRule<ApproveValidatorCh
         var authority = transaction.Sender.Key;
         if (block.State.Get(StateKey.Proposal(action.Proposer)) is not { } bytes) return ReceiptCode.ProposalUnknown;
         var proposal = ValidatorProposal.FromBytes(bytes);
-        if (proposal.Id != action.ProposalId || proposal.IsExpired(block.Height)) return ReceiptCode.ProposalUnknown;
+        var lastSlot = Pace.RecallSlot(block.State, proposal.ProposalHeight) + ValidatorProposal.LifetimeSlots;
+        if (proposal.Id != action.ProposalId || block.Slot > lastSlot) return ReceiptCode.ProposalUnknown;
         if (proposal.Approvals.Contains(authority)) return ReceiptCode.AlreadyApproved;
         if (block.Change(proposal.Validator, proposal.Power) is not { } changed) return ReceiptCode.ChangeImpossible;
         var detail = new EventDetail(proposal.Id, proposal.Power, 0);

@@ -1,3 +1,4 @@
+using Vivim.Ledger.Execution.Slots;
 using Vivim.Protocol;
 using Vivim.Protocol.Encoding;
 using Vivim.Protocol.Keys;
@@ -12,8 +13,8 @@ namespace Vivim.Ledger.Execution.Actions;
 /// </summary>
 internal sealed class InviteRule : ActionRule<InviteAction>
 {
-    /// <summary>A person earns one invitation in so many heights after its registration.</summary>
-    private const ulong HeightsPerInvitation = 100_000;
+    /// <summary>A person earns one invitation in so many slots after its registration.</summary>
+    private const ulong SlotsPerInvitation = 100_000;
 
     /// <summary>Invitations that a person can hold, and that a validator gets for each window.</summary>
     private const ulong OfPerson = 3, OfValidator = 100;
@@ -42,8 +43,9 @@ internal sealed class InviteRule : ActionRule<InviteAction>
     /// <returns>The invitations that a sender has earned in all, and how many it can hold at a time.</returns>
     private static (ulong Earned, ulong Most) Earned(in Did sender, BlockEffects block)
     {
-        if (sender.Method == DidMethod.Key) return (((block.Height / block.Parameters.QuotaWindowHeights) + 1) * OfValidator, OfValidator);
+        if (sender.Method == DidMethod.Key) return ((block.Window + 1) * OfValidator, OfValidator);
         var identity = Invariant.Present(block.State.Get(StateKey.Identity(sender)), "a block includes only registered senders");
-        return ((block.Height - IdentityRecord.FromBytes(identity).RegistrationHeight) / HeightsPerInvitation, OfPerson);
+        var registered = Pace.RecallSlot(block.State, IdentityRecord.FromBytes(identity).RegistrationHeight);
+        return ((block.Slot - registered) / SlotsPerInvitation, OfPerson);
     }
 }

@@ -14,7 +14,7 @@ internal sealed class PaidRegistrationRule : RegisterIdentityRule
         if (terms.Parameters.RegistrationWorkBits == 0)
             return new(RefusalReason.Malformed, "registrations are free on this chain: send a register_identity");
         if (transaction.Action is PaidRegistrationAction { Work: not null })
-            return terms.Work.Check(transaction, terms.Height, terms.Parameters);
+            return terms.Work.Check(transaction, terms);
         // A key has one first transaction, so an invitation pays once.
         return sender.InvitedBy is not null && transaction.Nonce == 0
             ? null

@@ -17,6 +17,7 @@ internal sealed class ProposeValidatorChangeRule : ActionRule<ProposeValidatorCh
         var detail = new EventDetail(transaction.Id, action.Power, 0);
         block.Emit(LedgerEventType.ValidatorChangeProposed, transaction.Sender, Did.OfKey(action.Validator), transaction.Id, detail);
         var proposal = new ValidatorProposal(transaction.Id, action.Validator, action.Power, block.Height, [authority]);
+        block.RememberSlot();
         return Settle(proposal, authority, changed, transaction, block);
     }
 

@@ -19,7 +19,7 @@ internal class RegisterIdentityRule : ActionRule<RegisterIdentityAction>
 
     public override void Charge(Transaction transaction, BlockEffects block)
     {
-        var window = block.Height / block.Parameters.QuotaWindowHeights;
+        var window = block.Window;
         var before = RegistrationCount.Read(block.State);
         block.State.Set(StateKey.Registrations, new RegistrationCount(window, before.Window == window ? before.Count + 1 : 1).ToBytes());
     }
@@ -32,6 +32,7 @@ internal class RegisterIdentityRule : ActionRule<RegisterIdentityAction>
         if (state.Get(identityKey) is not null) return ReceiptCode.IdentityExists;
         if (state.Get(signingKeyKey) is not null) return ReceiptCode.KeyInUse;
         state.Set(identityKey, new IdentityRecord(action.SigningKey, action.RotationKeys, block.Height).ToBytes());
+        block.RememberSlot();
         state.Set(signingKeyKey, action.Identity.Identifier.ToArray());
         block.Emit(LedgerEventType.IdentityRegistered, action.Identity, transaction.Sender, transaction.Id);
         if (block.Rules.AllowsTokens) MoveBalance(action.Identity, transaction, block);

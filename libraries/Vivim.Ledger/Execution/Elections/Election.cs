@@ -36,7 +36,7 @@ internal static class Election
         // The validators of a mined chain sign no blocks, so none counts as absent.
         if (block.Policy != VotingPower.Authority && block.Miner is null) Participation.Count(block);
         var signers = TrackSigners(block);
-        if (block.Height != block.AllParameters.Governance.GetLastHeight(block.Epoch))
+        if (!block.ClosesSlot || block.Slot != block.AllParameters.Governance.GetLastSlot(block.Epoch))
         {
             if (signers is not null && block.Policy != VotingPower.Authority) Seating.CapAfterChange(signers, block);
             return;
@@ -64,8 +64,8 @@ internal static class Election
     private static ulong GetEarliestSwitch(BlockEffects block)
     {
         if (!block.Rules.CapsAbsentKeys || block.Policy != VotingPower.Authority) return 0;
-        var earliestElection = block.Height + MinSwitchNotice;
-        return earliestElection > block.AllParameters.Governance.GetLastHeight(block.Epoch) ? earliestElection + 2 : 0;
+        var isTooSoon = block.Slot + MinSwitchNotice > block.AllParameters.Governance.GetLastSlot(block.Epoch);
+        return isTooSoon ? block.Height + MinSwitchNotice + 2 : 0;
     }
 
     /// <returns>The members that have signed lately, or null if no election depends on that.</returns>

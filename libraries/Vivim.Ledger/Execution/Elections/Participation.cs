@@ -33,6 +33,8 @@ public readonly record struct Participation(uint Signed, uint Counted, uint Cond
 
     /// <summary>
     /// Counts a block's parent. Blocks without transactions are not counted, so an idle chain's state rests.
+    /// A slot counts once, and for each validator whose signature any of its blocks has. So no proposer adds weight to its
+    /// own certificates by haste, and no flood of transactions to a rival's absence.
     /// </summary>
     internal static void Count(BlockEffects block)
     {
@@ -40,13 +42,17 @@ public readonly record struct Participation(uint Signed, uint Counted, uint Cond
         var before = Read(block.State);
         var members = block.LastAuthorities.List().Select(validator => validator.Key).ToHashSet();
         var signers = block.ParentSigners.Select(validator => validator.Key).ToHashSet();
+        var credited = block.IsOnDemand ? Credit(block, signers) : null;
+        if (credited?.IsSupersetOf(signers) == true) return;
         Write(block.State, block.Scheduled.List().ToDictionary(validator => validator.Key, validator => Update(validator.Key)));
 
         Participation Update(PublicKey key)
         {
             var record = before.GetValueOrDefault(key);
             if (!members.Contains(key)) return record;
-            return record with { Signed = record.Signed + (signers.Contains(key) ? 1U : 0U), Counted = record.Counted + 1 };
+            var counted = record.Counted + (credited is null ? 1U : 0U);
+            var isNewSigner = signers.Contains(key) && credited?.Contains(key) != true;
+            return record with { Signed = Math.Min(counted, record.Signed + (isNewSigner ? 1U : 0U)), Counted = counted };
         }
     }
 
@@ -67,6 +73,21 @@ public readonly record struct Participation(uint Signed, uint Counted, uint Cond
     {
         var records = Read(state);
         if (records.Remove(validator)) Write(state, records);
+    }
+
+    /// <summary>Adds signers to those of the block's slot.</summary>
+    /// <returns>The earlier ones, or null if the slot is not counted yet.</returns>
+    private static HashSet<PublicKey>? Credit(BlockEffects block, HashSet<PublicKey> signers)
+    {
+        var reader = new CanonicalReader(block.State.Get(StakeKey.SlotSigners));
+        HashSet<PublicKey>? earlier = reader.Remaining > 0 && reader.U64() == block.Slot ? [] : null;
+        while (earlier is not null && reader.Remaining > 0) earlier.Add(StateList.DecodeKey(ref reader));
+        if (earlier?.IsSupersetOf(signers) == true) return earlier;
+
+        var writer = new CanonicalWriter().U64(block.Slot);
+        foreach (var key in signers.Union(earlier ?? []).Order()) writer.Raw(key.Bytes);
+        block.State.Set(StakeKey.SlotSigners, writer.ToArray());
+        return earlier;
     }
 
     private static void Write(WriteSet state, Dictionary<PublicKey, Participation> records) =>

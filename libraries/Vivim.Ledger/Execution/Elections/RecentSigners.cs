@@ -10,15 +10,15 @@ namespace Vivim.Ledger.Execution.Elections;
 /// </summary>
 internal static class RecentSigners
 {
-    private const ulong WindowHeights = 10;
+    private const ulong WindowSlots = 10;
 
     /// <summary>Adds the signers of a block's parent. Windows are aligned so that an election sees a whole one.</summary>
     /// <returns>The scheduled validators that have signed in this window.</returns>
     public static HashSet<PublicKey> Record(BlockEffects block)
     {
         var parameters = block.AllParameters.Governance;
-        var heightsLeft = parameters.GetLastHeight(block.Epoch) - block.Height + 1;
-        var opensWindow = heightsLeft % Math.Min(WindowHeights, parameters.EpochHeights) == 0;
+        var slotsLeft = parameters.GetLastSlot(block.Epoch) - block.Slot + 1;
+        var opensWindow = block.ClosesSlot && slotsLeft % Math.Min(WindowSlots, parameters.EpochHeights) == 0;
 
         var before = block.State.ReadKeys(StakeKey.RecentSigners);
         var signers = block.ParentSigners.Select(validator => validator.Key).ToHashSet();

@@ -69,9 +69,9 @@ internal sealed class Enactment(ProposalRecord proposal, Transaction cause, Bloc
     {
         if (upgrade.Version != block.Rules.Version + 1) return ReceiptCode.UpgradeImpossible;
         if (IsTooFar(upgrade.Height)) return ReceiptCode.ScheduleImpossible;
-        var earliest = Parameters.GetFirstHeight(Parameters.GetEpoch(block.Height) + 1 + NoticeEpochs);
+        var earliest = block.GetEarliestHeight(Parameters.GetFirstSlot(block.Epoch + 1 + NoticeEpochs));
         var height = Math.Max(upgrade.Height, earliest);
-        new UpgradePlan(Proposal.Id, upgrade.Version, height).Write(block.State);
+        new UpgradePlan(Proposal.Id, upgrade.Version, block.Slot + (height - block.Height)).Write(block.State);
         Proposal = Proposal with { EffectiveHeight = height };
         return ReceiptCode.Ok;
     }

@@ -67,7 +67,7 @@ public static class ParameterSchedule
 
         if (parameters.Chain.MaxEvidenceAge > block.Parameters.MaxEvidenceAge)
         {
-            block.State.Set(StakeKey.EvidenceFloor, new CanonicalWriter(8).U64(block.OldestEvidence).ToArray());
+            block.State.Set(StakeKey.EvidenceFloor, new CanonicalWriter(8).U64(block.OldestEvidenceSlot).ToArray());
         }
 
         Write(block.State, changes[due.Count..]);

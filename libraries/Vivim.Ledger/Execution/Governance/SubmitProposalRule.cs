@@ -47,6 +47,7 @@ internal sealed class SubmitProposalRule : TokenRule<SubmitProposalAction>
         if (code != ReceiptCode.Ok) return code;
 
         var proposal = rehearsal.Proposal with { EffectiveHeight = 0 };
+        block.RememberSlot();
         state.Debit(sender, action.Deposit);
         state.Set(GovernanceKey.Content(proposal.Id), action.Content.ToByteArray());
         proposal.Write(state);

@@ -7,10 +7,10 @@ using Vivim.Protocol.Transactions;
 
 namespace Vivim.Ledger.Execution.Governance;
 
-/// <summary>An upgrade that has passed. It waits for its height, and for the validators' signals.</summary>
-/// <param name="Height">The first height under the new rules.</param>
-/// <param name="Postponements">How often that height has moved by an epoch.</param>
-public sealed record UpgradePlan(ulong ProposalId, uint Version, ulong Height, uint Postponements = 0)
+/// <summary>An upgrade that has passed. It waits for its slot, and for the validators' signals.</summary>
+/// <param name="Slot">The first slot under the new rules.</param>
+/// <param name="Postponements">How often that slot has moved by an epoch.</param>
+public sealed record UpgradePlan(ulong ProposalId, uint Version, ulong Slot, uint Postponements = 0)
 {
     private const uint MaxPostponements = 8;
 
@@ -29,7 +29,7 @@ public sealed record UpgradePlan(ulong ProposalId, uint Version, ulong Height, u
         state.Get(GovernanceKey.Signal(validator)) is { } bytes && new CanonicalReader(bytes).U32() == Version;
 
     /// <summary>
-    /// Decides at the end of the last block before the planned height. That block runs under the old rules, so a
+    /// Decides at the end of the last block before the planned slot. That block runs under the old rules, so a
     /// program without the new ones executes it alike.
     /// </summary>
     internal static void Finish(BlockEffects block)
@@ -40,7 +40,7 @@ public sealed record UpgradePlan(ulong ProposalId, uint Version, ulong Height, u
             // The authorities have activated the version directly.
             block.State.Set(GovernanceKey.Upgrade, null);
         }
-        else if (plan.Height == block.Height + 1)
+        else if (block.ClosesSlot && plan.Slot == block.NextSlot)
         {
             var power = block.NextAuthorities.SumPower(key => plan.IsSignalledBy(block.State, key));
             if (power >= GetNeededPower(block.NextAuthorities)) plan.Activate(block);
@@ -49,7 +49,7 @@ public sealed record UpgradePlan(ulong ProposalId, uint Version, ulong Height, u
     }
 
     internal void Write(WriteSet state) => state.Set(
-        GovernanceKey.Upgrade, new CanonicalWriter(24).U64(ProposalId).U32(Version).U64(Height).U32(Postponements).ToArray());
+        GovernanceKey.Upgrade, new CanonicalWriter(24).U64(ProposalId).U32(Version).U64(Slot).U32(Postponements).ToArray());
 
     private void Activate(BlockEffects block)
     {
@@ -58,15 +58,16 @@ public sealed record UpgradePlan(ulong ProposalId, uint Version, ulong Height, u
 
         // The authorities' own height for this version would otherwise activate the version after it.
         block.State.Set(StateKey.Activation, null);
-        block.Emit(LedgerEventType.Upgraded, ProposalRecord.Require(block.State, ProposalId), Version, Height);
+        block.Emit(LedgerEventType.Upgraded, ProposalRecord.Require(block.State, ProposalId), Version, block.Height + 1);
     }
 
     private void Postpone(BlockEffects block)
     {
         var isDropped = Postponements == MaxPostponements;
-        var height = isDropped ? 0 : Height + block.AllParameters.Governance.EpochHeights;
+        var slot = Slot + block.AllParameters.Governance.EpochHeights;
+        var height = isDropped ? 0 : block.GetEarliestHeight(slot);
         if (isDropped) block.State.Set(GovernanceKey.Upgrade, null);
-        else (this with { Height = height, Postponements = Postponements + 1 }).Write(block.State);
+        else (this with { Slot = slot, Postponements = Postponements + 1 }).Write(block.State);
         block.Emit(LedgerEventType.UpgradePostponed, ProposalRecord.Require(block.State, ProposalId), Version, height);
     }
 }

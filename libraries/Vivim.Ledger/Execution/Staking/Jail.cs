@@ -27,6 +27,7 @@ public static class Jail
     {
         var did = Did.OfKey(validator);
         block.State.Set(StateKey.Jail(validator), new CanonicalWriter(8).U64(block.Height).ToArray());
+        block.RememberSlot();
         block.Emit(LedgerEventType.ValidatorJailed, did, did, cause);
     }
 

@@ -12,9 +12,9 @@ internal sealed record Seizure(ulong Bonded, IReadOnlyList<(ulong Epoch, ulong A
     public ulong Total => ByEpoch.Aggregate(Bonded, (sum, pool) => checked(sum + pool.Amount));
 
     /// <summary>
-    /// Takes a share of all stake that has backed a validator at a height or later. The caller books it.
+    /// Takes a share of all stake that has backed a validator in a slot or later. The caller books it.
     /// </summary>
-    public static Seizure Take(PublicKey validator, ulong ppm, ulong sinceHeight, BlockEffects block)
+    public static Seizure Take(PublicKey validator, ulong ppm, ulong sinceSlot, BlockEffects block)
     {
         var state = block.State;
         var bonded = 0UL;
@@ -24,7 +24,7 @@ internal sealed record Seizure(ulong Bonded, IReadOnlyList<(ulong Epoch, ulong A
             (candidate with { Pool = candidate.Pool.Remove(bonded) }).Write(state);
         }
 
-        var first = Unbonding.GetFirstBackingEpoch(sinceHeight, block.AllParameters.Governance);
+        var first = Unbonding.GetFirstBackingEpoch(sinceSlot, block.AllParameters.Governance);
         var unbonding = new List<(ulong, ulong)>();
         for (var epoch = Math.Max(first, block.Epoch - Math.Min(block.Epoch, MaxEpochs - 1)); epoch <= block.Epoch; epoch++)
         {

@@ -1,5 +1,6 @@
 using Vivim.Ledger.Execution.Elections;
 using Vivim.Ledger.Execution.Governance;
+using Vivim.Ledger.Execution.Slots;
 using Vivim.Ledger.Execution.Tokens;
 using Vivim.Protocol;
 using Vivim.Protocol.Consensus;
@@ -30,7 +31,7 @@ internal static class Slashing
         if (Escrow.Read(state, validator) is { } escrow) Forfeit(escrow, block);
 
         var ppm = block.AllParameters.Governance.EquivocationSlashPpm;
-        var amount = Seizure.Take(validator, ppm, block.OldestEvidence, block).Total;
+        var amount = Seizure.Take(validator, ppm, block.OldestEvidenceSlot, block).Total;
         if (amount == 0) return;
         state.CreditTreasury(amount);
         Emit(LedgerEventType.Slashed, validator, evidence.Id, amount, proposalId: 0, block);
@@ -47,7 +48,7 @@ internal static class Slashing
             return ReceiptCode.SlashPending;
         }
 
-        var seizure = Seizure.Take(validator, slash.Ppm, proposal.ProposedHeight, block);
+        var seizure = Seizure.Take(validator, slash.Ppm, Pace.RecallSlot(block.State, proposal.ProposedHeight), block);
         var isKnown = seizure.Total > 0 || block.Scheduled.IndexOf(validator) >= 0
             || Candidate.Read(state, validator) is not null;
         if (!isKnown) return ReceiptCode.CandidateUnknown;

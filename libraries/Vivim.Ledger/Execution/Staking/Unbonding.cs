@@ -16,19 +16,19 @@ public static class Unbonding
     public static SharePool Read(IStateReader state, in PublicKey validator, ulong epoch) =>
         FromState(state.Get(StakeKey.Unbonding(validator, epoch)));
 
-    /// <summary>Returns the last height whose votes were backed by what has left in an epoch.</summary>
-    public static ulong GetLastBackedHeight(ulong epoch, GovernanceParameters parameters) =>
-        parameters.GetLastHeight(epoch) + 1;
+    /// <summary>Returns the last slot whose votes were backed by what has left in an epoch.</summary>
+    public static ulong GetLastBackedSlot(ulong epoch, GovernanceParameters parameters) =>
+        parameters.GetLastSlot(epoch) + 1;
 
     /// <summary>Whether a block may pay a claim.</summary>
-    /// <param name="oldestEvidence">The lowest height whose votes that block can punish.</param>
+    /// <param name="oldestEvidence">The lowest slot whose votes that block can punish.</param>
     public static bool IsReleased(
         UnbondingClaim claim, ulong oldestEvidence, long timeMs, GovernanceParameters parameters) =>
-        GetLastBackedHeight(claim.Epoch, parameters) < oldestEvidence && timeMs >= claim.ReleaseMs;
+        GetLastBackedSlot(claim.Epoch, parameters) < oldestEvidence && timeMs >= claim.ReleaseMs;
 
-    /// <summary>Returns the first epoch whose pool has backed a height.</summary>
-    internal static ulong GetFirstBackingEpoch(ulong height, GovernanceParameters parameters) =>
-        height < 2 ? 0 : parameters.GetEpoch(height - 1);
+    /// <summary>Returns the first epoch whose pool has backed a slot.</summary>
+    internal static ulong GetFirstBackingEpoch(ulong slot, GovernanceParameters parameters) =>
+        slot < 2 ? 0 : parameters.GetEpoch(slot - 1);
 
     internal static SharePool FromState(byte[]? value)
     {

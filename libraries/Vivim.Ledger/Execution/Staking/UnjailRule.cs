@@ -1,3 +1,4 @@
+using Vivim.Ledger.Execution.Slots;
 using Vivim.Ledger.Execution.Tokens;
 using Vivim.Protocol.Keys;
 using Vivim.Protocol.Transactions;
@@ -23,7 +24,7 @@ internal sealed class UnjailRule : TokenRule<UnjailAction>
         if (state.IsTombstoned(validator)) return ReceiptCode.Tombstoned;
         if (state.GetJailHeight(validator) is not { } jailed) return ReceiptCode.NotJailed;
         if (Escrow.Read(state, validator) is not null) return ReceiptCode.SlashPending;
-        if (block.AllParameters.Governance.GetEpoch(jailed) == block.Epoch) return ReceiptCode.StillJailed;
+        if (block.AllParameters.Governance.GetEpoch(Pace.RecallSlot(state, jailed)) == block.Epoch) return ReceiptCode.StillJailed;
         Jail.Leave(validator, sender, transaction.Id, block);
         return ReceiptCode.Ok;
     }

@@ -16,7 +16,7 @@ internal sealed class WithdrawRule : TokenRule<WithdrawAction>
         if (holdings.Claims.Count == 0) return ReceiptCode.NothingToWithdraw;
         var released = holdings.Claims
             .Where(
-                claim => Unbonding.IsReleased(claim, block.OldestEvidence, block.TimeMs, block.AllParameters.Governance))
+                claim => Unbonding.IsReleased(claim, block.OldestEvidenceSlot, block.TimeMs, block.AllParameters.Governance))
             .ToList();
         if (released.Count == 0) return ReceiptCode.StillUnbonding;
 

@@ -263,7 +263,7 @@ export class Account {
     if (invitation)
       await createClient(Residents, this.client.transport).moveIn({ invitation: parseInvitation(invitation) });
     if (recoveryKey && name) await this.setProfile(name);
-    if (!device || usesMessages(device, 0n)) await sync(this.#device, "if-missing");
+    if (!device || usesMessages(device)) await sync(this.#device, "if-missing");
     await this.#update({ recoveryKey: undefined, isReady: true });
   }
 

@@ -14,7 +14,7 @@ import { deliver, type Destination } from "../transactions/delivery.ts";
 import { type Action, createEntry, decodeBody } from "../transactions/entry.ts";
 import { proveNonce } from "../transactions/sign.ts";
 import { forget, type JournalEntry } from "./journal.ts";
-import { chooseSpare } from "./spares.ts";
+import { type ChainPosition, chooseSpare } from "./spares.ts";
 
 /** A device, and the program that runs it. */
 export type Resender = Destination & {
@@ -39,12 +39,12 @@ const SUMMARIES: Record<string, string> = {
 const getAction = ({ transaction }: JournalEntry) => decodeBody(transaction).action;
 const ofKind = (entries: JournalEntry[], kind: Action["case"]) => entries.filter((one) => getAction(one).case === kind);
 
-/** `entries` are the person's without a document, oldest first. `height` is the node's. */
-export async function resendActions(resender: Resender, entries: JournalEntry[], height: bigint): Promise<void> {
+/** `entries` are the person's without a document, oldest first. */
+export async function resendActions(resender: Resender, entries: JournalEntry[], at: ChainPosition): Promise<void> {
   const { prover, storage, did } = resender;
   let history = await proveKeyHistory(prover, did);
   const operations = entries.filter((entry) => isLostOperation(entry, history));
-  for (const entry of operations) await resendOperation(resender, entry, height);
+  for (const entry of operations) await resendOperation(resender, entry, at);
   if (operations.length > 0) history = await proveKeyHistory(prover, did);
 
   const undone = await listUndone(resender, entries, history);
@@ -66,11 +66,11 @@ function isLostOperation(entry: JournalEntry, { operations }: KeyHistory): boole
 }
 
 /** The sender is a rotation key with its own nonces, so no other lost transaction leaves a gap before this one. */
-async function resendOperation(resender: Resender, entry: JournalEntry, height: bigint): Promise<void> {
+async function resendOperation(resender: Resender, entry: JournalEntry, at: ChainPosition): Promise<void> {
   const { prover, key, onWarning, onRewind } = resender;
   const { chain, heights } = prover.endpoint;
   try {
-    const { transactionId } = await chain.submit({ transaction: chooseSpare(entry.transaction, entry.spares, height) });
+    const { transactionId } = await chain.submit({ transaction: chooseSpare(entry.transaction, entry.spares, at) });
     onWarning("The chain has gone back, and lost your change of keys. It is sent again.");
     const { receipt } = await chain.getTransaction({ id: transactionId, wait: true });
     if (receipt?.code !== "OK") return;

@@ -20,7 +20,7 @@ export async function resendLost(resender: Resender): Promise<boolean> {
 
     const entries = await listJournal(storage, did);
     const actions = entries.filter(({ document }) => !document);
-    if (actions.length > 0) await resendActions(resender, actions, status.height);
+    if (actions.length > 0) await resendActions(resender, actions, status);
     if (status.problems.length > 0) return false;
     await resendTexts(
       resender,

@@ -10,13 +10,16 @@ import { decodeBody, type Signed } from "../transactions/entry.ts";
 
 type Transaction = Signed["transaction"];
 
-/** The signature of an operation whose expiry is `expiryHeight`. */
+/** The signature of an operation with another expiry. If the operation has an expiry slot, `expiryHeight` is a slot. */
 export type Spare = { expiryHeight: bigint; signature: Transaction["signature"] };
+
+/** Where a chain is, as its status says. */
+export type ChainPosition = { height: bigint; slot: bigint };
 
 /** The heights from one expiry to the next: less than the default of `maxExpiryAhead`. */
 const SPACING = 9_000n;
 
-/** At a block a second, these reach ten days back and a month ahead. */
+/** At a slot a second, these reach ten days back and a month ahead. */
 const STEPS_BACK = 100n;
 const STEPS_AHEAD = 300n;
 
@@ -25,8 +28,8 @@ const MIN_HEIGHTS_LEFT = 20n;
 
 /** Signs all spares of an operation. */
 export function signSpares({ transaction }: Signed, key: Key): Promise<Spare[]> {
-  const { chainId, expiryHeight } = decodeBody(transaction);
-  const step = expiryHeight / SPACING;
+  const { chainId, expiryHeight, expirySlot } = decodeBody(transaction);
+  const step = (expirySlot || expiryHeight) / SPACING;
   const first = step > STEPS_BACK ? step - STEPS_BACK : 1n;
   return Promise.all(
     Array.from({ length: Number(step + STEPS_AHEAD - first) + 1 }, async (_, index) => {
@@ -37,15 +40,19 @@ export function signSpares({ transaction }: Signed, key: Key): Promise<Spare[]> 
   );
 }
 
-/** Returns the form of an operation that expires next after a height, or the original if all have expired. */
-export function chooseSpare(original: Transaction, spares: Spare[], height: bigint): Transaction {
-  const [chosen] = [...spares, { expiryHeight: decodeBody(original).expiryHeight, signature: original.signature }]
-    .filter(({ expiryHeight }) => expiryHeight >= height + MIN_HEIGHTS_LEFT)
+/** Returns the form of an operation that expires next on a chain, or the original if all have expired. */
+export function chooseSpare(original: Transaction, spares: Spare[], { height, slot }: ChainPosition): Transaction {
+  const body = decodeBody(original);
+  const own = { expiryHeight: body.expirySlot || body.expiryHeight, signature: original.signature };
+  const [chosen] = [...spares, own]
+    .filter(({ expiryHeight }) => expiryHeight >= (body.expirySlot ? slot : height) + MIN_HEIGHTS_LEFT)
     .sort((a, b) => Number(a.expiryHeight - b.expiryHeight));
-  if (!chosen) return original;
+  if (!chosen || chosen === own) return original;
   return { ...original, body: changeExpiry(original, chosen.expiryHeight), signature: chosen.signature };
 }
 
-function changeExpiry(transaction: Transaction, expiryHeight: bigint): Transaction["body"] {
-  return toBinary(TransactionBodySchema, { ...decodeBody(transaction), expiryHeight });
+function changeExpiry(transaction: Transaction, expiry: bigint): Transaction["body"] {
+  const body = decodeBody(transaction);
+  const changed = body.expirySlot ? { expiryHeight: 0n, expirySlot: expiry } : { expiryHeight: expiry };
+  return toBinary(TransactionBodySchema, { ...body, ...changed });
 }

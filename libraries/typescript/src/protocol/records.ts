@@ -30,8 +30,15 @@ export type PostRecord = {
 /** A friendship, or an open request for one. */
 export type Friendship = { requester: string; isAccepted: boolean; cursor: Cursor };
 
-/** A key with limited rights. A `lastHeight` of 0 means that it does not expire. */
-export type DeviceRecord = { key: string; name: string; purpose: string; permissions: number[]; lastHeight: bigint };
+/** The state has one number for both kinds of a device's end. A time lies above this. */
+const TIME_BASE = 1n << 63n;
+const MAX_END_MS = 253_402_300_799_999n;
+
+/** When a device ends. */
+export type DeviceEnd = Pick<DeviceRecord, "lastHeight" | "endMs">;
+
+/** A key with limited rights. It ends after `lastHeight`, or at the time `endMs`. 0 means that it has no such end. */
+export type DeviceRecord = { key: string; name: string; purpose: string; permissions: number[]; lastHeight: bigint; endMs: bigint };
 
 /** A label in force. `appeal` is the reason of its owner's appeal, or empty. */
 export type LabelRecord = { value: string; reason: string; appeal: string };
@@ -43,6 +50,7 @@ const buildKey = (prefix: string, ...parts: Uint8Array[]) => concat(utf8(prefix)
 
 /** Builds the keys of the state. Persons are did:vivims, and posts are ids in hexadecimal. */
 export const stateKey = {
+  pace: (): Uint8Array => buildKey("F", Uint8Array.of(1)),
   account: (did: string): Uint8Array => buildKey("a", encodeDid(did)),
   identity: (person: string): Uint8Array => buildKey("i", identifierOf(person)),
   devices: (person: string): Uint8Array => buildKey("d", identifierOf(person)),
@@ -122,8 +130,18 @@ export function parseDevices(value: Uint8Array | null): DeviceRecord[] {
     name: reader.text(32),
     purpose: reader.text(32),
     permissions: [...reader.raw(reader.u8())],
-    lastHeight: reader.u64(),
+    ...parseEnd(reader.u64()),
   }));
+}
+
+/** Whether a device may no longer act after a height, and at a time. */
+export function hasEnded({ lastHeight, endMs }: DeviceEnd, height: bigint, nowMs: number): boolean {
+  return (lastHeight > 0n && lastHeight <= height) || (endMs > 0n && endMs <= nowMs);
+}
+
+function parseEnd(end: bigint): DeviceEnd {
+  const endMs = end - TIME_BASE;
+  return endMs > 0n && endMs <= MAX_END_MS ? { lastHeight: 0n, endMs } : { lastHeight: end, endMs: 0n };
 }
 
 /** Parses the value at `stateKey.account`. An absent account has all zeros. */
@@ -136,4 +154,13 @@ export function parseAccount(value: Uint8Array | null): Account {
     followers: reader.u32(),
     following: reader.u32(),
   };
+}
+
+/** Returns the slot of the height after the one whose state has this pace (docs/spec/rules.md#slots). */
+export function parseNextSlot(pace: Uint8Array | null, height: bigint): bigint {
+  if (!pace) return height + 1n;
+  const reader = new Reader(pace);
+  const from = reader.u64();
+  const slot = reader.u64();
+  return height < from ? slot : slot + height + 1n - from;
 }

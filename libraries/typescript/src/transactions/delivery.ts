@@ -9,7 +9,7 @@ import { stateKey } from "../protocol/records.ts";
 import type { Key } from "../protocol/signing.ts";
 import type { DeviceStorage } from "../storage/storage.ts";
 import { decodeBody, type Entry, type Signed } from "./entry.ts";
-import { proveNonce, signEntry } from "./sign.ts";
+import { proveNonce, proveSlot, signEntry } from "./sign.ts";
 
 /** The node to send to, and the storage of the journal. `onUpload` learns how far each file is. */
 export type Destination = {
@@ -93,8 +93,10 @@ async function awaitReceipt(prover: Prover, id: string): Promise<Outcome> {
  */
 async function proveExpired(prover: Prover, { id, transaction }: Signed): Promise<Outcome> {
   const body = decodeBody(transaction);
+  // The slot comes first, so that the nonce is of the same state or a later one.
+  const isInSlot = body.expirySlot > 0n && (await proveSlot(prover)) <= body.expirySlot;
   const { nonce, height } = await proveNonce(prover, body.sender);
-  if (nonce <= body.nonce && height < body.expiryHeight) return { state: "pending" };
+  if (nonce <= body.nonce && (isInSlot || height < body.expiryHeight)) return { state: "pending" };
   if (nonce > body.nonce && ["transfer", "delegate", "undelegate"].includes(body.action.case ?? "")) {
     throw new Refusal(
       "OUTCOME_UNKNOWN",

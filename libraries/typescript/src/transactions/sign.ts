@@ -14,30 +14,46 @@ import { cidOf } from "../protocol/cid.ts";
 import { didKey, didOf, isDid } from "../protocol/did.ts";
 import { encodeDocument } from "../protocol/document.ts";
 import { fromHex } from "../protocol/encoding.ts";
-import { parseAccount, stateKey } from "../protocol/records.ts";
+import { parseAccount, parseNextSlot, stateKey } from "../protocol/records.ts";
 import { type Key, signTransaction } from "../protocol/signing.ts";
 import { solveWork } from "../protocol/work.ts";
 import { decodeBody, type Entry, type Signed } from "./entry.ts";
 
-const EXPIRY_HEIGHTS = 1_000n;
+/** The heights, and the slots, for which a transaction lasts. */
+const LIFETIME = 1_000n;
+
+const ON_DEMAND_RULES_VERSION = 5;
+
+/** The provers whose chains have shown that they make blocks on demand. */
+const onDemand = new WeakSet<Prover>();
 
 /** Proves a sender's next nonce, and returns the height of that state. */
 export async function proveNonce(prover: Prover, sender: string): Promise<{ nonce: bigint; height: bigint }> {
-  const { value, height } = await prover.prove(stateKey.account(sender));
+  const { value, height, rulesVersion } = await prover.prove(stateKey.account(sender));
+  if (rulesVersion >= ON_DEMAND_RULES_VERSION && !prover.genesis.work) onDemand.add(prover);
   return { nonce: parseAccount(value).nonce, height };
+}
+
+/** Proves the slot of the next block. It is 0 unless the chain makes blocks on demand. */
+export async function proveSlot(prover: Prover): Promise<bigint> {
+  const { value, height, rulesVersion } = await prover.prove(stateKey.pace());
+  return rulesVersion < ON_DEMAND_RULES_VERSION ? 0n : parseNextSlot(value, height);
 }
 
 /** The nonce and the height come from a proof, so no node gets a signature that becomes valid only later. */
 export async function signEntry(prover: Prover, entry: Entry, key: Key): Promise<Signed> {
   const body = decodeBody(entry);
   const { action, sender } = body;
-  const [{ nonce, height }, lastHeight] = await Promise.all([
+  const [{ nonce, height }, knownSlot, lastHeight] = await Promise.all([
     proveNonce(prover, sender),
+    onDemand.has(prover) ? proveSlot(prover) : undefined,
     proveLastHeight(prover, sender, key),
   ]);
+  const slot = knownSlot ?? (onDemand.has(prover) ? await proveSlot(prover) : 0n);
   body.chainId = prover.genesis.chainId;
   body.nonce = nonce;
-  body.expiryHeight = lastHeight && lastHeight < height + EXPIRY_HEIGHTS ? lastHeight : height + EXPIRY_HEIGHTS;
+  body.expiryHeight = lastHeight && lastHeight < height + LIFETIME ? lastHeight : height + LIFETIME;
+  body.expirySlot = slot && !lastHeight ? slot + LIFETIME : 0n;
   if (body.expiryHeight <= height) throw new ActionRefused("SIGNER_NOT_AUTHORIZED");
 
   let document: Signed["document"];

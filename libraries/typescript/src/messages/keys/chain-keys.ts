@@ -3,7 +3,7 @@ import type { GetIdentityResponse } from "../../gen/vivim/v1/identity_pb.js";
 import { proveAddedSince } from "../../keys/additions.ts";
 import { Refusal } from "../../node/errors.ts";
 import { parseIdentity } from "../../protocol/key-history.ts";
-import { type DeviceRecord, parseDevices, parseSigningKey, stateKey } from "../../protocol/records.ts";
+import { type DeviceRecord, hasEnded, parseDevices, parseSigningKey, stateKey } from "../../protocol/records.ts";
 import { chunk } from "../bytes.ts";
 import type { KnownKey } from "../database.ts";
 import type { MessageDevice } from "../device.ts";
@@ -30,7 +30,7 @@ export type PersonKeys = {
 
 type Proven = Omit<PersonKeys, "latestHeight" | "unproven">;
 
-type Device = Pick<DeviceRecord, "key" | "purpose" | "lastHeight">;
+type Device = Pick<DeviceRecord, "key" | "purpose" | "lastHeight" | "endMs">;
 
 const BATCH_SIZE = 50;
 const MAX_POLLS = 20;
@@ -227,7 +227,7 @@ async function provePerson(device: MessageDevice, person: string, minHeight: big
 function listMessageKeys(signingKey: string | undefined, devices: Device[], height: bigint): Map<string, Standing> {
   const keys = new Map<string, Standing>();
   for (const device of devices) {
-    if (usesMessages(device, height))
+    if (usesMessages(device) && !hasEnded(device, height, Date.now()))
       keys.set(device.key, { isAgent: device.purpose === AGENT_MESSAGES_PURPOSE, isFormer: false });
   }
   if (signingKey) keys.set(signingKey, { isAgent: false, isFormer: false });

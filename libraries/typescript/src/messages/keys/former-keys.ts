@@ -89,7 +89,7 @@ async function proveByPeers(
 function findAdded(body: Uint8Array, person: string, key: string): { isAgent: boolean } | undefined {
   const { sender, action } = parse(TransactionBodySchema, body);
   const added = action.case === "addDevice" ? action.value.device : undefined;
-  if (sender !== person || added?.key !== key || !usesMessages(added, 0n)) return undefined;
+  if (sender !== person || added?.key !== key || !usesMessages(added)) return undefined;
   return { isAgent: added.purpose === AGENT_MESSAGES_PURPOSE };
 }
 

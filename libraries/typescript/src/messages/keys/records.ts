@@ -9,14 +9,9 @@ export const MESSAGES_PURPOSE = "messages";
 /** The purpose of an AI's device that does. */
 export const AGENT_MESSAGES_PURPOSE = "agent-messages";
 
-/** Whether a device has one of these purposes, and is valid after a height. */
-export function usesMessages(
-  { purpose, lastHeight }: Pick<DeviceRecord, "purpose" | "lastHeight">,
-  height: bigint,
-): boolean {
-  return (
-    (purpose === MESSAGES_PURPOSE || purpose === AGENT_MESSAGES_PURPOSE) && (lastHeight === 0n || lastHeight > height)
-  );
+/** Whether a device has one of these purposes. */
+export function usesMessages({ purpose }: Pick<DeviceRecord, "purpose">): boolean {
+  return purpose === MESSAGES_PURPOSE || purpose === AGENT_MESSAGES_PURPOSE;
 }
 
 /** The state's key of a person's endpoints. */

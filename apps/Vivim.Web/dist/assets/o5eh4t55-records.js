@@ -1,1 +1,0 @@
-import{Ma as e,Va as t,ka as n,ya as r}from"./men0vscz-index.js";var i=`messages`,a=`agent-messages`;function o({purpose:e,lastHeight:t},n){return(e===`messages`||e===`agent-messages`)&&(t===0n||t>n)}function s(n){return e(t(`s`),r(n))}function c(e){if(!e)return[];let t=new n(e);return t.list(8,()=>({type:t.text(32),uri:t.text(256)}))}export{o as a,c as i,i as n,s as r,a as t};

@@ -136,9 +136,7 @@ public sealed class SocialPart : INodePart
         StartSharing(node, content, store, texts);
         var queries = node.Offers.Add(new FeedQueries(store, facts, posts, notifications, settings.Patience, clock));
         var people = node.Offers.Add(new PeopleQueries(store, queries) { FindRequests = node.Offers.Find<IFriendRequests> });
-        var cache = node.Pools is null ? null : new PreferenceCache(stores);
-        if (cache is not null) node.StartLoop(cache.Loop);
-        var preferences = node.Offers.Add(node.Own(new Preferences(stores, settings, labelers) { Cache = cache }));
+        var preferences = node.Offers.Add(node.Own(StartPreferences(node, stores, settings, labelers)));
         node.Offers.Add<ISocialReader>(new SocialReader(queries, people, preferences));
         node.Offers.Add(new PersonLabels(store));
         node.Offers.Add<IPostIndex>(new PostIndex(store, queries));
@@ -156,6 +154,22 @@ public sealed class SocialPart : INodePart
         node.AddWorkers(new WorkerType(settings.Posts, 0, _ => new ProjectionWorker(posts)));
         node.AddWorkers(new WorkerType(settings.Notifications, 0, _ => new ProjectionWorker(notifications)));
         node.AddWorkers(new WorkerType(settings.Texts, 0, _ => new ProjectionWorker(texts)));
+    }
+
+    private static Preferences StartPreferences(
+        PartContext node, ContentStores stores, FeedSettings settings, FollowedLabelers labelers)
+    {
+        if (node.Pools is null) return new Preferences(stores, settings, labelers);
+
+        var cache = new PreferenceCache(stores);
+        var notices = new PreferenceNotices(
+            node.Peers,
+            () => Members(node.System).Select(member => member.Id).Distinct(),
+            cache.Invalidate,
+            node.Measure("preference-notices"),
+            node.Clock);
+        node.StartLoop(cache.Loop);
+        return new Preferences(stores, settings, labelers) { Cache = cache, Notices = notices };
     }
 
     /// <summary>Starts what brings other operators' texts and files here.</summary>

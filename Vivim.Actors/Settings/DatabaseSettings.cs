@@ -60,6 +60,8 @@ public abstract record DatabaseSettings
             SslMode = Authority is null ? SslMode.Prefer : SslMode.VerifyFull,
             RootCertificate = Authority,
             MaxPoolSize = Budget.GetSize(pool),
+            // A reset would be one more statement at each use. Locks and settings of a session use connections without a pool.
+            NoResetOnClose = true,
             TcpKeepAlive = true,
             TcpKeepAliveTime = KeepAliveIdleSeconds,
             TcpKeepAliveInterval = KeepAliveIntervalSeconds,

@@ -61,7 +61,7 @@ public sealed class Pins
         if (isNew) stores.Total.Add(pin.Size);
         if (reader.IsForeign) await replication.Import(caller, reader, cancellation);
         // If no holder confirms, the pin stays: another call of this owner may rely on the same row.
-        var survey = await Confirm(cid);
+        var survey = await Confirm(cid, pin.Size);
         if (survey.Holders(cid).Count == 0) throw survey.Unknown(cid);
         return new PinState(pin, survey.Replicas(cid), stores.Settings.Replicas);
     }
@@ -112,24 +112,38 @@ public sealed class Pins
     internal async Task ConfirmUpload(ContentFile file, CancellationToken cancellation)
     {
         var survey = await sources.Survey([file.Cid], keep: true, CancellationToken.None);
+        string? second = null;
         try
         {
-            await secondHolder.Await(file, survey, cancellation);
+            second = await secondHolder.Await(file, survey, cancellation);
         }
         finally
         {
-            sources.Peers.Announce(file.Cid);
+            Announce(file.Cid, file.Size, survey, second);
         }
     }
 
     /// <summary>
     /// Follows a new pin. A gc may have read the pins just before. Either it has deleted its copy by now, or this stops it.
-    /// Then the other nodes learn of the pin, so that they copy the file at once.
+    /// Then the nodes that should copy the file learn of the pin.
     /// </summary>
-    private async Task<Survey> Confirm(Cid cid)
+    private async Task<Survey> Confirm(Cid cid, long size)
     {
         var survey = await sources.Survey([cid], keep: true, CancellationToken.None);
-        sources.Peers.Announce(cid);
+        Announce(cid, size, survey, newHolder: null);
         return survey;
+    }
+
+    /// <summary>Tells only the nodes that have work to do, since each of them asks all members what they hold.</summary>
+    /// <param name="newHolder">A node that has copied the file since the survey.</param>
+    private void Announce(Cid cid, long size, Survey survey, string? newHolder)
+    {
+        var replicas = survey.Replicas(cid);
+        if (newHolder is not null) replicas.Add(newHolder);
+        var damaged = survey.Holders(cid).Select(holder => holder.Name).Except(replicas);
+        var additions = Placement.Additions(cid, replicas, survey.WithRoom(size), stores.Settings.Replicas);
+        var names = damaged.Union(additions).ToList();
+        sources.Peers.Announce(cid, names);
+        if (names.Contains(sources.Local.Name)) replication.Notice(cid);
     }
 }

@@ -31,6 +31,9 @@ public sealed class Preferences : IDisposable
     /// <summary>Null where the table is the node's own.</summary>
     internal PreferenceCache? Cache { get; init; }
 
+    /// <inheritdoc cref="Cache"/>
+    internal PreferenceNotices? Notices { get; init; }
+
     public Task<List<Preference>> List(Did person, string origin, CancellationToken cancellation) =>
         UseTable(origin, table => table.List($"{person}"), cancellation);
 
@@ -47,7 +50,7 @@ public sealed class Preferences : IDisposable
 
     /// <summary>Sets a preference, or removes it if its value is empty. A read mark only moves on, whichever device is late.</summary>
     /// <exception cref="CallRefusedException">INVALID_ARGUMENT or PREFERENCES_LIMITED.</exception>
-    public Task Set(Did person, string origin, Preference preference, CancellationToken cancellation)
+    public async Task Set(Did person, string origin, Preference preference, CancellationToken cancellation)
     {
         Viewer.Require(preference);
         if (preference is { Kind: PreferenceKind.Mute or PreferenceKind.Block, Value.Length: > 0 }
@@ -61,14 +64,25 @@ public sealed class Preferences : IDisposable
             throw ErrorReason.InvalidArgument.Because("changed_ms is 0, or a time in milliseconds since 1970");
         }
 
-        return UseTable(origin, Write, cancellation);
+        try
+        {
+            await UseTable(origin, Write, cancellation);
+        }
+        finally
+        {
+            // A write that has failed for its caller may still have been committed.
+            Cache?.Invalidate($"{person}");
+            if (Notices is not null) await Notices.Tell($"{person}");
+        }
+
+        // This node's copy then holds the change, even if the database goes away before the next page.
+        if (Cache is not null) await ListOrRecall(person, origin, cancellation);
 
         bool Write(PreferenceTable table)
         {
             if (preference is { Kind: PreferenceKind.MuteWord, Value.Length: > 0 }) RequireRoom(table, person, preference.Name);
             if (preference.Kind == PreferenceKind.Read) table.Change($"{person}", preference.Kind, preference.Name, MoveOn);
             else table.Set($"{person}", preference, stores.NowMs);
-            Cache?.Put($"{person}", table.List($"{person}"));
             return true;
         }
 

@@ -84,10 +84,13 @@ internal sealed class ContentPeers(
         return Task.CompletedTask;
     }
 
-    /// <summary>Tells all members of a new pin. The message may get lost.</summary>
-    public void Announce(Cid file)
+    /// <summary>Tells the members of these names of a new pin. The message may get lost.</summary>
+    public void Announce(Cid file, IReadOnlyCollection<string> names)
     {
-        foreach (var member in members()) Tell(member.Id, new ContentMessage(ContentMessageKind.Wanted, 0, [file]));
+        foreach (var member in members().Where(member => names.Contains(member.Name)))
+        {
+            Tell(member.Id, new ContentMessage(ContentMessageKind.Wanted, 0, [file]));
+        }
     }
 
     /// <summary>Sends a message that has no answer.</summary>

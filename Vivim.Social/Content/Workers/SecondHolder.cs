@@ -33,11 +33,12 @@ internal sealed class SecondHolder(ContentStores stores, ContentSources sources,
 
     /// <summary>Returns once two nodes hold the file, or if no other member is up, has room and is able to copy it.</summary>
     /// <param name="survey">What the members held when the file was stored.</param>
+    /// <returns>The name of the member that has copied the file, if any.</returns>
     /// <exception cref="CallRefusedException">CONTENT_UNAVAILABLE: a copy is still under way.</exception>
-    public async Task Await(ContentFile file, Survey survey, CancellationToken cancellation)
+    public async Task<string?> Await(ContentFile file, Survey survey, CancellationToken cancellation)
     {
         var replicas = survey.Replicas(file.Cid);
-        if (stores.Settings.Replicas < 2 || replicas is not [var only] || only != sources.Local.Name) return;
+        if (stores.Settings.Replicas < 2 || replicas is not [var only] || only != sources.Local.Name) return null;
 
         var began = Clock.GetTimestamp();
         var patience = MinPatience + TimeSpan.FromSeconds(file.Size / MinBytesPerSecond);
@@ -49,12 +50,12 @@ internal sealed class SecondHolder(ContentStores stores, ContentSources sources,
             if (sources.Peers.Find(name) is not { } member) continue;
 
             var outcome = await Ask(member, file.Cid, patience < left ? patience : left, cancellation);
-            if (outcome == Outcome.Held) return;
+            if (outcome == Outcome.Held) return name;
             isCopying |= outcome == Outcome.Slow;
             log.LogWarning("{Node} has not copied the upload {File}: {Outcome}", name, file.Cid, outcome);
         }
 
-        if (isCopying) throw RefuseForNow(file.Cid);
+        return isCopying ? throw RefuseForNow(file.Cid) : null;
     }
 
     private static CallRefusedException RefuseForNow(Cid file) => ErrorReason.ContentUnavailable.Because(

@@ -10,7 +10,7 @@ namespace Vivim.Agents.Health;
 /// <param name="emptyBlockInterval">The pause between the blocks of an idle chain, unless a node reports another.</param>
 internal sealed class HealthCore(TimeSpan gracePeriod, TimeSpan emptyBlockInterval)
 {
-    /// <summary>As in the alert NodeBehind.</summary>
+    /// <summary>Slots, since a busy chain makes ten blocks in a moment.</summary>
     internal const ulong MaxSlotsBehind = 10;
 
     private Dictionary<string, TimeSpan> firstSeen = [];
@@ -133,7 +133,7 @@ internal sealed class HealthCore(TimeSpan gracePeriod, TimeSpan emptyBlockInterv
                 { IsStanding: true } => (", and commits no block", SeeLog(node)),
                 _ => (", and is catching up", "if that lasts, it is too slow. For the time that is left: vivim status"),
             };
-            return Create(node, IssueKind.NodeBehind, $"is more than {MaxSlotsBehind} blocks behind{cause}", advice);
+            return Create(node, IssueKind.NodeBehind, $"is more than {MaxSlotsBehind} slots behind{cause}", advice);
         }
 
         if (metrics.BlockAge <= 2 * (metrics.EmptyBlockInterval ?? emptyBlockInterval)) return null;

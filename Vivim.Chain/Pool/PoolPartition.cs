@@ -168,6 +168,8 @@ public sealed partial class PoolPartition : JournaledActor, IWithTimers
             if (entry is Admitted(var transaction, var nextHeight))
             {
                 core.Recover(transaction, state.Accounts[transaction.Sender], sequenceNr, nextHeight);
+                // The journal does not say whose devices end.
+                ending.Add(transaction.Sender);
             }
             else
             {

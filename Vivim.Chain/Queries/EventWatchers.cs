@@ -10,7 +10,7 @@ namespace Vivim.Chain.Queries;
 /// </summary>
 internal sealed class EventWatchers(IChainReader chain, HeightSignal heights, TimeProvider clock)
 {
-    /// <summary>How many streams hear of a block that has nothing for them.</summary>
+    /// <summary>How many streams hear of a block that has nothing for them, in one slot.</summary>
     internal const int MaxIdleWakes = 256;
 
     private readonly Lock gate = new();
@@ -19,6 +19,8 @@ internal sealed class EventWatchers(IChainReader chain, HeightSignal heights, Ti
     private readonly LinkedList<Watcher> watchers = new();
 
     private bool isFollowing;
+    private ulong wakesSlot;
+    private int wakesLeft = MaxIdleWakes;
 
     /// <summary>Completes when the stream should look at the blocks after a height, or when the time is over.</summary>
     /// <exception cref="Protocol.Errors.CallRefusedException">NOT_READY: the node stops.</exception>
@@ -71,11 +73,15 @@ internal sealed class EventWatchers(IChainReader chain, HeightSignal heights, Ti
         {
             waiting = [.. watchers];
             isFollowing = waiting.Count > 0;
+            if (!isFollowing) return false;
         }
 
-        foreach (var (index, watcher) in waiting.Where(one => one.Height < height).Index())
+        var slot = heights.NextSlot;
+        if (slot != wakesSlot) wakesLeft = MaxIdleWakes;
+        wakesSlot = slot;
+        foreach (var watcher in waiting.Where(one => one.Height < height))
         {
-            if (index < MaxIdleWakes || chain.SkipUnmatched(watcher.Filter, watcher.Height + 1, height) <= height)
+            if (wakesLeft-- > 0 || chain.SkipUnmatched(watcher.Filter, watcher.Height + 1, height) <= height)
             {
                 watcher.Woken.TrySetResult();
             }
@@ -83,7 +89,7 @@ internal sealed class EventWatchers(IChainReader chain, HeightSignal heights, Ti
             watcher.Height = height;
         }
 
-        return waiting.Count > 0;
+        return true;
     }
 
     private sealed class Watcher(EventFilter filter)

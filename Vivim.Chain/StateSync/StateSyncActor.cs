@@ -8,6 +8,7 @@ using Vivim.Actors.Supervision;
 using Vivim.Chain.Drops;
 using Vivim.Chain.Ledger;
 using Vivim.Chain.Sync;
+using Vivim.Ledger.Execution;
 using Vivim.Ledger.Snapshots;
 using Vivim.Ledger.Storage;
 using Vivim.Protocol.Genesis;
@@ -92,7 +93,7 @@ public sealed class StateSyncActor : ReceiveActor, IWithTimers
     public ITimerScheduler Timers { get; set; } = null!;
 
     /// <param name="IsNeeded">Blocks cannot bring the node up from this height.</param>
-    private sealed record TipRead(ulong Height, bool IsNeeded) : INoSerializationVerificationNeeded;
+    private sealed record TipRead(ulong Height, ulong LeastAhead, bool IsNeeded) : INoSerializationVerificationNeeded;
 
     /// <summary>The chain's tip could not be read: state sync begins anew.</summary>
     private sealed record TipReadFailed(Exception Cause) : INoSerializationVerificationNeeded;
@@ -133,7 +134,20 @@ public sealed class StateSyncActor : ReceiveActor, IWithTimers
     }
 
     private void ReadTip(bool isNeeded) =>
-        ledger.Read(l => new TipRead(l.Tip.Height, isNeeded)).PipeTo(Self, failure: e => new TipReadFailed(e));
+        ledger.Read(l => new TipRead(l.Tip.Height, isNeeded ? 1 : GetLeastAhead(l.Tip), isNeeded))
+            .PipeTo(Self, failure: e => new TipReadFailed(e));
+
+    /// <summary>
+    /// A snapshot replaces the node's blocks, and a short restart must not cost it those. Blocks on demand can make the
+    /// configured heights in seconds, so the node must also have been away for as many intervals.
+    /// </summary>
+    private ulong GetLeastAhead(ChainTip tip)
+    {
+        var intervalMs = tip.System.Parameters.BlockIntervalMs;
+        var awayMs = clock.GetUtcNow().ToUnixTimeMilliseconds() - tip.TimeMs;
+        var isRecent = tip is { HasBlocksOnDemand: true, Height: > 0 } && awayMs < (long)(settings.LeastAheadHeights * intervalMs);
+        return isRecent ? settings.LeastAheadHeights * Math.Max(1, intervalMs / (uint)ChainTip.BlockFloorMs) : settings.LeastAheadHeights;
+    }
 
     private void Begin(TipRead tip)
     {
@@ -148,7 +162,7 @@ public sealed class StateSyncActor : ReceiveActor, IWithTimers
         if (tip.IsNeeded)
             log.Warning("no other node keeps block {0} any more: this node waits for a snapshot of the state", tip.Height + 1);
         ended = null;
-        core = new StateSyncCore(settings.Genesis, tip.Height, tip.Height + (tip.IsNeeded ? 1 : settings.LeastAheadHeights), tip.IsNeeded);
+        core = new StateSyncCore(settings.Genesis, tip.Height, tip.Height + tip.LeastAhead, tip.IsNeeded);
         Timers.StartPeriodicTimer(nameof(StateSyncInput.Tick), new StateSyncInput.Tick(), SyncCore.TickInterval);
         Feed(new StateSyncInput.Tick());
     }

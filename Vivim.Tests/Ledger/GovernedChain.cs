@@ -145,7 +145,8 @@ internal class GovernedChain
     public V1.ProposalStage Advance(ulong id)
     {
         var proposal = GetProposal(id);
-        CommitUpTo(proposal.ProposedHeight + ProposalRecord.MinVotingHeights - 1);
+        var firstSlot = Vivim.Ledger.Execution.Slots.Pace.RecallSlot(Chain.Ledger.State, proposal.ProposedHeight);
+        while (Chain.Ledger.Tip.NextSlot < firstSlot + ProposalRecord.MinVotingSlots) Chain.Commit();
         Chain.NextTimeMs = Math.Max(Chain.NextTimeMs, proposal.DueMs);
         Assert.Equal("OK", Execute(id));
         return GetProposal(id).Stage;

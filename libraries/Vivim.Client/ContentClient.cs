@@ -48,7 +48,7 @@ public sealed class ContentClient
     /// Submits a post, an edit or a profile together with its document, and returns once both are durable.
     /// Without an answer the outcome is unknown, so the client resends the same bytes for up to 5 minutes.
     /// </summary>
-    /// <exception cref="VivimException">The node has refused the transaction or the document, and keeps neither.</exception>
+    /// <exception cref="VivimException">The node has refused the transaction or the document.</exception>
     public Task<V1.SubmitResponse> PublishAsync(
         Transaction transaction, ReadOnlyMemory<byte> document, CancellationToken cancellationToken = default)
     {

@@ -151,6 +151,7 @@ public sealed partial class Person
         Sender = sender.ToString(),
         Nonce = nonce,
         ExpiryHeight = Math.Min(status.Height + DefaultExpiry, lastHeight > status.Height ? lastHeight : ulong.MaxValue),
-        ExpirySlot = status.Slot == 0 || lastHeight > 0 ? 0 : status.Slot + DefaultExpiry,
+        // An addition is the proof of a device's former key, also for readers of 0.2.0, which refuse an unknown field.
+        ExpirySlot = status.Slot == 0 || lastHeight > 0 || action.AddDevice is not null ? 0 : status.Slot + DefaultExpiry,
     };
 }

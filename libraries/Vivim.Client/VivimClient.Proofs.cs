@@ -48,10 +48,10 @@ public sealed record ProvenReceipt(Receipt Receipt, ReadOnlyMemory<byte> Proof);
 // The queries that trust only a genesis. On a mined chain, a third party needs what ExportProofAsync makes of a proof.
 public sealed partial class VivimClient
 {
-    /// <summary>How often a list of followees may come incomplete. An honest node misses only follows of its very last blocks.</summary>
-    private const int FollowingAttempts = 5;
+    /// <summary>How often a list may come incomplete. An honest node misses only changes of its very last blocks.</summary>
+    private const int ListAttempts = 5;
 
-    /// <summary>How many pages of a list may bring nothing: the chain has moved, or the page has no new person.</summary>
+    /// <summary>How many pages of a list may bring no new person.</summary>
     private const int MaxWastedPages = 100;
 
     private static readonly TimeSpan CertificationPoll = TimeSpan.FromMilliseconds(100);
@@ -131,19 +131,15 @@ public sealed partial class VivimClient
     }
 
     /// <summary>
-    /// Gets and verifies all followers of a person in one certified state. The account's follower count proves that the list is complete.
-    /// Starts over whenever the chain advances between pages, up to 100 times. So choose a quiet moment for a long list.
+    /// Gets and verifies all followers of a person. The account's follower count proves that the list is complete.
+    /// A list of several pages may span several heights: each follow is proven at one of them, and the count at the last.
     /// </summary>
     /// <exception cref="ProofException">The node's proof is invalid, or older than <see cref="MinHeight"/>.</exception>
     public async Task<ProvenNeighbors> ProveFollowersAsync(Did did, GenesisFile genesis, CancellationToken cancellationToken = default)
     {
-        var (followers, state) = await ProvePagesAsync(
-            PageAsync, follower => StateKey.Edge(follower, did), genesis, cancellationToken)
+        return await ProveListAsync(
+            did, "followers", PageAsync, follower => StateKey.Edge(follower, did), account => account.Followers, genesis, cancellationToken)
             .ConfigureAwait(false);
-        var total = Account(state, did).Followers;
-        return followers.Count == total
-            ? new ProvenNeighbors(did, [.. followers], state.Height)
-            : throw new ProofException($"the node proves {followers.Count} followers, but there are {total}");
 
         async Task<(IEnumerable<V1.Neighbor>, string, ByteString)> PageAsync(string token, ulong height)
         {
@@ -158,17 +154,9 @@ public sealed partial class VivimClient
     /// <exception cref="ProofException">The node's proof is invalid, or older than <see cref="MinHeight"/>.</exception>
     public async Task<ProvenNeighbors> ProveFollowingAsync(Did did, GenesisFile genesis, CancellationToken cancellationToken = default)
     {
-        for (var attempt = 1; ; attempt++)
-        {
-            var (followees, state) = await ProvePagesAsync(
-                PageAsync, followee => StateKey.Edge(did, followee), genesis, cancellationToken)
-                .ConfigureAwait(false);
-            var total = Account(state, did).Following;
-            if (followees.Count == total) return new ProvenNeighbors(did, [.. followees], state.Height);
-            if (attempt == FollowingAttempts)
-                throw new ProofException($"the node proves {followees.Count} followees, but there are {total}");
-            await AwaitCertifiedAsync(cancellationToken).ConfigureAwait(false);
-        }
+        return await ProveListAsync(
+            did, "followees", PageAsync, followee => StateKey.Edge(did, followee), account => account.Following, genesis, cancellationToken)
+            .ConfigureAwait(false);
 
         async Task<(IEnumerable<V1.Neighbor>, string, ByteString)> PageAsync(string token, ulong height)
         {
@@ -206,34 +194,53 @@ public sealed partial class VivimClient
     private static AccountRecord Account(ProvenFacts state, Did did) =>
         state.ValueOf(StateKey.Account(did)) is { } value ? AccountRecord.FromBytes(value.Span) : AccountRecord.Empty;
 
-    /// <summary>Reads a list again and again, until all its pages are of one height.</summary>
+    /// <summary>Reads a list again if it has changed between its pages.</summary>
     /// <param name="read">Gets a page by its token and a least height.</param>
-    /// <returns>The persons whose edges are proven, and the facts of the last page.</returns>
-    private async Task<(HashSet<Did> Persons, ProvenFacts State)> ProvePagesAsync(
+    private async Task<ProvenNeighbors> ProveListAsync(
+        Did did,
+        string noun,
         Func<string, ulong, Task<(IEnumerable<V1.Neighbor> Listed, string Next, ByteString Proof)>> read,
         Func<Did, byte[]> edgeOf,
+        Func<AccountRecord, long> countOf,
         GenesisFile genesis,
         CancellationToken cancellationToken)
     {
-        var (persons, token, height) = (new HashSet<Did>(), "", MinHeight);
-        for (var wasted = 0; wasted < MaxWastedPages;)
+        for (var attempt = 1; ; attempt++)
         {
-            var (listed, next, proof) = await read(token, height).ConfigureAwait(false);
-            var state = await VerifyAsync(proof, genesis, height, cancellationToken).ConfigureAwait(false);
-            var before = persons.Count;
-            var hasMoved = token.Length > 0 && state.Height != height;
-            (token, height) = (hasMoved ? "" : next, state.Height);
-            if (hasMoved) persons.Clear();
-            foreach (var person in hasMoved ? [] : listed.Select(one => Did.Parse(one.Did)))
-            {
-                if (state.ValueOf(edgeOf(person)) is null) throw new ProofException($"the node lists {person}, and proves no such follow");
-                persons.Add(person);
-            }
-
-            if (!hasMoved && token.Length == 0) return (persons, state);
-            if (persons.Count <= before) wasted++;
+            var (persons, state) = await ReadPagesAsync().ConfigureAwait(false);
+            var total = countOf(Account(state, did));
+            if (persons.Count == total) return new ProvenNeighbors(did, [.. persons], state.Height);
+            if (attempt == ListAttempts) throw new ProofException($"the node proves {persons.Count} {noun}, but there are {total}");
+            await AwaitCertifiedAsync(cancellationToken).ConfigureAwait(false);
         }
 
-        throw new ProofException("the node has not proven the whole list at one height: try again when the chain is quieter");
+        async Task<(HashSet<Did> Persons, ProvenFacts State)> ReadPagesAsync()
+        {
+            HashSet<Did> persons = [];
+            var token = "";
+            var height = MinHeight;
+            for (var wasted = 0; wasted < MaxWastedPages;)
+            {
+                var (listed, next, proof) = await read(token, height).ConfigureAwait(false);
+                var state = await VerifyAsync(proof, genesis, height, cancellationToken).ConfigureAwait(false);
+                var before = persons.Count;
+                foreach (var person in listed.Select(one => Did.Parse(one.Did)))
+                {
+                    if (state.ValueOf(edgeOf(person)) is null)
+                    {
+                        throw new ProofException($"the node lists {person}, and proves no such follow");
+                    }
+
+                    persons.Add(person);
+                }
+
+                if (next.Length == 0) return (persons, state);
+                if (persons.Count == before) wasted++;
+                token = next;
+                height = state.Height;
+            }
+
+            throw new ProofException("the node does not end the list");
+        }
     }
 }

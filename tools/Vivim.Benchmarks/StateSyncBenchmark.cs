@@ -146,7 +146,8 @@ internal static class StateSyncBenchmark
         var known = new KnownHeights(new HeightSignal(), TimeProvider.System);
         var stateSync = system.ActorOf(Props.Create(() => new StateSyncActor(settings, ledger, reader, link, TimeProvider.System)));
         network.Join(name, router, system.ActorOf(Props.Create(() => new SyncActor(ledger, reader, link, stateSync, known, null))));
-        BareRuntime.Start(new StateSyncWorker(stateSync).Loops);
+        var worker = new StateSyncWorker(stateSync, () => throw new NotSupportedException("nobody asks for its health"));
+        BareRuntime.Start(worker.Loops);
         return stateSync;
     }
 

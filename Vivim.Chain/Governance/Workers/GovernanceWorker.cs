@@ -38,12 +38,13 @@ internal sealed class GovernanceWorker(
     private async Task RunRound(LoopStep step)
     {
         var cancellation = step.Cancellation;
-        var answer = await chain.State.Read(TypeName, (state, tip) => AgendaCore.Read(state, tip, sender.Keys), cancellation);
-        var agenda = answer.Value;
+        var answer = await chain.State.Read(
+            TypeName, (state, tip) => (AgendaCore.Read(state, tip, sender.Keys), sender.ReadBasis(state, tip)), cancellation);
+        var (agenda, basis) = answer.Value;
         step.ReportBacklog(agenda.Steps.Count);
-        await SendStep(agenda, cancellation);
+        await SendStep(agenda, basis, cancellation);
         await SubmitOrders(agenda, cancellation);
-        status = await Signal(agenda, cancellation) ?? Describe(agenda);
+        status = await Signal(agenda, basis, cancellation) ?? Describe(agenda);
         await step.Idle(chain.State.WaitAbove(answer.Height, GetSleep(agenda), cancellation));
     }
 
@@ -57,16 +58,16 @@ internal sealed class GovernanceWorker(
         }
     }
 
-    private async Task SendStep(Agenda agenda, CancellationToken cancellation)
+    private async Task SendStep(Agenda agenda, SendingBasis basis, CancellationToken cancellation)
     {
         if (agenda is not { Executor: { } executor, Steps: [var step, ..] }) return;
         if (GetWait(agenda, step) > TimeSpan.Zero) return;
         var action = new V1.TransactionBody { ExecuteProposal = new() { ProposalId = step.ProposalId } };
-        if (await sender.TrySend(executor, action, agenda.Tip, cancellation)) sentAt = clock.GetTimestamp();
+        if (await sender.TrySend(executor, action, basis, cancellation)) sentAt = clock.GetTimestamp();
     }
 
     /// <returns>Why no signal can be sent yet, or null.</returns>
-    private async Task<string?> Signal(Agenda agenda, CancellationToken cancellation)
+    private async Task<string?> Signal(Agenda agenda, SendingBasis basis, CancellationToken cancellation)
     {
         if (agenda.Tip.System.Upgrade is not { } plan || agenda.Unsignalled.Count == 0) return null;
         if (agenda.Tip.NewestRules < plan.Version)
@@ -80,7 +81,7 @@ internal sealed class GovernanceWorker(
         }
 
         var action = new V1.TransactionBody { SignalUpgrade = new() { Version = plan.Version } };
-        await Task.WhenAll(agenda.Unsignalled.Select(key => sender.TrySend(key, action, agenda.Tip, cancellation)));
+        await Task.WhenAll(agenda.Unsignalled.Select(key => sender.TrySend(key, action, basis, cancellation)));
         return null;
     }
 

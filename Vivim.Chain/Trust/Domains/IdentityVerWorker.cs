@@ -153,7 +153,8 @@ internal sealed class IdentityVerWorker(IChain chain, ValidatorSender sender, Do
     private async Task Attest(List<CheckedClaim> checks, CancellationToken cancellation)
     {
         // The chain has moved on during the lookups.
-        var tip = await ReadTip(cancellation);
+        var basis = (await chain.State.Read(TypeName, sender.ReadBasis, cancellation)).Value;
+        var tip = basis.Tip;
         var nowMs = GetNowMs(tip);
         var attestationMs = (long)GetAttestationMs(tip);
         var intervalMs = (long)settings.Interval.TotalMilliseconds;
@@ -171,7 +172,7 @@ internal sealed class IdentityVerWorker(IChain chain, ValidatorSender sender, Do
             if (news.Count == 0) continue;
             foreach (var check in news) schedule.Set(check.Person, nowMs + Math.Min(ConfirmationMs, intervalMs));
             var action = new V1.TransactionBody { AttestDomains = new() { Attestations = { news.Select(Describe) } } };
-            sends.Add(sender.TrySend(validator, action, tip, cancellation));
+            sends.Add(sender.TrySend(validator, action, basis, cancellation));
         }
 
         if (sends.Count == 0) return;

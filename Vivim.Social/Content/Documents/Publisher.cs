@@ -68,11 +68,17 @@ public sealed class Publisher
 
         // The pin comes first, so that no gc sees the file without it.
         var isNew = false;
-        if (!stores.HasOwnClaims) await stores.CommitClaims(pin.Owner, AddPin);
+        if (!stores.HasOwnClaims)
+        {
+            // After a crash, only this row leads to a pin without its file.
+            if (pending is not null) await stores.CommitFiles((sql, _) => PendingDocumentTable.Add(sql, pending));
+            await stores.CommitClaims(pin.Owner, AddPin);
+        }
+
         await stores.CommitFiles((sql, claims) =>
         {
             if (stores.HasOwnClaims) AddPin(sql, claims);
-            if (pending is not null) PendingDocumentTable.Add(sql, pending);
+            if (stores.HasOwnClaims && pending is not null) PendingDocumentTable.Add(sql, pending);
             local.AddInline(sql, pin.Cid, bytes);
         });
         if (isNew) stores.Total.Add(pin.Size);

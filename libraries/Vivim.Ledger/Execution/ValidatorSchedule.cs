@@ -41,6 +41,9 @@ public sealed class ValidatorSchedule
     public ProposerRotation ProposersAfter(ulong height, ProposerRotation proposers) =>
         EntryAt(height + 1) is { } entry && entry.From == height + 1 ? entry.Rotation : proposers.Next();
 
+    /// <summary>Whether a set comes into force after one height, and by another.</summary>
+    public bool HasChangeBetween(ulong after, ulong through) => EntryAt(through)?.From > after;
+
     /// <summary>How many sets are in force at a height or later.</summary>
     public int CountSince(ulong height) => 1 + entries.Skip(1).Count(entry => entry.From > height);
 

@@ -89,6 +89,9 @@ internal static class ChainVerifyCommand
             {
                 transactions += Add(verifier, answer);
                 report("blocks", (long)verifier.Height, (long)Math.Max(status.Height, verifier.Height));
+
+                // A busy chain grows faster than a status can follow it.
+                if (verifier.Height == status.Height) return new Verified(verifier, transactions, status.StateRoot);
             }
 
             status = await context.Client.GetStatusAsync(cancellationToken);

@@ -1,3 +1,4 @@
+using Vivim.Ledger.Execution.Slots;
 using Vivim.Ledger.State;
 using Vivim.Protocol;
 using Vivim.Protocol.Encoding;
@@ -18,7 +19,7 @@ namespace Vivim.Ledger.Execution.Governance;
 public sealed record ProposalRecord(ulong Id, Hash256 TransactionId, Did Proposer, ulong Deposit, Tally Tally)
 {
     /// <summary>Voting spans at least so many heights, so that a chain that stood still does not skip it.</summary>
-    public const ulong MinVotingHeights = 3;
+    public const ulong MinVotingSlots = 3;
 
     /// <summary>Voting and Queued are open, and all other stages are final.</summary>
     public ProposalStage Stage { get; init; } = ProposalStage.Voting;
@@ -96,10 +97,12 @@ public sealed record ProposalRecord(ulong Id, Hash256 TransactionId, Did Propose
     public GovernanceAction ReadAction(IStateReader state) => SubmitProposalAction.FromMessage(ReadContent(state)).Action;
 
     /// <summary>Whether a block may close its voting, or end its timelock.</summary>
-    internal bool IsDue(BlockEffects block) => block.TimeMs >= DueMs && block.Height >= ProposedHeight + MinVotingHeights;
+    internal bool IsDue(BlockEffects block) => block.TimeMs >= DueMs && HasHadItsSlots(block);
 
     internal bool TakesVotes(BlockEffects block) =>
-        Stage == ProposalStage.Voting && (block.TimeMs < VotingEndMs || block.Height < ProposedHeight + MinVotingHeights);
+        Stage == ProposalStage.Voting && (block.TimeMs < VotingEndMs || !HasHadItsSlots(block));
+
+    private bool HasHadItsSlots(BlockEffects block) => block.Slot >= Pace.RecallSlot(block.State, ProposedHeight) + MinVotingSlots;
 
     internal static ProposalRecord FromBytes(ReadOnlySpan<byte> bytes)
     {

@@ -28,10 +28,10 @@ public sealed class SlotMarks
     public static SlotMarks Read(IStateReader state)
     {
         var reader = new CanonicalReader(state.Get(StateKey.SlotMarks));
-        List<Mark> marks = [];
+        List<Mark> stored = [];
         var count = reader.Remaining == 0 ? 0 : reader.Count(MaxMarks, 16);
-        while (marks.Count < count) marks.Add(new Mark(reader.U64(), reader.U64()));
-        return new SlotMarks(marks);
+        while (stored.Count < count) stored.Add(new Mark(reader.U64(), reader.U64()));
+        return new SlotMarks(stored);
     }
 
     /// <summary>
@@ -50,10 +50,7 @@ public sealed class SlotMarks
     /// </summary>
     internal ProposerRotation RestoreProposers(IStateReader state, ValidatorSchedule schedule, ulong height)
     {
-        if (marks is not [.., var last] || schedule.CountSince(last.Height) > schedule.CountSince(height))
-        {
-            return schedule.Proposers(height);
-        }
+        if (marks is not [.., var last] || schedule.HasChangeBetween(last.Height, height)) return schedule.Proposers(height);
 
         var reader = new CanonicalReader(state.Get(StateKey.MarkedProposers));
         var rotation = ProposerRotation.Decode(ref reader, schedule.At(height)!);
